@@ -48,7 +48,7 @@ bench:
 # tables of kubectl get, and our controllers and kube-controller-manager's on 100 random cases, six for each kind.
 oracle:
 	cd cluster/etcd/oracle && $(GO) vet . && $(GO) test -count 1 . -rapid.seed=$(SEED)
-	cd cluster/oracle && $(GO) vet ./... && $(GO) test -count 1 ./scheduler -rapid.checks=300 && $(GO) test -count 1 ./validation ./printers
+	cd cluster/oracle && $(GO) vet ./... && $(GO) test -count 1 ./scheduler -rapid.checks=300 && $(GO) test -count 1 ./validation ./printers ./schemas
 	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
 
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.

@@ -44,6 +44,8 @@ type plan struct {
 	// schedulerSettings are the schedulers' arguments, given what the scenario says of each component.
 	schedulerSettings scheduler.Settings
 	given             given
+	// managedFields says that some command depends on managedFields, so that all commands must name their field manager.
+	managedFields bool
 }
 
 // plannedStep is a step that is ready to run.

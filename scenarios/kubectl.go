@@ -71,6 +71,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			continue
 		}
 		all = append(all, c)
+		p.managedFields = p.managedFields || c.UsesManagedFields()
 		used = used || c.ReadsStdin()
 	}
 	if len(problems) == 0 && stdin != nil && !used {
@@ -150,7 +151,11 @@ func (r *run) runCommand(t *sim.Task, c *kubectl.Command, p *kubectl.Progress) (
 	var failing sim.Time
 	unclear := false // An earlier try may have taken effect.
 	for tries := 1; ; tries++ {
-		output, err := c.Run(t, r.cluster.Kubectl(), p)
+		k := r.cluster.Kubectl()
+		if r.plan.managedFields {
+			k = k.WithFieldManager(c.FieldManager())
+		}
+		output, err := c.Run(t, k, p)
 		if unclear {
 			err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
 		}

@@ -37,7 +37,11 @@ func hashName(name string) uint64 { return content.Text(0, name) }
 
 // Hash is that of the patch as it would be sent. What Apply does shows in the object that comes of it.
 func (p *PatchBody) Hash() uint64 {
-	return content.Text(content.Text(uint64(p.SizeBytes), string(p.Type)), string(p.Data))
+	h := content.Text(content.Text(uint64(p.SizeBytes), string(p.Type)), string(p.Data))
+	if p.Force {
+		h = content.Mix(h, 1)
+	}
+	return h
 }
 
 // Hash is that of the content.

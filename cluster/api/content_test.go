@@ -167,6 +167,7 @@ func TestEveryFieldOfARequestCounts(t *testing.T) {
 		"TimeoutSeconds": func(r *Request) { r.TimeoutSeconds = 1 }, "Delete": func(r *Request) { r.Delete.GracePeriodSeconds = &one },
 		"DryRun": func(r *Request) { r.DryRun = true }, "User": func(r *Request) { r.User.Name = "x" },
 		"UserAgent": func(r *Request) { r.UserAgent = "x" }, "FieldValidation": func(r *Request) { r.FieldValidation = "Strict" },
+		"FieldManager": func(r *Request) { r.FieldManager = "x" },
 	}
 	for i := range reflect.TypeFor[Request]().NumField() {
 		name := reflect.TypeFor[Request]().Field(i).Name
@@ -184,7 +185,7 @@ func TestEveryFieldOfARequestCounts(t *testing.T) {
 			t.Errorf("%s changed unseen", name)
 		}
 	}
-	for name, patch := range map[string]PatchBody{"type": {Type: types.JSONPatchType}, "size": {SizeBytes: 1}} {
+	for name, patch := range map[string]PatchBody{"type": {Type: types.JSONPatchType}, "size": {SizeBytes: 1}, "force": {Force: true}} {
 		r := request()
 		if r.Patch = &patch; content.Hash(r) == hash {
 			t.Errorf("the patch's %s changed unseen", name)

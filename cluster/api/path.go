@@ -70,6 +70,10 @@ func query(r *Request) url.Values {
 	if r.TimeoutSeconds > 0 {
 		q.Set("timeoutSeconds", strconv.FormatInt(r.TimeoutSeconds, 10))
 	}
+	set("fieldManager", r.FieldManager)
+	if r.Patch.IsServerSideApply() {
+		q.Set("force", strconv.FormatBool(r.Patch.Force))
+	}
 	if r.DryRun {
 		q.Set("dryRun", "All")
 	}

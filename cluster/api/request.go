@@ -1,6 +1,10 @@
 package api
 
 import (
+	"cmp"
+	"strings"
+	"unicode"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
@@ -71,6 +75,26 @@ type PatchBody struct {
 	Data      []byte
 	Apply     func(old Object) (Object, error)
 	SizeBytes int
+	// Force makes a server-side apply take over the fields of other managers.
+	Force bool
+}
+
+// IsServerSideApply reports whether the patch, which may be nil, is a configuration for the API server to merge.
+func (p *PatchBody) IsServerSideApply() bool {
+	return p != nil && p.Type == types.ApplyYAMLPatchType && p.Apply == nil
+}
+
+// DefaultFieldManager returns the field manager of a client that names none: the program's name in its user agent.
+func DefaultFieldManager(userAgent string) string {
+	const maxBytes = 128
+	name, _, _ := strings.Cut(userAgent, "/")
+	name = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, name)
+	return cmp.Or(strings.ToValidUTF8(name[:min(len(name), maxBytes)], ""), "unknown")
 }
 
 // Request is one API call. Zero fields mean what an absent query parameter or body means.
@@ -99,8 +123,10 @@ type Request struct {
 	Delete *metav1.DeleteOptions // the body of delete
 	DryRun bool
 	// FieldValidation says what happens to unknown fields of custom resources: metav1.FieldValidationStrict, Ignore, or Warn,
-	// which is the default. Those of other kinds are known when the request is made.
+	// which is the default. Those of other kinds are known when the request is made, except in patches, where the default is Strict.
 	FieldValidation string
+	// FieldManager names the writer in managedFields. Objects that are created without it have no managedFields.
+	FieldManager string
 
 	User      *User
 	UserAgent string
@@ -116,6 +142,8 @@ type Response struct {
 	Warnings []string
 	// Stored says that the objects are what the store holds, or held, at their resource versions.
 	Stored bool
+	// Created says that a server-side apply has created the object.
+	Created bool
 }
 
 // List is the answer to a list request.

@@ -15,7 +15,7 @@ type sizer interface{ Size() int }
 const storageOverhead = 4 + 2 + 2 + 2 + 2 + 1 + 2
 
 // SizeOf is the object's size in bytes in upstream's storage and watch encoding (protobuf in its envelope). It is what
-// messages, the store and their limits are accounted by. managedFields, which the simulation leaves empty, are not in it.
+// messages, the store and their limits are accounted by. Most objects have no managedFields and are smaller than real ones.
 func SizeOf(obj Object) int {
 	s, ok := obj.(sizer)
 	if !ok {

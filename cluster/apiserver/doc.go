@@ -20,7 +20,7 @@
 // A request is a state machine (type call or watching). It advances in callbacks from the network, the machine's cores
 // and etcd. There are no tasks. Each step charges its CPU time to the machine. The sub-packages have no side effects:
 // fairness implements API Priority and Fairness, watchcache caches objects and filters events, storage does conditional
-// writes, and registry defines the behaviour of each kind. This package connects them:
+// writes, ownership merges for server-side apply, and registry defines the behaviour of each kind. This package connects them:
 //
 //	server.go    the server's components; receives calls and streams
 //	call.go      the life of a unary request: seats, timeout, CPU time, response, metrics, audit
@@ -35,7 +35,7 @@
 // # Not modelled
 //
 // Authentication and authorisation (the server trusts the request's user and allows everything), aggregation,
-// server-side apply, calls of webhooks, and encodings. Versions of custom resources that need a webhook to be converted answer with the
+// calls of webhooks, and encodings. Versions of custom resources that need a webhook to be converted answer with the
 // error that a broken webhook leads to. Request and response bodies are passed by reference, with the size that they would
 // have.
 package apiserver

@@ -35,6 +35,7 @@ type operation struct {
 	old      api.Object // the object on which the current decision is based
 	attempts int        // number of generated names tried
 	rounds   int        // number of decisions made
+	absent   bool       // a server-side apply has found no object, and creates it
 	// namespace is the request's namespace, if it was read from etcd because the cache did not have it.
 	namespace *corev1.Namespace
 	context   registry.Context // of the current decision
@@ -81,7 +82,7 @@ func (o *operation) end(obj api.Object, err error) {
 }
 
 func (o *operation) creates() bool {
-	return o.request.Verb == api.VerbCreate && o.request.Subresource == ""
+	return o.absent || o.request.Verb == api.VerbCreate && o.request.Subresource == ""
 }
 
 // missingNamespaceWait is how long admission waits for a namespace to appear in the cache before it reads from etcd
@@ -139,6 +140,7 @@ func (o *operation) decideNow() {
 	s := o.server
 	o.context = registry.Context{
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
+		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent,
 		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Bugs: s.bugs.registry,
 	}
 	out, err := o.decide(&o.context, o.old)
@@ -163,6 +165,11 @@ func (o *operation) decide(ctx *registry.Context, old api.Object) (registry.Outc
 	switch {
 	case r.Verb == api.VerbDelete:
 		return e.Delete(ctx, old, r.Delete)
+	case o.absent:
+		if r.Resource.Custom && terminating(o.server.definitionOf(r.Resource)) {
+			return registry.Outcome{}, apierrors.NewForbidden(r.Resource.GroupResource(), r.Name, errTerminating)
+		}
+		return e.CreateByApply(ctx, r.Namespace, r.Name, r.Patch)
 	case r.Verb == api.VerbPatch:
 		return e.Patch(ctx, r.Subresource, old, r.Patch)
 	case r.Subresource == "scale":
@@ -224,6 +231,11 @@ func (o *operation) dryRun() {
 // Done handles the result of the write.
 func (o *operation) Done(obj api.Object, err error) {
 	switch {
+	case o.request.Patch.IsServerSideApply() && o.request.Subresource == "" && (errors.Is(err, storage.ErrKeyNotFound) || errors.Is(err, storage.ErrKeyExists)):
+		// Create the missing object, or merge into the one that somebody else has just created.
+		o.absent = errors.Is(err, storage.ErrKeyNotFound)
+		o.start()
+		return
 	case errors.Is(err, storage.ErrKeyExists) && o.tryAnotherName():
 		return
 	case errors.Is(err, storage.ErrKeyExists):

@@ -24,7 +24,7 @@ func (c *call) write() {
 	}
 	if c.request.Resource.Custom && c.request.Verb == api.VerbCreate && c.request.Subresource == "" {
 		d := c.server.definitionOf(c.request.Resource)
-		if d == nil || api.IsDefinitionTrue(d, apiextensionsv1.Terminating) {
+		if terminating(d) {
 			c.finish(nil, apierrors.NewForbidden(c.entry.Resource.GroupResource(), api.Meta(c.request.Object).Name, errTerminating))
 			return
 		}
@@ -34,6 +34,10 @@ func (c *call) write() {
 		}
 	}
 	c.startWrite()
+}
+
+func terminating(d *apiextensionsv1.CustomResourceDefinition) bool {
+	return d == nil || api.IsDefinitionTrue(d, apiextensionsv1.Terminating)
 }
 
 var errTerminating = errors.New("create not allowed while custom resource definition is terminating")
@@ -65,7 +69,7 @@ func (c *call) written(o *operation, obj api.Object, err error) {
 		c.answer(nil, 0, err)
 		return
 	}
-	r, size := &api.Response{Warnings: o.context.Warnings}, 0
+	r, size := &api.Response{Warnings: o.context.Warnings, Created: o.absent}, 0
 	switch {
 	case o.outcome.Response != nil:
 		r.Object = withVersion(o.outcome.Response, obj)

@@ -70,6 +70,9 @@ func (c *Client) newCall(r *api.Request, done func(*api.Response, error)) *call 
 	if r.Resource.Custom && r.FieldValidation == "" {
 		r.FieldValidation = c.config.FieldValidation
 	}
+	if c.config.FieldManager != "" && (r.Object != nil || r.Patch != nil) {
+		r.FieldManager = c.config.FieldManager
+	}
 	var s *call
 	if n := len(c.free); n > 0 {
 		s, c.free = c.free[n-1], c.free[:n-1]

@@ -28,6 +28,8 @@ type Config struct {
 	Warn func(warning string)
 	// FieldValidation is that of requests for custom resources which don't say: see api.Request.
 	FieldValidation string
+	// FieldManager is that of creates, updates and patches: see api.Request.
+	FieldManager string
 }
 
 // Client is one clientset of one process incarnation.
@@ -76,6 +78,13 @@ func New(p *host.Process, c Config) *Client {
 		metrics: newClientMetrics(p, c),
 		faults:  faultsOf(p),
 	}
+}
+
+// WithFieldManager returns a client that uses the same connection and writes as the named field manager.
+func (c *Client) WithFieldManager(name string) *Client {
+	other := *c
+	other.free, other.config.FieldManager = nil, name
+	return &other
 }
 
 // WithFieldValidation returns a client that uses the same connection and wants unknown fields of custom resources to be treated

@@ -66,7 +66,6 @@ var gaps = []gap{
 	},
 	{"cluster", "authentication", "{apiVersion: authentication.k8s.io/v1, kind: TokenReview, metadata: {name: a}}", "no matches for kind"},
 	{"cluster", "webhooks", "{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: a}}", "calling webhooks is not simulated"},
-	{"cluster", "server-side apply", "kubectl: apply --server-side -f a.yaml", "unknown flag: --server-side"},
 }
 
 // claim is a manifest of a claim with these fields, and of a pod that uses it.

@@ -35,6 +35,9 @@ func runApply(e *execution) error {
 		if e.definesFirst && m.resource == api.CustomResourceDefinitions {
 			return nil
 		}
+		if e.options.serverSide {
+			return e.applyServerSide(m)
+		}
 		modified := m.annotated()
 		meta := api.Meta(m.object)
 		current, err := client.Get[api.Object](e.task, e.client, m.resource, meta.Namespace, meta.Name)

@@ -95,6 +95,11 @@ type options struct {
 	showEvents      bool
 	// eventsAsked says that showEvents was given.
 	eventsAsked func() bool
+
+	serverSide        bool
+	forceConflicts    bool
+	fieldManager      string
+	showManagedFields bool
 }
 
 // verb is one subcommand.
@@ -200,6 +205,9 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	if err := flags.Parse(rest); err != nil {
 		return nil, fmt.Errorf("kubectl %s: %v", line, err)
 	}
+	if err := c.checkManagerFlags(); err != nil {
+		return nil, fmt.Errorf("kubectl %s: %w", line, err)
+	}
 	c.args = flags.Args()
 	before := len(c.args)
 	if dash := flags.ArgsLenAtDash(); dash >= 0 {
@@ -271,6 +279,9 @@ func (c *Command) Run(t *sim.Task, k *client.Client, p *Progress) (string, error
 			e.printf("Warning: %s", warning)
 		}
 	}).WithFieldValidation(metav1.FieldValidationStrict)
+	if c.options.serverSide || c.options.fieldManager != "" {
+		e.client = e.client.WithFieldManager(c.FieldManager())
+	}
 	e.reader = show.Server{Task: t, Client: e.client}
 	err := c.verb.run(e)
 	switch {
@@ -315,6 +326,9 @@ func Looking(name string, flags *pflag.FlagSet) func(args []string) (*Command, e
 func (c *Command) addFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&c.options.namespace, "namespace", "n", "default", "`NAMESPACE` of the objects")
 	c.verb.flags(flags, &c.options)
+	if c.verb.fieldManager() != "" {
+		flags.StringVar(&c.options.fieldManager, "field-manager", "", "")
+	}
 }
 
 // ErrorText formats an error as kubectl prints it: errors of the API server with their reason.

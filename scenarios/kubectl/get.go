@@ -66,6 +66,12 @@ func (e *execution) writeFormat(f *show.Format, wants []wanted, found []shown) e
 	if single && len(all) == 0 {
 		return nil
 	}
+	if o := &e.options; !o.showManagedFields && (o.output == "yaml" || o.output == "json") {
+		for i := range all {
+			all[i] = api.ShallowCopy(all[i])
+			all[i].SetManagedFields(nil)
+		}
+	}
 	return f.Write(&e.out, all, single, e.options.noHeaders)
 }
 

@@ -5,7 +5,7 @@ import "github.com/spf13/pflag"
 // verbs is the table of subcommands.
 func verbs() map[string]*verb {
 	all := []*verb{
-		{name: "apply", usage: "-f FILE", least: 1, run: runApply, flags: fileFlags},
+		{name: "apply", usage: "-f FILE", least: 1, run: runApply, flags: applyFlags},
 		{name: "create", usage: "-f FILE | namespace NAME | deployment NAME --image=IMAGE [--replicas=N] [--port=PORT] | job NAME --image=IMAGE [-- COMMAND] | job NAME --from=cronjob/NAME | configmap NAME --from-literal=K=V | secret generic NAME --from-literal=K=V | quota NAME --hard=pods=N,... | serviceaccount NAME | service clusterip|nodeport|loadbalancer|externalname NAME --tcp=PORT[:TARGETPORT]", least: 2, run: runCreate, flags: createFlags},
 		{name: "replace", usage: "-f FILE", least: 1, run: runReplace, flags: fileFlags},
 		{name: "run", usage: "NAME --image=IMAGE [--restart=Never|OnFailure] [-- ARGUMENT...]", least: 1, run: runRun, flags: runFlags},
@@ -87,6 +87,7 @@ func getFlags(f *pflag.FlagSet, o *options) {
 	f.StringVarP(&o.output, "output", "o", "", "`FORMAT`: wide, yaml, json, name, jsonpath={...} or custom-columns=HEADER:PATH,...")
 	f.BoolVar(&o.showLabels, "show-labels", false, "print all labels in a last column")
 	f.StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "`LABEL`s that get a column each")
+	f.BoolVar(&o.showManagedFields, "show-managed-fields", false, "keep managedFields in yaml and json")
 	f.BoolVar(&o.noHeaders, "no-headers", false, "leave out the headings")
 	f.StringVar(&o.sortBy, "sort-by", "", "`PATH` of the field by which objects are sorted, e.g. .metadata.creationTimestamp")
 	f.BoolVar(&o.ignoreNotFound, "ignore-not-found", false, "treat a missing object as success")
@@ -102,6 +103,13 @@ func timeoutFlag(f *pflag.FlagSet, o *options) { f.DurationVar(&o.timeout, "time
 
 func fileFlags(f *pflag.FlagSet, o *options) {
 	f.StringSliceVarP(&o.files, "filename", "f", nil, "")
+}
+
+func applyFlags(f *pflag.FlagSet, o *options) {
+	fileFlags(f, o)
+	f.BoolVar(&o.serverSide, "server-side", false, "")
+	f.BoolVar(&o.forceConflicts, "force-conflicts", false, "")
+	f.StringVar(&o.subresource, "subresource", "", "")
 }
 
 func createFlags(f *pflag.FlagSet, o *options) {

@@ -26,7 +26,7 @@ func FuzzRequests(f *testing.F) {
 		{"PATCH", "/api/v1/namespaces/default", "application/merge-patch+json", "", `{"metadata":{"labels":{"a":"b"}}}`},
 		{"PATCH", "/api/v1/namespaces/default", "application/strategic-merge-patch+json", "", `{"spec":{"$patch":"replace"}}`},
 		{"PATCH", "/api/v1/namespaces/default", "application/json-patch+json", "", `[{"op":"add","path":"/metadata/labels/x","value":"y"}]`},
-		{"PATCH", "/api/v1/namespaces/default", "application/apply-patch+yaml", "", `metadata: {labels: {a: b}}`},
+		{"PATCH", "/api/v1/namespaces/default?fieldManager=a", "application/apply-patch+yaml", "", `{apiVersion: v1, kind: Namespace, metadata: {labels: {a: b}}}`},
 		{"DELETE", pods + "?propagationPolicy=Orphan&gracePeriodSeconds=1", "application/json", "", `{"preconditions":{"uid":"x"}}`},
 	} {
 		f.Add(seed.method, seed.url, seed.kind, seed.accept, seed.body)

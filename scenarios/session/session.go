@@ -38,7 +38,7 @@ func Open(run *scenarios.Execution) (*Session, error) {
 	s := &Session{run: run, changed: run.Simulation().Now()}
 	s.process = c.Operator().Machine().Spawn("clients", func(p *host.Process) {
 		s.front = rest.New(p, c.Network(), c.Kubectl().Config().Server)
-		s.front.Gates, s.front.Metrics = c.Topology().Gates, true
+		s.front.Gates, s.front.Metrics, s.front.ManagedFields = c.Topology().Gates, true, true
 	})
 	c.Store().OnCommit(s.follow)
 	return s, nil

@@ -110,6 +110,10 @@ func TestRecording(t *testing.T) {
 		{"PUT " + maps + "/b", "", `{"metadata":{"name":"b"},"data":{"k":"3"}}`, 200},
 		{"POST " + maps, "", `{"metadata":{"name":"c"}}`, 201},
 		{"DELETE " + maps + "/c", "", "", 200},
+		{"PATCH " + maps + "/d?fieldManager=ann", applyType, applied("k: a, m: a, gone: a"), 201},
+		{"PATCH " + maps + "/d?fieldManager=bob", applyType, applied("k: b, refused: b"), 409},
+		{"PATCH " + maps + "/d?fieldManager=cy&force=true", applyType, applied("m: c"), 200},
+		{"PATCH " + maps + "/d?fieldManager=ann", applyType, applied("k: a"), 200},
 		{"PATCH " + maps + "/a", "", "\xff\xfe", 415},
 	} {
 		if a, _ := send(t, s, c.line, cmpOr(c.kind, "application/json"), c.body); a.status != c.status || a.ends != 1 {
@@ -133,7 +137,7 @@ func TestRecording(t *testing.T) {
 	if err := again.Repeat(recording); err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]map[string]string{"a": {"k": "it's <1>", "m": `it's "2"`}, "b": {"k": "3"}}
+	want := map[string]map[string]string{"a": {"k": "it's <1>", "m": `it's "2"`}, "b": {"k": "3"}, "d": {"k": "a", "m": "c"}}
 	if got := configMaps(again); !reflect.DeepEqual(got, want) {
 		t.Errorf("repeated: %v, want %v", got, want)
 	}
@@ -158,6 +162,12 @@ func TestRecording(t *testing.T) {
 	if got := configMaps(holder{run}); !reflect.DeepEqual(got, want) {
 		t.Errorf("as a scenario: %v, want %v", got, want)
 	}
+}
+
+const applyType = "application/apply-patch+yaml"
+
+func applied(data string) string {
+	return "{apiVersion: v1, kind: ConfigMap, metadata: {name: d}, data: {" + data + "}}"
 }
 
 type holder struct{ run *scenarios.Execution }

@@ -3,11 +3,13 @@ package session
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
@@ -20,6 +22,10 @@ import (
 // say which requests have no such command. The session must have come to the end of the operations.
 func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []string) {
 	origin := s.Now().Duration() - s.run.Now()
+	// Field managers matter only if somebody uses server-side apply.
+	applies := slices.ContainsFunc(operations, func(o Operation) bool {
+		return strings.Contains(strings.ToLower(o.Header.Get("Content-Type")), string(types.ApplyYAMLPatchType))
+	})
 	for i := range operations {
 		o := &operations[i]
 		if o.Method == "" || o.Method == http.MethodGet {
@@ -38,6 +44,9 @@ func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []st
 		if line == "" {
 			notes = append(notes, fmt.Sprintf("%s %s: kubectl has no command for it", o.Method, o.URL))
 			continue
+		}
+		if verb, _, _ := strings.Cut(line, " "); applies && slices.Contains([]string{"apply", "create", "replace", "patch"}, verb) {
+			line += " --field-manager=" + quote(r.FieldManager)
 		}
 		if r.Namespace != "" {
 			line += " -n " + r.Namespace
@@ -62,6 +71,8 @@ func command(r *api.Request) (line, manifest string) {
 		return "replace -f -", text(r.Object)
 	case r.Verb == api.VerbUpdate && r.Subresource == "scale":
 		return fmt.Sprintf("scale %s --replicas=%d", what, r.Object.(*autoscalingv1.Scale).Spec.Replicas), ""
+	case r.Patch.IsServerSideApply():
+		return apply(r, what)
 	case r.Verb == api.VerbPatch:
 		return patch(r, what), ""
 	case r.Verb == api.VerbDelete:
@@ -84,6 +95,35 @@ func text(o api.Object) string {
 		panic(fmt.Sprintf("session: a %T that was decoded cannot be encoded: %v", o, err))
 	}
 	return string(data)
+}
+
+// apply returns the command for a server-side apply, and its standard input.
+func apply(r *api.Request, what string) (line, manifest string) {
+	var u unstructured.Unstructured
+	if err := yaml.Unmarshal(r.Patch.Data, &u); err != nil {
+		return "", ""
+	}
+	if r.Subresource == "scale" { // kubectl cannot apply a Scale.
+		if replicas, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas"); found {
+			line = fmt.Sprintf("scale %s --replicas=%d", what, replicas)
+		}
+		return line, ""
+	}
+	data, err := yaml.Marshal(u.Object)
+	if err == nil && !r.Resource.Custom {
+		_, _, err = api.Decode(data) // A malformed manifest would make the whole scenario invalid.
+	}
+	if err != nil || u.GroupVersionKind() != r.Resource.GroupVersionKind() || u.GetName() != r.Name {
+		return "", ""
+	}
+	line = "apply --server-side -f -"
+	if r.Patch.Force {
+		line += " --force-conflicts"
+	}
+	if r.Subresource != "" {
+		line += " --subresource=" + r.Subresource
+	}
+	return line, string(data)
 }
 
 // patchTypes are kubectl's names of them.

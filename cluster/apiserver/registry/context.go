@@ -28,8 +28,10 @@ type Context struct {
 	User   *api.User
 	Lookup Lookup
 	DryRun bool
-	// FieldValidation says what happens to unknown fields of custom resources: metav1.FieldValidationStrict and so on.
+	// FieldValidation says what happens to unknown fields of custom resources and patches: metav1.FieldValidationStrict and so on.
 	FieldValidation string
+	// FieldManager and UserAgent are those of the request. They name the writer in managedFields.
+	FieldManager, UserAgent string
 	// Without lists the disabled admission plugins.
 	Without Admission
 	// NodeTolerations are the default tolerations for failed nodes, as returned by the function NodeTolerations.

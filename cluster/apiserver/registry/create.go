@@ -11,6 +11,10 @@ import (
 // Create handles the creation of an object. namespace is the request's namespace. obj is the request's body and is not
 // modified.
 func (e *Entry) Create(ctx *Context, namespace string, obj api.Object) (Outcome, error) {
+	return e.create(ctx, namespace, obj, updateManagers)
+}
+
+func (e *Entry) create(ctx *Context, namespace string, obj api.Object, how managers) (Outcome, error) {
 	obj = e.copy(obj)
 	m := api.Meta(obj)
 	if err := e.placeInNamespace(m, namespace); err != nil {
@@ -19,6 +23,7 @@ func (e *Entry) Create(ctx *Context, namespace string, obj api.Object) (Outcome,
 	if err := e.fillIn(ctx, obj); err != nil {
 		return Outcome{}, err
 	}
+	m.ManagedFields = e.managedFields(ctx, "", obj, nil, how)
 	if err := e.nameAndStamp(ctx, m); err != nil {
 		return Outcome{}, err
 	}
@@ -76,7 +81,7 @@ func (e *Entry) nameAndStamp(ctx *Context, m *metav1.ObjectMeta) error {
 		return apierrors.NewInternalError(errors.New("resourceVersion should not be set on objects to be created"))
 	}
 	m.DeletionTimestamp, m.DeletionGracePeriodSeconds = nil, nil
-	m.SelfLink, m.ManagedFields = "", nil
+	m.SelfLink = ""
 	m.Generation = 0
 	m.CreationTimestamp = ctx.time()
 	m.UID = ctx.UID()

@@ -23,8 +23,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/cel/common"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 )
 
 // customSchema is the compiled schema of a version of a custom resource.
@@ -35,6 +37,15 @@ type customSchema struct {
 	// whole and status check the OpenAPI schema of the object and of its status; rules are the expressions.
 	whole, status schemavalidation.SchemaValidator
 	rules         *schemacel.Validator
+	merge         typed.ParseableType // see mergeType
+}
+
+// mergeType returns the type by which server-side apply merges objects. It is built on first use.
+func (s *customSchema) mergeType() typed.ParseableType {
+	if s.merge.Schema == nil {
+		s.merge = ownership.Custom(s.structural)
+	}
+	return s.merge
 }
 
 // newSchema compiles a schema that was validated with its definition.

@@ -27,8 +27,14 @@
 // Lease, Node, EndpointSlice, ReplicaSet), hooks copy only the parts that they change. For all others, Entry.deep
 // requests a deep copy, which the hooks may modify freely.
 //
+// # Managed fields
+//
+// Keeping managedFields takes far longer than the rest of a write. An object therefore has them only if its creator named a
+// field manager, or once it is the target of a server-side apply (apply.go). From then on all writes to it are recorded,
+// including those of controllers. As upstream, the first apply to an object without managedFields assigns the existing
+// fields to the manager before-first-apply.
+//
 // # Not modelled
 //
-// Server-side apply, managedFields (always empty), and feature gates that differ from v1.36's defaults, unless stated
-// otherwise.
+// Feature gates that differ from v1.36's defaults, unless stated otherwise.
 package registry

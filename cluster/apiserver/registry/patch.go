@@ -9,6 +9,7 @@ import (
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -25,17 +26,27 @@ func (e *Entry) Patch(ctx *Context, subresource string, old api.Object, body *ap
 	if subresource == "scale" {
 		return e.patchScale(ctx, old, body)
 	}
-	obj, err := e.ApplyPatch(e.Present(old), body)
+	obj, err := e.patched(ctx, subresource, e.Present(old), body)
 	if err != nil {
 		return Outcome{}, err
 	}
-	return e.Update(ctx, subresource, old, obj)
+	return e.replace(ctx, subresource, old, obj, managersAfter(body))
 }
 
-// ApplyPatch returns a copy of old, which is an object of this resource or a Scale, with the patch applied.
-func (e *Entry) ApplyPatch(old api.Object, body *api.PatchBody) (api.Object, error) {
+func managersAfter(body *api.PatchBody) managers {
+	if body.IsServerSideApply() {
+		return keepManagers
+	}
+	return updateManagers
+}
+
+// patched returns a copy of old, which is an object of this resource or a Scale, with the patch applied.
+func (e *Entry) patched(ctx *Context, subresource string, old api.Object, body *api.PatchBody) (api.Object, error) {
 	if body.Apply != nil {
 		return body.Apply(old)
+	}
+	if body.IsServerSideApply() {
+		return e.apply(ctx, subresource, old, body)
 	}
 	before, err := json.Marshal(withKind(old))
 	if err != nil {
@@ -45,7 +56,7 @@ func (e *Entry) ApplyPatch(old api.Object, body *api.PatchBody) (api.Object, err
 	if err != nil {
 		return nil, err
 	}
-	return e.decodePatched(after, old)
+	return e.decodePatched(ctx, after, old)
 }
 
 // withKind returns a copy of obj with apiVersion and kind set, because a patch may refer to them.
@@ -74,9 +85,12 @@ func (e *Entry) patchJSON(before []byte, old api.Object, body *api.PatchBody) ([
 			return applyStrategic(before, body.Data, old)
 		}
 	}
+	accepted := types.JSONPatchType + ", " + types.MergePatchType
+	if !e.Resource.Custom {
+		accepted += ", " + types.StrategicMergePatchType
+	}
 	return nil, apierrors.NewGenericServerResponse(415, "patch", e.Resource.GroupResource(), api.Meta(old).Name,
-		fmt.Sprintf("the body of the request was in an unknown format - accepted media types include: %s, %s, %s",
-			types.JSONPatchType, types.MergePatchType, types.StrategicMergePatchType), 0, false)
+		fmt.Sprintf("the body of the request was in an unknown format - accepted media types include: %s, %s", accepted, types.ApplyYAMLPatchType), 0, false)
 }
 
 func applyJSONPatch(before, patch []byte) ([]byte, error) {
@@ -103,15 +117,21 @@ func applyStrategic(before, patch []byte, old api.Object) ([]byte, error) {
 	return after, nil
 }
 
-// decodePatched decodes the patched JSON into an object of old's type. It rejects unknown fields, like kubectl's
-// fieldValidation=Strict, because in a simulation they are always mistakes.
-func (e *Entry) decodePatched(data []byte, old api.Object) (api.Object, error) {
+// decodePatched decodes the patched JSON into an object of old's type. Unless the request says otherwise, it rejects
+// unknown fields, because in a scenario they are always mistakes.
+func (e *Entry) decodePatched(ctx *Context, data []byte, old api.Object) (api.Object, error) {
 	obj := newLike(old)
 	strict, err := kjson.UnmarshalStrict(data, obj)
 	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
-	if len(strict) > 0 {
+	switch {
+	case len(strict) == 0, ctx.FieldValidation == metav1.FieldValidationIgnore:
+	case ctx.FieldValidation == metav1.FieldValidationWarn:
+		for _, err := range strict {
+			ctx.Warnings = append(ctx.Warnings, err.Error())
+		}
+	default:
 		return nil, apierrors.NewInvalid(e.Resource.GroupKind(), api.Meta(old).Name, field.ErrorList{
 			field.Invalid(field.NewPath("patch"), string(data), "strict decoding error: "+joinErrors(strict))})
 	}

@@ -75,7 +75,7 @@ func TestPatchErrors(t *testing.T) {
 		{"not JSON", types.MergePatchType, `{`, apierrors.IsBadRequest},
 		{"failed test", types.JSONPatchType, `[{"op":"test","path":"/spec/replicas","value":99}]`, apierrors.IsInvalid},
 		{"invalid result", types.MergePatchType, `{"spec":{"replicas":-1}}`, apierrors.IsInvalid},
-		{"server-side apply is not served", types.ApplyPatchType, `{}`, apierrors.IsUnsupportedMediaType},
+		{"CBOR is not served", types.ApplyCBORPatchType, `{}`, apierrors.IsUnsupportedMediaType},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := For(api.Deployments).Patch(w.context(), "", old, &api.PatchBody{Type: c.kind, Data: []byte(c.patch)})

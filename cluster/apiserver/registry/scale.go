@@ -46,9 +46,23 @@ func scaleMeta(m *metav1.ObjectMeta) metav1.ObjectMeta {
 // UpdateScale handles a change of the number of replicas. Outcome.Response is the new Scale without its resource
 // version, which the server sets.
 func (e *Entry) UpdateScale(ctx *Context, old api.Object, scale *autoscalingv1.Scale) (Outcome, error) {
-	if _, err := e.GetScale(old); err != nil {
+	live, err := e.liveScale(old)
+	if err != nil {
 		return Outcome{}, err
 	}
+	return e.replaceScale(ctx, old, live, scale, updateManagers)
+}
+
+// liveScale returns the Scale that a write starts from. Its managedFields say who owns the replicas.
+func (e *Entry) liveScale(old api.Object) (*autoscalingv1.Scale, error) {
+	scale, err := e.GetScale(old)
+	if err == nil && len(old.GetManagedFields()) > 0 {
+		scale.ManagedFields, err = e.replicasOf(old).ToScale()
+	}
+	return scale, err
+}
+
+func (e *Entry) replaceScale(ctx *Context, old api.Object, live, scale *autoscalingv1.Scale, how managers) (_ Outcome, err error) {
 	if errs := validateScale(scale); len(errs) > 0 {
 		gk := schema.GroupKind{Group: scaleKind.Group, Kind: scaleKind.Kind}
 		return Outcome{}, apierrors.NewInvalid(gk, scale.Name, errs)
@@ -66,7 +80,12 @@ func (e *Entry) UpdateScale(ctx *Context, old api.Object, scale *autoscalingv1.S
 	} else if err := e.custom.setReplicas(obj.(*api.Custom), scale.Spec.Replicas); err != nil {
 		return Outcome{}, err
 	}
-	out, err := e.Update(ctx, "", old, obj)
+	if entries := e.managedFields(ctx, "scale", scale, live, how); len(entries)+len(live.ManagedFields) > 0 {
+		if m.ManagedFields, err = e.replicasOf(old).FromScale(entries); err != nil {
+			return Outcome{}, apierrors.NewInternalError(err)
+		}
+	}
+	out, err := e.replace(ctx, "", old, obj, keepManagers)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -87,13 +106,13 @@ func validateScale(s *autoscalingv1.Scale) field.ErrorList {
 }
 
 func (e *Entry) patchScale(ctx *Context, old api.Object, body *api.PatchBody) (Outcome, error) {
-	scale, err := e.GetScale(old)
+	scale, err := e.liveScale(old)
 	if err != nil {
 		return Outcome{}, err
 	}
-	patched, err := e.ApplyPatch(scale, body)
+	patched, err := e.patched(ctx, "scale", scale, body)
 	if err != nil {
 		return Outcome{}, err
 	}
-	return e.UpdateScale(ctx, old, patched.(*autoscalingv1.Scale))
+	return e.replaceScale(ctx, old, scale, patched.(*autoscalingv1.Scale), managersAfter(body))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +20,10 @@ var errModified = errors.New("the object has been modified; please apply your ch
 // Update handles an update of the stored object old. subresource is "", "status", "finalize" for namespaces, "approval" for
 // certificate signing requests, or "resize" or "ephemeralcontainers" for pods. obj is the request's body and is not modified.
 func (e *Entry) Update(ctx *Context, subresource string, old, obj api.Object) (Outcome, error) {
+	return e.replace(ctx, subresource, old, obj, updateManagers)
+}
+
+func (e *Entry) replace(ctx *Context, subresource string, old, obj api.Object, how managers) (Outcome, error) {
 	if err := e.checkSubresource(subresource); err != nil {
 		return Outcome{}, err
 	}
@@ -37,11 +42,13 @@ func (e *Entry) Update(ctx *Context, subresource string, old, obj api.Object) (O
 		}
 	}
 	keepMeta(api.Meta(obj), api.Meta(old))
+	entries := e.managedFields(ctx, subresource, obj, old, how)
 	req := &attributes{entry: e, subresource: subresource, namespace: api.Meta(old).Namespace, obj: obj, old: old}
 	if err := run(ctx, e.admit, req); err != nil {
 		return Outcome{}, err
 	}
 	e.prepare(ctx, subresource, obj, old)
+	obj.SetManagedFields(entries) // Some subresources have restored the old metadata.
 	if err := e.checkUpdate(ctx, subresource, obj, old); err != nil {
 		return Outcome{}, err
 	}
@@ -78,7 +85,7 @@ func (e *Entry) checkSubresource(subresource string) error {
 // checkPreconditions compares the name, namespace, UID and resource version in the body with the stored object.
 func (e *Entry) checkPreconditions(m, old *metav1.ObjectMeta) error {
 	if m.Name != "" && m.Name != old.Name {
-		return apierrors.NewBadRequest(fmt.Sprintf("the name of the object (%s) does not match the name on the URL (%s)", m.Name, old.Name))
+		return errOtherName(m.Name, old.Name)
 	}
 	if m.Namespace != "" && m.Namespace != old.Namespace {
 		return apierrors.NewBadRequest("the namespace of the provided object does not match the namespace sent on the request")
@@ -98,13 +105,17 @@ func (e *Entry) checkPreconditions(m, old *metav1.ObjectMeta) error {
 	return nil
 }
 
+func errOtherName(inBody, inURL string) error {
+	return apierrors.NewBadRequest(fmt.Sprintf("the name of the object (%s) does not match the name on the URL (%s)", inBody, inURL))
+}
+
 // keepMeta restores the metadata fields that clients cannot change or may omit.
 func keepMeta(m, old *metav1.ObjectMeta) {
 	m.Name, m.Namespace = old.Name, old.Namespace
 	m.ResourceVersion, m.UID = old.ResourceVersion, old.UID
 	m.CreationTimestamp = old.CreationTimestamp
 	m.Generation = old.Generation
-	m.SelfLink, m.ManagedFields = "", nil
+	m.SelfLink = ""
 	if old.DeletionTimestamp != nil {
 		m.DeletionTimestamp = old.DeletionTimestamp
 	}
@@ -174,8 +185,12 @@ func (e *Entry) outcomeOf(obj, old api.Object, req *attributes) Outcome {
 }
 
 // unchanged compares the encoded objects. Status updates, which are the most frequent, cannot change the spec, so it is
-// not compared.
+// not compared. Neither are the times in managedFields.
 func unchanged(subresource string, obj, old api.Object) bool {
+	if entries := old.GetManagedFields(); len(entries) > 0 && ownership.EqualExceptTimes(obj.GetManagedFields(), entries) {
+		obj = api.ShallowCopy(obj)
+		obj.SetManagedFields(entries)
+	}
 	if subresource == "status" {
 		switch o := obj.(type) {
 		case *corev1.Pod:

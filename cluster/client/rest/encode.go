@@ -66,8 +66,8 @@ func statusOf(err error) *metav1.Status {
 }
 
 // codeOf returns the HTTP status of a successful response.
-func codeOf(r *api.Request) int {
-	if r.Verb == api.VerbCreate {
+func codeOf(r *api.Request, response *api.Response) int {
+	if r.Verb == api.VerbCreate || response.Created {
 		return http.StatusCreated
 	}
 	return http.StatusOK

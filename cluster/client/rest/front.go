@@ -18,6 +18,8 @@ type Front struct {
 	// Only discovery reads them.
 	Gates   map[string]bool
 	Metrics bool
+	// ManagedFields gives managedFields to all objects that clients create, even if they name no field manager.
+	ManagedFields bool
 
 	process      *host.Process
 	conn         *network.Conn
@@ -100,6 +102,9 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (*Call, *Repl
 		}
 	}
 	request.User = user
+	if f.ManagedFields && request.FieldManager == "" && (request.Object != nil || request.Patch != nil) {
+		request.FieldManager = api.DefaultFieldManager(request.UserAgent)
+	}
 	return &Call{request, shown, warnings}, nil
 }
 
@@ -135,7 +140,7 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 func (c *Call) reply(r *api.Response) *Reply {
 	h := header(append(c.warnings, r.Warnings...), nil)
 	h.Set("Content-Type", string(c.form.media))
-	return &Reply{codeOf(c.request), h, c.form.encode(c.form.response(c.request, r))}
+	return &Reply{codeOf(c.request, r), h, c.form.encode(c.form.response(c.request, r))}
 }
 
 // refusal is the reply to a request that no API server needs to see. The error must be a Status.

@@ -3,7 +3,6 @@ package rest
 import (
 	"encoding/json"
 	"fmt"
-	"mime"
 	"net/http"
 	"net/url"
 	"slices"
@@ -16,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -164,13 +162,12 @@ func readOptions(r *api.Request, query url.Values) error {
 func readBody(r *api.Request, from *http.Request, query url.Values, body []byte) (warnings []string, err error) {
 	switch r.Verb {
 	case api.VerbCreate, api.VerbUpdate:
+		if err := readFieldManager(r, query); err != nil {
+			return nil, err
+		}
 		return readObject(r, query.Get("fieldValidation"), body)
 	case api.VerbPatch:
-		kind, _, err := mime.ParseMediaType(from.Header.Get("Content-Type"))
-		if err != nil {
-			return nil, apierrors.NewBadRequest(err.Error())
-		}
-		r.Patch = &api.PatchBody{Type: types.PatchType(kind), Data: body}
+		return nil, readPatch(r, from.Header.Get("Content-Type"), query, body)
 	case api.VerbDelete, api.VerbDeleteCollection:
 		return nil, readDeleteOptions(r, query, body)
 	}

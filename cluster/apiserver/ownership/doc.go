@@ -1,0 +1,24 @@
+// Package ownership implements server-side apply and keeps metadata.managedFields, which records the fields that each
+// client manages. The merging is done by apimachinery's managedfields. This package supplies the schemas and makes the
+// results deterministic.
+//
+//	m := ownership.New(ownership.Kind{GroupVersionKind: kind, Type: ownership.BuiltIn(obj), ...})
+//	merged, entries, err := m.Apply(live, patch, writer, force) // server-side apply
+//	entries := m.Update(live, obj, writer)                      // any other write
+//
+// # Schemas
+//
+// How a list is merged is declared in comments of upstream's source, so reflection cannot find it. client-go has the
+// schemas, but only behind 129 more packages. builtin.yaml therefore holds those of the served kinds. It is generated and
+// checked by cluster/oracle/schemas, and parsed on first use. The schemas of custom resources come from their definitions.
+//
+// # Determinism
+//
+// The library stamps entries with the host's clock and orders them by it (times.go), and its errors depend on the order
+// of maps (sorted.go).
+//
+// # Not modelled
+//
+// A field is assumed to have the same path in all versions of a resource. That is true for custom resources without a
+// conversion webhook. It is not for Events: a manager of message in v1 does not conflict with one of note in events.k8s.io/v1.
+package ownership

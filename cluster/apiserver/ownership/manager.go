@@ -1,0 +1,100 @@
+package ownership
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// Entries is the value of metadata.managedFields.
+type Entries = []metav1.ManagedFieldsEntry
+
+// Kind describes the objects that are written to a resource or subresource.
+type Kind struct {
+	schema.GroupVersionKind
+	Subresource string
+	Type        typed.ParseableType
+	// Empty is an object without any field set.
+	Empty api.Object
+	// APIVersions are all versions of the resource. Entries of other versions are dropped.
+	APIVersions []string
+	// Writable selects the fields that such a write can change; nil selects all.
+	Writable fieldpath.Filter
+}
+
+// Writer says who writes, and when.
+type Writer struct {
+	Name string
+	Now  time.Time
+}
+
+// Manager computes managedFields for writes of one Kind. It never modifies the objects that it is given.
+type Manager struct {
+	converter converter
+	fields    *managedfields.FieldManager
+}
+
+// New returns the manager of a kind. It is cheap enough to be called for each write.
+func New(k Kind) Manager {
+	filters := map[fieldpath.APIVersion]fieldpath.Filter{}
+	for _, version := range k.APIVersions {
+		filters[fieldpath.APIVersion(version)] = k.Writable
+	}
+	c := converter{&k}
+	fields, err := managedfields.NewDefaultCRDFieldManager(c, c, c, c, k.GroupVersionKind, k.GroupVersion(), k.Subresource, filters)
+	if err != nil {
+		panic(fmt.Sprintf("ownership: %s: %v", k.Kind, err))
+	}
+	return Manager{c, fields}
+}
+
+// Update returns the entries after obj has replaced live, which is nil for a new object. The writer takes over the fields that it changes.
+func (m Manager) Update(live, obj api.Object, w Writer) Entries {
+	before, after := m.converter.document(live), m.converter.document(obj)
+	unchanged := before.entries
+	times := hideTimes(before, after)
+	result, err := m.fields.Update(before, after, w.Name)
+	if err != nil {
+		return unchanged // The object does not match its schema, which is for validation to report.
+	}
+	return times.restore(result.(*document).entries, w.Now)
+}
+
+// Apply merges patch into live, which is nil for a new object. It returns the merged object, without defaults, and its entries.
+// Unless force is set, changing a field of another manager is a conflict. Errors are of type *apierrors.StatusError.
+func (m Manager) Apply(live api.Object, patch map[string]any, w Writer, force bool) (map[string]any, Entries, error) {
+	before := m.converter.document(live)
+	times := hideTimes(before)
+	result, err := m.fields.Apply(before, &unstructured.Unstructured{Object: patch}, w.Name, force)
+	if err != nil {
+		return nil, nil, statusOf(err)
+	}
+	merged := result.(*document)
+	return merged.Object, times.restore(merged.entries, w.Now), nil
+}
+
+// statusOf returns the API error, with conflicts in a fixed order. Upstream answers a patch that does not match the schema with
+// status 500 and no reason.
+func statusOf(err error) error {
+	var status *apierrors.StatusError
+	if !errors.As(err, &status) {
+		return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: http.StatusInternalServerError, Message: err.Error()}}
+	}
+	if details := status.ErrStatus.Details; details != nil {
+		slices.SortStableFunc(details.Causes, func(a, b metav1.StatusCause) int { return cmp.Compare(a.Message, b.Message) })
+	}
+	return status
+}

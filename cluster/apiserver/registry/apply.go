@@ -1,0 +1,74 @@
+package registry
+
+import (
+	"encoding/json"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// CreateByApply handles a server-side apply to an object that does not exist.
+func (e *Entry) CreateByApply(ctx *Context, namespace, name string, body *api.PatchBody) (Outcome, error) {
+	obj, err := e.apply(ctx, "", nil, body)
+	if err != nil {
+		return Outcome{}, err
+	}
+	m := api.Meta(obj)
+	switch {
+	case m.UID != "":
+		return Outcome{}, conflict(e.Resource, name, fmt.Errorf("uid mismatch: the provided object specified uid %s, and no existing object was found", m.UID))
+	case m.Name != name:
+		return Outcome{}, errOtherName(m.Name, name)
+	}
+	m.ResourceVersion = ""
+	return e.create(ctx, namespace, obj, keepManagers)
+}
+
+// apply merges the body of a server-side apply into live, which may be nil. The result has its managedFields.
+func (e *Entry) apply(ctx *Context, subresource string, live api.Object, body *api.PatchBody) (api.Object, error) {
+	patch, err := decodeApplied(ctx, body.Data)
+	if err != nil {
+		return nil, err
+	}
+	merged, entries, err := e.fieldManager(subresource).Apply(live, patch, ctx.writer(), body.Force)
+	if err != nil {
+		return nil, err
+	}
+	data, err := json.Marshal(merged)
+	if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	if live == nil {
+		live = e.Resource.New()
+	}
+	obj, err := e.decodePatched(ctx, data, live)
+	if err != nil {
+		return nil, err
+	}
+	obj.SetManagedFields(entries)
+	return obj, nil
+}
+
+// decodeApplied reads YAML or JSON. Field validation concerns only repeated keys: unknown fields are always errors.
+func decodeApplied(ctx *Context, data []byte) (map[string]any, error) {
+	patch := map[string]any{}
+	strict := yaml.UnmarshalStrict(data, &patch)
+	if strict == nil {
+		return patch, nil
+	}
+	if err := yaml.Unmarshal(data, &patch); err != nil {
+		return nil, apierrors.NewBadRequest("error decoding YAML: " + err.Error())
+	}
+	switch ctx.FieldValidation {
+	case metav1.FieldValidationIgnore:
+	case metav1.FieldValidationWarn:
+		ctx.Warnings = append(ctx.Warnings, strict.Error())
+	default:
+		return nil, apierrors.NewBadRequest("error strict decoding YAML: " + strict.Error())
+	}
+	return patch, nil
+}

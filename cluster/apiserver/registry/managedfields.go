@@ -1,0 +1,137 @@
+package registry
+
+import (
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
+)
+
+// managers says where the managedFields of a write come from.
+type managers bool
+
+const (
+	updateManagers managers = false // The writer takes over the fields that it changes.
+	keepManagers   managers = true  // The object already has its final managedFields.
+)
+
+func (c *Context) writer() ownership.Writer {
+	if c.FieldManager == "" {
+		return ownership.Writer{Name: api.DefaultFieldManager(c.UserAgent), Now: c.Now}
+	}
+	return ownership.Writer{Name: c.FieldManager, Now: c.Now}
+}
+
+// managedFields returns the entries with which obj replaces old, which is nil on create. See the package comment for
+// which objects have any.
+func (e *Entry) managedFields(ctx *Context, subresource string, obj, old api.Object, how managers) ownership.Entries {
+	if how == keepManagers {
+		return obj.GetManagedFields()
+	}
+	tracked := old != nil && len(old.GetManagedFields()) > 0
+	begins := ctx.FieldManager != "" && (old == nil || len(obj.GetManagedFields()) > 0)
+	if !tracked && !begins {
+		return nil
+	}
+	return e.fieldManager(subresource).Update(old, obj, ctx.writer())
+}
+
+func (e *Entry) fieldManager(subresource string) ownership.Manager {
+	k := ownership.Kind{Subresource: subresource}
+	if subresource == "scale" {
+		k.GroupVersionKind, k.Empty, k.APIVersions = scaleKind, &autoscalingv1.Scale{}, []string{scaleKind.GroupVersion().String()}
+		k.Type = ownership.BuiltIn(k.Empty)
+		return ownership.New(k)
+	}
+	k.GroupVersionKind, k.Empty, k.APIVersions = e.Resource.GroupVersionKind(), e.Resource.New(), e.apiVersions()
+	k.Writable = e.writable(subresource)
+	if e.custom != nil {
+		k.Type = e.custom.mergeType()
+	} else {
+		k.Type = ownership.BuiltIn(k.Empty)
+	}
+	return ownership.New(k)
+}
+
+// apiVersions returns all versions in which the objects can have been written.
+func (e *Entry) apiVersions() (versions []string) {
+	switch {
+	case e.Storage == api.Events:
+		return []string{api.Events.APIVersion(), api.EventsV1.APIVersion()}
+	case e.custom == nil:
+		return []string{e.Resource.APIVersion()}
+	}
+	for _, v := range e.custom.definition.Spec.Versions {
+		versions = append(versions, e.Resource.Group+"/"+v.Name)
+	}
+	return versions
+}
+
+// writable selects the fields that a writer to a subresource can come to own (GetResetFields of upstream's strategies).
+func (e *Entry) writable(subresource string) fieldpath.Filter {
+	switch subresource {
+	case "status":
+		return e.writableByStatus()
+	case "approval":
+		return except(".spec", ".status.certificate")
+	case "ephemeralcontainers":
+		return fieldpath.NewIncludeMatcherFilter(fieldpath.MakePrefixMatcherOrDie("spec", "ephemeralContainers"))
+	case "resize":
+		matchers := []*fieldpath.SetMatcher{fieldpath.MakePrefixMatcherOrDie("spec", "resources")}
+		for _, list := range []string{"containers", "initContainers"} {
+			for _, field := range []string{"resources", "resizePolicy"} {
+				matchers = append(matchers, fieldpath.MakePrefixMatcherOrDie("spec", list, fieldpath.MatchAnyPathElement(), field))
+			}
+		}
+		return fieldpath.NewIncludeMatcherFilter(matchers...)
+	}
+	if e.Status {
+		return except(".status")
+	}
+	return nil
+}
+
+func (e *Entry) writableByStatus() fieldpath.Filter {
+	switch r := e.Resource; {
+	case r.Custom, r == api.ResourceClaims, r == api.VolumeAttachments, r == api.PodGroups:
+		return except(".spec", ".metadata")
+	case r == api.Deployments:
+		return except(".spec", ".metadata.labels")
+	case r == api.Pods:
+		return except(".spec", ".metadata.deletionTimestamp", ".metadata.ownerReferences")
+	case r == api.CertificateSigningRequests:
+		return except(".spec", ".status.conditions")
+	}
+	return except(".spec")
+}
+
+func except(paths ...string) fieldpath.Filter {
+	set := fieldpath.NewSet()
+	for _, path := range paths {
+		set.Insert(fieldPath(path))
+	}
+	return fieldpath.NewExcludeSetFilter(set)
+}
+
+func fieldPath(jsonPath string) (path fieldpath.Path) {
+	for _, name := range api.FieldPath(jsonPath) {
+		path = append(path, fieldpath.PathElement{FieldName: &name})
+	}
+	return path
+}
+
+// replicasOf relates the managedFields of a stored object to those of its Scale.
+func (e *Entry) replicasOf(obj api.Object) ownership.Replicas {
+	paths := map[string]fieldpath.Path{e.Resource.APIVersion(): fieldPath(".spec.replicas")}
+	if e.custom != nil {
+		for _, v := range e.custom.definition.Spec.Versions {
+			var path fieldpath.Path
+			if v.Subresources != nil && v.Subresources.Scale != nil {
+				path = fieldPath(v.Subresources.Scale.SpecReplicasPath)
+			}
+			paths[e.Resource.Group+"/"+v.Name] = path
+		}
+	}
+	return ownership.ReplicasOf(obj, e.Resource.GroupVersion(), paths)
+}
