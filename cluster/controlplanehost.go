@@ -53,6 +53,7 @@ func (h *controlPlaneHost) startAPIServer() network.Address {
 			Network: c.network, Address: at, Etcd: h.etcdEndpoints(), AdvertiseIP: h.ip(), Gates: c.topology.Gates,
 			Metrics: registry, Audit: c.topology.Audit, Detector: c.detector, WatchChecker: c.store.watchChecker, Settings: c.topology.APIServer,
 			MetricsAPI: metricsAddress,
+			OnResponse: c.topology.OnResponse,
 			OnChange:   func(_ *apiserver.Server, r *api.Resource, key string) { view.changed(r, key) },
 		})
 	})
@@ -73,7 +74,7 @@ func (h *controlPlaneHost) startScheduler() {
 		c.startBackground(p)
 		config := scheduler.Config{
 			Network: c.network, Server: apiAddress, Host: name, Identity: identity(p), Metrics: c.metrics.With("instance", name),
-			Explain: c.topology.Explain, Explained: c.topology.Explained, Stopwatch: c.topology.Stopwatch,
+			Explain: c.topology.Explain, Explained: c.topology.Explained, Stopwatch: c.topology.Stopwatch, OnAttempt: c.topology.OnSchedulingAttempt,
 		}
 		if c.topology.Scheduler != nil {
 			c.topology.Scheduler.Apply(&config)

@@ -39,6 +39,10 @@ type Topology struct {
 	Extenders []extender.Config
 	// Stopwatch, where it is not nil, measures what decisions take of the host on which the simulation runs.
 	Stopwatch *scheduler.Stopwatch
+	// OnSchedulingAttempt is called when a pod leaves a scheduler's queue, and OnResponse with the HTTP status of each
+	// response of an API server. Both may be nil, and must only observe.
+	OnSchedulingAttempt func(podUID string)
+	OnResponse          func(code int)
 	// Explain selects the pods whose scheduling is explained. Explained is called for each attempt to schedule one.
 	Explain   func(namespace, name string) bool
 	Explained func(scheduler.Explanation)

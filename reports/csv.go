@@ -16,9 +16,11 @@ func WriteCSV(w io.Writer, runs []*Report) error {
 	for _, r := range runs {
 		c.run = r
 		c.steps()
-		c.judgements()
+		c.verdicts()
 		c.measurements()
 		c.history()
+		c.stepTotals()
+		c.storeLoad()
 	}
 	c.out.Flush()
 	return c.out.Error()
@@ -53,8 +55,8 @@ func (c *csvWriter) steps() {
 	}
 }
 
-// judgements are 1 for what held, 0 for what did not, and -1 for what was not decided.
-func (c *csvWriter) judgements() {
+// verdicts are 1 for what held, 0 for what did not, and -1 for what was not decided.
+func (c *csvWriter) verdicts() {
 	held := func(v Verdict) float64 { return map[Verdict]float64{Held: 1, NotSeen: -1}[v] }
 	c.row("run", "held", "", nil, held(c.run.Verdict()), "")
 	for i := range c.run.Expectations {
@@ -80,6 +82,8 @@ func (c *csvWriter) measurements() {
 	}
 	for _, s := range c.run.Starts {
 		c.row("starts", s.Name, "mean", nil, s.Mean, "ms")
+		c.row("starts", s.Name, "count", nil, float64(s.Pods), "")
+		c.row("starts", s.Name, "p50", nil, s.P50, "ms")
 		c.row("starts", s.Name, "p99", nil, s.P99, "ms")
 	}
 	for _, q := range c.run.Requests {
@@ -115,5 +119,37 @@ func (c *csvWriter) history() {
 				c.row("history", l.Name, "high", &at, float64(l.High[j]), "")
 			}
 		}
+	}
+}
+
+func (c *csvWriter) stepTotals() {
+	totals := c.run.StepTotals
+	if totals == nil {
+		return
+	}
+	for _, t := range totals.Totals {
+		for i, step := range totals.Steps {
+			count, nanos := t.At(i)
+			if count != 0 {
+				c.row("step totals", t.Name, "step="+step+",count", nil, float64(count), "")
+			}
+			if nanos != 0 {
+				c.row("step totals", t.Name, "step="+step+",sum", nil, float64(nanos)/1e9, "s")
+			}
+		}
+	}
+}
+
+func (c *csvWriter) storeLoad() {
+	if c.run.StoreLoad == nil {
+		return
+	}
+	for _, w := range c.run.StoreLoad.Windows {
+		c.row("store load", "answered", "", &w.At, float64(w.Answered), "")
+		c.row("store load", "failed", "", &w.At, float64(w.Failed), "")
+		c.row("store load", "write", "p50", &w.At, w.WriteP50, "ms")
+		c.row("store load", "write", "p99", &w.At, w.WriteP99, "ms")
+		c.row("store load", "read", "p50", &w.At, w.ReadP50, "ms")
+		c.row("store load", "read", "p99", &w.At, w.ReadP99, "ms")
 	}
 }

@@ -10,8 +10,10 @@ func TestCSVHasARowForEachValue(t *testing.T) {
 	began, ended := 1.0, 3.5
 	r := &Report{
 		Scenario: Scenario{Name: `a "shop", once`}, Seed: 7, Timeline: []Step{{ID: "up", Verdict: Held, Started: &began, Ended: &ended}},
-		Latencies: []Latency{{Name: "pod_startup", Count: 3, P99: 12}},
-		History:   &History{Width: 2, Lines: []Line{{Name: LinePending, Low: Numbers{0, 1}, High: Numbers{0, 4}}}},
+		Latencies:  []Latency{{Name: "pod_startup", Count: 3, P99: 12}},
+		StoreLoad:  &StoreLoad{Windows: []StoreWindow{{At: 10, WriteP99: 8}}},
+		StepTotals: &StepTotals{Steps: []string{"up"}, Totals: []Total{{Name: "cpu", Count: Numbers{1}, Nanos: Numbers{2e9}}}},
+		History:    &History{Width: 2, Lines: []Line{{Name: LinePending, Low: Numbers{0, 1}, High: Numbers{0, 4}}}},
 	}
 	var b strings.Builder
 	if err := WriteCSV(&b, []*Report{r}); err != nil {
@@ -29,6 +31,7 @@ func TestCSVHasARowForEachValue(t *testing.T) {
 	for _, want := range []string{
 		`a "shop", once|7|steps|up|duration|1|2.5|s`, `a "shop", once|7|run|held|||1|`, `a "shop", once|7|latencies|pod_startup|p99||12|ms`,
 		`a "shop", once|7|history|pods pending|low|2|1|`, `a "shop", once|7|history|pods pending|high|2|4|`,
+		`a "shop", once|7|store load|write|p99|10|8|ms`, `a "shop", once|7|step totals|cpu|step=up,sum||2|s`,
 	} {
 		if !strings.Contains(text, "\n"+want+"\n") {
 			t.Errorf("there is no row %s in %s", want, text)

@@ -17,15 +17,14 @@ const (
 	LineErrors    = "API errors"
 )
 
-// History is how some numbers changed over time. It begins before the steps, with the cluster.
+// History contains the time series of a run, from the cluster's boot on.
 type History struct {
 	From  float64 `json:"fromSeconds"`
 	Width float64 `json:"intervalSeconds"`
 	Lines []Line  `json:"lines"`
 }
 
-// Line has the least and the greatest value of a number in each interval. Requests and errors are those within an interval, and both
-// values are the same.
+// Line is a time series with the minimum and maximum of each interval. For requests and errors, both are the count in the interval.
 type Line struct {
 	Name string  `json:"name"`
 	Low  Numbers `json:"low"`
@@ -45,7 +44,7 @@ func (h *History) Line(name string) *Line {
 	return nil
 }
 
-// Numbers are written as text in which 3*5 stands for 5 5 5: most numbers stay the same for long.
+// Numbers is run-length encoded in JSON: "3*5" means 5 5 5.
 type Numbers []int64
 
 // MarshalJSON implements json.Marshaler.
@@ -66,8 +65,8 @@ func (n Numbers) MarshalJSON() ([]byte, error) {
 	return json.Marshal(strings.Join(words, " "))
 }
 
-// mostNumbers is how many numbers a text may stand for.
-const mostNumbers = 1 << 20
+// maxNumbers limits the length of decoded Numbers.
+const maxNumbers = 1 << 20
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (n *Numbers) UnmarshalJSON(data []byte) error {
@@ -89,7 +88,7 @@ func (n *Numbers) UnmarshalJSON(data []byte) error {
 		if err != nil {
 			return err
 		}
-		if times < 1 || len(*n)+times > mostNumbers {
+		if times < 1 || len(*n)+times > maxNumbers {
 			return fmt.Errorf("%q stands for too many numbers", text)
 		}
 		for range times {

@@ -57,12 +57,14 @@ type Report struct {
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// History is nil where only a store ran.
 	History *History `json:"history,omitempty"`
-	// Starts are the stages of a pod's start: until it is bound, its images are there, its containers run, and it is ready.
+	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.
 	Starts []Stage `json:"starts,omitempty"`
-	// Events are those of the end of the run, those of a kind together, the warnings first.
+	// Events summarises the Events that exist at the end of the run, warnings first.
 	Events []Event `json:"events,omitempty"`
-	// Objects are those that steps and findings are about, as they were then.
+	// Objects are snapshots of the objects that steps and findings refer to.
 	Objects []Object `json:"objects,omitempty"`
+	// Unready describes the objects that were not in their desired state when an expectation failed, by its ID.
+	Unready map[string][]string `json:"unready,omitempty"`
 	// Trials say how each expectation went over time.
 	Trials []Trial `json:"trials,omitempty"`
 	// Causes led to the first failed expectation, the oldest first. Finding them takes another run, so that only pages have them.
@@ -81,6 +83,8 @@ type Scenario struct {
 	Name string `json:"name"`
 	File string `json:"file,omitempty"`
 	Hash string `json:"hash"`
+	// Inputs is a hash of the scenario, the files that it reads and the flags that change it. Older reports lack it.
+	Inputs string `json:"inputs,omitempty"`
 }
 
 // Cluster describes the simulated cluster.
@@ -200,17 +204,17 @@ type Object struct {
 	Look        string `json:"look"`
 }
 
-// Trial is how an expectation went while it counted.
+// Trial is the history of an expectation's condition.
 type Trial struct {
 	// ID is that of the expectation.
 	ID    string `json:"id"`
 	Spans []Span `json:"spans"`
-	// Broken is the revision of the store since which it has not been as expected, and BrokenAt its time. It is 0 if no change of an object did that.
+	// Broken is the store revision that violated the expectation, and BrokenAt its time. It is 0 if no write caused the failure.
 	Broken   int64   `json:"brokenByRevision,omitempty"`
 	BrokenAt float64 `json:"brokenAtSeconds,omitempty"`
 }
 
-// Span is a time in which the condition of an expectation was as expected, or was not.
+// Span is an interval during which an expectation's condition did not change.
 type Span struct {
 	From float64 `json:"from"`
 	To   float64 `json:"to"`

@@ -2,9 +2,9 @@ package reports
 
 import "strings"
 
-// StepTotals says how much of some totals belongs to each step. A comparison finds there since which step two runs differ.
+// StepTotals breaks totals down by step, so that a comparison can name the step in which a regression began.
 type StepTotals struct {
-	// Steps are the steps that began, in that order, without those that only wait. What belongs to a step ends when the next one begins.
+	// Steps lists the steps in the order in which they began, except waits. A step's share ends when the next one begins.
 	Steps  []string `json:"steps"`
 	Totals []Total  `json:"totals"`
 }

@@ -37,7 +37,7 @@ func (c Chaos) prepare(p *plan, s *plannedStep) (operation, error) {
 	if c.Kind != "" || c.APIVersion != "" || c.Spec.Node != nil {
 		return nil, p.problem(c.Line, s.Field+".chaos.file", errors.New("the file has the whole fault: remove the other fields"))
 	}
-	data, err := read(p.scenario, c.File)
+	data, err := p.read(c.File)
 	if err != nil {
 		return nil, p.problem(c.Line, s.Field+".chaos.file", err)
 	}

@@ -46,6 +46,8 @@ type plan struct {
 	given             given
 	// managedFields says that some command depends on managedFields, so that all commands must name their field manager.
 	managedFields bool
+	// fileHashes has a hash of each file that was read.
+	fileHashes []uint64
 }
 
 // plannedStep is a step that is ready to run.

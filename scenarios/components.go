@@ -30,7 +30,7 @@ func (p *plan) components(t *cluster.Topology) error {
 	c := &p.scenario.Spec.Cluster
 	var file settings.Arguments
 	if c.ClusterConfiguration != "" {
-		data, err := read(p.scenario, c.ClusterConfiguration)
+		data, err := p.read(c.ClusterConfiguration)
 		if err != nil {
 			return err
 		}
@@ -114,7 +114,7 @@ func (p *plan) controlPlaneKubelets(c *format.ControlPlane) (*kubelet.Settings, 
 
 // configure applies a configuration of that kind to a program on the nodes of a pool.
 func (p *plan) configure(s componentsettings.Component, program, pool, kind string, c *format.Configuration) error {
-	all, err := settings.Configuration(kind, c, func(path string) ([]byte, error) { return read(p.scenario, path) })
+	all, err := settings.Configuration(kind, c, p.read)
 	if err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func (e Etcd) backup(p *plan) (*cluster.Backup, error) {
 			return nil, nil
 		}
 	}
-	data, err := read(p.scenario, e.Restore)
+	data, err := p.read(e.Restore)
 	if err != nil {
 		return nil, err
 	}

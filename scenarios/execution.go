@@ -157,7 +157,7 @@ func (e *Execution) Kubectl(ctx context.Context, line string) (output string, er
 	if e.store != nil {
 		return "", errors.New("this scenario runs the store alone: there is no API server to ask")
 	}
-	c, err := kubectl.Parse(line, kubectl.Files{Read: func(path string) ([]byte, error) { return read(e.plan.scenario, path) }})
+	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.read})
 	if err != nil {
 		return "", err
 	}

@@ -13,23 +13,25 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
 // Limits keep reports short.
 const (
-	// mostStepObjects is how many objects of steps a report has, and mostObjects how many of findings.
-	mostStepObjects = 24
-	mostObjects     = 6
-	// mostLines is how many lines of an object are kept, and mostRows how many objects of a list.
-	mostLines = 250
-	mostRows  = 10
+	// maxStepObjects is how many objects of steps a report has, and maxObjects how many of findings.
+	maxStepObjects = 24
+	maxObjects     = 6
+	// maxLines is how many lines of an object are kept, and maxRows how many objects of a list.
+	maxLines = 250
+	maxRows  = 10
 )
 
 // exhibits are the objects that steps and findings are about, as they were then.
 type exhibits struct {
 	ofSteps, ofFindings []reports.Object
+	unready             map[string][]string // see reports.Report.Unready
 }
 
 // namedObject is an object that a text names.
@@ -80,7 +82,7 @@ func (r *run) objectNamed(resource *api.Resource, name string) api.Object {
 
 // showStep keeps what a step was about, as kubectl get prints it.
 func (r *run) showStep(s *step) {
-	if r.store != nil || len(r.exhibits.ofSteps) >= mostStepObjects {
+	if r.store != nil || len(r.exhibits.ofSteps) >= maxStepObjects {
 		return
 	}
 	objects := r.objectsIn(s.output)
@@ -91,7 +93,7 @@ func (r *run) showStep(s *step) {
 			}
 		}
 	}
-	for _, o := range objects[:min(len(objects), mostStepObjects-len(r.exhibits.ofSteps))] {
+	for _, o := range objects[:min(len(objects), maxStepObjects-len(r.exhibits.ofSteps))] {
 		r.exhibits.ofSteps = append(r.exhibits.ofSteps, reports.Object{
 			Name: o.String(), Step: s.ID, Text: r.table(o.resource, []api.Object{o.object}), Look: r.look(o, s.ID),
 		})
@@ -100,8 +102,9 @@ func (r *run) showStep(s *step) {
 
 // showFailure keeps what the expression of a failed expectation has read.
 func (r *run) showFailure(expectation string, reads []expressions.Lookup) {
+	r.recordUnready(expectation)
 	for _, call := range reads {
-		if len(r.exhibits.ofFindings) == mostObjects {
+		if len(r.exhibits.ofFindings) == maxObjects {
 			return
 		}
 		row := reports.Object{Name: call.String(), Expectation: expectation}
@@ -123,8 +126,8 @@ func (r *run) showFailure(expectation string, reads []expressions.Lookup) {
 		if len(objects) == 0 {
 			continue
 		}
-		row.Text = r.table(call.Resource, objects[:min(len(objects), mostRows)])
-		if more := len(objects) - mostRows; more > 0 {
+		row.Text = r.table(call.Resource, objects[:min(len(objects), maxRows)])
+		if more := len(objects) - maxRows; more > 0 {
 			row.Text += fmt.Sprintf("... and %d more\n", more)
 		}
 		words := []string{"get", call.Resource.Name}
@@ -133,6 +136,21 @@ func (r *run) showFailure(expectation string, reads []expressions.Lookup) {
 		}
 		row.Look = r.lookCommand(words, call.Resource, call.Namespace, expectation)
 		r.exhibits.ofFindings = append(r.exhibits.ofFindings, row)
+	}
+}
+
+// recordUnready records which objects are not in their desired state when an expectation fails. They may recover before
+// the run ends, and then no finding mentions them.
+func (r *run) recordUnready(expectation string) {
+	if r.store != nil || len(r.exhibits.unready) == maxObjects {
+		return
+	}
+	if r.exhibits.unready == nil {
+		r.exhibits.unready = map[string][]string{}
+	}
+	findings := r.settling.Diagnose(convergence.NewTolerated(r.cluster.Store(), nil), false)
+	for _, f := range findings[:min(len(findings), maxObjects)] {
+		r.exhibits.unready[expectation] = append(r.exhibits.unready[expectation], f.String())
 	}
 }
 
@@ -145,7 +163,7 @@ func (r *run) showFindings(report *reports.Report) []reports.Object {
 		}
 		for _, o := range r.objectsIn(f.Object) {
 			name := o.String()
-			if len(all) < mostObjects && !slices.ContainsFunc(all, func(o reports.Object) bool { return o.Name == name && o.Expectation == "" }) {
+			if len(all) < maxObjects && !slices.ContainsFunc(all, func(o reports.Object) bool { return o.Name == name && o.Expectation == "" }) {
 				all = append(all, reports.Object{Name: name, Text: asYAML(o.object), Look: r.look(o, "end") + " -o yaml"})
 			}
 		}
@@ -167,7 +185,7 @@ func asYAML(o api.Object) string {
 		text = []byte("status:" + status + before + "\n")
 	}
 	lines := strings.SplitAfter(string(text), "\n")
-	return strings.Join(lines[:min(len(lines), mostLines)], "")
+	return strings.Join(lines[:min(len(lines), maxLines)], "")
 }
 
 func (r *run) table(resource *api.Resource, objects []api.Object) string {

@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,5 +39,36 @@ func TestReportsShowObjectsOfTheirTime(t *testing.T) {
 	}
 	if at := r.Expectations[0].At; r.Expectations[0].Verdict != reports.Failed || r.Trials[0].Spans[1].From != *at || r.Trials[0].BrokenAt != *at {
 		t.Errorf("it failed at %v, and went like %+v", *at, r.Trials[0])
+	}
+}
+
+// A report says what was wrong at a missed deadline, also if it has recovered since.
+func TestReportsExplainMissedDeadlines(t *testing.T) {
+	r := run(t, small+`
+  steps:
+  - {name: cordon, kubectl: [cordon n-0, cordon n-1]}
+  - {name: up, kubectl: create deployment web --image=shop/web:v1}
+  - {name: uncordon, at: 20s, kubectl: uncordon n-0}
+  - {name: end, at: 1m, wait: "true"}
+  expect:
+  - {name: in time, eventually: "get('Deployment', 'default/web').status.availableReplicas == 1", after: up, within: 10s}
+`, scenarios.Options{})
+	if got := strings.Join(r.Unready["in time"], "\n"); !strings.Contains(got, "unschedulable") {
+		t.Errorf("unready at the deadline: %q", got)
+	}
+	if len(r.Starts) != 5 || r.Starts[0].Mean < 19000 || r.Starts[1].Mean > 1000 {
+		t.Errorf("want 20s in the queue and a short scheduling attempt, got %+v", r.Starts)
+	}
+}
+
+// The timeline has API errors when they happen, although no object changes then.
+func TestReportsShowErrorsDuringTheirFault(t *testing.T) {
+	h := run(t, small+`
+  steps:
+  - {name: slow, at: 1m, chaos: {kind: EtcdChaos, spec: {action: slow-fsync, mode: all, delay: 20s, duration: 30s}}}
+`, scenarios.Options{}).History
+	first := slices.IndexFunc(h.Line(reports.LineErrors).High[int(-h.From/h.Width)+1:], func(n int64) bool { return n > 0 })
+	if at := float64(first) * h.Width; at < 59 || at > 100 {
+		t.Errorf("the first error is at %.1fs, but the fault lasts from 60s to 90s", at)
 	}
 }

@@ -50,7 +50,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		stdin = nil
 	}
 	files := kubectl.Files{
-		Read:  func(path string) ([]byte, error) { return read(p.scenario, path) },
+		Read:  p.read,
 		Stdin: stdin, SkipUnknownKinds: p.scenario.SkipUnknownKinds, SkipKinds: p.scenario.Spec.AcceptInactive,
 		FromCluster: p.scenario.FromCluster, Resources: p.resources,
 		Skipped: func(file string, kind *api.ErrNotServed, _ map[string]any) {

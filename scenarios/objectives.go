@@ -21,15 +21,23 @@ type objective struct {
 	measure func(r *run, max time.Duration) (value, bound time.Duration, what string, found bool)
 }
 
+const (
+	apiCallObjective            = "api-call-latency"
+	podStartupObjective         = "pod-startup-latency"
+	networkProgrammingObjective = "network-programming-latency"
+)
+
+const networkProgrammingMetric = "kubeproxy_network_programming_duration_seconds"
+
 var objectives = []objective{
-	{"api-call-latency", (*run).apiCallLatency},
-	{"pod-startup-latency", func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.stages.Startup()
+	{apiCallObjective, (*run).apiCallLatency},
+	{podStartupObjective, func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
+		h := r.startup.SLI()
 		return h.Percentile(99), cmp.Or(max, 5*time.Second), "pods without volumes of their own, without pulls and init containers", h.Count() > 0
 	}},
 	// The bound is open in the definition. This is the one of ClusterLoader2 (CL2_NETWORK_PROGRAMMING_LATENCY_THRESHOLD).
-	{"network-programming-latency", func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.cluster.Metrics().Merged("kubeproxy_network_programming_duration_seconds")
+	{networkProgrammingObjective, func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
+		h := r.cluster.Metrics().Merged(networkProgrammingMetric)
 		return h.Percentile(99), cmp.Or(max, 30*time.Second), "changes of endpoints, until the rules of a node have them", h.Count() > 0
 	}},
 }
@@ -45,6 +53,9 @@ func objectiveNames() (names []string) {
 func checkObjective(m *format.Measure) error {
 	if m.Metric != "" || len(m.Labels) > 0 || m.Percentile != 0 || m.Fault != "" || m.Min.Set {
 		return fmt.Errorf("objective says what is measured: with it, only max is possible")
+	}
+	if m.Max.Set && m.Max.Value <= 0 {
+		return fmt.Errorf("max is %s: want a positive duration", m.Max.Text)
 	}
 	if !slices.Contains(objectiveNames(), m.Objective) {
 		return fmt.Errorf("%q is not an objective of Kubernetes: want one of %s", m.Objective, strings.Join(objectiveNames(), ", "))
@@ -79,11 +90,8 @@ func (r *run) objective(m *format.Measure) reports.Measure {
 // apiCallMetric has the latencies of requests, without their wait for priority and fairness.
 const apiCallMetric = "apiserver_request_sli_duration_seconds"
 
-// mutating are the verbs that change a single object.
-var mutating = []string{"POST", "PUT", "PATCH", "DELETE", "APPLY"}
-
-// apiCallLatency is the latency of calls by verb and resource, without that of watches. Calls that change or read one object have a
-// second; lists have 30.
+// apiCallLatency checks each verb and resource separately: 1s for a single object, 30s for lists. The objective does not
+// cover watches and the deletion of collections.
 func (r *run) apiCallLatency(max time.Duration) (worst, bound time.Duration, what string, found bool) {
 	labels := []string{"verb", "group", "resource", "subresource", "scope"}
 	var seen []string
@@ -93,8 +101,8 @@ func (r *run) apiCallLatency(max time.Duration) (worst, bound time.Duration, wha
 			pairs, values = append(pairs, label, s.Label(label)), append(values, s.Label(label))
 		}
 		verb, scope, key := s.Label("verb"), s.Label("scope"), strings.Join(values, " ")
-		single := slices.Contains(mutating, verb) || scope == "resource"
-		if verb == "WATCH" || verb == "CONNECT" || verb == "DELETECOLLECTION" || slices.Contains(seen, key) {
+		single := scope == "resource"
+		if verb == "WATCH" || verb == "DELETE" && !single || slices.Contains(seen, key) {
 			return
 		}
 		seen = append(seen, key)

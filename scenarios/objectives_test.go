@@ -40,6 +40,7 @@ func TestObjectivesOfKubernetes(t *testing.T) {
 func TestUnknownObjectives(t *testing.T) {
 	for measure, want := range map[string]string{
 		"{objective: latency}": `"latency" is not an objective of Kubernetes: want one of api-call-latency`, "{objective: api-call-latency, percentile: 50}": "only max is possible",
+		"{objective: api-call-latency, max: 0s}": "want a positive duration",
 	} {
 		s := decode(t, "  steps: [{name: a, kubectl: get nodes}]\n  measure: ["+measure+"]\n")
 		if err := scenarios.Check(s); err == nil || !strings.Contains(err.Error(), want) {

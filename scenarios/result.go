@@ -29,7 +29,7 @@ func (r *run) report() *reports.Report {
 	s := r.plan.scenario
 	report := &reports.Report{
 		Version:  reports.Version,
-		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s))},
+		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash())},
 		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.repeat(),
 		SimulatedSeconds: r.simulation.Now().Duration().Seconds(), Steps: r.simulation.Steps(),
 		Cluster:      r.clusterFigures(),
@@ -56,6 +56,7 @@ func (r *run) report() *reports.Report {
 	r.find(report)
 	if r.store == nil {
 		report.Events, report.Objects = r.events(), r.showFindings(report)
+		report.Unready = r.exhibits.unready
 	}
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(r.outcome(report))
@@ -272,22 +273,11 @@ var componentLatencies = []componentLatency{
 // starts are the stages of the pods' starts.
 func (r *run) starts() (rows []reports.Stage) {
 	for i, name := range measures.StageNames {
-		if h := r.stages.Of(i); h.Count() > 0 {
+		if h := r.startup.Stage(i); h.Count() > 0 {
 			rows = append(rows, reports.Stage{Name: name, Pods: h.Count(), Mean: ms(h.Sum() / h.Count()), P50: ms(h.Quantile(.5)), P99: ms(h.Quantile(.99))})
 		}
 	}
 	return rows
-}
-
-// answered counts the requests that API servers have answered, and those that failed for want of the server.
-func (r *run) answered() (all, failed int64) {
-	r.cluster.Metrics().EachOf("apiserver_request_total", func(s *metrics.Series) {
-		all += s.Counter.Value()
-		if code := s.Label("code"); code == "429" || strings.HasPrefix(code, "5") {
-			failed += s.Counter.Value()
-		}
-	})
-	return all, failed
 }
 
 // ms turns nanoseconds into milliseconds.

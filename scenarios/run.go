@@ -37,7 +37,6 @@ type run struct {
 	startup    *measures.Startup
 	missing    *measures.Missing
 	history    *measures.History
-	stages     *measures.Stages
 	stepTotals *stepTotals
 	inactive   *convergence.Inactive
 	// store is the work of a run on the store alone, nil in others.
@@ -92,6 +91,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	}
 	r.simulation = sim.New(config)
 	r.explain(&topology)
+	r.observeComponents(&topology)
 	if o.Topology != nil {
 		o.Topology(&topology)
 	}
@@ -130,11 +130,16 @@ func newRun(p *plan, o Options) (*run, error) {
 
 func hash(s *Scenario) uint64 { return sim.HashString(string(s.Source)) }
 
+// observeComponents subscribes to what reports need and the store's commits do not show.
+func (r *run) observeComponents(t *cluster.Topology) {
+	r.history, r.startup = measures.NewHistory(r.simulation.Now()), measures.NewStartup(r.simulation.Start())
+	t.OnResponse = func(code int) { r.history.Response(r.simulation.Now(), code) }
+	t.OnSchedulingAttempt = func(pod string) { r.startup.SchedulingAttempt(types.UID(pod), r.simulation.Now()) }
+}
+
 // observe subscribes everything that follows the state of the cluster to its changes.
 func (r *run) observe() error {
 	r.phases = measures.NewPhases()
-	r.history = measures.NewHistory(r.simulation.Now(), r.answered)
-	r.startup, r.stages = measures.NewStartup(r.simulation.Start()), measures.NewStages()
 	r.missing, r.stepTotals = measures.NewMissing(r.simulation), newStepTotals()
 	r.inactive = convergence.NewInactive(r.cluster.Store(), r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
@@ -171,7 +176,6 @@ func (r *run) commit(c cluster.Commit) {
 		return
 	}
 	r.startup.Commit(&c)
-	r.stages.Commit(&c)
 	r.missing.Commit(&c)
 	r.countRefusals(&c)
 	for _, l := range r.loads {

@@ -6,12 +6,12 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
-// stepTotals finds out how much of each total belongs to which step.
+// stepTotals attributes the growth of each total to the step during which it happened.
 type stepTotals struct {
 	steps  []string
 	totals []reports.Total
 	index  map[string]int
-	// now are the amounts of each total so far, and seen those that belong to a step already.
+	// now has the current value of each total, and seen the part that is already attributed.
 	now, seen []amount
 }
 
@@ -21,13 +21,13 @@ func newStepTotals() *stepTotals {
 	return &stepTotals{steps: []string{"boot"}, index: map[string]int{}}
 }
 
-// begin lets the step have what comes from now on.
+// begin attributes further growth to a new step.
 func (c *stepTotals) begin(r *run, step string) {
 	c.end(r)
 	c.steps = append(c.steps, step)
 }
 
-// end gives the last step what has come since it began.
+// end attributes the growth so far to the current step.
 func (c *stepTotals) end(r *run) {
 	clear(c.now)
 	r.eachTotal(c.add)
@@ -54,7 +54,7 @@ func (c *stepTotals) add(name string, count, nanos int64) {
 	c.now[i].nanos += nanos
 }
 
-// report ends the last step's part.
+// report ends the last step and returns the totals.
 func (c *stepTotals) report(r *run) *reports.StepTotals {
 	c.end(r)
 	return &reports.StepTotals{Steps: c.steps, Totals: c.totals}
@@ -71,9 +71,12 @@ func (r *run) eachTotal(visit func(name string, count, nanos int64)) {
 		distribution(name, r.startup.Of(name))
 	}
 	for i, name := range measures.StageNames {
-		distribution(reports.StageName(name), r.stages.Of(i))
+		distribution(reports.StageName(name), r.startup.Stage(i))
 	}
 	registry := r.cluster.Metrics()
+	distribution(podStartupObjective, r.startup.SLI())
+	registry.EachOf(apiCallMetric, func(s *metrics.Series) { distribution(apiCallObjective, s.Histogram) })
+	registry.EachOf(networkProgrammingMetric, func(s *metrics.Series) { distribution(networkProgrammingObjective, s.Histogram) })
 	for _, l := range componentLatencies {
 		registry.EachOf(l.name, func(s *metrics.Series) {
 			if l.label == "" || s.Label(l.label) == l.value {

@@ -236,7 +236,7 @@ func (p *plan) scheduler(given format.Scheduler) (*config.Configuration, error) 
 		if given.Policy != "fgd" {
 			return nil, errors.New("workload: only policy fgd keeps nodes fit for one")
 		}
-		data, err := read(p.scenario, given.Workload)
+		data, err := p.read(given.Workload)
 		if err != nil {
 			return nil, err
 		}
@@ -250,7 +250,7 @@ func (p *plan) scheduler(given format.Scheduler) (*config.Configuration, error) 
 	case given.Config != "" && given.Policy != "":
 		return nil, fmt.Errorf("config %s and policy %s: want one of both; the file can enable the policy's plugin", given.Config, given.Policy)
 	case given.Config != "":
-		data, err := read(p.scenario, given.Config)
+		data, err := p.read(given.Config)
 		if err != nil {
 			return nil, err
 		}
@@ -284,7 +284,7 @@ func (p *plan) stages(path string) (*stages.Set, error) {
 	if set := p.stageSets[path]; set != nil {
 		return set, nil
 	}
-	data, err := read(p.scenario, path)
+	data, err := p.read(path)
 	if err != nil {
 		return nil, err
 	}

@@ -29,6 +29,8 @@ type Config struct {
 	Metrics *metrics.Registry
 	// Audit is called for each completed write request. It may be nil.
 	Audit func(AuditRecord)
+	// OnResponse is called with the HTTP status of each request that apiserver_request_total counts. It may be nil.
+	OnResponse func(code int)
 	// OnChange is called after each change of an object in the server's cache, and with an empty key after the cache
 	// was filled by a list. Observers can then read the cache with Server.Get and Server.Each. It may be nil.
 	OnChange func(s *Server, r *api.Resource, key string)

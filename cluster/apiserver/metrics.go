@@ -21,6 +21,8 @@ type serverMetrics struct {
 	consistentReads, fallbacks *metrics.Counter
 	slowWatchers               *metrics.Counter
 	cacheStarts                *metrics.Counter
+
+	onResponse func(code int)
 }
 
 type durationKey struct {
@@ -47,9 +49,9 @@ type recentSeries struct {
 
 type rejectKey struct{ level, schema, reason string }
 
-func newServerMetrics(r *metrics.Registry) serverMetrics {
+func newServerMetrics(r *metrics.Registry, onResponse func(code int)) serverMetrics {
 	m := serverMetrics{
-		registry: r, durations: map[durationKey]durations{}, requests: map[requestKey]*metrics.Counter{},
+		registry: r, onResponse: onResponse, durations: map[durationKey]durations{}, requests: map[requestKey]*metrics.Counter{},
 		rejected:        map[rejectKey]*metrics.Counter{},
 		consistentReads: r.Counter("apiserver_watch_cache_consistent_read_total", "fallback", "false"),
 		fallbacks:       r.Counter("apiserver_watch_cache_consistent_read_total", "fallback", "true"),
@@ -104,7 +106,15 @@ func (m *serverMetrics) observe(r *api.Request, took, waited time.Duration, err 
 	}
 	s.durations.whole.Observe(took)
 	s.durations.sli.Observe(took - waited)
-	s.requests.Inc()
+	m.count(s.requests, k.code)
+}
+
+// count records a response in its series of apiserver_request_total.
+func (m *serverMetrics) count(series *metrics.Counter, code int) {
+	series.Inc()
+	if m.onResponse != nil {
+		m.onResponse(code)
+	}
 }
 
 // verbs is the number of verbs.

@@ -135,7 +135,7 @@ func start(p *host.Process, c Config, etcd backend) *Server {
 	if c.Metrics == nil {
 		s.config.Metrics = metrics.NewRegistry()
 	}
-	s.metrics = newServerMetrics(s.config.Metrics)
+	s.metrics = newServerMetrics(s.config.Metrics, s.config.OnResponse)
 	limits := fairness.Defaults()
 	limits.Seats = c.Settings.MaxRequestsInflight + c.Settings.MaxMutatingRequestsInflight
 	if c.Fairness != nil {

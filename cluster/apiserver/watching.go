@@ -397,7 +397,8 @@ func (w *watching) stop(err error) {
 	}
 	w.closed = true
 	s, r := w.server, w.request
-	s.metrics.requestsOf(requestKey{durationKey{r.Verb, r.Resource, "", scopeOf(r)}, r.UserAgent, codeOf(r, err)}).Inc()
+	series := requestKey{durationKey{r.Verb, r.Resource, "", scopeOf(r)}, r.UserAgent, codeOf(r, err)}
+	s.metrics.count(s.metrics.requestsOf(series), series.code)
 	s.process.Cancel(w.end)
 	switch {
 	case w.seated:

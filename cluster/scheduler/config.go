@@ -58,6 +58,8 @@ type Config struct {
 	// Explain selects the pods whose scheduling attempts are explained. Explained receives the explanations.
 	Explain   func(namespace, name string) bool
 	Explained func(Explanation)
+	// OnAttempt is called when a pod leaves the queue for a scheduling attempt. It may be nil.
+	OnAttempt func(podUID string)
 }
 
 // Decision is the choice of a node for a pod.

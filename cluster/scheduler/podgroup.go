@@ -91,6 +91,9 @@ func (s *Scheduler) scheduleGroup(t *sim.Task, first *framework.QueuedPodInfo) {
 func (s *Scheduler) newAttempt(pod *framework.QueuedPodInfo) *attempt {
 	a := &attempt{s: s, fw: s.profiles[pod.Pod.Spec.SchedulerName], pod: pod, cycle: framework.NewCycle(pod.PodInfo, s.snapshot), start: s.process.Monotonic()}
 	a.cycle.Signature, a.cycle.Number = pod.Signature, s.queue.SchedulingCycle()
+	if s.config.OnAttempt != nil {
+		s.config.OnAttempt(string(pod.Pod.UID))
+	}
 	return a
 }
 

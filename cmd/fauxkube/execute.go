@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
@@ -34,25 +33,6 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 	}
 	o.Repeat = commandLine(append(words, flags...)...)
 	return job{s, o, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }}
-}
-
-// scrapeInterval is that of most installations of Prometheus.
-const scrapeInterval = 15 * time.Second
-
-// scrape has the run's metrics sampled, as Prometheus would. That changes nothing in the run.
-func (j *job) scrape(samples *metrics.Samples) {
-	finish := j.carryOut
-	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
-		take := func() {
-			samples.Take(run.Cluster().Metrics(), run.Simulation().Start().Add(run.Simulation().Now().Duration()))
-		}
-		for at := time.Duration(0); run.RunUntil(ctx, scenarios.At(at)) == nil; at += scrapeInterval {
-			take()
-		}
-		report, err := finish(ctx, run)
-		take()
-		return report, err
-	}
 }
 
 // execute runs a job. Panics of simulated code and livelocks come out as a *bugError. There is always a report: where

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/openmetrics"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -146,15 +146,15 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	if traceFile != nil {
 		jobs[0].options.Trace = traceFile
 	}
-	var samples metrics.Samples
+	var recorder *openmetrics.Recorder
 	if metricsFile != nil {
-		jobs[0].scrape(&samples)
+		recorder = jobs[0].scrape()
 	}
 	runs, err := a.runEach(ctx, jobs, f)
 	if f.results.html != "" {
 		a.explainFailures(ctx, jobs, runs)
 	}
-	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(samples.WriteOpenMetrics), files.write(runs, nil)); err != nil {
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), files.write(runs, nil)); err != nil {
 		return err
 	}
 	return a.conclude(ctx, runs, f)

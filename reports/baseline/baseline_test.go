@@ -360,3 +360,26 @@ func TestNothingCompared(t *testing.T) {
 		t.Errorf("a run that failed: %q", got)
 	}
 }
+
+func TestSameInputsRequireEqualMetrics(t *testing.T) {
+	for _, x := range []struct {
+		before, after string
+		factor        float64
+		fails         bool
+	}{{"a", "a", 1, false}, {"a", "a", 1.01, true}, {"a", "a", .5, true}, {"a", "b", 1.01, false}, {"", "", 1.01, false}} {
+		before := runs(8, func(r *reports.Report) { r.Scenario.Inputs = x.before })
+		after := runs(8, func(r *reports.Report) { r.Scenario.Inputs = x.after; slower(x.factor)(r) })
+		got := Compare(before, after, DefaultThreshold).Regressions()
+		if (len(got) > 0) != x.fails || x.fails && !strings.Contains(got[0], "must be equal, but 2 changed, such as scheduling") {
+			t.Errorf("%+v: got %q", x, got)
+		}
+	}
+}
+
+func TestLateExpectationsNameTheirStep(t *testing.T) {
+	after := runs(8, func(r *reports.Report) { expected(40, 133)(r); r.Timeline[0].Ended = new(40.0) })
+	got := Compare(runs(8, expected(40, 83)), after, DefaultThreshold).Regressions()
+	if len(got) != 1 || !strings.HasSuffix(got[0], "since step rollout") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-// DefaultThreshold is the worsening from which on a comparison fails, as a share of the earlier value.
+// DefaultThreshold is the fraction of its baseline value by which a metric may get worse.
 const DefaultThreshold = .1
 
 // Result is the comparison of runs with a baseline.
@@ -28,7 +28,7 @@ type Scenario struct {
 	Name string
 	// Seeds are those that were compared.
 	Seeds []uint64
-	// Problems are what makes the comparison fail beside metrics: runs that held before, or that nothing could be compared.
+	// Problems are failures other than regressions of a metric, such as a run that held only in the baseline.
 	Problems []string
 	Notes    []string
 	// Changes are the metrics that differ, the worst first, and Equal are the names of those that do not.
@@ -44,7 +44,7 @@ type Change struct {
 	Metric
 	Before, After         float64
 	Difference, Low, High float64
-	// Seeds is how many were compared. Some are those that are far worse, if only some are; the values are then theirs.
+	// Seeds is the number of seeds compared. If only outliers are worse, Some lists their seeds, and the values describe them.
 	Seeds int
 	Some  []uint64
 	// Regression says that the metric is worse, according to the rules in the package's documentation. Clear says that it
@@ -61,9 +61,9 @@ type Change struct {
 // pair is two runs with the same seed.
 type pair struct{ before, after *reports.Report }
 
-// forgiveParts lets parts of pods' starts take longer if the whole has become shorter. Faster scheduling, for example, makes more pods pull their
-// images at the same time.
-func (s *Scenario) forgiveParts() {
+// acceptSlowerStages accepts slower stages if pods start faster overall. For example, faster scheduling makes more
+// pods pull images at the same time.
+func (s *Scenario) acceptSlowerStages() {
 	shorter := false
 	for _, c := range s.Changes {
 		if c.total == podStartup && c.Regression {
@@ -81,6 +81,12 @@ func (s *Scenario) forgiveParts() {
 // edited reports whether the scenario itself has changed.
 func (p pair) edited() bool {
 	return p.before.Scenario.Hash != p.after.Scenario.Hash || !slices.Equal(p.before.Cluster.Settings, p.after.Cluster.Settings)
+}
+
+// sameInputs reports whether scenario, manifests and settings are known to be unchanged.
+func (p pair) sameInputs() bool {
+	inputs := p.before.Scenario.Inputs
+	return inputs != "" && inputs == p.after.Scenario.Inputs && slices.Equal(p.before.Cluster.Settings, p.after.Cluster.Settings)
 }
 
 // Compare compares runs with earlier ones. threshold is a share, such as 0.1.
@@ -133,7 +139,7 @@ func (r *Result) of(run *reports.Report) *Scenario {
 	return nil
 }
 
-// Worse says in a few words that a run's scenario has become worse. It returns "" if it has not.
+// Worse describes the worst regression of a run's scenario, or returns "".
 func (r *Result) Worse(run *reports.Report) string {
 	s := r.of(run)
 	if s == nil || len(s.Problems)+len(s.worse()) == 0 {
@@ -162,8 +168,8 @@ func (r *Result) Change(run *reports.Report, metric string) string {
 	return ""
 }
 
-// once leaves out all but one run of each seed, and returns the seeds that had several. A run that failed takes precedence.
-func once(runs []*reports.Report) (kept []*reports.Report, again []uint64) {
+// uniqueSeeds keeps one run per seed, preferring a failed one, and also returns the duplicate seeds.
+func uniqueSeeds(runs []*reports.Report) (kept []*reports.Report, again []uint64) {
 	for _, r := range runs {
 		i := slices.IndexFunc(kept, func(k *reports.Report) bool { return k.Seed == r.Seed })
 		if i < 0 {
@@ -180,12 +186,12 @@ func once(runs []*reports.Report) (kept []*reports.Report, again []uint64) {
 	return kept, again
 }
 
-// match finds the runs that can be compared, and says which cannot.
+// match pairs runs by seed, and reports those that cannot be compared.
 func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 	var missing, added, failed, broke []uint64
 	var finding string
-	before, twiceBefore := once(before)
-	after, twice := once(after)
+	before, twiceBefore := uniqueSeeds(before)
+	after, twice := uniqueSeeds(after)
 	for _, r := range before {
 		if find(after, r.Seed) == nil {
 			missing = append(missing, r.Seed)
@@ -221,7 +227,7 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 			s.Notes = append(s.Notes, note.text+" "+seedList(note.seeds))
 		}
 	}
-	if len(pairs) == 0 && len(s.Problems) == 0 && len(added) > 0 { // What was mended has nothing to be compared with.
+	if len(pairs) == 0 && len(s.Problems) == 0 && len(added) > 0 { // A run that failed only in the baseline is not a problem.
 		s.Problems = append(s.Problems, "was not compared: the baseline lacks "+seedList(added))
 	}
 	return pairs
@@ -238,7 +244,7 @@ func find(runs []*reports.Report, seed uint64) *reports.Report {
 func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
 	all, lost := valuesOf(pairs)
-	s.lose(lost, edited)
+	s.reportMissing(lost, edited)
 	for _, v := range all {
 		if slices.Equal(v.before, v.after) {
 			s.Equal = append(s.Equal, v.Name)
@@ -246,24 +252,32 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 		}
 		s.Changes = append(s.Changes, v.change(threshold))
 	}
-	s.forgiveParts()
+	s.acceptSlowerStages()
 	for _, c := range s.Changes {
 		if c.Regression {
 			c.Since = c.since(pairs, threshold)
 		}
 	}
-	if len(s.Changes) > 0 && !edited {
-		s.Notes = append(s.Notes, "the scenario and its settings are as they were, so that manifests, flags or the version of Fauxkube have changed the metrics")
-	}
 	slices.SortStableFunc(s.Changes, func(a, b *Change) int { return cmp.Compare(b.rank(), a.rank()) })
+	s.requireEqual(pairs)
 	if text := s.doubt(); text != "" {
 		s.Notes = append(s.Notes, text)
 	}
 }
 
-// lose says which metrics only the baseline has. That fails the comparison, unless it follows from an edit of the scenario: what was measured of a step
-// that it no longer has, for example.
-func (s *Scenario) lose(lost []Metric, edited bool) {
+// requireEqual fails the comparison if metrics differ although the inputs are the same.
+func (s *Scenario) requireEqual(pairs []pair) {
+	if len(s.Changes) == 0 || slices.ContainsFunc(pairs, func(p pair) bool { return !p.sameInputs() }) {
+		return
+	}
+	c := s.Changes[0]
+	s.Problems = append(s.Problems, fmt.Sprintf("has the same scenario and manifests as the baseline, so its metrics must be equal, "+
+		"but %d changed, such as %s (%s); if you changed Fauxkube or a plugin on purpose, write a new baseline with --json", len(s.Changes), c.Name, c.text()))
+}
+
+// reportMissing reports metrics that only the baseline has. They fail the comparison, unless their step, measure or
+// expectation was removed from the scenario.
+func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 	var removed, gone []string
 	for i := range lost {
 		if m := &lost[i]; m.declared && edited {
@@ -296,7 +310,7 @@ func (c *Change) rank() float64 {
 	return rank
 }
 
-// share is a difference as a share of the earlier value. It is infinite if that says nothing.
+// share returns a difference as a fraction of the baseline value, or infinity if a fraction would be meaningless.
 func (c *Change) share(difference float64) float64 {
 	switch {
 	case difference == 0:

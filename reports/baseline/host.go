@@ -18,7 +18,7 @@ func host(pairs []pair) string {
 	switch {
 	case len(changes) == 0:
 		return ""
-	case len(changes) < fewestSeeds:
+	case len(changes) < minSeeds:
 		return fmt.Sprintf("host time: %s, too few to compare it", layout.Count(len(changes), "run"))
 	}
 	low, high := statistics.Interval(changes)
@@ -29,5 +29,5 @@ func host(pairs []pair) string {
 	if median < 0 {
 		median, low, high, word = -median, -high, -low, "less"
 	}
-	return fmt.Sprintf("host time: %s %s (%d runs, from %s to %s); other machines differ too, and this fails nothing", percent(median), word, len(changes), percent(low), percent(high))
+	return fmt.Sprintf("host time: %s %s (%d runs, from %s to %s); it depends on the machine and never fails the comparison", percent(median), word, len(changes), percent(low), percent(high))
 }

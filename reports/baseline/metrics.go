@@ -29,25 +29,25 @@ type Metric struct {
 	Better Better
 	// Step is the step that the metric is about, if there is one.
 	Step string
-	// total is the name of what reports.StepTotals has about it.
+	// total is the metric's name in reports.StepTotals.
 	total string
 	// least is the smallest difference that matters.
 	least float64
-	// grows says that the value is the greater, the longer the run.
+	// grows is true for totals that increase with the length of the run.
 	grows bool
-	// part says that the time is a part of how long pods take to start.
+	// part is true for a stage of a pod's start.
 	part bool
-	// failures says that it is measured only of what fails, so that a run without it is no worse.
+	// failures is true if only failures are measured, so that the metric may be absent.
 	failures bool
-	// declared says that the metric exists because the scenario asks for it, or has a step of that name.
+	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
 	declared bool
 }
 
 // Differences below these limits do not matter to users, however large they are in percent.
 const (
-	leastLatency     = .001 // seconds; most requests take longer
-	leastConvergence = .5   // seconds; below the interval of most probes
-	leastShare       = .01  // of all requests, or of all CPU time
+	minLatency     = .001 // seconds; most requests take longer
+	minConvergence = .5   // seconds; below the interval of most probes
+	minShare       = .01  // of all requests, or of all CPU time
 )
 
 // units
@@ -56,7 +56,7 @@ const (
 	unitRequests = "requests"
 )
 
-// Metrics lists what can be compared about a run. Names are unique: what a scenario measures under its own bound is often measured anyway.
+// Metrics returns the metrics of a run. A measure with the name of a built-in metric is listed once.
 func Metrics(r *reports.Report) []Metric {
 	all := slices.Concat(convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r), expectations(r))
 	known := map[string]bool{}
@@ -70,7 +70,7 @@ func Metrics(r *reports.Report) []Metric {
 func convergence(r *reports.Report) (all []Metric) {
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		m := Metric{Name: fmt.Sprintf("convergence_seconds{fault=%q}", s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: leastConvergence, declared: true}
+		m := Metric{Name: fmt.Sprintf("convergence_seconds{fault=%q}", s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
 		if s.Convergence != nil {
 			m.Value = *s.Convergence
 		}
@@ -85,18 +85,21 @@ func unavailability(r *reports.Report) []Metric {
 		return nil
 	}
 	_, nanos := t.Sum()
-	return []Metric{{Name: t.Name, Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower, total: t.Name, least: leastConvergence}}
+	return []Metric{{Name: t.Name, Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower, total: t.Name, least: minConvergence}}
 }
 
 func starts(r *reports.Report) (all []Metric) {
-	for _, s := range r.Starts {
+	for i, s := range r.Starts {
+		if i == 0 && s.Name == "scheduling" {
+			continue // In older reports this stage includes the queue.
+		}
 		name := reports.StageName(s.Name)
-		all = append(all, Metric{Name: name + " mean", Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: leastLatency, part: true})
+		all = append(all, Metric{Name: name + " mean", Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true})
 	}
 	return all
 }
 
-// podStartup is the latency that has the others of isPart as its parts.
+// podStartup is the latency whose stages isPart matches.
 const podStartup = "pod_startup"
 
 var isPart = regexp.MustCompile(`^(create_to|schedule_to|run_to|scheduler)_`)
@@ -108,7 +111,7 @@ func latencies(r *reports.Report) (all []Metric) {
 	for i := range r.Latencies {
 		l := &r.Latencies[i]
 		name := reports.LatencyName(l.Name, l.Labels)
-		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: leastLatency, part: isPart.MatchString(name), failures: isFailure.MatchString(name)}
+		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), failures: isFailure.MatchString(name)}
 		m.Name, m.Value = name+" p50", l.P50/1000
 		all = append(all, m)
 		m.Name, m.Value = name+" p99", l.P99/1000
@@ -133,7 +136,7 @@ func cpu(r *reports.Report) []Metric {
 	return s.metrics()
 }
 
-// sums are parts of a whole that grow as long as a run lasts.
+// sums adds up cumulative metrics by name.
 type sums struct {
 	unit  string
 	all   []Metric
@@ -152,7 +155,7 @@ func (s *sums) add(name string, value float64) {
 
 func (s *sums) metrics() []Metric {
 	for i := range s.all {
-		s.all[i].least = s.whole * leastShare
+		s.all[i].least = s.whole * minShare
 	}
 	return s.all
 }
@@ -163,7 +166,7 @@ var isTime = regexp.MustCompile(`(_seconds|-latency)\b|^(create_to|schedule_to|r
 // isPercentile matches the end of their names.
 var isPercentile = regexp.MustCompile(` p[\d.]+$`)
 
-// measures are what scenarios bound. A bound says which values are better.
+// measures returns the scenario's measures. The kind of bound determines which direction is better.
 func measures(r *reports.Report) (all []Metric) {
 	for i := range r.Measures {
 		measure := &r.Measures[i]
@@ -172,7 +175,7 @@ func measures(r *reports.Report) (all []Metric) {
 		}
 		m := Metric{Name: measure.Metric, Value: *measure.Value, total: isPercentile.ReplaceAllString(measure.Metric, ""), declared: true}
 		if isTime.MatchString(m.Name) {
-			m.Unit, m.least = unitSeconds, leastLatency
+			m.Unit, m.least = unitSeconds, minLatency
 		}
 		switch {
 		case strings.HasPrefix(measure.Bound, "at most"):
@@ -188,8 +191,8 @@ func measures(r *reports.Report) (all []Metric) {
 // ExpectationName is the name of the metric that says when an expectation was met.
 func ExpectationName(id string) string { return "time of: " + id }
 
-// expectations are when something was met, and how long it took. The first counts from the beginning of the steps. Later is not worse by itself: the
-// step before may have begun later. The second counts from when the expectation began to count: the end of the step that it names, or the beginning.
+// expectations returns two metrics for each eventually: when it was met, and how long that took. Only the second can
+// regress, because the first also grows when an earlier step is late.
 func expectations(r *reports.Report) (all []Metric) {
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
@@ -197,18 +200,29 @@ func expectations(r *reports.Report) (all []Metric) {
 			continue
 		}
 		all = append(all, Metric{Name: ExpectationName(e.ID), Value: *e.At, Unit: unitSeconds, declared: true})
-		if began, known := beganToCount(r, e.ID); known {
-			all = append(all, Metric{Name: "time until: " + e.ID, Value: *e.At - began, Unit: unitSeconds, Better: Lower, least: leastConvergence, declared: true})
+		if began, known := firstEvaluated(r, e.ID); known {
+			all = append(all, Metric{Name: "time until: " + e.ID, Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
 		}
 	}
 	return all
 }
 
-// beganToCount returns since when an expectation was looked at. Reports of older versions don't say.
-func beganToCount(r *reports.Report, id string) (seconds float64, known bool) {
+// firstEvaluated returns when an expectation was first evaluated. Older reports lack that.
+func firstEvaluated(r *reports.Report, id string) (seconds float64, known bool) {
 	i := slices.IndexFunc(r.Trials, func(t reports.Trial) bool { return t.ID == id && len(t.Spans) > 0 })
 	if i < 0 {
 		return 0, false
 	}
 	return r.Trials[i].Spans[0].From, true
+}
+
+// stepEndedBy returns the step that had ended most recently at a time, or "".
+func stepEndedBy(r *reports.Report, seconds float64) (id string) {
+	latest := math.Inf(-1)
+	for i := range r.Timeline {
+		if s := &r.Timeline[i]; s.Ended != nil && *s.Ended <= seconds && *s.Ended > latest {
+			id, latest = s.ID, *s.Ended
+		}
+	}
+	return id
 }

@@ -33,7 +33,7 @@ func (r *Result) headline() string {
 func (r *Result) remarks() []string {
 	all := r.notes()
 	if r.fewSeeds() {
-		all = append(all, fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; more seeds tell", fewestSeeds))
+		all = append(all, fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", minSeeds))
 	}
 	if r.Host != "" {
 		all = append(all, r.Host)
@@ -44,7 +44,7 @@ func (r *Result) remarks() []string {
 // fewSeeds reports whether a regression may be chance.
 func (r *Result) fewSeeds() bool {
 	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool {
-		return len(s.Seeds) < fewestSeeds && slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.Regression })
+		return len(s.Seeds) < minSeeds && slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.Regression })
 	})
 }
 
@@ -53,11 +53,16 @@ const shownRegressions = 10
 
 // Lines are the result in sentences, the most important first.
 func (r *Result) Lines() []string {
-	regressions := r.Regressions()
-	if more := len(regressions) - shownRegressions; more > 0 {
-		regressions = append(regressions[:shownRegressions:shownRegressions], fmt.Sprintf("and %d more; `fauxkube report diff --verbose` shows all", more))
+	return slices.Concat([]string{r.headline()}, r.shown(Regressions), r.remarks())
+}
+
+// shown returns the regressions to print.
+func (r *Result) shown(detail Detail) []string {
+	all := r.Regressions()
+	if more := len(all) - shownRegressions; more > 0 && detail != Everything {
+		return append(all[:shownRegressions], fmt.Sprintf("and %d more; `fauxkube report diff --verbose` shows all", more))
 	}
-	return slices.Concat([]string{r.headline()}, regressions, r.remarks())
+	return all
 }
 
 // Detail is how much is written of changes that are no regressions.
@@ -73,12 +78,7 @@ const (
 // WriteTerminal writes the result for a terminal.
 func (r *Result) WriteTerminal(w io.Writer, width int, detail Detail) error {
 	lines := layout.Wrap(r.headline(), "", "  ", width)
-	regressions := r.Regressions()
-	for i, text := range regressions {
-		if i == shownRegressions && detail != Everything {
-			lines = append(lines, fmt.Sprintf("  and %d more; `fauxkube report diff --verbose` shows all", len(regressions)-i))
-			break
-		}
+	for _, text := range r.shown(detail) {
 		lines = append(lines, layout.Wrap(text, "  ", "    ", width)...)
 	}
 	for _, text := range r.remarks() {

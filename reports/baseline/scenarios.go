@@ -34,8 +34,7 @@ func byScenario(runs []*reports.Report, severalFiles map[string]bool) scenarioRu
 	return all
 }
 
-// rename gives the scenarios the names that later ones have, where only the folder is written differently: relative to another one, for example. It
-// renames nothing for which several files may be meant.
+// rename adopts the names in later for scenarios whose paths are only spelled differently. It skips ambiguous matches.
 func (all *scenarioRuns) rename(later scenarioRuns) {
 	same := func(a, b *reports.Report) bool {
 		return a.Scenario.Name == b.Scenario.Name && sameFile(fileOf(a), fileOf(b))
@@ -80,7 +79,7 @@ func sameFile(a, b string) bool {
 	return a == b || strings.HasSuffix(a, "/"+b) || strings.HasSuffix(b, "/"+a)
 }
 
-// fileOf is the file of a run's scenario, written in one way.
+// fileOf returns the normalised path of a run's scenario.
 func fileOf(r *reports.Report) string {
 	if r.Scenario.File == "" {
 		return ""
@@ -97,7 +96,7 @@ func (all *scenarioRuns) unmatched(plain string, others scenarioRuns) []string {
 	return slices.DeleteFunc(slices.Clone(all.names), func(name string) bool { return all.plain[name] != plain || others.runs[name] != nil })
 }
 
-// ambiguous finds the names that scenarios of several files have on one side. Otherwise a file may have another path than earlier.
+// ambiguous returns the names that several files on one side share. Only for these do paths matter.
 func ambiguous(sides ...[]*reports.Report) map[string]bool {
 	found := map[string]bool{}
 	for _, runs := range sides {

@@ -6,13 +6,13 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-// How much of a worsening a step must have to be called its beginning. What is less may be chance, more so in latencies than in what grows.
+// A step must account for this fraction of a regression to be named as its start. Latencies are noisier than cumulative metrics.
 const (
 	relevantLatency = .05
 	relevantGrowth  = .01
 )
 
-// part is what a total came to in a step, over all seeds.
+// part is a step's share of a total, summed over all seeds.
 type part struct {
 	step           string
 	before, excess float64
@@ -71,7 +71,7 @@ func (c *Change) excess(before, after *reports.Total, i, j int) (expected, exces
 	case c.grows || count == 0:
 		return float64(nanosBefore), float64(nanos - nanosBefore)
 	}
-	// Of latencies, as many events are expected to take what they took before: in this step, or else in the whole run.
+	// For latencies, expect the baseline's mean in this step, or else its mean over the whole run.
 	if countBefore == 0 {
 		countBefore, nanosBefore = before.Sum()
 	}

@@ -25,7 +25,7 @@ func (r *Result) Regressions() []string {
 	return all
 }
 
-// worse are the regressions to name.
+// worse returns the regressions, with only the worst percentile of each distribution.
 func (s *Scenario) worse() (named []*Change) {
 	for _, c := range s.Changes {
 		if c.Regression && (c.total == "" || !slices.ContainsFunc(named, func(n *Change) bool { return n.total == c.total })) {
@@ -45,7 +45,7 @@ func (r *Result) notes() (all []string) {
 	return all
 }
 
-// manyTimes is the share from which on changes are given as a multiple: 3000 % more says less than 31 times.
+// manyTimes is the smallest relative change that is printed as a factor: "31 times" instead of "3000 % more".
 const manyTimes = 9
 
 // sentence says what is worse, by how much, and since when.
@@ -65,7 +65,7 @@ func (c *Change) sentence() string {
 	return text
 }
 
-// evidence says on how many seeds a change rests, and how sure it is.
+// evidence formats the number of seeds and the confidence interval.
 func (c *Change) evidence() string {
 	if c.Some != nil {
 		return fmt.Sprintf("with %d of %s: %s", len(c.Some), layout.Count(c.Seeds, "seed"), layout.Numbers(c.Some))

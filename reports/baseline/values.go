@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
-// values are those of a metric on the same seeds.
+// values contains a metric's values before and after, paired by seed.
 type values struct {
 	Metric
 	// changed is how many of the seeds have any metric that differs.
@@ -31,8 +31,8 @@ func (t *table) add(m Metric, seed uint64, before, after float64) {
 	v.seeds, v.before, v.after = append(v.seeds, seed), append(v.before, before), append(v.after, after)
 }
 
-// valuesOf lists the metrics that both runs of a pair have. What grows with time is 0 in a run that lacks it. lost are others that no later
-// run has.
+// valuesOf returns the metrics that both runs of a pair have; an absent cumulative metric counts as 0. lost contains
+// the metrics that only the baseline has.
 func valuesOf(pairs []pair) (all []*values, lost []Metric) {
 	t := table{index: map[string]*values{}}
 	for _, p := range pairs {
@@ -46,7 +46,7 @@ func valuesOf(pairs []pair) (all []*values, lost []Metric) {
 			delete(earlier, m.Name)
 			switch {
 			case m.grows:
-				t.add(m, p.after.Seed, e.Value, inSameTime(e.Value, m.Value, longer))
+				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer))
 			case known:
 				t.add(m, p.after.Seed, e.Value, m.Value)
 			}
@@ -64,7 +64,7 @@ func valuesOf(pairs []pair) (all []*values, lost []Metric) {
 	return t.all, slices.DeleteFunc(lost, func(m Metric) bool { return t.index[m.Name] != nil })
 }
 
-// countChanged finds the seeds that a change has left as they were.
+// countChanged counts the seeds in which any metric differs.
 func (t *table) countChanged() {
 	changed := map[uint64]bool{}
 	for _, v := range t.all {
@@ -81,9 +81,9 @@ func (t *table) countChanged() {
 	}
 }
 
-// inSameTime reduces a value that has only grown because the run took longer. That the run took longer shows elsewhere; it is not
-// a worsening of every client and component.
-func inSameTime(before, after, longer float64) float64 {
+// scaleToBaseline scales a cumulative value to the baseline's duration, so that a longer run does not look like a
+// regression of every client and component.
+func scaleToBaseline(before, after, longer float64) float64 {
 	if after <= before {
 		return after
 	}
@@ -93,17 +93,17 @@ func inSameTime(before, after, longer float64) float64 {
 // significance is the probability with which chance alone makes a metric worse. It is lower than usual, because about 50 metrics are compared.
 const significance = .001
 
-// fewestSeeds is from how many seeds on the signed-rank test can exclude chance well enough. Up to 10 seeds can't reach significance: all of them must then agree.
-const fewestSeeds = 8
+// minSeeds is the smallest sample for the signed-rank test. Up to 10 seeds cannot reach significance, so all must agree.
+const minSeeds = 8
 
 // byChance reports whether differences on enough seeds may be chance.
 func byChance(differences []float64) bool {
 	return statistics.SignedRank(differences).P > max(significance, statistics.LeastP(len(differences)))
 }
 
-// leastWithFewSeeds is the smallest difference in seconds that counts if there are fewer seeds: random delays of requests, image pulls and probes
+// minWithFewSeeds is the smallest difference in seconds that counts if there are fewer seeds: random delays of requests, image pulls and probes
 // are shorter.
-const leastWithFewSeeds = 1
+const minWithFewSeeds = 1
 
 // change applies the rules in the package's documentation.
 func (v *values) change(threshold float64) *Change {
@@ -112,12 +112,12 @@ func (v *values) change(threshold float64) *Change {
 	c.Difference = statistics.Median(differences)
 	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
 		c.Low, c.High = statistics.Interval(differences)
-		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < fewestSeeds || !byChance(differences))
+		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < minSeeds || !byChance(differences))
 		c.Regression = c.Clear && c.isWorse(c.Difference)
 		c.doubtful = !c.Clear && c.isWorse(c.Difference)
 	}
 	if !c.Clear {
-		c.worseInSome(v, threshold)
+		c.findOutliers(v, threshold)
 	}
 	return c
 }
@@ -132,11 +132,11 @@ func (v *values) differences() []float64 {
 	return all
 }
 
-// leastErrors is the smallest difference of a success rate that counts: one more error in a thousand.
-const leastErrors = .001
+// minErrors is the smallest difference of a success rate that counts: one more error in a thousand.
+const minErrors = .001
 
-// isSuccessRate reports whether the values are shares that had better be 1. What matters then is how much is missing: 91 % instead of 99.9 % are
-// 90 times as many errors.
+// isSuccessRate reports whether the values are fractions whose ideal is 1. Their error rates are compared: 91 % instead of
+// 99.9 % means 90 times as many errors.
 func (v *values) isSuccessRate() bool {
 	outside := func(value float64) bool { return !(value >= 0 && value <= 1) }
 	return v.Better == Higher && v.Unit == "" && !slices.ContainsFunc(v.before, outside) && !slices.ContainsFunc(v.after, outside) && statistics.Median(v.before) >= .5
@@ -145,15 +145,15 @@ func (v *values) isSuccessRate() bool {
 // limit is the smallest difference that counts.
 func (v *values) limit(before, threshold float64) float64 {
 	if v.isSuccessRate() {
-		least := leastErrors
-		if len(v.before) < fewestSeeds {
-			least = leastShare
+		least := minErrors
+		if len(v.before) < minSeeds {
+			least = minShare
 		}
 		return max(least, threshold*(1-math.Abs(before)))
 	}
 	limit := v.least
-	if len(v.before) < fewestSeeds && v.Unit == unitSeconds && !v.grows {
-		limit = leastWithFewSeeds
+	if len(v.before) < minSeeds && v.Unit == unitSeconds && !v.grows {
+		limit = minWithFewSeeds
 	}
 	if !math.IsInf(before, 0) {
 		limit = max(limit, threshold*math.Abs(before))

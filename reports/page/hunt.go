@@ -5,7 +5,9 @@ import (
 	"html/template"
 	"io"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/story"
 )
 
 //go:embed hunt.html
@@ -13,6 +15,7 @@ var huntText string
 
 var huntPage = template.Must(template.New("hunt").Funcs(template.FuncMap{
 	"style": func() template.CSS { return layout.Style },
+	"clock": layout.Clock,
 	"share": func(value, most float64) float64 { return 100 * value / max(most, 1e-9) },
 }).Parse(huntText))
 
@@ -39,6 +42,21 @@ type HuntFinding struct {
 	Story, File, Size string
 	// Repeat is the command that shows it again, and Note what else to know.
 	Repeat, Note string
+	// Explanation is the content of the page Story, or nil.
+	Explanation *story.Story
+}
+
+// Causes returns the start and the end of the chain of events that led to the finding.
+func (f *HuntFinding) Causes() []cause {
+	events := f.Explanation.Causes
+	if len(events) == 0 {
+		events = f.Explanation.Timeline
+	}
+	var all []reports.Cause
+	for _, e := range events {
+		all = append(all, reports.Cause{At: e.At.Seconds(), Text: e.Text})
+	}
+	return causes(all)
 }
 
 // HuntKind is how long it took to settle after a kind of fault or operation, in seconds.

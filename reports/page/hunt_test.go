@@ -3,6 +3,9 @@ package page
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports/story"
 )
 
 // What goes beyond the budget is no failure, and a hunt without any fault is no success.
@@ -29,5 +32,13 @@ func TestHuntsAreJudged(t *testing.T) {
 		if strings.Count(b.String(), x.hunt.Idle+"<") == 0 {
 			t.Errorf("%+v: the page does not say that the hunt shows nothing", x.hunt)
 		}
+	}
+}
+
+func TestHuntsSayWhenAndWhy(t *testing.T) {
+	h := Hunt{Findings: []HuntFinding{{Explanation: &story.Story{At: 3 * time.Second, Causes: []story.Event{{Text: "n-0 lost power"}}}}}}
+	var b strings.Builder
+	if err := h.WriteHTML(&b); err != nil || !strings.Contains(b.String(), "At 3") || !strings.Contains(b.String(), "n-0 lost power") {
+		t.Errorf("%v:\n%s", err, b.String())
 	}
 }

@@ -29,7 +29,13 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"simulated": func(r *runData) string {
 		return time.Duration(r.SimulatedSeconds * float64(time.Second)).Round(time.Second).String()
 	},
-	"ms": func(ms float64) string { return fmt.Sprintf("%.4g", ms) },
+	"ms": func(ms float64) string {
+		if ms >= 1000 {
+			return fmt.Sprintf("%.0f", ms)
+		}
+		return fmt.Sprintf("%.4g", ms)
+	},
+	"clock": clock,
 }).Parse(pageText))
 
 // pageData is the whole page.
@@ -50,10 +56,11 @@ type group struct {
 	ID                          string // of the run that is shown in full
 	Held, Of                    int
 	Failed                      []uint64
-	Seeds                       string // says with which it failed
+	Seeds                       string // describes Failed
+	Reason                      string
 }
 
-// runData is a run with what is drawn of it.
+// runData is a report with its charts and tables.
 type runData struct {
 	*reports.Report
 	ID    string
@@ -63,6 +70,8 @@ type runData struct {
 	Findings       []reports.Finding
 	More           int // findings that the first screen leaves out
 	Causes         []cause
+	Details        []string // of the first finding
+	Unready        []string // objects at the time of the first finding, if its causes are unknown
 	Timeline       *timeline
 	Trials         []trial
 	Objectives     []objective
@@ -74,33 +83,19 @@ type runData struct {
 	Latencies      []interval
 }
 
-// objective is what the run was to reach.
+// objective is a measure or an expectation.
 type objective struct {
 	Name, Value, Bound, State, Note string
 	// Change is that against the baseline.
 	Change string
 }
 
-// part is a share of a whole, in percent.
-type part struct {
-	Name, Text string
-	Share      float64
-	Index      int
-}
-
-// row is a line of a table with a bar.
-type row struct {
-	Name  string
-	Cells []string
-	Share float64
-}
-
 const (
-	// mostRuns is from how many runs on only failed ones are shown in full.
-	mostRuns = 12
+	// maxRuns limits the successful runs that are shown in full.
+	maxRuns = 12
 	// shownFindings is how many findings the first screen has.
 	shownFindings = 3
-	// Of a long chain of causes the page shows so many from its beginning and its end.
+	// A long chain of causes is cut to this many at its start and its end.
 	firstCauses, lastCauses = 3, 6
 )
 
@@ -112,7 +107,7 @@ func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error
 		data.Baseline, data.Regressed = compared.Lines(), compared.Regressed()
 	}
 	for i, r := range runs {
-		d := newRun(r, compared)
+		d := newRun(r)
 		d.ID = fmt.Sprintf("run-%d", i+1)
 		if r.Held() {
 			if worse := compared.Worse(r); worse != "" {
@@ -132,10 +127,14 @@ func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error
 		})
 	}
 	slices.SortStableFunc(data.Runs, func(a, b *runData) int { return order(a.State) - order(b.State) })
+	slices.SortStableFunc(data.Summary, func(a, b *group) int { return order(a.State) - order(b.State) })
+	for _, d := range data.Runs {
+		d.draw(compared)
+	}
 	return page.Execute(w, data)
 }
 
-// sumUp says what the scenarios came to, by the worst of them.
+// sumUp sets the suite's title and state, which is that of its worst scenario.
 func (p *pageData) sumUp(runs int) {
 	p.State = "held"
 	for _, g := range p.Summary {
@@ -158,7 +157,7 @@ func (p *pageData) sumUp(runs int) {
 	p.Title = fmt.Sprintf("%d of %s %s, in %s", count, layout.Count(len(p.Summary), "scenario"), what, layout.Count(runs, "run"))
 }
 
-// add takes over the next run.
+// add adds a run to its scenario's group.
 func (p *pageData) add(d *runData) {
 	i := slices.IndexFunc(p.Summary, func(g *group) bool { return g.Name == d.Scenario.Name && g.File == d.Scenario.File })
 	if i < 0 {
@@ -171,19 +170,20 @@ func (p *pageData) add(d *runData) {
 		g.Failed = append(g.Failed, d.Seed)
 	}
 	worse := g.State != "" && order(d.State) < order(g.State)
-	if g.ID == "" && (d.State != "held" || len(p.Runs) < mostRuns) || worse {
+	if g.ID == "" && (d.State != "held" || len(p.Runs) < maxRuns) || worse {
 		g.ID = d.ID
 		p.Runs = append(p.Runs, d)
 	}
 	if g.State == "" || worse {
-		g.State, g.Headline = d.State, d.Headline
+		g.State, g.Headline, g.Reason = d.State, d.Headline, d.Reason()
 		if d.State == "worse" {
 			g.Headline = d.Rest
 		}
 	}
 }
 
-func newRun(r *reports.Report, compared *baseline.Result) *runData {
+// newRun prepares what the summary of a suite needs.
+func newRun(r *reports.Report) *runData {
 	d := &runData{Report: r, State: stateOf(r.Verdict())}
 	d.Findings = r.Findings()
 	switch {
@@ -194,18 +194,45 @@ func newRun(r *reports.Report, compared *baseline.Result) *runData {
 		}
 		d.Headline, d.Rest = headline(d.Headline)
 	default:
-		d.Headline = fmt.Sprintf("everything held: %d expectations, %d measures, and all built-in checks", len(r.Expectations), len(r.Measures))
+		d.Headline = fmt.Sprintf("everything held: %s, %s, and all built-in checks", layout.Count(len(r.Expectations), "expectation"), layout.Count(len(r.Measures), "measure"))
 	}
 	if len(d.Findings) > shownFindings {
 		d.More = len(d.Findings) - shownFindings
 	}
 	d.Causes = causes(r.Causes)
+	if len(d.Findings) > 0 {
+		d.Details = d.Findings[0].Details
+		if unready := r.Unready[d.Findings[0].Object]; len(d.Causes) == 0 {
+			d.Unready = unready[:min(len(unready), shownFindings)]
+		}
+	}
+	return d
+}
+
+// Reason explains the failure in one line, or returns "".
+func (d *runData) Reason() string {
+	if len(d.Unready) > 0 {
+		return d.Unready[0]
+	}
+	var chain []string
+	for i, c := range d.Causes {
+		if i < firstCauses || i == len(d.Causes)-1 {
+			chain = append(chain, c.Text)
+		} else if i == firstCauses {
+			chain = append(chain, "…")
+		}
+	}
+	return strings.Join(chain, " → ")
+}
+
+// draw adds the charts and tables of a run that is shown in full.
+func (d *runData) draw(compared *baseline.Result) {
+	r := d.Report
 	d.Timeline, d.Trials = newTimeline(r), newTrials(r)
 	d.Objectives, d.Compared = d.objectives(compared), compared != nil
 	d.Start, d.Startup = starts(r.Starts)
 	d.Clients, d.Components = clients(r.Requests), components(r.Costs)
 	d.Latencies = intervals(r.Latencies)
-	return d
 }
 
 // longestHeadline is in characters, about two lines.
@@ -282,79 +309,4 @@ func (d *runData) objectives(compared *baseline.Result) (all []objective) {
 
 func order(state string) int {
 	return slices.Index([]string{"failed", "undecided", "worse", "held"}, state)
-}
-
-var stageTexts = map[string]string{"scheduling": "waits for a node", "images": "pulls images", "containers": "starts containers", "readiness": "becomes ready"}
-
-// starts says where the time of a pod's start went.
-func starts(stages []reports.Stage) (parts []part, text string) {
-	total := 0.0
-	for _, s := range stages {
-		total += s.Mean
-	}
-	if total == 0 {
-		return nil, ""
-	}
-	for i, s := range stages {
-		parts = append(parts, part{Name: stageTexts[s.Name], Text: duration(s.Mean), Share: 100 * s.Mean / total, Index: i})
-	}
-	return parts, fmt.Sprintf("%d pods, %s on average", stages[0].Pods, duration(total))
-}
-
-func duration(ms float64) string {
-	if ms < 1000 {
-		return fmt.Sprintf("%.0f ms", ms)
-	}
-	return fmt.Sprintf("%.2f s", ms/1000)
-}
-
-// clients are the requests by client and verb, the most first.
-func clients(requests []reports.Requests) (rows []row) {
-	type sum struct {
-		client, verb  string
-		count, failed int64
-	}
-	var sums []*sum
-	most := int64(1)
-	for _, q := range requests {
-		i := slices.IndexFunc(sums, func(s *sum) bool { return s.client == q.Client && s.verb == q.Verb })
-		if i < 0 {
-			i, sums = len(sums), append(sums, &sum{client: q.Client, verb: q.Verb})
-		}
-		sums[i].count += q.Count
-		if q.Code >= 400 {
-			sums[i].failed += q.Count
-		}
-		most = max(most, sums[i].count)
-	}
-	slices.SortStableFunc(sums, func(a, b *sum) int { return int(b.count - a.count) })
-	for _, s := range sums[:min(len(sums), 40)] {
-		rows = append(rows, row{Name: s.client, Cells: []string{s.verb, fmt.Sprint(s.count), fmt.Sprint(s.failed)}, Share: 100 * float64(s.count) / float64(most)})
-	}
-	return rows
-}
-
-// components are the CPU seconds by component, which is how the name of an operation begins.
-func components(costs []reports.Cost) (rows []row) {
-	var names []string
-	sums := map[string]float64{}
-	total := 0.0
-	for _, c := range costs {
-		name, _, _ := strings.Cut(c.Operation, ".")
-		if _, known := sums[name]; !known {
-			names = append(names, name)
-		}
-		sums[name] += c.CPUSeconds
-		total += c.CPUSeconds
-	}
-	slices.SortStableFunc(names, func(a, b string) int {
-		if sums[a] > sums[b] {
-			return -1
-		}
-		return 1
-	})
-	for _, name := range names {
-		rows = append(rows, row{Name: name, Cells: []string{fmt.Sprintf("%.3f", sums[name])}, Share: 100 * sums[name] / max(total, 1e-9)})
-	}
-	return rows
 }

@@ -145,3 +145,29 @@ func TestRunsThatFailAtOnce(t *testing.T) {
 		t.Errorf("the page has a chart of nothing, or another time:\n%s", text[strings.Index(text, "<body>"):])
 	}
 }
+
+// A failure without a chain of causes is explained by its values and by what was not ready, in a suite's summary too.
+func TestFirstScreenSaysWhy(t *testing.T) {
+	r := failing()
+	r.Expectations[0].Sides, r.Unready = []string{"replicas is 2"}, map[string][]string{"always three": {"pod web: no room"}}
+	r.History.Lines[0].High = reports.Numbers{9, 9, 9, 9}
+	first, _, _ := strings.Cut(written(t, r, r), "<details")
+	for _, want := range []string{"replicas is 2", "<li>pod web: no room", "Why: pod web: no room", "<span>2 to 3<"} {
+		if !strings.Contains(first, want) {
+			t.Errorf("the first screen lacks %q", want)
+		}
+	}
+}
+
+func TestFaultsAfterManyStepsAreShaded(t *testing.T) {
+	r := failing()
+	outage := r.Timeline[1]
+	r.Timeline = r.Timeline[:1]
+	for range maxBars {
+		r.Timeline = append(r.Timeline, reports.Step{Verdict: reports.Held, Started: seconds(1)})
+	}
+	r.Timeline = append(r.Timeline, outage)
+	if !strings.Contains(written(t, r), `class="shade" x="25%"`) {
+		t.Error("the fault is not drawn")
+	}
+}

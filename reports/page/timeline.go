@@ -17,8 +17,9 @@ import (
 type timeline struct {
 	Ticks  []tick
 	Bars   []bar
-	Height int // of all bars
-	More   int // steps that are not shown
+	Faults []bar // shaded in the charts, including those without a bar
+	Height int   // of all bars
+	More   int   // steps that are not shown
 	Charts []chart
 	// Failed is where the first finding was, or -1, and FailedText says when.
 	Failed     float64
@@ -50,18 +51,18 @@ type bar struct {
 type chart struct {
 	Name, Range string
 	Area, Line  string // of the values, from the least to the greatest of each interval
-	Wanted      string // the line above which there need not be more
+	Wanted      string // the desired values
 	Bad         bool   // more is worse
 }
 
-// mostBars is how many steps are shown; the table below has all.
-const mostBars = 14
+// maxBars is how many steps are shown; the table below has all.
+const maxBars = 14
 
 // barHeight is in pixels, and wideEnough in percent.
-const barHeight, wideEnough = 19, 25
+const barHeight, wideEnough = 17, 25
 
-// leastWidth makes visible what takes no time, in percent.
-const leastWidth = .35
+// minWidth keeps instantaneous steps visible, in percent.
+const minWidth = .35
 
 // axis maps seconds since the steps began to positions.
 type axis struct{ from, to float64 }
@@ -129,10 +130,6 @@ func (t *timeline) addBars(r *reports.Report, a axis) {
 		if s.Started == nil || *s.Started < 0 {
 			continue
 		}
-		if len(t.Bars) == mostBars {
-			t.More++
-			continue
-		}
 		end := a.to
 		if s.Ended != nil {
 			end = *s.Ended
@@ -147,7 +144,14 @@ func (t *timeline) addBars(r *reports.Report, a axis) {
 		if s.Unnamed {
 			b.Text = s.What
 		}
-		b.Width = max(a.at(end)-b.X, leastWidth)
+		b.Width = max(a.at(end)-b.X, minWidth)
+		if b.Fault {
+			t.Faults = append(t.Faults, b)
+		}
+		if len(t.Bars) >= maxBars && !b.Failed {
+			t.More++
+			continue
+		}
 		b.TextX, b.Y = b.X, t.Height
 		if b.Width < wideEnough {
 			b.TextX, b.Left = b.X+b.Width, b.X > 55
@@ -193,15 +197,15 @@ func (t *timeline) addCharts(h *reports.History, a axis) {
 		if scaled.early(len(line.High) - 1) {
 			continue // The run ended before the first interval after the boot.
 		}
-		drawn := chart{Name: c.title, Bad: c.bad, Range: scaled.span(), Area: scaled.area(line), Line: scaled.path(line.Low)}
+		values := line.Low // The worse end of each interval.
+		if c.bad {
+			values = line.High
+		}
+		drawn := chart{Name: c.title, Bad: c.bad, Range: scaled.span(), Area: scaled.area(line), Line: scaled.path(values)}
 		if wanted != nil {
 			drawn.Wanted = scaled.path(wanted.High)
 		}
 		t.Charts = append(t.Charts, drawn)
-		values := line.Low
-		if c.bad {
-			values = line.High
-		}
 		data.Values = append(data.Values, values)
 	}
 	if len(t.Charts) == 0 {
@@ -216,29 +220,22 @@ func (t *timeline) addCharts(h *reports.History, a axis) {
 
 // scaled draws values in a box of 1000 by 100, in which the greatest value is just below the top.
 type scaled struct {
-	history    *reports.History
-	axis       axis
-	least, top int64
+	history   *reports.History
+	axis      axis
+	low, high int64 // the range of the values
+	top       int64 // of the axis
 }
 
-func newScaled(h *reports.History, a axis, lines ...*reports.Line) *scaled {
-	s := &scaled{history: h, axis: a}
-	first := true
-	for n, line := range lines {
-		if line == nil {
+func newScaled(h *reports.History, a axis, line, wanted *reports.Line) *scaled {
+	s := &scaled{history: h, axis: a, low: math.MaxInt64}
+	for i := range line.High {
+		if s.early(i) {
 			continue
 		}
-		for i, high := range line.High {
-			if s.early(i) {
-				continue
-			}
-			s.top = max(s.top, high)
-			if n == 0 {
-				if first || line.Low[i] < s.least {
-					s.least = line.Low[i]
-				}
-				first = false
-			}
+		s.low, s.high = min(s.low, line.Low[i]), max(s.high, line.High[i])
+		s.top = max(s.top, s.high)
+		if wanted != nil && i < len(wanted.High) {
+			s.top = max(s.top, wanted.High[i])
 		}
 	}
 	return s
@@ -253,10 +250,10 @@ func (s *scaled) early(i int) bool {
 }
 
 func (s *scaled) span() string {
-	if s.least == s.top {
-		return fmt.Sprint(s.top)
+	if s.low == s.high {
+		return fmt.Sprint(s.high)
 	}
-	return fmt.Sprintf("%d to %d", s.least, s.top)
+	return fmt.Sprintf("%d to %d", s.low, s.high)
 }
 
 func (s *scaled) y(value int64) float64 { return 98 - 94*float64(value)/float64(max(s.top, 1)) }

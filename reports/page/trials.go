@@ -38,7 +38,7 @@ func newTrials(r *reports.Report) (all []trial) {
 				}
 			}
 			x := a.at(s.From)
-			drawn.Spans = append(drawn.Spans, span{x, max(a.at(s.To)-x, leastWidth), state})
+			drawn.Spans = append(drawn.Spans, span{x, max(a.at(s.To)-x, minWidth), state})
 		}
 		all = append(all, drawn)
 	}

@@ -24,35 +24,32 @@ var lineNames = [lineCount]string{
 	reports.LineWanted, reports.LineAvailable, reports.LinePending, reports.LineNodes, reports.LineRequests, reports.LineErrors,
 }
 
-// History follows a few numbers over time, for the timeline of a report. It keeps the least and the greatest value of each interval;
-// when there are too many intervals, two become one.
+// History records the series of a report's timeline. It keeps the minimum and maximum of each interval, and doubles the
+// width of the intervals when there are too many.
 type History struct {
-	requests func() (all, failed int64)
-	begin    sim.Time
-	width    sim.Time
-	last     int // the interval of the last change
-	now      [lineCount]int64
-	low      [lineCount][]int64
-	high     [lineCount][]int64
-	// seen are the requests counted until the last interval.
-	seenAll, seenFailed int64
+	begin sim.Time
+	width sim.Time
+	last  int // the interval of the last change
+	now   [lineCount]int64
+	low   [lineCount][]int64
+	high  [lineCount][]int64
 }
 
 const (
-	mostIntervals = 480
-	firstWidth    = sim.Time(100e6) // 100 ms
+	maxIntervals = 480
+	firstWidth   = sim.Time(100e6) // 100 ms
 )
 
-// NewHistory follows a cluster from now on. requests counts those that API servers have answered so far, and those of them that failed.
-func NewHistory(now sim.Time, requests func() (all, failed int64)) *History {
-	h := &History{requests: requests, begin: now, width: firstWidth}
+// NewHistory returns a History that starts now.
+func NewHistory(now sim.Time) *History {
+	h := &History{begin: now, width: firstWidth}
 	for i := range h.low {
 		h.low[i], h.high[i] = []int64{0}, []int64{0}
 	}
 	return h
 }
 
-// Commit takes over a commit.
+// Commit records the changes of a commit.
 func (h *History) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
@@ -90,20 +87,19 @@ func numbersOf(o api.Object) (n [lineCount]int64) {
 	return n
 }
 
-// advance begins the interval of a moment.
+// advance adds intervals up to the one that contains now.
 func (h *History) advance(now sim.Time) {
 	index := int((now - h.begin) / h.width)
 	if index <= h.last {
 		return
 	}
-	for index >= mostIntervals {
+	for index >= maxIntervals {
 		h.halve()
 		index /= 2
 	}
 	if index <= h.last {
 		return
 	}
-	h.countRequests()
 	for l := range h.now {
 		for len(h.low[l]) <= index {
 			value := h.now[l]
@@ -116,15 +112,16 @@ func (h *History) advance(now sim.Time) {
 	h.last = index
 }
 
-// countRequests adds the requests since the last time to the present interval.
-func (h *History) countRequests() {
-	all, failed := h.requests()
-	h.high[lineRequests][h.last] += all - h.seenAll
-	h.high[lineErrors][h.last] += failed - h.seenFailed
-	h.seenAll, h.seenFailed = all, failed
+// Response counts a response of an API server. Errors are those that the server is responsible for: 429 and 5xx.
+func (h *History) Response(now sim.Time, code int) {
+	h.advance(now)
+	h.high[lineRequests][h.last]++
+	if code == 429 || code >= 500 {
+		h.high[lineErrors][h.last]++
+	}
 }
 
-// halve makes one interval of two.
+// halve merges each pair of adjacent intervals.
 func (h *History) halve() {
 	for l := range h.low {
 		low, high := h.low[l], h.high[l]
@@ -144,7 +141,6 @@ func (h *History) halve() {
 // Report returns the history until a moment. zero is when the steps began.
 func (h *History) Report(now, zero sim.Time) *reports.History {
 	h.advance(now)
-	h.countRequests()
 	r := &reports.History{From: span(zero, h.begin).Seconds(), Width: h.width.Duration().Seconds()}
 	for l, name := range lineNames {
 		low, high := h.low[l], h.high[l]

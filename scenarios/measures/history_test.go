@@ -24,11 +24,12 @@ func TestHistoryKeepsExtremes(t *testing.T) {
 		var changes []change
 		var pods []*corev1.Pod
 		answered := int64(0)
-		h := NewHistory(0, func() (int64, int64) { return answered, 0 })
+		h := NewHistory(0)
 		now := sim.Time(0)
 		for range rapid.IntRange(1, 60).Draw(t, "changes") {
 			now += sim.Time(rapid.Int64Range(0, int64(rapid.SampledFrom([]time.Duration{time.Second, time.Hour}).Draw(t, "scale"))).Draw(t, "pause"))
-			answered += 3
+			answered++
+			h.Response(now, 200)
 			c := cluster.Commit{At: now, Changes: []cluster.Change{{Resource: api.Pods}}}
 			if len(pods) > 0 && rapid.Bool().Draw(t, "deletes") {
 				c.Changes[0].Old, pods = pods[0], pods[1:]
@@ -41,7 +42,7 @@ func TestHistoryKeepsExtremes(t *testing.T) {
 		}
 		r := h.Report(now, 0)
 		line := r.Line(reports.LinePending)
-		if len(line.High) > mostIntervals {
+		if len(line.High) > maxIntervals {
 			t.Fatalf("%d intervals", len(line.High))
 		}
 		for i := range line.High {

@@ -74,3 +74,27 @@ func TestPhases(t *testing.T) {
 		t.Errorf("%v, in all %d", got, phases.Total())
 	}
 }
+
+// Failed scheduling attempts count as time in the queue, and the SLI excludes the pull.
+func TestStagesOfAStart(t *testing.T) {
+	s := NewStartup(time.Time{})
+	pod := func(at time.Duration, fill func(*corev1.Pod)) {
+		s.Commit(commits.Change(at*time.Second, commits.Pod("a", nil), commits.Pod("a", fill)))
+	}
+	s.Commit(commits.Change(0, nil, commits.Pod("a", nil)))
+	s.SchedulingAttempt("a", 1e8)
+	s.SchedulingAttempt("a", 1e9)
+	pod(3, func(p *corev1.Pod) { p.Spec.NodeName = "n" })
+	s.SchedulingAttempt("a", 4e9) // by a scheduler with a stale cache
+	s.Commit(commits.Change(6*time.Second, nil, &corev1.Event{InvolvedObject: corev1.ObjectReference{UID: "a"}, Reason: "Pulled", Message: "Successfully pulled"}))
+	pod(10, func(p *corev1.Pod) { p.Status.Phase = corev1.PodRunning })
+	pod(15, commits.Ready)
+	for i, name := range StageNames {
+		if got, want := time.Duration(s.Stage(i).Sum()), time.Duration(i+1)*time.Second; got != want {
+			t.Errorf("%s took %v, want %v", name, got, want)
+		}
+	}
+	if got := time.Duration(s.SLI().Sum()); got != 7*time.Second {
+		t.Errorf("the SLI is %v, want 7s", got)
+	}
+}

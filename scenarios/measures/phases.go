@@ -18,10 +18,10 @@ type Phases struct {
 	counts map[corev1.PodPhase]int
 }
 
-// NewPhases counts from nothing: it must see every commit.
+// NewPhases returns empty counts, so it must see every commit.
 func NewPhases() *Phases { return &Phases{counts: map[corev1.PodPhase]int{}} }
 
-// Commit takes over a commit.
+// Commit records the changes of a commit.
 func (p *Phases) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		if c.Changes[i].Resource != api.Pods {

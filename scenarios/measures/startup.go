@@ -1,6 +1,8 @@
 package measures
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,79 +18,158 @@ import (
 // its report.
 var StartupNames = []string{"create_to_schedule", "schedule_to_run", "run_to_watch", "schedule_to_watch", "pod_startup"}
 
-// Startup measures how pods start: created, bound to a node, containers started, seen running by a watch. Image pulls
-// count, other than in the SLO for pod start-up.
+// StageNames are the consecutive stages of a pod's start. They end when its last scheduling attempt begins, when it is
+// bound, when its images are pulled, when it is running, and when it is ready.
+var StageNames = []string{"queue", "scheduling", "images", "containers", "readiness"}
+
+// Startup follows each pod from its creation until it is ready. From the same timestamps it derives ClusterLoader2's
+// latencies (Of), the stages that reports show (Stage), and the indicator of Kubernetes' objective (SLI).
 //
-// The store's commits give the instants; when the containers started is what the kubelet wrote, which holds whole
-// seconds, as in ClusterLoader2. A watch sees a commit some milliseconds later, which are not counted.
+// Most timestamps are those of the store's commits; the milliseconds until a watch sees them are not counted. The start of
+// containers comes from the pod's status and has whole seconds, as in ClusterLoader2.
 type Startup struct {
 	start     time.Time
 	starting  map[types.UID]*podStart
 	latencies []*metrics.Histogram
-	// bound are the instants at which pods were bound, in order.
+	stages    []*metrics.Histogram
+	sli       *metrics.Histogram
+	// bound has the time of each binding, in order.
 	bound []sim.Time
 }
 
+// podStart is the progress of one pod.
 type podStart struct {
-	created, scheduled sim.Time
-	isScheduled        bool
+	created, attempted, bound, pulling, pulled, running sim.Time
+	pullTime                                            time.Duration // of all images
+	isBound, isRunning, wasUnschedulable                bool
 }
 
 // NewStartup measures the pods that are created from now on; start is the wall time at virtual time 0.
 func NewStartup(start time.Time) *Startup {
-	s := &Startup{start: start, starting: map[types.UID]*podStart{}}
 	registry := metrics.NewRegistry()
+	s := &Startup{start: start, starting: map[types.UID]*podStart{}, sli: registry.Histogram("sli_seconds")}
 	for _, name := range StartupNames {
 		s.latencies = append(s.latencies, registry.Histogram(name+"_seconds"))
+	}
+	for _, name := range StageNames {
+		s.stages = append(s.stages, registry.Histogram(name+"_seconds"))
 	}
 	return s
 }
 
-// Of returns a latency by name, nil if there is none of that name.
+// Of returns the latency with one of StartupNames, or nil for other names. It includes image pulls.
 func (s *Startup) Of(name string) *metrics.Histogram {
-	for i, known := range StartupNames {
-		if known == name {
-			return s.latencies[i]
-		}
+	if i := slices.Index(StartupNames, name); i >= 0 {
+		return s.latencies[i]
 	}
 	return nil
 }
 
-// Commit takes over a commit.
+// Stage returns the durations of StageNames[i]. Only pods that became ready count.
+func (s *Startup) Stage(i int) *metrics.Histogram { return s.stages[i] }
+
+// SLI returns SIG Scalability's pod startup latency: how long schedulable, stateless pods took until they were reported as
+// running, excluding image pulls and init containers.
+func (s *Startup) SLI() *metrics.Histogram { return s.sli }
+
+// SchedulingAttempt records that a pod has left the scheduler's queue.
+func (s *Startup) SchedulingAttempt(pod types.UID, now sim.Time) {
+	if p := s.starting[pod]; p != nil && !p.isBound {
+		p.attempted = now
+	}
+}
+
+// Commit records the changes of a commit.
 func (s *Startup) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
-		if change.Resource != api.Pods {
-			continue
-		}
-		pod, _ := change.New.(*corev1.Pod)
-		if pod == nil {
-			delete(s.starting, change.Old.GetUID())
-			continue
-		}
-		if change.Old == nil && pod.Annotations[corev1.MirrorPodAnnotationKey] == "" {
-			s.starting[pod.UID] = &podStart{created: c.At}
-		}
-		if p := s.starting[pod.UID]; p != nil {
-			s.follow(p, pod, c.At)
+		if change.Resource == api.Pods {
+			s.podChanged(change, c.At)
+		} else if e, ok := change.New.(*corev1.Event); ok {
+			s.recordPull(e, c.At)
 		}
 	}
 }
 
-func (s *Startup) follow(p *podStart, pod *corev1.Pod, now sim.Time) {
-	if pod.Spec.NodeName != "" && !p.isScheduled {
-		p.scheduled, p.isScheduled = now, true
+// recordPull follows a pod's image pulls, which are sequential.
+func (s *Startup) recordPull(e *corev1.Event, now sim.Time) {
+	p := s.starting[e.InvolvedObject.UID]
+	switch {
+	case p == nil:
+	case e.Reason == "Pulling":
+		p.pulling = now
+	case e.Reason == "Pulled" && strings.HasPrefix(e.Message, "Successfully pulled"):
+		p.pulled, p.pullTime = now, p.pullTime+span(max(p.pulling, p.bound), now)
+	}
+}
+
+func (s *Startup) podChanged(change *cluster.Change, now sim.Time) {
+	pod, _ := change.New.(*corev1.Pod)
+	if pod == nil {
+		delete(s.starting, change.Old.GetUID())
+		return
+	}
+	if change.Old == nil && pod.Annotations[corev1.MirrorPodAnnotationKey] == "" {
+		s.starting[pod.UID] = &podStart{created: now, attempted: now}
+	}
+	p := s.starting[pod.UID]
+	if p == nil {
+		return
+	}
+	if c := api.PodCondition(pod, corev1.PodScheduled); c != nil && c.Status == corev1.ConditionFalse {
+		p.wasUnschedulable = true
+	}
+	if !p.isBound && pod.Spec.NodeName != "" {
+		p.bound, p.isBound = now, true
 		s.bound = append(s.bound, now)
 	}
-	if pod.Status.Phase == corev1.PodRunning && p.isScheduled {
+	if p.isBound && !p.isRunning && pod.Status.Phase == corev1.PodRunning {
+		p.running, p.isRunning = now, true
+		s.observeRunning(p, pod)
+	}
+	if p.isRunning && api.IsPodReady(pod) {
 		delete(s.starting, pod.UID)
-		run := min(max(s.containersStarted(pod), p.scheduled), now)
-		for i, latency := range []time.Duration{
-			span(p.created, p.scheduled), span(p.scheduled, run), span(run, now), span(p.scheduled, now), span(p.created, now),
-		} {
-			s.latencies[i].Observe(latency)
+		s.observeReady(p, now)
+	}
+}
+
+func (s *Startup) observeRunning(p *podStart, pod *corev1.Pod) {
+	started := min(max(s.containersStarted(pod), p.bound), p.running)
+	for i, latency := range []time.Duration{
+		span(p.created, p.bound), span(p.bound, started), span(started, p.running), span(p.bound, p.running), span(p.created, p.running),
+	} {
+		s.latencies[i].Observe(latency)
+	}
+	if !p.wasUnschedulable && isStateless(pod) {
+		s.sli.Observe(max(span(p.created, p.running)-p.pullTime-initTime(pod), 0))
+	}
+}
+
+func (s *Startup) observeReady(p *podStart, now sim.Time) {
+	times := []sim.Time{p.created, p.attempted, p.bound, min(max(p.pulled, p.bound), p.running), p.running, now}
+	for i, stage := range s.stages {
+		stage.Observe(span(times[i], times[i+1]))
+	}
+}
+
+// isStateless reports whether a pod mounts nothing but Secrets, ConfigMaps, the downward API and emptyDirs.
+func isStateless(pod *corev1.Pod) bool {
+	for i := range pod.Spec.Volumes {
+		if v := &pod.Spec.Volumes[i]; v.Secret == nil && v.ConfigMap == nil && v.DownwardAPI == nil && v.EmptyDir == nil && v.Projected == nil {
+			return false
 		}
 	}
+	return true
+}
+
+// initTime is how long the init containers ran, in whole seconds.
+func initTime(pod *corev1.Pod) (sum time.Duration) {
+	for i := range pod.Status.InitContainerStatuses {
+		if t := pod.Status.InitContainerStatuses[i].State.Terminated; t != nil {
+			sum += t.FinishedAt.Sub(t.StartedAt.Time)
+		}
+	}
+	return sum
 }
 
 // containersStarted is when the last of the pod's containers started.

@@ -21,7 +21,7 @@ type Missing struct {
 	workloads map[objectKey]*workload
 }
 
-// workload is what one workload lacks.
+// workload is the availability of one workload.
 type workload struct {
 	labels              map[string]string
 	expected, available int64
@@ -35,12 +35,12 @@ type objectKey struct {
 	key      string
 }
 
-// NewMissing follows nothing yet.
+// NewMissing returns a Missing without workloads; see Begin.
 func NewMissing(s *sim.Simulation) *Missing {
 	return &Missing{now: s.Now, workloads: map[objectKey]*workload{}}
 }
 
-// Begin takes over what is there at step time 0.
+// Begin records the workloads that exist when the steps begin.
 func (m *Missing) Begin(store interface {
 	List(r *api.Resource, namespace string, selector labels.Selector) []api.Object
 }) {
@@ -54,7 +54,7 @@ func (m *Missing) Begin(store interface {
 	}
 }
 
-// Commit takes over a commit.
+// Commit records the changes of a commit.
 func (m *Missing) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		if change := &c.Changes[i]; change.Resource.HasReplicas() {
@@ -88,7 +88,7 @@ func (m *Missing) note(k objectKey, o api.Object) {
 // pass adds the time since the last change.
 func (w *workload) pass(now sim.Time) { w.micros, w.since = w.until(now), now }
 
-// until is what is missing up to a moment, in the unit of micros.
+// until returns the value that micros has at a time.
 func (w *workload) until(now sim.Time) int64 {
 	return w.micros + max(w.expected-w.available, 0)*int64(now.Duration()-w.since.Duration())/int64(time.Microsecond)
 }

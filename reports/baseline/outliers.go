@@ -9,17 +9,17 @@ import (
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
-// chanceOfSome is the probability below which it is not called chance that some seeds are far worse. It is higher than significance, because
-// far worse is more than worse.
-const chanceOfSome = .05
+// outlierSignificance is the significance level for outliers. It is less strict than significance, because they must also
+// exceed a higher limit.
+const outlierSignificance = .05
 
-// chanceOfNever is the same for what never happens any more. It is higher still: with 8 seeds, three more that never converge are no chance.
-const chanceOfNever = .15
+// neverSignificance is the level for something that no longer happens at all. It is chosen so that 3 of 8 seeds suffice.
+const neverSignificance = .15
 
-// worseInSome finds a worsening that only some seeds have, which the median doesn't show. These seeds are far worse than the baseline is with
-// any seed: by more than the threshold, and by more than the baseline's seeds differ. The values are then those of these seeds. Seeds with which something
-// never happened in the baseline can't be worse. If it happens with them now, they speak for chance.
-func (c *Change) worseInSome(v *values, threshold float64) {
+// findOutliers detects a regression in a minority of seeds, which the median hides. An outlier exceeds the baseline's worst
+// value by more than the threshold and by more than the baseline's range. Seeds that were infinite in the baseline and are
+// finite now count as evidence against a regression.
+func (c *Change) findOutliers(v *values, threshold float64) {
 	if c.Better == Neither {
 		return
 	}
@@ -28,11 +28,11 @@ func (c *Change) worseInSome(v *values, threshold float64) {
 		sign = -1
 	}
 	worst, best := math.Inf(-1), math.Inf(1)
-	finite, mended := 0, 0
+	finite, fixed := 0, 0
 	for i, before := range v.before {
 		if math.IsInf(before, 0) {
 			if !math.IsInf(v.after[i], 0) {
-				mended++
+				fixed++
 			}
 			continue
 		}
@@ -56,18 +56,18 @@ func (c *Change) worseInSome(v *values, threshold float64) {
 	c.Low, c.High = slices.Min(differences), slices.Max(differences)
 	c.Some = some.seeds
 	chance := statistics.ChanceBeyond(len(some.seeds), min(v.changed, finite), finite)
-	if mended > 0 {
-		chance = statistics.ChanceOfHeads(len(some.seeds), len(some.seeds)+mended)
+	if fixed > 0 {
+		chance = statistics.ChanceOfHeads(len(some.seeds), len(some.seeds)+fixed)
 	}
-	c.Clear = chance < chanceOfSome || math.IsInf(c.After, 0) && chance < chanceOfNever
+	c.Clear = chance < outlierSignificance || math.IsInf(c.After, 0) && chance < neverSignificance
 	c.Regression = c.Clear
 }
 
-// doubt names the worst of what is worse with so few seeds that it may be chance. Small differences are not worth a note.
+// doubt describes the largest worsening that is not statistically significant, or returns "".
 func (s *Scenario) doubt() string {
 	var doubtful []*Change
 	for _, c := range s.Changes {
-		if !c.Clear && (c.Some != nil || c.doubtful) && (c.Unit != unitSeconds || math.Abs(c.Difference) >= leastWithFewSeeds) {
+		if !c.Clear && (c.Some != nil || c.doubtful) && (c.Unit != unitSeconds || math.Abs(c.Difference) >= minWithFewSeeds) {
 			doubtful = append(doubtful, c)
 		}
 	}
