@@ -299,7 +299,7 @@ func (d *runData) objectives(compared *baseline.Result) (all []objective) {
 			o.Note = "" // It is above.
 		}
 		if e.At != nil {
-			o.Value = clock(*e.At)
+			o.Value = "at " + clock(*e.At)
 		}
 		all = append(all, o)
 	}
