@@ -172,6 +172,9 @@ func (c *call) answer(r *api.Response, size int, err error) {
 		c.finish(nil, err)
 		return
 	}
+	if c.entry != nil && c.entry.Deprecation != "" {
+		r.Warnings = append(r.Warnings, c.entry.Deprecation)
+	}
 	if size == 0 {
 		size = api.SizeOfResponse(r)
 	}

@@ -1,6 +1,7 @@
 package ownership
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"time"
@@ -69,6 +70,6 @@ func compareManagers(a, b metav1.ManagedFieldsEntry) int {
 func EqualExceptTimes(a, b Entries) bool {
 	a, b = slices.SortedFunc(slices.Values(a), compareManagers), slices.SortedFunc(slices.Values(b), compareManagers)
 	return slices.EqualFunc(a, b, func(x, y metav1.ManagedFieldsEntry) bool {
-		return compareManagers(x, y) == 0 && x.FieldsV1.Equal(*y.FieldsV1)
+		return compareManagers(x, y) == 0 && bytes.Equal(x.FieldsV1.GetRawBytes(), y.FieldsV1.GetRawBytes())
 	})
 }

@@ -157,7 +157,7 @@ func (s *customSchema) validateNew(c *api.Custom) field.ErrorList {
 	errs = append(errs, s.validateScale(c, true)...)
 	errs = append(errs, objectmeta.Validate(nil, obj, s.structural, false)...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, s.structural, obj)...)
-	return sortErrors(s.withRules(errs, obj, nil))
+	return s.withRules(errs, obj, nil)
 }
 
 // validateUpdate tolerates what was invalid before and has not changed.
@@ -168,7 +168,7 @@ func (s *customSchema) validateUpdate(c, old *api.Custom) field.ErrorList {
 	errs = append(errs, s.validateScale(c, true)...)
 	errs = append(errs, objectmeta.Validate(nil, obj, s.structural, false)...)
 	errs = append(errs, s.newListErrors(obj, was)...)
-	return sortErrors(s.withRules(errs, obj, was, schemacel.WithRatcheting(correlation)))
+	return s.withRules(errs, obj, was, schemacel.WithRatcheting(correlation))
 }
 
 // validateStatus checks only the schema of the status, and all rules.
@@ -181,7 +181,7 @@ func (s *customSchema) validateStatus(c, old *api.Custom) field.ErrorList {
 	}
 	errs = append(errs, s.validateScale(c, false)...)
 	errs = append(errs, s.newListErrors(obj, was)...)
-	return sortErrors(s.withRules(errs, obj, was, schemacel.WithRatcheting(correlation)))
+	return s.withRules(errs, obj, was, schemacel.WithRatcheting(correlation))
 }
 
 // newListErrors are violations of sets and maps, unless the old object had some.
@@ -195,6 +195,7 @@ func (s *customSchema) newListErrors(obj, was map[string]any) field.ErrorList {
 
 // withRules adds the violations of the schema's expressions. was is nil for a new object, for which transition rules do not count.
 func (s *customSchema) withRules(errs field.ErrorList, obj, was map[string]any, options ...schemacel.Option) field.ErrorList {
+	sortErrors(errs)
 	switch {
 	case s.rules == nil:
 		return errs
@@ -206,7 +207,7 @@ func (s *customSchema) withRules(errs field.ErrorList, obj, was map[string]any, 
 		before = was
 	}
 	more, _ := s.rules.Validate(context.Background(), nil, s.structural, obj, before, celconfig.RuntimeCELCostBudget, options...)
-	return append(errs, more...)
+	return append(errs, sortErrors(more)...)
 }
 
 func sortErrors(errs field.ErrorList) field.ErrorList {

@@ -24,6 +24,8 @@ type Entry struct {
 
 	// Unconvertible is why the objects of a custom resource cannot be shown or written in this version; nil if they can.
 	Unconvertible error
+	// Deprecation is the warning for those who use a deprecated version of a custom resource.
+	Deprecation string
 
 	// deep requests a deep copy of every incoming object, so that hooks can modify all of it.
 	deep bool

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/version"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -80,7 +81,7 @@ func definedEntry(r *api.Resource, d *apiextensionsv1.CustomResourceDefinition) 
 			stored = schemaOf(r, d, other)
 		}
 	}
-	e.custom = s
+	e.custom, e.Deprecation = s, deprecation(d, v)
 	e.shape = func(ctx *Context, obj api.Object) error { return s.shape(ctx, obj.(*api.Custom)) }
 	e.toStorage = func(obj api.Object) api.Object { return stored.present(obj.(*api.Custom), r.Stored()) }
 	e.fromStorage = func(obj api.Object) api.Object { return s.present(obj.(*api.Custom), r) }
@@ -102,6 +103,20 @@ func definedEntry(r *api.Resource, d *apiextensionsv1.CustomResourceDefinition) 
 		return ""
 	}
 	return e
+}
+
+// deprecation returns the warning for a version, or "". By default it recommends the newest version that is not deprecated.
+func deprecation(d *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.CustomResourceDefinitionVersion) string {
+	if !v.Deprecated {
+		return ""
+	}
+	newest, advice := v.Name, ""
+	for _, other := range d.Spec.Versions {
+		if other.Served && !other.Deprecated && version.CompareKubeAwareVersionStrings(other.Name, newest) > 0 {
+			newest, advice = other.Name, fmt.Sprintf("; use %s/%s %s", d.Spec.Group, other.Name, d.Spec.Names.Kind)
+		}
+	}
+	return api.Deref(v.DeprecationWarning, fmt.Sprintf("%s/%s %s is deprecated%s", d.Spec.Group, v.Name, d.Spec.Names.Kind, advice))
 }
 
 // prepareCreate drops the status, which only its subresource can set.

@@ -20,6 +20,9 @@ import (
 // maxPatchOperations limits the operations in a JSON patch (apiserver endpoints/handlers: maxJSONPatchOperations).
 const maxPatchOperations = 10000
 
+// maxPatchCopyBytes limits what the copy operations of a JSON patch add (apiserver server/config.go: JSONPatchMaxCopyBytes).
+const maxPatchCopyBytes = 3 << 20
+
 // Patch handles a patch of the stored object old. A patch without resource version never conflicts: if the object
 // changes before the write, the server applies the patch again.
 func (e *Entry) Patch(ctx *Context, subresource string, old api.Object, body *api.PatchBody) (Outcome, error) {
@@ -70,7 +73,12 @@ func withKind(obj api.Object) api.Object {
 	return c
 }
 
-func (e *Entry) patchJSON(before []byte, old api.Object, body *api.PatchBody) ([]byte, error) {
+func (e *Entry) patchJSON(before []byte, old api.Object, body *api.PatchBody) (_ []byte, err error) {
+	defer func() { // The libraries panic on some malformed patches, such as a merge key that is a map.
+		if value := recover(); value != nil {
+			err = apierrors.NewBadRequest(fmt.Sprintf("malformed patch: %v", value))
+		}
+	}()
 	switch body.Type {
 	case types.JSONPatchType:
 		return applyJSONPatch(before, body.Data)
@@ -102,7 +110,9 @@ func applyJSONPatch(before, patch []byte) ([]byte, error) {
 		return nil, apierrors.NewRequestEntityTooLargeError(fmt.Sprintf(
 			"The allowed maximum operations in a JSON patch is %d, got %d", maxPatchOperations, len(ops)))
 	}
-	after, err := ops.Apply(before)
+	options := jsonpatch.NewApplyOptions()
+	options.AccumulatedCopySizeLimit = maxPatchCopyBytes
+	after, err := ops.ApplyWithOptions(before, options)
 	if err != nil {
 		return nil, apierrors.NewGenericServerResponse(422, "", schema.GroupResource{}, "", err.Error(), 0, false)
 	}

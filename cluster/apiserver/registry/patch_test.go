@@ -2,6 +2,7 @@ package registry
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -75,6 +76,12 @@ func TestPatchErrors(t *testing.T) {
 		{"not JSON", types.MergePatchType, `{`, apierrors.IsBadRequest},
 		{"failed test", types.JSONPatchType, `[{"op":"test","path":"/spec/replicas","value":99}]`, apierrors.IsInvalid},
 		{"invalid result", types.MergePatchType, `{"spec":{"replicas":-1}}`, apierrors.IsInvalid},
+		{"a key that is a map", types.StrategicMergePatchType, `{"$retainKeys":[{}]}`, apierrors.IsBadRequest},
+		{
+			"copies that grow without bounds", types.JSONPatchType,
+			`[{"op":"add","path":"/a","value":["` + strings.Repeat("x", 1000) + `"]},` + strings.Repeat(`{"op":"copy","from":"/a","path":"/a/-"},`, 13) + `{"op":"remove","path":"/a"}]`,
+			apierrors.IsInvalid,
+		},
 		{"CBOR is not served", types.ApplyCBORPatchType, `{}`, apierrors.IsUnsupportedMediaType},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -56,6 +56,9 @@ func (e *Entry) UpdateScale(ctx *Context, old api.Object, scale *autoscalingv1.S
 // liveScale returns the Scale that a write starts from. Its managedFields say who owns the replicas.
 func (e *Entry) liveScale(old api.Object) (*autoscalingv1.Scale, error) {
 	scale, err := e.GetScale(old)
+	if scale != nil && e.custom != nil && e.Present(old).(*api.Custom).FieldOf(e.custom.scale().SpecReplicasPath) == nil {
+		scale.Spec.Replicas, err = -1, nil // The write must set a valid number.
+	}
 	if err == nil && len(old.GetManagedFields()) > 0 {
 		scale.ManagedFields, err = e.replicasOf(old).ToScale()
 	}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -99,8 +100,8 @@ func (e *Entry) checkPreconditions(m, old *metav1.ObjectMeta) error {
 	case m.ResourceVersion != "" && m.ResourceVersion != "0":
 		return conflict(e.Resource, old.Name, errModified)
 	case e.conditionalOnly:
-		return apierrors.NewInvalid(e.Resource.GroupKind(), old.Name, field.ErrorList{
-			field.Invalid(field.NewPath("metadata", "resourceVersion"), m.ResourceVersion, "must be specified for an update")})
+		return apierrors.NewInvalid(schema.GroupKind{Group: e.Resource.Group, Kind: e.Resource.Name}, old.Name, field.ErrorList{
+			field.Invalid(field.NewPath("metadata", "resourceVersion"), 0, "must be specified for an update")})
 	}
 	return nil
 }

@@ -25,9 +25,13 @@ type world struct {
 }
 
 func boot(t *testing.T) *world {
+	return bootWith(t, cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Headless: true})
+}
+
+func bootWith(t *testing.T, plane cluster.ControlPlane) *world {
 	s := sim.New(sim.Config{Seed: 1})
 	t.Cleanup(s.Close)
-	c, err := cluster.New(s, cluster.Topology{ControlPlane: cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Headless: true}})
+	c, err := cluster.New(s, cluster.Topology{ControlPlane: plane})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -188,6 +188,9 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 	}
 	var obj api.Object
 	if r.Resource.Custom && r.Subresource != "scale" {
+		if warnings, err = checkEnvelope(r.Resource, validation, body); err != nil {
+			return nil, err
+		}
 		obj, r.FieldValidation = r.Resource.New(), validation
 		if err := json.Unmarshal(body, obj); err != nil {
 			return nil, apierrors.NewBadRequest(err.Error())

@@ -63,7 +63,7 @@ func cells(r *api.Resource, o api.Object, now time.Time) []any {
 		c := &r.Columns[i]
 		cell := c.Cell(o, now)
 		switch {
-		case c.Numeric && cell != "":
+		case c.Numeric && cell != "", r.Custom && (c.Type == "integer" || c.Type == "number") && isNumber(cell):
 			all[i] = json.Number(cell)
 		case c.Type == "boolean" && (cell == "true" || cell == "false"):
 			all[i] = cell == "true"
@@ -72,4 +72,9 @@ func cells(r *api.Resource, o api.Object, now time.Time) []any {
 		}
 	}
 	return all
+}
+
+func isNumber(cell string) bool {
+	_, err := json.Marshal(json.Number(cell))
+	return cell != "" && err == nil
 }
