@@ -25,7 +25,7 @@ const (
 	// migrationAttempts is how often kubectl tries to rewrite managedFields while others change the object (maxPatchRetry).
 	migrationAttempts = 5
 	// conflictAdvice takes the place of the eleven lines that kubectl prints after a conflict.
-	conflictAdvice = "Take these fields over with --force-conflicts, remove them from the manifest, or give them their current values."
+	conflictAdvice = "(take these fields over with --force-conflicts, remove them from the manifest, or give them their current values)"
 )
 
 // UsesManagedFields reports whether the result of the command depends on who has written which field.
@@ -72,7 +72,7 @@ func (e *execution) applyServerSide(m Manifest) error {
 		return client.Patch[api.Object](e.task, e.client, m.resource, m.object.GetNamespace(), m.object.GetName(), body, e.options.subresource)
 	}
 	obj, err := send()
-	if apierrors.IsConflict(err) {
+	if apierrors.HasStatusCause(err, metav1.CauseTypeFieldManagerConflict) {
 		return fmt.Errorf("%w\n%s", err, conflictAdvice)
 	}
 	if err != nil {

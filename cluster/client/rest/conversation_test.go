@@ -74,7 +74,9 @@ func (w *world) summarize(r *reply, versions map[string]bool) string {
 	lines := append([]string{fmt.Sprint(r.status)}, r.header.Values("Warning")...)
 	switch {
 	case u.GetKind() == "Status":
-		lines[0] += fmt.Sprint(" ", u.Object["message"])
+		if message, failed := u.Object["message"].(string); failed {
+			lines[0] += " " + message
+		}
 	case versions[u.GetResourceVersion()] && u.GetKind() != "Table":
 		lines[0] += " not written"
 	case u.GetKind() != "CustomResourceDefinition":

@@ -234,7 +234,12 @@ func readDeleteOptions(r *api.Request, query url.Values, body []byte) error {
 	}
 	kind := metav1.SchemeGroupVersion.WithKind("DeleteOptions")
 	kind.Group = ""
-	decoded, _, err := lenient.UniversalDeserializer().Decode(body, &kind, nil)
+	decoded, found, err := lenient.UniversalDeserializer().Decode(body, &kind, nil)
+	if runtime.IsNotRegisteredError(err) && found != nil && found.Kind == kind.Kind {
+		// Typed clients of a custom resource send the options in its API version.
+		decoded = r.Delete
+		err = json.Unmarshal(body, decoded)
+	}
 	if err != nil {
 		return apierrors.NewBadRequest(err.Error())
 	}
