@@ -25,6 +25,7 @@ func (a *app) clockCommand() *cobra.Command {
 Time since the steps began is what leads to the past: kubectl --server $URL/at/1m10s get pods`,
 		Example: `  fauxkube clock --speed 0          stop it: time goes on only while a request is answered
   fauxkube clock --for 30s          run ahead by 30 seconds
+  fauxkube clock --until 20m        run ahead until 20 minutes after the steps began
   fauxkube clock --until settled    run ahead until everything is as it should be`,
 		Args: exactly(0, "no arguments"),
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -40,7 +41,7 @@ Time since the steps began is what leads to the past: kubectl --server $URL/at/1
 	flags := c.Flags()
 	flags.StringVar(&changes.speed, "speed", "", "`SPEED` from now on: as serve's")
 	flags.StringVar(&changes.ahead, "for", "", "`DURATION` to run ahead by")
-	flags.StringVar(&changes.until, "until", "", "run ahead until the cluster is `settled`, at most an hour")
+	flags.StringVar(&changes.until, "until", "", "run ahead until a `TIME` since the steps began, or until settled (at most an hour)")
 	flags.StringVar(&changes.kubeconfig, "kubeconfig", "", "`FILE` that serve has written (default: $KUBECONFIG, or where serve writes it)")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c

@@ -134,7 +134,7 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	if slices.Contains(run.Named(), "failure") {
 		fmt.Fprintf(a.err, "fauxkube: not everything held before: `%s` says what\n", j.options.Repeat)
 	}
-	a.welcome(f.kubeconfig, run, time.Since(began))
+	a.welcome(f.kubeconfig, server.URL(), run, time.Since(began))
 	if err := server.Run(ctx); err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func defaultKubeconfig() (string, error) {
 }
 
 // welcome says how to use the cluster.
-func (a *app) welcome(kubeconfig string, run *scenarios.Execution, took time.Duration) {
+func (a *app) welcome(kubeconfig, server string, run *scenarios.Execution, took time.Duration) {
 	fmt.Fprintf(a.out, `Kubernetes %s on %d nodes is ready after %v. In another terminal:
 
   export KUBECONFIG=%s
@@ -166,6 +166,7 @@ func (a *app) welcome(kubeconfig string, run *scenarios.Execution, took time.Dur
 		}
 		fmt.Fprintf(a.out, "\nMoments of its past are contexts, as in kubectl --context %s get nodes: %s\n", named[len(named)/2].Name, strings.Join(names, ", "))
 	}
+	fmt.Fprintf(a.out, "\nAny past moment is a path: kubectl --server %s/at/1s ...\n", server)
 	fmt.Fprintln(a.out, "\nAn interrupt (ctrl-C) ends it.")
 }
 

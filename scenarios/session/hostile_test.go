@@ -121,3 +121,21 @@ func attack(t *testing.T, s *session.Session, line, body string) {
 		t.Errorf("%s %s: status %d, %d ends", line, body, a.status, a.ends)
 	}
 }
+
+// A flood of requests does not fill the memory. The moments before it can still be reached, and later ones are refused.
+func TestFloodIsNotKept(t *testing.T) {
+	s := open(t, small(), scenarios.Options{})
+	r, err := http.NewRequest(http.MethodGet, "http://kubernetes"+maps, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	call, _ := s.Read(r, make([]byte, 3<<20))
+	for range 200 {
+		s.Start(call, &answer{})
+		pass(t, s, 10*time.Millisecond)
+	}
+	early, late := s.CheckReplayable(time.Second), s.CheckReplayable(2*time.Second)
+	if kept := len(s.Operations()); kept != 128 || early != nil || late == nil {
+		t.Errorf("%d operations are kept; at 1s: %v; at 2s: %v", kept, early, late)
+	}
+}

@@ -28,10 +28,42 @@ type Operation struct {
 	Body string `json:"-"`
 }
 
+// maxKeptBytes limits the operations that a session keeps in memory: about half a million small requests. A recording has no limit.
+const maxKeptBytes = 384 << 20
+
+// sizeBytes estimates the memory that an operation takes.
+func (o *Operation) sizeBytes() int {
+	size := 512 + len(o.URL) + len(o.Body) // The struct and the map of headers come first.
+	for _, name := range keptHeaders {
+		for _, value := range o.Header[name] {
+			size += len(value)
+		}
+	}
+	return size
+}
+
+// CheckReplayable returns an error if Operations does not lead to a time since the steps began.
+func (s *Session) CheckReplayable(since time.Duration) error {
+	present := s.run.Now()
+	if since > present {
+		return fmt.Errorf("%v has not come yet: the cluster is at %v", since, present.Round(time.Millisecond))
+	}
+	if s.keptBytes < maxKeptBytes {
+		return nil
+	}
+	if last := present - (s.Now().Duration() - s.operations[len(s.operations)-1].At); since >= last {
+		return fmt.Errorf("moments after %v are not kept: clients had sent %d MiB by then", last.Truncate(time.Millisecond), maxKeptBytes>>20)
+	}
+	return nil
+}
+
 func (s *Session) record(o Operation) {
 	x := s.run.Simulation()
 	o.At, o.Step = x.Now().Duration(), x.Steps()
-	s.operations = append(s.operations, o)
+	if s.keptBytes < maxKeptBytes {
+		s.operations = append(s.operations, o)
+		s.keptBytes += o.sizeBytes()
+	}
 	if s.recorder != nil {
 		s.recorder.add(&o)
 	}
@@ -40,7 +72,7 @@ func (s *Session) record(o Operation) {
 // Pause notes how far the session has come, so that it is repeated up to here.
 func (s *Session) Pause() { s.record(Operation{}) }
 
-// Operations returns what clients have done so far, in order. The slice grows; do not change it.
+// Operations returns what clients have done so far, in order, as far as it is kept. The slice grows; do not change it.
 func (s *Session) Operations() []Operation { return s.operations }
 
 // Replay does what clients of another session of the same run have done. Nobody listens to the answers. The error says where this

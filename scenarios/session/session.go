@@ -26,7 +26,9 @@ type Session struct {
 	// operations are what clients have done, and begun counts their requests.
 	operations []Operation
 	begun      int
-	recorder   *Recorder // nil unless they are written to a file
+	// keptBytes is the size of operations. From maxKeptBytes on, no more are kept.
+	keptBytes int
+	recorder  *Recorder // nil unless they are written to a file
 }
 
 // Open connects clients to a run's cluster, through a process on the operator's workstation. The run must have come to its steps.

@@ -9,12 +9,12 @@
 // and reads no clock: whoever has a socket, or a client in other goroutines, moves the data between the two.
 //
 // Files: front.go (one request's way), parse.go (HTTP to api.Request), refused.go; form.go, table.go, encode.go and protobuf.go (answers);
-// watching.go; documents.go, discovery.go, openapi.go and schema.go (what the API says of itself); metrics.go (the metrics APIs, whose paths and answers are
-// different).
+// watching.go; documents.go, discovery.go, openapi.go, openapiv2.go, schema.go and required.go (what the API says of itself);
+// metrics.go (the metrics APIs, whose paths and answers are different).
 //
 // # What is spoken
 //
 // All verbs of objects and collections, with the subresources that the API servers have; bodies in JSON, YAML or protobuf;
-// answers in the same, of whole objects, of their metadata, or as tables; discovery and OpenAPI v3. What a program in a
+// answers in the same, of whole objects, of their metadata, or as tables; discovery and OpenAPI v2 and v3. What a program in a
 // container would have to answer, such as its log, is refused with a sentence that says so.
 package rest

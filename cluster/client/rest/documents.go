@@ -16,6 +16,8 @@ func (f *Front) document(r *http.Request) *Reply {
 	switch path {
 	case "/version":
 		return f.json(versionOf())
+	case "/openapi/v2":
+		return f.openAPIV2(r)
 	case "/healthz", "/livez", "/readyz":
 		return &Reply{http.StatusOK, http.Header{"Content-Type": {"text/plain; charset=utf-8"}}, []byte("ok")}
 	}

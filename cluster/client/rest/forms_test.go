@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -147,13 +148,41 @@ func TestDiscovery(t *testing.T) {
 		{"/openapi/v3/api/v1", "", `"x-kubernetes-patch-merge-key":"name","x-kubernetes-patch-strategy":"merge"`},
 		{"/openapi/v3/apis/apps/v1", "", `"/apis/apps/v1/namespaces/{namespace}/deployments/{name}":{"delete":{`},
 		{"/openapi/v3/apis/none/v1", "", `"code":404`},
-		{"/openapi/v2", "application/com.github.proto-openapi.spec.v2@v1.0+protobuf", `"code":404`},
+		{"/openapi/v3/apis/apps/v1", "", `"application/strategic-merge-patch+json":`},
+		{"/openapi/v2", "", `"$ref":"#/definitions/io.k8s.api.core.v1.PodSpec"`},
 		{"/apis/none", "", `"code":404`},
 		{"/apis/none/v1", "", `"code":404`},
 	} {
 		a, _ := w.send("GET "+c.path, "", "Accept", c.accept)
 		if !strings.Contains(a.body.String(), c.want) {
 			t.Errorf("%s: %d %s\nwant %s", c.path, a.status, a.body.String(), c.want)
+		}
+	}
+}
+
+// Requests that client-go would not make. They run in order, on one cluster.
+func TestUnusualRequests(t *testing.T) {
+	w := boot(t)
+	w.send("POST "+definitions, widgetDefinition)
+	w.run(10 * time.Second)
+	raw := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+		Name: "raw", ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: &metav1.FieldsV1{Raw: []byte("{")}}},
+	}}
+	for _, c := range []struct{ line, header, value, body, want string }{
+		{"POST " + maps, "Accept", "application/yaml", `{"metadata":{"name":"x"},"data":{"a":"\u007f"}}`, `a: "\x7F"`},
+		{"POST " + maps, "Content-Type", protobuf, string(encodeProtobuf(t, raw)), `"code":400`},
+		{"POST " + maps, "Content-Type", "application/cbor", "\xa0", `"code":415`},
+		{"POST /apis/example.com/v1/widgets", "Content-Type", "application/yaml", "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}", `"uid"`},
+		{"GET " + maps + "?watch=True", "Accept", "", "", `{"type":"ADDED"`},
+		{"GET " + maps + "?watch=False", "Accept", "", "", `"ConfigMapList"`},
+		{"GET /apis/apps/v1/deployments?watch=1&sendInitialEvents=1&allowWatchBookmarks=1&resourceVersionMatch=NotOlderThan",
+			"Accept", tableAccepted, "", api.InitialEventsEnd},
+		{"DELETE /api/v1/configmaps", "Accept", "", "", `"code":405`},
+		{"DELETE /api/v1/namespaces/default/status", "Accept", "", "", `"code":405`},
+		{"PUT " + maps, "Accept", "", "{}", `"code":405`},
+	} {
+		if a, _ := w.send(c.line, c.body, c.header, c.value); !strings.Contains(a.body.String(), c.want) {
+			t.Errorf("%s: %d %s\nwant %s", c.line, a.status, a.body.String(), c.want)
 		}
 	}
 }

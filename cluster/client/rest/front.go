@@ -1,9 +1,11 @@
 package rest
 
 import (
+	"fmt"
 	"net/http"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -25,14 +27,15 @@ type Front struct {
 	conn         *network.Conn
 	unary, watch network.Method
 	resources    *api.Table
-	documents    map[schema.GroupVersion][]byte // of OpenAPI
+	documents    map[schema.GroupVersion]*description
+	swagger      swagger
 }
 
 // New returns a front for the current incarnation of p.
 func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
-		documents: map[schema.GroupVersion][]byte{},
+		documents: map[schema.GroupVersion]*description{},
 	}
 }
 
@@ -81,7 +84,8 @@ func (c *Call) Watches() bool { return c.request.Verb == api.VerbWatch }
 
 // Read reads a request of a user. It returns either a call to start, or the reply to what needs no API server: discovery, and
 // requests that make no sense. Nothing happens in the simulation.
-func (f *Front) Read(r *http.Request, body []byte, user *api.User) (*Call, *Reply) {
+func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, reply *Reply) {
+	defer onPanic(func(err error) { reply = refusal(err) })
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		if document := f.document(r); document != nil {
 			return nil, document
@@ -94,6 +98,9 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (*Call, *Repl
 	shown, err := formOf(r)
 	if err != nil {
 		return nil, refusal(err)
+	}
+	if request.Verb == api.VerbWatch && shown.media == mediaYAML {
+		shown.media = mediaJSON // YAML has no framing for watches.
 	}
 	shown.now = func() time.Time { return f.process.Wall().Time() }
 	if !inScheme(request.Resource) {
@@ -137,7 +144,8 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 	return func() { cancelled = true }
 }
 
-func (c *Call) reply(r *api.Response) *Reply {
+func (c *Call) reply(r *api.Response) (reply *Reply) {
+	defer onPanic(func(err error) { reply = refusal(err) })
 	h := header(append(c.warnings, r.Warnings...), nil)
 	h.Set("Content-Type", string(c.form.media))
 	return &Reply{codeOf(c.request, r), h, c.form.encode(c.form.response(c.request, r))}
@@ -158,4 +166,12 @@ func answerError(to Answer, err error) {
 		return
 	}
 	replyWith(status).send(to)
+}
+
+// onPanic, when deferred, turns a panic into an internal error for one request. It is for decoding and encoding, which change nothing
+// in the simulation, so that the cluster can go on for other clients.
+func onPanic(fail func(error)) {
+	if value := recover(); value != nil {
+		fail(apierrors.NewInternalError(fmt.Errorf("a bug of Fauxkube: %v", value)))
+	}
 }

@@ -4,12 +4,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -24,16 +28,14 @@ func (f *Front) openAPI(path string) *Reply {
 		paths := tree{}
 		for _, v := range f.versions() {
 			at := strings.TrimPrefix(prefixOf(v.version), "/")
-			h := fnv.New64a()
-			h.Write(f.described(v))
-			paths[at] = tree{"serverRelativeURL": fmt.Sprintf("/openapi/v3/%s?hash=%016X", at, h.Sum64())}
+			paths[at] = tree{"serverRelativeURL": fmt.Sprintf("/openapi/v3/%s?hash=%016X", at, f.described(v).hash)}
 		}
 		return f.json(tree{"paths": paths})
 	}
 	for _, v := range f.versions() {
 		if rest == prefixOf(v.version) {
 			reply := f.json(nil)
-			reply.Body = f.described(v)
+			reply.Body = f.described(v).json
 			reply.Header.Set("Cache-Control", "public, immutable") // The path has its hash.
 			return reply
 		}
@@ -59,28 +61,55 @@ func (f *Front) versions() []*servedVersion {
 	return all
 }
 
-// described is the document of a version. Those of built-in resources never change.
-func (f *Front) described(v *servedVersion) []byte {
-	if kept := f.documents[v.version]; kept != nil {
-		return kept
-	}
-	all, paths, fixed := schemas{}, tree{}, true
+// description is the OpenAPI v3 document of an API version.
+type description struct {
+	json []byte
+	hash uint64
+	// definitions are those of the version's custom resources. The document is valid until they change.
+	definitions []*apiextensionsv1.CustomResourceDefinition
+}
+
+// described returns the document of a version.
+func (f *Front) described(v *servedVersion) *description {
+	d := &description{}
 	for _, r := range v.resources {
-		fixed = fixed && !r.Custom
-		kind := tree{"group": r.Group, "version": r.Version, "kind": r.Kind}
-		name := all.ofResource(r)
-		all[name]["x-kubernetes-group-version-kind"] = []any{kind}
-		for path, operations := range pathsOf(r, kind, schemaPrefix+name) { //sim:unordered each has a place of its own
-			paths[path] = operations
+		if r.Custom {
+			d.definitions = append(d.definitions, r.Definition.Source)
 		}
 	}
-	document := encode(tree{
+	if kept := f.documents[v.version]; kept != nil && slices.Equal(kept.definitions, d.definitions) {
+		return kept
+	}
+	all, paths := schemas{}, tree{}
+	for _, r := range v.resources {
+		name := all.ofResource(r)
+		all[name][kindExtension] = []any{kindOf(r.GroupVersionKind())}
+		if !r.IsReview {
+			all[name+"List"] = all.ofList(r, name)
+		}
+		maps.Copy(paths, pathsOf(r, schemaPrefix+name))
+	}
+	d.json = encode(tree{
 		"openapi": "3.0.0", "info": tree{"title": "Kubernetes", "version": api.KubernetesVersion}, "paths": paths, "components": tree{"schemas": all},
 	})
-	if fixed {
-		f.documents[v.version] = document
+	h := fnv.New64a()
+	h.Write(d.json)
+	d.hash = h.Sum64()
+	f.documents[v.version] = d
+	return d
+}
+
+const kindExtension = "x-kubernetes-group-version-kind"
+
+// ofList returns the schema of a resource's lists. item is the name of the schema of its objects.
+func (s schemas) ofList(r *api.Resource, item string) tree {
+	return tree{
+		"type": "object", "required": []string{"items"}, kindExtension: []any{kindOf(r.GroupVersion().WithKind(r.Kind + "List"))},
+		"properties": tree{
+			"apiVersion": tree{"type": "string"}, "kind": tree{"type": "string"}, "metadata": s.of(reflect.TypeFor[metav1.ListMeta]()),
+			"items": tree{"type": "array", "items": tree{"$ref": schemaPrefix + item}},
+		},
 	}
-	return document
 }
 
 // ofResource adds the schema of a resource's objects and returns its name.
@@ -112,46 +141,78 @@ func reversed(parts []string) []string {
 	return out
 }
 
-// methods are those of a collection and of an object, with the verb of each.
-var collectionMethods, objectMethods = map[string]string{"get": "list", "post": "create", "delete": "deletecollection"},
-	map[string]string{"get": "get", "put": "update", "patch": "patch", "delete": "delete"}
+// routes are the operations of a resource, in the words of discovery, of HTTP, and of x-kubernetes-action.
+var routes = []struct{ verb, method, action, suffix string }{
+	{"list", "get", "list", ""},
+	{"create", "post", "post", ""},
+	{"deletecollection", "delete", "deletecollection", ""},
+	{"get", "get", "get", "/{name}"},
+	{"update", "put", "put", "/{name}"},
+	{"patch", "patch", "patch", "/{name}"},
+	{"delete", "delete", "delete", "/{name}"},
+}
 
-// pathsOf are the paths of a resource. Clients look there for its kind, and for the parameters that it takes.
-func pathsOf(r *api.Resource, kind tree, object string) tree {
+// pathsOf are the paths of a resource. Clients look there for its kind, and for the parameters and patches that it takes.
+func pathsOf(r *api.Resource, object string) tree {
 	at := prefixOf(r.GroupVersion())
 	if r.Namespaced {
 		at += "/namespaces/{namespace}"
 	}
-	at += "/" + r.Name
-	content := tree{"application/json": tree{"schema": tree{"$ref": object}}}
-	operations := func(methods map[string]string) tree {
-		all := tree{}
-		for method, verb := range methods { //sim:unordered each has a place of its own
-			if r.Aggregated && method != "get" || r.IsReview && method != "post" {
-				continue
-			}
-			operation := tree{
-				"x-kubernetes-action": verb, "x-kubernetes-group-version-kind": kind,
-				"responses": tree{"200": tree{"description": http.StatusText(http.StatusOK), "content": content}},
-			}
-			if method != "get" {
-				operation["parameters"] = writeParameters(method)
-			}
-			all[method] = operation
+	paths := tree{}
+	for _, route := range routes {
+		if !slices.Contains(r.Verbs(), route.verb) {
+			continue
 		}
-		return all
+		path := at + "/" + r.Name + route.suffix
+		if paths[path] == nil {
+			paths[path] = tree{}
+		}
+		operation := operationOf(r, route.action, object)
+		operation["parameters"] = parametersOf(route.method, path)
+		paths[path].(tree)[route.method] = operation
 	}
-	return tree{at: operations(collectionMethods), at + "/{name}": operations(objectMethods)}
+	return paths
 }
 
-// writeParameters are the query parameters of a request that writes.
-func writeParameters(method string) []any {
-	names := []string{"dryRun"}
-	if method != "delete" {
-		names = append(names, "fieldManager", "fieldValidation")
+func operationOf(r *api.Resource, action, object string) tree {
+	if action == "list" || action == "deletecollection" {
+		object += "List"
 	}
-	var all []any
-	for _, name := range names {
+	content := tree{string(mediaJSON): tree{"schema": tree{"$ref": object}}}
+	operation := tree{
+		"x-kubernetes-action": action, kindExtension: kindOf(r.GroupVersionKind()),
+		"responses": tree{"200": tree{"description": http.StatusText(http.StatusOK), "content": content}},
+	}
+	switch action {
+	case "post", "put":
+		operation["requestBody"] = tree{"required": true, "content": content}
+	case "patch":
+		patch := tree{"schema": tree{"type": "object"}}
+		patches := map[types.PatchType]tree{types.JSONPatchType: patch, types.MergePatchType: patch, types.ApplyYAMLPatchType: patch}
+		if !r.Custom { // Without this, kubectl apply replaces lists instead of merging them.
+			patches[types.StrategicMergePatchType] = patch
+		}
+		operation["requestBody"] = tree{"required": true, "content": patches}
+	}
+	return operation
+}
+
+// queryParameters are those that clients look for before they use them, by method.
+var queryParameters = map[string][]string{
+	"post":   {"dryRun", "fieldManager", "fieldValidation"},
+	"put":    {"dryRun", "fieldManager", "fieldValidation"},
+	"patch":  {"dryRun", "fieldManager", "fieldValidation"},
+	"delete": {"dryRun"},
+}
+
+func parametersOf(method, path string) []any {
+	all := []any{}
+	for _, name := range []string{"namespace", "name"} {
+		if strings.Contains(path, "{"+name+"}") {
+			all = append(all, tree{"name": name, "in": "path", "required": true, "schema": tree{"type": "string"}})
+		}
+	}
+	for _, name := range queryParameters[method] {
 		all = append(all, tree{"name": name, "in": "query", "schema": tree{"type": "string"}})
 	}
 	return all

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -32,6 +34,12 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 		return nil, nil, err
 	}
 	if err := checkSubresource(request); err != nil {
+		return nil, nil, err
+	}
+	if err := checkVerb(request); err != nil {
+		return nil, nil, err
+	}
+	if err := checkContentType(request, r.Header.Get("Content-Type")); err != nil {
 		return nil, nil, err
 	}
 	request.UserAgent = r.UserAgent()
@@ -110,11 +118,11 @@ func groupVersion(parts []string) (schema.GroupVersion, []string, bool) {
 }
 
 func verbOf(method string, r *api.Request, query url.Values) (api.Verb, error) {
-	watch := query.Get("watch")
+	watch := query.Has("watch") && query.Get("watch") != "0" && !strings.EqualFold(query.Get("watch"), "false") // Python sends True.
 	switch method {
 	case http.MethodGet:
 		switch {
-		case watch == "true" || watch == "1":
+		case watch:
 			return api.VerbWatch, nil
 		case r.Name == "" || namesMetric(r):
 			return api.VerbList, nil
@@ -192,7 +200,10 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 			return nil, err
 		}
 		obj, r.FieldValidation = r.Resource.New(), validation
-		if err := json.Unmarshal(body, obj); err != nil {
+		if body, err = yaml.ToJSON(body); err == nil {
+			err = json.Unmarshal(body, obj)
+		}
+		if err != nil {
 			return nil, apierrors.NewBadRequest(err.Error())
 		}
 	} else {
@@ -214,6 +225,11 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 		var ok bool
 		if obj, ok = decoded.(api.Object); !ok {
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized: %T", decoded))
+		}
+	}
+	if bytes.HasPrefix(body, []byte("k8s\x00")) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
+		if _, err := json.Marshal(obj); err != nil {
+			return nil, apierrors.NewBadRequest(err.Error())
 		}
 	}
 	// Objects in the simulation have no apiVersion and kind, and times in UTC.

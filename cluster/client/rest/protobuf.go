@@ -3,6 +3,7 @@ package rest
 import (
 	"bytes"
 	"fmt"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,7 +19,7 @@ import (
 func (f form) encode(shown any) []byte {
 	switch f.media {
 	case mediaYAML:
-		data, err := yaml.JSONToYAML(encode(shown))
+		data, err := yaml.JSONToYAML(escapeForYAML(encode(shown)))
 		if err != nil {
 			panic(fmt.Sprintf("rest: what was encoded as JSON is none: %v", err))
 		}
@@ -27,6 +28,19 @@ func (f form) encode(shown any) []byte {
 		return inProtobuf(protobuf.NewSerializer(api.Scheme, api.Scheme), typed(shown))
 	}
 	return encode(shown)
+}
+
+// escapeForYAML escapes the characters that JSON allows in strings, but YAML parsers reject or read as line breaks.
+func escapeForYAML(data []byte) []byte {
+	escaped := make([]byte, 0, len(data))
+	for _, r := range string(data) {
+		if r >= 0x7f && r <= 0x9f || r == 0xfffe || r == 0xffff {
+			escaped = fmt.Appendf(escaped, `\u%04x`, r)
+		} else {
+			escaped = utf8.AppendRune(escaped, r)
+		}
+	}
+	return escaped
 }
 
 // inProtobuf encodes with one of package protobuf's serializers.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,5 +35,36 @@ func checkSubresource(r *api.Request) error {
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusNotImplemented, Reason: "NotSimulated", Message: fmt.Sprintf(what, r.Name),
+	}}
+}
+
+// checkVerb refuses a verb for which kube-apiserver has no route at the request's path.
+func checkVerb(r *api.Request) error {
+	verbs := r.Resource.Verbs()
+	for _, s := range r.Resource.Subresources() {
+		if s.Name == r.Subresource {
+			verbs = s.Verbs
+		}
+	}
+	switch {
+	case !slices.Contains(verbs, r.Verb.String()):
+	case r.Verb == api.VerbCreate && r.Name != "" && r.Subresource == "":
+	case (r.Verb == api.VerbUpdate || r.Verb == api.VerbPatch) && r.Name == "":
+	case r.Verb.Writes() && r.Resource.Namespaced && r.Namespace == "":
+	default:
+		return nil
+	}
+	return apierrors.NewMethodNotSupported(r.Resource.GroupResource(), r.Verb.String())
+}
+
+// checkContentType refuses objects in CBOR with the status that makes client-go fall back to JSON. Other encodings are recognised by
+// their content.
+func checkContentType(r *api.Request, contentType string) error {
+	if !r.Verb.Writes() || !strings.HasPrefix(contentType, "application/cbor") {
+		return nil
+	}
+	return &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusUnsupportedMediaType, Reason: metav1.StatusReasonUnsupportedMediaType,
+		Message: fmt.Sprintf("CBOR is not supported: send %s, %s or %s", mediaJSON, mediaYAML, mediaProtobuf),
 	}}
 }

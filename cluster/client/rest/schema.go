@@ -9,7 +9,7 @@ import (
 type tree = map[string]any
 
 // schemas are the OpenAPI schemas of Go types, by the name under which upstream has them. What only comments in upstream's source say is
-// missing: enumerations, defaults, how server-side apply merges lists, and that some fields, such as a CronJob's spec, need not be there.
+// missing: enumerations, defaults, and how server-side apply merges lists.
 type schemas map[string]tree
 
 const schemaPrefix = "#/components/schemas/"
@@ -115,7 +115,7 @@ func (s schemas) fields(t reflect.Type, properties tree) (required []string) {
 			}
 		}
 		properties[name] = property
-		if !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
+		if isRequired(t, name, options) {
 			required = append(required, name)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -44,6 +45,7 @@ func (w *watching) begin() {
 
 // Receive implements network.Receiver.
 func (w *watching) Receive(msg any, _ int) {
+	defer onPanic(func(err error) { w.write(event{Type: watch.Error, Object: statusOf(err)}) })
 	w.begin()
 	for _, e := range msg.(*api.WatchBatch).Events {
 		w.write(event{Type: e.Type, Object: w.shown(&e)})
@@ -54,6 +56,13 @@ func (w *watching) Receive(msg any, _ int) {
 func (w *watching) shown(e *api.WatchEvent) any {
 	if w.form.shape != asTable {
 		return w.form.object(e.Object)
+	}
+	if e.Type == watch.Bookmark { // Its object is empty, so it has no cells.
+		t := w.form.table(w.request.Resource, metav1.ListMeta{ResourceVersion: e.Object.GetResourceVersion()}, nil, false)
+		if api.IsInitialEventsEnd(*e) {
+			t.Rows = []metav1.TableRow{{Cells: make([]any, len(w.request.Resource.Columns)), Object: w.form.beside(e.Object)}}
+		}
+		return t
 	}
 	w.tables++
 	return w.form.rowOf(w.request.Resource, e.Object, w.tables == 1)

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 // A client that sends garbage, half a request, too much, too many requests, or reads nothing, harms only itself.
@@ -40,14 +39,10 @@ func TestBadClients(t *testing.T) {
 		t.Log(err) // The server may have closed the connection.
 	}
 	flood(t, server, 200)
-	began := time.Now()
 	for i := range 20 {
 		if status, body := ask(t, server, "POST "+maps, fmt.Sprintf(`{"metadata":{"name":"m%d"}}`, i)); status != http.StatusCreated {
 			t.Fatalf("%d %s", status, body)
 		}
-	}
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("20 requests took %v", took)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,6 +18,7 @@ import (
 //	speed=SPEED     how fast it runs from now on; 0 stops it
 //	for=DURATION    lets it run ahead by as much at once
 //	until=settled   lets it run ahead until everything is as it should be, or nothing changes any more
+//	until=TIME      lets it run ahead to a time since the steps began, unless that has passed
 const clockPath = "/fauxkube/clock"
 
 // Clock is what clients are told about the cluster's time.
@@ -32,11 +34,13 @@ type leap struct {
 	to      sim.Time
 	settled bool // ends it earlier
 	done    chan struct{}
+	// abandoned is set when the client has gone, which ends the leap.
+	abandoned atomic.Bool
 }
 
 // over reports whether the leap has come to its end.
 func (l *leap) over(d *driver) bool {
-	return d.session.Now() >= l.to || l.settled && !d.session.Busy()
+	return l.abandoned.Load() || d.session.Now() >= l.to || l.settled && !d.session.Busy()
 }
 
 // longestLeap bounds what one request can ask for. It takes some seconds for a small cluster.
@@ -92,7 +96,7 @@ func (d *driver) changeOf(speed, ahead, until string) (func(), *leap, error) {
 			d.pace.begin(d.session.Now(), time.Now())
 		}
 	}
-	by := time.Duration(0)
+	var by, since time.Duration
 	switch {
 	case ahead != "" && until != "":
 		return nil, nil, fmt.Errorf("for and until: want one of them")
@@ -104,13 +108,19 @@ func (d *driver) changeOf(speed, ahead, until string) (func(), *leap, error) {
 	case until == "settled":
 		by = settleLeap
 	case until != "":
-		return nil, nil, fmt.Errorf("until: want settled")
+		var err error
+		if since, err = time.ParseDuration(until); err != nil || since <= 0 || since > longestLeap {
+			return nil, nil, fmt.Errorf("until: want settled, or a time of at most %v since the steps began, e.g. 20m", longestLeap)
+		}
 	default:
 		return change, nil, nil
 	}
-	l := &leap{settled: until != "", done: make(chan struct{})}
+	l := &leap{settled: until == "settled", done: make(chan struct{})}
 	return func() {
 		change()
+		if since > 0 {
+			by = since - d.session.Run().Now()
+		}
 		l.to = d.session.Now().Add(by)
 		d.leaps = append(d.leaps, l)
 	}, l, nil
@@ -121,6 +131,7 @@ func (d *driver) await(ctx context.Context, l *leap) error {
 	case <-l.done:
 		return nil
 	case <-ctx.Done():
+		l.abandoned.Store(true)
 		return ctx.Err()
 	case <-d.done:
 		return errStopped

@@ -19,7 +19,9 @@ type driver struct {
 	// calls and watches count what clients wait for, and answered is set with each piece of an answer.
 	calls, watches int
 	answered       bool
-	leaps          []*leap
+	// opening counts the watches whose answer has not begun.
+	opening int
+	leaps   []*leap
 	// done is closed when the driver has ended, with err.
 	done chan struct{}
 	err  error
@@ -101,7 +103,7 @@ func (d *driver) catchUp() {
 // hurries reports whether time is to jump ahead. Where the clock stands still, it must go on for requests.
 func (d *driver) hurries() bool {
 	s := d.pace.speed
-	return len(d.leaps) > 0 || d.calls > 0 && (s.Answers || s.Rate == 0) || d.watches > 0 && s.Busy && d.session.Busy()
+	return len(d.leaps) > 0 || d.calls > 0 && s.Answers || d.calls+d.opening > 0 && s.Rate == 0 || d.watches > 0 && s.Busy && d.session.Busy()
 }
 
 // jump advances until somebody gets an answer or wants something new, and lets time go on from there.
@@ -156,7 +158,7 @@ func (d *driver) send(ctx context.Context, r *http.Request, body []byte) (*conve
 		}
 		count := &d.calls
 		if call.Watches() {
-			count = &d.watches
+			count = &d.opening
 		}
 		*count++
 		open := true
@@ -166,8 +168,13 @@ func (d *driver) send(ctx context.Context, r *http.Request, body []byte) (*conve
 				*count--
 			}
 		}
-		c.exchange = newExchange(call.Watches(), func() { d.answered = true })
+		c.exchange = newExchange(call.Watches(), &allowanceOf(r).backlog, func() { d.answered = true })
 		c.onEnd = over
+		c.onOpen = func() {
+			d.opening--
+			d.watches++
+			count, d.answered = &d.watches, true
+		}
 		cancel := d.session.Start(call, c.exchange)
 		c.cancel = func() {
 			if open {

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"net/http"
 	"sync"
+	"sync/atomic"
 )
 
-// maxUnread is how much of a watch may wait for a client that does not read. An answer to another request is complete when it is begun,
-// so that no more than one of it can wait.
+// maxUnread is how much of all watches of one connection may wait for a client that does not read. Other answers are limited by
+// maxInFlight.
 const maxUnread = 64 << 20
 
 // errUnread ends a watch that nobody reads.
@@ -20,18 +21,20 @@ type exchange struct {
 	status int // 0 until the answer begins
 	header http.Header
 	data   [][]byte
-	unread int
+	unread int64
 	ended  bool
 	err    error
 	news   chan struct{} // has a place for one
 	watch  bool
 	quiet  bool // the answer to a watch has begun, and the connection does not know yet
-	// onReply is called with each piece, and onEnd at the end, both by the driver.
-	onReply, onEnd func()
+	// backlog is the sum of unread over the watches of the connection.
+	backlog *atomic.Int64
+	// The driver calls onOpen when a watch begins, onReply with each piece, and onEnd at the end.
+	onOpen, onReply, onEnd func()
 }
 
-func newExchange(watch bool, onReply func()) *exchange {
-	return &exchange{news: make(chan struct{}, 1), watch: watch, onReply: onReply}
+func newExchange(watch bool, backlog *atomic.Int64, onReply func()) *exchange {
+	return &exchange{news: make(chan struct{}, 1), watch: watch, backlog: backlog, onReply: onReply, onOpen: func() {}, onEnd: func() {}}
 }
 
 func (e *exchange) tell() {
@@ -48,15 +51,21 @@ func (e *exchange) Begin(status int, header http.Header) {
 	e.mutex.Unlock()
 	if e.watch { // Its first event may be hours away. Clients wait for the headers.
 		e.tell()
+		e.onOpen()
 	}
 }
 
 // Write implements rest.Answer.
 func (e *exchange) Write(data []byte) {
 	e.mutex.Lock()
-	if e.unread += len(data); e.watch && e.unread > maxUnread {
-		e.data, e.ended, e.err = nil, true, errUnread
-	} else if !e.ended {
+	if e.watch && !e.ended {
+		e.unread += int64(len(data))
+		if e.backlog.Add(int64(len(data))) > maxUnread {
+			e.take()
+			e.ended, e.err = true, errUnread
+		}
+	}
+	if !e.ended {
 		e.data = append(e.data, data)
 	}
 	e.mutex.Unlock()
@@ -74,6 +83,22 @@ func (e *exchange) End(err error) {
 	e.tell()
 	e.onReply()
 	e.onEnd()
+}
+
+// take removes what is unread and returns it. The caller holds the mutex.
+func (e *exchange) take() [][]byte {
+	data := e.data
+	e.backlog.Add(-e.unread)
+	e.data, e.unread = nil, 0
+	return data
+}
+
+// discard drops what is unread, and all that follows.
+func (e *exchange) discard() {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.take()
+	e.ended = true
 }
 
 // piece is what has arrived of an answer since the last one.
@@ -94,9 +119,9 @@ func (e *exchange) next(ctx context.Context) (piece, error) {
 		case <-e.news:
 		}
 		e.mutex.Lock()
-		p := piece{e.status, e.header, e.data, e.ended, e.err}
+		p := piece{e.status, e.header, e.take(), e.ended, e.err}
 		begins := e.quiet
-		e.data, e.unread, e.quiet = nil, 0, false
+		e.quiet = false
 		e.mutex.Unlock()
 		if len(p.data) > 0 || p.ended || begins {
 			return p, nil

@@ -1,10 +1,12 @@
 package serve
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,6 +31,8 @@ type places struct {
 	mutex sync.Mutex
 	all   map[string]*place
 	used  []string // keys, the latest last
+	// making lets one cluster be run again at a time, however many moments are asked for.
+	making sync.Mutex
 }
 
 // place is one of them. It is made by the first client that asks.
@@ -125,6 +129,7 @@ func (p *places) forget(key string) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	delete(p.all, key)
+	p.used = slices.DeleteFunc(p.used, func(k string) bool { return k == key })
 }
 
 func (p *places) make(to *place, kind, moment string) {
@@ -133,13 +138,17 @@ func (p *places) make(to *place, kind, moment string) {
 			to.err = fmt.Errorf("a bug of Fauxkube: %v", value)
 		}
 	}()
+	p.making.Lock()
+	defer p.making.Unlock()
 	var operations []session.Operation
-	var present time.Duration
-	if to.err = p.live.ask(p.ctx, func() { operations, present = p.live.session.Operations(), p.live.session.Run().Now() }); to.err != nil {
-		return
-	}
-	if at, err := time.ParseDuration(moment); err == nil && at > present {
-		to.err = fmt.Errorf("%v has not come yet: the cluster is at %v", at, present.Round(time.Millisecond))
+	var unreachable error
+	stopped := p.live.ask(p.ctx, func() {
+		operations = p.live.session.Operations()
+		if at, err := time.ParseDuration(moment); err == nil {
+			unreachable = p.live.session.CheckReplayable(at)
+		}
+	})
+	if to.err = cmp.Or(stopped, unreachable); to.err != nil {
 		return
 	}
 	if to.session, to.err = p.again(p.ctx, moment, operations); to.err != nil {
@@ -172,8 +181,7 @@ func (p *past) send(_ context.Context, r *http.Request, body []byte) (*conversat
 	if reply != nil {
 		return &conversation{reply: reply}, nil
 	}
-	c := &conversation{exchange: newExchange(call.Watches(), func() {})}
-	c.onEnd = func() {}
+	c := &conversation{exchange: newExchange(call.Watches(), &allowanceOf(r).backlog, func() {})}
 	p.session.Look(call, c.exchange)
 	return c, nil
 }

@@ -92,7 +92,7 @@ func Listen(s *session.Session, again Again, o Options) (*Server, error) {
 	server := &Server{driver: newDriver(s, o.Speed), listener: listener, Token: rand.Text(), Authority: authority}
 	server.places = &places{again: again, live: server.driver, all: map[string]*place{}}
 	server.http = &http.Server{
-		Handler: server, TLSConfig: security,
+		Handler: server, TLSConfig: security, ConnContext: withAllowance,
 		ReadHeaderTimeout: headerPatience, IdleTimeout: idlePatience, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: log.New(io.Discard, "", 0), // Clients that break off a handshake are their own business.
 	}
@@ -107,6 +107,7 @@ func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s.places.ctx = ctx
+	s.http.BaseContext = func(net.Listener) context.Context { return ctx } // Close does not end WebSockets.
 	failed := make(chan error, 1)
 	go func() { failed <- s.http.ServeTLS(s.listener, "", "") }()
 	defer s.http.Close()
@@ -172,20 +173,30 @@ func (s *Server) knows(r *http.Request) bool {
 		}
 		return true
 	}
-	token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	return open(r.URL.Path) || subtle.ConstantTimeCompare([]byte(token), []byte(s.Token)) == 1
+	token := cmp.Or(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "), webSocketToken(r))
+	return open(r.URL.Path) && r.ContentLength == 0 || subtle.ConstantTimeCompare([]byte(token), []byte(s.Token)) == 1
 }
 
 // converse passes a request on, and its answer back.
 func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
+	release, ok := admit(r)
+	if !ok {
+		return
+	}
+	defer release()
 	c, err := h.send(r.Context(), r, body)
 	if err != nil {
 		refuse(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, err.Error())
 		return
 	}
 	if c.reply != nil {
-		write(w, c.reply.Status, c.reply.Header, c.reply.Body)
+		write(w, c.reply.Status, c.reply.Header)
+		flush(w, [][]byte{c.reply.Body})
 		return
+	}
+	defer c.discard()
+	if c.watch {
+		release()
 	}
 	begun := false
 	for {
@@ -196,6 +207,11 @@ func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
 		}
 		if p.err != nil && !begun {
 			refuse(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "no API server of the cluster answers: "+p.err.Error())
+			return
+		}
+		if !begun && c.watch && p.status == http.StatusOK && isWebSocket(r) {
+			watchOverWebSocket(w, r, c.exchange, p)
+			h.giveUp(c)
 			return
 		}
 		if !begun {

@@ -213,3 +213,12 @@ func TestClientGo(t *testing.T) {
 		t.Errorf("the repetition's digest is %016x, not %016x", got, want)
 	}
 }
+
+func TestClockRunsUntilATime(t *testing.T) {
+	server, _ := start(t, openSession(t), Speed{})
+	for _, c := range [][2]string{{"until=20s", `"since":"20s"`}, {"for=5s", `"since":"25s"`}, {"until=1s", `"since":"25s"`}, {"until=x", "want settled"}} {
+		if _, body := ask(t, server, "POST "+clockPath+"?"+c[0], ""); !strings.Contains(body, c[1]) {
+			t.Errorf("%s: %s, want %s", c[0], body, c[1])
+		}
+	}
+}
