@@ -84,7 +84,9 @@ func TestLateCommandsSayWhatTheyWaitedFor(t *testing.T) {
 		"wait deploy/web --for=condition=Progressing=False":    `deployments/web: Progressing=True (NewReplicaSetAvailable: ReplicaSet "web-`,
 		"wait deploy/web --for=jsonpath={.status.replicas}=5":  "deployments/web: {.status.replicas} is 4",
 		"wait deploy/web --for=delete --timeout=10s":           "timed out waiting for the condition on deployments/web: it is not being deleted",
-		"scale deploy/web --replicas=2 --current-replicas=100": "expected replicas to be 100, was 4",
+		"wait pod/none --for=condition=Ready":                  `pods "none" not found`,
+		"wait pod/none --for=create":                           "there is no such object",
+		"scale deploy/web --replicas=2 --current-replicas=100": "Expected replicas to be 100, was 4",
 	} {
 		r := run(t, steps+fmt.Sprintf("  - {name: late, kubectl: %q, within: 30s}\n", command), scenarios.Options{})
 		if s := stepOf(t, r, "late"); r.Verdict() != reports.Failed || !strings.Contains(s.Error, want) {

@@ -19,6 +19,10 @@ import (
 // lastApplied is the annotation in which apply remembers what it was given.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
+const notAppliedWarning = "Warning: resource %s/%s is missing the " + lastApplied + " annotation which is required by kubectl apply. " +
+	"kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. " +
+	"The missing annotation will be patched automatically."
+
 // TooLongToApply reports whether the annotation of an object would be longer than API servers allow, so that apply fails. It happens to
 // large definitions of custom resources.
 func (m Manifest) TooLongToApply() bool {
@@ -50,6 +54,9 @@ func runApply(e *execution) error {
 		}
 		if err != nil {
 			return err
+		}
+		if _, applied := current.GetAnnotations()[lastApplied]; !applied {
+			e.printf(notAppliedWarning, m.resource.Name, meta.Name)
 		}
 		patch, err := threeWay(current, modified)
 		if err != nil {

@@ -340,10 +340,26 @@ func ErrorText(err error) string {
 	switch {
 	case !ok:
 		return "error: " + err.Error()
+	case status.ErrStatus.Reason == metav1.StatusReasonInvalid && status.ErrStatus.Details != nil && len(status.ErrStatus.Details.Causes) > 0:
+		return invalidText(status.ErrStatus.Details)
 	case status.ErrStatus.Reason == "":
 		return "Error from server: " + err.Error()
 	}
 	return fmt.Sprintf("Error from server (%s): %v", status.ErrStatus.Reason, err)
+}
+
+// invalidText lists the invalid fields of an object.
+func invalidText(d *metav1.StatusDetails) string {
+	var causes []string
+	for _, c := range d.Causes {
+		if cause := c.Field + ": " + c.Message; !slices.Contains(causes, cause) {
+			causes = append(causes, cause)
+		}
+	}
+	if len(causes) > 1 {
+		causes[0] = "\n* " + causes[0]
+	}
+	return fmt.Sprintf("The %s %q is invalid: %s", d.Kind, d.Name, strings.Join(causes, "\n* "))
 }
 
 // ReadsStdin reports whether the command reads its standard input (-f -).

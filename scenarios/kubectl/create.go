@@ -22,6 +22,9 @@ func runCreate(e *execution) error {
 			return err
 		}
 		if _, err := client.Create(e.task, e.client, m.resource, m.object); err != nil {
+			if m.resource == api.Namespaces {
+				return err
+			}
 			return fmt.Errorf("failed to create %s: %w", described(m), err)
 		}
 		e.printf("%s created", title(m.resource, m.object.GetName()))
@@ -65,7 +68,7 @@ func (e *execution) generate() (Manifest, error) {
 		for k, v := range literals { //sim:unordered builds another map
 			data[k] = []byte(v)
 		}
-		return Manifest{resource: api.Secrets, object: &corev1.Secret{ObjectMeta: meta, Data: data, Type: corev1.SecretTypeOpaque}}, nil
+		return Manifest{resource: api.Secrets, object: &corev1.Secret{ObjectMeta: meta, Data: data}}, nil
 	case api.Jobs:
 		j, err := e.job()
 		return Manifest{resource: api.Jobs, object: j}, err

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
@@ -23,11 +22,15 @@ func runDelete(e *execution) error {
 	if err != nil {
 		return err
 	}
+	if e.options.force {
+		e.printf("Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. " +
+			"The resource may continue to run on the cluster indefinitely.")
+	}
 	// All are deleted before any is waited for.
 	var gone []deleted
 	remove := func(t target, _ []string) error {
 		uid, err := e.remove(t, options)
-		if err == nil && uid != "" {
+		if err == nil {
 			gone = append(gone, deleted{target: t, uid: uid})
 		}
 		return err
@@ -78,12 +81,9 @@ type deleted struct {
 	uid types.UID
 }
 
-// remove deletes one object and returns its uid, "" if there was none and that is no mistake.
+// remove deletes one object and returns its uid, or "" if it is gone already.
 func (e *execution) remove(t target, options *metav1.DeleteOptions) (types.UID, error) {
-	before, err := e.get(t)
-	if err == nil {
-		err = client.Delete(e.task, e.client, t.resource, t.namespace, t.name, options)
-	}
+	response, err := e.client.Do(e.task, &api.Request{Verb: api.VerbDelete, Resource: t.resource, Namespace: t.namespace, Name: t.name, Delete: options})
 	if apierrors.IsNotFound(err) && (e.options.ignoreNotFound || e.options.all || e.options.selector != "") {
 		return "", nil
 	}
@@ -98,10 +98,19 @@ func (e *execution) remove(t target, options *metav1.DeleteOptions) (types.UID, 
 		where = " from " + t.namespace + " namespace"
 	}
 	e.printf("%s %q %s%s", show.KindName(t.resource), t.name, how, where)
-	return before.GetUID(), nil
+	if response.Object == nil {
+		return "", nil
+	}
+	return response.Object.GetUID(), nil
 }
 
 func (e *execution) awaitEnd(d deleted) error {
+	d.listed = nil
+	if o, err := e.get(d.target); apierrors.IsNotFound(err) || err == nil && o.GetUID() != d.uid {
+		return nil
+	} else if err != nil {
+		return err
+	}
 	return e.await(d.target, e.options.timeout, holding, func(o api.Object) (bool, error) { return o == nil || o.GetUID() != d.uid, nil })
 }
 

@@ -68,14 +68,19 @@ func runEvict(e *execution) error {
 
 // evict asks for one eviction.
 func (e *execution) evict(namespace, name string) error {
-	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	if e.options.gracePeriod >= 0 {
-		eviction.DeleteOptions = &metav1.DeleteOptions{GracePeriodSeconds: &e.options.gracePeriod}
-	}
+	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, DeleteOptions: e.withGracePeriod()}
 	_, err := e.client.Do(e.task, &api.Request{
 		Verb: api.VerbCreate, Resource: api.Pods, Subresource: "eviction", Namespace: namespace, Name: name, Object: eviction,
 	})
 	return err
+}
+
+// withGracePeriod returns the options with which drain evicts or deletes a pod.
+func (e *execution) withGracePeriod() *metav1.DeleteOptions {
+	if e.options.gracePeriod < 0 {
+		return &metav1.DeleteOptions{}
+	}
+	return &metav1.DeleteOptions{GracePeriodSeconds: &e.options.gracePeriod}
 }
 
 // Waits of kubectl drain: between tries of an eviction that a budget refuses, and between looks at what is left.
@@ -96,6 +101,7 @@ func runDrain(e *execution) error {
 		}
 	}
 	var problems []error
+	var pending []string
 	for _, t := range nodes {
 		if err := e.drain(t.name); err != nil {
 			problems = append(problems, err)
@@ -103,9 +109,13 @@ func runDrain(e *execution) error {
 				break
 			}
 			e.printf("error: unable to drain node %q due to error: %v, continuing command...", t.name, err)
+			pending = append(pending, t.name)
 			continue
 		}
 		e.printf("%s drained", t.title())
+	}
+	if len(pending) > 0 {
+		e.printf("There are pending nodes to be drained:\n %s", strings.Join(pending, "\n "))
 	}
 	return errors.Join(problems...)
 }
@@ -211,7 +221,7 @@ func (e *execution) advance(l *leaving) error {
 func (e *execution) sendOff(l *leaving) error {
 	var err error
 	if e.options.disableEviction {
-		err = client.Delete(e.task, e.client, api.Pods, l.pod.Namespace, l.pod.Name, nil)
+		err = client.Delete(e.task, e.client, api.Pods, l.pod.Namespace, l.pod.Name, e.withGracePeriod())
 	} else {
 		e.printf("evicting pod %s/%s", l.pod.Namespace, l.pod.Name)
 		err = e.evict(l.pod.Namespace, l.pod.Name)
@@ -237,37 +247,69 @@ func (e *execution) podsToEvict(node string) ([]*leaving, error) {
 		return nil, err
 	}
 	var pods []*leaving
-	var problems []error
+	refused, warned := podsByReason{}, podsByReason{}
 	for _, o := range response.List.Items {
 		pod := o.(*corev1.Pod)
-		evict, problem := e.evictable(pod)
-		if problem != "" {
-			problems = append(problems, fmt.Errorf("cannot delete %s: %s/%s", problem, pod.Namespace, pod.Name))
-		} else if evict {
+		evict, warning, problem := e.evictable(pod)
+		warned.add(warning, pod)
+		refused.add(problem, pod)
+		if evict {
 			pods = append(pods, &leaving{pod: pod})
 		}
+	}
+	var problems []error
+	for _, line := range refused.lines() {
+		problems = append(problems, errors.New("cannot delete "+line))
+	}
+	if len(problems) == 0 && len(warned) > 0 {
+		e.printf("Warning: %s", strings.Join(warned.lines(), "; "))
 	}
 	return pods, errors.Join(problems...)
 }
 
+// podsByReason groups the names of pods by what drain says about them.
+type podsByReason map[string][]string
+
+func (p podsByReason) add(reason string, pod *corev1.Pod) {
+	if reason != "" {
+		p[reason] = append(p[reason], pod.Namespace+"/"+pod.Name)
+	}
+}
+
+func (p podsByReason) lines() (lines []string) {
+	for _, reason := range api.SortedKeys(p) {
+		lines = append(lines, reason+": "+strings.Join(p[reason], ", "))
+	}
+	return lines
+}
+
 // evictable decides about one pod: evict it, leave it, or refuse to drain.
-func (e *execution) evictable(pod *corev1.Pod) (evict bool, problem string) {
+func (e *execution) evictable(pod *corev1.Pod) (evict bool, warning, problem string) {
 	owner := api.ControllerOf(&pod.ObjectMeta)
-	finished := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 	switch {
 	case pod.Annotations[corev1.MirrorPodAnnotationKey] != "":
-		return false, ""
-	case owner != nil && owner.Kind == "DaemonSet" && !finished:
-		if e.options.ignoreDaemonSet {
-			return false, ""
+		return false, "", ""
+	case pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed:
+		return true, "", ""
+	case owner != nil && owner.Kind == "DaemonSet":
+		_, err := e.get(target{resource: api.DaemonSets, namespace: pod.Namespace, name: owner.Name})
+		switch {
+		case apierrors.IsNotFound(err) && e.options.force:
+			return true, "", ""
+		case apierrors.IsNotFound(err):
+			return false, "", err.Error()
+		case e.options.ignoreDaemonSet:
+			return false, "ignoring DaemonSet-managed Pods", ""
 		}
-		return false, "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"
-	case !finished && hasEmptyDir(pod) && !e.options.deleteEmptyDir:
-		return false, "Pods with local storage (use --delete-emptydir-data to override)"
-	case owner == nil && !finished && !e.options.force:
-		return false, "Pods that declare no controller (use --force to override)"
+		return false, "", "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"
+	case hasEmptyDir(pod) && !e.options.deleteEmptyDir:
+		return false, "", "Pods with local storage (use --delete-emptydir-data to override)"
+	case owner == nil && !e.options.force:
+		return false, "", "Pods that declare no controller (use --force to override)"
+	case owner == nil:
+		return true, "deleting Pods that declare no controller", ""
 	}
-	return true, ""
+	return true, "", ""
 }
 
 func hasEmptyDir(pod *corev1.Pod) bool {

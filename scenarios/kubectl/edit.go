@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
@@ -25,13 +27,7 @@ func runScale(e *execution) error {
 		if err != nil {
 			return err
 		}
-		if want := e.options.currentReplicas; want >= 0 && t.resource.HasScale() {
-			if is := api.Deref(*t.resource.Scale(o).Replicas, 1); int(is) != want {
-				return fmt.Errorf("expected replicas to be %d, was %d", want, is)
-			}
-		}
-		data := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, e.options.replicas)
-		if _, err := e.patch(t.resource, t.namespace, t.name, types.MergePatchType, data, "scale"); err != nil {
+		if err := e.scale(t); err != nil {
 			return err
 		}
 		if t.resource.HasScale() && int(api.Deref(*t.resource.Scale(o).Replicas, 1)) == e.options.replicas {
@@ -41,6 +37,33 @@ func runScale(e *execution) error {
 		}
 		return nil
 	})
+}
+
+// scale sets the replicas. With --current-replicas it updates what it has checked, and starts over after a conflict.
+func (e *execution) scale(t target) error {
+	if e.options.currentReplicas < 0 {
+		data := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, e.options.replicas)
+		_, err := e.patch(t.resource, t.namespace, t.name, types.MergePatchType, data, "scale")
+		return err
+	}
+	for {
+		o, err := e.getSubresource(t, "scale")
+		if err != nil {
+			return err
+		}
+		scale, ok := o.DeepCopyObject().(*autoscalingv1.Scale)
+		if !ok {
+			return fmt.Errorf("%s cannot be scaled", t.title())
+		}
+		if int(scale.Spec.Replicas) != e.options.currentReplicas {
+			return fmt.Errorf("Expected replicas to be %d, was %d", e.options.currentReplicas, scale.Spec.Replicas)
+		}
+		scale.Spec.Replicas = int32(e.options.replicas)
+		update := api.Request{Verb: api.VerbUpdate, Resource: t.resource, Subresource: "scale", Namespace: t.namespace, Name: t.name, Object: scale}
+		if _, err := e.client.Do(e.task, &update); !apierrors.IsConflict(err) {
+			return err
+		}
+	}
 }
 
 func runSetImage(e *execution) error {
@@ -98,18 +121,22 @@ func runPatch(e *execution) error {
 		return fmt.Errorf("kubectl %s: must specify -p with a patch in JSON or YAML", e.Line)
 	}
 	return e.each(nil, func(t target, _ []string) error {
-		before, err := e.get(t)
+		before, err := e.getSubresource(t, e.options.subresource)
 		if err != nil {
 			return err
+		}
+		name := t.title()
+		if e.options.subresource == "scale" {
+			name = "scale.autoscaling/" + t.name
 		}
 		after, err := e.patch(t.resource, t.namespace, t.name, kind, data, e.options.subresource)
 		if err != nil {
 			return err
 		}
 		if before.GetResourceVersion() == after.GetResourceVersion() {
-			e.printf("%s patched %s", t.title(), NoChange)
+			e.printf("%s patched %s", name, NoChange)
 		} else {
-			e.printf("%s patched", t.title())
+			e.printf("%s patched", name)
 		}
 		return nil
 	})
@@ -197,7 +224,9 @@ func runTaint(e *execution) error {
 			}
 			return nil
 		})
-		if err == nil {
+		if err == nil && e.options.overwrite {
+			e.printf("%s modified", t.title())
+		} else if err == nil {
 			e.printf("%s %s", t.title(), edited(edits, "tainted", "untainted", "modified"))
 		}
 		return err

@@ -81,6 +81,11 @@ func runUndo(e *execution) error {
 		if err != nil {
 			return err
 		}
+		if _, applied := o.GetAnnotations()[lastApplied]; applied {
+			e.printf("Warning: resource %s/%s was previously managed with 'kubectl apply'. Rolling back will not update the %s annotation, "+
+				"which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.",
+				t.resource.Name, t.name, lastApplied)
+		}
 		to, err := e.revisionToRestore(o)
 		if err != nil {
 			return err
@@ -96,11 +101,6 @@ func runUndo(e *execution) error {
 				return err
 			}
 			e.printf("%s rolled back", t.title())
-		}
-		if _, applied := o.GetAnnotations()[lastApplied]; applied {
-			e.printf("Warning: resource %s/%s was previously managed with 'kubectl apply'. Rolling back will not update the %s annotation, "+
-				"which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.",
-				t.resource.Name, t.name, lastApplied)
 		}
 		return nil
 	})

@@ -14,6 +14,9 @@ func runStatus(e *execution) error {
 		if !hasRevisions(t.resource) {
 			return fmt.Errorf("no status viewer has been implemented for %v", t.resource.GroupKind())
 		}
+		if _, err := e.get(t); err != nil {
+			return err
+		}
 		state := func(o api.Object) string {
 			message, _, _ := rolloutStatus(o)
 			return message

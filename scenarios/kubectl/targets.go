@@ -19,6 +19,8 @@ import (
 type target struct {
 	resource        *api.Resource
 	namespace, name string
+	// listed is the object if a selector has found it. It is then not read again.
+	listed api.Object
 }
 
 func (t target) title() string { return title(t.resource, t.name) }
@@ -91,14 +93,26 @@ func (e *execution) selected(r *api.Resource) ([]target, error) {
 	}
 	var found []target
 	for _, o := range objects {
-		found = append(found, target{resource: r, namespace: o.GetNamespace(), name: o.GetName()})
+		found = append(found, target{resource: r, namespace: o.GetNamespace(), name: o.GetName(), listed: o})
 	}
 	return found, nil
 }
 
 // get reads a target.
 func (e *execution) get(t target) (api.Object, error) {
+	if t.listed != nil {
+		return t.listed, nil
+	}
 	return client.Get[api.Object](e.task, e.client, t.resource, t.namespace, t.name)
+}
+
+// getSubresource reads a subresource of a target, or the target itself if it is "".
+func (e *execution) getSubresource(t target, subresource string) (api.Object, error) {
+	response, err := e.client.Do(e.task, &api.Request{Verb: api.VerbGet, Resource: t.resource, Subresource: subresource, Namespace: t.namespace, Name: t.name})
+	if err != nil {
+		return nil, err
+	}
+	return response.Object, nil
 }
 
 // change reads a target, lets fn change a copy, and sends the difference as a strategic patch; again where somebody
@@ -116,6 +130,7 @@ func (e *execution) change(t target, fn func(api.Object) error) error {
 		if err = e.twoWay(t.resource, before, after); !apierrors.IsConflict(err) {
 			return err
 		}
+		t.listed = nil
 	}
 }
 

@@ -41,7 +41,7 @@ func (e *execution) topPods(name string, selector labels.Selector) error {
 	if e.options.allNamespaces {
 		namespace = ""
 	}
-	found, err := metricsOf[*metricsv1beta1.PodMetrics](e, api.PodMetrics, namespace, name, selector)
+	found, err := getOrList[*metricsv1beta1.PodMetrics](e, api.PodMetrics, namespace, name, selector)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (e *execution) topPods(name string, selector labels.Selector) error {
 }
 
 func (e *execution) topNodes(name string, selector labels.Selector) error {
-	found, err := metricsOf[*metricsv1beta1.NodeMetrics](e, api.NodeMetrics, "", name, selector)
+	found, err := getOrList[*metricsv1beta1.NodeMetrics](e, api.NodeMetrics, "", name, selector)
 	if err != nil {
 		return err
 	}
@@ -79,10 +79,20 @@ func (e *execution) topNodes(name string, selector labels.Selector) error {
 		return errNoMetrics
 	}
 	rows := [][]string{{"NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"}}
+	nodes, err := getOrList[*corev1.Node](e, api.Nodes, "", name, selector)
+	if err != nil {
+		return err
+	}
+	byName := map[string]*metricsv1beta1.NodeMetrics{}
 	for _, m := range found {
-		node, err := client.Get[*corev1.Node](e.task, e.client, api.Nodes, "", m.Name)
-		if err != nil {
-			return err
+		byName[m.Name] = m
+	}
+	var unknown [][]string
+	for _, node := range nodes {
+		m := byName[node.Name]
+		if m == nil {
+			unknown = append(unknown, []string{node.Name, "<unknown>", "<unknown>", "<unknown>", "<unknown>"})
+			continue
 		}
 		cpu, memory, all := m.Usage.Cpu(), m.Usage.Memory(), node.Status.Allocatable
 		rows = append(rows, []string{
@@ -90,13 +100,13 @@ func (e *execution) topNodes(name string, selector labels.Selector) error {
 			fmt.Sprintf("%dMi", memory.Value()>>20), percent(memory.Value(), all.Memory().Value()),
 		})
 	}
-	return e.writeRows(rows)
+	return e.writeRows(append(rows, unknown...))
 }
 
 func percent(part, whole int64) string { return fmt.Sprintf("%d%%", part*100/max(whole, 1)) }
 
-// metricsOf reads the metrics of one object, or of all that match.
-func metricsOf[T api.Object](e *execution, r *api.Resource, namespace, name string, selector labels.Selector) ([]T, error) {
+// getOrList reads the object with a name, or all that match if there is none.
+func getOrList[T api.Object](e *execution, r *api.Resource, namespace, name string, selector labels.Selector) ([]T, error) {
 	if name == "" {
 		return client.ListAll[T](e.task, e.client, r, namespace, selector)
 	}

@@ -56,7 +56,7 @@ func verbs() map[string]*verb {
 		{name: "rollout pause", usage: "TYPE NAME", least: 1, run: func(e *execution) error { return runPause(e, true) }, flags: noFlags},
 		{name: "rollout resume", usage: "TYPE NAME", least: 1, run: func(e *execution) error { return runPause(e, false) }, flags: noFlags},
 		{name: "rollout status", usage: "TYPE NAME", least: 1, run: runStatus, flags: timeoutFlag},
-		{name: "wait", usage: "TYPE NAME --for=condition=NAME|delete|jsonpath=EXPRESSION=VALUE", least: 1, run: runWait, flags: func(f *pflag.FlagSet, o *options) {
+		{name: "wait", usage: "TYPE NAME --for=condition=NAME|create|delete|jsonpath=EXPRESSION=VALUE", least: 1, run: runWait, flags: func(f *pflag.FlagSet, o *options) {
 			selectorFlag(f, o)
 			f.StringArrayVar(&o.conditions, "for", nil, "")
 			f.DurationVar(&o.timeout, "timeout", defaultWait, "")

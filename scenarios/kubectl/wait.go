@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/util/jsonpath"
 
@@ -30,6 +31,17 @@ func runWait(e *execution) error {
 		return err
 	}
 	return e.each(nil, func(t target, _ []string) error {
+		_, err := e.get(t)
+		switch missing := apierrors.IsNotFound(err); {
+		case missing && e.waitsFor("delete"):
+			return nil
+		case missing && e.waitsFor("create"):
+		case err != nil:
+			return err
+		case e.waitsFor("create") && len(conditions) == 1:
+			e.printf("%s %s", t.title(), conditions[0].met)
+			return nil
+		}
 		for _, c := range conditions {
 			if err := e.await(t, e.options.timeout, c.state, c.test); err != nil {
 				return err
@@ -40,9 +52,13 @@ func runWait(e *execution) error {
 	})
 }
 
+func (e *execution) waitsFor(condition string) bool {
+	return slices.ContainsFunc(e.options.conditions, func(c string) bool { return strings.EqualFold(c, condition) })
+}
+
 func (e *execution) waitConditions() ([]condition, error) {
 	if len(e.options.conditions) == 0 {
-		return nil, fmt.Errorf("kubectl %s: --for is required: condition=NAME, delete, or jsonpath='{...}'=VALUE", e.Line)
+		return nil, fmt.Errorf("kubectl %s: --for is required: condition=NAME, create, delete, or jsonpath='{...}'=VALUE", e.Line)
 	}
 	var all []condition
 	for _, text := range e.options.conditions {
@@ -60,6 +76,8 @@ func parseCondition(text string) (condition, error) {
 	switch strings.ToLower(kind) {
 	case "delete":
 		return condition{test: func(o api.Object) (bool, error) { return o == nil, nil }, state: holding, met: "condition met"}, nil
+	case "create":
+		return condition{test: func(o api.Object) (bool, error) { return o != nil, nil }, state: api.Object.GetName, met: "condition met"}, nil
 	case "condition":
 		name, value, given := strings.Cut(rest, "=")
 		if !given {

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -75,7 +76,7 @@ type servedVersion struct {
 	resources []*api.Resource
 }
 
-// groups are the API groups in the order of the table of resources: the core group only, or all others.
+// groups are the API groups: the core group only, or all others.
 func (f *Front) groups(core bool) []*group {
 	var all []*group
 	for _, r := range f.served() {
@@ -94,23 +95,33 @@ func (f *Front) groups(core bool) []*group {
 		g.versions[at].resources = append(g.versions[at].resources, r)
 	}
 	for _, g := range all {
-		if g.versions[0].resources[0].Custom { // The first is the preferred one.
-			slices.SortStableFunc(g.versions, func(a, b *servedVersion) int {
-				return version.CompareKubeAwareVersionStrings(b.version.Version, a.version.Version)
-			})
-		}
+		// The first is the preferred one.
+		slices.SortStableFunc(g.versions, func(a, b *servedVersion) int {
+			return version.CompareKubeAwareVersionStrings(b.version.Version, a.version.Version)
+		})
 	}
 	return all
 }
 
-// served are the resources that the API servers serve.
+// served are the resources that the API servers serve, in the order in which kubectl get all prints them.
 func (f *Front) served() []*api.Resource {
 	all := slices.DeleteFunc(slices.Clone(f.resources.Resources()), func(r *api.Resource) bool { return !r.Served(f.Gates) })
 	all = append(all, api.Reviews()...)
+	slices.SortStableFunc(all, func(a, b *api.Resource) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name))
+	})
 	if f.Metrics {
 		all = append(all, api.NodeMetrics, api.PodMetrics)
 	}
 	return all
+}
+
+// rank puts built-in resources first: clients resolve an ambiguous name to the first that has it.
+func rank(r *api.Resource) int {
+	if r.Custom {
+		return 1
+	}
+	return 0
 }
 
 // described is the group as plain discovery shows it.

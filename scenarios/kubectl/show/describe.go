@@ -144,6 +144,15 @@ func (d *description) objects(r *api.Resource, namespace string, field fields.Se
 	return all
 }
 
+// selectedBy lists the objects that a workload's selector matches.
+func (d *description) selectedBy(w api.Object, r *api.Resource) []api.Object {
+	all, err := d.reader.List(r, w.GetNamespace(), api.Selector(api.PodSelector(w)), nil)
+	if d.problem == nil {
+		d.problem = err
+	}
+	return all
+}
+
 // age is how long ago a time was.
 func (d *description) age(t time.Time) string { return api.Age(t, d.reader.Now()) }
 
@@ -191,8 +200,11 @@ func (d *description) eventsOf(o api.Object) []*corev1.Event {
 	for _, uid := range []string{string(m.UID), m.Name} {
 		about := fields.AndSelectors( // In a fixed order, which that of a fields.Set is not.
 			fields.OneTermEqualSelector("involvedObject.name", m.Name), fields.OneTermEqualSelector("involvedObject.namespace", m.Namespace),
-			fields.OneTermEqualSelector("involvedObject.kind", r.Kind), fields.OneTermEqualSelector("involvedObject.uid", uid),
+			fields.OneTermEqualSelector("involvedObject.uid", uid),
 		)
+		if r != api.Pods {
+			about = fields.AndSelectors(about, fields.OneTermEqualSelector("involvedObject.kind", r.Kind))
+		}
 		all = append(all, api.Items[*corev1.Event](d.objects(api.Events, m.Namespace, about))...)
 		if r != api.Nodes {
 			break

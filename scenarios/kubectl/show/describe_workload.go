@@ -38,7 +38,7 @@ func describeDeployment(d *description, w *appsv1.Deployment) {
 // replicaSets names the ReplicaSets of a Deployment: the one of its present template, and the others.
 func (d *description) replicaSets(w *appsv1.Deployment) {
 	var old, current []string
-	for _, o := range d.objects(api.ReplicaSets, w.Namespace, nil) {
+	for _, o := range d.selectedBy(w, api.ReplicaSets) {
 		rs := o.(*appsv1.ReplicaSet)
 		if !api.IsControlledBy(&rs.ObjectMeta, w.UID) {
 			continue
