@@ -94,24 +94,23 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	}
 	files := map[string][]byte{}
 	j.scenario = scenarios.Remember(j.scenario, files)
-	var run *scenarios.Execution
+	served := &served{job: j, toItsEnd: len(args)+len(f.manifests) > 0}
 	defer func() {
 		if value := recover(); value != nil {
-			err = newBug(j, simulationOf(run), value, debug.Stack())
+			err = newBug(j, simulationOf(served.run), value, debug.Stack())
 		}
 	}()
-	if run, err = scenarios.Start(j.scenario, j.options); err != nil {
-		return err
+	defer served.close()
+	s, err := served.start(ctx, a.started)
+	if err == nil && len(f.manifests) > 0 && s.Time().After(time.Now()) { // They took longer than manifestsHeadStart.
+		start := &j.scenario.Spec.StartTime
+		start.Time = start.Add(-time.Until(s.Time())).Truncate(time.Second)
+		s, err = served.start(ctx, a.started)
 	}
-	defer run.Close()
-	if a.started != nil {
-		a.started(run.Simulation())
-	}
-	served := &served{job: j, toItsEnd: len(args)+len(f.manifests) > 0}
-	s, err := served.open(ctx, run)
 	if err != nil {
 		return err
 	}
+	run := served.run
 	served.opened, served.named = run.Now(), run.Named()
 	if recording != nil {
 		s.Record(recording, session.NewHeader(j.scenario, files, j.options, served.toItsEnd))
@@ -193,6 +192,25 @@ type served struct {
 	opened time.Duration
 	// named are the moments of the scenario that have a name.
 	named []string
+	run   *scenarios.Execution
+}
+
+// start begins the run, in place of an earlier one, and opens it. started may be nil.
+func (s *served) start(ctx context.Context, started func(*sim.Simulation)) (_ *session.Session, err error) {
+	s.close()
+	if s.run, err = scenarios.Start(s.scenario, s.options); err != nil {
+		return nil, err
+	}
+	if started != nil {
+		started(s.run.Simulation())
+	}
+	return s.open(ctx, s.run)
+}
+
+func (s *served) close() {
+	if s.run != nil {
+		s.run.Close()
+	}
 }
 
 // open takes a run to where clients find it: the end of its scenario, or the beginning of one in which nothing happens.
@@ -260,7 +278,9 @@ func (a *app) serveJob(f *serveFlags, args []string, now time.Time) (job, error)
 		return job{}, fmt.Errorf("%s holds %d scenarios: want one", args[0], len(sources))
 	}
 	before := headStart
-	if sources[0].words != nil {
+	if len(f.manifests) > 0 {
+		before = manifestsHeadStart
+	} else if sources[0].words != nil {
 		before = scenarioHeadStart
 	}
 	beginBefore(sources[0].scenario, now.Add(-before))
@@ -280,10 +300,11 @@ func beginBefore(s *scenarios.Scenario, now time.Time) {
 }
 
 // The cluster's clock begins in the past, so that it can show the present when clients come: kubectl describe counts ages from its own.
-// The first is more than an empty cluster takes to boot, and the second more than most scenarios take.
+// These are more than an empty cluster takes to boot, and than most manifests and scenarios take. What is left of them costs start-up time.
 const (
-	headStart         = 20 * time.Second
-	scenarioHeadStart = 15 * time.Minute
+	headStart          = 20 * time.Second
+	manifestsHeadStart = 2 * time.Minute
+	scenarioHeadStart  = 15 * time.Minute
 )
 
 // emptyCluster is a scenario in which nothing happens.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -152,7 +153,7 @@ func readOptions(r *api.Request, query url.Values) error {
 	r.ResourceVersion, r.Match = o.ResourceVersion, o.ResourceVersionMatch
 	r.Limit, r.Continue, r.AllowBookmarks = o.Limit, o.Continue, o.AllowWatchBookmarks
 	r.SendInitialEvents = api.Deref(o.SendInitialEvents, false)
-	r.TimeoutSeconds = api.Deref(o.TimeoutSeconds, 0)
+	r.TimeoutSeconds = min(max(api.Deref(o.TimeoutSeconds, 0), 0), math.MaxInt32) // More would overflow the clock.
 	var err error
 	if o.LabelSelector != "" {
 		if r.LabelSelector, err = labels.Parse(o.LabelSelector); err != nil {

@@ -69,7 +69,9 @@ func (e *exchange) Write(data []byte) {
 		e.data = append(e.data, data)
 	}
 	e.mutex.Unlock()
-	e.tell()
+	if e.watch { // Other answers are sent in one piece, when they end.
+		e.tell()
+	}
 	e.onReply()
 }
 

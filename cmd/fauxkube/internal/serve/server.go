@@ -190,8 +190,7 @@ func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
 		return
 	}
 	if c.reply != nil {
-		write(w, c.reply.Status, c.reply.Header)
-		flush(w, [][]byte{c.reply.Body})
+		write(w, c.reply.Status, c.reply.Header, c.reply.Body)
 		return
 	}
 	defer c.discard()
@@ -209,7 +208,11 @@ func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
 			refuse(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "no API server of the cluster answers: "+p.err.Error())
 			return
 		}
-		if !begun && c.watch && p.status == http.StatusOK && isWebSocket(r) {
+		if !c.watch {
+			write(w, p.status, p.header, p.data...)
+			return
+		}
+		if !begun && p.status == http.StatusOK && isWebSocket(r) {
 			watchOverWebSocket(w, r, c.exchange, p)
 			h.giveUp(c)
 			return
@@ -249,6 +252,7 @@ func flush(w http.ResponseWriter, data [][]byte) bool {
 }
 
 func write(w http.ResponseWriter, status int, header http.Header, body ...[]byte) {
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writePatience))
 	for name, values := range header {
 		w.Header()[name] = values
 	}
