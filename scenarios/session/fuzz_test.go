@@ -36,7 +36,9 @@ func FuzzRequests(f *testing.F) {
 		f.Add(seed.method, seed.url, seed.kind, seed.accept, seed.body)
 	}
 	s := open(f, small(), scenarios.Options{})
-	f.Fuzz(func(t *testing.T, method, url, kind, accept, body string) { checkAnswer(t, s, method, url, kind, accept, body) })
+	f.Fuzz(func(t *testing.T, method, url, kind, accept, body string) {
+		checkAnswer(t, s, method, url, kind, accept, body)
+	})
 }
 
 // The remaining targets vary one part of a valid request, so that more of their input gets past the first check.
