@@ -76,6 +76,9 @@ func (m Manager) Update(live, obj api.Object, w Writer) Entries {
 // Apply merges patch into live, which is nil for a new object. It returns the merged object, without defaults, and its entries.
 // Unless force is set, changing a field of another manager is a conflict. Errors are of type *apierrors.StatusError.
 func (m Manager) Apply(live api.Object, patch map[string]any, w Writer, force bool) (map[string]any, Entries, error) {
+	if entries, _, _ := unstructured.NestedFieldNoCopy(patch, "metadata", "managedFields"); entries != nil {
+		return nil, nil, apierrors.NewBadRequest("metadata.managedFields must be nil") // The library would log malformed ones.
+	}
 	before := m.converter.document(live)
 	times := hideTimes(before)
 	result, err := m.fields.Apply(before, &unstructured.Unstructured{Object: patch}, w.Name, force)

@@ -69,7 +69,8 @@ func TestErrorsAreRepeatable(t *testing.T) {
 		live = next
 	}
 	malformed := labelled(api.Pods, nil)
-	malformed["spec"] = map[string]any{"hostname": true, "volumes": "v", "containers": []any{map[string]any{"name": "c", "x": "", "y": "", "z": ""}, "c"}}
+	badKey := map[string]any{"name": []any{map[string]any{"a": "", "b": "", "c": ""}}}
+	malformed["spec"] = map[string]any{"hostname": true, "volumes": "v", "containers": []any{badKey, badKey, map[string]any{"name": "c", "x": "", "y": "", "z": ""}, "c"}}
 	for _, patch := range []map[string]any{malformed, labelled(api.Pods, map[string]string{"a": "2", "b": "2", "c": "2"})} {
 		_, _, first := m.Apply(live, patch, Writer{Name: "d"}, false)
 		for range 50 {

@@ -12,10 +12,12 @@ import (
 // map, so its error would otherwise differ from run to run.
 type sorted struct{ value.Value }
 
-func (v sorted) AsListUsing(value.Allocator) value.List { return sortedList{v.AsList()} }
+func (v sorted) AsList() value.List                     { return sortedList{v.Value.AsList()} }
+func (v sorted) AsListUsing(value.Allocator) value.List { return v.AsList() }
+func (v sorted) AsMapUsing(value.Allocator) value.Map   { return v.AsMap() }
 
-func (v sorted) AsMapUsing(value.Allocator) value.Map {
-	return sortedMap{v.AsMap(), slices.Sorted(maps.Keys(v.Unstructured().(map[string]any)))}
+func (v sorted) AsMap() value.Map {
+	return sortedMap{v.Value.AsMap(), slices.Sorted(maps.Keys(v.Unstructured().(map[string]any)))}
 }
 
 // String and GoString keep addresses out of error messages.
@@ -24,7 +26,8 @@ func (v sorted) GoString() string { return v.String() }
 
 type sortedList struct{ value.List }
 
-func (l sortedList) AtUsing(_ value.Allocator, i int) value.Value { return sorted{l.At(i)} }
+func (l sortedList) AtUsing(_ value.Allocator, i int) value.Value { return l.At(i) }
+func (l sortedList) At(i int) value.Value                         { return sorted{l.List.At(i)} }
 
 type sortedMap struct {
 	value.Map
@@ -32,8 +35,19 @@ type sortedMap struct {
 }
 
 func (m sortedMap) IterateUsing(_ value.Allocator, visit func(string, value.Value) bool) bool {
+	return m.Iterate(visit)
+}
+
+func (m sortedMap) Get(key string) (value.Value, bool) {
+	if v, ok := m.Map.Get(key); ok {
+		return sorted{v}, true
+	}
+	return nil, false
+}
+
+func (m sortedMap) Iterate(visit func(string, value.Value) bool) bool {
 	for _, key := range m.keys {
-		if v, _ := m.Get(key); !visit(key, sorted{v}) {
+		if v, _ := m.Get(key); !visit(key, v) {
 			return false
 		}
 	}
