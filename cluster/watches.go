@@ -111,7 +111,7 @@ func (s *Store) each(r *api.Resource, f func(api.Object)) {
 type informers struct{ cluster *Cluster }
 
 // Lost tells the checks that a client may do again what is done.
-func (o informers) Lost(r *api.Request) { o.cluster.store.checks.Lost(r.User) }
+func (o informers) Lost(r *api.Request) { o.cluster.store.checks.Lost(r) }
 
 // auditStart tells the checks that a container starts.
 func (c *Cluster) auditStart(pod types.UID, key string, kubelet *host.Process) {

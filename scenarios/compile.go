@@ -163,6 +163,9 @@ func (p *plan) prepareSteps() error {
 		case !step.HasAt && i > 0:
 			step.previous = p.steps[i-1]
 		}
+		if _, ok := step.Do.(Kubectl); step.Retry && !ok {
+			problems = append(problems, p.problem(step.Line, step.Field+".retry", errors.New("only valid with kubectl")))
+		}
 		if step.operation, err = step.Do.(action).prepare(p, step); err != nil {
 			problems = append(problems, err)
 		}

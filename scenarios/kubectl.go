@@ -116,6 +116,11 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 	run := func() error {
 		for _, c := range all {
 			output, err := r.runCommand(t, c, &s.progress)
+			for s.Retry && mayPass(err, c) && t.Err() == nil {
+				t.Sleep(retryPause)
+				output, err = r.runCommand(t, c, &s.progress)
+				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
+			}
 			if output != "" {
 				outputs = append(outputs, output)
 			}
@@ -145,6 +150,14 @@ const (
 	// electionPause is the time between tries.
 	electionPause = time.Second
 )
+
+// retryPause is the time between the attempts of a step with retry.
+const retryPause = 10 * time.Second
+
+// mayPass reports whether an error can go away when faults end.
+func mayPass(err error, c *kubectl.Command) bool {
+	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || unanswered(err, c.Repeatable()))
+}
 
 // runCommand runs one kubectl line; again where the control plane did not answer, and then says so.
 func (r *run) runCommand(t *sim.Task, c *kubectl.Command, p *kubectl.Progress) (string, error) {

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -14,7 +15,10 @@ import (
 
 var refused = marks.New("API server: priority and fairness refuses a request")
 
-var lostAnswer = rare.New("apiserver/lost-answer", 3, "a write succeeds, but the answer says that it took too long")
+var (
+	lostAnswer = rare.New("apiserver/lost-answer", 3, "a write succeeds, but the answer says that it took too long")
+	lostWrite  = rare.New("apiserver/lost-write", 3, "a write times out before it reaches the store")
+)
 
 // call is a unary request from its arrival to its response:
 //
@@ -154,6 +158,8 @@ func (c *call) decoded() {
 		c.get()
 	case r.Verb == api.VerbList:
 		c.list()
+	case c.isComponentWrite() && c.server.lostWrite.Happens():
+		c.finish(nil, errTimeout())
 	case r.Verb == api.VerbDeleteCollection:
 		c.deleteCollection()
 	case r.Verb.Writes():
@@ -187,13 +193,18 @@ func (c *call) encoded() {
 	if c.done {
 		return
 	}
-	if c.request.Verb.Writes() && c.server.lostAnswer.Happens() {
+	if c.isComponentWrite() && c.server.lostAnswer.Happens() {
 		c.finish(nil, errTimeout())
 		return
 	}
 	if lingers := c.finish(c.response, nil); !lingers && c.whole != nil {
 		c.server.recycle(c.whole)
 	}
+}
+
+// isComponentWrite reports whether a component of Kubernetes is writing. Rare events spare the steps of a scenario, which are not under test.
+func (c *call) isComponentWrite() bool {
+	return c.request.Verb.Writes() && c.request.User != nil && strings.HasPrefix(c.request.User.Name, "system:")
 }
 
 func (c *call) reject(reason string) {

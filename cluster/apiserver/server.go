@@ -43,7 +43,7 @@ type Server struct {
 	draws       *sim.Stream
 	metrics     serverMetrics
 	// These are nil unless they are switched on.
-	lostAnswer, shortWatch, lateEvent, expiredWatch, smallBuffer *rare.Dice
+	lostAnswer, lostWrite, shortWatch, lateEvent, expiredWatch, smallBuffer *rare.Dice
 
 	unary, watch network.Method
 	deadlines    fifo // request timeouts of calls
@@ -129,7 +129,7 @@ func start(p *host.Process, c Config, etcd backend) *Server {
 		process: p, resources: api.TableOf(p), config: c, settings: c.Settings, without: without,
 		tolerations: registry.NodeTolerations(c.Settings.DefaultNotReadyTolerationSeconds, c.Settings.DefaultUnreachableTolerationSeconds), ops: newOps(p), kinds: newKinds(p), draws: p.Stream("apiserver/" + p.Name()),
 		watchCounts: newWatchCounts(), etcd: etcd, bugs: plantedIn(p), lostAnswer: lostAnswer.In(p, ""), shortWatch: shortWatch.In(p, ""),
-		lateEvent: lateEvent.In(p, ""), expiredWatch: expiredWatch.In(p, ""), smallBuffer: smallBuffer.In(p, ""),
+		lateEvent: lateEvent.In(p, ""), expiredWatch: expiredWatch.In(p, ""), smallBuffer: smallBuffer.In(p, ""), lostWrite: lostWrite.In(p, ""),
 	}
 	s.uids, s.suffixes = s.newUID, s.random
 	if c.Metrics == nil {

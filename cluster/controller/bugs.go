@@ -61,6 +61,11 @@ var bugs = []failpoints.Bug{
 	{Name: "persistentvolume/binds-claims-first", Issue: "kubernetes PR 16432", What: "a claim is written before its volume, which another claim can get meanwhile"},
 	{Name: "cronjob/believes-cache", Issue: "kubernetes 86647", What: "a running Job that the informer does not show yet is taken for gone"},
 	{Name: "nodelifecycle/trusts-clocks", Issue: "kubernetes 108844, 113081", What: "a jump of the time of day counts as silence of the nodes"},
+	{Name: "replicaset/swallows-time-outs", Issue: "kubernetes 67662", What: "a pod whose creation has timed out counts as created"},
+	{Name: "job/finishes-early", Issue: "kubernetes 108645, PR 119159", What: "a Job finishes while pods still have its finalizer, which is then never removed"},
+	{Name: "nodelifecycle/marks-once", Issue: "kubernetes 48681, 50067", What: "the pods of a lost node are not marked as not ready if the first attempt fails"},
+	{Name: "attachdetach/forces-healthy", Issue: "kubernetes 106710", What: "after six minutes, a volume is detached from a healthy node that still has it mounted"},
+	{Name: "attachdetach/lists-once", Issue: "kubernetes 37586", What: "a node that registers again is not told which volumes are attached to it"},
 	{Name: "tainteviction/cancels-with-last-taint", Issue: "kubernetes 90794", What: "an eviction is cancelled only if the node has no other taint"},
 }
 

@@ -23,6 +23,8 @@ type PodControl struct {
 	Expected *Expectations
 	// Wrote, if set, is called with each pod that was written and the reference to its controller.
 	Wrote func(pod *corev1.Pod, ref *metav1.OwnerReference)
+	// TakesTimeOutsForSuccess is a planted bug.
+	TakesTimeOutsForSuccess bool
 }
 
 // CreateAndDelete creates and then deletes pods of an owner, and expects to see both in the informer. Creations start slowly,
@@ -63,6 +65,9 @@ func (pc *PodControl) createExpected(t *sim.Task, owner api.Object, pods []*core
 		pc.Create(owner, pods[i], func(err error) {
 			if err != nil && IsNamespaceTerminating(err) {
 				err = nil // Nothing can be created there any more.
+			}
+			if pc.TakesTimeOutsForSuccess && (apierrors.IsTimeout(err) || apierrors.IsServerTimeout(err)) {
+				err = nil
 			}
 			done(err)
 		})

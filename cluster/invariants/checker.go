@@ -88,9 +88,11 @@ type Checker struct {
 	// Data used by several checks.
 	rollouts *rollouts
 	// lost contains, by user, when a client last got no response to a write.
-	lost      map[string]sim.Time
-	deadlines deadlines
-	looks     int64
+	lost map[string]sim.Time
+	// lostNodeStatus is when the node controller last got no response to a write of a node's status.
+	lostNodeStatus sim.Time
+	deadlines      deadlines
+	looks          int64
 }
 
 // New returns a checker for an empty cluster.
@@ -151,9 +153,13 @@ func (c *Checker) Change(r *api.Resource, old, new api.Object) {
 }
 
 // Lost records that a client got no response to a write, so that it does not know whether the write took effect.
-func (c *Checker) Lost(user *api.User) {
-	if user != nil {
-		c.lost[user.Name] = c.now
+func (c *Checker) Lost(r *api.Request) {
+	if r.User == nil {
+		return
+	}
+	c.lost[r.User.Name] = c.now
+	if r.User.Name == nodeController && r.Resource == api.Nodes && r.Subresource == "status" {
+		c.lostNodeStatus = c.now
 	}
 }
 

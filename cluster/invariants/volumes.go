@@ -7,6 +7,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // volumeBinder is the user of the persistentvolume-binder-controller.
@@ -36,6 +37,45 @@ func checkAttachments(c *Checker, broken report) {
 		attached[name] = append(attached[name], new)
 	})
 }
+
+// attacher is the user of the attach-detach controller.
+const attacher = "system:serviceaccount:kube-system:attachdetach-controller"
+
+// checkDetachments checks that the controller does not detach a volume from a node that is ready and reports it as in use.
+//
+// Exceptions: the node is tainted as out of service, or the controller may not have seen its state yet.
+func checkDetachments(c *Checker, broken report) {
+	since := map[string]sim.Time{} // by node that uses volumes: when these, its taints or its readiness last changed
+	on(c, api.Nodes, func(old, new *corev1.Node) {
+		switch {
+		case new == nil:
+			delete(since, old.Name)
+		case len(new.Status.VolumesInUse) == 0 || !api.IsNodeReady(new) || slices.ContainsFunc(new.Spec.Taints, isOutOfService):
+			delete(since, new.Name)
+		case old == nil || since[new.Name] == 0 || !slices.Equal(old.Status.VolumesInUse, new.Status.VolumesInUse):
+			since[new.Name] = c.now
+		}
+	})
+	on(c, api.VolumeAttachments, func(old, new *storagev1.VolumeAttachment) {
+		if old == nil || old.DeletionTimestamp != nil || new != nil && new.DeletionTimestamp == nil || !c.by(attacher) {
+			return
+		}
+		at, uses := since[old.Spec.NodeName]
+		if !uses || c.now.Sub(at) < steadyAfter || !c.sees(api.Nodes, steadyAfter) || !c.managers.same(c.now, steadyAfter) {
+			return
+		}
+		node, hasNode := c.config.Store.Get(api.Nodes, old.Spec.NodeName)
+		volume, hasVolume := c.config.Store.Get(api.PersistentVolumes, api.Deref(old.Spec.Source.PersistentVolumeName, ""))
+		if !hasNode || !hasVolume {
+			return
+		}
+		if csi := volume.(*corev1.PersistentVolume).Spec.CSI; csi != nil && slices.Contains(node.(*corev1.Node).Status.VolumesInUse, api.UniqueVolumeName(csi)) {
+			broken(old, "volume %s is detached although %s is ready and has it mounted", volume.GetName(), node.GetName())
+		}
+	})
+}
+
+func isOutOfService(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService }
 
 func isShared(volume *corev1.PersistentVolume) bool {
 	return slices.Contains(volume.Spec.AccessModes, corev1.ReadWriteMany) || slices.Contains(volume.Spec.AccessModes, corev1.ReadOnlyMany)

@@ -19,7 +19,7 @@ type bugs struct {
 	forgetsAssumed, missesCordons, forgetsDevices, bindsAgain bool
 	missesLostNodes, missesLostPods, forgetsPodsOfNodes       bool
 	expiresAssumed, missesEventsInFlight                      bool
-	retriesBound                                              bool
+	retriesBound, keepsRejection                              bool
 	plugins                                                   framework.PluginBugs
 }
 
@@ -38,6 +38,7 @@ var schedulerBugs = []struct {
 	{failpoints.Bug{Name: "scheduler/misses-victims", Issue: "kubernetes PR 139162", What: "a pod stays gated if its last victim goes before the API server has answered"}, func(b *bugs) { b.plugins.MissesVictims = true }},
 	{failpoints.Bug{Name: "scheduler/forgets-written-claims", Issue: "kubernetes 133602", What: "devices count as free until the informer shows that they are allocated"}, func(b *bugs) { b.plugins.ForgetsWritten = true }},
 	{failpoints.Bug{Name: "scheduler/retries-bound", Issue: "kubernetes 96579", What: "a pod whose binding has timed out is tried again although it is bound"}, func(b *bugs) { b.retriesBound = true }},
+	{failpoints.Bug{Name: "scheduler/keeps-rejection", Issue: "kubernetes PR 120334", What: "after an error, a pod waits for the plugin that rejected it in an earlier attempt"}, func(b *bugs) { b.keepsRejection = true }},
 }
 
 // Bugs returns the bugs that can be planted in a scheduler.

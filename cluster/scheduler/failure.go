@@ -63,7 +63,9 @@ func (a *attempt) handleFailure(status *framework.Status, nominate *framework.No
 // blame records which plugins rejected the pod. Their queueing hints determine when it is retried.
 func (a *attempt) blame(status *framework.Status) {
 	var unfit *framework.FitError
-	a.pod.ClearRejectors()
+	if !a.s.bugs.keepsRejection {
+		a.pod.ClearRejectors()
+	}
 	if errors.As(status.AsError(), &unfit) {
 		a.pod.UnschedulablePlugins, a.pod.PendingPlugins = unfit.UnschedulablePlugins, unfit.PendingPlugins
 	}

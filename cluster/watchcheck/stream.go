@@ -263,7 +263,8 @@ func (s *Stream) Bookmark(revision int64) {
 	case revision < max(s.last, s.bookmark):
 		s.broken(Bookmarkable, "reported revision %d after %d", revision, max(s.last, s.bookmark))
 	case ok:
-		s.broken(Bookmarkable, "reported revision %d before %v", revision, &e)
+		missing := e // Only this copy is allocated on the heap.
+		s.broken(Bookmarkable, "reported revision %d before %v", revision, &missing)
 	default:
 		s.advanceTo(revision)
 		s.bookmark = revision

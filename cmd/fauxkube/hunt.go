@@ -20,15 +20,16 @@ import (
 // huntFlags are the flags of hunt.
 type huntFlags struct {
 	runFlags
-	seeds  seeds
-	lasts  duration
-	jobs   count
-	shard  string
-	out    string
-	budget string
-	bugs   []string
-	only   []string
-	fresh  bool
+	seeds   seeds
+	lasts   duration
+	jobs    count
+	shard   string
+	out     string
+	budget  string
+	bugs    []string
+	only    []string
+	fresh   bool
+	stories uint
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -69,6 +70,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
+	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are only listed")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
 	return c

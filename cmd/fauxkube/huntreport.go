@@ -165,14 +165,12 @@ func (w *huntReport) idle(ctx context.Context) (string, error) {
 		strings.Join(bugs, ", "), compared), nil
 }
 
-// mostStories is how many findings are shrunk and explained; the others are listed.
-const mostStories = 10
-
 // tell explains the findings, and says in the end what the hunt comes to. It returns errFailed if something broke within the budget, or if
 // the hunt shows nothing.
 func (w *huntReport) tell(ctx context.Context) (err error) {
 	w.missing()
 	w.marks()
+	w.page.Omissions = w.hunt.Omissions()
 	if w.page.Idle, err = w.idle(ctx); err != nil {
 		return err
 	}
@@ -180,12 +178,12 @@ func (w *huntReport) tell(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if n := len(w.hunt.Groups()); n > 0 {
+	if n := len(w.hunt.Groups()); n > 0 && w.flags.stories > 0 {
 		fmt.Fprintf(w.app.out, "findings: %d, which are now made as small as possible\n", n)
 	}
 	for i, g := range w.hunt.Groups() {
 		f := page.HuntFinding{Title: g.String(), Beyond: g.Beyond, Count: w.count(g), Repeat: w.repeat(uintText(g.Seed))}
-		if i < mostStories {
+		if uint(i) < w.flags.stories {
 			if err := w.story(ctx, i+1, g, &f); err != nil {
 				if ctx.Err() != nil {
 					w.soFar()
@@ -263,6 +261,9 @@ func (w *huntReport) verdict(path string) {
 	}
 	if len(w.page.Findings) > 0 {
 		fmt.Fprintln(w.app.out)
+	}
+	for _, note := range w.page.Omissions {
+		w.wrap(note, "note: ", "  ")
 	}
 	w.wrap(fmt.Sprintf("%s  %s: %s", word, w.folder.scenario, w.outcome()), "", "  ")
 	fmt.Fprintln(w.app.out, "everything on a page: "+path)

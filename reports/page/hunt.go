@@ -27,9 +27,11 @@ type Hunt struct {
 	// Repeat is the command that hunts again, and Again the one for a single SEED.
 	Repeat, Again string
 	// Idle says why the hunt shows nothing; "" if it does.
-	Idle     string
-	Findings []HuntFinding
-	Kinds    []HuntKind
+	Idle string
+	// Omissions say what was not checked or not tried.
+	Omissions []string
+	Findings  []HuntFinding
+	Kinds     []HuntKind
 	// Scheduling says how long pods waited for the scheduler.
 	Scheduling string
 	Marks      []HuntMark

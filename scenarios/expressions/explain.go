@@ -25,6 +25,17 @@ var comparisons = map[string]bool{
 // explainedOperands is the maximum number of explained operands. Generated expressions may have thousands.
 const explainedOperands = 50
 
+// compileOperands prepares what explains a failure. That costs more than compiling the expression, and most runs don't need it.
+func (p *Program) compileOperands() {
+	if p.hasOperands {
+		return
+	}
+	env, _ := environment() // Compile has built it.
+	p.sides, p.objects = operands(env, p.checked)
+	p.hasOperands = true
+	p.Until(p.program.ctx)
+}
+
 // operands compiles both sides of every comparison, and every call of get. It skips comprehensions, since their variables
 // are not defined outside.
 func operands(env *cel.Env, checked *cel.Ast) (sides, objects []side) {
@@ -116,6 +127,7 @@ func compileOperand(env *cel.Env, text string) (side, bool) {
 // Explain returns a line for each operand of each comparison, with its value. Failure messages contain them.
 func (p *Program) Explain(v View) []string {
 	var lines []string
+	p.compileOperands()
 	for _, s := range p.sides {
 		value, err := s.program.eval(v, &Lookups{})
 		if tooExpensive := new(CostError); errors.As(err, &tooExpensive) {
@@ -133,6 +145,7 @@ func (p *Program) Explain(v View) []string {
 // Objects returns a line for each object that the expression reads by name. Messages about evaluation errors contain them.
 func (p *Program) Objects(v View) []string {
 	var lines []string
+	p.compileOperands()
 	for _, o := range p.objects {
 		if value, err := o.program.eval(v, &Lookups{}); err == nil {
 			lines = append(lines, fmt.Sprintf("%s is %s", o.text, render(value)))

@@ -69,7 +69,9 @@ type Program struct {
 
 	checked *cel.Ast
 	program *evaluator
-	sides   []side
+	// sides and objects are compiled when they are first needed: see compileOperands.
+	hasOperands bool
+	sides       []side
 	// objects are the calls of get, whose results error messages contain.
 	objects []side
 	reaches []*reach
@@ -299,7 +301,6 @@ func Compile(text string) (*Program, error) {
 	if p.program, err = newEvaluator(env, checked); err != nil {
 		return nil, err
 	}
-	p.sides, p.objects = operands(env, checked)
 	return p, nil
 }
 

@@ -97,6 +97,7 @@ func (p *Program) operand(e ast.Expr) (operand, bool) {
 		return operand{literal: e.AsLiteral()}, true
 	}
 	text, err := cel.ExprToString(e, p.checked.NativeRep().SourceInfo())
+	p.compileOperands()
 	for i := range p.sides {
 		if err == nil && p.sides[i].text == text {
 			return operand{side: &p.sides[i]}, true

@@ -58,6 +58,13 @@ type Spec struct {
 	Steps         []Step        `json:"steps,omitempty" jsonschema_description:"what happens, each step at its time"`
 	Expect        []Expectation `json:"expect,omitempty" jsonschema_description:"what must hold, in CEL"`
 	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"bounds on metrics"`
+	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"what fauxkube hunt leaves out; ordinary runs are not affected"`
+}
+
+// Hunt says what a hunt leaves out. The hunt reports it.
+type Hunt struct {
+	Ignore  []string `json:"ignore,omitempty" jsonschema_description:"names of expectations and steps that may fail when there are additional faults and operations"`
+	Without []string `json:"without,omitempty" jsonschema_description:"kinds of faults and operations that are not drawn, such as roll-out or node crash"`
 }
 
 // ClusterSpec describes the machines and what runs on them.

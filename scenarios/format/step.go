@@ -11,6 +11,7 @@ type Step struct {
 	Within   Duration `json:"within,omitempty" jsonschema_description:"how long a wait, kubectl or a reboot may take; the run fails after it"`
 
 	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"the run goes on if the step fails, and says so in a note"`
+	Retry   bool `json:"retry,omitempty" jsonschema_description:"kubectl only: a command is repeated while the control plane does not answer or a Deployment is past its progress deadline, until the time of within is up"`
 
 	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"nodes for which steps are repeated, one node after another: a name, a glob pattern, a list of them, or a mapping"`
 	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"with forEach: what happens to each node, in order. $node stands for its name; the steps' names end with it, as in drain node-0, and the name of the repetition means all of them."`

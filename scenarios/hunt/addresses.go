@@ -35,6 +35,6 @@ func (g *Ground) findServices(c *cluster.Cluster) {
 			"READY", isReady, "\n", " ",
 		).Replace(addressesAgree)
 		// The time that they may take is added with the plan.
-		g.atEnd = append(g.atEnd, format.Step{Name: "addresses-of-" + s.Name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
+		g.atEnd = append(g.atEnd, format.Step{Name: "addresses-of-" + s.Name + "-in-" + s.Namespace, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
 	}
 }

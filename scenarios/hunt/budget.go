@@ -127,7 +127,7 @@ func (l *ledger) take(c class, who string, when span) bool {
 	if used > [...]int{nothing: 0, aNode: l.budget.Nodes, aHost: l.budget.Hosts, aZone: l.budget.Zones}[c] {
 		return false
 	}
-	l.peaks[c] = max(l.peaks[c], len(away))
+	l.peaks[c] = max(l.peaks[c], used)
 	l.entries = append(l.entries, entry{c, who, when})
 	return true
 }

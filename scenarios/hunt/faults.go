@@ -71,6 +71,7 @@ var faultKinds = []faultKind{
 	{"controller manager pause", nothing, false, second, minute, component("controller-manager", "pause"), nil},
 	{"controller manager with an old view", nothing, false, 30 * second, 9 * minute, oldView("controller-manager"), nil},
 	{"scheduler with an old view", nothing, false, 30 * second, 9 * minute, oldView("scheduler"), nil},
+	{"kubelet with an old view", aNode, false, 7 * minute, 10 * minute, blindKubelet, nil},
 	{"nodes cut off", allNodes, false, 30 * second, 4 * minute, nodesCutOff, nil},
 	{"controller manager restart", nothing, false, 0, 0, component("controller-manager", "restart"), nil},
 
@@ -202,6 +203,11 @@ func oldView(who string) func(*drawnFault) fault.Spec {
 		}
 		return w
 	}
+}
+
+// blindKubelet keeps changes of pods from a kubelet whose node stays ready, for longer than controllers wait for a node.
+func blindKubelet(f *drawnFault) fault.Spec {
+	return &fault.WatchChaos{Action: "freeze", Component: "kubelet", Resources: []string{api.Pods.Name}, Selector: f.victim(), Duration: f.lasts}
 }
 
 // nodesCutOff separates all nodes from the control plane, while pods reach each other.

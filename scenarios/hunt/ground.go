@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -62,6 +63,10 @@ type workload struct {
 	created         time.Duration
 	scaled          bool     // by an autoscaler
 	claims          []string // of a StatefulSet's first pod
+	uid             types.UID
+	// sizedBy is the step after which the scenario leaves the number of replicas alone, and sizedAt when it ends without faults.
+	sizedBy string
+	sizedAt time.Duration
 }
 
 func (w *workload) String() string { return strings.ToLower(w.resource.Kind) + "/" + w.name }
@@ -73,12 +78,16 @@ func (s span) overlaps(other span) bool { return s.from < other.to && other.from
 
 // Survey runs a scenario without faults. There is nothing to hunt for in a scenario that fails by itself: its report says why.
 func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *reports.Report, error) {
+	if err := checkOmissions(s); err != nil {
+		return nil, nil, err
+	}
 	s = scenarios.Embed(s)
 	run, err := scenarios.Start(s, scenarios.Options{Seed: seed})
 	if err != nil {
 		return nil, nil, err
 	}
 	defer run.Close()
+	resized := followResizing(run)
 	report, err := run.Finish(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -109,7 +118,45 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 	}
 	g.findServices(run.Cluster())
 	g.findWorkloads(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
+	for i := range g.workloads {
+		w := &g.workloads[i]
+		w.sizedBy, w.sizedAt = g.firstStepAfter(report, resized[w.uid].Sub(origin))
+	}
 	return g, report, nil
+}
+
+// followResizing records when each workload last got another number of replicas.
+func followResizing(run *scenarios.Execution) map[types.UID]sim.Time {
+	resized := map[types.UID]sim.Time{}
+	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+		for _, change := range c.Changes {
+			if change.New == nil || change.Resource != api.Deployments && change.Resource != api.StatefulSets {
+				continue
+			}
+			if change.Old == nil || desiredReplicas(change.Old) != desiredReplicas(change.New) {
+				resized[change.New.GetUID()] = c.At
+			}
+		}
+	})
+	return resized
+}
+
+func desiredReplicas(o api.Object) int {
+	replicas, _ := api.ReplicasOf(o)
+	return int(replicas.Desired)
+}
+
+// firstStepAfter returns the named step that ends first at or after a time, and when it ends. It returns "" and that time if there is none.
+func (g *Ground) firstStepAfter(report *reports.Report, at time.Duration) (name string, ended time.Duration) {
+	ended = max(at, 0)
+	for i := range report.Timeline {
+		row := &report.Timeline[i]
+		named := slices.ContainsFunc(g.scenario.Spec.Steps, func(s format.Step) bool { return s.Name == row.ID })
+		if named && row.Ended != nil && seconds(*row.Ended)+time.Millisecond >= at && (name == "" || seconds(*row.Ended) < ended) {
+			name, ended = row.ID, seconds(*row.Ended)
+		}
+	}
+	return name, ended
 }
 
 // readSteps finds out how long the steps take, and which of them take machines away.
@@ -227,7 +274,7 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 				continue
 			}
 			g.workloads = append(g.workloads, workload{
-				claims:   claimsOf(o),
+				claims: claimsOf(o), uid: o.GetUID(),
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), labels: selector.MatchLabels, replicas: int(replicas.Desired),
 				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)],
 			})
@@ -254,7 +301,7 @@ func (g *Ground) Plant(bugs []string) {
 
 // Identity changes when seeds stand for other trials than before: with the scenario, the budget, or the program.
 func (g *Ground) Identity(o Options) string {
-	h := sim.HashString(string(format.Encode(g.scenario)) + g.digest)
+	h := sim.HashString(string(format.Encode(g.scenario)) + g.digest + New(g, o).budget.String())
 	p := g.plan(1, New(g, o).budget)
 	for seed := range uint64(20) { // These change with the tables from which plans are drawn.
 		q := g.plan(seed, New(g, o).budget)

@@ -18,6 +18,8 @@ type operation struct {
 	takes class
 	// onNode says that it is about a node, not about a workload.
 	onNode bool
+	// resizes says that it sets the number of replicas. It must wait until the scenario has stopped doing so.
+	resizes bool
 	// suits reports whether it makes sense for a workload; nil means always.
 	suits func(*workload) bool
 	// begin and end are kubectl commands, one a line; end may be empty. They get the workload or the node as pattern %s.
@@ -42,7 +44,7 @@ func (o *drawnOperation) on() string {
 var operations = []operation{
 	{name: "roll-out", begin: func(o *drawnOperation) string { return "rollout restart " + o.on() }},
 	{
-		name: "scale", suits: func(w *workload) bool { return w.resource != api.DaemonSets && !w.scaled }, longest: 2 * minute,
+		name: "scale", resizes: true, suits: func(w *workload) bool { return w.resource != api.DaemonSets && !w.scaled }, longest: 2 * minute,
 		begin: func(o *drawnOperation) string {
 			return fmt.Sprintf("scale %s --replicas=%d", o.on(), o.workload.replicas+1+o.below("more", o.workload.replicas+2))
 		},
@@ -92,6 +94,10 @@ const endOf = "-ends"
 // steps are the operation as steps of a scenario, which may fail: the control plane may be away.
 func (o *operation) steps(d *drawnOperation, name string, at, lasts time.Duration) []format.Step {
 	steps := []format.Step{{Name: name, At: format.Duration(at), HasAt: true, Do: kubectl(o.begin(d)), MayFail: true}}
+	if o.resizes && d.workload.sizedBy != "" { // Faults can delay that step.
+		steps[0].At, steps[0].HasAt = 0, false
+		steps[0].After = format.After{Step: d.workload.sizedBy, Pause: format.Duration(max(at-d.workload.sizedAt, 0).Round(time.Millisecond))}
+	}
 	if o.end != nil {
 		// The end must take place, however long the control plane is away: nothing else would undo the operation.
 		steps = append(steps, format.Step{Name: name + endOf, After: format.After{Step: name, Pause: format.Duration(lasts)}, Do: kubectl(o.end(d))})

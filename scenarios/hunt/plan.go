@@ -96,14 +96,16 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 			p.addFault(g, l, kinds, d.of(fmt.Sprintf("fault %d", i)))
 		}
 	}
-	p.beyond = l.exceeds(budget)
+	if used != budget {
+		p.beyond = l.exceeds(budget)
+	}
 	return p
 }
 
 // has reports whether a kind of fault can occur.
 func (g *Ground) has(k *faultKind) bool {
 	switch {
-	case g.storeAlone && !k.onStore:
+	case g.storeAlone && !k.onStore, g.excludes(k.name):
 		return false
 	case k.takes == aNode, k.takes == allNodes:
 		return len(g.nodes) > 0
@@ -115,6 +117,9 @@ func (g *Ground) has(k *faultKind) bool {
 
 func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 	k := pick(d, "kind", kinds...)
+	if k.shortest > p.window {
+		return
+	}
 	lasts := time.Duration(0)
 	if k.longest > 0 {
 		lasts = d.lasting("lasts", k.shortest, min(k.longest, p.window))
@@ -166,6 +171,12 @@ func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 	o := pick(d, "kind", slices.DeleteFunc(slices.Clone(operations), func(o operation) bool {
 		return o.onNode != onNode || o.suits != nil && !o.suits(drawn.workload)
 	})...)
+	if g.excludes(o.name) {
+		return
+	}
+	if o.resizes {
+		earliest = max(earliest, drawn.workload.sizedAt)
+	}
 	if deletes, used := p.nodes[drawn.node]; deletes || used && o.restores != nil {
 		return // Operations on a node that does not exist fail.
 	}
@@ -229,13 +240,13 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	for i := range s.Spec.Steps[len(s.Spec.Steps)-len(g.atEnd):] {
 		s.Spec.Steps[len(s.Spec.Steps)-1-i].At = format.Duration(p.window)
 	}
-	s.Spec.Measure = nil
+	s.Spec.Measure, s.Spec.Hunt = nil, format.Hunt{}
 	late := format.Duration(max(p.window, g.window()) + convergence)
 	if s.Spec.Timeout == 0 {
 		s.Spec.Timeout = format.Duration(30 * minute)
 	}
 	s.Spec.Timeout += 2 * late // A step can end late, and what is expected after it then has its time all the same.
-	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool { return g.passing[e.Eventually] })
+	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool { return g.passing[e.Eventually] || g.ignores(e.Name) })
 	for i := range s.Spec.Expect {
 		if e := &s.Spec.Expect[i]; e.Within > 0 && !g.immediate[e.ID] {
 			e.Within += late
@@ -249,7 +260,10 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 		if k, ok := step.Do.(scenarios.Kubectl); ok && i < len(g.scenario.Spec.Steps) {
 			step.Do = patient(k, late.Duration())
 		}
-		if _, ok := step.Do.(scenarios.Chaos); ok {
+		if _, ok := step.Do.(scenarios.Kubectl); ok && !step.MayFail {
+			step.Retry, step.Within = true, max(step.Within, late)
+		}
+		if _, ok := step.Do.(scenarios.Chaos); ok || g.ignores(step.Name) {
 			step.MayFail = true // Beside another fault, one of the scenario's own can find nothing to act on.
 		}
 	}

@@ -46,7 +46,7 @@ func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (m
 		}
 		with := h.trial(tried[0])
 		tried = tried[1:]
-		twin = with.withoutBug(bug)
+		twin = with.WithoutBug(bug)
 		return with
 	}, func(t *Trial, result *Result) {
 		if other, both := digests[t.Seed]; both && other != result.Digest {
@@ -57,8 +57,8 @@ func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (m
 	return matters, err
 }
 
-// withoutBug is the trial with one planted bug less.
-func (t *Trial) withoutBug(bug string) *Trial {
+// WithoutBug is the trial with one planted bug less.
+func (t *Trial) WithoutBug(bug string) *Trial {
 	s, err := t.decode()
 	if err != nil {
 		panic(err) // It has run.

@@ -14,12 +14,12 @@ import (
 // remains looks for an object that nobody will ever clean up: what it belongs to has gone.
 func remains(store *cluster.Store) *Finding {
 	exists := map[types.UID]bool{}
-	for _, r := range api.Resources() {
+	for _, r := range store.Resources() {
 		for _, o := range store.List(r, "", nil) {
 			exists[o.GetUID()] = true
 		}
 	}
-	for _, r := range api.Resources() {
+	for _, r := range store.Resources() {
 		if r == api.Events || r == api.EventsV1 {
 			continue // They expire.
 		}

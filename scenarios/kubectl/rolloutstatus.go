@@ -45,6 +45,9 @@ func rolloutStatus(o api.Object) (message string, done bool, err error) {
 	return daemonSetStatus(o.(*appsv1.DaemonSet))
 }
 
+// ErrProgressDeadline ends rollout status if a Deployment has made no progress for progressDeadlineSeconds.
+var ErrProgressDeadline = errors.New("exceeded its progress deadline")
+
 // errNotRolling is about sets whose pods are replaced by hand.
 var errNotRolling = errors.New("rollout status is only available for RollingUpdate strategy type")
 
@@ -54,7 +57,7 @@ func deploymentStatus(d *appsv1.Deployment) (message string, done bool, err erro
 	}
 	for _, c := range d.Status.Conditions {
 		if c.Type == appsv1.DeploymentProgressing && c.Reason == "ProgressDeadlineExceeded" {
-			return "", false, fmt.Errorf("deployment %q exceeded its progress deadline", d.Name)
+			return "", false, fmt.Errorf("deployment %q %w", d.Name, ErrProgressDeadline)
 		}
 	}
 	want := api.Deref(d.Spec.Replicas, 1)

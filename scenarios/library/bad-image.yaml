@@ -61,3 +61,6 @@ spec:
     after: delete
     within: 2m
     stable: 1m
+  hunt: # One replica is already down, and a pod that is replaced before the rollback gets the bad image too.
+    ignore:
+    - two replicas serve all the time

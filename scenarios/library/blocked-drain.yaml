@@ -54,3 +54,7 @@ spec:
     after: change
     within: 1m
     stable: 1m
+  hunt: # Faults and operations move pods without evicting them.
+    ignore:
+    - no pod is evicted until the budget is changed
+    - then the pod moves within a minute

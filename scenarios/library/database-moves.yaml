@@ -65,3 +65,8 @@ spec:
   - name: no disk is attached to two nodes
     always: list('VolumeAttachment').filter(a, a.status.attached).size() <= 2
     from: ready
+  hunt: # Restarts add lines to the log, and more replicas have more disks.
+    ignore:
+    - the pod that moved finds what it has written before
+    - both databases run on the other node
+    without: [scale, new disk]

@@ -56,3 +56,7 @@ spec:
     after: back
     within: 2m
     stable: 30s
+  hunt: # A disruption budget limits only evictions, and operations can uncordon the nodes.
+    ignore:
+    - the budget holds
+    - the drained nodes are empty

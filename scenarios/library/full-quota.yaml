@@ -56,3 +56,6 @@ spec:
     after: raise
     within: 20m # the longest delay of the controller's queue is 1000 s
     stable: 1m
+  hunt: # There is no spare replica for the loss of a node.
+    ignore:
+    - the old version serves all the time

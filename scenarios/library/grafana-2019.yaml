@@ -102,3 +102,8 @@ spec:
   - name: ingesters with a high priority all stay
     always: get('Deployment', 'default/protected-ingester').status.availableReplicas == 8
     from: ready
+  hunt: # The nodes are full on purpose: there is no room for a spare replica or for a roll-out.
+    ignore:
+    - one new pod costs all eight old ones
+    - ingesters with a high priority all stay
+    without: [roll-out]

@@ -61,3 +61,8 @@ spec:
   - name: with more room, there are always enough
     always: get('Deployment', 'default/roomy').status.availableReplicas * 500 >= 3200
     from: ready
+  hunt: # The replicas are sized for the load, not for the loss of a node.
+    ignore:
+    - with more room, there are always enough
+    - with little room, the pods are too few for the load at its height
+    - they are enough later

@@ -60,3 +60,7 @@ spec:
     finally: requests('careless').causes['connection refused'] > 0
   - name: with it, none is lost
     finally: requests('careful').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - without the hook, requests are refused
+    - with it, none is lost

@@ -66,3 +66,9 @@ spec:
   - name: the neighbours stay
     always: get('Deployment', 'default/web').status.availableReplicas == 3
     from: back
+  hunt: # With a single node, any fault changes who is evicted.
+    ignore:
+    - evicted
+    - the leak itself is not evicted
+    - the neighbours stay
+    - with a limit, only the leak is killed

@@ -100,3 +100,9 @@ spec:
     finally: requests('book').failed == 0
   - name: when the routers are told, payments arrive again
     finally: requests('again').failed == 0
+  hunt: # Faults lose requests too, and restart the routers.
+    ignore:
+    - as long as no pod changes, nobody notices
+    - after a roll-out, no request arrives, although all pods are ready
+    - with the old pods still there, all do
+    - when the routers are told, payments arrive again

@@ -155,3 +155,6 @@ spec:
   measure:
   - {metric: pod_startup, percentile: 99, max: 20s}
   - {metric: convergence_seconds, fault: rollout, max: 2m}
+  hunt: # A node that dies during a roll-out takes more. Remove this to see a hunt find that.
+    ignore:
+    - a dead node takes no more than one replica

@@ -76,3 +76,7 @@ spec:
   - name: those that accept either label stay
     always: get('DaemonSet', 'default/careful-reflector').status.numberReady == 3
     from: ready
+  hunt: # Neither holds while a node is down.
+    ignore:
+    - all nodes are said to be ready
+    - those that accept either label stay

@@ -53,3 +53,7 @@ spec:
     stable: 1m
   measure:
   - {metric: convergence_seconds, fault: rollout, max: 4m}
+  hunt: # The limits of a roll-out don't apply to lost nodes or to scaling.
+    ignore:
+    - at most two replicas are missing
+    - hardly more than four replicas are extra

@@ -30,3 +30,6 @@ spec:
   measure:
   - {metric: scheduler_pod_scheduling_sli_duration_seconds, percentile: 99, max: 5s}
   - {metric: convergence_seconds, fault: grow, max: 3m}
+  hunt: # A binding that fails is reported in the same way.
+    ignore:
+    - every pod finds a node

@@ -68,3 +68,8 @@ spec:
   - name: and only the pods of the broken node are missing
     always: get('Deployment', 'default/honest').status.availableReplicas >= 28
     from: ready
+  hunt: # These count the victims of exactly one broken node.
+    ignore:
+    - the seven pods of the broken node cost thirty others
+    - with honest requests, nobody is evicted
+    - and only the pods of the broken node are missing

@@ -67,3 +67,6 @@ spec:
     eventually: has(get('Pod', 'default/build-on-fast').status.podIP)
     after: build
     within: 5s
+  hunt: # Faults change how many requests the kubelet has queued.
+    ignore:
+    - with 5 requests a second, a build has no address after a minute

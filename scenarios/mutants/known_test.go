@@ -1,102 +1,79 @@
 package mutants
 
 import (
+	"context"
+	"flag"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
-	"text/tabwriter"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
 )
 
-// known are bugs that Kubernetes or etcd once had, each with the scenario of testdata/known in which a hunt finds it, and the beginning
-// of what it finds. Quick ones need few seeds.
-var known = []knownBug{
-	{"replicaset/creates-twice", "shop", "promise: a ReplicaSet", true},
+var (
+	shrinks = flag.Bool("shrink", true, "shrink what is found, in the long tests")
+	replay  = flag.String("replay", "", "run this scenario file instead of the tests, and print its finding")
+)
 
-	{"etcd/index-before-state", "store", "promise: a member starts only from a snapshot that is part of the cluster's history", false},
-	{"etcd/state-before-index", "store", "promise: a member starts only from a snapshot that is part of the cluster's history", false},
-	{"etcd/watches-share-start", "store", "promise: a watch from a revision begins with the first event from there on", false},
-	{"etcd/restore-skips-events", "store", "promise: ", false},
-	{"etcd/progress-out-of-step", "store", "promise: when a watch tells a revision", true},
-	{"etcd/progress-behind-start", "store", "promise: when a watch tells a revision", false},
-	{"etcd/changes-told-again", "store", "promise: a watch tells no event twice", true},
-	{"etcd/revision-from-records", "store", "promise: after all faults have ended, all members eventually have the same data", false},
-	{"etcd/compaction-drops-delete", "store", "promise: after all faults have ended, all members eventually have the same data", false},
-	{"etcd/watch-misses-delete", "store", "promise: a watch from a revision begins with the first event from there on", false},
-	{"etcd/old-leader-revokes", "store", "promise: a lease lasts for its full TTL", false},
-	{"etcd/read-before-applied", "store", "promise: a linearizable read", true},
-	{"etcd/txn-reads-own-floor", "store", "promise: all members apply the same entries", false},
+const (
+	// mostKnownSeeds is how many seeds a known bug may take, and quickKnownSeeds a quick one. Half of the bugs must take fewer than medianSeeds.
+	mostKnownSeeds, quickKnownSeeds, medianSeeds = 500, 10, 200
+	// mostFaults is how many faults and operations may be left after shrinking.
+	mostFaults = 5
+	// leastKnown is the size of the catalogue. leastSilent of its bugs don't show in silentSeeds runs without faults.
+	leastKnown, leastSilent, silentSeeds = 60, 40, 20
+)
 
-	{"scheduler/forgets-pods-of-nodes", "full", "promise: the scheduler never overcommits a node", false},
-	{"scheduler/misses-lost-nodes", "fleet", "promise: the scheduler binds no pods to nodes that were deleted long before", false},
-	{"scheduler/misses-lost-pods", "queue", "unsettled: pod: cannot be scheduled", false},
-	{"scheduler/misses-events-in-flight", "queue", "unsettled: pod: cannot be scheduled", false},
-	{"scheduler/misses-victims", "urgent", "unsettled: pod: cannot be scheduled", false},
-	{"scheduler/forgets-written-claims", "learning", "promise: a device is allocated to one claim at a time", false},
-	{"scheduler/retries-bound", "queue", "promise: the scheduler stops trying pods that are bound", false},
-	{"scheduler/expires-assumed", "machines", "promise: the scheduler never overcommits a node", false},
-	{"kubelet/ends-early", "turns", "step: trained", true},
-	{"kubelet/recomputes-phase", "full", "step: ready", false},
-	{"informer/lists-any-state", "turnover", "promise: a kubelet that starts runs no pods that were deleted before", false},
-	{"watchcache/delivers-again", "shop", "promise: a watch from a revision begins with the first event from there on", false},
-	{"apiserver/needs-no-leader", "apart", "promise: an API server notices within 90 s that its member of etcd has no leader", true},
-	{"apiserver/stays-behind", "apart", "promise: an API server notices within 90 s that its member of etcd has no leader", true},
-	{"watchcache/survives-refill", "shop", "promise: a watch from a revision begins with the first event from there on", false},
-	{"kubelet/admits-finished", "full", "promise: a kubelet never changes its mind about whether a pod has succeeded", false},
-
-	{"cronjob/gives-up", "suspended", "step: runs", true},
-	{"deployment/collides-with-itself", "shop", "promise: a Deployment has one ReplicaSet for each template", false},
-	{"statefulset/collides-with-itself", "data", "promise: a StatefulSet has one revision for each template", false},
-	{"statefulset/uses-dying-claims", "data", "unsettled: pod: cannot be scheduled", false},
-	{"disruption/overwrites-evictions", "busy", "promise: the disruption controller never forgets an eviction", false},
-	{"podautoscaler/counts-surge", "busy", "promise: an autoscaler adds replicas only because of a metric", false},
-	{"nodeipam/forgets-at-restart", "renewal", "promise: each node has its own pod CIDR", false},
-	{"nodeipam/releases-early", "renewal", "promise: each node has its own pod CIDR", false},
-	{"nodelifecycle/evicts-all", "busy", "promise: nodes are not given up while none is ready", false},
-	{"tainteviction/cancels-with-last-taint", "busy", "promise: a pod is evicted because of a taint", false},
-	{"replicaset/stops-waiting", "growing", "promise: a ReplicaSet", false},
-	{"daemonset/stops-waiting", "growing", "promise: a node has one pod of a DaemonSet", false},
-	{"job/stops-waiting", "growing", "promise: a Job never", false},
-	{"job/forgets-orphans", "jobs", "unsettled: ", false},
-	{"endpointslice/believes-cache", "routes", "step: addresses-of-", false},
-	{"endpointslice/ignores-deletions", "routes", "step: addresses-of-", false},
-	{"garbagecollector/believes-graph", "growing", "promise: the garbage collector never deletes an object", false},
-	{"persistentvolume/binds-claims-first", "claims", "promise: a volume is bound to one claim at most", false},
-	{"cronjob/believes-cache", "jobs", "promise: a CronJob with", false},
-	{"nodelifecycle/trusts-clocks", "shop", "promise: a node that renews", false},
-	{"leaderelection/trusts-clocks", "shop", "promise: a Lease changes", false},
-	{"persistentvolume/believes-cache", "disks", "promise: a volume is released only", false},
-	{"persistentvolume/starts-empty", "data", "promise: a volume is released only", false},
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // As the program does.
+	if flag.Parse(); *replay != "" {
+		fmt.Print(findingOfFile(*replay))
+		return
+	}
+	m.Run()
 }
 
-type knownBug struct {
-	bug, scenario, finds string
-	quick                bool
+func findingOfFile(file string) string {
+	all, err := scenarios.Load(file)
+	if err != nil {
+		return err.Error()
+	}
+	trial := hunt.Trial{Seed: all[0].Spec.Seeds[0], File: file, Scenario: string(all[0].Source)}
+	return title(trial.Run(context.Background()).Finding)
 }
 
-// timesKnown counts the rows of a bug.
-func timesKnown(bug string) (n int) {
-	for _, k := range known {
-		if k.bug == bug {
-			n++
+func title(f *hunt.Finding) string {
+	if f == nil {
+		return "nothing"
+	}
+	return fmt.Sprintf("%s: %s", f.Class, f.What)
+}
+
+// The catalogue has every bug that stands for an issue, and no other.
+func TestCatalogueIsComplete(t *testing.T) {
+	for _, b := range cluster.Bugs() {
+		if n := timesKnown(b.Name); n != min(len(b.Issue), 1) {
+			t.Errorf("%s (issue %q) is in the catalogue %d times", b.Name, b.Issue, n)
 		}
 	}
-	return n
+	if len(known) < leastKnown {
+		t.Errorf("the catalogue has %d bugs, want %d", len(known), leastKnown)
+	}
 }
 
-// mostKnownSeeds is how many seeds a known bug may take, and quickKnownSeeds a quick one.
-const mostKnownSeeds, quickKnownSeeds = 200, 10
-
-// groundOf surveys a scenario, which must hold without a bug. Without faults, those of its own are left out too.
-func groundOf(t *testing.T, name string, faults bool) *hunt.Ground {
+// load reads the scenario of a bug. Without faults, those of its own are left out.
+func load(t *testing.T, name string, faults bool) *scenarios.Scenario {
 	t.Helper()
 	all, err := scenarios.Load("testdata/known/" + name + ".yaml")
 	if err != nil {
@@ -109,92 +86,117 @@ func groundOf(t *testing.T, name string, faults bool) *hunt.Ground {
 			return isFault
 		})
 	}
-	ground, report, err := hunt.Survey(t.Context(), all[0], 1)
+	return all[0]
+}
+
+// trials returns a function that runs the next trial with the bug.
+func (k *knownBug) trials(t *testing.T, faults bool) func() (*hunt.Trial, *hunt.Finding) {
+	t.Helper()
+	seed := uint64(0)
+	if a, ok := attacks[k.scenario]; ok {
+		return func() (*hunt.Trial, *hunt.Finding) {
+			seed++
+			s := a.scenario(t, seed)
+			s.Source, s.Spec.Mode, s.Spec.Seeds, s.Spec.Bugs = nil, sim.Hunt.String(), format.Seeds{seed}, planted(k.bug)
+			if !faults {
+				s.Spec.Steps = nil
+			}
+			trial := &hunt.Trial{Seed: seed, Scenario: string(format.Encode(s))}
+			return trial, trial.Run(t.Context()).Finding
+		}
+	}
+	ground, report, err := hunt.Survey(t.Context(), load(t, k.scenario, faults), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !report.Held() {
-		t.Fatalf("%s fails without a bug: %v", name, report.Findings())
+		t.Fatalf("%s fails without a bug: %v", k.scenario, report.Findings())
 	}
-	return ground
-}
-
-// find hunts until the right check finds the bug. What other checks say on the way is logged: it must be a consequence of the bug.
-func (k *knownBug) find(t *testing.T, seeds int) (trial *hunt.Trial, found *hunt.Finding, tried int) {
-	t.Helper()
-	ground := groundOf(t, k.scenario, true)
 	ground.Plant(planted(k.bug))
 	h := hunt.New(ground, hunt.Options{})
-	err := hunt.Here{}.Run(t.Context(), func() *hunt.Trial {
-		if found != nil || tried == seeds {
-			return nil
+	return func() (*hunt.Trial, *hunt.Finding) {
+		if seed++; !faults {
+			return nil, ground.Bare(seed).Run(t.Context()).Finding
 		}
-		tried++
-		return h.Next()
-	}, func(trialDone *hunt.Trial, r *hunt.Result) {
-		h.Done(trialDone, r)
-		switch f := r.Finding; {
-		case f == nil || trialDone.Beyond != "":
-		case strings.HasPrefix(fmt.Sprintf("%s: %s", f.Class, f.What), k.finds):
-			trial, found = trialDone, f
-		default:
-			t.Logf("seed %d: %s: %s", trialDone.Seed, f.Class, f.What)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
+		trial := h.Next()
+		result := trial.Run(t.Context())
+		h.Done(trial, result)
+		return trial, result.Finding
 	}
-	return trial, found, tried
 }
 
-// A hunt finds each known bug with the right check, and shrinks it to a few faults and operations.
+// find hunts until the right check finds the bug. What other checks say on the way is logged.
+func (k *knownBug) find(t *testing.T, seeds int) (trial *hunt.Trial, found *hunt.Finding, tried int) {
+	t.Helper()
+	next := k.trials(t, true)
+	for tried = 1; tried <= seeds; tried++ {
+		switch trial, found = next(); {
+		case found == nil || trial.Beyond != "":
+		case !strings.HasPrefix(title(found), k.finds):
+			t.Logf("seed %d: %s", trial.Seed, title(found))
+		case trial.WithoutBug(k.bug).Run(t.Context()).Finding.Same(found):
+			t.Logf("seed %d, also without the bug: %s", trial.Seed, title(found))
+		default:
+			return trial, found, tried
+		}
+	}
+	t.Fatalf("nothing found with %d seeds", seeds)
+	return nil, nil, 0
+}
+
+// Each known bug is found by the right check, and shrinks to a file with a few faults and operations that fails on its own.
 func TestKnownBugs(t *testing.T) {
-	rows := make([]string, len(known))
+	rows, seeds := make([]string, len(known)), make([]int, len(known))
 	t.Run("all", func(t *testing.T) {
 		for i := range known {
-			k := &known[i]
-			t.Run(k.bug, func(t *testing.T) {
-				if !all && !k.quick {
-					t.Skip("make mutants looks for it")
-				}
-				t.Parallel()
-				rows[i] = k.test(t)
-			})
+			if k := &known[i]; all || k.quick {
+				t.Run(k.bug, func(t *testing.T) {
+					t.Parallel()
+					rows[i], seeds[i] = k.test(t)
+					t.Log(rows[i])
+				})
+			}
 		}
 	})
-	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	defer w.Flush()
-	fmt.Fprintln(w, "bug\tissue\tfound by\tseeds\tseconds\tshrunk to\t")
-	for _, row := range rows {
-		fmt.Fprint(w, row)
+	fmt.Print("| bug | issue | found by | seeds | seconds | smallest scenario |\n| --- | --- | --- | --- | --- | --- |\n", strings.Join(rows, ""))
+	if slices.Sort(seeds); seeds[len(seeds)/2] >= medianSeeds {
+		t.Errorf("the median is %d seeds, want fewer than %d", seeds[len(seeds)/2], medianSeeds)
 	}
 }
 
 // test returns the bug's row of the table.
-func (k *knownBug) test(t *testing.T) string {
+func (k *knownBug) test(t *testing.T) (row string, tried int) {
 	seeds := quickKnownSeeds
 	if all {
 		seeds = mostKnownSeeds
 	}
 	began := time.Now()
 	trial, found, tried := k.find(t, seeds)
-	took := time.Since(began)
-	if found == nil {
-		t.Errorf("nothing found with %d seeds", tried)
-		return ""
+	took, size := time.Since(began), ""
+	if all && *shrinks {
+		size = k.shrink(t, trial, found)
 	}
-	size := ""
-	if all {
-		small, err := hunt.Shrink(t.Context(), hunt.Here{}, trial, found)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if size = small.Size(); small.Unsure || small.Faults() > 5 {
-			t.Errorf("shrunk to %s", size)
-		}
-		t.Logf("%s: %s\n%s", found.Object, found.Message, small.File())
+	return fmt.Sprintf("| %s | %s | %s | %d | %.1f | %s |\n", k.bug, issueOf(k.bug), found.What, tried, took.Seconds(), size), tried
+}
+
+// shrink shrinks a trial, and runs the result in a new process.
+func (k *knownBug) shrink(t *testing.T, trial *hunt.Trial, found *hunt.Finding) (size string) {
+	small, err := hunt.Shrink(t.Context(), hunt.Here{}, trial, found)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return fmt.Sprintf("%s\t%s\t%s\t%d\t%.1f\t%s\t\n", k.bug, issueOf(k.bug), found.What, tried, took.Seconds(), size)
+	t.Logf("%s: %s (%d runs)\n%s", found.Object, found.Message, small.Runs, small.File())
+	if small.Unsure || small.Faults() > mostFaults || !strings.Contains(small.Scenario, k.bug) {
+		t.Errorf("shrunk to %s, want the bug and at most %d faults", small.Size(), mostFaults)
+	}
+	file := filepath.Join(t.TempDir(), "found.yaml")
+	if err := os.WriteFile(file, []byte(small.File()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if again, err := exec.CommandContext(t.Context(), os.Args[0], "-replay", file).Output(); err != nil || string(again) != title(found) {
+		t.Errorf("a new process finds %s (%v), want %s", again, err, title(found))
+	}
+	return small.Size()
 }
 
 func issueOf(bug string) string {
@@ -202,29 +204,24 @@ func issueOf(bug string) string {
 	return all[slices.IndexFunc(all, func(b failpoints.Bug) bool { return b.Name == bug })].Issue
 }
 
-// leastSilent is how many bugs do not show in 20 runs without faults: they are the mechanism and not the symptom.
-const leastSilent = 40
-
+// Most bugs don't show without faults: they restore the mechanism, not the symptom.
 func TestKnownBugsNeedFaults(t *testing.T) {
 	if !all {
 		t.Skip("make mutants runs it")
 	}
-	const seeds = 20
-	silent := 0
+	silent := len(known)
 	for i := range known {
-		ground := groundOf(t, known[i].scenario, false)
-		ground.Plant(planted(known[i].bug))
-		shows := false
-		for seed := uint64(1); seed <= seeds && !shows; seed++ {
-			shows = ground.Bare(seed).Run(t.Context()).Finding != nil
-		}
-		if shows {
-			t.Logf("%s shows without faults", known[i].bug)
-		} else {
-			silent++
+		next := known[i].trials(t, false)
+		for range silentSeeds {
+			if _, found := next(); found != nil {
+				t.Logf("%s shows without faults", known[i].bug)
+				silent--
+				break
+			}
 		}
 	}
+	t.Logf("%d of %d bugs are silent on %d seeds without faults", silent, len(known), silentSeeds)
 	if silent < leastSilent {
-		t.Errorf("%d of %d bugs are silent on %d seeds without faults, want %d", silent, len(known), seeds, leastSilent)
+		t.Errorf("want at least %d", leastSilent)
 	}
 }

@@ -48,10 +48,6 @@ var mutants = []struct {
 	attack attacker
 	quick  bool
 }{
-	{"etcd/single-member-acks", single, true},
-	{"etcd/starved-watch-skips", starving, true},
-	{"etcd/future-watch-lowered", broad, false},
-	{"etcd/read-index-reused", slowPaths, false},
 	{"etcd/ack-before-sync", broad, false},
 	{"etcd/vote-before-sync", forgetful, true},
 	{"etcd/stale-read", broad, true},

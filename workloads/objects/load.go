@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -124,7 +125,7 @@ func (l *Load) create() {
 			l.Created++
 		}
 		if l.config.Lifetime != nil && l.config.Resource != api.Pods && err == nil {
-			l.departIn(lives, key)
+			l.scheduleDeparture(lives, &departing{load: l, key: key})
 		}
 		l.consider()
 	})
@@ -154,23 +155,27 @@ func (l *Load) Commit(c *cluster.Commit) {
 			delete(l.ages, change.Key)
 		case pod.Status.Phase != corev1.PodPending && pod.Status.Phase != "":
 			delete(l.ages, change.Key)
-			l.departIn(lives, change.Key)
+			l.scheduleDeparture(lives, &departing{load: l, key: change.Key})
 		}
 	}
 }
 
 // departing is an object whose deletion is scheduled.
 type departing struct {
-	load *Load
-	key  string
+	load    *Load
+	key     string
+	retries int
 }
+
+// A deletion is retried for five minutes or more if the control plane does not answer. Otherwise the object would stay forever.
+const maxRetries, retryPause = 60, 5 * time.Second
 
 // LastDeparture returns when the last object is deleted whose lifetime has begun.
 func (l *Load) LastDeparture() sim.Time { return l.lastDeparture }
 
-func (l *Load) departIn(d time.Duration, key string) {
+func (l *Load) scheduleDeparture(d time.Duration, object *departing) {
 	l.lastDeparture = max(l.lastDeparture, l.simulation.Now().Add(d))
-	l.client.Process().AtTime(l.simulation.Now().Add(d), 0, l.departure, 0, &departing{l, key})
+	l.client.Process().AtTime(l.simulation.Now().Add(d), 0, l.departure, 0, object)
 }
 
 func depart(_ uint64, ref any) {
@@ -178,10 +183,14 @@ func depart(_ uint64, ref any) {
 	l := d.load
 	namespace, name := api.SplitKey(d.key)
 	l.client.Start(&api.Request{Verb: api.VerbDelete, Resource: l.config.Resource, Namespace: namespace, Name: name}, func(_ *api.Response, err error) {
-		if err != nil {
+		switch {
+		case err == nil, d.retries > 0 && apierrors.IsNotFound(err):
+			l.Deleted++
+		case apierrors.IsNotFound(err), apierrors.IsForbidden(err), d.retries == maxRetries:
 			l.failed(fmt.Errorf("%s: %w", name, err))
-			return
+		default:
+			d.retries++
+			l.scheduleDeparture(retryPause, d)
 		}
-		l.Deleted++
 	})
 }

@@ -44,7 +44,8 @@ type Controller struct {
 
 	phase time.Duration // of the loop that compares the states
 
-	attachesTwice bool // a planted bug
+	// Planted bugs.
+	attachesTwice, forcesHealthy, listsOnce bool
 }
 
 // New returns a controller that has not been started.
@@ -59,6 +60,7 @@ func New() controller.Controller {
 func (c *Controller) Start(env *controller.Env) {
 	c.env = env
 	c.attachesTwice = env.Planted("attachdetach/attaches-twice")
+	c.forcesHealthy, c.listsOnce = env.Planted("attachdetach/forces-healthy"), env.Planted("attachdetach/lists-once")
 	c.phase = loopPeriod - env.Process.FirstWait("attachdetach", loopPeriod)
 	c.client = env.NewClient("attachdetach-controller")
 	c.recorder = env.Recorder(c.client, "attachdetach-controller")
@@ -159,7 +161,7 @@ func (c *Controller) podChanged(o api.Object) {
 // nodeAdded also has the node's status list its volumes again: a node that registers anew has lost the list (kubernetes 37586).
 func (c *Controller) nodeAdded(o api.Object) {
 	for _, order := range c.attachments.ByIndex(byNode, o.GetName()) {
-		if a := c.find(volumeOf(order), o.GetName()); a != nil {
+		if a := c.find(volumeOf(order), o.GetName()); a != nil && !c.listsOnce {
 			a.listed = false
 		}
 	}

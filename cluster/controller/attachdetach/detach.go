@@ -36,7 +36,8 @@ func (c *Controller) detach(t *sim.Task, volume *corev1.PersistentVolume, a *att
 	o, _ := c.nodes.Get("", a.node)
 	node, _ := o.(*corev1.Node)
 	isLate, outOfService := waited > maxWaitForUnmount, node != nil && isOutOfService(node)
-	if c.isMounted(node, a.node, volume) && !outOfService && !(isLate && !isHealthy(node)) {
+	force := outOfService || isLate && (!isHealthy(node) || c.forcesHealthy)
+	if c.isMounted(node, a.node, volume) && !force {
 		if !isLate {
 			c.addAfter(volume.Name, maxWaitForUnmount-waited)
 		}

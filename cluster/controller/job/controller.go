@@ -38,7 +38,7 @@ type Controller struct {
 	written    *controller.Consistency
 	syncCost   host.Op
 	// Planted bugs.
-	exceedsParallelism, forgetsOrphans bool
+	exceedsParallelism, forgetsOrphans, finishesEarly bool
 
 	jobInformer, podInformer *client.Informer
 
@@ -58,6 +58,7 @@ func New() controller.Controller {
 func (c *Controller) Start(env *controller.Env) {
 	c.env = env
 	c.exceedsParallelism, c.forgetsOrphans = env.Planted("job/exceeds-parallelism"), env.Planted("job/forgets-orphans")
+	c.finishesEarly = env.Planted("job/finishes-early")
 	c.client = env.NewClient("job-controller")
 	c.recorder = env.Recorder(c.client, "job-controller")
 	retries := client.QueueConfig{BaseDelay: firstRetry, MaxDelay: longestRetry, OverallQPSMilli: -1}

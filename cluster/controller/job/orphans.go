@@ -55,7 +55,7 @@ func (c *Controller) willBeCounted(pod *corev1.Pod) bool {
 		return false
 	}
 	job := owner.(*batchv1.Job)
-	return isManagedElsewhere(job) || !isFinished(job)
+	return isManagedElsewhere(job) || !isFinished(job) || c.finishesEarly
 }
 
 // finalizerPatchBytes is the length of the patch that removes the finalizer.

@@ -32,6 +32,10 @@ func (c *Controller) track(t *sim.Task, s *state, changed bool) error {
 		c.failures[api.KeyOf(s.job)] = s.failures
 	}
 	failure := c.release(t, s, release)
+	if c.finishesEarly && s.end != nil {
+		clear(s.tracked)
+		failure = nil
+	}
 	changed = s.count()
 	if failure == nil && complete && s.finish(endedAt, c.env.Now()) {
 		return c.finish(t, s)

@@ -48,7 +48,7 @@ type Controller struct {
 	tainting sim.Signal
 
 	// Planted bugs.
-	ignoresLeases, sleeps, evictsAll, trustsClocks bool
+	ignoresLeases, sleeps, evictsAll, trustsClocks, marksOnce bool
 }
 
 // New returns a controller that has not been started.
@@ -58,6 +58,7 @@ func New(s Settings) controller.Controller { return &Controller{settings: s} }
 func (c *Controller) Start(env *controller.Env) {
 	c.env = env
 	c.ignoresLeases, c.sleeps = env.Planted("nodelifecycle/ignores-leases"), env.Planted("nodelifecycle/sleeps")
+	c.marksOnce = env.Planted("nodelifecycle/marks-once")
 	c.evictsAll, c.trustsClocks = env.Planted("nodelifecycle/evicts-all"), env.Planted("nodelifecycle/trusts-clocks")
 	c.client = env.NewClient("node-controller")
 	c.recorder = env.Recorder(c.client, "node-controller")

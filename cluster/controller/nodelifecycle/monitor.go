@@ -209,7 +209,7 @@ func (p *monitorPass) handle(t *sim.Task, node *corev1.Node) {
 			p.recorder.Eventf(nodeReference(node), corev1.EventTypeNormal, "NodeNotReady", "Node %s status is now: NodeNotReady", node.Name)
 		}
 		if wasReady || p.retry[node.Name] && v.observed != corev1.ConditionTrue {
-			if err := p.markAllNotReady(t, pods); err != nil {
+			if err := p.markAllNotReady(t, pods); err != nil && !p.marksOnce {
 				p.retry[node.Name] = true
 				return
 			}

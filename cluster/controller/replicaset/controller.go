@@ -72,6 +72,7 @@ func (c *Controller) Start(env *controller.Env) {
 	}
 	c.written = controller.NewConsistency(env.Position)
 	c.written.Off = env.Planted("replicaset/stops-waiting")
+	c.podControl.TakesTimeOutsForSuccess = env.Planted("replicaset/swallows-time-outs")
 	controller.AddPodIndices(c.podInformer)
 	c.addOwnerIndex()
 	c.watch()

@@ -1,0 +1,24 @@
+# The pods of a StatefulSet with disks are deleted by force, as people do when they seem stuck.
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: forced}
+spec:
+  cluster: {nodePools: [{name: node, count: 2}]}
+  steps:
+  - name: up
+    kubectl: apply -f -
+    manifest: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: db}
+      spec:
+        serviceName: db
+        replicas: 3
+        selector: {matchLabels: {app: db}}
+        template:
+          metadata: {labels: {app: db}}
+          spec: {containers: [{name: db, image: "shop/db:1", volumeMounts: [{name: data, mountPath: /data}]}]}
+        volumeClaimTemplates:
+        - metadata: {name: data}
+          spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+  - {name: force, at: 3m, mayFail: true, kubectl: [scale statefulset/db --replicas=0, delete pods --all --force --grace-period=0]}
