@@ -13,7 +13,16 @@ const (
 	quietPeriod = time.Minute
 	// settleLimit bounds the wait for it: longer than the 5 minutes that pods tolerate a dead node, and what follows.
 	settleLimit = 10 * time.Minute
+	// huntSettleLimit is longer than the longest back-off of a work queue, 1000 s, which controllers reach during long faults.
+	huntSettleLimit = 20 * time.Minute
 )
+
+func (r *run) settleLimit() time.Duration {
+	if r.simulation.Mode() == sim.Hunt {
+		return huntSettleLimit
+	}
+	return settleLimit
+}
 
 // closing is the last phase of a run. It begins when everything is decided, and lasts until the cluster has converged.
 type closing struct {
@@ -88,7 +97,7 @@ func (r *run) endIfDone() {
 	now := r.simulation.Now()
 	if !r.closing.begun {
 		r.closing.begun, r.closing.from = true, now
-		world.After(settleLimit, r.giveUpSettling)
+		world.After(r.settleLimit(), r.giveUpSettling)
 	}
 	r.simulation.Cancel(r.closing.look)
 	since, settled := r.settling.Since()
@@ -129,11 +138,11 @@ func (r *run) quiet() time.Duration {
 // giveUpSettling ends the run although not every desired state holds. It waits on if there is still progress, or if something is due. It
 // begins anew if an expectation has become open again, or if everything holds and the run only waits for something that is foreseen.
 func (r *run) giveUpSettling() {
-	until := r.settling.Progress().Add(settleLimit)
+	until := r.settling.Progress().Add(r.settleLimit())
 	if since, settled := r.settling.Since(); settled {
 		until = max(until, since.Add(quietPeriod)) // What has just settled may change again, as when an autoscaler goes down in steps.
 	} else {
-		until = max(until, since.Add(settleLimit))
+		until = max(until, since.Add(r.settleLimit()))
 	}
 	if foreseen, _, ok := r.settling.Foreseen(r.limit); ok {
 		until = max(until, foreseen.Add(quietPeriod))

@@ -5,9 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
+	"io"
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -70,7 +73,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
-	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are only listed")
+	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written as they ran")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
 	return c
@@ -209,7 +212,7 @@ func (a *app) huntOne(ctx context.Context, w *huntReport, o hunt.Options) error 
 		return errors.Join(report.WriteTerminal(a.out, a.layout(false, false)), errFailed)
 	}
 	ground.Plant(s.scenario.Spec.Bugs)
-	journal, err := w.folder.openJournal(ground.Identity(o), f.fresh)
+	journal, err := w.folder.openJournal(ground.Identity(o)+" "+programChecksum(), f.fresh)
 	if err != nil {
 		return err
 	}
@@ -237,6 +240,17 @@ func (a *app) huntOne(ctx context.Context, w *huntReport, o hunt.Options) error 
 	}
 	return errors.Join(w.hunt.Err, w.tell(ctx))
 }
+
+// programChecksum identifies this build. Another one may judge the same runs differently.
+var programChecksum = sync.OnceValue(func() string {
+	sum := crc32.NewIEEE()
+	path, _ := os.Executable() // Without the file no worker starts, which reports the error.
+	if file, err := os.Open(path); err == nil {
+		defer file.Close()
+		_, _ = io.Copy(sum, file)
+	}
+	return fmt.Sprintf("%08x", sum.Sum32())
+})
 
 // run tries seeds until there are none left or the time is up.
 func (w *huntReport) run(ctx context.Context, began time.Time) error {

@@ -183,13 +183,11 @@ func (w *huntReport) tell(ctx context.Context) (err error) {
 	}
 	for i, g := range w.hunt.Groups() {
 		f := page.HuntFinding{Title: g.String(), Beyond: g.Beyond, Count: w.count(g), Repeat: w.repeat(uintText(g.Seed))}
-		if uint(i) < w.flags.stories {
-			if err := w.story(ctx, i+1, g, &f); err != nil {
-				if ctx.Err() != nil {
-					w.soFar()
-				}
-				return err
+		if err := w.story(ctx, i+1, g, &f); err != nil {
+			if ctx.Err() != nil {
+				w.soFar()
 			}
+			return err
 		}
 		w.page.Findings = append(w.page.Findings, f)
 	}
@@ -300,6 +298,12 @@ var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 
 // story shrinks a finding, writes its files, and completes its line. That of the first finding is also printed.
 func (w *huntReport) story(ctx context.Context, n int, g *hunt.Group, f *page.HuntFinding) error {
+	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(g.What), "-"), "-")
+	path := w.folder.free(fmt.Sprintf("%s-%d-%s", w.folder.scenario, n, strings.Trim(name[:min(len(name), 40)], "-")))
+	if uint(n) > w.flags.stories {
+		f.Note = "not shrunk; the whole run is " + path + ".yaml"
+		return writeFile(path+".yaml", []byte((&hunt.Shrunk{Trial: g.Best, Finding: &g.Finding}).File()))
+	}
 	line := w.app.newProgressLine(false)
 	line.draw(func() string {
 		return fmt.Sprintf("finding %d of %d: looking for the smallest scenario that shows it", n, len(w.hunt.Groups()))
@@ -309,8 +313,6 @@ func (w *huntReport) story(ctx context.Context, n int, g *hunt.Group, f *page.Hu
 	if err != nil {
 		return err
 	}
-	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(g.What), "-"), "-")
-	path := w.folder.free(fmt.Sprintf("%s-%d-%s", w.folder.scenario, n, strings.Trim(name[:min(len(name), 40)], "-")))
 	if err := writeFile(path+".yaml", []byte(small.File())); err != nil {
 		return err
 	}

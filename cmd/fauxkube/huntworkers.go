@@ -184,6 +184,7 @@ const (
 // huntWorker reads trials from standard input and writes their results to standard output.
 func (a *app) huntWorker(ctx context.Context) error {
 	signal.Ignore(os.Interrupt) // The parent gets it too, and ends its workers.
+	preferHugePages()
 	in, out := json.NewDecoder(a.in), json.NewEncoder(a.data)
 	var first uint64
 	for n := 1; ; n++ {

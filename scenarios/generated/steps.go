@@ -23,6 +23,7 @@ func (d *draft) step() {
 	s.Name = d.unique(kind)
 	d.begins(&s)
 	s.MayFail = s.ForEach == nil && d.rarely()
+	s.Retry = kind == "kubectl" && s.Within > 0
 	d.add(s)
 }
 

@@ -13,6 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
+// addressesOf is how the names of the steps begin that check the addresses of a Service.
+const addressesOf = "addresses-of-"
+
 // isReady is the condition for a pod p of a Service to be one of its addresses.
 const isReady = "!has(p.metadata.deletionTimestamp) && p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
 
@@ -35,6 +38,6 @@ func (g *Ground) findServices(c *cluster.Cluster) {
 			"READY", isReady, "\n", " ",
 		).Replace(addressesAgree)
 		// The time that they may take is added with the plan.
-		g.atEnd = append(g.atEnd, format.Step{Name: "addresses-of-" + s.Name + "-in-" + s.Namespace, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
+		g.atEnd = append(g.atEnd, format.Step{Name: addressesOf + s.Name + "-in-" + s.Namespace, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
 	}
 }

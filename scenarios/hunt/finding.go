@@ -95,6 +95,9 @@ func findingOf(f *reports.Finding) *Finding {
 		found.What, found.Message = promiseOf(f.Message)
 	case f.Source == reports.SourceExpectation:
 		found.Class = Expectation
+	case f.Source == reports.SourceStep && strings.HasPrefix(f.Object, addressesOf):
+		found.Class, found.Message = Step, "its EndpointSlices don't list each ready pod exactly once"
+		found.What = f.Object + failsBecause + found.Message
 	case f.Source == reports.SourceStep:
 		found.Class, found.What = Step, f.Object+failsBecause+general(reasonOf(f.Message))
 	default:

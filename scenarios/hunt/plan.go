@@ -43,6 +43,8 @@ type plan struct {
 	rare []string
 	// window is the time in which there are faults.
 	window time.Duration
+	// ends is when the last fault of a watch ends, which can be after the window.
+	ends time.Duration
 	// busy are the times at which the scenario's steps and the operations begin.
 	busy []time.Duration
 	// beyond says how the plan exceeds the budget; "" if it does not.
@@ -53,7 +55,7 @@ type plan struct {
 
 // window is the time in which there are faults.
 func (g *Ground) window() time.Duration {
-	return max(g.steps+afterSteps, shortestWindow)
+	return max((g.steps + afterSteps).Round(second), shortestWindow)
 }
 
 // longPercent is the share of plans whose faults go on for longestWindow. Some things take more than five minutes: pods leave a dead node,
@@ -153,6 +155,9 @@ func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 }
 
 func (p *plan) inject(name string, at time.Duration, spec fault.Spec) {
+	if w, ok := spec.(*fault.WatchChaos); ok {
+		p.ends = max(p.ends, at+w.Duration.Duration())
+	}
 	p.steps = append(p.steps, format.Step{Name: name, At: format.Duration(at), HasAt: true, MayFail: true, Do: scenarios.Chaos(fault.Document(spec))})
 }
 
@@ -238,10 +243,10 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	s.Spec.Mode, s.Spec.Seeds = sim.Hunt.String(), format.Seeds{seed}
 	s.Spec.Steps, s.Spec.Rare = slices.Concat(s.Spec.Steps, p.steps, g.atEnd), slices.Concat(s.Spec.Rare, p.rare)
 	for i := range s.Spec.Steps[len(s.Spec.Steps)-len(g.atEnd):] {
-		s.Spec.Steps[len(s.Spec.Steps)-1-i].At = format.Duration(p.window)
+		s.Spec.Steps[len(s.Spec.Steps)-1-i].At = format.Duration(max(p.window, p.ends))
 	}
 	s.Spec.Measure, s.Spec.Hunt = nil, format.Hunt{}
-	late := format.Duration(max(p.window, g.window()) + convergence)
+	late := format.Duration(max(p.window, p.ends, g.window()).Round(minute) + convergence)
 	if s.Spec.Timeout == 0 {
 		s.Spec.Timeout = format.Duration(30 * minute)
 	}

@@ -41,7 +41,10 @@ func (s *Shrunk) Faults() int {
 // Size says in words how much is left.
 func (s *Shrunk) Size() string {
 	steps, faults := s.steps()
-	return fmt.Sprintf("%s, of which %d are faults or operations", count(steps, "step"), faults)
+	if faults == 1 {
+		return count(steps, "step") + " with 1 fault or operation"
+	}
+	return fmt.Sprintf("%s with %d faults or operations", count(steps, "step"), faults)
 }
 
 // FoundBy is how the files begin that a hunt writes.
@@ -63,6 +66,8 @@ type shrinker struct {
 	scenario *scenarios.Scenario
 	finding  *Finding
 	waiting  []string // steps of the best trial that had not begun when it failed
+	// passed are the candidates that did not fail. Different changes often lead to the same one.
+	passed map[string]bool
 	// uncontrolled says that the trial also fails in other ways, so that failsAnyway says nothing.
 	uncontrolled bool
 }
@@ -77,7 +82,7 @@ func Shrink(ctx context.Context, r Runner, t *Trial, want *Finding) (*Shrunk, er
 	if err != nil {
 		return nil, err
 	}
-	s := &shrinker{ctx: ctx, runner: r, want: want, best: t, scenario: scenario, most: mostRuns}
+	s := &shrinker{ctx: ctx, runner: r, want: want, best: t, scenario: scenario, most: mostRuns, passed: map[string]bool{}}
 	if scenario.Spec.Bugs != nil { // Perhaps the planted bugs have nothing to do with it.
 		without := *scenario
 		without.Spec.Bugs, without.Source = nil, nil
@@ -132,6 +137,9 @@ func (s *shrinker) first(candidates []string) (first int, result *Result, err er
 	next, first := 0, -1
 	index := map[*Trial]int{}
 	err = s.runner.Run(s.ctx, func() *Trial {
+		for next < len(candidates) && s.passed[candidates[next]] {
+			next++
+		}
 		if first >= 0 || next == len(candidates) || s.runs >= s.most {
 			return nil
 		}
@@ -142,6 +150,7 @@ func (s *shrinker) first(candidates []string) (first int, result *Result, err er
 		next++
 		return &t
 	}, func(t *Trial, r *Result) {
+		s.passed[t.Scenario] = !r.Finding.Same(s.want)
 		if i := index[t]; r.Finding.Same(s.want) && (first < 0 || i < first) {
 			first, result = i, r
 		}

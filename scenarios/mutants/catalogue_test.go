@@ -57,7 +57,7 @@ var known = []knownBug{
 	{"leaderelection/trusts-clocks", "shop", "promise: a Lease changes", false},
 	{"persistentvolume/believes-cache", "disks", "promise: a volume is released only", false},
 	{"persistentvolume/starts-empty", "data", "promise: a volume is released only", false},
-	{"replicaset/swallows-time-outs", "shop", "step: ready", false},
+	{"replicaset/swallows-time-outs", "shop", "unsettled: deployment", false},
 	{"job/finishes-early", "batch", "unsettled: pod: is being deleted", false},
 	{"nodelifecycle/marks-once", "lost-node", "promise: the pods of a lost node are marked as not ready", false},
 	{"attachdetach/forces-healthy", "forced", "promise: a volume is never detached from a healthy node that uses it", false},

@@ -16,4 +16,4 @@ spec:
         spec:
           backoffLimit: 100
           template: {spec: {restartPolicy: OnFailure, containers: [{name: import, image: "shop/import:1"}]}}
-  - {name: clean-up, at: 3m, kubectl: delete pods --field-selector status.phase=Succeeded --wait=false}
+  - {name: clean-up, at: 3m, kubectl: delete pods --all --wait=false}
