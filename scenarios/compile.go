@@ -96,6 +96,11 @@ func compile(s *Scenario) (*plan, error) {
 		}
 		p.tolerated = append(p.tolerated, pattern)
 	}
+	for i, text := range s.Spec.Hunt.AcceptUnready {
+		if _, err := convergence.ParsePattern(text); err != nil {
+			problems = append(problems, p.problem(0, fmt.Sprintf("spec.hunt.acceptUnready[%d]", i), err))
+		}
+	}
 	for i := range s.Spec.Expect {
 		if err := p.compileExpectation(i); err != nil {
 			problems = append(problems, err)

@@ -186,6 +186,9 @@ func (r *run) sentRequests() (notes []string) {
 // clients were missing, so that nobody knows what would have become of the rest.
 func (r *run) findLostRequests(report *reports.Report) {
 	for _, c := range r.clients {
+		if step := r.plan.byID[c.step]; step != nil && step.MayFail {
+			continue
+		}
 		s := c.Stats()
 		since, idle := c.IdleSince()
 		if (idle || s.Unsent > s.Sent) && !r.expectsUnsent(c.step) {

@@ -52,6 +52,9 @@ func checkGrowth(c *Checker, broken report) {
 			h, since := o.(*autoscalingv2.HorizontalPodAutoscaler), c.now.Add(-before)
 			if h.Spec.ScaleTargetRef.Name == new.Name && api.Deref(h.Spec.MinReplicas, 1) < now {
 				c.later(c.now.Add(after), func() {
+					if c.lostAnswer(autoscaler) || !c.managers.steady(c.now, steadyAfter) {
+						return // The status may never have been written.
+					}
 					if at, ever := busy[h.UID]; !ever || at < since {
 						broken(h, "it scaled %s from %d to %d replicas, and no metric was above its target", new.Name, *old.Spec.Replicas, now)
 					}

@@ -92,7 +92,7 @@ const longestBackOff = 1000 * time.Second
 // slice, as it does while its member of etcd is behind. Until the controller has seen its own last write, each attempt fails, and
 // each failure doubles the time to the next.
 func (e *endpoints) mayWait(s *discoveryv1.EndpointSlice, pod string, uid types.UID) bool {
-	if e.blind > 0 || e.sawAgain > 0 && e.now.Sub(e.sawAgain) <= longestBackOff {
+	if e.blind > 0 || e.sawAgain > 0 && e.now.Sub(e.sawAgain) <= longestBackOff+e.patience {
 		return true
 	}
 	if e.config.Served == nil {

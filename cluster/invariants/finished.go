@@ -104,10 +104,11 @@ func isMirror(pod *corev1.Pod) bool {
 // Exceptions: finalizers can keep a pod for any time. If the node is not ready, or has recently become ready, the pod
 // is checked again later. The same applies if a container is still waiting for its image, because the kubelet pulls
 // images one at a time and terminates the pod afterwards. Nodes simulated by KWOK delete pods according to their
-// stages.
+// stages. A kubelet that is busy writing other pods may not have reached this one yet.
 func checkTermination(c *Checker, broken report) {
 	const patience = 2 * time.Minute
 	nodes := c.followReadiness()
+	wrote := map[string]sim.Time{} // when the kubelet of each node last wrote a pod
 	var late func(pod *corev1.Pod)
 	late = func(pod *corev1.Pod) {
 		found, ok := c.config.Store.Get(api.Pods, api.KeyOf(pod))
@@ -118,13 +119,17 @@ func checkTermination(c *Checker, broken report) {
 		switch {
 		case !known:
 			return // Pods without an existing node are handled by the pod garbage collector.
-		case !node.ready || c.now.Sub(node.since) <= patience || !c.managers.steady(c.now, patience), awaitsImage(found.(*corev1.Pod)):
+		case !node.ready || c.now.Sub(node.since) <= patience || !c.managers.steady(c.now, patience), awaitsImage(found.(*corev1.Pod)),
+			c.now.Sub(wrote[pod.Spec.NodeName]) <= 2*staleness:
 			c.later(c.now.Add(patience), func() { late(pod) })
 		default:
 			broken(found, "its grace period ended %v ago, and its node %s is ready", patience, pod.Spec.NodeName)
 		}
 	}
 	on(c, api.Pods, func(old, new *corev1.Pod) {
+		if old != nil && c.byKubelet() {
+			wrote[old.Spec.NodeName] = c.now
+		}
 		if old == nil || new == nil || old.DeletionTimestamp != nil || new.DeletionTimestamp == nil || new.Spec.NodeName == "" || isMirror(new) {
 			return
 		}

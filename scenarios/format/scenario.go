@@ -63,8 +63,9 @@ type Spec struct {
 
 // Hunt says what a hunt leaves out. The hunt reports it.
 type Hunt struct {
-	Ignore  []string `json:"ignore,omitempty" jsonschema_description:"names of expectations and steps that may fail when there are additional faults and operations"`
-	Without []string `json:"without,omitempty" jsonschema_description:"kinds of faults and operations that are not drawn, such as roll-out or node crash"`
+	Ignore        []string `json:"ignore,omitempty" jsonschema_description:"names of expectations and steps that may fail when there are additional faults and operations"`
+	AcceptUnready []string `json:"acceptUnready,omitempty" jsonschema_description:"like spec.acceptUnready, in hunts only"`
+	Without       []string `json:"without,omitempty" jsonschema_description:"kinds of faults and operations that are not drawn, such as roll-out or node crash"`
 }
 
 // ClusterSpec describes the machines and what runs on them.

@@ -80,6 +80,7 @@ func (h *Hunt) Omissions() (notes []string) {
 		}
 	}
 	note("not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
+	note("may stay unready (spec.hunt.acceptUnready)", spec.Hunt.AcceptUnready)
 	note("not checked, because faults can hide a state that does not last", passing)
 	if len(spec.Measure) > 0 {
 		notes = append(notes, "not checked: the bounds in spec.measure")

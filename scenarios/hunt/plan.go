@@ -245,6 +245,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	for i := range s.Spec.Steps[len(s.Spec.Steps)-len(g.atEnd):] {
 		s.Spec.Steps[len(s.Spec.Steps)-1-i].At = format.Duration(max(p.window, p.ends))
 	}
+	s.Spec.AcceptUnready = slices.Concat(s.Spec.AcceptUnready, s.Spec.Hunt.AcceptUnready)
 	s.Spec.Measure, s.Spec.Hunt = nil, format.Hunt{}
 	late := format.Duration(max(p.window, p.ends, g.window()).Round(minute) + convergence)
 	if s.Spec.Timeout == 0 {

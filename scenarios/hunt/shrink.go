@@ -117,8 +117,7 @@ func (s *shrinker) try(candidates []string) (int, error) {
 			return -1, err
 		}
 		from += i
-		trial := *s.best
-		trial.Scenario = candidates[from]
+		trial := *s.candidate(candidates[from])
 		broken := false
 		if !s.uncontrolled {
 			if broken, err = s.failsAnyway(&trial); err != nil {
@@ -143,8 +142,7 @@ func (s *shrinker) first(candidates []string) (first int, result *Result, err er
 		if first >= 0 || next == len(candidates) || s.runs >= s.most {
 			return nil
 		}
-		t := *s.best
-		t.Scenario = candidates[next]
+		t := *s.candidate(candidates[next])
 		index[&t] = next
 		s.runs++
 		next++
@@ -203,7 +201,9 @@ const side = 4
 
 // passes are the ways to make a scenario smaller, in the order in which they are tried. Steps come again at the end: some can go only
 // when others are simpler.
-var passes = []func(*shrinker) error{(*shrinker).dropSteps, (*shrinker).prune, (*shrinker).simplify, (*shrinker).dropSteps, (*shrinker).dropWaiting}
+var passes = []func(*shrinker) error{
+	(*shrinker).dropSteps, (*shrinker).reseed, (*shrinker).prune, (*shrinker).simplify, (*shrinker).dropSteps, (*shrinker).dropWaiting,
+}
 
 // each tries changes until none of them helps. change returns the n-th change of a text, and false if there are fewer.
 func (s *shrinker) each(change func(text string, n int) (string, bool)) error {

@@ -64,3 +64,7 @@ spec:
   hunt: # One replica is already down, and a pod that is replaced before the rollback gets the bad image too.
     ignore:
     - two replicas serve all the time
+    - delete
+    - repaired
+    - once it is deleted, all run the old image
+    acceptUnready: [statefulset/default/db, service/default/db]

@@ -107,3 +107,4 @@ spec:
     - one new pod costs all eight old ones
     - ingesters with a high priority all stay
     without: [roll-out]
+    acceptUnready: [deployment/default/customer]

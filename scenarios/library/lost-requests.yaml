@@ -64,3 +64,5 @@ spec:
     ignore:
     - without the hook, requests are refused
     - with it, none is lost
+    - careless
+    - careful

@@ -106,3 +106,7 @@ spec:
     - after a roll-out, no request arrives, although all pods are ready
     - with the old pods still there, all do
     - when the routers are told, payments arrive again
+    - unnoticed
+    - pay
+    - book
+    - again

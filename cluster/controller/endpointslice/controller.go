@@ -21,6 +21,12 @@ import (
 
 var behind = marks.New("endpoint slices: the informer is behind what was written")
 
+// GivesUp names the rare state in which a Service is dropped from the queue because the informer is behind. As upstream, its slices then stay as they
+// are until the next change.
+const GivesUp = "endpoint slices: a Service is given up because the informer is behind"
+
+var givesUp = marks.New(GivesUp)
+
 const (
 	// maxRetries drops a Service after so many failures in a row, the first after retryBase (defaultSyncBackOff).
 	maxRetries = 15
@@ -169,6 +175,9 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	existing := c.existing(key)
 	if c.tracker.isStale(key, existing) && !c.believesCache {
 		behind.Reach(c.env.Process)
+		if c.queue.NumRequeues(key) >= maxRetries {
+			givesUp.Reach(c.env.Process)
+		}
 		return errors.New("EndpointSlice informer cache is out of date")
 	}
 	trigger := c.triggers.Compute(service, pods)

@@ -1,0 +1,117 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointslice"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const twoExpectations = small + `  expect:
+  - {name: fragile, always: "true"}
+  - {name: robust, always: "true"}
+`
+
+// Trials leave out what spec.hunt names and nothing else, and the hunt says so.
+func TestOmissions(t *testing.T) {
+	g := field(t)
+	g.scenario = decoded(t, twoExpectations+"  hunt: {ignore: [fragile, up], without: [roll-out, node crash], acceptUnready: [deployment/default/web]}\n")
+	h := New(g, Options{})
+	spec := h.Next().mustDecode().Spec
+	if len(spec.Expect) != 1 || spec.Expect[0].Name != "robust" || !spec.Steps[0].MayFail || len(spec.AcceptUnready) != 1 {
+		t.Errorf("a trial has %+v", spec)
+	}
+	for seed := range uint64(200) {
+		if kinds := g.plan(seed, DefaultBudget).kinds; slices.ContainsFunc(kinds, g.excludes) {
+			t.Fatalf("seed %d has %v", seed, kinds)
+		}
+	}
+	for _, want := range []string{"fragile", "node crash", "deployment/default/web"} {
+		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
+			t.Errorf("the notes don't name %s:\n%s", want, notes)
+		}
+	}
+}
+
+func TestUnknownOmissionsAreRefused(t *testing.T) {
+	for field, want := range map[string]string{
+		"ignore: [fragil]":   `small.yaml:11: spec.hunt.ignore[0]: unknown name "fragil": did you mean "fragile"?`,
+		"without: [rollout]": `small.yaml:11: spec.hunt.without[0]: unknown name "rollout": did you mean "roll-out"?`,
+	} {
+		if _, _, err := Survey(t.Context(), decoded(t, twoExpectations+"  hunt: {"+field+"}\n"), 1); err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+// A node that the scenario takes away for good counts against the budget. The hunt says so, and labels plans with a second one.
+func TestOwnFaultsUseTheBudget(t *testing.T) {
+	g := field(t)
+	if notes := New(g, Options{}).Omissions(); len(notes) > 0 {
+		t.Errorf("without a fault: %v", notes)
+	}
+	g.busy = []span{{0, format.MaxDuration}}
+	if notes := New(g, Options{}).Omissions(); len(notes) != 1 || !strings.Contains(notes[0], "--budget nodes=2") {
+		t.Errorf("with a fault: %v", notes)
+	}
+	l := newLedger(g, Budget{Nodes: 4})
+	if !l.take(aNode, "node-1", span{0, minute}) || l.exceeds(DefaultBudget) != "2 nodes at a time" {
+		t.Errorf("a second node exceeds the budget by %q", l.exceeds(DefaultBudget))
+	}
+}
+
+// An operation that scaled back too early would undo the scenario's own change.
+func TestScalingWaitsForTheScenario(t *testing.T) {
+	g, _, err := Survey(t.Context(), decoded(t, small+"  - {name: grow, at: 1m, kubectl: scale deployment/web --replicas=5}\n"), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := 0
+	for seed := range uint64(50) {
+		for _, step := range g.plan(seed, DefaultBudget).steps {
+			if strings.HasPrefix(step.Name, "scale-") && !strings.HasSuffix(step.Name, endOf) {
+				if seen++; step.After.Step != "grow" {
+					t.Errorf("seed %d: %s does not wait for grow", seed, step.Name)
+				}
+			}
+		}
+	}
+	if seen == 0 {
+		t.Error("nothing is scaled")
+	}
+}
+
+// A roll-out may miss its progress deadline during a long fault, as long as it ends afterwards.
+func TestStepsOutlastFaults(t *testing.T) {
+	s := decoded(t, strings.Replace(small, "  steps:\n", `  steps:
+  - chaos: {kind: ControlPlaneChaos, spec: {action: kill, component: scheduler, mode: all, duration: 11m}}
+`, 1)+"  - {name: ready, kubectl: rollout status deployment/web}\n")
+	if f := (&Trial{Seed: 1, Scenario: string(s.Source)}).Run(t.Context()).Finding; f == nil || !strings.Contains(f.Message, "progress deadline") {
+		t.Errorf("an ordinary run finds %v", f)
+	}
+	if r := (&Ground{scenario: s, steps: time.Minute}).Bare(1).Run(t.Context()); r.Finding != nil || r.Invalid != "" {
+		t.Errorf("a trial finds %v %s", r.Finding, r.Invalid)
+	}
+}
+
+// Only the finding that a bug of Kubernetes explains is excused, and only in runs that have met that bug.
+func TestUpstreamBugsAreLabelled(t *testing.T) {
+	for _, c := range []struct {
+		object string
+		marks  []string
+		fails  bool
+	}{
+		{"endpointslice/default/web", []string{endpointslice.GivesUp}, false},
+		{"endpointslice/default/web", nil, true},
+		{"pod/default/web", []string{endpointslice.GivesUp}, true},
+	} {
+		h := New(field(t), Options{})
+		h.Done(h.Next(), &Result{Finding: &Finding{Class: Promise, What: "something", Object: c.object}, Marks: c.marks})
+		if len(h.Groups()) != 1 || h.Failed() != c.fails {
+			t.Errorf("%s, %v: %d findings, failed: %v", c.object, c.marks, len(h.Groups()), h.Failed())
+		}
+	}
+}
