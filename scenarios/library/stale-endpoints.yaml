@@ -3,7 +3,7 @@
 # maximum of 1000 s within moments; after 15 retries, the Service is dropped from the queue. When the cache catches up, nothing queues the
 # Service again, because the controller ignores its own writes.
 #
-# Here, the watch of EndpointSlices stalls for ten seconds while a Deployment is scaled down. The Service then lists pods that no longer exist
+# Here, the watch of EndpointSlices stalls for 20 seconds while a Deployment is scaled down. The Service then lists pods that no longer exist
 # for many minutes, until somebody changes it.
 #
 # Lesson: alert on endpoint_slice_controller_syncs{result="stale"}. Any change of the Service repairs it.
@@ -13,26 +13,29 @@ kind: Scenario
 metadata:
   name: stale-endpoints
   annotations:
-    description: a bug of Kubernetes v1.36 keeps deleted pods in a Service for many minutes after a watch was ten seconds late
+    description: a bug of Kubernetes v1.36 keeps deleted pods in a Service for many minutes after a watch was 20 seconds late
 spec:
+  cluster: {images: {"registry.example/web:1": {termination: 200ms}}}
   steps:
-  - {name: up, kubectl: [create deployment web --image=registry.example/web:1 --replicas=12, expose deployment web --port=80]}
+  - {name: up, kubectl: [create deployment web --image=registry.example/web:1 --replicas=8, expose deployment web --port=80]}
   - {name: ready, kubectl: rollout status deployment/web}
   - name: late
     after: ready+30s
-    chaos: {kind: WatchChaos, spec: {action: freeze, component: controller-manager, mode: all, resources: [endpointslices], duration: 10s}}
-  - {name: first, kubectl: scale deployment/web --replicas=11}
-  - {name: second, after: first+500ms, kubectl: scale deployment/web --replicas=2}
-  - {name: repair, after: second+9m, kubectl: annotate service web repaired=yes}
+    chaos: {kind: WatchChaos, spec: {action: freeze, component: controller-manager, mode: all, resources: [endpointslices], duration: 20s}}
+  - {name: seven, kubectl: scale deployment/web --replicas=7}
+  - {name: six, after: seven+100ms, kubectl: scale deployment/web --replicas=6}
+  - {name: five, after: six+100ms, kubectl: scale deployment/web --replicas=5}
+  - {name: four, after: five+100ms, kubectl: scale deployment/web --replicas=4}
+  - {name: repair, after: four+5m, kubectl: annotate service web repaired=yes}
   expect:
-  - name: two pods are left, and the Service still lists eleven as ready
+  - name: four pods are left, and the Service still lists seven as ready
     eventually: >-
-      list('Pod', 'default', 'app=web').size() == 2 &&
-      list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.filter(e, e.conditions.ready).size() == 11)
-    after: second
+      list('Pod', 'default', 'app=web').size() == 4 &&
+      list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.filter(e, e.conditions.ready).size() == 7)
+    after: four
     within: 15s
-    stable: 8m
+    stable: 4m
   - name: a change of the Service repairs it
-    eventually: list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.size() == 2)
+    eventually: list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.size() == 4)
     after: repair
     within: 5s
