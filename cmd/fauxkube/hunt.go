@@ -33,6 +33,7 @@ type huntFlags struct {
 	only    []string
 	fresh   bool
 	stories uint
+	html    string
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -70,6 +71,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.Var(&f.jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
 	flags.StringVar(&f.shard, "shard", "", "`I/N`: the I-th of N shares of the seeds, for several machines")
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for what is found")
+	flags.StringVar(&f.html, "html", "", "also write the page of the hunt to `FILE`")
 	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
@@ -130,6 +132,14 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 	if err != nil {
 		return err
 	}
+	if f.html != "" && len(sources) > 1 {
+		return errors.New("--html takes the page of one scenario; --out gets a page for each")
+	}
+	html, err := a.create("--html", f.html)
+	if err != nil {
+		return err
+	}
+	defer html.discard()
 	if err := os.MkdirAll(f.out, 0o777); err != nil {
 		return fmt.Errorf("--out: %s cannot be created: %w", f.out, reason(err))
 	}
@@ -141,7 +151,7 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 	defer workers.close()
 	failed := false
 	for i, s := range sources {
-		err := a.huntOne(ctx, &huntReport{app: a, flags: f, source: s, folder: folders[i], workers: workers}, o)
+		err := a.huntOne(ctx, &huntReport{app: a, flags: f, source: s, folder: folders[i], workers: workers, html: html}, o)
 		if ctx.Err() != nil {
 			return errInterrupted
 		}

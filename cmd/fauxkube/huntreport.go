@@ -8,6 +8,7 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,6 +29,7 @@ type huntReport struct {
 	workers *huntWorkers
 	hunt    *hunt.Hunt
 	page    page.Hunt
+	html    *output // of --html
 }
 
 // wrap prints a text in lines that fit.
@@ -199,6 +201,9 @@ func (w *huntReport) tell(ctx context.Context) (err error) {
 	if err := w.folder.write(path, text.Bytes()); err != nil {
 		return err
 	}
+	if err := w.html.fill(w.writeWithoutLinks); err != nil {
+		return err
+	}
 	w.verdict(path)
 	if aside != "" && !w.folder.dropRepeated(aside) {
 		w.wrap("what earlier hunts found is in "+aside, "", "  ")
@@ -207,6 +212,16 @@ func (w *huntReport) tell(ctx context.Context) (err error) {
 		return errFailed
 	}
 	return nil
+}
+
+// writeWithoutLinks writes the page so that it can be passed on without the other files.
+func (w *huntReport) writeWithoutLinks(to io.Writer) error {
+	alone := w.page
+	alone.Findings = slices.Clone(alone.Findings)
+	for i := range alone.Findings {
+		alone.Findings[i].Story = ""
+	}
+	return alone.WriteHTML(to)
 }
 
 // soFar lists what an interrupted hunt has found.
@@ -328,7 +343,7 @@ func (w *huntReport) story(ctx context.Context, n int, g *hunt.Group, f *page.Hu
 	if err != nil {
 		return err
 	}
-	f.Title = small.Finding.String()
+	f.Title, f.Explanation = small.Finding.String(), told
 	for _, file := range []struct {
 		extension string
 		write     func(io.Writer) error

@@ -76,6 +76,9 @@ type HuntMark struct {
 	Count int
 }
 
+// ChartStyle is the CSS for the timelines of the findings.
+func (*Hunt) ChartStyle() template.CSS { return story.ChartStyle }
+
 // broke is the first finding within the budget, or nil.
 func (h *Hunt) broke() *HuntFinding {
 	for i := range h.Findings {

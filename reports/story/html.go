@@ -14,9 +14,15 @@ import (
 //go:embed page.html
 var pageText string
 
+// ChartStyle is the CSS that the result of TimelineHTML needs.
+//
+//go:embed chart.css
+var ChartStyle template.CSS
+
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"clock": layout.Clock,
-	"style": func() template.CSS { return layout.Style },
+	"clock":      layout.Clock,
+	"style":      func() template.CSS { return layout.Style },
+	"chartStyle": func() template.CSS { return ChartStyle },
 	"sign": func(line string) string {
 		switch {
 		case strings.HasPrefix(line, "+"):
@@ -67,7 +73,16 @@ const (
 )
 
 // WriteHTML writes the story as a self-contained page.
-func (s *Story) WriteHTML(w io.Writer) error {
+func (s *Story) WriteHTML(w io.Writer) error { return page.Execute(w, s.draw()) }
+
+// TimelineHTML draws the steps and faults for another page.
+func (s *Story) TimelineHTML() (template.HTML, error) {
+	var b strings.Builder
+	err := page.ExecuteTemplate(&b, "timeline", s.draw())
+	return template.HTML(b.String()), err
+}
+
+func (s *Story) draw() pageData {
 	end := s.At
 	for i := range s.Timeline {
 		end = max(end, s.Timeline[i].At, min(s.Timeline[i].Until, s.At))
@@ -97,5 +112,5 @@ func (s *Story) WriteHTML(w io.Writer) error {
 			Text: fmt.Sprintf("%s: %d of %d", layout.Clock(c.At), c.Failed, c.Of),
 		})
 	}
-	return page.Execute(w, data)
+	return data
 }

@@ -25,17 +25,16 @@ spec:
   - {name: seven, kubectl: scale deployment/web --replicas=7}
   - {name: six, after: seven+100ms, kubectl: scale deployment/web --replicas=6}
   - {name: five, after: six+100ms, kubectl: scale deployment/web --replicas=5}
-  - {name: four, after: five+100ms, kubectl: scale deployment/web --replicas=4}
-  - {name: repair, after: four+5m, kubectl: annotate service web repaired=yes}
+  - {name: repair, after: five+5m, kubectl: annotate service web repaired=yes}
   expect:
-  - name: four pods are left, and the Service still lists seven as ready
+  - name: five pods are left, and the Service still lists seven as ready
     eventually: >-
-      list('Pod', 'default', 'app=web').size() == 4 &&
+      list('Pod', 'default', 'app=web').size() == 5 &&
       list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.filter(e, e.conditions.ready).size() == 7)
-    after: four
+    after: five
     within: 15s
     stable: 4m
   - name: a change of the Service repairs it
-    eventually: list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.size() == 4)
+    eventually: list('EndpointSlice', 'default', 'kubernetes.io/service-name=web').exists(s, s.endpoints.size() == 5)
     after: repair
     within: 5s
