@@ -54,6 +54,9 @@ func (p *Process) SkewWall(d time.Duration) { p.skew += d }
 // Monotonic reads the machine's monotonic clock.
 func (p *Process) Monotonic() Monotonic { return p.clock.Monotonic() }
 
+// longestDelay is beyond the end of any run. Longer delays, which can come from a field of an object, would overflow Time.
+const longestDelay = 100 * 365 * 24 * time.Hour
+
 // At schedules an event after d on the process's monotonic clock; a negative d counts as 0. If the process is dead, At
 // does nothing and returns the zero Timer. It does not allocate if ref is a pointer.
 func (p *Process) At(d time.Duration, lane Lane, k Kind, num uint64, ref any) Timer {
@@ -62,7 +65,7 @@ func (p *Process) At(d time.Duration, lane Lane, k Kind, num uint64, ref any) Ti
 		s.checkKilled()
 		return Timer{}
 	}
-	return s.schedule(s.now.Add(max(p.clock.trueDuration(d), 0)), p, lane, k, num, ref)
+	return s.schedule(s.now.Add(max(p.clock.trueDuration(min(d, longestDelay)), 0)), p, lane, k, num, ref)
 }
 
 // AtTime schedules an event at a true virtual time. It is only for simulated hardware.
