@@ -64,6 +64,9 @@ func (f *huntFolder) journalPath() string { return f.in(f.scenario + ".journal")
 
 // isOfHunt reports whether a file may be replaced: it does not exist, or a hunt has written it.
 func isOfHunt(path string) bool {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return false
+	}
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return true

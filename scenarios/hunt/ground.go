@@ -162,8 +162,9 @@ func (g *Ground) firstStepAfter(report *reports.Report, at time.Duration) (name 
 // readSteps finds out how long the steps take, and which of them take machines away.
 func (g *Ground) readSteps(report *reports.Report) {
 	actions := map[string]format.Action{}
-	for _, s := range g.scenario.Spec.Steps {
-		actions[s.Name] = s.Do
+	steps, _ := g.scenario.Complete().ExpandSteps(scenarios.StepKinds()) // They have run.
+	for _, s := range steps {
+		actions[s.ID] = s.Do
 	}
 	for i := range report.Timeline {
 		row := &report.Timeline[i]
@@ -195,7 +196,8 @@ func (g *Ground) findImmediate(report *reports.Report) {
 	}
 }
 
-// findPassing finds the expectations that are not met any more when the run has ended.
+// findPassing finds the expectations that are not met any more when the run has ended. The others must be met again after the last
+// fault, which may have undone them.
 func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 	g.passing = map[string]bool{}
 	for i := range g.scenario.Spec.Expect {
@@ -203,8 +205,13 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 		if e.Eventually == "" {
 			continue
 		}
-		if m, err := run.Moment(e.Eventually); err == nil && run.RunUntil(ctx, m) != nil {
+		switch m, err := run.Moment(e.Eventually); {
+		case err != nil:
+		case run.RunUntil(ctx, m) != nil:
 			g.passing[e.Eventually] = true
+		case !g.ignores(e.Name):
+			name := fmt.Sprintf("expectation-%d-after-the-faults", i+1)
+			g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually)})
 		}
 	}
 }
@@ -214,8 +221,7 @@ func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 // momentary are the actions of faults that are over at once. Others without a duration last until the run ends.
 var momentary = []string{"pod-kill", "container-kill", "oom-kill", "reboot", "restart", "compact", "expire", "drop-connection"}
 
-// disturbs reports whether an action takes machines or pods away, and for how long after its end. A step of a repetition has another
-// name than in the file; it is taken for one that does.
+// disturbs reports whether an action takes machines or pods away, and for how long after its end.
 func (g *Ground) disturbs(a format.Action) (lasts time.Duration, disturbs bool) {
 	switch a := a.(type) {
 	case scenarios.Chaos:

@@ -319,15 +319,14 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	if f != r.Finding && r.Invalid == "" {
 		t.Only = []Class{f.Class} // What repeats the trial is to look for this finding and not for the first one.
 	}
-	h.found(t, f, upstreamBug(r, f))
+	h.found(t, f)
 }
 
-// found adds a finding to its group. upstream is the bug of Kubernetes that explains it, if any.
-func (h *Hunt) found(t *Trial, f *Finding, upstream string) {
+// found adds a finding to its group.
+func (h *Hunt) found(t *Trial, f *Finding) {
 	if f.Class == Promise || f.Class == Crash || f.Class == Livelock {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
-	t.Beyond = cmp.Or(upstream, t.Beyond)
 	key := string(f.Class) + " " + f.What
 	g := h.groups[key]
 	if g == nil {

@@ -86,6 +86,9 @@ func (h *Hunt) Omissions() (notes []string) {
 		notes = append(notes, "not checked: the bounds in spec.measure")
 	}
 	note("not tried (spec.hunt.without)", spec.Hunt.Without)
+	if h.LeftOut > 0 {
+		notes = append(notes, fmt.Sprintf("not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
+	}
 	if share := g.exhaustedPercent(h.budget); share >= 25 {
 		notes = append(notes, fmt.Sprintf("the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more",
 			share, h.budget.Nodes+1))

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster/controller/endpointslice"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -97,21 +96,19 @@ func TestStepsOutlastFaults(t *testing.T) {
 	}
 }
 
-// Only the finding that a bug of Kubernetes explains is excused, and only in runs that have met that bug.
-func TestUpstreamBugsAreLabelled(t *testing.T) {
-	for _, c := range []struct {
-		object string
-		marks  []string
-		fails  bool
-	}{
-		{"endpointslice/default/web", []string{endpointslice.GivesUp}, false},
-		{"endpointslice/default/web", nil, true},
-		{"pod/default/web", []string{endpointslice.GivesUp}, true},
-	} {
-		h := New(field(t), Options{})
-		h.Done(h.Next(), &Result{Finding: &Finding{Class: Promise, What: "something", Object: c.object}, Marks: c.marks})
-		if len(h.Groups()) != 1 || h.Failed() != c.fails {
-			t.Errorf("%s, %v: %d findings, failed: %v", c.object, c.marks, len(h.Groups()), h.Failed())
-		}
+// What was expected and reached must still be so after the last fault.
+func TestExpectedStatesAreKept(t *testing.T) {
+	g, _, err := Survey(t.Context(), decoded(t, small+`  - {name: db, kubectl: run db --image=db}
+  expect: [{name: db runs, eventually: "list('Pod', 'default', 'run=db').exists(p, p.status.phase == 'Running')", after: db, within: 1m}]
+`), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := g.apply(&plan{window: 2 * minute, steps: []format.Step{{Name: "loss", At: format.Duration(minute), HasAt: true, Do: kubectl("delete pod db")}}}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context()); r.Finding == nil || r.Finding.Object != "expectation-1-after-the-faults" {
+		t.Errorf("the pod is gone for good, and the trial finds %v %s", r.Finding, r.Invalid)
 	}
 }

@@ -43,7 +43,7 @@ type plan struct {
 	rare []string
 	// window is the time in which there are faults.
 	window time.Duration
-	// ends is when the last fault of a watch ends, which can be after the window.
+	// ends is when the last fault ends, which can be after the window.
 	ends time.Duration
 	// busy are the times at which the scenario's steps and the operations begin.
 	busy []time.Duration
@@ -145,7 +145,7 @@ func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 	if spec == nil || !l.take(k.takes, f.who, span{at, at + lasts}) {
 		return
 	}
-	p.kinds = append(p.kinds, k.name)
+	p.kinds, p.ends = append(p.kinds, k.name), max(p.ends, at+lasts)
 	p.inject(stepName(k.name, len(p.kinds)), at, spec)
 	if k.follow != nil {
 		if second := k.follow(f); second != nil {

@@ -52,7 +52,7 @@ const FoundBy = "# Found by fauxkube hunt: "
 
 // File is the scenario as a file, which says what it shows.
 func (s *Shrunk) File() string {
-	return FoundBy + s.Finding.String() + "\n" + s.Scenario
+	return FoundBy + strings.Join(strings.Fields(s.Finding.String()), " ") + "\n" + s.Scenario
 }
 
 // shrinker looks for smaller trials with the same finding.

@@ -70,10 +70,10 @@ type Result struct {
 	Digest string `json:"digest,omitempty"`
 }
 
-// first returns the first finding of some classes, nil if there is none. No classes means all.
+// first returns the first finding of some classes, nil if there is none. No classes means all. A crash always counts.
 func (r *Result) first(only []Class) *Finding {
 	for _, f := range append([]*Finding{r.Finding}, r.Later...) {
-		if f != nil && (len(only) == 0 || slices.Contains(only, f.Class)) {
+		if f != nil && (len(only) == 0 || f.Class == Crash || slices.Contains(only, f.Class)) {
 			return f
 		}
 	}

@@ -21,11 +21,9 @@ import (
 
 var behind = marks.New("endpoint slices: the informer is behind what was written")
 
-// GivesUp names the rare state in which a Service is dropped from the queue because the informer is behind. As upstream, its slices then stay as they
+// givesUp is the rare state in which a Service is dropped from the queue because the informer is behind. As upstream, its slices then stay as they
 // are until the next change.
-const GivesUp = "endpoint slices: a Service is given up because the informer is behind"
-
-var givesUp = marks.New(GivesUp)
+var givesUp = marks.New("endpoint slices: a Service is given up because the informer is behind")
 
 const (
 	// maxRetries drops a Service after so many failures in a row, the first after retryBase (defaultSyncBackOff).
