@@ -294,8 +294,8 @@ func TestLostMetrics(t *testing.T) {
 	}{
 		{"a latency", false, func(r *reports.Report) { r.Latencies = nil }, true, "shop no longer has what the baseline measured: scheduling p50, scheduling p99"},
 		{"a latency, though the scenario has changed", true, func(r *reports.Report) { r.Latencies = nil }, true, "no longer has what the baseline measured: scheduling p50"},
-		{"a measure of a scenario that has changed", true, func(r *reports.Report) { r.Measures = nil }, false, "no longer in the scenario, and not compared: throughput"},
-		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, false, `not compared: convergence_seconds{fault="rollout"}`},
+		{"a measure of a scenario that has changed", true, func(r *reports.Report) { r.Measures = nil }, true, "no longer in the scenario, and not compared: throughput"},
+		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true, `not compared: convergence_seconds{fault="rollout"}`},
 		{"with one seed only", false, with(func(r *reports.Report) { r.Latencies = nil }, 3), false, "all simulated metrics of 8 runs are equal"},
 		{"failed attempts", false, func(r *reports.Report) { r.Latencies = r.Latencies[:1] }, false, "all simulated metrics of 8 runs are equal"},
 	} {

@@ -275,8 +275,8 @@ func (s *Scenario) requireEqual(pairs []pair) {
 		"but %d changed, such as %s (%s); if you changed Fauxkube or a plugin on purpose, write a new baseline with --json", len(s.Changes), c.Name, c.text()))
 }
 
-// reportMissing reports metrics that only the baseline has. They fail the comparison, unless their step, measure or
-// expectation was removed from the scenario.
+// reportMissing reports metrics that only the baseline has. They fail the comparison even if the scenario was edited:
+// otherwise renaming a step would hide its regression.
 func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 	var removed, gone []string
 	for i := range lost {
@@ -287,7 +287,7 @@ func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 		}
 	}
 	if len(removed) > 0 {
-		s.Notes = append(s.Notes, "no longer in the scenario, and not compared: "+strings.Join(removed, ", "))
+		s.Problems = append(s.Problems, "needs a new baseline (--json); no longer in the scenario, and not compared: "+strings.Join(removed, ", "))
 	}
 	if len(gone) > 0 {
 		s.Problems = append(s.Problems, "no longer has what the baseline measured: "+strings.Join(gone, ", "))
