@@ -75,6 +75,9 @@ func (d *draft) load() format.Step {
 func (d *draft) nodes() format.Step {
 	p := d.pool()
 	targets := pick(d, []string{nth(p.name, 0)}, []string{p.name + "-*"}, []string{nth(p.name, 0), "cp-0"}, []string{"*-0"}, []string{"cp-0"}, []string{"cp-*"})
+	if p.count == 0 { // Names that match no node are refused.
+		targets = []string{"cp-0"}
+	}
 	var n scenarios.Nodes
 	actions := []string{"reboot", "add", "delete", "crash", "boot", "pause", "resume"}
 	if slices.Equal(d.spec.Cluster.ControllerManager.ExtraArgs, inCloud) {
