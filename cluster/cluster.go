@@ -127,7 +127,7 @@ func (c *Cluster) Node(name string) *Node { return c.nodes[name] }
 
 // DefaultImages names the images of which nothing was known, so that the defaults were assumed.
 func (c *Cluster) DefaultImages() []string {
-	return c.imagesWith(func(use runtime.Use) bool { return !use.Described })
+	return c.imagesWith(func(use runtime.Use) bool { return !use.Described && !use.Application })
 }
 
 // AssumedExits names the images whose containers were assumed to exit soon, because their pods waited for it and nothing says

@@ -53,6 +53,9 @@ type Report struct {
 	Store        Store         `json:"store"`
 	StoreLoad    *StoreLoad    `json:"storeLoad,omitempty"`
 	Costs        []Cost        `json:"costs"`
+	// Traffic has an entry for each step that sends requests, and Applications one for each that the scenario describes.
+	Traffic      []Traffic     `json:"traffic,omitempty"`
+	Applications []Application `json:"applications,omitempty"`
 	// StepTotals is nil in reports of older versions. Its key is that of its earlier name.
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// History is nil where only a store ran.

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim/rare"
+	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
 // plan is a fully parsed scenario.
@@ -29,6 +30,9 @@ type plan struct {
 	// judged are the steps with requests that expectations are about.
 	judged       map[string]bool
 	expectations []*expressions.Program
+	// countedSince are the steps since which expressions count requests.
+	countedSince []string
+	applications []*requests.Application
 	// resources are those that the cluster will serve, with what the manifests define.
 	resources *api.Table
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
@@ -71,6 +75,9 @@ func compile(s *Scenario) (*plan, error) {
 	var problems []error
 	var err error
 	if p.cluster, err = p.topology(); err != nil {
+		problems = append(problems, err)
+	}
+	if err := p.prepareApplications(); err != nil {
 		problems = append(problems, err)
 	}
 	if err := p.prepareSteps(); err != nil {

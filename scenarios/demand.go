@@ -156,8 +156,8 @@ func (r *run) findIdleLoads(report *reports.Report) {
 				report.Notes = append(report.Notes, on+": "+short)
 				continue
 			}
-			report.Add(reports.Finding{Object: on, Message: short + ". Requests were answered as if they had: programs are not simulated, " +
-				"so that this scenario can't say what clients see of it"})
+			report.Add(reports.Finding{Object: on, Message: short + ". Requests were answered as if they had: a load step has no queue. " +
+				"Describe the pods in spec.cluster.applications and send the load as requests"})
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -12,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -25,10 +28,36 @@ type Requests struct {
 	URL       string          `json:"url" jsonschema_description:"such as http://web.shop:80/; from outside of the cluster, the host is a node, or a Service with a load balancer as name.namespace"`
 	From      string          `json:"from,omitempty" jsonschema_description:"label selector of the pods that send, in turn; from outside of the cluster unless given"`
 	Namespace string          `json:"namespace,omitempty" jsonschema_description:"of those pods; default unless given"`
-	Every     format.Duration `json:"every,omitempty" jsonschema_description:"time between two requests; 100ms unless given"`
-	Timeout   format.Duration `json:"timeout,omitempty" jsonschema_description:"how long a request may take, with looking up the name; 5s unless given"`
+	Every     format.Duration `json:"every,omitempty" jsonschema_description:"time between two requests; 100ms unless rate, trace or users is given"`
+	Timeout   format.Duration `json:"timeout,omitempty" jsonschema_description:"how long each attempt may take, with looking up the name; 5s unless given"`
 	For       format.Duration `json:"for,omitempty" jsonschema_description:"how long requests are sent; until the run ends unless given"`
 	Count     int             `json:"count,omitempty" jsonschema:"minimum=1,maximum=100000000" jsonschema_description:"how many are sent at most"`
+
+	Rate   format.Course[format.Thousandths] `json:"rate,omitempty" jsonschema_description:"requests a second, at random times; or rates by the time since the step began, between which it changes evenly, as in {0s: 100, 8h: 5k}"`
+	Trace  *RateTrace                        `json:"trace,omitempty" jsonschema_description:"rates from a file, in place of rate"`
+	Period format.Duration                   `json:"period,omitempty" jsonschema_description:"after which the rates repeat, such as 24h"`
+	Bursts *Bursts                           `json:"bursts,omitempty" jsonschema_description:"times with a multiple of the rate"`
+	Users  int                               `json:"users,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"a closed loop: each user waits for the answer, thinks, and sends the next request"`
+	Think  format.Duration                   `json:"think,omitempty" jsonschema_description:"the mean pause of a user; 1s unless given"`
+
+	Retries   int             `json:"retries,omitempty" jsonschema:"minimum=0,maximum=10" jsonschema_description:"how often a failed request is repeated"`
+	Backoff   format.Duration `json:"backoff,omitempty" jsonschema_description:"the wait before a retry is random up to this, which doubles each time; none unless given"`
+	KeepAlive format.Duration `json:"keepAlive,omitempty" jsonschema_description:"how long a connection is reused; unless given, each request looks up the name and connects"`
+	Exact     bool            `json:"exact,omitempty" jsonschema_description:"simulate every request, even while nothing changes"`
+}
+
+// RateTrace names a file with rates of requests.
+type RateTrace struct {
+	File  string  `json:"file" jsonschema_description:"CSV with the columns seconds,rate, or of Azure Functions 2019, or of Alibaba's microservice call rates"`
+	Name  string  `json:"name,omitempty" jsonschema_description:"the HashFunction, HashApp or msname whose rows count; all unless given"`
+	Scale float64 `json:"scale,omitempty" jsonschema:"minimum=0.000001,maximum=1000000000" jsonschema_description:"multiplies the rates"`
+}
+
+// Bursts multiply a rate of requests at random times.
+type Bursts struct {
+	Factor float64         `json:"factor" jsonschema:"minimum=1,maximum=1000"`
+	For    format.Duration `json:"for" jsonschema_description:"how long each lasts"`
+	Every  format.Duration `json:"every" jsonschema_description:"the mean time from the beginning of one to that of the next"`
 }
 
 // sendsRequests reports whether a step sends requests. Only such scenarios have CoreDNS.
@@ -42,6 +71,7 @@ func sendsRequests(steps []format.Step) bool {
 // Defaults of Requests.
 const (
 	defaultEvery          = 100 * time.Millisecond
+	defaultThink          = time.Second
 	defaultRequestTimeout = 5 * time.Second
 )
 
@@ -55,9 +85,8 @@ func (Requests) Description() string {
 
 // Validate implements format.Action.
 func (q Requests) Validate(report func(field, format string, args ...any)) {
-	if _, _, err := q.target(); err != nil {
-		report("url", "%v", err)
-	}
+	q.target(report)
+	q.validateArrivals(report)
 	if _, err := labels.Parse(q.From); err != nil {
 		report("from", "%v", err)
 	}
@@ -69,36 +98,91 @@ func (q Requests) Validate(report func(field, format string, args ...any)) {
 	}
 }
 
-// target is the URL's host and port.
-func (q Requests) target() (host string, port int32, err error) {
-	u, err := url.Parse(q.URL)
+func (q Requests) validateArrivals(report reporter) {
+	given := slices.DeleteFunc([]bool{q.Every > 0, q.Rate != nil, q.Trace != nil, q.Users > 0}, func(is bool) bool { return !is })
+	switch hasRate := q.Rate != nil || q.Trace != nil; {
+	case len(given) > 1:
+		report("", "has %d of every, rate, trace and users: want one", len(given))
+	case q.Period > 0 && !hasRate:
+		report("period", "has no effect without rate or trace")
+	case q.Bursts != nil && !hasRate:
+		report("bursts", "has no effect without rate or trace")
+	case q.Bursts != nil && (q.Bursts.For.Duration() < time.Second || q.Bursts.Every <= q.Bursts.For):
+		report("bursts", "for must be at least 1s, and every must be longer")
+	case q.Think > 0 && q.Users == 0:
+		report("think", "has no effect without users")
+	case q.Think > 0 && q.Think.Duration() < shortestGap:
+		report("think", "%v is too short: want %v at least", q.Think, shortestGap)
+	}
+}
+
+func (q Requests) target(report reporter) requests.Target {
+	return targetOf(format.Call{URL: q.URL, Timeout: q.Timeout, Retries: q.Retries, Backoff: q.Backoff, KeepAlive: &q.KeepAlive}, report)
+}
+
+func parseURL(text string) (requests.Target, error) {
+	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
-		return "", 0, fmt.Errorf("%q: want a URL such as http://web.shop:80/", q.URL)
+		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", text)
 	}
-	if u.Port() == "" {
-		return u.Hostname(), 80, nil
+	port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16)
+	if err != nil || port == 0 {
+		return requests.Target{}, fmt.Errorf("%q has no valid port", text)
 	}
-	n, err := strconv.ParseInt(u.Port(), 10, 32)
-	if err != nil || n < 1 || n > 65535 {
-		return "", 0, fmt.Errorf("%q has no valid port", q.URL)
+	return requests.Target{Host: u.Hostname(), Port: int32(port), Path: cmp.Or(u.Path, "/")}, nil
+}
+
+// rate returns the step's rate over time, or nil if it is not valid.
+func (q Requests) rate(s *Scenario, report reporter) *requests.Rate {
+	r, field := &requests.Rate{Course: courseOf(q.Rate), Period: q.Period.Duration()}, "rate"
+	if t := q.Trace; t != nil {
+		field = "trace"
+		data, err := read(s, t.File)
+		if err != nil {
+			report(field, "%v", err)
+			return nil
+		}
+		if r.Course, err = requests.ReadTrace(bytes.NewReader(data), t.Name, cmp.Or(t.Scale, 1)); err != nil {
+			report(field, "%s: %v", t.File, err)
+			return nil
+		}
 	}
-	return u.Hostname(), int32(n), nil
+	if b := q.Bursts; b != nil {
+		r.Bursts = requests.Bursts{Factor: b.Factor, For: b.For.Duration(), Every: b.Every.Duration()}
+	}
+	switch last, peak := r.Course[len(r.Course)-1].After, peakOf(r); {
+	case peak == 0 || peak > requests.MaxRate:
+		report(field, "is %.0f requests a second at its peak: want more than 0 and at most %d", peak, requests.MaxRate)
+	case r.Period > 0 && r.Period < last:
+		report("period", "%v is shorter than the %s, which lasts %v", r.Period, field, last)
+	case r.Period > last && q.Trace == nil:
+		r.Course = append(r.Course, runtime.Point{After: r.Period, Amount: r.Course[0].Amount})
+	}
+	return r
+}
+
+// peakOf returns the highest rate in requests a second.
+func peakOf(r *requests.Rate) float64 {
+	peak := slices.MaxFunc(r.Course, func(a, b runtime.Point) int { return cmp.Compare(a.Amount, b.Amount) })
+	return float64(peak.Amount) * max(r.Bursts.Factor, 1) / 1000
 }
 
 func (q Requests) prepare(p *plan, s *plannedStep) (operation, error) {
-	host, port, err := q.target()
+	var err error
+	report := func(field, format string, args ...any) {
+		err = p.problem(s.Line, s.Field+".requests."+field, fmt.Errorf(format, args...))
+	}
+	c := &requests.Config{Name: s.ID, Namespace: q.Namespace, Target: q.target(report), For: q.For.Duration(), Count: q.Count, Exact: q.Exact}
+	switch {
+	case q.Users > 0:
+		c.Users, c.Think = q.Users, cmp.Or(q.Think.Duration(), defaultThink)
+	case len(q.Rate) > 0 || q.Trace != nil:
+		c.Rate = q.rate(p.scenario, report)
+	default:
+		c.Every = cmp.Or(q.Every.Duration(), defaultEvery)
+	}
 	if err != nil {
-		return nil, p.problem(s.Line, s.Field+".requests.url", err)
-	}
-	c := &requests.Config{
-		Name: s.ID, Namespace: q.Namespace, Host: host, Port: port, Every: q.Every.Duration(), Timeout: q.Timeout.Duration(),
-		For: q.For.Duration(), Count: q.Count,
-	}
-	if c.Every == 0 {
-		c.Every = defaultEvery
-	}
-	if c.Timeout == 0 {
-		c.Timeout = defaultRequestTimeout
+		return nil, err
 	}
 	if q.From != "" {
 		if c.Selector, err = labels.Parse(q.From); err != nil {
@@ -120,22 +204,32 @@ type sender struct {
 	url string
 }
 
-func (s sender) String() string { return fmt.Sprintf("requests to %s every %v", s.url, s.Every) }
+func (s sender) String() string {
+	switch {
+	case s.Users > 0:
+		return fmt.Sprintf("requests to %s from %d users", s.url, s.Users)
+	case s.Rate != nil:
+		return fmt.Sprintf("requests to %s, up to %g a second", s.url, peakOf(s.Rate))
+	}
+	return fmt.Sprintf("requests to %s every %v", s.url, s.Every)
+}
 
 func (sender) disturbs() bool { return false }
 
 func (s sender) lasts() (time.Duration, string) {
-	if s.For == 0 {
-		return 0, ""
+	switch {
+	case s.For > 0:
+		return s.For + s.Longest(), "requests are sent"
+	case s.Rate != nil && s.Count == 0:
+		return s.Rate.Course[len(s.Rate.Course)-1].After, "the rate of requests changes"
 	}
-	return s.For + s.Timeout, "requests are sent"
+	return 0, ""
 }
 
 func (s sender) perform(r *run, t *sim.Task, of *step) (string, error) {
 	var done sim.Signal
-	c := requests.New(s.Config, r.cluster, r.judge.RequestsChanged, done.Set)
+	c := r.traffic.Send(s.Config, r.judge.RequestsChanged, done.Set)
 	r.clients = append(r.clients, sendingStep{of.ID, c})
-	c.Start()
 	if s.Count == 0 {
 		return "", nil
 	}
@@ -149,8 +243,14 @@ type sendingStep struct {
 	*requests.Client
 }
 
-// countSince lets all clients count the requests since the beginning of a step.
+// countSince lets all clients count the requests since the beginning of a step, which also ends aggregation.
 func (r *run) countSince(step string) {
+	if r.traffic != nil {
+		r.traffic.Disturb()
+	}
+	if !slices.Contains(r.plan.countedSince, step) {
+		return
+	}
 	for _, c := range r.clients {
 		c.CountSince(step)
 	}
@@ -172,9 +272,9 @@ func (r *run) requestsOf(step, since string) (*requests.Stats, bool) {
 }
 
 // sentRequests is a note for each client: what became of its requests.
-func (r *run) sentRequests() (notes []string) {
-	for _, c := range r.clients {
-		notes = append(notes, fmt.Sprintf("requests of step %s: %v", c.step, c.Stats()))
+func (r *run) sentRequests(report *reports.Report) (notes []string) {
+	for i := range report.Traffic {
+		notes = append(notes, report.Traffic[i].String())
 	}
 	if assumed := r.cluster.AssumedPorts(); len(assumed) > 0 {
 		notes = append(notes, "assumed to listen at the ports that were asked for, since their pods declare none: "+strings.Join(assumed, ", "))
@@ -220,7 +320,7 @@ func (p *plan) checkRequests(call expressions.RequestsCall) error {
 	if _, sends := s.operation.(sender); !sends {
 		return fmt.Errorf("requests(%q): the step sends none", call.Step)
 	}
-	p.judged[call.Step] = true
+	p.judged[call.Step], p.countedSince = true, append(p.countedSince, call.Since)
 	if call.Since != "" && p.byID[call.Since] == nil {
 		return fmt.Errorf("requests(%q, %q): no step is called %s", call.Step, call.Since, call.Since)
 	}

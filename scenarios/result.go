@@ -53,6 +53,7 @@ func (r *run) report() *reports.Report {
 	if r.store != nil {
 		r.store.report(report)
 	}
+	r.reportTraffic(report)
 	r.find(report)
 	if r.store == nil {
 		report.Events, report.Objects = r.events(), r.showFindings(report)
@@ -85,6 +86,7 @@ func (r *run) find(report *reports.Report) {
 	r.findCutShort(report)
 	r.findIdleLoads(report)
 	r.findLostRequests(report)
+	r.findUnusedApplications(report)
 	r.findIdleFaults(report)
 	_, failed := r.judge.FirstFailure()
 	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
@@ -92,7 +94,7 @@ func (r *run) find(report *reports.Report) {
 	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive, r.settling.Diagnose(tolerated, failed)) {
 		report.Add(f)
 	}
-	report.Notes = slices.Concat(report.Notes, tolerated.Notes(), doubts, r.sentRequests(), r.assumptions())
+	report.Notes = slices.Concat(report.Notes, tolerated.Notes(), doubts, r.sentRequests(report), r.assumptions())
 }
 
 // assumptions returns the assumptions on which the verdict depends.

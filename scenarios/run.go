@@ -54,6 +54,8 @@ type run struct {
 	loads []*objects.Load
 	// clients send the requests of steps.
 	clients []sendingStep
+	// traffic is nil without requests and applications.
+	traffic *requests.Traffic
 	// refusals counts the pods that kubelets have refused, by their owner.
 	refusals map[types.UID]int
 	// lifts counts faults that are still to be lifted.
@@ -113,6 +115,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	if p.scenario.Spec.Store != nil {
 		r.store = newStoreLoad(r)
 	}
+	r.startTraffic()
 	if err := r.observe(); err != nil {
 		r.simulation.Close()
 		return nil, err
@@ -179,9 +182,6 @@ func (r *run) commit(c cluster.Commit) {
 	r.missing.Commit(&c)
 	r.countRefusals(&c)
 	for _, l := range r.loads {
-		l.Commit(&c)
-	}
-	for _, l := range r.clients {
 		l.Commit(&c)
 	}
 	changes := make([]expectations.Change, len(c.Changes))

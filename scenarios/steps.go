@@ -70,11 +70,13 @@ func (s *step) title() string {
 // awaitTurn sleeps until the step's time, or until its predecessor has ended and the pause is over.
 func (r *run) awaitTurn(t *sim.Task, s *step) {
 	if s.previous == nil {
+		r.announceStep(s.At.Duration())
 		t.Sleep(s.At.Duration())
 		return
 	}
 	t.Wait(sim.Forever, &r.byID[s.previous.ID].done)
 	if pause := s.After.Pause.Duration(); pause > 0 {
+		r.announceStep(pause)
 		t.Sleep(pause)
 	}
 }

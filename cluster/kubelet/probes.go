@@ -60,6 +60,7 @@ type probeWorker struct {
 	tally     tally
 	onHold    bool // no probes until the failed container has been replaced
 	triggered bool
+	waiting   bool      // for the answer of a busy application
 	cause     sim.Cause // the log entry that led to the container's start
 }
 
@@ -176,7 +177,7 @@ func (n *probeWorker) probe() bool {
 	}
 	n.follow(c)
 	switch {
-	case n.onHold:
+	case n.onHold, n.waiting:
 		return true
 	case c.State.Running == nil:
 		n.set(failure)
@@ -187,7 +188,7 @@ func (n *probeWorker) probe() bool {
 	case n.tooEarly(c), (c.Started != nil && *c.Started) == (n.key.kind == runtime.Startup):
 		return true
 	}
-	if r := n.ask(status); r != unknown { // Ignore probes that could not be performed.
+	if r := n.ask(status); r != unknown { // Ignore probes that could not be performed, or are counted later.
 		n.count(r)
 	}
 	return true
@@ -252,6 +253,10 @@ func (n *probeWorker) ask(status *corev1.PodStatus) result {
 		return failure
 	}
 	if k.runtime.Answers(n.key.pod, id, n.key.kind) {
+		if a := k.runtime.Application(n.key.pod, id); a != nil && a.Busy() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
+			n.await(a, status)
+			return unknown
+		}
 		return success
 	}
 	k.containerEvent(n.pod.pod, n.container, corev1.EventTypeWarning, "Unhealthy",
@@ -263,12 +268,21 @@ var probeNames = [...]string{runtime.Readiness: "Readiness", runtime.Liveness: "
 
 // lost returns the error message of a probe whose packets a fault of the pod's network holds up. Commands need no network.
 func (n *probeWorker) lost(status *corev1.PodStatus) string {
-	h, timeout := &n.spec.ProbeHandler, time.Duration(max(n.spec.TimeoutSeconds, 1))*time.Second
+	h := &n.spec.ProbeHandler
 	toPod := h.HTTPGet != nil && h.HTTPGet.Host == "" || h.TCPSocket != nil && h.TCPSocket.Host == "" || h.GRPC != nil
-	if !toPod || n.pod.pod.Spec.HostNetwork || n.kubelet.runtime.ProbePasses(status.PodIP, timeout) {
+	if !toPod || n.pod.pod.Spec.HostNetwork || n.kubelet.runtime.ProbePasses(status.PodIP, n.timeout()) {
 		return ""
 	}
-	switch {
+	return n.timedOut(status)
+}
+
+func (n *probeWorker) timeout() time.Duration {
+	return time.Duration(max(n.spec.TimeoutSeconds, 1)) * time.Second
+}
+
+// timedOut returns the error message of a probe that got no answer.
+func (n *probeWorker) timedOut(status *corev1.PodStatus) string {
+	switch h := &n.spec.ProbeHandler; {
 	case h.HTTPGet != nil:
 		scheme := strings.ToLower(string(cmp.Or(h.HTTPGet.Scheme, corev1.URISchemeHTTP)))
 		return fmt.Sprintf("Get %q: context deadline exceeded (Client.Timeout exceeded while awaiting headers)",

@@ -6,6 +6,6 @@
 // keeps the sum of what one pod has received since the load began, so that a change of the number of pods costs the same for a
 // thousand pods as for one, and nothing happens while nothing changes.
 //
-// Requests themselves are not modelled: a load that is too high for the pods leads to no errors, and what pods cannot do
+// Requests themselves are not modelled here (workloads/requests does that): a load that is too high for the pods leads to no errors, and what pods cannot do
 // because of their CPU limit is lost.
 package load

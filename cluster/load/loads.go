@@ -18,6 +18,8 @@ type Loads struct {
 	simulation *sim.Simulation
 	shared     []*shared
 	values     []*value
+	// Exported, if set, returns a custom metric that the application in a pod exports, in thousandths.
+	Exported func(pod *corev1.Pod, metric string) (amount int64, found bool)
 }
 
 // Value is a metric of an object, or of something outside of the cluster.
@@ -109,6 +111,9 @@ func (l *Loads) Drives(pod *corev1.Pod) bool {
 
 // PodMetric returns a custom metric of a pod in thousandths, and whether a load has it. Pods that are not ready get no work.
 func (l *Loads) PodMetric(pod *corev1.Pod, metric string) (amount int64, found bool) {
+	if l.Exported != nil {
+		amount, found = l.Exported(pod, metric)
+	}
 	for _, s := range l.shared {
 		course := s.Metrics[metric]
 		if len(course) == 0 || s.Namespace != pod.Namespace || !s.Pods.Matches(labels.Set(pod.Labels)) {
@@ -144,5 +149,5 @@ func (l *Loads) HasMetrics(external bool) bool {
 			return true
 		}
 	}
-	return false
+	return !external && l.Exported != nil
 }

@@ -3,6 +3,7 @@
 //
 //	network.go     the hosts, and which of them has an address
 //	request.go     a request over TCP: translated by the table of the client's node, sent, answered
+//	connection.go  connections, and pools that keep them for later requests
 //	packet.go      a question over UDP, as DNS asks
 //	errors.go      why a request failed
 //	impairment.go  faults between single pods, which also affect the kubelet's probes

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/sim/network"
 )
 
 // The causes of failed requests. Errors wrap one of them and say more.
@@ -17,16 +16,14 @@ var (
 	ErrReset       = runtime.ErrReset
 )
 
-// explain adds the address to an error of the simulated network or of a pod.
-func explain(err error, address string, port int32) error {
-	cause := err
-	switch {
-	case errors.Is(err, network.ErrTimeout), errors.Is(err, network.ErrUnreachable):
-		cause = ErrTimeout
-	case errors.Is(err, network.ErrRefused):
-		cause = ErrRefused
-	case errors.Is(err, network.ErrReset):
-		cause = ErrReset
-	}
-	return fmt.Errorf("%s:%d: %w", address, port, cause)
+// explain adds the address to an error. Few errors are ever printed, so the text is built on demand.
+func explain(err error, address string, port int32) error { return &addressError{err, address, port} }
+
+type addressError struct {
+	err     error
+	address string
+	port    int32
 }
+
+func (e *addressError) Error() string { return fmt.Sprintf("%s:%d: %v", e.address, e.port, e.err) }
+func (e *addressError) Unwrap() error { return e.err }

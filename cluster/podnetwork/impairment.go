@@ -106,56 +106,6 @@ const (
 	synBytes       = 8 // of options; the headers are not counted
 )
 
-// segment calls done when a TCP segment has arrived. It is sent again until then, as long as somebody waits.
-func (h *Host) segment(from, to string, bytes int, timeout time.Duration, waits func() bool, done func()) {
-	if !waits() {
-		return
-	}
-	f := h.network.pass(from, to, bytes)
-	switch {
-	case f.Lost:
-		h.process.After(timeout, func() { h.segment(from, to, bytes, 2*timeout, waits, done) })
-	case f.Delay > 0:
-		h.process.After(f.Delay, func() {
-			if waits() {
-				done()
-			}
-		})
-	default:
-		done()
-	}
-}
-
-// connect sends a request through the faults of the pods: the three segments until the server has it are subject to them.
-func (h *Host) connect(r Request, to *Host, done func(answer any, err error)) {
-	p, over := h.process, false
-	deadline := p.Monotonic().Add(r.Timeout)
-	timer := p.After(r.Timeout, func() {
-		over = true
-		done(nil, explain(ErrTimeout, r.Address, r.Port))
-	})
-	waits := func() bool { return !over }
-	h.segment(r.source(), r.Address, synBytes, connectTimeout, waits, func() {
-		h.segment(r.Address, r.source(), synBytes, connectTimeout, waits, func() {
-			h.segment(r.source(), r.Address, r.Bytes, dataTimeout, waits, func() {
-				p.Cancel(timer)
-				r.Timeout = max(deadline.Sub(p.Monotonic()), 1)
-				h.call(r, to, done)
-			})
-		})
-	})
-}
-
-// respond sends the answer to a request through the faults of the pods.
-func (h *Host) respond(r *Request, bytes int, send func()) {
-	if !h.network.isImpaired(r.Address, r.source()) {
-		send()
-		return
-	}
-	deadline := h.process.Monotonic().Add(r.Timeout)
-	h.segment(r.Address, r.source(), bytes, dataTimeout, func() bool { return h.process.Monotonic() < deadline }, send)
-}
-
 // datagram sends a packet over UDP through the faults of the pods.
 func (h *Host) datagram(from, to string, bytes int, send func()) {
 	if !h.network.isImpaired(from, to) {

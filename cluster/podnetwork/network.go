@@ -5,6 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -15,7 +16,6 @@ type Network struct {
 	hosts   []*Host
 	// owners are the hosts of addresses that were asked for, as long as they are right.
 	owners map[string]*Host
-	method network.Method
 	// Routed, if set, reports whether machines send packets for a range of pods' addresses to the host that has it.
 	Routed func(pods netip.Prefix, h *Host) bool
 
@@ -35,11 +35,13 @@ type Host struct {
 	// questions are those that wait for an answer, by number.
 	questions map[uint64]*question
 	asked     uint64
+	pools     map[poolKey]*Pool
+	segment   sim.Kind
 }
 
 // New returns a network without hosts.
 func New(n *network.Network) *Network {
-	return &Network{network: n, owners: map[string]*Host{}, method: n.Method("pod request")}
+	return &Network{network: n, owners: map[string]*Host{}}
 }
 
 // Add adds a host.
@@ -120,7 +122,7 @@ func (h *Host) stack() *host.Process {
 	if h.process == nil {
 		h.process = h.Machine.Spawn("network", func(p *host.Process) {
 			h.questions = map[uint64]*question{}
-			h.network.network.Listen(p, h.address(), service{h})
+			h.pools, h.segment = map[poolKey]*Pool{}, p.Kind("podnetwork.segment", handleSegment)
 			h.network.network.ListenDatagram(p, h.address(), h.receive)
 		})
 	}

@@ -1,19 +1,15 @@
 package podnetwork
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
-	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/sim/content"
-	"github.com/fauxkube/fauxkube/sim/network"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Request is a request over a TCP connection of its own.
+// Request is a request over TCP.
 type Request struct {
 	Client  string // source address
 	Address string // destination
@@ -21,143 +17,247 @@ type Request struct {
 	Payload any
 	Bytes   int
 	Timeout time.Duration // for connecting and the answer together; must be positive
-
-	// node is the address that replaces the client's where a node forwards the request.
-	node string
+	// KeepAlive lets Do reuse the connections of earlier requests with the same client and destination.
+	KeepAlive bool
 }
 
-// The node's address follows from who sends the request.
-var _ = content.Leave[Request]("node")
+// Caller is the client of a Call. Its methods run in events of the host's Process.
+type Caller interface {
+	// Resolve is called if the request needs a new connection. It must lead to Call.Connect or Call.Fail.
+	Resolve(c *Call)
+	// Done is called once, in a later event than Send. The error wraps one of the causes in this package, or is a *StatusError.
+	Done(answer any, err error)
+}
 
-// source returns the address that the receiver sees.
-func (r *Request) source() string { return cmp.Or(r.node, r.Client) }
+// Call is a request on its way. One segment is in transit at a time, and each is an event at its receiver.
+type Call struct {
+	request    *Request
+	caller     Caller
+	pool       *Pool // nil if the connection is not kept
+	host       *Host
+	connection *connection
+	answer     any
+	err        error
+	timer      sim.Timer
+	// backoff is the last wait before a segment was sent again; 0 if it has not been lost.
+	backoff      time.Duration
+	bytes        int32
+	boot         uint32 // the incarnation of the client's machine
+	stage        stage
+	reused, over bool
+}
+
+// stage is what a Call waits for.
+type stage uint8
+
+const (
+	resolving stage = iota
+	routing
+	synSent
+	synAcknowledged
+	requestSent
+	beingServed
+	answerSent
+	resetSent // The server had closed a reused connection.
+)
+
+// Events of a Call.
+const (
+	arrives = iota
+	retransmitted
+	expires
+	fails
+)
 
 // noHostTime is how long the kernel of a node looks for a pod that is not there: 3 requests of ARP, a second apart
 // (net.ipv4.neigh: mcast_solicit, retrans_time_ms).
 const noHostTime = 3 * time.Second
 
-// Do sends a request from the host and calls done once, in a later event of Process. The error wraps one of the causes in this
-// package.
+// Do sends a request to r.Address and calls done like Caller.Done.
 func (h *Host) Do(r Request, done func(answer any, err error)) {
+	var pool *Pool
+	if h.stack(); r.KeepAlive {
+		pool = h.pool(&r)
+	}
+	h.Send(new(Call), &r, pool, direct(done))
+}
+
+// direct is a Caller that has no name to resolve.
+type direct func(answer any, err error)
+
+func (direct) Resolve(c *Call)              { c.Connect(c.request.Address, c.request.Port) }
+func (d direct) Done(answer any, err error) { d(answer, err) }
+
+// Send starts a call, on a connection of the pool if it has one. The pool may be nil. c may only be used again after it has succeeded.
+func (h *Host) Send(c *Call, r *Request, pool *Pool, caller Caller) {
 	p := h.stack()
-	address, port, err := h.translate(r.Client, r.Address, r.Port, corev1.ProtocolTCP)
-	if err != nil {
-		wait := time.Duration(0)
-		if isSilent(err) {
-			wait = r.Timeout
-		}
-		p.After(wait, func() { done(nil, err) })
+	*c = Call{request: r, caller: caller, pool: pool, host: h, boot: p.Incarnation()}
+	c.timer = p.At(r.Timeout, 0, h.segment, expires, c)
+	if pool != nil {
+		c.connection = pool.take(p.Monotonic())
+	}
+	if c.reused = c.connection != nil; c.reused {
+		c.send(requestSent, r.Bytes)
 		return
 	}
-	to := h.reach(r.Client, address)
-	if to == nil {
-		p.After(r.Timeout, func() { done(nil, explain(ErrTimeout, address, port)) })
+	caller.Resolve(c)
+}
+
+// Connect opens a connection for the call.
+func (c *Call) Connect(address string, port int32) {
+	if c.over {
 		return
 	}
-	to.stack()
-	r.Address, r.Port = address, port
-	if h.network.isImpaired(r.source(), address) {
-		h.connect(r, to, done)
-		return
-	}
-	h.call(r, to, done)
-}
-
-// call sends a request to the host of its destination.
-func (h *Host) call(r Request, to *Host, done func(answer any, err error)) {
-	conn := h.network.network.DialWith(h.process, to.address(), network.DialOptions{Timeout: r.Timeout + time.Second, Handshake: 1})
-	conn.Call(h.network.method, &r, r.Bytes, r.Timeout, func(answer any, err error) {
-		conn.Close()
-		if err != nil {
-			err = explain(err, r.Address, r.Port)
-		}
-		done(answer, err)
-	})
-}
-
-// translate applies the rules of the host's kube-proxy to a new connection.
-func (h *Host) translate(client, address string, port int32, protocol corev1.Protocol) (string, int32, error) {
-	if h.Runtime == nil {
-		return address, port, nil
-	}
-	proxy := h.Proxy()
-	if proxy == nil {
-		return "", 0, fmt.Errorf("%s has no kube-proxy in this simulation: %w", h.Machine.Name(), ErrTimeout)
-	}
-	return judge(proxy, kubeproxy.Connection{Client: client, Address: address, Port: port, Protocol: protocol}, address)
-}
-
-// judge returns the endpoint for a connection, or the connection's own destination if no rule concerns it.
-func judge(proxy *kubeproxy.Proxy, c kubeproxy.Connection, address string) (string, int32, error) {
-	endpoint, verdict := proxy.Lookup(c)
-	switch verdict {
-	case kubeproxy.Forward:
-		return endpoint.IP, endpoint.Port, nil
-	case kubeproxy.Reject:
-		return "", 0, fmt.Errorf("%s:%d: connection refused, since the Service has %w", address, c.Port, ErrNoEndpoints)
-	case kubeproxy.Drop:
-		return "", 0, fmt.Errorf("%s:%d: the Service has the traffic policy Local, and all its endpoints are on other nodes: %w", address, c.Port, ErrTimeout)
-	case kubeproxy.Filter:
-		return "", 0, fmt.Errorf("%s:%d: the loadBalancerSourceRanges of the Service leave out %s: %w", address, c.Port, c.Client, ErrTimeout)
-	}
-	return address, c.Port, nil
-}
-
-// service is the network stack of a host that receives connections.
-type service struct{ host *Host }
-
-// ServeStream implements network.Service. Nobody opens streams here.
-func (service) ServeStream(*network.ServerStream) { panic("podnetwork: a stream") }
-
-// ServeCall implements network.Service.
-func (s service) ServeCall(c *network.ServerCall) {
-	r := c.Payload().(*Request)
-	s.host.deliver(r, func(answer any, bytes int, err error) {
-		s.host.respond(r, bytes, func() {
-			if err != nil {
-				c.Fail(err)
-				return
-			}
-			c.Reply(answer, bytes)
-		})
-	})
-}
-
-// deliver hands a request to a pod, or to the node port for which it is meant.
-func (h *Host) deliver(r *Request, reply func(answer any, bytes int, err error)) {
-	if r.Address == h.IP {
-		h.forward(r, reply)
-		return
-	}
-	h.Runtime.Serve(r.Address, r.Port, r.Payload, func(answer any, bytes int, err error) {
-		if err == runtime.ErrNoHost {
-			h.process.After(noHostTime, func() { reply(nil, 0, err) })
-			return
-		}
-		reply(answer, bytes, err)
-	})
-}
-
-// forward sends a request to a node port on to the endpoint that the node's kube-proxy chooses.
-func (h *Host) forward(r *Request, reply func(answer any, bytes int, err error)) {
-	refused := fmt.Errorf("%w: no Service has this node port", ErrRefused)
-	if h.Runtime == nil || h.Proxy() == nil {
-		reply(nil, 0, refused)
-		return
-	}
-	// The address of a pod on another node is replaced by that node's when the packet leaves it, so that it comes from outside.
-	address, port, err := judge(h.Proxy(), kubeproxy.Connection{Client: r.Client, Port: r.Port, NodePort: true, Outside: h.network.owner(r.Client) != h}, r.Address)
+	route, err := c.host.route(c.request.Client, address, port)
+	c.stage, c.err = routing, err
 	switch {
+	case err == nil:
+		c.connection = c.host.open(c.request.Client, route)
+		c.send(synSent, synBytes)
 	case isSilent(err):
-		return // The packet is dropped.
-	case err != nil:
-		reply(nil, 0, err)
-		return
-	case address == r.Address:
-		reply(nil, 0, refused)
+		c.backoff = max(2*c.backoff, connectTimeout)
+		c.host.process.After(c.backoff, func() { c.Connect(address, port) })
+	default:
+		c.Fail(err)
+	}
+}
+
+// Fail ends a call that has no connection: now, or at its time-out if the error is ErrTimeout and not that of a lookup.
+func (c *Call) Fail(err error) {
+	var f *runtime.Failure
+	if c.stage, c.err = routing, err; !isSilent(err) || errors.As(err, &f) && f.Moment == runtime.Resolving {
+		c.host.process.At(0, 0, c.host.segment, fails, c)
+	}
+}
+
+func (c *Call) send(s stage, bytes int) {
+	c.stage, c.bytes, c.backoff = s, int32(bytes), 0
+	c.transmit()
+}
+
+// transmit sends the current segment. If it is lost, it is sent again for as long as the client waits.
+func (c *Call) transmit() {
+	if c.Abandoned() {
 		return
 	}
-	onward := *r
-	onward.Address, onward.Port, onward.node = address, port, h.IP
-	h.Do(onward, func(answer any, err error) { reply(answer, r.Bytes, err) })
+	direction, from, to := back, c.connection.To, c.host
+	if c.stage == synSent || c.stage == requestSent {
+		direction, from, to = forth, to, from
+	}
+	if f := c.connection.carry(direction, int(c.bytes)); !f.Lost && to.responds() {
+		to.process.At(f.Delay, 0, c.host.segment, arrives, c)
+		return
+	}
+	if c.backoff = max(2*c.backoff, dataTimeout); c.stage < requestSent {
+		c.backoff = max(c.backoff, connectTimeout)
+	}
+	from.process.At(c.backoff, 0, c.host.segment, retransmitted, c)
+}
+
+func handleSegment(event uint64, ref any) {
+	switch c := ref.(*Call); {
+	case c.over:
+	case event == arrives:
+		c.receive()
+	case event == retransmitted:
+		c.transmit()
+	case event == expires:
+		c.end(c.timeout())
+	default:
+		c.end(c.err)
+	}
+}
+
+// receive handles the current segment at its receiver.
+func (c *Call) receive() {
+	switch n := c.connection; {
+	case c.stage == synSent:
+		c.accept()
+	case c.stage == synAcknowledged:
+		c.send(requestSent, c.request.Bytes)
+	case c.stage == requestSent && c.reused && n.server.Closed():
+		c.send(resetSent, synBytes)
+	case c.stage == requestSent:
+		c.stage = beingServed
+		n.server.Serve(c)
+	case c.stage == resetSent: // HTTP clients repeat such a request by themselves (RFC 9112, 9.3.1).
+		c.stage, c.reused, c.connection = resolving, false, nil
+		c.caller.Resolve(c)
+	default:
+		c.answered()
+	}
+}
+
+func (c *Call) accept() {
+	n, err := c.connection, ErrRefused
+	switch to := n.To; {
+	case to.Runtime == nil:
+	case n.Address == to.IP:
+		n.server, err = to.Runtime.AcceptOnHost(n.Port)
+	default:
+		n.server, err = to.Runtime.Accept(n.Address, n.Port)
+	}
+	switch {
+	case err == nil:
+		n.boot = n.To.process.Incarnation()
+		c.send(synAcknowledged, synBytes)
+	case errors.Is(err, ErrNoHost):
+		c.err = &runtime.Failure{Err: err, Moment: runtime.Gone}
+		n.To.process.After(noHostTime, func() { c.Reply(nil, synBytes, c.err) })
+	default:
+		c.Reply(nil, synBytes, err)
+	}
+}
+
+// answered ends the call. The connection can be used again after any HTTP response.
+func (c *Call) answered() {
+	n := c.connection
+	if _, responded := c.err.(*StatusError); c.err != nil && !responded {
+		c.end(explain(c.err, n.Address, n.Port))
+		return
+	}
+	if c.pool != nil {
+		c.pool.put(n, c.host.process.Monotonic())
+	}
+	c.end(c.err)
+}
+
+func (c *Call) end(err error) {
+	if c.over = true; err != nil {
+		c.answer = nil
+	}
+	c.host.process.Cancel(c.timer)
+	c.caller.Done(c.answer, err)
+}
+
+// timeout returns the error that says what the call was waiting for when its time was up.
+func (c *Call) timeout() error {
+	n, moment := c.connection, runtime.Unreachable
+	switch {
+	case c.stage == resolving:
+		return &runtime.Failure{Err: fmt.Errorf("%w after %v while the name was looked up", ErrTimeout, c.request.Timeout), Moment: runtime.Resolving}
+	case c.stage == routing:
+		return c.err
+	case errors.Is(c.err, ErrNoHost):
+		moment = runtime.Gone
+	case c.stage >= beingServed && c.backoff == 0 && n.server != nil && n.To.responds():
+		return explain(n.server.Unanswered(ErrTimeout), n.Address, n.Port)
+	}
+	return explain(&runtime.Failure{Err: ErrTimeout, Moment: moment}, n.Address, n.Port)
+}
+
+// Content implements runtime.Exchange.
+func (c *Call) Content() any { return c.request.Payload }
+
+// Reply implements runtime.Exchange. A machine that has restarted knows nothing of its earlier connections, and stays silent.
+func (c *Call) Reply(answer any, sizeBytes int, err error) {
+	if n := c.connection; n.server == nil || n.boot == n.To.process.Incarnation() {
+		c.answer, c.err = answer, err
+		c.send(answerSent, sizeBytes)
+	}
+}
+
+// Abandoned implements runtime.Exchange.
+func (c *Call) Abandoned() bool {
+	return c.over || !c.host.process.IsUp() || c.host.process.Incarnation() != c.boot
 }

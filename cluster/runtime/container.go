@@ -43,6 +43,7 @@ type container struct {
 	ports        []Port   // see Container.Ports
 	slot         *slot    // of its program, nil without one
 	program      Program
+	server       *Server // see serving
 }
 
 // Container describes a container to create.
@@ -163,6 +164,7 @@ func containerStarted(_ uint64, ref any) {
 		return
 	}
 	n.State, n.StartedAt, n.started = Running, n.runtime.shims.Wall(), n.runtime.shims.Monotonic()
+	n.startApplication()
 	n.sharedBefore, _ = n.runtime.config.Demand.Use(n.uid, n.Name, 0)
 	if runFor := n.runFor(); runFor > 0 {
 		n.timer = n.runtime.shims.At(runFor, 0, n.runtime.kinds.ended, 0, n)
@@ -221,6 +223,10 @@ func (n *container) exit(now sim.Wall, exitCode int32, reason string) {
 	n.runtime.planKill()
 	n.endProgram()
 	n.runtime.logExit(n)
+	n.runtime.config.Catalogue.disturb()
+	if n.server != nil {
+		n.server.exited()
+	}
 	waiting := n.onEnd
 	n.onEnd = nil
 	n.runtime.tell(n.uid)
@@ -292,6 +298,14 @@ func (n *container) terminate(grace time.Duration) {
 	n.kill = shims.At(grace, 0, n.runtime.kinds.killed, 0, n)
 	if again || n.image.IgnoreSIGTERM {
 		return
+	}
+	n.runtime.config.Catalogue.disturb()
+	if a := n.application(); a != nil {
+		a.Terminate()
+		return
+	}
+	if n.server != nil && n.program == nil {
+		n.server.Close()
 	}
 	shims.Cancel(n.timer)
 	n.timer = shims.At(orDefault(n.image.StopAfter, DefaultStopAfter), 0, n.runtime.kinds.killed, 1, n)
@@ -390,7 +404,7 @@ func (r *Runtime) Answers(uid types.UID, id string, probe Probe) bool {
 	if probe == Readiness && n.program != nil && !n.program.Ready() {
 		return false
 	}
-	return !n.image.Idle && !n.image.fails(probe) && r.shims.Monotonic().Sub(n.started) >= n.image.ReadyIn
+	return n.listens() && !n.image.fails(probe)
 }
 
 // Runs reports whether a container is running.
@@ -407,5 +421,8 @@ func (r *Runtime) Listens(uid types.UID, id string) bool {
 
 // listens reports whether the container's program has started to accept connections. That of an idle image never does.
 func (n *container) listens() bool {
+	if n.application() != nil && n.server.closed {
+		return false
+	}
 	return n.State == Running && !n.image.Idle && n.runtime.shims.Monotonic().Sub(n.started) >= n.image.ReadyIn
 }

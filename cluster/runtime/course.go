@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -30,11 +31,7 @@ func (c Course) Settles() time.Duration {
 
 // last returns the index of the last point that has been reached.
 func (c Course) last(at time.Duration) int {
-	i := len(c) - 1
-	for i > 0 && c[i].After > at {
-		i--
-	}
-	return i
+	return sort.Search(len(c)-1, func(i int) bool { return c[i+1].After > at })
 }
 
 // Step returns the amount of the last point that has been reached, without interpolation. CPU use changes in this way.

@@ -22,6 +22,9 @@
 // What a container uses (CPU, memory, disk, processes) is a function of the time since its start, which its image defines.
 // Runtime.Usage computes it when it is asked, so that containers cause no periodic events.
 //
+// A container that gets requests has a Server (server.go). If the scenario describes its Application, the requests use the CPU time
+// and memory of the container's cgroup (cgroup.go), and are subject to faults of its files (io.go).
+//
 // Callbacks run in the calling process. They are dropped if its incarnation has ended.
 //
 // CPU time is charged for runtime.sandbox, runtime.create, runtime.start, runtime.update, runtime.stop, runtime.remove

@@ -130,14 +130,18 @@ func orDefault(d, def time.Duration) time.Duration {
 type Catalogue struct {
 	images map[string]*Image
 	used   map[string]*Use
+	// applications is nil in runs without traffic.
+	applications Applications
 }
 
 // Use describes the use of an image during a run, for the report.
 type Use struct {
 	Image     string
 	Described bool // whether the scenario describes the image; otherwise the defaults were used
-	Pulls     int
-	Starts    int
+	// Application means that the scenario describes an application in containers of the image.
+	Application bool
+	Pulls       int
+	Starts      int
 	// Exits counts the containers that exited after DefaultRunFor, because nothing says how long they run.
 	Exits int
 	// AssumedUsage means that a decision depended on what the containers use, and nothing says how much that is.

@@ -58,6 +58,7 @@ const (
 	purposeSandbox sim.Purpose = iota
 	purposeManifest
 	purposeHousekeeping
+	purposeIO
 )
 
 // Runtime is containerd on one machine.
@@ -80,6 +81,7 @@ type Runtime struct {
 	lost      bool // whether the machine has crashed, so that the exits of its containers were not observed
 	lostAt    sim.Monotonic
 	memory    memory
+	cores     cores
 	most      Load // what the containers use at most; see MostLoad
 	calls     []*call
 	changed   func(types.UID)
@@ -272,6 +274,8 @@ func (o *observer) ProcessDown(p *host.Process) {
 // MachineDown terminates all containers without notification.
 func (o *observer) MachineDown(m *host.Machine) {
 	o.lost, o.lostAt, o.calls = true, m.Clock().Monotonic(), nil
+	o.cores.validUntil = 0
+	o.config.Catalogue.disturb()
 }
 
 func (o *observer) ProcessPaused(*host.Process)  {}

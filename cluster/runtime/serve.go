@@ -18,8 +18,8 @@ var (
 	ErrReset   = errors.New("connection reset by peer")
 )
 
-// answerBytes is the size of the answers of programs that are not simulated: a short page.
-const answerBytes = 1000
+// AnswerBytes is the size of the answers of programs that are not simulated: a short page.
+const AnswerBytes = 1000
 
 // PodCIDR returns the address range of the node's pods. It is not valid before the node has one.
 func (r *Runtime) PodCIDR() netip.Prefix { return r.addresses.prefix }
@@ -46,36 +46,61 @@ func (r *Runtime) ProbePasses(ip string, timeout time.Duration) bool {
 	return r.probePasses == nil || r.probePasses(ip, timeout)
 }
 
-// Serve has the pod with an address answer a request to one of its ports. reply is called once, or never if the program does not
-// answer. Programs that are not simulated answer every request, after the CPU time of runtime.serve.
-func (r *Runtime) Serve(ip string, port int32, request any, reply func(answer any, sizeBytes int, err error)) {
+// Accept returns the container that accepts a connection to a pod's address.
+func (r *Runtime) Accept(ip string, port int32) (*Server, error) {
 	p := r.byIP[ip]
 	if p == nil {
-		reply(nil, 0, ErrNoHost)
+		return nil, ErrNoHost
+	}
+	return p.accept(port)
+}
+
+// AcceptOnHost returns the container that accepts a connection to the node's own address: one that is in the host's network and
+// declares the port.
+func (r *Runtime) AcceptOnHost(port int32) (*Server, error) {
+	declares := func(n *container) bool { return names(n.ports, port, corev1.ProtocolTCP) }
+	for _, p := range r.sortedPods() {
+		if s := p.sandboxes[len(p.sandboxes)-1]; s.Ready && s.HostNetwork && slices.ContainsFunc(p.containers, declares) {
+			return p.accept(port)
+		}
+	}
+	return nil, fmt.Errorf("%w: no Service has this node port, and no pod in the host's network declares it", ErrRefused)
+}
+
+func (p *pod) accept(port int32) (*Server, error) {
+	n, err := p.listener(port)
+	if err != nil {
+		return nil, err
+	}
+	return n.serving(), nil
+}
+
+// Serve has the pod with an address answer a packet to one of its ports. reply is called once, or never if the program does not
+// answer.
+func (r *Runtime) Serve(ip string, port int32, request any, reply func(answer any, sizeBytes int, err error)) {
+	s, err := r.Accept(ip, port)
+	if err != nil {
+		reply(nil, 0, err)
 		return
 	}
-	n, err := p.listener(port)
-	switch {
-	case err != nil:
-		reply(nil, 0, err)
-	case n.program != nil:
-		n.program.Serve(request, func(answer any, sizeBytes int) { reply(answer, sizeBytes, nil) })
-	default:
-		r.shims.ChargeFunc(r.ops.serve, 1, func() {
-			if n.State != Running {
-				reply(nil, 0, fmt.Errorf("%w: pod %s/%s ended before it had answered", ErrReset, p.namespace, p.name))
-				return
-			}
-			reply(nil, answerBytes, nil)
-		})
-	}
+	s.Serve(&packet{request, reply})
 }
+
+// packet is an Exchange without a connection.
+type packet struct {
+	request any
+	reply   func(answer any, sizeBytes int, err error)
+}
+
+func (p *packet) Content() any                               { return p.request }
+func (p *packet) Reply(answer any, sizeBytes int, err error) { p.reply(answer, sizeBytes, err) }
+func (*packet) Abandoned() bool                              { return false }
 
 // listener returns the container that accepts connections at a port: the one whose spec names it, or the first one if the port is only
 // assumed to be open.
 func (p *pod) listener(port int32) (*container, error) {
-	refuse := func(why string) error { return fmt.Errorf("%w: pod %s/%s %s", ErrRefused, p.namespace, p.name, why) }
-	var ports []Port
+	refuse := func(m Moment, why string) error { return &Failure{ErrRefused, m, p.key, why} }
+	ports := make([]Port, 0, 8)
 	for _, n := range p.containers {
 		ports = append(ports, n.ports...)
 	}
@@ -88,17 +113,17 @@ func (p *pod) listener(port int32) (*container, error) {
 	}
 	switch {
 	case candidate == nil && len(p.containers) == 0:
-		return nil, refuse("has not started")
+		return nil, refuse(Starting, "has not started")
 	case candidate == nil:
-		return nil, refuse(fmt.Sprintf("has no container with port %d", port))
-	case candidate.killAt != 0 && candidate.program == nil && !candidate.image.IgnoreSIGTERM:
-		return nil, refuse("is terminating")
+		return nil, refuse(Connecting, fmt.Sprintf("has no container with port %d", port))
+	case candidate.killAt != 0 && candidate.program == nil && !candidate.image.IgnoreSIGTERM && (candidate.application() == nil || candidate.server.closed):
+		return nil, refuse(Terminating, "is terminating")
 	case candidate.State == Exited:
-		return nil, refuse("has ended")
+		return nil, refuse(candidate.ending(Terminating), "has ended")
 	case candidate.State == Running && candidate.image.Idle:
-		return nil, refuse("runs an image that listens nowhere")
+		return nil, refuse(Connecting, "runs an image that listens nowhere")
 	case !candidate.listens():
-		return nil, refuse("has not started")
+		return nil, refuse(Starting, "has not started")
 	}
 	if assumed && candidate.program == nil {
 		candidate.runtime.config.Catalogue.use(candidate.Image).AssumedPort = port

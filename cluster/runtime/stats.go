@@ -53,10 +53,7 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 				continue
 			}
 			age := c.ageAt(now)
-			for c.sample.next <= age {
-				c.takeSample(c.sample.next, age)
-				c.sample.next += r.draws.Duration(purposeHousekeeping, housekeeping)
-			}
+			c.takeSamples(age)
 			all = append(all, Stats{
 				Pod: p.key, Name: c.Name, StartedAt: wall - sim.Wall(age), SampledAt: wall - sim.Wall(age-c.sample.age),
 				CPUTime: time.Duration(c.sample.used), MemoryBytes: c.sample.memory,
@@ -66,16 +63,28 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 	return all
 }
 
+// takeSamples takes the samples that are due at an age.
+func (n *container) takeSamples(age time.Duration) {
+	for n.sample.next <= age {
+		n.takeSample(n.sample.next, age)
+		n.sample.next += n.runtime.draws.Duration(purposeHousekeeping, housekeeping)
+	}
+}
+
 // takeSample computes a sample of the past. A container that demands more CPU time than its limit gets its limit.
 func (n *container) takeSample(at, age time.Duration) {
 	shared, _ := n.runtime.config.Demand.Use(n.uid, n.Name, age-at)
 	demanded := orCourse(n.image.CPU, defaultCPU).cpuTime(at) + max(shared-n.sharedBefore, 0)
+	memory := orCourse(n.image.Memory, defaultMemory).At(at)
+	if s := n.server; s != nil { // It takes the samples that are due before it changes these.
+		demanded, memory = demanded+int64(s.cpuTime), memory+s.held
+	}
 	used := max(demanded-n.sample.demanded, 0)
 	if limit := n.cpuLimit(); limit > 0 {
 		used = min(used, CPUTime(limit, at-n.sample.age))
 	}
 	n.sample = sample{
 		age: at, next: n.sample.next, demanded: demanded, used: n.sample.used + used,
-		memory: orCourse(n.image.Memory, defaultMemory).At(at),
+		memory: memory,
 	}
 }

@@ -70,7 +70,13 @@ func (n *container) addStress(s Stress, within time.Duration) {
 	if s.MemoryBytes != 0 {
 		image.Memory = image.Memory.turn(age, n.described.Memory.plus(n.stress.MemoryBytes), within)
 	}
-	n.image = &image
+	n.image, r.cores.validUntil = &image, 0
+	n.usageChanged()
+}
+
+// usageChanged plans out-of-memory kills again, and has the kubelet plan evictions again.
+func (n *container) usageChanged() {
+	r := n.runtime
 	n.count(n.mostLoad())
 	n.planOwnKill()
 	r.planKill()

@@ -104,6 +104,9 @@ func (n *container) usageAt(at sim.Monotonic) Usage {
 			u.CPUMilli = min(u.CPUMilli, n.cpuLimit())
 		}
 		u.MemoryBytes = orCourse(n.image.Memory, defaultMemory).At(age) + n.inMemory(age)
+		if n.server != nil {
+			u.MemoryBytes += n.server.planned
+		}
 		u.Processes = orCourse(n.image.Processes, defaultProcesses).At(age)
 	}
 	return u
@@ -148,7 +151,7 @@ const ResourceProcesses corev1.ResourceName = "pids"
 // DependOn records that a decision depended on how much of a resource the containers of an image use: cpu, memory,
 // ephemeral-storage or pids. If the scenario doesn't say how much that is, the report names the image.
 func (c *Catalogue) DependOn(image string, resource corev1.ResourceName) {
-	if i, _ := c.Lookup(image); !i.states(resource) {
+	if i, _ := c.Lookup(image); !i.states(resource) && (resource != corev1.ResourceCPU || !c.use(image).Application) {
 		c.use(image).AssumedUsage = true
 	}
 }

@@ -11,7 +11,7 @@
 //	file('namespace/claim', 'path')   the content of a file on a claim's volume
 //	file('pod/namespace/name', '/path')   that of a file that a pod has mounted: from a ConfigMap, a Secret, the downward API or a claim
 //	requests('step'), requests('step', 'since')
-//	                                  what became of a step's requests: sent, succeeded, failed, successRate, causes, unsent, p50, p99; all, or
+//	                                  what became of a step's requests: sent, succeeded, failed, successRate, causes, moments, p99 and more; all, or
 //	                                  those since another step began
 //	quantity('100m')                  a quantity as a number
 //	now, since('step')                the wall time, and the simulated time since a step ended

@@ -31,7 +31,7 @@ spec:
 // etcdVolume is where kubeadm mounts the data of etcd.
 const etcdVolume = "/var/lib/etcd"
 
-// IOChaos acts on the disks of the members of the store: the only simulated programs that use files.
+// IOChaos acts on the disks of the members of the store, and on the files of applications.
 type IOChaos struct {
 	Action     string          `json:"action"`
 	Mode       string          `json:"mode" jsonschema:"enum=one,enum=all,enum=fixed,enum=fixed-percent,enum=random-max-percent"`
@@ -83,7 +83,8 @@ func parseIOChaos(d *document) (Spec, error) {
 	}
 	switch {
 	case c.VolumePath == "":
-		return nil, d.fail("spec.volumePath", "is missing: want %s", etcdVolume)
+		return nil, d.fail("spec.volumePath", "is missing: want the mount path of a volume, such as %s", etcdVolume)
+	case strings.TrimSuffix(c.VolumePath, "/") != etcdVolume: // The other limits are those of the store's disks.
 	case c.Path != "" && !strings.HasSuffix(c.Path, "*"):
 		return nil, d.fail("spec.path", "single files cannot be affected: want a pattern for all files of the volume, or no path")
 	case len(c.Methods) > 0 && !slices.Contains(c.Methods, want.method):
@@ -111,6 +112,10 @@ func (c *IOChaos) inject(i *injection) error {
 		}
 	}
 	for _, pod := range pods {
+		if i.staticProcess(pod) == nil {
+			c.actOnApplication(i, pod)
+			continue
+		}
 		i.markMachines([]string{pod.Spec.NodeName})
 		c.act(i, api.KeyOf(pod), i.machine(pod.Spec.NodeName).Disk())
 	}
@@ -119,8 +124,10 @@ func (c *IOChaos) inject(i *injection) error {
 
 func (c *IOChaos) check(i *injection, pod *corev1.Pod) error {
 	switch p := i.staticProcess(pod); {
+	case p == nil && len(c.applications(i, pod)) > 0:
+		return c.checkMounts(i, pod)
 	case p == nil || p.Program() != "etcd":
-		return fmt.Errorf("pod %s reads and writes no files in the simulation: only members of the store do, such as kube-system/etcd-cp-0", api.KeyOf(pod))
+		return fmt.Errorf("pod %s reads and writes no files in the simulation: only members of the store do, such as kube-system/etcd-cp-0, and those of spec.cluster.applications", api.KeyOf(pod))
 	case strings.TrimSuffix(c.VolumePath, "/") != etcdVolume:
 		return fmt.Errorf("pod %s has its data in %s, not in %s", api.KeyOf(pod), etcdVolume, c.VolumePath)
 	}

@@ -85,6 +85,8 @@ type ClusterSpec struct {
 	Images     map[string]Image        `json:"images,omitempty" jsonschema_description:"by image reference; without a tag, or with :*, it means every tag"`
 	Costs      map[string]CostOverride `json:"costs,omitempty" jsonschema_description:"rows of the cost table that differ"`
 	Network    Network                 `json:"network,omitempty"`
+
+	Applications []Application `json:"applications,omitempty" jsonschema_description:"how programs handle requests, by image or label; the first that selects a container applies"`
 }
 
 // ComponentArguments configure a component of the control plane as kubeadm does.

@@ -225,3 +225,6 @@ func (m *Machine) SetSpeed(permille int) {
 	}
 	m.cpu.setSpeed(int64(permille))
 }
+
+// Speed returns the speed of the machine's cores in thousandths of the normal one.
+func (m *Machine) Speed() int64 { return m.cpu.speed }

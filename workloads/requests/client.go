@@ -1,214 +1,305 @@
 package requests
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Config configures a client.
+// Config configures a client. It has one of Every, Rate and Users.
 type Config struct {
 	Name string
-	// Selector and Namespace select the pods that send. Without a selector, requests come from outside of the cluster.
+	// Selector and Namespace select the pods that send, in turn. Without a selector, requests come from outside of the cluster.
 	Selector  labels.Selector
 	Namespace string
-	// Host and Port are the URL's.
-	Host    string
-	Port    int32
-	Every   time.Duration
-	Timeout time.Duration
+	Target
+
+	Every time.Duration
+	Rate  *Rate
+	// Users each wait for their answer, and then for a random time with the mean Think.
+	Users int
+	Think time.Duration
+
 	// For is how long requests are sent, and Count how many; 0 means no limit.
 	For   time.Duration
 	Count int
+	// Exact prevents aggregation while the client sends.
+	Exact bool
 }
 
-// Client sends requests.
+// Client sends requests. A request whose own pod ends before the answer arrives is not counted.
 type Client struct {
 	config  *Config
-	cluster *cluster.Cluster
+	traffic *Traffic
 	draws   *sim.Stream
-	tick    sim.Kind
 	began   sim.Time
-	// pods are those that may send, in order; stale is set when they may have changed.
-	pods  []*corev1.Pod
+	// links are those of the pods that may send, in order; stale is set when they may have changed.
+	links []*link
 	stale bool
 	turn  int
 	made  int
 	// idle is the time since which no pod can send what is due; 0 if one can.
 	idle  sim.Time
-	open  []*attempt
+	open  []*request
+	free  freeList[request]
 	ended bool
 	done  func()
-	// changed is called after each request.
+
+	// rate is the present value of Config.Rate, and next the timer of its next request.
+	rate     float64
+	next     sim.Timer
+	burstEnd time.Duration
+	sample   sample
+
+	// tallies begins with that of all requests.
+	tallies []*tally
 	changed func()
-	whole   *tally
-	since   map[string]*tally
+	// quietUntil is when changed is next called for a success; unreported is set if one has been left out.
+	quietUntil sim.Time
+	unreported bool
 }
 
-// purposeChoice is the draw of one of several addresses.
-const purposeChoice sim.Purpose = 0
+// reportPeriod limits how often successes are reported, because evaluating an expectation costs more than a request.
+const reportPeriod = 10 * time.Millisecond
 
-// New returns a client that has not sent anything. changed is called when its Stats have changed, done when its last request has
-// been decided.
-func New(c *Config, on *cluster.Cluster, changed, done func()) *Client {
-	s := on.Simulation()
-	return &Client{
-		config: c, cluster: on, draws: s.Stream("requests/" + c.Name), tick: s.Kind("requests.tick", tick), stale: true,
-		changed: changed, done: done, whole: newTally(0), since: map[string]*tally{},
+// request is a request of a Client.
+type request struct {
+	client *Client
+	began  sim.Time
+	index  int // in client.open
+	// incarnation is that of the host's process when the request was sent.
+	incarnation uint32
+	call        call
+}
+
+// Send starts a client. changed is called when its Stats have changed, and done when its last request has been decided.
+func (t *Traffic) Send(config *Config, changed, done func()) *Client {
+	s := t.simulation
+	c := &Client{
+		config: config, traffic: t, draws: s.Stream("requests/" + config.Name), began: s.Now(), stale: true,
+		changed: changed, done: done, tallies: []*tally{{}},
 	}
+	t.Disturb()
+	t.clients = append(t.clients, c)
+	t.keepTicking()
+	if config.For > 0 {
+		s.World().After(config.For, c.stop)
+	}
+	for range config.Users {
+		c.think()
+	}
+	if config.Every > 0 {
+		c.arriveIn(0)
+	}
+	c.tick()
+	return c
 }
 
-// Start sends the first request now.
-func (c *Client) Start() {
-	c.began = c.cluster.Simulation().Now()
-	c.cluster.Simulation().World().AtTime(c.began, 0, c.tick, 0, c)
+// CountSince begins to count requests on their own, for Stats.
+func (c *Client) CountSince(step string) {
+	c.tallies = append(c.tallies, &tally{step: step, since: c.traffic.simulation.Now()})
 }
-
-// CountSince begins to count requests on their own, for StatsSince.
-func (c *Client) CountSince(step string) { c.since[step] = newTally(c.cluster.Simulation().Now()) }
 
 // Stats returns what became of all requests.
-func (c *Client) Stats() *Stats { return c.whole.snapshot() }
+func (c *Client) Stats() *Stats { return c.tallies[0].snapshot() }
 
 // StatsSince returns what became of the requests since a call of CountSince; nil before it.
 func (c *Client) StatsSince(step string) *Stats {
-	if t := c.since[step]; t != nil {
-		return t.snapshot()
+	for _, t := range c.tallies {
+		if t.step == step {
+			return t.snapshot()
+		}
 	}
 	return nil
+}
+
+// Losses returns the failed requests by cause and moment, the most frequent first.
+func (c *Client) Losses() []Loss {
+	return slices.SortedStableFunc(slices.Values(c.tallies[0].losses), func(a, b Loss) int { return int(b.Count - a.Count) })
 }
 
 // IdleSince returns since when no pod has been there to send requests, up to the last that was due; false if one was.
 func (c *Client) IdleSince() (sim.Time, bool) { return c.idle, c.idle > 0 }
 
-// Commit must be called for each commit of the store.
-func (c *Client) Commit(commit *cluster.Commit) {
-	for i := range commit.Changes {
-		c.stale = c.stale || commit.Changes[i].Resource == api.Pods
-	}
+func (c *Client) arriveIn(d time.Duration) {
+	c.next = c.traffic.simulation.World().At(d, 0, c.traffic.kinds.arrival, 0, c)
 }
 
-// tick sends a request and schedules the next one.
-func tick(_ uint64, ref any) {
-	c := ref.(*Client)
-	now := c.cluster.Simulation().Now()
-	if c.config.For > 0 && now.Sub(c.began) >= c.config.For || c.config.Count > 0 && c.made >= c.config.Count {
-		c.ended = true
-	} else {
-		c.send()
-	}
-	c.forgetLost()
-	if c.consider(); c.ended && len(c.open) == 0 {
+// think schedules the next request of a user.
+func (c *Client) think() { c.arriveIn(c.gap(purposeGap, c.config.Think.Seconds())) }
+
+// draw schedules the next request of a Poisson process. Since it has no memory, that can be done again whenever the rate changes.
+func (c *Client) draw() {
+	if c.config.Rate == nil || c.ended {
 		return
 	}
-	c.cluster.Simulation().World().AtTime(now.Add(c.config.Every), 0, c.tick, 0, c)
+	c.traffic.simulation.Cancel(c.next)
+	if rate := c.rate * c.traffic.aggregator.simulatedPart(); rate > 0 {
+		c.arriveIn(c.gap(purposeGap, 1/rate))
+	}
 }
 
-// consider calls done if no request is left.
-func (c *Client) consider() {
-	if c.ended && len(c.open) == 0 && c.done != nil {
-		done := c.done
+func arrive(_ uint64, ref any) {
+	c := ref.(*Client)
+	if c.ended || c.config.For > 0 && c.traffic.simulation.Now().Sub(c.began) >= c.config.For {
+		return
+	}
+	switch sent := c.send(); {
+	case c.config.Count > 0 && c.made >= c.config.Count:
+		c.stop()
+	case c.config.Every > 0:
+		c.arriveIn(c.config.Every)
+	case c.config.Rate != nil:
+		c.draw()
+	case !sent:
+		c.think()
+	}
+}
+
+// tick follows the rate, and takes back requests whose machine has lost power: nobody saw what became of them.
+func (c *Client) tick() {
+	if c.config.Rate != nil && !c.ended {
+		c.rate = c.currentRate()
+		c.draw()
+	}
+	for _, r := range slices.Backward(c.open) {
+		if h := r.call.link.host; !h.Machine.Up() || h.Process().Incarnation() != r.incarnation {
+			r.each(func(t *tally) { t.sent-- })
+			c.close(r)
+		}
+	}
+	if c.unreported {
+		c.report()
+	}
+}
+
+func (c *Client) report() {
+	c.unreported, c.quietUntil = false, c.traffic.simulation.Now().Add(reportPeriod)
+	c.changed()
+}
+
+func (c *Client) stop() {
+	c.traffic.Disturb()
+	c.ended = true
+	c.finish()
+}
+
+// finish calls done if no request is left.
+func (c *Client) finish() {
+	if done := c.done; c.ended && len(c.open) == 0 && done != nil {
 		c.done = nil
+		c.report()
 		done()
 	}
 }
 
 // send starts the next request. Nothing is sent while no pod can.
-func (c *Client) send() {
-	a := &attempt{client: c, began: c.cluster.Simulation().Now()}
-	if c.config.Selector == nil {
-		a.host, a.address = c.cluster.Outside(), "203.0.113.1"
-	} else if a.pod = c.nextPod(); a.pod != nil {
-		a.host, a.address = c.cluster.PodHost(a.pod.Spec.NodeName), a.pod.Status.PodIP
-	}
-	if a.host == nil || !a.host.Machine.Up() {
-		c.each(a, func(t *tally) { t.stats.Unsent++ })
+func (c *Client) send() bool {
+	r, l := c.free.take(), c.nextLink()
+	r.client, r.began = c, c.traffic.simulation.Now()
+	if l == nil || l.host == nil || !l.host.Machine.Up() {
+		r.each(func(t *tally) { t.unsent++ })
 		if c.idle == 0 {
-			c.idle = a.began
+			c.idle = r.began
 		}
-		return
+		c.traffic.Disturb()
+		return false
 	}
-	c.idle = 0
-	a.incarnation = a.host.Process().Incarnation()
+	r.index, r.incarnation = len(c.open), l.host.Process().Incarnation()
+	c.idle, c.open = 0, append(c.open, r)
 	c.made++
-	c.open = append(c.open, a)
-	c.each(a, func(t *tally) { t.stats.Sent++ })
-	a.start()
+	r.each(func(t *tally) { t.sent++ })
+	r.call.start(l, r)
+	return true
 }
 
-// forgetLost takes requests back whose client was lost with its machine: nobody saw what became of them.
-func (c *Client) forgetLost() {
-	c.open = slices.DeleteFunc(c.open, func(a *attempt) bool {
-		if !a.lost() {
-			return false
-		}
-		a.over = true
-		c.each(a, func(t *tally) { t.stats.Sent-- })
-		return true
-	})
-}
-
-// nextPod returns the pod whose turn it is, nil if none runs.
-func (c *Client) nextPod() *corev1.Pod {
+// nextLink returns the link of the sender whose turn it is, nil if none runs.
+func (c *Client) nextLink() *link {
 	if c.stale {
-		c.pods, c.stale = c.pods[:0:0], false
-		for _, o := range c.cluster.Store().List(api.Pods, c.config.Namespace, c.config.Selector) {
-			if pod := o.(*corev1.Pod); pod.Status.Phase == corev1.PodRunning && pod.Status.PodIP != "" && pod.DeletionTimestamp == nil {
-				c.pods = append(c.pods, pod)
-			}
-		}
+		c.stale = false
+		c.findSenders()
 	}
-	if len(c.pods) == 0 {
+	if len(c.links) == 0 {
 		return nil
 	}
 	c.turn++
-	return c.pods[c.turn%len(c.pods)]
+	return c.links[c.turn%len(c.links)]
 }
 
-// runs reports whether a pod still runs.
-func (c *Client) runs(pod *corev1.Pod) bool {
-	o, ok := c.cluster.Store().Get(api.Pods, api.KeyOf(pod))
-	return ok && o.GetUID() == pod.UID && o.(*corev1.Pod).Status.Phase == corev1.PodRunning
+func (c *Client) findSenders() {
+	on, old := c.traffic.cluster, c.links
+	c.links = nil
+	add := func(s sender, address string) {
+		i := slices.IndexFunc(old, func(l *link) bool { return l.request.Client == address && (l.pod == nil || l.pod.UID == s.pod.UID) })
+		if i >= 0 {
+			c.links = append(c.links, old[i])
+			return
+		}
+		l := s.link(address, &c.config.Target)
+		c.links = append(c.links, &l)
+	}
+	if c.config.Selector == nil {
+		add(sender{c.traffic, on.Outside(), nil, c.draws}, on.Outside().IP)
+		return
+	}
+	for _, o := range on.Store().List(api.Pods, c.config.Namespace, c.config.Selector) {
+		if pod := o.(*corev1.Pod); pod.Status.Phase == corev1.PodRunning && pod.Status.PodIP != "" && pod.DeletionTimestamp == nil {
+			add(sender{c.traffic, on.PodHost(pod.Spec.NodeName), pod, c.draws}, pod.Status.PodIP)
+		}
+	}
 }
 
-// each calls f for every tally to which a request belongs.
-func (c *Client) each(a *attempt, f func(t *tally)) {
-	f(c.whole)
-	for _, t := range c.since { //sim:unordered each is changed on its own
-		if a.began >= t.since {
+// close forgets a request that has ended.
+func (c *Client) close(r *request) {
+	last := c.open[len(c.open)-1]
+	c.open[r.index], last.index = last, r.index
+	c.open = c.open[:len(c.open)-1]
+	if c.config.Users > 0 {
+		c.think()
+	}
+	c.finish()
+}
+
+// each calls f for every tally to which the request belongs.
+func (r *request) each(f func(t *tally)) {
+	for _, t := range r.client.tallies {
+		if r.began >= t.since {
 			f(t)
 		}
 	}
 }
 
-// decided counts a request that has ended.
-func (c *Client) decided(a *attempt, err error) {
-	c.open = slices.DeleteFunc(c.open, func(o *attempt) bool { return o == a })
-	if a.pod != nil && !c.runs(a.pod) {
-		c.each(a, func(t *tally) { t.stats.Sent-- })
-		c.consider()
-		return
+// orphaned reports whether the pod that has sent the request has ended.
+func (r *request) orphaned() bool {
+	pod := r.call.link.pod
+	if pod == nil {
+		return false
 	}
-	took := c.cluster.Simulation().Now().Sub(a.began)
-	c.each(a, func(t *tally) {
-		if err == nil {
-			t.stats.Succeeded++
-			t.latencies.Observe(took)
-			return
-		}
-		t.stats.Failed++
-		t.stats.Causes[causeOf(err)]++
-		if t.stats.Example == "" {
-			t.stats.Example = fmt.Sprint(err)
-		}
-	})
-	c.changed()
-	c.consider()
+	o, ok := r.client.traffic.cluster.Store().Get(api.Pods, api.KeyOf(pod))
+	return !ok || o.GetUID() != pod.UID || o.(*corev1.Pod).Status.Phase != corev1.PodRunning
+}
+
+func (r *request) retrying() bool { return !r.orphaned() }
+
+func (r *request) called(err error) {
+	c := r.client
+	now := c.traffic.simulation.Now()
+	count := func(t *tally) { t.count(r, now, err) }
+	if err != nil && r.orphaned() {
+		count = func(t *tally) { t.sent-- }
+	}
+	r.each(count)
+	if c.traffic.aggregator.phase == sampling {
+		count(&c.sample.tally)
+	}
+	if c.unreported = true; err != nil || now >= c.quietUntil {
+		c.report()
+	}
+	c.close(r)
+	c.free = append(c.free, r)
 }

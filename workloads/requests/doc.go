@@ -1,12 +1,21 @@
-// Package requests sends requests to Services at a steady rate, from pods or from outside of the cluster, and counts what became of
-// them.
+// Package requests sends requests through a cluster, models the applications that answer them, and counts what became of them.
 //
-// Each request resolves the name, connects and waits for the answer, like a new curl: no connection is kept. The pieces are those of
-// the cluster: dns.ResolvConf resolves, podnetwork.Host connects, and the pod's container runtime answers.
+//	traffic.go      all clients and applications of a run
+//	client.go       the requests of one step: an open or a closed loop, from pods or from outside
+//	rate.go         how many requests arrive at a time; trace.go reads that from published traces
+//	call.go         a request to a URL, with its time-out and retries; resolve.go and outside.go find the address
+//	application.go  the description of an application
+//	server.go       an application in one container: its workers, its queue, and SIGTERM
+//	job.go          a request in a server: CPU time, waiting, files, calls, the answer
+//	stats.go        successes, losses by cause and moment; latency.go has the percentiles
+//	aggregate.go    estimates in place of requests while nothing changes
 //
-// The pods that send take turns. A request whose own pod ends before the answer arrives is not counted.
+// The other pieces are those of the cluster: dns.ResolvConf resolves, podnetwork.Host connects, and runtime.Server provides the
+// CPU time and memory of a container. A request is a state machine on callbacks, and allocates nothing if it succeeds on kept
+// connections.
 //
-// Clients outside of the cluster cannot resolve its names. Their URLs name a node, for a node port, or a Service of type
-// LoadBalancer as name.namespace, for which a DNS record is assumed. The load balancer leaves out nodes that are not ready or excluded by their label, and with
-// the traffic policy Local those without ready endpoints.
+// # Rejected alternatives
+//
+//   - Letting one request stand for many: queues behave differently if requests are fewer and larger.
+//   - Formulas for queues in place of requests: there are none for CPU quotas, kept connections and retries together.
 package requests

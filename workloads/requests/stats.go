@@ -6,14 +6,15 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/dns"
-	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -24,41 +25,86 @@ type Stats struct {
 	Failed    int64 `json:"failed"`
 	// SuccessRate is the part of all decided requests that succeeded; 0 without any.
 	SuccessRate float64 `json:"successRate"`
-	// Causes counts failures by cause.
-	Causes map[string]int64 `json:"causes"`
-	P50    metav1.Duration  `json:"p50"`
-	P99    metav1.Duration  `json:"p99"`
+	// Causes counts failures by what the client saw, and Moments by the runtime.Moment of the failure that led to it.
+	Causes  map[string]int64 `json:"causes"`
+	Moments map[string]int64 `json:"moments"`
+	// The latencies are those of successful requests, including their retries.
+	Mean metav1.Duration `json:"mean"`
+	P50  metav1.Duration `json:"p50"`
+	P90  metav1.Duration `json:"p90"`
+	P99  metav1.Duration `json:"p99"`
+	P999 metav1.Duration `json:"p999"`
+	// Retries are not part of Sent.
+	Retries int64 `json:"retries"`
+	// Aggregated is the part of Sent that was estimated from samples.
+	Aggregated int64 `json:"aggregated"`
 	// Unsent counts the times at which a request was due and no pod ran that could send it.
 	Unsent int64 `json:"unsent"`
 	// Example is the first failure in full.
 	Example string `json:"example"`
 }
 
-// tally counts the requests that began since a time.
-type tally struct {
-	since     sim.Time
-	stats     Stats
-	latencies *metrics.Histogram
+// Loss is the failed requests with the same cause and moment.
+type Loss struct {
+	Cause       string
+	Moment      runtime.Moment
+	Count       int64
+	First, Last sim.Time
+	Example     error
 }
 
-func newTally(since sim.Time) *tally {
-	return &tally{since: since, stats: Stats{Causes: map[string]int64{}}, latencies: metrics.NewRegistry().Histogram("requests")}
+// tally counts the requests that began since a step.
+type tally struct {
+	step                                                 string
+	since                                                sim.Time
+	sent, unsent, succeeded, failed, retries, aggregated int64
+	losses                                               []Loss // in the order of their first requests
+	latencies                                            latencies
+}
+
+// count counts a request that has ended.
+func (t *tally) count(r *request, now sim.Time, err error) {
+	t.retries += int64(r.call.retries)
+	if err != nil {
+		t.lose(Loss{causeOf(err), momentOf(err), 1, now, now, err})
+		return
+	}
+	t.succeeded++
+	t.latencies.observe(now.Sub(r.began))
+}
+
+func (t *tally) lose(l Loss) {
+	t.failed += l.Count
+	for i := range t.losses {
+		if old := &t.losses[i]; old.Cause == l.Cause && old.Moment == l.Moment {
+			old.Count, old.Last = old.Count+l.Count, l.Last
+			return
+		}
+	}
+	t.losses = append(t.losses, l)
 }
 
 func (t *tally) snapshot() *Stats {
-	s := t.stats
-	s.Causes = maps.Clone(s.Causes)
-	if decided := s.Succeeded + s.Failed; decided > 0 {
-		s.SuccessRate = float64(s.Succeeded) / float64(decided)
+	s := &Stats{
+		Sent: t.sent, Succeeded: t.succeeded, Failed: t.failed, Retries: t.retries, Aggregated: t.aggregated, Unsent: t.unsent,
+		Causes: map[string]int64{}, Moments: map[string]int64{},
 	}
-	switch {
-	case t.latencies.Count() == 0 && s.Failed > 0: // No bound holds if nobody got an answer.
-		s.P50.Duration, s.P99.Duration = math.MaxInt64, math.MaxInt64
-	case t.latencies.Count() > 0:
-		s.P50.Duration = time.Duration(t.latencies.Quantile(.5)).Round(time.Microsecond)
-		s.P99.Duration = time.Duration(t.latencies.Quantile(.99)).Round(time.Microsecond)
+	for _, l := range t.losses {
+		s.Causes[l.Cause] += l.Count
+		s.Moments[string(l.Moment)] += l.Count
 	}
-	return &s
+	if s.Failed > 0 {
+		never := metav1.Duration{Duration: math.MaxInt64} // No bound holds if nobody got an answer.
+		s.Mean, s.P50, s.P90, s.P99, s.P999, s.Example = never, never, never, never, never, t.losses[0].Example.Error()
+	}
+	if l := &t.latencies; s.Succeeded > 0 {
+		s.SuccessRate = float64(s.Succeeded) / float64(s.Succeeded+s.Failed)
+		at := func(q float64) metav1.Duration {
+			return metav1.Duration{Duration: l.quantile(q).Round(time.Microsecond)}
+		}
+		s.Mean.Duration, s.P50, s.P90, s.P99, s.P999 = time.Duration(l.sum/l.count).Round(time.Microsecond), at(.5), at(.9), at(.99), at(.999)
+	}
+	return s
 }
 
 // causes are the sorts of failures, the most specific first.
@@ -67,12 +113,25 @@ var causes = []error{
 }
 
 func causeOf(err error) string {
+	if status, ok := errors.AsType[*podnetwork.StatusError](err); ok {
+		return "HTTP " + strconv.Itoa(status.Code)
+	}
 	for _, cause := range causes {
 		if errors.Is(err, cause) {
 			return cause.Error()
 		}
 	}
 	return "other"
+}
+
+func momentOf(err error) runtime.Moment {
+	if f, ok := errors.AsType[*runtime.Failure](err); ok {
+		return f.Moment
+	}
+	if errors.Is(err, podnetwork.ErrNoEndpoints) {
+		return runtime.Unready
+	}
+	return runtime.Connecting
 }
 
 // String sums the requests up in a line.

@@ -1,0 +1,116 @@
+package podnetwork
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/network"
+)
+
+// connection is a TCP connection. Its route is decided once, as by conntrack: later changes of endpoints and policies don't affect it.
+type connection struct {
+	Route
+	from   *Host
+	client string
+	server *runtime.Server // nil until it has accepted
+	// boot is the incarnation of the server's machine when it accepted.
+	boot uint32
+	// wires are the paths between the machines, by direction. The second one is only set if a node forwards the connection.
+	wires        [2][2]*network.Wire
+	opened, used sim.Monotonic
+}
+
+// Directions of a connection.
+const (
+	forth = iota
+	back
+)
+
+func (h *Host) open(client string, r Route) *connection {
+	c := &connection{Route: r, from: h, client: client, opened: h.process.Monotonic()}
+	r.To.stack()
+	connect := func(leg int, a, b *Host) {
+		w := h.network.network.Wire(a.Machine, b.Machine)
+		c.wires[forth][leg], c.wires[back][leg] = w, w.Reverse()
+	}
+	if r.Via == nil {
+		connect(0, h, r.To)
+		return c
+	}
+	connect(0, h, r.Via)
+	connect(1, r.Via, r.To)
+	return c
+}
+
+// responds reports whether the host's kernel handles packets.
+func (h *Host) responds() bool { return h.Machine.Up() && !h.Machine.Paused() }
+
+// carry decides what becomes of a packet.
+func (c *connection) carry(direction, bytes int) network.Fate {
+	all := c.wires[direction][0].Send(int64(bytes))
+	add := func(f network.Fate) { all.Delay, all.Lost = all.Delay+f.Delay, all.Lost || f.Lost }
+	if c.Via != nil {
+		add(c.wires[direction][1].Send(int64(bytes)))
+		all.Lost = all.Lost || !c.Via.responds()
+	}
+	if n := c.from.network; len(n.impairments) > 0 {
+		legs := [][2]string{{c.Source, c.Address}}
+		if c.Source != c.client {
+			legs = append(legs, [2]string{c.client, c.Source})
+		}
+		for _, ends := range legs {
+			add(n.pass(ends[direction], ends[1-direction], bytes))
+		}
+	}
+	return all
+}
+
+// seenClosed reports whether the client knows that the server has closed the connection. A machine that has lost power or is cut off
+// cannot tell it.
+func (c *connection) seenClosed() bool {
+	return c.server.Closed() && c.To.responds() && c.To.process.Incarnation() == c.boot && !c.carry(back, synBytes).Lost
+}
+
+// idleTimeout is how long unused connections are kept (IdleConnTimeout of Go's http.DefaultTransport).
+const idleTimeout = 90 * time.Second
+
+// Pool keeps the idle connections of one client to one destination. As in HTTP/1.1, a connection carries one request at a time. As in
+// Go's client, the one that was used last is used first.
+type Pool struct {
+	// Lifetime is the age after which a connection gets no more requests.
+	Lifetime time.Duration
+	idle     []*connection
+}
+
+// take returns an idle connection, or nil.
+func (p *Pool) take(now sim.Monotonic) *connection {
+	for last := len(p.idle) - 1; last >= 0; last-- {
+		c := p.idle[last]
+		p.idle = slices.Delete(p.idle, last, last+1)
+		if now.Sub(c.opened) < p.Lifetime && now.Sub(c.used) < idleTimeout && !c.seenClosed() {
+			return c
+		}
+	}
+	return nil
+}
+
+func (p *Pool) put(c *connection, now sim.Monotonic) {
+	c.used = now
+	p.idle = append(p.idle, c)
+}
+
+// poolKey identifies the pool of requests with KeepAlive.
+type poolKey struct {
+	client, address string
+	port            int32
+}
+
+func (h *Host) pool(r *Request) *Pool {
+	key := poolKey{r.Client, r.Address, r.Port}
+	if h.pools[key] == nil {
+		h.pools[key] = &Pool{Lifetime: sim.Forever}
+	}
+	return h.pools[key]
+}

@@ -1,0 +1,190 @@
+package runtime
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// Exchange is a request that has reached a container.
+type Exchange interface {
+	// Content returns what the client has sent.
+	Content() any
+	// Reply sends the answer or an error. It is called at most once.
+	Reply(answer any, sizeBytes int, err error)
+	// Abandoned reports whether the client has stopped waiting.
+	Abandoned() bool
+}
+
+// Application is a model of the program in a container. Unlike a Program, it has no process of its own, and uses the CPU time and
+// memory of its container.
+type Application interface {
+	Serve(e Exchange)
+	// Busy reports whether a request would have to wait for a worker.
+	Busy() bool
+	// Probe queues a probe at a busy application. done is called when a worker takes it, or at once if the queue is full.
+	Probe(done func(ok bool))
+	// Terminate handles SIGTERM.
+	Terminate()
+	// Exited is called when the container has ended.
+	Exited()
+}
+
+// Applications provides the applications of all nodes.
+type Applications interface {
+	// Start returns the application of a container that has started, and the time until it listens. It returns nil if there is none.
+	Start(s *Server) (a Application, readyIn time.Duration)
+	// Disturb is called when a container or a machine stops.
+	Disturb()
+}
+
+// SetApplications sets the provider of applications for containers that start from now on.
+func (c *Catalogue) SetApplications(a Applications) { c.applications = a }
+
+func (c *Catalogue) disturb() {
+	if c.applications != nil {
+		c.applications.Disturb()
+	}
+}
+
+// Server is a container as its clients and its application see it.
+type Server struct {
+	application Application // nil without one
+	closed      bool        // whether the container has stopped listening
+	runtime     *Runtime
+	container   *container
+	pod         *pod
+	cgroup
+	ioFaults []*IOFault
+}
+
+// serving returns the container's Server. Containers that get no requests need none.
+func (n *container) serving() *Server {
+	if n.server == nil {
+		n.server = &Server{runtime: n.runtime, container: n, pod: n.runtime.pods[n.uid]}
+	}
+	return n.server
+}
+
+func (n *container) application() Application {
+	if n.server == nil {
+		return nil
+	}
+	return n.server.application
+}
+
+// startApplication starts the application that the scenario describes for the container, if any.
+func (n *container) startApplication() {
+	r := n.runtime
+	all := r.config.Catalogue.applications
+	if all == nil || n.image.Idle || n.image.Program != nil {
+		return
+	}
+	a, readyIn := all.Start(n.serving())
+	if a == nil {
+		return
+	}
+	image := *n.image
+	image.ReadyIn, image.CPU, image.Memory = max(image.ReadyIn, readyIn), orCourse(image.CPU, defaultCPU), orCourse(image.Memory, defaultMemory)
+	n.image, n.server.application = &image, a
+	r.cores.kind, r.cores.validUntil = r.shims.Kind("runtime.computed", computed), 0
+	r.config.Catalogue.use(n.Image).Application = true
+}
+
+// Application returns the application in a container that listens, or nil.
+func (r *Runtime) Application(uid types.UID, id string) Application {
+	if r.config.Catalogue.applications == nil {
+		return nil
+	}
+	if n := r.find(uid, id); n != nil && n.listens() {
+		return n.application()
+	}
+	return nil
+}
+
+// Pod returns the pod's namespace/name.
+func (s *Server) Pod() string { return s.pod.key }
+
+// Container returns the container's name and image.
+func (s *Server) Container() (name, image string) { return s.container.Name, s.container.Image }
+
+// IP returns the pod's address; empty in the host's network.
+func (s *Server) IP() string { return s.pod.sandbox(s.container.Sandbox).IP }
+
+// Process returns the process that runs the application's events. It outlives the container.
+func (s *Server) Process() *host.Process { return s.runtime.shims }
+
+// Close stops listening and closes idle connections.
+func (s *Server) Close() { s.closed = true }
+
+// Closed reports whether the container has stopped listening.
+func (s *Server) Closed() bool { return s.closed }
+
+// Exit ends the container after it has handled SIGTERM, and after the StopAfter of its image if there is one.
+func (s *Server) Exit() {
+	r := s.runtime
+	r.shims.Cancel(s.container.timer)
+	s.container.timer = r.shims.At(s.container.image.StopAfter, 0, r.kinds.killed, 1, s.container)
+}
+
+// Serve handles a request on an established connection. A container without an application or a program answers every request,
+// after the CPU time of runtime.serve.
+func (s *Server) Serve(e Exchange) {
+	switch n := s.container; {
+	case s.closed:
+		e.Reply(nil, 0, &Failure{ErrReset, n.ending(Terminating), s.pod.key, "has closed the connection"})
+	case s.application != nil:
+		s.application.Serve(e)
+	case n.program != nil:
+		n.program.Serve(e.Content(), func(answer any, sizeBytes int) {
+			err, _ := answer.(error)
+			e.Reply(answer, sizeBytes, err)
+		})
+	default:
+		s.runtime.shims.ChargeFunc(s.runtime.ops.serve, 1, func() {
+			if n.State != Running {
+				e.Reply(nil, 0, s.Reset())
+				return
+			}
+			e.Reply(nil, AnswerBytes, nil)
+		})
+	}
+}
+
+// Reset returns the error of requests that were in progress when the container ended.
+func (s *Server) Reset() error {
+	return &Failure{ErrReset, s.container.ending(Interrupted), s.pod.key, "ended before it had answered (" + s.container.Reason + ")"}
+}
+
+// Unanswered explains the time-out of a request that has reached the container.
+func (s *Server) Unanswered(timeout error) error {
+	switch {
+	case s.container.State != Running:
+		return &Failure{timeout, s.container.ending(Interrupted), s.pod.key, "ended before it had answered"}
+	case s.application != nil && s.application.Busy():
+		return &Failure{timeout, Overloaded, s.pod.key, "has no free worker"}
+	case len(s.threads) > 0 && (s.speed < core || s.shortUntil > s.runtime.shims.Monotonic()):
+		return &Failure{timeout, Overloaded, s.pod.key, "is short of CPU time"}
+	}
+	return &Failure{timeout, Serving, s.pod.key, "has not answered yet"}
+}
+
+// ending returns m if the container was told to stop, and otherwise Crashed.
+func (n *container) ending(m Moment) Moment {
+	if n.killAt != 0 {
+		return m
+	}
+	return Crashed
+}
+
+// exited ends the container's connections and its work.
+func (s *Server) exited() {
+	s.closed = true
+	if s.application != nil {
+		s.threads, s.background = nil, 0
+		s.schedule()
+		s.application.Exited()
+	}
+}

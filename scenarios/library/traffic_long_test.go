@@ -1,0 +1,36 @@
+//go:build long
+
+package library_test
+
+import (
+	"math"
+	"testing"
+)
+
+func TestAggregationAgrees(t *testing.T) {
+	exact, estimated := shop{Nodes: 20, Requests: "rate: 5000, for: 15m, exact: true"}.run(t), shop{Nodes: 20, Requests: "rate: 5000, for: 15m"}.run(t)
+	a, b := exact.Traffic[0], estimated.Traffic[0]
+	if a.Aggregated != 0 || b.Aggregated < b.Sent*9/10 {
+		t.Errorf("%d and %d of %d requests were aggregated, want none and most", a.Aggregated, b.Aggregated, b.Sent)
+	}
+	agree := func(what string, x, y float64) {
+		t.Logf("%s: %.6g exact, %.6g aggregated (%+.2f %%)", what, x, y, 100*(y/x-1))
+		if math.Abs(y/x-1) > .02 {
+			t.Errorf("%s differs by more than 2 %%", what)
+		}
+	}
+	agree("sent", float64(a.Sent), float64(b.Sent))
+	agree("succeeded", float64(a.Succeeded), float64(b.Succeeded))
+	agree("mean", a.Mean, b.Mean)
+	agree("p50", a.P50, b.P50)
+	agree("p90", a.P90, b.P90)
+	agree("p99", a.P99, b.P99)
+	for i, x := range exact.Applications {
+		agree("CPU time of "+x.Name, x.CPU, estimated.Applications[i].CPU)
+	}
+	// Rare errors are as uncertain as their number in the samples: allow three standard deviations.
+	sampled := float64(a.Failed) * float64(b.Sent-b.Aggregated) / float64(b.Sent) / 2
+	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > 3/math.Sqrt(sampled) {
+		t.Errorf("%d failed, but %d with aggregation", a.Failed, b.Failed)
+	}
+}

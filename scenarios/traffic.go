@@ -1,0 +1,68 @@
+package scenarios
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/workloads/requests"
+)
+
+// startTraffic prepares for requests and applications, if the scenario has any.
+func (r *run) startTraffic() {
+	if len(r.plan.applications) == 0 && !sendsRequests(r.plan.scenario.Spec.Steps) {
+		return
+	}
+	r.traffic = requests.New(r.cluster, r.plan.applications, func() bool {
+		return r.lifts > 0 || slices.ContainsFunc(r.steps, func(s *step) bool { return slices.ContainsFunc(s.injected, (*fault.Injected).Lasts) })
+	})
+}
+
+// announceStep ends aggregation shortly before a step begins, so that it meets requests in progress.
+func (r *run) announceStep(in time.Duration) {
+	if r.traffic != nil {
+		r.simulation.World().After(in-requests.SettleTime, r.traffic.Disturb)
+	}
+}
+
+// reportTraffic adds what became of the requests of each step, and what each application did.
+func (r *run) reportTraffic(report *reports.Report) {
+	if r.traffic == nil {
+		return
+	}
+	for _, c := range r.clients {
+		s := c.Stats()
+		t := reports.Traffic{Step: c.step, Sent: s.Sent, Succeeded: s.Succeeded, Failed: s.Failed, Unsent: s.Unsent, Retries: s.Retries, Aggregated: s.Aggregated}
+		if s.Succeeded > 0 {
+			t.Mean, t.P50, t.P90, t.P99, t.P999 = s.Mean.Seconds(), s.P50.Seconds(), s.P90.Seconds(), s.P99.Seconds(), s.P999.Seconds()
+		}
+		for _, l := range c.Losses() {
+			t.Losses = append(t.Losses, reports.Loss{
+				Cause: l.Cause, Moment: string(l.Moment), When: l.Moment.Phrase(), Count: l.Count,
+				First: *r.seconds(l.First), Last: *r.seconds(l.Last), Example: l.Example.Error(),
+			})
+		}
+		report.Traffic = append(report.Traffic, t)
+	}
+	for _, a := range r.traffic.Summaries() {
+		report.Applications = append(report.Applications, reports.Application{
+			Name: a.Name, Containers: a.Containers, Received: int64(a.Received), Rejected: int64(a.Rejected), Failed: int64(a.Failed),
+			Abandoned: int64(a.Abandoned), Retries: int64(a.Retries), CPU: a.CPUNanos / 1e9, Throttled: a.ThrottledNanos / 1e9,
+		})
+	}
+}
+
+// findUnusedApplications finds descriptions that applied to no container. After a typing error, the pods would answer any load at once.
+func (r *run) findUnusedApplications(report *reports.Report) {
+	if _, failed := r.judge.FirstFailure(); failed || r.options.Duration > 0 || !r.stepsDone() {
+		return
+	}
+	for _, a := range report.Applications {
+		if a.Containers == 0 {
+			report.Add(reports.Finding{
+				Object: "application " + a.Name, Message: "no container has run it: it selects none, or an earlier entry of spec.cluster.applications selects the same",
+			})
+		}
+	}
+}

@@ -1,0 +1,263 @@
+package requests
+
+import (
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// aggregator saves simulating requests while nothing changes. It lets the queues fill, takes a sample in which every request is
+// simulated, and then skips most requests for a while. It counts these as if they had gone like those of the sample, including the
+// CPU time that they use and the memory that they leak. Whatever could make them go differently ends the skipping at once.
+type aggregator struct {
+	traffic *Traffic
+	faulty  func() bool
+	phase   phase
+	// since is when the sample began, or up to when skipped requests are counted. until is the end of settling or skipping.
+	since, until sim.Time
+	// terminating counts the pods that are being deleted.
+	terminating int
+	// stretch is how many times as long as its sample the last skipping could last.
+	stretch int
+	// simulated counts all attempts. attempts, lookups and slowest are those since the sample began.
+	simulated, attempts, lookups int64
+	slowest                      time.Duration
+}
+
+type phase uint8
+
+const (
+	settling phase = iota
+	sampling
+	skipping
+)
+
+// The rules of aggregation. TestAggregationAgrees in scenarios/library checks what they achieve.
+const (
+	// SettleTime is how long every request is simulated after a change. kube-proxy needs about a second to follow one.
+	SettleTime = 2 * time.Second
+	// affordable is the number of attempts up to which nothing is aggregated.
+	affordable = 100_000
+	// A sample has sampleSize requests, and leastSample of each client.
+	sampleSize, leastSample = 4000, 200
+	// The time of skipping doubles with each steady sample, from leastStretch times the time of the sample.
+	leastStretch, mostStretch, longestSkip = 8, 48, 5 * time.Minute
+	// scouts is the part of requests that is simulated while skipping, to find trouble that nothing announces.
+	scouts = .005
+	// mostDrift is by how much a rate may differ from that of the sample.
+	mostDrift = .05
+	// mostUtilization limits the use of an application's workers and CPU. Beyond it, queues take longer to fill than a sample.
+	mostUtilization = .75
+	// mostLookups limits the part of attempts that ask DNS, whose load is not estimated.
+	mostLookups = .25
+	// probeTimeout is the least time-out of probes. If requests take as long, probes might fail.
+	probeTimeout = time.Second
+)
+
+// sample is the requests of a client that ended during the aggregator's sample.
+type sample struct {
+	tally
+	rate float64 // when it began
+	// skipped is the number of requests that were estimated from it.
+	skipped float64
+}
+
+// Disturb has every request simulated from now on, for SettleTime at least. It implements runtime.Applications.
+func (t *Traffic) Disturb() { t.aggregator.settle(SettleTime) }
+
+func (a *aggregator) settle(d time.Duration) {
+	a.estimate()
+	was := a.phase
+	a.phase, a.until = settling, a.traffic.simulation.Now().Add(d)
+	if was == skipping {
+		a.redraw()
+	}
+}
+
+func (a *aggregator) redraw() {
+	for _, c := range a.traffic.clients {
+		c.draw()
+	}
+}
+
+func (a *aggregator) simulatedPart() float64 {
+	if a.phase == skipping {
+		return scouts
+	}
+	return 1
+}
+
+// observe treats every change in the API as a disturbance, except for those that happen all the time and cannot affect requests.
+func (a *aggregator) observe(c *cluster.Change) {
+	switch c.Resource {
+	case api.Leases, api.Events, api.HorizontalPodAutoscalers:
+		return
+	case api.Nodes:
+		was, _ := c.Old.(*corev1.Node)
+		is, _ := c.New.(*corev1.Node)
+		if was != nil && is != nil && api.IsNodeReady(was) == api.IsNodeReady(is) && len(was.Spec.Taints) == len(is.Spec.Taints) && maps.Equal(was.Labels, is.Labels) {
+			return
+		}
+	case api.Pods:
+		if c.Old != nil && c.Old.GetDeletionTimestamp() != nil {
+			a.terminating--
+		}
+		if c.New != nil && c.New.GetDeletionTimestamp() != nil {
+			a.terminating++
+		}
+	}
+	a.settle(SettleTime)
+}
+
+// attempted is called for each attempt of a client or an application. Only failures that are described as random are ever estimated.
+func (a *aggregator) attempted(took, timeout time.Duration, err error) {
+	a.simulated, a.attempts, a.slowest = a.simulated+1, a.attempts+1, max(a.slowest, took)
+	if took > min(timeout/2, probeTimeout) || err != nil && !errors.Is(err, errDescribed) {
+		a.stretch = 0
+		a.settle(max(SettleTime, took))
+	}
+}
+
+// decide moves on to the next phase if it is due.
+func (a *aggregator) decide() {
+	now, clients := a.traffic.simulation.Now(), a.traffic.clients
+	switch {
+	case a.simulated < affordable:
+	case a.terminating > 0 || a.faulty() || slices.ContainsFunc(clients, (*Client).needsEveryRequest):
+		a.settle(SettleTime)
+	case a.phase == settling:
+		if now >= a.until {
+			a.beginSample()
+		}
+	case slices.ContainsFunc(clients, (*Client).hasDrifted), a.phase == skipping && now >= a.until:
+		a.settle(2 * a.slowest) // The queues have to fill again.
+	case a.phase == sampling && a.sampled() >= sampleSize && now.Sub(a.since) >= 4*a.slowest && !slices.ContainsFunc(clients, (*Client).lacksSample):
+		a.endSample()
+	}
+}
+
+func (c *Client) needsEveryRequest() bool {
+	return c.config.Exact || c.config.Rate == nil || c.config.Count > 0 || c.ended
+}
+
+func (c *Client) hasDrifted() bool { return math.Abs(c.rate-c.sample.rate) > mostDrift*c.sample.rate }
+
+func (c *Client) lacksSample() bool { return c.rate > 0 && c.sample.size() < leastSample }
+
+func (s *sample) size() int64 { return s.succeeded + s.failed }
+
+func (a *aggregator) sampled() (requests int64) {
+	for _, c := range a.traffic.clients {
+		requests += c.sample.size()
+	}
+	return requests
+}
+
+func (a *aggregator) beginSample() {
+	a.phase, a.since, a.attempts, a.lookups, a.slowest = sampling, a.traffic.simulation.Now(), 0, 0, 0
+	for _, c := range a.traffic.clients {
+		c.sample = sample{rate: c.rate}
+	}
+	for _, s := range a.traffic.servers {
+		s.sample = s.total()
+	}
+}
+
+func (a *aggregator) endSample() {
+	now := a.traffic.simulation.Now()
+	took := now.Sub(a.since)
+	for _, s := range a.traffic.servers {
+		before := s.sample
+		s.sample = s.total()
+		s.sample.add(before, -1)
+	}
+	if float64(a.lookups) > mostLookups*float64(a.attempts) || a.nearCapacity(took) || slices.ContainsFunc(a.traffic.clients, func(c *Client) bool { return c.waitsSince(a.since) }) {
+		a.stretch = 0
+		a.settle(SettleTime)
+		return
+	}
+	a.stretch = min(max(2*a.stretch, leastStretch), mostStretch)
+	a.phase, a.since, a.until = skipping, now, now.Add(min(took*time.Duration(a.stretch), longestSkip))
+	a.redraw()
+}
+
+// waitsSince reports whether a request that began before a time is still open. The sample knows nothing of such requests.
+func (c *Client) waitsSince(t sim.Time) bool {
+	return slices.ContainsFunc(c.open, func(r *request) bool { return r.began < t })
+}
+
+// nearCapacity reports whether the containers of an application, or the cores of a node, were too busy during the sample.
+func (a *aggregator) nearCapacity(took time.Duration) bool {
+	all := make([]struct{ utilization, requests float64 }, len(a.traffic.applications))
+	nodes := map[string]float64{}
+	for _, s := range a.traffic.servers {
+		cores, workers := s.sample.CPUNanos/float64(took), s.sample.BusyNanos/float64(took)
+		if nodes[s.host.IP] += cores; nodes[s.host.IP] > mostUtilization*float64(s.host.Machine.Cores()) {
+			return true
+		}
+		utilization := max(cores*1000/float64(s.container.CPUCapacity()+1), workers/float64(s.Concurrency))
+		all[s.index].utilization += float64(utilization * s.sample.Received)
+		all[s.index].requests += s.sample.Received
+	}
+	for _, x := range all {
+		if x.utilization > mostUtilization*x.requests {
+			return true
+		}
+	}
+	return false
+}
+
+// estimate counts the requests that were skipped since its last call.
+func (a *aggregator) estimate() {
+	now := a.traffic.simulation.Now()
+	if a.phase != skipping || now == a.since {
+		return
+	}
+	seconds, skipped := now.Sub(a.since).Seconds(), 0.0
+	a.since = now
+	for _, c := range a.traffic.clients {
+		if n := float64(c.rate * (1 - scouts) * seconds); n > 0 {
+			skipped += n
+			c.estimate(n)
+		}
+	}
+	times := skipped / float64(a.sampled())
+	for _, s := range a.traffic.servers {
+		if s.sample.Received > 0 && s.host.Machine.Up() {
+			before := int64(s.work.Received)
+			s.work.add(s.sample, times)
+			s.container.UseCPU(time.Duration(s.sample.CPUNanos * times))
+			s.allocate((int64(s.work.Received) - before) * s.LeakBytes)
+		}
+	}
+}
+
+// estimate counts n requests that go like those of the sample.
+func (c *Client) estimate(n float64) {
+	s, now := &c.sample, c.traffic.simulation.Now()
+	from, to := s.skipped/float64(s.size()), (s.skipped+n)/float64(s.size())
+	s.skipped += n
+	// Rounding the sums, not the increments, keeps rare outcomes from vanishing.
+	more := func(count int64) int64 { return int64(math.Round(float64(count)*to) - math.Round(float64(count)*from)) }
+	for _, t := range c.tallies {
+		sent := more(s.succeeded)
+		t.succeeded, t.retries = t.succeeded+sent, t.retries+more(s.retries)
+		t.latencies.add(&s.latencies, float64(sent))
+		for _, l := range s.losses {
+			if l.Count, l.First, l.Last = more(l.Count), now, now; l.Count > 0 {
+				sent += l.Count
+				t.lose(l)
+			}
+		}
+		t.sent, t.aggregated = t.sent+sent, t.aggregated+sent
+	}
+	c.unreported = true
+}

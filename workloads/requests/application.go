@@ -1,0 +1,106 @@
+package requests
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/workloads/generators"
+)
+
+// Application describes how the program in some containers handles requests.
+type Application struct {
+	Name string
+	// Image, Pods, Namespace and Container select the containers; those that are set must all match. Without Image and Container,
+	// it is a pod's first container.
+	Image                string
+	Pods                 labels.Selector
+	Namespace, Container string
+
+	// CPU is the CPU time of a request, and ServiceTime how long it waits in addition, in nanoseconds. Both may be nil.
+	CPU, ServiceTime generators.Distribution
+	// Concurrency is the number of workers, and Queue the number of requests that can wait for one.
+	Concurrency, Queue int
+	// MemoryBytes is what a request needs until it is answered, and LeakBytes what it leaves behind.
+	MemoryBytes, LeakBytes int64
+	// ErrorPPM is the probability of status 500, in millionths.
+	ErrorPPM uint32
+	Files    []File
+	Calls    []Call
+
+	// ReadyAfter is the time from the container's start until the application listens.
+	ReadyAfter time.Duration
+	// OnSIGTERM is what the application does when ShutdownDelay has passed since the signal.
+	OnSIGTERM     Shutdown
+	ShutdownDelay time.Duration
+}
+
+// Shutdown is a reaction to SIGTERM.
+type Shutdown string
+
+// Values of Shutdown.
+const (
+	Drain  Shutdown = "drain"  // stop listening, finish the accepted requests, exit
+	Exit   Shutdown = "exit"   // exit at once
+	Ignore Shutdown = "ignore" // serve until SIGKILL
+)
+
+// File is a file on which each request performs some operations, such as read and fsync.
+type File struct {
+	Path    string
+	Methods []string
+}
+
+// Call is a request that an application sends while it handles one. The worker waits for it.
+type Call struct {
+	Target
+	// PPM is the probability that a request makes the call, in millionths.
+	PPM uint32
+	// Optional means that the request succeeds even if the call fails.
+	Optional bool
+}
+
+func (a *Application) selects(pod *corev1.Pod, container, image string) bool {
+	image = runtime.Plain(image)
+	switch {
+	case a.Namespace != "" && a.Namespace != pod.Namespace,
+		a.Pods != nil && !a.Pods.Matches(labels.Set(pod.Labels)),
+		a.Image != "" && a.Image != image && a.Image != runtime.Repository(image):
+		return false
+	case a.Container != "":
+		return a.Container == container
+	}
+	return a.Image != "" || pod.Spec.Containers[0].Name == container
+}
+
+// Work is what the containers of an application have done. Aggregation adds fractions.
+type Work struct {
+	Received float64
+	// Rejected requests found the queue full. Abandoned ones were finished after their clients had given up.
+	Rejected, Failed, Abandoned float64
+	// Retries are those of the application's own calls.
+	Retries float64
+	// CPUNanos is the CPU time of requests, ThrottledNanos how long CPU limits stopped them, and BusyNanos the time of workers.
+	CPUNanos, ThrottledNanos, BusyNanos float64
+}
+
+// add adds a multiple of other work.
+func (w *Work) add(o Work, times float64) {
+	w.Received += float64(o.Received * times)
+	w.Rejected += float64(o.Rejected * times)
+	w.Failed += float64(o.Failed * times)
+	w.Abandoned += float64(o.Abandoned * times)
+	w.Retries += float64(o.Retries * times)
+	w.CPUNanos += float64(o.CPUNanos * times)
+	w.ThrottledNanos += float64(o.ThrottledNanos * times)
+	w.BusyNanos += float64(o.BusyNanos * times)
+}
+
+// Summary is the work of all containers that have run an application.
+type Summary struct {
+	Name       string
+	Containers int
+	Work
+}

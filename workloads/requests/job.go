@@ -1,0 +1,136 @@
+package requests
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// job is a request that has a worker. It computes, waits, makes its calls in order, and answers.
+type job struct {
+	server   *server
+	exchange runtime.Exchange
+	began    sim.Time
+	index    int // in server.working
+	next     int // call
+	err      error
+	call     call
+}
+
+// errDescribed is the cause of failures that follow from Application.ErrorPPM.
+var errDescribed = errors.New("application error")
+
+const million = 1_000_000
+
+func (s *server) begin(e runtime.Exchange) {
+	j := s.traffic.jobs.take()
+	j.server, j.exchange, j.began, j.index, j.next, j.err = s, e, s.traffic.simulation.Now(), len(s.working), 0, nil
+	s.working = append(s.working, j)
+	if s.CPU == nil {
+		j.Computed()
+		return
+	}
+	const longest = int64(time.Hour) // It keeps the cgroup's arithmetic within 64 bits.
+	s.container.Compute(time.Duration(min(s.CPU.Sample(s.draws.Uint64(purposeCPU)), longest)), j)
+}
+
+// Computed implements runtime.Thread.
+func (j *job) Computed() {
+	s, wait := j.server, j.useFiles()
+	if s.ServiceTime != nil {
+		wait += time.Duration(s.ServiceTime.Sample(s.draws.Uint64(purposeService)))
+	}
+	if wait == 0 {
+		j.proceed()
+		return
+	}
+	s.container.Process().At(wait, 0, s.traffic.kinds.waited, 0, j)
+}
+
+// useFiles returns how long faults delay the request's file operations. It stops at the first that fails.
+func (j *job) useFiles() (wait time.Duration) {
+	s := j.server
+	for _, f := range s.Files {
+		for _, method := range f.Methods {
+			delay, err := s.container.IO(method, f.Path)
+			if wait += delay; err != nil {
+				j.err = s.status(http.StatusInternalServerError, fmt.Errorf("%s %s: %w", method, f.Path, err), runtime.Serving)
+				return wait
+			}
+		}
+	}
+	return wait
+}
+
+func waited(_ uint64, ref any) { ref.(*job).proceed() }
+
+// proceed makes the next call, or answers.
+func (j *job) proceed() {
+	s := j.server
+	if s.exited {
+		return
+	}
+	for j.err == nil && j.next < len(s.Calls) {
+		j.next++
+		if ppm := s.Calls[j.next-1].PPM; ppm == million || s.draws.Chance(purposeCall, ppm) {
+			j.call.start(&s.links[j.next-1], j)
+			return
+		}
+	}
+	if j.err == nil && s.ErrorPPM > 0 && s.draws.Chance(purposeError, s.ErrorPPM) {
+		j.err = s.status(http.StatusInternalServerError, errDescribed, runtime.Serving)
+	}
+	j.finish()
+}
+
+func (j *job) retrying() bool {
+	j.server.work.Retries++
+	return !j.server.exited
+}
+
+func (j *job) called(err error) {
+	switch {
+	case err == nil || j.server.Calls[j.next-1].Optional:
+	case errors.Is(err, podnetwork.ErrTimeout):
+		j.err = &podnetwork.StatusError{Code: http.StatusGatewayTimeout, Cause: err}
+	default:
+		j.err = &podnetwork.StatusError{Code: http.StatusBadGateway, Cause: err}
+	}
+	j.proceed()
+}
+
+func (j *job) finish() {
+	s := j.server
+	last := s.working[len(s.working)-1]
+	s.working[j.index], last.index = last, j.index
+	s.working = s.working[:len(s.working)-1]
+	s.work.BusyNanos += float64(s.traffic.simulation.Now().Sub(j.began))
+	if j.err != nil {
+		s.work.Failed++
+	}
+	if j.exchange.Abandoned() {
+		s.work.Abandoned++
+	}
+	j.exchange.Reply(nil, runtime.AnswerBytes, j.err)
+	s.allocate(-s.MemoryBytes)
+	s.traffic.jobs = append(s.traffic.jobs, j)
+	s.dispatch()
+}
+
+// freeList holds values that can be used again.
+type freeList[T any] []*T
+
+func (l *freeList[T]) take() *T {
+	last := len(*l) - 1
+	if last < 0 {
+		return new(T)
+	}
+	v := (*l)[last]
+	*l = (*l)[:last]
+	return v
+}

@@ -1,0 +1,66 @@
+package requests
+
+import (
+	"math/bits"
+	"time"
+)
+
+// latencies is a histogram whose buckets are at most 0.8 % wide. Unlike metrics.Histogram, it can add a fraction of another one,
+// which aggregation needs.
+type latencies struct {
+	buckets    []float64
+	count, sum float64
+	longest    time.Duration
+}
+
+// precision is the number of leading bits of a number of microseconds that select its bucket.
+const precision = 8
+
+func bucketOf(d time.Duration) int {
+	micros := uint64(d / time.Microsecond)
+	shift := max(bits.Len64(micros)-precision, 0)
+	return shift<<(precision-1) + int(micros>>shift)
+}
+
+// lowerBound returns the shortest time in a bucket.
+func lowerBound(bucket int) time.Duration {
+	shift := max(bucket>>(precision-1)-1, 0)
+	return time.Duration(bucket-shift<<(precision-1)) << shift * time.Microsecond
+}
+
+func (l *latencies) grow(buckets int) {
+	if more := buckets - len(l.buckets); more > 0 {
+		l.buckets = append(l.buckets, make([]float64, more)...)
+	}
+}
+
+func (l *latencies) observe(d time.Duration) {
+	i := bucketOf(d)
+	l.grow(i + 1)
+	l.buckets[i]++
+	l.count, l.sum, l.longest = l.count+1, l.sum+float64(d), max(l.longest, d)
+}
+
+// add adds n values that are distributed like those of o.
+func (l *latencies) add(o *latencies, n float64) {
+	if o.count == 0 {
+		return
+	}
+	times := n / o.count
+	l.grow(len(o.buckets))
+	for i, weight := range o.buckets {
+		l.buckets[i] += float64(weight * times)
+	}
+	l.count, l.sum, l.longest = l.count+n, l.sum+float64(o.sum*times), max(l.longest, o.longest)
+}
+
+// quantile returns the middle of the bucket with the quantile q.
+func (l *latencies) quantile(q float64) time.Duration {
+	rank, seen := float64(q*l.count), 0.0
+	for i, weight := range l.buckets {
+		if seen += weight; seen >= rank {
+			return min((lowerBound(i)+lowerBound(i+1))/2, l.longest)
+		}
+	}
+	return l.longest
+}

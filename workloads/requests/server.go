@@ -1,0 +1,140 @@
+package requests
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+)
+
+// server is an application in one container. It implements runtime.Application.
+type server struct {
+	sender
+	*Application
+	container *runtime.Server
+	index     int    // of the application
+	links     []link // by call
+	working   []*job
+	queue     []waiter
+	exited    bool
+	// dispatching is set while requests are taken from the queue, some of which may end at once.
+	dispatching bool
+	work        Work
+	// sample is the work when the aggregator's sample began, and afterwards the work during the sample.
+	sample Work
+	// received is work.Received at the last two scrapes, and rate the requests a second up to the last one.
+	received [2]float64
+	rate     float64
+}
+
+// waiter is a request or a probe in the queue.
+type waiter struct {
+	exchange runtime.Exchange
+	probe    func(ok bool)
+}
+
+var errQueueFull = errors.New("queue is full")
+
+// Busy implements runtime.Application.
+func (s *server) Busy() bool { return len(s.working) >= s.Concurrency }
+
+// Serve implements runtime.Application.
+func (s *server) Serve(e runtime.Exchange) {
+	s.work.Received++
+	if s.Busy() && len(s.queue) >= s.Queue {
+		s.work.Rejected++
+		e.Reply(nil, requestBytes, s.status(http.StatusServiceUnavailable, errQueueFull, runtime.Overloaded))
+		return
+	}
+	s.allocate(s.MemoryBytes + s.LeakBytes)
+	if 4*(len(s.working)+len(s.queue)+1) > 3*(s.Concurrency+s.Queue) {
+		s.traffic.Disturb()
+	}
+	if s.Busy() {
+		s.queue = append(s.queue, waiter{exchange: e})
+		return
+	}
+	s.begin(e)
+}
+
+// Probe implements runtime.Application.
+func (s *server) Probe(done func(ok bool)) {
+	if len(s.queue) >= s.Queue {
+		done(false)
+		return
+	}
+	s.queue = append(s.queue, waiter{probe: done})
+}
+
+func (s *server) status(code int, cause error, m runtime.Moment) error {
+	return &podnetwork.StatusError{Code: code, Cause: &runtime.Failure{Err: cause, Moment: m, Pod: s.container.Pod(), What: "responded"}}
+}
+
+func (s *server) allocate(bytes int64) {
+	if bytes == 0 {
+		return
+	}
+	if s.container.Allocate(bytes); s.container.NearMemoryLimit() {
+		s.traffic.Disturb()
+	}
+}
+
+// dispatch gives waiting requests to free workers, including those whose clients have given up: few servers check that.
+func (s *server) dispatch() {
+	if s.dispatching {
+		return
+	}
+	s.dispatching = true
+	for len(s.queue) > 0 && !s.Busy() {
+		w := s.queue[0]
+		s.queue[0], s.queue = waiter{}, s.queue[1:]
+		if w.probe != nil {
+			w.probe(true)
+			continue
+		}
+		s.begin(w.exchange)
+	}
+	s.dispatching = false
+	if s.container.Closed() && len(s.working) == 0 {
+		s.container.Exit()
+	}
+}
+
+// Terminate implements runtime.Application.
+func (s *server) Terminate() {
+	s.container.Process().After(s.ShutdownDelay, func() {
+		if s.exited || s.OnSIGTERM == Ignore {
+			return
+		}
+		if s.container.Close(); s.OnSIGTERM == Exit || len(s.working) == 0 {
+			s.container.Exit()
+		}
+	})
+}
+
+// Exited implements runtime.Application.
+func (s *server) Exited() {
+	reset := s.container.Reset()
+	for _, j := range s.working {
+		j.exchange.Reply(nil, 0, reset)
+	}
+	for _, w := range s.queue {
+		if w.exchange != nil {
+			w.exchange.Reply(nil, 0, reset)
+		}
+	}
+	s.exited, s.working, s.queue, s.links = true, nil, nil, nil
+	t := s.traffic
+	t.ended[s.index].add(s.total(), 1)
+	t.servers = slices.DeleteFunc(t.servers, func(o *server) bool { return o == s })
+}
+
+// total returns the work so far, with what the container has counted.
+func (s *server) total() Work {
+	w := s.work
+	used, throttled := s.container.CPU()
+	w.CPUNanos, w.ThrottledNanos = float64(used), w.ThrottledNanos+float64(throttled)
+	return w
+}

@@ -1,0 +1,144 @@
+package requests
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Purposes of the random streams of clients and servers.
+const (
+	purposeChoice sim.Purpose = iota // of one of several addresses
+	purposeGap
+	purposeBurst
+	purposeBackoff
+	purposeCPU
+	purposeService
+	purposeCall
+	purposeError
+)
+
+const (
+	// tickPeriod is how often rates change and the aggregator decides.
+	tickPeriod = 250 * time.Millisecond
+	// rateMetric is the custom metric that applications export. It is the rate over two scrapes.
+	rateMetric = "http_requests_per_second"
+	// scrapePeriod is the scrape_interval of Prometheus' sample configuration.
+	scrapePeriod = 15 * time.Second
+)
+
+// Traffic is all clients and applications of a run.
+type Traffic struct {
+	cluster      *cluster.Cluster
+	simulation   *sim.Simulation
+	applications []*Application
+	ended        []Summary // by application: the work of containers that have exited
+	servers      []*server
+	clients      []*Client // those that are not done
+	aggregator   aggregator
+	ticker       sim.Timer
+	kinds        struct{ tick, arrival, waited sim.Kind }
+	jobs         freeList[job]
+}
+
+// New starts the applications in containers that start from now on; the first one that selects a container applies. faulty reports
+// whether a fault is in place.
+func New(on *cluster.Cluster, applications []*Application, faulty func() bool) *Traffic {
+	s := on.Simulation()
+	t := &Traffic{cluster: on, simulation: s, applications: applications, ended: make([]Summary, len(applications))}
+	t.aggregator = aggregator{traffic: t, faulty: faulty}
+	t.kinds.tick, t.kinds.arrival, t.kinds.waited = s.Kind("requests.tick", tick), s.Kind("requests.arrival", arrive), s.Kind("requests.waited", waited)
+	on.SetApplications(t)
+	on.Store().OnCommit(t.commit)
+	if len(applications) > 0 {
+		on.ExportPodMetrics(t.podMetric)
+		t.scrape()
+	}
+	return t
+}
+
+// Start implements runtime.Applications.
+func (t *Traffic) Start(c *runtime.Server) (runtime.Application, time.Duration) {
+	o, ok := t.cluster.Store().Get(api.Pods, c.Pod())
+	if !ok {
+		return nil, 0
+	}
+	pod := o.(*corev1.Pod)
+	name, image := c.Container()
+	i := slices.IndexFunc(t.applications, func(a *Application) bool { return a.selects(pod, name, image) })
+	if i < 0 {
+		return nil, 0
+	}
+	from := sender{t, t.cluster.PodHost(c.Process().Machine().Name()), pod, t.simulation.Stream("application/" + c.Pod() + "/" + name)}
+	s := &server{sender: from, Application: t.applications[i], container: c, index: i}
+	for i := range s.Calls {
+		s.links = append(s.links, from.link(cmp.Or(c.IP(), from.host.IP), &s.Calls[i].Target))
+	}
+	t.servers = append(t.servers, s)
+	t.ended[i].Containers++
+	return s, s.ReadyAfter
+}
+
+// Summaries returns what each application has done so far.
+func (t *Traffic) Summaries() []Summary {
+	all := slices.Clone(t.ended)
+	for i, a := range t.applications {
+		all[i].Name = a.Name
+	}
+	for _, s := range t.servers {
+		all[s.index].add(s.total(), 1)
+	}
+	return all
+}
+
+func (t *Traffic) commit(c cluster.Commit) {
+	for i := range c.Changes {
+		t.aggregator.observe(&c.Changes[i])
+		if c.Changes[i].Resource == api.Pods {
+			for _, client := range t.clients {
+				client.stale = true
+			}
+		}
+	}
+}
+
+func tick(_ uint64, ref any) {
+	t := ref.(*Traffic)
+	t.aggregator.estimate()
+	for _, c := range t.clients {
+		c.tick()
+	}
+	t.clients = slices.DeleteFunc(t.clients, func(c *Client) bool { return c.done == nil })
+	t.aggregator.decide()
+	t.keepTicking()
+}
+
+func (t *Traffic) keepTicking() {
+	if len(t.clients) > 0 && !t.simulation.Scheduled(t.ticker) {
+		t.ticker = t.simulation.World().At(tickPeriod, 0, t.kinds.tick, 0, t)
+	}
+}
+
+func (t *Traffic) scrape() {
+	for _, s := range t.servers {
+		s.rate = (s.work.Received - s.received[0]) / (2 * scrapePeriod).Seconds()
+		s.received = [2]float64{s.received[1], s.work.Received}
+	}
+	t.simulation.World().After(scrapePeriod, t.scrape)
+}
+
+func (t *Traffic) podMetric(pod *corev1.Pod, metric string) (milli int64, found bool) {
+	for _, s := range t.servers {
+		if s.pod.UID == pod.UID && metric == rateMetric && s.host.Machine.Up() {
+			milli, found = milli+int64(s.rate*1000), true
+		}
+	}
+	return milli, found
+}
