@@ -83,8 +83,6 @@ func applicationOf(given *format.Application, report reporter) *requests.Applica
 		report("image", "is missing: want image or pods, to select the containers")
 	case strings.Contains(a.Image, "*"):
 		report("image", "%q: only a whole tag may be *, as in shop/web:*", given.Image)
-	case a.Queue < 0:
-		report("queue", "%d is below 0", a.Queue)
 	case a.MemoryBytes+a.LeakBytes > maxRequestMemory:
 		report("memory", "is that of a single request: want at most 16Gi, together with leak")
 	case a.OnSIGTERM == requests.Ignore && a.ShutdownDelay > 0:

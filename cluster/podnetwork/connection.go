@@ -14,12 +14,48 @@ type connection struct {
 	Route
 	from   *Host
 	client string
-	server *runtime.Server // nil until it has accepted
+	server server // nil until it has accepted
 	// boot is the incarnation of the server's machine when it accepted.
 	boot uint32
 	// wires are the paths between the machines, by direction. The second one is only set if a node forwards the connection.
 	wires        [2][2]*network.Wire
 	opened, used sim.Monotonic
+}
+
+// server is the end of a connection that has accepted it: a *runtime.Server or an externalServer.
+type server interface {
+	Serve(e runtime.Exchange)
+	Closed() bool
+	Unanswered(timeout error) error
+}
+
+// externalServer is a program outside of the cluster. It never stops.
+type externalServer struct{ program runtime.Program }
+
+func (s externalServer) Serve(e runtime.Exchange) {
+	s.program.Serve(e.Content(), func(answer any, sizeBytes int) {
+		err, _ := answer.(error)
+		e.Reply(answer, sizeBytes, err)
+	})
+}
+
+func (externalServer) Closed() bool { return false }
+
+func (externalServer) Unanswered(timeout error) error {
+	return &runtime.Failure{Err: timeout, Moment: runtime.Serving}
+}
+
+// listener returns the server at the end of the route.
+func (c *connection) listener() (server, error) {
+	switch {
+	case c.Program != nil:
+		return externalServer{c.Program}, nil
+	case c.To.Runtime == nil:
+		return nil, ErrRefused
+	case c.Address == c.To.IP:
+		return c.To.Runtime.AcceptOnHost(c.Port)
+	}
+	return c.To.Runtime.Accept(c.Address, c.Port)
 }
 
 // Directions of a connection.

@@ -41,6 +41,7 @@ type Host struct {
 
 // New returns a network without hosts.
 func New(n *network.Network) *Network {
+	n.Method("pod request") // Methods are numbered in order, and the numbers of later ones are part of every digest.
 	return &Network{network: n, owners: map[string]*Host{}}
 }
 

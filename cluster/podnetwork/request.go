@@ -17,6 +17,8 @@ type Request struct {
 	Payload any
 	Bytes   int
 	Timeout time.Duration // for connecting and the answer together; must be positive
+	// ConnectTimeout, if set, limits how long Do waits for a new connection.
+	ConnectTimeout time.Duration
 	// KeepAlive lets Do reuse the connections of earlier requests with the same client and destination.
 	KeepAlive bool
 }
@@ -85,7 +87,17 @@ func (h *Host) Do(r Request, done func(answer any, err error)) {
 // direct is a Caller that has no name to resolve.
 type direct func(answer any, err error)
 
-func (direct) Resolve(c *Call)              { c.Connect(c.request.Address, c.request.Port) }
+func (direct) Resolve(c *Call) {
+	if limit := c.request.ConnectTimeout; limit > 0 {
+		c.host.process.After(limit, func() {
+			if !c.over && c.stage < requestSent {
+				c.end(c.timeout())
+			}
+		})
+	}
+	c.Connect(c.request.Address, c.request.Port)
+}
+
 func (d direct) Done(answer any, err error) { d(answer, err) }
 
 // Send starts a call, on a connection of the pool if it has one. The pool may be nil. c may only be used again after it has succeeded.
@@ -189,17 +201,10 @@ func (c *Call) receive() {
 }
 
 func (c *Call) accept() {
-	n, err := c.connection, ErrRefused
-	switch to := n.To; {
-	case to.Runtime == nil:
-	case n.Address == to.IP:
-		n.server, err = to.Runtime.AcceptOnHost(n.Port)
-	default:
-		n.server, err = to.Runtime.Accept(n.Address, n.Port)
-	}
-	switch {
+	n := c.connection
+	switch s, err := n.listener(); {
 	case err == nil:
-		n.boot = n.To.process.Incarnation()
+		n.server, n.boot = s, n.To.process.Incarnation()
 		c.send(synAcknowledged, synBytes)
 	case errors.Is(err, ErrNoHost):
 		c.err = &runtime.Failure{Err: err, Moment: runtime.Gone}

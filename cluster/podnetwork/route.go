@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
 // Route is where a connection leads.
@@ -15,6 +16,8 @@ type Route struct {
 	Port    int32
 	Source  string // the client's address as the pod sees it
 	Via     *Host  // the node that forwards a node port, or nil
+	// Program, if set, is a server outside of the cluster.
+	Program runtime.Program
 }
 
 // route decides where a new connection leads. An error that wraps ErrTimeout means that its packets are dropped.

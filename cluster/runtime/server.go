@@ -1,6 +1,7 @@
 package runtime
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -58,6 +59,7 @@ type Server struct {
 	pod         *pod
 	cgroup
 	ioFaults []*IOFault
+	pending  []Exchange // the requests over TCP that the program has not answered
 }
 
 // serving returns the container's Server. Containers that get no requests need none.
@@ -138,10 +140,7 @@ func (s *Server) Serve(e Exchange) {
 	case s.application != nil:
 		s.application.Serve(e)
 	case n.program != nil:
-		n.program.Serve(e.Content(), func(answer any, sizeBytes int) {
-			err, _ := answer.(error)
-			e.Reply(answer, sizeBytes, err)
-		})
+		s.serveProgram(e)
 	default:
 		s.runtime.shims.ChargeFunc(s.runtime.ops.serve, 1, func() {
 			if n.State != Running {
@@ -151,6 +150,23 @@ func (s *Server) Serve(e Exchange) {
 			e.Reply(nil, AnswerBytes, nil)
 		})
 	}
+}
+
+// serveProgram passes a request to the container's program. An answer that is an error fails the request.
+func (s *Server) serveProgram(e Exchange) {
+	if _, isPacket := e.(*packet); !isPacket {
+		s.pending = append(s.pending, e)
+	}
+	s.container.program.Serve(e.Content(), func(answer any, sizeBytes int) {
+		if s.closed {
+			return
+		}
+		if i := slices.Index(s.pending, e); i >= 0 {
+			s.pending = slices.Delete(s.pending, i, i+1)
+		}
+		err, _ := answer.(error)
+		e.Reply(answer, sizeBytes, err)
+	})
 }
 
 // Reset returns the error of requests that were in progress when the container ended.
@@ -182,6 +198,10 @@ func (n *container) ending(m Moment) Moment {
 // exited ends the container's connections and its work.
 func (s *Server) exited() {
 	s.closed = true
+	for _, e := range s.pending {
+		e.Reply(nil, 0, s.Reset())
+	}
+	s.pending = nil
 	if s.application != nil {
 		s.threads, s.background = nil, 0
 		s.schedule()

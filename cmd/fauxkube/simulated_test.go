@@ -58,7 +58,7 @@ var gaps = []gap{
 		"{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: a}, spec: {extendedResourceName: example.com/gpu}}",
 		"allocation of devices for extended resources is not simulated",
 	},
-	{"network", "requests between applications", "chaos: {kind: HTTPChaos}", "requests between applications are not simulated"},
+	{"network", "contents of HTTP requests", "chaos: {kind: HTTPChaos}", "contents of HTTP requests are not simulated"},
 	{"storage", "volumes for several nodes", claim("accessModes: [ReadWriteMany]"), "access mode ReadWriteMany is not supported"},
 	{
 		"storage", "snapshots and clones",

@@ -51,7 +51,7 @@ func Kinds() []Kind {
 
 // refused lists the kinds that are not supported, with the reason.
 var refused = map[string]string{
-	"HTTPChaos":            "requests between applications are not simulated",
+	"HTTPChaos":            "the contents of HTTP requests are not simulated",
 	"JVMChaos":             "programs inside of containers are not simulated",
 	"KernelChaos":          "system calls are not simulated",
 	"BlockChaos":           "block devices of pods are not simulated",

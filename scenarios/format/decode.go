@@ -313,6 +313,9 @@ func kindNames(kinds []Action) (names []string) {
 
 // bounds checks a value against the minimum, maximum and enum in the jsonschema tag of its field.
 func (d *decoder) bounds(n *yaml.Node, path string, field reflect.StructField, v reflect.Value) {
+	if v = reflect.Indirect(v); !v.IsValid() {
+		return
+	}
 	if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Int {
 		for i := range v.Len() {
 			d.bounds(n, fmt.Sprintf("%s[%d]", path, i), field, v.Index(i))

@@ -159,9 +159,7 @@ func (d *draft) requests() format.Step {
 			q.Namespace = "default"
 		}
 	}
-	if d.maybe() {
-		q.Every = micros(20_000)
-	}
+	d.arrivalsOf(&q)
 	if d.maybe() {
 		q.Timeout = seconds(1)
 	}

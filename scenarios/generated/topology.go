@@ -38,6 +38,9 @@ func (d *draft) topology() {
 	if d.store {
 		return
 	}
+	if d.rarely() {
+		cluster.Applications = []format.Application{d.application()}
+	}
 	images := d.images()
 	if d.rarely() {
 		cluster.Images = images

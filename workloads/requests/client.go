@@ -32,7 +32,7 @@ type Config struct {
 	Exact bool
 }
 
-// Client sends requests. A request whose own pod ends before the answer arrives is not counted.
+// Client sends requests. A request that fails after its own pod has ended is not counted.
 type Client struct {
 	config  *Config
 	traffic *Traffic
