@@ -24,7 +24,7 @@ type served struct {
 
 func (s served) spec() string {
 	text := fmt.Sprintf(`
-  acceptUnready: [deployment/web, service/web]
+  acceptUnready: [deployment/default/web]
   cluster:
     controlPlane: {apiservers: 1, etcd: 1}
     nodePools: [{name: n, count: 1, capacity: {cpu: "4", memory: 2Gi}, taints: [{key: web, effect: NoSchedule}]}, {name: other, count: 1}]

@@ -33,7 +33,7 @@ spec:
         selector: {matchLabels: {app: eager}}
         template:
           metadata: {labels: {app: eager}}
-          spec: {containers: [{name: main, image: "shop/web:1"}]}
+          spec: {containers: [{name: main, image: "shop/web:1", ports: [{containerPort: 80}]}]}
       ---
       apiVersion: v1
       kind: Service
@@ -52,6 +52,7 @@ spec:
             containers:
             - name: main
               image: shop/db:1
+              ports: [{containerPort: 80}]
               resources: {limits: {cpu: "1"}}
       ---
       apiVersion: v1
@@ -67,7 +68,7 @@ spec:
         selector: {matchLabels: {app: careful}}
         template:
           metadata: {labels: {app: careful}}
-          spec: {containers: [{name: main, image: "shop/web:1"}]}
+          spec: {containers: [{name: main, image: "shop/web:1", ports: [{containerPort: 80}]}]}
       ---
       apiVersion: v1
       kind: Service
@@ -86,6 +87,7 @@ spec:
             containers:
             - name: main
               image: shop/db:1
+              ports: [{containerPort: 80}]
               resources: {limits: {cpu: "1"}}
       ---
       apiVersion: v1

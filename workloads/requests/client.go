@@ -69,9 +69,10 @@ const reportPeriod = 10 * time.Millisecond
 
 // request is a request of a Client.
 type request struct {
-	client *Client
-	began  sim.Time
-	index  int // in client.open
+	client  *Client
+	began   sim.Time
+	index   int // in client.open
+	tallies int // how many the client had when it began
 	// incarnation is that of the host's process when the request was sent.
 	incarnation uint32
 	call        call
@@ -102,7 +103,7 @@ func (t *Traffic) Send(config *Config, changed, done func()) *Client {
 
 // CountSince begins to count requests on their own, for Stats.
 func (c *Client) CountSince(step string) {
-	c.tallies = append(c.tallies, &tally{step: step, since: c.traffic.simulation.Now()})
+	c.tallies = append(c.tallies, &tally{step: step})
 }
 
 // Stats returns what became of all requests.
@@ -201,7 +202,7 @@ func (c *Client) finish() {
 // send starts the next request. Nothing is sent while no pod can.
 func (c *Client) send() bool {
 	r, l := c.free.take(), c.nextLink()
-	r.client, r.began = c, c.traffic.simulation.Now()
+	r.client, r.began, r.tallies = c, c.traffic.simulation.Now(), len(c.tallies)
 	if l == nil || l.host == nil || !l.host.Machine.Up() {
 		r.each(func(t *tally) { t.unsent++ })
 		if c.idle == 0 {
@@ -267,10 +268,8 @@ func (c *Client) close(r *request) {
 
 // each calls f for every tally to which the request belongs.
 func (r *request) each(f func(t *tally)) {
-	for _, t := range r.client.tallies {
-		if r.began >= t.since {
-			f(t)
-		}
+	for _, t := range r.client.tallies[:r.tallies] {
+		f(t)
 	}
 }
 

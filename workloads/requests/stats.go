@@ -56,7 +56,6 @@ type Loss struct {
 // tally counts the requests that began since a step.
 type tally struct {
 	step                                                 string
-	since                                                sim.Time
 	sent, unsent, succeeded, failed, retries, aggregated int64
 	losses                                               []Loss // in the order of their first requests
 	latencies                                            latencies
