@@ -69,6 +69,7 @@ func bound(s *jsonschema.Schema) {
 	if s.Type == "object" && s.Properties == nil {
 		s.MaxProperties = &most
 	}
+	bound(s.AdditionalProperties)
 	for _, one := range s.OneOf {
 		bound(one)
 	}

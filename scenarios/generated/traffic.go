@@ -13,7 +13,7 @@ func (d *draft) application() format.Application {
 		call.Timeout, call.Retries, call.Backoff, call.KeepAlive, call.Optional = seconds(1), 1, seconds(1), new(seconds(0)), true
 	}
 	for _, set := range []func(){
-		func() { a.Pods, a.Namespace, a.Container = "app", "default", "app" },
+		func() { a.Pods, a.Namespace, a.Container = "app", "default", "main" },
 		func() { a.CPUTime = &format.Amounts{Fixed: "30ms"} },
 		func() { a.ServiceTime = &format.Amounts{Fixed: "300ms"} },
 		func() { a.Concurrency, a.Queue = 1, new(d.number(0, 3)) },

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math"
@@ -194,21 +195,23 @@ func (c *Client) waitsSince(t sim.Time) bool {
 	return slices.ContainsFunc(c.open, func(r *request) bool { return r.began < t })
 }
 
-// nearCapacity reports whether the containers of an application, or the cores of a node, were too busy during the sample.
+// nearCapacity reports whether the replicas of an application, or the cores of a node, were too busy during the sample.
 func (a *aggregator) nearCapacity(took time.Duration) bool {
-	all := make([]struct{ utilization, requests float64 }, len(a.traffic.applications))
-	nodes := map[string]float64{}
+	type replicas struct {
+		application      int
+		namespace, owner string
+	}
+	excess, nodes := map[replicas]float64{}, map[string]float64{}
 	for _, s := range a.traffic.servers {
 		cores, workers := s.sample.CPUNanos/float64(took), s.sample.BusyNanos/float64(took)
 		if nodes[s.host.IP] += cores; nodes[s.host.IP] > mostUtilization*float64(s.host.Machine.Cores()) {
 			return true
 		}
 		utilization := max(cores*1000/float64(s.container.CPUCapacity()+1), workers/float64(s.Concurrency))
-		all[s.index].utilization += float64(utilization * s.sample.Received)
-		all[s.index].requests += s.sample.Received
+		excess[replicas{s.index, s.pod.Namespace, cmp.Or(s.pod.GenerateName, s.pod.Name)}] += float64((utilization - mostUtilization) * s.sample.Received)
 	}
-	for _, x := range all {
-		if x.utilization > mostUtilization*x.requests {
+	for _, x := range excess { //sim:unordered any one decides
+		if x > 0 {
 			return true
 		}
 	}
