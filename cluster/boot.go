@@ -71,6 +71,7 @@ func (b *Boot) Await(t *sim.Task) error {
 	if !booted {
 		return fmt.Errorf("the cluster did not boot within %v: %s", b.limit, b.missing())
 	}
+	b.cluster.startAutoscaler()
 	return nil
 }
 
@@ -92,9 +93,9 @@ func (b *Boot) commit(c Commit) {
 	for i := range c.Changes {
 		switch change := &c.Changes[i]; change.Resource {
 		case api.Nodes:
-			if node, ok := change.New.(*corev1.Node); ok && usable(node) {
+			if node, ok := change.New.(*corev1.Node); !ok || usable(node) {
 				delete(b.notReady, change.Key)
-			} else if ok {
+			} else {
 				b.notReady[change.Key] = true
 			}
 		case api.Deployments:

@@ -16,7 +16,7 @@ func (c *Cluster) Cloud() *cloud.Cloud { return c.cloud }
 
 // InCloud reports whether the cluster is to run in a cloud.
 func (t Topology) InCloud() bool {
-	return t.ControllerManager != nil && t.ControllerManager.Cloud.External()
+	return t.Autoscaler != nil || t.ControllerManager != nil && t.ControllerManager.Cloud.External()
 }
 
 // startCloud creates the cloud, if the cluster is to run in one. Every machine with a kubelet or under KWOK becomes an instance.

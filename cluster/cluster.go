@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
+	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
@@ -42,6 +44,9 @@ type Cluster struct {
 	lastIP      int                         // of the nodes
 	kwoks       []*kwok
 	workstation *workstation
+
+	fleet      *fleet.Fleet
+	autoscaler autoscaler.Autoscaler
 }
 
 // apiAddress is the load balancer's, where every client connects.
@@ -73,6 +78,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 		s.World().After(0, func() { c.store.replace(t.Restore, s.Now()) })
 	}
 	c.addDisks()
+	c.startFleet()
 	c.startControlPlane()
 	c.workstation = newWorkstation(c)
 	c.startStorage()

@@ -18,7 +18,7 @@ func (t Topology) HasDNS() bool {
 		if p.Stages != nil {
 			return false
 		}
-		nodes = nodes || p.Count > 0
+		nodes = nodes || p.Count > 0 || p.Scaling != nil
 	}
 	return nodes
 }

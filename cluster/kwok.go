@@ -58,6 +58,6 @@ func (p NodePool) object(name, zone string) *corev1.Node {
 			"kwok.x-k8s.io/node": "fake", "node.alpha.kubernetes.io/ttl": "0",
 		}},
 		Spec:   corev1.NodeSpec{Taints: p.Taints},
-		Status: corev1.NodeStatus{Capacity: p.capacity(), Allocatable: p.capacity()},
+		Status: corev1.NodeStatus{Capacity: p.FullCapacity(), Allocatable: p.FullCapacity()},
 	}
 }

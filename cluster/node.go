@@ -23,11 +23,12 @@ type Node struct {
 	kubelet *kubelet.Node
 	proxy   *kubeproxy.Proxy // of the running incarnation
 	kwok    *kwok            // nil without KWOK
+	removed bool
 }
 
 // start places a machine with a kubelet, a container runtime and a kube-proxy.
 func (n *Node) start(c *Cluster, p NodePool) {
-	capacity := p.capacity()
+	capacity := p.FullCapacity()
 	cores := capacity[corev1.ResourceCPU]
 	n.machine = host.NewMachine(c.simulation, host.Config{Name: n.Name, Zone: n.zone, Region: p.region(), Cores: int(max(cores.Value(), 1))})
 	ip := c.nextIP()
@@ -76,6 +77,9 @@ func (n *Node) Resume() { n.power(true, (*host.Machine).Resume) }
 
 // power acts on the machine, or tells KWOK whether the node is up.
 func (n *Node) power(up bool, act func(*host.Machine)) {
+	if n.removed { // A fault may end after its machine has been terminated.
+		return
+	}
 	if n.machine != nil {
 		act(n.machine)
 		return
@@ -102,6 +106,9 @@ func (c *Cluster) AddPool(p NodePool) error {
 		}
 		n := &Node{Name: name, Pool: p.Name, zone: p.zone(i)}
 		c.nodes[name] = n
+		if c.fleet != nil {
+			c.fleet.Adopt(name, p.Name, n.zone, p.MicroDollarsPerHour)
+		}
 		if p.Stages == nil {
 			n.start(c, p)
 			continue
@@ -137,11 +144,20 @@ func (c *Cluster) nextIP() string {
 // DeleteNode takes a machine out of the cluster: it loses its power for good. It does not delete the Node object: that is up to the
 // operator.
 func (c *Cluster) DeleteNode(name string) {
+	if c.fleet != nil {
+		c.fleet.Lose(name)
+		return
+	}
+	c.removeNode(name)
+}
+
+func (c *Cluster) removeNode(name string) {
 	n := c.nodes[name]
 	if n == nil {
 		return
 	}
 	n.Crash()
+	n.removed = true
 	delete(c.nodes, name)
 	delete(c.podHosts, name)
 	c.pods.Remove(n.machine)

@@ -46,8 +46,9 @@ func (t Topology) Settings() []ComponentSettings {
 	}
 	all = append(all,
 		ComponentSettings{Program: "kube-apiserver", Settings: t.APIServer, Defaults: api.Ptr(apiserver.DefaultSettings())},
-		ComponentSettings{Program: "kube-controller-manager", Settings: t.ControllerManager, Defaults: api.Ptr(manager.DefaultSettings())},
+		ComponentSettings{Program: "kube-controller-manager", Settings: t.ControllerManager, Defaults: t.managerSettings(manager.DefaultSettings())},
 	)
+	all = append(all, t.Autoscaler.settings()...)
 	if t.Scheduler != nil {
 		all = append(all, ComponentSettings{Program: "kube-scheduler", Settings: t.Scheduler.Settings(), Defaults: api.Ptr(scheduler.DefaultSettings())})
 	}

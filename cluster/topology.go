@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
+	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
@@ -47,6 +48,8 @@ type Topology struct {
 	Explain   func(namespace, name string) bool
 	Explained func(scheduler.Explanation)
 	NodePools []NodePool
+	// Autoscaler adds and removes nodes of the pools that have Scaling, once Boot.Await has succeeded. It implies a cloud.
+	Autoscaler *Autoscaler
 	// WithoutStorage leaves out the CSI driver and its default StorageClass.
 	WithoutStorage bool
 	// DNS installs CoreDNS.
@@ -106,6 +109,10 @@ type NodePool struct {
 	Names []string
 	// NamePrefix replaces <pool>- in the nodes' names, e.g. to repeat a recording.
 	NamePrefix string
+	// Scaling lets the autoscaler change the number of nodes. It excludes Stages, Names and NamePrefix.
+	Scaling *fleet.Scaling
+	// MicroDollarsPerHour is the price of a node in a cluster with an autoscaler.
+	MicroDollarsPerHour int64
 }
 
 const defaultRegion = "region-1"
@@ -125,9 +132,7 @@ func (t Topology) withDefaults() Topology {
 		t.APIServer = api.Ptr(apiserver.DefaultSettings())
 	}
 	t.Etcd = etcdDefaults(t.Etcd)
-	if t.ControllerManager == nil {
-		t.ControllerManager = api.Ptr(manager.DefaultSettings())
-	}
+	t.ControllerManager = t.managerSettings(api.Deref(t.ControllerManager, manager.DefaultSettings()))
 	return t
 }
 
@@ -232,7 +237,8 @@ var defaultCapacity = corev1.ResourceList{
 	corev1.ResourcePods: resource.MustParse("110"), corev1.ResourceEphemeralStorage: resource.MustParse("100Gi"),
 }
 
-func (p NodePool) capacity() corev1.ResourceList {
+// FullCapacity returns the capacity of a node, with the defaults filled in.
+func (p NodePool) FullCapacity() corev1.ResourceList {
 	all := corev1.ResourceList{}
 	for name, quantity := range defaultCapacity { //sim:unordered builds another map
 		all[name] = quantity

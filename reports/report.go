@@ -58,6 +58,8 @@ type Report struct {
 	Applications []Application `json:"applications,omitempty"`
 	// StepTotals is nil in reports of older versions. Its key is that of its earlier name.
 	StepTotals *StepTotals `json:"course,omitempty"`
+	// Autoscaling is nil without a node autoscaler.
+	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
 	// History is nil where only a store ran.
 	History *History `json:"history,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.

@@ -92,6 +92,12 @@ func (r *run) measured(m *format.Measure) (float64, error) {
 		return 0, fmt.Errorf("the cluster did not converge after step %s", m.Fault)
 	case m.Metric == measures.Throughput:
 		return r.throughput(m.Percentile)
+	case m.Metric == measures.NodeCost:
+		dollars, found := nodeCost(r.cluster, m.Labels["pool"])
+		if !found {
+			return 0, fmt.Errorf("%s was not measured: the cluster has no autoscaler, or no such pool", metricText(m))
+		}
+		return dollars, nil
 	case m.Metric == measures.Unavailability:
 		seconds, found := r.missing.Seconds(m.Labels)
 		if !found {

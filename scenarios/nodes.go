@@ -27,6 +27,9 @@ type Nodes struct {
 	Reboot    []string         `json:"reboot,omitempty" jsonschema_description:"crash, and boot 30s later; the step ends when the kubelet has reported the new boot and the node is Ready"`
 	Pause     []string         `json:"pause,omitempty" jsonschema_description:"machines to pause, like a suspended VM"`
 	Resume    []string         `json:"resume,omitempty" jsonschema_description:"paused machines to resume"`
+	Interrupt []string         `json:"interrupt,omitempty" jsonschema_description:"spot instances that are given notice, and reclaimed two minutes later; glob patterns"`
+	StockOut  []string         `json:"stockOut,omitempty" jsonschema_description:"autoscaled pools of which the cloud can launch no more machines, as POOL or POOL/ZONE; glob patterns"`
+	Restock   []string         `json:"restock,omitempty" jsonschema_description:"pools whose stock-out ends"`
 }
 
 // Field implements format.Action.
@@ -61,9 +64,18 @@ func (n Nodes) prepare(p *plan, s *plannedStep) (operation, error) {
 	if len(n.Terminate) > 0 && !p.cluster.InCloud() {
 		return nil, p.problem(s.Line, s.Field+".nodes.terminate", errors.New("the cluster runs in no cloud: want cloud-provider: external in spec.cluster.controllerManager.extraArgs"))
 	}
+	if len(n.Interrupt) > 0 && !slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Scaling != nil && n.Scaling.Spot }) {
+		return nil, p.problem(s.Line, s.Field+".nodes.interrupt", errors.New("the cluster has no spot instances: want a pool with autoscaling.spot"))
+	}
 	if n.Add == nil {
 		action := n.actions()[0]
+		if len(n.StockOut)+len(n.Restock) > 0 {
+			return stockChange(action), stockChange(action).check(p, s)
+		}
 		return action, p.checkNodes(s, action)
+	}
+	if n.Add.Autoscaling != nil || p.isAutoscaled(n.Add.Name) {
+		return nil, p.problem(s.Line, s.Field+".nodes.add", errors.New("only the autoscaler adds nodes to pools with autoscaling, which belong in spec.cluster.nodePools"))
 	}
 	pool, err := p.nodePool(n.Add)
 	if err == nil {
@@ -101,6 +113,7 @@ func (n Nodes) actions() []nodeAction {
 	var given []nodeAction
 	for _, p := range []nodeAction{
 		{"delete", n.Delete}, {"terminate", n.Terminate}, {"crash", n.Crash}, {"boot", n.Boot}, {"reboot", n.Reboot}, {"pause", n.Pause}, {"resume", n.Resume},
+		{"interrupt", n.Interrupt}, {"stockOut", n.StockOut}, {"restock", n.Restock},
 	} {
 		if len(p.globs) > 0 {
 			given = append(given, p)
@@ -178,6 +191,8 @@ func (r *run) actOnNode(t *sim.Task, action, name string) error {
 		if err := client.Delete(t, r.cluster.Kubectl(), api.Nodes, "", name, nil); err != nil && !apierrors.IsNotFound(err) {
 			return err
 		}
+	case "interrupt":
+		return r.interruptSpot(name)
 	case "terminate":
 		r.cluster.DeleteNode(name)
 	case "crash":

@@ -46,6 +46,9 @@ func (r *run) report() *reports.Report {
 	if r.store == nil {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), r.starts()
 	}
+	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
+		report.Notes = append(report.Notes, report.Autoscaling.String())
+	}
 	report.Planted = Planted(r.options.Bugs)
 	for i := range s.Spec.Measure {
 		report.Measures = append(report.Measures, r.measure(&s.Spec.Measure[i]))

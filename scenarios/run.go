@@ -21,8 +21,8 @@ import (
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
-// defaultTimeout is a scenario's, in simulated time, if it names none.
-const defaultTimeout = 30 * time.Minute
+// DefaultTimeout is a scenario's, in simulated time, if it names none.
+const DefaultTimeout = 30 * time.Minute
 
 // run is one scenario with one seed on its way.
 type run struct {
@@ -240,6 +240,9 @@ func (s source) List(r *api.Resource, namespace string, selector labels.Selector
 // Metric sums the series that have the labels: counters, gauges (in seconds where they are durations), and the counts of
 // histograms.
 func (s source) Metric(name string, want map[string]string) (sum float64, found bool) {
+	if name == measures.NodeCost {
+		return nodeCost(s.cluster, want["pool"])
+	}
 	if name == measures.Unavailability {
 		return s.missing.Seconds(want)
 	}

@@ -126,6 +126,7 @@ var effects = []struct{ setting, shows string }{
 
 // provenElsewhere are settings whose effect needs failures or a shortage at the right moment: packages etcd, client, kubelet and podautoscaler test them.
 var provenElsewhere = []string{
+	"clusterAutoscaler.balance-similar-node-groups",
 	"etcd.max-txn-ops", "etcd.snapshot-catchup-entries", "controllerManager.leader-elect-renew-deadline", "scheduler.leader-elect-renew-deadline",
 	"kubelet.evictionHard.nodefs.inodesFree", "kubelet.evictionHard.imagefs.available", "kubelet.evictionHard.imagefs.inodesFree", "kubelet.evictionHard.pid.available",
 	"kubelet.evictionSoft.nodefs.available", "kubelet.evictionSoft.nodefs.inodesFree", "kubelet.evictionSoft.imagefs.available", "kubelet.evictionSoft.imagefs.inodesFree", "kubelet.evictionSoft.pid.available",
@@ -234,6 +235,10 @@ const effectStory = `
 func TestEverySettingHasItsEffect(t *testing.T) {
 	expectations := "  expect:\n"
 	listed := map[string]bool{}
+	for _, e := range autoscalerEffects {
+		name, _, _ := strings.Cut(e.setting, "=")
+		listed[name] = true
+	}
 	for _, name := range provenElsewhere {
 		listed[name] = true
 	}

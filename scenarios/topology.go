@@ -64,6 +64,8 @@ func (p *plan) topology() (cluster.Topology, error) {
 		t.Scheduler, err = p.scheduler(c.Scheduler)
 		note("spec.cluster.scheduler", err)
 	}
+	t.Autoscaler, err = p.autoscaler()
+	note("spec.cluster.autoscaler", err)
 	t.Gates = c.Scheduler.FeatureGates
 	for i, e := range c.Scheduler.Extenders {
 		service, err := extenderOf(e)
@@ -218,6 +220,9 @@ func (p *plan) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 		return pool, err
 	}
 	if pool.DeviceDrivers, err = deviceDrivers(n); err != nil {
+		return pool, err
+	}
+	if err = p.offer(n.Autoscaling, &pool); err != nil {
 		return pool, err
 	}
 	return pool, p.nodeSettings(n, &pool)

@@ -267,3 +267,14 @@ func labelsOf(node string, own map[string]string) map[string]string {
 	}
 	return out
 }
+
+// NodeTemplate returns the labels and resources that a kubelet would register, without a name. Nil settings mean the defaults.
+func NodeTemplate(labels map[string]string, capacity corev1.ResourceList, s *Settings) *corev1.Node {
+	if s == nil {
+		defaults := DefaultSettings()
+		s = &defaults
+	}
+	n := &corev1.Node{Status: corev1.NodeStatus{Capacity: capacity, Allocatable: allocatableOf(capacity, s)}}
+	n.Labels = labelsOf("", labels)
+	return n
+}

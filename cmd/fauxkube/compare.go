@@ -31,6 +31,8 @@ type compareFlags struct {
 	args    []string
 	// given are the flags that only some kinds take and that are there.
 	given []string
+	// autoscalers are compared instead of schedulers.
+	autoscalers []string
 }
 
 // sometimes are the flags that only some kinds of comparison take.
@@ -40,7 +42,7 @@ func (a *app) compareCommand() *cobra.Command {
 	f := &compareFlags{}
 	c := &cobra.Command{
 		Use:     "compare SCENARIO... --scheduler A --scheduler B",
-		Short:   "Compare schedulers on the same pods, seed by seed",
+		Short:   "Compare schedulers or node autoscalers, seed by seed",
 		Long:    compareLong(),
 		Example: compareExample,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -62,6 +64,7 @@ func (a *app) compareCommand() *cobra.Command {
 	c.ValidArgs = append(c.ValidArgs, library.Names()...)
 	flags := c.Flags()
 	flags.StringSliceVar(&f.options.Schedulers, "scheduler", nil, "`SCHEDULERS` to compare: names, or files with a KubeSchedulerConfiguration")
+	flags.StringArrayVar(&f.autoscalers, "autoscaler", nil, "node `AUTOSCALER` to compare, as [LABEL=]NAME[:SETTING=VALUE,...]; repeat the flag")
 	flags.Var(&f.seeds, "seeds", "`N`: the seeds 1 to N; or a set of them, e.g. 42-51 or 1-3,7")
 	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`: a single one")
 	flags.StringVar(&f.options.Ties, "ties", "", "`RULE` for nodes of equal score: upstream, random or name")
@@ -78,6 +81,9 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress bar, and only the verdict")
 	f.files.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
+	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
+	c.MarkFlagsMutuallyExclusive("autoscaler", "ties")
+	completeChoices(c, "autoscaler", compare.Autoscalers.Known()...)
 	slices.Sort(ties)
 	completeChoices(c, "ties", slices.Compact(ties)...)
 	completeChoices(c, "scheduler", known...)
@@ -88,6 +94,7 @@ func (a *app) compareCommand() *cobra.Command {
 const compareExample = `  fauxkube compare
   fauxkube compare packing --scheduler default,most-allocated,bin-packing
   fauxkube compare packing zone-spread --scheduler default,my-scheduler.yaml --seeds 20 --html report.html
+  fauxkube compare costly-consolidation --autoscaler karpenter --autoscaler idle=karpenter:disruption.consolidationPolicy=WhenEmpty
   fauxkube compare synthetic --load 85,95,105 --process bursty --scheduler fgd,bestfit
   fauxkube compare openb --trace traces --arrivals
   fauxkube compare openb --trace traces --scheduler fgd,bestfit --seeds 42-51
@@ -110,6 +117,9 @@ What they are compared on:
 		fmt.Fprintf(&b, "\n%s\n%s\n  schedulers: %s\n  ties: %s; seeds unless given: %s\n", name, indented(k.About), strings.Join(k.Known(), ", "), strings.Join(k.Ties, ", "), k.Seeds)
 	}
 	b.WriteString(`
+With --autoscaler, node autoscalers and their settings are compared instead, by cost, churn, unavailability and lost
+requests. They are cluster-autoscaler, karpenter and none. The scenarios need node pools with autoscaling.
+
 With --json, finished runs are kept in FILE.runs until all are done: a comparison that was stopped resumes when the same
 command is given again. --shard splits one over several machines; merge puts the parts together.
 
@@ -199,6 +209,9 @@ func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Su
 // subject is what the arguments name.
 func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 	kind, rest := compare.KindOf(args)
+	if len(f.autoscalers) > 0 {
+		kind, rest, f.options.Schedulers = &compare.Autoscalers, args, f.autoscalers
+	}
 	f.args = args
 	for _, name := range f.given {
 		if !slices.Contains(kind.Flags, name) {
@@ -221,6 +234,11 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 // repeat is the command that does one of the runs again.
 func (f *compareFlags) repeat(c compare.Cell) string {
 	words := append([]string{"fauxkube", "compare"}, f.args...)
+	for _, given := range f.autoscalers {
+		if given == c.Scheduler || strings.HasPrefix(given, c.Scheduler+"=") {
+			return commandLine(append(words, "--autoscaler", given, "--seed", fmt.Sprint(c.Seed))...)
+		}
+	}
 	if f.options.Trace != "" {
 		words = append(words, "--trace", f.options.Trace)
 	}

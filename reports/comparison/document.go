@@ -18,6 +18,8 @@ type Header struct {
 	Binary  string `json:"binary"`
 	// Subject describes the workload and how it is run.
 	Subject string `json:"subject"`
+	// Compared says what Schedulers names if these are not schedulers, such as "autoscaler".
+	Compared string `json:"compared,omitempty"`
 	// Ties is the rule for selecting one of several nodes with equal scores.
 	Ties string `json:"ties"`
 	// Schedulers and Scenarios are in the order in which the user specified them.

@@ -40,10 +40,23 @@ func (d *Document) heading() string {
 	for _, s := range d.Scenarios {
 		names = append(names, fmt.Sprintf("%s (%s)", s.Name, s.About))
 	}
-	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, layout.Count(len(d.Schedulers), "scheduler"), strings.Join(names, ", "), layout.Count(len(d.Seeds), "seed"))
+	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, layout.Count(len(d.Schedulers), d.noun()), strings.Join(names, ", "), layout.Count(len(d.Seeds), "seed"))
 }
 
-func (d *Document) tieRule() string { return "Ties between nodes of equal score: " + d.Ties }
+func (d *Document) tieRule() string {
+	if d.Compared != "" {
+		return "Every run lasts until the scenario's timeout, with the scenario's scheduler"
+	}
+	return "Ties between nodes of equal score: " + d.Ties
+}
+
+// noun returns what is compared.
+func (d *Document) noun() string {
+	if d.Compared != "" {
+		return d.Compared
+	}
+	return "scheduler"
+}
 
 // conclusions contains the verdicts for the first scheduler: first compared with the second, including other metrics,
 // and then with the others.
@@ -271,7 +284,7 @@ func (d *Document) host() section {
 func (d *Document) method() section {
 	s := section{title: "How to read this", lines: []string{
 		d.tieRule() + ".",
-		"Runs of one seed are paired: all schedulers meet the same workload, with the same draws.",
+		"Runs of one seed are paired: all " + d.noun() + "s meet the same workload, with the same draws.",
 		"better: the 95 % bootstrap interval of the median difference leaves out zero, and p of Wilcoxon's signed-rank test is below 0.05. Anything less: the data can't tell.",
 		"no difference: none that the shown digits could tell.",
 		"p: two-sided, exact up to 100 seeds; seeds without a difference are left out, equal differences share their mean rank.",

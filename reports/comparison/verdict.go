@@ -324,12 +324,12 @@ func (d *Document) conclusion(scenario string) string {
 	order := d.ranked(scenario, m)
 	switch {
 	case len(d.complete(scenario)) == 0:
-		return "No seed has been run by every scheduler: there is nothing to compare."
+		return "No seed has been run by every " + d.noun() + ": there is nothing to compare."
 	case len(order) == 0:
-		return fmt.Sprintf("No scheduler has been measured in %s%s.", m.Title, m.where())
+		return fmt.Sprintf("No %s has been measured in %s%s.", d.noun(), m.Title, m.where())
 	case len(order) == 1:
 		s := d.Summary(scenario, order[0], m.Name, m.JudgedAt)
-		return fmt.Sprintf("%s reaches %s%s%s (median of %s). Name another scheduler to compare it with.",
+		return fmt.Sprintf("%s reaches %s%s%s (median of %s). Name another "+d.noun()+" to compare it with.",
 			order[0], m.value(s.Median), m.unit(), m.where(), layout.Count(s.Seeds, "seed"))
 	}
 	var level, ahead []string

@@ -36,6 +36,7 @@ var clusters = Kind{
 // Clusters compares schedulers on scenarios, in whole simulated clusters.
 type Clusters struct {
 	options    Options
+	metrics    []comparison.Metric
 	schedulers []*resolved
 	scenarios  []*scenarios.Scenario
 }
@@ -48,7 +49,7 @@ func newClusters(o Options) (Subject, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	s := &Clusters{options: o}
+	s := &Clusters{options: o, metrics: clusterMetrics}
 	for _, name := range o.Schedulers {
 		r, err := o.find(name)
 		if err != nil {
@@ -56,23 +57,35 @@ func newClusters(o Options) (Subject, error) {
 		}
 		s.schedulers = append(s.schedulers, r)
 	}
-	load := o.Load
+	if err := s.load(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// load reads and checks the scenarios.
+func (s *Clusters) load() error {
+	load := s.options.Load
 	if load == nil {
 		load = loadScenario
 	}
-	for _, argument := range o.Scenarios {
+	for _, argument := range s.options.Scenarios {
 		found, err := load(argument)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		s.scenarios = append(s.scenarios, found...)
 	}
 	for i := range s.scenarios {
 		if err := s.check(i); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return s, nil
+	return nil
+}
+
+func (s *Clusters) scenario(name string) *scenarios.Scenario {
+	return s.scenarios[slices.IndexFunc(s.scenarios, func(other *scenarios.Scenario) bool { return other.Metadata.Name == name })]
 }
 
 // loadScenario finds a scenario of the library, else a file.
@@ -102,9 +115,9 @@ func (s *Clusters) check(i int) error {
 			return fmt.Errorf("scenario %s: spec.cluster.nodePools[%d].labels: %w", name, j, err)
 		}
 	}
-	m := find(clusterMetrics, s.decides(scenario))
+	m := find(s.metrics, s.decides(scenario))
 	if m == nil || m.Better == comparison.Neither {
-		return fmt.Errorf("scenario %s: %q is not a metric that can decide: want one of %s", name, s.decides(scenario), strings.Join(deciding(clusterMetrics), ", "))
+		return fmt.Errorf("scenario %s: %q is not a metric that can decide: want one of %s", name, s.decides(scenario), strings.Join(deciding(s.metrics), ", "))
 	}
 	return nil
 }
@@ -130,7 +143,7 @@ func (s *Clusters) decides(scenario *scenarios.Scenario) string {
 	if named := scenario.Metadata.Annotations[DecidesAnnotation]; named != "" {
 		return named
 	}
-	return clusterMetrics[0].Name
+	return s.metrics[0].Name
 }
 
 var clusterTies = map[string]string{
@@ -211,7 +224,7 @@ func (s *Clusters) assumed(what string, labels ...string) string {
 
 // Run implements Subject.
 func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
-	scenario := s.scenarios[slices.IndexFunc(s.scenarios, func(other *scenarios.Scenario) bool { return other.Metadata.Name == c.Scenario })]
+	scenario := s.scenario(c.Scenario)
 	candidate := s.schedulers[slices.Index(s.options.Schedulers, c.Scheduler)]
 	var watch *scheduler.Stopwatch
 	if s.options.Stopwatch != nil {
@@ -225,14 +238,7 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 		return comparison.Run{}, fmt.Errorf("%s: %w", c, err)
 	}
 	defer execution.Close()
-	if s.options.Started != nil {
-		s.options.Started(execution.Simulation())
-	}
-	usage := usage.NewUsage()
-	execution.Cluster().Store().OnCommit(usage.Commit)
-	if execution.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.
-		usage.Begin(execution.Simulation().Now())
-	}
+	usage := s.follow(ctx, execution)
 	report, err := execution.Finish(ctx)
 	switch {
 	case err != nil:
@@ -248,4 +254,17 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 		run.Host, run.Decisions = watch.Spent, watch.Decisions
 	}
 	return run, nil
+}
+
+// follow boots the cluster of a run, and starts to measure its usage.
+func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution) *usage.Usage {
+	if s.options.Started != nil {
+		s.options.Started(e.Simulation())
+	}
+	u := usage.NewUsage()
+	e.Cluster().Store().OnCommit(u.Commit)
+	if e.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.
+		u.Begin(e.Simulation().Now())
+	}
+	return u
 }

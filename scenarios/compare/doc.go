@@ -18,6 +18,8 @@
 // runs scenarios as package scenarios does, from API to kubelets, with the scheduler in place of the one that the
 // scenario names. All schedulers of a comparison break ties by one rule.
 //
+// The kind Autoscalers compares node autoscalers and their settings instead of schedulers; see scenarios/autoscaling.md.
+//
 // # What whole clusters measure
 //
 // Requests, since these are what a scheduler decides by; package usage says what counts as a node in use. Means are over

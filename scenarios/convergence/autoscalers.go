@@ -31,3 +31,12 @@ func (t *Tracker) Hesitation() (longest time.Duration) {
 	}
 	return longest
 }
+
+// nodesAhead looks at what the node autoscaler still has to do.
+func (t *Tracker) nodesAhead(a *ahead) {
+	if scaler := t.cluster.Autoscaler(); scaler != nil {
+		if wait, what := scaler.Outlook(); what != "" {
+			a.note(a.now.Add(wait+reaction), "%s", what)
+		}
+	}
+}

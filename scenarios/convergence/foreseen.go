@@ -44,6 +44,7 @@ func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 		t.jobAhead(o.(*batchv1.Job), a)
 	}
 	t.failuresAhead(a)
+	t.nodesAhead(a)
 	return a.at, a.what, a.at > 0
 }
 

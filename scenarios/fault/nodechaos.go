@@ -193,7 +193,7 @@ func (n *NodeChaos) takeZone(i *injection) error {
 	machines.Crash()
 	for _, m := range machines {
 		i.hit("node "+m.Name()+" crashed", atOnce, func() {
-			if !m.Up() {
+			if !m.Up() && i.machine(m.Name()) != nil { // It may have been terminated since.
 				m.Boot()
 			}
 		})

@@ -306,10 +306,10 @@ func OncePerRepetition(problems []error) []error {
 	})
 }
 
-// NodeNames returns the names of all machines that the scenario ever has, those of the control plane included; nil if steps add some, since
-// their names depend on what was deleted before.
+// NodeNames returns the names of all machines that the scenario ever has, those of the control plane included; nil if steps or an autoscaler add
+// some, since their names depend on what was deleted before.
 func (s *Spec) NodeNames() (names []string) {
-	if len(addedPools(s.Steps)) > 0 {
+	if len(addedPools(s.Steps)) > 0 || s.Cluster.Autoscaler != "" {
 		return nil
 	}
 	for _, n := range s.initialNodes() {

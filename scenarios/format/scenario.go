@@ -79,6 +79,10 @@ type ClusterSpec struct {
 	DNS                  DNS                `json:"dns,omitempty"`
 	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"a file with kubeadm's ClusterConfiguration, whose extraArgs hold; those written here go before them"`
 
+	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"what adds and removes nodes of the pools that have autoscaling; none only bills them"`
+	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty"`
+	Karpenter         Configuration      `json:"karpenter,omitempty" jsonschema_description:"fields of a NodePool's spec, such as disruption and limits, and Karpenter's arguments"`
+
 	Clients    map[string]ClientRate   `json:"clients,omitempty" jsonschema_description:"short for kube-api-qps and kube-api-burst in the extraArgs of kube-controller-manager and kube-scheduler, and for kubeAPIQPS and kubeAPIBurst of every kubelet; what is written there goes before it"`
 	NodePools  []NodePool              `json:"nodePools,omitempty"`
 	CSIDrivers []string                `json:"csiDrivers,omitempty" jsonschema_description:"names of further CSI drivers that your StorageClasses name, such as ebs.csi.aws.com"`
@@ -189,6 +193,8 @@ type NodePool struct {
 	Taints   []Taint           `json:"taints,omitempty"`
 	Devices  []Devices         `json:"devices,omitempty" jsonschema_description:"devices of each node that pods get through ResourceClaims"`
 	Kubelet  Kubelet           `json:"kubelet,omitempty" jsonschema_description:"real, or {stages: FILE} with KWOK Stage documents in place of the pod workers"`
+
+	Autoscaling *Autoscaling `json:"autoscaling,omitempty" jsonschema_description:"lets spec.cluster.autoscaler add and remove nodes; count is the number at the start"`
 
 	KubeletConfiguration   Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"fields of KubeletConfiguration, kubelet.config.k8s.io/v1beta1, or a file with one"`
 	KubeProxyConfiguration Configuration `json:"kubeProxyConfiguration,omitempty" jsonschema_description:"fields of KubeProxyConfiguration, kubeproxy.config.k8s.io/v1alpha1, or a file with one"`

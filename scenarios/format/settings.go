@@ -191,10 +191,17 @@ func Leaves(file string, n *yaml.Node) ([]Setting, error) {
 }
 
 // Set changes a setting of the cluster as the command line gives it: COMPONENT.NAME=VALUE, where the component is apiServer,
-// controllerManager, scheduler, etcd, kubelet or kubeProxy. The last two mean those of every node; control-plane hosts have no
-// kube-proxy.
+// controllerManager, scheduler, etcd, clusterAutoscaler, karpenter, kubelet or kubeProxy. The last two mean those of every node;
+// control-plane hosts have no kube-proxy. autoscaler=NAME selects another node autoscaler.
 func (s *Scenario) Set(text string) error {
 	name, value, hasValue := strings.Cut(text, "=")
+	if name == "autoscaler" {
+		s.Source = fmt.Appendf(slices.Clip(s.Source), "\n# --set %s", text)
+		if err := s.UseAutoscaler(value); err != nil {
+			return &Error{Field: "--set autoscaler", What: err.Error()}
+		}
+		return nil
+	}
 	component, name, hasName := strings.Cut(name, ".")
 	if !hasValue || !hasName || name == "" {
 		return &Error{Field: "--set " + text, What: "write it as COMPONENT.NAME=VALUE, e.g. controllerManager.node-monitor-grace-period=20s"}
@@ -213,6 +220,10 @@ func (s *Scenario) Set(text string) error {
 	switch {
 	case arguments[component] != nil:
 		*arguments[component] = append(*arguments[component], setting)
+	case component == "clusterAutoscaler":
+		return s.setAutoscaler("cluster-autoscaler", setting)
+	case component == "karpenter":
+		return s.setAutoscaler(component, setting)
 	case component == "kubelet":
 		for _, p := range pools {
 			p.KubeletConfiguration.Settings = append(p.KubeletConfiguration.Settings, setting)
@@ -225,7 +236,7 @@ func (s *Scenario) Set(text string) error {
 			p.KubeProxyConfiguration.Settings = append(p.KubeProxyConfiguration.Settings, setting)
 		}
 	default:
-		known := []string{"apiServer", "controllerManager", "scheduler", "etcd", "kubelet", "kubeProxy"}
+		known := []string{"apiServer", "controllerManager", "scheduler", "etcd", "kubelet", "kubeProxy", "clusterAutoscaler", "karpenter"}
 		return setting.Errorf("unknown component%s", suggest(component, known))
 	}
 	return nil

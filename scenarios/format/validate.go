@@ -43,6 +43,7 @@ func (d *decoder) validateCluster(c *ClusterSpec, n *yaml.Node) {
 	if members := c.ControlPlane.Etcd; members%2 == 0 && members != 0 {
 		d.fail(n, "spec.cluster.controlPlane.etcd", "%d members: want 1, 3 or 5", members)
 	}
+	d.validateAutoscaling(c, n)
 	names := map[string]bool{}
 	for i, pool := range c.NodePools {
 		d.nodes += pool.Count

@@ -74,6 +74,9 @@ func (d *draft) load() format.Step {
 }
 
 func (d *draft) nodes() format.Step {
+	if d.spec.Cluster.Autoscaler != "" && !d.oneIn(3) {
+		return d.fleetStep()
+	}
 	p := d.pool()
 	targets := pick(d, []string{nth(p.name, 0)}, []string{p.name + "-*"}, []string{nth(p.name, 0), "cp-0"}, []string{"*-0"}, []string{"cp-0"}, []string{"cp-*"})
 	if p.count == 0 { // Names that match no node are refused.

@@ -245,6 +245,9 @@ func (d *draft) nodePools() {
 	for _, name := range []string{"node", "extra"}[:d.number(1, 2)] {
 		d.spec.Cluster.NodePools = append(d.spec.Cluster.NodePools, d.nodePool(name, true))
 	}
+	if d.rarely() {
+		d.autoscaling()
+	}
 }
 
 // nodePool draws a pool of up to four nodes.

@@ -21,6 +21,7 @@ const (
 	Convergence    = "convergence_seconds"
 	Throughput     = "SchedulingThroughput"
 	Unavailability = "unavailability_seconds"
+	NodeCost       = "node_cost_dollars"
 )
 
 const apiLabels = "apiserver group resource scope subresource verb"
@@ -36,6 +37,13 @@ var catalogue = []Metric{
 	measured("run_to_watch", "", "until the API shows it as running (percentile)"),
 	measured("schedule_to_watch", "", "from its binding until then (percentile)"),
 	measured("pod_startup", "", "from its creation until then (percentile)"),
+
+	series(NodeCost, "pool", "with a node autoscaler: what the workers have cost since the first step"),
+	series("nodes_launched_total", "pool zone", "machines of autoscaled pools that were launched"),
+	series("nodes_terminated_total", "pool zone", "machines of autoscaled pools that were terminated or reclaimed"),
+	series("nodes_interrupted_total", "pool zone", "spot instances that were given notice"),
+	series("node_launch_failures_total", "pool zone", "launches that failed because of a stock-out"),
+	series("autoscaler_evicted_pods_total", "", "pods that were evicted from autoscaled nodes, except those of DaemonSets"),
 
 	series("apiserver_current_inflight_requests", "apiserver request_kind", "requests under way"),
 	series("apiserver_flowcontrol_rejected_requests_total", "apiserver flow_schema priority_level reason", "requests refused by priority and fairness"),

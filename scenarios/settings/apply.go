@@ -18,11 +18,11 @@ import (
 //go:embed upstream/*.txt
 var lists embed.FS
 
-// upstream is one of the lists.
+// upstream is one of the lists. Programs that are not part of Kubernetes have none.
 func upstream(name string) []string {
 	data, err := lists.ReadFile("upstream/" + name + ".txt")
 	if err != nil {
-		panic("settings: " + err.Error())
+		return nil
 	}
 	return strings.Fields(string(data))
 }
@@ -72,6 +72,13 @@ func unknown(kind string, c settings.Component, name string) string {
 	}
 	var modelled []string
 	settings.Flags(c).VisitAll(func(f *pflag.Flag) { modelled = append(modelled, f.Name) })
+	if known == nil {
+		hint := "`fauxkube list settings` lists those that are"
+		if near := format.Nearest(name, modelled); near != "" {
+			hint = "did you mean " + near + "?"
+		}
+		return fmt.Sprintf("not a setting of %s that is modelled here; %s", kind, hint)
+	}
 	if near := format.Nearest(name, modelled); near != "" {
 		return fmt.Sprintf("%s has no such setting; did you mean %s?", kind, near)
 	}

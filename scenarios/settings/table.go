@@ -4,6 +4,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
@@ -27,5 +29,7 @@ func Components() []Component {
 		{"etcd", api.Ptr(cluster.DefaultEtcdSettings())},
 		{"kubelet", api.Ptr(kubelet.DefaultSettings())},
 		{"kubeProxy", api.Ptr(kubeproxy.DefaultSettings())},
+		{"clusterAutoscaler", api.Ptr(clusterautoscaler.DefaultSettings())},
+		{"karpenter", api.Ptr(karpenter.DefaultSettings())},
 	}
 }

@@ -14,18 +14,18 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// sample is a metric of one pod, in thousandths.
-type sample struct {
-	value  int64
-	at     time.Time
-	window time.Duration
+// Sample is a metric of one pod, in thousandths.
+type Sample struct {
+	Value  int64
+	At     time.Time
+	Window time.Duration
 }
 
 // customWindow is the window of custom metrics that name none.
 const customWindow = time.Minute
 
 // resourceMetric reads how much of a resource the pods of a selector use: a container of each, or all if container is empty.
-func (s *pass) resourceMetric(name corev1.ResourceName, container string, selector labels.Selector) (map[string]sample, error) {
+func (s *pass) resourceMetric(name corev1.ResourceName, container string, selector labels.Selector) (map[string]Sample, error) {
 	response, err := s.metrics.Do(s.t, &api.Request{Verb: api.VerbList, Resource: api.PodMetrics, Namespace: s.hpa.Namespace, LabelSelector: selector})
 	if err != nil {
 		return nil, fmt.Errorf("unable to fetch metrics from resource metrics API: %w", err)
@@ -33,11 +33,11 @@ func (s *pass) resourceMetric(name corev1.ResourceName, container string, select
 	if len(response.List.Items) == 0 {
 		return nil, errors.New("no metrics returned from resource metrics API")
 	}
-	samples := map[string]sample{}
+	samples := map[string]Sample{}
 	for _, o := range response.List.Items {
 		m := o.(*metricsv1beta1.PodMetrics)
 		if value, ok := usageOf(m, name, container); ok {
-			samples[m.Name] = sample{value, m.Timestamp.Time, m.Window.Duration}
+			samples[m.Name] = Sample{value, m.Timestamp.Time, m.Window.Duration}
 		}
 	}
 	return samples, nil
@@ -60,14 +60,14 @@ func usageOf(m *metricsv1beta1.PodMetrics, name corev1.ResourceName, container s
 }
 
 // podsMetric reads a custom metric of the pods of a selector.
-func (s *pass) podsMetric(metric string, selector labels.Selector) (map[string]sample, error) {
+func (s *pass) podsMetric(metric string, selector labels.Selector) (map[string]Sample, error) {
 	values, err := s.customMetric("*", metric, selector)
 	if err != nil {
 		return nil, err
 	}
-	samples := map[string]sample{}
+	samples := map[string]Sample{}
 	for _, v := range values {
-		samples[v.Name] = sample{v.Milli, v.Timestamp.Time, customWindow}
+		samples[v.Name] = Sample{v.Milli, v.Timestamp.Time, customWindow}
 	}
 	return samples, nil
 }

@@ -177,17 +177,13 @@ func (s *pass) proposeForUsage(name corev1.ResourceName, container string, targe
 	if err != nil {
 		return fail(fmt.Errorf("unable to get metrics for resource %s: %w", name, err))
 	}
-	c, err := s.calculation(samples, selector)
-	if err != nil {
-		return fail(err)
-	}
-	if target.AverageValue != nil {
-		c.target = target.AverageValue.MilliValue()
+	var replicas int32
+	var now use
+	if c := s.calculator(samples, selector); target.AverageValue != nil {
+		replicas, now.average, err = c.ForAverage(name, target.AverageValue.MilliValue())
 	} else {
-		c.target = int64(*target.AverageUtilization)
-		c.readRequests = func() (map[string]int64, error) { return requestsOf(c.pods, container, name) }
+		replicas, now.utilization, now.average, err = c.ForUtilization(name, container, *target.AverageUtilization)
 	}
-	replicas, now, err := c.run(name == corev1.ResourceCPU)
 	if err != nil {
 		return fail(err)
 	}
@@ -202,12 +198,9 @@ func (s *pass) proposeForUsage(name corev1.ResourceName, container string, targe
 	return &proposal{replicas: replicas, metric: metric}, current, nil
 }
 
-func (s *pass) calculation(samples map[string]sample, selector labels.Selector) (*calculation, error) {
-	pods := s.podsOf(selector)
-	if len(pods) == 0 {
-		return nil, errNoPods
-	}
-	return &calculation{settings: &s.settings, tolerance: s.tolerance(), now: s.env.Clock(), current: s.current, pods: pods, samples: samples}, nil
+func (s *pass) calculator(samples map[string]Sample, selector labels.Selector) *Calculator {
+	t := s.tolerance()
+	return &Calculator{Settings: &s.settings, ToleranceDown: t.down, ToleranceUp: t.up, Now: s.env.Clock(), Current: s.current, Pods: s.podsOf(selector), Samples: samples}
 }
 
 // tolerance is that of the autoscaler's behavior, or that of the controller.
@@ -230,17 +223,12 @@ func (s *pass) proposeForPods(m *autoscalingv2.PodsMetricSource, selector labels
 	if err != nil {
 		return nil, fmt.Errorf("unable to get metric %s: %w", m.Metric.Name, err)
 	}
-	c, err := s.calculation(samples, selector)
-	if err != nil {
-		return nil, err
-	}
-	c.target = m.Target.AverageValue.MilliValue()
-	replicas, now, err := c.run(false)
+	replicas, average, err := s.calculator(samples, selector).ForAverage("", m.Target.AverageValue.MilliValue())
 	if err != nil {
 		return nil, err
 	}
 	return &proposal{replicas: replicas, metric: "pods metric " + m.Metric.Name, status: autoscalingv2.MetricStatus{Pods: &autoscalingv2.PodsMetricStatus{
-		Metric: m.Metric, Current: autoscalingv2.MetricValueStatus{AverageValue: decimal(now.average)},
+		Metric: m.Metric, Current: autoscalingv2.MetricValueStatus{AverageValue: decimal(average)},
 	}}}, nil
 }
 

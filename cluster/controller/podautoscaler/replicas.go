@@ -24,7 +24,7 @@ type calculation struct {
 	now       time.Time
 	current   int32
 	pods      []*corev1.Pod
-	samples   map[string]sample
+	samples   map[string]Sample
 	target    int64 // thousandths for each pod, or percent of the request
 	// requests are those of the pods by name, if the target is a percentage. readRequests sets them once there are samples to compare.
 	requests     map[string]int64
@@ -58,7 +58,7 @@ func (c *calculation) run(cpu bool) (replicas int32, now use, err error) {
 	g := c.group(cpu)
 	values := map[string]int64{}
 	for name, s := range c.samples { //sim:unordered builds another map
-		values[name] = s.value
+		values[name] = s.Value
 	}
 	for _, name := range append(g.ignored, g.unready...) {
 		delete(values, name)
@@ -164,14 +164,14 @@ func (c *calculation) group(cpu bool) (g groups) {
 
 // warmsUp reports whether a pod's CPU use says nothing yet. While it is young, that is until it has been ready for a whole window
 // of the metric. Later, it is so only if the pod has never been ready.
-func (c *calculation) warmsUp(pod *corev1.Pod, s sample) bool {
+func (c *calculation) warmsUp(pod *corev1.Pod, s Sample) bool {
 	ready := api.PodCondition(pod, corev1.PodReady)
 	if ready == nil || pod.Status.StartTime == nil {
 		return true
 	}
 	changed := ready.LastTransitionTime.Time
 	if pod.Status.StartTime.Add(c.settings.CPUInitializationPeriod).After(c.now) {
-		return ready.Status == corev1.ConditionFalse || s.at.Before(changed.Add(s.window))
+		return ready.Status == corev1.ConditionFalse || s.At.Before(changed.Add(s.Window))
 	}
 	return ready.Status == corev1.ConditionFalse && pod.Status.StartTime.Add(c.settings.InitialReadinessDelay).After(changed)
 }

@@ -29,7 +29,7 @@ func TestPodsThatAreNotReadyDampChanges(t *testing.T) {
 		{"deleted pods don't count", "ready:100 deleted:0", 2},
 		{"only starting pods", "starting:100", -1},
 	} {
-		calc := &calculation{settings: api.Ptr(DefaultSettings()), tolerance: tolerance{.1, .1}, now: now, target: 50, samples: map[string]sample{}, requests: map[string]int64{}}
+		calc := &calculation{settings: api.Ptr(DefaultSettings()), tolerance: tolerance{.1, .1}, now: now, target: 50, samples: map[string]Sample{}, requests: map[string]int64{}}
 		for i, text := range strings.Fields(c.pods) {
 			state, percent, measured := strings.Cut(text, ":")
 			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: string(rune('a' + i))}}
@@ -49,7 +49,7 @@ func TestPodsThatAreNotReadyDampChanges(t *testing.T) {
 				for _, digit := range percent {
 					value = 10*value + int64(digit-'0')
 				}
-				calc.samples[pod.Name] = sample{value * 10, now.Add(-10 * time.Second), 15 * time.Second}
+				calc.samples[pod.Name] = Sample{value * 10, now.Add(-10 * time.Second), 15 * time.Second}
 			}
 			calc.requests[pod.Name] = 1000
 			if state != "deleted" {
@@ -79,7 +79,7 @@ func TestOldPodsThatWereReadyCount(t *testing.T) {
 			{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(started.Add(c.unreadyAfter))},
 		}}}
 		calc := &calculation{settings: &settings, now: now}
-		if got := calc.warmsUp(pod, sample{at: now, window: time.Second}); got != c.warmsUp {
+		if got := calc.warmsUp(pod, Sample{At: now, Window: time.Second}); got != c.warmsUp {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
@@ -97,7 +97,7 @@ func TestYoungPodsCountWhenTheyHaveBeenReady(t *testing.T) {
 			{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(now.Add(-c.readyFor))},
 		}}}
 		calc := &calculation{settings: &settings, now: now}
-		if got := calc.warmsUp(pod, sample{at: now, window: 15 * time.Second}); got != c.warmsUp {
+		if got := calc.warmsUp(pod, Sample{At: now, Window: 15 * time.Second}); got != c.warmsUp {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}

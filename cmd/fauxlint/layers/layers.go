@@ -46,6 +46,7 @@ var components = []component{
 	{"cluster/apiserver", []string{"cluster/etcd", "cluster/watchcheck"}},
 	{"cluster/controller", []string{"cluster/cloud"}},
 	{"cluster/cloud", nil},
+	{"cluster/autoscaler", []string{"cluster/cloud", "cluster/controller"}}, // They are written like controllers.
 	{"cluster/scheduler", nil},
 	{"cluster/kubelet", []string{"cluster/runtime", "cluster/volume"}},
 	{"cluster/runtime", nil},

@@ -1,0 +1,105 @@
+package karpenter
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/robfig/cron/v3"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+)
+
+// Reasons for a voluntary disruption.
+const (
+	empty         = "Empty"
+	underutilized = "Underutilized"
+)
+
+// budget limits how many nodes are disrupted at once.
+type budget struct {
+	Nodes    string        `yaml:"nodes"`
+	Reasons  []string      `yaml:"reasons"`
+	Schedule string        `yaml:"schedule"`
+	Duration time.Duration `yaml:"duration"`
+
+	amount  int
+	percent bool
+	starts  cron.Schedule
+}
+
+// parseBudgets reads a NodePool's list of budgets, or the number of nodes of a single one.
+func parseBudgets(text string) ([]budget, error) {
+	all := []budget{{Nodes: text}}
+	if strings.HasPrefix(text, "[") {
+		decoder := yaml.NewDecoder(strings.NewReader(text))
+		decoder.KnownFields(true)
+		if all = nil; decoder.Decode(&all) != nil {
+			return nil, errors.New(`want a list such as [{nodes: "0", reasons: [Underutilized], schedule: "0 9 * * *", duration: 8h}]`)
+		}
+	}
+	for i := range all {
+		if err := all[i].parse(); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func (b *budget) parse() (err error) {
+	var number string
+	number, b.percent = strings.CutSuffix(cmp.Or(b.Nodes, "10%"), "%")
+	if b.amount, err = strconv.Atoi(number); err != nil || b.amount < 0 || b.percent && b.amount > 100 {
+		return fmt.Errorf("nodes: got %q, want a number or a percentage", b.Nodes)
+	}
+	for _, reason := range b.Reasons {
+		if reason != empty && reason != underutilized && reason != "Drifted" {
+			return fmt.Errorf("reasons: got %q, want Empty, Underutilized or Drifted", reason)
+		}
+	}
+	if (b.Schedule != "") != (b.Duration > 0) {
+		return errors.New("schedule and duration must be given together")
+	}
+	if b.Schedule != "" {
+		if b.starts, err = cron.ParseStandard("TZ=UTC " + b.Schedule); err != nil {
+			return fmt.Errorf("schedule: %w", err)
+		}
+	}
+	return nil
+}
+
+// allowed returns how many of a number of nodes the strictest active budget allows. Percentages are rounded up.
+func allowed(budgets []budget, reason string, nodes int, now time.Time) int {
+	most := nodes
+	for _, b := range budgets {
+		switch {
+		case len(b.Reasons) > 0 && !slices.Contains(b.Reasons, reason):
+		case b.starts != nil && b.starts.Next(now.Add(-b.Duration)).After(now):
+		case b.percent:
+			most = min(most, (nodes*b.amount+99)/100)
+		default:
+			most = min(most, b.amount)
+		}
+	}
+	return most
+}
+
+// allowance returns how many more nodes may be disrupted. Nodes that are leaving or not ready use up the budget.
+func (c *Controller) allowance(s *autoscaler.Snapshot, reason string) int {
+	nodes, disrupted := 0, 0
+	for _, n := range s.Nodes {
+		if n.Group != nil && !n.Upcoming {
+			nodes++
+			if n.Leaving || !api.IsNodeReady(n.Node) {
+				disrupted++
+			}
+		}
+	}
+	return max(allowed(c.settings.budgets, reason, nodes, c.Clock())-disrupted, 0)
+}

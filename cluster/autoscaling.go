@@ -1,0 +1,126 @@
+package cluster
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
+	"github.com/fauxkube/fauxkube/cluster/controller"
+	"github.com/fauxkube/fauxkube/cluster/controller/manager"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// NoAutoscaler is the name for a fleet without an autoscaler: its nodes are billed, and their number stays as it is.
+const NoAutoscaler = "none"
+
+// Autoscalers returns the names of the node autoscalers.
+func Autoscalers() []string { return []string{clusterautoscaler.Name, karpenter.Name, NoAutoscaler} }
+
+// Autoscaler selects and configures the node autoscaler.
+type Autoscaler struct {
+	// Name is one of Autoscalers.
+	Name              string
+	ClusterAutoscaler clusterautoscaler.Settings
+	Karpenter         karpenter.Settings
+}
+
+func (a *Autoscaler) settings() []ComponentSettings {
+	switch {
+	case a == nil || a.Name == NoAutoscaler:
+		return nil
+	case a.Name == karpenter.Name:
+		return []ComponentSettings{{Program: a.Name, Settings: &a.Karpenter, Defaults: api.Ptr(karpenter.DefaultSettings())}}
+	}
+	return []ComponentSettings{{Program: a.Name, Settings: &a.ClusterAutoscaler, Defaults: api.Ptr(clusterautoscaler.DefaultSettings())}}
+}
+
+// managerSettings puts a cluster with an autoscaler into a cloud, whose controllers delete the Nodes of terminated instances.
+func (t Topology) managerSettings(s manager.Settings) *manager.Settings {
+	if t.Autoscaler != nil {
+		s.Cloud.Provider = "external"
+	}
+	return &s
+}
+
+// Fleet launches and bills the workers; nil if the topology has no Autoscaler.
+func (c *Cluster) Fleet() *fleet.Fleet { return c.fleet }
+
+// Autoscaler is the running node autoscaler, or nil.
+func (c *Cluster) Autoscaler() autoscaler.Autoscaler { return c.autoscaler }
+
+// startFleet offers each zone of the autoscaled pools as a group.
+func (c *Cluster) startFleet() {
+	if c.topology.Autoscaler == nil {
+		return
+	}
+	c.fleet = fleet.New(c.simulation, c.metrics, c.removeNode)
+	c.fleet.ReplacesLost = c.topology.Autoscaler.Name != karpenter.Name
+	c.metrics.Counter(autoscaler.Evicted)
+	for _, p := range c.topology.NodePools {
+		if p.Scaling == nil {
+			continue
+		}
+		offered := &fleet.Pool{Scaling: *p.Scaling, Name: p.Name, Price: p.MicroDollarsPerHour, Start: func(name, zone string) {
+			c.nodes[name] = &Node{Name: name, Pool: p.Name, zone: zone}
+			c.nodes[name].start(c, p)
+		}}
+		for i := range max(len(p.Zones), 1) {
+			if zone := p.zone(i); c.fleet.Group(p.Name, zone) == nil {
+				c.fleet.AddGroup(&fleet.Group{Pool: offered, Zone: zone, Template: p.template(zone)})
+			}
+		}
+	}
+}
+
+// template returns what a Node of the pool looks like once the kubelet and the cloud have described it.
+func (p NodePool) template(zone string) *corev1.Node {
+	n := kubelet.NodeTemplate(p.labels(), p.FullCapacity(), p.Kubelet)
+	n.Labels[corev1.LabelTopologyZone], n.Labels[corev1.LabelTopologyRegion] = zone, p.region()
+	n.Labels[corev1.LabelInstanceTypeStable] = instanceType(p.Labels, n.Status.Capacity)
+	n.Spec.Taints = p.Taints
+	return n
+}
+
+// startAutoscaler starts the bill and runs the autoscaler beside the control plane, as managed clusters do. It is called after the boot,
+// because the first nodes would otherwise be removed as empty before anybody could use them.
+func (c *Cluster) startAutoscaler() {
+	a := c.topology.Autoscaler
+	if a == nil {
+		return
+	}
+	c.fleet.Bill.Reset()
+	program, qpsMilli, burst := a.Name, int64(5_000), 10 // The defaults of --kube-client-qps and --kube-client-burst.
+	switch a.Name {
+	case karpenter.Name:
+		qpsMilli, burst = 200_000, 300
+	case NoAutoscaler:
+		program = "node-termination-handler"
+	}
+	c.besideControlPlane("autoscaler", c.topology.ControlPlane.Cores).Spawn(program, func(p *host.Process) {
+		newClient := func(account string) *client.Client {
+			return client.New(p, client.Config{
+				Network: c.network, Server: apiAddress, UserAgent: program, User: controller.User(account),
+				Limiter: client.NewTokenBucket(p, qpsMilli, burst), Metrics: c.metrics.With("instance", p.Machine().Name()),
+			})
+		}
+		env := &controller.Env{Process: p, NewClient: newClient, Informers: client.NewInformers(newClient(program)), Metrics: c.metrics}
+		c.autoscaler = a.start(autoscaler.NewState(env, c.fleet, program))
+		env.Informers.Start()
+	})
+}
+
+func (a *Autoscaler) start(s *autoscaler.State) autoscaler.Autoscaler {
+	if a.Name == karpenter.Name {
+		return karpenter.Start(s, a.Karpenter)
+	}
+	s.HandleTerminations()
+	if a.Name == clusterautoscaler.Name {
+		return clusterautoscaler.Start(s, a.ClusterAutoscaler)
+	}
+	return s
+}

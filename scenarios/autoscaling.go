@@ -1,0 +1,143 @@
+package scenarios
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/prices"
+)
+
+// spotPercent is the assumed price of a spot instance, in percent of the on-demand price. Clouds advertise discounts of 60 to 90 %.
+const spotPercent = 35
+
+// autoscaler configures the node autoscaler. It returns nil if there is none.
+func (p *plan) autoscaler() (*cluster.Autoscaler, error) {
+	c := &p.scenario.Spec.Cluster
+	if c.Autoscaler == "" {
+		return nil, nil
+	}
+	a := &cluster.Autoscaler{Name: c.Autoscaler, ClusterAutoscaler: clusterautoscaler.DefaultSettings(), Karpenter: karpenter.DefaultSettings()}
+	return a, errors.Join(
+		settings.Apply(clusterautoscaler.Name, &a.ClusterAutoscaler, c.ClusterAutoscaler.ExtraArgs),
+		settings.Apply(karpenter.Name, &a.Karpenter, c.Karpenter.Settings),
+	)
+}
+
+// offer gives a pool its price and its scaling, in a cluster with an autoscaler.
+func (p *plan) offer(a *format.Autoscaling, pool *cluster.NodePool) error {
+	if p.scenario.Spec.Cluster.Autoscaler == "" {
+		return nil
+	}
+	capacity := pool.FullCapacity()
+	_, gpus := gpu.CountOf(capacity)
+	rate := prices.Node{
+		CPUMilli: capacity.Cpu().MilliValue(), MemoryBytes: capacity.Memory().Value(), GPUMilli: int64(gpus) * gpu.Whole, GPUModel: gpu.ModelOf(pool.Labels),
+	}.Rate()
+	if a != nil {
+		pool.Scaling = &fleet.Scaling{
+			Min: a.Min, Max: a.Max, Provisioning: latency(a.ProvisioningTime), Spot: a.Spot, MeanLifetime: a.MeanLifetime.Duration(), TerminationHandler: a.TerminationHandler,
+		}
+		capacityType := "on-demand"
+		if a.Spot {
+			capacityType, rate.MicroDollarsPerHour = "spot", rate.MicroDollarsPerHour*spotPercent/100
+		}
+		// The nodes have these labels under every autoscaler, so that the same manifests work with all of them.
+		all := map[string]string{karpenter.CapacityTypeLabel: capacityType, karpenter.NodePoolLabel: karpenter.NodePool}
+		maps.Copy(all, pool.Labels)
+		pool.Labels = all
+	}
+	pool.MicroDollarsPerHour = rate.WithLabels(pool.Labels).MicroDollarsPerHour
+	return prices.CheckLabels(pool.Labels)
+}
+
+// isAutoscaled reports whether the cluster has an autoscaled pool of that name.
+func (p *plan) isAutoscaled(pool string) bool {
+	return slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Name == pool && n.Scaling != nil })
+}
+
+// stockChange begins or ends a stock-out. Its patterns match POOL or POOL/ZONE.
+type stockChange nodeAction
+
+func (c stockChange) String() string { return c.verb + " " + strings.Join(c.globs, ", ") }
+
+func (stockChange) disturbs() bool { return false }
+
+func matchesGroup(glob, pool, zone string) bool {
+	if strings.Contains(glob, "/") {
+		pool += "/" + zone
+	}
+	ok, err := path.Match(glob, pool)
+	return ok && err == nil
+}
+
+func (c stockChange) check(p *plan, s *plannedStep) error {
+	for _, glob := range c.globs {
+		if !slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool {
+			in := func(zone string) bool { return matchesGroup(glob, n.Name, zone) }
+			return n.Scaling != nil && (slices.ContainsFunc(n.Zones, in) || len(n.Zones) == 0 && in("a"))
+		}) {
+			return p.problem(s.Line, s.Field+".nodes."+c.verb, fmt.Errorf("%q matches no pool with autoscaling: want POOL or POOL/ZONE", glob))
+		}
+	}
+	return nil
+}
+
+func (c stockChange) perform(r *run, _ *sim.Task, _ *step) (string, error) {
+	for _, g := range r.cluster.Fleet().Groups {
+		if slices.ContainsFunc(c.globs, func(glob string) bool { return matchesGroup(glob, g.Pool.Name, g.Zone) }) {
+			g.SoldOut = c.verb == "stockOut"
+		}
+	}
+	return "", nil
+}
+
+func (r *run) interruptSpot(node string) error {
+	i := r.cluster.Fleet().Instance(node)
+	if i == nil || !i.Group.Pool.Spot {
+		return fmt.Errorf("node %s is not a spot instance", node)
+	}
+	r.cluster.Fleet().Interrupt(i)
+	return nil
+}
+
+// nodeCost returns what the workers of a pool, or all of them, have cost since the first step.
+func nodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
+	if f := c.Fleet(); f != nil {
+		dollars, _, found = f.Bill.Total(pool)
+	}
+	return dollars, found
+}
+
+func (r *run) autoscalingFigures() *reports.Autoscaling {
+	f, m := r.cluster.Fleet(), r.cluster.Metrics()
+	if f == nil {
+		return nil
+	}
+	a := &reports.Autoscaling{
+		Autoscaler: r.cluster.Topology().Autoscaler.Name, Launched: m.Sum(fleet.Launched), Terminated: m.Sum(fleet.Terminated),
+		Interrupted: m.Sum(fleet.Interrupted), FailedLaunches: m.Sum(fleet.FailedLaunches), EvictedPods: m.Sum(autoscaler.Evicted),
+		AssumedPrices: slices.ContainsFunc(r.cluster.Topology().NodePools, func(p cluster.NodePool) bool { return p.Labels[prices.CostLabel] == "" }),
+	}
+	a.CostDollars, a.NodeHours, _ = f.Bill.Total("")
+	_, a.PeakNodes = f.Bill.Machines()
+	a.UnavailabilitySeconds = r.missing.SoFar().Seconds()
+	for _, c := range r.clients {
+		a.SentRequests += int64(c.Stats().Sent)
+		a.LostRequests += int64(c.Stats().Failed)
+	}
+	return a
+}

@@ -1,0 +1,182 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/prices"
+)
+
+// Autoscalers is the kind of comparison in which Options.Schedulers names node autoscalers, each as [LABEL=]NAME[:SETTING=VALUE,...].
+var Autoscalers = Kind{Seeds: "1-10", Ties: []string{""}, Known: cluster.Autoscalers, New: newAutoscalers}
+
+const lostRequests = "lost_requests"
+
+// autoscalerMetrics are totals over the whole run. The first decides unless the scenario or the user names another.
+var autoscalerMetrics = []comparison.Metric{
+	{Name: "node_cost_dollars", Title: "cost of nodes", Unit: "$", Difference: "$", Better: comparison.Lower, Digits: 3},
+	{Name: "failed_checks", Title: "checks that failed", Difference: "checks", Better: comparison.Lower},
+	{Name: "unschedulable", Title: "pods without a node at the end", Difference: "pods", Better: comparison.Lower},
+	{Name: lostRequests, Title: "lost requests", Difference: "requests", Better: comparison.Lower},
+	{Name: "unavailability_seconds", Title: "unavailability", Unit: "replica-seconds", Difference: "replica-seconds", Better: comparison.Lower, Digits: 1},
+	{Name: "evicted_pods", Title: "evicted pods", Difference: "pods", Better: comparison.Lower},
+	{Name: "node_churn", Title: "nodes launched or terminated", Difference: "nodes", Better: comparison.Lower},
+	{Name: "pending_seconds_mean", Title: "mean pending time", Unit: "s", Difference: "s", Better: comparison.Lower, Digits: 1},
+	{Name: "nodes", Title: "nodes", Difference: "nodes", Digits: 1, Axis: secondsAxis, Chart: true},
+}
+
+// autoscalers compares node autoscalers and their settings on scenarios.
+type autoscalers struct {
+	Clusters
+	variants []variant
+}
+
+// variant is an autoscaler with settings.
+type variant struct {
+	text, label, name string
+	changed           []format.Setting
+}
+
+func parseVariant(text string) (variant, error) {
+	head, list, hasSettings := strings.Cut(text, ":")
+	v := variant{text: text, label: text, name: head}
+	if label, name, ok := strings.Cut(head, "="); ok && label != "" {
+		v.label, v.name = label, name
+	}
+	if !hasSettings {
+		return v, nil
+	}
+	for part := range strings.SplitSeq(list, ",") {
+		switch name, value, ok := strings.Cut(part, "="); {
+		case ok:
+			v.changed = append(v.changed, format.Setting{Name: name, Value: value, Field: "--autoscaler " + head + ":" + name})
+		case len(v.changed) > 0: // The comma belongs to a value.
+			v.changed[len(v.changed)-1].Value += "," + part
+		default:
+			return v, fmt.Errorf("--autoscaler %s: write it as NAME:SETTING=VALUE, e.g. karpenter:disruption.consolidateAfter=10m", text)
+		}
+	}
+	return v, nil
+}
+
+func (v variant) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
+	changed := *s
+	if err := changed.UseAutoscaler(v.name, v.changed...); err != nil {
+		return nil, fmt.Errorf("--autoscaler %s: %w", v.text, err)
+	}
+	return &changed, scenarios.Check(&changed)
+}
+
+func newAutoscalers(o Options) (Subject, error) {
+	if len(o.Scenarios) == 0 {
+		return nil, errors.New("name a scenario to compare the autoscalers on, such as costly-consolidation")
+	}
+	s := &autoscalers{Clusters: Clusters{options: o, metrics: autoscalerMetrics}}
+	if err := s.load(); err != nil {
+		return nil, err
+	}
+	s.options.Schedulers = nil
+	for _, text := range o.Schedulers {
+		v, err := parseVariant(text)
+		if err != nil {
+			return nil, err
+		}
+		if slices.Contains(s.options.Schedulers, v.label) {
+			return nil, fmt.Errorf("autoscaler %s is named twice", v.label)
+		}
+		for _, scenario := range s.scenarios {
+			if _, err := v.apply(scenario); err != nil {
+				return nil, err
+			}
+		}
+		s.variants, s.options.Schedulers = append(s.variants, v), append(s.options.Schedulers, v.label)
+	}
+	return s, s.options.check()
+}
+
+// window is how long each run lasts. Costs are only comparable over equal times.
+func window(s *scenarios.Scenario) time.Duration {
+	return cmp.Or(s.Spec.Timeout.Duration(), scenarios.DefaultTimeout)
+}
+
+// Header implements Subject.
+func (s *autoscalers) Header() comparison.Header {
+	h := s.Clusters.Header()
+	h.Compared, h.HostCost = "autoscaler", ""
+	for _, v := range s.variants {
+		about := strings.TrimPrefix(v.text, v.label+"=") + ", otherwise with the scenario's settings"
+		h.Details = append(h.Details, comparison.Detail{Name: v.label, About: about, Hash: fmt.Sprintf("%016x", sim.HashString(v.text))})
+	}
+	for i, scenario := range s.scenarios {
+		h.Scenarios[i].About = fmt.Sprint(window(scenario), " simulated")
+	}
+	return h
+}
+
+// Metrics implements Subject.
+func (s *autoscalers) Metrics() []comparison.Metric {
+	all := slices.Clone(autoscalerMetrics)
+	all[0].Title += s.assumed("prices", prices.CostLabel)
+	return all
+}
+
+// Run implements Subject.
+func (s *autoscalers) Run(ctx context.Context, c Cell) (comparison.Run, error) {
+	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed}
+	scenario, err := s.variants[slices.Index(s.options.Schedulers, c.Scheduler)].apply(s.scenario(c.Scenario))
+	if err == nil {
+		run.Measures, err = s.measure(ctx, scenario, c.Seed)
+	}
+	if err != nil {
+		return comparison.Run{}, fmt.Errorf("scenario %s, autoscaler %s, seed %d: %w", c.Scenario, c.Scheduler, c.Seed, err)
+	}
+	return run, nil
+}
+
+func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario, seed uint64) (all []comparison.Measure, err error) {
+	length := window(scenario)
+	e, err := scenarios.Start(scenario, scenarios.Options{Seed: seed, Duration: length})
+	if err != nil {
+		return nil, err
+	}
+	defer e.Close()
+	used := s.follow(ctx, e)
+	const samples = 60
+	for i := range time.Duration(samples + 1) {
+		at := length * i / samples
+		if err := e.RunUntil(ctx, scenarios.At(at)); err != nil {
+			return nil, cmp.Or(ctx.Err(), errors.Join(e.Broken()...), fmt.Errorf("its cost can't be compared, because %w", err))
+		}
+		nodes, _ := e.Cluster().Fleet().Bill.Machines()
+		all = append(all, comparison.Measure{Metric: "nodes", At: api.Ptr(at.Seconds()), Value: float64(nodes)})
+	}
+	report, err := e.Finish(ctx)
+	if err = cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
+	}
+	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
+	if a.SentRequests > 0 { // Without requests, a zero would look like a result.
+		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(a.LostRequests)})
+	}
+	return append(all, []comparison.Measure{
+		{Metric: "node_cost_dollars", Value: a.CostDollars},
+		{Metric: "failed_checks", Value: float64(failedChecks(report))},
+		{Metric: "unschedulable", Value: float64(u.Unscheduled)},
+		{Metric: "unavailability_seconds", Value: a.UnavailabilitySeconds},
+		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
+		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
+		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
+		{Metric: "nodes", Value: a.NodeHours / length.Hours()},
+	}...), nil
+}

@@ -1,0 +1,36 @@
+package generated
+
+import (
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// autoscaling lets an autoscaler manage the first pool, if that is possible.
+func (d *draft) autoscaling() {
+	c := &d.spec.Cluster
+	p := &c.NodePools[0]
+	if p.Kubelet.Stages != "" || len(p.Devices) > 0 {
+		return
+	}
+	c.Autoscaler = pick(d, "karpenter", "cluster-autoscaler", "none")
+	a := &format.Autoscaling{Min: d.number(0, p.Count), Max: p.Count + 2, Spot: d.oneIn(2)}
+	if p.Autoscaling = a; a.Spot {
+		a.MeanLifetime, a.TerminationHandler = pick(d, 0, minutes(20)), d.oneIn(2)
+	}
+	if d.maybe() {
+		a.ProvisioningTime = format.Latency{P50: seconds(10), P99: seconds(30)}
+	}
+	if d.oneIn(2) {
+		c.ClusterAutoscaler.ExtraArgs = argument("scale-down-unneeded-time", "30s")
+		c.Karpenter.Settings = argument("disruption.consolidateAfter", "30s")
+	}
+}
+
+// fleetStep draws what the cloud does to an autoscaled pool.
+func (d *draft) fleetStep() format.Step {
+	p := &d.spec.Cluster.NodePools[0]
+	if p.Autoscaling.Spot && d.oneIn(2) {
+		return format.Step{Do: scenarios.Nodes{Interrupt: []string{p.Name + "-*"}}}
+	}
+	return format.Step{Do: pick(d, scenarios.Nodes{StockOut: []string{p.Name}}, scenarios.Nodes{Restock: []string{p.Name}})}
+}
