@@ -46,7 +46,7 @@ var (
 	threeNodes = scaledPool("n", 3, 4, "max: 9")
 	twoSizes   = noNodes + ", " + scaledPool("big", 0, 16, "max: 9")
 	agentPods  = applying(`{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent}, spec: {selector: {matchLabels: {app: agent}},
-template: {metadata: {labels: {app: agent}}, spec: {containers: [{name: c, image: a, resources: {limits: {cpu: "2"}}}]}}}}`)
+template: {metadata: {labels: {app: agent}}, spec: {priorityClassName: system-node-critical, containers: [{name: c, image: a, resources: {limits: {cpu: "2"}}}]}}}}`)
 	strictBudget = applying(`{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web}, spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}}`)
 
 	growing   = autoscaled(noNodes, webPods(4, "3"))

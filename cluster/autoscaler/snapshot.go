@@ -94,7 +94,11 @@ func (s *State) build() *Snapshot {
 	byNode := map[string][]*Pod{}
 	for _, o := range s.Pods.List("", nil) {
 		pod := o.(*corev1.Pod)
-		switch node := cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName); {
+		node := cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName)
+		if node == "" && IsDaemon(pod) {
+			node = api.TargetNode(pod)
+		}
+		switch {
 		case node != "" && !api.IsPodTerminal(pod):
 			byNode[node] = append(byNode[node], s.parse(pod))
 		case IsUnschedulable(pod):

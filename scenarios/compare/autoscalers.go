@@ -115,7 +115,10 @@ func (s *autoscalers) Header() comparison.Header {
 	h := s.Clusters.Header()
 	h.Compared, h.HostCost = "autoscaler", ""
 	for _, v := range s.variants {
-		about := strings.TrimPrefix(v.text, v.label+"=") + ", otherwise with the scenario's settings"
+		about := v.name + " with the scenario's settings"
+		if _, changed, ok := strings.Cut(v.text, ":"); ok {
+			about += " and " + changed
+		}
 		h.Details = append(h.Details, comparison.Detail{Name: v.label, About: about, Hash: fmt.Sprintf("%016x", sim.HashString(v.text))})
 	}
 	for i, scenario := range s.scenarios {
@@ -177,6 +180,5 @@ func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario,
 		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
 		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
 		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
-		{Metric: "nodes", Value: a.NodeHours / length.Hours()},
 	}...), nil
 }
