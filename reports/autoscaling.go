@@ -21,10 +21,8 @@ type Autoscaling struct {
 	FailedLaunches int64 `json:"failedLaunches"`
 	EvictedPods    int64 `json:"evictedPods"`
 
-	// These count all losses, whatever their cause.
+	// UnavailabilitySeconds counts all missing replicas, whatever the cause.
 	UnavailabilitySeconds float64 `json:"unavailabilitySeconds"`
-	SentRequests          int64   `json:"sentRequests"`
-	LostRequests          int64   `json:"lostRequests"`
 }
 
 // String summarizes cost and churn.

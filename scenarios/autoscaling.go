@@ -135,9 +135,5 @@ func (r *run) autoscalingFigures() *reports.Autoscaling {
 	a.CostDollars, a.NodeHours, _ = f.Bill.Total("")
 	_, a.PeakNodes = f.Bill.Machines()
 	a.UnavailabilitySeconds = r.missing.SoFar().Seconds()
-	for _, c := range r.clients {
-		a.SentRequests += int64(c.Stats().Sent)
-		a.LostRequests += int64(c.Stats().Failed)
-	}
 	return a
 }

@@ -169,8 +169,12 @@ func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario,
 		return nil, err
 	}
 	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
-	if a.SentRequests > 0 { // Without requests, a zero would look like a result.
-		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(a.LostRequests)})
+	if len(report.Traffic) > 0 { // Without requests, a zero would look like a result.
+		var lost int64
+		for i := range report.Traffic {
+			lost += report.Traffic[i].Failed
+		}
+		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
 	}
 	return append(all, []comparison.Measure{
 		{Metric: "node_cost_dollars", Value: a.CostDollars},

@@ -7,6 +7,8 @@
 # Lesson: consolidation pays only if pods run long enough afterwards. Protect work that can't resume, or remove only empty nodes:
 #
 #   fauxkube compare costly-consolidation --autoscaler karpenter --autoscaler idle=karpenter:disruption.consolidationPolicy=WhenEmpty
+#
+# The expectations below describe the loss, so the comparison counts them as failed checks for the cheaper setting.
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -6,7 +6,7 @@ import (
 
 // Bill adds up what machines cost, by pool.
 type Bill struct {
-	now      func() sim.Time
+	now      func() sim.Monotonic
 	accounts []*account
 	running  map[string]rental
 	peak     int
@@ -16,7 +16,7 @@ type Bill struct {
 type account struct {
 	pool           string
 	machines, rate int64 // rate is in millionths of a dollar an hour
-	until          sim.Time
+	until          sim.Monotonic
 	dollars, hours float64
 }
 
@@ -25,7 +25,7 @@ type rental struct {
 	price   int64
 }
 
-func newBill(now func() sim.Time) *Bill { return &Bill{now: now, running: map[string]rental{}} }
+func newBill(now func() sim.Monotonic) *Bill { return &Bill{now: now, running: map[string]rental{}} }
 
 func (b *Bill) of(pool string) *account {
 	for _, a := range b.accounts {
@@ -38,12 +38,12 @@ func (b *Bill) of(pool string) *account {
 	return a
 }
 
-func (a *account) at(now sim.Time) (dollars, hours float64) {
-	passed := (now - a.until).Duration().Hours()
+func (a *account) at(now sim.Monotonic) (dollars, hours float64) {
+	passed := now.Sub(a.until).Hours()
 	return a.dollars + float64(passed*float64(a.rate))/1e6, a.hours + float64(passed*float64(a.machines))
 }
 
-func (a *account) change(now sim.Time, machines, rate int64) {
+func (a *account) change(now sim.Monotonic, machines, rate int64) {
 	a.dollars, a.hours = a.at(now)
 	a.until, a.machines, a.rate = now, a.machines+machines, a.rate+rate
 }

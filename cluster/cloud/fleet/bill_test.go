@@ -14,9 +14,9 @@ import (
 // The twin charges each machine for each period separately.
 func TestBillIsTheSumOverMachines(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var now sim.Time
+		var now sim.Monotonic
 		var running [6]int64
-		b, want := newBill(func() sim.Time { return now }), 0.0
+		b, want := newBill(func() sim.Monotonic { return now }), 0.0
 		for _, i := range rapid.SliceOf(rapid.IntRange(0, len(running)-1)).Draw(t, "machines") {
 			if running[i] > 0 {
 				b.close(strconv.Itoa(i))

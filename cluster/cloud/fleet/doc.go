@@ -4,5 +4,6 @@
 // A [Pool] is a type of machine, and a [Group] is a pool in one zone: a node group for the cluster autoscaler, an offering for Karpenter.
 // An instance is billed from its launch to its termination. Its machine starts after the pool's provisioning time.
 //
-// The fleet belongs to no process. Calls take no time, and a launch without capacity fails at once.
+// The fleet runs on the clock and timers of the world, so no fault affects it.
+// Calls take no time, and a launch without capacity fails at once.
 package fleet

@@ -90,7 +90,7 @@ type Instance struct {
 	Name  string
 	Group *Group
 
-	launched    sim.Time
+	launched    sim.Monotonic
 	interrupted bool
 }
 
@@ -113,7 +113,7 @@ type Fleet struct {
 
 // New returns a fleet without groups. stop removes the machine of an instance, if it has started.
 func New(s *sim.Simulation, registry *metrics.Registry, stop func(name string)) *Fleet {
-	return &Fleet{Bill: newBill(s.Now), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}}
+	return &Fleet{Bill: newBill(s.World().Monotonic), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}}
 }
 
 // AddGroup offers a pool in a zone.
@@ -146,7 +146,9 @@ func (f *Fleet) Instances() []*Instance { return f.instances }
 func (f *Fleet) Instance(name string) *Instance { return f.byName[name] }
 
 // Age returns the time since an instance was launched.
-func (f *Fleet) Age(i *Instance) time.Duration { return (f.simulation.Now() - i.launched).Duration() }
+func (f *Fleet) Age(i *Instance) time.Duration {
+	return f.simulation.World().Monotonic().Sub(i.launched)
+}
 
 // Version increases whenever an instance is added or removed.
 func (f *Fleet) Version() int { return f.version }
@@ -173,7 +175,7 @@ func (f *Fleet) Launch(g *Group) (*Instance, error) {
 }
 
 func (f *Fleet) add(name string, g *Group) *Instance {
-	i := &Instance{Name: name, Group: g, launched: f.simulation.Now()}
+	i := &Instance{Name: name, Group: g, launched: f.simulation.World().Monotonic()}
 	f.instances, f.byName[name] = append(f.instances, i), i
 	g.size++
 	g.Pool.size++
