@@ -49,6 +49,7 @@ bench:
 oracle:
 	cd cluster/etcd/oracle && $(GO) vet . && $(GO) test -count 1 . -rapid.seed=$(SEED)
 	cd cluster/oracle && $(GO) vet ./... && $(GO) test -count 1 ./scheduler -rapid.checks=300 && $(GO) test -count 1 ./validation ./printers ./schemas
+	cd cluster/oracle && $(GO) test -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(GO) test -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)
 

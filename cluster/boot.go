@@ -12,12 +12,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
+	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Boot knows what a new cluster still lacks before it can run pods: an API server that answers, nodes that are Ready and have
-// no taint that says otherwise, and the service account of namespace default, which a controller creates. If CoreDNS runs on workers,
-// it gets some time to start, too, as it has on a managed cluster when its user gets it.
+// no taint that says otherwise, and the service account of namespace default, which a controller creates. Add-ons such as CoreDNS
+// get some time to start, too, as they have on a managed cluster when its user gets it.
 type Boot struct {
 	cluster *Cluster
 	limit   time.Duration
@@ -26,12 +27,32 @@ type Boot struct {
 	// noAccount is set until the service account exists.
 	noAccount bool
 	ready     sim.Signal
-	resolves  sim.Signal // CoreDNS is available, or there is none.
+	// addOns are the objects of add-ons that the boot waits for. installed is set while all are ready.
+	addOns    []addOn
+	installed sim.Signal
 	over      bool
 }
 
-// dnsPatience is how long the boot waits for CoreDNS after everything else. Its pods may not fit on the nodes.
-const dnsPatience = 30 * time.Second
+type addOn struct {
+	resource *api.Resource
+	key      string
+}
+
+func (t *Topology) addOns() (all []addOn) {
+	if t.HasDNS() {
+		all = append(all, addOn{api.Deployments, coredns.Key})
+	}
+	if t.HasDNS() && t.Traffic.NodeLocalDNS {
+		all = append(all, addOn{api.DaemonSets, coredns.NodeLocalKey})
+	}
+	if t.Traffic.Ingress != nil {
+		all = append(all, addOn{api.Deployments, ingress.Key}, addOn{api.Services, ingress.Key})
+	}
+	return all
+}
+
+// addOnPatience is how long the boot waits for add-ons after everything else. Their pods may not fit on the nodes.
+const addOnPatience = time.Minute
 
 // BootLimit is how long a cluster with that many nodes may take to boot, in simulated time. It is several times what 1000 nodes
 // take (224 s at default client rates), so that only a cluster that cannot boot exceeds it.
@@ -49,9 +70,7 @@ func (c *Cluster) Boot() *Boot {
 		}
 	}
 	b.limit = BootLimit(len(b.notReady))
-	if !c.Topology().HasDNS() {
-		b.resolves.Set()
-	}
+	b.addOns = c.topology.addOns()
 	c.Store().OnCommit(b.commit)
 	return b
 }
@@ -65,7 +84,7 @@ func (b *Boot) Await(t *sim.Task) error {
 		}
 	})
 	if booted {
-		t.Wait(dnsPatience, &b.resolves)
+		t.Wait(addOnPatience, &b.installed)
 	}
 	b.over = true
 	if !booted {
@@ -98,19 +117,25 @@ func (b *Boot) commit(c Commit) {
 			} else {
 				b.notReady[change.Key] = true
 			}
-		case api.Deployments:
-			if change.Key == coredns.Key && change.New != nil && api.Deployments.IsReady(change.New) {
-				b.resolves.Set()
-			}
 		case api.ServiceAccounts:
 			b.noAccount = b.noAccount && change.Key != "default/default"
 		}
+	}
+	if slices.ContainsFunc(b.addOns, b.lacks) {
+		b.installed.Clear()
+	} else {
+		b.installed.Set()
 	}
 	if len(b.notReady) == 0 && !b.noAccount {
 		b.ready.Set()
 	} else {
 		b.ready.Clear()
 	}
+}
+
+func (b *Boot) lacks(a addOn) bool {
+	o, ok := b.cluster.store.Get(a.resource, a.key)
+	return !ok || !a.resource.IsReady(o)
 }
 
 // usable reports whether a node is Ready and has no taint that says otherwise.

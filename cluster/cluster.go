@@ -41,6 +41,7 @@ type Cluster struct {
 	pods        *podnetwork.Network
 	podHosts    map[string]*podnetwork.Host // by node
 	outside     *podnetwork.Host            // nil until it is used
+	hasPolicies bool                        // whether a NetworkPolicy has been created
 	lastIP      int                         // of the nodes
 	kwoks       []*kwok
 	workstation *workstation
@@ -83,6 +84,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	c.workstation = newWorkstation(c)
 	c.startStorage()
 	c.startDNS()
+	c.startTraffic()
 	for _, pool := range t.NodePools {
 		if err := c.AddPool(pool); err != nil {
 			return nil, err

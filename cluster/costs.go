@@ -77,8 +77,9 @@ var costTable = map[string]host.Cost{
 	"runtime.serve":   {Fixed: 500 * time.Microsecond, Source: "assumed: a program's answer to an HTTP request"},
 	"runtime.unpack":  {PerUnit: 30 * time.Millisecond, Source: "assumed: per MiB, gunzip and tar"},
 
-	"coredns.query":  {Fixed: 40 * time.Microsecond, Source: "assumed: some 25,000 answers a second from a core, as published benchmarks of CoreDNS have it"},
-	"kubeproxy.sync": {Fixed: 30 * time.Millisecond, PerUnit: 50 * time.Microsecond, Source: "assumed: iptables-restore, per change"},
+	"coredns.query":   {Fixed: 40 * time.Microsecond, Source: "assumed: some 25,000 answers a second from a core, as published benchmarks of CoreDNS have it"},
+	"ingress.request": {Fixed: 100 * time.Microsecond, Source: "assumed: 10,000 proxied requests a second from a core"},
+	"kubeproxy.sync":  {Fixed: 30 * time.Millisecond, PerUnit: 50 * time.Microsecond, Source: "assumed: iptables-restore, per change"},
 
 	"kwok.match":  {Fixed: 100 * time.Microsecond, Source: "assumed: jq selectors of the stages"},
 	"kwok.render": {Fixed: 500 * time.Microsecond, Source: "assumed: Go template and patch"},

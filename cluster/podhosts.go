@@ -10,6 +10,9 @@ import (
 // joinPods connects the pods of a node to those of the others.
 func (c *Cluster) joinPods(n *kubelet.Node, ip string, proxy func() *kubeproxy.Proxy) {
 	c.podHosts[n.Machine.Name()] = c.pods.Add(&podnetwork.Host{Machine: n.Machine, IP: ip, Runtime: n.Runtime, Proxy: proxy})
+	if c.hasPolicies {
+		c.enforcePolicies(c.podHosts[n.Machine.Name()])
+	}
 }
 
 // PodHost is the network of a node's pods; nil for nodes without a kubelet.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster/coredns"
+	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
@@ -85,6 +86,12 @@ func (s staticPod) liveness() *corev1.Probe {
 // withOwnImages adds what is known of the cluster's own images: sizes of the published ones, about.
 func (c *Cluster) withOwnImages(images map[string]runtime.Image) map[string]runtime.Image {
 	all := map[string]runtime.Image{coredns.Image: c.dnsImage()}
+	if c.topology.Traffic.NodeLocalDNS {
+		all[coredns.NodeLocalImage] = c.dnsCacheImage()
+	}
+	if c.topology.Traffic.Ingress != nil {
+		all[ingress.Image] = c.ingressImage()
+	}
 	for _, s := range staticPodTable {
 		all[imagePrefix+s.image] = runtime.Image{
 			Bytes: 60 << 20, Startup: 500 * time.Millisecond,
@@ -93,5 +100,10 @@ func (c *Cluster) withOwnImages(images map[string]runtime.Image) map[string]runt
 	}
 	maps.Copy(all, runtime.PauseImages())
 	maps.Copy(all, images)
+	for name, l := range c.topology.Listers { //sim:unordered changes another map
+		image := all[name]
+		image.Program = c.listerProgram(l)
+		all[name] = image
+	}
 	return all
 }

@@ -53,12 +53,15 @@ type Topology struct {
 	// WithoutStorage leaves out the CSI driver and its default StorageClass.
 	WithoutStorage bool
 	// DNS installs CoreDNS.
-	DNS bool
+	DNS     bool
+	Traffic Traffic
 	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They all behave like the default one.
 	CSIDrivers []string
 	// Images describes container images by reference; what it does not name is 100 MiB, starts in 1 s, answers every
 	// probe and exits 1 s after SIGTERM.
 	Images map[string]runtime.Image
+	// Listers are the programs of some of those images.
+	Listers map[string]Lister
 	// Costs replaces rows of the cost table.
 	Costs   map[string]host.Cost
 	Network network.Config

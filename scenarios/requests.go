@@ -64,7 +64,8 @@ type Bursts struct {
 func sendsRequests(steps []format.Step) bool {
 	return slices.ContainsFunc(steps, func(s format.Step) bool {
 		_, sends := s.Do.(Requests)
-		return sends || sendsRequests(s.Steps)
+		_, looksUp := s.Do.(Lookup)
+		return sends || looksUp || sendsRequests(s.Steps)
 	})
 }
 
@@ -273,6 +274,7 @@ func (r *run) requestsOf(step, since string) (*requests.Stats, bool) {
 
 // sentRequests is a note for each client: what became of its requests.
 func (r *run) sentRequests(report *reports.Report) (notes []string) {
+	notes = r.droppedPackets()
 	for i := range report.Traffic {
 		notes = append(notes, report.Traffic[i].String())
 	}

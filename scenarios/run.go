@@ -144,7 +144,7 @@ func (r *run) observeComponents(t *cluster.Topology) {
 func (r *run) observe() error {
 	r.phases = measures.NewPhases()
 	r.missing, r.stepTotals = measures.NewMissing(r.simulation), newStepTotals()
-	r.inactive = convergence.NewInactive(r.cluster.Store(), r.clusterTime, r.plan.accepted, r.plan.customKinds)
+	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.OnChange(r.endIfDone)

@@ -58,6 +58,7 @@ func (p *plan) topology() (cluster.Topology, error) {
 	note("spec.cluster.controlPlane.kubeletConfiguration", err)
 	t.Images, err = images(c.Images)
 	note("spec.cluster.images", err)
+	p.network(&t, note)
 	t.Costs, err = costs(c.Costs)
 	note("spec.cluster.costs", err)
 	if refused == nil {

@@ -55,6 +55,9 @@ func keysOf(obj api.Object) (keys []string) {
 			keys = append(keys, key)
 		}
 	}
+	if port := s.Spec.HealthCheckNodePort; port != 0 {
+		keys = append(keys, fmt.Sprint(portPrefix, port))
+	}
 	return keys
 }
 

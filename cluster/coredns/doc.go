@@ -1,19 +1,21 @@
 // Package coredns simulates CoreDNS, the DNS server of a cluster, as kubeadm installs it.
 //
 //	manifests.go  the objects that kubeadm creates: Deployment, Service, ConfigMap, ServiceAccount
-//	server.go     the program in the pods: watches Services, EndpointSlices and Namespaces, and answers
-//	records.go    the records of a name (no side effects)
+//	nodelocal.go  the objects of NodeLocal DNSCache, which is the same server with another Corefile on each node
+//	corefile.go   the configuration
+//	server.go     the program in the pods: what it watches, and what queries cost
+//	plugins.go    the way of a query: cache, rewrite, hosts, kubernetes, forward
+//	cache.go      the cache plugin
+//	records.go    the records of the kubernetes plugin (no side effects)
 //
-// Pods have their own server, whose knowledge may lag behind the API. As long as it has not synced, it is not ready and responds
-// with SERVFAIL to names that it does not know. After SIGTERM it answers for another 5 s (lameduck).
+// Each pod has its own server, whose knowledge may lag behind the API. Until it has synced, it is not ready and responds with
+// SERVFAIL to names that it does not know. After SIGTERM it keeps answering for the lameduck time.
 //
-// Names of the cluster are not cached, since kubeadm's Corefile disables that. Other names are forwarded to the node's name
-// server, which knows none, and its answers are cached for 30 s.
+// A query takes the CPU time of coredns.query, within the container's limit, and holds memory until it is answered. An overloaded
+// server therefore answers late, then drops queries, or is killed if its memory limit is reached first.
 //
-// Not modelled: reverse lookups, TXT, NS and SOA records, and changes of the Corefile. The objects leave out the ClusterRole and its
-// binding, since everybody may do everything.
-//
-// The server charges CPU time for coredns.query.
+// Not modelled: TXT, NS and SOA records, truncation and TCP, the capacity of caches, caching of SERVFAIL, and health checks of
+// upstream servers. The objects leave out the ClusterRole and its binding, since everybody may do everything.
 //
 // This package is internal to package cluster, and its API is not stable.
 package coredns

@@ -30,11 +30,11 @@ func named(name string) metav1.ObjectMeta {
 
 // Manifests returns the objects that kubeadm creates, in its order (cmd/kubeadm/app/phases/addons/dns).
 func Manifests() []api.Object {
-	config := &corev1.ConfigMap{ObjectMeta: named(Name), Data: map[string]string{"Corefile": corefile}}
+	config := &corev1.ConfigMap{ObjectMeta: named(Name), Data: map[string]string{corefileKey: kubeadmCorefile}}
 	return []api.Object{config, &corev1.ServiceAccount{ObjectMeta: named(Name)}, deployment(), service()}
 }
 
-const corefile = `.:53 {
+const kubeadmCorefile = `.:53 {
     errors
     health {
        lameduck 5s

@@ -17,6 +17,8 @@ type directory interface {
 	hasNamespace(name string) bool
 	service(namespace, name string) *corev1.Service // nil if there is none
 	slices(namespace, service string) []*discoveryv1.EndpointSlice
+	// withAddress returns the Services that have an address or, if there are none, the EndpointSlices that may have it.
+	withAddress(address string) []api.Object
 }
 
 // request is a name of the cluster in its parts: endpoint.service.namespace.svc or _port._protocol.service.namespace.svc. A pod's
@@ -81,10 +83,34 @@ func answer(d directory, q dns.Question) *dns.Response {
 		if q.Type == dns.SRV {
 			break // Not implemented in CoreDNS.
 		}
-		response.Records = append(response.Records, dns.Record{Name: name, Type: dns.CNAME, Value: targets[0].alias})
+		response.Records = append(response.Records, dns.Record{Name: name, Type: dns.CNAME, Value: strings.TrimSuffix(targets[0].alias, ".")})
 		name = strings.TrimSuffix(targets[0].alias, ".")
 	}
 	return response
+}
+
+// pointers returns the PTR records of a name in the reverse zone: the Service with that address, or its ready endpoints.
+func pointers(d directory, name string) (all []dns.Record) {
+	address, ok := dns.AddressOf(name)
+	if !ok {
+		return nil
+	}
+	add := func(labels ...string) {
+		all = append(all, dns.Record{Name: name, Type: dns.PTR, Value: strings.Join(labels, ".") + ".svc." + dns.ClusterDomain})
+	}
+	for _, o := range d.withAddress(address) {
+		slice, ok := o.(*discoveryv1.EndpointSlice)
+		if !ok {
+			add(o.GetName(), o.GetNamespace())
+			continue
+		}
+		for i := range slice.Endpoints {
+			if e := &slice.Endpoints[i]; api.Deref(e.Conditions.Ready, true) && slices.Contains(e.Addresses, address) {
+				add(hostname(e), slice.Labels[discoveryv1.LabelServiceName], slice.Namespace)
+			}
+		}
+	}
+	return all
 }
 
 // find returns what a name without the cluster's domain stands for, and whether it exists.

@@ -38,6 +38,8 @@ func (shop) service(namespace, name string) *corev1.Service {
 	return s
 }
 
+func (shop) withAddress(string) []api.Object { return nil }
+
 func (shop) slices(_, service string) []*discoveryv1.EndpointSlice {
 	if service != "db" {
 		return nil

@@ -6,7 +6,8 @@
 //
 // The resolver does not know how a question reaches a server. Its caller passes a function that asks. Package coredns answers.
 //
-// glibc asks for IPv4 and IPv6 addresses at the same time. Here only IPv4 is asked for, since clusters have no other addresses.
+// glibc asks for IPv4 and IPv6 addresses at the same time. Both queries leave through one socket and reach the same server, so
+// they are one message here that counts twice. They are lost together.
 // Nothing is cached in a pod, as in images without a caching daemon.
 //
 // This package is internal to package cluster, and its API is not stable.

@@ -27,6 +27,8 @@ type ResolvConf struct {
 	Dots     int
 	Timeout  time.Duration // of each question to each server
 	Attempts int
+	// NoAAAA is the option no-aaaa, with which only IPv4 addresses are asked for.
+	NoAAAA bool
 }
 
 // Limits of the kubelet (validation.MaxDNSNameservers, MaxDNSSearchPaths), and glibc's defaults and limits (resolv.h: RES_TIMEOUT,
@@ -66,6 +68,7 @@ func ForPod(pod *corev1.Pod) ResolvConf {
 
 // set applies an option. glibc ignores options and values that it does not understand.
 func (c *ResolvConf) set(option corev1.PodDNSConfigOption) {
+	c.NoAAAA = c.NoAAAA || option.Name == "no-aaaa"
 	if option.Value == nil {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 )
@@ -11,6 +12,24 @@ import (
 // Ask sends a question to a server and calls done once: with the response, or with the error of the network. It must end by itself
 // after the time-out.
 type Ask func(server string, q Question, timeout time.Duration, done func(r *Response, err error))
+
+// Transport sends packets; see podnetwork.Host.
+type Transport interface {
+	Ask(client, address string, port int32, payload any, bytes int, timeout time.Duration, done func(answer any, err error))
+}
+
+// AskFrom returns the function with which the client with an address asks name servers.
+func AskFrom(t Transport, client string) Ask {
+	return func(server string, q Question, timeout time.Duration, done func(*Response, error)) {
+		t.Ask(client, server, Port, q, q.SizeBytes(), timeout, func(answer any, err error) {
+			response, _ := answer.(*Response)
+			if err == nil && response == nil {
+				err = fmt.Errorf("%s is not a DNS server", server)
+			}
+			done(response, err)
+		})
+	}
+}
 
 // ErrNotFound means that the name does not exist, or has no address.
 var ErrNotFound = errors.New("name not found")
@@ -25,9 +44,21 @@ func (c ResolvConf) Resolve(name string, ask Ask, done func(addresses []string, 
 		done([]string{name}, nil)
 		return
 	}
-	l := &lookup{conf: c, name: name, ask: ask, done: done, names: c.candidates(name)}
+	q := Question{Name: name, Type: A, WithAAAA: !c.NoAAAA}
+	c.Lookup(q, ask, func(r *Response, err error) {
+		if err != nil {
+			done(nil, err)
+			return
+		}
+		done(r.Addresses(), nil)
+	})
+}
+
+// Lookup goes through the search list until a name has records of the question's type. done is called as by Resolve.
+func (c ResolvConf) Lookup(q Question, ask Ask, done func(r *Response, err error)) {
+	l := &lookup{conf: c, asked: q, ask: ask, done: done, names: c.candidates(strings.ToLower(q.Name))}
 	if len(c.Servers) == 0 {
-		done(nil, fmt.Errorf("%w: %s: resolv.conf names no server", ErrNoAnswer, name))
+		done(nil, fmt.Errorf("%w: %s: resolv.conf names no server", ErrNoAnswer, q.Name))
 		return
 	}
 	l.next()
@@ -40,7 +71,7 @@ func (c ResolvConf) candidates(name string) []string {
 	}
 	var all []string
 	for _, domain := range c.Search {
-		all = append(all, name+"."+domain)
+		all = append(all, name+"."+strings.TrimSuffix(domain, "."))
 	}
 	if strings.Count(name, ".") >= c.Dots {
 		return append([]string{name}, all...)
@@ -48,13 +79,13 @@ func (c ResolvConf) candidates(name string) []string {
 	return append(all, name)
 }
 
-// lookup is the search for a name's addresses.
+// lookup is the search for a name's records.
 type lookup struct {
 	conf  ResolvConf
-	name  string
+	asked Question
 	names []string // still to be tried
 	ask   Ask
-	done  func([]string, error)
+	done  func(*Response, error)
 
 	// tries counts the questions about the first of names.
 	tries int
@@ -71,7 +102,7 @@ func (l *lookup) next() {
 	case l.failed != nil:
 		l.done(nil, l.failed)
 	default:
-		l.done(nil, fmt.Errorf("%w: %s", ErrNotFound, l.name))
+		l.done(nil, fmt.Errorf("%w: %s", ErrNotFound, l.asked.Name))
 	}
 }
 
@@ -79,7 +110,7 @@ func (l *lookup) next() {
 func (l *lookup) question() {
 	server := l.conf.Servers[l.tries%len(l.conf.Servers)]
 	l.tries++
-	l.ask(server, Question{Name: l.names[0], Type: A}, l.conf.Timeout, l.answered)
+	l.ask(server, Question{Name: l.names[0], Type: l.asked.Type, WithAAAA: l.asked.WithAAAA}, l.conf.Timeout, l.answered)
 }
 
 // answered follows glibc's __res_context_search: a server that fails to answer is followed by the next attempt. If no attempt got any
@@ -88,11 +119,11 @@ func (l *lookup) answered(r *Response, err error) {
 	last := l.tries >= len(l.conf.Servers)*l.conf.Attempts
 	switch {
 	case err != nil && last:
-		l.done(nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.name, err))
+		l.done(nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.asked.Name, err))
 	case err != nil:
 		l.question()
 	case r.Code == ServerFailure || r.Code == Refused:
-		l.failed = fmt.Errorf("%w: %s: it responded with %v", ErrNoAnswer, l.name, r.Code)
+		l.failed = fmt.Errorf("%w: %s: it responded with %v", ErrNoAnswer, l.asked.Name, r.Code)
 		if !last {
 			l.question()
 			return
@@ -100,8 +131,8 @@ func (l *lookup) answered(r *Response, err error) {
 		l.names = l.names[1:]
 		l.next()
 	default:
-		if addresses := r.Addresses(); len(addresses) > 0 {
-			l.done(addresses, nil)
+		if slices.ContainsFunc(r.Records, func(x Record) bool { return x.Type == l.asked.Type }) {
+			l.done(r, nil)
 			return
 		}
 		l.names = l.names[1:]

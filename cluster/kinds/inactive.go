@@ -18,6 +18,14 @@ const (
 	clusterDNS    = "cluster DNS"
 )
 
+// optional are the components that only some clusters have, and which ones. Cluster.Inactive takes them into account.
+var optional = map[string]string{
+	api.NetworkPolicies.Actor: "that send requests", clusterDNS: "that send requests", api.Ingresses.Actor: "with cluster.ingress",
+}
+
+// Optional reports whether objects of the resource are handled by a component that only some clusters have.
+func Optional(r *api.Resource) bool { return optional[r.Actor] != "" }
+
 // Inactive returns the reason why an object has no effect: the component that handles its kind, or one of its fields, is not
 // simulated. It returns "" if the object has an effect or already has its final state, such as a bound claim.
 func Inactive(o api.Object) string {
@@ -45,6 +53,9 @@ func Inactive(o api.Object) string {
 	done := r.ReadyWhen != "" && r.IsReady(o) && r != api.Pods && actor != clusterDNS
 	if actor == "" || Runs(actor) || done {
 		return ""
+	}
+	if when := optional[actor]; when != "" {
+		return fmt.Sprintf("no component handles it: the %s runs only in scenarios %s", actor, when)
 	}
 	return fmt.Sprintf("no component handles it: %s is not simulated", actor)
 }

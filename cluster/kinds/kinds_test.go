@@ -56,7 +56,6 @@ func TestFieldsOnWhichNobodyActs(t *testing.T) {
 		{&corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{RestartPolicyRules: []corev1.ContainerRestartRule{{Action: corev1.ContainerRestartRuleActionRestartAllContainers}}}}}}, "the action RestartAllContainers of restart rules"},
 		{&corev1.Pod{Spec: corev1.PodSpec{ResourceClaims: []corev1.PodResourceClaim{{Name: "gpu"}}}}, ""},
 		{&resourcev1.DeviceClass{Spec: resourcev1.DeviceClassSpec{ExtendedResourceName: api.Ptr("example.com/gpu")}}, "allocation of devices for extended resources"},
-		{&corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName}}, "cluster DNS"},
 		{&corev1.Endpoints{}, ""},
 	} {
 		want := ""
@@ -66,5 +65,12 @@ func TestFieldsOnWhichNobodyActs(t *testing.T) {
 		if got := Inactive(c.object); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestOptionalComponentsSayWhereTheyRun(t *testing.T) {
+	const want = "no component handles it: the cluster DNS runs only in scenarios that send requests"
+	if got := Inactive(&corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName}}); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

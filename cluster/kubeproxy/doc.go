@@ -21,8 +21,8 @@
 // is the time from the change of an endpoint (annotation endpoints.kubernetes.io/last-change-trigger-time) until the
 // table is applied. CPU time is charged for kubeproxy.sync, per service port that has changed.
 //
-// Not modelled: health-check node ports, load-balancer source ranges, and headless services, which have no virtual
-// address.
+// cluster/oracle/proxy compares the choice of endpoints with upstream's code. Not modelled: the modes ipvs and nftables, IPv6, and
+// the size of the conntrack table.
 //
 // This package is internal to package cluster, and its API is not stable.
 package kubeproxy

@@ -47,26 +47,83 @@ type affinityKey struct {
 	service, port, client string
 }
 
+// Target is where a connection is forwarded to.
+type Target struct {
+	Endpoint
+	// Masquerade means that the endpoint sees the node's address in place of the client's.
+	Masquerade bool
+}
+
 // Lookup determines what happens to a new connection, according to the applied table.
-func (p *Proxy) Lookup(c Connection) (Endpoint, Verdict) {
+func (p *Proxy) Lookup(c Connection) (Target, Verdict) {
 	if c.Protocol == "" {
 		c.Protocol = corev1.ProtocolTCP
 	}
 	port, external := p.table.find(c)
 	if port == nil {
-		return Endpoint{}, NoRule
+		return Target{}, NoRule
 	}
-	candidates, verdict := port.route(p.where(), external, c.Outside)
+	candidates, verdict := p.choose(choiceKey{port, p.where(), external, c.Outside})
 	if verdict != Reject && !Accepts(p.table.sources[address{c.Address, c.Port, c.Protocol}], c.Client) {
-		return Endpoint{}, Filter // Only Services with endpoints have such a rule (pkg/proxy/iptables/proxier.go, usesFWChain).
+		return Target{}, Filter // Only Services with endpoints have such a rule (pkg/proxy/iptables/proxier.go, usesFWChain).
 	}
 	if verdict != Forward {
-		return Endpoint{}, verdict
+		return Target{}, verdict
 	}
+	masquerade := external && !port.ExternalLocal
 	if port.Affinity == 0 {
-		return p.pick(candidates), Forward
+		return Target{p.pick(candidates), masquerade}, Forward
 	}
-	return p.stick(port, c.Client, candidates), Forward
+	return Target{p.stick(port, c.Client, candidates), masquerade}, Forward
+}
+
+// choiceKey and choice are the arguments and results of Port.route.
+type choiceKey struct {
+	port              *Port
+	at                where
+	external, outside bool
+}
+
+type choice struct {
+	candidates []Endpoint
+	verdict    Verdict
+}
+
+// choose caches Port.route until the next sync.
+func (p *Proxy) choose(k choiceKey) ([]Endpoint, Verdict) {
+	c, known := p.choices[k]
+	if !known {
+		if p.choices == nil {
+			p.choices = map[choiceKey]choice{}
+		}
+		c.candidates, c.verdict = k.port.route(k.at, k.external, k.outside)
+		p.choices[k] = c
+	}
+	return c.candidates, c.verdict
+}
+
+// Candidates returns the endpoints among which the proxy of a node chooses for a connection.
+func (t *Table) Candidates(c Connection, node, zone string) ([]Endpoint, Verdict) {
+	port, external := t.find(c)
+	if port == nil {
+		return nil, NoRule
+	}
+	return port.route(where{node, zone}, external, c.Outside)
+}
+
+// HasLocalEndpoint reports whether the Service with a healthCheckNodePort has a ready endpoint on a node.
+func (t *Table) HasLocalEndpoint(healthCheckNodePort int32, node string) bool {
+	return slices.ContainsFunc(t.healthChecks[healthCheckNodePort], func(p *Port) bool {
+		return slices.ContainsFunc(p.Endpoints, func(e Endpoint) bool { return e.Ready && e.Node == node })
+	})
+}
+
+// Healthy answers the health check of a load balancer: at a Service's healthCheckNodePort, or at the proxy's own port if that is 0.
+func (p *Proxy) Healthy(healthCheckNodePort int32) bool {
+	if p.table == nil || !p.process.IsUp() || p.process.Paused() {
+		return false
+	}
+	return healthCheckNodePort == 0 || p.table.HasLocalEndpoint(healthCheckNodePort, p.config.NodeName)
 }
 
 func (t *Table) find(c Connection) (port *Port, external bool) {

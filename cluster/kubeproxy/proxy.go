@@ -58,6 +58,7 @@ type Proxy struct {
 	last    sim.Monotonic
 	synced  bool
 
+	choices    map[choiceKey]choice // of table
 	affinities map[affinityKey]*affinity
 	duration   *metrics.Histogram
 	latency    *metrics.Histogram
@@ -172,7 +173,7 @@ func (p *Proxy) run() {
 	p.fresh, p.changes = nil, 0
 	table := p.shared.get(state, p.build)
 	p.process.ChargeFunc(p.sync, changes, func() {
-		p.table, p.applied = table, state
+		p.table, p.applied, p.choices = table, state, nil
 		p.duration.Observe(p.process.Monotonic().Sub(began))
 		now := p.process.Wall().Time()
 		for _, t := range fresh {
@@ -182,7 +183,7 @@ func (p *Proxy) run() {
 }
 
 func (p *Proxy) build() *Table {
-	return newTable(api.Items[*corev1.Service](p.services.List("", nil)), func(s *corev1.Service) []*discoveryv1.EndpointSlice {
+	return NewTable(api.Items[*corev1.Service](p.services.List("", nil)), func(s *corev1.Service) []*discoveryv1.EndpointSlice {
 		return api.Items[*discoveryv1.EndpointSlice](p.slices.ByIndex(byService, api.KeyOf(s)))
 	})
 }

@@ -47,6 +47,8 @@ type Table struct {
 	external  map[address]bool // whether the address is for traffic from outside the cluster
 	// sources are the clients that may use an address of a load balancer, if not all may.
 	sources map[address][]netip.Prefix
+	// healthChecks are the ports of the Services that have a healthCheckNodePort, by its number.
+	healthChecks map[int32][]*Port
 }
 
 type address struct {
@@ -63,9 +65,12 @@ type nodePort struct {
 // Ports returns the number of rules.
 func (t *Table) Ports() int { return len(t.addresses) + len(t.nodePorts) }
 
-// newTable builds a table. slicesOf returns a service's slices sorted by name.
-func newTable(services []*corev1.Service, slicesOf func(*corev1.Service) []*discoveryv1.EndpointSlice) *Table {
-	t := &Table{addresses: map[address]*Port{}, nodePorts: map[nodePort]*Port{}, external: map[address]bool{}, sources: map[address][]netip.Prefix{}}
+// NewTable builds a table. slicesOf returns a service's slices sorted by name.
+func NewTable(services []*corev1.Service, slicesOf func(*corev1.Service) []*discoveryv1.EndpointSlice) *Table {
+	t := &Table{
+		addresses: map[address]*Port{}, nodePorts: map[nodePort]*Port{}, external: map[address]bool{}, sources: map[address][]netip.Prefix{},
+		healthChecks: map[int32][]*Port{},
+	}
 	for _, s := range services {
 		if !proxied(s) {
 			continue
@@ -103,6 +108,9 @@ func (t *Table) add(s *corev1.Service, port *corev1.ServicePort, parts []*discov
 	outside := slices.Clone(s.Spec.ExternalIPs)
 	ranges := SourceRanges(s)
 	for _, ingress := range s.Status.LoadBalancer.Ingress {
+		if api.Deref(ingress.IPMode, corev1.LoadBalancerIPModeVIP) != corev1.LoadBalancerIPModeVIP {
+			continue
+		}
 		outside = append(outside, ingress.IP)
 		if len(ranges) > 0 {
 			t.sources[address{ingress.IP, port.Port, port.Protocol}] = ranges
@@ -111,6 +119,9 @@ func (t *Table) add(s *corev1.Service, port *corev1.ServicePort, parts []*discov
 	for _, ip := range outside {
 		a := address{ip, port.Port, port.Protocol}
 		t.addresses[a], t.external[a] = p, true
+	}
+	if check := s.Spec.HealthCheckNodePort; check != 0 {
+		t.healthChecks[check] = append(t.healthChecks[check], p)
 	}
 	if port.NodePort != 0 {
 		t.nodePorts[nodePort{port.NodePort, port.Protocol}] = p
@@ -129,28 +140,31 @@ func SourceRanges(s *corev1.Service) (ranges []netip.Prefix) {
 
 // Accepts reports whether source ranges, if there are any, include a client.
 func Accepts(ranges []netip.Prefix, client string) bool {
+	if len(ranges) == 0 {
+		return true
+	}
 	ip, err := netip.ParseAddr(client)
-	return len(ranges) == 0 || err == nil && slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(ip) })
+	return err == nil && slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(ip) })
 }
 
 // affinityTimeout is the default of sessionAffinityConfig.clientIP.timeoutSeconds.
 const affinityTimeout = 10800 * time.Second
 
 // endpoints returns the endpoints of a service port. If an address is in several slices, which can happen temporarily
-// when it moves, the last slice takes precedence.
+// when it moves, the last one in which it is not terminating takes precedence.
 func endpoints(port *corev1.ServicePort, parts []*discoveryv1.EndpointSlice) []Endpoint {
 	var out []Endpoint
 	for _, slice := range parts {
 		number := portNumber(port, slice)
-		if number == 0 {
+		if number == 0 || slice.AddressType != discoveryv1.AddressTypeIPv4 {
 			continue
 		}
 		for i := range slice.Endpoints {
 			e := endpoint(&slice.Endpoints[i], number)
-			if at := slices.IndexFunc(out, func(x Endpoint) bool { return x.IP == e.IP && x.Port == e.Port }); at >= 0 {
-				out[at] = e
-			} else {
+			if at := slices.IndexFunc(out, func(x Endpoint) bool { return x.IP == e.IP && x.Port == e.Port }); at < 0 {
 				out = append(out, e)
+			} else if !e.Terminating {
+				out[at] = e
 			}
 		}
 	}
@@ -178,7 +192,7 @@ func endpoint(e *discoveryv1.Endpoint, port int32) Endpoint {
 		Port: port, Node: api.Deref(e.NodeName, ""), Zone: api.Deref(e.Zone, ""),
 		Ready: api.Deref(e.Conditions.Ready, true), Terminating: api.Deref(e.Conditions.Terminating, false),
 	}
-	out.Serving = api.Deref(e.Conditions.Serving, out.Ready)
+	out.Serving = api.Deref(e.Conditions.Serving, true)
 	if len(e.Addresses) > 0 {
 		out.IP = e.Addresses[0]
 	}

@@ -113,7 +113,7 @@ func service(name, ip string) *corev1.Service {
 }
 
 func sliceOf(name, service string, ports map[string]int32, addresses ...string) *discoveryv1.EndpointSlice {
-	s := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{
+	s := &discoveryv1.EndpointSlice{AddressType: discoveryv1.AddressTypeIPv4, ObjectMeta: metav1.ObjectMeta{
 		Namespace: "d", Name: name, UID: types.UID(name), ResourceVersion: "1", Labels: map[string]string{discoveryv1.LabelServiceName: service},
 	}}
 	for _, n := range []string{"http", "dns"} {
@@ -135,7 +135,7 @@ func TestTheTableJoinsServicesAndSlices(t *testing.T) {
 	parts := map[string][]*discoveryv1.EndpointSlice{
 		"web": {sliceOf("s1", "web", map[string]int32{"http": 8080}, "10.0.0.3", "10.0.0.1"), sliceOf("s2", "web", map[string]int32{"http": 8080, "dns": 53}, "10.0.0.2", "10.0.0.1")},
 	}
-	table := newTable([]*corev1.Service{service("web", "10.96.0.1"), external, headless}, func(s *corev1.Service) []*discoveryv1.EndpointSlice { return parts[s.Name] })
+	table := NewTable([]*corev1.Service{service("web", "10.96.0.1"), external, headless}, func(s *corev1.Service) []*discoveryv1.EndpointSlice { return parts[s.Name] })
 	port, outside := table.find(Connection{Address: "10.96.0.1", Port: 80, Protocol: corev1.ProtocolTCP})
 	if port == nil || outside || ips(port.Endpoints) != "10.0.0.1 10.0.0.2 10.0.0.3" || port.Endpoints[0].Port != 8080 {
 		t.Fatalf("%+v", port)

@@ -4,6 +4,8 @@
 //	network.go     the hosts, and which of them has an address
 //	request.go     a request over TCP: translated by the table of the client's node, sent, answered
 //	connection.go  connections, and pools that keep them for later requests
+//	route.go       where a new connection leads, and whether NetworkPolicies allow it
+//	balancer.go    load balancers and their health checks
 //	packet.go      a question over UDP, as DNS asks
 //	errors.go      why a request failed
 //	impairment.go  faults between single pods, which also affect the kubelet's probes
@@ -17,9 +19,9 @@
 // client: it waits until its time is up.
 //
 // An address of a node leads to the node's own rules for node ports, which may forward the request to another node. Load balancers
-// are not simulated as machines: clients outside connect to node ports.
+// choose a node for each connection, and add no latency.
 //
-// Nothing happens here, and no process exists, until the first request.
+// Nothing happens here, and no process exists, in clusters without requests.
 //
 // This package is internal to package cluster, and its API is not stable.
 package podnetwork

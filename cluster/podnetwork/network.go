@@ -19,21 +19,28 @@ type Network struct {
 	// Routed, if set, reports whether machines send packets for a range of pods' addresses to the host that has it.
 	Routed func(pods netip.Prefix, h *Host) bool
 
+	balancers   map[string]*balancer // by address
+	denials     int64
+	firstDenial error
+
 	impairments   []*Impairment
 	interceptions []*Interception
 }
 
 // Host is a machine with pods, or one outside of the cluster.
 type Host struct {
-	Machine *host.Machine
-	IP      string
-	Runtime *runtime.Runtime        // nil outside of the cluster
-	Proxy   func() *kubeproxy.Proxy // returns nil where there is no kube-proxy
+	Machine  *host.Machine
+	IP       string
+	Runtime  *runtime.Runtime        // nil outside of the cluster
+	Proxy    func() *kubeproxy.Proxy // returns nil where there is no kube-proxy
+	Policies Policies                // nil until the cluster has a NetworkPolicy
+	Program  runtime.Program         // of a server outside of the cluster
 
 	network *Network
 	process *host.Process // the kernel's network stack; nil before the first request
 	// questions are those that wait for an answer, by number.
 	questions map[uint64]*question
+	bound     map[string]*runtime.Server // by address
 	asked     uint64
 	pools     map[poolKey]*Pool
 	segment   sim.Kind
@@ -42,7 +49,7 @@ type Host struct {
 // New returns a network without hosts.
 func New(n *network.Network) *Network {
 	n.Method("pod request") // Methods are numbered in order, and the numbers of later ones are part of every digest.
-	return &Network{network: n, owners: map[string]*Host{}}
+	return &Network{network: n, owners: map[string]*Host{}, balancers: map[string]*balancer{}}
 }
 
 // Add adds a host.
@@ -68,7 +75,7 @@ func (n *Network) Remove(m *host.Machine) {
 
 // owns reports whether packets to an address are routed to the host.
 func (h *Host) owns(ip netip.Addr) bool {
-	return h.IP == ip.String() || h.Runtime != nil && h.Runtime.PodCIDR().Contains(ip)
+	return h.Runtime != nil && h.Runtime.PodCIDR().Contains(ip) || h.IP == ip.String()
 }
 
 // owner returns the host to which packets to an address are routed, nil if there is none.
@@ -93,7 +100,7 @@ func (n *Network) owner(address string) *Host {
 // back, too.
 func (h *Host) reach(client, address string) *Host {
 	to := h.network.owner(address)
-	if to == nil || to == h || h.network.Routed == nil {
+	if to == nil || to == h || address == to.IP || h.network.Routed == nil {
 		return to
 	}
 	if to.isUnroutable(address) || h.isUnroutable(client) {
@@ -122,7 +129,7 @@ func (n *Network) Unroutable() (machines []string) {
 func (h *Host) stack() *host.Process {
 	if h.process == nil {
 		h.process = h.Machine.Spawn("network", func(p *host.Process) {
-			h.questions = map[uint64]*question{}
+			h.questions, h.bound = map[uint64]*question{}, map[string]*runtime.Server{}
 			h.pools, h.segment = map[poolKey]*Pool{}, p.Kind("podnetwork.segment", handleSegment)
 			h.network.network.ListenDatagram(p, h.address(), h.receive)
 		})

@@ -1,11 +1,14 @@
 package podnetwork
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/content"
@@ -41,8 +44,7 @@ func (h *Host) Ask(client, address string, port int32, payload any, bytes int, t
 	if h.intercept(client, port, payload, done) {
 		return
 	}
-	target, targetPort, err := h.translate(client, address, port, corev1.ProtocolUDP)
-	to := h.reach(client, target)
+	r, err := h.routePacket(client, address, port)
 	if err != nil && !isSilent(err) {
 		p.After(0, func() { done(nil, err) })
 		return
@@ -51,14 +53,28 @@ func (h *Host) Ask(client, address string, port int32, payload any, bytes int, t
 	number := h.asked
 	h.questions[number] = &question{done: done, timer: p.After(timeout, func() {
 		delete(h.questions, number)
-		done(nil, explain(ErrTimeout, address, port))
+		done(nil, cmp.Or(err, explain(ErrTimeout, address, port)))
 	})}
-	if err != nil || to == nil {
+	if err != nil {
 		return
 	}
-	to.stack()
-	x := &packet{Number: number, Client: client, Address: target, Port: targetPort, Payload: payload}
-	h.datagram(client, target, bytes, func() { h.network.network.Send(p, h.address(), to.address(), x, bytes) })
+	r.To.stack()
+	x := &packet{Number: number, Client: client, Address: r.Address, Port: r.Port, Payload: payload}
+	h.datagram(client, r.Address, bytes, func() { h.network.network.Send(p, h.address(), r.To.address(), x, bytes) })
+}
+
+// Bind lets a container take the packets that clients on the host send to an address, ahead of kube-proxy, as NodeLocal DNSCache does.
+// That ends when the container gets SIGTERM, but not when it crashes.
+func (h *Host) Bind(address string, s *runtime.Server) {
+	h.stack()
+	h.bound[address] = s
+}
+
+func (h *Host) routePacket(client, address string, port int32) (Route, error) {
+	if s := h.bound[address]; s != nil && !s.Terminating() {
+		return Route{To: h, Address: address, Port: port}, h.check(networkingv1.PolicyTypeEgress, client, address, port, corev1.ProtocolUDP)
+	}
+	return h.follow(kubeproxy.Connection{Client: client, Address: address, Port: port, Protocol: corev1.ProtocolUDP})
 }
 
 // receive handles a packet or an answer.
@@ -82,10 +98,7 @@ func (h *Host) receive(d network.Datagram) {
 }
 
 func (h *Host) answer(d network.Datagram, x *packet) {
-	if h.Runtime == nil || x.Address == h.IP {
-		return
-	}
-	h.Runtime.Serve(x.Address, x.Port, x.Payload, func(answer any, bytes int, err error) {
+	reply := func(answer any, bytes int, err error) {
 		if err == runtime.ErrNoHost {
 			return
 		}
@@ -94,5 +107,13 @@ func (h *Host) answer(d network.Datagram, x *packet) {
 			response.Err = explain(err, x.Address, x.Port).Error()
 		}
 		h.datagram(x.Address, x.Client, bytes, func() { h.network.network.Send(h.process, h.address(), d.From, response, bytes) })
-	})
+	}
+	switch {
+	case h.Program != nil:
+		h.Program.Serve(x.Payload, func(answer any, bytes int) { reply(answer, bytes, nil) })
+	case h.bound[x.Address] != nil:
+		h.bound[x.Address].ServePacket(x.Payload, reply)
+	case h.Runtime != nil:
+		h.Runtime.Serve(x.Address, x.Port, x.Payload, reply)
+	}
 }

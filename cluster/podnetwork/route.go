@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -16,56 +18,113 @@ type Route struct {
 	Port    int32
 	Source  string // the client's address as the pod sees it
 	Via     *Host  // the node that forwards a node port, or nil
-	// Program, if set, is a server outside of the cluster.
+	// Program answers in place of a pod if To is outside of the cluster.
 	Program runtime.Program
 }
 
-// route decides where a new connection leads. An error that wraps ErrTimeout means that its packets are dropped.
+// route decides where a new TCP connection leads. An error that wraps ErrTimeout means that its packets are dropped.
 func (h *Host) route(client, address string, port int32) (Route, error) {
-	address, port, err := h.translate(client, address, port, corev1.ProtocolTCP)
-	if err != nil {
-		return Route{}, err
-	}
-	r := Route{To: h.reach(client, address), Address: address, Port: port, Source: client}
-	if node := r.To; node != nil && address == node.IP && node.Runtime != nil && node.Proxy() != nil && node.responds() {
-		r.Address, r.Port, err = judge(node.Proxy(), kubeproxy.Connection{Client: client, Port: port, NodePort: true, Outside: node != h}, address)
-		if err != nil {
-			return Route{}, err
-		}
-		if r.Address != address {
-			r.To, r.Via, r.Source = node.reach(client, r.Address), node, node.IP
-		}
-	}
-	if r.To == nil {
-		return Route{}, explain(ErrTimeout, r.Address, r.Port)
-	}
-	return r, nil
+	return h.follow(kubeproxy.Connection{Client: client, Address: address, Port: port, Protocol: corev1.ProtocolTCP})
 }
 
-// translate applies the rules of the host's kube-proxy to a new connection.
-func (h *Host) translate(client, address string, port int32, protocol corev1.Protocol) (string, int32, error) {
+// follow takes the first packet of a connection through the client's node, a load balancer and a node port, to the server's node.
+func (h *Host) follow(c kubeproxy.Connection) (Route, error) {
+	r := Route{Address: c.Address, Port: c.Port, Source: c.Client}
+	c.NodePort = c.Address == h.IP
+	if _, err := h.translate(c, &r); err != nil {
+		return r, err
+	}
+	if err := h.check(networkingv1.PolicyTypeEgress, c.Client, r.Address, r.Port, c.Protocol); err != nil {
+		return r, err
+	}
+	if err := h.leave(c.Protocol, &r); err != nil {
+		return r, err
+	}
+	if r.To == nil {
+		return r, explain(ErrTimeout, r.Address, r.Port)
+	}
+	if r.Program = r.To.Program; r.Source == r.To.IP {
+		return r, nil // No policy keeps a node from its own pods.
+	}
+	return r, r.To.check(networkingv1.PolicyTypeIngress, r.Address, r.Source, r.Port, c.Protocol)
+}
+
+// leave finds the host of a route's address. If that is a load balancer or a node port, the route continues to an endpoint.
+func (h *Host) leave(protocol corev1.Protocol, r *Route) (err error) {
+	// A node replaces the addresses of its pods in packets that leave the pods' network.
+	c := kubeproxy.Connection{Client: r.Source, Address: r.Address, Port: r.Port, Protocol: protocol, NodePort: true, Outside: true}
+	if h.Runtime != nil {
+		c.Client = h.IP
+	}
+	if b := h.network.balancers[r.Address]; b != nil {
+		if r.To, err = b.choose(&c); err != nil {
+			return err
+		}
+		r.Address, r.Port = r.To.IP, c.Port
+	} else if r.To = h.reach(r.Source, r.Address); h.Runtime == nil && r.To != nil && r.Address != r.To.IP {
+		r.To = nil // No route leads to pods from outside.
+	}
+	node := r.To
+	if node == nil || node == h || r.Address != node.IP || !node.responds() {
+		return nil
+	}
+	onward := Route{Source: c.Client, Via: node}
+	if forwards, err := node.translate(c, &onward); !forwards {
+		return err
+	}
+	onward.To = node.reach(onward.Source, onward.Address)
+	*r = onward
+	return nil
+}
+
+// translate applies the rules of the host's kube-proxy to a new connection. If one of them forwards it, the route is changed.
+func (h *Host) translate(c kubeproxy.Connection, r *Route) (forwards bool, err error) {
 	if h.Runtime == nil {
-		return address, port, nil
+		return false, nil
 	}
 	proxy := h.Proxy()
 	if proxy == nil {
-		return "", 0, fmt.Errorf("%s has no kube-proxy in this simulation: %w", h.Machine.Name(), ErrTimeout)
+		return false, fmt.Errorf("%s has no kube-proxy in this simulation: %w", h.Machine.Name(), ErrTimeout)
 	}
-	return judge(proxy, kubeproxy.Connection{Client: client, Address: address, Port: port, Protocol: protocol}, address)
-}
-
-// judge returns the endpoint for a connection, or the connection's own destination if no rule concerns it.
-func judge(proxy *kubeproxy.Proxy, c kubeproxy.Connection, address string) (string, int32, error) {
-	endpoint, verdict := proxy.Lookup(c)
+	target, verdict := proxy.Lookup(c)
 	switch verdict {
 	case kubeproxy.Forward:
-		return endpoint.IP, endpoint.Port, nil
+		if r.Address, r.Port = target.IP, target.Port; target.Masquerade || target.IP == c.Client {
+			r.Source = h.IP
+		}
 	case kubeproxy.Reject:
-		return "", 0, fmt.Errorf("%s:%d: connection refused, since the Service has %w", address, c.Port, ErrNoEndpoints)
+		err = fmt.Errorf("%s:%d: connection refused, since the Service has %w", c.Address, c.Port, ErrNoEndpoints)
 	case kubeproxy.Drop:
-		return "", 0, fmt.Errorf("%s:%d: the Service has the traffic policy Local, and all its endpoints are on other nodes: %w", address, c.Port, ErrTimeout)
+		err = fmt.Errorf("%s:%d: the Service has the traffic policy Local, and no endpoint on %s: %w", c.Address, c.Port, h.Machine.Name(), ErrTimeout)
 	case kubeproxy.Filter:
-		return "", 0, fmt.Errorf("%s:%d: the loadBalancerSourceRanges of the Service leave out %s: %w", address, c.Port, c.Client, ErrTimeout)
+		err = fmt.Errorf("%s:%d: the loadBalancerSourceRanges of the Service leave out %s: %w", c.Address, c.Port, c.Client, ErrTimeout)
 	}
-	return address, c.Port, nil
+	return verdict == kubeproxy.Forward, err
 }
+
+// Policies are the NetworkPolicy rules of a node; see networkpolicy.Agent.
+type Policies interface {
+	Check(direction networkingv1.PolicyType, pod types.UID, peer string, port int32, protocol corev1.Protocol) error
+}
+
+// check applies the host's NetworkPolicy rules, if local is the address of one of its pods.
+func (h *Host) check(direction networkingv1.PolicyType, local, peer string, port int32, protocol corev1.Protocol) error {
+	if h.Policies == nil || local == peer {
+		return nil
+	}
+	pod := h.Runtime.PodAt(local)
+	if pod == "" {
+		return nil
+	}
+	denied := h.Policies.Check(direction, pod, peer, port, protocol)
+	if denied == nil {
+		return nil
+	}
+	if h.network.denials++; h.network.firstDenial == nil {
+		h.network.firstDenial = denied
+	}
+	return fmt.Errorf("%w: %w", ErrTimeout, denied)
+}
+
+// Denials returns the number of simulated packets that NetworkPolicies have dropped, and the reason for the first.
+func (n *Network) Denials() (count int64, first error) { return n.denials, n.firstDenial }

@@ -71,7 +71,7 @@ type Image struct {
 	Idle bool
 
 	// Program starts the image's program, where its work is simulated, in a process of its own; nil for other images.
-	Program func(p *host.Process) Program
+	Program func(p *host.Process, container *Server) Program
 }
 
 // Hook defines what a lifecycle hook does. Takes is 0 for a hook that ends at once, or whose command contains a sleep.

@@ -3,7 +3,11 @@ package runtime
 import (
 	"fmt"
 	"path"
+	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -21,6 +25,8 @@ type slot struct {
 	program   string
 	process   *host.Process
 	container *container // nil while no container uses the process
+	// quotaSpent is the time up to which the container's CPU limit has been used.
+	quotaSpent sim.Monotonic
 }
 
 // runProgram starts the container's program, if its image has one, in a process that ends with the container. The time that the image
@@ -30,7 +36,7 @@ func (r *Runtime) runProgram(n *container) {
 		return
 	}
 	s := r.freeSlot(path.Base(Repository(n.Image)))
-	s.container, n.slot = n, s
+	s.container, n.slot, s.quotaSpent = n, s, 0
 	if s.process == nil {
 		name := s.program
 		if r.machine.Process(name) != nil {
@@ -55,8 +61,8 @@ func (r *Runtime) freeSlot(program string) *slot {
 }
 
 func (s *slot) start(p *host.Process) {
-	if s.container != nil {
-		s.container.program = s.container.image.Program(p)
+	if s.process = p; s.container != nil {
+		s.container.program = s.container.image.Program(p, s.container.serving())
 	}
 }
 
@@ -66,4 +72,64 @@ func (n *container) endProgram() {
 		n.slot, n.program, s.container = nil, nil, nil
 		s.process.Kill()
 	}
+}
+
+// ProgramsOf returns the processes of a pod's programs.
+func (r *Runtime) ProgramsOf(uid types.UID) (all []*host.Process) {
+	for _, s := range r.slots {
+		if s.container != nil && s.container.uid == uid {
+			all = append(all, s.process)
+		}
+	}
+	return all
+}
+
+// Charge queues a program's work for a number of requests on the machine's cores, as soon as the container's CPU limit allows it.
+// The requests run in parallel, and done is called after the first.
+func (s *Server) Charge(op host.Op, requests int64, done func()) {
+	slot := s.container.slot
+	p := slot.process
+	cost, now := p.Costs().Cost(op), p.Monotonic()
+	cpu := time.Duration(requests) * (cost.Fixed + cost.PerUnit)
+	s.UseCPU(cpu)
+	work := func() {
+		p.ChargeFunc(op, 1, done)
+		for range requests - 1 {
+			p.Spend(op, 1)
+		}
+	}
+	if limit := s.container.cpuLimit(); limit > 0 {
+		slot.quotaSpent = max(slot.quotaSpent, now).Add(cpu * core / time.Duration(limit))
+		if wait := slot.quotaSpent.Sub(now) - quotaPeriod; wait > 0 {
+			p.After(wait, work)
+			return
+		}
+	}
+	work()
+}
+
+// Resume calls f in the process of the container's program, unless that has ended.
+func (s *Server) Resume(f func()) {
+	if slot := s.container.slot; slot != nil {
+		slot.process.After(0, f)
+	}
+}
+
+// StopAfter sets how long the container's program keeps running after SIGTERM.
+func (s *Server) StopAfter(d time.Duration) {
+	image := *s.container.image
+	image.StopAfter = max(d, 1) // 0 would mean the default.
+	s.container.image = &image
+}
+
+// Terminating reports whether the container has been sent SIGTERM.
+func (s *Server) Terminating() bool { return s.container.killAt != 0 }
+
+// ServePacket is like Runtime.Serve for this container.
+func (s *Server) ServePacket(request any, reply func(answer any, sizeBytes int, err error)) {
+	if !s.container.listens() {
+		reply(nil, 0, &Failure{Err: ErrRefused, Moment: Crashed, Pod: s.pod.key, What: "is not running"})
+		return
+	}
+	s.Serve(&packet{request, reply})
 }

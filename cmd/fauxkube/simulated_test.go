@@ -155,7 +155,7 @@ func kindRows() []row {
 			continue
 		}
 		row := &rows[areaOf(r)]
-		if kinds.Active(r) {
+		if kinds.Active(r) || kinds.Optional(r) {
 			row.simulated = append(row.simulated, r.Kind)
 		} else {
 			row.not = append(row.not, r.Kind)

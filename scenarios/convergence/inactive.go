@@ -10,7 +10,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -19,6 +18,7 @@ import (
 // something that did not happen.
 type Inactive struct {
 	selectors
+	cluster *cluster.Cluster
 	deleted api.PerResource[inactive] // by resource ID
 }
 
@@ -41,9 +41,8 @@ func (i *inactive) add(r *api.Resource, o api.Object, reason string) {
 	}
 }
 
-// addIdle adds an object if nobody acts on it, and says how to accept that.
-func (i *inactive) addIdle(r *api.Resource, o api.Object) (added bool) {
-	reason := kinds.Inactive(o)
+// addIdle adds an object if there is a reason why nobody acts on it, and says how to accept that.
+func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) (added bool) {
 	if reason != "" {
 		i.add(r, o, reason+"; --accept-inactive "+r.Kind+" accepts that")
 	}
@@ -56,8 +55,8 @@ func objectName(r *api.Resource, o api.Object) string {
 }
 
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
-func NewInactive(store *cluster.Store, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
-	return &Inactive{selectors: selectors{store, now, accepted, skipped, map[string]labels.Set{}}}
+func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
+	return &Inactive{cluster: c, selectors: selectors{c.Store(), now, accepted, skipped, map[string]labels.Set{}}}
 }
 
 // Commit remembers what is deleted.
@@ -66,7 +65,7 @@ func (i *Inactive) Commit(c *cluster.Commit) {
 		change := &c.Changes[n]
 		if change.New == nil && change.Old != nil {
 			i.remember(change.Old)
-			i.deleted.At(change.Resource).addIdle(change.Resource, change.Old)
+			i.deleted.At(change.Resource).addIdle(change.Resource, change.Old, i.cluster.Inactive(change.Old))
 		}
 	}
 }
@@ -79,7 +78,7 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 		idle, wrong := *i.deleted.At(r), inactive{}
 		idle.named = slices.Clone(idle.named)
 		for _, o := range i.store.List(r, "", nil) {
-			if idle.addIdle(r, o) {
+			if idle.addIdle(r, o, i.cluster.Inactive(o)) {
 				continue
 			}
 			if reason := i.reason(o); reason != "" && !tolerated.excuses(o) {

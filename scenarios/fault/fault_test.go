@@ -100,7 +100,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"kind: Workflow\nspec: {entry: a, templates: [{name: a, templateType: NodeChaos, nodeChaos: {action: crash}}]}", `a never ends: it needs a deadline`},
 		{"kind: Workflow\nspec: {entry: a, templates: [{name: a, deadline: 1s, templateType: DNSChaos, dnsChaos: {action: error, mode: all, selector: {}, duration: 3s}}]}", `templates[0].dnsChaos.duration: faults in a workflow last until their deadline`},
 		{"kind: NodeChaos\nspec: {action: swizzle-clog}", `swizzle-clog requires spec.duration`},
-		{"kind: NetworkChaos\nspec: {action: partition, mode: all, selector: {}, externalTargets: [example.com]}", `nothing outside of the cluster is simulated`},
+		{"kind: NetworkChaos\nspec: {action: delay, direction: from, mode: all, selector: {}, externalTargets: [example.com]}", `they need the direction to`},
 		{"kind: ControlPlaneChaos\nspec: {action: kill}", `spec.component: is missing`},
 		{"kind: ControlPlaneChaos\nspec: {action: kill, component: kubelet}", `"kubelet" is not one of apiserver, scheduler, controller-manager`},
 		{"kind: EtcdChaos\nspec: {action: leader-kill, mode: all}", `leader-kill always affects the leader`},

@@ -57,8 +57,8 @@ func parseNetworkChaos(d *document) (Spec, error) {
 	if err := d.decode(n); err != nil {
 		return nil, err
 	}
-	if len(n.ExternalTargets) > 0 {
-		return nil, d.fail("spec.externalTargets", "nothing outside of the cluster is simulated")
+	if len(n.ExternalTargets) > 0 && n.Direction != "" && n.Direction != "to" && n.Action != "partition" {
+		return nil, d.fail("spec.externalTargets", "with the action %s, they need the direction to", n.Action)
 	}
 	for _, device := range []struct{ field, name string }{{"spec.device", n.Device}, {"spec.targetDevice", n.TargetDevice}} {
 		if device.name != "" && device.name != "eth0" {
@@ -94,6 +94,9 @@ func (n *NetworkChaos) inject(i *injection) error {
 			return err
 		}
 	}
+	if to, err = i.withExternal(to, n.ExternalTargets); err != nil {
+		return err
+	}
 	direction := map[string]network.Direction{"": network.To, "to": network.To, "from": network.From, "both": network.Both}[n.Direction]
 	what := fmt.Sprintf("%s between %s and %s", n.Action, from, to)
 	if len(from.machines) > 0 && (to == nil || len(to.machines) > 0) {
@@ -110,7 +113,7 @@ func (n *NetworkChaos) inject(i *injection) error {
 		}
 		i.hit(what, waitsFor(func() bool { return net.Affected(id) }, "%s: nothing was sent there", what), func() { net.Heal(id) })
 	}
-	if len(from.pods) > 0 || to != nil && len(to.pods) > 0 {
+	if len(from.pods) > 0 || to != nil && len(to.pods)+len(to.external) > 0 {
 		return i.impair(n, from, to, direction, what)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -16,6 +18,7 @@ import (
 type side struct {
 	machines []string
 	pods     []*corev1.Pod
+	external []string // addresses outside of the cluster
 }
 
 // side returns what a selector and a mode pick. Pods with hostNetwork stand for their machines.
@@ -55,11 +58,24 @@ func (i *injection) podSide(s *Selector, c choice) (*side, error) {
 	return found, nil
 }
 
+// withExternal adds servers outside of the cluster to a side.
+func (i *injection) withExternal(s *side, targets []string) (*side, error) {
+	for _, target := range targets {
+		addresses := i.Cluster.ExternalAddresses(target)
+		if len(addresses) == 0 {
+			return nil, fmt.Errorf("the external target %s is not among the scenario's cluster.network.externalHosts", target)
+		}
+		s = cmp.Or(s, &side{})
+		s.external = append(s.external, addresses...)
+	}
+	return s, nil
+}
+
 func (s *side) String() string {
 	if s == nil {
 		return "everything else"
 	}
-	all := slices.Clone(s.machines)
+	all := slices.Concat(s.machines, s.external)
 	for _, pod := range s.pods {
 		all = append(all, "pod "+api.KeyOf(pod))
 	}
@@ -75,6 +91,9 @@ func (i *injection) ends(s *side, machines bool) []podnetwork.End {
 	for _, pod := range s.pods {
 		ends = append(ends, podnetwork.End{Address: pod.Status.PodIP, Pod: pod.UID})
 	}
+	for _, address := range s.external {
+		ends = append(ends, podnetwork.End{Address: address})
+	}
 	if machines {
 		for _, name := range s.machines {
 			if h := i.Cluster.PodHost(name); h != nil {
@@ -88,11 +107,8 @@ func (i *injection) ends(s *side, machines bool) []podnetwork.End {
 // impair lets n act on the traffic of single pods: that of the pods in from, and that between the machines in from and the pods
 // in to.
 func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Direction, what string) error {
-	if err := i.checkPrograms(from, to); err != nil {
-		return err
-	}
 	if to != nil {
-		if err := i.checkPrograms(to, from); err != nil {
+		if err := cmp.Or(i.checkPrograms(from, to), i.checkPrograms(to, from)); err != nil {
 			return err
 		}
 	}
@@ -108,8 +124,17 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 		} else {
 			x = net.Degrade(name, a, b, direction, n.effect)
 		}
+		var lifts []func()
+		if to == nil {
+			lifts = i.holdWatches(n, from)
+		}
 		sent := func() bool { return x.Packets() > 0 }
-		i.hit(what, waitsFor(sent, "%s: no request of a step and no probe was sent there", what), x.Heal)
+		i.hit(what, waitsFor(sent, "%s: no request of a step and no probe was sent there", what), func() {
+			x.Heal()
+			for _, lift := range lifts {
+				lift()
+			}
+		})
 	}
 	between("pods", i.ends(from, false), i.ends(to, true))
 	if to != nil {
@@ -119,10 +144,24 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 	return nil
 }
 
-// checkPrograms refuses pods whose programs have connections to the API servers, if the fault would have to affect those. They lead
+// holdWatches keeps news of the API from the programs of pods that a fault cuts off entirely. Lesser faults leave their watches alone.
+func (i *injection) holdWatches(n *NetworkChaos, s *side) (lifts []func()) {
+	const everything = 1_000_000 // parts per million
+	if n.Action != "partition" && max(n.effect.LossPPM, n.effect.CorruptPPM) < everything {
+		return nil
+	}
+	for _, pod := range s.pods {
+		for _, p := range i.Cluster.PodHost(pod.Spec.NodeName).Runtime.ProgramsOf(pod.UID) {
+			lifts = append(lifts, client.HoldWatches(p, &client.WatchFault{}))
+		}
+	}
+	return lifts
+}
+
+// checkPrograms refuses pods whose programs have connections to the API servers, if the other end has machines. They lead
 // from machine to machine in the simulation.
 func (i *injection) checkPrograms(s, other *side) error {
-	if other != nil && len(other.machines) == 0 {
+	if len(other.machines) == 0 {
 		return nil
 	}
 	for _, pod := range s.pods {

@@ -135,7 +135,7 @@ func TestPodsThatCannotBeHit(t *testing.T) {
 	w := newWorld(t)
 	const system = "mode: one, selector: {namespaces: [kube-system], labelSelectors: "
 	for _, c := range []struct{ document, want string }{
-		{"kind: NetworkChaos\nspec: {action: partition, " + system + "{k8s-app: kube-dns}}}", "is also connected to the API servers, and that connection cannot be affected alone: select its node"},
+		{"kind: NetworkChaos\nspec: {action: partition, target: {mode: all, selector: {nodes: [cp-0]}}, " + system + "{k8s-app: kube-dns}}}", "is also connected to the API servers, and that connection cannot be affected alone: select its node"},
 		{"kind: TimeChaos\nspec: {timeOffset: 1s, mode: one, selector: {labelSelectors: {app: web}}}", "read no clock in the simulation: select pods of the control plane, or nodes"},
 		{"kind: TimeChaos\nspec: {timeOffset: 1s, " + system + "{component: etcd}}}", "etcd-cp-2 does not depend on the time of day: use EtcdChaos with clock-skew"},
 		{"kind: StressChaos\nspec: {mode: all, selector: {labelSelectors: {app: db}}, stressors: {cpu: {workers: 1}}}", "pod default/db-0: nothing describes what it uses"},

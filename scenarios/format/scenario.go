@@ -89,6 +89,7 @@ type ClusterSpec struct {
 	Images     map[string]Image        `json:"images,omitempty" jsonschema_description:"by image reference; without a tag, or with :*, it means every tag"`
 	Costs      map[string]CostOverride `json:"costs,omitempty" jsonschema_description:"rows of the cost table that differ"`
 	Network    Network                 `json:"network,omitempty"`
+	Ingress    *Ingress                `json:"ingress,omitempty" jsonschema_description:"installs a controller for Ingresses and the Gateway API; {} for the defaults"`
 
 	Applications []Application `json:"applications,omitempty" jsonschema_description:"how programs handle requests, by image or label; the first that selects a container applies"`
 }
@@ -105,7 +106,8 @@ type EtcdArguments struct {
 
 // DNS configures the cluster's DNS server as kubeadm does.
 type DNS struct {
-	Disabled bool `json:"disabled,omitempty" jsonschema_description:"CoreDNS is left out of a cluster whose steps send requests; others have none"`
+	Disabled       bool `json:"disabled,omitempty" jsonschema_description:"CoreDNS is left out of a cluster whose steps send requests; others have none"`
+	NodeLocalCache bool `json:"nodeLocalCache,omitempty" jsonschema_description:"installs NodeLocal DNSCache together with CoreDNS"`
 }
 
 // ClientRate limits how often a component calls the API.
@@ -227,6 +229,7 @@ type Image struct {
 	PullError     string            `json:"pullError,omitempty" jsonschema_description:"the pull fails with this message"`
 	PostStart     Hook              `json:"postStart,omitempty" jsonschema_description:"what the containers' postStart hooks do"`
 	PreStop       Hook              `json:"preStop,omitempty" jsonschema_description:"what the containers' preStop hooks do"`
+	Lists         *Lists            `json:"lists,omitempty" jsonschema_description:"each container lists a resource again and again, which loads the API servers"`
 }
 
 // Hook is what a lifecycle hook does that runs a command or sends a request.
@@ -259,6 +262,10 @@ type Network struct {
 	SameZone    Latency `json:"sameZone,omitempty" jsonschema_description:"one way, between hosts of a zone"`
 	CrossZone   Latency `json:"crossZone,omitempty" jsonschema_description:"one way, between zones of a region"`
 	CrossRegion Latency `json:"crossRegion,omitempty" jsonschema_description:"one way, between regions"`
+
+	PolicyDelay   Duration       `json:"policyDelay,omitempty" jsonschema_description:"until a node enforces a change of NetworkPolicies or pods; 500ms unless given"`
+	HealthCheck   HealthCheck    `json:"healthCheck,omitempty" jsonschema_description:"how load balancers check their nodes"`
+	ExternalHosts []ExternalHost `json:"externalHosts,omitempty" jsonschema_description:"servers outside of the cluster that pods can look up and call"`
 }
 
 // Latency is a log-normal's median and 99th percentile.

@@ -13,12 +13,12 @@ import (
 func (d *draft) step() {
 	kinds := []string{"chaos", "etcd"}
 	if !d.store {
-		kinds = []string{"kubectl", "chaos", "nodes", "workload", "wait", "etcd", "chaos", "kubectl", "repeat", "requests", "load"}
+		kinds = []string{"kubectl", "chaos", "nodes", "workload", "wait", "etcd", "chaos", "kubectl", "repeat", "requests", "lookup", "load"}
 	}
 	kind := pick(d, kinds...)
 	s := map[string]func(*draft) format.Step{
 		"kubectl": (*draft).kubectl, "chaos": (*draft).chaosStep, "nodes": (*draft).nodes, "workload": (*draft).workload, "wait": (*draft).wait, "etcd": (*draft).etcd,
-		"repeat": (*draft).repeat, "requests": (*draft).requests, "load": (*draft).load,
+		"repeat": (*draft).repeat, "requests": (*draft).requests, "lookup": (*draft).lookup, "load": (*draft).load,
 	}[kind](d)
 	s.Name = d.unique(kind)
 	d.begins(&s)

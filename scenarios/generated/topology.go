@@ -56,6 +56,7 @@ func (d *draft) topology() {
 		cluster.ClusterConfiguration = "kubeadm.yaml"
 	}
 	cluster.DNS.Disabled = d.rarely()
+	d.addOns()
 	d.arguments()
 	if d.oneIn(3) {
 		d.scheduler()

@@ -73,6 +73,11 @@ var catalogue = []Metric{
 	series("kubelet_pod_status_sync_duration_seconds", "", "until the API has a changed status (percentile)"),
 	series("kubelet_started_containers_errors_total", "", "containers that could not be started"),
 	series("kubelet_started_containers_total", "", "containers started"),
+	series("coredns_dns_requests_total", "job", "DNS queries that were accepted; the job is coredns or node-local-dns"),
+	series("coredns_dns_responses_total", "job rcode", "DNS responses"),
+	series("coredns_cache_hits_total", "job", "DNS queries that were answered from a cache"),
+	series("coredns_dropped_requests_total", "job", "DNS queries that an overloaded server dropped; real CoreDNS cannot count them"),
+	series("nginx_ingress_controller_requests", "namespace service status", "responses of the ingress controller"),
 	series("kubeproxy_network_programming_duration_seconds", "", "from the change of an endpoint until a node's rules have it (percentile)"),
 	series("kubeproxy_sync_proxy_rules_duration_seconds", "", "how long it took to write the rules (percentile)"),
 

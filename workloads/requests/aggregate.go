@@ -76,8 +76,11 @@ func (t *Traffic) Disturb() { t.aggregator.settle(SettleTime) }
 
 func (a *aggregator) settle(d time.Duration) {
 	a.estimate()
-	was := a.phase
-	a.phase, a.until = settling, a.traffic.simulation.Now().Add(d)
+	was, until := a.phase, a.traffic.simulation.Now().Add(d)
+	if was == settling {
+		until = max(until, a.until)
+	}
+	a.phase, a.until = settling, until
 	if was == skipping {
 		a.redraw()
 	}
@@ -115,7 +118,7 @@ func (a *aggregator) observe(c *cluster.Change) {
 			a.terminating++
 		}
 	}
-	a.settle(SettleTime)
+	a.settle(SettleTime + a.traffic.cluster.TrafficLag(c))
 }
 
 // attempted is called for each attempt of a client or an application. Only failures that are described as random are ever estimated.

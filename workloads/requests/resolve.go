@@ -1,7 +1,6 @@
 package requests
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/dns"
@@ -13,26 +12,19 @@ import (
 func (l *link) resolve(c *podnetwork.Call) {
 	t := l.traffic
 	if l.pod == nil {
-		address, port, err := fromOutside(t.cluster, l.draws, l.Host, l.Port)
+		address, err := fromOutside(t.cluster, l.Host)
 		if err != nil {
 			c.Fail(err)
 			return
 		}
-		c.Connect(address, port)
+		c.Connect(address, l.Port)
 		return
 	}
 	t.aggregator.lookups++
 	ask := func(server string, q dns.Question, timeout time.Duration, done func(*dns.Response, error)) {
-		if c.Abandoned() {
-			return
+		if !c.Abandoned() {
+			dns.AskFrom(l.host, l.request.Client)(server, q, timeout, done)
 		}
-		l.host.Ask(l.request.Client, server, dns.Port, q, q.SizeBytes(), timeout, func(answer any, err error) {
-			response, _ := answer.(*dns.Response)
-			if err == nil && response == nil {
-				err = fmt.Errorf("%s is no DNS server", server)
-			}
-			done(response, err)
-		})
 	}
 	dns.ForPod(l.pod).Resolve(l.Host, ask, func(addresses []string, err error) {
 		if err != nil {

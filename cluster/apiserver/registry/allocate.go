@@ -46,6 +46,9 @@ func allocateService(ctx *Context, obj, old api.Object) field.ErrorList {
 	taken.collect(ctx, s)
 	errs := allocateAddress(ctx, s, taken)
 	defaultFamilies(s)
+	if needsHealthCheck(s) {
+		errs = append(errs, allocateHealthCheck(ctx, s, taken)...)
+	}
 	if needsNodePort(s) {
 		return append(errs, allocatePorts(ctx, s, taken)...)
 	}
@@ -61,6 +64,9 @@ func allocateService(ctx *Context, obj, old api.Object) field.ErrorList {
 func allAllocated(s, old *corev1.Service) bool {
 	if s.Spec.Type != old.Spec.Type || s.Spec.ClusterIP == "" || s.Spec.ClusterIP != old.Spec.ClusterIP || len(s.Spec.ClusterIPs) == 0 ||
 		len(s.Spec.IPFamilies) == 0 || s.Spec.IPFamilyPolicy == nil {
+		return false
+	}
+	if port := s.Spec.HealthCheckNodePort; needsHealthCheck(s) && (port == 0 || port != old.Spec.HealthCheckNodePort) {
 		return false
 	}
 	if !needsNodePort(s) {
@@ -93,6 +99,7 @@ func (u *serviceUse) collect(ctx *Context, except *corev1.Service) {
 		for _, p := range s.Spec.Ports {
 			u.ports[p.NodePort] = true
 		}
+		u.ports[s.Spec.HealthCheckNodePort] = true
 		return true
 	})
 }
@@ -171,6 +178,23 @@ func allocatePorts(ctx *Context, s *corev1.Service, taken serviceUse) field.Erro
 		mine[p.NodePort] = p.Protocol
 	}
 	return errs
+}
+
+// allocateHealthCheck allocates the port at which load balancers ask a node whether it has endpoints.
+func allocateHealthCheck(ctx *Context, s *corev1.Service, taken serviceUse) field.ErrorList {
+	mine := make(map[int32]corev1.Protocol)
+	for _, p := range s.Spec.Ports {
+		mine[p.NodePort] = p.Protocol
+	}
+	port := &s.Spec.HealthCheckNodePort
+	if *port == 0 {
+		*port = drawPort(ctx, taken, mine)
+	}
+	if taken.ports[*port] {
+		return field.ErrorList{field.Invalid(specPath.Child("healthCheckNodePort"), *port, "provided port is already allocated")}
+	}
+	taken.ports[*port] = true
+	return nil
 }
 
 func drawPort(ctx *Context, taken serviceUse, mine map[int32]corev1.Protocol) int32 {

@@ -133,6 +133,9 @@ func carryAllocated(s, old *corev1.Service) {
 			s.Spec.ClusterIPs = old.Spec.ClusterIPs
 		}
 	}
+	if needsHealthCheck(s) && s.Spec.HealthCheckNodePort == 0 {
+		s.Spec.HealthCheckNodePort = old.Spec.HealthCheckNodePort
+	}
 	if !needsNodePort(s) || !needsNodePort(old) {
 		return
 	}
@@ -157,6 +160,8 @@ func dropTypeFields(s, old *corev1.Service) {
 	if s.Spec.Type != corev1.ServiceTypeLoadBalancer && old.Spec.Type == corev1.ServiceTypeLoadBalancer {
 		s.Spec.AllocateLoadBalancerNodePorts = nil
 		s.Spec.LoadBalancerClass = nil
+	}
+	if !needsHealthCheck(s) && s.Spec.HealthCheckNodePort == old.Spec.HealthCheckNodePort {
 		s.Spec.HealthCheckNodePort = 0
 	}
 	if !externallyAccessible(s) && externallyAccessible(old) && s.Spec.ExternalTrafficPolicy == old.Spec.ExternalTrafficPolicy {
@@ -178,6 +183,10 @@ func sameNodePorts(s, old *corev1.Service) bool {
 }
 
 func needsClusterIP(s *corev1.Service) bool { return s.Spec.Type != corev1.ServiceTypeExternalName }
+
+func needsHealthCheck(s *corev1.Service) bool {
+	return s.Spec.Type == corev1.ServiceTypeLoadBalancer && s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
+}
 
 func needsNodePort(s *corev1.Service) bool {
 	switch s.Spec.Type {

@@ -31,8 +31,7 @@ func validateTraffic(s *corev1.Service) field.ErrorList {
 	case p != "":
 		errs = append(errs, field.Invalid(external, p, "may only be set for externally-accessible services"))
 	}
-	local := s.Spec.Type == corev1.ServiceTypeLoadBalancer && s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
-	if port := s.Spec.HealthCheckNodePort; port != 0 && !local {
+	if port := s.Spec.HealthCheckNodePort; port != 0 && !needsHealthCheck(s) {
 		errs = append(errs, field.Invalid(specPath.Child("healthCheckNodePort"), port,
 			"may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'"))
 	}

@@ -54,6 +54,8 @@ var components = []component{
 	{"cluster/dns", nil},
 	{"cluster/coredns", []string{"cluster/dns"}},
 	{"cluster/podnetwork", []string{"cluster/kubeproxy", "cluster/runtime"}},
+	{"cluster/networkpolicy", nil},
+	{"cluster/ingress", []string{"cluster/podnetwork", "cluster/runtime"}}, // It runs in pods and sends requests from there.
 	{"cluster/metricsserver", []string{"cluster/load", "cluster/runtime"}},
 	{"cluster/load", []string{"cluster/runtime"}},
 	{"cluster/volume", []string{"cluster/controller"}}, // The sidecars of CSI drivers are written like controllers.

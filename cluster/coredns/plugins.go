@@ -1,0 +1,146 @@
+package coredns
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/dns"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// query is a question on its way through the plugins.
+type query struct {
+	dns.Question
+	aliases int // that have led to it
+}
+
+// resolve answers a query from the cache, or else from the other plugins of its block.
+func (s *Server) resolve(q query, done func(*dns.Response)) {
+	b := s.file.blockFor(q.Name)
+	switch {
+	case b == nil:
+		done(&dns.Response{Code: dns.Refused})
+		return
+	case b.cache == nil || !inAny(q.Name, b.cache.zones):
+		s.fetch(b, q, done)
+		return
+	}
+	store := func(r *dns.Response) *dns.Response { return b.cache.put(q.Question, r, s.process.Monotonic()) }
+	cached := b.cache.get(q.Question, s.process.Monotonic())
+	if cached == nil {
+		s.fetch(b, q, func(r *dns.Response) { done(store(r)) })
+		return
+	}
+	s.hits.Add(q.Queries())
+	if done(cached); cached.TTL == 0 {
+		s.fetch(b, q, func(r *dns.Response) { store(r) })
+	}
+}
+
+// fetch asks the plugins behind the cache, in the order of CoreDNS's plugin.cfg.
+func (s *Server) fetch(b *block, q query, done func(*dns.Response)) {
+	if name, ok := b.rewrites[q.Name]; ok {
+		q.Name = name
+	}
+	if r := b.hosts.answer(q.Question); r != nil {
+		done(r)
+		return
+	}
+	if r := s.fromCluster(b.kubernetes, q.Question); r != nil {
+		s.followAlias(q, r, done)
+		return
+	}
+	for _, f := range b.forwards {
+		if dns.InZone(q.Name, f.zone) {
+			s.forward(f, q.Question, done)
+			return
+		}
+	}
+	done(&dns.Response{Code: dns.ServerFailure})
+}
+
+// answer returns nil if the question is left to the next plugin.
+func (h *hosts) answer(q dns.Question) *dns.Response {
+	switch {
+	case h == nil, h.addresses[q.Name] == nil && inAny(q.Name, h.fallsThrough):
+		return nil
+	case h.addresses[q.Name] == nil:
+		return &dns.Response{Code: dns.ServerFailure}
+	}
+	var targets []target
+	for _, address := range h.addresses[q.Name] {
+		targets = append(targets, target{address: address})
+	}
+	return &dns.Response{Records: recordsOf(q.Name, q.Type, targets), TTL: hostsTTL}
+}
+
+// fromCluster is the kubernetes plugin. It returns nil if the question is left to the next plugin.
+func (s *Server) fromCluster(k *kubernetes, q dns.Question) *dns.Response {
+	if k == nil || !inAny(q.Name, k.zones) {
+		return nil
+	}
+	r := &dns.Response{Code: dns.NameError}
+	switch {
+	case !k.pods && dns.InZone(q.Name, "pod."+dns.ClusterDomain):
+	case dns.InZone(q.Name, dns.ClusterDomain):
+		r = answer(s, q)
+	case q.Type == dns.PTR:
+		if r.Records = pointers(s, q.Name); len(r.Records) > 0 {
+			r.Code = dns.NoError
+		}
+	}
+	switch r.TTL = k.ttl; {
+	case r.Code == dns.NameError && inAny(q.Name, k.fallsThrough):
+		return nil
+	case r.Code == dns.NameError && !s.informers.Synced():
+		return &dns.Response{Code: dns.ServerFailure}
+	}
+	return r
+}
+
+// followAlias adds the records of the name outside of the cluster that an ExternalName Service stands for.
+func (s *Server) followAlias(q query, r *dns.Response, done func(*dns.Response)) {
+	last := len(r.Records) - 1
+	if last < 0 || r.Records[last].Type != dns.CNAME || dns.InZone(r.Records[last].Value, dns.ClusterDomain) || q.aliases == maxAliases {
+		done(r)
+		return
+	}
+	q.Name, q.aliases = r.Records[last].Value, q.aliases+1
+	s.resolve(q, func(more *dns.Response) {
+		done(&dns.Response{Records: slices.Concat(r.Records, more.Records), TTL: min(r.TTL, more.TTL)})
+	})
+}
+
+// The forward plugin waits 2 s for an answer, and starts no attempt after 5 s (readTimeout and defaultTimeout).
+const (
+	forwardTimeout  = 2 * time.Second
+	forwardAttempts = 3
+)
+
+const purposeUpstream sim.Purpose = 0
+
+func (s *Server) forward(f *forward, q dns.Question, done func(*dns.Response)) {
+	if f.maxConcurrent > 0 && f.open >= f.maxConcurrent {
+		done(&dns.Response{Code: dns.Refused})
+		return
+	}
+	f.open += q.Queries()
+	first := 0
+	if !f.sequential {
+		first = int(s.draws.Int63n(purposeUpstream, int64(len(f.servers))))
+	}
+	var try func(attempt int)
+	try = func(attempt int) {
+		s.config.Ask(f.servers[(first+attempt)%len(f.servers)], q, forwardTimeout, func(r *dns.Response, err error) {
+			if err != nil && attempt+1 < forwardAttempts {
+				try(attempt + 1)
+				return
+			}
+			if f.open -= q.Queries(); err != nil {
+				r = &dns.Response{Code: dns.ServerFailure}
+			}
+			done(r)
+		})
+	}
+	try(0)
+}

@@ -1,0 +1,159 @@
+package ingress
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/network"
+)
+
+// Settings describe an installation of the controller.
+type Settings struct {
+	Replicas int32
+	// Classes are the names of the IngressClasses and GatewayClasses that it handles. It also handles Ingresses without a class.
+	Classes []string
+	// Delay is the time from when a pod sees a change until its requests follow it.
+	Delay time.Duration
+}
+
+// DefaultSettings has the interval at which ingress-nginx's workers fetch endpoints as the delay (BACKENDS_SYNC_INTERVAL).
+func DefaultSettings() Settings {
+	return Settings{Replicas: 2, Classes: []string{"nginx"}, Delay: time.Second}
+}
+
+// Config configures the controller in one pod.
+type Config struct {
+	*Settings
+	Network   *network.Network
+	Server    network.Address
+	Metrics   *metrics.Registry
+	Container *runtime.Server
+	Host      *podnetwork.Host
+}
+
+// Controller is the program in a pod.
+type Controller struct {
+	process *host.Process
+	config  Config
+	client  *client.Client
+	draws   *sim.Stream
+	cost    host.Op
+
+	informers          map[string]*client.Informer // by kind
+	changed, statusDue sim.Signal
+	table              table
+	applied            int            // the number of the table; 0 before the first
+	turns              map[string]int // of the round robin, by Service
+	counters           map[outcome]*metrics.Counter
+}
+
+const byService = "service"
+
+// Start starts a controller in the current incarnation of p.
+func Start(p *host.Process, config Config) *Controller {
+	c := &Controller{
+		process: p, config: config, draws: p.Stream("ingress/" + p.Name()), cost: p.Op("ingress.request"),
+		informers: map[string]*client.Informer{}, turns: map[string]int{}, counters: map[outcome]*metrics.Counter{},
+		client: client.New(p, client.Config{
+			Network: config.Network, Server: config.Server, UserAgent: "ingress-controller",
+			User: api.NewUser("system:serviceaccount:"+namespace+":default", "system:serviceaccounts", "system:authenticated"),
+		}),
+	}
+	p.Go("ingress.sync", c.run)
+	p.Go("ingress.status", c.writeStatuses)
+	return c
+}
+
+func (c *Controller) run(t *sim.Task) {
+	c.watch().WaitForSync(t)
+	for number := 1; t.Wait(sim.Forever, &c.changed) >= 0; number++ {
+		c.changed.Clear()
+		next := newTable(slices.Concat(c.ingressRules(), c.routeRules()))
+		c.process.After(c.config.Delay, func() {
+			if number > c.applied {
+				c.table, c.applied = next, number
+				c.statusDue.Set()
+			}
+		})
+	}
+}
+
+func (c *Controller) watch() *client.Informers {
+	informers := client.NewInformers(c.client)
+	resources := []*api.Resource{api.Services, api.EndpointSlices, api.Ingresses, api.Namespaces}
+	for _, kind := range []string{kindClass, kindGateway, kindRoute, kindGrant} {
+		if r := api.TableOf(c.process).ForKind(gatewayGroup+"/v1", kind); r != nil {
+			resources = append(resources, r)
+		}
+	}
+	note := func(api.Object) { c.changed.Set() }
+	for _, r := range resources {
+		c.informers[r.Kind] = informers.For(r, client.Options{})
+		c.informers[r.Kind].OnEvent(client.Handler{Add: note, Update: func(_, o api.Object) { note(o) }, Delete: note})
+	}
+	c.informers[api.EndpointSlices.Kind].AddIndex(byService, func(o api.Object) []string {
+		return []string{api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])}
+	})
+	informers.Start()
+	return informers
+}
+
+// Ready implements runtime.Program.
+func (c *Controller) Ready() bool { return c.applied > 0 }
+
+// list returns the objects of a kind, oldest first, since the oldest wins a conflict.
+func (c *Controller) list(kind string) []api.Object {
+	if c.informers[kind] == nil {
+		return nil
+	}
+	return slices.SortedStableFunc(slices.Values(c.informers[kind].List("", nil)), func(a, b api.Object) int {
+		return a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
+	})
+}
+
+// get returns an object, or nil.
+func (c *Controller) get(kind, namespace, name string) api.Object {
+	if i := c.informers[kind]; i != nil {
+		if o, ok := i.Get(namespace, name); ok {
+			return o
+		}
+	}
+	return nil
+}
+
+// backend returns the ready endpoints of a Service's port, which is given by number or by name.
+func (c *Controller) backend(namespace, name string, number int32, portName string) backend {
+	b := backend{service: api.Key(namespace, name), weight: 1, invalid: reasonNotFound}
+	s, ok := c.get(api.Services.Kind, namespace, name).(*corev1.Service)
+	if !ok {
+		return b
+	}
+	at := slices.IndexFunc(s.Spec.Ports, func(p corev1.ServicePort) bool {
+		return p.Protocol == corev1.ProtocolTCP && (p.Port == number || portName != "" && p.Name == portName)
+	})
+	if at < 0 {
+		return b
+	}
+	b.invalid = ""
+	for _, slice := range api.Items[*discoveryv1.EndpointSlice](c.informers[api.EndpointSlices.Kind].ByIndex(byService, b.service)) {
+		port := slices.IndexFunc(slice.Ports, func(p discoveryv1.EndpointPort) bool {
+			return p.Port != nil && api.Deref(p.Name, "") == s.Spec.Ports[at].Name
+		})
+		for i := range slice.Endpoints {
+			if e := &slice.Endpoints[i]; port >= 0 && len(e.Addresses) > 0 && api.Deref(e.Conditions.Ready, true) {
+				b.endpoints = append(b.endpoints, endpoint{e.Addresses[0], *slice.Ports[port].Port})
+			}
+		}
+	}
+	return b
+}

@@ -1,0 +1,117 @@
+package ingress
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+const purposeBackend sim.Purpose = 0
+
+// requestBytes is the size of a request: a line and a few headers.
+const requestBytes = 300
+
+// outcome has the labels by which requests are counted.
+type outcome struct {
+	service string
+	code    int
+}
+
+// exchange is a request that the proxy handles.
+type exchange struct {
+	*Controller
+	request *podnetwork.HTTP
+	reply   func(answer any, sizeBytes int)
+	rule    *rule
+	to      backend
+}
+
+// Serve implements runtime.Program.
+func (c *Controller) Serve(request any, reply func(answer any, sizeBytes int)) {
+	r, ok := request.(*podnetwork.HTTP)
+	if !ok {
+		reply(&podnetwork.StatusError{Code: http.StatusBadRequest}, runtime.AnswerBytes)
+		return
+	}
+	e := &exchange{Controller: c, request: r, reply: reply}
+	c.config.Container.Charge(c.cost, 1, e.route)
+}
+
+func (e *exchange) route() {
+	host, path := e.request.Host, cmp.Or(e.request.Path, "/")
+	e.rule = e.table.find(host, path)
+	if e.rule == nil || !e.rule.route && len(e.rule.backends) == 0 {
+		e.fail(http.StatusNotFound, fmt.Errorf("no Ingress or HTTPRoute matches %s%s", host, path))
+		return
+	}
+	switch chosen := e.choose(); {
+	case !chosen:
+		e.fail(http.StatusInternalServerError, fmt.Errorf("the HTTPRoute for %s%s has no backend with a weight", host, path))
+	case e.to.invalid != "" && e.rule.route:
+		e.fail(http.StatusInternalServerError, fmt.Errorf("backend %s: %s", e.to.service, e.to.invalid))
+	case e.to.invalid != "":
+		e.fail(http.StatusServiceUnavailable, fmt.Errorf("there is no Service %s with the port that the Ingress names", e.to.service))
+	case len(e.to.endpoints) == 0:
+		e.fail(http.StatusServiceUnavailable, fmt.Errorf("the Service %s has no ready endpoint", e.to.service))
+	default:
+		e.turns[e.to.service]++
+		e.send(e.turns[e.to.service], e.rule.tries)
+	}
+}
+
+// choose draws a backend by weight. It returns false if none has any.
+func (e *exchange) choose() bool {
+	var total int64
+	for _, b := range e.rule.backends {
+		if total += b.weight; b.weight > 0 && (total == b.weight || e.draws.Int63n(purposeBackend, total) < b.weight) {
+			e.to = b
+		}
+	}
+	return total > 0
+}
+
+// send tries an endpoint, and the next one if it gets no response.
+func (e *exchange) send(turn, tries int) {
+	to := e.to.endpoints[turn%len(e.to.endpoints)]
+	r := podnetwork.Request{
+		Client: e.config.Container.IP(), Address: to.address, Port: to.port, Payload: e.request, Bytes: requestBytes,
+		Timeout: e.rule.timeout, ConnectTimeout: min(connectTimeout, e.rule.timeout), KeepAlive: true,
+	}
+	e.config.Host.Do(r, func(answer any, err error) {
+		e.config.Container.Resume(func() {
+			switch status, responded := errors.AsType[*podnetwork.StatusError](err); {
+			case err == nil:
+				e.respond(http.StatusOK, answer)
+			case responded:
+				e.respond(status.Code, status)
+			case tries > 1:
+				e.send(turn+1, tries-1)
+			case errors.Is(err, podnetwork.ErrTimeout):
+				e.fail(http.StatusGatewayTimeout, err)
+			default:
+				e.fail(http.StatusBadGateway, err)
+			}
+		})
+	})
+}
+
+func (e *exchange) fail(code int, cause error) {
+	e.respond(code, &podnetwork.StatusError{Code: code, Cause: cause})
+}
+
+func (e *exchange) respond(code int, answer any) {
+	o := outcome{e.to.service, code}
+	if e.counters[o] == nil {
+		namespace, name, _ := strings.Cut(o.service, "/")
+		e.counters[o] = e.config.Metrics.Counter("nginx_ingress_controller_requests", "namespace", namespace, "service", name, "status", strconv.Itoa(code))
+	}
+	e.counters[o].Inc()
+	e.reply(answer, runtime.AnswerBytes)
+}

@@ -1,0 +1,96 @@
+package ingress
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// Handles reports whether the controller handles objects of a resource.
+func Handles(r *api.Resource) bool {
+	return r == api.Ingresses || r == api.IngressClasses ||
+		r.Group == gatewayGroup && slices.Contains([]string{kindClass, kindGateway, kindRoute, kindGrant}, r.Kind)
+}
+
+// Unsupported returns an error if an object of such a resource has another class, or relies on something that is not simulated.
+func (s *Settings) Unsupported(o api.Object) error {
+	switch api.ResourceOf(o).Kind {
+	case api.Ingresses.Kind:
+		i := o.(*networkingv1.Ingress)
+		return cmp.Or(s.checkClass(cmp.Or(classOf(i), s.Classes[0])), checkAnnotations(i))
+	case kindGateway:
+		spec, err := specOf[gatewaySpec](o)
+		return cmp.Or(unreadable(err), s.checkClass(spec.GatewayClassName), spec.check())
+	case kindRoute:
+		spec, err := specOf[routeSpec](o)
+		return cmp.Or(unreadable(err), spec.check())
+	case kindGrant:
+		_, err := specOf[grantSpec](o)
+		return unreadable(err)
+	}
+	return s.checkClass(o.GetName())
+}
+
+func (s *Settings) checkClass(class string) error {
+	if slices.Contains(s.Classes, class) {
+		return nil
+	}
+	return fmt.Errorf("the class %q is not among the ingress controller's classes: %s", class, strings.Join(s.Classes, ", "))
+}
+
+func unreadable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("its spec is invalid or not simulated: %s", strings.TrimPrefix(err.Error(), "json: "))
+}
+
+// knownAnnotations are the prefixes of those that are simulated, or make no difference to a request without TLS, headers and body.
+var knownAnnotations = []string{
+	"canary", "proxy-next-upstream-tries", "proxy-read-timeout",
+	"ssl-", "force-ssl-redirect", "backend-protocol", "proxy-body-size", "proxy-buffer", "proxy-send-timeout", "enable-cors", "cors-", "rewrite-target",
+}
+
+func checkAnnotations(i *networkingv1.Ingress) error {
+	for _, key := range slices.Sorted(maps.Keys(i.Annotations)) {
+		name, ours := strings.CutPrefix(key, annotationPrefix)
+		value := i.Annotations[key]
+		known := slices.ContainsFunc(knownAnnotations, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) ||
+			name == "proxy-next-upstream" && (value == "off" || value == "error timeout")
+		if ours && (!known || strings.Contains(value, "$")) { // $1 refers to a regular expression in a path.
+			return fmt.Errorf("the annotation %s: %q is not simulated", key, value)
+		}
+	}
+	return nil
+}
+
+func (g *gatewaySpec) check() error {
+	for _, l := range g.Listeners {
+		if on := fmt.Sprintf("%s on port %d", l.Protocol, l.Port); on != "HTTP on port 80" && on != "HTTPS on port 443" {
+			return fmt.Errorf("listener %s: %s is not simulated, only HTTP on 80 and HTTPS on 443", l.Name, on)
+		}
+	}
+	return nil
+}
+
+func (s *routeSpec) check() error {
+	for _, parent := range s.ParentRefs {
+		if cmp.Or(parent.Kind, kindGateway) != kindGateway {
+			return fmt.Errorf("parents of kind %s are not simulated", parent.Kind)
+		}
+	}
+	for _, r := range s.Rules {
+		for _, m := range r.Matches {
+			if t := m.Path.Type; t != "" && t != "PathPrefix" && t != "Exact" {
+				return fmt.Errorf("paths of type %s are not simulated", t)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package networkpolicy
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/network"
+)
+
+// DefaultDelay is assumed. Plugins collect changes for a moment, and then have to write their rules.
+const DefaultDelay = 500 * time.Millisecond
+
+// Config configures the agent of a node.
+type Config struct {
+	Network *network.Network
+	Server  network.Address
+	// Delay is the time from when the agent sees a change until its rules have it.
+	Delay time.Duration
+}
+
+// flow is a new connection to or from a pod on the agent's node.
+type flow struct {
+	Direction networkingv1.PolicyType
+	Pod       types.UID
+	Peer      string // the address of the other end
+	Port      int32  // of the server
+	Protocol  corev1.Protocol
+}
+
+// Agent has the rules of a node.
+type Agent struct {
+	policies   map[string]*networkingv1.NetworkPolicy
+	namespaces map[string]labels.Set
+	pods       map[types.UID]*corev1.Pod
+	byAddress  map[string]*corev1.Pod
+	verdicts   map[flow]error // since the last change
+}
+
+func newAgent() *Agent {
+	return &Agent{
+		policies: map[string]*networkingv1.NetworkPolicy{}, namespaces: map[string]labels.Set{}, pods: map[types.UID]*corev1.Pod{},
+		byAddress: map[string]*corev1.Pod{}, verdicts: map[flow]error{},
+	}
+}
+
+// Start starts an agent in the current incarnation of p.
+func Start(p *host.Process, c Config) *Agent {
+	a := newAgent()
+	informers := client.NewInformers(client.New(p, client.Config{
+		Network: c.Network, Server: c.Server, UserAgent: "network-policy-agent",
+		User: api.NewUser("system:serviceaccount:kube-system:network-policy-agent", "system:serviceaccounts", "system:authenticated"),
+	}))
+	var pending [][2]api.Object // Timers of one instant may fire in any order, but changes must keep theirs.
+	changed := func(old, o api.Object) {
+		pending = append(pending, [2]api.Object{old, o})
+		p.After(c.Delay, func() {
+			a.apply(pending[0][0], pending[0][1])
+			pending = pending[1:]
+		})
+	}
+	watch := func(r *api.Resource) {
+		informers.For(r, client.Options{}).OnEvent(client.Handler{
+			Add: func(o api.Object) { changed(nil, o) }, Update: changed, Delete: func(o api.Object) { changed(o, nil) },
+		})
+		informers.Start()
+	}
+	watch(api.Namespaces)
+	watch(api.Pods)
+	p.Go("networkpolicy.start", func(t *sim.Task) {
+		informers.WaitForSync(t) // Without the pods, a policy would deny what it allows.
+		watch(api.NetworkPolicies)
+	})
+	return a
+}
+
+// apply replaces an object in the rules. Either may be nil.
+func (a *Agent) apply(old, o api.Object) {
+	clear(a.verdicts)
+	switch old := old.(type) {
+	case *networkingv1.NetworkPolicy:
+		delete(a.policies, api.KeyOf(old))
+	case *corev1.Namespace:
+		delete(a.namespaces, old.Name)
+	case *corev1.Pod:
+		delete(a.pods, old.UID)
+		if owner := a.byAddress[old.Status.PodIP]; owner != nil && owner.UID == old.UID {
+			delete(a.byAddress, old.Status.PodIP)
+		}
+	}
+	switch o := o.(type) {
+	case *networkingv1.NetworkPolicy:
+		a.policies[api.KeyOf(o)] = o
+	case *corev1.Namespace:
+		a.namespaces[o.Name] = o.Labels
+	case *corev1.Pod:
+		a.pods[o.UID] = o
+		if o.Status.PodIP != "" && !o.Spec.HostNetwork && o.Status.Phase != corev1.PodSucceeded && o.Status.Phase != corev1.PodFailed {
+			a.byAddress[o.Status.PodIP] = o
+		}
+	}
+}
+
+// Check returns nil if a flow is allowed, and otherwise an error that names the policies.
+func (a *Agent) Check(direction networkingv1.PolicyType, pod types.UID, peer string, port int32, protocol corev1.Protocol) error {
+	if len(a.policies) == 0 {
+		return nil
+	}
+	f := flow{direction, pod, peer, port, protocol}
+	err, known := a.verdicts[f]
+	if !known {
+		err = a.evaluate(f)
+		a.verdicts[f] = err
+	}
+	return err
+}
+
+func (a *Agent) evaluate(f flow) error {
+	s := &subject{flow: f, pod: a.pods[f.Pod], peer: a.byAddress[f.Peer]}
+	if s.pod == nil {
+		return errors.New("the node has no NetworkPolicy rules for the pod")
+	}
+	peer := f.Peer
+	if s.peer != nil {
+		peer, s.peerNamespace = "pod "+api.KeyOf(s.peer), a.namespaces[s.peer.Namespace]
+	}
+	var isolating []string
+	for _, key := range slices.Sorted(maps.Keys(a.policies)) {
+		if p := a.policies[key]; s.isolatedBy(p) {
+			if s.allowedBy(p) {
+				return nil
+			}
+			isolating = append(isolating, key)
+		}
+	}
+	if len(isolating) == 0 {
+		return nil
+	}
+	what := fmt.Sprintf("egress from pod %s to %s", api.KeyOf(s.pod), peer)
+	if f.Direction == networkingv1.PolicyTypeIngress {
+		what = fmt.Sprintf("ingress from %s to pod %s", peer, api.KeyOf(s.pod))
+	}
+	return fmt.Errorf("%s, %s port %d, is not allowed by NetworkPolicy %s", what, f.Protocol, f.Port, strings.Join(isolating, " or "))
+}

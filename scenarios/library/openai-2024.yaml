@@ -1,0 +1,80 @@
+# OpenAI, December 2024. A new telemetry service made every node send API requests whose cost grew with the size of the cluster. They overwhelmed the
+# control planes of the large clusters, on which service discovery through DNS depended. Cached DNS records kept applications working for
+# 20 minutes, so the roll-out went on. Removing the service needed the very API servers that it had overloaded.
+#
+# Here, a cost of about 3 s for each list of pods stands for a large cluster, and records are cached for 3 minutes. The report does not say how
+# DNS depended on the control plane; here CoreDNS shares its machines, as kubeadm installs it, and gets no CPU time. The check after
+# the roll-out passes, while a name that is not cached already fails. Then the cache expires. As at OpenAI, the way out is to block
+# the agents' access to the API first. The overload comes in waves: with other numbers, a lookup may get through between two of them.
+#
+# Lesson: watch the control plane during a roll-out, and wait between its stages for longer than your caches last.
+# Source: "API, ChatGPT & Sora Facing Issues", OpenAI's incident report of 11 December 2024.
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata:
+  name: openai-2024
+  labels: {suite: outages}
+  annotations:
+    description: an agent on every node overloads the control plane, and a DNS cache hides it until the records expire
+spec:
+  cluster:
+    controlPlane: {apiservers: 1, etcd: 1, cpu: 2}
+    nodePools: [{name: node, count: 8}]
+    dns: {nodeLocalCache: true}
+    costs:
+      apiserver.list: {perUnit: 100ms}
+    images:
+      "ai/chat:*": {startup: 1s}
+      "ai/model:*": {startup: 1s}
+      "ai/telemetry:*": {lists: {resource: pods, every: 4s}}
+  steps:
+  - name: up
+    kubectl:
+    - create deployment chat --image=ai/chat:1 --replicas=2
+    - create deployment model --image=ai/model:1 --replicas=2 --port=80
+    - expose deployment model --port=80
+    - apply -f -
+    manifest: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata: {name: node-local-dns, namespace: kube-system}
+      data:
+        Corefile: |
+          . {
+              bind 10.96.0.10
+              cache {
+                  success 9984 180 180
+              }
+              forward . 10.96.0.11
+              reload
+          }
+  - {name: before, after: up+70s, requests: {url: "http://model/", from: app=chat, count: 20}}
+  - name: telemetry
+    kubectl: apply -f -
+    manifest: |
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata: {name: telemetry}
+      spec:
+        selector: {matchLabels: {app: telemetry}}
+        template:
+          metadata: {labels: {app: telemetry}}
+          spec: {containers: [{name: agent, image: "ai/telemetry:1"}]}
+  - {name: check, after: telemetry+1m, requests: {url: "http://model/", from: app=chat, every: 1s, for: 90s}}
+  - {name: uncached, requests: {url: "http://model.default/", from: app=chat, every: 1s, for: 30s}}
+  - {name: expired, after: telemetry+3m, requests: {url: "http://model/", from: app=chat, every: 1s, count: 30}}
+  - name: block
+    chaos:
+      kind: NetworkChaos
+      spec: {action: partition, direction: both, mode: all, duration: 4m, selector: {nodes: [node-*]}, target: {mode: all, selector: {nodes: [cp-0]}}}
+  - {name: remove, after: expired+3m, kubectl: delete daemonset telemetry}
+  - {name: after, after: remove+5m, requests: {url: "http://model/", from: app=chat, count: 20}}
+  expect:
+  - name: the check after the roll-out passes
+    finally: requests('before').failed == 0 && requests('check').failed == 0
+  - name: names that are not cached already fail
+    finally: requests('uncached').successRate < 0.1
+  - name: when the records expire, the application fails too
+    finally: requests('expired').successRate < 0.1
+  - name: without the agents, it recovers
+    finally: requests('after').failed == 0
