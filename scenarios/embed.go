@@ -10,13 +10,19 @@ import (
 // manifestFlag finds the file that a kubectl command reads.
 var manifestFlag = regexp.MustCompile(`(^|\s)(-f|--filename)[ =]?([^\s"'=]+)`)
 
-// Embed returns the scenario with its manifests in it, so that it can be changed as a whole and be moved to another folder. Steps that
-// read several files, or others than manifests, stay as they are.
+// Embed returns the scenario with its manifests and faults in it, so that it can be changed as a whole and be moved to another folder. Steps that
+// read several files, or a file with several faults, stay as they are.
 func Embed(s *Scenario) *Scenario {
 	embedded := *s
 	embedded.Spec.Steps = slices.Clone(s.Spec.Steps)
 	for i := range embedded.Spec.Steps {
 		step := &embedded.Spec.Steps[i]
+		if c, ok := step.Do.(Chaos); ok && c.File != "" && c.Kind == "" {
+			data, _ := read(s, c.File) // Compiling the scenario says what is wrong.
+			if documents, err := format.DecodeChaos(c.File, data); err == nil && len(documents) == 1 {
+				step.Do, embedded.Source = Chaos(*documents[0]), nil
+			}
+		}
 		k, ok := step.Do.(Kubectl)
 		if !ok || len(k.Commands) != 1 || step.Manifest != "" {
 			continue

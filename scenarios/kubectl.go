@@ -156,7 +156,7 @@ const retryPause = 10 * time.Second
 
 // mayPass reports whether an error can go away when faults end.
 func mayPass(err error, c *kubectl.Command) bool {
-	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || unanswered(err, c.Repeatable()))
+	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || unanswered(err, c.Repeatable() || c.Restarts()))
 }
 
 // runCommand runs one kubectl line; again where the control plane did not answer, and then says so.

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -180,7 +181,7 @@ func secretCreators(objects []kubectl.Manifest, namespace string, missing map[st
 		}
 		rules := convergence.RulesFor(all, namespace, pod.ServiceAccountName)
 		if slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool { return convergence.Allows(r, "create", api.Secrets) }) {
-			creators = append(creators, secretCreator{pod.ServiceAccountName, createdBy(m.Object(), all, rules, slices.Sorted(maps.Keys(missing)))})
+			creators = append(creators, secretCreator{cmp.Or(pod.ServiceAccountName, "default"), createdBy(m.Object(), all, rules, slices.Sorted(maps.Keys(missing)))})
 		}
 	}
 	slices.SortStableFunc(creators, func(a, b secretCreator) int { return strings.Compare(a.account, b.account) })

@@ -134,11 +134,11 @@ func parseURL(text string) (requests.Target, error) {
 }
 
 // rate returns the step's rate over time, or nil if it is not valid.
-func (q Requests) rate(s *Scenario, report reporter) *requests.Rate {
+func (q Requests) rate(p *plan, report reporter) *requests.Rate {
 	r, field := &requests.Rate{Course: courseOf(q.Rate), Period: q.Period.Duration()}, "rate"
 	if t := q.Trace; t != nil {
 		field = "trace"
-		data, err := read(s, t.File)
+		data, err := p.read(t.File)
 		if err != nil {
 			report(field, "%v", err)
 			return nil
@@ -178,7 +178,7 @@ func (q Requests) prepare(p *plan, s *plannedStep) (operation, error) {
 	case q.Users > 0:
 		c.Users, c.Think = q.Users, cmp.Or(q.Think.Duration(), defaultThink)
 	case len(q.Rate) > 0 || q.Trace != nil:
-		c.Rate = q.rate(p.scenario, report)
+		c.Rate = q.rate(p, report)
 	default:
 		c.Every = cmp.Or(q.Every.Duration(), defaultEvery)
 	}

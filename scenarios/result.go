@@ -97,6 +97,11 @@ func (r *run) find(report *reports.Report) {
 	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive, r.settling.Diagnose(tolerated, failed)) {
 		report.Add(f)
 	}
+	if r.simulation.Mode() == sim.Hunt && r.closing.begun && !failed {
+		for _, f := range r.settling.Orphans(tolerated) {
+			report.Add(f)
+		}
+	}
 	report.Notes = slices.Concat(report.Notes, tolerated.Notes(), doubts, r.sentRequests(report), r.assumptions())
 }
 

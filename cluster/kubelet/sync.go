@@ -31,7 +31,7 @@ func (w *worker) status(rt *runtime.PodStatus, terminal bool) corev1.PodStatus {
 			return r, ok
 		},
 	})
-	if k.bugs.recomputesPhase {
+	if k.bugs.recomputesPhase && api.IsPodTerminal(w.pod) {
 		s.Phase = podstatus.Phase(w.pod, s.ContainerStatuses, s.InitContainerStatuses, terminal, rt)
 	}
 	if k.bugs.misstatesQOS && s.Phase == corev1.PodRunning {

@@ -53,6 +53,9 @@ What breaks is grouped, made as small as possible, and explained. For each findi
 The budget says what must be survived: by default the loss of one node, and of a minority of the control plane's hosts, at a time. One
 plan in ten goes beyond it. What that breaks is reported, but is no failure.
 
+There are more runs than seeds. A plan that reaches a rare state first is tried again with other timings, and one that fails beyond the
+budget is tried again in parts that fit it.
+
 An interrupted hunt goes on where it was when the same command is given again; --fresh begins anew.
 
 Exit status: 0 nothing broke within the budget; 1 something did, or the scenario fails without any fault; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
@@ -219,7 +222,9 @@ func (a *app) huntOne(ctx context.Context, w *huntReport, o hunt.Options) error 
 	if !report.Held() {
 		report.Repeat = newJob(s, scenarios.Options{Seed: seedsOf(s, nil)[0]}).options.Repeat
 		fmt.Fprintf(a.out, "%s fails without any fault, so there is nothing to hunt for yet:\n\n", s.scenario.Metadata.Name)
-		return errors.Join(report.WriteTerminal(a.out, a.layout(false, false)), errFailed)
+		err := report.WriteTerminal(a.out, a.layout(false, false))
+		fmt.Fprintln(a.out, "\nMake it hold with fauxkube run first, which has --verbose.")
+		return errors.Join(err, errFailed)
 	}
 	ground.Plant(s.scenario.Spec.Bugs)
 	journal, err := w.folder.openJournal(ground.Identity(o)+" "+programChecksum(), f.fresh)
@@ -269,7 +274,7 @@ func (w *huntReport) run(ctx context.Context, began time.Time) error {
 	defer line.clear()
 	return w.workers.Run(ctx, func() *hunt.Trial {
 		if w.flags.lasts > 0 && time.Since(began) > time.Duration(w.flags.lasts) {
-			return nil
+			return h.FollowUp()
 		}
 		return h.Next()
 	}, func(t *hunt.Trial, r *hunt.Result) {

@@ -63,6 +63,9 @@ func (w *huntReport) summary(tried int, took time.Duration) {
 		Scenario: w.folder.scenario, Budget: h.Budget().String(), Repeat: w.repeat(""), Again: w.repeat("SEED"),
 		Summary: fmt.Sprintf("%s runs in %v, %v simulated", thousands(uint64(tried)), took.Round(100*time.Millisecond), shortly(time.Duration(h.Simulated)*time.Second)),
 	}
+	if earlier := h.Tried - tried; earlier > 0 {
+		w.page.Summary = thousands(uint64(earlier)) + " earlier runs and " + w.page.Summary
+	}
 	w.wrap(fmt.Sprintf("%s: %s; to be survived: %v", w.page.Scenario, w.page.Summary, h.Budget()), "", "  ")
 	rows := [][]string{{"slowest to recover from", "times", "average", "longest", "seed"}}
 	for _, k := range h.Figures() {
@@ -132,15 +135,6 @@ func ranges(seeds []uint64) string {
 	return strings.Join(parts, ",")
 }
 
-// missing lists the kinds of faults and operations that never took place although they were tried.
-func (w *huntReport) missing() {
-	for _, k := range w.hunt.Figures() {
-		if k.Count == 0 {
-			w.wrap(fmt.Sprintf("%s never took place (tried %d times): %s", k.Kind, k.Failed, k.Reason), "  ", "    ")
-		}
-	}
-}
-
 // marks counts the rare states that trials have reached. The page lists them.
 func (w *huntReport) marks() {
 	reached := w.hunt.Marks()
@@ -149,7 +143,7 @@ func (w *huntReport) marks() {
 	}
 	varied := ""
 	if w.hunt.Varied > 0 {
-		varied = fmt.Sprintf("; %d runs vary those that reached one first", w.hunt.Varied)
+		varied = fmt.Sprintf("; %d runs vary earlier plans", w.hunt.Varied)
 	}
 	fmt.Fprintf(w.app.out, "\n%d of %d rare states were reached%s\n", len(reached), len(marks.Names()), varied)
 }
@@ -170,7 +164,6 @@ func (w *huntReport) idle(ctx context.Context) (string, error) {
 // tell explains the findings, and says in the end what the hunt comes to. It returns errFailed if something broke within the budget, or if
 // the hunt shows nothing.
 func (w *huntReport) tell(ctx context.Context) (err error) {
-	w.missing()
 	w.marks()
 	w.page.Omissions = w.hunt.Omissions()
 	if w.page.Idle, err = w.idle(ctx); err != nil {
@@ -336,6 +329,12 @@ func (w *huntReport) story(ctx context.Context, n int, g *hunt.Group, f *page.Hu
 		return nil
 	}
 	f.Repeat, f.Size, f.Story, f.File = commandLine("fauxkube", "run", path+".yaml"), small.Size(), filepath.Base(path)+".html", filepath.Base(path)+".yaml"
+	if kinds := small.Triggers(); len(kinds) > 0 {
+		f.Size += " (" + strings.Join(kinds, ", ") + ")"
+	}
+	if small.Unfinished {
+		f.Size += fmt.Sprintf("; shrinking stopped after %d runs", small.Runs)
+	}
 	if all, err := scenarios.Load(path + ".yaml"); err != nil || scenarios.Check(all[0]) != nil {
 		f.Note = "it reads other files: to run it, move it to where " + w.source.scenario.File + " is"
 	}

@@ -63,6 +63,9 @@ func (w *huntWorkers) Run(ctx context.Context, next func() *hunt.Trial, done fun
 				}
 				began := time.Now()
 				r, err := w.try(ctx, t)
+				if err == nil && r.Finding != nil && r.Finding.What == workerKilled { // The trial may have nothing to do with it.
+					r, err = w.try(ctx, t)
+				}
 				if err != nil {
 					return err
 				}
@@ -75,6 +78,8 @@ func (w *huntWorkers) Run(ctx context.Context, next func() *hunt.Trial, done fun
 	}
 	return group.Wait()
 }
+
+const workerKilled = "a worker was killed, perhaps for lack of memory"
 
 // try has a process run a trial. What the process dies of is the result.
 func (w *huntWorkers) try(ctx context.Context, t *hunt.Trial) (*hunt.Result, error) {
@@ -106,6 +111,9 @@ func (w *huntWorkers) try(ctx context.Context, t *hunt.Trial) (*hunt.Result, err
 		return &hunt.Result{Finding: &hunt.Finding{Class: hunt.Livelock, What: fmt.Sprintf("a run does not end within %v", w.timeout)}}, nil
 	}
 	said := p.errors.String()
+	if said == "" {
+		said = workerKilled + "\n" + p.command.ProcessState.String()
+	}
 	first, _, _ := strings.Cut(strings.TrimSpace(said), "\n")
 	return &hunt.Result{Finding: &hunt.Finding{Class: hunt.Crash, What: first, Message: said}}, nil
 }

@@ -40,7 +40,7 @@ func (s *Story) causes() (parts []part) {
 }
 
 // mostChanges is how many lines of an object's change are shown.
-const mostChanges = 30
+const mostChanges = 12
 
 // writer keeps the first error.
 type writer struct {

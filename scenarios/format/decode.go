@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -122,7 +123,9 @@ func SyntaxError(file string, offset int, err error) *Error {
 
 func decodeOne(file string, n *yaml.Node, kinds []Action) (*Scenario, error) {
 	d := &decoder{file: file, kinds: kinds}
-	if version := child(n, "apiVersion"); version == nil || version.Value != APIVersion {
+	if version := child(n, "apiVersion"); version != nil && strings.HasPrefix(version.Value, "chaos-mesh.org/") {
+		d.fail(version, "apiVersion", "this is a fault, not a scenario: name it in a step of a scenario, as chaos: {file: %s}", filepath.Base(file))
+	} else if version == nil || version.Value != APIVersion {
 		d.fail(orNode(version, n), "apiVersion", "want %s", APIVersion)
 	} else if kind := child(n, "kind"); kind == nil || kind.Value != Kind {
 		d.fail(orNode(kind, n), "kind", "want %s", Kind)

@@ -37,7 +37,9 @@ func (g *Ground) findServices(c *cluster.Cluster) {
 			"SLICES", fmt.Sprintf("list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s')", s.Namespace, s.Name),
 			"READY", isReady, "\n", " ",
 		).Replace(addressesAgree)
+		name := g.unusedName(addressesOf + s.Name + "-in-" + s.Namespace)
+		g.finally = append(g.finally, format.Expectation{Name: name + " stay right", Finally: expression, AllowEmpty: true})
 		// The time that they may take is added with the plan.
-		g.atEnd = append(g.atEnd, format.Step{Name: addressesOf + s.Name + "-in-" + s.Namespace, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
+		g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})
 	}
 }

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -158,4 +159,25 @@ func (l *ledger) exceeds(b Budget) string {
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// parts divides items that exceed a budget into sets that don't. Every item that fits by itself is in one of them, along with as many
+// others as there is room for.
+func (g *Ground) parts(items []item, b Budget) (parts [][]item) {
+	items = slices.SortedStableFunc(slices.Values(items), func(a, b item) int { return cmp.Compare(a.when.from, b.when.from) })
+	covered := map[string]bool{}
+	for _, first := range items {
+		l := newLedger(g, b)
+		if covered[first.step] || !l.take(first.class, first.who, first.when) {
+			continue
+		}
+		var part []item
+		for _, i := range items {
+			if i == first || l.take(i.class, i.who, i.when) {
+				part, covered[i.step] = append(part, i), true
+			}
+		}
+		parts = append(parts, part)
+	}
+	return parts
 }

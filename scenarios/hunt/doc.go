@@ -20,7 +20,7 @@
 // # The fault budget
 //
 // A Budget says how many machines the scenario must do without at a time. Some plans go beyond it: what they break is reported, but
-// is no failure.
+// is no failure. The parts of such a plan that fit the budget are then tried by themselves.
 //
 // # Concurrency
 //

@@ -73,6 +73,7 @@ var faultKinds = []faultKind{
 	{"scheduler with an old view", nothing, false, 30 * second, 9 * minute, oldView("scheduler"), nil},
 	{"kubelet with an old view", aNode, false, 7 * minute, 10 * minute, blindKubelet, nil},
 	{"nodes cut off", allNodes, false, 30 * second, 4 * minute, nodesCutOff, nil},
+	{"nodes cut off one by one", allNodes, false, 30 * second, 4 * minute, swizzle, nil},
 	{"controller manager restart", nothing, false, 0, 0, component("controller-manager", "restart"), nil},
 
 	{"etcd kill", aHost, true, second, minute, etcdChaos("kill"), nil},
@@ -148,8 +149,7 @@ func podKill(f *drawnFault) fault.Spec {
 	if len(f.ground.workloads) == 0 {
 		return nil
 	}
-	w := pick(f.draws, "workload", f.ground.workloads...)
-	return &fault.PodChaos{Action: "pod-kill", Mode: "one", Selector: fault.Selector{Namespaces: []string{w.namespace}, LabelSelectors: w.labels}}
+	return &fault.PodChaos{Action: "pod-kill", Mode: "one", Selector: f.pods()}
 }
 
 // component is a fault of a component of the control plane. All schedulers or controller managers may be away at once, since pods go on
@@ -158,6 +158,9 @@ func component(name, action string) func(*drawnFault) fault.Spec {
 	return func(f *drawnFault) fault.Spec {
 		c := &fault.ControlPlaneChaos{Action: action, Component: name, Duration: f.lasts, Mode: "one"}
 		if name == "apiserver" {
+			if slices.Index(f.ground.hosts, f.who) >= f.ground.apiServers {
+				return nil
+			}
 			c.Selector = f.victim()
 		} else {
 			c.Mode = pick(f.draws, "mode", "all", "one")
@@ -219,6 +222,10 @@ func nodesCutOff(f *drawnFault) fault.Spec {
 		Action: "partition", Mode: "all", Selector: fault.Selector{Nodes: f.ground.nodes}, Duration: f.lasts, Direction: "both",
 		Target: &fault.Target{Mode: "all", Selector: controlPlane},
 	}
+}
+
+func swizzle(f *drawnFault) fault.Spec {
+	return &fault.NodeChaos{Action: "swizzle-clog", Mode: "all", Selector: fault.Selector{Nodes: f.ground.nodes}, Duration: f.lasts}
 }
 
 func etcdChaos(action string) func(*drawnFault) fault.Spec {

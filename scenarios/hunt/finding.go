@@ -26,6 +26,9 @@ const (
 // classes lists them all.
 var classes = []Class{Promise, Expectation, Step, Unsettled, Undecided, Livelock, Crash}
 
+// isBug reports whether findings of the class must not occur, whatever the application and the faults are.
+func (c Class) isBug() bool { return c == Promise || c == Crash || c == Livelock }
+
 // ParseClass returns the class with a name.
 func ParseClass(name string) (Class, error) {
 	if slices.Contains(classes, Class(name)) {
@@ -57,7 +60,7 @@ func (f *Finding) String() string {
 	case Unsettled:
 		return f.exactly(f.Object + ": ")
 	case Expectation:
-		return "expected: " + f.What
+		return "not met: " + f.What
 	case Step:
 		name, _, _ := strings.Cut(f.What, failsBecause)
 		return "step " + f.exactly(name+failsBecause)

@@ -15,7 +15,7 @@ func TestFindingsAreClassified(t *testing.T) {
 		title   string
 	}{
 		{reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"}, Promise, "reads are linearizable", "broken: reads are linearizable"},
-		{reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"}, Expectation, "three-ready", "expected: three-ready"},
+		{reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"}, Expectation, "three-ready", "not met: three-ready"},
 		{reports.Finding{Source: reports.SourceStep, Object: "up", Message: "kubectl create deployment web --image=web:1: no leader"}, Step, "up fails: no leader", "step up fails: no leader"},
 		{
 			reports.Finding{Source: reports.SourceStep, Object: "ready", Message: "kubectl wait pod/a-1: timed out after 30s"}, Step, "ready fails: timed out after …",
@@ -37,8 +37,8 @@ func TestIdleHunts(t *testing.T) {
 		for range 3 {
 			trial := h.Next()
 			r := &Result{Failed: map[string]string{}}
-			for i, kind := range trial.kinds {
-				if name := stepName(kind, i+1); !happens || i > 0 {
+			for _, i := range trial.items {
+				if name := i.step; !happens || i > 0 {
 					r.Failed[name] = "there is no such pod"
 				}
 			}

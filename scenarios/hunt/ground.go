@@ -11,13 +11,13 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -39,10 +39,13 @@ type Ground struct {
 	apiServers int
 	workloads  []workload
 	disks      bool // volumes are attached to nodes
+	traffic    bool // steps send requests
 	// changing are the resources with objects that components watch and write.
 	changing []string
 	// atEnd are steps that follow the last fault.
 	atEnd []format.Step
+	// finally are expectations that trials have besides the scenario's.
+	finally []format.Expectation
 	// busy is when the scenario itself takes machines away.
 	busy []span
 	// immediate are the expectations that are met when their time begins, by ID. They must be so when it ends, so that more time would
@@ -58,7 +61,8 @@ type Ground struct {
 type workload struct {
 	resource        *api.Resource
 	namespace, name string
-	labels          map[string]string
+	selector        metav1.LabelSelector
+	mounts          []corev1.VolumeMount // of the first container
 	replicas        int
 	created         time.Duration
 	scaled          bool     // by an autoscaler
@@ -79,6 +83,9 @@ func (s span) overlaps(other span) bool { return s.from < other.to && other.from
 // Survey runs a scenario without faults. There is nothing to hunt for in a scenario that fails by itself: its report says why.
 func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *reports.Report, error) {
 	if err := checkOmissions(s); err != nil {
+		return nil, nil, err
+	}
+	if err := scenarios.Check(s); err != nil { // Errors name the original files.
 		return nil, nil, err
 	}
 	s = scenarios.Embed(s)
@@ -106,6 +113,7 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 		return g, report, nil
 	}
 	origin := run.Simulation().Now().Add(-run.Now())
+	g.traffic = len(report.Traffic) > 0
 	g.disks = run.Cluster().Store().Count(api.VolumeAttachments) > 0
 	g.findNodes(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
 	for _, r := range []*api.Resource{
@@ -173,7 +181,7 @@ func (g *Ground) readSteps(report *reports.Report) {
 		}
 		from, to := seconds(*row.Started), seconds(*row.Ended)
 		g.steps, g.began = max(g.steps, to), append(g.began, from)
-		if lasts, disturbs := g.disturbs(actions[row.ID]); disturbs {
+		if lasts, disturbs := disturbs(actions[row.ID], row); disturbs {
 			g.busy = append(g.busy, span{from, to + lasts})
 		}
 	}
@@ -196,6 +204,9 @@ func (g *Ground) findImmediate(report *reports.Report) {
 	}
 }
 
+// afterFaults is how the names of the steps end that check an expectation again.
+const afterFaults = "-after-the-faults"
+
 // findPassing finds the expectations that are not met any more when the run has ended. The others must be met again after the last
 // fault, which may have undone them.
 func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
@@ -210,7 +221,7 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 		case run.RunUntil(ctx, m) != nil:
 			g.passing[e.Eventually] = true
 		case !g.ignores(e.Name):
-			name := fmt.Sprintf("expectation-%d-after-the-faults", i+1)
+			name := g.unusedName(fmt.Sprintf("expectation-%d%s", i+1, afterFaults))
 			g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually)})
 		}
 	}
@@ -218,18 +229,14 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// momentary are the actions of faults that are over at once. Others without a duration last until the run ends.
-var momentary = []string{"pod-kill", "container-kill", "oom-kill", "reboot", "restart", "compact", "expire", "drop-connection"}
-
 // disturbs reports whether an action takes machines or pods away, and for how long after its end.
-func (g *Ground) disturbs(a format.Action) (lasts time.Duration, disturbs bool) {
+func disturbs(a format.Action, row *reports.Step) (lasts time.Duration, disturbs bool) {
 	switch a := a.(type) {
 	case scenarios.Chaos:
-		f, err := fault.Parse(g.scenario.File, "", (*format.Chaos)(&a))
-		if err != nil || f.Duration == 0 && !slices.Contains(momentary, f.Action) {
+		if row.FaultLasts {
 			return format.MaxDuration, true
 		}
-		return f.Duration, true
+		return seconds(api.Deref(row.FaultEnded, *row.Ended) - *row.Ended), true
 	case scenarios.Nodes:
 		if a.Add != nil || len(a.Boot)+len(a.Resume) > 0 {
 			return 0, false
@@ -275,13 +282,9 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 			if o.GetNamespace() == "kube-system" || api.ControllerOf(api.Meta(o)) != nil || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
 				continue
 			}
-			selector := api.PodSelector(o)
-			if selector == nil || len(selector.MatchLabels) == 0 {
-				continue
-			}
 			g.workloads = append(g.workloads, workload{
-				claims: claimsOf(o), uid: o.GetUID(),
-				resource: r, namespace: o.GetNamespace(), name: o.GetName(), labels: selector.MatchLabels, replicas: int(replicas.Desired),
+				claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
+				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
 				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)],
 			})
 		}
@@ -305,13 +308,22 @@ func (g *Ground) Plant(bugs []string) {
 	g.scenario = &s
 }
 
+// withoutExpectations returns the ground of a hunt that does not look for them. One that fails would end a run before the cluster recovers.
+func (g *Ground) withoutExpectations() *Ground {
+	other, s := *g, *g.scenario
+	s.Spec.Expect, s.Source = nil, nil
+	other.scenario, other.finally = &s, nil
+	other.atEnd = slices.DeleteFunc(slices.Clone(g.atEnd), func(step format.Step) bool { return strings.HasSuffix(step.Name, afterFaults) })
+	return &other
+}
+
 // Identity changes when seeds stand for other trials than before: with the scenario, the budget, or the program.
 func (g *Ground) Identity(o Options) string {
-	h := sim.HashString(string(format.Encode(g.scenario)) + g.digest + New(g, o).budget.String())
+	h := sim.HashString(string(format.Encode(New(g, o).ground.scenario)) + g.digest + New(g, o).budget.String())
 	p := g.plan(1, New(g, o).budget)
 	for seed := range uint64(20) { // These change with the tables from which plans are drawn.
 		q := g.plan(seed, New(g, o).budget)
-		p.kinds, p.settings = append(p.kinds, q.kinds...), slices.Concat(p.settings, q.settings, q.rare)
+		p.items, p.settings = append(p.items, q.items...), slices.Concat(p.settings, q.settings, q.rare)
 	}
-	return fmt.Sprintf("%s %016x", g.scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.kinds, p.settings))))
+	return fmt.Sprintf("%s %016x", g.scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.items, p.settings))))
 }

@@ -43,12 +43,16 @@ template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image
 func TestMomentaryFaultsAreOver(t *testing.T) {
 	for action, want := range map[string]time.Duration{
 		"kind: PodChaos, spec: {action: pod-kill, mode: one, selector: {namespaces: [default]}}": 0,
+		"kind: NodeChaos, spec: {action: crash, duration: 1m, selector: {nodes: [node-0]}}":      minute,
 		"kind: NodeChaos, spec: {action: crash, mode: one, selector: {nodes: [node-0]}}":         format.MaxDuration,
 	} {
-		s := decoded(t, small+"  - {name: fault, chaos: {"+action+"}}\n")
-		g := &Ground{scenario: s}
-		if lasts, disturbs := g.disturbs(s.Spec.Steps[1].Do); lasts != want || !disturbs {
-			t.Errorf("%s lasts %v, disturbs: %v", action, lasts, disturbs)
+		s := decoded(t, small+"  - {name: fault, at: 20s, chaos: {"+action+"}}\n")
+		g, _, err := Survey(t.Context(), s, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(g.busy) != 1 || (g.busy[0].to-g.busy[0].from).Round(second) != want {
+			t.Errorf("%s takes the budget during %v", action, g.busy)
 		}
 	}
 }

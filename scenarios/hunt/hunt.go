@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
-	"strings"
 
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -33,7 +33,7 @@ type Hunt struct {
 	budget  Budget
 	next    int // see seedAt
 	known   map[id]bool
-	// again are variations of trials that have reached a rare state for the first time.
+	// again are variations of trials that have reached a rare state for the first time, and parts of those that failed beyond the budget.
 	again []id
 	// reached are the marks of seeds whose turn has not come, and turn is the next seed to look at. In this order, the same trials are varied
 	// however many run side by side.
@@ -54,6 +54,8 @@ type Hunt struct {
 	groups     map[string]*Group
 	kinds      map[string]*KindFigures
 	marks      map[string]int
+	// unjudged counts the trials that could not judge each expectation, and missed those in which a step of the scenario failed, as it may.
+	unjudged, missed map[string]int
 	// Err is the first error of the journal.
 	Err error
 }
@@ -78,6 +80,7 @@ type KindFigures struct {
 	// Count is how often it happened. Failed is how often it could not, the last time because of Reason.
 	Count, Failed int
 	Reason        string
+	FailedSeed    uint64
 	// Worst is the longest time in seconds until everything was as desired again, with its seed.
 	Sum, Worst float64
 	WorstSeed  uint64
@@ -105,7 +108,10 @@ func (w *Waits) add(ms float64, seed uint64) {
 func New(g *Ground, o Options) *Hunt {
 	h := &Hunt{
 		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, groups: map[string]*Group{}, reached: map[uint64][]string{}, seen: map[string]bool{},
-		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{},
+		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
+	}
+	if len(o.Only) > 0 && !slices.Contains(o.Only, Expectation) {
+		h.ground = g.withoutExpectations()
 	}
 	if o.Budget != nil {
 		h.budget = *o.Budget
@@ -117,6 +123,15 @@ func New(g *Ground, o Options) *Hunt {
 type id struct {
 	Seed      uint64 `json:"seed"`
 	Variation uint64 `json:"variation,omitempty"`
+	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.parts.
+	Part int `json:"part,omitempty"`
+}
+
+// original reports whether the trial has the plan that was drawn for its seed.
+func (i id) original() bool { return i == id{Seed: i.Seed} }
+
+func (i id) compare(other id) int {
+	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed))
 }
 
 // variations is how many times a plan is varied that has reached something new.
@@ -124,11 +139,8 @@ const variations = 3
 
 // Next returns the next trial, or nil if all seeds have been tried. Variations of promising plans come before new seeds.
 func (h *Hunt) Next() *Trial {
-	h.takeVariations()
-	if len(h.again) > 0 {
-		next := h.again[0]
-		h.again = h.again[1:]
-		return h.trial(next)
+	if t := h.FollowUp(); t != nil {
+		return t
 	}
 	for {
 		seed, ok := h.seedAt(h.next)
@@ -139,6 +151,16 @@ func (h *Hunt) Next() *Trial {
 			return h.trial(id{Seed: seed})
 		}
 	}
+}
+
+// FollowUp is Next without new seeds. A hunt whose time is up still runs these trials, since its verdict depends on them.
+func (h *Hunt) FollowUp() *Trial {
+	if h.takeVariations(); len(h.again) == 0 {
+		return nil
+	}
+	next := h.again[0]
+	h.again = h.again[1:]
+	return h.trial(next)
 }
 
 // seedAt is the n-th seed of the hunt and all its shards.
@@ -164,12 +186,15 @@ func (h *Hunt) trial(which id) *Trial {
 		seed = newDraws(which.Seed, fmt.Sprintf("variation %d", which.Variation)).key >> 12 // Short enough for every reader of JSON and YAML.
 		p.vary(newDraws(seed, "vary"))
 	}
+	if which.Part > 0 {
+		p.keep(h.ground.parts(p.items, h.budget)[which.Part-1])
+	}
 	s, err := h.ground.apply(p, seed)
 	if err != nil {
 		panic(err)
 	}
 	t := &Trial{
-		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, kinds: p.kinds, id: which,
+		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, items: p.items, id: which,
 	}
 	for _, step := range p.steps {
 		t.added = append(t.added, step.Name)
@@ -186,70 +211,15 @@ func (g *Ground) Bare(seed uint64) *Trial {
 	return &Trial{Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s))}
 }
 
-// record is a line of the journal.
-type record struct {
-	id
-	Result *Result `json:"result"`
-}
-
-// Resume reads the journal of earlier hunts with the same scenario and budget. What they did with the seeds of this one counts as done. What
-// they did with others does not count at all; Others tells how much that is.
-func (h *Hunt) Resume(journal io.Reader) error {
-	d := json.NewDecoder(journal)
-	var seeds []uint64
-	for {
-		var r record
-		err := d.Decode(&r)
-		if err == io.EOF || err == io.ErrUnexpectedEOF { // The last line may be incomplete.
-			break
-		}
-		if err != nil {
-			return err
-		}
-		if r.Result != nil && h.recorded[r.id] == nil {
-			h.recorded[r.id] = r.Result
-			if r.Variation == 0 {
-				seeds = append(seeds, r.Seed)
-			}
-		}
+// WithFaults returns the scenario with the faults and operations of a seed, within a budget. keep is asked about each of them.
+func (g *Ground) WithFaults(seed uint64, b Budget, keep func(step string) bool) *scenarios.Scenario {
+	p, l := g.plan(seed, b), newLedger(g, b)
+	p.keep(slices.DeleteFunc(p.items, func(i item) bool { return !keep(i.step) || !l.take(i.class, i.who, i.when) }))
+	s, err := g.apply(p, seed)
+	if err != nil {
+		panic(err)
 	}
-	for _, seed := range seeds {
-		if h.asksFor(seed) {
-			h.take(id{Seed: seed})
-		}
-	}
-	h.takeVariations()
-	return nil
-}
-
-// Others is how many results of earlier hunts do not count, because they are of other seeds.
-func (h *Hunt) Others() int { return len(h.recorded) }
-
-// asksFor reports whether a seed is one of the hunt's.
-func (h *Hunt) asksFor(seed uint64) bool {
-	return h.mine(seed) && (len(h.options.Seeds) == 0 || slices.Contains(h.options.Seeds, seed))
-}
-
-// take counts a recorded result.
-func (h *Hunt) take(which id) {
-	r := h.recorded[which]
-	delete(h.recorded, which)
-	h.count(h.trial(which), r)
-}
-
-// takeVariations counts the recorded results of variations whose turn has come, and leaves the others in h.again.
-func (h *Hunt) takeVariations() {
-	var left []id
-	for _, which := range h.again {
-		switch {
-		case h.known[which]:
-		case h.recorded[which] != nil:
-			h.take(which)
-		default:
-			left = append(left, which)
-		}
-	}
-	h.again = left
+	return s
 }
 
 // Done takes the result of a trial.
@@ -283,7 +253,7 @@ func (h *Hunt) varyNew() {
 		}
 		for v := range uint64(variations) {
 			if isNew {
-				h.again = append(h.again, id{seed, v + 1})
+				h.again = append(h.again, id{Seed: seed, Variation: v + 1})
 			}
 		}
 	}
@@ -292,20 +262,19 @@ func (h *Hunt) varyNew() {
 func (h *Hunt) count(t *Trial, r *Result) {
 	h.known[t.id] = true
 	h.Tried++
-	if t.id.Variation > 0 {
+	if !t.id.original() {
 		h.Varied++
 	}
 	h.Simulated += r.Simulated - r.Boot
 	for _, m := range r.Marks {
 		h.marks[m]++
 	}
-	if t.id.Variation == 0 {
+	if t.id.original() {
 		h.reached[t.id.Seed] = r.Marks
 		h.varyNew()
+		h.measure(t, r) // A variation has no seed that a user can name.
 	}
-	if t.id.Variation == 0 { // A variation has no seed that a user can name.
-		h.measure(t, r)
-	}
+	h.countOmissions(r)
 	f := r.first(h.options.Only)
 	if r.Invalid != "" {
 		f = &Finding{Class: Crash, What: "a drawn scenario is invalid: " + general(r.Invalid), Message: r.Invalid}
@@ -324,8 +293,13 @@ func (h *Hunt) count(t *Trial, r *Result) {
 
 // found adds a finding to its group.
 func (h *Hunt) found(t *Trial, f *Finding) {
-	if f.Class == Promise || f.Class == Crash || f.Class == Livelock {
+	if f.Class.isBug() {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
+	}
+	if t.Beyond != "" { // The faults within the budget may be enough, or may break something else that this finding hides.
+		for i := range h.ground.parts(t.items, h.budget) {
+			h.again = append(h.again, id{t.id.Seed, t.id.Variation, i + 1})
+		}
 	}
 	key := string(f.Class) + " " + f.What
 	g := h.groups[key]
@@ -347,47 +321,44 @@ func (t *Trial) simplerThan(other *Trial) bool {
 	if (t.Beyond == "") != (other.Beyond == "") {
 		return t.Beyond == ""
 	}
-	return len(t.kinds) < len(other.kinds)
+	return cmp.Or(cmp.Compare(len(t.items), len(other.items)), t.id.compare(other.id)) < 0
 }
 
 // measure adds up how long it took to settle after each fault and operation.
 func (h *Hunt) measure(t *Trial, r *Result) {
 	h.Scheduling.add(r.Scheduling, t.Seed)
-	for i, kind := range t.kinds {
-		k := h.kinds[kind]
-		if k == nil {
-			k = &KindFigures{Kind: kind}
-			h.kinds[kind] = k
+	for _, i := range t.items {
+		if slices.Contains(r.Waiting, i.step) {
+			continue
 		}
-		if reason, failed := r.Failed[stepName(kind, i+1)]; failed {
-			k.Failed, k.Reason = k.Failed+1, reason
+		k := h.kinds[i.kind]
+		if k == nil {
+			k = &KindFigures{Kind: i.kind}
+			h.kinds[i.kind] = k
+		}
+		if reason, failed := r.Failed[i.step]; failed {
+			if k.Failed++; t.Seed >= k.FailedSeed {
+				k.Reason, k.FailedSeed = reason, t.Seed
+			}
 			continue
 		}
 		k.Count++
-		seconds, settled := r.Convergence[stepName(kind, i+1)]
+		seconds, settled := r.Convergence[i.step]
 		if !settled {
 			continue
 		}
 		k.Settled++
 		k.Sum += seconds
-		if seconds >= k.Worst {
+		if seconds > k.Worst || seconds == k.Worst && t.Seed > k.WorstSeed {
 			k.Worst, k.WorstSeed = seconds, t.Seed
 		}
 	}
-}
-
-// stepName is the name of the step of the n-th fault or operation of a plan.
-func stepName(kind string, n int) string {
-	return strings.ReplaceAll(fmt.Sprintf("%s %d", strings.ToLower(kind), n), " ", "-")
 }
 
 // Groups are the findings, those within the budget first, then by how often they occur.
 func (h *Hunt) Groups() []*Group {
 	var all []*Group
 	for _, g := range h.groups { //sim:unordered sorted below
-		if strings.HasSuffix(g.Message, expectations.NeverCame) && g.Runs < h.Tried {
-			continue // With some faults, the moment never comes for which something is expected. Other runs have judged it.
-		}
 		slices.Sort(g.Seeds)
 		all = append(all, g)
 	}
@@ -413,9 +384,15 @@ func (h *Hunt) Budget() Budget { return h.budget }
 // Marks are the rare states that were reached, each with the number of trials.
 func (h *Hunt) Marks() map[string]int { return h.marks }
 
-// Idle returns why a hunt shows nothing although it has tried something: no fault and no operation took place. Otherwise it returns nil.
+// Idle returns why a hunt shows nothing although it has tried something: no fault and no operation took place, or no trial could judge an
+// expectation. Otherwise it returns nil.
 func (h *Hunt) Idle() error {
-	if h.Tried == 0 || slices.ContainsFunc(h.Figures(), func(k *KindFigures) bool { return k.Count > 0 }) {
+	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
+		if h.unjudged[name] == h.Tried {
+			return fmt.Errorf("no run could judge %q: the time between its steps never came", name)
+		}
+	}
+	if h.Tried == 0 || h.Failed() || slices.ContainsFunc(h.Figures(), func(k *KindFigures) bool { return k.Count > 0 }) {
 		return nil
 	}
 	for _, k := range h.Figures() {

@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -42,13 +45,15 @@ func field(t *testing.T) *Ground {
 	return &Ground{
 		scenario: decoded(t, small), steps: 5 * time.Minute, apiServers: 2, hosts: []string{"cp-0", "cp-1", "cp-2"},
 		nodes: []string{"node-0", "node-1", "node-2", "node-3"}, zones: map[string][]string{"a": {"node-0", "node-2"}, "b": {"node-1", "node-3"}},
-		workloads: []workload{{resource: api.Deployments, namespace: "default", name: "web", labels: map[string]string{"app": "web"}, replicas: 3}},
+		workloads: []workload{{resource: api.Deployments, namespace: "default", name: "web", selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, replicas: 3}},
 	}
 }
 
 // Every plan is a valid scenario, and a seed always stands for the same.
 func TestPlansAreValid(t *testing.T) {
 	g := field(t)
+	g.scenario = decoded(t, small+"  - {name: scale-1, kubectl: get pods}\n  - {name: drain-1-ends, kubectl: get pods}\n  cluster: {applications: [{image: shop/web, files: {/data/log: [write]}}]}\n")
+	g.traffic, g.workloads[0].mounts = true, []corev1.VolumeMount{{MountPath: "/data"}}
 	h := New(g, Options{})
 	for seed := range uint64(300) {
 		trial := h.trial(id{Seed: seed, Variation: seed % 3})
@@ -198,7 +203,7 @@ func TestEntriesAreRemovedFromTheOutsideIn(t *testing.T) {
 	const text = "spec:\n  a: {b: 1, c: 2}\n  steps:\n  - kubectl: x\n    manifest: |\n      kind: One\n      x: 1\n      ---\n      kind: Two\n"
 	var got []string
 	for n := 0; ; n++ {
-		shorter := without(text, n, 1)
+		shorter := without(text, n, 1, false)
 		if shorter == "" {
 			break
 		}
@@ -223,7 +228,7 @@ func TestEntriesAreRemovedFromTheOutsideIn(t *testing.T) {
 
 // Several entries go at once, and what they consist of is not counted.
 func TestSeveralEntriesAreRemoved(t *testing.T) {
-	if got := strings.Join(strings.Fields(without("spec: {a: {b: 1, c: 2}, d: 3, e: 4, f: 5}", 0, 3)), " "); got != "spec: {f: 5}" {
+	if got := strings.Join(strings.Fields(without("spec: {a: {b: 1, c: 2}, d: 3, e: 4, f: 5}", 0, 3, false)), " "); got != "spec: {f: 5}" {
 		t.Error(got)
 	}
 }
@@ -539,19 +544,53 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 	}
 }
 
-// What could not be judged with some seeds is no finding if it was with others.
+// What could not be judged with some seeds is a note. If no seed could judge it, the hunt shows nothing.
 func TestMomentsThatNeverCame(t *testing.T) {
-	never := &Result{Finding: &Finding{Class: Undecided, What: "a", Message: "step a began before step b had ended" + expectations.NeverCame}}
-	for _, x := range []struct {
-		results []*Result
-		want    int
-	}{{[]*Result{never, {}}, 0}, {[]*Result{never, never}, 1}} {
-		h := New(field(t), Options{Seeds: format.Seeds{1, 2}})
-		for i, r := range x.results {
-			h.count(h.trial(id{Seed: uint64(i + 1)}), r)
+	never := &Result{}
+	never.readFindings([]reports.Finding{{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Message: "a began before b" + expectations.NeverCame}})
+	h := New(field(t), Options{})
+	if h.Done(h.Next(), never); h.Failed() || h.Idle() == nil {
+		t.Errorf("after one run: failed: %t, idle: %v", h.Failed(), h.Idle())
+	}
+	if h.Done(h.Next(), &Result{}); h.Idle() != nil || !strings.Contains(fmt.Sprint(h.Omissions()), "not checked in 1 of 2 runs") {
+		t.Errorf("after two runs: idle: %v, notes: %q", h.Idle(), h.Omissions())
+	}
+}
+
+// A single fault that breaks something fails the hunt, even if it occurs only in a plan beyond the budget.
+func TestPlansBeyondTheBudgetHideNothing(t *testing.T) {
+	g, tried := field(t), 0
+	for seed := range uint64(300) {
+		p := g.plan(seed, DefaultBudget)
+		for _, i := range p.items {
+			if p.beyond == "" {
+				break
+			}
+			tried++
+			h := New(g, Options{Seeds: format.Seeds{seed}})
+			for trial := h.Next(); trial != nil; trial = h.Next() {
+				r := &Result{}
+				if slices.Contains(trial.added, i.step) {
+					r.Finding = &Finding{Class: Unsettled}
+				}
+				h.Done(trial, r)
+			}
+			if want := i.class != aZone && i.class != allNodes; h.Failed() != want {
+				t.Errorf("seed %d, broken by %s: failed is %t", seed, i.step, !want)
+			}
 		}
-		if got := len(h.Groups()); got != x.want {
-			t.Errorf("%d of 2 runs undecided: %d findings, want %d", len(x.results), got, x.want)
+	}
+	if tried == 0 {
+		t.Error("no plan exceeds the budget")
+	}
+}
+
+// A finding about an application is shown with that application and cluster.
+func TestShrinkingKeepsTheApplication(t *testing.T) {
+	const text = "spec:\n  cluster: {a: 1}\n  steps:\n  - manifest: |\n      kind: One\n      probe: 1\n      ---\n      kind: Two\n"
+	for n := 0; without(text, n, 1, true) != ""; n++ {
+		if got := without(text, n, 1, true); !strings.Contains(got, "a: 1") || strings.Contains(got, "One") != strings.Contains(got, "probe") {
+			t.Errorf("entry %d:\n%s", n, got)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package hunt
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,8 +21,8 @@ func checkOmissions(s *scenarios.Scenario) error {
 	for i := range s.Spec.Steps {
 		names = append(names, s.Spec.Steps[i].Name)
 	}
-	for i := range faultKinds {
-		kinds = append(kinds, faultKinds[i].name)
+	for _, k := range slices.Concat(faultKinds, podFaultKinds) {
+		kinds = append(kinds, k.name)
 	}
 	for i := range operations {
 		kinds = append(kinds, operations[i].name)
@@ -85,13 +86,57 @@ func (h *Hunt) Omissions() (notes []string) {
 	if len(spec.Measure) > 0 {
 		notes = append(notes, "not checked: the bounds in spec.measure")
 	}
+	if !g.storeAlone && !slices.ContainsFunc(spec.Expect, func(e format.Expectation) bool { return e.Eventually == "" && !g.ignores(e.Name) }) {
+		notes = append(notes, "not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill")
+	}
 	note("not tried (spec.hunt.without)", spec.Hunt.Without)
 	if h.LeftOut > 0 {
 		notes = append(notes, fmt.Sprintf("not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
 	}
+	return slices.Concat(notes, h.budgetNotes(), h.trialNotes())
+}
+
+// budgetNotes names the faults for which the budget has no room.
+func (h *Hunt) budgetNotes() (notes []string) {
+	g := h.ground
+	if len(g.zones) > 0 && h.budget.Zones == 0 {
+		notes = append(notes, "need not be survived: the loss of a zone; --budget zones=1 requires it")
+	}
+	if h.budget.Hosts < 0 && len(g.hosts) < 3 {
+		notes = append(notes, "need not be survived: the loss of a control-plane host, since there are fewer than three; --budget hosts=1 requires it")
+	}
 	if share := g.exhaustedPercent(h.budget); share >= 25 {
 		notes = append(notes, fmt.Sprintf("the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more",
 			share, h.budget.Nodes+1))
+	}
+	return notes
+}
+
+// countOmissions counts what a trial could not do or judge.
+func (h *Hunt) countOmissions(r *Result) {
+	for _, name := range r.Unjudged {
+		h.unjudged[name]++
+	}
+	for _, step := range h.ground.scenario.Spec.Steps {
+		if _, failed := r.Failed[step.ID]; failed && !step.MayFail && !h.ground.ignores(step.Name) {
+			h.missed[step.ID]++
+		}
+	}
+}
+
+// trialNotes says what trials could not do or judge.
+func (h *Hunt) trialNotes() (notes []string) {
+	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
+		notes = append(notes, fmt.Sprintf("not checked in %d of %d runs, in which the time between its steps never came: %q", h.unjudged[name], h.Tried, name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
+		notes = append(notes, fmt.Sprintf("the fault of step %s could not be injected in %d of %d runs", name, h.missed[name], h.Tried))
+	}
+	for _, k := range h.Figures() {
+		// Now and then, one fault keeps another from taking place.
+		if k.Failed > 0 && k.Kind == drain || k.Failed > max(k.Count, 2) {
+			notes = append(notes, fmt.Sprintf("%s failed %d of %d times, as with seed %d: %s", k.Kind, k.Failed, k.Failed+k.Count, k.FailedSeed, reasonOf(k.Reason)))
+		}
 	}
 	return notes
 }

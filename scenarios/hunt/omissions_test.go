@@ -24,8 +24,8 @@ func TestOmissions(t *testing.T) {
 		t.Errorf("a trial has %+v", spec)
 	}
 	for seed := range uint64(200) {
-		if kinds := g.plan(seed, DefaultBudget).kinds; slices.ContainsFunc(kinds, g.excludes) {
-			t.Fatalf("seed %d has %v", seed, kinds)
+		if items := g.plan(seed, DefaultBudget).items; slices.ContainsFunc(items, func(i item) bool { return g.excludes(i.kind) }) {
+			t.Fatalf("seed %d has %v", seed, items)
 		}
 	}
 	for _, want := range []string{"fragile", "node crash", "deployment/default/web"} {
@@ -49,11 +49,12 @@ func TestUnknownOmissionsAreRefused(t *testing.T) {
 // A node that the scenario takes away for good counts against the budget. The hunt says so, and labels plans with a second one.
 func TestOwnFaultsUseTheBudget(t *testing.T) {
 	g := field(t)
-	if notes := New(g, Options{}).Omissions(); len(notes) > 0 {
+	g.zones = nil
+	if notes := New(g, Options{}).budgetNotes(); len(notes) > 0 {
 		t.Errorf("without a fault: %v", notes)
 	}
 	g.busy = []span{{0, format.MaxDuration}}
-	if notes := New(g, Options{}).Omissions(); len(notes) != 1 || !strings.Contains(notes[0], "--budget nodes=2") {
+	if notes := New(g, Options{}).budgetNotes(); len(notes) != 1 || !strings.Contains(notes[0], "--budget nodes=2") {
 		t.Errorf("with a fault: %v", notes)
 	}
 	l := newLedger(g, Budget{Nodes: 4})
@@ -110,5 +111,26 @@ func TestExpectedStatesAreKept(t *testing.T) {
 	}
 	if r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context()); r.Finding == nil || r.Finding.Object != "expectation-1-after-the-faults" {
 		t.Errorf("the pod is gone for good, and the trial finds %v %s", r.Finding, r.Invalid)
+	}
+}
+
+// An expectation that --only leaves out must not end runs early.
+func TestOnlyRemovesExpectations(t *testing.T) {
+	g := field(t)
+	g.scenario = decoded(t, twoExpectations)
+	only := Options{Only: []Class{Unsettled}}
+	if left := New(g, only).Next().mustDecode().Spec.Expect; len(left) > 0 || g.Identity(only) == g.Identity(Options{}) {
+		t.Errorf("%d expectations are left, in a hunt called %s", len(left), g.Identity(only))
+	}
+}
+
+// What was tried in vain is named above the verdict.
+func TestFailedStepsAreNoted(t *testing.T) {
+	h := New(field(t), Options{})
+	h.Done(&Trial{items: []item{{kind: drain, step: "drain-1"}}}, &Result{Failed: map[string]string{"drain-1": "disruption budget", "up": "no pod"}})
+	for _, want := range []string{"drain failed 1 of 1 times, as with seed 0: disruption budget", "step up could not be injected in 1 of 1"} {
+		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
+			t.Errorf("the notes lack %q:\n%s", want, notes)
+		}
 	}
 }

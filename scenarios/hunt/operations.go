@@ -40,6 +40,8 @@ func (o *drawnOperation) on() string {
 	return fmt.Sprintf("%v -n %s", o.workload, o.workload.namespace)
 }
 
+const drain = "drain"
+
 // operations is the table of operations.
 var operations = []operation{
 	{name: "roll-out", begin: func(o *drawnOperation) string { return "rollout restart " + o.on() }},
@@ -59,7 +61,7 @@ var operations = []operation{
 		},
 	},
 	{
-		name: "drain", takes: aNode, onNode: true, longest: 3 * minute,
+		name: drain, takes: aNode, onNode: true, longest: 3 * minute,
 		begin: func(o *drawnOperation) string {
 			return "drain " + o.node + " --ignore-daemonsets --delete-emptydir-data --force --timeout=60s"
 		},

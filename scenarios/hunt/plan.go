@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -35,8 +36,7 @@ const rarePercent = 15
 // plan is what a seed adds to the scenario.
 type plan struct {
 	steps []format.Step
-	// kinds are the names of the faults and operations, as often as they occur.
-	kinds []string
+	items []item
 	// settings are those of components that are not the scenario's, as for Scenario.Set.
 	settings []string
 	// rare are the rare events that are switched on.
@@ -51,6 +51,46 @@ type plan struct {
 	beyond string
 	// nodes are those with an operation, with whether it deletes them.
 	nodes map[string]bool
+}
+
+// item is a fault or an operation of a plan.
+type item struct {
+	kind string
+	// step is the name of its first step.
+	step string
+	// entry is what it takes from the budget.
+	entry
+}
+
+// thenOf is how the name of a step ends that adds a second fault to the first.
+const thenOf = "-then"
+
+// has reports whether a step belongs to the item.
+func (i *item) has(step format.Step) bool {
+	return step.Name == i.step || step.Name == i.step+endOf || step.Name == i.step+thenOf
+}
+
+// add enters a fault or an operation, and returns the name of its first step.
+func (p *plan) add(g *Ground, kind string, takes entry) string {
+	name := g.unusedName(strings.ReplaceAll(fmt.Sprintf("%s %d", strings.ToLower(kind), len(p.items)+1), " ", "-"))
+	p.items = append(p.items, item{kind, name, takes})
+	return name
+}
+
+// keep leaves out all items but the given ones, which are within the budget.
+func (p *plan) keep(items []item) {
+	p.items, p.beyond = items, ""
+	p.steps = slices.DeleteFunc(p.steps, func(step format.Step) bool {
+		return !slices.ContainsFunc(items, func(i item) bool { return i.has(step) })
+	})
+}
+
+// unusedName returns a name for an item that differs from those of the scenario's steps.
+func (g *Ground) unusedName(name string) string {
+	for slices.ContainsFunc(g.scenario.Spec.Steps, (&item{step: name}).has) {
+		name = "hunt-" + name
+	}
+	return name
 }
 
 // window is the time in which there are faults.
@@ -76,7 +116,7 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 	}
 	l := newLedger(g, used)
 	var kinds []faultKind
-	for _, k := range faultKinds {
+	for _, k := range g.faultKinds() {
 		if g.has(&k) && d.chance("with "+k.name, 50) {
 			kinds = append(kinds, slices.Repeat([]faultKind{k}, max(often[k.name], 1))...)
 		}
@@ -102,6 +142,14 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 		p.beyond = l.exceeds(budget)
 	}
 	return p
+}
+
+// faultKinds are the kinds of faults that the scenario can notice.
+func (g *Ground) faultKinds() []faultKind {
+	if g.traffic && len(g.workloads) > 0 {
+		return slices.Concat(faultKinds, podFaultKinds)
+	}
+	return faultKinds
 }
 
 // has reports whether a kind of fault can occur.
@@ -145,11 +193,12 @@ func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 	if spec == nil || !l.take(k.takes, f.who, span{at, at + lasts}) {
 		return
 	}
-	p.kinds, p.ends = append(p.kinds, k.name), max(p.ends, at+lasts)
-	p.inject(stepName(k.name, len(p.kinds)), at, spec)
+	name := p.add(g, k.name, entry{k.takes, f.who, span{at, at + lasts}})
+	p.ends = max(p.ends, at+lasts)
+	p.inject(name, at, spec)
 	if k.follow != nil {
 		if second := k.follow(f); second != nil {
-			p.inject(stepName(k.name, len(p.kinds))+"-then", at+lasts/2, second)
+			p.inject(name+thenOf, at+lasts/2, second)
 		}
 	}
 }
@@ -196,8 +245,9 @@ func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 		}
 		p.nodes[drawn.node] = o.restores != nil
 	}
-	p.kinds, p.busy = append(p.kinds, o.name), append(p.busy, at)
-	p.steps = append(p.steps, o.steps(drawn, stepName(o.name, len(p.kinds)), at, lasts)...)
+	name := p.add(g, o.name, entry{o.takes, drawn.node, span{at, at + lasts}})
+	p.busy = append(p.busy, at)
+	p.steps = append(p.steps, o.steps(drawn, name, at, lasts)...)
 }
 
 // vary moves the steps of a plan by up to five seconds.
@@ -253,6 +303,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	}
 	s.Spec.Timeout += 2 * late // A step can end late, and what is expected after it then has its time all the same.
 	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool { return g.passing[e.Eventually] || g.ignores(e.Name) })
+	s.Spec.Expect = append(s.Spec.Expect, g.finally...)
 	for i := range s.Spec.Expect {
 		if e := &s.Spec.Expect[i]; e.Within > 0 && !g.immediate[e.ID] {
 			e.Within += late

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -15,9 +14,7 @@ const mostCompared = 50
 // WithoutEffect lists the planted bugs whose code was never reached: trials go exactly the same without them. compared is in how many trials
 // that was seen. A hunt that finds nothing says nothing about such a bug.
 func (h *Hunt) WithoutEffect(ctx context.Context, r Runner) (bugs []string, compared int, err error) {
-	tried := slices.SortedFunc(maps.Keys(h.known), func(a, b id) int {
-		return cmp.Or(cmp.Compare(a.Variation, b.Variation), cmp.Compare(a.Seed, b.Seed))
-	})
+	tried := slices.SortedFunc(maps.Keys(h.known), id.compare)
 	tried = tried[:min(len(tried), mostCompared)]
 	for _, bug := range h.ground.scenario.Spec.Bugs {
 		matters, err := h.matters(ctx, r, bug, tried)
@@ -34,7 +31,7 @@ func (h *Hunt) WithoutEffect(ctx context.Context, r Runner) (bugs []string, comp
 // matters reports whether one of some trials goes another way without a bug.
 func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (matters bool, err error) {
 	var twin *Trial
-	digests := map[uint64]string{}
+	digests := map[id]string{}
 	err = r.Run(ctx, func() *Trial {
 		if twin != nil {
 			next := twin
@@ -49,10 +46,10 @@ func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (m
 		twin = with.WithoutBug(bug)
 		return with
 	}, func(t *Trial, result *Result) {
-		if other, both := digests[t.Seed]; both && other != result.Digest {
+		if other, both := digests[t.id]; both && other != result.Digest {
 			matters = true
 		}
-		digests[t.Seed] = result.Digest
+		digests[t.id] = result.Digest
 	})
 	return matters, err
 }

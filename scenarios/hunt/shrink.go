@@ -19,6 +19,8 @@ type Shrunk struct {
 	Runs int
 	// Unsure says that the trial did not fail again as it was, so that nothing could be left out.
 	Unsure bool
+	// Unfinished says that shrinking stopped at its limit of runs.
+	Unfinished bool
 }
 
 // steps counts the steps that are left, and the faults and operations among them.
@@ -36,6 +38,17 @@ func (s *Shrunk) steps() (steps, faults int) {
 func (s *Shrunk) Faults() int {
 	_, faults := s.steps()
 	return faults
+}
+
+// Triggers are the kinds of the hunt's faults and operations that are left.
+func (s *Shrunk) Triggers() (kinds []string) {
+	steps := s.mustDecode().Spec.Steps
+	for _, i := range s.items {
+		if slices.ContainsFunc(steps, i.has) && !slices.Contains(kinds, i.kind) {
+			kinds = append(kinds, i.kind)
+		}
+	}
+	return kinds
 }
 
 // Size says in words how much is left.
@@ -70,6 +83,8 @@ type shrinker struct {
 	passed map[string]bool
 	// uncontrolled says that the trial also fails in other ways, so that failsAnyway says nothing.
 	uncontrolled bool
+	// whole says that candidates are not cut off.
+	whole bool
 }
 
 // mostRuns is how many runs shrinking takes at most.
@@ -78,11 +93,33 @@ const mostRuns = 500
 // Shrink leaves out of a trial whatever its finding does not need: first faults and operations, then other steps, objects and
 // machines, then it makes values simpler. The result is never larger, and has failed in the same way.
 func Shrink(ctx context.Context, r Runner, t *Trial, want *Finding) (*Shrunk, error) {
+	small, err := shrink(ctx, r, *t, want, false)
+	if err != nil || small.Until == 0 {
+		return small, err
+	}
+	small.Until = 0
+	if result, err := runOne(ctx, r, small.Trial); err != nil || result.Finding.Same(want) {
+		return small, err
+	}
+	return shrink(ctx, r, *t, want, true) // Something else fails after the cut-off, and is reported first.
+}
+
+// runOne runs a single trial.
+func runOne(ctx context.Context, r Runner, t *Trial) (result *Result, err error) {
+	err = r.Run(ctx, func() (next *Trial) {
+		next, t = t, nil
+		return next
+	}, func(_ *Trial, r *Result) { result = r })
+	return result, err
+}
+
+func shrink(ctx context.Context, r Runner, trial Trial, want *Finding, whole bool) (*Shrunk, error) {
+	t := &trial
 	scenario, err := t.decode()
 	if err != nil {
 		return nil, err
 	}
-	s := &shrinker{ctx: ctx, runner: r, want: want, best: t, scenario: scenario, most: mostRuns, passed: map[string]bool{}}
+	s := &shrinker{ctx: ctx, runner: r, want: want, best: t, scenario: scenario, most: mostRuns, passed: map[string]bool{}, whole: whole}
 	if scenario.Spec.Bugs != nil { // Perhaps the planted bugs have nothing to do with it.
 		without := *scenario
 		without.Spec.Bugs, without.Source = nil, nil
@@ -105,8 +142,7 @@ func Shrink(ctx context.Context, r Runner, t *Trial, want *Finding) (*Shrunk, er
 			return nil, err
 		}
 	}
-	s.best.Until = 0
-	return &Shrunk{Trial: s.best, Finding: s.finding, Runs: s.runs}, nil
+	return &Shrunk{Trial: s.best, Finding: s.finding, Runs: s.runs, Unfinished: s.runs >= s.most}, nil
 }
 
 // try runs candidates, and keeps the first of them that fails in the same way. It returns that candidate's index, or -1.
@@ -131,29 +167,34 @@ func (s *shrinker) try(candidates []string) (int, error) {
 	}
 }
 
-// first returns the first candidate that fails in the same way, or -1.
-func (s *shrinker) first(candidates []string) (first int, result *Result, err error) {
-	next, first := 0, -1
-	index := map[*Trial]int{}
-	err = s.runner.Run(s.ctx, func() *Trial {
+// first returns the first candidate that fails in the same way, or -1. Those after it don't count even if they ran, so that the outcome
+// does not depend on the number of workers.
+func (s *shrinker) first(candidates []string) (int, *Result, error) {
+	var started []*Trial
+	next, found, results := 0, false, map[*Trial]*Result{}
+	err := s.runner.Run(s.ctx, func() *Trial {
 		for next < len(candidates) && s.passed[candidates[next]] {
 			next++
 		}
-		if first >= 0 || next == len(candidates) || s.runs >= s.most {
+		if found || next == len(candidates) || s.runs+len(started) >= s.most {
 			return nil
 		}
-		t := *s.candidate(candidates[next])
-		index[&t] = next
-		s.runs++
-		next++
-		return &t
+		t := s.candidate(candidates[next])
+		started, next = append(started, t), next+1
+		return t
 	}, func(t *Trial, r *Result) {
-		s.passed[t.Scenario] = !r.Finding.Same(s.want)
-		if i := index[t]; r.Finding.Same(s.want) && (first < 0 || i < first) {
-			first, result = i, r
-		}
+		results[t], found = r, found || r.Finding.Same(s.want)
 	})
-	return first, result, err
+	if err != nil {
+		return -1, nil, err
+	}
+	for _, t := range started {
+		if s.runs++; results[t].Finding.Same(s.want) {
+			return slices.Index(candidates, t.Scenario), results[t], nil
+		}
+		s.passed[t.Scenario] = true
+	}
+	return -1, nil, nil
 }
 
 // failsAnyway reports whether a trial fails without what the hunt has added: the planted bugs, or else its faults and operations. What
@@ -174,24 +215,20 @@ func (s *shrinker) failsAnyway(t *Trial) (bool, error) {
 	control := *t
 	control.Scenario = string(format.Encode(scenario))
 	control.Until, control.Only = 0, nil // Cut off, a step could still be waiting. Whatever fails counts.
-	broken := false
-	given := false
-	err := s.runner.Run(s.ctx, func() *Trial {
-		if given {
-			return nil
-		}
-		given = true
-		s.runs++
-		return &control
-	}, func(_ *Trial, r *Result) {
-		broken = r.Invalid != "" || r.Pending || r.Finding != nil && r.Finding.Class != Undecided
-	})
-	return broken, err
+	s.runs++
+	r, err := runOne(s.ctx, s.runner, &control)
+	return err == nil && (r.Invalid != "" || r.Pending || r.Finding != nil && r.Finding.Class != Undecided), err
+}
+
+// aboutApplication reports whether the finding is about the user's objects and cluster, and not a bug of Kubernetes. These must then stay as
+// they are: with fewer replicas or nodes, or without a probe, the same expectation would fail for another reason.
+func (s *shrinker) aboutApplication() bool {
+	return len(s.scenario.Spec.Bugs) == 0 && !s.want.Class.isBug()
 }
 
 func (s *shrinker) keep(t *Trial, r *Result) {
 	s.best, s.scenario, s.finding, s.waiting = t, t.mustDecode(), r.Finding, r.Waiting
-	if at := seconds(r.FailedAt); at > 0 {
+	if at := seconds(r.FailedAt); at > 0 && !s.whole {
 		t.Until = at + at/4 + time.Minute // Candidates that do not fail by then need not go on.
 	}
 }

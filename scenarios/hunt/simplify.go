@@ -40,13 +40,17 @@ var needed = []string{
 	"within", "retry", // A step with less patience would fail for another reason.
 }
 
-// without returns a text without its n-th entry and those that follow, size in all. It returns "" if there are fewer than n.
-func without(text string, n, size int) string {
+// setUp are the fields that say what an application has to cope with, and what it need not.
+var setUp = []string{"cluster", "chaos", "requests", "workload", "acceptUnready"}
+
+// without returns a text without its n-th entry and those that follow, size in all. It returns "" if there are fewer than n. With
+// intact, the cluster stays as it is, and objects and faults go only as a whole.
+func without(text string, n, size int, intact bool) string {
 	t, err := parse(text)
 	if err != nil {
 		return ""
 	}
-	r := remover{first: n, size: size}
+	r := remover{first: n, size: size, intact: intact}
 	if r.in(t.root); r.removed == 0 {
 		return ""
 	}
@@ -54,7 +58,10 @@ func without(text string, n, size int) string {
 }
 
 // remover removes entries. What a removed entry consists of does not count.
-type remover struct{ first, size, seen, removed int }
+type remover struct {
+	first, size, seen, removed int
+	intact                     bool
+}
 
 // takes counts an entry and reports whether it is to be removed.
 func (r *remover) takes() bool {
@@ -72,6 +79,10 @@ func (r *remover) in(n *yaml.Node) {
 		width = 2
 	}
 	for i := 0; i+width <= len(n.Content) && r.removed < r.size; {
+		if r.intact && width == 2 && slices.Contains(setUp, n.Content[i].Value) {
+			i += width
+			continue
+		}
 		isEntry := n.Kind == yaml.SequenceNode && !strings.HasSuffix(fieldOf(n.Content[i], "name"), endOf) || n.Kind == yaml.MappingNode && !slices.Contains(needed, n.Content[i].Value)
 		if isEntry && r.takes() {
 			n.Content = slices.Delete(n.Content, i, i+width)
@@ -82,6 +93,7 @@ func (r *remover) in(n *yaml.Node) {
 			value.Content = slices.DeleteFunc(value.Content, func(*yaml.Node) bool { return r.takes() })
 		case width == 2 && n.Content[i].Value == "manifest":
 			r.inManifest(value)
+		case r.intact && value.Kind == yaml.DocumentNode: // An object of a manifest.
 		default:
 			r.in(value)
 		}
@@ -124,7 +136,7 @@ func (r *remover) inManifest(manifest *yaml.Node) {
 func (s *shrinker) prune() error {
 	for size := 32; size > 0; size /= 2 {
 		err := s.each(func(text string, n int) (string, bool) {
-			shorter := without(text, n*size, size)
+			shorter := without(text, n*size, size, s.aboutApplication())
 			return shorter, shorter != ""
 		})
 		if err != nil {
@@ -142,7 +154,11 @@ func (s *shrinker) simplify() error {
 	return s.each(func(text string, n int) (string, bool) {
 		for _, at := range value.FindAllStringSubmatchIndex(text, -1) {
 			from, to := at[4], at[5]
-			simpler := simplerValues(text[at[2]:at[3]], text[from:to])
+			field := text[at[2]:at[3]]
+			if s.aboutApplication() && !slices.Contains([]string{"at", "after", "duration"}, field) {
+				continue
+			}
+			simpler := simplerValues(field, text[from:to])
 			if n < len(simpler) {
 				return text[:from] + simpler[n] + text[to:], true
 			}

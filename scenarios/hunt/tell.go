@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pmezard/go-difflib/difflib"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -101,7 +102,29 @@ func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []o
 			}
 		}
 	}
+	if f.Class != Promise {
+		all = append(all, unreadyPods(store, all)...)
+	}
 	return all
+}
+
+// unreadyPods returns the first pod of each workload that is not ready. It tells why the workload lacks a replica.
+func unreadyPods(store *cluster.Store, objects []object) (pods []object) {
+	for _, named := range objects {
+		o, ok := store.Get(named.resource, named.key)
+		if !ok || api.PodSelector(o) == nil {
+			continue
+		}
+		selector, err := metav1.LabelSelectorAsSelector(api.PodSelector(o))
+		if err != nil {
+			continue
+		}
+		all := store.List(api.Pods, o.GetNamespace(), selector)
+		if i := slices.IndexFunc(all, func(pod api.Object) bool { return !api.Pods.IsReady(pod) }); i >= 0 {
+			pods = append(pods, object{api.Pods, api.KeyOf(all[i])})
+		}
+	}
+	return pods
 }
 
 // texts are objects as YAML, "" for those that don't exist.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -35,7 +36,7 @@ type Trial struct {
 	Only []Class `json:"only,omitempty"`
 
 	id    id
-	kinds []string
+	items []item
 	// added are the names of the steps that are not the scenario's own.
 	added []string
 }
@@ -52,6 +53,8 @@ type Result struct {
 	Pending bool `json:"pending,omitempty"`
 	// Waiting are the names of the steps that had not begun when the run ended.
 	Waiting []string `json:"waiting,omitempty"`
+	// Unjudged are the expectations about a time between two steps that this run did not have.
+	Unjudged []string `json:"unjudged,omitempty"`
 	// Invalid is why the scenario cannot run at all.
 	Invalid string `json:"invalid,omitempty"`
 	// Simulated and Boot are the simulated seconds in all, and before the steps began.
@@ -141,13 +144,13 @@ func (t *Trial) Run(ctx context.Context) (result *Result) {
 			result.Finding = crash(value, debug.Stack())
 		}
 	}()
-	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: fork, Duration: t.Until})
+	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: fork})
 	if err != nil {
 		result.Invalid = err.Error()
 		return result
 	}
 	defer run.Close()
-	report, err := run.Finish(ctx)
+	report, err := t.finish(ctx, run)
 	result.Simulated = run.Simulation().Now().Duration().Seconds()
 	result.Boot = result.Simulated - run.Now().Seconds()
 	result.Marks = marks.Reached(run.Simulation())
@@ -159,11 +162,19 @@ func (t *Trial) Run(ctx context.Context) (result *Result) {
 		result.Invalid = err.Error()
 	default:
 		result.read(report, t.Only)
-		if result.Finding == nil && s.Spec.Store == nil && t.Until == 0 {
-			result.Finding = remains(run.Cluster().Store())
-		}
 	}
 	return result
+}
+
+// finish runs to the end, or to Until if that comes first.
+func (t *Trial) finish(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+	if t.Until == 0 {
+		return run.Finish(ctx)
+	}
+	if err := run.RunUntil(ctx, scenarios.At(t.Until)); err != nil && !run.Ended() {
+		return nil, err
+	}
+	return run.Report(), nil
 }
 
 // read takes from a report what a hunt needs.
@@ -204,6 +215,9 @@ func (r *Result) readFindings(all []reports.Finding) {
 	for i := range all {
 		f := findingOf(&all[i])
 		switch {
+		case strings.HasSuffix(f.Message, expectations.NeverCame):
+			r.Unjudged = append(r.Unjudged, f.Object)
+			continue
 		case endedEarly && f.Class == Unsettled:
 			continue
 		case r.Finding == nil:
@@ -222,7 +236,7 @@ func failedAt(report *reports.Report, f *Finding, end float64) float64 {
 		return end // The run ends with it.
 	case Expectation:
 		for i := range report.Expectations {
-			if e := &report.Expectations[i]; e.ID == f.Object && e.Kind != "eventually" && e.At != nil {
+			if e := &report.Expectations[i]; e.ID == f.Object && e.Kind != "eventually" && e.Kind != "finally" && e.At != nil {
 				return *e.At
 			}
 		}

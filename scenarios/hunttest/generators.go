@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
 
 // Clusters draws clusters of up to nine nodes, in one to three zones.
@@ -68,5 +69,15 @@ func Scenarios() *rapid.Generator[*scenarios.Scenario] {
 				Name: "up", Do: scenarios.Kubectl{Commands: format.Commands{"apply -f -"}}, Manifest: strings.Join(manifests, "---\n"),
 			}}},
 		}
+	})
+}
+
+// FaultPlans draws a scenario with additional faults and operations within a budget. Run it with the seed in its Spec.Seeds. rapid shrinks
+// it by leaving out faults. The test fails if the scenario does not hold by itself.
+func FaultPlans(t T, s *scenarios.Scenario, b hunt.Budget) *rapid.Generator[*scenarios.Scenario] {
+	t.Helper()
+	ground := survey(t, s)
+	return rapid.Custom(func(t *rapid.T) *scenarios.Scenario {
+		return ground.WithFaults(uint64(rapid.Uint32Min(1).Draw(t, "seed")), b, func(step string) bool { return rapid.Bool().Draw(t, step) })
 	})
 }

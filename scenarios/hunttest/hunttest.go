@@ -12,7 +12,8 @@
 //		hunttest.Check(t, hunttest.Scenarios().Draw(t, "scenario"), 3)
 //	})
 //
-// A failure prints the smallest scenario that shows it, which `fauxkube run` repeats.
+// A failure prints the smallest scenario that shows it, which `fauxkube run` repeats. For checks that are written in Go, [FaultPlans]
+// draws scenarios to run with package scenarios.
 package hunttest
 
 import (
@@ -26,6 +27,7 @@ import (
 // T is a *testing.T, a *testing.B or a *rapid.T.
 type T interface {
 	Helper()
+	Logf(format string, args ...any)
 	Fatalf(format string, args ...any)
 }
 
@@ -47,14 +49,7 @@ func CheckWith(t T, s *scenarios.Scenario, o hunt.Options) {
 		t.Fatalf("hunttest: the options name no seeds")
 	}
 	ctx := context.Background()
-	ground, report, err := hunt.Survey(ctx, s, 1)
-	switch {
-	case err != nil:
-		t.Fatalf("%v", err)
-	case !report.Held():
-		t.Fatalf("%s fails without any fault: %v\n%s", s.Metadata.Name, report.Findings()[0], format.Encode(s))
-	}
-	h := hunt.New(ground, o)
+	h := hunt.New(survey(t, s), o)
 	next := func() *hunt.Trial {
 		if h.Failed() {
 			return nil
@@ -64,7 +59,13 @@ func CheckWith(t T, s *scenarios.Scenario, o hunt.Options) {
 	if err := (hunt.Here{}).Run(ctx, next, h.Done); err != nil {
 		t.Fatalf("%v", err)
 	}
+	for _, note := range h.Omissions() {
+		t.Logf("note: %s", note)
+	}
 	if !h.Failed() {
+		for _, g := range h.Groups() {
+			t.Logf("beyond the budget (%s): %v", g.Beyond, g)
+		}
 		if err := h.Idle(); err != nil {
 			t.Fatalf("%v", err)
 		}
@@ -76,4 +77,16 @@ func CheckWith(t T, s *scenarios.Scenario, o hunt.Options) {
 		t.Fatalf("%v: %v", found, err)
 	}
 	t.Fatalf("%v\n%s: %s\n\nThe smallest scenario that shows it, for fauxkube run:\n\n%s", found, found.Object, found.Message, small.File())
+}
+
+func survey(t T, s *scenarios.Scenario) *hunt.Ground {
+	t.Helper()
+	ground, report, err := hunt.Survey(context.Background(), s, 1)
+	switch {
+	case err != nil:
+		t.Fatalf("%v", err)
+	case !report.Held():
+		t.Fatalf("%s fails without any fault: %v\n%s", s.Metadata.Name, report.Findings()[0], format.Encode(s))
+	}
+	return ground
 }

@@ -19,10 +19,29 @@ func TestDrawnClustersSurvive(t *testing.T) {
 	}
 }
 
+func TestFaultPlansRun(t *testing.T) {
+	plans, faults := hunttest.FaultPlans(t, hunttest.Scenarios().Example(1), hunt.DefaultBudget), 0
+	for example := range 4 {
+		s := plans.Example(example)
+		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: s.Spec.Seeds[0]})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if faults += len(s.Spec.Steps) - 1; !report.Held() {
+			t.Error(report.Findings())
+		}
+	}
+	if faults == 0 {
+		t.Error("no fault was drawn")
+	}
+}
+
 // recorder takes the place of a test that must fail.
 type recorder struct{ said string }
 
 func (r *recorder) Helper() {}
+
+func (r *recorder) Logf(string, ...any) {}
 
 func (r *recorder) Fatalf(format string, args ...any) {
 	r.said = fmt.Sprintf(format, args...)
@@ -41,7 +60,7 @@ func TestFailuresShowTheSmallestScenario(t *testing.T) {
 		defer func() { _ = recover() }()
 		hunttest.Check(r, all[0], 50)
 	}()
-	for _, want := range []string{"expected: nothing is ever lost", "for fauxkube run:", "kind: Scenario", "seeds: "} {
+	for _, want := range []string{"not met: nothing is ever lost", "for fauxkube run:", "kind: Scenario", "seeds: "} {
 		if !strings.Contains(r.said, want) {
 			t.Errorf("the failure lacks %q: %s", want, r.said)
 		}

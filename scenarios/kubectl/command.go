@@ -381,6 +381,9 @@ func (c *Command) AlreadyDone(err error) bool {
 // Repeatable reports whether the command may be retried when it is unknown whether the first attempt took effect.
 func (c *Command) Repeatable() bool { return !slices.Contains(unrepeatable, c.verb.name) }
 
+// Restarts reports whether the command is rollout restart, which leads to the same state if it takes effect twice.
+func (c *Command) Restarts() bool { return c.verb.name == "rollout restart" }
+
 // split breaks a line into words as a shell does: white space separates, quotes hold together.
 func split(line string) ([]string, error) {
 	var words []string

@@ -67,3 +67,9 @@ spec:
     finally: requests('customers').causes['HTTP 500'] > 50 && requests('customers').failed < 200
   - name: none is lost after the rollback
     finally: requests('customers', 'later').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - the canary costs about a hundred requests
+    - none is lost after the rollback
+    - customers
+    - analysis

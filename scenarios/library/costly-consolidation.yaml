@@ -114,3 +114,14 @@ spec:
       1.25 * (metric('node_cost_dollars', 'pool=blue-large') + metric('node_cost_dollars', 'pool=blue-small'))
   - name: red loses requests, blue loses none
     finally: requests('red').failed > 0 && requests('blue').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - red's node is replaced, and its tests start over
+    - red pays over a quarter more than blue
+    - red loses requests, blue loses none
+    - main
+    - main
+    - main
+    - main
+    - red
+    - blue

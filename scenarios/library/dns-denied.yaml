@@ -76,3 +76,14 @@ spec:
     finally: requests('with-tcp').succeeded == 0
   - name: with UDP, requests succeed again
     finally: requests('with-udp').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - without a policy, requests succeed
+    - with it, they fail by name and succeed by address
+    - all pods stay ready
+    - with UDP, requests succeed again
+    - before
+    - by-name
+    - by-address
+    - with-tcp
+    - with-udp

@@ -85,3 +85,10 @@ spec:
     finally: requests('tight', 'later').successRate > 0.99
   - name: the roomy shop loses none
     finally: requests('roomy').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - the tight shop turns thousands of requests away
+    - its autoscaler catches up in the end
+    - the roomy shop loses none
+    - tight
+    - roomy

@@ -78,3 +78,14 @@ spec:
     finally: requests('expired').successRate < 0.1
   - name: without the agents, it recovers
     finally: requests('after').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - the check after the roll-out passes
+    - names that are not cached already fail
+    - when the records expire, the application fails too
+    - without the agents, it recovers
+    - before
+    - check
+    - uncached
+    - expired
+    - after

@@ -57,3 +57,11 @@ spec:
     finally: requests('short-sleep').failed > 0 && requests('short-sleep').failed < requests('no-sleep').failed
   - name: with a longer one, no request is lost
     finally: requests('long-sleep').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - pods that stop at once cause 502s
+    - a sleep that is shorter than the delay only reduces them
+    - with a longer one, no request is lost
+    - no-sleep
+    - short-sleep
+    - long-sleep

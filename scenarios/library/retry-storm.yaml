@@ -110,3 +110,10 @@ spec:
     finally: requests('eager', 'later').successRate < 0.01
   - name: the careful shop loses requests only during the outage
     finally: requests('careful').failed > 0 && requests('careful', 'later').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - both shops work before the outage
+    - the eager shop does not recover
+    - the careful shop loses requests only during the outage
+    - eager
+    - careful

@@ -54,3 +54,13 @@ spec:
     finally: requests('spike').successRate < 0.5 && requests('bystander').successRate < 0.5
   - name: "with ndots: 2, none does"
     finally: requests('same-spike').failed == 0
+  hunt: # Faults lose requests too.
+    ignore:
+    - the usual load is no problem
+    - the spike gets CoreDNS killed for its memory
+    - most requests fail, also those of others
+    - "with ndots: 2, none does"
+    - usual
+    - spike
+    - bystander
+    - same-spike

@@ -26,7 +26,7 @@ var known = []knownBug{
 	{"scheduler/retries-bound", "queue", "promise: the scheduler stops trying pods that are bound", false},
 	{"scheduler/expires-assumed", "machines", "promise: the scheduler never overcommits a node", false},
 	{"kubelet/ends-early", "turns", "step: trained", true},
-	{"kubelet/recomputes-phase", "full", "step: ready", false},
+	{"kubelet/recomputes-phase", "overdue", "promise: a kubelet never changes its mind about whether a pod has succeeded", false},
 	{"informer/lists-any-state", "turnover", "promise: a kubelet that starts runs no pods that were deleted before", false},
 	{"watchcache/delivers-again", "shop", "promise: a watch from a revision begins with the first event from there on", false},
 	{"apiserver/needs-no-leader", "apart", "promise: an API server notices within 90 s that its member of etcd has no leader", true},

@@ -1,7 +1,7 @@
-package hunt
+package convergence
 
 import (
-	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -9,11 +9,12 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
-// remains looks for an object that nobody will ever clean up: what it belongs to has gone.
-func remains(store *cluster.Store) *Finding {
-	exists := map[types.UID]bool{}
+// Orphans finds objects that nobody has cleaned up although their owner or node is gone.
+func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
+	store, exists := t.cluster.Store(), map[types.UID]bool{}
 	for _, r := range store.Resources() {
 		for _, o := range store.List(r, "", nil) {
 			exists[o.GetUID()] = true
@@ -24,16 +25,12 @@ func remains(store *cluster.Store) *Finding {
 			continue // They expire.
 		}
 		for _, o := range store.List(r, "", nil) {
-			if lost := lostPart(store, o, exists); lost != "" {
-				kind := r.Singular
-				return &Finding{
-					Class: Unsettled, What: fmt.Sprintf("%s: remains although its %s has gone", kind, lost),
-					Object: kind + " " + api.KeyOf(o), Message: fmt.Sprintf("remains although its %s has gone", lost),
-				}
+			if lost := lostPart(store, o, exists); lost != "" && !tolerated.excuses(o) {
+				findings = append(findings, reports.Finding{Object: objectName(r, o), Message: "remains although its " + lost + " has gone"})
 			}
 		}
 	}
-	return nil
+	return findings
 }
 
 // lostPart names what an object cannot be without, if that does not exist.
@@ -41,7 +38,8 @@ func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) str
 	owners := o.GetOwnerReferences()
 	owned := len(owners) == 0
 	for i := range owners {
-		owned = owned || exists[owners[i].UID]
+		// The garbage collector can't look up an owner of an unknown kind.
+		owned = owned || exists[owners[i].UID] || !slices.ContainsFunc(store.Resources(), func(r *api.Resource) bool { return r.Kind == owners[i].Kind })
 	}
 	if !owned {
 		return "owner"
