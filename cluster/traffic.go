@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
+	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
@@ -111,10 +112,10 @@ func (c *Cluster) TrafficLag(change *Change) (lag time.Duration) {
 	return lag
 }
 
-// ingressImage is assumed to keep serving for 10 s after SIGTERM.
+// ingressImage ends like ingress-nginx: it drains at once (shutdown-grace-period is 0), and exits 10 s later (post-shutdown-grace-period).
 func (c *Cluster) ingressImage() runtime.Image {
 	return runtime.Image{
-		StopAfter: 10 * time.Second, CPU: runtime.Constant(2), Memory: runtime.Constant(90 << 20),
+		Drains: true, StopAfter: 10 * time.Second, CPU: runtime.Constant(2), Memory: runtime.Constant(90 << 20),
 		Program: func(p *host.Process, container *runtime.Server) runtime.Program {
 			return ingress.Start(p, ingress.Config{
 				Settings: c.topology.Traffic.Ingress, Network: c.network, Server: apiAddress, Metrics: c.metrics, Container: container,
@@ -131,6 +132,10 @@ func (c *Cluster) Inactive(o api.Object) string {
 	case *networkingv1.NetworkPolicy:
 		if t.Traffic.Enabled {
 			return textOf(networkpolicy.Validate(o))
+		}
+	case *corev1.Pod:
+		if err := dns.CheckOptions(o); t.Traffic.Enabled && err != nil {
+			return err.Error()
 		}
 	case *corev1.Service:
 		if o.Spec.Type == corev1.ServiceTypeExternalName && t.HasDNS() {

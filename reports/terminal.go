@@ -42,6 +42,7 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 		room = everything
 	}
 	p.lines(r.body(room, s))
+	p.lines(r.trafficLines(s))
 	p.decisions(r.Decisions)
 	if s.Verbose {
 		p.details(r)
@@ -239,7 +240,7 @@ func (r *Report) remarks() []string {
 // foot contains the notes, the size of the run, and the command for repeating it.
 func (r *Report) foot(s Screen) []string {
 	var lines []string
-	remarks := r.remarks()
+	remarks := slices.DeleteFunc(r.remarks(), r.isAboutTraffic)
 	if len(remarks) > 3 && !s.Verbose {
 		remarks = append(remarks[:2:2], fmt.Sprintf("%d more notes; --verbose shows all", len(remarks)-2))
 	}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -84,6 +85,30 @@ func (t *Traffic) String() string {
 	return text
 }
 
+// SuccessRate is rounded down, so that 100 % means that no request was lost.
+func (t *Traffic) SuccessRate() string {
+	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Succeeded+t.Failed, 1))/1000)
+}
+
+// shownTraffic is the number of steps with requests that a terminal shows without Verbose.
+const shownTraffic = 6
+
+// trafficLines has a sentence for each step with requests.
+func (r *Report) trafficLines(s Screen) (lines []string) {
+	for i := range r.Traffic {
+		if i == shownTraffic && !s.Verbose {
+			return append(lines, fmt.Sprintf("  and %d more; --verbose shows all", len(r.Traffic)-i))
+		}
+		lines = append(lines, layout.Wrap("step "+r.Traffic[i].String(), "  ", "    ", s.text())...)
+	}
+	return lines
+}
+
+// isAboutTraffic reports whether trafficLines says the same as a note.
+func (r *Report) isAboutTraffic(note string) bool {
+	return slices.ContainsFunc(r.Traffic, func(t Traffic) bool { return t.String() == note })
+}
+
 // grouped writes a number with commas between thousands.
 func grouped(n int64) string {
 	if n < 1000 {
@@ -98,9 +123,8 @@ func (p *printer) traffic(r *Report) {
 	number := func(n int64) string { return strconv.FormatInt(n, 10) }
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		success := 100_000 * t.Succeeded / max(t.Succeeded+t.Failed, 1) // Rounded down: 100 % means that none was lost.
 		steps = append(steps, []string{
-			t.Step, number(t.Sent), number(t.Failed), fmt.Sprintf("%.3f %%", float64(success)/1000), number(t.Retries),
+			t.Step, number(t.Sent), number(t.Failed), t.SuccessRate(), number(t.Retries),
 			ms(t.P50 * 1000), ms(t.P90 * 1000), ms(t.P99 * 1000), ms(t.P999 * 1000),
 		})
 		for _, l := range t.Losses {

@@ -134,6 +134,6 @@ func (r *run) autoscalingFigures() *reports.Autoscaling {
 	}
 	a.CostDollars, a.NodeHours, _ = f.Bill.Total("")
 	_, a.PeakNodes = f.Bill.Machines()
-	a.UnavailabilitySeconds = r.missing.SoFar().Seconds()
+	a.UnavailabilitySeconds = r.missing.Shortfall().Seconds()
 	return a
 }

@@ -73,6 +73,7 @@ func TestNodesFollowPods(t *testing.T) {
 		{"pods move together", bothKinds, autoscaled(scaledPool("n", 2, 4, "max: 2"), allRouted, webPods(2, "1")), 0, 1, 1},
 		{"a disruption budget keeps nodes", bothKinds, shrinking + "  - " + strictBudget, 0, 0, 0},
 		{"annotations keep nodes", bothKinds, shrinking + "  - kubectl: annotate nodes --all karpenter.sh/do-not-disrupt=true cluster-autoscaler.kubernetes.io/scale-down-disabled=true", 0, 0, 0},
+		{"so do those of pods", bothKinds, shrinking + "  - {at: 14s, kubectl: annotate pods --all karpenter.sh/do-not-disrupt=4h cluster-autoscaler.kubernetes.io/safe-to-evict=on-completion}", 0, 0, 0},
 		{"a stock-out ends", bothKinds, soldOut, 1, 0, 0},
 		{"a cheaper node", "karpenter", autoscaled(noNodes+", "+scaledPool("big", 1, 16, "max: 1"), webPods(2, "1")), 1, 1, 2},
 		{"a spot node is drained", "karpenter", interruption(""), 1, 1, 1},
@@ -205,5 +206,20 @@ func TestMistakesInAutoscaling(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
+	}
+}
+
+// Only as many nodes are unneeded at a time as a disruption budget allows, and each waits its own ten minutes.
+func TestBudgetsSlowDownTheClusterAutoscaler(t *testing.T) {
+	spec := autoscaled(threeNodes, allRouted, webPods(3, "500m"), strings.Replace(strictBudget, "maxUnavailable: 0", "maxUnavailable: 1", 1),
+		`{at: 18m, wait: "list('Node').size() == 2", within: 1s}`)
+	if r := runWith(t, spec, "autoscaler=cluster-autoscaler"); !r.Held() || r.Autoscaling.Terminated != 2 {
+		t.Error(r.Autoscaling, r.Findings())
+	}
+}
+
+func TestReplicasThatWaitForNodesAreUnavailable(t *testing.T) {
+	if a := runWith(t, growing, "autoscaler=karpenter").Autoscaling; a.UnavailabilitySeconds < 4*30 {
+		t.Errorf("four pods wait for about a minute, and are unavailable for %v s", a.UnavailabilitySeconds)
 	}
 }

@@ -32,7 +32,9 @@ type plan struct {
 	expectations []*expressions.Program
 	// countedSince are the steps since which expressions count requests.
 	countedSince []string
-	applications []*requests.Application
+	// countsRequests says that an expression reads a metric for which every request must be simulated.
+	countsRequests bool
+	applications   []*requests.Application
 	// resources are those that the cluster will serve, with what the manifests define.
 	resources *api.Table
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
@@ -220,6 +222,7 @@ func (p *plan) compileExpression(text string) (*expressions.Program, error) {
 		}
 	}
 	for _, call := range program.Metrics {
+		p.countsRequests = p.countsRequests || countsRequests(call.Name)
 		m, err := measures.FindMetric(call.Name, call.Labels, format.Nearest)
 		if err == nil && m.OnlyMeasure {
 			err = fmt.Errorf("%s is only available at the end of the run: use it under measure", m.Name)

@@ -29,7 +29,7 @@ func (r *run) outstanding() (until sim.Time, last *step) {
 // findCutShort finds an operation that the end of the run has cut off: expectations about it would hold without having seen it.
 func (r *run) findCutShort(report *reports.Report) {
 	until, s := r.outstanding()
-	if _, failed := r.judge.FirstFailure(); failed || until <= r.simulation.Now() {
+	if _, failed := r.judge.FirstFailure(); failed || r.ending.Broken || until <= r.simulation.Now() {
 		return
 	}
 	d, what := s.operation.(lasting).lasts()

@@ -110,6 +110,8 @@ func (q Requests) validateArrivals(report reporter) {
 		report("bursts", "has no effect without rate or trace")
 	case q.Bursts != nil && (q.Bursts.For.Duration() < time.Second || q.Bursts.Every <= q.Bursts.For):
 		report("bursts", "for must be at least 1s, and every must be longer")
+	case q.Bursts != nil && (q.Count > 0 || q.For > 0 && q.For < q.Bursts.Every):
+		report("bursts", "might not occur before the step ends: want no count, and a for of at least %v", q.Bursts.Every)
 	case q.Think > 0 && q.Users == 0:
 		report("think", "has no effect without users")
 	case q.Think > 0 && q.Think.Duration() < shortestGap:
@@ -222,7 +224,7 @@ func (s sender) lasts() (time.Duration, string) {
 	case s.For > 0:
 		return s.For + s.Longest(), "requests are sent"
 	case s.Rate != nil && s.Count == 0:
-		return s.Rate.Course[len(s.Rate.Course)-1].After, "the rate of requests changes"
+		return max(s.Rate.Course[len(s.Rate.Course)-1].After, s.Rate.Bursts.Every), "the rate of requests changes"
 	}
 	return 0, ""
 }

@@ -90,11 +90,18 @@ func (r *run) find(report *reports.Report) {
 	r.findIdleLoads(report)
 	r.findLostRequests(report)
 	r.findUnusedApplications(report)
+	r.noteOptionalCalls(report)
 	r.findIdleFaults(report)
 	_, failed := r.judge.FirstFailure()
 	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
 	inactive, doubts := r.inactive.Find(tolerated)
-	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive, r.settling.Diagnose(tolerated, failed)) {
+	// Charts have dozens of Roles on which nobody acts. They must not push a pod that fails off the screen.
+	first := len(inactive)
+	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
+		first = i + 1
+	}
+	unready := r.settling.Diagnose(tolerated, failed)
+	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive[:first], unready, inactive[first:]) {
 		report.Add(f)
 	}
 	if r.simulation.Mode() == sim.Hunt && r.closing.begun && !failed {

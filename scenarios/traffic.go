@@ -1,11 +1,16 @@
 package scenarios
 
 import (
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
@@ -14,9 +19,15 @@ func (r *run) startTraffic() {
 	if len(r.plan.applications) == 0 && !sendsRequests(r.plan.scenario.Spec.Steps) {
 		return
 	}
+	exact := r.plan.countsRequests || slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return countsRequests(m.Metric) })
 	r.traffic = requests.New(r.cluster, r.plan.applications, func() bool {
-		return r.lifts > 0 || slices.ContainsFunc(r.steps, func(s *step) bool { return slices.ContainsFunc(s.injected, (*fault.Injected).Lasts) })
+		return exact || r.lifts > 0 || slices.ContainsFunc(r.steps, func(s *step) bool { return slices.ContainsFunc(s.injected, (*fault.Injected).Lasts) })
 	})
+}
+
+// countsRequests reports whether a metric would be wrong with aggregation.
+func countsRequests(metric string) bool {
+	return strings.HasPrefix(metric, "nginx_") || strings.HasPrefix(metric, "coredns_")
 }
 
 // announceStep ends aggregation shortly before a step begins, so that it meets requests in progress.
@@ -63,6 +74,27 @@ func (r *run) findUnusedApplications(report *reports.Report) {
 			report.Add(reports.Finding{
 				Object: "application " + a.Name, Message: "no container has run it: it selects none, or an earlier entry of spec.cluster.applications selects the same",
 			})
+		}
+	}
+}
+
+// noteOptionalCalls reports the failures of optional calls, which no client sees.
+func (r *run) noteOptionalCalls(report *reports.Report) {
+	if r.traffic == nil {
+		return
+	}
+	for i, a := range r.traffic.Summaries() {
+		for j, c := range a.Calls {
+			call := &r.plan.scenario.Spec.Cluster.Applications[i].Calls[j]
+			if !call.Optional || c.Failed == 0 {
+				continue
+			}
+			text := fmt.Sprintf("its optional call of %s failed %d of %d times: %v", call.URL, c.Failed, c.Failed+c.Succeeded, c.Example)
+			if c.Succeeded == 0 && errors.Is(c.Example, dns.ErrNotFound) {
+				report.Add(reports.Finding{Object: "application " + a.Name, Message: text})
+			} else {
+				report.Notes = append(report.Notes, "application "+a.Name+": "+text)
+			}
 		}
 	}
 }

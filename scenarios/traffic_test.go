@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
 )
 
 // served is a scenario in which a client pod sends requests to the pod of an application, which may call the Service db.
@@ -86,6 +87,7 @@ func TestApplicationsUseTheirContainers(t *testing.T) {
 		{"a leak does", "leak: 1Mi", "resources: {limits: {memory: 150Mi}}", steady, nil, oom},
 		{"a leak without a limit exhausts the node", "leak: 15Mi", "", steady, nil, "R.failed > 0"},
 		{"overload fails HTTP probes", "serviceTime: 200ms, concurrency: 1", "livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", steady, nil, "C.restartCount > 0"},
+		{"so does a lack of CPU time", "cpuTime: 50ms", "resources: {limits: {cpu: 50m}}, livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", "users: 100, for: 20s, timeout: 1m", nil, "C.restartCount > 0"},
 		{"but not TCP probes", "serviceTime: 200ms, concurrency: 1", "livenessProbe: {tcpSocket: {port: 80}, periodSeconds: 2}", steady, nil, "C.restartCount == 0"},
 		{"a short wait fails none", "serviceTime: 100ms, concurrency: 1", "livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", "users: 3, think: 1ms, for: 20s", nil, "C.restartCount == 0"},
 		{"without a probe, requests come too early", "readyAfter: 15s", "", steady, nil, between("R.moments['starting']", 50, 100)},
@@ -132,6 +134,8 @@ func TestAggregationHidesNoTrouble(t *testing.T) {
 		{"skipped requests leak", "leak: 1Ki", "resources: {limits: {memory: 550Mi}}", many, nil, most + "C.restartCount == 1"},
 		{"and use CPU time", "cpuTime: 500us", "resources: {requests: {cpu: 300m}}", "rate: 2000, for: 12m, keepAlive: 10s", []string{"kubectl: autoscale deployment web --cpu=100% --max=9"}, most + "get('Deployment', 'default/web').spec.replicas == 4"},
 		{"a fault meets requests in progress", "serviceTime: 50ms", "", many, []string{"after: ask+4m, chaos: {kind: PodChaos, spec: {action: container-kill, containerNames: [web], mode: one, selector: {labelSelectors: {app: web}}}}"}, most + between("R.causes['connection reset by peer']", 70, 130)},
+		{"rare errors are not", "errorRate: 0.0001", "", "rate: 2000, for: 90s, keepAlive: 1m", nil, "R.aggregated == 0"},
+		{"nor requests that a metric counts", "", "", "rate: 2000, for: 90s, keepAlive: 1m", nil, "R.aggregated == 0 && metric('coredns_dns_requests_total') > 0.0"},
 		{"nothing is estimated near the capacity", "serviceTime: 450us, concurrency: 1", "", "rate: 2000, for: 90s, keepAlive: 1m", nil, "R.aggregated == 0"},
 	})
 }
@@ -199,5 +203,39 @@ func TestTrafficThatMakesNoSenseIsRefused(t *testing.T) {
 	}
 	if r := run(t, served{application: "image: typo", requests: "count: 3"}.spec(), scenarios.Options{}); !foundIn(messages(r), "no container has run it") {
 		t.Errorf("an application without containers: found %q", messages(r))
+	}
+}
+
+func TestLossesAreCountedWhereTheyBegin(t *testing.T) {
+	const few = "every: 1s, for: 20s"
+	alias := fmt.Sprintf("kubectl: %q", `patch deployment client -p '{"spec": {"template": {"spec": {"hostAliases": [{"ip": "10.9.9.9", "hostnames": ["web"]}]}}}}'`)
+	runAll(t, []served{
+		{"a cause without losses is 0", "", "", few, nil, "R.causes['HTTP 503'] == 0 && R.moments.gone == 0 && !('HTTP 503' in R.causes)"},
+		{"a call that hangs", `calls: [{url: "http://10.9.9.9/"}]`, "", few, nil, "R.moments['connecting'] == 20"},
+		{"hostAliases come before DNS", "", "", few, []string{alias}, "R.moments['connecting'] > 0"},
+		{"the run waits for a burst", "", "", "rate: 1, bursts: {factor: 1000, for: 2s, every: 10m}", nil, "R.sent > 2000"},
+	})
+}
+
+// Each of these once held.
+func TestMistakesInTrafficFail(t *testing.T) {
+	for want, object := range map[string]string{
+		"there is no Service wbe":       "networking.k8s.io/v1, kind: Ingress, metadata: {name: i}, spec: {defaultBackend: {service: {name: wbe, port: {number: 80}}}}",
+		"canary-wieght":                 "networking.k8s.io/v1, kind: Ingress, metadata: {name: i, annotations: {nginx.ingress.kubernetes.io/canary-wieght: '5'}}, spec: {rules: [{host: a}]}",
+		"not attached":                  "gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: r}, spec: {parentRefs: [{name: missing}]}",
+		"use-vc":                        "v1, kind: Pod, metadata: {name: p}, spec: {dnsConfig: {options: [{name: use-vc}]}, containers: [{name: c, image: c}]}",
+		"needs the plugin health":       `v1, kind: ConfigMap, metadata: {name: coredns, namespace: kube-system}, data: {Corefile: ". {\nready\nkubernetes cluster.local\n}"}`,
+		"optional call of http://nope/": "v1, kind: Namespace, metadata: {name: unused}",
+	} {
+		step := applying("{apiVersion: " + object + "}")
+		s := served{application: `calls: [{url: "http://nope/", optional: true}]`, requests: "count: 3", steps: []string{step[1 : len(step)-1]}}
+		if r := run(t, strings.Replace(s.spec(), "  cluster:\n", "  cluster:\n    ingress: {}\n", 1), scenarios.Options{Seed: 1}); !strings.Contains(fmt.Sprint(r.Findings()), want) {
+			t.Errorf("no finding says %q: %v", want, r.Findings())
+		}
+	}
+	for _, text := range []string{"!('timeout' in requests('a').causes)", "requests('a').moments['termnating'] == 0", "!has(requests('a').moments.gone)"} {
+		if _, err := expressions.Compile(text); err == nil {
+			t.Errorf("%s compiles", text)
+		}
 	}
 }

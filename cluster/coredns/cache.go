@@ -12,6 +12,7 @@ const (
 	maxSuccessTTL = time.Hour
 	maxDenialTTL  = 30 * time.Minute
 	minCacheTTL   = 5 * time.Second
+	failureTTL    = 5 * time.Second
 	defaultStale  = time.Hour
 )
 
@@ -56,10 +57,13 @@ func (c *cache) put(q dns.Question, r *dns.Response, now sim.Monotonic) *dns.Res
 	if r.Code == dns.NameError || len(r.Records) == 0 {
 		class = &c.denial
 	}
-	if r.Code == dns.ServerFailure || r.Code == dns.Refused || inAny(q.Name, class.disabled) {
+	if r.Code == dns.ServerFailure && c.get(q, now) != nil || r.Code == dns.Refused || inAny(q.Name, class.disabled) {
 		return r
 	}
 	ttl := min(max(r.TTL, class.minTTL), class.maxTTL)
+	if r.Code == dns.ServerFailure {
+		ttl = failureTTL
+	}
 	c.entries[dns.Question{Name: q.Name, Type: q.Type}] = cacheEntry{r, now.Add(ttl)}
 	return &dns.Response{Code: r.Code, Records: r.Records, TTL: ttl}
 }

@@ -1,6 +1,7 @@
 package coredns
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -11,10 +12,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/dns"
 )
 
 const corefileKey = "Corefile"
+
+// The default addresses of two plugins, which kubeadm's probes rely on.
+const healthAddress, readyAddress = ":8080", ":8181"
 
 // corefile is the configuration of a server.
 type corefile struct {
@@ -23,6 +28,8 @@ type corefile struct {
 	lameduck      time.Duration
 	ready, reload bool
 	binds         []string
+	// healthAddress and readyAddress are where those plugins listen; "" without them.
+	healthAddress, readyAddress string
 }
 
 // block is a server block: the plugins for the names of some zones. Names have no dot at their end.
@@ -70,8 +77,18 @@ type corefileParser struct {
 
 // CheckCorefile returns an error if the Corefile in a ConfigMap is invalid, or uses something that is not simulated.
 func CheckCorefile(c *corev1.ConfigMap) error {
-	_, err := parseCorefile(c.Data[corefileKey])
-	return err
+	f, err := parseCorefile(c.Data[corefileKey])
+	switch {
+	case err != nil || api.KeyOf(c) != Key:
+		return err
+	case f.healthAddress != healthAddress:
+		return errors.New("the Corefile needs the plugin health on " + healthAddress + ": otherwise the liveness probe would keep killing CoreDNS")
+	case f.ready && f.readyAddress != readyAddress:
+		return errors.New("the Corefile needs the plugin ready on " + readyAddress + ", which the readiness probe asks")
+	case len(f.binds) > 0:
+		return errors.New("the plugin bind is simulated only for NodeLocal DNSCache")
+	}
+	return nil
 }
 
 func parseCorefile(text string) (*corefile, error) {
@@ -125,12 +142,13 @@ func (p *corefileParser) plugin(b *block, d *directive) {
 	switch d.name {
 	case "errors", "log", "prometheus", "loop", "loadbalance": // Clients choose among addresses at random in any case.
 	case "ready":
-		p.file.ready = true
+		p.file.ready, p.file.readyAddress = true, cmp.Or(strings.Join(d.args, " "), readyAddress)
 	case "reload":
 		p.file.reload = p.require(d, len(d.args) == 0)
 	case "bind":
 		p.file.binds = append(p.file.binds, d.args...)
 	case "health":
+		p.file.healthAddress = cmp.Or(strings.Join(d.args, " "), healthAddress)
 		for _, o := range d.body {
 			p.require(o, o.name == "lameduck")
 			p.file.lameduck = p.duration(o)

@@ -1,6 +1,7 @@
 package dns
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"time"
@@ -64,6 +65,14 @@ func ForPod(pod *corev1.Pod) ResolvConf {
 	}
 	c.Servers, c.Search = c.Servers[:min(len(c.Servers), maxServers)], c.Search[:min(len(c.Search), maxSearch)]
 	return c
+}
+
+// CheckOptions returns an error if a pod's resolver has an option that matters and is not simulated.
+func CheckOptions(pod *corev1.Pod) error {
+	if c := pod.Spec.DNSConfig; c != nil && slices.ContainsFunc(c.Options, func(o corev1.PodDNSConfigOption) bool { return o.Name == "use-vc" }) {
+		return errors.New("DNS over TCP (the option use-vc) is not simulated")
+	}
+	return nil
 }
 
 // set applies an option. glibc ignores options and values that it does not understand.

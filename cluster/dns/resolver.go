@@ -114,12 +114,20 @@ func (l *lookup) question() {
 }
 
 // answered follows glibc's __res_context_search: a server that fails to answer is followed by the next attempt. If no attempt got any
-// response, the whole search ends; if the servers responded with SERVFAIL, the next name is tried.
+// response, the rest of the search list is skipped, but the name as it is still gets its turn, and can fail without ending the search. If
+// the servers responded with SERVFAIL, the next name is tried.
 func (l *lookup) answered(r *Response, err error) {
 	last := l.tries >= len(l.conf.Servers)*l.conf.Attempts
 	switch {
 	case err != nil && last:
-		l.done(nil, fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.asked.Name, err))
+		l.failed = fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.asked.Name, err)
+		searched := func(name string) bool { return !strings.EqualFold(name, l.asked.Name) }
+		if searched(l.names[0]) {
+			l.names = slices.DeleteFunc(l.names, searched)
+		} else {
+			l.names = l.names[1:]
+		}
+		l.next()
 	case err != nil:
 		l.question()
 	case r.Code == ServerFailure || r.Code == Refused:

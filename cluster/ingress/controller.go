@@ -138,13 +138,14 @@ func (c *Controller) backend(namespace, name string, number int32, portName stri
 	if !ok {
 		return b
 	}
-	at := slices.IndexFunc(s.Spec.Ports, func(p corev1.ServicePort) bool {
-		return p.Protocol == corev1.ProtocolTCP && (p.Port == number || portName != "" && p.Name == portName)
-	})
+	at := portIndex(s, number, portName)
 	if at < 0 {
 		return b
 	}
 	b.invalid = ""
+	for _, code := range codes { // "No 502s" must be a count of 0, not a missing series.
+		c.counter(outcome{b.service, code})
+	}
 	for _, slice := range api.Items[*discoveryv1.EndpointSlice](c.informers[api.EndpointSlices.Kind].ByIndex(byService, b.service)) {
 		port := slices.IndexFunc(slice.Ports, func(p discoveryv1.EndpointPort) bool {
 			return p.Port != nil && api.Deref(p.Name, "") == s.Spec.Ports[at].Name
@@ -156,4 +157,11 @@ func (c *Controller) backend(namespace, name string, number int32, portName stri
 		}
 	}
 	return b
+}
+
+// portIndex finds a TCP port of a Service by number or by name, or returns -1.
+func portIndex(s *corev1.Service, number int32, name string) int {
+	return slices.IndexFunc(s.Spec.Ports, func(p corev1.ServicePort) bool {
+		return p.Protocol == corev1.ProtocolTCP && (p.Port == number || name != "" && p.Name == name)
+	})
 }

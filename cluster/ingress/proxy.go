@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
@@ -107,11 +108,17 @@ func (e *exchange) fail(code int, cause error) {
 }
 
 func (e *exchange) respond(code int, answer any) {
-	o := outcome{e.to.service, code}
-	if e.counters[o] == nil {
-		namespace, name, _ := strings.Cut(o.service, "/")
-		e.counters[o] = e.config.Metrics.Counter("nginx_ingress_controller_requests", "namespace", namespace, "service", name, "status", strconv.Itoa(code))
-	}
-	e.counters[o].Inc()
+	e.counter(outcome{e.to.service, code}).Inc()
 	e.reply(answer, runtime.AnswerBytes)
+}
+
+// codes are those with which requests to a Service can end.
+var codes = []int{http.StatusOK, http.StatusInternalServerError, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
+
+func (c *Controller) counter(o outcome) *metrics.Counter {
+	if c.counters[o] == nil {
+		namespace, name, _ := strings.Cut(o.service, "/")
+		c.counters[o] = c.config.Metrics.Counter("nginx_ingress_controller_requests", "namespace", namespace, "service", name, "status", strconv.Itoa(o.code))
+	}
+	return c.counters[o]
 }

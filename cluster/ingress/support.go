@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ func (s *Settings) Unsupported(o api.Object) error {
 	switch api.ResourceOf(o).Kind {
 	case api.Ingresses.Kind:
 		i := o.(*networkingv1.Ingress)
-		return cmp.Or(s.checkClass(cmp.Or(classOf(i), s.Classes[0])), checkAnnotations(i))
+		return cmp.Or(s.checkClass(cmp.Or(classOf(i), s.Classes[0])), checkAnnotations(i), checkPaths(i))
 	case kindGateway:
 		spec, err := specOf[gatewaySpec](o)
 		return cmp.Or(unreadable(err), s.checkClass(spec.GatewayClassName), spec.check())
@@ -51,23 +52,44 @@ func unreadable(err error) error {
 	return fmt.Errorf("its spec is invalid or not simulated: %s", strings.TrimPrefix(err.Error(), "json: "))
 }
 
-// knownAnnotations are the prefixes of those that are simulated, or make no difference to a request without TLS, headers and body.
+// knownAnnotations are patterns for those that are simulated, or make no difference to a request without TLS, headers and body.
 var knownAnnotations = []string{
-	"canary", "proxy-next-upstream-tries", "proxy-read-timeout",
-	"ssl-", "force-ssl-redirect", "backend-protocol", "proxy-body-size", "proxy-buffer", "proxy-send-timeout", "enable-cors", "cors-", "rewrite-target",
+	"canary", "canary-weight", "canary-weight-total", "canary-by-header*", "canary-by-cookie", "proxy-next-upstream-tries", "proxy-read-timeout",
+	"ssl-*", "force-ssl-redirect", "proxy-body-size", "proxy-buffer*", "proxy-send-timeout", "enable-cors", "cors-*", "rewrite-target",
 }
 
 func checkAnnotations(i *networkingv1.Ingress) error {
 	for _, key := range slices.Sorted(maps.Keys(i.Annotations)) {
 		name, ours := strings.CutPrefix(key, annotationPrefix)
 		value := i.Annotations[key]
-		known := slices.ContainsFunc(knownAnnotations, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) ||
+		known := slices.ContainsFunc(knownAnnotations, func(pattern string) bool { ok, err := path.Match(pattern, name); return ok && err == nil }) ||
+			name == "backend-protocol" && slices.Contains([]string{"HTTP", "HTTPS", "GRPC", "GRPCS"}, value) ||
 			name == "proxy-next-upstream" && (value == "off" || value == "error timeout")
 		if ours && (!known || strings.Contains(value, "$")) { // $1 refers to a regular expression in a path.
 			return fmt.Errorf("the annotation %s: %q is not simulated", key, value)
 		}
 	}
 	return nil
+}
+
+// checkPaths refuses regular expressions, which rewrite-target switches on.
+func checkPaths(i *networkingv1.Ingress) error {
+	for _, p := range pathsOf(i) {
+		if i.Annotations[annotationPrefix+"rewrite-target"] != "" && strings.ContainsAny(p.Path, `*+?()[]|^$\`) {
+			return fmt.Errorf("the regular expression in the path %s is not simulated", p.Path)
+		}
+	}
+	return nil
+}
+
+func pathsOf(i *networkingv1.Ingress) (all []networkingv1.HTTPIngressPath) {
+	for _, r := range i.Spec.Rules {
+		all = append(all, api.Deref(r.HTTP, networkingv1.HTTPIngressRuleValue{}).Paths...)
+	}
+	if to := i.Spec.DefaultBackend; to != nil {
+		all = append(all, networkingv1.HTTPIngressPath{Backend: *to})
+	}
+	return all
 }
 
 func (g *gatewaySpec) check() error {

@@ -18,14 +18,20 @@ import (
 // Exceptions: a controller that was paused or partitioned may consider all nodes lost until it notices. The same
 // applies if its API server uses an etcd member that lags behind. A renewal also counts only if its time is later than that
 // of all before (tryUpdateNodeHealth in pkg/controller/nodelifecycle), which is not so after the node's clock was set back.
+// And the first renewal after a long silence may arrive while the controller is already acting.
 func checkSilence(c *Checker, broken report) {
 	grace := c.config.ControllerManager.NodeLifecycle.MonitorGracePeriod
 	surelySeen := max(grace-2*staleness, grace/2)
 	latest, setBack := map[string]time.Time{}, map[string]sim.Time{}
+	renewed, resumed := map[string]sim.Time{}, map[string]sim.Time{}
 	on(c, api.Leases, func(_, new *coordinationv1.Lease) {
 		if new == nil || new.Namespace != corev1.NamespaceNodeLease || new.Spec.RenewTime == nil {
 			return
 		}
+		if last, was := renewed[new.Name]; was && c.now.Sub(last) > surelySeen {
+			resumed[new.Name] = c.now
+		}
+		renewed[new.Name] = c.now
 		switch at := new.Spec.RenewTime.Time; {
 		case at.After(latest[new.Name]):
 			latest[new.Name] = at
@@ -41,6 +47,9 @@ func checkSilence(c *Checker, broken report) {
 			return
 		}
 		if at, was := setBack[new.Name]; was && c.now.Sub(at) <= grace {
+			return
+		}
+		if at, was := resumed[new.Name]; was && c.now.Sub(at) <= staleness {
 			return
 		}
 		served := c.config.Served(api.Leases, api.Key(corev1.NamespaceNodeLease, new.Name))

@@ -253,7 +253,7 @@ func (n *probeWorker) ask(status *corev1.PodStatus) result {
 		return failure
 	}
 	if k.runtime.Answers(n.key.pod, id, n.key.kind) {
-		if a := k.runtime.Application(n.key.pod, id); a != nil && a.Busy() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
+		if a := k.runtime.Application(n.key.pod, id); a != nil && a.Overloaded() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
 			n.await(a, status)
 			return unknown
 		}

@@ -152,5 +152,5 @@ func (a *Agent) evaluate(f flow) error {
 	if f.Direction == networkingv1.PolicyTypeIngress {
 		what = fmt.Sprintf("ingress from %s to pod %s", peer, api.KeyOf(s.pod))
 	}
-	return fmt.Errorf("%s, %s port %d, is not allowed by NetworkPolicy %s", what, f.Protocol, f.Port, strings.Join(isolating, " or "))
+	return fmt.Errorf("NetworkPolicy %s does not allow %s, %s port %d", strings.Join(isolating, " or "), what, f.Protocol, f.Port)
 }

@@ -3,6 +3,7 @@ package podnetwork
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,6 +42,10 @@ const purposeNode sim.Purpose = 0
 
 // Balance creates or updates the load balancer at an address. The host checks the health of those that nodes returns.
 func (h *Host) Balance(address string, s *corev1.Service, c HealthCheck, nodes func() []*Host) {
+	if ranges := s.Annotations[corev1.AnnotationLoadBalancerSourceRangesKey]; ranges != "" && len(s.Spec.LoadBalancerSourceRanges) == 0 {
+		s = api.Shallow(s)
+		s.Spec.LoadBalancerSourceRanges = strings.Split(ranges, ",")
+	}
 	if b := h.network.balancers[address]; b != nil {
 		b.service = s
 		return

@@ -26,7 +26,7 @@ type connection struct {
 type server interface {
 	Serve(e runtime.Exchange)
 	Closed() bool
-	Unanswered(timeout error) error
+	Unanswered(e runtime.Exchange, timeout error) error
 }
 
 // externalServer is a program outside of the cluster. It never stops.
@@ -41,7 +41,7 @@ func (s externalServer) Serve(e runtime.Exchange) {
 
 func (externalServer) Closed() bool { return false }
 
-func (externalServer) Unanswered(timeout error) error {
+func (externalServer) Unanswered(_ runtime.Exchange, timeout error) error {
 	return &runtime.Failure{Err: timeout, Moment: runtime.Serving}
 }
 

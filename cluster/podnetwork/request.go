@@ -91,7 +91,7 @@ func (direct) Resolve(c *Call) {
 	if limit := c.request.ConnectTimeout; limit > 0 {
 		c.host.process.After(limit, func() {
 			if !c.over && c.stage < requestSent {
-				c.end(c.timeout())
+				c.end(c.Timeout())
 			}
 		})
 	}
@@ -174,7 +174,7 @@ func handleSegment(event uint64, ref any) {
 	case event == retransmitted:
 		c.transmit()
 	case event == expires:
-		c.end(c.timeout())
+		c.end(c.Timeout())
 	default:
 		c.end(c.err)
 	}
@@ -235,8 +235,8 @@ func (c *Call) end(err error) {
 	c.caller.Done(c.answer, err)
 }
 
-// timeout returns the error that says what the call was waiting for when its time was up.
-func (c *Call) timeout() error {
+// Timeout returns the error that the call gets if its time is up now. It says what the call is waiting for.
+func (c *Call) Timeout() error {
 	n, moment := c.connection, runtime.Unreachable
 	switch {
 	case c.stage == resolving:
@@ -246,7 +246,7 @@ func (c *Call) timeout() error {
 	case errors.Is(c.err, ErrNoHost):
 		moment = runtime.Gone
 	case c.stage >= beingServed && c.backoff == 0 && n.server != nil && n.To.responds():
-		return explain(n.server.Unanswered(ErrTimeout), n.Address, n.Port)
+		return explain(n.server.Unanswered(c, ErrTimeout), n.Address, n.Port)
 	}
 	return explain(&runtime.Failure{Err: ErrTimeout, Moment: moment}, n.Address, n.Port)
 }

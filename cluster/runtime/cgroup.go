@@ -206,10 +206,15 @@ func (s *Server) UseCPU(d time.Duration) {
 // CPU returns the CPU time of the application so far, and how long its limit has kept it waiting.
 func (s *Server) CPU() (used, throttled time.Duration) { return s.cpuTime, s.throttled }
 
+// ShortOfCPU reports whether threads are slowed down by the container's limit or by a busy node.
+func (s *Server) ShortOfCPU() bool {
+	return len(s.threads) > 0 && (s.speed < core || s.shortUntil > s.runtime.shims.Monotonic())
+}
+
 // CPUCapacity returns how many thousandths of a core the application can use at most.
 func (s *Server) CPUCapacity() int64 {
-	if s.limit > 0 {
-		return max(s.limit-s.background, 0)
+	if limit := s.container.cpuLimit(); limit > 0 {
+		return max(limit-s.background, 0)
 	}
 	return int64(s.runtime.machine.Cores()) * core
 }

@@ -304,6 +304,10 @@ func (n *container) terminate(grace time.Duration) {
 		a.Terminate()
 		return
 	}
+	if n.image.Drains {
+		n.serving().drain()
+		return
+	}
 	if n.server != nil && n.program == nil {
 		n.server.Close()
 	}
@@ -421,7 +425,7 @@ func (r *Runtime) Listens(uid types.UID, id string) bool {
 
 // listens reports whether the container's program has started to accept connections. That of an idle image never does.
 func (n *container) listens() bool {
-	if n.application() != nil && n.server.closed {
+	if n.server != nil && n.server.closed && (n.server.application != nil || n.image.Drains) {
 		return false
 	}
 	return n.State == Running && !n.image.Idle && n.runtime.shims.Monotonic().Sub(n.started) >= n.image.ReadyIn

@@ -1,6 +1,10 @@
 package runtime
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
 
 // Moment is the situation in which a request was lost. Expectations use its values as keys.
 type Moment string
@@ -32,6 +36,14 @@ var phrases = map[Moment]string{
 	Serving:     "while the pod handled them",
 	Connecting:  "while connecting",
 	Resolving:   "while looking up a name",
+}
+
+// Moments lists the values of Moment.
+func Moments() (all []string) {
+	for _, m := range slices.Sorted(maps.Keys(phrases)) {
+		all = append(all, string(m))
+	}
+	return all
 }
 
 // Phrase completes the sentence "Requests were lost".

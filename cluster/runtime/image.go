@@ -72,6 +72,8 @@ type Image struct {
 
 	// Program starts the image's program, where its work is simulated, in a process of its own; nil for other images.
 	Program func(p *host.Process, container *Server) Program
+	// Drains says that the program stops listening at SIGTERM, and that StopAfter counts from its last answer.
+	Drains bool
 }
 
 // Hook defines what a lifecycle hook does. Takes is 0 for a hook that ends at once, or whose command contains a sleep.
@@ -145,7 +147,8 @@ type Use struct {
 	// Exits counts the containers that exited after DefaultRunFor, because nothing says how long they run.
 	Exits int
 	// AssumedUsage means that a decision depended on what the containers use, and nothing says how much that is.
-	AssumedUsage bool
+	AssumedUsage   bool
+	requestsUseCPU bool
 	// AssumedHook means that the command of a lifecycle hook was assumed to end at once, because nothing says how long it takes.
 	AssumedHook bool
 	// applied are the parts of the description that apply to a container: "preStop", "postStart", and the paths of volumes.

@@ -116,7 +116,8 @@ func (p *pod) listener(port int32) (*container, error) {
 		return nil, refuse(Starting, "has not started")
 	case candidate == nil:
 		return nil, refuse(Connecting, fmt.Sprintf("has no container with port %d", port))
-	case candidate.killAt != 0 && candidate.program == nil && !candidate.image.IgnoreSIGTERM && (candidate.application() == nil || candidate.server.closed):
+	case candidate.killAt != 0 && candidate.image.Drains,
+		candidate.killAt != 0 && candidate.program == nil && !candidate.image.IgnoreSIGTERM && (candidate.application() == nil || candidate.server.closed):
 		return nil, refuse(Terminating, "is terminating")
 	case candidate.State == Exited:
 		return nil, refuse(candidate.ending(Terminating), "has ended")

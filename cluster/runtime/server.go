@@ -1,6 +1,8 @@
 package runtime
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -25,7 +27,13 @@ type Application interface {
 	Serve(e Exchange)
 	// Busy reports whether a request would have to wait for a worker.
 	Busy() bool
-	// Probe queues a probe at a busy application. done is called when a worker takes it, or at once if the queue is full.
+	// Overloaded reports whether it would have to wait for a worker or for CPU time.
+	Overloaded() bool
+	// UsesCPU reports whether the CPU time of requests is described.
+	UsesCPU() bool
+	// Awaited describes the call that a request is waiting for, as a time-out. It returns nil if there is none.
+	Awaited(e Exchange) error
+	// Probe queues a probe at an overloaded application. done is called when it has been handled, or at once if the queue is full.
 	Probe(done func(ok bool))
 	// Terminate handles SIGTERM.
 	Terminate()
@@ -37,6 +45,8 @@ type Application interface {
 type Applications interface {
 	// Start returns the application of a container that has started, and the time until it listens. It returns nil if there is none.
 	Start(s *Server) (a Application, readyIn time.Duration)
+	// ProgramStarted is called for containers with a Program.
+	ProgramStarted(s *Server)
 	// Disturb is called when a container or a machine stops.
 	Disturb()
 }
@@ -81,7 +91,11 @@ func (n *container) application() Application {
 func (n *container) startApplication() {
 	r := n.runtime
 	all := r.config.Catalogue.applications
-	if all == nil || n.image.Idle || n.image.Program != nil {
+	if all == nil || n.image.Idle {
+		return
+	}
+	if n.image.Program != nil {
+		all.ProgramStarted(n.serving())
 		return
 	}
 	a, readyIn := all.Start(n.serving())
@@ -89,7 +103,10 @@ func (n *container) startApplication() {
 		return
 	}
 	image := *n.image
-	image.ReadyIn, image.CPU, image.Memory = max(image.ReadyIn, readyIn), orCourse(image.CPU, defaultCPU), orCourse(image.Memory, defaultMemory)
+	image.ReadyIn, image.Memory = max(image.ReadyIn, readyIn), orCourse(image.Memory, defaultMemory)
+	if a.UsesCPU() {
+		image.CPU, r.config.Catalogue.use(n.Image).requestsUseCPU = orCourse(image.CPU, defaultCPU), true
+	}
 	n.image, n.server.application = &image, a
 	r.cores.kind, r.cores.validUntil = r.shims.Kind("runtime.computed", computed), 0
 	r.config.Catalogue.use(n.Image).Application = true
@@ -117,6 +134,9 @@ func (s *Server) IP() string { return s.pod.sandbox(s.container.Sandbox).IP }
 
 // Process returns the process that runs the application's events. It outlives the container.
 func (s *Server) Process() *host.Process { return s.runtime.shims }
+
+// Running reports whether the container has not ended.
+func (s *Server) Running() bool { return s.container.State == Running && s.runtime.machine.Up() }
 
 // Close stops listening and closes idle connections.
 func (s *Server) Close() { s.closed = true }
@@ -158,15 +178,24 @@ func (s *Server) serveProgram(e Exchange) {
 		s.pending = append(s.pending, e)
 	}
 	s.container.program.Serve(e.Content(), func(answer any, sizeBytes int) {
-		if s.closed {
+		if s.container.State != Running {
 			return
 		}
 		if i := slices.Index(s.pending, e); i >= 0 {
 			s.pending = slices.Delete(s.pending, i, i+1)
 		}
 		err, _ := answer.(error)
-		e.Reply(answer, sizeBytes, err)
+		if e.Reply(answer, sizeBytes, err); s.closed {
+			s.drain()
+		}
 	})
+}
+
+// drain stops listening, and ends the container if its program has answered all requests.
+func (s *Server) drain() {
+	if s.Close(); len(s.pending) == 0 {
+		s.Exit()
+	}
 }
 
 // Reset returns the error of requests that were in progress when the container ended.
@@ -175,14 +204,18 @@ func (s *Server) Reset() error {
 }
 
 // Unanswered explains the time-out of a request that has reached the container.
-func (s *Server) Unanswered(timeout error) error {
+func (s *Server) Unanswered(e Exchange, timeout error) error {
 	switch {
 	case s.container.State != Running:
 		return &Failure{timeout, s.container.ending(Interrupted), s.pod.key, "ended before it had answered"}
 	case s.application != nil && s.application.Busy():
 		return &Failure{timeout, Overloaded, s.pod.key, "has no free worker"}
-	case len(s.threads) > 0 && (s.speed < core || s.shortUntil > s.runtime.shims.Monotonic()):
+	case s.ShortOfCPU():
 		return &Failure{timeout, Overloaded, s.pod.key, "is short of CPU time"}
+	case s.application != nil:
+		if err := s.application.Awaited(e); errors.Is(err, timeout) {
+			return fmt.Errorf("pod %s waits for a call: %w", s.pod.key, err)
+		}
 	}
 	return &Failure{timeout, Serving, s.pod.key, "has not answered yet"}
 }

@@ -36,6 +36,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 		return fmt.Sprintf("%.4g", ms)
 	},
 	"clock": clock,
+	"milli": func(seconds float64) float64 { return seconds * 1000 },
 }).Parse(pageText))
 
 // pageData is the whole page.

@@ -54,6 +54,9 @@ func parseVariant(text string) (variant, error) {
 	if label, name, ok := strings.Cut(head, "="); ok && label != "" {
 		v.label, v.name = label, name
 	}
+	if strings.Contains(head, ",") {
+		return v, fmt.Errorf("--autoscaler %s: give the flag once for each autoscaler, since commas separate settings", text)
+	}
 	if !hasSettings {
 		return v, nil
 	}
@@ -175,6 +178,8 @@ func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario,
 			lost += report.Traffic[i].Failed
 		}
 		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
+	} else if s.options.Decides == lostRequests {
+		return nil, errors.New(lostRequests + " can't decide, because no step sends requests")
 	}
 	return append(all, []comparison.Measure{
 		{Metric: "node_cost_dollars", Value: a.CostDollars},

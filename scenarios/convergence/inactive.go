@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -73,7 +74,8 @@ func (i *Inactive) Commit(c *cluster.Commit) {
 // Find returns a finding for each object that has no effect, unless it is tolerated or nobody acts on it and its kind is
 // accepted. Notes name the objects of accepted kinds, and what is allowed but probably not meant.
 func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes []string) {
-	var accepted []string
+	var accepted, kinds []string
+	traffic := i.cluster.Topology().Traffic
 	for _, r := range i.store.Resources() {
 		idle, wrong := *i.deleted.At(r), inactive{}
 		idle.named = slices.Clone(idle.named)
@@ -81,15 +83,18 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 			if idle.addIdle(r, o, i.cluster.Inactive(o)) {
 				continue
 			}
-			if reason := i.reason(o); reason != "" && !tolerated.excuses(o) {
+			misrouted, doubts := i.routing(o, &traffic)
+			if reason := cmp.Or(i.reason(o), misrouted); reason != "" && !tolerated.excuses(o) {
 				wrong.add(r, o, reason)
 			}
-			for _, text := range i.doubts(o) {
+			for _, text := range append(doubts, i.doubts(o)...) {
 				notes = append(notes, objectName(r, o)+": "+text)
 			}
 		}
 		if !i.accepts(r) {
-			findings = append(findings, idle.list()...)
+			if findings = append(findings, idle.list()...); len(idle.named) > 0 {
+				kinds = append(kinds, r.Kind)
+			}
 		} else {
 			for _, f := range idle.list() {
 				accepted = append(accepted, f.Object)
@@ -100,8 +105,14 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 	if len(accepted) > 0 {
 		notes = append([]string{"no component handles these objects, which was accepted: " + strings.Join(accepted, ", ")}, notes...)
 	}
+	if len(kinds) > 1 {
+		notes = append([]string{"to accept all: --accept-inactive " + strings.Join(kinds, ",")}, notes...)
+	}
 	return findings, notes
 }
+
+// IsIdle reports whether a finding says that nobody acts on an object.
+func IsIdle(f reports.Finding) bool { return strings.Contains(f.Message, "; --accept-inactive ") }
 
 // accepts reports whether the objects of a kind may be inactive. Custom kinds are accepted before the cluster knows them.
 func (i *Inactive) accepts(r *api.Resource) bool {

@@ -27,6 +27,9 @@ func (t *trial) rejectVacuous() {
 		if stats, ok := t.watch.view.Requests(call.Step, call.Since); !ok || stats.Succeeded+stats.Failed == 0 {
 			t.result.Verdict = reports.Failed
 			t.result.Message = fmt.Sprintf("passed only because no request of step %s was answered or failed; is there a running pod that sends them?", call.Step)
+			if call.Since != "" {
+				t.result.Message = fmt.Sprintf("passed only because no request of step %s was answered or failed after step %s began", call.Step, call.Since)
+			}
 			return
 		}
 	}

@@ -139,7 +139,7 @@ func (p *Program) Explain(v View) []string {
 		}
 		lines = append(lines, fmt.Sprintf("%s is %s", s.text, render(value)))
 	}
-	return lines
+	return append(lines, p.explainRequests(v)...)
 }
 
 // Objects returns a line for each object that the expression reads by name. Messages about evaluation errors contain them.

@@ -1,6 +1,7 @@
 package expressions
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -293,7 +294,7 @@ func Compile(text string) (*Program, error) {
 	if checked.OutputType() != cel.BoolType && checked.OutputType() != cel.DynType {
 		return nil, fmt.Errorf("the expression gives a %s: want true or false", checked.OutputType())
 	}
-	if err := checkLiterals(checked); err != nil {
+	if err := cmp.Or(checkLiterals(checked), checkCountKeys(checked)); err != nil {
 		return nil, err
 	}
 	p := &Program{Text: text, Labels: labelComparisons(checked), checked: checked}

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
 // The Go types that CEL sees as something simpler.
@@ -258,7 +260,11 @@ func toCEL(v reflect.Value) ref.Val {
 		}
 		return types.NewDynamicList(adapter{}, v.Interface())
 	case reflect.Map:
-		return types.NewDynamicMap(adapter{}, v.Interface())
+		m := types.NewDynamicMap(adapter{}, v.Interface())
+		if v.Type() == reflect.TypeFor[requests.Counts]() {
+			return counts{m}
+		}
+		return m
 	}
 	return types.NewErr("a value of type %v has no form in CEL", v.Type())
 }

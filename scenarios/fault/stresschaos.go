@@ -173,7 +173,7 @@ func (c *StressChaos) stress(i *injection, pod *corev1.Pod, container string) er
 	}
 	end, err := h.Runtime.Stress(pod.UID, container, s)
 	if errors.Is(err, runtime.ErrNotDescribed) {
-		return fmt.Errorf("%w, so that nobody knows what more would do: add its image with usage to spec.cluster.images, or describe it in spec.cluster.applications", err)
+		return fmt.Errorf("%w, so that nobody knows what more would do: add its image with usage to spec.cluster.images, or describe it with cpuTime in spec.cluster.applications", err)
 	}
 	if err != nil {
 		return err

@@ -169,7 +169,7 @@ func (d *draft) requests() format.Step {
 	if d.maybe() {
 		q.For = seconds(20)
 	}
-	if q.For > 0 && d.maybe() {
+	if q.For > 0 && q.Bursts == nil && d.maybe() {
 		q.Count = d.number(1, 20)
 	}
 	return format.Step{Do: q}

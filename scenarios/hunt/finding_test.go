@@ -37,8 +37,8 @@ func TestIdleHunts(t *testing.T) {
 		for range 3 {
 			trial := h.Next()
 			r := &Result{Failed: map[string]string{}}
-			for _, i := range trial.items {
-				if name := i.step; !happens || i > 0 {
+			for i, item := range trial.items {
+				if name := item.step; !happens || i > 0 {
 					r.Failed[name] = "there is no such pod"
 				}
 			}

@@ -48,8 +48,8 @@ type Ground struct {
 	finally []format.Expectation
 	// busy is when the scenario itself takes machines away.
 	busy []span
-	// immediate are the expectations that are met when their time begins, by ID. They must be so when it ends, so that more time would
-	// make them stricter.
+	// immediate are the expectations that are met when their time begins, by ID. They must be so again when it ends, which may be
+	// during a fault. Trials check them after the last fault instead.
 	immediate map[string]bool
 	// passing are the expectations whose condition was met only for a while. Faults can keep that from being seen, however long one waits.
 	passing map[string]bool

@@ -302,10 +302,12 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 		s.Spec.Timeout = format.Duration(30 * minute)
 	}
 	s.Spec.Timeout += 2 * late // A step can end late, and what is expected after it then has its time all the same.
-	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool { return g.passing[e.Eventually] || g.ignores(e.Name) })
+	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool {
+		return g.passing[e.Eventually] || g.ignores(e.Name) || e.Within > 0 && g.immediate[e.ID]
+	})
 	s.Spec.Expect = append(s.Spec.Expect, g.finally...)
 	for i := range s.Spec.Expect {
-		if e := &s.Spec.Expect[i]; e.Within > 0 && !g.immediate[e.ID] {
+		if e := &s.Spec.Expect[i]; e.Within > 0 {
 			e.Within += late
 		}
 	}

@@ -119,9 +119,5 @@ spec:
     - red's node is replaced, and its tests start over
     - red pays over a quarter more than blue
     - red loses requests, blue loses none
-    - main
-    - main
-    - main
-    - main
     - red
     - blue

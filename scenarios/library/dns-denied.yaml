@@ -87,3 +87,4 @@ spec:
     - by-address
     - with-tcp
     - with-udp
+    - port 53 over TCP is not enough

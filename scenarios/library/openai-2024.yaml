@@ -1,10 +1,10 @@
 # OpenAI, December 2024. A new telemetry service made every node send API requests whose cost grew with the size of the cluster. They overwhelmed the
-# control planes of the large clusters, on which service discovery through DNS depended. Cached DNS records kept applications working for
+# control planes of the large clusters, on which service discovery through DNS depended. Cached DNS records expired only over
 # 20 minutes, so the roll-out went on. Removing the service needed the very API servers that it had overloaded.
 #
 # Here, a cost of about 3 s for each list of pods stands for a large cluster, and records are cached for 3 minutes. The report does not say how
 # DNS depended on the control plane; here CoreDNS shares its machines, as kubeadm installs it, and gets no CPU time. The check after
-# the roll-out passes, while a name that is not cached already fails. Then the cache expires. As at OpenAI, the way out is to block
+# the roll-out passes, while a name that is not cached already fails. Then the cache expires. One of OpenAI's remedies is to block
 # the agents' access to the API first. The overload comes in waves: with other numbers, a lookup may get through between two of them.
 #
 # Lesson: watch the control plane during a roll-out, and wait between its stages for longer than your caches last.

@@ -1,5 +1,5 @@
-# Ravelin, 2019. Its API answered with 502 whenever pods were replaced, although they shut down gracefully. Kubernetes sends SIGTERM and
-# removes the endpoint at the same time, and the ingress kept sending requests to pods long after they had stopped listening.
+# Ravelin, 2019. Its API sometimes answered with 502 when pods were replaced, although they shut down gracefully. Kubernetes sends SIGTERM and
+# removes the endpoint at the same time, and GKE's ingress kept sending requests to pods long after they had stopped listening.
 #
 # Here, the ingress controller follows the endpoints 10 s late, and repeats no request, as for POSTs. The first roll-out causes 502s. So does the
 # second, with the usual preStop sleep of 5 s. In the third, pods keep serving for 15 s, and nothing fails.

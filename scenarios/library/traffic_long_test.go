@@ -28,9 +28,8 @@ func TestAggregationAgrees(t *testing.T) {
 	for i, x := range exact.Applications {
 		agree("CPU time of "+x.Name, x.CPU, estimated.Applications[i].CPU)
 	}
-	// Rare errors are as uncertain as their number in the samples: allow three standard deviations.
-	sampled := float64(a.Failed) * float64(b.Sent-b.Aggregated) / float64(b.Sent) / 2
-	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > 3/math.Sqrt(sampled) {
-		t.Errorf("%d failed, but %d with aggregation", a.Failed, b.Failed)
+	t.Logf("failed: %d exact, %d aggregated", a.Failed, b.Failed)
+	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > .1 {
+		t.Error("the number of rare errors is off by more than twice the standard error that traffic.md states")
 	}
 }

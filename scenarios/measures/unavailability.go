@@ -28,6 +28,8 @@ type workload struct {
 	since               sim.Time
 	// micros are replicas times microseconds.
 	micros int64
+	// shortMicros is like micros, with the desired replicas in place of the expected ones.
+	desired, shortMicros int64
 }
 
 type objectKey struct {
@@ -68,7 +70,7 @@ func (m *Missing) note(k objectKey, o api.Object) {
 	if o == nil {
 		if w != nil {
 			w.pass(m.now())
-			w.expected, w.available = 0, 0
+			w.desired, w.expected, w.available = 0, 0, 0
 		}
 		return
 	}
@@ -81,22 +83,32 @@ func (m *Missing) note(k objectKey, o api.Object) {
 		m.workloads[k] = w
 	}
 	w.pass(m.now())
-	w.available = int64(replicas.Available)
+	w.desired, w.available = int64(replicas.Desired), int64(replicas.Available)
 	w.expected = min(int64(replicas.Desired), max(w.expected, w.available))
 }
 
 // pass adds the time since the last change.
-func (w *workload) pass(now sim.Time) { w.micros, w.since = w.until(now), now }
+func (w *workload) pass(now sim.Time) {
+	w.micros, w.shortMicros, w.since = w.micros+w.lacking(w.expected, now), w.shortMicros+w.lacking(w.desired, now), now
+}
 
-// until returns the value that micros has at a time.
-func (w *workload) until(now sim.Time) int64 {
-	return w.micros + max(w.expected-w.available, 0)*int64(now.Duration()-w.since.Duration())/int64(time.Microsecond)
+// lacking returns the replicas times microseconds by which the workload has been short of a number since the last change.
+func (w *workload) lacking(replicas int64, now sim.Time) int64 {
+	return max(replicas-w.available, 0) * int64(now.Duration()-w.since.Duration()) / int64(time.Microsecond)
 }
 
 // SoFar is the sum over all workloads. Unlike Seconds it changes nothing, not even how later sums are rounded.
 func (m *Missing) SoFar() (sum time.Duration) {
 	for _, w := range m.workloads { //sim:unordered a sum of integers
-		sum += time.Duration(w.until(m.now())) * time.Microsecond
+		sum += time.Duration(w.micros+w.lacking(w.expected, m.now())) * time.Microsecond
+	}
+	return sum
+}
+
+// Shortfall is like SoFar, but also counts replicas that are late. That is what a slow autoscaler causes.
+func (m *Missing) Shortfall() (sum time.Duration) {
+	for _, w := range m.workloads { //sim:unordered a sum of integers
+		sum += time.Duration(w.shortMicros+w.lacking(w.desired, m.now())) * time.Microsecond
 	}
 	return sum
 }

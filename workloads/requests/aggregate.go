@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -20,7 +21,7 @@ import (
 // CPU time that they use and the memory that they leak. Whatever could make them go differently ends the skipping at once.
 type aggregator struct {
 	traffic *Traffic
-	faulty  func() bool
+	exact   func() bool
 	phase   phase
 	// since is when the sample began, or up to when skipped requests are counted. until is the end of settling or skipping.
 	since, until sim.Time
@@ -28,6 +29,8 @@ type aggregator struct {
 	terminating int
 	// stretch is how many times as long as its sample the last skipping could last.
 	stretch int
+	// utilization is that of the busiest application or node in the last sample.
+	utilization float64
 	// simulated counts all attempts. attempts, lookups and slowest are those since the sample began.
 	simulated, attempts, lookups int64
 	slowest                      time.Duration
@@ -56,8 +59,12 @@ const (
 	// mostDrift is by how much a rate may differ from that of the sample.
 	mostDrift = .05
 	// mostUtilization limits the use of an application's workers and CPU. Beyond it, queues take longer to fill than a sample.
-	mostUtilization = .75
-	// mostLookups limits the part of attempts that ask DNS, whose load is not estimated.
+	// From calmUtilization on, samples differ more and more from each other, so that less is skipped.
+	mostUtilization, calmUtilization = .75, .4
+	// errorsPerStretch limits the weight of a sampled random error to a small part of all so far. The standard error of their number is then
+	// 1/sqrt(2*errorsPerStretch), or 5 %.
+	errorsPerStretch = 200
+	// mostLookups limits the part of attempts that ask DNS, whose caches and queues are not estimated.
 	mostLookups = .25
 	// probeTimeout is the least time-out of probes. If requests take as long, probes might fail.
 	probeTimeout = time.Second
@@ -135,7 +142,7 @@ func (a *aggregator) decide() {
 	now, clients := a.traffic.simulation.Now(), a.traffic.clients
 	switch {
 	case a.simulated < affordable:
-	case a.terminating > 0 || a.faulty() || slices.ContainsFunc(clients, (*Client).needsEveryRequest):
+	case a.terminating > 0 || a.exact() || slices.ContainsFunc(clients, (*Client).needsEveryRequest):
 		a.settle(SettleTime)
 	case a.phase == settling:
 		if now >= a.until {
@@ -173,6 +180,9 @@ func (a *aggregator) beginSample() {
 	for _, s := range a.traffic.servers {
 		s.sample = s.total()
 	}
+	for _, p := range a.traffic.programs {
+		p.sample, _ = p.CPU()
+	}
 }
 
 func (a *aggregator) endSample() {
@@ -183,12 +193,18 @@ func (a *aggregator) endSample() {
 		s.sample = s.total()
 		s.sample.add(before, -1)
 	}
-	if float64(a.lookups) > mostLookups*float64(a.attempts) || a.nearCapacity(took) || slices.ContainsFunc(a.traffic.clients, func(c *Client) bool { return c.waitsSince(a.since) }) {
+	for _, p := range a.traffic.programs {
+		used, _ := p.CPU()
+		p.sample = used - p.sample
+	}
+	limit := a.stretchLimit() // It must not depend on this sample, or calm ones would count more than busy ones.
+	a.utilization = a.busiest(took)
+	if float64(a.lookups) > mostLookups*float64(a.attempts) || limit == 0 || a.utilization > mostUtilization || slices.ContainsFunc(a.traffic.clients, func(c *Client) bool { return c.waitsSince(a.since) }) {
 		a.stretch = 0
 		a.settle(SettleTime)
 		return
 	}
-	a.stretch = min(max(2*a.stretch, leastStretch), mostStretch)
+	a.stretch = min(max(2*a.stretch, leastStretch), limit)
 	a.phase, a.since, a.until = skipping, now, now.Add(min(took*time.Duration(a.stretch), longestSkip))
 	a.redraw()
 }
@@ -198,27 +214,49 @@ func (c *Client) waitsSince(t sim.Time) bool {
 	return slices.ContainsFunc(c.open, func(r *request) bool { return r.began < t })
 }
 
-// nearCapacity reports whether the replicas of an application, or the cores of a node, were too busy during the sample.
-func (a *aggregator) nearCapacity(took time.Duration) bool {
+// stretchLimit returns how many times as long as a sample the skipping may last, for the estimates to be accurate.
+func (a *aggregator) stretchLimit() int {
+	headroom := min(max(mostUtilization-a.utilization, 0)/(mostUtilization-calmUtilization), 1)
+	limit := int(mostStretch * headroom * headroom)
+	if !slices.ContainsFunc(a.traffic.servers, func(s *server) bool { return s.ErrorPPM > 0 && s.sample.Received > 0 }) {
+		return limit
+	}
+	failed := 0.0
+	for i, s := range a.traffic.Summaries() {
+		if a.traffic.applications[i].ErrorPPM > 0 {
+			failed += s.Failed
+		}
+	}
+	return min(limit, int(failed/errorsPerStretch))
+}
+
+// busiest returns the highest utilization during the sample: of the replicas of an application, of a program, or of the cores of a node.
+func (a *aggregator) busiest(took time.Duration) (most float64) {
 	type replicas struct {
 		application      int
 		namespace, owner string
 	}
-	excess, nodes := map[replicas]float64{}, map[string]float64{}
+	weighted, received, nodes := map[replicas]float64{}, map[replicas]float64{}, map[string]float64{}
+	cpu := func(c *runtime.Server, nanos float64) float64 {
+		m, cores := c.Process().Machine(), nanos/float64(took)
+		nodes[m.Name()] += cores
+		most = max(most, nodes[m.Name()]/float64(m.Cores()))
+		return cores * 1000 / float64(c.CPUCapacity()+1)
+	}
+	for _, p := range a.traffic.programs {
+		utilization := cpu(p.Server, float64(p.sample))
+		most = max(most, utilization)
+	}
 	for _, s := range a.traffic.servers {
-		cores, workers := s.sample.CPUNanos/float64(took), s.sample.BusyNanos/float64(took)
-		if nodes[s.host.IP] += cores; nodes[s.host.IP] > mostUtilization*float64(s.host.Machine.Cores()) {
-			return true
-		}
-		utilization := max(cores*1000/float64(s.container.CPUCapacity()+1), workers/float64(s.Concurrency))
-		excess[replicas{s.index, s.pod.Namespace, cmp.Or(s.pod.GenerateName, s.pod.Name)}] += float64((utilization - mostUtilization) * s.sample.Received)
+		utilization := max(cpu(s.container, s.sample.CPUNanos), s.sample.BusyNanos/float64(took)/float64(s.Concurrency))
+		key := replicas{s.index, s.pod.Namespace, cmp.Or(s.pod.GenerateName, s.pod.Name)}
+		weighted[key] += float64(utilization * s.sample.Received)
+		received[key] += s.sample.Received
 	}
-	for _, x := range excess { //sim:unordered any one decides
-		if x > 0 {
-			return true
-		}
+	for key, sum := range weighted { //sim:unordered a maximum
+		most = max(most, sum/max(received[key], 1))
 	}
-	return false
+	return most
 }
 
 // estimate counts the requests that were skipped since its last call.
@@ -236,6 +274,11 @@ func (a *aggregator) estimate() {
 		}
 	}
 	times := skipped / float64(a.sampled())
+	for _, p := range a.traffic.programs {
+		if p.Running() {
+			p.UseCPU(time.Duration(float64(p.sample) * times))
+		}
+	}
 	for _, s := range a.traffic.servers {
 		if s.sample.Received > 0 && s.host.Machine.Up() {
 			before := int64(s.work.Received)

@@ -103,4 +103,11 @@ type Summary struct {
 	Name       string
 	Containers int
 	Work
+	Calls []CallSummary
+}
+
+// CallSummary counts the outcomes of one of an application's calls, without those that were aggregated.
+type CallSummary struct {
+	Succeeded, Failed int64
+	Example           error
 }

@@ -94,6 +94,11 @@ func (j *job) retrying() bool {
 }
 
 func (j *job) called(err error) {
+	if c := &j.server.traffic.ended[j.server.index].Calls[j.next-1]; err == nil {
+		c.Succeeded++
+	} else if c.Failed++; c.Example == nil {
+		c.Example = err
+	}
 	switch {
 	case err == nil || j.server.Calls[j.next-1].Optional:
 	case errors.Is(err, podnetwork.ErrTimeout):

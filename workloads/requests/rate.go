@@ -20,7 +20,7 @@ type Rate struct {
 	Bursts Bursts
 }
 
-// Bursts multiply a rate for a fixed time. They begin at random, on average once in Every, and don't overlap.
+// Bursts multiply a rate for a fixed time. They begin at random, on average once in Every, and don't overlap. The first ends within Every.
 type Bursts struct {
 	Factor     float64
 	For, Every time.Duration
@@ -43,6 +43,9 @@ func (c *Client) currentRate() float64 {
 	rate, b := float64(r.Course.At(at))/1000, r.Bursts
 	if b.For == 0 {
 		return rate
+	}
+	if c.burstEnd == 0 {
+		c.burstEnd = time.Duration(c.draws.Int63n(purposeBurst, int64(b.Every-b.For))) + b.For
 	}
 	for age >= c.burstEnd {
 		c.burstEnd += c.gap(purposeBurst, (b.Every-b.For).Seconds()) + b.For

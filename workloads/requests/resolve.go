@@ -20,6 +20,10 @@ func (l *link) resolve(c *podnetwork.Call) {
 		c.Connect(address, l.Port)
 		return
 	}
+	if address, ok := dns.InHostsFile(l.pod, l.request.Client, l.Host); ok {
+		c.Connect(address, l.Port)
+		return
+	}
 	t.aggregator.lookups++
 	ask := func(server string, q dns.Question, timeout time.Duration, done func(*dns.Response, error)) {
 		if !c.Abandoned() {

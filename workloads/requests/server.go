@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -59,8 +60,37 @@ func (s *server) Serve(e runtime.Exchange) {
 	s.begin(e)
 }
 
+// UsesCPU implements runtime.Application.
+func (s *server) UsesCPU() bool { return s.CPU != nil }
+
+// Overloaded implements runtime.Application.
+func (s *server) Overloaded() bool { return s.Busy() || s.container.ShortOfCPU() }
+
+// Awaited implements runtime.Application.
+func (s *server) Awaited(e runtime.Exchange) error {
+	for _, j := range s.working {
+		if j.exchange == e && j.next > 0 && j.call.attempt != nil {
+			return j.call.attempt.Timeout()
+		}
+	}
+	return nil
+}
+
+// probeCPU is the assumed CPU time of a health check. It counts only while the container is short of CPU time.
+const probeCPU = time.Millisecond
+
+// probe is a probe that waits for CPU time.
+type probe func(ok bool)
+
+// Computed implements runtime.Thread.
+func (p probe) Computed() { p(true) }
+
 // Probe implements runtime.Application.
 func (s *server) Probe(done func(ok bool)) {
+	if !s.Busy() {
+		s.container.Compute(probeCPU, probe(done))
+		return
+	}
 	if len(s.queue) >= s.Queue {
 		done(false)
 		return

@@ -26,8 +26,8 @@ type Stats struct {
 	// SuccessRate is the part of all decided requests that succeeded; 0 without any.
 	SuccessRate float64 `json:"successRate"`
 	// Causes counts failures by what the client saw, and Moments by the runtime.Moment of the failure that led to it.
-	Causes  map[string]int64 `json:"causes"`
-	Moments map[string]int64 `json:"moments"`
+	Causes  Counts `json:"causes"`
+	Moments Counts `json:"moments"`
 	// The latencies are those of successful requests, including their retries.
 	Mean metav1.Duration `json:"mean"`
 	P50  metav1.Duration `json:"p50"`
@@ -43,6 +43,9 @@ type Stats struct {
 	// Example is the first failure in full.
 	Example string `json:"example"`
 }
+
+// Counts are numbers of lost requests. Keys without any are left out.
+type Counts map[string]int64
 
 // Loss is the failed requests with the same cause and moment.
 type Loss struct {
@@ -86,7 +89,7 @@ func (t *tally) lose(l Loss) {
 func (t *tally) snapshot() *Stats {
 	s := &Stats{
 		Sent: t.sent, Succeeded: t.succeeded, Failed: t.failed, Retries: t.retries, Aggregated: t.aggregated, Unsent: t.unsent,
-		Causes: map[string]int64{}, Moments: map[string]int64{},
+		Causes: Counts{}, Moments: Counts{},
 	}
 	for _, l := range t.losses {
 		s.Causes[l.Cause] += l.Count
@@ -109,6 +112,15 @@ func (t *tally) snapshot() *Stats {
 // causes are the sorts of failures, the most specific first.
 var causes = []error{
 	dns.ErrNotFound, dns.ErrNoAnswer, podnetwork.ErrNoEndpoints, podnetwork.ErrRefused, podnetwork.ErrReset, podnetwork.ErrNoHost, podnetwork.ErrTimeout,
+}
+
+// Causes lists the keys that Stats.Causes can have.
+func Causes() []string {
+	all := []string{"HTTP 400", "HTTP 404", "HTTP 500", "HTTP 502", "HTTP 503", "HTTP 504"}
+	for _, cause := range causes {
+		all = append(all, cause.Error())
+	}
+	return append(all, "other")
 }
 
 func causeOf(err error) string {

@@ -41,6 +41,7 @@ type Traffic struct {
 	applications []*Application
 	ended        []Summary // by application: the work of containers that have exited
 	servers      []*server
+	programs     []*program
 	clients      []*Client // those that are not done
 	aggregator   aggregator
 	ticker       sim.Timer
@@ -48,12 +49,15 @@ type Traffic struct {
 	jobs         freeList[job]
 }
 
-// New starts the applications in containers that start from now on; the first one that selects a container applies. faulty reports
-// whether a fault is in place.
-func New(on *cluster.Cluster, applications []*Application, faulty func() bool) *Traffic {
+// New starts the applications in containers that start from now on; the first one that selects a container applies. exact reports
+// whether every request must be simulated, as while a fault is in place.
+func New(on *cluster.Cluster, applications []*Application, exact func() bool) *Traffic {
 	s := on.Simulation()
 	t := &Traffic{cluster: on, simulation: s, applications: applications, ended: make([]Summary, len(applications))}
-	t.aggregator = aggregator{traffic: t, faulty: faulty}
+	t.aggregator = aggregator{traffic: t, exact: exact, utilization: 1}
+	for i, a := range applications {
+		t.ended[i].Calls = make([]CallSummary, len(a.Calls))
+	}
 	t.kinds.tick, t.kinds.arrival, t.kinds.waited = s.Kind("requests.tick", tick), s.Kind("requests.arrival", arrive), s.Kind("requests.waited", waited)
 	on.SetApplications(t)
 	on.Store().OnCommit(t.commit)
@@ -84,6 +88,18 @@ func (t *Traffic) Start(c *runtime.Server) (runtime.Application, time.Duration) 
 	t.servers = append(t.servers, s)
 	t.ended[i].Containers++
 	return s, s.ReadyAfter
+}
+
+// program is a container of the cluster's own that handles requests, such as the ingress controller.
+type program struct {
+	*runtime.Server
+	// sample is its CPU time when the aggregator's sample began, and afterwards that during the sample.
+	sample time.Duration
+}
+
+// ProgramStarted implements runtime.Applications.
+func (t *Traffic) ProgramStarted(c *runtime.Server) {
+	t.programs = append(slices.DeleteFunc(t.programs, func(p *program) bool { return !p.Running() }), &program{Server: c})
 }
 
 // Summaries returns what each application has done so far.

@@ -55,7 +55,7 @@ func (c *Controller) scan(t *sim.Task) {
 	}
 	c.removeOverdue()
 	s := c.Snapshot()
-	if !healthy(s) {
+	if !healthy(s.Nodes) {
 		c.Eventf(status, corev1.EventTypeWarning, "ClusterUnhealthy", "Cluster is unhealthy")
 		c.unneeded = nil
 		return
@@ -68,14 +68,14 @@ func (c *Controller) scan(t *sim.Task) {
 	}
 }
 
-func healthy(s *autoscaler.Snapshot) bool {
+func healthy(nodes []*autoscaler.Node) bool {
 	unready := 0
-	for _, n := range s.Nodes {
+	for _, n := range nodes {
 		if !n.Upcoming && !api.IsNodeReady(n.Node) && !autoscaler.HasTaint(n.Node, toBeDeleted) {
 			unready++
 		}
 	}
-	return unready <= okUnreadyCount || unready*100 <= maxUnreadyPercent*len(s.Nodes)
+	return unready <= okUnreadyCount || unready*100 <= maxUnreadyPercent*len(nodes)
 }
 
 func (c *Controller) removeOverdue() {

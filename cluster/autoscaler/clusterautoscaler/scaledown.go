@@ -71,7 +71,7 @@ func (c *Controller) remove(t *sim.Task, n *autoscaler.Node, drain bool) {
 	c.Eventf(n.Node, corev1.EventTypeNormal, "ScaleDown", "marked the node as toBeDeleted/unschedulable")
 	t.Sleep(deleteDelayAfterTaint)
 	var err error
-	if pods := c.toMove(&autoscaler.Node{Pods: c.PodsOn(n.Name)}); slices.ContainsFunc(pods, c.blocks) || !drain && len(pods) > 0 {
+	if pods := c.toMove(&autoscaler.Node{Pods: c.PodsOn(n.Name)}); slices.ContainsFunc(pods, func(p *autoscaler.Pod) bool { return c.blocks(p, nil) }) || !drain && len(pods) > 0 {
 		err = errors.New("its pods have changed")
 	} else if drain {
 		err = c.drain(t, n.Name)

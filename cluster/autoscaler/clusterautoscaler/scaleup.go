@@ -90,6 +90,8 @@ func (c *Controller) options(s *autoscaler.Snapshot, pods []*autoscaler.Pod, roo
 		switch {
 		case g.Pool.Size() >= g.Pool.Max:
 			skipped = append(skipped, "max node group size reached")
+		case !healthy(slices.DeleteFunc(slices.Clone(s.Nodes), func(n *autoscaler.Node) bool { return n.Group != g })):
+			skipped = append(skipped, "not ready for scale-up")
 		case c.waits(c.backoffs[g].until):
 			skipped = append(skipped, "in backoff after failed scale-up")
 		default:

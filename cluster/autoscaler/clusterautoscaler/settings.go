@@ -78,7 +78,7 @@ func (s *Settings) AddFlags(f *pflag.FlagSet) {
 	settings.Duration(f, &s.DelayAfterDelete, "scale-down-delay-after-delete", 0, "no scale-down for this long after another")
 	settings.Duration(f, &s.UnneededTime, "scale-down-unneeded-time", 0, "a node is removed after being unneeded this long")
 	settings.Duration(f, &s.UnreadyTime, "scale-down-unready-time", 0, "the same for a node that is not ready")
-	settings.Thousandths(f, &s.UtilizationThresholdMilli, "scale-down-utilization-threshold", 0, 1, "a node stays if this share of its CPU or memory is requested")
+	settings.Thousandths(f, &s.UtilizationThresholdMilli, "scale-down-utilization-threshold", 0, 1, "a node stays if more than this share of its CPU or memory is requested")
 	boolean(&s.IgnoreDaemonSetsUtilization, "ignore-daemonsets-utilization", "leave DaemonSets out of a node's utilization")
 	settings.Int(f, &s.MaxScaleDownParallelism, "max-scale-down-parallelism", 1, math.MaxInt32, "nodes that are removed at once")
 	settings.Int(f, &s.MaxDrainParallelism, "max-drain-parallelism", 1, math.MaxInt32, "nodes that are drained at once")

@@ -28,6 +28,7 @@ const gpuResource corev1.ResourceName = "nvidia.com/gpu"
 func (c *Controller) findUnneeded(s *autoscaler.Snapshot) (nodes []*autoscaler.Node) {
 	now, since := c.Clock(), map[string]time.Time{}
 	maps.DeleteFunc(c.unremovable, func(_ string, until time.Time) bool { return !until.After(now) })
+	planned := map[*policyv1.PodDisruptionBudget]int32{} // evictions from the nodes so far
 	for _, n := range c.candidates(s) {
 		if until, ok := c.unremovable[n.Name]; ok {
 			if c.changed.After(until.Add(-recheckUnremovable)) { // Otherwise the next check has the same result.
@@ -39,9 +40,15 @@ func (c *Controller) findUnneeded(s *autoscaler.Snapshot) (nodes []*autoscaler.N
 		homeless := func(p *autoscaler.Pod) bool {
 			return without.Place(without.Fit(p, false), 0, len(without.Nodes)) == nil
 		}
-		if slices.ContainsFunc(c.toMove(n), c.blocks) || slices.ContainsFunc(c.toMove(without.Remove(n.Name)), homeless) {
+		blocks := func(p *autoscaler.Pod) bool { return c.blocks(p, planned) }
+		if slices.ContainsFunc(c.toMove(n), blocks) || slices.ContainsFunc(c.toMove(without.Remove(n.Name)), homeless) {
 			c.unremovable[n.Name] = now.Add(recheckUnremovable)
 			continue
+		}
+		for _, p := range c.toMove(n) {
+			for _, b := range c.BudgetsOf(p) {
+				planned[b]++
+			}
 		}
 		s, nodes, since[n.Name] = without, append(nodes, n), cmp.Or(c.unneeded[n.Name], now)
 	}
@@ -72,12 +79,12 @@ func (c *Controller) toMove(n *autoscaler.Node) []*autoscaler.Pod {
 
 func (c *Controller) underutilized(n *autoscaler.Node) bool {
 	if n.Allocatable(gpuResource) > 0 {
-		return c.below(n, gpuResource, gpuThresholdMilli)
+		return c.atMost(n, gpuResource, gpuThresholdMilli)
 	}
-	return c.below(n, corev1.ResourceCPU, c.settings.UtilizationThresholdMilli) && c.below(n, corev1.ResourceMemory, c.settings.UtilizationThresholdMilli)
+	return c.atMost(n, corev1.ResourceCPU, c.settings.UtilizationThresholdMilli) && c.atMost(n, corev1.ResourceMemory, c.settings.UtilizationThresholdMilli)
 }
 
-func (c *Controller) below(n *autoscaler.Node, name corev1.ResourceName, thresholdMilli int64) bool {
+func (c *Controller) atMost(n *autoscaler.Node, name corev1.ResourceName, thresholdMilli int64) bool {
 	requested, allocatable := int64(0), n.Allocatable(name)
 	for _, p := range n.Pods {
 		switch {
@@ -88,18 +95,18 @@ func (c *Controller) below(n *autoscaler.Node, name corev1.ResourceName, thresho
 			requested += p.Request(name)
 		}
 	}
-	return requested*1000 < thresholdMilli*allocatable
+	return requested*1000 <= thresholdMilli*allocatable
 }
 
 // blocks reports whether a pod prevents the removal of its node.
-func (c *Controller) blocks(p *autoscaler.Pod) bool {
+func (c *Controller) blocks(p *autoscaler.Pod, planned map[*policyv1.PodDisruptionBudget]int32) bool {
 	budgets := c.BudgetsOf(p)
 	switch {
-	case slices.ContainsFunc(budgets, func(b *policyv1.PodDisruptionBudget) bool { return b.Status.DisruptionsAllowed < 1 }):
-		return true
-	case p.Annotations[safeToEvict] == "true":
+	case p.Annotations[safeToEvict] == "true": // A budget may still make the drain fail.
 		return false
-	case p.Annotations[safeToEvict] == "false" || api.ControllerOf(&p.ObjectMeta) == nil:
+	case slices.ContainsFunc(budgets, func(b *policyv1.PodDisruptionBudget) bool { return b.Status.DisruptionsAllowed <= planned[b] }):
+		return true
+	case p.Annotations[safeToEvict] == "false" || p.Annotations[safeToEvict] == "on-completion" || api.ControllerOf(&p.ObjectMeta) == nil:
 		return true
 	case c.settings.SkipNodesWithSystemPods && p.Namespace == metav1.NamespaceSystem && len(budgets) == 0 && c.Clock().Sub(p.CreationTimestamp.Time) < systemPodTimeout:
 		return true

@@ -74,6 +74,16 @@ func (c *Controller) blocked(n *autoscaler.Node) bool {
 	return why != ""
 }
 
+// optsOut reports whether a pod's annotation protects it now. A duration counts from the pod's start.
+func (c *Controller) optsOut(p *autoscaler.Pod) bool {
+	value := p.Annotations[doNotDisrupt]
+	if value == "" || value == "true" {
+		return value == "true"
+	}
+	d, err := time.ParseDuration(value)
+	return err == nil && d > 0 && (p.Status.StartTime == nil || c.Clock().Before(p.Status.StartTime.Add(d)))
+}
+
 func (c *Controller) protection(n *autoscaler.Node) string {
 	if n.Annotations[doNotDisrupt] == "true" {
 		return fmt.Sprintf("Disruption is blocked through the %q annotation", doNotDisrupt)
@@ -82,7 +92,7 @@ func (c *Controller) protection(n *autoscaler.Node) string {
 		if p.DeletionTimestamp != nil {
 			continue
 		}
-		if p.Annotations[doNotDisrupt] == "true" {
+		if c.optsOut(p) {
 			return fmt.Sprintf("Pod has %q annotation (Pod=%s)", doNotDisrupt, api.KeyOf(p.Pod))
 		}
 		budgets := c.BudgetsOf(p)

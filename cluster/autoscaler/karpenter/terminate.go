@@ -119,7 +119,7 @@ func (c *Controller) drain(t *sim.Task, node, reason string) {
 					c.Eventf(p.Pod, corev1.EventTypeNormal, "Disrupted", "Deleting the pod to accommodate the terminationTime of the node")
 				}
 			case tier(p) > tier(pods[0]) || c.Clock().Before(retry[p.UID]):
-			case p.Annotations[doNotDisrupt] != "true" && c.Evict(t, p, nil):
+			case !c.optsOut(p) && c.Evict(t, p, nil):
 				c.Eventf(p.Pod, corev1.EventTypeNormal, "Evicted", "Evicted pod: %s", reason)
 			default:
 				retry[p.UID] = c.Clock().Add(min(passed, maxEvictionDelay))

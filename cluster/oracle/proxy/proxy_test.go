@@ -148,5 +148,8 @@ func TestEndpointsEqualUpstreams(t *testing.T) {
 			t.Fatalf("%d rules; upstream has %d", table.Ports(), rules)
 		}
 	})
+	if !t.Failed() && seen[kubeproxy.Forward]*seen[kubeproxy.Reject]*seen[kubeproxy.Drop] == 0 {
+		t.Error("the random cases lack one of the verdicts")
+	}
 	t.Logf("%d connections forwarded, %d rejected, %d dropped", seen[kubeproxy.Forward], seen[kubeproxy.Reject], seen[kubeproxy.Drop])
 }
