@@ -145,7 +145,7 @@ var autoscalerEffects = []struct {
 	{"clusterAutoscaler.max-scale-down-parallelism=1", autoscaled(threeNodes, allRouted), 12, dearer},
 	{"clusterAutoscaler.scale-down-unready-time=1m", autoscaled(threeNodes, allRouted, "nodes: {crash: [n-0]}"), 3, cheaper},
 	{"clusterAutoscaler.scale-down-delay-after-add=20m", growing + "  - {at: 20s, kubectl: delete deployment web}", 13, dearer},
-	{"clusterAutoscaler.ignore-daemonsets-utilization=true", autoscaled(threeNodes, agentPods), 12, cheaper},
+	{"clusterAutoscaler.ignore-daemonsets-utilization=true", autoscaled(scaledPool("n", 3, 3, "max: 9"), agentPods), 12, cheaper},
 	{"clusterAutoscaler.skip-nodes-with-local-storage=false", autoscaled(threeNodes, allRouted, webPods(3, "1", "volumes: [{name: v, emptyDir: {}}]")), 12, cheaper},
 	{"clusterAutoscaler.skip-nodes-with-system-pods=false", strings.Replace(shrinking, "{name: web}", "{name: web, namespace: kube-system}", 1), 12, cheaper},
 

@@ -149,7 +149,7 @@ func TestObjectsOnWhichNobodyActs(t *testing.T) {
 	policy, ingress := "networkpolicy default/deny", "ingress default/web"
 	const note = "no component handles these objects, which was accepted: "
 	for _, c := range []struct{ accept, accepted, found []string }{
-		{nil, nil, []string{ingress, policy}},
+		{nil, []string{"to accept all: --accept-inactive Ingress,NetworkPolicy"}, []string{ingress, policy}},
 		{[]string{"netpol"}, []string{note + policy}, []string{ingress}},
 		{[]string{"Ingress", "NetworkPolicy"}, []string{note + ingress + ", " + policy}, nil},
 	} {

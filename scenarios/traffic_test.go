@@ -87,7 +87,7 @@ func TestApplicationsUseTheirContainers(t *testing.T) {
 		{"a leak does", "leak: 1Mi", "resources: {limits: {memory: 150Mi}}", steady, nil, oom},
 		{"a leak without a limit exhausts the node", "leak: 15Mi", "", steady, nil, "R.failed > 0"},
 		{"overload fails HTTP probes", "serviceTime: 200ms, concurrency: 1", "livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", steady, nil, "C.restartCount > 0"},
-		{"so does a lack of CPU time", "cpuTime: 50ms", "resources: {limits: {cpu: 50m}}, livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", "users: 100, for: 20s, timeout: 1m", nil, "C.restartCount > 0"},
+		{"so does a lack of CPU time", "cpuTime: 50ms", "resources: {limits: {cpu: 50m}}, livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", "users: 100, for: 20s, timeout: 1m", nil, "C.restartCount > 0 && R.failed > 0"},
 		{"but not TCP probes", "serviceTime: 200ms, concurrency: 1", "livenessProbe: {tcpSocket: {port: 80}, periodSeconds: 2}", steady, nil, "C.restartCount == 0"},
 		{"a short wait fails none", "serviceTime: 100ms, concurrency: 1", "livenessProbe: {httpGet: {port: 80}, periodSeconds: 2}", "users: 3, think: 1ms, for: 20s", nil, "C.restartCount == 0"},
 		{"without a probe, requests come too early", "readyAfter: 15s", "", steady, nil, between("R.moments['starting']", 50, 100)},

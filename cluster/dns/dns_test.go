@@ -56,7 +56,8 @@ func TestResolverFollowsGlibc(t *testing.T) {
 		{"a.b.c.d.e.f", map[string]string{"a.b.c.d.e.f": "1.1.1.1"}, "a.b.c.d.e.f", "1.1.1.1"},
 		{"x", nil, "x.shop.svc.cluster.local x.svc.cluster.local x.cluster.local x", "name not found: x"},
 		{"x", map[string]string{"x.shop.svc.cluster.local": "empty"}, "x.shop.svc.cluster.local x.svc.cluster.local x.cluster.local x", "name not found: x"},
-		{"web", map[string]string{web: "lost"}, web + " " + web, "no answer from the cluster's DNS: web: lost"},
+		{"web", map[string]string{web: "lost"}, web + " " + web + " web", "no answer from the cluster's DNS: web: lost"},
+		{"a.b.c.d.e.f", map[string]string{"a.b.c.d.e.f": "lost", "a.b.c.d.e.f.shop.svc.cluster.local": "1.1.1.1"}, "a.b.c.d.e.f a.b.c.d.e.f a.b.c.d.e.f.shop.svc.cluster.local", "1.1.1.1"},
 		{"web", map[string]string{web: "SERVFAIL", "web.svc.cluster.local": "1.2.3.4"}, web + " " + web + " web.svc.cluster.local", "1.2.3.4"},
 		{"web", map[string]string{web: "SERVFAIL"}, web + " " + web + " web.svc.cluster.local web.cluster.local web", "no answer from the cluster's DNS: web: it responded with SERVFAIL"},
 	} {

@@ -31,6 +31,8 @@ type Ground struct {
 	steps time.Duration
 	// began is when each of them began.
 	began []time.Duration
+	// faults are the IDs of those that inject one.
+	faults []string
 	// nodes are the workers that exist from beginning to end. zones are theirs, if there are several.
 	nodes []string
 	zones map[string][]string
@@ -181,6 +183,9 @@ func (g *Ground) readSteps(report *reports.Report) {
 		}
 		from, to := seconds(*row.Started), seconds(*row.Ended)
 		g.steps, g.began = max(g.steps, to), append(g.began, from)
+		if row.Fault {
+			g.faults = append(g.faults, row.ID)
+		}
 		if lasts, disturbs := disturbs(actions[row.ID], row); disturbs {
 			g.busy = append(g.busy, span{from, to + lasts})
 		}

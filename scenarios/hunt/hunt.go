@@ -54,7 +54,7 @@ type Hunt struct {
 	groups     map[string]*Group
 	kinds      map[string]*KindFigures
 	marks      map[string]int
-	// unjudged counts the trials that could not judge each expectation, and missed those in which a step of the scenario failed, as it may.
+	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
 	// Err is the first error of the journal.
 	Err error

@@ -117,9 +117,9 @@ func (h *Hunt) countOmissions(r *Result) {
 	for _, name := range r.Unjudged {
 		h.unjudged[name]++
 	}
-	for _, step := range h.ground.scenario.Spec.Steps {
-		if _, failed := r.Failed[step.ID]; failed && !step.MayFail && !h.ground.ignores(step.Name) {
-			h.missed[step.ID]++
+	for _, step := range h.ground.faults {
+		if _, failed := r.Failed[step]; failed {
+			h.missed[step]++
 		}
 	}
 }

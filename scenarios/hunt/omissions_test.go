@@ -126,7 +126,9 @@ func TestOnlyRemovesExpectations(t *testing.T) {
 
 // What was tried in vain is named above the verdict.
 func TestFailedStepsAreNoted(t *testing.T) {
-	h := New(field(t), Options{})
+	g := field(t)
+	g.faults = []string{"up"}
+	h := New(g, Options{})
 	h.Done(&Trial{items: []item{{kind: drain, step: "drain-1"}}}, &Result{Failed: map[string]string{"drain-1": "disruption budget", "up": "no pod"}})
 	for _, want := range []string{"drain failed 1 of 1 times, as with seed 0: disruption budget", "step up could not be injected in 1 of 1"} {
 		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {

@@ -33,6 +33,7 @@ spec:
     - create deployment chat --image=ai/chat:1 --replicas=2
     - create deployment model --image=ai/model:1 --replicas=2 --port=80
     - expose deployment model --port=80
+    - expose deployment model --port=80 --name=model-batch
     - apply -f -
     manifest: |
       apiVersion: v1
@@ -61,7 +62,7 @@ spec:
           metadata: {labels: {app: telemetry}}
           spec: {containers: [{name: agent, image: "ai/telemetry:1"}]}
   - {name: check, after: telemetry+1m, requests: {url: "http://model/", from: app=chat, every: 1s, for: 90s}}
-  - {name: uncached, requests: {url: "http://model.default/", from: app=chat, every: 1s, for: 30s}}
+  - {name: uncached, requests: {url: "http://model-batch/", from: app=chat, every: 1s, for: 30s}}
   - {name: expired, after: telemetry+3m, requests: {url: "http://model/", from: app=chat, every: 1s, count: 30}}
   - name: block
     chaos:
@@ -78,7 +79,8 @@ spec:
     finally: requests('expired').successRate < 0.1
   - name: without the agents, it recovers
     finally: requests('after').failed == 0
-  hunt: # Faults lose requests too.
+  hunt: # Faults lose requests too. The outage never ends if the agents are not removed while they are blocked.
+    without: [controller manager with an old view, kubelet with an old view]
     ignore:
     - the check after the roll-out passes
     - names that are not cached already fail

@@ -40,6 +40,7 @@ spec:
       data:
         Corefile: |
           .:53 {
+              health
               ready
               reload
               rewrite name web.example.com web.default.svc.cluster.local

@@ -3,6 +3,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: routes}
 spec:
+  acceptUnready: [ingress/default/empty]
   cluster:
     controlPlane: {apiservers: 1, etcd: 1}
     nodePools: [{name: node, count: 3, zones: [a, b, c]}]
