@@ -5,7 +5,8 @@
 # Here, a cost of about 3 s for each list of pods stands for a large cluster, and records are cached for 3 minutes. The report does not say how
 # DNS depended on the control plane; here CoreDNS shares its machines, as kubeadm installs it, and gets no CPU time. The check after
 # the roll-out passes, while a name that is not cached already fails. Then the cache expires. One of OpenAI's remedies is to block
-# the agents' access to the API first. The overload comes in waves: with other numbers, a lookup may get through between two of them.
+# the agents' access to the API first. The overload comes in waves, and a lookup that gets through between two of them is
+# cached again. How many requests are lost therefore depends on the seed.
 #
 # Lesson: watch the control plane during a roll-out, and wait between its stages for longer than your caches last.
 # Source: "API, ChatGPT & Sora Facing Issues", OpenAI's incident report of 11 December 2024.
@@ -62,7 +63,7 @@ spec:
           metadata: {labels: {app: telemetry}}
           spec: {containers: [{name: agent, image: "ai/telemetry:1"}]}
   - {name: check, after: telemetry+1m, requests: {url: "http://model/", from: app=chat, every: 1s, for: 90s}}
-  - {name: uncached, requests: {url: "http://model-batch/", from: app=chat, every: 1s, for: 30s}}
+  - {name: uncached, requests: {url: "http://model-batch/", from: app=chat, every: 1s, for: 90s}}
   - {name: expired, after: telemetry+3m, requests: {url: "http://model/", from: app=chat, every: 1s, count: 30}}
   - name: block
     chaos:
@@ -74,9 +75,9 @@ spec:
   - name: the check after the roll-out passes
     finally: requests('before').failed == 0 && requests('check').failed == 0
   - name: names that are not cached already fail
-    finally: requests('uncached').successRate < 0.1
+    finally: requests('uncached').moments['resolving'] > 0
   - name: when the records expire, the application fails too
-    finally: requests('expired').successRate < 0.1
+    finally: requests('expired').moments['resolving'] > 0
   - name: without the agents, it recovers
     finally: requests('after').failed == 0
   hunt: # Faults lose requests too. The outage never ends if the agents are not removed while they are blocked.
