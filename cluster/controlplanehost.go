@@ -107,6 +107,9 @@ func (h *controlPlaneHost) startKubelet() {
 	if c.topology.HasDNS() { // The network plugin is installed with the control plane, before other nodes join: CoreDNS runs here.
 		settings.NetworkReadyAfter = -1
 	}
+	for _, pod := range h.staticPods() {
+		settings.Hosted = append(settings.Hosted, api.KeyOf(pod)+"-"+m.Name())
+	}
 	labels, capacity := map[string]string{controlPlaneLabel: ""}, controlPlaneCapacity(c.topology.ControlPlane)
 	c.addInstance(machineInstance(m, h.ip(), labels, capacity))
 	h.kubelet = kubelet.Spawn(m, kubelet.Config{

@@ -149,6 +149,7 @@ func (r *Runtime) StartContainer(caller *host.Process, uid types.UID, id string,
 			}
 			n.onStart = c.end
 			r.runProgram(n)
+			r.startHosted(n)
 			r.shims.At(orDefault(n.image.Startup, DefaultStartup), 0, r.kinds.started, 0, n)
 		}
 	})
@@ -222,6 +223,9 @@ func (n *container) exit(now sim.Wall, exitCode int32, reason string) {
 	n.count(n.loadAt(n.ended))
 	n.runtime.planKill()
 	n.endProgram()
+	if reason != ReasonUnknown { // Otherwise the machine has crashed, and has started its processes again.
+		n.runtime.endHosted(n)
+	}
 	n.runtime.logExit(n)
 	n.runtime.config.Catalogue.disturb()
 	if n.server != nil {
@@ -406,6 +410,9 @@ func (r *Runtime) Answers(uid types.UID, id string, probe Probe) bool {
 		return false
 	}
 	if probe == Readiness && n.program != nil && !n.program.Ready() {
+		return false
+	}
+	if probe == Liveness && len(r.faults) > 0 && r.lookup(n.Image, Probing).FailLiveness {
 		return false
 	}
 	return n.listens() && !n.image.fails(probe)

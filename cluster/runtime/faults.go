@@ -5,14 +5,14 @@ import (
 )
 
 // Fault changes how containers of some images behave on one machine, while it is in place. Containers that were created before
-// are not affected.
+// are not affected, except in their liveness probes.
 type Fault struct {
 	// Images reports whether an image is affected; nil means all.
 	Images func(name string) bool
 	// Change changes the behaviour.
 	Change func(i *Image)
 
-	met [2]int64
+	met [3]int64
 }
 
 // Occasion is why a machine looks an image up.
@@ -22,6 +22,7 @@ type Occasion int
 const (
 	Pulling  Occasion = iota // The image is downloaded.
 	Creating                 // A container is created.
+	Probing                  // A container is asked whether it is alive.
 )
 
 // Met counts on how many occasions the fault has changed what the machine found.

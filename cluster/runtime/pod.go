@@ -168,6 +168,7 @@ func (r *Runtime) RemovePod(caller *host.Process, uid types.UID, done func(error
 
 // bury marks containers as terminated that were running when the machine crashed.
 func (r *Runtime) bury(now sim.Wall) {
+	r.ended = nil
 	for _, p := range r.sortedPods() {
 		for _, c := range p.containers {
 			c.onStart, c.onEnd = nil, nil

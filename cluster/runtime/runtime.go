@@ -35,6 +35,8 @@ type Config struct {
 	OnDevices func(DeviceUse)
 	// OnStart, if set, is called when a container starts, with the process that wants it. It must not change the simulation.
 	OnStart func(pod types.UID, key string, caller *host.Process)
+	// Hosted are the pods, as namespace/name, whose programs are the machine's processes with the names of their containers.
+	Hosted []string
 	// Demand is the work that pods share; nil means none.
 	Demand Demand
 }
@@ -90,7 +92,8 @@ type Runtime struct {
 	ids         uint64
 
 	faults       []*Fault
-	foreignBytes int64 // see SetForeignFiles
+	ended        []*host.Process // hosted programs that have ended with their containers
+	foreignBytes int64           // see SetForeignFiles
 }
 
 type operations struct{ sandbox, create, start, update, stop, remove, unpack, serve host.Op }

@@ -33,9 +33,6 @@ func (i *injection) killContainers(pods []*corev1.Pod, names []string) error {
 				continue
 			}
 			i.hit("container "+name+" of pod "+api.KeyOf(pod)+" killed", atOnce, nil)
-			if p := node.Machine.Process(name); static != "" && p != nil { // The program of a control-plane container.
-				p.Restart(restartDelay)
-			}
 		}
 	}
 	if len(i.done.Victims) > 0 {

@@ -44,7 +44,7 @@ func Kinds() []Kind {
 		{"ControlPlaneChaos", ours, []string{"kill", "pause", "restart", "rolling-restart", "stale-cache"}, controlPlaneChaosExample, parseControlPlaneChaos},
 		{"EtcdChaos", ours, etcdActions(), etcdChaosExample, parseEtcdChaos},
 		{"WatchChaos", ours, []string{"drop-connection", "delay", "freeze", "expire", "coalesce"}, watchChaosExample, parseWatchChaos},
-		{"RuntimeChaos", ours, []string{"image-pull-error", "image-pull-slow", "start-error", "crash-loop", "oom-kill", "hang"}, runtimeChaosExample, parseRuntimeChaos},
+		{"RuntimeChaos", ours, []string{"image-pull-error", "image-pull-slow", "start-error", "crash-loop", "liveness-failure", "oom-kill", "hang"}, runtimeChaosExample, parseRuntimeChaos},
 		{"VolumeChaos", ours, []string{"attach-fail", "attach-slow", "detach-fail", "detach-slow"}, volumeChaosExample, parseVolumeChaos},
 	}
 }

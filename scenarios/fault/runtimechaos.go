@@ -10,7 +10,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/sim/host"
 )
 
 const runtimeChaosExample = `
@@ -32,6 +31,7 @@ const crashAfter = time.Second
 //	image-pull-slow   pulls take longer
 //	start-error       containers are created, but don't start
 //	crash-loop        running containers exit with code 1, and new ones one second after their start
+//	liveness-failure  liveness probes fail, although the programs work
 //	oom-kill          running containers are killed once, because the node has no memory left
 //	hang              containerd doesn't answer
 type RuntimeChaos struct {
@@ -91,9 +91,6 @@ func (r *RuntimeChaos) inject(i *injection) error {
 		return err
 	}
 	for _, name := range names {
-		if slices.ContainsFunc(i.Cluster.ControlPlane(), func(m *host.Machine) bool { return m.Name() == name }) {
-			return fmt.Errorf("%s is a control-plane host: use ControlPlaneChaos or EtcdChaos", name)
-		}
 		node, err := i.kubelet(name)
 		if err != nil {
 			return err
@@ -110,7 +107,10 @@ func (r *RuntimeChaos) act(i *injection, node *kubelet.Node) {
 	name := node.Machine.Name()
 	change := func(what string, o runtime.Occasion, change func(image *runtime.Image)) {
 		f := &runtime.Fault{Images: r.affects, Change: change}
-		why := map[runtime.Occasion]string{runtime.Pulling: "no such image was pulled meanwhile", runtime.Creating: "no container of such an image was created meanwhile"}[o]
+		why := map[runtime.Occasion]string{
+			runtime.Pulling: "no such image was pulled meanwhile", runtime.Creating: "no container of such an image was created meanwhile",
+			runtime.Probing: "no container of such an image had a liveness probe meanwhile",
+		}[o]
 		i.hit(what+" on "+name, waitsFor(func() bool { return f.Met(o) > 0 }, "%s", why), node.Runtime.Inject(f))
 	}
 	switch r.Action {
@@ -135,6 +135,8 @@ func (r *RuntimeChaos) act(i *injection, node *kubelet.Node) {
 		if len(node.Runtime.KillImages(r.affects, 1, runtime.ReasonError)) > 0 {
 			i.done.evidence = append(i.done.evidence, atOnce)
 		}
+	case "liveness-failure":
+		change("liveness probes fail", runtime.Probing, func(image *runtime.Image) { image.FailLiveness = true })
 	case "oom-kill":
 		for _, killed := range node.Runtime.KillImages(r.affects, runtime.ExitKilled, runtime.ReasonOOMKilled) {
 			i.hit("container "+killed+" on "+name+" killed for lack of memory", atOnce, nil)

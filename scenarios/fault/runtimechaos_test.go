@@ -39,3 +39,15 @@ func TestRuntimesMisbehave(t *testing.T) {
 		})
 	}
 }
+
+// The programs of the control plane end and start with their containers.
+func TestLivenessProbesKillTheControlPlane(t *testing.T) {
+	w := newWorld(t)
+	etcd := w.Cluster.EtcdProcesses()[1]
+	first := etcd.Incarnation()
+	w.shows(effect{
+		"kind: RuntimeChaos\nspec: {action: liveness-failure, images: ['*/etcd'], selector: {nodes: [cp-1]}}", "liveness probes fail on cp-1", 12 * time.Minute,
+		func(*world) bool { return etcd.Incarnation() > first+3 && !etcd.IsUp() }, 6 * time.Minute,
+		func(*world) bool { return etcd.IsUp() },
+	})
+}
