@@ -20,6 +20,8 @@ type connection struct {
 	// wires are the paths between the machines, by direction. The second one is only set if a node forwards the connection.
 	wires        [2][2]*network.Wire
 	opened, used sim.Monotonic
+	// skipped is Network.skipped at its last use.
+	skipped time.Duration
 }
 
 // server is the end of a connection that has accepted it: a *runtime.Server or an externalServer.
@@ -125,7 +127,7 @@ func (p *Pool) take(now sim.Monotonic) *connection {
 	for last := len(p.idle) - 1; last >= 0; last-- {
 		c := p.idle[last]
 		p.idle = slices.Delete(p.idle, last, last+1)
-		if now.Sub(c.opened) < p.Lifetime && now.Sub(c.used) < idleTimeout && !c.seenClosed() {
+		if now.Sub(c.opened) < p.Lifetime && c.idleTime(now) < idleTimeout && !c.seenClosed() {
 			return c
 		}
 	}
@@ -133,8 +135,15 @@ func (p *Pool) take(now sim.Monotonic) *connection {
 }
 
 func (p *Pool) put(c *connection, now sim.Monotonic) {
-	c.used = now
+	c.used, c.skipped = now, c.from.network.skipped
 	p.idle = append(p.idle, c)
+}
+
+// Skip says that requests were estimated instead of sent for some time. They would have kept their connections from being idle.
+func (n *Network) Skip(d time.Duration) { n.skipped += d }
+
+func (c *connection) idleTime(now sim.Monotonic) time.Duration {
+	return now.Sub(c.used) - (c.from.network.skipped - c.skipped)
 }
 
 // poolKey identifies the pool of requests with KeepAlive.

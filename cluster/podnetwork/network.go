@@ -2,6 +2,7 @@ package podnetwork
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -25,6 +26,8 @@ type Network struct {
 
 	impairments   []*Impairment
 	interceptions []*Interception
+
+	skipped time.Duration // see Skip
 }
 
 // Host is a machine with pods, or one outside of the cluster.

@@ -14,11 +14,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/generators"
 )
 
 // aggregator saves simulating requests while nothing changes. It lets the queues fill, takes a sample in which every request is
 // simulated, and then skips most requests for a while. It counts these as if they had gone like those of the sample, including the
-// CPU time that they use and the memory that they leak. Whatever could make them go differently ends the skipping at once.
+// CPU time and memory that they use. Whatever could make them go differently ends the skipping at once.
 type aggregator struct {
 	traffic *Traffic
 	exact   func() bool
@@ -34,6 +35,12 @@ type aggregator struct {
 	// simulated counts all attempts. attempts, lookups and slowest are those since the sample began.
 	simulated, attempts, lookups int64
 	slowest                      time.Duration
+	// exactUntil is the number of attempts before which nothing is skipped.
+	exactUntil int64
+	// rerouted is when endpoints last changed.
+	rerouted sim.Time
+	// tail caches longestWork.
+	tail *time.Duration
 }
 
 type phase uint8
@@ -50,6 +57,11 @@ const (
 	SettleTime = 2 * time.Second
 	// affordable is the number of attempts up to which nothing is aggregated.
 	affordable = 100_000
+	// rare is the number of attempts among which a single loss is still counted. Samples are too small for such losses, so nothing is
+	// skipped if they can occur: if an application is that slow now and then, or until so many attempts have passed since one.
+	rare = 1_000_000
+	// skipsPerLifetime is into how many skips the lifetime of kept connections is divided at least while they move to new endpoints.
+	skipsPerLifetime = 10
 	// A sample has sampleSize requests, and leastSample of each client.
 	sampleSize, leastSample = 4000, 200
 	// The time of skipping doubles with each steady sample, from leastStretch times the time of the sample.
@@ -89,7 +101,27 @@ func (a *aggregator) settle(d time.Duration) {
 	}
 	a.phase, a.until = settling, until
 	if was == skipping {
+		a.releaseMemory()
 		a.redraw()
+	}
+}
+
+// holdMemory allocates what the skipped requests in progress would need: by Little's law, their number is that of the busy workers.
+func (a *aggregator) holdMemory(took time.Duration) {
+	for _, s := range a.traffic.servers {
+		if s.MemoryBytes > 0 && s.host.Machine.Up() {
+			s.held = int64(float64(s.MemoryBytes) * (s.sample.BusyNanos / float64(took)))
+			s.container.Allocate(s.held)
+		}
+	}
+}
+
+func (a *aggregator) releaseMemory() {
+	for _, s := range a.traffic.servers {
+		if s.held > 0 && s.host.Machine.Up() {
+			s.container.Allocate(-s.held)
+		}
+		s.held = 0
 	}
 }
 
@@ -117,6 +149,8 @@ func (a *aggregator) observe(c *cluster.Change) {
 		if was != nil && is != nil && api.IsNodeReady(was) == api.IsNodeReady(is) && len(was.Spec.Taints) == len(is.Spec.Taints) && maps.Equal(was.Labels, is.Labels) {
 			return
 		}
+	case api.EndpointSlices:
+		a.rerouted = a.traffic.simulation.Now()
 	case api.Pods:
 		if c.Old != nil && c.Old.GetDeletionTimestamp() != nil {
 			a.terminating--
@@ -132,6 +166,9 @@ func (a *aggregator) observe(c *cluster.Change) {
 func (a *aggregator) attempted(took, timeout time.Duration, err error) {
 	a.simulated, a.attempts, a.slowest = a.simulated+1, a.attempts+1, max(a.slowest, took)
 	if took > min(timeout/2, probeTimeout) || err != nil && !errors.Is(err, errDescribed) {
+		if a.phase != settling || a.traffic.simulation.Now() >= a.until { // No change explains it.
+			a.exactUntil = a.simulated + rare
+		}
 		a.stretch = 0
 		a.settle(max(SettleTime, took))
 	}
@@ -141,8 +178,8 @@ func (a *aggregator) attempted(took, timeout time.Duration, err error) {
 func (a *aggregator) decide() {
 	now, clients := a.traffic.simulation.Now(), a.traffic.clients
 	switch {
-	case a.simulated < affordable:
-	case a.terminating > 0 || a.exact() || slices.ContainsFunc(clients, (*Client).needsEveryRequest):
+	case a.simulated < max(affordable, a.exactUntil):
+	case a.terminating > 0 || a.exact() || a.mayTimeOut() || slices.ContainsFunc(clients, (*Client).needsEveryRequest):
 		a.settle(SettleTime)
 	case a.phase == settling:
 		if now >= a.until {
@@ -153,6 +190,54 @@ func (a *aggregator) decide() {
 	case a.phase == sampling && a.sampled() >= sampleSize && now.Sub(a.since) >= 4*a.slowest && !slices.ContainsFunc(clients, (*Client).lacksSample):
 		a.endSample()
 	}
+}
+
+// targets lists what clients and applications call.
+func (t *Traffic) targets() (all []*Target) {
+	for _, c := range t.clients {
+		all = append(all, &c.config.Target)
+	}
+	for _, application := range t.applications {
+		for i := range application.Calls {
+			all = append(all, &application.Calls[i].Target)
+		}
+	}
+	return all
+}
+
+// mayTimeOut reports whether an application takes half of some time-out for a rare request.
+func (a *aggregator) mayTimeOut() bool {
+	if a.tail == nil {
+		a.tail = new(longestWork(a.traffic.applications))
+	}
+	return slices.ContainsFunc(a.traffic.targets(), func(t *Target) bool { return *a.tail > t.Timeout/2 })
+}
+
+// longestWork estimates the CPU and service time of the slowest among rare requests to any application.
+func longestWork(applications []*Application) (longest time.Duration) {
+	slowest := func(d generators.Distribution) (nanos int64) {
+		const step = math.MaxUint64 / rare
+		for i := uint64(0); d != nil && i < rare; i++ {
+			nanos = max(nanos, d.Sample(i*step+step/2))
+		}
+		return nanos
+	}
+	for _, a := range applications {
+		longest = max(longest, time.Duration(slowest(a.CPU)+slowest(a.ServiceTime)))
+	}
+	return longest
+}
+
+// longestSkip returns how long the next skipping may last. After endpoints have changed, kept connections move to the new ones as they
+// expire, which nothing announces.
+func (a *aggregator) longestSkip() time.Duration {
+	longest, since := longestSkip, a.traffic.simulation.Now().Sub(a.rerouted)
+	for _, t := range a.traffic.targets() {
+		if since < t.KeepAlive+SettleTime && t.KeepAlive > 0 {
+			longest = min(longest, t.KeepAlive/skipsPerLifetime)
+		}
+	}
+	return longest
 }
 
 func (c *Client) needsEveryRequest() bool {
@@ -205,7 +290,8 @@ func (a *aggregator) endSample() {
 		return
 	}
 	a.stretch = min(max(2*a.stretch, leastStretch), limit)
-	a.phase, a.since, a.until = skipping, now, now.Add(min(took*time.Duration(a.stretch), longestSkip))
+	a.phase, a.since, a.until = skipping, now, now.Add(min(took*time.Duration(a.stretch), a.longestSkip()))
+	a.holdMemory(took)
 	a.redraw()
 }
 
@@ -266,6 +352,7 @@ func (a *aggregator) estimate() {
 		return
 	}
 	seconds, skipped := now.Sub(a.since).Seconds(), 0.0
+	a.traffic.cluster.PodNetwork().Skip(now.Sub(a.since))
 	a.since = now
 	for _, c := range a.traffic.clients {
 		if n := float64(c.rate * (1 - scouts) * seconds); n > 0 {

@@ -25,6 +25,8 @@ type server struct {
 	work        Work
 	// sample is the work when the aggregator's sample began, and afterwards the work during the sample.
 	sample Work
+	// held is the memory of the requests that are being skipped, in bytes.
+	held int64
 	// received is work.Received at the last two scrapes, and rate the requests a second up to the last one.
 	received [2]float64
 	rate     float64
