@@ -15,10 +15,11 @@ import (
 
 // checkIdentities checks that the StatefulSet controller never removes a pod at once that is on a node: its containers may still
 // run when the next pod of the same name starts elsewhere. Exceptions: the pod has terminated, or its author asked for a grace
-// period of 0. Users and garbage collection may force deletions.
+// period of 0. Users and garbage collection may force deletions, which a request of the controller may then complete.
 func checkIdentities(c *Checker, broken report) {
+	forced := func(pod *corev1.Pod) bool { return pod == nil || api.Deref(pod.DeletionGracePeriodSeconds, 1) == 0 }
 	on(c, api.Pods, func(old, new *corev1.Pod) {
-		if new != nil || !c.by(statefulSetController) || old.Spec.NodeName == "" || api.IsPodTerminal(old) ||
+		if forced(old) || !forced(new) || !c.by(statefulSetController) || old.Spec.NodeName == "" || api.IsPodTerminal(old) ||
 			api.Deref(old.Spec.TerminationGracePeriodSeconds, 0) == 0 {
 			return
 		}

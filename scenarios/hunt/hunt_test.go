@@ -516,6 +516,21 @@ func TestStoriesLeadToTheFault(t *testing.T) {
 	}
 }
 
+// An expectation about a list names no object. The story is then about the one that changed.
+func TestStoriesFollowWhatChanged(t *testing.T) {
+	trial := &Trial{Seed: 1, Scenario: small + `  - {name: more, at: 1m, kubectl: scale deployment web --replicas=4}
+  expect: [{name: few, always: "list('Pod', 'default').size() < 4"}]
+`}
+	told, err := Tell(t.Context(), idle{}, trial, trial.Run(t.Context()).Finding, "repeat")
+	if err != nil {
+		t.Fatal(err)
+	}
+	causes := fmt.Sprint(told.Causes)
+	if !strings.Contains(causes, "patches the scale of deployment/default/web") || strings.Contains(causes, "serviceaccount") {
+		t.Errorf("the causes are %s", causes)
+	}
+}
+
 // cutOff is needs with steps that take longer than it takes to fail: a run that is cut off has them pending.
 type cutOff struct{ needs }
 

@@ -78,7 +78,10 @@ func (o object) String() string { return o.resource.Singular + "/" + o.key }
 // inText finds get('Kind', 'key') in expressions.
 var inText = regexp.MustCompile(`get\(['"](\w+)['"], *['"]([^'"]+)['"]\)`)
 
-// concerned lists the objects that a finding is about: the one that it names, or those that the expectation reads.
+// changedIn finds the object whose change broke an expectation, in the message.
+var changedIn = regexp.MustCompile(`revision \d+ changed (\w+) ([^ )]+)`)
+
+// concerned lists the objects that a finding is about: the one that it names, or those that the expectation reads and that broke it.
 func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []object) {
 	add := func(kind, key string) {
 		r := api.ForName(kind)
@@ -101,6 +104,9 @@ func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []o
 				add(m[1], m[2])
 			}
 		}
+	}
+	if m := changedIn.FindStringSubmatch(f.Message); m != nil && f.Class == Expectation {
+		add(m[1], m[2])
 	}
 	if f.Class != Promise {
 		all = append(all, unreadyPods(store, all)...)

@@ -96,7 +96,11 @@ func (r *Recorder) After(resource *api.Resource, revision int64, to time.Duratio
 
 // Named lists the objects whose names occur in a text, which have existed.
 func (r *Recorder) Named(text string) (all []string) {
-	words := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" ,:;()/'\"", c) })
+	words := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" ,:;()'\"", c) })
+	for i, word := range words {
+		words[i] = word[strings.LastIndexByte(word, '/')+1:] // What comes before is a kind or a namespace.
+	}
+	words = slices.DeleteFunc(words, func(word string) bool { return word == "default" }) // The namespace, not its service account.
 	for i := range r.turns {
 		object := r.turns[i].object
 		if name := object[strings.LastIndexByte(object, '/')+1:]; slices.Contains(words, name) && !slices.Contains(all, object) {

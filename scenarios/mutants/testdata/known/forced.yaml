@@ -13,7 +13,7 @@ spec:
       metadata: {name: db}
       spec:
         serviceName: db
-        replicas: 3
+        replicas: 6
         selector: {matchLabels: {app: db}}
         template:
           metadata: {labels: {app: db}}
@@ -21,4 +21,7 @@ spec:
         volumeClaimTemplates:
         - metadata: {name: data}
           spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-  - {name: force, at: 3m, mayFail: true, kubectl: [scale statefulset/db --replicas=0, delete pods --all --force --grace-period=0]}
+  - {name: first, at: 2m, mayFail: true, kubectl: [scale statefulset/db --replicas=4, delete pods db-4 db-5 --force --grace-period=0]}
+  - {name: second, at: 4m, mayFail: true, kubectl: [scale statefulset/db --replicas=2, delete pods db-2 db-3 --force --grace-period=0]}
+  - {name: third, at: 6m, mayFail: true, kubectl: [scale statefulset/db --replicas=0, delete pods db-0 db-1 --force --grace-period=0]}
+  - {name: end, at: 12m, wait: "true"}
