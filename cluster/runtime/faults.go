@@ -5,12 +5,14 @@ import (
 )
 
 // Fault changes how containers of some images behave on one machine, while it is in place. Containers that were created before
-// are not affected, except in their liveness probes.
+// are not affected.
 type Fault struct {
 	// Images reports whether an image is affected; nil means all.
 	Images func(name string) bool
 	// Change changes the behaviour.
 	Change func(i *Image)
+	// Probes says that it changes only the answers to liveness probes, of all running containers.
+	Probes bool
 
 	met [3]int64
 }
@@ -40,7 +42,7 @@ func (r *Runtime) Inject(f *Fault) (lift func()) {
 func (r *Runtime) lookup(name string, o Occasion) *Image {
 	image, _ := r.config.Catalogue.Lookup(name)
 	for _, f := range r.faults {
-		if f.Images == nil || f.Images(name) {
+		if f.Probes == (o == Probing) && (f.Images == nil || f.Images(name)) {
 			f.met[o]++
 			changed := *image
 			f.Change(&changed)

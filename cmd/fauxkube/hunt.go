@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -143,6 +144,9 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 		return err
 	}
 	defer html.discard()
+	if o.Shards > 0 { // Shards on one machine must not replace each other's findings.
+		f.out = filepath.Join(f.out, fmt.Sprintf("shard-%d-of-%d", o.Shard, o.Shards))
+	}
 	if err := os.MkdirAll(f.out, 0o777); err != nil {
 		return fmt.Errorf("--out: %s cannot be created: %w", f.out, reason(err))
 	}
@@ -225,6 +229,9 @@ func (a *app) huntOne(ctx context.Context, w *huntReport, o hunt.Options) error 
 		err := report.WriteTerminal(a.out, a.layout(false, false))
 		fmt.Fprintln(a.out, "\nMake it hold with fauxkube run first, which has --verbose.")
 		return errors.Join(err, errFailed)
+	}
+	if err := ground.Fits(o.Budget); err != nil {
+		return fmt.Errorf("--budget: %s: %w", s.scenario.Metadata.Name, err)
 	}
 	ground.Plant(s.scenario.Spec.Bugs)
 	journal, err := w.folder.openJournal(ground.Identity(o)+" "+programChecksum(), f.fresh)

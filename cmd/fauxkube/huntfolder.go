@@ -62,13 +62,13 @@ func (f *huntFolder) in(name string) string { return filepath.Join(f.path, name)
 
 func (f *huntFolder) journalPath() string { return f.in(f.scenario + ".journal") }
 
-// isOfHunt reports whether a file may be replaced: it does not exist, or a hunt has written it.
+// isOfHunt reports whether a file may be replaced: it does not exist, it is empty, or a hunt has written it.
 func isOfHunt(path string) bool {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return false
 	}
 	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) == 0 {
 		return true
 	}
 	return err == nil && (bytes.HasPrefix(data, []byte(journalHead)) || bytes.HasPrefix(data, []byte(hunt.FoundBy)) || bytes.HasSuffix(data, []byte(writtenByHunt)))
@@ -111,7 +111,7 @@ func (f *huntFolder) openJournal(identity string, fresh bool) (*journal, error) 
 	origin := fmt.Sprintf("%s%s from %s\n", journalHead, f.scenario, f.file)
 	head := []byte(origin + "# " + identity + "\n")
 	data, err := os.ReadFile(path)
-	if err == nil && !fresh && !bytes.HasPrefix(data, []byte(origin)) {
+	if len(data) > 0 && !fresh && !bytes.HasPrefix(data, []byte(origin)) {
 		other, _, _ := strings.Cut(strings.TrimPrefix(string(data), journalHead), "\n")
 		return nil, fmt.Errorf("%s is of another scenario with the same name: %s, and not from %s. Name another folder with --out, or forget that hunt with --fresh",
 			path, other, f.file)

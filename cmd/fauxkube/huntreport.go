@@ -118,6 +118,9 @@ func (w *huntReport) repeat(seed string) string {
 	case w.flags.lasts > 0:
 		words = append(words, "--for", w.flags.lasts.String())
 	}
+	if seed == "" && w.flags.shard != "" {
+		words = append(words, "--shard", w.flags.shard)
+	}
 	return commandLine(words...)
 }
 
@@ -284,6 +287,12 @@ func (w *huntReport) outcome() string {
 		}
 	}
 	runs := fmt.Sprintf(" in %s runs", thousands(uint64(w.hunt.Tried)))
+	if w.hunt.Tried == 1 {
+		runs = " in 1 run"
+	}
+	if w.flags.shard != "" {
+		runs += " of shard " + w.flags.shard
+	}
 	text := "nothing broke" + runs
 	switch beyond := len(w.page.Findings) - within; {
 	case within == 1:

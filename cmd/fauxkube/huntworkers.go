@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -191,7 +192,8 @@ const (
 
 // huntWorker reads trials from standard input and writes their results to standard output.
 func (a *app) huntWorker(ctx context.Context) error {
-	signal.Ignore(os.Interrupt) // The parent gets it too, and ends its workers.
+	signal.Ignore(os.Interrupt, syscall.SIGTERM) // The parent gets them too, and ends its workers.
+	ctx = context.WithoutCancel(ctx)             // The result of a cancelled run would be a finding.
 	preferHugePages()
 	in, out := json.NewDecoder(a.in), json.NewEncoder(a.data)
 	var first uint64

@@ -22,7 +22,7 @@ import (
 // Diagnose lists what is not as desired, each with the reason that Kubernetes gives: the scheduler's message for a pod
 // without a node, the kubelet's for a container that waits, the last warning otherwise. Causes come before what follows from
 // them: pods, workloads, other objects, and then nodes, which are often down on purpose. Equal reasons of several pods are
-// one finding. The static pods of the control plane are left out, and so is what is tolerated.
+// one finding. Left out are what is tolerated, and the static pods of the control plane unless they keep ending.
 //
 // early says that the run ended before the cluster could act on the last change: what nobody has looked at yet is then no
 // finding, and pods that have only begun to start are undecided, as are their workloads.
@@ -35,7 +35,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 	for _, o := range d.store.List(api.Pods, "", nil) {
 		d.count(o.(*corev1.Pod))
 		d.filled(o.(*corev1.Pod), tolerated)
-		if pod := o.(*corev1.Pod); !isStatic(pod) && d.isBroken(pod) && !tolerated.excuses(pod) {
+		if pod := o.(*corev1.Pod); d.isBroken(pod) && !tolerated.excuses(pod) {
 			d.undecided = early && t.isStarting(pod)
 			d.pod(pod)
 			for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
@@ -93,10 +93,14 @@ func isStatic(pod *corev1.Pod) bool {
 
 // isBroken reports whether something is wrong with a pod. A pod that has failed is history once its workload has replaced it.
 func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
-	if !d.tracker.Desired(pod) || d.tracker.keepsEnding(pod) != "" {
+	switch {
+	case d.tracker.keepsEnding(pod) != "":
 		return true
-	}
-	if pod.Status.Phase != corev1.PodFailed {
+	case isStatic(pod):
+		return false
+	case !d.tracker.Desired(pod):
+		return true
+	case pod.Status.Phase != corev1.PodFailed:
 		return false
 	}
 	owner := controller(d.store, pod)

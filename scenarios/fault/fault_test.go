@@ -88,6 +88,8 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"kind: IOChaos\nspec: {action: latency, delay: 1s, methods: [read], mode: all, selector: {}, volumePath: /var/lib/etcd}", `read: latency affects only fsync`},
 		{"kind: DNSChaos\nspec: {action: error, mode: all, selector: {}, patterns: ['chaos-*.org']}", `"chaos-*.org" is not a pattern of names`},
 		{"kind: Schedule\nspec: {schedule: often, type: PodChaos, podChaos: {action: pod-kill, mode: one, selector: {}}}", `spec.schedule: "often" is not a cron expression`},
+		{"kind: Schedule\nspec: {schedule: 'TZ=', type: PodChaos, podChaos: {action: pod-kill, mode: one, selector: {}}}", `time zones are not simulated`},
+		{"kind: RuntimeChaos\nspec: {action: liveness-failure}", `spec.duration: liveness-failure requires it`},
 		{"kind: Schedule\nspec: {schedule: '0 0 30 2 *', type: PodChaos, podChaos: {action: pod-kill, mode: one, selector: {}}}", `"0 0 30 2 *" never happens`},
 		{"kind: Schedule\nspec: {schedule: '@every 5s', type: PodChaos}", `x.yaml:8: spec.steps[0].chaos.spec.podChaos: is missing`},
 		{"kind: Schedule\nspec:\n  schedule: '@every 5s'\n  type: JVMChaos", `spec.steps[0].chaos.spec.type: JVMChaos is refused: programs inside`},

@@ -58,6 +58,8 @@ func parseRuntimeChaos(d *document) (Spec, error) {
 		return nil, d.fail("spec.images", "not valid with action hang, which affects everything on a node")
 	case r.Action == "oom-kill" && r.Duration != 0:
 		return nil, d.fail("spec.duration", "oom-kill happens once")
+	case r.Action == "liveness-failure" && r.Duration == 0: // The run could end between two kills, when all looks well.
+		return nil, d.fail("spec.duration", "liveness-failure requires it; for probes that always fail, use failProbes of the image")
 	case r.Action != "image-pull-slow" && r.Delay != 0:
 		return nil, d.fail("spec.delay", "only valid with action image-pull-slow")
 	}
@@ -106,7 +108,7 @@ func (r *RuntimeChaos) inject(i *injection) error {
 func (r *RuntimeChaos) act(i *injection, node *kubelet.Node) {
 	name := node.Machine.Name()
 	change := func(what string, o runtime.Occasion, change func(image *runtime.Image)) {
-		f := &runtime.Fault{Images: r.affects, Change: change}
+		f := &runtime.Fault{Images: r.affects, Change: change, Probes: o == runtime.Probing}
 		why := map[runtime.Occasion]string{
 			runtime.Pulling: "no such image was pulled meanwhile", runtime.Creating: "no container of such an image was created meanwhile",
 			runtime.Probing: "no container of such an image had a liveness probe meanwhile",

@@ -46,8 +46,12 @@ func TestLivenessProbesKillTheControlPlane(t *testing.T) {
 	etcd := w.Cluster.EtcdProcesses()[1]
 	first := etcd.Incarnation()
 	w.shows(effect{
-		"kind: RuntimeChaos\nspec: {action: liveness-failure, images: ['*/etcd'], selector: {nodes: [cp-1]}}", "liveness probes fail on cp-1", 12 * time.Minute,
+		"kind: RuntimeChaos\nspec: {action: liveness-failure, images: ['*/etcd'], selector: {nodes: [cp-1]}, duration: 1h}", "liveness probes fail on cp-1", 12 * time.Minute,
 		func(*world) bool { return etcd.Incarnation() > first+3 && !etcd.IsUp() }, 6 * time.Minute,
 		func(*world) bool { return etcd.IsUp() },
 	})
+	last := etcd.Incarnation()
+	if w.run(3 * time.Minute); etcd.Incarnation() != last {
+		t.Error("etcd is killed after the fault has ended")
+	}
 }

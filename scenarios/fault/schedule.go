@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/robfig/cron/v3"
@@ -51,6 +52,9 @@ func parseSchedule(d *document) (Spec, error) {
 	rest, spec := without(d.chaos.Spec.Node, fieldOf(s.Type))
 	if err := format.DecodeStrict(d.file, d.path("spec"), rest, s); err != nil {
 		return nil, err
+	}
+	if strings.Contains(s.Schedule, "TZ=") { // The library would ask the host about the time zone.
+		return nil, d.fail("spec.schedule", "%q: time zones are not simulated; the cluster's clocks show UTC", s.Schedule)
 	}
 	var err error
 	if s.times, err = chaosCron.Parse(s.Schedule); err != nil {

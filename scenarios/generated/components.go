@@ -44,6 +44,9 @@ func (f *chaos) runtimeChaos() fault.Spec {
 	if f.action != "oom-kill" {
 		r.Duration = f.duration
 	}
+	if f.action == "liveness-failure" && r.Duration == 0 {
+		r.Duration = seconds(60)
+	}
 	if images := pick(f.draft, "app", "*"); f.action != "hang" && f.maybe() {
 		r.Images = []string{images}
 	}

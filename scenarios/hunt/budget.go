@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -31,11 +32,19 @@ func ParseBudget(text string) (Budget, error) {
 		name, value, _ := strings.Cut(part, "=")
 		n, err := strconv.Atoi(value)
 		if fields[name] == nil || err != nil || n < 0 {
-			return b, fmt.Errorf("%q: want nodes=N, hosts=N or zones=N, separated by commas", part)
+			return b, fmt.Errorf("%q: want nodes=N, hosts=N or zones=N, each once, separated by commas", part)
 		}
-		*fields[name] = n
+		*fields[name], fields[name] = n, nil
 	}
 	return b, nil
+}
+
+// Fits returns an error if a budget, which may be nil, asks for faults that cannot happen in the scenario.
+func (g *Ground) Fits(b *Budget) error {
+	if b != nil && b.Zones > 0 && len(g.zones) == 0 {
+		return errors.New("the loss of a zone cannot be tried: the nodes are not in several zones")
+	}
+	return nil
 }
 
 func (b Budget) String() string {

@@ -96,7 +96,7 @@ func findingOf(f *reports.Finding) *Finding {
 	case f.Source == reports.SourcePromise:
 		found.Class = Promise
 		found.What, found.Message = promiseOf(f.Message)
-	case f.Source == reports.SourceExpectation:
+	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):
 		found.Class = Expectation
 	case f.Source == reports.SourceStep && strings.HasPrefix(f.Object, addressesOf):
 		found.Class, found.Message = Step, "its EndpointSlices don't list each ready pod exactly once"

@@ -36,6 +36,8 @@ type Ground struct {
 	// nodes are the workers that exist from beginning to end. zones are theirs, if there are several.
 	nodes []string
 	zones map[string][]string
+	// joining are the workers that join later. They get faults, but no operations, which would fail if such a node never came.
+	joining []joiningNode
 	// hosts are those of the control plane, which also have the members of the store.
 	hosts      []string
 	apiServers int
@@ -57,6 +59,12 @@ type Ground struct {
 	passing map[string]bool
 	// storeAlone says that nothing but the store runs.
 	storeAlone bool
+}
+
+// joiningNode is a worker that a step or an autoscaler adds. left is 0 if it stays.
+type joiningNode struct {
+	name         string
+	joined, left time.Duration
 }
 
 // workload is an object that keeps a number of pods, and exists at the end.
@@ -96,7 +104,7 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 		return nil, nil, err
 	}
 	defer run.Close()
-	resized := followResizing(run)
+	resized, joining := followResizing(run), followNodes(run)
 	report, err := run.Finish(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -118,6 +126,7 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 	g.traffic = len(report.Traffic) > 0
 	g.disks = run.Cluster().Store().Count(api.VolumeAttachments) > 0
 	g.findNodes(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
+	g.joining = slices.DeleteFunc(*joining, func(n joiningNode) bool { return slices.Contains(g.nodes, n.name) || slices.Contains(g.hosts, n.name) })
 	for _, r := range []*api.Resource{
 		api.Pods, api.Nodes, api.Leases, api.ReplicaSets, api.ControllerRevisions, api.Jobs, api.CronJobs, api.EndpointSlices, api.Endpoints,
 		api.PersistentVolumeClaims, api.PersistentVolumes, api.VolumeAttachments, api.PodDisruptionBudgets,
@@ -149,6 +158,39 @@ func followResizing(run *scenarios.Execution) map[types.UID]sim.Time {
 		}
 	})
 	return resized
+}
+
+// followNodes records the nodes with machines that come after the steps have begun.
+func followNodes(run *scenarios.Execution) *[]joiningNode {
+	var all []joiningNode
+	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+		for _, change := range c.Changes {
+			if change.Resource != api.Nodes || change.Old != nil && change.New != nil {
+				continue
+			}
+			i := slices.IndexFunc(all, func(n joiningNode) bool { return n.name == change.Key })
+			switch n := run.Cluster().Node(change.Key); {
+			case i >= 0 && change.New == nil:
+				all[i].left = run.Now()
+			case i >= 0:
+				all[i].left = 0
+			case change.New != nil && run.Now() > 0 && n != nil && n.Machine() != nil:
+				all = append(all, joiningNode{name: change.Key, joined: run.Now()})
+			}
+		}
+	})
+	return &all
+}
+
+// nodesAt lists the workers that exist at a time.
+func (g *Ground) nodesAt(at time.Duration) []string {
+	names := slices.Clip(g.nodes)
+	for _, n := range g.joining {
+		if n.joined <= at && (n.left == 0 || at < n.left) {
+			names = append(names, n.name)
+		}
+	}
+	return names
 }
 
 func desiredReplicas(o api.Object) int {
@@ -210,7 +252,7 @@ func (g *Ground) findImmediate(report *reports.Report) {
 }
 
 // afterFaults is how the names of the steps end that check an expectation again.
-const afterFaults = "-after-the-faults"
+const afterFaults = " after the faults"
 
 // findPassing finds the expectations that are not met any more when the run has ended. The others must be met again after the last
 // fault, which may have undone them.
@@ -226,7 +268,7 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 		case run.RunUntil(ctx, m) != nil:
 			g.passing[e.Eventually] = true
 		case !g.ignores(e.Name):
-			name := g.unusedName(fmt.Sprintf("expectation-%d%s", i+1, afterFaults))
+			name := g.unusedName(e.ID + afterFaults)
 			g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually)})
 		}
 	}

@@ -56,6 +56,8 @@ type Hunt struct {
 	marks      map[string]int
 	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
+	// tookNode says that a fault or an operation has hit a node.
+	tookNode bool
 	// Err is the first error of the journal.
 	Err error
 }
@@ -343,6 +345,7 @@ func (h *Hunt) measure(t *Trial, r *Result) {
 			continue
 		}
 		k.Count++
+		h.tookNode = h.tookNode || i.class != nothing && i.class != aHost
 		seconds, settled := r.Convergence[i.step]
 		if !settled {
 			continue
@@ -391,6 +394,9 @@ func (h *Hunt) Idle() error {
 		if h.unjudged[name] == h.Tried {
 			return fmt.Errorf("no run could judge %q: the time between its steps never came", name)
 		}
+	}
+	if h.Tried > 0 && h.LeftOut == h.Tried {
+		return errors.New("no run came to its end, so this shows nothing")
 	}
 	if h.Tried == 0 || h.Failed() || slices.ContainsFunc(h.Figures(), func(k *KindFigures) bool { return k.Count > 0 }) {
 		return nil

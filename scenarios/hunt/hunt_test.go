@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -120,6 +121,7 @@ func TestDrawsAreIndependent(t *testing.T) {
 
 // needs is a Runner in which a trial fails if its scenario has all of some words, and is valid.
 type needs struct {
+	class Class // of the finding; Promise if empty
 	words []string
 	runs  int
 	// waiting is the result's.
@@ -137,7 +139,7 @@ func (n *needs) Run(_ context.Context, next func() *Trial, done func(*Trial, *Re
 		if err != nil {
 			r.Invalid = err.Error()
 		} else if !slices.ContainsFunc(n.words, func(w string) bool { return !strings.Contains(t.Scenario, w) }) {
-			r.Finding = &Finding{Class: Promise, What: "it breaks"}
+			r.Finding = &Finding{Class: cmp.Or(n.class, Promise), What: "it breaks"}
 		}
 		done(t, r)
 	}
@@ -377,7 +379,7 @@ func TestHuntsJudgeTheirOwnSeeds(t *testing.T) {
 	var journal bytes.Buffer
 	first := New(g, Options{Seeds: format.Seeds{1, 2}, Journal: &journal})
 	for trial := first.Next(); trial != nil; trial = first.Next() {
-		r := &Result{Marks: []string{"rare"}} // Seed 1 is varied.
+		r := &Result{Marks: []string{"rare"}, Digest: "1"} // Seed 1 is varied.
 		if trial.id.Seed == 1 {
 			r.Finding = &Finding{Class: Promise, What: "it breaks"}
 		}
@@ -597,15 +599,5 @@ func TestPlansBeyondTheBudgetHideNothing(t *testing.T) {
 	}
 	if tried == 0 {
 		t.Error("no plan exceeds the budget")
-	}
-}
-
-// A finding about an application is shown with that application and cluster.
-func TestShrinkingKeepsTheApplication(t *testing.T) {
-	const text = "spec:\n  cluster: {a: 1}\n  steps:\n  - manifest: |\n      kind: One\n      probe: 1\n      ---\n      kind: Two\n"
-	for n := 0; without(text, n, 1, true) != ""; n++ {
-		if got := without(text, n, 1, true); !strings.Contains(got, "a: 1") || strings.Contains(got, "One") != strings.Contains(got, "probe") {
-			t.Errorf("entry %d:\n%s", n, got)
-		}
 	}
 }

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"slices"
 )
@@ -26,7 +27,10 @@ func (h *Hunt) Resume(journal io.Reader) error {
 		if err != nil {
 			return err
 		}
-		if r.Result != nil && h.recorded[r.id] == nil {
+		if r.Result == nil || r.Result.Digest == "" && r.Result.Finding == nil && r.Result.Invalid == "" {
+			return fmt.Errorf("seed %d has no result", r.Seed)
+		}
+		if h.recorded[r.id] == nil {
 			h.recorded[r.id] = r.Result
 			if r.original() {
 				seeds = append(seeds, r.Seed)

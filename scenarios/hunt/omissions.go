@@ -74,19 +74,24 @@ func (h *Hunt) Omissions() (notes []string) {
 			notes = append(notes, what+": "+quoted(names))
 		}
 	}
-	var passing []string
+	var passing, afterwards []string
 	for i := range spec.Expect {
-		if e := &spec.Expect[i]; g.passing[e.Eventually] && !g.ignores(e.Name) {
+		switch e := &spec.Expect[i]; {
+		case g.ignores(e.Name):
+		case g.passing[e.Eventually]:
 			passing = append(passing, e.ID)
+		case e.Stable > 0:
+			afterwards = append(afterwards, e.ID)
 		}
 	}
 	note("not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
 	note("may stay unready (spec.hunt.acceptUnready)", spec.Hunt.AcceptUnready)
 	note("not checked, because faults can hide a state that does not last", passing)
+	note("not checked: that these stay true during faults, only that they are true again afterwards", afterwards)
 	if len(spec.Measure) > 0 {
 		notes = append(notes, "not checked: the bounds in spec.measure")
 	}
-	if !g.storeAlone && !slices.ContainsFunc(spec.Expect, func(e format.Expectation) bool { return e.Eventually == "" && !g.ignores(e.Name) }) {
+	if !g.storeAlone && !slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
 		notes = append(notes, "not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill")
 	}
 	note("not tried (spec.hunt.without)", spec.Hunt.Without)
@@ -94,6 +99,11 @@ func (h *Hunt) Omissions() (notes []string) {
 		notes = append(notes, fmt.Sprintf("not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
 	}
 	return slices.Concat(notes, h.budgetNotes(), h.trialNotes())
+}
+
+// judgesAvailability reports whether an expectation says something about the time of the faults.
+func (g *Ground) judgesAvailability(e format.Expectation) bool {
+	return (e.Always+e.Never != "" || strings.Contains(e.Finally, "requests(")) && !g.ignores(e.Name)
 }
 
 // budgetNotes names the faults for which the budget has no room.
@@ -104,6 +114,12 @@ func (h *Hunt) budgetNotes() (notes []string) {
 	}
 	if h.budget.Hosts < 0 && len(g.hosts) < 3 {
 		notes = append(notes, "need not be survived: the loss of a control-plane host, since there are fewer than three; --budget hosts=1 requires it")
+	}
+	if len(g.joining) > 0 {
+		notes = append(notes, fmt.Sprintf("not tried: drains, taints and zone outages of the %s that joined after the start", count(len(g.joining), "node")))
+	}
+	if !g.storeAlone && h.Tried > 0 && h.budget.Nodes > 0 && !h.tookNode {
+		notes = append(notes, "not tried: the loss of a node; none had a fault in any run")
 	}
 	if share := g.exhaustedPercent(h.budget); share >= 25 {
 		notes = append(notes, fmt.Sprintf("the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more",

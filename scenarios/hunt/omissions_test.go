@@ -109,7 +109,7 @@ func TestExpectedStatesAreKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context()); r.Finding == nil || r.Finding.Object != "expectation-1-after-the-faults" {
+	if r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context()); r.Finding == nil || r.Finding.String() != "not met: db runs after the faults" {
 		t.Errorf("the pod is gone for good, and the trial finds %v %s", r.Finding, r.Invalid)
 	}
 }
@@ -131,6 +131,44 @@ func TestFailedStepsAreNoted(t *testing.T) {
 	h := New(g, Options{})
 	h.Done(&Trial{items: []item{{kind: drain, step: "drain-1"}}}, &Result{Failed: map[string]string{"drain-1": "disruption budget", "up": "no pod"}})
 	for _, want := range []string{"drain failed 1 of 1 times, as with seed 0: disruption budget", "step up could not be injected in 1 of 1"} {
+		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
+			t.Errorf("the notes lack %q:\n%s", want, notes)
+		}
+	}
+}
+
+// Nodes that join later get faults too.
+func TestJoiningNodesGetFaults(t *testing.T) {
+	g, _, err := Survey(t.Context(), decoded(t, small+`  - {name: grow, at: 30s, nodes: {add: {name: late, count: 2}}}
+  cluster: {nodePools: [{name: w, count: 0}]}
+`), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hit := 0
+	for seed := range uint64(50) {
+		for _, i := range g.plan(seed, DefaultBudget).items {
+			if i.class == aNode {
+				if hit++; i.when.from < 30*second {
+					t.Errorf("seed %d: %s comes before its node", seed, i.step)
+				}
+			}
+		}
+	}
+	if notes := strings.Join(New(g, Options{}).Omissions(), "\n"); hit == 0 || !strings.Contains(notes, "the 2 nodes that joined") {
+		t.Errorf("%d faults of nodes, and these notes:\n%s", hit, notes)
+	}
+	if g.Fits(&Budget{Zones: 1}) == nil {
+		t.Error("the loss of a zone is promised without zones")
+	}
+}
+
+func TestStabilityIsNotPromised(t *testing.T) {
+	g := field(t)
+	g.scenario = decoded(t, small+"  expect: [{name: stays, eventually: 'true', within: 1s, stable: 1m}, {finally: 'true'}]\n")
+	h := New(g, Options{})
+	h.Done(&Trial{}, &Result{})
+	for _, want := range []string{`true again afterwards: "stays"`, "availability during faults", "the loss of a node"} {
 		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s", want, notes)
 		}

@@ -112,7 +112,7 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 	}
 	used := budget
 	if d.chance("beyond", beyondPercent) {
-		used = Budget{Nodes: max(len(g.nodes), 1), Hosts: len(g.hosts), Zones: 1}
+		used = Budget{Nodes: max(len(g.nodes)+len(g.joining), 1), Hosts: len(g.hosts), Zones: 1}
 	}
 	l := newLedger(g, used)
 	var kinds []faultKind
@@ -157,7 +157,9 @@ func (g *Ground) has(k *faultKind) bool {
 	switch {
 	case g.storeAlone && !k.onStore, g.excludes(k.name):
 		return false
-	case k.takes == aNode, k.takes == allNodes:
+	case k.takes == aNode:
+		return len(g.nodes)+len(g.joining) > 0
+	case k.takes == allNodes:
 		return len(g.nodes) > 0
 	case k.takes == aZone:
 		return len(g.zones) > 0
@@ -183,7 +185,11 @@ func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 	f := &drawnFault{draws: d, ground: g, lasts: format.Duration(lasts)}
 	switch k.takes {
 	case aNode:
-		f.who = pick(d, "who", g.nodes...)
+		nodes := g.nodesAt(at)
+		if len(nodes) == 0 {
+			return
+		}
+		f.who = pick(d, "who", nodes...)
 	case aZone:
 		f.who = pick(d, "who", g.zoneNames()...)
 	default:
@@ -250,12 +256,14 @@ func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 	p.steps = append(p.steps, o.steps(drawn, name, at, lasts)...)
 }
 
-// vary moves the steps of a plan by up to five seconds.
+// mostShift is how far a step may be moved. It is short beside the time of recovery that the budget leaves between disturbances.
+const mostShift = 5 * time.Second
+
+// vary moves the steps of a plan a little.
 func (p *plan) vary(d draws) {
-	const most = 5 * time.Second
 	for i := range p.steps {
 		if s := &p.steps[i]; s.HasAt {
-			s.At = format.Duration(max(s.At.Duration()-most+d.between(s.Name, 0, 2*most), 0))
+			s.At = format.Duration(max(s.At.Duration()-mostShift+d.between(s.Name, 0, 2*mostShift), 0))
 		}
 	}
 }

@@ -280,7 +280,11 @@ func (s *shrinker) dropSteps() error {
 				c := *s.scenario
 				c.Source = nil
 				dropSteps(&c.Spec, max(last-size, 0), last)
-				candidates = append(candidates, string(format.Encode(&c)))
+				text := string(format.Encode(&c))
+				if s.essentialSteps(&c.Spec) < s.essentialSteps(&s.scenario.Spec) {
+					s.passed[text] = true // It is not tried.
+				}
+				candidates = append(candidates, text)
 			}
 			i, err := s.try(candidates)
 			if err != nil {
@@ -294,6 +298,19 @@ func (s *shrinker) dropSteps() error {
 		}
 	}
 	return nil
+}
+
+// essentialSteps counts the steps that make the user's application what it is when it fails.
+func (s *shrinker) essentialSteps(spec *format.Spec) (n int) {
+	for i := range spec.Steps {
+		step := &spec.Steps[i]
+		_, isFault := step.Do.(scenarios.Chaos)
+		_, isWait := step.Do.(scenarios.Wait)
+		if s.aboutApplication() && !isFault && !isWait && !slices.Contains(s.best.added, step.Name) && !slices.Contains(s.waiting, step.Name) {
+			n++
+		}
+	}
+	return n
 }
 
 // dropWaiting leaves out the steps that had not begun when the trial failed, also those that would have ended an operation.

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,4 +62,24 @@ func TestTwoRealFaultsOfThirty(t *testing.T) {
 		t.Errorf("after %d runs:\n%s", small.Runs, small.File())
 	}
 	t.Logf("%d runs", small.Runs)
+}
+
+// A finding about an application is shown with that application and cluster, and with faults as far apart as they were.
+func TestShrinkingKeepsTheApplication(t *testing.T) {
+	trial := &Trial{Seed: 1, added: []string{"first", "needless", "second"}, Scenario: string(format.Encode(decoded(t, small+`  - {name: more, at: 7s, kubectl: scale deployment web --replicas=5}
+  - {name: first, at: 13s, kubectl: cordon node-0}
+  - {name: needless, at: 1m, kubectl: cordon node-1}
+  - {name: second, at: 3m24s, kubectl: cordon node-2}
+  cluster: {nodePools: [{name: node, count: 3}]}
+`)))}
+	runner := &needs{words: []string{"cordon node-0", "cordon node-2"}, class: Expectation}
+	small, err := Shrink(t.Context(), runner, trial, &Finding{Class: Expectation, What: "it breaks"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"--replicas=3", "--replicas=5", "count: 3", "at: 7s", "at: 10s", "at: 3m20s"} {
+		if !strings.Contains(small.Scenario, want) || strings.Contains(small.Scenario, "needless") {
+			t.Fatalf("want %q and two operations:\n%s", want, small.Scenario)
+		}
+	}
 }

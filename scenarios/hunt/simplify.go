@@ -41,10 +41,10 @@ var needed = []string{
 }
 
 // setUp are the fields that say what an application has to cope with, and what it need not.
-var setUp = []string{"cluster", "chaos", "requests", "workload", "acceptUnready"}
+var setUp = []string{"cluster", "steps", "acceptUnready"}
 
 // without returns a text without its n-th entry and those that follow, size in all. It returns "" if there are fewer than n. With
-// intact, the cluster stays as it is, and objects and faults go only as a whole.
+// intact, the cluster and the steps stay as they are.
 func without(text string, n, size int, intact bool) string {
 	t, err := parse(text)
 	if err != nil {
@@ -93,7 +93,6 @@ func (r *remover) in(n *yaml.Node) {
 			value.Content = slices.DeleteFunc(value.Content, func(*yaml.Node) bool { return r.takes() })
 		case width == 2 && n.Content[i].Value == "manifest":
 			r.inManifest(value)
-		case r.intact && value.Kind == yaml.DocumentNode: // An object of a manifest.
 		default:
 			r.in(value)
 		}
@@ -155,16 +154,33 @@ func (s *shrinker) simplify() error {
 		for _, at := range value.FindAllStringSubmatchIndex(text, -1) {
 			from, to := at[4], at[5]
 			field := text[at[2]:at[3]]
-			if s.aboutApplication() && !slices.Contains([]string{"at", "after", "duration"}, field) {
-				continue
-			}
 			simpler := simplerValues(field, text[from:to])
+			if s.aboutApplication() {
+				simpler = s.withinBudget(text[:from], field, simpler, text[from:to])
+			}
 			if n < len(simpler) {
 				return text[:from] + simpler[n] + text[to:], true
 			}
 			n -= len(simpler)
 		}
 		return "", false
+	})
+}
+
+// stepName finds where steps with a name begin.
+var stepName = regexp.MustCompile(`(?m)^  - (?:name: (\S+))?`)
+
+// withinBudget selects the simpler values that leave the user's steps alone and bring no faults closer together: the hunt's faults and
+// operations may be shorter, and begin at a round time nearby. before is the scenario's text up to the value.
+func (s *shrinker) withinBudget(before, field string, simpler []string, was string) []string {
+	names := stepName.FindAllStringSubmatch(before, -1)
+	if len(names) == 0 || !slices.Contains(s.best.added, names[len(names)-1][1]) {
+		return nil
+	}
+	return slices.DeleteFunc(simpler, func(value string) bool {
+		from, _ := time.ParseDuration(was) // simplerValues has read it.
+		to, _ := time.ParseDuration(value)
+		return field != "after" && field != "duration" && (field != "at" || (to-from).Abs() > mostShift)
 	})
 }
 

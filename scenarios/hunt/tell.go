@@ -92,6 +92,11 @@ func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []o
 			all = append(all, object{r, key})
 		}
 	}
+	addFrom := func(expression string) {
+		for _, m := range inText.FindAllStringSubmatch(expression, -1) {
+			add(m[1], m[2])
+		}
+	}
 	name, _, _ := strings.Cut(f.Object, " and ") // "pod default/web-1 and 2 more"
 	if kind, key, ok := strings.Cut(name, " "); ok {
 		add(kind, key)
@@ -100,9 +105,12 @@ func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []o
 	}
 	for i := range s.Spec.Expect {
 		if e := &s.Spec.Expect[i]; e.Name == f.Object || e.ID == f.Object {
-			for _, m := range inText.FindAllStringSubmatch(e.Always+e.Never+e.Eventually+e.Finally, -1) {
-				add(m[1], m[2])
-			}
+			addFrom(e.Always + e.Never + e.Eventually + e.Finally)
+		}
+	}
+	for i := range s.Spec.Steps {
+		if condition, ok := s.Spec.Steps[i].Do.(scenarios.Wait); ok && s.Spec.Steps[i].Name == f.Object {
+			addFrom(string(condition))
 		}
 	}
 	if m := changedIn.FindStringSubmatch(f.Message); m != nil && f.Class == Expectation {

@@ -49,7 +49,11 @@ func CheckWith(t T, s *scenarios.Scenario, o hunt.Options) {
 		t.Fatalf("hunttest: the options name no seeds")
 	}
 	ctx := context.Background()
-	h := hunt.New(survey(t, s), o)
+	ground := survey(t, s)
+	if err := ground.Fits(o.Budget); err != nil {
+		t.Fatalf("hunttest: the budget: %v", err)
+	}
+	h := hunt.New(ground, o)
 	next := func() *hunt.Trial {
 		if h.Failed() {
 			return nil

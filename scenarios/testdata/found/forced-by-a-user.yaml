@@ -30,6 +30,7 @@ spec:
     retry: true
   - name: third
     at: 6m
+    mayFail: true
     kubectl:
     - scale statefulset/db --replicas=0
     - delete pods db-0 db-1 --force --grace-period=0
