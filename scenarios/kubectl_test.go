@@ -15,6 +15,7 @@ func TestCommandsPrintWhatKubectlPrints(t *testing.T) {
 		{"create deployment web --image=nginx:1 --replicas=2", "deployment.apps/web created"},
 		{"create service clusterip a --tcp=80:8080", "service/a created"},
 		{"rollout status deploy/web", `deployment "web" successfully rolled out`},
+		{"rollout status deployment -l app=web", `deployment "web" successfully rolled out`},
 		{"wait deploy/web --for=condition=Available", "deployment.apps/web condition met"},
 		{"set image deploy/web nginx=nginx:2", "deployment.apps/web image updated"},
 		{"set env deploy/web LEVEL=debug OLD-", "deployment.apps/web env updated"},
@@ -92,6 +93,18 @@ func TestLateCommandsSayWhatTheyWaitedFor(t *testing.T) {
 		if s := stepOf(t, r, "late"); r.Verdict() != reports.Failed || !strings.Contains(s.Error, want) {
 			t.Errorf("%s: %s\ngot  %s\nwant %s", command, r.Verdict(), s.Error, want)
 		}
+	}
+}
+
+func TestATypeWithoutAName(t *testing.T) {
+	r := run(t, small+`
+  steps:
+  - kubectl: [create deployment a --image=a, create deployment b --image=b, rollout restart deployment]
+  - wait: list('Deployment', 'default').all(d, d.metadata.generation == 2)
+  - {name: scale, kubectl: scale deployment --replicas=2}
+`, scenarios.Options{})
+	if s := stepOf(t, r, "scale"); strings.Count(s.Error, "kubectl scale") != 1 || !strings.HasSuffix(s.Error, "want a name") {
+		t.Errorf("got %s: %s", s.Verdict, s.Error)
 	}
 }
 

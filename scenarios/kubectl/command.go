@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -95,6 +96,8 @@ type options struct {
 	showEvents      bool
 	// eventsAsked says that showEvents was given.
 	eventsAsked func() bool
+	// takesAll says that the verb has the flags -l and --all.
+	takesAll bool
 
 	serverSide        bool
 	forceConflicts    bool
@@ -202,7 +205,9 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	flags.SetOutput(&strings.Builder{})
 	flags.Usage = func() {}
 	c.addFlags(flags)
-	if err := flags.Parse(rest); err != nil {
+	err = flags.Parse(rest)
+	// What cannot be created has flags that are unknown, too.
+	if err = cmp.Or(c.checkCreate(flags.Args()), err); err != nil {
 		return nil, fmt.Errorf("kubectl %s: %v", line, err)
 	}
 	if err := c.checkManagerFlags(); err != nil {

@@ -51,6 +51,8 @@ func TestParseRefuses(t *testing.T) {
 		"create namespace a b":                  `nothing takes "b"`,
 		"create namespace a create namespace c": `nothing takes "create namespace c"`,
 		"apply -f a.yaml apply":                 `nothing takes "apply"`,
+		"create pdb web --selector=app=web":     "create pdb is not simulated",
+		"create secret tls a --cert=b":          "create secret tls is not simulated",
 		"apply a.yaml":                          `nothing takes "a.yaml"`,
 		"set image deploy/web":                  "want kubectl set image TYPE NAME CONTAINER=IMAGE...",
 	} {

@@ -3,6 +3,7 @@ package kubectl
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -46,6 +47,24 @@ func described(m Manifest) string {
 		return string(s.Spec.Type) + " service"
 	}
 	return m.resource.Singular
+}
+
+// generated are the resources that create can make without a file.
+var generated = []*api.Resource{api.Namespaces, api.ServiceAccounts, api.ConfigMaps, api.Secrets, api.Jobs, api.Deployments, api.Services, api.ResourceQuotas}
+
+// checkCreate refuses the subcommands of create that are not simulated.
+func (c *Command) checkCreate(args []string) error {
+	if c.verb.name != "create" || len(args) == 0 || len(c.options.files) > 0 {
+		return nil
+	}
+	what := args[0]
+	switch r := c.resources.ForName(what); {
+	case r == api.Secrets && len(args) > 1 && args[1] != "generic":
+		what += " " + args[1]
+	case slices.Contains(generated, r):
+		return nil
+	}
+	return fmt.Errorf("create %s is not simulated: apply a manifest instead, or use kubectl create %s", what, c.verb.usage)
 }
 
 // generate makes the object of a create without a file.

@@ -1,7 +1,7 @@
 package kubectl
 
 import (
-	"fmt"
+	"errors"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -61,12 +61,12 @@ func runDelete(e *execution) error {
 func (e *execution) deleteOptions() (*metav1.DeleteOptions, error) {
 	propagation, ok := propagations[e.options.cascade]
 	if !ok {
-		return nil, fmt.Errorf("kubectl %s: --cascade must be background, foreground or orphan", e.Line)
+		return nil, errors.New("--cascade must be background, foreground or orphan")
 	}
 	options := &metav1.DeleteOptions{PropagationPolicy: &propagation}
 	switch grace := e.options.gracePeriod; {
 	case e.options.force && grace > 0:
-		return nil, fmt.Errorf("kubectl %s: --force and --grace-period greater than 0 cannot be specified together", e.Line)
+		return nil, errors.New("--force and --grace-period greater than 0 cannot be specified together")
 	case e.options.force:
 		options.GracePeriodSeconds = api.Ptr(int64(0))
 	case grace >= 0:

@@ -20,7 +20,7 @@ const NoChange = "(no change)"
 
 func runScale(e *execution) error {
 	if e.options.replicas < 0 {
-		return fmt.Errorf("kubectl %s: --replicas=COUNT is required", e.Line)
+		return errors.New("--replicas=COUNT is required")
 	}
 	return e.each(nil, func(t target, _ []string) error {
 		o, err := e.get(t)
@@ -114,11 +114,11 @@ func runPatch(e *execution) error {
 	patchTypes := map[string]types.PatchType{"strategic": types.StrategicMergePatchType, "merge": types.MergePatchType, "json": types.JSONPatchType}
 	kind, ok := patchTypes[e.options.patchType]
 	if !ok {
-		return fmt.Errorf("kubectl %s: --type must be one of json, merge, strategic", e.Line)
+		return errors.New("--type must be one of json, merge, strategic")
 	}
 	data, err := yaml.YAMLToJSON([]byte(e.options.patch))
 	if err != nil || e.options.patch == "" {
-		return fmt.Errorf("kubectl %s: must specify -p with a patch in JSON or YAML", e.Line)
+		return errors.New("must specify -p with a patch in JSON or YAML")
 	}
 	return e.each(nil, func(t target, _ []string) error {
 		before, err := e.getSubresource(t, e.options.subresource)

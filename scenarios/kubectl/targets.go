@@ -36,14 +36,14 @@ func (e *execution) targets(isRest func(string) bool) (found []target, rest []st
 		}
 	}
 	if len(args) == 0 {
-		return nil, nil, fmt.Errorf("kubectl %s: names no object: want kubectl %s %s", e.Line, e.verb.name, e.verb.usage)
+		return nil, nil, fmt.Errorf("names no object: want kubectl %s %s", e.verb.name, e.verb.usage)
 	}
 	if strings.Contains(args[0], "/") {
 		for _, arg := range args {
 			kind, name, ok := strings.Cut(arg, "/")
 			r := e.resources.ForName(kind)
 			if !ok || r == nil {
-				return nil, nil, fmt.Errorf("kubectl %s: %q is not TYPE/NAME of a served type", e.Line, arg)
+				return nil, nil, fmt.Errorf("%q is not TYPE/NAME of a served type", arg)
 			}
 			found = append(found, e.target(r, name))
 		}
@@ -77,11 +77,15 @@ func (e *execution) target(r *api.Resource, name string) target {
 // selected lists what -l or --all names.
 func (e *execution) selected(r *api.Resource) ([]target, error) {
 	if e.options.selector == "" && !e.options.all {
-		return nil, fmt.Errorf("kubectl %s: resource(s) were provided, but no name was specified: want a name, -l SELECTOR or --all", e.Line)
+		want := "a name"
+		if e.options.takesAll {
+			want += ", -l SELECTOR or --all"
+		}
+		return nil, errors.New("resource(s) were provided, but no name was specified: want " + want)
 	}
 	selector, err := labels.Parse(e.options.selector)
 	if err != nil {
-		return nil, fmt.Errorf("kubectl %s: %v", e.Line, err)
+		return nil, err
 	}
 	namespace := ""
 	if r.Namespaced {

@@ -30,7 +30,7 @@ func runTop(e *execution) error {
 	case api.Nodes:
 		return e.topNodes(name, selector)
 	}
-	return fmt.Errorf("kubectl %s: want top pods or top nodes", e.Line)
+	return errors.New("want top pods or top nodes")
 }
 
 // errNoMetrics is the error if there are objects, but no metrics of them.

@@ -48,14 +48,18 @@ func verbs() map[string]*verb {
 			f.Int64Var(&o.gracePeriod, "grace-period", -1, "")
 		}},
 		{name: "debug", usage: "POD --image=IMAGE [--target=CONTAINER] [-- COMMAND]", least: 1, run: runDebug, flags: debugFlags},
-		{name: "rollout restart", usage: "TYPE NAME", least: 1, run: runRestart, flags: noFlags},
-		{name: "rollout history", usage: "TYPE NAME", least: 1, run: runHistory, flags: noFlags},
-		{name: "rollout undo", usage: "TYPE NAME", least: 1, run: runUndo, flags: func(f *pflag.FlagSet, o *options) {
+		{name: "rollout restart", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: runRestart, flags: rolloutFlags},
+		{name: "rollout history", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: runHistory, flags: rolloutFlags},
+		{name: "rollout undo", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: runUndo, flags: func(f *pflag.FlagSet, o *options) {
+			rolloutFlags(f, o)
 			f.Int64Var(&o.toRevision, "to-revision", 0, "")
 		}},
-		{name: "rollout pause", usage: "TYPE NAME", least: 1, run: func(e *execution) error { return runPause(e, true) }, flags: noFlags},
-		{name: "rollout resume", usage: "TYPE NAME", least: 1, run: func(e *execution) error { return runPause(e, false) }, flags: noFlags},
-		{name: "rollout status", usage: "TYPE NAME", least: 1, run: runStatus, flags: timeoutFlag},
+		{name: "rollout pause", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: func(e *execution) error { return runPause(e, true) }, flags: rolloutFlags},
+		{name: "rollout resume", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: func(e *execution) error { return runPause(e, false) }, flags: rolloutFlags},
+		{name: "rollout status", usage: "TYPE [NAME | -l SELECTOR]", least: 1, run: runStatus, flags: func(f *pflag.FlagSet, o *options) {
+			rolloutFlags(f, o)
+			f.DurationVar(&o.timeout, "timeout", 0, "")
+		}},
 		{name: "wait", usage: "TYPE NAME --for=condition=NAME|create|delete|jsonpath=EXPRESSION=VALUE", least: 1, run: runWait, flags: func(f *pflag.FlagSet, o *options) {
 			selectorFlag(f, o)
 			f.StringArrayVar(&o.conditions, "for", nil, "")
@@ -74,6 +78,13 @@ func noFlags(*pflag.FlagSet, *options) {}
 func selectorFlag(f *pflag.FlagSet, o *options) {
 	f.StringVarP(&o.selector, "selector", "l", "", "")
 	f.BoolVar(&o.all, "all", false, "")
+	o.takesAll = true
+}
+
+// rolloutFlags has no --all, like kubectl's rollout commands: a type without a name means all of its objects in the namespace.
+func rolloutFlags(f *pflag.FlagSet, o *options) {
+	f.StringVarP(&o.selector, "selector", "l", "", "")
+	o.all = true
 }
 
 func lookFlags(f *pflag.FlagSet, o *options) {
@@ -98,8 +109,6 @@ func describeFlags(f *pflag.FlagSet, o *options) {
 	f.BoolVar(&o.showEvents, "show-events", true, "print the events of each object; by default only where there is one")
 	o.eventsAsked = func() bool { return f.Changed("show-events") }
 }
-
-func timeoutFlag(f *pflag.FlagSet, o *options) { f.DurationVar(&o.timeout, "timeout", 0, "") }
 
 func fileFlags(f *pflag.FlagSet, o *options) {
 	f.StringSliceVarP(&o.files, "filename", "f", nil, "")

@@ -2,6 +2,7 @@ package kubectl
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,13 +59,13 @@ func (e *execution) waitsFor(condition string) bool {
 
 func (e *execution) waitConditions() ([]condition, error) {
 	if len(e.options.conditions) == 0 {
-		return nil, fmt.Errorf("kubectl %s: --for is required: condition=NAME, create, delete, or jsonpath='{...}'=VALUE", e.Line)
+		return nil, errors.New("--for is required: condition=NAME, create, delete, or jsonpath='{...}'=VALUE")
 	}
 	var all []condition
 	for _, text := range e.options.conditions {
 		c, err := parseCondition(text)
 		if err != nil {
-			return nil, fmt.Errorf("kubectl %s: %w", e.Line, err)
+			return nil, err
 		}
 		all = append(all, c)
 	}
