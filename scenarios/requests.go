@@ -128,6 +128,9 @@ func parseURL(text string) (requests.Target, error) {
 	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
 		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", text)
 	}
+	if u.RawQuery != "" || u.User != nil {
+		return requests.Target{}, fmt.Errorf("%q: a query or a user in a URL is not simulated", text)
+	}
 	port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16)
 	if err != nil || port == 0 {
 		return requests.Target{}, fmt.Errorf("%q has no valid port", text)
