@@ -116,19 +116,22 @@ func (h *Host) Send(c *Call, r *Request, pool *Pool, caller Caller) {
 }
 
 // Connect opens a connection for the call.
-func (c *Call) Connect(address string, port int32) {
+func (c *Call) Connect(address string, port int32) { c.ConnectFrom(c.request.Client, address, port) }
+
+// ConnectFrom is like Connect with another source address than that of the request.
+func (c *Call) ConnectFrom(client, address string, port int32) {
 	if c.over {
 		return
 	}
-	route, err := c.host.route(c.request.Client, address, port)
+	route, err := c.host.route(client, address, port)
 	c.stage, c.err = routing, err
 	switch {
 	case err == nil:
-		c.connection = c.host.open(c.request.Client, route)
+		c.connection = c.host.open(client, route)
 		c.send(synSent, synBytes)
 	case isSilent(err):
 		c.backoff = max(2*c.backoff, connectTimeout)
-		c.host.process.After(c.backoff, func() { c.Connect(address, port) })
+		c.host.process.After(c.backoff, func() { c.ConnectFrom(client, address, port) })
 	default:
 		c.Fail(err)
 	}

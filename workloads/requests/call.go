@@ -67,6 +67,8 @@ type call struct {
 	attempt *podnetwork.Call
 	sent    sim.Time
 	retries int
+	// visitor is the number of the client outside of the cluster that makes the call.
+	visitor int
 }
 
 func (c *call) start(l *link, by caller) {
@@ -88,7 +90,7 @@ func (c *call) send() {
 }
 
 // Resolve implements podnetwork.Caller.
-func (c *call) Resolve(attempt *podnetwork.Call) { c.link.resolve(attempt) }
+func (c *call) Resolve(attempt *podnetwork.Call) { c.link.resolve(attempt, c.visitor) }
 
 // Done implements podnetwork.Caller.
 func (c *call) Done(_ any, err error) {

@@ -91,11 +91,11 @@ func (t *Traffic) Send(config *Config, changed, done func()) *Client {
 	if config.For > 0 {
 		s.World().After(config.For, c.stop)
 	}
-	for range config.Users {
-		c.think()
+	for user := range config.Users {
+		c.think(user)
 	}
 	if config.Every > 0 {
-		c.arriveIn(0)
+		c.arriveIn(0, 0)
 	}
 	c.tick()
 	return c
@@ -127,12 +127,13 @@ func (c *Client) Losses() []Loss {
 // IdleSince returns since when no pod has been there to send requests, up to the last that was due; false if one was.
 func (c *Client) IdleSince() (sim.Time, bool) { return c.idle, c.idle > 0 }
 
-func (c *Client) arriveIn(d time.Duration) {
-	c.next = c.traffic.simulation.World().At(d, 0, c.traffic.kinds.arrival, 0, c)
+// arriveIn schedules a request. visitor numbers the sender, and decides its address if it is outside of the cluster.
+func (c *Client) arriveIn(d time.Duration, visitor int) {
+	c.next = c.traffic.simulation.World().At(d, 0, c.traffic.kinds.arrival, uint64(visitor), c)
 }
 
 // think schedules the next request of a user.
-func (c *Client) think() { c.arriveIn(c.gap(purposeGap, c.config.Think.Seconds())) }
+func (c *Client) think(user int) { c.arriveIn(c.gap(purposeGap, c.config.Think.Seconds()), user) }
 
 // draw schedules the next request of a Poisson process. Since it has no memory, that can be done again whenever the rate changes.
 func (c *Client) draw() {
@@ -141,24 +142,24 @@ func (c *Client) draw() {
 	}
 	c.traffic.simulation.Cancel(c.next)
 	if rate := c.rate * c.traffic.aggregator.simulatedPart(); rate > 0 {
-		c.arriveIn(c.gap(purposeGap, 1/rate))
+		c.arriveIn(c.gap(purposeGap, 1/rate), c.made) // Each request is from somebody else.
 	}
 }
 
-func arrive(_ uint64, ref any) {
+func arrive(visitor uint64, ref any) {
 	c := ref.(*Client)
 	if c.ended || c.config.For > 0 && c.traffic.simulation.Now().Sub(c.began) >= c.config.For {
 		return
 	}
-	switch sent := c.send(); {
+	switch sent := c.send(int(visitor)); {
 	case c.config.Count > 0 && c.made >= c.config.Count:
 		c.stop()
 	case c.config.Every > 0:
-		c.arriveIn(c.config.Every)
+		c.arriveIn(c.config.Every, 0)
 	case c.config.Rate != nil:
 		c.draw()
 	case !sent:
-		c.think()
+		c.think(int(visitor))
 	}
 }
 
@@ -200,7 +201,7 @@ func (c *Client) finish() {
 }
 
 // send starts the next request. Nothing is sent while no pod can.
-func (c *Client) send() bool {
+func (c *Client) send(visitor int) bool {
 	r, l := c.free.take(), c.nextLink()
 	r.client, r.began, r.tallies = c, c.traffic.simulation.Now(), len(c.tallies)
 	if l == nil || l.host == nil || !l.host.Machine.Up() {
@@ -215,6 +216,7 @@ func (c *Client) send() bool {
 	c.idle, c.open = 0, append(c.open, r)
 	c.made++
 	r.each(func(t *tally) { t.sent++ })
+	r.call.visitor = visitor
 	r.call.start(l, r)
 	return true
 }
@@ -261,7 +263,7 @@ func (c *Client) close(r *request) {
 	c.open[r.index], last.index = last, r.index
 	c.open = c.open[:len(c.open)-1]
 	if c.config.Users > 0 {
-		c.think()
+		c.think(r.call.visitor)
 	}
 	c.finish()
 }

@@ -14,6 +14,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 )
 
+// visitorAddresses are the source addresses of clients outside of the cluster. The first is that of Cluster.Outside.
+var visitorAddresses = func() (all [254]string) {
+	for i := range all {
+		all[i] = fmt.Sprint("203.0.113.", i+1)
+	}
+	return all
+}()
+
 // fromOutside returns the address of a host for clients outside of the cluster. DNS records are assumed for nodes, for load balancers as
 // service.namespace, and for all other names if there is an ingress controller.
 func fromOutside(c *cluster.Cluster, host string) (string, error) {

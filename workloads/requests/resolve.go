@@ -9,7 +9,7 @@ import (
 )
 
 // resolve finds the address for a new connection.
-func (l *link) resolve(c *podnetwork.Call) {
+func (l *link) resolve(c *podnetwork.Call, visitor int) {
 	t := l.traffic
 	if l.pod == nil {
 		address, err := fromOutside(t.cluster, l.Host)
@@ -17,7 +17,7 @@ func (l *link) resolve(c *podnetwork.Call) {
 			c.Fail(err)
 			return
 		}
-		c.Connect(address, l.Port)
+		c.ConnectFrom(visitorAddresses[visitor%len(visitorAddresses)], address, l.Port)
 		return
 	}
 	if address, ok := dns.InHostsFile(l.pod, l.request.Client, l.Host); ok {
