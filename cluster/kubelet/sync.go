@@ -196,7 +196,7 @@ func (r *round) runSandbox() {
 	w, k := r.worker, r.worker.kubelet
 	k.runtime.RunSandbox(k.process, runtime.Sandbox{
 		UID: w.uid, Namespace: w.pod.Namespace, Name: w.pod.Name, Attempt: r.actions.attempt, HostNetwork: w.pod.Spec.HostNetwork,
-		Devices: k.devices.of(w.uid), MemoryLimit: memoryLimit(w.pod),
+		Devices: k.devices.of(w.uid), MemoryLimit: memoryLimit(w.pod), HostPorts: runtime.HostPortsOf(w.pod),
 	}, func(id string, err error) {
 		if err != nil {
 			if !w.terminating {

@@ -18,8 +18,8 @@
 // In a cloud, packets reach pods of another machine only if the cloud has a route for them, and so do the answers. Nothing says so to the
 // client: it waits until its time is up.
 //
-// An address of a node leads to the node's own rules for node ports, which may forward the request to another node. Load balancers
-// choose a node for each connection, and add no latency.
+// An address of a node leads to the node's own rules for node ports, which may forward the request to another node, or else to the
+// pod that has the port as a hostPort or is in the host's network. Load balancers choose a node for each connection, and add no latency.
 //
 // Nothing happens here, and no process exists, in clusters without requests.
 //

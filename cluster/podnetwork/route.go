@@ -34,6 +34,7 @@ func (h *Host) follow(c kubeproxy.Connection) (Route, error) {
 	if _, err := h.translate(c, &r); err != nil {
 		return r, err
 	}
+	h.forwardHostPort(h, c.Protocol, &r)
 	if err := h.check(networkingv1.PolicyTypeEgress, c.Client, r.Address, r.Port, c.Protocol); err != nil {
 		return r, err
 	}
@@ -43,6 +44,7 @@ func (h *Host) follow(c kubeproxy.Connection) (Route, error) {
 	if r.To == nil {
 		return r, explain(ErrTimeout, r.Address, r.Port)
 	}
+	r.To.forwardHostPort(h, c.Protocol, &r)
 	if r.Program = r.To.Program; r.Source == r.To.IP {
 		return r, nil // No policy keeps a node from its own pods.
 	}
@@ -75,6 +77,22 @@ func (h *Host) leave(protocol corev1.Protocol, r *Route) (err error) {
 	onward.To = node.reach(onward.Source, onward.Address)
 	*r = onward
 	return nil
+}
+
+// forwardHostPort continues a route that ends at the host's own address to the pod that has the port as a hostPort, if there is one.
+func (h *Host) forwardHostPort(from *Host, protocol corev1.Protocol, r *Route) {
+	if h.Runtime == nil || r.Address != h.IP {
+		return
+	}
+	address, port := h.Runtime.HostPort(h.IP, r.Port, protocol)
+	if address == "" {
+		return
+	}
+	// Packets get the address of the client's node if they leave it, or if they return to the pod that has sent them.
+	if r.Via == nil && from.Runtime != nil && (from != h || r.Source == address) {
+		r.Source = from.IP
+	}
+	r.Address, r.Port = address, port
 }
 
 // translate applies the rules of the host's kube-proxy to a new connection. If one of them forwards it, the route is changed.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -22,7 +23,8 @@ type pod struct {
 	key             string // namespace/name
 	sandboxes       []*SandboxStatus
 	containers      []*container
-	devices         []Device // in use while a sandbox is ready
+	devices         []Device               // in use while a sandbox is ready
+	hostPorts       []corev1.ContainerPort // forwarded while a sandbox is ready
 }
 
 func (p *pod) snapshot(s *PodStatus) {
@@ -63,7 +65,12 @@ type Sandbox struct {
 	Devices []Device
 	// MemoryLimit is the memory limit of the pod's cgroup in bytes; 0 means no limit.
 	MemoryLimit int64
+	// HostPorts are the ports of the node that are forwarded to the pod; see HostPortsOf.
+	HostPorts []corev1.ContainerPort
 }
+
+// The ports follow from the pod's UID.
+var _ = content.Leave[Sandbox]("HostPorts")
 
 // RunSandbox creates a sandbox and its network.
 func (r *Runtime) RunSandbox(caller *host.Process, s Sandbox, done func(id string, err error)) {
@@ -102,7 +109,7 @@ func (r *Runtime) sandboxed(c *call, s Sandbox, done func(string, error)) {
 			c.end(fmt.Errorf("rpc error: code = Unknown desc = failed to setup network for sandbox %q: plugin type=\"bridge\" failed (add): failed to allocate for range 0: no IP addresses available in range set: %s", status.ID, r.addresses.prefix))
 			return
 		}
-		status.IP, r.byIP[ip] = ip, p
+		status.IP, r.byIP[ip], p.hostPorts = ip, p, s.HostPorts
 	}
 	r.pods[s.UID], r.sorted = p, nil
 	p.sandboxes = append(p.sandboxes, status)

@@ -57,3 +57,29 @@ func Listens(ports []Port, number int32, protocol corev1.Protocol) (listens, ass
 	assumed = !slices.ContainsFunc(ports, func(p Port) bool { return !p.Probed })
 	return assumed, assumed
 }
+
+// HostPortsOf lists the ports of a pod's containers that have a hostPort.
+func HostPortsOf(pod *corev1.Pod) (all []corev1.ContainerPort) {
+	for i := range pod.Spec.Containers {
+		for _, p := range pod.Spec.Containers[i].Ports {
+			if p.HostPort != 0 {
+				all = append(all, p)
+			}
+		}
+	}
+	return all
+}
+
+// HostPort returns the address and the port of the pod to which a port of the node is forwarded; "" if there is none. As with the CNI's
+// portmap plugin, that lasts as long as the pod's sandbox, whether the pod is ready or not.
+func (r *Runtime) HostPort(nodeIP string, port int32, protocol corev1.Protocol) (podIP string, podPort int32) {
+	for _, p := range r.sortedPods() {
+		for _, m := range p.hostPorts {
+			matches := m.HostPort == port && m.Protocol == protocol && (m.HostIP == "" || m.HostIP == "0.0.0.0" || m.HostIP == nodeIP)
+			if s := p.sandboxes[len(p.sandboxes)-1]; matches && s.Ready {
+				return s.IP, m.ContainerPort
+			}
+		}
+	}
+	return "", 0
+}

@@ -64,7 +64,7 @@ func (r *Runtime) AcceptOnHost(port int32) (*Server, error) {
 			return p.accept(port)
 		}
 	}
-	return nil, fmt.Errorf("%w: no Service has this node port, and no pod in the host's network declares it", ErrRefused)
+	return nil, fmt.Errorf("%w: no Service has this node port, and no pod has it as a hostPort or in the host's network", ErrRefused)
 }
 
 func (p *pod) accept(port int32) (*Server, error) {
