@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/coredns"
 	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -29,8 +31,10 @@ func (t Topology) HasDNS() bool {
 	return nodes
 }
 
-// startDNS installs CoreDNS as kubeadm does. Its pods run on the nodes of the control plane, which are the first to be ready, or
-// else on the workers.
+// startDNS installs CoreDNS. Its pods run on the nodes of the control plane, which are the first to be ready, or else on the workers.
+//
+// kubeadm creates the Deployment when there is one node, which gets both pods, and its documentation tells the operator to restart them
+// after more nodes have joined. To begin in that state, the Deployment is created when the scheduler has a choice.
 func (c *Cluster) startDNS() {
 	if !c.topology.HasDNS() {
 		return
@@ -40,6 +44,45 @@ func (c *Cluster) startDNS() {
 		objects = append(objects, coredns.NodeLocalManifests()...)
 	}
 	c.workstation.createObjects(objects)
+	c.workstation.process.Go("install CoreDNS", func(t *sim.Task) {
+		for len(c.dnsNodes()) > 0 && !slices.ContainsFunc(c.dnsNodes(), c.takesPods) {
+			t.Sleep(dnsPoll)
+		}
+		for waited := time.Duration(0); waited < dnsPatience && len(slices.DeleteFunc(c.dnsNodes(), c.takesPods)) > 0; waited += dnsPoll {
+			t.Sleep(dnsPoll)
+		}
+		c.workstation.createObjects([]api.Object{coredns.Deployment()})
+	})
+}
+
+// After the first node for CoreDNS is ready, the operator waits at most dnsPatience for the others.
+const (
+	dnsPoll     = 250 * time.Millisecond
+	dnsPatience = 30 * time.Second
+)
+
+// dnsNodes returns the names of the nodes on which the first pods of CoreDNS may run.
+func (c *Cluster) dnsNodes() (names []string) {
+	if c.topology.ControlPlane.Headless {
+		for _, n := range c.Nodes() {
+			names = append(names, n.Name)
+		}
+		return names
+	}
+	for _, m := range c.ControlPlane() {
+		names = append(names, m.Name())
+	}
+	return names
+}
+
+// takesPods reports whether a node has registered, is ready, and has a network.
+func (c *Cluster) takesPods(name string) bool {
+	o, ok := c.store.Get(api.Nodes, name)
+	if !ok {
+		return false
+	}
+	n := o.(*corev1.Node)
+	return usable(n) && !slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeNetworkUnavailable })
 }
 
 // dnsImage is CoreDNS's image: about as large as the published one. The memory is that of a small cluster in CoreDNS's

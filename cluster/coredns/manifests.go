@@ -28,10 +28,10 @@ func named(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: name}
 }
 
-// Manifests returns the objects that kubeadm creates, in its order (cmd/kubeadm/app/phases/addons/dns).
+// Manifests returns the objects that kubeadm creates (cmd/kubeadm/app/phases/addons/dns), except for the Deployment.
 func Manifests() []api.Object {
 	config := &corev1.ConfigMap{ObjectMeta: named(Name), Data: map[string]string{corefileKey: kubeadmCorefile}}
-	return []api.Object{config, &corev1.ServiceAccount{ObjectMeta: named(Name)}, deployment(), service()}
+	return []api.Object{config, &corev1.ServiceAccount{ObjectMeta: named(Name)}, service()}
 }
 
 const kubeadmCorefile = `.:53 {
@@ -73,7 +73,8 @@ func service() *corev1.Service {
 	return s
 }
 
-func deployment() *appsv1.Deployment {
+// Deployment returns the one that kubeadm creates.
+func Deployment() *appsv1.Deployment {
 	d := &appsv1.Deployment{ObjectMeta: named(Name), Spec: appsv1.DeploymentSpec{
 		Replicas: api.Ptr(int32(replicas)), Selector: &metav1.LabelSelector{MatchLabels: selected},
 		Strategy: appsv1.DeploymentStrategy{
