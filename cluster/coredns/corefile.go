@@ -53,14 +53,6 @@ type kubernetes struct {
 	pods                bool
 }
 
-type forward struct {
-	zone       string
-	servers    []string
-	sequential bool
-	// open counts the queries that wait for an answer. A maxConcurrent of 0 means no limit.
-	open, maxConcurrent int64
-}
-
 // directive is a line of a Corefile, with the lines between its braces.
 type directive struct {
 	line int
@@ -91,12 +83,20 @@ func CheckCorefile(c *corev1.ConfigMap) error {
 	return nil
 }
 
+// singlePlugins are those with which CoreDNS does not start if a block has them twice (plugin.ErrOnce).
+var singlePlugins = []string{"cache", "errors", "hosts", "kubernetes", "loop", "prometheus", "ready"}
+
 func parseCorefile(text string) (*corefile, error) {
 	p := &corefileParser{file: corefile{text: text}}
 	for _, d := range p.directives(text) {
 		b := &block{zones: p.zones(d, append([]string{d.name}, d.args...), nil), rewrites: map[string]string{}}
 		p.require(d, len(d.body) > 0)
-		for _, plugin := range d.body {
+		for _, other := range p.file.blocks { // Two blocks can serve a zone only at different addresses, which is not simulated.
+			p.require(d, !slices.ContainsFunc(b.zones, func(zone string) bool { return slices.Contains(other.zones, zone) }))
+		}
+		for i, plugin := range d.body {
+			isRepeated := slices.ContainsFunc(d.body[:i], func(earlier *directive) bool { return earlier.name == plugin.name })
+			p.require(plugin, !isRepeated || !slices.Contains(singlePlugins, plugin.name))
 			p.plugin(b, plugin)
 		}
 		p.file.blocks = append(p.file.blocks, b)
@@ -177,14 +177,17 @@ func (p *corefileParser) cache(b *block, d *directive) *cache {
 	c := newCache()
 	if len(d.args) > 0 {
 		c.success.maxTTL, c.denial.maxTTL = p.seconds(d, 0), p.seconds(d, 0)
+		p.require(d, c.success.maxTTL > 0)
 	}
 	c.zones = p.zones(d, d.args[min(1, len(d.args)):], b.zones)
 	classes := map[string]*cacheClass{"success": &c.success, "denial": &c.denial}
 	for _, o := range d.body {
 		switch class := classes[o.name]; {
 		case class != nil:
+			p.number(o, 0) // The capacity.
 			if len(o.args) > 1 {
 				class.maxTTL = p.seconds(o, 1)
+				p.require(o, class.maxTTL > 0)
 			}
 			if len(o.args) > 2 {
 				class.minTTL = p.seconds(o, 2)
@@ -222,6 +225,12 @@ const (
 	hostsTTL      = time.Hour
 )
 
+// Limits of the plugins kubernetes and forward (their setup.go).
+const (
+	maxKubernetesTTL = time.Hour
+	maxUpstreams     = 15
+)
+
 func (p *corefileParser) kubernetes(b *block, d *directive) *kubernetes {
 	k := &kubernetes{zones: p.zones(d, d.args, b.zones), ttl: kubernetesTTL}
 	for _, zone := range k.zones {
@@ -231,6 +240,7 @@ func (p *corefileParser) kubernetes(b *block, d *directive) *kubernetes {
 		switch o.name {
 		case "ttl":
 			k.ttl = p.seconds(o, 0)
+			p.require(o, k.ttl <= maxKubernetesTTL)
 		case "fallthrough":
 			k.fallsThrough = p.zones(o, o.args, b.zones)
 		case "pods":
@@ -250,13 +260,15 @@ func (p *corefileParser) forward(d *directive) *forward {
 			server = dns.HostServer
 		}
 		p.require(d, isIPv4(server) && server != dns.ClusterIP) // That would be a loop.
-		f.servers = append(f.servers, server)
+		f.servers = append(f.servers, &upstream{address: server})
 	}
+	p.require(d, len(f.servers) <= maxUpstreams)
 	for _, o := range d.body {
 		switch o.name {
 		case "force_tcp", "prefer_udp", "expire":
 		case "policy":
-			f.sequential = slices.Contains(o.args, "sequential")
+			f.policy = strings.Join(o.args, " ")
+			p.require(o, f.policy == policyRandom || f.policy == policyRoundRobin || f.policy == policySequential)
 		case "max_concurrent":
 			f.maxConcurrent = p.number(o, 0)
 		default:

@@ -41,6 +41,17 @@ func TestHowLongResponsesAreCached(t *testing.T) {
 	}
 }
 
+func TestCorefilesWithWhichCoreDNSDoesNotStart(t *testing.T) {
+	for _, plugins := range []string{
+		"cache 0", "cache\ncache 30", "cache {\nsuccess 10 0\n}", "cache {\ndenial\n}", "kubernetes cluster.local\nkubernetes cluster.local",
+		"kubernetes cluster.local {\nttl 3601\n}", "forward . 192.0.2.1 {\npolicy bogus\n}", "forward ." + strings.Repeat(" 192.0.2.1", 16), "log\n}\n.:53 {\nlog",
+	} {
+		if _, err := parseCorefile(". {\n" + plugins + "\n}"); err == nil {
+			t.Errorf("accepted:\n%s", plugins)
+		}
+	}
+}
+
 // A Corefile with words missing is refused, or has balanced braces and a server to forward to.
 func TestDamagedCorefiles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

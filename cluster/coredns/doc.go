@@ -6,6 +6,7 @@
 //	server.go     the program in the pods: what it watches, and what queries cost
 //	plugins.go    the way of a query: cache, rewrite, hosts, kubernetes, forward
 //	cache.go      the cache plugin
+//	forward.go    the forward plugin, with its health checks
 //	records.go    the records of the kubernetes plugin (no side effects)
 //
 // Each pod has its own server, whose knowledge may lag behind the API. Until it has synced, it is not ready and responds with
@@ -14,8 +15,8 @@
 // A query takes the CPU time of coredns.query, within the container's limit, and holds memory until it is answered. An overloaded
 // server therefore answers late, then drops queries, or is killed if its memory limit is reached first.
 //
-// Not modelled: TXT, NS and SOA records, truncation and TCP, the capacity of caches, caching of SERVFAIL, and health checks of
-// upstream servers. The objects leave out the ClusterRole and its binding, since everybody may do everything.
+// Not modelled: TXT, NS and SOA records, truncation and TCP, and the capacity of caches. The objects leave out the
+// ClusterRole and its binding, since everybody may do everything.
 //
 // This package is internal to package cluster, and its API is not stable.
 package coredns

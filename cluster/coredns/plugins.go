@@ -2,10 +2,8 @@ package coredns
 
 import (
 	"slices"
-	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/dns"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
 // query is a question on its way through the plugins.
@@ -109,38 +107,4 @@ func (s *Server) followAlias(q query, r *dns.Response, done func(*dns.Response))
 	s.resolve(q, func(more *dns.Response) {
 		done(&dns.Response{Records: slices.Concat(r.Records, more.Records), TTL: min(r.TTL, more.TTL)})
 	})
-}
-
-// The forward plugin waits 2 s for an answer, and starts no attempt after 5 s (readTimeout and defaultTimeout).
-const (
-	forwardTimeout  = 2 * time.Second
-	forwardAttempts = 3
-)
-
-const purposeUpstream sim.Purpose = 0
-
-func (s *Server) forward(f *forward, q dns.Question, done func(*dns.Response)) {
-	if f.maxConcurrent > 0 && f.open >= f.maxConcurrent {
-		done(&dns.Response{Code: dns.Refused})
-		return
-	}
-	f.open += q.Queries()
-	first := 0
-	if !f.sequential {
-		first = int(s.draws.Int63n(purposeUpstream, int64(len(f.servers))))
-	}
-	var try func(attempt int)
-	try = func(attempt int) {
-		s.config.Ask(f.servers[(first+attempt)%len(f.servers)], q, forwardTimeout, func(r *dns.Response, err error) {
-			if err != nil && attempt+1 < forwardAttempts {
-				try(attempt + 1)
-				return
-			}
-			if f.open -= q.Queries(); err != nil {
-				r = &dns.Response{Code: dns.ServerFailure}
-			}
-			done(r)
-		})
-	}
-	try(0)
 }
