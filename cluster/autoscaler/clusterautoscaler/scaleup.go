@@ -48,8 +48,17 @@ func (c *Controller) unschedulable(s *autoscaler.Snapshot) []*autoscaler.Pod {
 		return cmp.Compare(api.Deref(b.Spec.Priority, 0), api.Deref(a.Spec.Priority, 0))
 	})
 	return slices.DeleteFunc(pods, func(p *autoscaler.Pod) bool {
-		return c.expendable(p) || s.Place(s.Fit(p, false), 0, len(s.Nodes)) != nil || c.waits(p.CreationTimestamp.Add(c.settings.NewPodScaleUpDelay))
+		return c.expendable(p) || s.Place(s.Fit(p, false), 0, len(s.Nodes)) != nil || c.waits(p.CreationTimestamp.Add(c.scaleUpDelay(p)))
 	})
+}
+
+// scaleUpDelay returns how old a pod must be to get a node. Its annotation can only lengthen that, and is ignored if it is not a
+// duration (filterOutYoungPods).
+func (c *Controller) scaleUpDelay(p *autoscaler.Pod) time.Duration {
+	if delay, err := time.ParseDuration(p.Annotations[podScaleUpDelay]); err == nil {
+		return max(delay, c.settings.NewPodScaleUpDelay)
+	}
+	return c.settings.NewPodScaleUpDelay
 }
 
 // scaleUp grows one pool. It reports whether it has tried that, or is about to.

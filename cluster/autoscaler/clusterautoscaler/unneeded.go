@@ -2,6 +2,7 @@ package clusterautoscaler
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ const (
 	scaleDownDisabled  = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 	safeToEvict        = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	safeToEvictVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+	podScaleUpDelay    = "cluster-autoscaler.kubernetes.io/pod-scale-up-delay"
+	evictDaemon        = "cluster-autoscaler.kubernetes.io/enable-ds-eviction"
 )
 
 const gpuResource corev1.ResourceName = "nvidia.com/gpu"
@@ -123,4 +126,12 @@ func hasLocalStorage(p *autoscaler.Pod) bool {
 		}
 	}
 	return false
+}
+
+// CheckAnnotations returns an error if a pod has an annotation of the cluster autoscaler that is not simulated.
+func CheckAnnotations(pod *corev1.Pod) error {
+	if pod.Annotations[evictDaemon] == "false" {
+		return errors.New("the annotation " + evictDaemon + " is not simulated")
+	}
+	return nil
 }
