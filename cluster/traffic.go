@@ -7,13 +7,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
-	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
-	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -36,7 +33,11 @@ type Traffic struct {
 func (c *Cluster) startTraffic() {
 	t := &c.topology.Traffic
 	if t.Ingress != nil {
-		c.workstation.createObjects(t.Ingress.Manifests())
+		objects := t.Ingress.Manifests()
+		if t.Enabled {
+			objects = append(objects, ingress.ConfigMap())
+		}
+		c.workstation.createObjects(objects)
 	}
 	if t.Enabled {
 		c.startExternalHosts()
@@ -119,42 +120,8 @@ func (c *Cluster) ingressImage() runtime.Image {
 		Program: func(p *host.Process, container *runtime.Server) runtime.Program {
 			return ingress.Start(p, ingress.Config{
 				Settings: c.topology.Traffic.Ingress, Network: c.network, Server: apiAddress, Metrics: c.metrics, Container: container,
-				Host: c.podHosts[p.Machine().Name()],
+				Host: c.podHosts[p.Machine().Name()], GetsRequests: c.topology.Traffic.Enabled,
 			})
 		},
 	}
-}
-
-// Inactive is kinds.Inactive for this cluster, which may have components that others lack.
-func (c *Cluster) Inactive(o api.Object) string {
-	t := &c.topology
-	switch o := o.(type) {
-	case *networkingv1.NetworkPolicy:
-		if t.Traffic.Enabled {
-			return textOf(networkpolicy.Validate(o))
-		}
-	case *corev1.Pod:
-		if err := dns.CheckOptions(o); t.Traffic.Enabled && err != nil {
-			return err.Error()
-		}
-	case *corev1.Service:
-		if o.Spec.Type == corev1.ServiceTypeExternalName && t.HasDNS() {
-			return ""
-		}
-	case *corev1.ConfigMap:
-		if key := api.KeyOf(o); t.HasDNS() && (key == coredns.Key || key == coredns.NodeLocalKey) {
-			return textOf(coredns.CheckCorefile(o))
-		}
-	}
-	if t.Traffic.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
-		return textOf(t.Traffic.Ingress.Unsupported(o))
-	}
-	return kinds.Inactive(o)
-}
-
-func textOf(err error) string {
-	if err == nil {
-		return ""
-	}
-	return err.Error()
 }

@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -108,6 +109,33 @@ func TestSimilarNodeGroupsAreBalanced(t *testing.T) {
 		if r := runWith(t, spec, "autoscaler=cluster-autoscaler", fmt.Sprint("clusterAutoscaler.balance-similar-node-groups=", balance)); r.Held() != balance {
 			t.Errorf("balance %v: %v nodes in zone a", balance, *r.Measures[0].Value)
 		}
+	}
+}
+
+func TestPodsCanDelayAScaleUp(t *testing.T) {
+	for _, c := range []struct {
+		annotation, flag string
+		launched         int64
+	}{{"pod-scale-up-delay: 600s", "0s", 0}, {"pod-scale-up-delay: 20s", "0s", 1}, {"pod-scale-up-delay: 20s", "10m", 0}, {"enable-ds-eviction: 'false'", "0s", 1}} {
+		s := decode(t, autoscaled(noNodes, applying(`{apiVersion: v1, kind: Pod, metadata: {name: p, annotations: {cluster-autoscaler.kubernetes.io/`+c.annotation+`}},
+spec: {containers: [{name: c, image: c}]}}`)))
+		if err := errors.Join(s.Set("autoscaler=cluster-autoscaler"), s.Set("clusterAutoscaler.new-pod-scale-up-delay="+c.flag)); err != nil {
+			t.Fatal(err)
+		}
+		r := runScenario(t, s, scenarios.Options{Duration: time.Minute})
+		if refused := foundIn(messages(r), "is not simulated"); r.Autoscaling.Launched != c.launched || refused != strings.HasPrefix(c.annotation, "enable") {
+			t.Errorf("%+v: %d launched, found %q", c, r.Autoscaling.Launched, messages(r))
+		}
+	}
+}
+
+// Of 20 instances, 63 % are due to be interrupted within their mean lifetime. The bounds are three standard deviations. None is replaced
+// yet, since the notice lasts two minutes.
+func TestSpotInstancesAreInterruptedAtRandom(t *testing.T) {
+	spec := autoscaled(scaledPool("n", 20, 4, "max: 20, spot: true, meanLifetime: 100s"), allRouted)
+	r := runScenario(t, decode(t, spec), scenarios.Options{Seed: 1, Duration: 85 * time.Second}) // The boot takes the rest.
+	if n := r.Autoscaling.Interrupted; n < 6 || n > 19 {
+		t.Errorf("%d instances were interrupted", n)
 	}
 }
 

@@ -39,6 +39,8 @@ type Config struct {
 	Metrics   *metrics.Registry
 	Container *runtime.Server
 	Host      *podnetwork.Host
+	// GetsRequests is false in clusters without requests. The controller then only writes statuses, and needs neither its ConfigMap nor DNS.
+	GetsRequests bool
 }
 
 // Controller is the program in a pod.
@@ -55,6 +57,10 @@ type Controller struct {
 	applied            int            // the number of the table; 0 before the first
 	turns              map[string]int // of the round robin, by Service
 	counters           map[outcome]*metrics.Counter
+
+	// addresses are those of external names, and nextNames the names in the newest table, which may not be applied yet.
+	addresses map[string][]string
+	nextNames []string
 }
 
 const byService = "service"
@@ -63,7 +69,7 @@ const byService = "service"
 func Start(p *host.Process, config Config) *Controller {
 	c := &Controller{
 		process: p, config: config, draws: p.Stream("ingress/" + p.Name()), cost: p.Op("ingress.request"),
-		informers: map[string]*client.Informer{}, turns: map[string]int{}, counters: map[outcome]*metrics.Counter{},
+		informers: map[string]*client.Informer{}, turns: map[string]int{}, counters: map[outcome]*metrics.Counter{}, addresses: map[string][]string{},
 		client: client.New(p, client.Config{
 			Network: config.Network, Server: config.Server, UserAgent: "ingress-controller",
 			User: api.NewUser("system:serviceaccount:"+namespace+":default", "system:serviceaccounts", "system:authenticated"),
@@ -79,6 +85,7 @@ func (c *Controller) run(t *sim.Task) {
 	for number := 1; t.Wait(sim.Forever, &c.changed) >= 0; number++ {
 		c.changed.Clear()
 		next := newTable(slices.Concat(c.ingressRules(), c.routeRules()))
+		c.followNames(next)
 		c.process.After(c.config.Delay, func() {
 			if number > c.applied {
 				c.table, c.applied = next, number
@@ -97,9 +104,15 @@ func (c *Controller) watch() *client.Informers {
 		}
 	}
 	note := func(api.Object) { c.changed.Set() }
-	for _, r := range resources {
-		c.informers[r.Kind] = informers.For(r, client.Options{})
+	follow := func(r *api.Resource, options client.Options) {
+		c.informers[r.Kind] = informers.For(r, options)
 		c.informers[r.Kind].OnEvent(client.Handler{Add: note, Update: func(_, o api.Object) { note(o) }, Delete: note})
+	}
+	for _, r := range resources {
+		follow(r, client.Options{})
+	}
+	if c.config.GetsRequests {
+		follow(api.ConfigMaps, client.Options{Namespace: namespace, FieldSelector: api.ByField("metadata.name", name)})
 	}
 	c.informers[api.EndpointSlices.Kind].AddIndex(byService, func(o api.Object) []string {
 		return []string{api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])}
@@ -135,17 +148,18 @@ func (c *Controller) get(kind, namespace, name string) api.Object {
 func (c *Controller) backend(namespace, name string, number int32, portName string) backend {
 	b := backend{service: api.Key(namespace, name), weight: 1, invalid: reasonNotFound}
 	s, ok := c.get(api.Services.Kind, namespace, name).(*corev1.Service)
-	if !ok {
-		return b
-	}
-	at := portIndex(s, number, portName)
-	if at < 0 {
+	if !ok || !hasPort(s, number, portName) {
 		return b
 	}
 	b.invalid = ""
 	for _, code := range codes { // "No 502s" must be a count of 0, not a missing series.
 		c.counter(outcome{b.service, code})
 	}
+	if s.Spec.Type == corev1.ServiceTypeExternalName {
+		b.external = endpoint{s.Spec.ExternalName, externalPort(s, number, portName)}
+		return b
+	}
+	at := portIndex(s, number, portName)
 	for _, slice := range api.Items[*discoveryv1.EndpointSlice](c.informers[api.EndpointSlices.Kind].ByIndex(byService, b.service)) {
 		port := slices.IndexFunc(slice.Ports, func(p discoveryv1.EndpointPort) bool {
 			return p.Port != nil && api.Deref(p.Name, "") == s.Spec.Ports[at].Name
@@ -157,6 +171,11 @@ func (c *Controller) backend(namespace, name string, number int32, portName stri
 		}
 	}
 	return b
+}
+
+// hasPort reports whether a backend can use a port of a Service.
+func hasPort(s *corev1.Service, number int32, name string) bool {
+	return portIndex(s, number, name) >= 0 || s.Spec.Type == corev1.ServiceTypeExternalName && number != 0
 }
 
 // portIndex finds a TCP port of a Service by number or by name, or returns -1.

@@ -23,6 +23,7 @@ const (
 	reasonNotFound     = "BackendNotFound"
 	reasonNotPermitted = "RefNotPermitted"
 	reasonInvalidKind  = "InvalidKind"
+	reasonUnsupported  = "UnsupportedValue"
 	reasonNoParent     = "NoMatchingParent"
 	reasonNotAllowed   = "NotAllowedByListeners"
 	reasonNoHostname   = "NoMatchingListenerHostname"
@@ -216,6 +217,8 @@ func (c *Controller) backendsOf(namespace string, r *routeRule) (all []backend) 
 			b.invalid = reasonInvalidKind
 		case cmp.Or(to.Namespace, namespace) != namespace && !c.granted(namespace, to.reference):
 			b.invalid = reasonNotPermitted
+		case b.isExternal(): // The Gateway API advises controllers not to support these (CVE-2021-25740).
+			b.invalid, b.external = reasonUnsupported, endpoint{}
 		}
 		all = append(all, b)
 	}

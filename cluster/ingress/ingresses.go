@@ -1,16 +1,15 @@
 package ingress
 
 import (
+	"cmp"
 	"slices"
-	"strconv"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
-
-const annotationPrefix = "nginx.ingress.kubernetes.io/"
 
 // Defaults of ingress-nginx: proxy-next-upstream-tries, proxy-read-timeout, proxy-connect-timeout, canary-weight-total.
 const (
@@ -24,12 +23,12 @@ func classOf(i *networkingv1.Ingress) string {
 	return api.Deref(i.Spec.IngressClassName, i.Annotations["kubernetes.io/ingress.class"])
 }
 
-// number returns the value of an annotation, or the default unless it is a positive number.
-func number(i *networkingv1.Ingress, annotation string, otherwise int64) int64 {
-	if n, err := strconv.ParseInt(i.Annotations[annotationPrefix+annotation], 10, 32); err == nil && n > 0 {
-		return n
+// option returns the value of an annotation, or else that of the same key in the controller's ConfigMap.
+func (c *Controller) option(i *networkingv1.Ingress, key string) string {
+	if config, ok := c.get(api.ConfigMaps.Kind, namespace, name).(*corev1.ConfigMap); ok {
+		return cmp.Or(annotation(i, key), config.Data[key])
 	}
-	return otherwise
+	return annotation(i, key)
 }
 
 // ingresses returns those that the controller handles.
@@ -42,7 +41,7 @@ func (c *Controller) ingresses() []*networkingv1.Ingress {
 func (c *Controller) ingressRules() (all []*rule) {
 	var canaries []*networkingv1.Ingress
 	for _, i := range c.ingresses() {
-		if i.Annotations[annotationPrefix+"canary"] == "true" {
+		if isSet(i, "canary") {
 			canaries = append(canaries, i)
 		} else {
 			all = append(all, c.rulesOf(i)...)
@@ -60,11 +59,11 @@ func (c *Controller) ingressRules() (all []*rule) {
 
 // addCanary gives a canary its share of the rules with the same host and path. Each rule has one canary at most.
 func (c *Controller) addCanary(all []*rule, i *networkingv1.Ingress) {
-	total := number(i, "canary-weight-total", defaultWeightTotal)
-	weight := min(number(i, "canary-weight", 0), total)
+	total := number(annotation(i, "canary-weight-total"), defaultWeightTotal, defaultWeightTotal) // balancer.lua ignores smaller totals.
+	weight := min(number(annotation(i, "canary-weight"), 0, 0), total)
 	for _, canary := range c.rulesOf(i) {
 		for _, r := range all {
-			if r.host == canary.host && r.path == canary.path && r.pathType == canary.pathType && len(r.backends) == 1 && len(canary.backends[0].endpoints) > 0 {
+			if r.host == canary.host && r.path == canary.path && r.pathType == canary.pathType && len(r.backends) == 1 && canary.backends[0].hasTargets() {
 				r.backends = append(r.backends, canary.backends[0])
 				r.backends[0].weight, r.backends[1].weight = total-weight, weight
 			}
@@ -75,16 +74,17 @@ func (c *Controller) addCanary(all []*rule, i *networkingv1.Ingress) {
 var pathTypes = map[networkingv1.PathType]pathType{networkingv1.PathTypeExact: exactly, networkingv1.PathTypeImplementationSpecific: byCharacters}
 
 func (c *Controller) rulesOf(i *networkingv1.Ingress) (all []*rule) {
-	tries := int(number(i, "proxy-next-upstream-tries", defaultTries))
-	if i.Annotations[annotationPrefix+"proxy-next-upstream"] == "off" {
+	tries := int(number(c.option(i, optionTries), 1, defaultTries))
+	if c.option(i, optionRetryOn) == "off" {
 		tries = 1
 	}
+	timeout := time.Duration(number(c.option(i, optionTimeout), 1, defaultTimeoutSeconds)) * time.Second
 	add := func(host, path string, t pathType, to *networkingv1.IngressBackend) {
 		if to == nil || to.Service == nil {
 			return
 		}
 		all = append(all, &rule{
-			host: host, path: path, pathType: t, tries: tries, timeout: time.Duration(number(i, "proxy-read-timeout", defaultTimeoutSeconds)) * time.Second,
+			host: host, path: path, pathType: t, tries: tries, timeout: timeout,
 			backends: []backend{c.backend(i.Namespace, to.Service.Name, to.Service.Port.Number, to.Service.Port.Name)},
 		})
 	}

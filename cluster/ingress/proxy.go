@@ -52,13 +52,19 @@ func (e *exchange) route() {
 		e.fail(http.StatusNotFound, fmt.Errorf("no Ingress or HTTPRoute matches %s%s", host, path))
 		return
 	}
-	switch chosen := e.choose(); {
+	chosen := e.choose()
+	if e.to.isExternal() {
+		e.to.endpoints = e.resolved(e.to.external)
+	}
+	switch {
 	case !chosen:
 		e.fail(http.StatusInternalServerError, fmt.Errorf("the HTTPRoute for %s%s has no backend with a weight", host, path))
 	case e.to.invalid != "" && e.rule.route:
 		e.fail(http.StatusInternalServerError, fmt.Errorf("backend %s: %s", e.to.service, e.to.invalid))
 	case e.to.invalid != "":
 		e.fail(http.StatusServiceUnavailable, fmt.Errorf("there is no Service %s with the port that the Ingress names", e.to.service))
+	case len(e.to.endpoints) == 0 && e.to.isExternal():
+		e.fail(http.StatusServiceUnavailable, fmt.Errorf("the controller has found no address of %s, the external name of Service %s", e.to.external.address, e.to.service))
 	case len(e.to.endpoints) == 0:
 		e.fail(http.StatusServiceUnavailable, fmt.Errorf("the Service %s has no ready endpoint", e.to.service))
 	default:

@@ -2,9 +2,8 @@ package ingress
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
-	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -52,22 +51,11 @@ func unreadable(err error) error {
 	return fmt.Errorf("its spec is invalid or not simulated: %s", strings.TrimPrefix(err.Error(), "json: "))
 }
 
-// knownAnnotations are patterns for those that are simulated, or make no difference to a request without TLS, headers and body.
-var knownAnnotations = []string{
-	"canary", "canary-weight", "canary-weight-total", "canary-by-header*", "canary-by-cookie", "proxy-next-upstream-tries", "proxy-read-timeout",
-	"ssl-*", "force-ssl-redirect", "proxy-body-size", "proxy-buffer*", "proxy-send-timeout", "enable-cors", "cors-*", "rewrite-target",
-}
-
-func checkAnnotations(i *networkingv1.Ingress) error {
-	for _, key := range slices.Sorted(maps.Keys(i.Annotations)) {
-		name, ours := strings.CutPrefix(key, annotationPrefix)
-		value := i.Annotations[key]
-		known := slices.ContainsFunc(knownAnnotations, func(pattern string) bool { ok, err := path.Match(pattern, name); return ok && err == nil }) ||
-			name == "backend-protocol" && slices.Contains([]string{"HTTP", "HTTPS", "GRPC", "GRPCS"}, value) ||
-			name == "proxy-next-upstream" && (value == "off" || value == "error timeout")
-		if ours && (!known || strings.Contains(value, "$")) { // $1 refers to a regular expression in a path.
-			return fmt.Errorf("the annotation %s: %q is not simulated", key, value)
-		}
+// CheckDeletion returns an error if the effect of deleting such an object is not simulated. Without its class, ingress-nginx keeps
+// the Ingresses that it knows until it restarts, and ignores new ones.
+func CheckDeletion(o api.Object) error {
+	if kind := api.ResourceOf(o).Kind; kind == kindClass || kind == api.IngressClasses.Kind {
+		return errors.New("deleting a class of the ingress controller is not simulated")
 	}
 	return nil
 }
@@ -75,7 +63,7 @@ func checkAnnotations(i *networkingv1.Ingress) error {
 // checkPaths refuses regular expressions, which rewrite-target switches on.
 func checkPaths(i *networkingv1.Ingress) error {
 	for _, p := range pathsOf(i) {
-		if i.Annotations[annotationPrefix+"rewrite-target"] != "" && strings.ContainsAny(p.Path, `*+?()[]|^$\`) {
+		if annotation(i, "rewrite-target") != "" && strings.ContainsAny(p.Path, `*+?()[]|^$\`) {
 			return fmt.Errorf("the regular expression in the path %s is not simulated", p.Path)
 		}
 	}

@@ -34,7 +34,13 @@ type backend struct {
 	weight    int64
 	endpoints []endpoint
 	invalid   string // the reason, if the reference cannot be resolved
+	// external has the name and the port if the Service is of type ExternalName. The endpoints then come from DNS.
+	external endpoint
 }
+
+func (b *backend) isExternal() bool { return b.external.address != "" }
+
+func (b *backend) hasTargets() bool { return len(b.endpoints) > 0 || b.isExternal() }
 
 type endpoint struct {
 	address string

@@ -1,7 +1,10 @@
 package podnetwork
 
 import (
+	"errors"
 	"net/netip"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -141,3 +144,13 @@ func (h *Host) address() network.Address { return network.Address(h.Machine.Name
 
 // Process returns the process in which the host's clients run. Callbacks are dropped if the machine loses power.
 func (h *Host) Process() *host.Process { return h.stack() }
+
+// CheckAnnotations returns an error if a pod asks the network plugin for something that is not simulated.
+func CheckAnnotations(pod *corev1.Pod) error {
+	for _, key := range []string{"kubernetes.io/ingress-bandwidth", "kubernetes.io/egress-bandwidth"} {
+		if pod.Annotations[key] != "" {
+			return errors.New("the annotation " + key + " is not simulated, but NetworkChaos can limit the bandwidth")
+		}
+	}
+	return nil
+}

@@ -15,12 +15,12 @@ import (
 )
 
 // Inactive finds the objects of a run that have no effect: those on which nobody acts, whoever created them and also where
-// they were deleted before the run's end, and those that select no pods or exceed a limit. What the run shows rests on
+// they were deleted or corrected before the run's end, and those that select no pods or exceed a limit. What the run shows rests on
 // something that did not happen.
 type Inactive struct {
 	selectors
 	cluster *cluster.Cluster
-	deleted api.PerResource[inactive] // by resource ID
+	earlier api.PerResource[inactive] // deleted or corrected since
 }
 
 // inactive are a kind's objects on which nobody acts: the first ones by name, the rest in number.
@@ -60,13 +60,15 @@ func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resou
 	return &Inactive{cluster: c, selectors: selectors{c.Store(), now, accepted, skipped, map[string]labels.Set{}}}
 }
 
-// Commit remembers what is deleted.
+// Commit remembers what is deleted or corrected.
 func (i *Inactive) Commit(c *cluster.Commit) {
 	for n := range c.Changes {
 		change := &c.Changes[n]
 		if change.New == nil && change.Old != nil {
 			i.remember(change.Old)
-			i.deleted.At(change.Resource).addIdle(change.Resource, change.Old, i.cluster.Inactive(change.Old))
+		}
+		if reason := i.cluster.InactiveBefore(change); reason != "" {
+			i.earlier.At(change.Resource).addIdle(change.Resource, change.Old, reason)
 		}
 	}
 }
@@ -77,7 +79,7 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 	var accepted, kinds []string
 	traffic := i.cluster.Topology().Traffic
 	for _, r := range i.store.Resources() {
-		idle, wrong := *i.deleted.At(r), inactive{}
+		idle, wrong := *i.earlier.At(r), inactive{}
 		idle.named = slices.Clone(idle.named)
 		for _, o := range i.store.List(r, "", nil) {
 			if idle.addIdle(r, o, i.cluster.Inactive(o)) {

@@ -16,7 +16,7 @@ import (
 // routing says why an object that routes requests can't do so, and what else a reader should know about it.
 func (i *Inactive) routing(o api.Object, t *cluster.Traffic) (reason string, doubts []string) {
 	if t.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
-		return ingress.Broken(o, i.store.Get), ingress.Assumptions(o)
+		return ingress.Broken(o, i.store.Get), ingress.Assumptions(o, i.store)
 	}
 	if !t.Enabled {
 		return "", nil

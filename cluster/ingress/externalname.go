@@ -1,0 +1,84 @@
+package ingress
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/dns"
+)
+
+// ingress-nginx looks an external name up again within a second after its record has expired or the lookup has failed (balancer.lua,
+// BACKENDS_SYNC_INTERVAL). It sends a query up to 5 times, and waits 2 s each time (util/dns.lua).
+const (
+	lookupInterval = time.Second
+	lookupTimeout  = 2 * time.Second
+	lookupAttempts = 5
+)
+
+// externalPort returns the port to which the proxy connects for an ExternalName Service, or 0. The Service need not list a port that is
+// given by number.
+func externalPort(s *corev1.Service, number int32, name string) int32 {
+	at := portIndex(s, number, name)
+	switch {
+	case at < 0:
+		return number
+	case s.Spec.Ports[at].TargetPort.IntVal != 0:
+		return s.Spec.Ports[at].TargetPort.IntVal
+	}
+	return s.Spec.Ports[at].Port
+}
+
+// externalNames lists the names that the backends of a table stand for.
+func (t table) externalNames() (all []string) {
+	for _, r := range t {
+		for i := range r.backends {
+			if b := &r.backends[i]; b.isExternal() {
+				all = append(all, b.external.address)
+			}
+		}
+	}
+	return all
+}
+
+// followNames starts to look up the external names of a new table.
+func (c *Controller) followNames(next table) {
+	c.nextNames = next.externalNames()
+	for _, name := range c.nextNames {
+		if _, followed := c.addresses[name]; !followed && c.config.GetsRequests {
+			c.addresses[name] = nil
+			c.lookUp(name)
+		}
+	}
+}
+
+// lookUp keeps the addresses of a name up to date for as long as a table has the name. After a failure there are none.
+func (c *Controller) lookUp(name string) {
+	if !slices.Contains(c.nextNames, name) && !slices.Contains(c.table.externalNames(), name) {
+		delete(c.addresses, name)
+		return
+	}
+	resolver := dns.ForPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}})
+	resolver.Timeout, resolver.Attempts = lookupTimeout, lookupAttempts
+	send := dns.AskFrom(c.config.Host, c.config.Container.IP())
+	ask := func(server string, q dns.Question, timeout time.Duration, done func(*dns.Response, error)) {
+		send(server, q, timeout, func(r *dns.Response, err error) { c.config.Container.Resume(func() { done(r, err) }) })
+	}
+	resolver.Lookup(dns.Question{Name: name, Type: dns.A}, ask, func(r *dns.Response, err error) {
+		wait := lookupInterval
+		if c.addresses[name] = nil; err == nil {
+			c.addresses[name], wait = r.Addresses(), max(r.TTL, lookupInterval)
+		}
+		c.process.After(wait, func() { c.lookUp(name) })
+	})
+}
+
+// resolved returns the present endpoints of a backend with an external name.
+func (c *Controller) resolved(external endpoint) (all []endpoint) {
+	for _, address := range c.addresses[external.address] {
+		all = append(all, endpoint{address, external.port})
+	}
+	return all
+}
