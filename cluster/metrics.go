@@ -36,6 +36,9 @@ func (c *Cluster) SetLoad(l load.Load) {
 // Loads sums up how the loads were shared.
 func (c *Cluster) Loads() []load.Summary { return c.loads.Summaries() }
 
+// LoadDrives reports whether a load says how much CPU a pod uses.
+func (c *Cluster) LoadDrives(pod *corev1.Pod) bool { return c.loads.Drives(pod) }
+
 // SetMetric sets a metric that does not belong to pods.
 func (c *Cluster) SetMetric(v load.Value) { c.loads.SetValue(v) }
 

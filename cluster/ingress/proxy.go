@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
@@ -32,17 +33,40 @@ type exchange struct {
 	reply   func(answer any, sizeBytes int)
 	rule    *rule
 	to      backend
+	// try is the request to an endpoint that is in progress, and sent is when it began.
+	try  *podnetwork.Call
+	sent sim.Monotonic
+	// slowest is the error of the failed try that took longest.
+	slowest     error
+	slowestTook time.Duration
 }
 
 // Serve implements runtime.Program.
 func (c *Controller) Serve(request any, reply func(answer any, sizeBytes int)) {
+	c.Forward(request, reply)
+}
+
+// Forward implements runtime.Proxy.
+func (c *Controller) Forward(request any, reply func(answer any, sizeBytes int)) runtime.Forwarded {
 	r, ok := request.(*podnetwork.HTTP)
 	if !ok {
 		reply(&podnetwork.StatusError{Code: http.StatusBadRequest}, runtime.AnswerBytes)
-		return
+		return nil
 	}
 	e := &exchange{Controller: c, request: r, reply: reply}
 	c.config.Container.Charge(c.cost, 1, e.route)
+	return e
+}
+
+// Awaited implements runtime.Forwarded. It describes the try that has taken longest.
+func (e *exchange) Awaited() error {
+	if e.try == nil {
+		return nil
+	}
+	if f, ok := errors.AsType[*runtime.Failure](e.slowest); ok && e.slowestTook > e.process.Monotonic().Sub(e.sent) {
+		return &runtime.Failure{Err: podnetwork.ErrTimeout, Moment: f.Moment, What: "an earlier try failed: " + e.slowest.Error()}
+	}
+	return e.try.Timeout()
 }
 
 func (e *exchange) route() {
@@ -60,7 +84,7 @@ func (e *exchange) route() {
 	case e.to.invalid != "":
 		e.fail(http.StatusServiceUnavailable, fmt.Errorf("there is no Service %s with the port that the Ingress names", e.to.service))
 	case len(e.to.endpoints) == 0:
-		e.fail(http.StatusServiceUnavailable, fmt.Errorf("the Service %s has no ready endpoint", e.to.service))
+		e.fail(http.StatusServiceUnavailable, &runtime.Failure{Err: fmt.Errorf("the Service %s has no ready endpoint", e.to.service), Moment: runtime.Unready})
 	default:
 		e.turns[e.to.service]++
 		e.send(e.turns[e.to.service], e.rule.tries)
@@ -85,7 +109,8 @@ func (e *exchange) send(turn, tries int) {
 		Client: e.config.Container.IP(), Address: to.address, Port: to.port, Payload: e.request, Bytes: requestBytes,
 		Timeout: e.rule.timeout, ConnectTimeout: min(connectTimeout, e.rule.timeout), KeepAlive: true,
 	}
-	e.config.Host.Do(r, func(answer any, err error) {
+	e.sent = e.process.Monotonic()
+	e.try = e.config.Host.Do(r, func(answer any, err error) {
 		e.config.Container.Resume(func() {
 			switch status, responded := errors.AsType[*podnetwork.StatusError](err); {
 			case err == nil:
@@ -93,6 +118,9 @@ func (e *exchange) send(turn, tries int) {
 			case responded:
 				e.respond(status.Code, status)
 			case tries > 1:
+				if took := e.process.Monotonic().Sub(e.sent); took > e.slowestTook {
+					e.slowest, e.slowestTook = err, took
+				}
 				e.send(turn+1, tries-1)
 			case errors.Is(err, podnetwork.ErrTimeout):
 				e.fail(http.StatusGatewayTimeout, err)

@@ -77,6 +77,14 @@ func (p *Proxy) Lookup(c Connection) (Target, Verdict) {
 	return Target{p.stick(port, c.Client, candidates), masquerade}, Forward
 }
 
+// Service returns the namespace/name of the Service whose rule applies to a connection; "" if there is none.
+func (p *Proxy) Service(c Connection) string {
+	if port, _ := p.table.find(c); port != nil {
+		return port.Service
+	}
+	return ""
+}
+
 // choiceKey and choice are the arguments and results of Port.route.
 type choiceKey struct {
 	port              *Port

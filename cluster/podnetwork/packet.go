@@ -1,7 +1,6 @@
 package podnetwork
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
@@ -53,7 +52,11 @@ func (h *Host) Ask(client, address string, port int32, payload any, bytes int, t
 	number := h.asked
 	h.questions[number] = &question{done: done, timer: p.After(timeout, func() {
 		delete(h.questions, number)
-		done(nil, cmp.Or(err, explain(ErrTimeout, address, port)))
+		if err != nil {
+			done(nil, err)
+			return
+		}
+		done(nil, explain(r.silence(), address, port))
 	})}
 	if err != nil {
 		return

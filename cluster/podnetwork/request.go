@@ -76,12 +76,14 @@ const (
 const noHostTime = 3 * time.Second
 
 // Do sends a request to r.Address and calls done like Caller.Done.
-func (h *Host) Do(r Request, done func(answer any, err error)) {
+func (h *Host) Do(r Request, done func(answer any, err error)) *Call {
 	var pool *Pool
 	if h.stack(); r.KeepAlive {
 		pool = h.pool(&r)
 	}
-	h.Send(new(Call), &r, pool, direct(done))
+	c := new(Call)
+	h.Send(c, &r, pool, direct(done))
+	return c
 }
 
 // direct is a Caller that has no name to resolve.
@@ -207,7 +209,7 @@ func (c *Call) accept() {
 		n.server, n.boot = s, n.To.process.Incarnation()
 		c.send(synAcknowledged, synBytes)
 	case errors.Is(err, ErrNoHost):
-		c.err = &runtime.Failure{Err: err, Moment: runtime.Gone}
+		c.err = n.gone(err)
 		n.To.process.After(noHostTime, func() { c.Reply(nil, synBytes, c.err) })
 	default:
 		c.Reply(nil, synBytes, err)
@@ -237,18 +239,18 @@ func (c *Call) end(err error) {
 
 // Timeout returns the error that the call gets if its time is up now. It says what the call is waiting for.
 func (c *Call) Timeout() error {
-	n, moment := c.connection, runtime.Unreachable
+	n := c.connection
 	switch {
 	case c.stage == resolving:
 		return &runtime.Failure{Err: fmt.Errorf("%w after %v while the name was looked up", ErrTimeout, c.request.Timeout), Moment: runtime.Resolving}
 	case c.stage == routing:
 		return c.err
 	case errors.Is(c.err, ErrNoHost):
-		moment = runtime.Gone
+		return explain(n.gone(ErrTimeout), n.Address, n.Port)
 	case c.stage >= beingServed && c.backoff == 0 && n.server != nil && n.To.responds():
 		return explain(n.server.Unanswered(c, ErrTimeout), n.Address, n.Port)
 	}
-	return explain(&runtime.Failure{Err: ErrTimeout, Moment: moment}, n.Address, n.Port)
+	return explain(n.silence(), n.Address, n.Port)
 }
 
 // Content implements runtime.Exchange.

@@ -41,7 +41,7 @@ func (h *Host) follow(c kubeproxy.Connection) (Route, error) {
 		return r, err
 	}
 	if r.To == nil {
-		return r, explain(ErrTimeout, r.Address, r.Port)
+		return r, explain(errUnrouted, r.Address, r.Port)
 	}
 	if r.Program = r.To.Program; r.Source == r.To.IP {
 		return r, nil // No policy keeps a node from its own pods.
@@ -93,11 +93,11 @@ func (h *Host) translate(c kubeproxy.Connection, r *Route) (forwards bool, err e
 			r.Source = h.IP
 		}
 	case kubeproxy.Reject:
-		err = fmt.Errorf("%s:%d: connection refused, since the Service has %w", c.Address, c.Port, ErrNoEndpoints)
+		err = fmt.Errorf("%s:%d: connection refused, since the Service %s has %w", c.Address, c.Port, proxy.Service(c), ErrNoEndpoints)
 	case kubeproxy.Drop:
-		err = fmt.Errorf("%s:%d: the Service has the traffic policy Local, and no endpoint on %s: %w", c.Address, c.Port, h.Machine.Name(), ErrTimeout)
+		err = fmt.Errorf("%s:%d: the Service %s has the traffic policy Local, and no endpoint on %s: %w", c.Address, c.Port, proxy.Service(c), h.Machine.Name(), ErrTimeout)
 	case kubeproxy.Filter:
-		err = fmt.Errorf("%s:%d: the loadBalancerSourceRanges of the Service leave out %s: %w", c.Address, c.Port, c.Client, ErrTimeout)
+		err = fmt.Errorf("%s:%d: the loadBalancerSourceRanges of the Service %s leave out %s: %w", c.Address, c.Port, proxy.Service(c), c.Client, ErrTimeout)
 	}
 	return verdict == kubeproxy.Forward, err
 }

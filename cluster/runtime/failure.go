@@ -53,15 +53,18 @@ func (m Moment) Phrase() string { return phrases[m] }
 type Failure struct {
 	Err    error
 	Moment Moment
-	// Pod is namespace/name, and What continues a sentence about it. Both may be empty.
+	// Pod is namespace/name, and What continues a sentence about it. Without Pod, What is a whole sentence or empty.
 	Pod, What string
 }
 
 func (f *Failure) Error() string {
-	if f.Pod == "" {
-		return f.Err.Error()
+	switch {
+	case f.Pod != "":
+		return fmt.Sprintf("%v: pod %s %s", f.Err, f.Pod, f.What)
+	case f.What != "":
+		return fmt.Sprintf("%v: %s", f.Err, f.What)
 	}
-	return fmt.Sprintf("%v: pod %s %s", f.Err, f.Pod, f.What)
+	return f.Err.Error()
 }
 
 func (f *Failure) Unwrap() error { return f.Err }

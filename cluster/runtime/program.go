@@ -19,6 +19,19 @@ type Program interface {
 	Serve(request any, reply func(answer any, sizeBytes int))
 }
 
+// Proxy is a Program that passes requests on to other servers.
+type Proxy interface {
+	Program
+	// Forward is like Serve, and returns the request in progress.
+	Forward(request any, reply func(answer any, sizeBytes int)) Forwarded
+}
+
+// Forwarded is a request that a Proxy handles.
+type Forwarded interface {
+	// Awaited describes what has kept the request waiting, as a time-out. It returns nil if it has not been passed on.
+	Awaited() error
+}
+
 // slot is a process for programs in containers. Machines keep their processes for ever, so that containers of an image use them in
 // turn.
 type slot struct {

@@ -32,6 +32,14 @@ func (r *Runtime) PodAt(ip string) types.UID {
 	return ""
 }
 
+// PodNameAt is like PodAt, but returns namespace/name.
+func (r *Runtime) PodNameAt(ip string) string {
+	if p := r.byIP[ip]; p != nil {
+		return p.key
+	}
+	return ""
+}
+
 // HasProgram reports whether the program of one of the pod's containers is simulated. Such a program may have connections of its own.
 func (r *Runtime) HasProgram(uid types.UID) bool {
 	p := r.pods[uid]

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -47,6 +48,10 @@ type Applications interface {
 	Start(s *Server) (a Application, readyIn time.Duration)
 	// ProgramStarted is called for containers with a Program.
 	ProgramStarted(s *Server)
+	// Reached is called when a container gets its first request.
+	Reached(s *Server)
+	// Now returns the time of the simulation. Unlike the clocks of machines, it is the same on all nodes.
+	Now() sim.Time
 	// Disturb is called when a container or a machine stops.
 	Disturb()
 }
@@ -69,7 +74,35 @@ type Server struct {
 	pod         *pod
 	cgroup
 	ioFaults []*IOFault
-	pending  []Exchange // the requests over TCP that the program has not answered
+	pending  []pending
+	// waiting counts the requests that wait for the CPU time of runtime.serve.
+	waiting   int
+	reception Reception
+}
+
+// pending is a request over TCP that the container's program has not answered.
+type pending struct {
+	Exchange
+	forwarded Forwarded // nil unless the program is a Proxy
+}
+
+// Reception describes the simulated requests that have reached a container.
+type Reception struct {
+	Count int64
+	Last  sim.Time
+	// Saturated means that the container has no application, and that its requests have queued up for the node's CPU.
+	Saturated bool
+}
+
+// saturation is the number of waiting requests for each core from which a container is saturated: 10 ms of work by default.
+const saturation = 20
+
+// Reception returns what the container has received so far.
+func (s *Server) Reception() Reception { return s.reception }
+
+// AssumesCPU reports whether nothing says how much CPU time the container uses, so that its metrics don't follow its requests.
+func (s *Server) AssumesCPU() bool {
+	return s.container.image.Program == nil && len(s.container.image.CPU) == 0
 }
 
 // serving returns the container's Server. Containers that get no requests need none.
@@ -154,6 +187,12 @@ func (s *Server) Exit() {
 // Serve handles a request on an established connection. A container without an application or a program answers every request,
 // after the CPU time of runtime.serve.
 func (s *Server) Serve(e Exchange) {
+	if all := s.runtime.config.Catalogue.applications; all != nil {
+		s.reception.Count, s.reception.Last = s.reception.Count+1, all.Now()
+		if s.reception.Count == 1 {
+			all.Reached(s)
+		}
+	}
 	switch n := s.container; {
 	case s.closed:
 		e.Reply(nil, 0, &Failure{ErrReset, n.ending(Terminating), s.pod.key, "has closed the connection"})
@@ -162,8 +201,11 @@ func (s *Server) Serve(e Exchange) {
 	case n.program != nil:
 		s.serveProgram(e)
 	default:
+		if s.waiting++; s.waiting > saturation*s.runtime.machine.Cores() {
+			s.reception.Saturated = true
+		}
 		s.runtime.shims.ChargeFunc(s.runtime.ops.serve, 1, func() {
-			if n.State != Running {
+			if s.waiting--; n.State != Running {
 				e.Reply(nil, 0, s.Reset())
 				return
 			}
@@ -175,20 +217,33 @@ func (s *Server) Serve(e Exchange) {
 // serveProgram passes a request to the container's program. An answer that is an error fails the request.
 func (s *Server) serveProgram(e Exchange) {
 	if _, isPacket := e.(*packet); !isPacket {
-		s.pending = append(s.pending, e)
+		s.pending = append(s.pending, pending{Exchange: e})
 	}
-	s.container.program.Serve(e.Content(), func(answer any, sizeBytes int) {
+	reply := func(answer any, sizeBytes int) {
 		if s.container.State != Running {
 			return
 		}
-		if i := slices.Index(s.pending, e); i >= 0 {
+		if i := s.findPending(e); i >= 0 {
 			s.pending = slices.Delete(s.pending, i, i+1)
 		}
 		err, _ := answer.(error)
 		if e.Reply(answer, sizeBytes, err); s.closed {
 			s.drain()
 		}
-	})
+	}
+	proxy, ok := s.container.program.(Proxy)
+	if !ok {
+		s.container.program.Serve(e.Content(), reply)
+		return
+	}
+	forwarded := proxy.Forward(e.Content(), reply)
+	if last := len(s.pending) - 1; last >= 0 && s.pending[last].Exchange == e {
+		s.pending[last].forwarded = forwarded
+	}
+}
+
+func (s *Server) findPending(e Exchange) int {
+	return slices.IndexFunc(s.pending, func(p pending) bool { return p.Exchange == e })
 }
 
 // drain stops listening, and ends the container if its program has answered all requests.
@@ -212,12 +267,24 @@ func (s *Server) Unanswered(e Exchange, timeout error) error {
 		return &Failure{timeout, Overloaded, s.pod.key, "has no free worker"}
 	case s.ShortOfCPU():
 		return &Failure{timeout, Overloaded, s.pod.key, "is short of CPU time"}
-	case s.application != nil:
-		if err := s.application.Awaited(e); errors.Is(err, timeout) {
-			return fmt.Errorf("pod %s waits for a call: %w", s.pod.key, err)
-		}
+	case s.waiting > s.runtime.machine.Cores():
+		return &Failure{timeout, Overloaded, s.pod.key, "waits for the CPU of its node"}
+	}
+	if err := s.awaited(e); errors.Is(err, timeout) {
+		return fmt.Errorf("pod %s waits for a call: %w", s.pod.key, err)
 	}
 	return &Failure{timeout, Serving, s.pod.key, "has not answered yet"}
+}
+
+// awaited describes the call that a request is waiting for, as a time-out. It returns nil if there is none.
+func (s *Server) awaited(e Exchange) error {
+	if s.application != nil {
+		return s.application.Awaited(e)
+	}
+	if i := s.findPending(e); i >= 0 && s.pending[i].forwarded != nil {
+		return s.pending[i].forwarded.Awaited()
+	}
+	return nil
 }
 
 // ending returns m if the container was told to stop, and otherwise Crashed.

@@ -14,6 +14,7 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
 // comparisons are the operators whose operands explain a failure.
@@ -197,6 +198,10 @@ func render(v ref.Val) string {
 		}
 	case traits.Lister:
 		text = renderList(v)
+	case types.Duration:
+		if v.Duration == requests.Never {
+			text = "infinite, since too many requests were lost or not sent"
+		}
 	}
 	if text == "" {
 		text = `""`

@@ -112,10 +112,17 @@ func literalLookup(e ast.Expr) (m ast.Expr, key string, ok bool) {
 	return m, key, ok
 }
 
-// explainRequests returns the first failure of each step whose requests the expression reads.
+// explainRequests returns the first failure of each step whose requests the expression reads, and how many were not sent.
 func (p *Program) explainRequests(v View) (lines []string) {
 	for i, call := range p.Requests {
-		if stats, ok := v.Requests(call.Step, call.Since); ok && stats.Failed > 0 && slices.Index(p.Requests, call) == i {
+		stats, ok := v.Requests(call.Step, call.Since)
+		if !ok || slices.Index(p.Requests, call) != i {
+			continue
+		}
+		if stats.Unsent > 0 {
+			lines = append(lines, fmt.Sprintf("%d requests of %s were not sent since no client ran; they count as not successful", stats.Unsent, call.Step))
+		}
+		if stats.Failed > 0 {
 			lines = append(lines, fmt.Sprintf("the first request that %s lost: %s", call.Step, stats.Example))
 		}
 	}

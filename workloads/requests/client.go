@@ -48,7 +48,13 @@ type Client struct {
 	open  []*request
 	free  freeList[request]
 	ended bool
-	done  func()
+	// endedAt is when the client stopped sending.
+	endedAt sim.Time
+	done    func()
+	// recorded is the part of all requests that the history has.
+	recorded Interval
+	// unloggedUntil is when the log can get the next lost request.
+	unloggedUntil sim.Time
 
 	// rate is the present value of Config.Rate, and next the timer of its next request.
 	rate     float64
@@ -87,6 +93,7 @@ func (t *Traffic) Send(config *Config, changed, done func()) *Client {
 	}
 	t.Disturb()
 	t.clients = append(t.clients, c)
+	t.history.start(s.Now())
 	t.keepTicking()
 	if config.For > 0 {
 		s.World().After(config.For, c.stop)
@@ -108,6 +115,15 @@ func (c *Client) CountSince(step string) {
 
 // Stats returns what became of all requests.
 func (c *Client) Stats() *Stats { return c.tallies[0].snapshot() }
+
+// Answered returns the latencies of the successful requests, of which there must be some.
+func (c *Client) Answered() Latencies { return c.tallies[0].latencies.summary(1) }
+
+// Began returns when the client began to send.
+func (c *Client) Began() sim.Time { return c.began }
+
+// Ended returns when the client stopped sending, or false if it has not.
+func (c *Client) Ended() (sim.Time, bool) { return c.endedAt, c.ended }
 
 // StatsSince returns what became of the requests since a call of CountSince; nil before it.
 func (c *Client) StatsSince(step string) *Stats {
@@ -174,7 +190,7 @@ func (c *Client) tick() {
 			c.close(r)
 		}
 	}
-	if c.unreported {
+	if c.record(); c.unreported {
 		c.report()
 	}
 }
@@ -186,7 +202,9 @@ func (c *Client) report() {
 
 func (c *Client) stop() {
 	c.traffic.Disturb()
-	c.ended = true
+	if !c.ended {
+		c.ended, c.endedAt = true, c.traffic.simulation.Now()
+	}
 	c.finish()
 }
 
@@ -194,6 +212,7 @@ func (c *Client) stop() {
 func (c *Client) finish() {
 	if done := c.done; c.ended && len(c.open) == 0 && done != nil {
 		c.done = nil
+		c.record()
 		c.report()
 		done()
 	}
@@ -205,7 +224,7 @@ func (c *Client) send() bool {
 	r.client, r.began, r.tallies = c, c.traffic.simulation.Now(), len(c.tallies)
 	if l == nil || l.host == nil || !l.host.Machine.Up() {
 		r.each(func(t *tally) { t.unsent++ })
-		if c.idle == 0 {
+		if c.unreported = true; c.idle == 0 {
 			c.idle = r.began
 		}
 		c.traffic.Disturb()
@@ -291,6 +310,8 @@ func (r *request) called(err error) {
 	count := func(t *tally) { t.count(r, now, err) }
 	if err != nil && r.orphaned() {
 		count = func(t *tally) { t.sent-- }
+	} else if err != nil {
+		c.recordLoss(r, err)
 	}
 	r.each(count)
 	if c.traffic.aggregator.phase == sampling {

@@ -102,12 +102,24 @@ func (j *job) called(err error) {
 	switch {
 	case err == nil || j.server.Calls[j.next-1].Optional:
 	case errors.Is(err, podnetwork.ErrTimeout):
-		j.err = &podnetwork.StatusError{Code: http.StatusGatewayTimeout, Cause: err}
+		j.err = &podnetwork.StatusError{Code: http.StatusGatewayTimeout, Cause: &callError{j.call.link, err}}
 	default:
-		j.err = &podnetwork.StatusError{Code: http.StatusBadGateway, Cause: err}
+		j.err = &podnetwork.StatusError{Code: http.StatusBadGateway, Cause: &callError{j.call.link, err}}
 	}
 	j.proceed()
 }
+
+// callError says which call of which pod has failed. Few errors are ever printed, so the text is built on demand.
+type callError struct {
+	link *link
+	err  error
+}
+
+func (e *callError) Error() string {
+	return fmt.Sprintf("pod %s/%s called %s: %v", e.link.pod.Namespace, e.link.pod.Name, e.link.Host, e.err)
+}
+
+func (e *callError) Unwrap() error { return e.err }
 
 func (j *job) finish() {
 	s := j.server

@@ -64,3 +64,21 @@ func (l *latencies) quantile(q float64) time.Duration {
 	}
 	return l.longest
 }
+
+// Latencies sums up how long requests took.
+type Latencies struct{ Mean, P50, P90, P99, P999 time.Duration }
+
+// summary returns the latencies of requests of which l has the part answered. The others count as Never.
+func (l *latencies) summary(answered float64) Latencies {
+	at := func(q float64) time.Duration {
+		if q > answered {
+			return Never
+		}
+		return l.quantile(q / answered).Round(time.Microsecond)
+	}
+	all := Latencies{Never, at(.5), at(.9), at(.99), at(.999)}
+	if all.P50 != Never {
+		all.Mean = time.Duration(l.sum / l.count).Round(time.Microsecond)
+	}
+	return all
+}

@@ -23,12 +23,13 @@ type Stats struct {
 	Sent      int64 `json:"sent"` // decided or not
 	Succeeded int64 `json:"succeeded"`
 	Failed    int64 `json:"failed"`
-	// SuccessRate is the part of all decided requests that succeeded; 0 without any.
+	// SuccessRate is the part of all decided and unsent requests that succeeded; 0 without any.
 	SuccessRate float64 `json:"successRate"`
 	// Causes counts failures by what the client saw, and Moments by the runtime.Moment of the failure that led to it.
 	Causes  Counts `json:"causes"`
 	Moments Counts `json:"moments"`
-	// The latencies are those of successful requests, including their retries.
+	// The latencies include retries. Requests that failed or were not sent count as Never, except that Mean is that of the
+	// successful ones unless P50 is Never.
 	Mean metav1.Duration `json:"mean"`
 	P50  metav1.Duration `json:"p50"`
 	P90  metav1.Duration `json:"p90"`
@@ -44,6 +45,9 @@ type Stats struct {
 	Example string `json:"example"`
 }
 
+// Never is the latency of requests that got no successful answer. No upper bound holds for it.
+const Never = time.Duration(math.MaxInt64)
+
 // Counts are numbers of lost requests. Keys without any are left out.
 type Counts map[string]int64
 
@@ -52,7 +56,7 @@ type Loss struct {
 	Cause       string
 	Moment      runtime.Moment
 	Count       int64
-	First, Last sim.Time
+	First, Last sim.Time // when the requests were sent, which is closer to the cause than their time-outs are
 	Example     error
 }
 
@@ -68,7 +72,7 @@ type tally struct {
 func (t *tally) count(r *request, now sim.Time, err error) {
 	t.retries += int64(r.call.retries)
 	if err != nil {
-		t.lose(Loss{causeOf(err), momentOf(err), 1, now, now, err})
+		t.lose(Loss{causeOf(err), momentOf(err), 1, r.began, r.began, err})
 		return
 	}
 	t.succeeded++
@@ -79,7 +83,7 @@ func (t *tally) lose(l Loss) {
 	t.failed += l.Count
 	for i := range t.losses {
 		if old := &t.losses[i]; old.Cause == l.Cause && old.Moment == l.Moment {
-			old.Count, old.Last = old.Count+l.Count, l.Last
+			old.Count, old.First, old.Last = old.Count+l.Count, min(old.First, l.First), max(old.Last, l.Last)
 			return
 		}
 	}
@@ -96,15 +100,12 @@ func (t *tally) snapshot() *Stats {
 		s.Moments[string(l.Moment)] += l.Count
 	}
 	if s.Failed > 0 {
-		never := metav1.Duration{Duration: math.MaxInt64} // No bound holds if nobody got an answer.
-		s.Mean, s.P50, s.P90, s.P99, s.P999, s.Example = never, never, never, never, never, t.losses[0].Example.Error()
+		s.Example = t.losses[0].Example.Error()
 	}
-	if l := &t.latencies; s.Succeeded > 0 {
-		s.SuccessRate = float64(s.Succeeded) / float64(s.Succeeded+s.Failed)
-		at := func(q float64) metav1.Duration {
-			return metav1.Duration{Duration: l.quantile(q).Round(time.Microsecond)}
-		}
-		s.Mean.Duration, s.P50, s.P90, s.P99, s.P999 = time.Duration(l.sum/l.count).Round(time.Microsecond), at(.5), at(.9), at(.99), at(.999)
+	if all := s.Succeeded + s.Failed + s.Unsent; all > 0 {
+		s.SuccessRate = float64(s.Succeeded) / float64(all)
+		l := t.latencies.summary(s.SuccessRate)
+		s.Mean.Duration, s.P50.Duration, s.P90.Duration, s.P99.Duration, s.P999.Duration = l.Mean, l.P50, l.P90, l.P99, l.P999
 	}
 	return s
 }
@@ -158,7 +159,7 @@ func (s *Stats) String() string {
 	if len(parts) > 0 {
 		text += " (" + strings.Join(parts, ", ") + "; the first: " + s.Example + ")"
 	}
-	if s.Succeeded > 0 {
+	if s.Succeeded > 0 && s.P99.Duration != Never {
 		text += fmt.Sprintf("; answered in %v p50, %v p99", s.P50.Duration, s.P99.Duration)
 	}
 	return text

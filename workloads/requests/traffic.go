@@ -42,6 +42,8 @@ type Traffic struct {
 	ended        []Summary // by application: the work of containers that have exited
 	servers      []*server
 	programs     []*program
+	receivers    []Receiver
+	history      History
 	clients      []*Client // those that are not done
 	aggregator   aggregator
 	ticker       sim.Timer
@@ -101,6 +103,25 @@ type program struct {
 func (t *Traffic) ProgramStarted(c *runtime.Server) {
 	t.programs = append(slices.DeleteFunc(t.programs, func(p *program) bool { return !p.Running() }), &program{Server: c})
 }
+
+// Receiver is a container that has received requests. It may have ended.
+type Receiver struct {
+	Pod *corev1.Pod // as it was at the first request
+	*runtime.Server
+}
+
+// Reached implements runtime.Applications.
+func (t *Traffic) Reached(c *runtime.Server) {
+	if o, ok := t.cluster.Store().Get(api.Pods, c.Pod()); ok {
+		t.receivers = append(t.receivers, Receiver{o.(*corev1.Pod), c})
+	}
+}
+
+// Now implements runtime.Applications.
+func (t *Traffic) Now() sim.Time { return t.simulation.Now() }
+
+// Receivers returns the containers that have received requests, in the order of their first ones.
+func (t *Traffic) Receivers() []Receiver { return t.receivers }
 
 // Summaries returns what each application has done so far.
 func (t *Traffic) Summaries() []Summary {
