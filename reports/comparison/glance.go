@@ -55,7 +55,7 @@ func (d *Document) glanceChart(scenario, leader, other string) template.HTML {
 		case "worse":
 			r.color = worseColor
 		case string(Equal):
-			r.sum = "none"
+			r.sum = "equal"
 		}
 		rows = append(rows, r)
 	}

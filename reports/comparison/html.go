@@ -23,6 +23,8 @@ type pageData struct {
 
 type scenarioData struct {
 	Name, Conclusion string
+	// Failing means that the first scheduler fails a check of the scenario.
+	Failing bool
 	// Leading contains the sentences about the first two schedulers, Others those about the others.
 	Leading, Others []string
 	Charts          []template.HTML
@@ -48,7 +50,7 @@ func (d *Document) WriteHTML(w io.Writer) error {
 	for _, s := range d.Scenarios {
 		leading, others := d.findings(s.Name)
 		data.Scenarios = append(data.Scenarios, scenarioData{
-			Name: s.Name, Conclusion: leading[0], Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
+			Name: s.Name, Conclusion: leading[0], Failing: d.leaderFails(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
 			Tables: tables(d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
 		})
 	}

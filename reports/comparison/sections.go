@@ -69,6 +69,11 @@ func (d *Document) conclusions(scenario, suffix string) section {
 func (d *Document) findings(scenario string) (leading, others []string) {
 	leading = []string{d.conclusion(scenario)}
 	order := d.Ranked(scenario)
+	for i, s := range order {
+		if fails := d.fails(scenario, s); fails != "" && (i > 0 || len(order) == 1) { // The conclusion says it of the first.
+			leading = append(leading, s+" "+fails+".")
+		}
+	}
 	if len(order) > 0 {
 		leading = append(leading, d.reach(scenario, order[0])...)
 	}
@@ -86,6 +91,12 @@ func (d *Document) findings(scenario string) (leading, others []string) {
 		others = append(others, d.pair(scenario, told[0].Name, order[0], other).Sentence)
 		if elsewhere := d.elsewhere(scenario, order[0], other, told); elsewhere != "" && len(order) == 3 {
 			others = append(others, elsewhere) // With more schedulers, these sentences would be too long.
+		}
+	}
+	for i := 2; i < len(order) && d.Compared != ""; i++ { // The cheapest autoscaler is often only there for reference.
+		others = append(others, d.pair(scenario, told[0].Name, order[i-1], order[i]).Sentence)
+		if elsewhere := d.elsewhere(scenario, order[i-1], order[i], told); elsewhere != "" && len(order) == 3 {
+			others = append(others, elsewhere)
 		}
 	}
 	if caution := d.caution(scenario, order[0]); caution != "" {

@@ -205,6 +205,14 @@ func tooFew(pairs int) string {
 	return fmt.Sprintf(" No outcome of %s could: it takes at least %d.", layout.Count(pairs, "seed"), needed)
 }
 
+// Hopeless returns a sentence if the comparison has too few seeds for any verdict, or "".
+func (h *Header) Hopeless() string {
+	if needed := seedsFor(1); len(h.Schedulers) > 1 && len(h.Seeds) < needed {
+		return fmt.Sprintf("%s can't tell which is better: it takes at least %d", layout.Count(len(h.Seeds), "seed"), needed)
+	}
+	return ""
+}
+
 // seedsFor returns the minimum number of seeds for a significant result if a number of pairs are compared.
 func seedsFor(comparisons int) int {
 	needed := 1
@@ -327,6 +335,8 @@ func (d *Document) conclusion(scenario string) string {
 		return "No seed has been run by every " + d.noun() + ": there is nothing to compare."
 	case len(order) == 0:
 		return fmt.Sprintf("No %s has been measured in %s%s.", d.noun(), m.Title, m.where())
+	case len(order) > 1 && d.leaderFails(scenario):
+		return d.failedConclusion(scenario)
 	case len(order) == 1:
 		s := d.Summary(scenario, order[0], m.Name, m.JudgedAt)
 		return fmt.Sprintf("%s reaches %s%s%s (median of %s). Name another "+d.noun()+" to compare it with.",

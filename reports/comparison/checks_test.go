@@ -1,0 +1,40 @@
+package comparison
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+)
+
+func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
+	h := Header{Compared: "autoscaler", Schedulers: []string{"cheap", "middle", "dear"}, Scenarios: []Scenario{{Name: "shop"}}}
+	var runs []Run
+	for seed := range uint64(6) {
+		h.Seeds = append(h.Seeds, seed)
+		for i, name := range h.Schedulers {
+			r := Run{Scheduler: name, Scenario: "shop", Seed: seed, Measures: []Measure{{"cost", nil, float64(i + 1)}}}
+			if name == "cheap" || name == "middle" && seed == 0 {
+				r.Measures = append(r.Measures, FailedCheck("few are lost"))
+			}
+			runs = append(runs, r)
+		}
+	}
+	d, err := Decode(bytes.NewReader(New(h, []Metric{{Name: "cost", Title: "cost", Difference: "$", Better: Lower}}, runs).JSON()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	leading, others := d.findings("shop")
+	if want := `Only dear passes every check of the scenario. cheap has the best median of all in cost, but fails "few are lost" on 6 of 6 seeds.`; leading[0] != want {
+		t.Errorf("it says\n%s, want\n%s", leading[0], want)
+	}
+	var page strings.Builder
+	if err := d.WriteHTML(&page); err != nil {
+		t.Fatal(err)
+	}
+	all := strings.Join(append(leading, others...), "\n") + page.String()
+	for _, want := range []string{`middle fails "few are lost" on 1 of 6 seeds.`, "middle is better than dear in cost", `class="conclusion failing"`} {
+		if !strings.Contains(all, want) {
+			t.Errorf("no %q in %q and %q", want, leading, others)
+		}
+	}
+}
