@@ -49,17 +49,46 @@ func (g *group) failing() []uint64 {
 
 // remarks returns the notes of all runs without duplicates.
 func (g *group) remarks() []string {
-	var all []string
+	all := g.bySeed(func(r *Report) []string {
+		return append(slices.DeleteFunc(r.remarks(), r.isAboutTraffic), r.TrafficNotes...)
+	})
+	all = append(all, g.traffic()...)
 	for _, r := range g.runs {
-		all = append(all, r.remarks()...)
 		for i := range r.Expectations {
 			if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
-				all = append(all, fmt.Sprintf("%s, seed %d: %s", e.ID, r.Seed, e.Message))
+				all = append(all, fmt.Sprintf("%s, seed %d: %s", e.Title(), r.Seed, e.Message))
 			}
 		}
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// bySeed returns the notes of all runs without duplicates. Those that not every run has come last, and begin with their seeds.
+func (g *group) bySeed(notesOf func(*Report) []string) []string {
+	var texts, common, rare []string
+	seeds := map[string][]uint64{}
+	for _, r := range g.runs {
+		for _, text := range notesOf(r) {
+			if seeds[text] == nil {
+				texts = append(texts, text)
+			}
+			if !slices.Contains(seeds[text], r.Seed) {
+				seeds[text] = append(seeds[text], r.Seed)
+			}
+		}
+	}
+	for _, text := range texts {
+		switch with := seeds[text]; {
+		case !slices.ContainsFunc(g.runs, func(r *Report) bool { return !slices.Contains(with, r.Seed) }):
+			common = append(common, text)
+		case len(with) == 1:
+			rare = append(rare, fmt.Sprintf("seed %d: %s", with[0], text))
+		default:
+			rare = append(rare, fmt.Sprintf("seeds %s: %s", layout.Numbers(with), text))
+		}
+	}
+	return append(common, rare...)
 }
 
 // testCase is a property that was checked with all seeds of a scenario.
@@ -128,7 +157,7 @@ func (g *group) cases() []*testCase {
 	list := caseList{byKey: map[string]*testCase{}}
 	for _, r := range g.runs {
 		for i := range r.Expectations {
-			list.of(SourceExpectation, r.Expectations[i].ID)
+			list.of(SourceExpectation, r.Expectations[i].ID).name = r.Expectations[i].Title()
 		}
 		for i := range r.Measures {
 			list.of(SourceMeasure, r.Measures[i].ID)

@@ -22,6 +22,8 @@ type Finding struct {
 	Undecided bool `json:"undecided,omitempty"`
 	// symptom is true if something did not happen in time. Findings about objects may explain the cause.
 	symptom bool
+	// title is what users know an expectation by, which may not be Object.
+	title string
 }
 
 // Source is the origin of a finding.
@@ -58,12 +60,12 @@ func (r *Report) Findings() []Finding {
 	all := slices.Clone(r.added)
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		all = s.Verdict.judge(all, Finding{Source: SourceStep, Object: s.title(), Message: s.Error})
+		all = s.Verdict.judge(all, Finding{Source: SourceStep, Object: s.Title(), Message: s.Error})
 	}
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
 		details := append([]string{e.Kind + ": " + strings.Join(strings.Fields(e.Text), " ")}, e.Sides...)
-		all = e.Verdict.judge(all, Finding{Source: SourceExpectation, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually"})
+		all = e.Verdict.judge(all, Finding{Source: SourceExpectation, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title()})
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
@@ -76,7 +78,8 @@ func (r *Report) Findings() []Finding {
 	return all
 }
 
-func (s *Step) title() string {
+// Title returns the step's name, or what it does if it has none.
+func (s *Step) Title() string {
 	if s.Unnamed {
 		return s.What
 	}
@@ -119,7 +122,7 @@ func (f *Finding) name() string {
 	if f.Source == SourceStep {
 		return "step " + f.Object
 	}
-	return f.Object
+	return cmp.Or(f.title, f.Object)
 }
 
 // String returns the finding without its details.

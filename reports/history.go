@@ -17,6 +17,14 @@ const (
 	LineErrors    = "API errors"
 )
 
+// The lines of Report.TrafficHistory. Lost and unsent requests are counts in the interval in which they were due.
+const (
+	LineRate    = "requests a second"
+	LineLost    = "requests lost"
+	LineUnsent  = "requests not sent"
+	LineLatency = "mean latency, ms"
+)
+
 // History contains the time series of a run, from the cluster's boot on.
 type History struct {
 	From  float64 `json:"fromSeconds"`

@@ -5,7 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // Version is the version of the Report format.
@@ -56,6 +59,10 @@ type Report struct {
 	// Traffic has an entry for each step that sends requests, and Applications one for each that the scenario describes.
 	Traffic      []Traffic     `json:"traffic,omitempty"`
 	Applications []Application `json:"applications,omitempty"`
+	// TrafficNotes say what the requests have not tested. Unlike Notes, they are never left out or shortened.
+	TrafficNotes []string `json:"trafficNotes,omitempty"`
+	// TrafficHistory has the requests of all steps over time. It is nil without any.
+	TrafficHistory *History `json:"trafficHistory,omitempty"`
 	// StepTotals is nil in reports of older versions. Its key is that of its earlier name.
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// Autoscaling is nil without a node autoscaler.
@@ -100,6 +107,8 @@ type Cluster struct {
 	Nodes       int    `json:"nodes"`
 	PodsAtEnd   int    `json:"podsAtEnd"`
 	Objects     int    `json:"objectsAtEnd"`
+	// FirstNodes is the number of workers when the steps began. It is nil if that is Nodes, their number at the end.
+	FirstNodes *int `json:"nodesAtFirst,omitempty"`
 	// Settings lists the settings of Kubernetes' components that differ from their defaults.
 	Settings []Setting `json:"settings,omitempty"`
 	// DefaultImages lists the images without a description, for which default behaviour was assumed.
@@ -158,6 +167,17 @@ type Expectation struct {
 	Message string `json:"message,omitempty"`
 	// Sides contains the values on both sides of the comparisons at that time.
 	Sides []string `json:"sides,omitempty"`
+}
+
+// derivedID matches the IDs of expectations without a name.
+var derivedID = regexp.MustCompile(`^expect-[0-9a-f]{8}(-\d+)?$`)
+
+// Title returns the expectation's name, or its expression if it has none.
+func (e *Expectation) Title() string {
+	if derivedID.MatchString(e.ID) {
+		return layout.OneLine(e.Text)
+	}
+	return e.ID
 }
 
 // Measure is the result of a measure with a bound.
@@ -322,6 +342,21 @@ type Host struct {
 	EventsPerSecond float64 `json:"eventsPerSecond"`
 	// Speed is the ratio of simulated time to real time.
 	Speed float64 `json:"simulatedPerHostSecond"`
+}
+
+// Workers says how many worker nodes the cluster had, and how that changed. noun is what one of them is called.
+func (r *Report) Workers(noun string) string {
+	last, first := r.Cluster.Nodes, r.Cluster.Nodes
+	if r.Cluster.FirstNodes != nil {
+		first = *r.Cluster.FirstNodes
+	}
+	switch a := r.Autoscaling; {
+	case a != nil && a.PeakNodes > max(first, last):
+		return fmt.Sprintf("up to %s, %d at the end", layout.Count(a.PeakNodes, noun), last)
+	case first != last:
+		return fmt.Sprintf("%s at first, %d at the end", layout.Count(first, noun), last)
+	}
+	return layout.Count(last, noun)
 }
 
 // SetHost sets the fields of Host from the run's duration.

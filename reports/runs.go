@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -40,13 +41,13 @@ func (p *printer) group(g *group, failing int) {
 	name := layout.Cut(layout.OneLine(g.name), names)
 	line := fmt.Sprintf("%s  %s  %s simulated in %s", name+strings.Repeat(" ", names-layout.Width(name)), seeds, seconds(simulated), seconds(g.hostSeconds()))
 	p.printf("%s  %s\n", p.screen.colored(word, verdict), layout.Cut(line, width-6))
+	lines := g.trafficLines("      ", p.screen)
 	if failing == 0 {
-		for _, line := range g.notes(width) {
-			p.printf("%s\n", line)
-		}
-		return
+		lines = append(lines, g.notes(width)...)
+	} else {
+		lines = append(lines, g.failures(width, p.screen.Verbose)...)
 	}
-	for _, line := range g.failures(width, p.screen.Verbose) {
+	for _, line := range lines {
 		p.printf("%s\n", line)
 	}
 }
@@ -73,13 +74,11 @@ func (g *group) notes(width int) (lines []string) {
 			add("usage", assumedUsage+strings.Join(images, ", "))
 		}
 	}
+	all = append(all, g.bySeed(func(r *Report) []string { return slices.DeleteFunc(slices.Clone(r.Notes), r.isAboutTraffic) })...)
 	for _, r := range g.runs {
-		for _, text := range r.Notes {
-			add(text, text)
-		}
 		for i := range r.Expectations {
 			if e := &r.Expectations[i]; e.Message != "" { // Times in it differ between seeds.
-				add("expectation "+e.ID, e.ID+": "+e.Message)
+				add("expectation "+e.ID, e.Title()+": "+e.Message)
 			}
 		}
 	}
@@ -95,7 +94,7 @@ func (g *group) notes(width int) (lines []string) {
 		if i == shownNotes-1 && len(all) > shownNotes {
 			return append(lines, fmt.Sprintf("%s%d more notes; `fauxkube run` with --verbose shows all", indent, len(all)-i))
 		}
-		lines = append(lines, layout.Limit(layout.Wrap(text, indent+"note: ", indent+"  ", width), 2, width)...)
+		lines = append(lines, layout.Abridge(text, indent+"note: ", indent+"  ", width, longNote)...)
 	}
 	return lines
 }
@@ -115,7 +114,7 @@ func (g *group) failures(width int, verbose bool) (lines []string) {
 				seeds = "all seeds"
 			}
 			if len(c.seeds) > 0 {
-				blocks = append(blocks, layout.Limit(layout.Wrap(c.name+": failed with "+seeds, indent, indent+"  ", width), 1, width))
+				blocks = append(blocks, layout.Limit(layout.Wrap(layout.Shorten(c.name, max(width/2, minName-len(indent)))+": failed with "+seeds, indent, indent+"  ", width), 1, width))
 			}
 		}
 		lines = fit(blocks, min(room, shownCases), indent, width)

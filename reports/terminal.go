@@ -35,21 +35,29 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 		p.printf("digest: %s\n", r.Digest)
 		return p.err
 	}
-	verdict, foot := r.Verdict(), r.foot(s)
+	verdict := r.Verdict()
 	p.printf("%s  %s\n", s.colored(string(verdict), verdict), r.headline(s.text()-len(verdict)-2))
-	room := maxLines - 3 - len(foot) // One line for the headline and two empty lines.
+	room := maxLines - 3 // One line for the headline and two empty lines.
 	if s.Verbose {
 		room = everything
 	}
-	p.lines(r.body(room, s))
+	body := r.body(room-len(r.foot(s, shortNote)), s)
+	noteLength := longNote // Notes get the lines that the body leaves.
+	for noteLength > shortNote && len(r.foot(s, noteLength)) > room-len(body) {
+		noteLength--
+	}
+	p.lines(body)
 	p.lines(r.trafficLines(s))
 	p.decisions(r.Decisions)
 	if s.Verbose {
 		p.details(r)
 	}
-	p.lines(foot)
+	p.lines(r.foot(s, noteLength))
 	return p.err
 }
+
+// Without Verbose, a note is limited to between shortNote and longNote lines.
+const shortNote, longNote = 2, 5
 
 // minName is the minimum width for names, enough for most of them.
 const minName = 50
@@ -108,7 +116,7 @@ func (r *Report) success(room, width int) []string {
 		if e.Message != "" {
 			notes[len(rows)] = e.Message
 		}
-		rows = append(rows, []string{" ", when, e.ID})
+		rows = append(rows, []string{" ", when, e.Title()})
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
@@ -237,21 +245,21 @@ func (r *Report) remarks() []string {
 	return all
 }
 
-// foot contains the notes, the size of the run, and the command for repeating it.
-func (r *Report) foot(s Screen) []string {
+// foot contains the notes, the size of the run, and the command for repeating it. Without Verbose, each note has at most
+// noteLength lines.
+func (r *Report) foot(s Screen, noteLength int) []string {
 	var lines []string
+	if s.Verbose {
+		noteLength = everything
+	}
 	remarks := slices.DeleteFunc(r.remarks(), r.isAboutTraffic)
 	if len(remarks) > 3 && !s.Verbose {
 		remarks = append(remarks[:2:2], fmt.Sprintf("%d more notes; --verbose shows all", len(remarks)-2))
 	}
 	for _, text := range remarks {
-		wrapped := layout.Wrap(text, "note: ", "  ", s.text())
-		if !s.Verbose {
-			wrapped = layout.Limit(wrapped, 2, s.text())
-		}
-		lines = append(lines, wrapped...)
+		lines = append(lines, layout.Abridge(text, "note: ", "  ", s.text(), noteLength)...)
 	}
-	size := fmt.Sprintf("%s simulated in %s, %s", seconds(r.SimulatedSeconds), seconds(r.Host.Seconds), layout.Count(r.Cluster.Nodes, "node"))
+	size := fmt.Sprintf("%s simulated in %s, %s", seconds(r.SimulatedSeconds), seconds(r.Host.Seconds), r.Workers("node"))
 	if l := r.StoreLoad; l != nil {
 		size = fmt.Sprintf("%s simulated in %s, %s, %s and %s of watches checked", seconds(r.SimulatedSeconds), seconds(r.Host.Seconds),
 			layout.Count(r.Cluster.EtcdMembers, "store member"), layout.Count(int(l.Answered+l.Failed+l.Refused), "answer"), layout.Count(int(l.Events), "event"))

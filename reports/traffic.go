@@ -20,6 +20,8 @@ type Traffic struct {
 	Retries int64 `json:"retries,omitempty"`
 	// Aggregated is the part of Sent that was estimated from samples.
 	Aggregated int64 `json:"aggregated,omitempty"`
+	// Ended is when the step stopped sending; nil if the run ended first.
+	Ended *float64 `json:"endedSeconds,omitempty"`
 	// The latencies are those of successful requests.
 	Mean float64 `json:"meanSeconds,omitempty"`
 	P50  float64 `json:"p50Seconds,omitempty"`
@@ -35,11 +37,14 @@ type Loss struct {
 	Cause  string `json:"cause"`
 	Moment string `json:"moment"`
 	// When is the moment in words.
-	When    string  `json:"when"`
-	Count   int64   `json:"count"`
-	First   float64 `json:"firstSeconds"`
-	Last    float64 `json:"lastSeconds"`
-	Example string  `json:"example"`
+	When  string `json:"when"`
+	Count int64  `json:"count"`
+	// First and Last are when the requests were sent.
+	First float64 `json:"firstSeconds"`
+	Last  float64 `json:"lastSeconds"`
+	// After names the last step that disturbed the cluster before First, if one did while the requests were sent.
+	After   string `json:"after,omitempty"`
+	Example string `json:"example"`
 }
 
 // Application is what all containers of an application did.
@@ -81,27 +86,94 @@ func (t *Traffic) String() string {
 	}
 	if t.Succeeded > 0 {
 		text += fmt.Sprintf("; p50 %sms, p99 %sms", ms(t.P50*1000), ms(t.P99*1000))
+		if t.Failed+t.Unsent > 0 {
+			text += " for the others"
+		}
 	}
 	return text
 }
 
-// SuccessRate is rounded down, so that 100 % means that no request was lost.
+// NoteTraffic adds to TrafficNotes.
+func (r *Report) NoteTraffic(format string, args ...any) {
+	r.TrafficNotes = append(r.TrafficNotes, fmt.Sprintf(format, args...))
+}
+
+// SuccessRate is rounded down, so that 100 % means that no request was lost or not sent.
 func (t *Traffic) SuccessRate() string {
-	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Succeeded+t.Failed, 1))/1000)
+	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Succeeded+t.Failed+t.Unsent, 1))/1000)
 }
 
 // shownTraffic is the number of steps with requests that a terminal shows without Verbose.
 const shownTraffic = 6
 
-// trafficLines has a sentence for each step with requests.
-func (r *Report) trafficLines(s Screen) (lines []string) {
-	for i := range r.Traffic {
+// trafficLines has a sentence for each step with requests, and the notes about them.
+func (r *Report) trafficLines(s Screen) []string {
+	return (&group{runs: []*Report{r}}).trafficLines("  ", s)
+}
+
+// trafficLines has a sentence for each step with requests, which sums up all seeds, and the notes about them.
+func (g *group) trafficLines(indent string, s Screen) (lines []string) {
+	all := g.traffic()
+	for i, text := range all {
 		if i == shownTraffic && !s.Verbose {
-			return append(lines, fmt.Sprintf("  and %d more; --verbose shows all", len(r.Traffic)-i))
+			lines = append(lines, fmt.Sprintf("%sand %d more; --verbose shows all", indent, len(all)-i))
+			break
 		}
-		lines = append(lines, layout.Wrap("step "+r.Traffic[i].String(), "  ", "    ", s.text())...)
+		lines = append(lines, layout.Wrap(text, indent, indent+"  ", s.text())...)
+	}
+	notes := g.bySeed(func(r *Report) []string { return r.TrafficNotes })
+	for i, text := range notes {
+		if i == shownNotes && len(g.runs) > 1 && !s.Verbose {
+			return append(lines, fmt.Sprintf("%s%s about requests; --verbose shows all", indent, layout.Count(len(notes)-i, "more note")))
+		}
+		lines = append(lines, layout.Wrap(text, indent+"note: ", indent+"  ", s.text())...)
 	}
 	return lines
+}
+
+// trafficOverSeeds is the requests of a step in several runs.
+type trafficOverSeeds struct {
+	sum  Traffic // of the counts
+	runs int
+	// fewest and most are the losses of the best and of the worst run, which has the seed worst.
+	fewest, most int64
+	worst        uint64
+}
+
+// traffic has a sentence for each step with requests.
+func (g *group) traffic() (sentences []string) {
+	var all []*trafficOverSeeds
+	for _, r := range g.runs {
+		for i := range r.Traffic {
+			t := &r.Traffic[i]
+			j := slices.IndexFunc(all, func(o *trafficOverSeeds) bool { return o.sum.Step == t.Step })
+			if j < 0 {
+				all = append(all, &trafficOverSeeds{sum: *t, runs: 1, fewest: t.Failed, most: t.Failed, worst: r.Seed})
+				continue
+			}
+			all[j].add(t, r.Seed)
+		}
+	}
+	for _, o := range all {
+		text := "step " + o.sum.String()
+		if len(g.runs) > 1 {
+			text = "in " + layout.Count(o.runs, "run") + ", " + text
+		}
+		if o.fewest < o.most {
+			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", grouped(o.fewest), grouped(o.most), o.worst)
+		}
+		sentences = append(sentences, text)
+	}
+	return sentences
+}
+
+func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {
+	s := &o.sum
+	o.sum = Traffic{Step: s.Step, Sent: s.Sent + t.Sent, Failed: s.Failed + t.Failed, Unsent: s.Unsent + t.Unsent, Aggregated: s.Aggregated + t.Aggregated}
+	o.runs, o.fewest = o.runs+1, min(o.fewest, t.Failed)
+	if t.Failed > o.most {
+		o.most, o.worst = t.Failed, seed
+	}
 }
 
 // isAboutTraffic reports whether trafficLines says the same as a note.
@@ -128,7 +200,11 @@ func (p *printer) traffic(r *Report) {
 			ms(t.P50 * 1000), ms(t.P90 * 1000), ms(t.P99 * 1000), ms(t.P999 * 1000),
 		})
 		for _, l := range t.Losses {
-			text := fmt.Sprintf("%s: %s %s (%s), from %s to %s; the first: %s", t.Step, grouped(l.Count), l.When, l.Cause, seconds(l.First), seconds(l.Last), l.Example)
+			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", t.Step, grouped(l.Count), l.When, l.Cause, seconds(l.First), seconds(l.Last))
+			if l.After != "" {
+				text += ", after step " + l.After
+			}
+			text += "; the first: " + l.Example
 			losses = append(losses, layout.Wrap(text, "", "  ", p.screen.text())...)
 		}
 	}

@@ -88,6 +88,24 @@ func Limit(lines []string, n, width int) []string {
 	return kept
 }
 
+// Abridge is like Wrap, but returns at most n lines; n must be 2 or more. It leaves out the middle of the text, because notes often end
+// with what they are about.
+func Abridge(text, first, others string, width, n int) []string {
+	lines := Wrap(text, first, others, width)
+	if len(lines) <= n {
+		return lines
+	}
+	words, indent := strings.Fields(Printable(text)), others+"… "
+	end := words[len(words)-1]
+	for i := len(words) - 2; i >= 0 && Width(indent+words[i]+" "+end) <= width; i-- {
+		end = words[i] + " " + end
+	}
+	if over := Width(indent+end) - width; over > 0 {
+		end = columns.TruncateLeft(end, over, "")
+	}
+	return append(lines[:n-1], indent+end)
+}
+
 // Shorten truncates a name in the middle, because names often differ only in their last characters.
 func Shorten(name string, width int) string {
 	if Width(name) <= width {

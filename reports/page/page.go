@@ -73,6 +73,7 @@ type runData struct {
 	Causes         []cause
 	Details        []string // of the first finding
 	Unready        []string // objects at the time of the first finding, if its causes are unknown
+	Losses         []string // a sentence for each step whose requests did not all succeed
 	Timeline       *timeline
 	Trials         []trial
 	Objectives     []objective
@@ -234,6 +235,11 @@ func (d *runData) draw(compared *baseline.Result) {
 	d.Start, d.Startup = starts(r.Starts)
 	d.Clients, d.Components = clients(r.Requests), components(r.Costs)
 	d.Latencies = intervals(r.Latencies)
+	for i := range r.Traffic {
+		if t := &r.Traffic[i]; t.Failed+t.Unsent > 0 {
+			d.Losses = append(d.Losses, t.String())
+		}
+	}
 }
 
 // longestHeadline is in characters, about two lines.
@@ -295,7 +301,7 @@ func (d *runData) objectives(compared *baseline.Result) (all []objective) {
 	}
 	for i := range d.Expectations {
 		e := &d.Expectations[i]
-		o := objective{Name: e.ID, Bound: e.Kind, State: stateOf(e.Verdict), Note: e.Message, Change: compared.Change(d.Report, baseline.ExpectationName(e.ID))}
+		o := objective{Name: e.Title(), Bound: e.Kind, State: stateOf(e.Verdict), Note: e.Message, Change: compared.Change(d.Report, baseline.ExpectationName(e.ID))}
 		if slices.ContainsFunc(d.Findings[:min(len(d.Findings), shownFindings)], func(f reports.Finding) bool { return f.Object == e.ID }) {
 			o.Note = "" // It is above.
 		}

@@ -171,3 +171,20 @@ func TestFaultsAfterManyStepsAreShaded(t *testing.T) {
 		t.Error("the fault is not drawn")
 	}
 }
+
+// The first screen says that requests were lost, and draws when. Their step is a bar.
+func TestRequestsOverTime(t *testing.T) {
+	r, lost := failing(), reports.Numbers{0, 0, 7, 0}
+	r.Timeline = append(r.Timeline, reports.Step{ID: "ask", Verdict: reports.Held, Started: seconds(4), Ended: seconds(4)})
+	r.Traffic, r.TrafficNotes = []reports.Traffic{{Step: "ask", Sent: 100, Failed: 7, Ended: seconds(12)}}, []string{"a pod received nothing"}
+	r.TrafficHistory = &reports.History{Width: 4, Lines: []reports.Line{{Name: reports.LineLost, Low: lost, High: lost}}}
+	first, _, _ := strings.Cut(written(t, r), "<details")
+	for _, want := range []string{
+		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" x="10%" y="3" width="20%"`,
+		"requests lost<span>0 to 7 in 4s", "M0 98.0H200.0V4.0H300.0V98.0H1000",
+	} {
+		if !strings.Contains(first, want) {
+			t.Errorf("the first screen lacks %q", want)
+		}
+	}
+}

@@ -1,10 +1,12 @@
 package page
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"html/template"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -91,13 +93,16 @@ func newTimeline(r *reports.Report) *timeline {
 	t := &timeline{Failed: -1}
 	if at := failedAt(r, endOf(r)); at != nil {
 		t.Failed, t.FailedText = a.at(*at), "failed at "+clock(*at)
+		if slices.ContainsFunc(r.Expectations, func(e reports.Expectation) bool { return e.Kind == "finally" && e.At == at }) {
+			t.FailedText = "failed when checked at the end"
+		}
 	}
 	step := layout.TickStep(time.Duration(a.to * float64(time.Second)))
 	for at := time.Duration(0); at.Seconds() < a.to*.97; at += step {
 		t.Ticks = append(t.Ticks, tick{a.at(at.Seconds()), layout.ShortClock(at)})
 	}
 	t.addBars(r, a)
-	t.addCharts(r.History, a)
+	t.addCharts(a, r.TrafficHistory, r.History)
 	return t
 }
 
@@ -140,6 +145,9 @@ func (t *timeline) addBars(r *reports.Report, a axis) {
 		if s.FaultLasts {
 			end = a.to
 		}
+		if j := slices.IndexFunc(r.Traffic, func(t reports.Traffic) bool { return t.Step == s.ID }); j >= 0 {
+			end = *cmp.Or(r.Traffic[j].Ended, &a.to)
+		}
 		b := bar{X: a.at(*s.Started), Text: s.ID, Fault: s.Fault, Failed: s.Verdict == reports.Failed, Title: fmt.Sprintf("%s: %s", clock(*s.Started), s.What)}
 		if s.Unnamed {
 			b.Text = s.What
@@ -165,31 +173,43 @@ func (t *timeline) addBars(r *reports.Report, a axis) {
 
 // charted are the lines that get a chart, with the line that they are compared with.
 var charted = []struct {
-	line, wanted, title string
-	bad                 bool
+	line, wanted string
+	bad          bool
+	counts       bool // Its values are counts in each interval.
 }{
-	{reports.LineAvailable, reports.LineWanted, "replicas available", false},
-	{reports.LinePending, "", "pods pending", true},
-	{reports.LineNodes, "", "nodes ready", false},
-	{reports.LineErrors, "", "API errors", true},
+	{line: reports.LineRate},
+	{line: reports.LineLost, bad: true, counts: true},
+	{line: reports.LineUnsent, bad: true, counts: true},
+	{line: reports.LineLatency},
+	{line: reports.LineAvailable, wanted: reports.LineWanted},
+	{line: reports.LinePending, bad: true},
+	{line: reports.LineNodes},
+	{line: reports.LineErrors, bad: true},
 }
 
 // cursorData is what the script of the page reads.
 type cursorData struct {
-	From   float64   `json:"from"`
-	Width  float64   `json:"width"`
-	To     float64   `json:"to"`
-	Values [][]int64 `json:"values"`
+	To     float64       `json:"to"`
+	Charts []cursorChart `json:"charts"`
 }
 
-func (t *timeline) addCharts(h *reports.History, a axis) {
-	if h == nil || h.Width <= 0 {
-		return
-	}
-	data := cursorData{From: h.From, Width: h.Width, To: a.to}
+type cursorChart struct {
+	From   float64 `json:"from"`
+	Width  float64 `json:"width"`
+	Values []int64 `json:"values"`
+}
+
+// addCharts draws each line from the first history that has it. Histories may be nil.
+func (t *timeline) addCharts(a axis, histories ...*reports.History) {
+	data := cursorData{To: a.to}
 	for _, c := range charted {
+		i := slices.IndexFunc(histories, func(h *reports.History) bool { return h.Line(c.line) != nil })
+		if i < 0 {
+			continue
+		}
+		h := histories[i]
 		line := h.Line(c.line)
-		if line == nil || len(line.High) == 0 || len(line.High) != len(line.Low) {
+		if h.Width <= 0 || len(line.High) == 0 || len(line.High) != len(line.Low) {
 			continue
 		}
 		wanted := h.Line(c.wanted)
@@ -201,12 +221,15 @@ func (t *timeline) addCharts(h *reports.History, a axis) {
 		if c.bad {
 			values = line.High
 		}
-		drawn := chart{Name: c.title, Bad: c.bad, Range: scaled.span(), Area: scaled.area(line), Line: scaled.path(values)}
+		drawn := chart{Name: c.line, Bad: c.bad, Range: scaled.span(), Area: scaled.area(line), Line: scaled.path(values)}
 		if wanted != nil {
 			drawn.Wanted = scaled.path(wanted.High)
 		}
+		if c.counts {
+			drawn.Range += " in " + layout.ShortClock(time.Duration(h.Width*float64(time.Second)))
+		}
 		t.Charts = append(t.Charts, drawn)
-		data.Values = append(data.Values, values)
+		data.Charts = append(data.Charts, cursorChart{h.From, h.Width, values})
 	}
 	if len(t.Charts) == 0 {
 		return

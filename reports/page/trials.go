@@ -28,7 +28,7 @@ func newTrials(r *reports.Report) (all []trial) {
 			continue
 		}
 		e := &r.Expectations[j]
-		drawn := trial{Name: e.ID, State: stateOf(e.Verdict)}
+		drawn := trial{Name: e.Title(), State: stateOf(e.Verdict)}
 		for _, s := range t.Spans {
 			state := "met"
 			if !s.Met {

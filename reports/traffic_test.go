@@ -1,0 +1,77 @@
+package reports
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// says checks that terminal output fits 80 columns and contains some texts, wherever its lines break.
+func says(t *testing.T, output string, texts ...string) {
+	t.Helper()
+	for line := range strings.SplitSeq(output, "\n") {
+		if layout.Width(line) > 80 {
+			t.Errorf("too wide: %s", line)
+		}
+	}
+	for _, text := range texts {
+		if !strings.Contains(layout.OneLine(output), text) {
+			t.Errorf("no %q in\n%s", text, output)
+		}
+	}
+}
+
+func onTerminal(t *testing.T, r *Report) string {
+	t.Helper()
+	var b strings.Builder
+	if err := r.WriteTerminal(&b, Screen{Width: 80}); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestNotesKeepTheirEnds(t *testing.T) {
+	r := sample(1, Held)
+	r.Notes = []string{strings.Repeat("word ", 50) + "UDP port 53", strings.Repeat("name, ", 500) + "the last one"}
+	says(t, onTerminal(t, r), r.Notes[0], "name, the last one")
+}
+
+func TestExpectationsWithoutNamesShowTheirExpressions(t *testing.T) {
+	for _, v := range []Verdict{Held, Failed} {
+		r := sample(1, v)
+		r.Expectations[0].ID = "expect-37114dc0"
+		if text := onTerminal(t, r); strings.Contains(text, "expect-") || !strings.Contains(text, "get('Deployment'") {
+			t.Errorf("it says\n%s", text)
+		}
+	}
+}
+
+func TestChangingNumbersOfNodesAreShown(t *testing.T) {
+	r, first := sample(1, Held), 2
+	r.Cluster.Nodes, r.Cluster.FirstNodes = 1, &first
+	says(t, onTerminal(t, r), "2 nodes at first, 1 at the end")
+	r.Autoscaling = &Autoscaling{PeakNodes: 5}
+	says(t, onTerminal(t, r), "up to 5 nodes, 1 at the end")
+}
+
+func TestLossesAreSummedOverSeeds(t *testing.T) {
+	var runs []*Report
+	for i, lost := range []int64{2, 5, 1} {
+		r := sample(uint64(i+1), Held)
+		r.Traffic = []Traffic{{Step: "c", Sent: 1000, Succeeded: 1000 - lost, Failed: lost}}
+		r.Notes, runs = []string{r.Traffic[0].String(), "always"}, append(runs, r)
+	}
+	runs[1].Notes, runs[2].TrafficNotes = append(runs[1].Notes, "once"), []string{"idle"}
+	var b strings.Builder
+	if err := WriteRuns(&b, runs, Screen{Width: 80}); err != nil {
+		t.Fatal(err)
+	}
+	says(t, b.String(), "in 3 runs, step c lost 8 of 3,000 requests; a run lost 1 to 5, most with seed 2", "note: always", "note: seed 2: once", "note: seed 3: idle")
+}
+
+func TestTheSuccessRateIncludesUnsentRequests(t *testing.T) {
+	if got := (&Traffic{Sent: 3, Succeeded: 3, Unsent: 1}).SuccessRate(); got != "75.000 %" {
+		t.Errorf("got %s", got)
+	}
+}
