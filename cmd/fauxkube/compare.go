@@ -192,6 +192,9 @@ func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Su
 	if resumed := len(part) - len(left); resumed > 0 && !f.quiet {
 		fmt.Fprintf(a.err, "resuming: %d of %d runs are there\n", resumed, len(part))
 	}
+	if text := header.Hopeless(); text != "" && len(left) > 0 && !f.quiet {
+		fmt.Fprintln(a.err, "note: "+text)
+	}
 	if err := m.run(ctx, left, f.parallel(), a.newProgressBar(len(part), len(left), f.quiet)); err != nil {
 		return errors.Join(err, m.journal.Close())
 	}
@@ -235,7 +238,7 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 func (f *compareFlags) repeat(c compare.Cell) string {
 	words := append([]string{"fauxkube", "compare"}, f.args...)
 	for _, given := range f.autoscalers {
-		if given == c.Scheduler || strings.HasPrefix(given, c.Scheduler+"=") {
+		if given == c.Scheduler || strings.HasPrefix(given, c.Scheduler+"=") || given == "none" && c.Scheduler == compare.FixedNodes {
 			return commandLine(append(words, "--autoscaler", given, "--seed", fmt.Sprint(c.Seed))...)
 		}
 	}

@@ -48,11 +48,17 @@ type variant struct {
 	changed           []format.Setting
 }
 
+// FixedNodes is the label of the autoscaler none, unless it has another. "none is best" would read as "nobody is best".
+const FixedNodes = "fixed-nodes"
+
 func parseVariant(text string) (variant, error) {
 	head, list, hasSettings := strings.Cut(text, ":")
 	v := variant{text: text, label: text, name: head}
 	if label, name, ok := strings.Cut(head, "="); ok && label != "" {
 		v.label, v.name = label, name
+	}
+	if text == "none" {
+		v.label = FixedNodes
 	}
 	if strings.Contains(head, ",") {
 		return v, fmt.Errorf("--autoscaler %s: give the flag once for each autoscaler, since commas separate settings", text)
@@ -119,6 +125,9 @@ func (s *autoscalers) Header() comparison.Header {
 	h.Compared, h.HostCost = "autoscaler", ""
 	for _, v := range s.variants {
 		about := v.name + " with the scenario's settings"
+		if v.name == "none" {
+			about = "no autoscaler"
+		}
 		if _, changed, ok := strings.Cut(v.text, ":"); ok {
 			about += " and " + changed
 		}
@@ -175,19 +184,18 @@ func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario,
 	if len(report.Traffic) > 0 { // Without requests, a zero would look like a result.
 		var lost int64
 		for i := range report.Traffic {
-			lost += report.Traffic[i].Failed
+			lost += report.Traffic[i].Failed + report.Traffic[i].Unsent
 		}
 		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
 	} else if s.options.Decides == lostRequests {
 		return nil, errors.New(lostRequests + " can't decide, because no step sends requests")
 	}
-	return append(all, []comparison.Measure{
+	return slices.Concat(all, failedChecks(report), []comparison.Measure{
 		{Metric: "node_cost_dollars", Value: a.CostDollars},
-		{Metric: "failed_checks", Value: float64(failedChecks(report))},
 		{Metric: "unschedulable", Value: float64(u.Unscheduled)},
 		{Metric: "unavailability_seconds", Value: a.UnavailabilitySeconds},
 		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
 		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
 		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
-	}...), nil
+	}), nil
 }

@@ -2,6 +2,7 @@ package compare_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -25,8 +26,11 @@ func TestAutoscalersAreComparedOverEqualTimes(t *testing.T) {
 			got[r.Scheduler+" "+m.Metric] = m.Value
 		}
 	}
-	if cost, want := got["none node_cost_dollars"], (.40+.40+.05)*35/60; math.Abs(cost-want) > 1e-6 {
+	if cost, want := got["fixed-nodes node_cost_dollars"], (.40+.40+.05)*35/60; math.Abs(cost-want) > 1e-6 {
 		t.Errorf("three nodes cost $%v in 35 minutes, want $%v", cost, want)
+	}
+	if !strings.Contains(string(d.JSON()), `"metric":"failed: `) {
+		t.Error("no row names an expectation that failed without consolidation")
 	}
 	for _, metric := range []string{"node_cost_dollars", "node_churn", "evicted_pods", "unavailability_seconds", "lost_requests"} {
 		if with, without := got["karpenter "+metric], got["idle "+metric]; with <= without {

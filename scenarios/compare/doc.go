@@ -37,7 +37,7 @@
 //	unschedulable           pods without a node at the end
 //	preemptions             pods with the condition DisruptionTarget of reason PreemptionByScheduler
 //	unavailability_seconds  replicas desired and not available, added up over Deployments and StatefulSets
-//	failed_checks           steps, expectations and bounds of the scenario that did not hold
+//	failed_checks           steps, expectations and bounds of the scenario that did not hold; a row "failed: NAME" names each
 //	pod_startup, scheduler_scheduling_attempt_duration_seconds
 //	                        milliseconds of simulated time, by percentile: they follow from the cost model, and are
 //	                        called an assumed cost where a scheduler's own plugins declare none

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -71,7 +72,7 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 	}
 	add(costPerHour, u.CostPerHour)
 	add("unschedulable", float64(u.Unscheduled))
-	add("failed_checks", float64(failedChecks(r)))
+	all = append(all, failedChecks(r)...)
 	add("nodes_used", u.NodesInUse)
 	add(power, u.Watts/1000)
 	add("allocation", u.Allocation)
@@ -105,26 +106,29 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 	return all
 }
 
-// failedChecks counts the rows of a report that did not hold. Findings are not among them: they say of unready pods what
+// failedChecks names and counts the rows of a report that did not hold. Findings are not among them: they say of unready pods what
 // other metrics count.
-func failedChecks(r *reports.Report) (n int) {
+func failedChecks(r *reports.Report) (all []comparison.Measure) {
+	count := 0
+	add := func(v reports.Verdict, name string) {
+		if v == reports.Held {
+			return
+		}
+		count++
+		if m := comparison.FailedCheck(name); !slices.Contains(all, m) {
+			all = append(all, m)
+		}
+	}
 	for i := range r.Timeline {
-		n += bit(r.Timeline[i].Verdict)
+		add(r.Timeline[i].Verdict, "step "+r.Timeline[i].Title())
 	}
 	for i := range r.Expectations {
-		n += bit(r.Expectations[i].Verdict)
+		add(r.Expectations[i].Verdict, r.Expectations[i].Title())
 	}
 	for i := range r.Measures {
-		n += bit(r.Measures[i].Verdict)
+		add(r.Measures[i].Verdict, r.Measures[i].Metric+", "+r.Measures[i].Bound)
 	}
-	return n
-}
-
-func bit(v reports.Verdict) int {
-	if v == reports.Held {
-		return 0
-	}
-	return 1
+	return append(all, comparison.Measure{Metric: "failed_checks", Value: float64(count)})
 }
 
 func mean(sorted []time.Duration) time.Duration {
