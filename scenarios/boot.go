@@ -30,6 +30,7 @@ func (r *run) operator() *host.Process { return r.cluster.Operator() }
 // begin is step time 0.
 func (r *run) begin() {
 	r.origin, r.started = r.simulation.Now(), true
+	r.firstNodes = len(r.cluster.Nodes())
 	r.missing.Begin(r.cluster.Store())
 	if slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return m.Objective != "" }) {
 		r.cluster.Metrics().Reset(apiCallMetric) // The first requests wait until the store has a leader.

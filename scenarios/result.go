@@ -91,6 +91,7 @@ func (r *run) find(report *reports.Report) {
 	r.findLostRequests(report)
 	r.findUnusedApplications(report)
 	r.noteOptionalCalls(report)
+	r.findTrafficGaps(report)
 	r.findIdleFaults(report)
 	_, failed := r.judge.FirstFailure()
 	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
@@ -201,13 +202,17 @@ func (r *run) clusterFigures() reports.Cluster {
 	for _, resource := range r.stored() {
 		objects += r.cluster.Store().Count(resource)
 	}
-	return reports.Cluster{
+	figures := reports.Cluster{
 		Kubernetes: format.KubernetesVersion, APIServers: topology.ControlPlane.APIServers, EtcdMembers: topology.ControlPlane.EtcdMembers,
 		Nodes: len(r.cluster.Nodes()), PodsAtEnd: r.phases.Total(), Objects: objects,
 		Settings:      changedSettings(topology),
 		DefaultImages: withTags(r.cluster.DefaultImages()), AssumedExits: withTags(r.cluster.AssumedExits()),
 		AssumedUsage: withTags(r.cluster.AssumedUsage()), SkippedKinds: r.plan.skipped,
 	}
+	if r.started && r.firstNodes != figures.Nodes {
+		figures.FirstNodes = &r.firstNodes
+	}
+	return figures
 }
 
 // withTags names each image once: without a tag it is the latest.

@@ -45,9 +45,11 @@ type run struct {
 	// origin is when the steps began.
 	origin  sim.Time
 	started bool
-	steps   []*step
-	byID    map[string]*step
-	current *step
+	// firstNodes is the number of workers at that time.
+	firstNodes int
+	steps      []*step
+	byID       map[string]*step
+	current    *step
 	// saved are the backups that the run has written, by path.
 	saved map[string][]byte
 	// loads are the workloads that steps have begun.

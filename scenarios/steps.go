@@ -30,6 +30,8 @@ type step struct {
 	settleFrom           sim.Time
 	convergence          *float64
 	convergenceUndecided bool
+	// stoppedReceivers is the value of run.stoppedReceivers when the step began, if it disturbs the cluster.
+	stoppedReceivers int
 	// progress is that of the kubectl command that the step runs.
 	progress kubectl.Progress
 	// waiting is set while the step waits for an expression.
@@ -88,6 +90,7 @@ func (r *run) stepBegins(s *step) {
 	if s.disturbs() {
 		r.closeSegments()
 		r.stepTotals.begin(r, s.ID)
+		s.stoppedReceivers = r.stoppedReceivers()
 	}
 	r.countSince(s.ID)
 	r.judge.StepBegan(s.ID)

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
@@ -46,22 +48,61 @@ func (r *run) reportTraffic(report *reports.Report) {
 		s := c.Stats()
 		t := reports.Traffic{Step: c.step, Sent: s.Sent, Succeeded: s.Succeeded, Failed: s.Failed, Unsent: s.Unsent, Retries: s.Retries, Aggregated: s.Aggregated}
 		if s.Succeeded > 0 {
-			t.Mean, t.P50, t.P90, t.P99, t.P999 = s.Mean.Seconds(), s.P50.Seconds(), s.P90.Seconds(), s.P99.Seconds(), s.P999.Seconds()
+			l := c.Answered()
+			t.Mean, t.P50, t.P90, t.P99, t.P999 = l.Mean.Seconds(), l.P50.Seconds(), l.P90.Seconds(), l.P99.Seconds(), l.P999.Seconds()
+		}
+		if at, ended := c.Ended(); ended {
+			t.Ended = r.seconds(at)
 		}
 		for _, l := range c.Losses() {
 			t.Losses = append(t.Losses, reports.Loss{
 				Cause: l.Cause, Moment: string(l.Moment), When: l.Moment.Phrase(), Count: l.Count,
-				First: *r.seconds(l.First), Last: *r.seconds(l.Last), Example: l.Example.Error(),
+				First: *r.seconds(l.First), Last: *r.seconds(l.Last), After: r.lastDisturbance(c.Began(), l.First), Example: l.Example.Error(),
 			})
 		}
 		report.Traffic = append(report.Traffic, t)
 	}
+	report.TrafficHistory = r.trafficHistory()
 	for _, a := range r.traffic.Summaries() {
 		report.Applications = append(report.Applications, reports.Application{
 			Name: a.Name, Containers: a.Containers, Received: int64(a.Received), Rejected: int64(a.Rejected), Failed: int64(a.Failed),
 			Abandoned: int64(a.Abandoned), Retries: int64(a.Retries), CPU: a.CPUNanos / 1e9, Throttled: a.ThrottledNanos / 1e9,
 		})
 	}
+}
+
+// lastDisturbance names the last step that began to disturb the cluster between two times; "" if there is none.
+func (r *run) lastDisturbance(from, to sim.Time) (title string) {
+	for _, s := range r.disturbances(from) {
+		if s.began <= to {
+			title = s.title()
+		}
+	}
+	return title
+}
+
+// trafficHistory returns the requests of all steps over time, with an empty interval at each end; nil if no step has sent any.
+func (r *run) trafficHistory() *reports.History {
+	h := r.traffic.History()
+	if len(h.Intervals) == 0 {
+		return nil
+	}
+	width := h.Width.Seconds()
+	all := &reports.History{From: *r.seconds(h.Begin) - width, Width: width}
+	add := func(name string, of func(requests.Interval) float64) {
+		values := make(reports.Numbers, len(h.Intervals)+2)
+		for i, interval := range h.Intervals {
+			values[i+1] = int64(math.Ceil(max(of(interval), 0)))
+		}
+		all.Lines = append(all.Lines, reports.Line{Name: name, Low: values, High: values})
+	}
+	add(reports.LineRate, func(i requests.Interval) float64 { return float64(i.Sent+i.Unsent) / width })
+	add(reports.LineLost, func(i requests.Interval) float64 { return float64(i.Failed) })
+	if slices.ContainsFunc(h.Intervals, func(i requests.Interval) bool { return i.Unsent > 0 }) {
+		add(reports.LineUnsent, func(i requests.Interval) float64 { return float64(i.Unsent) })
+	}
+	add(reports.LineLatency, func(i requests.Interval) float64 { return i.LatencyNanos / 1e6 / float64(max(i.Succeeded, 1)) })
+	return all
 }
 
 // findUnusedApplications finds descriptions that applied to no container. After a typing error, the pods would answer any load at once.
