@@ -37,13 +37,14 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	}
 	verdict := r.Verdict()
 	p.printf("%s  %s\n", s.colored(string(verdict), verdict), r.headline(s.text()-len(verdict)-2))
-	room := maxLines - 3 // One line for the headline and two empty lines.
+	const lines = maxLines - 3 // One line for the headline and two empty lines.
+	room := lines - len(r.foot(s, shortNote))
 	if s.Verbose {
 		room = everything
 	}
-	body := r.body(room-len(r.foot(s, shortNote)), s)
+	body := r.body(room, s)
 	noteLength := longNote // Notes get the lines that the body leaves.
-	for noteLength > shortNote && len(r.foot(s, noteLength)) > room-len(body) {
+	for noteLength > shortNote && len(r.foot(s, noteLength)) > lines-len(body) {
 		noteLength--
 	}
 	p.lines(body)

@@ -111,7 +111,7 @@ func TestLossesBehindAnIngressAreCountedWhereTheyBegin(t *testing.T) {
 `+expecting("requests('ask').moments.gone > 10 && requests('ask').moments.serving == 0"), scenarios.Options{Seed: 1})
 	losses := r.Traffic[0].Losses
 	i := slices.IndexFunc(losses, func(l reports.Loss) bool { return l.Cause == "timed out" })
-	if !r.Held() || i < 0 || losses[i].First > *stepOf(t, r, "roll").Started+5 {
+	if !r.Held() || i < 0 || losses[i].First > *stepOf(t, r, "roll").Started+8 { // The first client gives up after 11 s.
 		t.Errorf("%v\n%+v", r.Findings(), losses)
 	}
 }
