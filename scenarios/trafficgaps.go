@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
 // findTrafficGaps reports what the requests have not tested, although a reader of the scenario would think so.
@@ -182,8 +183,8 @@ func (r *run) stoppedReceivers() (n int) {
 }
 
 // findLateSteps looks for steps that came too late for the expectations about requests. Such a step fails the run if nothing else has
-// disturbed the requests, and it stops containers that have answered them: the requests were evidently meant for it. Others, such as
-// those that clean up, get a note at most.
+// disturbed the requests, and it stops containers that have answered them without taking their Service down: the requests were
+// evidently meant for it. Others, such as those that clean up, get a note at most.
 func (r *run) findLateSteps(report *reports.Report) {
 	end, ok := r.endOfJudgedRequests()
 	if !ok {
@@ -204,7 +205,7 @@ func (r *run) findLateSteps(report *reports.Report) {
 				report.NoteTraffic("requests were sent for only %v of the %v from the beginning of step %s until the cluster had converged",
 					seen.Round(time.Second/10), s.timeToConverge().Round(time.Second/10), s.title())
 			}
-		case i == 0 && stops:
+		case i == 0 && stops && s.stoppedReceivers == 0 && r.isStillServed():
 			report.Add(reports.Finding{Object: "step " + s.title(), Message: fmt.Sprintf(
 				"it began %v after the last request was sent, so the expectations about requests say nothing about it: send them for longer",
 				s.began.Sub(end).Round(time.Second/10))})
@@ -215,6 +216,22 @@ func (r *run) findLateSteps(report *reports.Report) {
 	if len(late) > 0 {
 		report.NoteTraffic("no request was sent during or after %s: %s", layout.Count(len(late), "step"), layout.Cut(strings.Join(late, ", "), longestList))
 	}
+}
+
+// isStillServed reports whether a container that has received requests and stopped belongs to a Service that has ready pods.
+func (r *run) isStillServed() bool {
+	store := r.cluster.Store()
+	for _, s := range api.Items[*corev1.Service](store.List(api.Services, "", nil)) {
+		selector := api.SelectorOf(s.Spec.Selector)
+		stopped := func(c requests.Receiver) bool {
+			return !c.Running() && c.Pod.Namespace == s.Namespace && selector.Matches(labels.Set(c.Pod.Labels))
+		}
+		if len(s.Spec.Selector) > 0 && slices.ContainsFunc(r.traffic.Receivers(), stopped) &&
+			slices.ContainsFunc(api.Items[*corev1.Pod](store.List(api.Pods, s.Namespace, selector)), api.IsPodReady) {
+			return true
+		}
+	}
+	return false
 }
 
 // longestList is in columns.

@@ -45,6 +45,7 @@ func TestWhatRequestsHaveNotTestedIsTold(t *testing.T) {
 		},
 		{"a late roll-out", "", few, "  - {after: ask+20s, " + rollout + some, "step roll: it began 5s after the last request", ""},
 		{"one that is nearly too late", "", few, "  - {after: ask+14800ms, " + rollout + some, "", "requests were sent for only 200ms of the"},
+		{"cleaning up", "", few, "  - {name: end, after: ask+20s, kubectl: [delete service web, delete deployment web]}\n" + some, "", "1 step: end"},
 		{"a late step that stops no pod", "", few, "  - {name: more, after: ask+20s, kubectl: scale deployment web --replicas=4}\n" + some, "", "1 step: more"},
 	} {
 		r := run(t, trafficSpec(c.cluster, c.requests, c.rest), scenarios.Options{Seed: 1})
