@@ -52,7 +52,8 @@ What breaks is grouped, made as small as possible, and explained. For each findi
 (.yaml), and the story of what led to it (.md, .html).
 
 The budget says what must be survived: by default the loss of one node, and of a minority of the control plane's hosts, at a time. One
-plan in ten goes beyond it. What that breaks is reported, but is no failure.
+plan in ten goes beyond it. What that breaks is reported, but is no failure. Late watches, stale caches and restarts of schedulers
+and controller managers are always drawn, unless the scenario's spec.hunt.without names them.
 
 There are more runs than seeds. A plan that reaches a rare state first is tried again with other timings, and one that fails beyond the
 budget is tried again in parts that fit it.

@@ -3,11 +3,8 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +12,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/page"
-	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -88,7 +84,8 @@ func (w *huntReport) summary(tried int, took time.Duration) {
 	for _, line := range layout.Table(rows, func(column int) bool { return column > 0 }, out.width()) {
 		fmt.Fprintln(out, "  "+line)
 	}
-	w.wrap("a seed again: "+w.repeat("SEED"), "  ", "    ")
+	w.wrap("Times count from when a fault begins, and include faults that overlap it. To get a seed's run as a scenario:", "  ", "  ")
+	fmt.Fprintln(out, "  "+w.repeat("SEED"))
 }
 
 // shortly is a long duration without its seconds.
@@ -179,15 +176,14 @@ func (w *huntReport) tell(ctx context.Context) (err error) {
 	if n := len(w.hunt.Groups()); n > 0 && w.flags.stories > 0 {
 		fmt.Fprintf(w.app.out, "findings: %d, which are now made as small as possible\n", n)
 	}
-	for i, g := range w.hunt.Groups() {
-		f := page.HuntFinding{Title: g.String(), Beyond: g.Beyond, Count: w.count(g), Repeat: w.repeat(uintText(g.Seed))}
-		if err := w.story(ctx, i+1, g, &f); err != nil {
-			if ctx.Err() != nil {
-				w.soFar()
-			}
-			return err
+	if err := w.stories(ctx); err != nil {
+		if ctx.Err() != nil {
+			w.soFar()
 		}
-		w.page.Findings = append(w.page.Findings, f)
+		return err
+	}
+	if err := w.writePlan(); err != nil {
+		return err
 	}
 	var text bytes.Buffer
 	if err := w.page.WriteHTML(&text); err != nil {
@@ -309,61 +305,4 @@ func (w *huntReport) outcome() string {
 		text += ", but " + w.page.Idle
 	}
 	return text
-}
-
-var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
-
-// story shrinks a finding, writes its files, and completes its line. That of the first finding is also printed.
-func (w *huntReport) story(ctx context.Context, n int, g *hunt.Group, f *page.HuntFinding) error {
-	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(g.What), "-"), "-")
-	path := w.folder.free(fmt.Sprintf("%s-%d-%s", w.folder.scenario, n, strings.Trim(name[:min(len(name), 40)], "-")))
-	if uint(n) > w.flags.stories {
-		f.Note = "not shrunk; the whole run is " + path + ".yaml"
-		return writeFile(path+".yaml", []byte((&hunt.Shrunk{Trial: g.Best, Finding: &g.Finding}).File()))
-	}
-	line := w.app.newProgressLine(false)
-	line.draw(func() string {
-		return fmt.Sprintf("finding %d of %d: looking for the smallest scenario that shows it", n, len(w.hunt.Groups()))
-	})
-	small, err := hunt.Shrink(ctx, w.workers, g.Best, &g.Finding)
-	line.clear()
-	if err != nil {
-		return err
-	}
-	if err := writeFile(path+".yaml", []byte(small.File())); err != nil {
-		return err
-	}
-	if small.Unsure {
-		f.Note = "it did not fail again in another process; " + path + ".yaml is the whole run"
-		return nil
-	}
-	f.Repeat, f.Size, f.Story, f.File = commandLine("fauxkube", "run", path+".yaml"), small.Size(), filepath.Base(path)+".html", filepath.Base(path)+".yaml"
-	if kinds := small.Triggers(); len(kinds) > 0 {
-		f.Size += " (" + strings.Join(kinds, ", ") + ")"
-	}
-	if small.Unfinished {
-		f.Size += fmt.Sprintf("; shrinking stopped after %d runs", small.Runs)
-	}
-	if all, err := scenarios.Load(path + ".yaml"); err != nil || scenarios.Check(all[0]) != nil {
-		f.Note = "it reads other files: to run it, move it to where " + w.source.scenario.File + " is"
-	}
-	told, err := hunt.Tell(ctx, w.workers, small.Trial, small.Finding, f.Repeat)
-	if err != nil {
-		return err
-	}
-	f.Title, f.Explanation = small.Finding.String(), told
-	for _, file := range []struct {
-		extension string
-		write     func(io.Writer) error
-	}{{".md", told.WriteMarkdown}, {".html", told.WriteHTML}} {
-		var text bytes.Buffer
-		if err := errors.Join(file.write(&text), w.folder.write(path+file.extension, text.Bytes())); err != nil {
-			return err
-		}
-	}
-	if n > 1 {
-		return nil
-	}
-	fmt.Fprintln(w.app.out)
-	return told.WriteText(w.app.out, w.app.out.width())
 }

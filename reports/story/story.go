@@ -91,6 +91,6 @@ func (s *Story) inevitability() string {
 			before = c
 		}
 	}
-	return fmt.Sprintf("It became inevitable between %s and %s: with other luck from then on, %d of %d runs failed before, nearly all after.",
-		layout.Clock(before.At), layout.Clock(at), before.Failed, before.Of)
+	return fmt.Sprintf("It became inevitable between %s and %s. Of %d runs with other luck from %[1]s on, %[4]d fail. With other luck from %[2]s on, nearly all do.",
+		layout.Clock(before.At), layout.Clock(at), before.Of, before.Failed)
 }

@@ -77,6 +77,14 @@ type Fault struct {
 // pauseAnnotation keeps Chaos Mesh from injecting a fault, or from following a Schedule, while its value is true. Workflows cannot be paused.
 const pauseAnnotation = "experiment.chaos-mesh.org/pause"
 
+// Resources are those whose watches the fault hits, if it names any.
+func (f *Fault) Resources() []string {
+	if w, ok := f.spec.(*WatchChaos); ok {
+		return w.Resources
+	}
+	return nil
+}
+
 // String describes the fault in a few words.
 func (f *Fault) String() string {
 	text := f.name()

@@ -3,11 +3,13 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
@@ -22,8 +24,11 @@ type teller struct {
 	cluster *cluster.Cluster
 	objects []object
 	finding *Finding
-	end     time.Duration
-	told    []story.Event
+	// from is when the first fault or operation began, 0 for a bug of Kubernetes. An application was fine until then.
+	from, end time.Duration
+	// wrong is what else was not as desired in the end.
+	wrong []reports.Finding
+	told  []story.Event
 }
 
 const (
@@ -41,9 +46,12 @@ const (
 
 // tell returns everything in the order in which it happened, and in the end what broke. timeline has the faults.
 func (t *teller) tell(timeline []story.Event) []story.Event {
-	main := t.log.Broke(t.names())
+	main := t.chain()
+	for _, l := range main {
+		t.add(l, t.finding.Class != Promise && l.At >= t.from)
+	}
 	if len(main) == 0 || t.finding.Class != Promise {
-		main = t.aboutObjects()
+		main = append(main, t.aboutObjects()...)
 	}
 	for _, l := range main {
 		t.add(l, false)
@@ -59,8 +67,24 @@ func (t *teller) tell(timeline []story.Event) []story.Event {
 		}
 	}
 	slices.SortStableFunc(t.told, func(a, b story.Event) int { return int(a.At - b.At) })
+	t.told = slices.DeleteFunc(t.told, func(e story.Event) bool { return e.At < t.from && !e.Key })
 	t.addUnknown(t.related(main))
+	for _, f := range t.wrong[:min(len(t.wrong), mostNamed)] {
+		t.told = append(t.told, story.Event{At: t.end, Text: f.Object + ": " + f.Message, Key: true})
+	}
 	return append(t.told, story.Event{At: t.end, Text: "so it broke: " + strings.TrimPrefix(t.finding.Object+": ", ": ") + t.finding.Message, Key: true})
+}
+
+// chain is what led to the change with which it broke; nil if no single change did.
+func (t *teller) chain() []runlog.Line {
+	if m := changedIn.FindStringSubmatch(t.finding.Message); m != nil && t.finding.Class == Expectation {
+		revision, _ := strconv.ParseInt(m[1], 10, 64) // The pattern has only digits.
+		return t.log.Causes(revision)
+	}
+	if t.finding.Class != Promise {
+		return nil
+	}
+	return t.log.Broke(t.names())
 }
 
 // names are those of the objects concerned.

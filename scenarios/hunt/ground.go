@@ -268,7 +268,7 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 		case run.RunUntil(ctx, m) != nil:
 			g.passing[e.Eventually] = true
 		case !g.ignores(e.Name):
-			name := g.unusedName(e.ID + afterFaults)
+			name := g.unusedName(nameOf(e) + afterFaults)
 			g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually)})
 		}
 	}

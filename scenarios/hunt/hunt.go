@@ -62,20 +62,6 @@ type Hunt struct {
 	Err error
 }
 
-// Group is what trials have in common that broke in the same way.
-type Group struct {
-	Finding
-	// Beyond says how the faults of all these trials exceed the budget; "" if those of one do not.
-	Beyond string
-	// Runs is how many trials found it. Seeds are theirs, and Seed is that of Best: a hunt with this seed alone finds it again. Variations of a
-	// plan count for its seed.
-	Runs  int
-	Seeds []uint64
-	Seed  uint64
-	// Best is the trial to explain: one within the budget with the fewest faults and operations.
-	Best *Trial
-}
-
 // KindFigures are what a hunt has measured for a kind of fault or operation.
 type KindFigures struct {
 	Kind string
@@ -204,6 +190,9 @@ func (h *Hunt) trial(which id) *Trial {
 	return t
 }
 
+// Plan is the trial that was drawn for a seed.
+func (h *Hunt) Plan(seed uint64) *Trial { return h.trial(id{Seed: seed}) }
+
 // Bare is the trial of a seed without faults and operations.
 func (g *Ground) Bare(seed uint64) *Trial {
 	s, err := g.apply(&plan{}, seed)
@@ -304,26 +293,10 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 		}
 	}
 	key := string(f.Class) + " " + f.What
-	g := h.groups[key]
-	if g == nil {
-		g = &Group{Finding: *f, Beyond: t.Beyond, Best: t, Seed: t.id.Seed}
-		h.groups[key] = g
+	if h.groups[key] == nil {
+		h.groups[key] = &Group{}
 	}
-	g.Runs++
-	if !slices.Contains(g.Seeds, t.id.Seed) {
-		g.Seeds = append(g.Seeds, t.id.Seed)
-	}
-	if t.simplerThan(g.Best) {
-		g.Best, g.Finding, g.Beyond, g.Seed = t, *f, t.Beyond, t.id.Seed
-	}
-}
-
-// simplerThan prefers trials within the budget, then those with fewer faults.
-func (t *Trial) simplerThan(other *Trial) bool {
-	if (t.Beyond == "") != (other.Beyond == "") {
-		return t.Beyond == ""
-	}
-	return cmp.Or(cmp.Compare(len(t.items), len(other.items)), t.id.compare(other.id)) < 0
+	h.groups[key].add(failure{t, f})
 }
 
 // measure adds up how long it took to settle after each fault and operation.
@@ -362,7 +335,6 @@ func (h *Hunt) measure(t *Trial, r *Result) {
 func (h *Hunt) Groups() []*Group {
 	var all []*Group
 	for _, g := range h.groups { //sim:unordered sorted below
-		slices.Sort(g.Seeds)
 		all = append(all, g)
 	}
 	slices.SortFunc(all, func(a, b *Group) int {

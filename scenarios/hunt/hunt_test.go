@@ -533,6 +533,29 @@ func TestStoriesFollowWhatChanged(t *testing.T) {
 	}
 }
 
+// Stories about applications show the link between what was done and what broke, and why it does not recover.
+func TestStoriesExplainApplications(t *testing.T) {
+	for _, c := range []struct{ spec, want string }{
+		{`  - {name: ready, kubectl: rollout status deployment/web}
+  - {at: 1m, kubectl: ["patch deployment web -p '{\"spec\":{\"strategy\":{\"type\":\"Recreate\",\"rollingUpdate\":null}}}'", rollout restart deployment/web]}
+  expect: [{always: "get('Deployment', 'default/web').status.availableReplicas > 0", from: ready}]
+`, "0 replicas in place of 3"},
+		{`  - {at: 1m, kubectl: set resources deployment web --requests=cpu=100}
+  - {name: check, wait: "ready(get('Deployment', 'default/web'))", within: 12m}
+`, "Insufficient cpu"},
+	} {
+		trial := &Trial{Seed: 1, Scenario: small + c.spec}
+		r := trial.Run(t.Context())
+		if r.Finding == nil {
+			t.Fatalf("nothing broke: %s", r.Invalid)
+		}
+		told, err := Tell(t.Context(), idle{}, trial, r.Finding, "repeat")
+		if err != nil || !strings.Contains(fmt.Sprint(told.Causes), c.want) {
+			t.Errorf("the causes lack %q (%v): %v", c.want, err, told)
+		}
+	}
+}
+
 // cutOff is needs with steps that take longer than it takes to fail: a run that is cut off has them pending.
 type cutOff struct{ needs }
 

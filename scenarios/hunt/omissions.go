@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -58,6 +59,9 @@ func quoted(names []string) string {
 	return strings.Join(all, ", ")
 }
 
+// nameOf is what the user knows an expectation by. Those that are made for manifests have no ID yet.
+func nameOf(e *format.Expectation) string { return cmp.Or(e.Name, e.ID) }
+
 // ignores reports whether an expectation or a step may fail in trials.
 func (g *Ground) ignores(name string) bool { return slices.Contains(g.scenario.Spec.Hunt.Ignore, name) }
 
@@ -79,9 +83,9 @@ func (h *Hunt) Omissions() (notes []string) {
 		switch e := &spec.Expect[i]; {
 		case g.ignores(e.Name):
 		case g.passing[e.Eventually]:
-			passing = append(passing, e.ID)
+			passing = append(passing, nameOf(e))
 		case e.Stable > 0:
-			afterwards = append(afterwards, e.ID)
+			afterwards = append(afterwards, nameOf(e))
 		}
 	}
 	note("not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
@@ -148,6 +152,9 @@ func (h *Hunt) trialNotes() (notes []string) {
 	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
 		notes = append(notes, fmt.Sprintf("the fault of step %s could not be injected in %d of %d runs", name, h.missed[name], h.Tried))
 	}
+	if untried := h.untried(); len(untried) > 0 {
+		notes = append(notes, fmt.Sprintf("not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 3)])))
+	}
 	for _, k := range h.Figures() {
 		// Now and then, one fault keeps another from taking place.
 		if k.Failed > 0 && k.Kind == drain || k.Failed > max(k.Count, 2) {
@@ -155,6 +162,22 @@ func (h *Hunt) trialNotes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// untried lists the kinds of faults that the scenario and the budget allow, and that no plan has had.
+func (h *Hunt) untried() (names []string) {
+	g := h.ground
+	for _, k := range g.faultKinds() {
+		if h.kinds[k.name] == nil && g.has(&k) && newLedger(g, h.budget).take(k.takes, "", span{-recovery, -recovery}) && g.applies(&k) {
+			names = append(names, k.name)
+		}
+	}
+	return names
+}
+
+// applies reports whether the scenario has anything that a kind of fault could hit.
+func (g *Ground) applies(k *faultKind) bool {
+	return k.draw(&drawnFault{draws: newDraws(1, k.name), ground: g, who: g.hosts[0]}) != nil
 }
 
 // exhaustedPercent is the share of the window in which the scenario's own steps leave no room for the fault of a node.

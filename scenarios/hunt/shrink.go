@@ -51,6 +51,18 @@ func (s *Shrunk) Triggers() (kinds []string) {
 	return kinds
 }
 
+// AboutApplication reports whether the finding is about the user's objects and cluster, and not a bug of Kubernetes.
+func (s *Shrunk) AboutApplication() bool {
+	return len(s.mustDecode().Spec.Bugs) == 0 && !s.Finding.Class.isBug()
+}
+
+// Unbudgeted are the kinds of the faults that are left and that no budget limits.
+func (s *Shrunk) Unbudgeted() []string {
+	return slices.DeleteFunc(s.Triggers(), func(kind string) bool {
+		return !slices.ContainsFunc(faultKinds, func(k faultKind) bool { return k.name == kind && k.takes == nothing })
+	})
+}
+
 // Size says in words how much is left.
 func (s *Shrunk) Size() string {
 	steps, faults := s.steps()

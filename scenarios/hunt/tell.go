@@ -52,6 +52,9 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	report := run.Report()
 	told.Timeline = timeline(s, report, told.At)
 	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At}
+	if f.Class != Promise {
+		causes.from, causes.wrong = firstDisturbance(t, told.Timeline), stillWrong(report, f)
+	}
 	told.Causes = causes.tell(told.Timeline)
 	from := lastStep(report, told.At)
 	before, err := textsAt(ctx, s, t.Seed, from, objects)
@@ -67,6 +70,24 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	return told, err
 }
 
+// firstDisturbance is when the first fault or operation began, 0 if there was none.
+func firstDisturbance(t *Trial, timeline []story.Event) time.Duration {
+	if i := slices.IndexFunc(timeline, func(e story.Event) bool { return e.Fault || slices.Contains(t.added, e.Step) }); i >= 0 {
+		return timeline[i].At
+	}
+	return 0
+}
+
+// stillWrong lists the objects that were not as desired when a run gave up waiting, with the reasons that Kubernetes gives.
+func stillWrong(report *reports.Report, f *Finding) []reports.Finding {
+	if changedIn.MatchString(f.Message) { // The run ended at once.
+		return nil
+	}
+	return slices.DeleteFunc(report.Findings(), func(other reports.Finding) bool {
+		return findingOf(&other).Class != Unsettled || other.Object == f.Object
+	})
+}
+
 // object names an object.
 type object struct {
 	resource *api.Resource
@@ -79,7 +100,7 @@ func (o object) String() string { return o.resource.Singular + "/" + o.key }
 var inText = regexp.MustCompile(`get\(['"](\w+)['"], *['"]([^'"]+)['"]\)`)
 
 // changedIn finds the object whose change broke an expectation, in the message.
-var changedIn = regexp.MustCompile(`revision \d+ changed (\w+) ([^ )]+)`)
+var changedIn = regexp.MustCompile(`revision (\d+) changed (\w+) ([^ )]+)`)
 
 // concerned lists the objects that a finding is about: the one that it names, or those that the expectation reads and that broke it.
 func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []object) {
@@ -114,7 +135,7 @@ func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []o
 		}
 	}
 	if m := changedIn.FindStringSubmatch(f.Message); m != nil && f.Class == Expectation {
-		add(m[1], m[2])
+		add(m[2], m[3])
 	}
 	if f.Class != Promise {
 		all = append(all, unreadyPods(store, all)...)
@@ -150,7 +171,7 @@ func texts(store *cluster.Store, objects []object) []string {
 			continue
 		}
 		o = api.ShallowCopy(o)
-		api.Meta(o).ManagedFields = nil
+		api.Meta(o).ManagedFields, api.Meta(o).ResourceVersion = nil, "" // They would fill the first lines of every difference.
 		data, err := yaml.Marshal(o)
 		if err != nil {
 			panic(fmt.Sprintf("hunt: %v cannot be encoded: %v", named, err))
@@ -195,12 +216,12 @@ func lastStep(report *reports.Report, before time.Duration) time.Duration {
 
 // timeline lists the steps that had begun, and the faults with their ends.
 func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration) (all []story.Event) {
-	chaos := map[string]time.Duration{}
+	chaos := map[string]*fault.Fault{}
 	for _, step := range s.Spec.Steps {
 		if c, ok := step.Do.(scenarios.Chaos); ok {
 			f, err := fault.Parse(s.File, "", (*format.Chaos)(&c))
 			if err == nil {
-				chaos[step.Name] = f.Duration
+				chaos[step.Name] = f
 			}
 		}
 	}
@@ -210,15 +231,18 @@ func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration
 			continue
 		}
 		e := story.Event{At: seconds(*row.Started), Text: row.What, Step: row.ID}
-		lasts, isFault := chaos[row.ID]
+		f, isFault := chaos[row.ID]
 		switch {
 		case isFault:
 			e.Fault, e.Lasts = true, row.FaultLasts
 			if row.Output != "" {
 				e.Text = strings.ReplaceAll(row.Output, "\n", ", ")
 			}
-			if lasts > 0 {
-				e.Until = e.At + lasts
+			if len(f.Resources()) > 0 {
+				e.Text += "; only those of " + strings.Join(f.Resources(), ", ")
+			}
+			if f.Duration > 0 {
+				e.Until = e.At + f.Duration
 			}
 		case row.Ended != nil:
 			e.Until = seconds(*row.Ended)

@@ -1,0 +1,70 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Group is what trials have in common that broke in the same way.
+type Group struct {
+	Finding
+	// Beyond says how the faults of all these trials exceed the budget; "" if those of one do not.
+	Beyond string
+	// Runs is how many trials found it. Seeds are theirs, and Seed is that of Best: a hunt with this seed alone finds it again. Variations of a
+	// plan count for its seed.
+	Runs  int
+	Seeds []uint64
+	Seed  uint64
+	// Best is the trial to explain: one within the budget with the fewest faults and operations.
+	Best *Trial
+
+	failures []failure
+}
+
+// failure is a trial with its finding.
+type failure struct {
+	*Trial
+	finding *Finding
+}
+
+func (g *Group) add(f failure) {
+	g.Runs, g.failures = g.Runs+1, append(g.failures, f)
+	if i, known := slices.BinarySearch(g.Seeds, f.id.Seed); !known {
+		g.Seeds = slices.Insert(g.Seeds, i, f.id.Seed)
+	}
+	if g.Best == nil || f.simplerThan(g.Best) {
+		g.Best, g.Finding, g.Beyond, g.Seed = f.Trial, *f.finding, f.Trial.Beyond, f.id.Seed
+	}
+}
+
+// Split divides a group whose best trial has been shrunk. An expectation can break for several reasons: trials that lack one of the
+// shrunk trial's faults and operations have another one. others is nil if there are none.
+func (g *Group) Split(small *Shrunk) (explained, others *Group) {
+	if small.Unsure || !small.AboutApplication() {
+		return g, nil
+	}
+	explained, others = &Group{}, &Group{}
+	kinds := small.Triggers()
+	for _, f := range g.failures {
+		lacks := func(kind string) bool {
+			return !slices.ContainsFunc(f.items, func(i item) bool { return i.kind == kind })
+		}
+		if slices.ContainsFunc(kinds, lacks) {
+			others.add(f)
+		} else {
+			explained.add(f)
+		}
+	}
+	if others.Runs == 0 {
+		return g, nil
+	}
+	return explained, others
+}
+
+// simplerThan prefers trials within the budget, then those with fewer faults.
+func (t *Trial) simplerThan(other *Trial) bool {
+	if (t.Beyond == "") != (other.Beyond == "") {
+		return t.Beyond == ""
+	}
+	return cmp.Or(cmp.Compare(len(t.items), len(other.items)), t.id.compare(other.id)) < 0
+}

@@ -1,0 +1,23 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+)
+
+// Runs without the fault that explains one of them have another reason.
+func TestGroupsSplitByReason(t *testing.T) {
+	found := &Finding{Class: Expectation, What: "it serves"}
+	g := &Group{}
+	for seed, kinds := range [][]string{{"roll-out"}, {"stale cache", "drain"}, {"drain", "roll-out"}} {
+		trial := &Trial{id: id{Seed: uint64(seed)}, Scenario: small}
+		for _, kind := range kinds {
+			trial.items = append(trial.items, item{kind: kind, step: "up"})
+		}
+		g.add(failure{trial, found})
+	}
+	explained, others := g.Split(&Shrunk{Trial: g.Best, Finding: found})
+	if !slices.Equal(explained.Seeds, []uint64{0, 2}) || others == nil || others.Seed != 1 || others.Runs != 1 {
+		t.Errorf("explained: %v, others: %v", explained.Seeds, others)
+	}
+}
