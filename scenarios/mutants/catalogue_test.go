@@ -1,5 +1,7 @@
 package mutants
 
+import "github.com/fauxkube/fauxkube/scenarios/hunt"
+
 // known are bugs that Kubernetes or etcd once had, each with the scenario of testdata/known in which a hunt finds it, and the beginning
 // of what it finds. Quick ones need few seeds.
 var known = []knownBug{
@@ -73,6 +75,12 @@ var known = []knownBug{
 
 // attacks take the place of a scenario for bugs that need denser faults than a hunt draws.
 var attacks = map[string]attack{"single": single, "starving": starving, "broad": broad, "slow paths": slowPaths}
+
+// budgets are for bugs that need more than one node to be in trouble, which few plans have otherwise.
+var budgets = map[string]*hunt.Budget{
+	"nodelifecycle/evicts-all":    {Nodes: 100, Hosts: -1},
+	"attachdetach/forces-healthy": {Nodes: 100, Hosts: -1},
+}
 
 type knownBug struct {
 	bug, scenario, finds string
