@@ -20,6 +20,7 @@ type evictions struct {
 	*Checker
 	broken report
 	nodes  map[string]*tainted
+	pods   map[string]int // by node
 	// last is the time of the last eviction, and busy that of the first eviction in the same uninterrupted series.
 	last, busy sim.Time
 }
@@ -30,6 +31,7 @@ type tainted struct {
 	// ended is when the last taint was removed, or 0 if there still is one.
 	ended  sim.Time
 	taints []pastTaint // all taints since the node was first tainted
+	pods   int         // the most that the node had when it was tainted
 }
 
 // pastTaint is a taint that a node has or had. gone is when it was removed, 0 if it was not.
@@ -39,7 +41,7 @@ type pastTaint struct {
 }
 
 func checkEvictions(c *Checker, broken report) {
-	e := &evictions{Checker: c, broken: broken, nodes: map[string]*tainted{}}
+	e := &evictions{Checker: c, broken: broken, nodes: map[string]*tainted{}, pods: map[string]int{}}
 	on(c, api.Nodes, e.nodeChanged)
 	on(c, api.Pods, e.podChanged)
 }
@@ -61,7 +63,7 @@ func (e *evictions) nodeChanged(_, node *corev1.Node) {
 			t = &tainted{since: e.now}
 			e.nodes[node.Name] = t
 		}
-		t.ended = 0
+		t.ended, t.pods = 0, max(t.pods, e.pods[node.Name])
 		t.add(taint, e.now)
 	}
 	if t != nil {
@@ -102,7 +104,27 @@ func (t *tainted) noteRemoved(node *corev1.Node, now sim.Time) {
 // eviction needs three requests, and the limit is 20 per second.
 const evictionPause = 2 * time.Second
 
+// evictionTime is how long these three requests take at a low limit of 5 per second. The controller reads and marks all pods of a node
+// before it deletes the first, including those that go away meanwhile.
+const evictionTime = 600 * time.Millisecond
+
+// count keeps the number of pods on each node.
+func (e *evictions) count(old, new *corev1.Pod) {
+	if old != nil && new != nil && old.Spec.NodeName == new.Spec.NodeName {
+		return
+	}
+	if old != nil {
+		if e.pods[old.Spec.NodeName]--; e.pods[old.Spec.NodeName] <= 0 {
+			delete(e.pods, old.Spec.NodeName)
+		}
+	}
+	if new != nil {
+		e.pods[new.Spec.NodeName]++
+	}
+}
+
 func (e *evictions) podChanged(old, new *corev1.Pod) {
+	e.count(old, new)
 	if old == nil || old.DeletionTimestamp != nil || new != nil && new.DeletionTimestamp == nil || !e.by(nodeController) {
 		return
 	}
@@ -111,15 +133,18 @@ func (e *evictions) podChanged(old, new *corev1.Pod) {
 	}
 	e.last = e.now
 	node := old.Spec.NodeName
-	t := e.nodes[node]
+	t, decided := e.nodes[node], e.busy
+	if t != nil {
+		decided = min(decided, e.now.Add(-time.Duration(t.pods)*evictionTime))
+	}
 	switch {
 	case !e.managers.steady(e.now, steadyAfter):
 	case t == nil:
 		e.broken(old, "it was evicted from %s, which had no NoExecute taint", node)
-	case t.ended > 0 && e.busy.Sub(t.ended) > staleness:
+	case t.ended > 0 && decided.Sub(t.ended) > staleness:
 		e.broken(old, "it was evicted from %s %v after the last NoExecute taint had been removed", node, e.now.Sub(t.ended).Round(time.Second))
 	default:
-		stay, since, ends := t.tolerated(old, e.busy)
+		stay, since, ends := t.tolerated(old, decided)
 		if after := e.now.Sub(since); !ends {
 			e.broken(old, "it was evicted from %s, whose taints it tolerates", node)
 		} else if after < stay-stay/10 {

@@ -37,7 +37,7 @@ func init() {
 		{"evictions respect disruption budgets", "a look at the namespace's budgets for each eviction", []string{"apiserver/evicts-past-budgets"}, checkBudgets},
 		{"a disruption budget's status never allows more disruptions than its spec", "some arithmetic for each change of its status", []string{"disruption/allows-one-more"}, checkBudgetStatus},
 		{"the disruption controller never forgets an eviction", "a map entry for each eviction", nil, checkDisrupted},
-		{"a pod is evicted because of a taint only if it does not tolerate the taint", "a map entry for each tainted node", []string{"tainteviction/never-cancels", "tainteviction/ignores-toleration-seconds"}, checkEvictions},
+		{"a pod is evicted because of a taint only if it does not tolerate the taint", "a map entry for each node", []string{"tainteviction/never-cancels", "tainteviction/ignores-toleration-seconds"}, checkEvictions},
 		{"a node that renews its Lease is never marked as not ready", "a lookup when a node is given up", []string{"nodelifecycle/ignores-leases"}, checkSilence},
 		{"a node that stops renewing its Lease is marked as not ready", "a look at each node every minute", []string{"nodelifecycle/sleeps"}, checkNoticed},
 		{"the pods of a lost node are marked as not ready", "a map entry for each ready pod", nil, checkMarked},

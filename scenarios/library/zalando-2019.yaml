@@ -67,6 +67,7 @@ spec:
     eventually: has(get('Pod', 'default/build-on-fast').status.podIP)
     after: build
     within: 5s
-  hunt: # Faults change how many requests the kubelet has queued.
+  hunt: # Faults change how many requests the kubelet has queued, and nobody replaces an evicted build.
     ignore:
+    - with 50, it has one at once
     - with 5 requests a second, a build has no address after a minute
