@@ -156,7 +156,12 @@ const retryPause = 10 * time.Second
 
 // mayPass reports whether an error can go away when faults end.
 func mayPass(err error, c *kubectl.Command) bool {
-	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || unanswered(err, c.Repeatable() || c.Restarts()))
+	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || storeIsDown(err) || unanswered(err, c.Repeatable() || c.Restarts()))
+}
+
+// storeIsDown reports whether an API server has answered that no member of etcd accepts connections.
+func storeIsDown(err error) bool {
+	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), network.ErrRefused.Error())
 }
 
 // runCommand runs one kubectl line; again where the control plane did not answer, and then says so.

@@ -32,6 +32,7 @@ type huntFlags struct {
 	budget  string
 	bugs    []string
 	only    []string
+	ignore  []string
 	fresh   bool
 	stories uint
 	html    string
@@ -80,6 +81,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
+	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step or a known bug of Kubernetes that may fail; may be given again")
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written as they ran")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
@@ -193,6 +195,7 @@ func (a *app) huntSources(f *huntFlags, args []string) ([]source, error) {
 	}
 	for _, s := range sources {
 		s.scenario.Spec.Bugs = append(s.scenario.Spec.Bugs, f.bugs...)
+		s.scenario.Spec.Hunt.Ignore = append(s.scenario.Spec.Hunt.Ignore, f.ignore...)
 		err = errors.Join(err, scenarios.Check(s.scenario))
 	}
 	return sources, err

@@ -104,6 +104,9 @@ func (w *huntReport) repeat(seed string) string {
 	if len(w.flags.only) > 0 {
 		words = append(words, "--only", strings.Join(w.flags.only, ","))
 	}
+	for _, name := range w.flags.ignore {
+		words = append(words, "--ignore", name)
+	}
 	if len(w.flags.bugs) > 0 {
 		words = append(words, "--plant", strings.Join(w.flags.bugs, ","))
 	}

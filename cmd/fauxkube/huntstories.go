@@ -49,7 +49,10 @@ func (w *huntReport) stories(ctx context.Context) error {
 				return err
 			}
 		}
-		if reasons[g.What] > 1 {
+		if g.Upstream != "" {
+			f.Title += " (a known bug of Kubernetes v1.36)"
+			f.Note = strings.TrimPrefix(fmt.Sprintf("%s; see fauxkube show %s; --ignore %[2]s accepts it", f.Note, g.Upstream), "; ")
+		} else if reasons[g.What] > 1 {
 			f.Title += ", for another reason"
 		}
 		w.page.Findings = append(w.page.Findings, f)

@@ -45,11 +45,13 @@ type Finding struct {
 	// Object is the object concerned, and Message what was seen in this trial.
 	Object  string `json:"object,omitempty"`
 	Message string `json:"message,omitempty"`
+	// Upstream names the known bug of Kubernetes that explains it, if there is one.
+	Upstream string `json:"upstream,omitempty"`
 }
 
 // Same reports whether two findings are about the same thing.
 func (f *Finding) Same(other *Finding) bool {
-	return f != nil && other != nil && f.Class == other.Class && f.What == other.What
+	return f != nil && other != nil && f.Class == other.Class && f.What == other.What && f.Upstream == other.Upstream
 }
 
 // String says what broke, with the names and numbers of this trial.

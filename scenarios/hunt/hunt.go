@@ -56,6 +56,8 @@ type Hunt struct {
 	marks      map[string]int
 	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
+	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
+	ignored map[string]int
 	// tookNode says that a fault or an operation has hit a node.
 	tookNode bool
 	// Err is the first error of the journal.
@@ -97,6 +99,7 @@ func New(g *Ground, o Options) *Hunt {
 	h := &Hunt{
 		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, groups: map[string]*Group{}, reached: map[uint64][]string{}, seen: map[string]bool{},
 		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
+		ignored: map[string]int{},
 	}
 	if len(o.Only) > 0 && !slices.Contains(o.Only, Expectation) {
 		h.ground = g.withoutExpectations()
@@ -276,6 +279,10 @@ func (h *Hunt) count(t *Trial, r *Result) {
 		}
 		return
 	}
+	if f.Upstream != "" && h.ground.ignores(f.Upstream) {
+		h.ignored[f.Upstream]++
+		return
+	}
 	if f != r.Finding && r.Invalid == "" {
 		t.Only = []Class{f.Class} // What repeats the trial is to look for this finding and not for the first one.
 	}
@@ -292,7 +299,7 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 			h.again = append(h.again, id{t.id.Seed, t.id.Variation, i + 1})
 		}
 	}
-	key := string(f.Class) + " " + f.What
+	key := string(f.Class) + " " + f.What + f.Upstream
 	if h.groups[key] == nil {
 		h.groups[key] = &Group{}
 	}
@@ -338,7 +345,7 @@ func (h *Hunt) Groups() []*Group {
 		all = append(all, g)
 	}
 	slices.SortFunc(all, func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.What, b.What))
+		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.What+a.Upstream, b.What+b.Upstream))
 	})
 	return all
 }

@@ -22,6 +22,9 @@ func checkOmissions(s *scenarios.Scenario) error {
 	for i := range s.Spec.Steps {
 		names = append(names, s.Spec.Steps[i].Name)
 	}
+	for _, b := range upstreamBugs {
+		names = append(names, b.name)
+	}
 	for _, k := range slices.Concat(faultKinds, podFaultKinds) {
 		kinds = append(kinds, k.name)
 	}
@@ -151,6 +154,9 @@ func (h *Hunt) trialNotes() (notes []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
 		notes = append(notes, fmt.Sprintf("the fault of step %s could not be injected in %d of %d runs", name, h.missed[name], h.Tried))
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.ignored)) {
+		notes = append(notes, fmt.Sprintf("%d of %d runs ended with the ignored bug %s", h.ignored[name], h.Tried, name))
 	}
 	if untried := h.untried(); len(untried) > 0 {
 		notes = append(notes, fmt.Sprintf("not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 3)])))

@@ -162,6 +162,11 @@ func (t *Trial) Run(ctx context.Context) (result *Result) {
 		result.Invalid = err.Error()
 	default:
 		result.read(report, t.Only)
+		for _, f := range append([]*Finding{result.Finding}, result.Later...) {
+			if f != nil && len(s.Spec.Bugs) == 0 {
+				f.Upstream = upstreamBugOf(f, result.Marks)
+			}
+		}
 	}
 	return result
 }

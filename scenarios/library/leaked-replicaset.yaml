@@ -4,7 +4,7 @@
 #
 # Here, a Deployment is deleted and created again with a new image while the controller manager's watch of Deployments is stalled and then
 # expires. The old ReplicaSet keeps its pods, which go on answering for the Service, until the controller manager restarts.
-# Without that restart, an always-on check fails the run after five minutes.
+# Without that restart, an always-on check fails the run some minutes later.
 #
 # Lesson: after trouble with the API servers, look for objects whose owner is gone. Deleting in the foreground avoids the race.
 # Proof with upstream's own controller: TestUpstreamMissesReplacedOwners in cluster/oracle/controllers.

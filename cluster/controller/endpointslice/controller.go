@@ -21,6 +21,11 @@ import (
 
 var behind = marks.New("endpoint slices: the informer is behind what was written")
 
+var waitsLong = marks.New("endpoint slices: a Service waits for over a minute because the informer was behind")
+
+// retriesForAMinute is after how many failures the back-off exceeds a minute.
+const retriesForAMinute = 6
+
 // givesUp is the rare state in which a Service is dropped from the queue because the informer is behind. As upstream, its slices then stay as they
 // are until the next change.
 var givesUp = marks.New("endpoint slices: a Service is given up because the informer is behind")
@@ -173,6 +178,9 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	existing := c.existing(key)
 	if c.tracker.isStale(key, existing) && !c.believesCache {
 		behind.Reach(c.env.Process)
+		if c.queue.NumRequeues(key) >= retriesForAMinute {
+			waitsLong.Reach(c.env.Process)
+		}
 		if c.queue.NumRequeues(key) >= maxRetries {
 			givesUp.Reach(c.env.Process)
 		}

@@ -17,6 +17,8 @@ import (
 
 var replacedOwner = marks.New("garbage collector: an owner was replaced by another object with its name")
 
+var missedOwner = marks.New("garbage collector: an update hides that an owner was deleted")
+
 var (
 	// errDenied: the node was found not to exist and the graph has been told.
 	errDenied = errors.New("garbagecollector: object does not exist")

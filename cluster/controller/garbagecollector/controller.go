@@ -91,6 +91,9 @@ func (c *Controller) watch() []*client.Informer {
 			Add: func(o api.Object) { c.graph.observed(r, nil, api.Meta(o)) },
 			Update: func(o, n api.Object) {
 				old, cur := api.Meta(o), api.Meta(n)
+				if gone := c.graph.nodes[old.UID]; old.UID != cur.UID && gone != nil && len(gone.dependents) > 0 {
+					missedOwner.Reach(c.env.Process) // As upstream, the graph keeps the old object.
+				}
 				if concerns(old, cur) {
 					c.graph.observed(r, old, cur)
 				}

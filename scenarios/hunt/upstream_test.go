@@ -1,0 +1,37 @@
+package hunt
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/library"
+)
+
+// With a failing check of addresses in place of the repair, the scenario of each bug of Kubernetes leads to a finding that names it. That
+// fails a hunt unless it is ignored.
+func TestUpstreamBugsAreRecognized(t *testing.T) {
+	for _, b := range upstreamBugs {
+		s, err := library.Load(b.name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g, spec := field(t), &s.Spec
+		g.scenario, s.Source, spec.Expect = s, nil, nil
+		spec.Steps[len(spec.Steps)-1] = format.Step{Name: addressesOf + "web", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second), Do: scenarios.Wait("false")}
+		trial := &Trial{Seed: 1, Scenario: string(format.Encode(s))}
+		r := trial.Run(t.Context())
+		if r.Finding == nil || r.Finding.Upstream != b.name || upstreamBugOf(r.Finding, nil) != "" {
+			t.Fatalf("%s leads to %+v %s", b.name, r.Finding, r.Invalid)
+		}
+		for _, ignore := range [][]string{nil, {b.name}} {
+			spec.Hunt.Ignore = ignore
+			h := New(g, Options{})
+			h.Done(trial, r)
+			if noted := strings.Contains(strings.Join(h.Omissions(), " "), "ignored bug "+b.name); h.Failed() == noted || noted != (ignore != nil) {
+				t.Errorf("with %v ignored, failed: %t, noted: %t", ignore, h.Failed(), noted)
+			}
+		}
+	}
+}
