@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 )
 
 const benchMaps = "/api/v1/namespaces/default/configmaps"
@@ -38,11 +39,11 @@ func watchAll(b *testing.B, server *Server, client *http.Client, n int, events *
 	opened.Wait()
 }
 
-// One client changes objects, each of which one of 200 watches sees. It is to make 1000 requests a second at least.
+// One client changes objects, each of which one of 200 watches sees. It is to make 1000 requests a second at least, at the default speed.
 func BenchmarkRequests(b *testing.B) {
 	for _, side := range []int{1, 10} {
 		b.Run(fmt.Sprintf("%d at a time", side), func(b *testing.B) {
-			server, stop := start(b, openSession(b), Speed{Rate: 1, Answers: true})
+			server, stop := start(b, openSession(b), Speed{Rate: 1})
 			client, events := clientFor(server), new(atomic.Int64)
 			const watches = 200
 			for i := range watches {
@@ -53,6 +54,7 @@ func BenchmarkRequests(b *testing.B) {
 			watchAll(b, server, client, watches, events)
 			var next atomic.Int64
 			var group sync.WaitGroup
+			before := virtualNow(b, server)
 			b.ResetTimer()
 			for range side {
 				group.Go(func() {
@@ -64,9 +66,17 @@ func BenchmarkRequests(b *testing.B) {
 			group.Wait()
 			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "requests/s")
 			b.StopTimer()
+			b.ReportMetric(virtualNow(b, server).Sub(before).Seconds()*1000/float64(b.N), "virtual-ms/op")
 			stop()
 		})
 	}
+}
+
+func virtualNow(t testing.TB, server *Server) (now time.Time) {
+	if err := server.driver.ask(t.Context(), func() { now = server.driver.session.Time() }); err != nil {
+		t.Fatal(err)
+	}
+	return now
 }
 
 func change(b *testing.B, server *Server, client *http.Client, which, value int64) {

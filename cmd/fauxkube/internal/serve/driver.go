@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // driver owns a session, and with it the simulation: only its goroutine touches them.
@@ -22,6 +23,8 @@ type driver struct {
 	// opening counts the watches whose answer has not begun.
 	opening int
 	leaps   []*leap
+	// rushes are the latest calls, the oldest first.
+	rushes []rush
 	// done is closed when the driver has ended, with err.
 	done chan struct{}
 	err  error
@@ -45,6 +48,10 @@ func (d *driver) run(ctx context.Context) {
 		d.takeAll()
 		if d.hurries() {
 			d.jump()
+			continue
+		}
+		if until, ok := d.nextRush(); ok {
+			d.runAhead(until)
 			continue
 		}
 		now := time.Now()
@@ -113,7 +120,7 @@ func (d *driver) jump() {
 	for _, l := range d.leaps {
 		to = min(to, l.to)
 	}
-	d.err = d.session.Advance(to, func() bool { return d.answered || len(d.inbox) > 0 })
+	d.err = d.session.Advance(to, d.hasNews)
 	d.endLeaps()
 	if now := time.Now(); d.session.Now() > d.pace.due(now) {
 		d.pace.begin(d.session.Now(), now)
@@ -122,6 +129,39 @@ func (d *driver) jump() {
 
 // longestJump bounds a jump in which nobody gets an answer. The next one follows at once if there is still a reason.
 const longestJump = time.Second
+
+// rush lets the clock run ahead for one call, at any speed. Otherwise a client would wait for each simulated fsync and network hop, and
+// could make only some hundred requests a second.
+type rush struct {
+	until sim.Time
+	open  *bool // whether the client still waits
+}
+
+// longestRush is how far the clock runs ahead for one call. A healthy cluster answers in a few milliseconds. If it takes longer, for
+// example without a quorum, the client waits for the rest at the clock's speed.
+const longestRush = 20 * time.Millisecond
+
+// nextRush returns the time up to which the clock may run ahead now.
+func (d *driver) nextRush() (sim.Time, bool) {
+	for ; len(d.rushes) > 0; d.rushes = d.rushes[1:] {
+		if r := d.rushes[0]; *r.open && d.session.Now() < r.until {
+			return r.until, true
+		}
+	}
+	return 0, false
+}
+
+// runAhead is like jump, but the clock makes up for it later.
+func (d *driver) runAhead(until sim.Time) {
+	d.answered = false
+	d.err = d.session.Advance(until, d.hasNews)
+	if now := time.Now(); d.session.Now() > d.pace.due(now) {
+		d.pace.ranAhead(d.session.Now(), now)
+	}
+}
+
+// hasNews reports whether somebody has got an answer, or wants something new.
+func (d *driver) hasNews() bool { return d.answered || len(d.inbox) > 0 }
 
 // ask has the driver do something, and waits until it has.
 func (d *driver) ask(ctx context.Context, f func()) error {
@@ -162,6 +202,10 @@ func (d *driver) send(ctx context.Context, r *http.Request, body []byte) (*conve
 		}
 		*count++
 		open := true
+		if !call.Watches() {
+			d.nextRush() // This drops those that are over, also at speeds that don't need them.
+			d.rushes = append(d.rushes, rush{d.session.Now().Add(longestRush), &open})
+		}
 		over := func() {
 			if open {
 				open = false

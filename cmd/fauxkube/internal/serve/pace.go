@@ -38,22 +38,42 @@ func (s Speed) String() string {
 	return strconv.FormatFloat(s.Rate, 'g', -1, 64)
 }
 
-// pace relates the two clocks: virtual time was from at the host's time since, and goes on with the speed.
+// pace relates the two clocks. Virtual time follows the schedule. If it has run ahead to answer requests, it goes on a little more
+// slowly from there, until the schedule has caught up.
 type pace struct {
-	speed Speed
-	since time.Time
-	from  sim.Time
+	speed           Speed
+	schedule, ahead reading
 }
 
-// begin lets time go on from a point of both clocks.
-func (p *pace) begin(virtual sim.Time, now time.Time) { p.since, p.from = now, virtual }
+// reading is what both clocks showed at one moment.
+type reading struct {
+	virtual sim.Time
+	host    time.Time
+}
+
+// at is the virtual time at another time of the host, if it goes on at a rate.
+func (r reading) at(now time.Time, rate float64) sim.Time {
+	return r.virtual.Add(time.Duration(float64(now.Sub(r.host)) * rate))
+}
+
+// aheadRate is the share of its speed at which a clock runs that is ahead. People don't notice a tenth.
+const aheadRate = 0.9
+
+// begin starts a new schedule.
+func (p *pace) begin(virtual sim.Time, now time.Time) {
+	p.schedule = reading{virtual, now}
+	p.ahead = p.schedule
+}
+
+// ranAhead notes that virtual time is later than was due, and keeps the schedule.
+func (p *pace) ranAhead(virtual sim.Time, now time.Time) { p.ahead = reading{virtual, now} }
 
 // due is the virtual time that the host's time stands for.
 func (p *pace) due(now time.Time) sim.Time {
-	return p.from.Add(time.Duration(float64(now.Sub(p.since)) * p.speed.Rate))
+	return max(p.schedule.at(now, p.speed.Rate), p.ahead.at(now, p.speed.Rate*aheadRate))
 }
 
-// until is how long it takes until a virtual time is due.
+// until is how long it takes at least until a virtual time is due.
 func (p *pace) until(at sim.Time, now time.Time) time.Duration {
 	if p.speed.Rate == 0 {
 		return farAway
