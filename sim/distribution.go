@@ -1,9 +1,12 @@
 package sim
 
 import (
+	_ "embed"
 	"fmt"
 	"math"
 	"math/bits"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -65,11 +68,17 @@ func LogNormal(p50, p99 time.Duration) Distribution {
 	return t
 }
 
-// standardNormal holds the quantiles of the standard normal distribution at the table's points. Computing them takes
-// about 10 ms, so it is done once per program.
+// normalText has a line for each point of a table, with two quantiles of the standard normal distribution: for the body and for the
+// tail. Computing them took a third of the program's start-up time. TestNormalTable checks and writes the file.
+//
+//go:embed normal.txt
+var normalText string
+
 var standardNormal = sync.OnceValue(func() (n struct{ quantiles, tail [tableSteps + 1]float64 }) {
+	numbers := strings.Fields(normalText)
 	for i := range n.quantiles {
-		n.quantiles[i], n.tail[i] = exact.NormalQuantile(tablePoint(i)), exact.NormalQuantile(tailPoint(i))
+		n.quantiles[i], _ = strconv.ParseFloat(numbers[2*i], 64)
+		n.tail[i], _ = strconv.ParseFloat(numbers[2*i+1], 64)
 	}
 	return n
 })

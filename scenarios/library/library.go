@@ -23,13 +23,9 @@ type Entry struct {
 
 // entries is read once; a scenario that cannot be read is a bug of this package, which its test finds.
 var entries = sync.OnceValue(func() []Entry {
-	found, err := files.ReadDir(".")
-	if err != nil {
-		panic(fmt.Sprintf("library: %v", err))
-	}
 	var all []Entry
-	for _, f := range found {
-		s, err := Load(strings.TrimSuffix(f.Name(), ".yaml"))
+	for _, name := range Names() {
+		s, err := Load(name)
 		if err != nil {
 			panic(fmt.Sprintf("library: %v", err))
 		}
@@ -41,11 +37,15 @@ var entries = sync.OnceValue(func() []Entry {
 // List returns all scenarios, sorted by name.
 func List() []Entry { return entries() }
 
-// Names returns the scenarios' names, sorted.
+// Names returns the scenarios' names, sorted. Every start of the program asks for them, so it parses no file.
 func Names() []string {
+	found, err := files.ReadDir(".")
+	if err != nil {
+		panic(fmt.Sprintf("library: %v", err))
+	}
 	var names []string
-	for _, e := range List() {
-		names = append(names, e.Name)
+	for _, f := range found {
+		names = append(names, strings.TrimSuffix(f.Name(), ".yaml"))
 	}
 	return names
 }
