@@ -121,6 +121,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				output, err = r.runCommand(t, c, &s.progress)
 				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
 			}
+			s.unchanged = append(s.unchanged, s.progress.Unchanged()...)
 			if output != "" {
 				outputs = append(outputs, output)
 			}

@@ -154,8 +154,11 @@ func (r *run) assumptions() []string {
 
 // idleCommands finds kubectl commands that had nothing to do, or found nothing.
 func idleCommands(s *step) (notes []string) {
+	for _, line := range s.unchanged {
+		notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), line))
+	}
 	for line := range strings.Lines(s.output) {
-		if line = strings.TrimSpace(line); strings.HasSuffix(line, kubectl.NoChange) || strings.HasPrefix(line, kubectl.NothingFound) {
+		if line = strings.TrimSpace(line); strings.HasPrefix(line, kubectl.NothingFound) {
 			notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), line))
 		}
 	}

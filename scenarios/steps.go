@@ -19,6 +19,7 @@ type step struct {
 	began, ended       sim.Time
 	hasBegan, hasEnded bool
 	output             string
+	unchanged          []string // what its kubectl commands have left as it was
 	failure            string
 	// allowed is the error of a step that may fail.
 	allowed string

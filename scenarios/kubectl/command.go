@@ -129,7 +129,12 @@ type execution struct {
 type Progress struct {
 	// pending, if set, says what the command is waiting for and how that stands.
 	pending func() string
+	// unchanged has a line for each object that the command has left as it was.
+	unchanged []string
 }
+
+// Unchanged returns a line for each object that the last command was to change, and that was as wanted already.
+func (p *Progress) Unchanged() []string { return p.unchanged }
 
 // Pending says what the command is waiting for, or "" if it isn't known.
 func (p *Progress) Pending() string {
@@ -338,6 +343,8 @@ func ErrorText(err error) string {
 	}
 	status, ok := err.(*apierrors.StatusError) // Not errors.As: what a command says in its own words is its own error.
 	switch {
+	case errors.As(err, new(refusedPods)):
+		return err.Error()
 	case !ok:
 		return "error: " + err.Error()
 	case status.ErrStatus.Reason == metav1.StatusReasonInvalid && status.ErrStatus.Details != nil && len(status.ErrStatus.Details.Causes) > 0:

@@ -259,13 +259,18 @@ func (e *execution) podsToEvict(node string) ([]*leaving, error) {
 	}
 	var problems []error
 	for _, line := range refused.lines() {
-		problems = append(problems, errors.New("cannot delete "+line))
+		problems = append(problems, refusedPods(line))
 	}
 	if len(problems) == 0 && len(warned) > 0 {
 		e.printf("Warning: %s", strings.Join(warned.lines(), "; "))
 	}
 	return pods, errors.Join(problems...)
 }
+
+// refusedPods names pods that keep a node from being drained. kubectl prints this error without a prefix.
+type refusedPods string
+
+func (r refusedPods) Error() string { return "cannot delete " + string(r) }
 
 // podsByReason groups the names of pods by what drain says about them.
 type podsByReason map[string][]string

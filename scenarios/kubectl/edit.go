@@ -15,8 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// NoChange is how kubectl's line about a change ends that changed nothing. The real kubectl has it for patch only.
-const NoChange = "(no change)"
+// noChange notes that a command has changed nothing. The real kubectl prints that for patch only.
+func (e *execution) noChange(name, done string) {
+	e.unchanged = append(e.unchanged, fmt.Sprintf("%s %s (no change)", name, done))
+}
 
 func runScale(e *execution) error {
 	if e.options.replicas < 0 {
@@ -31,10 +33,9 @@ func runScale(e *execution) error {
 			return err
 		}
 		if t.resource.HasScale() && int(api.Deref(*t.resource.Scale(o).Replicas, 1)) == e.options.replicas {
-			e.printf("%s scaled %s", t.title(), NoChange)
-		} else {
-			e.printf("%s scaled", t.title())
+			e.noChange(t.title(), "scaled")
 		}
+		e.printf("%s scaled", t.title())
 		return nil
 	})
 }
@@ -90,7 +91,7 @@ func runSetImage(e *execution) error {
 		case changed:
 			e.printf("%s image updated", t.title())
 		default:
-			e.printf("%s image updated %s", t.title(), NoChange)
+			e.noChange(t.title(), "image updated")
 		}
 		return nil
 	})
@@ -134,7 +135,8 @@ func runPatch(e *execution) error {
 			return err
 		}
 		if before.GetResourceVersion() == after.GetResourceVersion() {
-			e.printf("%s patched %s", name, NoChange)
+			e.noChange(name, "patched")
+			e.printf("%s patched (no change)", name)
 		} else {
 			e.printf("%s patched", name)
 		}

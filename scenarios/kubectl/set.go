@@ -115,7 +115,7 @@ func (e *execution) changeContainers(t target, done string, change func(*corev1.
 	case changed:
 		e.printf("%s %s", t.title(), done)
 	default:
-		e.printf("%s %s %s", t.title(), done, NoChange)
+		e.noChange(t.title(), done)
 	}
 	return nil
 }
