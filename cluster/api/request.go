@@ -127,6 +127,8 @@ type Request struct {
 	FieldValidation string
 	// FieldManager names the writer in managedFields. Objects that are created without it have no managedFields.
 	FieldManager string
+	// Bounded makes the API server refuse what would take too long: see package bounds.
+	Bounded bool
 
 	User      *User
 	UserAgent string

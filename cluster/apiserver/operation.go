@@ -140,7 +140,7 @@ func (o *operation) decideNow() {
 	s := o.server
 	o.context = registry.Context{
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
-		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent,
+		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent, Bounded: o.request.Bounded,
 		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Bugs: s.bugs.registry,
 	}
 	out, err := o.decide(&o.context, o.old)

@@ -32,6 +32,8 @@ type Context struct {
 	FieldValidation string
 	// FieldManager and UserAgent are those of the request. They name the writer in managedFields.
 	FieldManager, UserAgent string
+	// Bounded is that of the request: see bounded.go.
+	Bounded bool
 	// Without lists the disabled admission plugins.
 	Without Admission
 	// NodeTolerations are the default tolerations for failed nodes, as returned by the function NodeTolerations.

@@ -20,6 +20,9 @@ func (e *Entry) create(ctx *Context, namespace string, obj api.Object, how manag
 	if err := e.placeInNamespace(m, namespace); err != nil {
 		return Outcome{}, err
 	}
+	if err := e.checkBounds(ctx, obj, nil); err != nil {
+		return Outcome{}, err
+	}
 	if err := e.fillIn(ctx, obj); err != nil {
 		return Outcome{}, err
 	}
@@ -105,7 +108,7 @@ func (e *Entry) checkNew(ctx *Context, obj api.Object) error {
 		errs = append(errs, e.validateNew(obj)...)
 	}
 	if len(errs) > 0 {
-		return apierrors.NewInvalid(e.Resource.GroupKind(), m.Name, errs)
+		return e.invalid(m.Name, errs)
 	}
 	return nil
 }

@@ -33,7 +33,10 @@ import (
 type customSchema struct {
 	definition *apiextensionsv1.CustomResourceDefinition
 	version    *apiextensionsv1.CustomResourceDefinitionVersion
+	props      *apiextensions.JSONSchemaProps
 	structural *structuralschema.Structural
+	// patternSizes has the number of instructions of each regular expression that has been needed.
+	patternSizes map[string]int64
 	// whole and status check the OpenAPI schema of the object and of its status; rules are the expressions.
 	whole, status schemavalidation.SchemaValidator
 	rules         *schemacel.Validator
@@ -51,7 +54,7 @@ func (s *customSchema) mergeType() typed.ParseableType {
 // newSchema compiles a schema that was validated with its definition.
 func newSchema(d *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.CustomResourceDefinitionVersion) *customSchema {
 	props := internalSchema(v)
-	s := &customSchema{definition: d, version: v, structural: must1(structuralschema.NewStructural(props)).DeepCopy()}
+	s := &customSchema{definition: d, version: v, props: props, patternSizes: map[string]int64{}, structural: must1(structuralschema.NewStructural(props)).DeepCopy()}
 	if err := defaulting.PruneDefaults(s.structural); err != nil {
 		panic(fmt.Sprintf("registry: the defaults of %s cannot be pruned: %v", d.Name, err))
 	}
@@ -206,7 +209,11 @@ func (s *customSchema) withRules(errs field.ErrorList, obj, was map[string]any, 
 	if was != nil {
 		before = was
 	}
-	more, _ := s.rules.Validate(context.Background(), nil, s.structural, obj, before, celconfig.RuntimeCELCostBudget, options...)
+	more, left := s.rules.Validate(context.Background(), nil, s.structural, obj, before, rulesBudget, options...)
+	if left < 0 {
+		more = append(more, field.Forbidden(nil, fmt.Sprintf("Fauxkube's cost budget for the rules of an object is %d, and that of Kubernetes %d",
+			rulesBudget, celconfig.RuntimeCELCostBudget)))
+	}
 	return append(errs, sortErrors(more)...)
 }
 

@@ -130,6 +130,9 @@ func applyStrategic(before, patch []byte, old api.Object) ([]byte, error) {
 // decodePatched decodes the patched JSON into an object of old's type. Unless the request says otherwise, it rejects
 // unknown fields, because in a scenario they are always mistakes.
 func (e *Entry) decodePatched(ctx *Context, data []byte, old api.Object) (api.Object, error) {
+	if err := checkPatched(ctx, data, old); err != nil {
+		return nil, err
+	}
 	obj := newLike(old)
 	strict, err := kjson.UnmarshalStrict(data, obj)
 	if err != nil {

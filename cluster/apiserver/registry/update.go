@@ -37,6 +37,9 @@ func (e *Entry) replace(ctx *Context, subresource string, old, obj api.Object, h
 	if err := e.checkPreconditions(api.Meta(obj), api.Meta(old)); err != nil {
 		return Outcome{}, err
 	}
+	if err := e.checkBounds(ctx, obj, old); err != nil {
+		return Outcome{}, err
+	}
 	if subresource == "" || subresource == "resize" || e.shape != nil {
 		if err := e.fillIn(ctx, obj); err != nil {
 			return Outcome{}, err
@@ -168,7 +171,7 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 		}
 	}
 	if len(errs) > 0 {
-		return apierrors.NewInvalid(e.Resource.GroupKind(), api.Meta(old).Name, errs)
+		return e.invalid(api.Meta(old).Name, errs)
 	}
 	return nil
 }

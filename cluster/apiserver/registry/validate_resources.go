@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	helper "k8s.io/component-helpers/resource"
+
+	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 )
 
 // validateResources validates a container's requests and limits.
@@ -72,6 +74,9 @@ func isHugePages(name corev1.ResourceName) bool {
 }
 
 func wholePages(name corev1.ResourceName, q resource.Quantity) bool {
+	if bounds.HasEnormousNumber(string(name)) {
+		return false
+	}
 	size, err := resource.ParseQuantity(strings.TrimPrefix(string(name), corev1.ResourceHugePagesPrefix))
 	return err == nil && size.Value() > 0 && q.Value()%size.Value() == 0
 }

@@ -29,18 +29,19 @@ type Front struct {
 	resources    *api.Table
 	documents    map[schema.GroupVersion]*description
 	swagger      swagger
+	frames       frames
 }
 
 // New returns a front for the current incarnation of p.
 func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
-		documents: map[schema.GroupVersion]*description{},
+		documents: map[schema.GroupVersion]*description{}, frames: frames{},
 	}
 }
 
 // Answer receives the response to one request, in events of the simulation: Begin, then Write for each piece of the body,
-// then End(nil). If the connection fails, End(err) comes in place of what is missing.
+// then End(nil). If the connection fails, End(err) comes in place of what is missing. Write must not modify its data.
 type Answer interface {
 	Begin(status int, header http.Header)
 	Write(data []byte)
@@ -74,7 +75,9 @@ func (c *Call) Request() *api.Request { return c.request }
 func (c *Call) Respond(r *api.Response, to Answer) { c.reply(r).send(to) }
 
 // Show begins the answer to a watch with events, in place of an API server. It goes on for ever.
-func (c *Call) Show(b *api.WatchBatch, to Answer) { (&watching{Call: c, to: to}).Receive(b, 0) }
+func (c *Call) Show(b *api.WatchBatch, to Answer) {
+	(&watching{Call: c, to: to, frames: frames{}}).Receive(b, 0)
+}
 
 // Refuse answers with an error, which must be a Status.
 func Refuse(err error, to Answer) { refusal(err).send(to) }

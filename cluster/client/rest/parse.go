@@ -2,6 +2,7 @@ package rest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -20,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 )
 
 // parse translates an HTTP request to the API request that it means, with warnings for the client. An error is what the API
@@ -48,6 +50,10 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 		return nil, nil, err
 	}
 	if err := readOptions(request, query); err != nil {
+		return nil, nil, err
+	}
+	request.Bounded = true
+	if err := cmp.Or(checkSelectors(request), checkBody(request, r.Header.Get("Content-Type"), body)); err != nil {
 		return nil, nil, err
 	}
 	warnings, err := readBody(request, r, query, body)
@@ -228,9 +234,13 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized: %T", decoded))
 		}
 	}
-	if bytes.HasPrefix(body, []byte("k8s\x00")) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
-		if _, err := json.Marshal(obj); err != nil {
+	if bytes.HasPrefix(body, protobufPrefix) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
+		data, err := json.Marshal(obj)
+		if err != nil {
 			return nil, apierrors.NewBadRequest(err.Error())
+		}
+		if err := bounds.ShapeOf(data).Check(bounds.MaxEntries); err != nil {
+			return nil, err
 		}
 	}
 	// Objects in the simulation have no apiVersion and kind, and times in UTC.

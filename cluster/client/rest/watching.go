@@ -19,10 +19,37 @@ type watching struct {
 	begun  bool
 	ended  bool
 	tables int // how many were sent
+	frames frames
+}
+
+// frames has the latest events in encoded form, so that a change is encoded once for all watches that see it.
+type frames map[frameKey][]byte
+
+type frameKey struct {
+	event api.WatchEvent // Objects are never modified, so their addresses identify them.
+	shape shape
+	media media
+}
+
+// maxFrames is how many are kept. All watches get a change at about the same time.
+const maxFrames = 64
+
+// frame encodes an event.
+func (w *watching) frame(e api.WatchEvent) []byte {
+	key := frameKey{e, w.form.shape, w.form.media}
+	data := w.frames[key]
+	if data == nil || w.form.shape == asTable { // Rows depend on the time and on the watch.
+		if len(w.frames) == maxFrames {
+			clear(w.frames)
+		}
+		data = w.form.frame(event{Type: e.Type, Object: w.shown(&e)})
+		w.frames[key] = data
+	}
+	return data
 }
 
 func (f *Front) openWatch(c *Call, to Answer) (cancel func()) {
-	w := &watching{Call: c, to: to}
+	w := &watching{Call: c, to: to, frames: f.frames}
 	stream := f.conn.Stream(f.watch, c.request, api.SizeOfRequest(c.request), w)
 	quiet := f.process.After(quietStart, w.begin)
 	return func() {
@@ -48,7 +75,7 @@ func (w *watching) Receive(msg any, _ int) {
 	defer onPanic(func(err error) { w.write(event{Type: watch.Error, Object: statusOf(err)}) })
 	w.begin()
 	for _, e := range msg.(*api.WatchBatch).Events {
-		w.write(event{Type: e.Type, Object: w.shown(&e)})
+		w.to.Write(w.frame(e))
 	}
 }
 
