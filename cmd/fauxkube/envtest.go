@@ -140,6 +140,9 @@ func (a *app) standInEtcd(args []string) error {
 	if err != nil || address.Host == "" {
 		return fmt.Errorf("--listen-client-urls=%s: want a URL", values["listen-client-urls"])
 	}
+	if err := serve.CheckLoopback(address.Hostname()); err != nil {
+		return err
+	}
 	listener, err := net.Listen("tcp", address.Host)
 	if err != nil {
 		return err

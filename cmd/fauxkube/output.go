@@ -192,6 +192,20 @@ func (o *output) commit() error {
 	return nil
 }
 
+// publish gives a plain file its name before it is whole, so that it outlasts a kill or a bug. Only its owner may read it.
+func (o *output) publish() error {
+	if !o.replaces() {
+		return nil
+	}
+	if err := os.Chmod(o.temporary, 0o600); err != nil {
+		return fmt.Errorf("%s cannot be written: %w", o.path, reason(err))
+	}
+	if os.Rename(o.temporary, o.plain) == nil { // Otherwise commit copies it.
+		o.plain, o.temporary = "", ""
+	}
+	return nil
+}
+
 // copy writes the content into the file that is there.
 func (o *output) copy() error {
 	defer func() { _ = o.remove() }()

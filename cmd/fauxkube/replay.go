@@ -70,7 +70,9 @@ func (a *app) replay(ctx context.Context, path, scenario string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := opened.Repeat(recording); err != nil {
+	if err := opened.Repeat(ctx, recording); ctx.Err() != nil {
+		return errInterrupted
+	} else if err != nil {
 		return newBug(j, run.Simulation(), err, nil)
 	}
 	requests := 0
@@ -80,6 +82,9 @@ func (a *app) replay(ctx context.Context, path, scenario string) (err error) {
 		}
 	}
 	fmt.Fprintf(a.out, "%d requests repeated, until %v since the steps began\n", requests, run.Now())
+	if recording.Digest == "" {
+		fmt.Fprintln(a.err, "fauxkube: the recording was cut off: it has no digest to compare with")
+	}
 	if out != nil {
 		if err := a.writeSession(out, s, opened, recording.Operations); err != nil {
 			return err

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,6 +31,8 @@ type serveFlags struct {
 	kubeconfig string
 	port       uint16
 	record     string
+	// shortHeadStart says that the run is started again, earlier, if it takes longer than its head start.
+	shortHeadStart bool
 }
 
 // speed is a flag that takes one of package serve's.
@@ -77,6 +81,7 @@ The server listens on the loopback interface only, and wants the token that is i
 // serve is the verb.
 func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err error) {
 	began := time.Now()
+	preferHugePages() // Without them, a fifth of the start-up time goes to page faults.
 	if f.kubeconfig == "" {
 		if f.kubeconfig, err = defaultKubeconfig(); err != nil {
 			return err
@@ -102,7 +107,7 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	}()
 	defer served.close()
 	s, err := served.start(ctx, a.started)
-	if err == nil && len(f.manifests) > 0 && s.Time().After(time.Now()) { // They took longer than manifestsHeadStart.
+	if err == nil && f.shortHeadStart && s.Time().After(time.Now()) {
 		start := &j.scenario.Spec.StartTime
 		start.Time = start.Add(-time.Until(s.Time())).Truncate(time.Second)
 		s, err = served.start(ctx, a.started)
@@ -110,11 +115,16 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	if err != nil {
 		return err
 	}
-	run := served.run
-	served.opened, served.named = run.Now(), run.Named()
 	if recording != nil {
 		s.Record(recording, session.NewHeader(j.scenario, files, j.options, served.toItsEnd))
 	}
+	return a.listen(ctx, f, served, s, recording, began)
+}
+
+// listen serves a session until ctx ends.
+func (a *app) listen(ctx context.Context, f *serveFlags, served *served, s *session.Session, recording *output, began time.Time) error {
+	run := served.run
+	served.opened, served.named = run.Now(), run.Named()
 	if err := s.CatchUp(time.Now()); err != nil {
 		return err
 	}
@@ -130,8 +140,16 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 		return err
 	}
 	defer serve.RemoveKubeconfig(f.kubeconfig, config)
+	if err := recording.publish(); err != nil {
+		return err
+	}
+	if !signal.Ignored(syscall.SIGHUP) { // Closing the terminal is like an interrupt, except under nohup.
+		var stop func()
+		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+		defer stop()
+	}
 	if slices.Contains(run.Named(), "failure") {
-		fmt.Fprintf(a.err, "fauxkube: not everything held before: `%s` says what\n", j.options.Repeat)
+		fmt.Fprintf(a.err, "fauxkube: not everything held before: `%s` says what\n", served.options.Repeat)
 	}
 	a.welcome(f.kubeconfig, server.URL(), run, time.Since(began))
 	if err := server.Run(ctx); err != nil {
@@ -230,17 +248,22 @@ func (s *served) open(ctx context.Context, run *scenarios.Execution) (*session.S
 }
 
 // again implements serve.Again. Clients can have changed what comes after they could begin to, and nothing before.
-func (s *served) again(ctx context.Context, text string, operations []session.Operation) (*session.Session, error) {
+func (s *served) again(ctx context.Context, text string, operations []session.Operation) (_ *session.Session, err error) {
 	run, err := scenarios.Start(s.scenario, s.options)
 	if err != nil {
 		return nil, err
 	}
+	defer func() {
+		if err != nil {
+			run.Close()
+		}
+	}()
 	if at, err := time.ParseDuration(text); err == nil && at >= s.opened {
 		opened, err := s.open(ctx, run)
 		if err != nil {
 			return nil, err
 		}
-		return opened, opened.ReplayUntil(operations, at)
+		return opened, opened.ReplayUntil(ctx, operations, at)
 	}
 	if i := slices.IndexFunc(s.named, func(moment string) bool { return contextName(moment) == text }); i >= 0 {
 		text = s.named[i]
@@ -250,9 +273,16 @@ func (s *served) again(ctx context.Context, text string, operations []session.Op
 		return nil, err
 	}
 	if err := run.RunUntil(ctx, moment); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w; %s", err, s.onlyTimes())
+	}
+	if run.Now() > s.opened { // This run lacks what clients have done.
+		return nil, fmt.Errorf("%s: %s", text, s.onlyTimes())
 	}
 	return session.Open(run)
+}
+
+func (s *served) onlyTimes() string {
+	return fmt.Sprintf("from %v on, when clients could connect, only a time such as 1m10s names a moment", s.opened.Round(time.Millisecond))
 }
 
 func simulationOf(run *scenarios.Execution) *sim.Simulation {
@@ -281,8 +311,9 @@ func (a *app) serveJob(f *serveFlags, args []string, now time.Time) (job, error)
 	if len(f.manifests) > 0 {
 		before = manifestsHeadStart
 	} else if sources[0].words != nil {
-		before = scenarioHeadStart
+		before = headStartOf(sources[0].scenario)
 	}
+	f.shortHeadStart = before > headStart && before < scenarioHeadStart && sources[0].scenario.Spec.StartTime.IsZero()
 	beginBefore(sources[0].scenario, now.Add(-before))
 	f.seeds = seedsOf(sources[0], f.seeds)[:1]
 	jobs, err := f.jobs(sources)
@@ -306,6 +337,15 @@ const (
 	manifestsHeadStart = 2 * time.Minute
 	scenarioHeadStart  = 15 * time.Minute
 )
+
+// headStartOf is shorter than scenarioHeadStart if the last step has a fixed time. A run ends a quiet minute after that.
+func headStartOf(s *scenarios.Scenario) time.Duration {
+	steps := s.Spec.Steps
+	if len(steps) == 0 || steps[len(steps)-1].At == 0 {
+		return scenarioHeadStart
+	}
+	return min(headStart+steps[len(steps)-1].At.Duration()+time.Minute, scenarioHeadStart)
+}
 
 // emptyCluster is a scenario in which nothing happens.
 func (f *serveFlags) emptyCluster() ([]source, error) {

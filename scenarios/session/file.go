@@ -2,11 +2,13 @@ package session
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"slices"
 	"unicode/utf8"
 
@@ -123,11 +125,26 @@ func ReadRecording(from io.Reader) (*Recording, error) {
 			r.Digest = l.Digest
 			continue
 		}
+		if err := r.checkNext(l.Operation); err != nil {
+			return nil, fmt.Errorf("operation %d: %w", len(r.Operations)+1, err)
+		}
 		if l.Body = l.Text; l.Bytes != nil {
 			l.Body = string(l.Bytes)
 		}
 		r.Operations = append(r.Operations, *l.Operation)
 	}
+}
+
+// checkNext refuses what no session can have recorded.
+func (r *Recording) checkNext(o *Operation) error {
+	methods := []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
+	switch n := len(r.Operations); {
+	case o.At <= 0 || n > 0 && o.At < r.Operations[n-1].At:
+		return errors.New("its time is missing, or earlier than that of the one before")
+	case o.Request != 0 && !slices.Contains(methods, o.Method):
+		return fmt.Errorf("%q is not a method", o.Method)
+	}
+	return nil
 }
 
 // ScenarioOf returns the scenario of a recording, ready to be started with the options.
@@ -152,8 +169,8 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 }
 
 // Repeat replays all operations, and checks the digest.
-func (s *Session) Repeat(r *Recording) error {
-	if err := s.Replay(r.Operations); err != nil {
+func (s *Session) Repeat(ctx context.Context, r *Recording) error {
+	if err := s.Replay(ctx, r.Operations); err != nil {
 		return err
 	}
 	if got := s.digestText(); r.Digest != "" && got != r.Digest {

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"net/http"
 	"time"
@@ -86,7 +88,7 @@ func errPast(why string) error {
 }
 
 // ReplayUntil is Replay up to a time since the steps began, of a session that went on for longer.
-func (s *Session) ReplayUntil(operations []Operation, since time.Duration) error {
+func (s *Session) ReplayUntil(ctx context.Context, operations []Operation, since time.Duration) error {
 	at := s.Now().Add(since - s.run.Now())
 	if at < s.Now() {
 		return fmt.Errorf("%v has passed: the run is at %v", since, s.run.Now())
@@ -97,11 +99,11 @@ func (s *Session) ReplayUntil(operations []Operation, since time.Duration) error
 			break
 		}
 	}
-	if err := s.Replay(operations); err != nil {
+	if err := s.Replay(ctx, operations); err != nil {
 		return err
 	}
 	for s.Now() < at {
-		if err := s.Advance(at, nil); err != nil {
+		if err := cmp.Or(s.Advance(at, nil), ctx.Err()); err != nil {
 			return err
 		}
 	}

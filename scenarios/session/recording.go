@@ -1,7 +1,8 @@
 package session
 
 import (
-	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -77,11 +78,11 @@ func (s *Session) Operations() []Operation { return s.operations }
 
 // Replay does what clients of another session of the same run have done. Nobody listens to the answers. The error says where this
 // run has turned out differently.
-func (s *Session) Replay(operations []Operation) error {
+func (s *Session) Replay(ctx context.Context, operations []Operation) error {
 	cancels := map[int]func(){}
 	for i := range operations {
 		o := &operations[i]
-		if err := s.reach(sim.Time(o.At), o.Step); err != nil {
+		if err := s.reach(ctx, sim.Time(o.At), o.Step); err != nil {
 			return fmt.Errorf("operation %d: %w", i+1, err)
 		}
 		if o.Cancel == 0 && o.Request == 0 {
@@ -105,14 +106,14 @@ func (s *Session) Replay(operations []Operation) error {
 }
 
 // reach advances to an instant, and checks that as much has happened until then as in the session that is repeated.
-func (s *Session) reach(at sim.Time, step uint64) error {
+func (s *Session) reach(ctx context.Context, at sim.Time, step uint64) error {
 	x := s.run.Simulation()
 	if x.Now() > at {
 		return fmt.Errorf("it is at %v, and the run has come to %v already", at, x.Now())
 	}
 	for x.Now() < at || x.Steps() < step {
 		before, steps := x.Now(), x.Steps()
-		if err := s.Advance(at, nil); err != nil {
+		if err := cmp.Or(s.Advance(at, nil), ctx.Err()); err != nil {
 			return err
 		}
 		if x.Now() == before && x.Steps() == steps {
@@ -127,15 +128,7 @@ func (s *Session) reach(at sim.Time, step uint64) error {
 
 // repeat makes a request of an operation.
 func (s *Session) repeat(o *Operation) (*Call, error) {
-	r, err := http.NewRequest(o.Method, "http://kubernetes"+o.URL, bytes.NewReader([]byte(o.Body)))
-	if err != nil {
-		return nil, err
-	}
-	r.Header = o.Header.Clone()
-	if r.Header == nil {
-		r.Header = http.Header{}
-	}
-	call, reply := s.Read(r, []byte(o.Body))
+	call, reply := s.read(*o)
 	if reply != nil {
 		return nil, errors.New("this version of the program does not send the request to an API server: " + string(reply.Body))
 	}

@@ -3,7 +3,9 @@ package session
 import (
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -78,11 +80,20 @@ type Call struct {
 
 // Read reads a request: see rest.Front.Read.
 func (s *Session) Read(r *http.Request, body []byte) (*Call, *rest.Reply) {
-	c, reply := s.front.Read(r, body, userOf(r.Header))
+	return s.read(operationOf(r, body))
+}
+
+// read is for new requests and for repeated ones. Both go through an Operation, so that nothing counts that is not recorded.
+func (s *Session) read(o Operation) (*Call, *rest.Reply) {
+	address, err := url.ParseRequestURI(o.URL)
+	if err != nil {
+		address = &url.URL{} // It leads nowhere.
+	}
+	c, reply := s.front.Read(&http.Request{Method: o.Method, URL: address, Header: o.Header}, []byte(o.Body), userOf(o.Header))
 	if reply != nil {
 		return nil, reply
 	}
-	return &Call{c, operationOf(r, body)}, nil
+	return &Call{c, o}, nil
 }
 
 // Start sends a request now. The answer arrives while the session advances. After cancel, no more of it does.
@@ -187,14 +198,12 @@ func (s *Session) Digest() uint64 { return s.run.Simulation().Digest() }
 // keptHeaders are those of a request's headers that make a difference to its answer.
 var keptHeaders = []string{"Accept", "Content-Type", "User-Agent", "Impersonate-User", "Impersonate-Group"}
 
+// operationOf replaces bytes in the URL and the headers that are not UTF-8, as writing them to a recording would.
 func operationOf(r *http.Request, body []byte) Operation {
-	o := Operation{Method: r.Method, URL: r.URL.RequestURI(), Body: string(body)}
+	o := Operation{Method: r.Method, URL: strings.ToValidUTF8(r.URL.RequestURI(), "\uFFFD"), Header: http.Header{}, Body: string(body)}
 	for _, name := range keptHeaders {
-		if values := r.Header.Values(name); len(values) > 0 {
-			if o.Header == nil {
-				o.Header = http.Header{}
-			}
-			o.Header[name] = values
+		for _, value := range r.Header.Values(name) {
+			o.Header[name] = append(o.Header[name], strings.ToValidUTF8(value, "\uFFFD"))
 		}
 	}
 	return o

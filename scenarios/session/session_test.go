@@ -134,7 +134,7 @@ func TestRecording(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := open(t, scenario, options)
-	if err := again.Repeat(recording); err != nil {
+	if err := again.Repeat(t.Context(), recording); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]map[string]string{"a": {"k": "it's <1>", "m": `it's "2"`}, "b": {"k": "3"}, "d": {"k": "a", "m": "c"}}
@@ -187,11 +187,11 @@ func TestOtherRunsAreNoRepetition(t *testing.T) {
 	send(t, s, "POST "+maps, "application/json", `{"metadata":{"name":"a"}}`)
 	send(t, s, "POST "+maps, "application/json", `{"metadata":{"name":"b"}}`)
 	other := open(t, small(), scenarios.Options{Seed: 4})
-	if err := other.Replay(s.Operations()); err == nil {
+	if err := other.Replay(t.Context(), s.Operations()); err == nil {
 		t.Error("another seed repeats the session")
 	}
 	missing := slices.Delete(slices.Clone(s.Operations()), 0, 1)
-	if err := open(t, small(), scenarios.Options{Seed: 3}).Replay(missing); err == nil {
+	if err := open(t, small(), scenarios.Options{Seed: 3}).Replay(t.Context(), missing); err == nil {
 		t.Error("the session repeats without its first request")
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/scenarios/session"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
 // driver owns a session, and with it the simulation: only its goroutine touches them.
@@ -23,7 +22,7 @@ type driver struct {
 	// opening counts the watches whose answer has not begun.
 	opening int
 	leaps   []*leap
-	// rushes are the latest calls, the oldest first.
+	// rushes are in the order in which they began.
 	rushes []rush
 	// done is closed when the driver has ended, with err.
 	done chan struct{}
@@ -130,36 +129,6 @@ func (d *driver) jump() {
 // longestJump bounds a jump in which nobody gets an answer. The next one follows at once if there is still a reason.
 const longestJump = time.Second
 
-// rush lets the clock run ahead for one call, at any speed. Otherwise a client would wait for each simulated fsync and network hop, and
-// could make only some hundred requests a second.
-type rush struct {
-	until sim.Time
-	open  *bool // whether the client still waits
-}
-
-// longestRush is how far the clock runs ahead for one call. A healthy cluster answers in a few milliseconds. If it takes longer, for
-// example without a quorum, the client waits for the rest at the clock's speed.
-const longestRush = 20 * time.Millisecond
-
-// nextRush returns the time up to which the clock may run ahead now.
-func (d *driver) nextRush() (sim.Time, bool) {
-	for ; len(d.rushes) > 0; d.rushes = d.rushes[1:] {
-		if r := d.rushes[0]; *r.open && d.session.Now() < r.until {
-			return r.until, true
-		}
-	}
-	return 0, false
-}
-
-// runAhead is like jump, but the clock makes up for it later.
-func (d *driver) runAhead(until sim.Time) {
-	d.answered = false
-	d.err = d.session.Advance(until, d.hasNews)
-	if now := time.Now(); d.session.Now() > d.pace.due(now) {
-		d.pace.ranAhead(d.session.Now(), now)
-	}
-}
-
 // hasNews reports whether somebody has got an answer, or wants something new.
 func (d *driver) hasNews() bool { return d.answered || len(d.inbox) > 0 }
 
@@ -186,6 +155,8 @@ type conversation struct {
 	*exchange
 	reply  *rest.Reply // in place of the exchange
 	cancel func()
+	// timeout, if not 0, ends a watch by the host's clock.
+	timeout time.Duration
 }
 
 // send starts a request.
@@ -193,41 +164,48 @@ func (d *driver) send(ctx context.Context, r *http.Request, body []byte) (*conve
 	c := &conversation{}
 	err := d.ask(ctx, func() {
 		var call *session.Call
-		if call, c.reply = d.session.Read(r, body); c.reply != nil {
-			return
-		}
-		count := &d.calls
-		if call.Watches() {
-			count = &d.opening
-		}
-		*count++
-		open := true
-		if !call.Watches() {
-			d.nextRush() // This drops those that are over, also at speeds that don't need them.
-			d.rushes = append(d.rushes, rush{d.session.Now().Add(longestRush), &open})
-		}
-		over := func() {
-			if open {
-				open = false
-				*count--
-			}
-		}
-		c.exchange = newExchange(call.Watches(), &allowanceOf(r).backlog, func() { d.answered = true })
-		c.onEnd = over
-		c.onOpen = func() {
-			d.opening--
-			d.watches++
-			count, d.answered = &d.watches, true
-		}
-		cancel := d.session.Start(call, c.exchange)
-		c.cancel = func() {
-			if open {
-				over()
-				cancel()
-			}
+		if call, c.reply = d.session.Read(r, body); c.reply == nil {
+			c.exchange = newExchange(call.Watches(), &allowanceOf(r).backlog, func() { d.answered = true })
+			d.start(call, c)
 		}
 	})
 	return c, err
+}
+
+// start sends a call, and counts it until it is over.
+func (d *driver) start(call *session.Call, c *conversation) {
+	open, count := true, &d.calls
+	if call.Watches() {
+		count = &d.opening
+	} else {
+		d.rush(longestRush, &open)
+	}
+	*count++
+	c.onEnd = func() {
+		if !open {
+			return
+		}
+		open = false
+		*count--
+		if d.pace.speed.Rate == 0 && d.watches > 0 && call.Request().Verb.Writes() {
+			d.rush(longestRush, nil) // The answer to a write can overtake its event.
+		}
+	}
+	c.onOpen = func() {
+		d.opening--
+		d.watches++
+		count, d.answered = &d.watches, true
+		if d.pace.speed.Rate == 0 {
+			d.rushInitialEvents(c.exchange, &open)
+		}
+	}
+	cancel := d.session.Start(call, c.exchange)
+	c.cancel = func() {
+		if open {
+			c.onEnd()
+			cancel()
+		}
+	}
 }
 
 // giveUp cancels a request whose client has gone. It does nothing if the answer is complete.

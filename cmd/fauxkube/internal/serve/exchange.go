@@ -13,7 +13,7 @@ import (
 const maxUnread = 64 << 20
 
 // errUnread ends a watch that nobody reads.
-var errUnread = errors.New("the client does not read what it watches")
+var errUnread = errors.New("more than 64 MiB of watch events wait for this client")
 
 // exchange takes an answer from the driver to a connection. The driver never waits for the connection.
 type exchange struct {

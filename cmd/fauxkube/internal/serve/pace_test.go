@@ -38,7 +38,7 @@ func TestRequestsDoNotWaitForTheClock(t *testing.T) {
 	stop()
 	s.Pause()
 	again := openSession(t)
-	if err := again.Replay(s.Operations()); err != nil || again.Digest() != s.Digest() {
+	if err := again.Replay(t.Context(), s.Operations()); err != nil || again.Digest() != s.Digest() {
 		t.Errorf("the repetition differs: %v", err)
 	}
 }

@@ -32,7 +32,7 @@ type places struct {
 	all   map[string]*place
 	used  []string // keys, the latest last
 	// making lets one cluster be run again at a time, however many moments are asked for.
-	making sync.Mutex
+	making chan struct{}
 }
 
 // place is one of them. It is made by the first client that asks.
@@ -41,6 +41,11 @@ type place struct {
 	host
 	session *session.Session
 	err     error
+	// abandoned says that the client for which it was being made has gone.
+	abandoned bool
+	// ctx ends with the server, or when the place is given up.
+	ctx context.Context
+	end context.CancelFunc
 }
 
 // host answers requests.
@@ -58,6 +63,10 @@ func split(r *http.Request) (kind, moment string, rest *http.Request) {
 	moment, err := url.PathUnescape(parts[1])
 	if err != nil {
 		moment = parts[1]
+	}
+	moment = strings.TrimSpace(moment)
+	if at, err := time.ParseDuration(moment); err == nil {
+		moment = at.String() // 25s and 25000ms are one fork.
 	}
 	path := "/"
 	if len(parts) == 3 {
@@ -79,19 +88,44 @@ func (p *places) find(ctx context.Context, kind, moment string) (*place, error) 
 	if found == nil {
 		if kind == "fork" && p.count(kind) >= maxPlaces {
 			p.mutex.Unlock()
-			return nil, fmt.Errorf("there are %d forks already", maxPlaces)
+			return nil, fmt.Errorf("there are %d forks already: DELETE /fork/MOMENT ends one", maxPlaces)
 		}
 		found = &place{}
+		found.ctx, found.end = context.WithCancel(p.ctx)
 		p.all[key] = found
 	}
 	p.use(key)
 	p.mutex.Unlock()
-	found.made.Do(func() { p.make(found, kind, moment) })
-	if found.err != nil {
-		p.forget(key)
-		return nil, found.err
+	found.made.Do(func() {
+		stop := context.AfterFunc(ctx, found.end)
+		p.make(found, kind, moment)
+		if found.abandoned = !stop(); found.abandoned {
+			found.err = ctx.Err()
+		}
+		if found.err != nil {
+			p.forget(key, found)
+		}
+		if found.err != nil || kind == "at" {
+			found.end()
+		}
+	})
+	if found.abandoned && ctx.Err() == nil { // It was another client's.
+		return p.find(ctx, kind, moment)
 	}
-	return found, ctx.Err()
+	return found, cmp.Or(found.err, ctx.Err())
+}
+
+// endFork reports whether there was one.
+func (p *places) endFork(moment string) bool {
+	key := "fork " + moment
+	p.mutex.Lock()
+	found := p.all[key]
+	p.mutex.Unlock()
+	if found != nil {
+		p.forget(key, found)
+		found.end()
+	}
+	return found != nil
 }
 
 func (p *places) count(kind string) (n int) {
@@ -125,9 +159,12 @@ func (p *places) use(key string) {
 	}
 }
 
-func (p *places) forget(key string) {
+func (p *places) forget(key string, which *place) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	if p.all[key] != which {
+		return
+	}
 	delete(p.all, key)
 	p.used = slices.DeleteFunc(p.used, func(k string) bool { return k == key })
 }
@@ -138,8 +175,13 @@ func (p *places) make(to *place, kind, moment string) {
 			to.err = fmt.Errorf("a bug of Fauxkube: %v", value)
 		}
 	}()
-	p.making.Lock()
-	defer p.making.Unlock()
+	select {
+	case p.making <- struct{}{}:
+		defer func() { <-p.making }()
+	case <-to.ctx.Done():
+		to.err = to.ctx.Err()
+		return
+	}
 	var operations []session.Operation
 	var unreachable error
 	stopped := p.live.ask(p.ctx, func() {
@@ -151,7 +193,7 @@ func (p *places) make(to *place, kind, moment string) {
 	if to.err = cmp.Or(stopped, unreachable); to.err != nil {
 		return
 	}
-	if to.session, to.err = p.again(p.ctx, moment, operations); to.err != nil {
+	if to.session, to.err = p.again(to.ctx, moment, operations); to.err != nil {
 		return
 	}
 	if kind == "at" {
@@ -165,7 +207,7 @@ func (p *places) make(to *place, kind, moment string) {
 	}
 	fork := newDriver(to.session, speed)
 	to.host = fork
-	go fork.runGuarded(p.ctx)
+	go fork.runGuarded(to.ctx)
 }
 
 // past is a moment in which no time passes.
@@ -182,6 +224,9 @@ func (p *past) send(_ context.Context, r *http.Request, body []byte) (*conversat
 		return &conversation{reply: reply}, nil
 	}
 	c := &conversation{exchange: newExchange(call.Watches(), &allowanceOf(r).backlog, func() {})}
+	if c.watch {
+		c.timeout = time.Duration(call.Request().TimeoutSeconds) * time.Second
+	}
 	p.session.Look(call, c.exchange)
 	return c, nil
 }

@@ -61,10 +61,15 @@ type Options struct {
 // address is where to listen. There is no way to other machines.
 func (o *Options) address() (string, error) {
 	host := cmp.Or(o.Address, "127.0.0.1")
+	return net.JoinHostPort(host, strconv.Itoa(o.Port)), CheckLoopback(host)
+}
+
+// CheckLoopback returns an error if other machines could reach a server that listens at a host name or address.
+func CheckLoopback(host string) error {
 	if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-		return "", fmt.Errorf("%s is not an address of the loopback interface, and this server is for this machine only", host)
+		return fmt.Errorf("%s is not an address of the loopback interface, and this server is for this machine only", host)
 	}
-	return net.JoinHostPort(host, strconv.Itoa(o.Port)), nil
+	return nil
 }
 
 // Listen opens the socket. Run then serves.
@@ -90,9 +95,9 @@ func Listen(s *session.Session, again Again, o Options) (*Server, error) {
 		return nil, err
 	}
 	server := &Server{driver: newDriver(s, o.Speed), listener: listener, Token: rand.Text(), Authority: authority}
-	server.places = &places{again: again, live: server.driver, all: map[string]*place{}}
+	server.places = &places{again: again, live: server.driver, all: map[string]*place{}, making: make(chan struct{}, 1)}
 	server.http = &http.Server{
-		Handler: server, TLSConfig: security, ConnContext: withAllowance,
+		Handler: server, TLSConfig: security, ConnContext: new(largeAnswers).withAllowance,
 		ReadHeaderTimeout: headerPatience, IdleTimeout: idlePatience, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: log.New(io.Discard, "", 0), // Clients that break off a handshake are their own business.
 	}
@@ -124,12 +129,12 @@ func (s *Server) Run(ctx context.Context) error {
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	control := http.NewResponseController(w)
+	_ = control.SetReadDeadline(time.Now().Add(bodyPatience)) // Package http also reads the body of a request that is refused.
 	if !s.knows(r) {
 		refuse(w, http.StatusUnauthorized, metav1.StatusReasonUnauthorized, "Unauthorized")
 		return
 	}
-	control := http.NewResponseController(w)
-	_ = control.SetReadDeadline(time.Now().Add(bodyPatience)) // Connections that have none are tests.
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBodyBytes))
 	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
 		refuse(w, http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge, fmt.Sprintf("Request entity too large: limit is %d", maxBodyBytes))
@@ -141,6 +146,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = control.SetReadDeadline(time.Time{})
 	kind, moment, r := split(r)
 	switch {
+	case kind == "fork" && r.Method == http.MethodDelete && r.URL.Path == "/":
+		if !s.places.endFork(moment) {
+			refuse(w, http.StatusNotFound, metav1.StatusReasonNotFound, "there is no fork at "+moment)
+		}
 	case kind != "":
 		found, err := s.places.find(r.Context(), kind, moment)
 		if err != nil {
@@ -197,9 +206,20 @@ func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
 	if c.watch {
 		release()
 	}
+	ctx := r.Context()
+	if c.timeout > 0 {
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, c.timeout)
+		defer cancel()
+	}
+	relay(ctx, h, c, w, r)
+}
+
+// relay writes the pieces of an answer, until it or ctx ends.
+func relay(ctx context.Context, h host, c *conversation, w http.ResponseWriter, r *http.Request) {
 	begun := false
 	for {
-		p, err := c.next(r.Context())
+		p, err := c.next(ctx)
 		if err != nil {
 			h.giveUp(c)
 			return
@@ -209,11 +229,13 @@ func converse(h host, w http.ResponseWriter, r *http.Request, body []byte) {
 			return
 		}
 		if !c.watch {
-			write(w, p.status, p.header, p.data...)
+			write(w, p.status, p.header)
+			defer allowanceOf(r).large.add(p.data, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Unix(1, 0)) })()
+			writeBody(w, p.data)
 			return
 		}
 		if !begun && p.status == http.StatusOK && isWebSocket(r) {
-			watchOverWebSocket(w, r, c.exchange, p)
+			watchOverWebSocket(w, r.WithContext(ctx), c.exchange, p)
 			h.giveUp(c)
 			return
 		}
@@ -257,6 +279,10 @@ func write(w http.ResponseWriter, status int, header http.Header, body ...[]byte
 		w.Header()[name] = values
 	}
 	w.WriteHeader(status)
+	writeBody(w, body)
+}
+
+func writeBody(w http.ResponseWriter, body [][]byte) {
 	for _, data := range body {
 		_, _ = w.Write(data) // A client that has gone needs no answer.
 	}

@@ -53,7 +53,7 @@ func again(t testing.TB) Again {
 			return nil, err
 		}
 		s := openSession(t)
-		return s, s.ReplayUntil(operations, at)
+		return s, s.ReplayUntil(ctx, operations, at)
 	}
 }
 
@@ -206,7 +206,7 @@ func TestClientGo(t *testing.T) {
 	stop()
 	s.Pause()
 	again := openSession(t)
-	if err := again.Replay(s.Operations()); err != nil {
+	if err := again.Replay(t.Context(), s.Operations()); err != nil {
 		t.Fatal(err)
 	}
 	if got, want := again.Digest(), s.Digest(); got != want {
