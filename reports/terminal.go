@@ -231,11 +231,20 @@ func (r *Report) remarks() []string {
 	if images := r.Cluster.DefaultImages; len(images) > 0 {
 		all = append(all, "assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; command and args are ignored): "+strings.Join(images, ", "))
 	}
-	if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 {
-		all = append(all, "skipped, not served: "+strings.Join(kinds, ", "))
+	if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 { // First, because the verdict says nothing about them.
+		all = slices.Insert(all, 0, "skipped, not served: "+strings.Join(kinds, ", "))
+	}
+	if i := slices.IndexFunc(all, isToCopy); i > 0 {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
 }
+
+// AcceptAll begins the note with the flag that accepts all inactive objects.
+const AcceptAll = "to accept all: "
+
+// isToCopy reports whether a note is of use only as a whole.
+func isToCopy(note string) bool { return strings.HasPrefix(note, AcceptAll) }
 
 // foot contains the notes, the size of the run, and the command for repeating it.
 func (r *Report) foot(s Screen) []string {
@@ -246,7 +255,9 @@ func (r *Report) foot(s Screen) []string {
 	}
 	for _, text := range remarks {
 		wrapped := layout.Wrap(text, "note: ", "  ", s.text())
-		if !s.Verbose {
+		if isToCopy(text) {
+			wrapped = []string{"note: " + text}
+		} else if !s.Verbose {
 			wrapped = layout.Limit(wrapped, 2, s.text())
 		}
 		lines = append(lines, wrapped...)

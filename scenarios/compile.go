@@ -39,7 +39,7 @@ type plan struct {
 	resources *api.Table
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
 	skipped      []string
-	skippedKinds []string
+	skippedKinds []*api.ErrNotServed
 	// customKinds are those of skippedKinds that are not built into Kubernetes.
 	customKinds []string
 	// accepted lists the kinds whose objects may be inactive.
@@ -198,7 +198,7 @@ func (p *plan) acceptInactive() error {
 	for i, name := range p.scenario.Spec.AcceptInactive {
 		if r := p.resources.ForName(name); r != nil {
 			p.accepted = append(p.accepted, r)
-		} else if !slices.ContainsFunc(p.skippedKinds, func(kind string) bool { return strings.EqualFold(kind, name) }) {
+		} else if !slices.ContainsFunc(p.skippedKinds, func(e *api.ErrNotServed) bool { return strings.EqualFold(e.Kind, name) }) {
 			return p.problem(0, fmt.Sprintf("spec.acceptInactive[%d]", i), fmt.Errorf("%q is neither a known kind nor the kind of an object in the manifests", name))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
@@ -78,6 +79,11 @@ func (e *Execution) Ended() bool { return e.ended }
 func (e *Execution) Settled() bool {
 	_, settled := e.settling.Since()
 	return settled
+}
+
+// Unsettled says what is not as it should be.
+func (e *Execution) Unsettled() []reports.Finding {
+	return e.settling.Diagnose(convergence.NewTolerated(e.cluster.Store(), nil), false)
 }
 
 // Broken returns the guarantees that were violated so far, by Fauxkube or by a bug that was planted.

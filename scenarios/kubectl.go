@@ -55,7 +55,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		FromCluster: p.scenario.FromCluster, Resources: p.resources,
 		Skipped: func(file string, kind *api.ErrNotServed, _ map[string]any) {
 			p.skipped = append(p.skipped, fmt.Sprintf("%v (%s)", kind, file))
-			p.skippedKinds = append(p.skippedKinds, kind.Kind)
+			p.skippedKinds = append(p.skippedKinds, kind)
 			if !slices.Contains(p.customKinds, kind.Kind) && !isBuiltIn(kind.APIVersion) {
 				p.customKinds = append(p.customKinds, kind.Kind)
 			}
@@ -73,6 +73,12 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		all = append(all, c)
 		p.managedFields = p.managedFields || c.UsesManagedFields()
 		used = used || c.ReadsStdin()
+	}
+	isDefined := func(e *api.ErrNotServed) bool { return kubectl.IsDefined(e, p.resources) }
+	if i := slices.IndexFunc(p.skippedKinds, isDefined); i >= 0 {
+		late := fmt.Errorf("this defines the kind %s, which an earlier command uses: the definition must come first", p.skippedKinds[i].Kind)
+		problems = append(problems, p.problem(step.Line, step.Field+".kubectl", late))
+		p.skippedKinds = slices.DeleteFunc(p.skippedKinds, isDefined)
 	}
 	if len(problems) == 0 && stdin != nil && !used {
 		return nil, p.problem(step.ManifestLine, step.Field+".manifest", errors.New("no command reads it with -f -"))

@@ -134,11 +134,18 @@ func readAll(s *Scenario, files []string, namespace string) ([]kubectl.Manifest,
 	var objects []kubectl.Manifest
 	var problems []error
 	resources := api.NewTable()
-	for _, file := range files {
-		found, data, err := readObjects(s, file, namespace, resources)
+	contents := make([][]byte, len(files))
+	for i, file := range files {
+		var err error
+		contents[i], err = read(s, file)
+		problems = append(problems, err)
+		kubectl.ExpectDefinitions(contents[i], resources)
+	}
+	for i, file := range files {
+		found, err := readObjects(s, file, contents[i], namespace, resources)
 		problems = append(problems, err)
 		objects = append(objects, found...)
-		s.Source = append(s.Source, data...)
+		s.Source = append(s.Source, contents[i]...)
 	}
 	return objects, errors.Join(problems...)
 }
@@ -212,11 +219,7 @@ func quote(path string) string {
 	return "'" + path + "'"
 }
 
-func readObjects(s *Scenario, file, namespace string, resources *api.Table) ([]kubectl.Manifest, []byte, error) {
-	data, err := read(s, file)
-	if err != nil {
-		return nil, nil, err
-	}
+func readObjects(s *Scenario, file string, data []byte, namespace string, resources *api.Table) ([]kubectl.Manifest, error) {
 	files := kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: resources,
 		Skipped: func(string, *api.ErrNotServed, map[string]any) {},
@@ -239,5 +242,5 @@ func readObjects(s *Scenario, file, namespace string, resources *api.Table) ([]k
 			err = &format.Error{File: file, What: what}
 		}
 	}
-	return objects, data, err
+	return objects, err
 }

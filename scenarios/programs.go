@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +62,7 @@ func programSecrets(objects []kubectl.Manifest, within time.Duration) (steps []f
 		}
 		started := fmt.Sprintf("list('Pod', '%s').exists(p, p.spec.serviceAccountName in ['%s'] && "+
 			"(p.status.initContainerStatuses + p.status.containerStatuses).exists(c, has(c.state.running) || has(c.state.terminated)))",
-			namespace, strings.Join(slices.Compact(accounts), "', '"))
+			namespace, strings.Join(slices.Compact(slices.Clone(accounts)), "', '"))
 		steps = append(steps,
 			format.Step{Name: "programs in " + namespace, Do: Wait(started), Within: format.Duration(within)},
 			format.Step{Name: "secrets of " + namespace, Do: Kubectl{format.Commands{"create -f -"}}, Manifest: strings.Join(texts, "---\n")})
@@ -189,26 +190,31 @@ func secretCreators(objects []kubectl.Manifest, namespace string, missing map[st
 }
 
 // createdBy returns those of the missing Secrets that a workload creates if it may: those that its configuration or its Roles name. A Job
-// that names none creates all, since that is what it is there for. An operator that names none creates none: mostly it may create Secrets
+// that names no Secret at all creates all, since that is what it is there for. An operator that names none creates none: mostly it may create Secrets
 // only for its custom resources, and what an application beside it lacks stays missing.
 func createdBy(workload api.Object, all []api.Object, rules []rbacv1.PolicyRule, missing []string) []string {
 	var words []string
+	namesOne := false
 	for _, text := range configuration(workload, all) {
+		namesOne = namesOne || secretFlag.MatchString(text)
 		words = append(words, strings.FieldsFunc(text, func(r rune) bool {
 			return r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z')
 		})...)
 	}
 	for _, r := range rules {
 		if slices.Contains(r.Resources, api.Secrets.Name) {
-			words = append(words, r.ResourceNames...)
+			words, namesOne = append(words, r.ResourceNames...), namesOne || len(r.ResourceNames) > 0
 		}
 	}
 	named := slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return !slices.Contains(words, name) })
-	if len(named) == 0 && api.ResourceOf(workload) == api.Jobs {
+	if len(named) == 0 && !namesOne && api.ResourceOf(workload) == api.Jobs {
 		return missing
 	}
 	return named
 }
+
+// secretFlag matches flags such as --secret-name, and the command kubectl create secret.
+var secretFlag = regexp.MustCompile(`(?i)(^|\s)--?[\w-]*secret|create\s+secret`)
 
 // configuration returns the commands, arguments and environment of a workload's containers, and the ConfigMaps that are its volumes.
 func configuration(workload api.Object, all []api.Object) (texts []string) {

@@ -97,6 +97,10 @@ spec:
 			"a file names one", strings.Replace(operator, "args: []}]", "args: []}], volumes: [{name: v, configMap: {name: config}}]", 1) +
 				"---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: config}, data: {c.json: '{\"secretName\": \"webhook-cert\"}'}}\n", "default/login",
 		},
+		{
+			"a Job that names another", strings.Replace(webhook("create"), `image: "certgen:1"`, `image: "certgen:1", args: [--secret-name=webhook-crt]`, 1),
+			"default/login, default/webhook-cert",
+		},
 		{"a Job that names one", strings.Replace(webhook("create"), `image: "certgen:1"`, `image: "certgen:1", args: [--secret=webhook-cert]`, 1), "default/login"},
 	} {
 		s, err := scenarios.FromManifests([]string{"a.yaml"}, scenarios.ManifestOptions{

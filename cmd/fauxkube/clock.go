@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 func (a *app) clockCommand() *cobra.Command {
@@ -22,7 +23,9 @@ func (a *app) clockCommand() *cobra.Command {
 		Use:   "clock",
 		Short: "Look at the clock of a cluster that serve runs; stop it, or let it run ahead",
 		Long: `Print the time in the cluster that fauxkube serve runs. The flags stop the clock, change its speed, or let it run ahead at once.
-Time since the steps began is what leads to the past: kubectl --server $URL/at/1m10s get pods`,
+Time since the steps began is what leads to the past: kubectl --server $URL/at/1m10s get pods
+
+--until settled gives up when nothing has changed for 90 seconds, or after an hour. The exit status is then 1.`,
 		Example: `  fauxkube clock --speed 0          stop it: time goes on only while a request is answered
   fauxkube clock --for 30s          run ahead by 30 seconds
   fauxkube clock --until 20m        run ahead until 20 minutes after the steps began
@@ -41,7 +44,7 @@ Time since the steps began is what leads to the past: kubectl --server $URL/at/1
 	flags := c.Flags()
 	flags.StringVar(&changes.speed, "speed", "", "`SPEED` from now on: as serve's")
 	flags.StringVar(&changes.ahead, "for", "", "`DURATION` to run ahead by")
-	flags.StringVar(&changes.until, "until", "", "run ahead until a `TIME` since the steps began, or until settled (at most an hour)")
+	flags.StringVar(&changes.until, "until", "", "run ahead until a `TIME` since the steps began, or until settled")
 	flags.StringVar(&changes.kubeconfig, "kubeconfig", "", "`FILE` that serve has written (default: $KUBECONFIG, or where serve writes it)")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
@@ -64,5 +67,15 @@ func (a *app) clock(ctx context.Context, kubeconfig string, changes url.Values) 
 		state = "not everything is as it should be"
 	}
 	fmt.Fprintf(a.out, "%s, %s since the steps began, speed %s; %s\n", now.Time.Format(time.RFC3339), now.Since, now.Speed, state)
+	for _, problem := range now.Problems {
+		fmt.Fprintln(a.out, "  "+layout.OneLine(problem))
+	}
+	until, _ := time.ParseDuration(changes.Get("until"))
+	if since, _ := time.ParseDuration(now.Since); until > 0 && since > until+time.Second {
+		fmt.Fprintf(a.err, "fauxkube: %v has passed, and the clock does not go back: $URL/at/%[1]v shows that moment\n", until)
+	}
+	if changes.Get("until") == "settled" && !now.Settled {
+		return errFailed
+	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/session"
@@ -69,6 +70,7 @@ The server listens on the loopback interface only, and wants the token that is i
 	}
 	flags := c.Flags()
 	f.addManifests(flags)
+	flags.Lookup("nodes").Usage = fmt.Sprintf("`NUMBER` of nodes, unless there is a scenario (default %d)", defaultNodes)
 	f.addNamespace(flags)
 	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's first")
 	flags.Var(&f.speed, "speed", "`SPEED` of the clock: a number, or max")
@@ -86,6 +88,9 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 		if f.kubeconfig, err = defaultKubeconfig(); err != nil {
 			return err
 		}
+	}
+	if err := serve.CheckUnused(ctx, f.kubeconfig); err != nil {
+		return err
 	}
 	recording, err := a.create("--record", f.record)
 	if err != nil {
@@ -155,7 +160,11 @@ func (a *app) listen(ctx context.Context, f *serveFlags, served *served, s *sess
 	if err := server.Run(ctx); err != nil {
 		return err
 	}
-	return errors.Join(s.End(), recording.commit())
+	if err := errors.Join(s.End(), recording.commit()); err != nil || recording == nil {
+		return err
+	}
+	fmt.Fprintf(a.out, "\nThe session is recorded in %s.\ndigest: %016x\n", recording.path, s.Digest())
+	return nil
 }
 
 // defaultKubeconfig is where serve writes, and clock reads, unless told otherwise.
@@ -169,11 +178,11 @@ func defaultKubeconfig() (string, error) {
 
 // welcome says how to use the cluster.
 func (a *app) welcome(kubeconfig, server string, run *scenarios.Execution, took time.Duration) {
-	fmt.Fprintf(a.out, `Kubernetes %s on %d nodes is ready after %v. In another terminal:
+	fmt.Fprintf(a.out, `Kubernetes %s on %s is ready after %v. In another terminal:
 
   export KUBECONFIG=%s
   kubectl get pods --all-namespaces
-`, api.KubernetesVersion, len(run.Cluster().Nodes()), took.Round(time.Millisecond), commandLine(kubeconfig))
+`, api.KubernetesVersion, layout.Count(len(run.Cluster().Nodes()), "node"), took.Round(time.Millisecond), commandLine(kubeconfig))
 	if named := placesOf(run); len(named) > 1 {
 		var names []string
 		for _, p := range named[1:] {
@@ -182,6 +191,7 @@ func (a *app) welcome(kubeconfig, server string, run *scenarios.Execution, took 
 			}
 		}
 		fmt.Fprintf(a.out, "\nMoments of its past are contexts, as in kubectl --context %s get nodes: %s\n", named[len(named)/2].Name, strings.Join(names, ", "))
+		fmt.Fprintln(a.out, "A step's name is its end, and before-NAME its beginning.")
 	}
 	fmt.Fprintf(a.out, "\nAny past moment is a path: kubectl --server %s/at/1s ...\n", server)
 	fmt.Fprintln(a.out, "\nAn interrupt (ctrl-C) ends it.")

@@ -106,7 +106,7 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 		notes = append([]string{"no component handles these objects, which was accepted: " + strings.Join(accepted, ", ")}, notes...)
 	}
 	if len(kinds) > 1 {
-		notes = append([]string{"to accept all: --accept-inactive " + strings.Join(kinds, ",")}, notes...)
+		notes = append([]string{reports.AcceptAll + "--accept-inactive " + strings.Join(kinds, ",")}, notes...)
 	}
 	return findings, notes
 }

@@ -170,12 +170,20 @@ func (f *Files) resources() *api.Table {
 }
 
 func (f *Files) skips(e *api.ErrNotServed) bool {
-	if slices.ContainsFunc(f.SkipKinds, func(k string) bool { return strings.EqualFold(k, e.Kind) }) {
-		return true
+	if IsDefined(e, f.resources()) { // Only the version is wrong, and a real cluster would refuse that.
+		return false
 	}
-	// Without its Deployments, in a version that was removed, an application would seem to work.
-	served := e.Served()
-	return f.SkipUnknownKinds && (served == nil || !served.HasReplicas())
+	if served := e.Served(); served != nil {
+		// Without its Deployments, in a version that was removed, an application would seem to work.
+		return f.SkipUnknownKinds && !served.HasReplicas()
+	}
+	return f.SkipUnknownKinds || slices.ContainsFunc(f.SkipKinds, func(k string) bool { return strings.EqualFold(k, e.Kind) })
+}
+
+// IsDefined reports whether a CustomResourceDefinition has the kind, in any version.
+func IsDefined(e *api.ErrNotServed, resources *api.Table) bool {
+	group, _, _ := strings.Cut(e.APIVersion, "/")
+	return slices.ContainsFunc(resources.Resources(), func(r *api.Resource) bool { return r.Custom && r.Group == group && r.Kind == e.Kind })
 }
 
 // Parse parses a command line, with or without a leading "kubectl", and reads its manifests. Errors say what is allowed.

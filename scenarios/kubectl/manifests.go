@@ -26,8 +26,8 @@ type Manifest struct {
 }
 
 func readManifests(paths []string, namespace string, explicit bool, files Files) ([]Manifest, error) {
-	var all []Manifest
-	for _, path := range paths {
+	contents := make([][]byte, len(paths))
+	for i, path := range paths {
 		data := files.Stdin
 		if path == "-" {
 			if data == nil {
@@ -39,7 +39,12 @@ func readManifests(paths []string, namespace string, explicit bool, files Files)
 				return nil, err
 			}
 		}
-		found, err := ParseManifests(path, data, namespace, explicit, files)
+		contents[i] = data
+		ExpectDefinitions(data, files.resources())
+	}
+	var all []Manifest
+	for i, path := range paths {
+		found, err := ParseManifests(path, contents[i], namespace, explicit, files)
 		if err != nil {
 			return nil, err
 		}
@@ -59,11 +64,13 @@ func readManifests(paths []string, namespace string, explicit bool, files Files)
 
 // ParseManifests decodes the objects in a file strictly, including the items of lists. namespace is the default namespace.
 // If explicit is set, an object with another namespace is an error, as in kubectl. Errors are *format.Error; several are
-// joined.
+// joined. A caller that sets files.Resources must call ExpectDefinitions for all its files first.
 func ParseManifests(path string, data []byte, namespace string, explicit bool, files Files) ([]Manifest, error) {
 	var all []Manifest
 	var problems []error
-	expectDefinitions(data, files.resources())
+	if files.Resources == nil {
+		ExpectDefinitions(data, files.resources())
+	}
 	for _, d := range documents(data) {
 		raws, err := flatten(d.text)
 		if err != nil {
@@ -90,9 +97,9 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 	return all, errors.Join(problems...)
 }
 
-// expectDefinitions has the resources know what the file defines, wherever that stands in it. What is wrong with a definition is found
+// ExpectDefinitions adds the custom resources that a file defines, wherever in it. What is wrong with a definition is found
 // later.
-func expectDefinitions(data []byte, resources *api.Table) {
+func ExpectDefinitions(data []byte, resources *api.Table) {
 	if !bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
 		return
 	}

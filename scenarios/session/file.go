@@ -12,6 +12,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
@@ -111,7 +112,7 @@ func ReadRecording(from io.Reader) (*Recording, error) {
 	r := &Recording{}
 	d := json.NewDecoder(bufio.NewReader(from))
 	if err := d.Decode(&r.Header); err != nil || r.Recording != recordingVersion {
-		return nil, errors.New("this is not a recorded session")
+		return nil, errors.New("this is not a recorded session, or it was cut off in its first line")
 	}
 	for {
 		l := line{Operation: &Operation{}}
@@ -170,6 +171,7 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 
 // Repeat replays all operations, and checks the digest.
 func (s *Session) Repeat(ctx context.Context, r *Recording) error {
+	s.writes = map[int]*api.Request{}
 	if err := s.Replay(ctx, r.Operations); err != nil {
 		return err
 	}

@@ -100,6 +100,9 @@ func (s *Session) Replay(ctx context.Context, operations []Operation) error {
 		if err != nil {
 			return fmt.Errorf("operation %d: %w", i+1, err)
 		}
+		if s.writes != nil && call.Request().Verb.Writes() {
+			s.writes[o.Request] = call.Request()
+		}
 		cancels[o.Request] = s.Start(call, deaf{})
 	}
 	return nil

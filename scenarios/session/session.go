@@ -31,6 +31,8 @@ type Session struct {
 	// keptBytes is the size of operations. From maxKeptBytes on, no more are kept.
 	keptBytes int
 	recorder  *Recorder // nil unless they are written to a file
+	// writes has the requests that Repeat has made to change something, by number.
+	writes map[int]*api.Request
 }
 
 // Open connects clients to a run's cluster, through a process on the operator's workstation. The run must have come to its steps.
@@ -43,6 +45,7 @@ func Open(run *scenarios.Execution) (*Session, error) {
 	s.process = c.Operator().Machine().Spawn("clients", func(p *host.Process) {
 		s.front = rest.New(p, c.Network(), c.Kubectl().Config().Server)
 		s.front.Gates, s.front.Metrics, s.front.ManagedFields = c.Topology().Gates, true, true
+		s.front.Warn = s.notSimulated
 	})
 	c.Store().OnCommit(s.follow)
 	return s, nil

@@ -1,8 +1,9 @@
 package session
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -14,12 +15,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // Steps returns what clients have changed as steps of a scenario: a kubectl command for each request that writes, at its time. The notes
-// say which requests have no such command. The session must have come to the end of the operations.
+// say which requests have no such command. Call it after Repeat.
 func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []string) {
 	origin := s.Now().Duration() - s.run.Now()
 	// Field managers matter only if somebody uses server-side apply.
@@ -28,16 +30,8 @@ func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []st
 	})
 	for i := range operations {
 		o := &operations[i]
-		if o.Method == "" || o.Method == http.MethodGet {
-			continue
-		}
-		c, err := s.repeat(o)
-		if err != nil {
-			notes = append(notes, fmt.Sprintf("%s %s: %v", o.Method, o.URL, err))
-			continue
-		}
-		r := c.Request()
-		if r.DryRun || r.Resource == api.Events || r.Resource == api.EventsV1 || r.Resource == api.Leases {
+		r := s.writes[o.Request] // Its kind may no longer be served, so it cannot be read again now.
+		if r == nil || r.Resource.IsReview || r.DryRun || r.Resource == api.Events || r.Resource == api.EventsV1 || r.Resource == api.Leases {
 			continue
 		}
 		line, manifest := command(r)
@@ -111,7 +105,7 @@ func apply(r *api.Request, what string) (line, manifest string) {
 	}
 	data, err := yaml.Marshal(u.Object)
 	if err == nil && !r.Resource.Custom {
-		_, _, err = api.Decode(data) // A malformed manifest would make the whole scenario invalid.
+		err = checkManifest(u.Object)
 	}
 	if err != nil || u.GroupVersionKind() != r.Resource.GroupVersionKind() || u.GetName() != r.Name {
 		return "", ""
@@ -124,6 +118,19 @@ func apply(r *api.Request, what string) (line, manifest string) {
 		line += " --subresource=" + r.Subresource
 	}
 	return line, string(data)
+}
+
+// checkManifest decodes an object of a built-in kind. A malformed one would make the whole scenario invalid.
+func checkManifest(object map[string]any) error {
+	decode := func(data []byte) error {
+		_, _, err := api.Decode(data)
+		return err
+	}
+	data, err := json.Marshal(object)
+	if err = cmp.Or(err, bounds.Quantities(data, decode)); err != nil {
+		return err
+	}
+	return decode(data)
 }
 
 // patchTypes are kubectl's names of them.

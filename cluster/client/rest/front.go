@@ -22,6 +22,8 @@ type Front struct {
 	Metrics bool
 	// ManagedFields gives managedFields to all objects that clients create, even if they name no field manager.
 	ManagedFields bool
+	// Warn, if not nil, is asked for warnings about each object that a client has created.
+	Warn func(api.Object) []string
 
 	process      *host.Process
 	conn         *network.Conn
@@ -66,6 +68,7 @@ type Call struct {
 	request  *api.Request
 	form     form
 	warnings []string
+	warn     func(api.Object) []string
 }
 
 // Request is what the call asks of an API server.
@@ -115,7 +118,7 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, rep
 	if f.ManagedFields && request.FieldManager == "" && (request.Object != nil || request.Patch != nil) {
 		request.FieldManager = api.DefaultFieldManager(request.UserAgent)
 	}
-	return &Call{request, shown, warnings}, nil
+	return &Call{request, shown, warnings, f.Warn}, nil
 }
 
 // Send reads a request and starts the call. It must be called in an event of the simulation, and may answer before it returns. After
@@ -149,7 +152,11 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 
 func (c *Call) reply(r *api.Response) (reply *Reply) {
 	defer onPanic(func(err error) { reply = refusal(err) })
-	h := header(append(c.warnings, r.Warnings...), nil)
+	warnings := append(c.warnings, r.Warnings...)
+	if c.warn != nil && r.Object != nil && codeOf(c.request, r) == http.StatusCreated {
+		warnings = append(warnings, c.warn(r.Object)...)
+	}
+	h := header(warnings, nil)
 	h.Set("Content-Type", string(c.form.media))
 	return &Reply{codeOf(c.request, r), h, c.form.encode(c.form.response(c.request, r))}
 }

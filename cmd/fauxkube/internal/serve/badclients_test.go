@@ -6,9 +6,12 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // A client that sends garbage, half a request, too much, too many requests, or reads nothing, harms only itself.
@@ -100,5 +103,48 @@ func TestLimits(t *testing.T) {
 	}
 	if host, _, err := net.SplitHostPort(server.listener.Addr().String()); err != nil || !net.ParseIP(host).IsLoopback() {
 		t.Errorf("it listens at %s", server.listener.Addr())
+	}
+}
+
+func TestOnlyLoopback(t *testing.T) {
+	for address, allowed := range map[string]bool{"": true, "localhost": true, "::1": true, "0.0.0.0": false, "::": false, "192.0.2.1": false, "example.com": false} {
+		if _, err := (&Options{Address: address}).address(); (err == nil) != allowed {
+			t.Errorf("%q: %v", address, err)
+		}
+	}
+}
+
+// deadlines notes whether a handler has limited the time for reading.
+type deadlines struct {
+	http.ResponseWriter
+	set bool
+}
+
+func (d *deadlines) SetReadDeadline(at time.Time) error {
+	d.set = !at.IsZero()
+	return nil
+}
+
+func TestStrangersHaveLimitedTime(t *testing.T) {
+	w := &deadlines{ResponseWriter: httptest.NewRecorder()}
+	(&Server{Token: "secret"}).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/api", nil))
+	if !w.set {
+		t.Error("a client without the token may take for ever to send its body")
+	}
+}
+
+func TestUnreadAnswersShareALimit(t *testing.T) {
+	var large largeAnswers
+	var aborted []int
+	third := slices.Repeat([][]byte{make([]byte, 1<<20)}, maxLargeBytes/3>>20)
+	var done []func()
+	for i := range 5 {
+		done = append(done, large.add(third, func() { aborted = append(aborted, i) }))
+	}
+	for _, f := range done {
+		f()
+	}
+	if !slices.Equal(aborted, []int{0, 1}) || large.bytes != 0 {
+		t.Errorf("%v were cut off, and %d bytes are still counted", aborted, large.bytes)
 	}
 }

@@ -27,7 +27,12 @@ type Clock struct {
 	Since   string    `json:"since"` // the beginning of the scenario's steps, or of the empty cluster
 	Speed   string    `json:"speed"`
 	Settled bool      `json:"settled"`
+	// Problems says what is not as it should be.
+	Problems []string `json:"problems,omitempty"`
 }
+
+// maxProblems is how many of them are told.
+const maxProblems = 10
 
 // leap is a time to which the clock runs ahead, whatever its speed.
 type leap struct {
@@ -153,7 +158,18 @@ func (d *driver) endLeaps() {
 
 func (d *driver) clock() Clock {
 	run := d.session.Run()
-	return Clock{
+	c := Clock{
 		Time: d.session.Time(), Since: run.Now().Round(time.Millisecond).String(), Speed: d.pace.speed.String(), Settled: run.Settled(),
 	}
+	if c.Settled {
+		return c
+	}
+	all := run.Unsettled()
+	for _, f := range all[:min(len(all), maxProblems)] {
+		c.Problems = append(c.Problems, f.String())
+	}
+	if len(all) > maxProblems {
+		c.Problems = append(c.Problems, fmt.Sprintf("and %d more", len(all)-maxProblems))
+	}
+	return c
 }

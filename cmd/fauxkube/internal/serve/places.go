@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/fauxkube/fauxkube/scenarios/session"
 )
 
@@ -232,3 +234,13 @@ func (p *past) send(_ context.Context, r *http.Request, body []byte) (*conversat
 }
 
 func (p *past) giveUp(*conversation) {}
+
+// refuseMoment says why there is no such moment. Clients begin with discovery, and there client-go shows the body of an error only if it is
+// plain text with status 403.
+func refuseMoment(w http.ResponseWriter, r *http.Request, why error) {
+	if r.URL.Path == "/api" || r.URL.Path == "/apis" {
+		write(w, http.StatusForbidden, http.Header{"Content-Type": {"text/plain; charset=utf-8"}}, []byte(why.Error()))
+		return
+	}
+	refuse(w, http.StatusBadRequest, metav1.StatusReasonBadRequest, why.Error())
+}

@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
@@ -40,7 +42,7 @@ func SetClock(ctx context.Context, path string, changes url.Values) (*Clock, err
 		return nil, err
 	}
 	var config kubeconfig
-	if err := yaml.Unmarshal(data, &config); err != nil || len(config.Clusters) == 0 || len(config.Users) == 0 {
+	if err := yaml.Unmarshal(data, &config); err != nil || !bytes.Contains(data, []byte(admin)) || len(config.Clusters) == 0 || len(config.Users) == 0 {
 		return nil, fmt.Errorf("%s is not a kubeconfig of fauxkube serve", path)
 	}
 	method := http.MethodGet
@@ -73,4 +75,14 @@ func SetClock(ctx context.Context, path string, changes url.Values) (*Clock, err
 	}
 	var now Clock
 	return &now, json.Unmarshal(body, &now)
+}
+
+// CheckUnused returns an error if the server of a kubeconfig is still running. Replacing the file would lose its token.
+func CheckUnused(ctx context.Context, path string) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if _, err := SetClock(ctx, path, nil); err == nil || errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%s belongs to a server that is still running: end it, or name another file with --kubeconfig", path)
+	}
+	return nil
 }

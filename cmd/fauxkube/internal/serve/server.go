@@ -153,7 +153,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case kind != "":
 		found, err := s.places.find(r.Context(), kind, moment)
 		if err != nil {
-			refuse(w, http.StatusBadRequest, metav1.StatusReasonBadRequest, err.Error())
+			refuseMoment(w, r, err)
 			return
 		}
 		if d, ok := found.host.(*driver); ok && r.URL.Path == clockPath {
