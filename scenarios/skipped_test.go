@@ -33,12 +33,9 @@ func TestAcceptedKindsAreStillValidated(t *testing.T) {
 			t.Errorf("%s: found %q, want %q", c[0], found, c[1])
 		}
 	}
-	all, err := scenarios.Decode("late.yaml", []byte(small+"  acceptInactive: [Widget]\n  steps: [{kubectl: apply -f good}, {kubectl: apply -f crd}]\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	all[0].Read = read
-	if err := scenarios.Check(all[0]); err == nil || !strings.Contains(err.Error(), "the definition must come first") {
+	late := decode(t, small+"  acceptInactive: [Widget]\n  steps: [{kubectl: apply -f good}, {kubectl: apply -f crd}]")
+	late.Read = read
+	if err := scenarios.Check(late); err == nil || !strings.Contains(err.Error(), "the definition must come first") {
 		t.Errorf("a definition in a later step: %v", err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,11 +16,11 @@ import (
 const benchMaps = "/api/v1/namespaces/default/configmaps"
 
 // watchAll opens watches that go on until the benchmark ends, and counts their events.
-func watchAll(b *testing.B, server *Server, client *http.Client, n int, events *atomic.Int64) {
+func watchAll(b *testing.B, server *Server, client *http.Client, n int, selector string, events *atomic.Int64) {
 	var opened sync.WaitGroup
 	for i := range n {
 		opened.Add(1)
-		r, err := http.NewRequestWithContext(b.Context(), http.MethodGet, fmt.Sprintf("%s%s?watch=1&labelSelector=watcher%%3D%d", server.URL(), benchMaps, i), nil)
+		r, err := http.NewRequestWithContext(b.Context(), http.MethodGet, fmt.Sprintf("%s%s?watch=1&labelSelector=%s%d", server.URL(), benchMaps, url.QueryEscape(selector), i), nil)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -39,10 +40,13 @@ func watchAll(b *testing.B, server *Server, client *http.Client, n int, events *
 	opened.Wait()
 }
 
-// One client changes objects, each of which one of 200 watches sees. It is to make 1000 requests a second at least, at the default speed.
+// One client changes objects while it has 200 watches open. It is to make 1000 requests a second at least, at the default speed.
 func BenchmarkRequests(b *testing.B) {
-	for _, side := range []int{1, 10} {
-		b.Run(fmt.Sprintf("%d at a time", side), func(b *testing.B) {
+	for _, c := range []struct {
+		name, selector string
+		side           int
+	}{{"1 at a time", "watcher=", 1}, {"10 at a time", "watcher=", 10}, {"10 at a time, and all watches see each", "watcher!=x", 10}} {
+		b.Run(c.name, func(b *testing.B) {
 			server, stop := start(b, openSession(b), Speed{Rate: 1})
 			client, events := clientFor(server), new(atomic.Int64)
 			const watches = 200
@@ -51,12 +55,13 @@ func BenchmarkRequests(b *testing.B) {
 					b.Fatal(body)
 				}
 			}
-			watchAll(b, server, client, watches, events)
+			watchAll(b, server, client, watches, c.selector, events)
 			var next atomic.Int64
 			var group sync.WaitGroup
 			before := virtualNow(b, server)
 			b.ResetTimer()
-			for range side {
+			events.Store(0)
+			for range c.side {
 				group.Go(func() {
 					for i := next.Add(1); i <= int64(b.N); i = next.Add(1) {
 						change(b, server, client, i%watches, i)
@@ -65,6 +70,7 @@ func BenchmarkRequests(b *testing.B) {
 			}
 			group.Wait()
 			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "requests/s")
+			b.ReportMetric(float64(events.Load())/b.Elapsed().Seconds(), "events/s")
 			b.StopTimer()
 			b.ReportMetric(virtualNow(b, server).Sub(before).Seconds()*1000/float64(b.N), "virtual-ms/op")
 			stop()
