@@ -83,7 +83,6 @@ The server listens on the loopback interface only, and wants the token that is i
 // serve is the verb.
 func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err error) {
 	began := time.Now()
-	preferHugePages() // Without them, a fifth of the start-up time goes to page faults.
 	if f.kubeconfig == "" {
 		if f.kubeconfig, err = defaultKubeconfig(); err != nil {
 			return err

@@ -18,6 +18,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/library"
 )
 
 // testServer is fauxkube serve in a process of its own.
@@ -144,4 +145,21 @@ func TestServe(t *testing.T) {
 	}
 	_, digest, _ := strings.Cut(string(last), "digest: ")
 	s.expect(t, 0, "digest: "+cmp.Or(digest, "none was printed"), "replay", s.recording)
+}
+
+// The head start of quickstart is enough for it, and little is left over, which would cost start-up time.
+func TestHeadStart(t *testing.T) {
+	s, err := library.Load("quickstart")
+	if err != nil {
+		t.Fatal(err)
+	}
+	served := &served{job: newJob(source{s, nil}, scenarios.Options{Seed: 1}), toItsEnd: true}
+	defer served.close()
+	opened, err := served.start(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if left := headStartOf(s) - opened.Now().Duration(); left < 0 || left > headStart {
+		t.Errorf("%v are left", left)
+	}
 }
