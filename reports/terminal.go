@@ -240,11 +240,20 @@ func (r *Report) remarks() []string {
 	if images := r.Cluster.DefaultImages; len(images) > 0 {
 		all = append(all, "assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; command and args are ignored): "+strings.Join(images, ", "))
 	}
-	if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 {
-		all = append(all, "skipped, not served: "+strings.Join(kinds, ", "))
+	if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 { // First, because the verdict says nothing about them.
+		all = slices.Insert(all, 0, "skipped, not served: "+strings.Join(kinds, ", "))
+	}
+	if i := slices.IndexFunc(all, isToCopy); i > 0 {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
 }
+
+// AcceptAll begins the note with the flag that accepts all inactive objects.
+const AcceptAll = "to accept all: "
+
+// isToCopy reports whether a note is of use only as a whole.
+func isToCopy(note string) bool { return strings.HasPrefix(note, AcceptAll) }
 
 // foot contains the notes, the size of the run, and the command for repeating it. Without Verbose, each note has at most
 // noteLength lines.
@@ -258,6 +267,10 @@ func (r *Report) foot(s Screen, noteLength int) []string {
 		remarks = append(remarks[:2:2], fmt.Sprintf("%d more notes; --verbose shows all", len(remarks)-2))
 	}
 	for _, text := range remarks {
+		if isToCopy(text) {
+			lines = append(lines, "note: "+text)
+			continue
+		}
 		lines = append(lines, layout.Abridge(text, "note: ", "  ", s.text(), noteLength)...)
 	}
 	size := fmt.Sprintf("%s simulated in %s, %s", seconds(r.SimulatedSeconds), seconds(r.Host.Seconds), r.Workers("node"))

@@ -132,7 +132,12 @@ type execution struct {
 type Progress struct {
 	// pending, if set, says what the command is waiting for and how that stands.
 	pending func() string
+	// unchanged has a line for each object that the command has left as it was.
+	unchanged []string
 }
+
+// Unchanged returns a line for each object that the last command was to change, and that was as wanted already.
+func (p *Progress) Unchanged() []string { return p.unchanged }
 
 // Pending says what the command is waiting for, or "" if it isn't known.
 func (p *Progress) Pending() string {
@@ -168,12 +173,20 @@ func (f *Files) resources() *api.Table {
 }
 
 func (f *Files) skips(e *api.ErrNotServed) bool {
-	if slices.ContainsFunc(f.SkipKinds, func(k string) bool { return strings.EqualFold(k, e.Kind) }) {
-		return true
+	if IsDefined(e, f.resources()) { // Only the version is wrong, and a real cluster would refuse that.
+		return false
 	}
-	// Without its Deployments, in a version that was removed, an application would seem to work.
-	served := e.Served()
-	return f.SkipUnknownKinds && (served == nil || !served.HasReplicas())
+	if served := e.Served(); served != nil {
+		// Without its Deployments, in a version that was removed, an application would seem to work.
+		return f.SkipUnknownKinds && !served.HasReplicas()
+	}
+	return f.SkipUnknownKinds || slices.ContainsFunc(f.SkipKinds, func(k string) bool { return strings.EqualFold(k, e.Kind) })
+}
+
+// IsDefined reports whether a CustomResourceDefinition has the kind, in any version.
+func IsDefined(e *api.ErrNotServed, resources *api.Table) bool {
+	group, _, _ := strings.Cut(e.APIVersion, "/")
+	return slices.ContainsFunc(resources.Resources(), func(r *api.Resource) bool { return r.Custom && r.Group == group && r.Kind == e.Kind })
 }
 
 // Parse parses a command line, with or without a leading "kubectl", and reads its manifests. Errors say what is allowed.
@@ -343,6 +356,8 @@ func ErrorText(err error) string {
 	}
 	status, ok := err.(*apierrors.StatusError) // Not errors.As: what a command says in its own words is its own error.
 	switch {
+	case errors.As(err, new(refusedPods)):
+		return err.Error()
 	case !ok:
 		return "error: " + err.Error()
 	case status.ErrStatus.Reason == metav1.StatusReasonInvalid && status.ErrStatus.Details != nil && len(status.ErrStatus.Details.Causes) > 0:

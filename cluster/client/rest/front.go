@@ -22,6 +22,8 @@ type Front struct {
 	Metrics bool
 	// ManagedFields gives managedFields to all objects that clients create, even if they name no field manager.
 	ManagedFields bool
+	// Warn, if not nil, is asked for warnings about each object that a client has created.
+	Warn func(api.Object) []string
 
 	process      *host.Process
 	conn         *network.Conn
@@ -29,18 +31,19 @@ type Front struct {
 	resources    *api.Table
 	documents    map[schema.GroupVersion]*description
 	swagger      swagger
+	frames       frames
 }
 
 // New returns a front for the current incarnation of p.
 func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
-		documents: map[schema.GroupVersion]*description{},
+		documents: map[schema.GroupVersion]*description{}, frames: frames{},
 	}
 }
 
 // Answer receives the response to one request, in events of the simulation: Begin, then Write for each piece of the body,
-// then End(nil). If the connection fails, End(err) comes in place of what is missing.
+// then End(nil). If the connection fails, End(err) comes in place of what is missing. Write must not modify its data.
 type Answer interface {
 	Begin(status int, header http.Header)
 	Write(data []byte)
@@ -65,6 +68,7 @@ type Call struct {
 	request  *api.Request
 	form     form
 	warnings []string
+	warn     func(api.Object) []string
 }
 
 // Request is what the call asks of an API server.
@@ -74,7 +78,9 @@ func (c *Call) Request() *api.Request { return c.request }
 func (c *Call) Respond(r *api.Response, to Answer) { c.reply(r).send(to) }
 
 // Show begins the answer to a watch with events, in place of an API server. It goes on for ever.
-func (c *Call) Show(b *api.WatchBatch, to Answer) { (&watching{Call: c, to: to}).Receive(b, 0) }
+func (c *Call) Show(b *api.WatchBatch, to Answer) {
+	(&watching{Call: c, to: to, frames: frames{}}).Receive(b, 0)
+}
 
 // Refuse answers with an error, which must be a Status.
 func Refuse(err error, to Answer) { refusal(err).send(to) }
@@ -112,7 +118,7 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, rep
 	if f.ManagedFields && request.FieldManager == "" && (request.Object != nil || request.Patch != nil) {
 		request.FieldManager = api.DefaultFieldManager(request.UserAgent)
 	}
-	return &Call{request, shown, warnings}, nil
+	return &Call{request, shown, warnings, f.Warn}, nil
 }
 
 // Send reads a request and starts the call. It must be called in an event of the simulation, and may answer before it returns. After
@@ -146,7 +152,11 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 
 func (c *Call) reply(r *api.Response) (reply *Reply) {
 	defer onPanic(func(err error) { reply = refusal(err) })
-	h := header(append(c.warnings, r.Warnings...), nil)
+	warnings := append(c.warnings, r.Warnings...)
+	if c.warn != nil && r.Object != nil && codeOf(c.request, r) == http.StatusCreated {
+		warnings = append(warnings, c.warn(r.Object)...)
+	}
+	h := header(warnings, nil)
 	h.Set("Content-Type", string(c.form.media))
 	return &Reply{codeOf(c.request, r), h, c.form.encode(c.form.response(c.request, r))}
 }

@@ -22,6 +22,8 @@ type driver struct {
 	// opening counts the watches whose answer has not begun.
 	opening int
 	leaps   []*leap
+	// rushes are in the order in which they began.
+	rushes []rush
 	// done is closed when the driver has ended, with err.
 	done chan struct{}
 	err  error
@@ -45,6 +47,10 @@ func (d *driver) run(ctx context.Context) {
 		d.takeAll()
 		if d.hurries() {
 			d.jump()
+			continue
+		}
+		if until, ok := d.nextRush(); ok {
+			d.runAhead(until)
 			continue
 		}
 		now := time.Now()
@@ -113,7 +119,7 @@ func (d *driver) jump() {
 	for _, l := range d.leaps {
 		to = min(to, l.to)
 	}
-	d.err = d.session.Advance(to, func() bool { return d.answered || len(d.inbox) > 0 })
+	d.err = d.session.Advance(to, d.hasNews)
 	d.endLeaps()
 	if now := time.Now(); d.session.Now() > d.pace.due(now) {
 		d.pace.begin(d.session.Now(), now)
@@ -122,6 +128,9 @@ func (d *driver) jump() {
 
 // longestJump bounds a jump in which nobody gets an answer. The next one follows at once if there is still a reason.
 const longestJump = time.Second
+
+// hasNews reports whether somebody has got an answer, or wants something new.
+func (d *driver) hasNews() bool { return d.answered || len(d.inbox) > 0 }
 
 // ask has the driver do something, and waits until it has.
 func (d *driver) ask(ctx context.Context, f func()) error {
@@ -146,6 +155,8 @@ type conversation struct {
 	*exchange
 	reply  *rest.Reply // in place of the exchange
 	cancel func()
+	// timeout, if not 0, ends a watch by the host's clock.
+	timeout time.Duration
 }
 
 // send starts a request.
@@ -153,37 +164,48 @@ func (d *driver) send(ctx context.Context, r *http.Request, body []byte) (*conve
 	c := &conversation{}
 	err := d.ask(ctx, func() {
 		var call *session.Call
-		if call, c.reply = d.session.Read(r, body); c.reply != nil {
-			return
-		}
-		count := &d.calls
-		if call.Watches() {
-			count = &d.opening
-		}
-		*count++
-		open := true
-		over := func() {
-			if open {
-				open = false
-				*count--
-			}
-		}
-		c.exchange = newExchange(call.Watches(), &allowanceOf(r).backlog, func() { d.answered = true })
-		c.onEnd = over
-		c.onOpen = func() {
-			d.opening--
-			d.watches++
-			count, d.answered = &d.watches, true
-		}
-		cancel := d.session.Start(call, c.exchange)
-		c.cancel = func() {
-			if open {
-				over()
-				cancel()
-			}
+		if call, c.reply = d.session.Read(r, body); c.reply == nil {
+			c.exchange = newExchange(call.Watches(), &allowanceOf(r).backlog, func() { d.answered = true })
+			d.start(call, c)
 		}
 	})
 	return c, err
+}
+
+// start sends a call, and counts it until it is over.
+func (d *driver) start(call *session.Call, c *conversation) {
+	open, count := true, &d.calls
+	if call.Watches() {
+		count = &d.opening
+	} else {
+		d.rush(longestRush, &open)
+	}
+	*count++
+	c.onEnd = func() {
+		if !open {
+			return
+		}
+		open = false
+		*count--
+		if d.pace.speed.Rate == 0 && d.watches > 0 && call.Request().Verb.Writes() {
+			d.rush(longestRush, nil) // The answer to a write can overtake its event.
+		}
+	}
+	c.onOpen = func() {
+		d.opening--
+		d.watches++
+		count, d.answered = &d.watches, true
+		if d.pace.speed.Rate == 0 {
+			d.rushInitialEvents(c.exchange, &open)
+		}
+	}
+	cancel := d.session.Start(call, c.exchange)
+	c.cancel = func() {
+		if open {
+			c.onEnd()
+			cancel()
+		}
+	}
 }
 
 // giveUp cancels a request whose client has gone. It does nothing if the answer is complete.

@@ -53,7 +53,7 @@ func again(t testing.TB) Again {
 			return nil, err
 		}
 		s := openSession(t)
-		return s, s.ReplayUntil(operations, at)
+		return s, s.ReplayUntil(ctx, operations, at)
 	}
 }
 
@@ -148,6 +148,12 @@ func TestTimeTravel(t *testing.T) {
 		{"DELETE /at/30s" + maps + "/early", "", 403, `the past cannot be changed`},
 		{"DELETE /fork/30s" + maps + "/early", "", 200, `"status":"Success"`},
 		{"GET /fork/30s" + maps + "/early", "", 404, `"NotFound"`},
+		{"GET /fork/30000ms%20" + maps + "/early", "", 404, `"NotFound"`},
+		{"DELETE /fork/30s", "", 200, ""},
+		{"DELETE /fork/30s", "", 404, "there is no fork"},
+		{"GET /fork/30s" + maps + "/early", "", 200, `"name":"early"`},
+		{"GET /at/30s" + maps + "?watch=1&timeoutSeconds=1", "", 200, `"name":"early"`},
+		{"GET /at/2h/api", "", 403, `2h0m0s has not come yet`},
 		{"GET /at/30s" + maps + "/early", "", 200, `"name":"early"`},
 		{"GET " + maps + "/early", "", 200, `"name":"early"`},
 		{"GET /at/2h" + maps + "/early", "", 400, `2h0m0s has not come yet`},
@@ -206,7 +212,7 @@ func TestClientGo(t *testing.T) {
 	stop()
 	s.Pause()
 	again := openSession(t)
-	if err := again.Replay(s.Operations()); err != nil {
+	if err := again.Replay(t.Context(), s.Operations()); err != nil {
 		t.Fatal(err)
 	}
 	if got, want := again.Digest(), s.Digest(); got != want {
