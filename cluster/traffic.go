@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
+	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
@@ -120,8 +123,28 @@ func (c *Cluster) ingressImage() runtime.Image {
 		Program: func(p *host.Process, container *runtime.Server) runtime.Program {
 			return ingress.Start(p, ingress.Config{
 				Settings: c.topology.Traffic.Ingress, Network: c.network, Server: apiAddress, Metrics: c.metrics, Container: container,
-				Host: c.podHosts[p.Machine().Name()], GetsRequests: c.topology.Traffic.Enabled,
+				Host: c.podHosts[p.Machine().Name()], GetsRequests: c.topology.Traffic.Enabled, LookUp: c.lookUpFrom(container),
 			})
 		},
+	}
+}
+
+// lookUpFrom returns the resolver of a program in a pod without DNS settings of its own.
+func (c *Cluster) lookUpFrom(container *runtime.Server) ingress.LookUp {
+	return func(name string, timeout time.Duration, attempts int, done func([]string, time.Duration)) {
+		namespace, _, _ := strings.Cut(container.Pod(), "/")
+		resolver := dns.ForPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}})
+		resolver.Timeout, resolver.Attempts = timeout, attempts
+		send := dns.AskFrom(c.podHosts[container.Process().Machine().Name()], container.IP())
+		ask := func(server string, q dns.Question, timeout time.Duration, done func(*dns.Response, error)) {
+			send(server, q, timeout, func(r *dns.Response, err error) { container.Resume(func() { done(r, err) }) })
+		}
+		resolver.Lookup(dns.Question{Name: name, Type: dns.A}, ask, func(r *dns.Response, err error) {
+			if err != nil {
+				done(nil, 0)
+				return
+			}
+			done(r.Addresses(), r.TTL)
+		})
 	}
 }

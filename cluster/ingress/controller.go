@@ -39,6 +39,7 @@ type Config struct {
 	Metrics   *metrics.Registry
 	Container *runtime.Server
 	Host      *podnetwork.Host
+	LookUp    LookUp
 	// GetsRequests is false in clusters without requests. The controller then only writes statuses, and needs neither its ConfigMap nor DNS.
 	GetsRequests bool
 }

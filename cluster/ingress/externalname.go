@@ -5,9 +5,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/fauxkube/fauxkube/cluster/dns"
 )
 
 // ingress-nginx looks an external name up again within a second after its record has expired or the lookup has failed (balancer.lua,
@@ -60,20 +57,14 @@ func (c *Controller) lookUp(name string) {
 		delete(c.addresses, name)
 		return
 	}
-	resolver := dns.ForPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}})
-	resolver.Timeout, resolver.Attempts = lookupTimeout, lookupAttempts
-	send := dns.AskFrom(c.config.Host, c.config.Container.IP())
-	ask := func(server string, q dns.Question, timeout time.Duration, done func(*dns.Response, error)) {
-		send(server, q, timeout, func(r *dns.Response, err error) { c.config.Container.Resume(func() { done(r, err) }) })
-	}
-	resolver.Lookup(dns.Question{Name: name, Type: dns.A}, ask, func(r *dns.Response, err error) {
-		wait := lookupInterval
-		if c.addresses[name] = nil; err == nil {
-			c.addresses[name], wait = r.Addresses(), max(r.TTL, lookupInterval)
-		}
-		c.process.After(wait, func() { c.lookUp(name) })
+	c.config.LookUp(name, lookupTimeout, lookupAttempts, func(addresses []string, ttl time.Duration) {
+		c.addresses[name] = addresses
+		c.process.After(max(ttl, lookupInterval), func() { c.lookUp(name) })
 	})
 }
+
+// LookUp finds the addresses of a name as the controller's pod does. There are none after a failure.
+type LookUp func(name string, timeout time.Duration, attempts int, done func(addresses []string, ttl time.Duration))
 
 // resolved returns the present endpoints of a backend with an external name.
 func (c *Controller) resolved(external endpoint) (all []endpoint) {
