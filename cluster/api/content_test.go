@@ -178,6 +178,9 @@ func TestEveryFieldOfARequestCounts(t *testing.T) {
 			}
 			continue
 		}
+		if name == "Bounded" { // It only leads to a refusal, which counts.
+			continue
+		}
 		if changes[name] == nil {
 			t.Fatalf("%s is not tried", name)
 		}

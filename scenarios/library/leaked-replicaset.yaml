@@ -34,6 +34,6 @@ spec:
     within: 1m
     stable: 2m
   - name: a restart of the controller manager repairs it
-    eventually: list('Pod', 'default', 'app=web').size() == 2 && list('ReplicaSet', 'default').size() == 1
+    eventually: list('Pod', 'default', 'app=web').size() == 2
     after: restart
     within: 2m

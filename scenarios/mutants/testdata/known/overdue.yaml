@@ -5,7 +5,7 @@ metadata: {name: overdue}
 spec:
   cluster:
     nodePools: [{name: node, count: 2}]
-    images: {"shop/report:*": {runFor: 1h}}
+    images: {"shop/report:*": {runFor: 20s, ignoreSigterm: true}}
   acceptUnready: [pod/default/report]
   steps:
   - name: up
