@@ -55,8 +55,9 @@ func (t *Topology) addOns() (all []addOn) {
 const addOnPatience = time.Minute
 
 // BootLimit is how long a cluster with that many nodes may take to boot, in simulated time. It is several times what 1000 nodes
-// take (224 s at default client rates), so that only a cluster that cannot boot exceeds it.
-func BootLimit(nodes int) time.Duration { return 10*time.Minute + time.Duration(nodes)*time.Second }
+// take (224 s at default client rates), so that only a cluster that cannot boot exceeds it. If a request to remove a node's taint is
+// lost, the next try comes five minutes later, and hunts lose several in a row.
+func BootLimit(nodes int) time.Duration { return 20*time.Minute + time.Duration(nodes)*time.Second }
 
 // Boot follows the boot of the cluster. Call it before the first step of the simulation.
 func (c *Cluster) Boot() *Boot {

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-// Bugs of Fauxkube that a hunt has found stay away. The files are as the hunt has shrunk them.
+// Bugs of Fauxkube that a hunt has found stay away. The files are as the hunt has written them.
 func TestFoundByHunts(t *testing.T) {
 	files, err := filepath.Glob("testdata/found/*.yaml")
 	if err != nil || len(files) == 0 {

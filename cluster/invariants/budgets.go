@@ -24,10 +24,15 @@ const evictionSubresource = "eviction"
 // may not contain a new budget yet.
 func checkBudgets(c *Checker, broken report) {
 	specified := map[types.UID]sim.Time{} // when the current spec was set
+	satisfied := map[types.UID]sim.Time{} // until when it last had enough healthy pods
 	on(c, api.PodDisruptionBudgets, func(old, new *policyv1.PodDisruptionBudget) {
+		if old != nil && isSatisfied(old) {
+			satisfied[old.UID] = c.now
+		}
 		switch {
 		case new == nil:
 			delete(specified, old.UID)
+			delete(satisfied, old.UID)
 		case old == nil || old.Generation != new.Generation:
 			specified[new.UID] = c.now
 		}
@@ -47,6 +52,9 @@ func checkBudgets(c *Checker, broken report) {
 		if b == nil || c.now.Sub(specified[b.UID]) <= staleness {
 			return
 		}
+		if until, ok := satisfied[b.UID]; ok && !api.IsPodReady(old) && c.now.Sub(until) <= staleness {
+			return // The API server has read the budget before it showed that the pod is unhealthy.
+		}
 		if _, counted := b.Status.DisruptedPods[old.Name]; !counted && !leavesUncounted(old, b) {
 			broken(old, "it was evicted, but the disruption budget %s, which allowed %d disruptions, does not record it", b.Name, b.Status.DisruptionsAllowed)
 		}
@@ -64,7 +72,11 @@ func leavesUncounted(pod *corev1.Pod, b *policyv1.PodDisruptionBudget) bool {
 		return false
 	}
 	always := api.Deref(b.Spec.UnhealthyPodEvictionPolicy, "") == policyv1.AlwaysAllow
-	return always || b.Status.CurrentHealthy >= b.Status.DesiredHealthy && b.Status.DesiredHealthy > 0
+	return always || isSatisfied(b)
+}
+
+func isSatisfied(b *policyv1.PodDisruptionBudget) bool {
+	return b.Status.CurrentHealthy >= b.Status.DesiredHealthy && b.Status.DesiredHealthy > 0
 }
 
 // budgetOf returns the budget that applies to a pod, or nil.

@@ -282,7 +282,8 @@ func (c *Checker) by(user string) bool {
 // lostAnswer reports whether a user has recently got no response to a write, so that it may repeat the write.
 func (c *Checker) lostAnswer(user string) bool {
 	at, ok := c.lost[user]
-	return ok && (c.now.Sub(at) < lostFor || c.blind > 0 && c.blindSince.Sub(at) < lostFor)
+	blind := c.blind > 0 || c.sawAgain > 0 && c.now.Sub(c.sawAgain) < staleness // It may act before it has caught up.
+	return ok && (c.now.Sub(at) < lostFor || blind && c.blindSince.Sub(at) < lostFor)
 }
 
 // lostFor is how long a client may act on incomplete information after a lost response. It retries after a back-off,

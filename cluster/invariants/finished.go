@@ -13,12 +13,20 @@ import (
 )
 
 // checkFinished checks that the phases Succeeded and Failed never change. Exceptions: the pod garbage collector may
-// change one to the other if a node has been deleted right after it updated the status, and users can write any status.
+// change one to the other if a node has been deleted right after it updated the status, and users can write any status. If that node still
+// runs the pod, its kubelet reports that again until the pod is deleted.
 func checkFinished(c *Checker, broken report) {
 	on(c, api.Pods, func(old, new *corev1.Pod) {
-		if old != nil && new != nil && old.Status.Phase != new.Status.Phase && api.IsPodTerminal(old) && !api.IsPodTerminal(new) && c.byComponent() {
+		if old != nil && new != nil && old.Status.Phase != new.Status.Phase && api.IsPodTerminal(old) && !api.IsPodTerminal(new) && c.byComponent() && !wasCollected(old) {
 			broken(new, "its phase changed from %s to %s", old.Status.Phase, new.Status.Phase)
 		}
+	})
+}
+
+// wasCollected reports whether the pod garbage collector has taken a pod for failed.
+func wasCollected(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Reason == "DeletionByPodGC"
 	})
 }
 
@@ -26,7 +34,7 @@ func checkFinished(c *Checker, broken report) {
 // take a pod for failed whose node has been deleted.
 func checkOutcome(c *Checker, broken report) {
 	on(c, api.Pods, func(old, new *corev1.Pod) {
-		if old == nil || new == nil || old.Status.Phase == new.Status.Phase || !api.IsPodTerminal(old) || !api.IsPodTerminal(new) || !c.byKubelet() {
+		if old == nil || new == nil || old.Status.Phase == new.Status.Phase || !api.IsPodTerminal(old) || !api.IsPodTerminal(new) || !c.byKubelet() || wasCollected(old) {
 			return
 		}
 		broken(new, "its phase changed from %s to %s", old.Status.Phase, new.Status.Phase)

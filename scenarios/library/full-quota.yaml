@@ -56,6 +56,7 @@ spec:
     after: raise
     within: 20m # the longest delay of the controller's queue is 1000 s
     stable: 1m
-  hunt: # There is no spare replica for the loss of a node.
+  hunt: # There is no spare replica for the loss of a node, and no room for a roll-out.
+    without: [roll-out]
     ignore:
     - the old version serves all the time
