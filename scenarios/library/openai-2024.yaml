@@ -81,7 +81,7 @@ spec:
   - name: without the agents, it recovers
     finally: requests('after').failed == 0
   hunt: # Faults lose requests too. The outage never ends if the agents are not removed while they are blocked.
-    without: [controller manager with an old view, kubelet with an old view]
+    without: [controller manager with an old view, kubelet with an old view, stale cache]
     ignore:
     - the check after the roll-out passes
     - names that are not cached already fail
