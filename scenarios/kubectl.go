@@ -163,7 +163,8 @@ const retryPause = 10 * time.Second
 
 // mayPass reports whether an error can go away when faults end.
 func mayPass(err error, c *kubectl.Command) bool {
-	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || storeIsDown(err) || unanswered(err, c.Repeatable() || c.Restarts()))
+	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err) ||
+		unanswered(err, c.Repeatable() || c.Restarts()))
 }
 
 // storeIsDown reports whether an API server has answered that no member of etcd accepts connections.

@@ -282,8 +282,12 @@ func (c *Checker) by(user string) bool {
 // lostAnswer reports whether a user has recently got no response to a write, so that it may repeat the write.
 func (c *Checker) lostAnswer(user string) bool {
 	at, ok := c.lost[user]
-	blind := c.blind > 0 || c.sawAgain > 0 && c.now.Sub(c.sawAgain) < staleness // It may act before it has caught up.
-	return ok && (c.now.Sub(at) < lostFor || blind && c.blindSince.Sub(at) < lostFor)
+	return ok && (c.now.Sub(at) < lostFor || c.catchingUp() && c.blindSince.Sub(at) < lostFor)
+}
+
+// catchingUp reports whether components may not have seen yet what has happened since blindSince.
+func (c *Checker) catchingUp() bool {
+	return c.blind > 0 || c.sawAgain > 0 && c.now.Sub(c.sawAgain) < staleness
 }
 
 // lostFor is how long a client may act on incomplete information after a lost response. It retries after a back-off,

@@ -116,7 +116,8 @@ func (c *Checker) judges(user string) bool {
 	return c.remembers(user) && c.managers.steady(c.now, steadyAfter)
 }
 
-// remembers is like judges, but the controller may see changes late. It must know what it has written itself all the same.
+// remembers is like judges, but the controller may see changes late. It must know what it has written itself all the same, but
+// not what a deposed leader has written meanwhile.
 func (c *Checker) remembers(user string) bool {
-	return c.by(user) && c.managers.same(c.now, steadyAfter) && !c.lostAnswer(user)
+	return c.by(user) && c.managers.same(c.now, steadyAfter) && !c.lostAnswer(user) && !(c.catchingUp() && c.managers.deposed > c.blindSince)
 }

@@ -23,7 +23,7 @@ func runStatus(e *execution) error {
 		}
 		return e.await(t, e.options.timeout, state, func(o api.Object) (bool, error) {
 			if o == nil {
-				return false, errors.New("object has been deleted")
+				return false, ErrDeleted
 			}
 			message, done, err := rolloutStatus(o)
 			if message != "" {
@@ -109,3 +109,6 @@ func daemonSetStatus(ds *appsv1.DaemonSet) (message string, done bool, err error
 	}
 	return fmt.Sprintf("daemon set %q successfully rolled out", ds.Name), true, nil
 }
+
+// ErrDeleted is the error of rollout status for an object that is gone, or that a stale cache does not have yet.
+var ErrDeleted = errors.New("object has been deleted")

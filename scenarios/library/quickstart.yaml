@@ -158,3 +158,5 @@ spec:
   hunt: # A node that dies during a roll-out takes more. Remove this to see a hunt find that.
     ignore:
     - a dead node takes no more than one replica
+    - no probe fails on a healthy node # A probe can come just after a container was killed.
+    without: [full disk] # Evicted pods stay in the list.

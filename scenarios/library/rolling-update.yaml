@@ -57,3 +57,4 @@ spec:
     ignore:
     - at most two replicas are missing
     - hardly more than four replicas are extra
+    without: [full disk] # Evicted pods stay in the list.

@@ -33,3 +33,4 @@ spec:
   hunt: # A binding that fails is reported in the same way.
     ignore:
     - every pod finds a node
+    without: [full disk] # Evicted pods stay in the list.
