@@ -10,7 +10,7 @@ import (
 func TestAggregationAgrees(t *testing.T) {
 	exact, estimated := shop{Nodes: 20, Requests: "rate: 5000, for: 15m, exact: true"}.run(t), shop{Nodes: 20, Requests: "rate: 5000, for: 15m"}.run(t)
 	a, b := exact.Traffic[0], estimated.Traffic[0]
-	if a.Aggregated != 0 || b.Aggregated < b.Sent*9/10 {
+	if a.Aggregated != 0 || b.Aggregated < b.Sent*2/3 { // The first minutes have too few errors to skip much.
 		t.Errorf("%d and %d of %d requests were aggregated, want none and most", a.Aggregated, b.Aggregated, b.Sent)
 	}
 	agree := func(what string, x, y float64) {
@@ -29,7 +29,7 @@ func TestAggregationAgrees(t *testing.T) {
 		agree("CPU time of "+x.Name, x.CPU, estimated.Applications[i].CPU)
 	}
 	t.Logf("failed: %d exact, %d aggregated", a.Failed, b.Failed)
-	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > .1 {
+	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > .064 {
 		t.Error("the number of rare errors is off by more than twice the standard error that traffic.md states")
 	}
 }

@@ -74,8 +74,8 @@ const (
 	// From calmUtilization on, samples differ more and more from each other, so that less is skipped.
 	mostUtilization, calmUtilization = .75, .4
 	// errorsPerStretch limits the weight of a sampled random error to a small part of all so far. The standard error of their number is then
-	// 1/sqrt(2*errorsPerStretch), or 5 %.
-	errorsPerStretch = 200
+	// 1/sqrt(2*errorsPerStretch), or 3.2 %.
+	errorsPerStretch = 500
 	// mostLookups limits the part of attempts that ask DNS, whose caches and queues are not estimated.
 	mostLookups = .25
 	// probeTimeout is the least time-out of probes. If requests take as long, probes might fail.
