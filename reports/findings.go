@@ -20,6 +20,22 @@ type Finding struct {
 	Details []string `json:"details,omitempty"`
 	// Undecided findings are not failures: the run ended before a verdict was possible.
 	Undecided bool `json:"undecided,omitempty"`
+
+	// Code says what kind of problem this is. Programs use it and the following fields, and never Message, whose wording
+	// may change. Reports of older versions have none of them.
+	Code Code `json:"code,omitempty"`
+	// Reason distinguishes findings of one code. It is Kubernetes' own reason if there is one, such as CrashLoopBackOff.
+	Reason Reason `json:"reason,omitempty"`
+	// Objects are the objects concerned. The first one is the one that Object names.
+	Objects []Ref `json:"objects,omitempty"`
+	// Guarantee is the guarantee that was violated, if the source is SourcePromise.
+	Guarantee Guarantee `json:"guarantee,omitempty"`
+	// Revision is the revision of the store at which the problem was seen, and At the time in seconds since the steps began.
+	Revision int64    `json:"revision,omitempty"`
+	At       *float64 `json:"atSeconds,omitempty"`
+	// Value is what an expectation or a measure saw, with its bound.
+	Value *Value `json:"value,omitempty"`
+
 	// symptom is true if something did not happen in time. Findings about objects may explain the cause.
 	symptom bool
 	// title is what users know an expectation by, which may not be Object.

@@ -35,6 +35,8 @@ type Report struct {
 	// Notes contains information that is important for interpreting the verdict, such as assumptions and omissions.
 	// Each note is a sentence.
 	Notes []string `json:"notes,omitempty"`
+	// NoteValues contains the notes that were passed to AddNote. Use AllNotes to read them.
+	NoteValues []Note `json:"noteValues,omitempty"`
 	// Planted names the bugs that were planted, each with what it does.
 	Planted []string `json:"planted,omitempty"`
 	// Repeat is the command that repeats the run.

@@ -26,8 +26,8 @@ var simulated = []string{"sim", "cluster", "workloads", "scenarios"}
 
 // hostSide are packages below those roots that run beside a simulation and not in it.
 var hostSide = map[string]string{
-	"sim/lockstep":       "drives child processes",
-	"scenarios/parallel": "spreads whole simulations over the cores",
+	"sim/lockstep":    "drives child processes",
+	"scenarios/batch": "spreads whole simulations over the cores",
 }
 
 type checker struct {

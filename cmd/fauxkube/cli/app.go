@@ -1,0 +1,169 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// gcPercent trades memory for time, unless GOGC says otherwise. Ten thousand pods on a thousand nodes take a fifth less
+// processor time than at Go's default of 100, and a third more memory (1.3 GiB).
+const gcPercent = 400
+
+// Main runs the command that the program's arguments name, and returns the exit status. It sets up the garbage collector and
+// handles signals, so call it once, from the program's main function.
+func Main() int {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(gcPercent)
+	}
+	a := newApp(os.Stdin, os.Stdout, os.Stderr)
+	if status, is := a.standIn(os.Args[0], os.Args[1:]); is {
+		return status
+	}
+	return a.main(os.Args[1:])
+}
+
+// app is what all verbs share.
+type app struct {
+	in io.Reader
+	// ctx ends when the program is told to stop.
+	ctx context.Context
+	// data is standard output. out is where text for people goes: there, or to standard error where a flag has data written
+	// to standard output.
+	data, out *screen
+	err       *os.File
+	// command is the verb that runs, and files how many outputs it has opened.
+	command *cobra.Command
+	files   int
+	// started sees every simulation before its first step, and placed its cluster. Tests plant faults there.
+	started func(*sim.Simulation)
+	placed  func(*cluster.Cluster)
+	profile profiles
+	// folders are open to scenarios beside their own.
+	folders []string
+}
+
+func newApp(in io.Reader, out, err *os.File) *app {
+	data := &screen{file: out}
+	return &app{in: in, ctx: context.Background(), data: data, out: data, err: err}
+}
+
+// The exit statuses that are not 0. Signals are 128 and their number, as shells count.
+const (
+	statusFailed      = 1
+	statusBadInput    = 2
+	statusBug         = 3
+	statusInterrupted = 128 + 2
+	statusClosedPipe  = 128 + 13
+)
+
+var (
+	// errFailed ends a command whose report already lists the failures.
+	errFailed = errors.New("not everything held")
+	// errInterrupted ends a command that was interrupted.
+	errInterrupted = errors.New("interrupted")
+	// errAborted is the reason why the remaining runs are skipped after an error.
+	errAborted = errors.New("an earlier run was aborted")
+	// errOutputClosed ends a command whose standard output was closed.
+	errOutputClosed = errors.New("standard output was closed")
+)
+
+// main runs a command line and returns its exit status.
+func (a *app) main(args []string) int {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	context.AfterFunc(ctx, stop) // A second signal ends the program at once.
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	keepClosedPipes()
+	a.data.closed = func() {
+		if a.files == 0 {
+			cancel(errOutputClosed)
+		}
+	}
+	a.ctx, a.in = ctx, interruptible{ctx, a.in}
+	root := a.rootCommand()
+	root.SetArgs(args)
+	err := root.ExecuteContext(ctx)
+	if stopped := a.profile.stop(); err == nil {
+		err = stopped
+	}
+	return a.end(err)
+}
+
+// end prints the error and returns the exit status. Output that could not be written is an error of every command.
+func (a *app) end(err error) int {
+	a.data.close()
+	a.explain(errors.Join(err, a.data.err, a.out.err))
+	if a.data.closedPipe() && status(err) != statusBug {
+		return statusClosedPipe
+	}
+	return status(errors.Join(err, a.data.err, a.out.err))
+}
+
+// status is the exit status for what ended a verb.
+func status(err error) int {
+	var bug *bugError
+	switch {
+	case err == nil:
+		return 0
+	case errors.As(err, &bug), errors.As(err, new(*batch.Bug)):
+		return statusBug
+	case errors.Is(err, errInterrupted):
+		return statusInterrupted
+	case errors.Is(err, errFailed):
+		return statusFailed
+	}
+	return statusBadInput
+}
+
+// shownErrors is how many lines of errors are worth reading at once.
+const shownErrors = 50
+
+// explain prints an error, a line for each that was joined. What a report has said is not said again; of several bugs
+// the first one's stack is enough.
+func (a *app) explain(err error) {
+	if err == nil {
+		return
+	}
+	var bug *bugError
+	if errors.As(err, &bug) {
+		fmt.Fprintln(a.err, strings.TrimSpace(bug.stack))
+	}
+	if bug := new(batch.Bug); errors.As(err, &bug) {
+		fmt.Fprintln(a.err, strings.TrimSpace(bug.Stack))
+	}
+	said := []string{errFailed.Error()}
+	if a.data.closedPipe() {
+		said = append(said, errInterrupted.Error(), a.data.err.Error())
+	}
+	more := 0
+	for line := range strings.SplitSeq(layout.Printable(err.Error()), "\n") {
+		if slices.ContainsFunc(said, func(earlier string) bool { return strings.Contains(line, earlier) }) {
+			continue
+		}
+		if len(said) > shownErrors {
+			more++
+			continue
+		}
+		fmt.Fprintln(a.err, "fauxkube: "+line)
+		said = append(said, line)
+	}
+	if more > 0 {
+		fmt.Fprintf(a.err, "fauxkube: and %d more\n", more)
+	}
+}

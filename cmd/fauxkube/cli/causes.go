@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/runlog"
+)
+
+// longestExplained is how long a run may have taken on the host for its failure to be explained, which takes as long again.
+const longestExplained = time.Minute
+
+// explainFailures finds out, for pages, what led to the first failure of each scenario. Runs keep no log, because that takes time; these runs are
+// repeated with one, up to the failure. A failure that cannot be explained is reported without causes.
+func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.Report) {
+	explained := map[*scenarios.Scenario]bool{}
+	for _, r := range runs {
+		i := slices.IndexFunc(jobs, func(j job) bool {
+			return j.scenario.Metadata.Name == r.Scenario.Name && j.scenario.File == r.Scenario.File && j.options.Seed == r.Seed
+		})
+		if i < 0 || r.Held() || explained[jobs[i].scenario] || ctx.Err() != nil {
+			continue
+		}
+		explained[jobs[i].scenario] = true
+		if r.Host.Seconds >= longestExplained.Seconds() {
+			continue
+		}
+		if about := aboutObject(r); about != "" {
+			r.Causes = a.causes(ctx, jobs[i], scenarios.End(), func(log *runlog.Recorder) []runlog.Line { return log.About(about) })
+		}
+		if t := firstBroken(r); t != nil && len(r.Causes) == 0 {
+			until := time.Duration(t.BrokenAt*float64(time.Second)) + time.Second // Until the change was answered.
+			r.Causes = a.causes(ctx, jobs[i], scenarios.At(until), func(log *runlog.Recorder) []runlog.Line { return log.Causes(t.Broken) })
+		}
+	}
+}
+
+// aboutObject is the text of the first finding if that names the object whose story explains it: a broken promise, a failed step, or an object
+// that is not as desired. It is "" for others.
+func aboutObject(r *reports.Report) string {
+	f := r.Findings()[0]
+	if f.Undecided || f.Source != reports.SourcePromise && f.Source != reports.SourceStep && f.Source != reports.SourceObject {
+		return ""
+	}
+	text := f.Object + " " + f.Message
+	for i := range r.Timeline {
+		if s := &r.Timeline[i]; f.Source == reports.SourceStep && s.Verdict == reports.Failed {
+			return text + " " + s.What
+		}
+	}
+	return text
+}
+
+// firstBroken is the failed expectation that comes first among the findings and that the change of an object broke, or nil.
+func firstBroken(r *reports.Report) *reports.Trial {
+	for _, f := range r.Findings() {
+		i := slices.IndexFunc(r.Trials, func(t reports.Trial) bool { return t.ID == f.Object && t.Broken > 0 })
+		if f.Source == reports.SourceExpectation && i >= 0 {
+			return &r.Trials[i]
+		}
+	}
+	return nil
+}
+
+// causes repeats a run with a log, up to a moment, and returns what is found there.
+func (a *app) causes(ctx context.Context, j job, until scenarios.Moment, find func(*runlog.Recorder) []runlog.Line) (all []reports.Cause) {
+	var log runlog.Recorder
+	j.options.Configure, j.options.Trace, j.options.Progress = log.Configure, nil, nil
+	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+		if err := log.Follow(ctx, run, until); err != nil {
+			return nil, err
+		}
+		for _, line := range find(&log) {
+			all = append(all, reports.Cause{At: line.At.Seconds(), Text: line.Text})
+		}
+		return &reports.Report{}, nil
+	}
+	if _, err := a.execute(ctx, j); err != nil {
+		return nil
+	}
+	return all
+}

@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+func (a *app) clockCommand() *cobra.Command {
+	var changes struct {
+		speed, ahead, until string
+		kubeconfig          string
+	}
+	c := &cobra.Command{
+		Use:   "clock",
+		Short: "Look at the clock of a cluster that serve runs; stop it, or let it run ahead",
+		Long: `Print the time in the cluster that fauxkube serve runs. The flags stop the clock, change its speed, or let it run ahead at once.
+Time since the steps began is what leads to the past: kubectl --server $URL/at/1m10s get pods
+
+--until settled gives up when nothing has changed for 90 seconds, or after an hour. The exit status is then 1.`,
+		Example: `  fauxkube clock --speed 0          stop it: time goes on only while a request is answered
+  fauxkube clock --for 30s          run ahead by 30 seconds
+  fauxkube clock --until 20m        run ahead until 20 minutes after the steps began
+  fauxkube clock --until settled    run ahead until everything is as it should be`,
+		Args: exactly(0, "no arguments"),
+		RunE: func(c *cobra.Command, _ []string) error {
+			values := url.Values{}
+			for name, value := range map[string]string{"speed": changes.speed, "for": changes.ahead, "until": changes.until} {
+				if value != "" {
+					values.Set(name, value)
+				}
+			}
+			return a.clock(c.Context(), changes.kubeconfig, values)
+		},
+	}
+	flags := c.Flags()
+	flags.StringVar(&changes.speed, "speed", "", "`SPEED` from now on: as serve's")
+	flags.StringVar(&changes.ahead, "for", "", "`DURATION` to run ahead by")
+	flags.StringVar(&changes.until, "until", "", "run ahead until a `TIME` since the steps began, or until settled")
+	flags.StringVar(&changes.kubeconfig, "kubeconfig", "", "`FILE` that serve has written (default: $KUBECONFIG, or where serve writes it)")
+	c.MarkFlagsMutuallyExclusive("for", "until")
+	return c
+}
+
+func (a *app) clock(ctx context.Context, kubeconfig string, changes url.Values) error {
+	path := cmp.Or(kubeconfig, os.Getenv("KUBECONFIG"))
+	if path == "" {
+		var err error
+		if path, err = defaultKubeconfig(); err != nil {
+			return err
+		}
+	}
+	now, err := serve.SetClock(ctx, path, changes)
+	if err != nil {
+		return err
+	}
+	state := "everything is as it should be"
+	if !now.Settled {
+		state = "not everything is as it should be"
+	}
+	fmt.Fprintf(a.out, "%s, %s since the steps began, speed %s; %s\n", now.Time.Format(time.RFC3339), now.Since, now.Speed, state)
+	for _, problem := range now.Problems {
+		fmt.Fprintln(a.out, "  "+layout.OneLine(problem))
+	}
+	until, _ := time.ParseDuration(changes.Get("until"))
+	if since, _ := time.ParseDuration(now.Since); until > 0 && since > until+time.Second {
+		fmt.Fprintf(a.err, "fauxkube: %v has passed, and the clock does not go back: $URL/at/%[1]v shows that moment\n", until)
+	}
+	if changes.Get("until") == "settled" && !now.Settled {
+		return errFailed
+	}
+	return nil
+}

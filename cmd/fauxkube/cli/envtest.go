@@ -1,0 +1,270 @@
+package cli
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// controller-runtime's envtest starts the programs kube-apiserver, etcd and kubectl from the folder KUBEBUILDER_ASSETS. Here all of them
+// are links to this program, which looks at the name that it was called by.
+
+// The folders that the links are in: the second one is for clusters with controllers and nodes.
+const (
+	assetsBare = "envtest"
+	assetsFull = "envtest-controllers"
+)
+
+// standIns are the programs that this one can take the place of.
+var standIns = map[string]func(a *app, args []string) error{
+	"kube-apiserver": (*app).standInAPIServer,
+	"etcd":           (*app).standInEtcd,
+	"kubectl":        (*app).standInKubectl,
+}
+
+func (a *app) envtestCommand() *cobra.Command {
+	controllers := false
+	c := &cobra.Command{
+		Use:   "envtest",
+		Short: "Run the tests of an operator, which use controller-runtime's envtest, against simulated API servers",
+		Long: `Print the setting by which envtest finds its programs. Each test environment then is a simulated cluster, which starts in a fraction of
+a second. As with envtest's own programs, only the API server runs: there are no controllers, no garbage collection and no nodes.
+With --controllers, there are.`,
+		Example: `  eval "$(fauxkube envtest)" && go test ./...`,
+		Args:    exactly(0, "no arguments"),
+		RunE: func(*cobra.Command, []string) error {
+			folder, err := linkAssets(controllers)
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(a.out, "export KUBEBUILDER_ASSETS=%s\n", layout.Command(folder))
+			return err
+		},
+	}
+	c.Flags().BoolVar(&controllers, "controllers", false, "run controllers, the scheduler and three nodes as well")
+	return c
+}
+
+// linkAssets makes the folder with the links, which are to this program as it is now.
+func linkAssets(controllers bool) (string, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	folder := filepath.Join(cache, "fauxkube", assetsBare)
+	if controllers {
+		folder = filepath.Join(cache, "fauxkube", assetsFull)
+	}
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return "", err
+	}
+	for name := range standIns {
+		link := filepath.Join(folder, name)
+		if to, err := os.Readlink(link); err == nil && to == program {
+			continue // Another test may be about to use it.
+		}
+		if err := errors.Join(ignoreMissing(os.Remove(link)), os.Symlink(program, link)); err != nil {
+			return "", err
+		}
+	}
+	return folder, nil
+}
+
+func ignoreMissing(err error) error {
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// standIn runs the program in whose name this one was called. It returns false if it was called by its own name.
+func (a *app) standIn(name string, args []string) (status int, is bool) {
+	run := standIns[filepath.Base(name)]
+	if run == nil {
+		return 0, false
+	}
+	if err := run(a, args); err != nil {
+		fmt.Fprintf(a.err, "fauxkube, in place of %s: %v\n", filepath.Base(name), err)
+		return statusFailed, true
+	}
+	return 0, true
+}
+
+// argumentsOf reads flags as --name=value, which is how envtest writes them. Those that mean nothing here are ignored.
+func argumentsOf(args []string) map[string]string {
+	values := map[string]string{}
+	for _, arg := range args {
+		name, value, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+		values[name] = value
+	}
+	return values
+}
+
+func asksForHelp(values map[string]string) bool {
+	_, help := values["help"]
+	_, version := values["version"]
+	return help || version
+}
+
+// standInEtcd answers that it is well. The store is in the simulation.
+func (a *app) standInEtcd(args []string) error {
+	values := argumentsOf(args)
+	if asksForHelp(values) {
+		fmt.Fprintln(a.out, "A stand-in for etcd, by fauxkube. It only answers /health at --listen-client-urls.")
+		return nil
+	}
+	address, err := url.Parse(strings.Split(values["listen-client-urls"], ",")[0])
+	if err != nil || address.Host == "" {
+		return fmt.Errorf("--listen-client-urls=%s: want a URL", values["listen-client-urls"])
+	}
+	if err := serve.CheckLoopback(address.Hostname()); err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp", address.Host)
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	context.AfterFunc(ctx, func() { listener.Close() })
+	err = http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/health" {
+			http.Error(w, "this stand-in for etcd only answers /health", http.StatusNotImplemented)
+			return
+		}
+		fmt.Fprint(w, `{"health":"true"}`)
+	}))
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// standInKubectl runs the next kubectl on the path.
+func (a *app) standInKubectl(args []string) error {
+	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+		path := filepath.Join(folder, "kubectl")
+		found, err := exec.LookPath(path)
+		if err != nil {
+			continue
+		}
+		if real, err := filepath.EvalSymlinks(found); err == nil && isThisProgram(real) {
+			continue
+		}
+		return syscall.Exec(found, append([]string{"kubectl"}, args...), os.Environ())
+	}
+	return errors.New("there is no kubectl on your path")
+}
+
+func isThisProgram(path string) bool {
+	program, err := os.Executable()
+	if err != nil {
+		return false
+	}
+	program, err = filepath.EvalSymlinks(program)
+	return err == nil && program == path
+}
+
+// standInAPIServer serves a cluster with the certificates that envtest has made.
+func (a *app) standInAPIServer(args []string) error {
+	values := argumentsOf(args)
+	if asksForHelp(values) {
+		fmt.Fprintln(a.out, "A stand-in for kube-apiserver, by fauxkube. It reads\n  --bind-address\n  --secure-port\n  --cert-dir\n  --client-ca-file\n  --disable-admission-plugins\nand ignores everything else.")
+		return nil
+	}
+	options, err := tlsOptions(values)
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	f := &serveFlags{}
+	if plugins := values["disable-admission-plugins"]; plugins != "" {
+		f.settings = append(f.settings, "apiServer.disable-admission-plugins="+plugins)
+	}
+	sources, err := f.emptyCluster()
+	if err != nil {
+		return err
+	}
+	beginBefore(sources[0].scenario, time.Now().Add(-headStart))
+	run := scenarios.Options{Seed: 1}
+	options.Speed = serve.Speed{Rate: 1, Answers: true}
+	if filepath.Base(filepath.Dir(os.Args[0])) == assetsFull {
+		options.Speed.Busy = true
+	} else {
+		run.Topology = func(t *cluster.Topology) {
+			t.ControlPlane = cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Headless: true, WithoutControllers: true}
+			t.NodePools, t.WithoutStorage, t.DNS = nil, true, false
+		}
+	}
+	return serveBehind(ctx, newJob(sources[0], run), options)
+}
+
+// serveBehind serves the cluster of a run until ctx ends.
+func serveBehind(ctx context.Context, j job, o serve.Options) error {
+	run, err := scenarios.Start(j.scenario, j.options)
+	if err != nil {
+		return err
+	}
+	defer run.Close()
+	served := &served{job: j}
+	s, err := served.open(ctx, run)
+	if err != nil {
+		return err
+	}
+	if err := s.CatchUp(time.Now()); err != nil {
+		return err
+	}
+	server, err := serve.Listen(s, served.again, o)
+	if err != nil {
+		return err
+	}
+	return server.Run(ctx)
+}
+
+// tlsOptions reads where to listen, and the certificates of the server and of its clients' authority.
+func tlsOptions(values map[string]string) (o serve.Options, err error) {
+	if o.Port, err = strconv.Atoi(values["secure-port"]); err != nil {
+		return o, fmt.Errorf("--secure-port=%s: want a port", values["secure-port"])
+	}
+	o.Address = values["bind-address"]
+	folder := values["cert-dir"]
+	certificate, err := tls.LoadX509KeyPair(filepath.Join(folder, "apiserver.crt"), filepath.Join(folder, "apiserver.key"))
+	if err != nil {
+		return o, fmt.Errorf("--cert-dir: %w", err)
+	}
+	o.Certificate = &certificate
+	if path := values["client-ca-file"]; path != "" {
+		authority, err := os.ReadFile(path)
+		if err != nil {
+			return o, fmt.Errorf("--client-ca-file: %w", err)
+		}
+		o.Clients = x509.NewCertPool()
+		o.Clients.AppendCertsFromPEM(authority)
+	}
+	return o, nil
+}

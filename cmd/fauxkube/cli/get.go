@@ -1,0 +1,174 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// lookFlags are the flags of get and describe beside kubectl's: which run to look into, and when.
+type lookFlags struct {
+	runFlags
+	scenario, at, view string
+}
+
+// momentsLong explains scenarios.MomentHelp with an example each.
+const momentsLong = `Moments:
+  1m10s             a time since the steps began
+  rollout           the end of a step; rollout+5s is later, and "before rollout" its beginning
+  failure           the first expectation that fails; an expectation's name means its own failure
+  "revision 1234"   when the store has come to a revision
+  'CONDITION'       when an expression in CEL, as scenarios have them, becomes true
+  end               the end of the run`
+
+func (a *app) getCommand() *cobra.Command {
+	return a.lookCommand(&cobra.Command{
+		Use:   "get TYPE[,TYPE...] [NAME...] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
+		Short: "Look at a run's objects at any moment, as with kubectl get",
+		Long: `Run a scenario, or your manifests, up to a moment, and print objects as kubectl get does. Without --at it is the end of the
+run.
+
+` + momentsLong,
+		Example: `  fauxkube get pods -n shop -o wide --in quickstart --at 1m10s
+  fauxkube get deploy,pods -A --in quickstart --at rollout+5s
+  fauxkube get pods -n shop --in quickstart --at 1m10s --view apiserver-1
+  fauxkube get all -f app.yaml`,
+	})
+}
+
+func (a *app) describeCommand() *cobra.Command {
+	return a.lookCommand(&cobra.Command{
+		Use:   "describe TYPE [NAME | NAME-PREFIX] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
+		Short: "Describe a run's objects at any moment, as with kubectl describe",
+		Long: `Run a scenario, or your manifests, up to a moment, and print what kubectl describe says about objects, with their events.
+Without --at it is the end of the run.
+
+` + momentsLong,
+		Example: `  fauxkube describe pod web -n shop --in quickstart --at 1m10s
+  fauxkube describe node web-0 --in quickstart --at failure`,
+	})
+}
+
+// lookCommand adds what get and describe have in common.
+func (a *app) lookCommand(c *cobra.Command) *cobra.Command {
+	f := &lookFlags{}
+	flags := c.Flags()
+	command := kubectl.Looking(c.Name(), flags)
+	flags.StringVar(&f.scenario, "in", "", "`SCENARIO` to run: one of the library (see list), a file, or - for standard input")
+	flags.StringVar(&f.at, "at", "end", "`MOMENT` to look at")
+	flags.StringVar(&f.view, "view", "", "look at what the cache of an API `SERVER` holds, e.g. apiserver-1, in place of the store")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's first")
+	flags.Var(&f.mode, "mode", modeUsage)
+	f.addManifests(flags)
+	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
+	if err := c.RegisterFlagCompletionFunc("in", completeScenarios); err != nil {
+		panic(err)
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		k, err := command(args)
+		if err != nil {
+			return err
+		}
+		if len(f.manifests) > 0 && flags.Changed("namespace") {
+			f.namespace = flags.Lookup("namespace").Value.String()
+		}
+		return a.look(c.Context(), f, k)
+	}
+	return c
+}
+
+// look runs up to the moment, and prints what the command sees there.
+func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error {
+	j, err := a.lookJob(f)
+	if err != nil {
+		return err
+	}
+	var text string
+	var answer error
+	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+		moment, err := run.Moment(f.at)
+		if err != nil {
+			return nil, fmt.Errorf("--at: %w", err)
+		}
+		if err := run.RunUntil(ctx, moment); err != nil {
+			return nil, err
+		}
+		reader, err := f.reader(run)
+		if err != nil {
+			return nil, err
+		}
+		text, answer = k.Print(reader, api.TableOf(run.Simulation()))
+		return &reports.Report{}, nil
+	}
+	if _, err := a.execute(ctx, j); err != nil {
+		return err
+	}
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if text != "" {
+		fmt.Fprintln(a.out, text)
+	}
+	if answer != nil {
+		return kubectlError{answer}
+	}
+	return nil
+}
+
+// kubectlError is an error in kubectl's words, and with its exit status of 1.
+type kubectlError struct{ error }
+
+func (e kubectlError) Error() string { return kubectl.ErrorText(e.error) }
+func (kubectlError) Unwrap() error   { return errFailed }
+
+// lookJob prepares the one run that is looked into.
+func (a *app) lookJob(f *lookFlags) (job, error) {
+	var args []string
+	switch {
+	case f.scenario != "":
+		args = []string{f.scenario}
+	case len(f.manifests) == 0:
+		return job{}, errors.New("which run? Add --in SCENARIO, e.g. --in quickstart, or -f MANIFEST")
+	}
+	sources, err := a.runSources(&f.runFlags, args)
+	if err != nil {
+		return job{}, err
+	}
+	if len(sources) != 1 {
+		return job{}, fmt.Errorf("%s holds %d scenarios: want one", f.scenario, len(sources))
+	}
+	f.seeds = seedsOf(sources[0], f.seeds)[:1]
+	jobs, err := f.jobs(sources)
+	if err != nil {
+		return job{}, err
+	}
+	return jobs[0], nil
+}
+
+// reader reads from the store, or from an API server's cache.
+func (f *lookFlags) reader(run *scenarios.Execution) (show.Reader, error) {
+	if run.Cluster().Kubectl() == nil {
+		return nil, errors.New("this scenario runs the store alone: there are no objects to look at")
+	}
+	now := run.Simulation().Start().Add(run.Simulation().Now().Duration())
+	if f.view == "" {
+		return show.Snapshot{Objects: run.Cluster().Store(), Time: now}, nil
+	}
+	view, ok := run.Cluster().View(f.view)
+	if !ok {
+		return nil, fmt.Errorf("--view: there is no %s: the API servers are apiserver-0 to apiserver-%d", f.view, len(run.Cluster().APIServerProcesses())-1)
+	}
+	if !view.Up() {
+		return nil, fmt.Errorf("--view: %s is down at that moment, and its cache is empty", f.view)
+	}
+	return show.Snapshot{Objects: view, Time: now}, nil
+}

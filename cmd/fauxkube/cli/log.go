@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/runlog"
+)
+
+// logFlags are the flags of log.
+type logFlags struct {
+	runFlags
+	all                 bool
+	objects, components []string
+	from, to            time.Duration
+	why, perfetto       string
+}
+
+func (a *app) logCommand() *cobra.Command {
+	f := &logFlags{}
+	c := &cobra.Command{
+		Use:   "log (SCENARIO | -f MANIFEST...)",
+		Short: "Run a scenario and say what happened in it, or why",
+		Long: `Run a scenario and say what happened in it: who asked the API for what and what that changed, where pods were scheduled,
+what kubelets did, elections, steps, faults, and machines that crashed and booted. Nothing is judged: see run.
+
+--why OBJECT explains the last time that an object was created, assigned to a node or deleted (up to --to): what led to
+it, step by step, from the beginning.
+
+Times count from when the steps began. What came before, such as the cluster's start, has negative ones: --from=-1m.
+A scenario runs with the first of its seeds unless --seed says otherwise.
+
+For each single event of the simulator itself, which is of use if Fauxkube has a bug, see trace.`,
+		Example: `  fauxkube log quickstart --object 'pod/shop/web-*'
+  fauxkube log quickstart --component 'kubelet@*' --from 30s --to 2m
+  fauxkube log quickstart --why 'pod/shop/web-*' --to 2m30s
+  fauxkube log -f app.yaml --nodes 10`,
+		ValidArgsFunction: completeOneScenario,
+		RunE:              func(c *cobra.Command, args []string) error { return a.log(c, f, args) },
+	}
+	f.addSource(c)
+	flags := c.Flags()
+	flags.BoolVar(&f.all, "all", false, "also show what goes on all the time: reads, heartbeats, renewed leases, raft's replication")
+	flags.StringArrayVar(&f.objects, "object", nil, "show what is about an `OBJECT`: kind/name or kind/namespace/name, with * and ?; may be given again")
+	flags.StringArrayVar(&f.components, "component", nil, "show what a `COMPONENT` did, e.g. kubelet@web-1 or etcd*; may be given again")
+	flags.DurationVar(&f.from, "from", 0, "`TIME` at which the log begins")
+	flags.DurationVar(&f.to, "to", 0, "`TIME` at which the log ends")
+	flags.StringVar(&f.why, "why", "", "explain the last change of an `OBJECT`, given as for --object")
+	flags.StringVar(&f.perfetto, "perfetto", "", "write the log to `FILE` for https://ui.perfetto.dev, with a track for each component and pod")
+	c.MarkFlagsMutuallyExclusive("why", "perfetto")
+	return c
+}
+
+func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
+	s, why, err := f.selection(c)
+	if err != nil {
+		return err
+	}
+	file, err := a.create("--perfetto", f.perfetto)
+	if err != nil {
+		return err
+	}
+	defer file.discard()
+	jobs, err := a.runJobs(&f.runFlags, args)
+	if err != nil {
+		return err
+	}
+	until := scenarios.End()
+	if s.To != nil {
+		until = scenarios.At(max(*s.To, 0))
+	}
+	r, err := a.record(c.Context(), jobs[0], until)
+	switch {
+	case err != nil:
+		return err
+	case file != nil:
+		return errors.Join(r.WritePerfetto(file, s), file.commit())
+	case why != nil:
+		return r.WriteWhy(a.out, why, s, a.logWidth())
+	}
+	return r.WriteText(a.out, s, a.logWidth())
+}
+
+// selection reads the flags that say what to show. why is nil unless a change is to be explained.
+func (f *logFlags) selection(c *cobra.Command) (s *runlog.Selection, why *runlog.Pattern, err error) {
+	var problems []error
+	parse := func(text string) *runlog.Pattern {
+		p, err := runlog.ParseObject(text)
+		problems = append(problems, err)
+		return p
+	}
+	s = &runlog.Selection{All: f.all, Components: f.components}
+	for _, text := range f.objects {
+		s.Objects = append(s.Objects, parse(text))
+	}
+	if f.why != "" {
+		why = parse(f.why)
+	}
+	if c.Flags().Changed("from") || why == nil { // The cause of a change may lie before the steps.
+		s.From = &f.from
+	}
+	if c.Flags().Changed("to") {
+		s.To = &f.to
+	}
+	return s, why, errors.Join(problems...)
+}
+
+// record runs one job up to a moment and returns its log.
+func (a *app) record(ctx context.Context, j job, until scenarios.Moment) (*runlog.Recorder, error) {
+	r := &runlog.Recorder{}
+	j.options.Configure = r.Configure
+	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+		err := r.Follow(ctx, run, until)
+		return run.Report(), err
+	}
+	_, err := a.execute(ctx, j)
+	if ctx.Err() != nil {
+		return nil, errInterrupted
+	}
+	return r, err
+}
+
+// logWidth is the terminal's width; 0, which breaks no line, for whoever searches the log.
+func (a *app) logWidth() int {
+	if term.IsTerminal(int(a.out.file.Fd())) {
+		return a.out.width()
+	}
+	return 0
+}

@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"errors"
+	"runtime"
+	"runtime/pprof"
+
+	"github.com/spf13/pflag"
+)
+
+// profiles are the hidden flags for finding out where host time and memory go.
+type profiles struct {
+	cpu, memory         string
+	cpuFile, memoryFile *output
+}
+
+func (p *profiles) addFlags(f *pflag.FlagSet) {
+	f.StringVar(&p.cpu, "cpuprofile", "", "write a CPU profile of this process to `FILE`")
+	f.StringVar(&p.memory, "memprofile", "", "write a heap profile of this process to `FILE` at the end")
+	for _, name := range []string{"cpuprofile", "memprofile"} {
+		if err := f.MarkHidden(name); err != nil {
+			panic(err)
+		}
+	}
+}
+
+func (p *profiles) start(a *app) (err error) {
+	if p.memoryFile, err = a.create("--memprofile", p.memory); err != nil {
+		return err
+	}
+	if p.cpuFile, err = a.create("--cpuprofile", p.cpu); err != nil || p.cpuFile == nil {
+		return err
+	}
+	return pprof.StartCPUProfile(p.cpuFile)
+}
+
+// stop writes what was asked for.
+func (p *profiles) stop() error {
+	if p.cpuFile != nil {
+		pprof.StopCPUProfile()
+	}
+	if p.memoryFile != nil {
+		runtime.GC() // So that the profile shows what is in use, not what waits for collection.
+	}
+	return errors.Join(p.cpuFile.commit(), p.memoryFile.fill(pprof.WriteHeapProfile))
+}

@@ -1,0 +1,261 @@
+package cli
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
+)
+
+// The tests in this file hold the documentation, which is every Markdown file of the repository, to what the program does.
+
+const repository = "../../.."
+
+// documents returns the Markdown files of the repository by their path.
+func documents(t *testing.T) map[string]string {
+	t.Helper()
+	found := map[string]string{}
+	err := filepath.WalkDir(repository, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && entry.Name() == "fauxkube-hunt" { // The commands of the README write it.
+			return filepath.SkipDir
+		}
+		if err == nil && !entry.IsDir() && filepath.Ext(path) == ".md" {
+			relative, _ := filepath.Rel(repository, path)
+			found[filepath.ToSlash(relative)] = string(read(t, path))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// blocks returns the contents of a document's code blocks in a language.
+func blocks(text, language string) []string {
+	var found []string
+	for _, m := range regexp.MustCompile("(?ms)^```"+language+"\n(.*?)^```").FindAllStringSubmatch(text, -1) {
+		found = append(found, m[1])
+	}
+	return found
+}
+
+// A newcomer reads the README in one go.
+func TestReadmeIsShort(t *testing.T) {
+	if size := len(read(t, repository+"/README.md")); size > 10_000 {
+		t.Errorf("README.md has %d bytes, more than 10,000: move what is reference to the README of the folder that it is about", size)
+	}
+}
+
+// Scenarios in the documentation hold. One that needs other files is a file itself, in scenarios/examples/.
+func TestDocumentedScenariosHold(t *testing.T) {
+	examples, err := filepath.Glob(repository + "/scenarios/examples/*.yaml")
+	if err != nil || len(examples) == 0 {
+		t.Fatalf("no examples: %v", err)
+	}
+	count := 0
+	for path, text := range documents(t) {
+		for _, block := range blocks(text, "yaml") {
+			if !strings.HasPrefix(block, "apiVersion: fauxkube.dev") {
+				continue
+			}
+			count++
+			name := path
+			if i := slices.IndexFunc(examples, func(e string) bool { return string(read(t, e)) == block }); i >= 0 {
+				name = examples[i]
+			}
+			all, err := scenarios.Decode(name, []byte(block))
+			if err != nil {
+				t.Fatalf("%s: %v", path, err)
+			}
+			for _, seed := range []uint64{1, 7} {
+				report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed})
+				if err != nil {
+					t.Fatalf("%s: %v", path, err)
+				}
+				if report.Verdict() != reports.Held {
+					t.Errorf("%s, seed %d: %v", path, seed, report.Findings())
+				}
+			}
+		}
+	}
+	if count < 2 {
+		t.Errorf("%d scenarios in the documentation", count)
+	}
+}
+
+// Every command and flag that the documentation names exists.
+func TestDocumentedCommandsExist(t *testing.T) {
+	root := newApp(nil, os.Stdout, os.Stderr).rootCommand()
+	for path, text := range documents(t) {
+		for _, line := range regexp.MustCompile("(?m)(?:^\\$ (?:go run \\./cmd/)?|\\| |`|- run: \\S+/bin/|with: )fauxkube ([^`\n]*)").FindAllStringSubmatch(text, -1) {
+			verb, rest, _ := strings.Cut(line[1], " ")
+			command, _, err := root.Find([]string{verb})
+			if verb != "help" && (err != nil || command == root) {
+				t.Errorf("%s says %q, and there is no such command", path, "fauxkube "+line[1])
+				continue
+			}
+			command.InitDefaultHelpFlag()
+			for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(rest, -1) {
+				if command.Flags().Lookup(flag[1]) == nil {
+					t.Errorf("%s says %q, and %s has no flag --%s", path, "fauxkube "+line[1], verb, flag[1])
+				}
+			}
+		}
+	}
+}
+
+// Every make target that the documentation names exists.
+func TestDocumentedTargetsExist(t *testing.T) {
+	var targets []string
+	for _, m := range regexp.MustCompile(`(?m)^([a-z-]+):`).FindAllStringSubmatch(string(read(t, repository+"/Makefile")), -1) {
+		targets = append(targets, m[1])
+	}
+	for path, text := range documents(t) {
+		for _, m := range regexp.MustCompile("`make ([a-z-]+)").FindAllStringSubmatch(text, -1) {
+			if !slices.Contains(targets, m[1]) {
+				t.Errorf("%s says `make %s`, and there is no such target", path, m[1])
+			}
+		}
+	}
+}
+
+// Links lead to files and headings that exist. So do paths in backticks that begin with a folder of the repository, but for those with a
+// placeholder, such as cluster/api/kinds_GROUP.go.
+func TestDocumentedPathsExist(t *testing.T) {
+	all := documents(t)
+	for path, text := range all {
+		for _, m := range regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`).FindAllStringSubmatch(text, -1) {
+			target := filepath.ToSlash(filepath.Join(filepath.Dir(path), m[1]))
+			if m[1] == "" {
+				target = path
+			}
+			if _, err := os.Stat(filepath.Join(repository, target)); err != nil {
+				t.Errorf("%s links to %s: %v", path, m[1], err)
+			}
+			if m[2] != "" && !slices.Contains(anchors(all[target]), m[2]) {
+				t.Errorf("%s links to %s, which has no heading #%s", path, target, m[2])
+			}
+		}
+		for _, m := range regexp.MustCompile("`((?:\\.github|cluster|cmd|reports|scenarios|sim|workloads)/[\\w./-]*)`").FindAllStringSubmatch(text, -1) {
+			if _, err := os.Stat(filepath.Join(repository, m[1])); err != nil && strings.ToLower(m[1]) == m[1] {
+				t.Errorf("%s names %s: %v", path, m[1], err)
+			}
+		}
+	}
+}
+
+// The description of scenarios names every fault.
+func TestDocumentedFaultsAreAll(t *testing.T) {
+	text := string(read(t, repository+"/scenarios/README.md"))
+	for _, kind := range fault.Kinds() {
+		_, row, _ := strings.Cut(text, "\n| "+kind.Name+" |")
+		row, _, _ = strings.Cut(row, "\n")
+		for _, action := range kind.Actions {
+			if !strings.Contains(row, "`"+action+"`") {
+				t.Errorf("scenarios/README.md does not name %s %s", kind.Name, action)
+			}
+		}
+	}
+}
+
+// anchors returns the fragments by which a document's headings are linked to.
+func anchors(text string) []string {
+	var found []string
+	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
+		plain := regexp.MustCompile(`[^\w\s-]`).ReplaceAllString(strings.ToLower(m[1]), "")
+		found = append(found, strings.ReplaceAll(plain, " ", "-"))
+	}
+	return found
+}
+
+// Commands in the documentation print what it shows, but for words with digits, such as times, digests and names of pods. A line "..." stands
+// for any number of lines. With UPDATE_SCRIPTS=1 the samples are brought up to date.
+func TestDocumentedOutputIsPrinted(t *testing.T) {
+	shell, err := exec.LookPath("sh")
+	if err != nil {
+		t.Skip(err)
+	}
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	programs := t.TempDir()
+	if err := os.Symlink(self, filepath.Join(programs, "fauxkube")); err != nil {
+		t.Skip(err)
+	}
+	for path, text := range documents(t) {
+		updated := text
+		for _, block := range blocks(text, "console") {
+			for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
+				line, shown := command(sample)
+				if shown = strings.TrimRight(shown, "\n"); shown == "" {
+					continue
+				}
+				c := exec.Command(shell, "-c", strings.ReplaceAll(line, "go run ./cmd/fauxkube", "fauxkube"))
+				c.Dir, c.Env = repository, append(os.Environ(), "PATH="+programs+":"+os.Getenv("PATH"), "GITHUB_STEP_SUMMARY=")
+				output, _ := c.CombinedOutput() // The sample may show a failure.
+				if shellError.Match(output) {
+					t.Errorf("%s: the shell cannot run `%s`: %s", path, line, output)
+					continue
+				}
+				printed, same := samples(shown, string(bytes.TrimRight(output, "\n")))
+				if !same {
+					t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", path, line, shown, output)
+				}
+				updated = strings.Replace(updated, line+"\n"+shown, line+"\n"+printed, 1)
+			}
+		}
+		if os.Getenv("UPDATE_SCRIPTS") != "" && updated != text {
+			if err := os.WriteFile(filepath.Join(repository, path), []byte(updated), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
+// shellError matches a message of the shell itself, such as "sh: 1: Syntax error" or "sh: 1: kubectl: not found".
+var shellError = regexp.MustCompile(`(?m)^(/\S*/)?sh: `)
+
+// command splits a sample into the command, which continues after a line that ends in | or \, and the output.
+func command(sample string) (line, shown string) {
+	line, shown, _ = strings.Cut(sample, "\n")
+	for shown != "" && (strings.HasSuffix(line, "|") || strings.HasSuffix(line, `\`)) {
+		next, rest, _ := strings.Cut(shown, "\n")
+		line, shown = line+"\n"+next, rest
+	}
+	return line, shown
+}
+
+// samples returns the lines of output that a document shows, and whether it is right. If not, it returns the whole output.
+func samples(shown, output string) (string, bool) {
+	words := func(line string) string {
+		return strings.Join(strings.Fields(regexp.MustCompile(`\S*\d\S*`).ReplaceAllString(line, "#")), " ")
+	}
+	var found []string
+	rest, skip := strings.Split(output, "\n"), false
+	for _, line := range strings.Split(shown, "\n") {
+		if line == "..." {
+			found, skip = append(found, line), true
+			continue
+		}
+		i := slices.IndexFunc(rest, func(printed string) bool { return words(printed) == words(line) })
+		if i < 0 || i > 0 && !skip {
+			return output, false
+		}
+		found, rest, skip = append(found, rest[i]), rest[i+1:], false
+	}
+	if len(rest) > 0 && !skip {
+		return output, false
+	}
+	return strings.Join(found, "\n"), true
+}

@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+func (a *app) reportCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "report",
+		Short: "Compare the reports of runs",
+		Args:  unknownCommand,
+		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
+	}
+	c.AddCommand(a.reportDiffCommand())
+	return c
+}
+
+func (a *app) reportDiffCommand() *cobra.Command {
+	threshold, verbose, markdown := share(baseline.DefaultThreshold), false, ""
+	c := &cobra.Command{
+		Use:   "diff BASELINE REPORT",
+		Short: "Say what has become worse since earlier runs",
+		Long: `Compare the reports that run --json or test --json wrote with earlier ones, scenario by scenario, on the seeds that both have.
+A metric is worse if it has changed by more than the threshold, and by more than chance explains. Each regression comes with
+the metric, by how much, and since which step.
+
+Exit status: 0 nothing is worse; 1 something is, or nothing could be compared; 2 bad files or flags.`,
+		Example: `  fauxkube report diff main.json branch.json
+  fauxkube report diff main.json branch.json --threshold 25%`,
+		Args: exactly(2, "the BASELINE and the REPORT to compare with it"),
+		RunE: func(_ *cobra.Command, args []string) error {
+			file, err := a.create("--markdown", markdown)
+			if err != nil {
+				return err
+			}
+			defer file.discard()
+			return a.diffReports(args[0], args[1], float64(threshold), verbose, file)
+		},
+	}
+	addThreshold(c, &threshold)
+	c.Flags().StringVar(&markdown, "markdown", "", "write the result in ten lines of Markdown to `FILE`")
+	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print every metric that has changed")
+	return c
+}
+
+// diffReports is the verb.
+func (a *app) diffReports(before, after string, threshold float64, verbose bool, markdown *output) error {
+	earlier, err := readReports(before)
+	if err != nil {
+		return err
+	}
+	later, err := readReports(after)
+	if err != nil {
+		return err
+	}
+	detail := baseline.ClearChanges
+	if verbose {
+		detail = baseline.Everything
+	}
+	result := baseline.Compare(earlier, later, threshold)
+	if err := errors.Join(result.WriteTerminal(a.out, a.layout(false, false).Width, detail), markdown.fill(result.WriteMarkdown)); err != nil {
+		return err
+	}
+	if result.Regressed() {
+		return errFailed
+	}
+	return nil
+}
+
+// readReports reads what --json wrote.
+func readReports(path string) ([]*reports.Report, error) {
+	data, err := format.ReadReports(path)
+	if err != nil {
+		return nil, err
+	}
+	all, err := baseline.Parse(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return all, nil
+}
+
+func addThreshold(c *cobra.Command, threshold *share) {
+	c.Flags().Var(threshold, "threshold", "worsening in `PERCENT` from which on a metric fails the comparison")
+}
+
+// share is a flag that takes a percentage.
+type share float64
+
+func (s *share) String() string { return fmt.Sprintf("%g%%", float64(*s)*100) }
+func (s *share) Type() string   { return "percent" }
+func (s *share) Set(text string) error {
+	number, isPercentage := strings.CutSuffix(text, "%")
+	value, err := strconv.ParseFloat(number, 64)
+	if err != nil || !isPercentage || !(value >= 0 && value <= 1e6) {
+		return errors.New("want a percentage: 10% or 2.5%")
+	}
+	*s = share(value / 100)
+	return nil
+}

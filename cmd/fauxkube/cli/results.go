@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/page"
+)
+
+// resultFlags name the files that a verb writes about its runs.
+type resultFlags struct {
+	json, junit, markdown, html, csv string
+}
+
+func (f *resultFlags) add(flags *pflag.FlagSet) {
+	flags.StringVar(&f.json, "json", "", "write the report as JSON to `FILE`, a list if there are several")
+	flags.StringVar(&f.junit, "junit", "", "write JUnit XML to `FILE`, a case per expectation")
+	flags.StringVar(&f.markdown, "markdown", "", "write a Markdown summary to `FILE`")
+	flags.StringVar(&f.html, "html", "", "write the report with its timeline, in one self-contained page, to `FILE`")
+	flags.StringVar(&f.csv, "csv", "", "write all values as CSV to `FILE`, one in each row")
+}
+
+// results are the files of resultFlags.
+type results struct {
+	json, junit, markdown, html, csv *output
+}
+
+// create opens the files before anything runs, so that a mistake shows at once.
+func (f *resultFlags) create(a *app) (*results, error) {
+	r := &results{}
+	for _, file := range []struct {
+		to         **output
+		flag, path string
+	}{{&r.json, "--json", f.json}, {&r.junit, "--junit", f.junit}, {&r.markdown, "--markdown", f.markdown}, {&r.html, "--html", f.html}, {&r.csv, "--csv", f.csv}} {
+		var err error
+		if *file.to, err = a.create(file.flag, file.path); err != nil {
+			r.discard()
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+func (r *results) discard() {
+	r.json.discard()
+	r.junit.discard()
+	r.markdown.discard()
+	r.html.discard()
+	r.csv.discard()
+}
+
+// write renders the runs into all files, with their comparison with a baseline unless that is nil.
+func (r *results) write(runs []*reports.Report, compared *baseline.Result) error {
+	return errors.Join(r.json.fill(func(w io.Writer) error { _, err := w.Write(reportsJSON(runs)); return err }),
+		r.junit.fill(func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) }),
+		r.markdown.fill(func(w io.Writer) error { return writeMarkdown(w, runs, compared) }),
+		r.html.fill(func(w io.Writer) error { return page.Write(w, runs, compared) }),
+		r.csv.fill(func(w io.Writer) error { return reports.WriteCSV(w, runs) }))
+}
+
+// nothingRan stands for runs that cannot be prepared.
+func nothingRan(names []string, err error) []*reports.Report {
+	return []*reports.Report{{
+		Version:  reports.Version,
+		Scenario: reports.Scenario{Name: strings.Join(names, " ")},
+		Partial:  fmt.Sprintf("nothing ran: %v", err), Repeat: layout.Command(append([]string{"fauxkube"}, os.Args[1:]...)...),
+	}}
+}
+
+// reportsJSON is one report, or a list of several.
+func reportsJSON(runs []*reports.Report) []byte {
+	if len(runs) == 1 {
+		return runs[0].JSON()
+	}
+	data, err := json.MarshalIndent(runs, "", "  ")
+	if err != nil {
+		panic(fmt.Sprintf("reports cannot be encoded: %v", err))
+	}
+	return append(data, '\n')
+}
+
+// writeMarkdown writes the comparison first: the summary of many failures is long.
+func writeMarkdown(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
+	if compared != nil {
+		if err := compared.WriteMarkdown(w); err != nil {
+			return err
+		}
+	}
+	return reports.WriteMarkdown(w, runs)
+}
+
+// writeStepSummary adds the Markdown summary to the file that GitHub Actions shows, where there is one.
+func writeStepSummary(runs []*reports.Report, compared *baseline.Result) error {
+	path := os.Getenv("GITHUB_STEP_SUMMARY")
+	if path == "" {
+		return nil
+	}
+	var summary bytes.Buffer
+	if err := writeMarkdown(&summary, runs, compared); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666) // Others write to it as well.
+	if err != nil {
+		return fmt.Errorf("the step summary cannot be written: %w", err)
+	}
+	_, err = file.Write(summary.Bytes())
+	return errors.Join(err, file.Close())
+}

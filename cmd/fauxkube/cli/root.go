@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+)
+
+const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock: store, API servers, scheduler,
+controllers, kubelets, over machines, disks and a network that can fail. One seed decides everything, so that a run can
+be repeated to the byte.
+
+Exit status: 0 everything held; 1 something did not hold or never became ready; 2 bad files or flags;
+3 a bug of Fauxkube; 130 interrupted.`
+
+// rootCommand puts the verbs together.
+func (a *app) rootCommand() *cobra.Command {
+	root := &cobra.Command{
+		Use:   "fauxkube",
+		Short: "A deterministic simulator of Kubernetes",
+		Long:  rootLong,
+		Example: `  fauxkube run quickstart                 a cluster from YAML to Running, a crash, a roll-out
+  fauxkube run -f app.yaml --nodes 10     your manifests on ten nodes
+  fauxkube hunt -f app.yaml               find faults that break them, and the smallest example
+  fauxkube test scenarios/...             every scenario of a folder, for CI
+  fauxkube verify quickstart              the same digest twice, in two processes`,
+		Args:          unknownCommand,
+		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
+		SilenceUsage:  true,
+		SilenceErrors: true,
+		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
+			a.command = c
+			return a.profile.start(a)
+		},
+	}
+	root.SetOut(a.out)
+	root.SetErr(a.err)
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		return fmt.Errorf("%w; see `%s --help`", err, c.CommandPath())
+	})
+	a.profile.addFlags(root.PersistentFlags())
+	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
+		"`FOLDER` that scenarios may read and write below, beside their own and the current one; may be given again")
+	root.AddCommand(a.runCommand(), a.drillCommand(), a.huntCommand(), a.huntWorkerCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
+		a.getCommand(), a.describeCommand(), a.listCommand(), a.showCommand(), a.schemaCommand(), a.serveCommand(), a.clockCommand(), a.replayCommand(), a.envtestCommand(), a.versionCommand(), a.compareCommand(), a.mergeCommand(), a.explainCommand(), a.etcdCommand(), a.perfCommand(), a.reportCommand())
+	return root
+}
+
+// unknownCommand returns the error for an unknown command, with a suggestion.
+func unknownCommand(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	c.SuggestionsMinimumDistance = 2
+	hint := ""
+	if meant := c.SuggestionsFor(args[0]); len(meant) > 0 {
+		hint = fmt.Sprintf("did you mean `%s %s`? ", c.CommandPath(), meant[0])
+	}
+	return fmt.Errorf("unknown command %q; %ssee `%s --help`", args[0], hint, c.CommandPath())
+}
+
+// exactly requires n arguments. what describes them in the error message.
+func exactly(n int, what string) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		if len(args) != n {
+			return fmt.Errorf("%s requires %s, got %d arguments; see `%s --help`", c.Name(), what, len(args), c.CommandPath())
+		}
+		return nil
+	}
+}

@@ -1,0 +1,311 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/openmetrics"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// runFlags are the flags of run.
+type runFlags struct {
+	manifests        []string
+	nodes            count
+	namespace        string
+	createNamespaces bool
+	inline           bool // puts the manifests into the scenario
+	changes
+
+	seeds    seeds
+	duration duration
+	mode     mode
+
+	results resultFlags
+	trace   string
+	metrics string
+	explain []string
+	restore string
+	quiet   bool
+	verbose bool
+}
+
+func (a *app) runCommand() *cobra.Command {
+	f := &runFlags{}
+	c := &cobra.Command{
+		Use:   "run (SCENARIO | -f MANIFEST...)",
+		Short: "Run a scenario, or your manifests on a default cluster",
+		Long: `Run a scenario: the name of one of the library (see list), a file, or - for standard input. All its seeds run, one
+after the other, unless --seed or --seeds says otherwise.
+
+With -f no scenario is needed: the manifests are applied to a cluster of --nodes nodes, and the run ends when everything
+in them is ready, or cannot become so, with what is not and why. They may come from a running cluster, as in
+kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-namespaces -f -
+
+--set asks what a setting of Kubernetes changes, e.g. --set controllerManager.node-monitor-grace-period=20s. The command
+list settings shows them all.
+
+An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
+nobody acts in this simulation, such as a NetworkPolicy, unless --accept-inactive names its kind.
+
+The report goes to standard output. Its last line is the digest over everything that happened: equal digests, equal
+runs. An interrupt stops between two steps and prints the report so far, marked as partial.
+
+Exit status: 0 everything held; 1 something did not hold, or never became ready; 2 bad files or flags; 3 a bug of
+Fauxkube; 130 interrupted.`,
+		Example: `  fauxkube run quickstart
+  fauxkube run quickstart --seeds 1-20 --quiet
+  fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s
+  fauxkube run -f app.yaml --nodes 10
+  fauxkube run my-scenario.yaml --seed 7 --json report.json --trace run.trace`,
+		ValidArgsFunction: completeOneScenario,
+		RunE:              func(c *cobra.Command, args []string) error { return a.run(c.Context(), f, args) },
+	}
+	f.add(c)
+	c.Flags().StringVar(&f.restore, "restore", "", "`FILE` with a saved store that the cluster begins with; see etcd snapshot")
+	return c
+}
+
+// add adds the flags that run shares with etcd snapshot restore.
+func (f *runFlags) add(c *cobra.Command) {
+	f.addSource(c)
+	flags := c.Flags()
+	flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 7, 1-20 or 1-3,7, in place of the scenario's")
+	f.results.add(flags)
+	flags.StringVar(&f.trace, "trace", "", "write every step to `FILE`; see trace")
+	flags.StringVar(&f.metrics, "openmetrics", "", "write every metric, each 15 s of simulated time, to `FILE`, for promtool tsdb create-blocks-from openmetrics")
+	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about a `POD`: namespace/name, or a pattern as web-*; may be given again")
+	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only what did not hold, and the digest")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
+	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
+	c.MarkFlagsMutuallyExclusive("seed", "seeds")
+}
+
+// addSource adds the flags that say what is run: run and log share them.
+func (f *runFlags) addSource(c *cobra.Command) {
+	flags := c.Flags()
+	f.addManifests(flags)
+	f.addNamespace(flags)
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's")
+	flags.Var(&f.duration, "duration", "simulated `TIME` after which the run ends")
+	flags.Var(&f.mode, "mode", modeUsage)
+	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
+}
+
+// addNamespace is apart from addManifests because get and describe have kubectl's --namespace.
+func (f *runFlags) addNamespace(flags *pflag.FlagSet) {
+	flags.StringVarP(&f.namespace, "namespace", "n", "", "`NAMESPACE` of the manifests' objects, with -f")
+}
+
+// addManifests adds the flags about manifests and the cluster on which they are tried, which run shares with drill, get and describe.
+func (f *runFlags) addManifests(flags *pflag.FlagSet) {
+	flags.StringArrayVarP(&f.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; may be given again")
+	flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes, with -f (default %d)", defaultNodes))
+	flags.BoolVar(&f.createNamespaces, "create-namespaces", false, "create the namespaces that no manifest creates, with -f")
+	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "the control plane's hosts are no nodes, as on EKS, GKE and AKS")
+	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAME`s of the CSI drivers that your StorageClasses want, e.g. ebs.csi.aws.com")
+	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that are not served, and list them")
+	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them, e.g. NetworkPolicy,Ingress")
+	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web,pod/default/job-*")
+	f.addSettings(flags)
+}
+
+// run is the verb: find, prepare, run, render. The files are written whatever happens: an old one, or none, could be taken
+// for a success.
+func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
+	files, err := f.results.create(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
+	traceFile, err := a.create("--trace", f.trace)
+	if err != nil {
+		return err
+	}
+	defer traceFile.discard()
+	metricsFile, err := a.create("--openmetrics", f.metrics)
+	if err != nil {
+		return err
+	}
+	defer metricsFile.discard()
+	jobs, err := a.runJobs(f, args)
+	if err != nil {
+		return errors.Join(err, files.write(nothingRan(append(args, f.manifests...), err), nil))
+	}
+	if traceFile != nil {
+		jobs[0].options.Trace = traceFile
+	}
+	var recorder *openmetrics.Recorder
+	if metricsFile != nil {
+		recorder = jobs[0].scrape()
+	}
+	runs, err := a.runEach(ctx, jobs, f)
+	if f.results.html != "" {
+		a.explainFailures(ctx, jobs, runs)
+	}
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), files.write(runs, nil)); err != nil {
+		return err
+	}
+	return a.conclude(ctx, runs, f)
+}
+
+// runJobs prepares everything that is to run.
+func (a *app) runJobs(f *runFlags, args []string) ([]job, error) {
+	sources, err := a.runSources(f, args)
+	if unknown := new(api.ErrNotServed); errors.As(err, &unknown) && unknown.Served() == nil {
+		return nil, fmt.Errorf("%w; --accept-inactive KIND leaves out the kind's objects, --skip-unknown-kinds all that are not served", err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	jobs, err := f.jobs(sources)
+	for flag, path := range map[string]string{"--trace": f.trace, "--openmetrics": f.metrics} {
+		if err == nil && path != "" && len(jobs) > 1 {
+			return nil, fmt.Errorf("%s records one run, and this would be %d: add --seed N", flag, len(jobs))
+		}
+	}
+	return jobs, err
+}
+
+// runSources loads what the arguments or -f name.
+func (a *app) runSources(f *runFlags, args []string) ([]source, error) {
+	switch {
+	case len(f.manifests) > 0 && len(args) > 0:
+		return nil, fmt.Errorf("both a scenario (%s) and -f (%s): give one of them", args[0], f.manifests[0])
+	case len(f.manifests) > 0:
+		return a.manifestSource(f)
+	case len(args) != 1:
+		return nil, fmt.Errorf("run requires a SCENARIO or -f MANIFEST, got %d arguments; see `fauxkube run --help`", len(args))
+	}
+	if err := f.onlyWithManifests(); err != nil {
+		return nil, err
+	}
+	return a.load(args[0], f.changes)
+}
+
+// onlyWithManifests refuses flags that mean nothing for a scenario.
+func (f *runFlags) onlyWithManifests() error {
+	switch {
+	case f.nodes > 0:
+		return errors.New("--nodes goes with -f: a scenario's nodePools say how many nodes it has")
+	case f.namespace != "" || f.createNamespaces:
+		return errors.New("--namespace and --create-namespaces go with -f: a scenario's kubectl lines name their namespaces")
+	}
+	return nil
+}
+
+// jobs is a job for each scenario and seed.
+func (f *runFlags) jobs(sources []source) ([]job, error) {
+	var flags []string
+	var restore []byte
+	if f.restore != "" {
+		flags = append(flags, "--restore", f.restore)
+		var err error
+		if restore, _, err = readSnapshot(f.restore); err != nil {
+			return nil, err
+		}
+	}
+	if f.duration > 0 {
+		flags = append(flags, "--duration", f.duration.String())
+	}
+	var jobs []job
+	for _, s := range sources {
+		for _, seed := range seedsOf(s, f.seeds) {
+			jobs = append(jobs, newJob(s, scenarios.Options{
+				Seed: seed, Mode: sim.Mode(f.mode), Duration: time.Duration(f.duration), SkipUnknownKinds: f.skipUnknownKinds,
+				Explain: f.explain, Restore: restore,
+			}, flags...))
+		}
+	}
+	return jobs, nil
+}
+
+// seedsOf is what the command line asks for, else what the scenario does, else 1.
+func seedsOf(s source, asked seeds) []uint64 {
+	switch {
+	case len(asked) > 0:
+		return asked
+	case len(s.scenario.Spec.Seeds) > 0:
+		return s.scenario.Spec.Seeds
+	}
+	return []uint64{1}
+}
+
+// runEach runs jobs one after the other. It ends early where a run breaks down or is interrupted; the runs that are left get
+// reports that say so. A single report, and every verbose one, is printed as it comes; several are summed up at the end.
+func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) ([]*reports.Report, error) {
+	line := a.newProgressLine(f.quiet)
+	var runs []*reports.Report
+	for i, j := range jobs {
+		j.options.Progress = line.of(j)
+		report, err := a.execute(ctx, j)
+		line.clear()
+		runs = append(runs, report)
+		if err == nil && (len(jobs) == 1 || f.verbose) {
+			err = a.present(report, f, len(jobs) > 1)
+		}
+		if err != nil || ctx.Err() != nil {
+			return append(runs, didNotRun(jobs[i+1:], cmp.Or(context.Cause(ctx), errAborted))...), err
+		}
+	}
+	return runs, nil
+}
+
+// present prints one run's report.
+func (a *app) present(r *reports.Report, f *runFlags, several bool) error {
+	err := r.WriteTerminal(a.out, a.layout(f.quiet, f.verbose))
+	if err == nil && several {
+		_, err = fmt.Fprintln(a.out)
+	}
+	return err
+}
+
+// conclude sums several runs up, and turns verdicts into the exit status. The last line is a digest in any case.
+func (a *app) conclude(ctx context.Context, runs []*reports.Report, f *runFlags) error {
+	held := 0
+	for _, r := range runs {
+		if r.Held() {
+			held++
+		}
+	}
+	if len(runs) > 1 {
+		if !f.verbose {
+			if err := reports.WriteRuns(a.out, runs, a.layout(f.quiet, false)); err != nil {
+				return err
+			}
+		}
+		fmt.Fprintf(a.out, "%d of %d runs held\ndigest: %s\n", held, len(runs), commonDigest(runs))
+	}
+	switch {
+	case held == len(runs):
+		return nil
+	case ctx.Err() != nil:
+		return errInterrupted
+	}
+	return errFailed
+}
+
+// commonDigest is a single run's digest, or the hash over those of several.
+func commonDigest(runs []*reports.Report) string {
+	if len(runs) == 1 {
+		return runs[0].Digest
+	}
+	h := fnv.New64a()
+	for _, r := range runs {
+		fmt.Fprintln(h, r.Digest)
+	}
+	return fmt.Sprintf("%016x", h.Sum64())
+}
+
+func uintText(n uint64) string { return strconv.FormatUint(n, 10) }

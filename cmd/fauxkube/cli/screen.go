@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// screen is the output of a command. It keeps the first write error, so that commands need not check for errors, but still fail
+// if their output could not be written.
+type screen struct {
+	file *os.File
+	err  error
+	// closed is called when the reader has closed the pipe.
+	closed func()
+}
+
+// Write implements io.Writer.
+func (s *screen) Write(data []byte) (int, error) {
+	if s.err != nil {
+		return 0, s.err
+	}
+	n, err := s.file.Write(data)
+	if err != nil {
+		s.fail(err)
+	}
+	return n, s.err
+}
+
+func (s *screen) fail(err error) {
+	s.err = fmt.Errorf("standard output cannot be written: %w", reason(err))
+	if s.closedPipe() && s.closed != nil {
+		s.closed()
+	}
+}
+
+// closedPipe reports whether the reader has gone, as head does after its lines. That is nothing to complain about.
+func (s *screen) closedPipe() bool { return errors.Is(s.err, syscall.EPIPE) }
+
+// close ends standard output. Some systems tell only then that a disk is full.
+func (s *screen) close() {
+	if err := s.file.Close(); err != nil && s.err == nil {
+		s.fail(err)
+	}
+}
+
+// The widths that text is laid out for where no terminal says how wide it is.
+const (
+	defaultWidth = 100
+	minWidth     = 80
+	maxWidth     = 120
+)
+
+// width is how many columns there are: the terminal's; elsewhere those of COLUMNS, within reason.
+func (s *screen) width() int {
+	if width, _, err := term.GetSize(int(s.file.Fd())); err == nil && width > 0 {
+		return max(width, minWidth/2)
+	}
+	if width, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil {
+		return min(max(width, minWidth), maxWidth)
+	}
+	return defaultWidth
+}
+
+// layout is how reports are laid out here.
+func (a *app) layout(quiet, verbose bool) reports.Screen {
+	return reports.Screen{Width: a.out.width(), Color: wantsColor(a.out.file), Quiet: quiet, Verbose: verbose}
+}
+
+// keepClosedPipes lets writes to a pipe without a reader fail, where Go would end the program: files are still written.
+func keepClosedPipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
+
+// isStandardOutput reports whether a name leads to where standard output goes. Devices can be written side by side.
+func (a *app) isStandardOutput(path string) bool {
+	if path == standardOutput || path == "/dev/stdout" {
+		return true
+	}
+	info, err := os.Stat(path)
+	if err != nil || info.Mode()&os.ModeDevice != 0 {
+		return false
+	}
+	out, err := a.data.file.Stat()
+	return err == nil && os.SameFile(info, out)
+}
+
+// sameFile reports whether two names lead to one file or pipe.
+func sameFile(a, b string) bool {
+	one, err := os.Stat(a)
+	if err != nil || one.Mode()&os.ModeDevice != 0 {
+		return false
+	}
+	other, err := os.Stat(b)
+	return err == nil && os.SameFile(one, other)
+}
+
+// taken refuses to write what the command line names for something else: another output, or a file that is read.
+func (a *app) taken(flag, path string) error {
+	if a.command == nil { // A test calls the verb.
+		return nil
+	}
+	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) { // A new scenario may have its natural name.
+		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
+	}
+	if slices.ContainsFunc(a.command.Flags().Args(), func(argument string) bool { return sameFile(path, argument) }) {
+		return fmt.Errorf("%s is read: name another file", path)
+	}
+	var problem error
+	a.command.Flags().Visit(func(f *pflag.Flag) {
+		if "--"+f.Name == flag {
+			return
+		}
+		for _, value := range values(f) {
+			if a.sameOutput(path, value) {
+				problem = fmt.Errorf("%s is given to --%s as well: name another file", path, f.Name)
+			}
+		}
+	})
+	return problem
+}
+
+// values are the texts that were given to a flag that takes text.
+func values(f *pflag.Flag) []string {
+	if several, ok := f.Value.(pflag.SliceValue); ok {
+		return several.GetSlice()
+	}
+	if f.Value.Type() == "string" {
+		return []string{f.Value.String()}
+	}
+	return nil
+}
+
+// sameOutput also compares files that do not exist yet.
+func (a *app) sameOutput(path, other string) bool {
+	if a.isStandardOutput(path) && a.isStandardOutput(other) || sameFile(path, other) {
+		return true
+	}
+	if _, err := os.Stat(path); err == nil {
+		return false
+	}
+	one, err := filepath.Abs(path)
+	if err != nil {
+		return false
+	}
+	two, err := filepath.Abs(other)
+	return err == nil && one == two
+}

@@ -1,0 +1,247 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/library"
+)
+
+// source is a scenario and the words by which a command line names it.
+type source struct {
+	scenario *scenarios.Scenario
+	words    []string
+}
+
+// changes are what flags change about a scenario: what manifests may hold that is not simulated, and settings of the cluster's
+// components.
+type changes struct {
+	skipUnknownKinds bool
+	acceptInactive   []string
+	acceptUnready    []string
+	// externalControlPlane is applied before settings, some of which are for the control plane's kubelets.
+	externalControlPlane bool
+	csiDrivers           []string
+	settings             []string
+}
+
+// words are the flags that say the same.
+func (l changes) words() []string {
+	var words []string
+	if l.skipUnknownKinds {
+		words = append(words, "--skip-unknown-kinds")
+	}
+	if len(l.acceptInactive) > 0 {
+		words = append(words, "--accept-inactive", strings.Join(l.acceptInactive, ","))
+	}
+	if len(l.acceptUnready) > 0 {
+		words = append(words, "--accept-unready", strings.Join(l.acceptUnready, ","))
+	}
+	if l.externalControlPlane {
+		words = append(words, "--external-control-plane")
+	}
+	if len(l.csiDrivers) > 0 {
+		words = append(words, "--csi-drivers", strings.Join(l.csiDrivers, ","))
+	}
+	for _, s := range l.settings {
+		words = append(words, "--set", s)
+	}
+	return words
+}
+
+// addSettings adds the flag --set, which every command has that runs a scenario.
+func (l *changes) addSettings(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
+}
+
+// apply changes the scenario's cluster.
+func (l changes) apply(s *scenarios.Scenario) error {
+	if l.externalControlPlane {
+		s.Spec.Cluster.ControlPlane.External = true
+	}
+	s.Spec.Cluster.CSIDrivers = append(s.Spec.Cluster.CSIDrivers, l.csiDrivers...)
+	var problems []error
+	for _, setting := range l.settings {
+		problems = append(problems, s.Set(setting))
+	}
+	return errors.Join(problems...)
+}
+
+// load finds the scenarios that one argument names: one of the library, a file, or - for standard input. Each is
+// checked as far as that is possible before it runs.
+func (a *app) load(argument string, l changes) ([]source, error) {
+	return a.loaded(func() ([]source, error) { return a.loadOne(argument, l) })
+}
+
+// loaded waits for what f loads, unless it is told to stop: a file may hold thousands of expressions to compile.
+func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
+	type result struct {
+		sources []source
+		err     error
+	}
+	r := promptly(a.ctx, func() (r result) {
+		r.sources, r.err = f()
+		return r
+	}, func() result { return result{err: errInterrupted} })
+	return r.sources, r.err
+}
+
+func (a *app) loadOne(argument string, l changes) ([]source, error) {
+	found, err := a.read(argument)
+	if err != nil {
+		return nil, err
+	}
+	var sources []source
+	var problems []error
+	for _, s := range found {
+		s.SkipUnknownKinds, s.Folders = l.skipUnknownKinds, a.folders
+		s.Spec.AcceptInactive = append(s.Spec.AcceptInactive, l.acceptInactive...)
+		s.Spec.AcceptUnready = append(s.Spec.AcceptUnready, l.acceptUnready...)
+		if err := l.apply(s); err != nil {
+			return nil, err
+		}
+		problems = append(problems, scenarios.Check(s))
+		sources = append(sources, source{s, slices.Concat([]string{argument}, a.folderFlags(), l.words())})
+	}
+	return sources, errors.Join(problems...)
+}
+
+func (a *app) read(argument string) ([]*scenarios.Scenario, error) {
+	if argument == "-" {
+		data, err := format.ReadAll("standard input", a.in)
+		if err != nil {
+			return nil, err
+		}
+		return scenarios.Decode("standard input", data)
+	}
+	if isPath(argument) {
+		return scenarios.Load(argument)
+	}
+	if slices.Contains(library.Names(), argument) {
+		s, err := library.Load(argument)
+		return []*scenarios.Scenario{s}, err
+	}
+	if _, err := os.Stat(argument); err == nil {
+		return scenarios.Load(argument)
+	}
+	return nil, fmt.Errorf("%s is neither a scenario of the library nor a file; `fauxkube list` shows the library: %s",
+		argument, strings.Join(library.Names(), ", "))
+}
+
+// folderFlags are the flags that open the same folders to scenarios.
+func (a *app) folderFlags() []string {
+	var flags []string
+	for _, folder := range a.folders {
+		flags = append(flags, "--allow-files", folder)
+	}
+	return flags
+}
+
+func isPath(argument string) bool {
+	return strings.ContainsRune(argument, '/') || strings.ContainsRune(argument, filepath.Separator) || isYAML(argument)
+}
+
+func isYAML(path string) bool {
+	extension := filepath.Ext(path)
+	return extension == ".yaml" || extension == ".yml"
+}
+
+// loadAll is load for many arguments, which may also be folders. It reports everything that is wrong, not only the
+// first.
+func (a *app) loadAll(arguments []string, l changes) ([]source, error) {
+	var sources []source
+	var problems []error
+	for _, argument := range arguments {
+		files, err := expand(argument)
+		problems = append(problems, err)
+		for _, file := range files {
+			some, err := a.load(file, l)
+			problems = append(problems, err)
+			sources = append(sources, some...)
+		}
+	}
+	return sources, errors.Join(problems...)
+}
+
+// expand lists the scenario files of a folder, written as itself or with /... at its end; anything else is itself.
+// Like go, it leaves out folders called testdata or with a dot or an underscore in front.
+func expand(argument string) ([]string, error) {
+	folder, all := strings.CutSuffix(argument, "...")
+	if all {
+		folder = filepath.Clean(folder)
+	}
+	if info, err := os.Stat(folder); !all && (err != nil || !info.IsDir() || slices.Contains(library.Names(), argument)) {
+		return []string{argument}, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("%s: no such folder", folder)
+	}
+	var files []string
+	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s: %w", path, reason(err))
+		case entry.IsDir() && path != folder && leftOut(entry.Name()):
+			return filepath.SkipDir
+		case entry.IsDir() || !isYAML(path):
+			return nil
+		}
+		if !entry.Type().IsRegular() && entry.Type()&fs.ModeSymlink == 0 {
+			return nil // A pipe or a device: reading it might never end.
+		}
+		data, err := format.ReadFile(path)
+		if err == nil && saysScenario.Match(data) {
+			files = append(files, explicit(path))
+		}
+		return err
+	})
+	if err == nil && len(files) == 0 {
+		err = fmt.Errorf("%s: no scenario in this folder: a scenario is a YAML file with kind: Scenario", folder)
+	}
+	return files, err
+}
+
+func leftOut(folder string) bool {
+	return folder == "testdata" || strings.HasPrefix(folder, ".") || strings.HasPrefix(folder, "_")
+}
+
+// saysScenario tells scenarios from the manifests beside them, also where the YAML is broken.
+var saysScenario = regexp.MustCompile(`(?m)^(apiVersion:\s*["']?fauxkube\.dev/|kind:\s*["']?Scenario\b)`)
+
+// explicit keeps a path from being taken for a name of the library.
+func explicit(path string) string {
+	if isPath(path) {
+		return path
+	}
+	return "." + string(filepath.Separator) + path
+}
+
+// completeScenarios offers the library's names, and files.
+func completeScenarios(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return libraryCompletions(), cobra.ShellCompDirectiveDefault
+}
+
+func completeOneScenario(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return completeScenarios(c, args, toComplete)
+}
+
+func libraryCompletions() []string {
+	var names []string
+	for _, entry := range library.List() {
+		names = append(names, cobra.CompletionWithDesc(entry.Name, entry.Description))
+	}
+	return names
+}

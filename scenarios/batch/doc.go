@@ -1,0 +1,11 @@
+// Package batch runs many simulations. Every command that runs more than one uses it, so that they all treat panics, interrupts,
+// shards and journals alike.
+//
+//   - Guard turns a panic or a livelock of one run into a *Bug.
+//   - A Pool runs jobs side by side. Its jobs run on threads, or in Workers, which are processes that may die.
+//   - A List is a Pool for jobs that are known in advance. It runs one Shard of them, and skips those that a Journal has.
+//   - Build identifies the program, because results of different builds must not be mixed.
+//
+// The package runs beside simulations and never in one. It is therefore allowed to use goroutines and the host's clock. Each
+// simulation still runs on one thread, and its result does not depend on what runs beside it.
+package batch
