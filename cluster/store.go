@@ -25,6 +25,7 @@ type Store struct {
 	kinds       api.PerResource[objects]
 	resources   *api.Table
 	keys        int
+	checked     int64 // the newest revision that the checks have received
 	subscribers []func(Commit)
 	// watchChecker receives each change first.
 	watchChecker *watchcheck.Checker
@@ -113,6 +114,7 @@ func (s *Store) replace(b *Backup, now sim.Time) {
 			return true
 		})
 	}
+	s.checked = b.Revision()
 	s.watchChecker.Reset(b.Revision())
 	s.checkAnew(b.Revision(), now)
 	for _, f := range s.subscribers {
@@ -123,6 +125,7 @@ func (s *Store) replace(b *Backup, now sim.Time) {
 // commit takes over one revision.
 func (s *Store) commit(c etcd.Commit) {
 	var changes []Change
+	s.checked = c.Revision
 	s.watchChecker.Advance(c.Revision)
 	s.checks.Commit(c.Revision, c.Time, c.Author)
 	for i := range c.Events {

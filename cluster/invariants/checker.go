@@ -53,6 +53,9 @@ type Violation struct {
 	// Object is the object concerned, as kind/namespace/name or kind/name.
 	Object string
 	What   string
+	// Resource, Namespace and Name identify the same object as Object.
+	Resource        *api.Resource
+	Namespace, Name string
 }
 
 func (v *Violation) Error() string { return fmt.Sprintf("cluster: %s: %s", v.Object, v.Message()) }
@@ -233,6 +236,7 @@ func (c *Checker) report(check *Check, o api.Object, format string, args ...any)
 	}
 	c.config.Found(&Violation{
 		Check: check, Object: api.ResourceOf(o).Singular + "/" + api.KeyOf(o), What: fmt.Sprintf(format, args...),
+		Resource: api.ResourceOf(o), Namespace: o.GetNamespace(), Name: o.GetName(),
 	})
 }
 
