@@ -18,7 +18,7 @@
 // runs scenarios as package scenarios does, from API to kubelets, with the scheduler in place of the one that the
 // scenario names. All schedulers of a comparison break ties by one rule.
 //
-// The kind Autoscalers compares node autoscalers and their settings instead of schedulers; see scenarios/autoscaling.md.
+// The kind Autoscalers compares node autoscalers and their settings instead of schedulers; see cmd/fauxkube/docs/autoscaling.md.
 //
 // # What whole clusters measure
 //

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -52,7 +53,24 @@ func blocks(text, language string) []string {
 // A newcomer reads the README in one go.
 func TestReadmeIsShort(t *testing.T) {
 	if size := len(read(t, repository+"/README.md")); size > 10_000 {
-		t.Errorf("README.md has %d bytes, more than 10,000: move what is reference to the README of the folder that it is about", size)
+		t.Errorf("README.md has %d bytes, more than 10,000: move reference material to a page in cmd/fauxkube/docs", size)
+	}
+}
+
+// The README lists every page of the manual with its title.
+func TestEveryPageIsIndexed(t *testing.T) {
+	pages, err := manual()
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("%d pages: %v", len(pages), err)
+	}
+	readme := string(read(t, repository+"/README.md"))
+	for _, p := range pages {
+		if !strings.HasPrefix(p.text, "# ") {
+			t.Errorf("%s.md does not begin with a title", p.topic)
+		}
+		if row := fmt.Sprintf("| [%s](cmd/fauxkube/docs/%[1]s.md) | %s |\n", p.topic, p.title); !strings.Contains(readme, row) {
+			t.Errorf("README.md lacks this row in its table of the manual:\n%s", row)
+		}
 	}
 }
 
@@ -97,7 +115,7 @@ func TestDocumentedScenariosHold(t *testing.T) {
 func TestDocumentedCommandsExist(t *testing.T) {
 	root := newApp(nil, os.Stdout, os.Stderr).rootCommand()
 	for path, text := range documents(t) {
-		for _, line := range regexp.MustCompile("(?m)(?:^\\$ (?:go run \\./cmd/)?|\\| |`|- run: \\S+/bin/|with: )fauxkube ([^`\n]*)").FindAllStringSubmatch(text, -1) {
+		for _, line := range regexp.MustCompile("(?m)(?:^(?:\\$ )?(?:go run \\./cmd/)?|\\| |`|- run: \\S+/bin/|with: )fauxkube ([^`\n]*)").FindAllStringSubmatch(text, -1) {
 			verb, rest, _ := strings.Cut(line[1], " ")
 			command, _, err := root.Find([]string{verb})
 			if verb != "help" && (err != nil || command == root) {
@@ -154,15 +172,15 @@ func TestDocumentedPathsExist(t *testing.T) {
 	}
 }
 
-// The description of scenarios names every fault.
+// The page about faults names every fault.
 func TestDocumentedFaultsAreAll(t *testing.T) {
-	text := string(read(t, repository+"/scenarios/README.md"))
+	text := string(read(t, repository+"/cmd/fauxkube/docs/faults.md"))
 	for _, kind := range fault.Kinds() {
 		_, row, _ := strings.Cut(text, "\n| "+kind.Name+" |")
 		row, _, _ = strings.Cut(row, "\n")
 		for _, action := range kind.Actions {
 			if !strings.Contains(row, "`"+action+"`") {
-				t.Errorf("scenarios/README.md does not name %s %s", kind.Name, action)
+				t.Errorf("faults.md does not name %s %s", kind.Name, action)
 			}
 		}
 	}

@@ -18,15 +18,15 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 )
 
-// readmeJob is the Job in the README of scenarios/compare that splits a comparison over machines, with
+// readmeJob is the Job in compare.md that splits a comparison over machines, with
 // the claim that it needs.
 func readmeJob(t *testing.T) (*batchv1.Job, *corev1.PersistentVolumeClaim) {
 	t.Helper()
-	_, rest, _ := strings.Cut(string(read(t, repository+"/scenarios/compare/README.md")), "```yaml\napiVersion: v1\nkind: PersistentVolumeClaim\n")
+	_, rest, _ := strings.Cut(string(read(t, repository+"/cmd/fauxkube/docs/compare.md")), "```yaml\napiVersion: v1\nkind: PersistentVolumeClaim\n")
 	text, _, found := strings.Cut("apiVersion: v1\nkind: PersistentVolumeClaim\n"+rest, "```")
 	first, second, both := strings.Cut(text, "---\n")
 	if !found || !both {
-		t.Fatal("the README shows no Job with its claim")
+		t.Fatal("compare.md shows no Job with its claim")
 	}
 	claim, job := &corev1.PersistentVolumeClaim{}, &batchv1.Job{}
 	if err := yaml.UnmarshalStrict([]byte(first), claim); err != nil {

@@ -33,6 +33,7 @@ func (a *app) rootCommand() *cobra.Command {
 			return a.profile.start(a)
 		},
 	}
+	root.SetHelpCommand(a.helpCommand())
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {

@@ -18,7 +18,7 @@ func trace(t testing.TB, pods string) *Trace {
 	t.Helper()
 	folder := filepath.Join("..", "..", "..", "..", "shared", "traces", "openb")
 	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the openb traces are not beside the repository: see workloads/gpu/README.md")
+		t.Skip("the openb traces are not beside the repository: see cmd/fauxkube/docs/gpu.md")
 	}
 	trace, err := Load(folder, pods)
 	if err != nil {

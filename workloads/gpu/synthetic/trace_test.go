@@ -78,7 +78,7 @@ func compare(t *testing.T, got, want map[string]float64) {
 func TestStatisticsAreTheTraces(t *testing.T) {
 	folder := filepath.Join("..", "..", "..", "..", "shared", "traces", "openb")
 	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the openb traces are not beside the repository: see workloads/gpu/README.md")
+		t.Skip("the openb traces are not beside the repository: see cmd/fauxkube/docs/gpu.md")
 	}
 	real, err := openb.Load(folder, "openb_pod_list_default.csv")
 	if err != nil {
