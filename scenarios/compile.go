@@ -10,11 +10,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
-	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim/rare"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -46,10 +45,7 @@ type plan struct {
 	accepted []*api.Resource
 	// tolerated name the objects that may be unready when the run ends.
 	tolerated []convergence.Pattern
-	stageSets map[string]*stages.Set
-	// schedulerSettings are the schedulers' arguments, given what the scenario says of each component.
-	schedulerSettings scheduler.Settings
-	given             given
+	builder   *topology.Builder
 	// managedFields says that some command depends on managedFields, so that all commands must name their field manager.
 	managedFields bool
 	// fileHashes has a hash of each file that was read.
@@ -73,13 +69,14 @@ func Check(s *Scenario) error {
 
 func compile(s *Scenario) (*plan, error) {
 	s = s.Complete()
-	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, stageSets: map[string]*stages.Set{}, given: given{}, resources: api.NewTable()}
+	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
+	p.builder = topology.NewBuilder(s, p.read, p.resources)
 	var problems []error
 	var err error
-	if p.cluster, err = p.topology(); err != nil {
+	if p.cluster, err = p.builder.Topology(sendsRequests(s.Spec.Steps)); err != nil {
 		problems = append(problems, err)
 	}
-	if err := p.prepareApplications(); err != nil {
+	if p.applications, err = p.builder.Applications(); err != nil {
 		problems = append(problems, err)
 	}
 	if err := p.prepareSteps(); err != nil {
@@ -180,7 +177,9 @@ func (p *plan) prepareSteps() error {
 		if _, ok := step.Do.(Kubectl); step.Retry && !ok {
 			problems = append(problems, p.problem(step.Line, step.Field+".retry", errors.New("only valid with kubectl")))
 		}
-		if step.operation, err = step.Do.(action).prepare(p, step); err != nil {
+		if do, ok := step.Do.(action); !ok {
+			problems = append(problems, p.problem(step.Line, step.Field, fmt.Errorf("%T is not a kind of step: want one of the types in scenarios.StepKinds", step.Do)))
+		} else if step.operation, err = do.prepare(p, step); err != nil {
 			problems = append(problems, err)
 		}
 		p.steps = append(p.steps, step)

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -80,9 +81,9 @@ func (work) disturbs() bool { return true }
 const reaction = 7 * time.Minute
 
 func (d work) lasts() (time.Duration, string) {
-	last := courseOf(d.CPU).Settles()
+	last := amounts.Course(d.CPU).Settles()
 	for _, course := range d.Metrics { //sim:unordered a maximum
-		last = max(last, courseOf(course).Settles())
+		last = max(last, amounts.Course(course).Settles())
 	}
 	return last + reaction, "its load changes and autoscalers react"
 }
@@ -103,7 +104,7 @@ func (d work) String() string {
 func (d work) perform(r *run, _ *sim.Task, _ *step) (string, error) {
 	metrics := map[string]runtime.Course{}
 	for name, course := range d.Metrics { //sim:unordered builds another map
-		metrics[name] = courseOf(course)
+		metrics[name] = amounts.Course(course)
 	}
 	if d.Pods == "" {
 		if err := d.exists(r); err != nil {
@@ -118,7 +119,7 @@ func (d work) perform(r *run, _ *sim.Task, _ *step) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	r.cluster.SetLoad(load.Load{Namespace: d.Namespace, Pods: selector, CPU: courseOf(d.CPU), Metrics: metrics})
+	r.cluster.SetLoad(load.Load{Namespace: d.Namespace, Pods: selector, CPU: amounts.Course(d.CPU), Metrics: metrics})
 	return "", nil
 }
 

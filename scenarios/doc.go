@@ -40,12 +40,16 @@
 //
 // # Steps
 //
-// Each kind of step is a Go type with a file of its own: Kubectl, Nodes, Chaos, Workload, Etcd and Wait. The table stepKinds
-// lists them. To add a kind, write a type that implements the interface action, and add it to the table.
+// Each kind of step is a Go type with a file of its own: Kubectl, Nodes, Chaos, Workload, Demand (the step load), Requests,
+// Lookup, Etcd and Wait. StepKinds lists them. Other packages cannot add kinds: Check refuses every other format.Action.
 //
-// Files: load.go, compile.go, topology.go, manifests.go (what is run); execution.go, moment.go, run.go, boot.go, steps.go,
-// ending.go (running it); kinds.go and a file for each kind of step; result.go, measures.go, outcome.go (what came out).
-// Subpackages: format (the file), kubectl, expressions (CEL), expectations (which are met, and when), fault, convergence, measures,
-// usage (of nodes), library (scenarios that ship), hunt (for what breaks them),
-// generated (random ones, for tests).
+// # Packages
+//
+// To read a scenario: format (the file), kubectl, expressions (CEL), fault, settings (of components), and below internal,
+// manifests (what FromManifests does), topology (spec.cluster) and amounts (distributions).
+//
+// To judge a run: expectations, convergence, measures, usage (of nodes) and runlog.
+//
+// To run many scenarios: batch, which drill, hunt, hunttest and compare use. Package session is a run that clients drive over
+// HTTP, and library has the scenarios that ship. Packages generated, golden and mutants test the simulator.
 package scenarios

@@ -31,3 +31,6 @@ type operation interface {
 	// perform runs it, and returns what it printed.
 	perform(r *run, t *sim.Task, s *step) (output string, err error)
 }
+
+// reporter reports what is wrong with a field.
+type reporter = func(field, format string, args ...any)

@@ -1,21 +1,10 @@
 package scenarios
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
 
 // ManifestOptions say on what manifests are tried.
@@ -43,204 +32,14 @@ type ManifestOptions struct {
 	Read func(path string) ([]byte, error)
 }
 
-// readyStable is how long what has become ready must stay so: a container that crashes soon after its start is ready
-// for a moment after each back-off.
-const readyStable = 30 * time.Second
-
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts
 // (two API servers, three members of the store), and everything in them must become ready. Each workload, and each
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints
 // them.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
-	if o.Read == nil {
-		o.Read = format.ReadFile
-	}
-	if o.Nodes > format.MaxNodes {
-		return nil, fmt.Errorf("%d nodes: want at most %d", o.Nodes, format.MaxNodes)
-	}
-	s := &Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true, Read: o.Read}
-	s.Metadata.Name = nameOf(files)
-	s.Spec.AcceptInactive, s.Spec.AcceptUnready = o.AcceptInactive, o.AcceptUnready
-	objects, err := readAll(s, files, o.Namespace)
-	if err != nil {
-		return nil, err
-	}
-	objects, notes, err := kubectl.FromCluster(objects)
-	if err != nil {
-		return nil, err
-	}
-	s.Notes = append(s.Notes, notes...)
-	if len(objects) == 0 {
-		return nil, &format.Error{File: strings.Join(files, ", "), What: "there is no object in it that is served"}
-	}
-	pool := format.DefaultPool
-	pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
-	s.Spec.Cluster.NodePools = []format.NodePool{pool}
-	s.Spec.Cluster.ControlPlane.External = o.ExternalControlPlane
-	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
-	if missing := missingNamespaces(objects); len(missing) > 0 && o.CreateNamespaces {
-		s.Spec.Steps = []format.Step{
-			{Name: "namespaces", Do: Kubectl{creations(missing)}},
-			// Pods are refused until a controller has made their namespace's service account.
-			{Name: "accounts", Do: accounts(missing), Within: format.Duration(time.Minute)},
-		}
-	} else if len(missing) > 0 {
-		s.Notes = append(s.Notes, fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")))
-	}
-	apply := format.Step{Name: "apply"}
-	if o.Inline {
-		definitions, others := splitDefinitions(objects)
-		if apply.Manifest, err = kubectl.Encode(others); err != nil {
-			return nil, err
-		}
-		if len(definitions) > 0 {
-			first := format.Step{Name: "definitions", Do: Kubectl{format.Commands{"create -f -", "wait --for=condition=Established crd --all --timeout=60s"}}}
-			if first.Manifest, err = kubectl.Encode(definitions); err != nil {
-				return nil, err
-			}
-			s.Spec.Steps = append(s.Spec.Steps, first)
-		}
-		s.FromCluster, s.Read, files = false, nil, []string{"-"}
-	}
-	apply.Do = Kubectl{format.Commands{applyLine(files, o.Namespace)}}
-	s.Spec.Steps = append(s.Spec.Steps, apply)
-	within := o.Within
-	if within == 0 {
-		within = 10 * time.Minute
-	}
-	steps, notes := programSecrets(objects, within)
-	s.Spec.Steps, s.Notes = append(s.Spec.Steps, steps...), append(s.Notes, notes...)
-	s.Spec.Timeout = format.Duration(within + quietPeriod + settleLimit)
-	s.Spec.Expect = readiness(objects, within, o.AcceptUnready)
-	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready)
-	s.Spec.Steps, s.Spec.Expect, s.Notes = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...), append(s.Notes, notes...)
-	return s, nil
-}
-
-// splitDefinitions parts the definitions of custom resources, which must be there first, from the other objects.
-func splitDefinitions(objects []kubectl.Manifest) (definitions, others []kubectl.Manifest) {
-	for _, m := range objects {
-		if m.Resource() == api.CustomResourceDefinitions {
-			definitions = append(definitions, m)
-		} else {
-			others = append(others, m)
-		}
-	}
-	return definitions, others
-}
-
-// readAll reads the files; the errors name them.
-func readAll(s *Scenario, files []string, namespace string) ([]kubectl.Manifest, error) {
-	var objects []kubectl.Manifest
-	var problems []error
-	resources := api.NewTable()
-	contents := make([][]byte, len(files))
-	for i, file := range files {
-		var err error
-		contents[i], err = read(s, file)
-		problems = append(problems, err)
-		kubectl.ExpectDefinitions(contents[i], resources)
-	}
-	for i, file := range files {
-		found, err := readObjects(s, file, contents[i], namespace, resources)
-		problems = append(problems, err)
-		objects = append(objects, found...)
-		s.Source = append(s.Source, contents[i]...)
-	}
-	return objects, errors.Join(problems...)
-}
-
-func applyLine(files []string, namespace string) string {
-	line := "apply"
-	if namespace != "" {
-		line += " -n " + namespace
-	}
-	for _, file := range files {
-		line += " -f " + quote(file)
-	}
-	return line
-}
-
-// missingNamespaces are those of objects that no object before them is, in order.
-func missingNamespaces(objects []kubectl.Manifest) []string {
-	known := []string{"", metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic, corev1.NamespaceNodeLease}
-	var missing []string
-	for _, m := range objects {
-		if namespace := m.Object().GetNamespace(); !slices.Contains(known, namespace) {
-			known, missing = append(known, namespace), append(missing, namespace)
-		}
-		if m.Resource() == api.Namespaces {
-			known = append(known, m.Object().GetName())
-		}
-	}
-	return missing
-}
-
-func accounts(namespaces []string) Wait {
-	var all []string
-	for _, name := range namespaces {
-		all = append(all, fmt.Sprintf("exists('ServiceAccount', '%s/default')", name))
-	}
-	return Wait(strings.Join(all, " && "))
-}
-
-func creations(namespaces []string) (lines format.Commands) {
-	for _, name := range namespaces {
-		lines = append(lines, "create namespace "+name)
-	}
-	return lines
-}
-
-// nameOf makes a scenario's name of its first file's.
-func nameOf(files []string) string {
-	if len(files) == 0 {
-		return "manifests"
-	}
-	base := filepath.Base(files[0])
-	name := strings.ToLower(strings.TrimSuffix(base, filepath.Ext(base)))
-	name = strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(name, "-"), "-")
-	if name == "" {
-		return "manifests"
-	}
-	return name[:min(len(name), 63)]
-}
-
-// quote keeps a path together in a line of arguments, also where it holds a comma, which separates files in kubectl.
-func quote(path string) string {
-	if strings.Contains(path, ",") {
-		path = `"` + path + `"`
-	}
-	switch {
-	case !strings.ContainsAny(path, " \t'\""):
-		return path
-	case strings.Contains(path, "'"):
-		return `"` + path + `"`
-	}
-	return "'" + path + "'"
-}
-
-func readObjects(s *Scenario, file string, data []byte, namespace string, resources *api.Table) ([]kubectl.Manifest, error) {
-	files := kubectl.Files{
-		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: resources,
-		Skipped: func(string, *api.ErrNotServed, map[string]any) {},
-	}
-	explicit := namespace != ""
-	if !explicit {
-		namespace = metav1.NamespaceDefault
-	}
-	objects, err := kubectl.ParseManifests(file, data, namespace, explicit, files)
-	for _, m := range objects {
-		if m.Resource() == api.CustomResourceDefinitions && m.TooLongToApply() {
-			s.Notes = append(s.Notes, fmt.Sprintf("customresourcedefinition %s is too long for kubectl apply without --server-side: "+
-				"a real cluster answers metadata.annotations: Too long", m.Object().GetName()))
-		}
-		if meta := api.Meta(m.Object()); meta.Name == "" && err == nil {
-			what := "a " + m.Resource().Kind + " has no name"
-			if meta.GenerateName != "" {
-				what = fmt.Sprintf("from %s: cannot use generate name with apply", meta.GenerateName)
-			}
-			err = &format.Error{File: file, What: what}
-		}
-	}
-	return objects, err
+	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
+		Kubectl: func(lines ...string) format.Action { return Kubectl{lines} },
+		Wait:    func(expression string) format.Action { return Wait(expression) },
+		Ending:  quietPeriod + settleLimit,
+	})
 }

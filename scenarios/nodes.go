@@ -77,10 +77,7 @@ func (n Nodes) prepare(p *plan, s *plannedStep) (operation, error) {
 	if n.Add.Autoscaling != nil || p.isAutoscaled(n.Add.Name) {
 		return nil, p.problem(s.Line, s.Field+".nodes.add", errors.New("only the autoscaler adds nodes to pools with autoscaling, which belong in spec.cluster.nodePools"))
 	}
-	pool, err := p.nodePool(n.Add)
-	if err == nil {
-		err = p.blame(p.cluster.CheckPool(pool))
-	}
+	pool, err := p.builder.AddedPool(&p.cluster, n.Add)
 	if at := new(format.Error); errors.As(err, &at) && at.Line > 0 {
 		return nil, err
 	}

@@ -5,9 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -18,6 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -71,9 +71,8 @@ func sendsRequests(steps []format.Step) bool {
 
 // Defaults of Requests.
 const (
-	defaultEvery          = 100 * time.Millisecond
-	defaultThink          = time.Second
-	defaultRequestTimeout = 5 * time.Second
+	defaultEvery = 100 * time.Millisecond
+	defaultThink = time.Second
 )
 
 // Field implements format.Action.
@@ -120,27 +119,12 @@ func (q Requests) validateArrivals(report reporter) {
 }
 
 func (q Requests) target(report reporter) requests.Target {
-	return targetOf(format.Call{URL: q.URL, Timeout: q.Timeout, Retries: q.Retries, Backoff: q.Backoff, KeepAlive: &q.KeepAlive}, report)
-}
-
-func parseURL(text string) (requests.Target, error) {
-	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
-		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", text)
-	}
-	if u.RawQuery != "" || u.User != nil {
-		return requests.Target{}, fmt.Errorf("%q: a query or a user in a URL is not simulated", text)
-	}
-	port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16)
-	if err != nil || port == 0 {
-		return requests.Target{}, fmt.Errorf("%q has no valid port", text)
-	}
-	return requests.Target{Host: u.Hostname(), Port: int32(port), Path: cmp.Or(u.Path, "/")}, nil
+	return topology.Target(format.Call{URL: q.URL, Timeout: q.Timeout, Retries: q.Retries, Backoff: q.Backoff, KeepAlive: &q.KeepAlive}, report)
 }
 
 // rate returns the step's rate over time, or nil if it is not valid.
 func (q Requests) rate(p *plan, report reporter) *requests.Rate {
-	r, field := &requests.Rate{Course: courseOf(q.Rate), Period: q.Period.Duration()}, "rate"
+	r, field := &requests.Rate{Course: amounts.Course(q.Rate), Period: q.Period.Duration()}, "rate"
 	if t := q.Trace; t != nil {
 		field = "trace"
 		data, err := p.read(t.File)

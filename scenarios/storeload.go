@@ -44,14 +44,6 @@ const (
 	storeLook     = 500 * time.Millisecond
 )
 
-func storeTopology(s *format.Store, t *cluster.Topology) {
-	t.NodePools = nil
-	t.ControlPlane.StoreOnly, t.ControlPlane.APIServers = true, 0
-	if n := uint64(s.SnapshotEntries); n > 0 {
-		t.Etcd.SnapshotEntries, t.Etcd.CatchUpEntries = n, max(n/2, 1) // As etcd's defaults are to each other.
-	}
-}
-
 func newStoreLoad(r *run) *storeLoad {
 	x := &storeLoad{run: r, spec: r.plan.scenario.Spec.Store}
 	x.checker = check.New(r.simulation, r.cluster.Canonical(), check.Options{MaxDriftPPM: maxDriftPPM})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/generators"
@@ -73,7 +74,7 @@ func (w Workload) prepare(p *plan, step *plannedStep) (operation, error) {
 	c.Arrival, err = arrivalOf(&w.Arrival)
 	note(w.Arrival.Line, ".arrival", err)
 	if w.Lifetime != nil {
-		c.Lifetime, err = distributionOf(w.Lifetime, durations)
+		c.Lifetime, err = amounts.Distribution(w.Lifetime, amounts.Durations)
 		note(w.Lifetime.Line, ".lifetime", err)
 	}
 	c.Template, c.Resource, err = templateOf(w.Manifest)
@@ -83,15 +84,15 @@ func (w Workload) prepare(p *plan, step *plannedStep) (operation, error) {
 	for _, s := range []struct {
 		of       *format.Amounts
 		quantity *objects.Quantity
-		unit     *unit
+		unit     *amounts.Unit
 	}{
-		{w.Sizes.CPU, objects.CPU, cpus}, {w.Sizes.Memory, objects.Memory, memories}, {w.Sizes.GPUs, objects.GPUs, numbers},
-		{w.Sizes.GPUMilli, objects.GPUMilli, numbers}, {w.Sizes.Replicas, objects.Replicas, numbers},
+		{w.Sizes.CPU, objects.CPU, amounts.CPUs}, {w.Sizes.Memory, objects.Memory, amounts.Memories}, {w.Sizes.GPUs, objects.GPUs, amounts.Numbers},
+		{w.Sizes.GPUMilli, objects.GPUMilli, amounts.Numbers}, {w.Sizes.Replicas, objects.Replicas, amounts.Numbers},
 	} {
 		if s.of == nil {
 			continue
 		}
-		d, err := distributionOf(s.of, s.unit)
+		d, err := amounts.Distribution(s.of, s.unit)
 		if err == nil && c.Resource != nil && !s.quantity.SuitsKind(c.Resource.Kind) {
 			err = fmt.Errorf("a %s has none: these do: %s", c.Resource.Kind, strings.Join(s.quantity.Kinds, ", "))
 		}
@@ -147,7 +148,7 @@ func arrivalOf(a *format.Arrival) (func() generators.Process, error) {
 	case a.Diurnal != nil:
 		return diurnalOf(a.Diurnal)
 	}
-	d, err := distributionOf(&a.Renewal.Gaps, durations)
+	d, err := amounts.Distribution(&a.Renewal.Gaps, amounts.Durations)
 	if err != nil {
 		return nil, fmt.Errorf("renewal.gaps: %w", err)
 	}

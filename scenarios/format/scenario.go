@@ -1,5 +1,9 @@
 package format
 
+import (
+	"github.com/fauxkube/fauxkube/reports"
+)
+
 // APIVersion and Kind are what a scenario file says it is.
 const (
 	APIVersion = "fauxkube.dev/v1alpha1"
@@ -27,6 +31,8 @@ type Scenario struct {
 	FromCluster bool `json:"-"`
 	// Notes are what a reader of the report must know about the scenario.
 	Notes []string `json:"-"`
+	// noteValues has the values of those Notes that AddNote added.
+	noteValues []reports.Note
 	// Source is the text that it was read from.
 	Source []byte `json:"-"`
 }

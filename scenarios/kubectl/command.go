@@ -410,8 +410,14 @@ func split(line string) ([]string, error) {
 	var word strings.Builder
 	inWord := false
 	var quote rune
-	for _, r := range line {
+	escaped := false
+	for i, r := range line {
 		switch {
+		case escaped:
+			word.WriteRune(r)
+			escaped = false
+		case quote == 0 && inWord && line[i-1] == '\'' && strings.HasPrefix(line[i:], `\''`):
+			escaped = true // '\'' is a quote within quotes. Every other backslash is a plain character.
 		case quote != 0:
 			if r == quote {
 				quote = 0

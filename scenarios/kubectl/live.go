@@ -11,20 +11,33 @@ import (
 	schedulingv1 "k8s.io/api/scheduling/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // FromCluster converts objects that were exported from a running cluster, for example with kubectl get -o yaml, into
 // manifests for another cluster. It removes fields that servers and controllers have set, and objects that controllers will
 // create again. Manifests that were not exported stay as they are. The notes list the changes.
 func FromCluster(all []Manifest) (kept []Manifest, notes []string, err error) {
-	f := &fromCluster{names: map[string]bool{}, out: map[string]int{}}
+	kept, values, err := FromClusterWithNotes(all)
+	for _, n := range values {
+		notes = append(notes, n.Message)
+	}
+	return kept, notes, err
+}
+
+// FromClusterWithNotes is FromCluster with notes as values.
+func FromClusterWithNotes(all []Manifest) (kept []Manifest, notes []reports.Note, err error) {
+	f := &fromCluster{names: map[string]bool{}, out: map[reports.Code]map[string]int{}}
 	for _, m := range all {
 		f.names[ownerKey(m.resource.Kind, api.Meta(m.object).Namespace, api.Meta(m.object).Name)] = true
 	}
 	cleaned := 0
 	for _, m := range all {
 		if reason := f.madeAgain(m); reason != "" {
-			f.out[reason+"\x00"+m.resource.Name]++
+			if f.out[reason] == nil {
+				f.out[reason] = map[string]int{}
+			}
+			f.out[reason][m.resource.Name]++
 			continue
 		}
 		if isLive(m) {
@@ -36,7 +49,10 @@ func FromCluster(all []Manifest) (kept []Manifest, notes []string, err error) {
 		kept = append(kept, m)
 	}
 	if cleaned > 0 {
-		f.notes = append(f.notes, fmt.Sprintf("dropped what the cluster had set (uid, status, addresses, nodes and the like) from %d objects", cleaned))
+		f.notes = append(f.notes, reports.Note{
+			Kind: reports.Remark, Code: codeFieldsDropped,
+			Message: fmt.Sprintf("dropped what the cluster had set (uid, status, addresses, nodes and the like) from %d objects", cleaned),
+		})
 	}
 	return kept, append(f.left(), f.notes...), nil
 }
@@ -45,22 +61,26 @@ type fromCluster struct {
 	// names are the objects that there are, by ownerKey.
 	names map[string]bool
 	// out counts what is left out by reason and resource.
-	out   map[string]int
-	notes []string
+	out   map[reports.Code]map[string]int
+	notes []reports.Note
 }
 
 func ownerKey(kind, namespace, name string) string { return kind + " " + api.Key(namespace, name) }
 
 // left says what was left out, a sentence for each reason.
-func (f *fromCluster) left() []string {
-	byReason := map[string][]string{}
-	for _, key := range slices.Sorted(maps.Keys(f.out)) {
-		reason, resource, _ := strings.Cut(key, "\x00")
-		byReason[reason] = append(byReason[reason], fmt.Sprintf("%d %s", f.out[key], resource))
-	}
-	var notes []string
-	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
-		notes = append(notes, fmt.Sprintf("left out, since %s: %s", reason, strings.Join(byReason[reason], ", ")))
+func (f *fromCluster) left() []reports.Note {
+	var notes []reports.Note
+	for _, reason := range []struct {
+		code reports.Code
+		text string
+	}{{byCluster, "the cluster has its own"}, {bySimulation, "the simulation has nodes of its own"}, {byOwner, "their owners make them again"}} {
+		var counts []string
+		for _, resource := range slices.Sorted(maps.Keys(f.out[reason.code])) {
+			counts = append(counts, fmt.Sprintf("%d %s", f.out[reason.code][resource], resource))
+		}
+		if len(counts) > 0 {
+			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: reason.code, Message: fmt.Sprintf("left out, since %s: %s", reason.text, strings.Join(counts, ", "))})
+		}
 	}
 	return notes
 }
@@ -72,14 +92,17 @@ func isLive(m Manifest) bool {
 	return meta.UID != "" || meta.ResourceVersion != "" || len(meta.ManagedFields) > 0 || len(status) > 0
 }
 
+// Codes of the notes. The first three are the reasons why objects are left out.
 const (
-	byOwner      = "their owners make them again"
-	byCluster    = "the cluster has its own"
-	bySimulation = "the simulation has nodes of its own"
+	byOwner           reports.Code = "left-out-owned"
+	byCluster         reports.Code = "left-out-system"
+	bySimulation      reports.Code = "left-out-nodes"
+	codeFieldsDropped reports.Code = "server-fields-dropped"
+	codeOwnerMissing  reports.Code = "owner-missing"
 )
 
 // madeAgain says why an object is left out, or "".
-func (f *fromCluster) madeAgain(m Manifest) string {
+func (f *fromCluster) madeAgain(m Manifest) reports.Code {
 	meta := api.Meta(m.object)
 	if owner := api.ControllerOf(meta); owner != nil && f.has(owner.Kind, owner.Name, meta) {
 		return byOwner
@@ -167,8 +190,12 @@ var annotationsByServers = []string{
 
 func (f *fromCluster) strip(m Manifest) (Manifest, error) {
 	if owner := api.ControllerOf(api.Meta(m.object)); owner != nil {
-		f.notes = append(f.notes, fmt.Sprintf("%s %s stands alone: its owner, %s %s, is not among the manifests",
-			m.resource.Singular, api.KeyOf(m.object), owner.Kind, owner.Name))
+		f.notes = append(f.notes, reports.Note{
+			Kind: reports.Assumed, Code: codeOwnerMissing, Subject: ownerKey(m.resource.Kind, m.object.GetNamespace(), m.object.GetName()),
+			Objects: []reports.Ref{{Group: m.resource.Group, Kind: m.resource.Kind, Namespace: m.object.GetNamespace(), Name: m.object.GetName()}},
+			Message: fmt.Sprintf("%s %s stands alone: its owner, %s %s, is not among the manifests",
+				m.resource.Singular, api.KeyOf(m.object), owner.Kind, owner.Name),
+		})
 	}
 	raw := deepCopyJSON(m.raw)
 	for _, path := range slices.Concat(setByServers, setByServersIn[m.resource]) {

@@ -1,4 +1,4 @@
-package scenarios
+package topology
 
 import (
 	"errors"
@@ -15,7 +15,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/settings"
 )
@@ -26,11 +25,11 @@ type given map[string][]format.Setting
 
 // components configures the control plane as the scenario says. Arguments in a ClusterConfiguration come first, so that those in
 // the scenario go before them.
-func (p *plan) components(t *cluster.Topology) error {
-	c := &p.scenario.Spec.Cluster
+func (b *Builder) components(t *cluster.Topology) error {
+	c := &b.scenario.Spec.Cluster
 	var file settings.Arguments
 	if c.ClusterConfiguration != "" {
-		data, err := p.read(c.ClusterConfiguration)
+		data, err := b.read(c.ClusterConfiguration)
 		if err != nil {
 			return err
 		}
@@ -39,7 +38,7 @@ func (p *plan) components(t *cluster.Topology) error {
 		}
 	}
 	servers, managers := apiserver.DefaultSettings(), manager.DefaultSettings()
-	p.schedulerSettings = scheduler.DefaultSettings()
+	b.schedulerSettings = scheduler.DefaultSettings()
 	t.APIServer, t.ControllerManager, t.Etcd = &servers, &managers, cluster.DefaultEtcdSettings()
 	var problems []error
 	for _, component := range []struct {
@@ -50,11 +49,11 @@ func (p *plan) components(t *cluster.Topology) error {
 	}{
 		{"kube-apiserver", &servers, file.APIServer, c.APIServer.ExtraArgs},
 		{"kube-controller-manager", &managers, file.ControllerManager, c.ControllerManager.ExtraArgs},
-		{"kube-scheduler", &p.schedulerSettings, file.Scheduler, c.Scheduler.ExtraArgs},
+		{"kube-scheduler", &b.schedulerSettings, file.Scheduler, c.Scheduler.ExtraArgs},
 		{"etcd", &t.Etcd, file.Etcd, c.Etcd.Local.ExtraArgs},
 	} {
-		all := slices.Concat(p.clientRate(component.program), component.file, component.own)
-		p.given[component.program] = all
+		all := slices.Concat(b.clientRate(component.program), component.file, component.own)
+		b.given[component.program] = all
 		problems = append(problems, settings.Apply(component.program, component.settings, all))
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Clients)) {
@@ -73,58 +72,58 @@ var rateSettings = map[string][2]string{
 }
 
 // clientRate returns the settings for which an entry of spec.cluster.clients is short.
-func (p *plan) clientRate(program string) []format.Setting {
-	rate, ok := p.scenario.Spec.Cluster.Clients[program]
+func (b *Builder) clientRate(program string) []format.Setting {
+	rate, ok := b.scenario.Spec.Cluster.Clients[program]
 	names := rateSettings[program]
 	if !ok || names[0] == "" {
 		return nil
 	}
 	field := "spec.cluster.clients." + program
 	return []format.Setting{
-		{Name: names[0], Value: strconv.FormatFloat(rate.QPS, 'f', -1, 64), File: p.scenario.File, Field: field},
-		{Name: names[1], Value: strconv.Itoa(rate.Burst), File: p.scenario.File, Field: field},
+		{Name: names[0], Value: strconv.FormatFloat(rate.QPS, 'f', -1, 64), File: b.scenario.File, Field: field},
+		{Name: names[1], Value: strconv.Itoa(rate.Burst), File: b.scenario.File, Field: field},
 	}
 }
 
 // nodeSettings configures the kubelets and kube-proxies of a pool.
-func (p *plan) nodeSettings(n *format.NodePool, pool *cluster.NodePool) error {
+func (b *Builder) nodeSettings(n *format.NodePool, pool *cluster.NodePool) error {
 	if n.Kubelet.Stages != "" && (n.KubeletConfiguration.Given() || n.KubeProxyConfiguration.Given()) {
 		return errors.New("kubeletConfiguration and kubeProxyConfiguration have no effect where stages play the nodes")
 	}
 	kubelets, proxies := kubelet.DefaultSettings(), kubeproxy.DefaultSettings()
 	pool.Kubelet, pool.KubeProxy = &kubelets, &proxies
 	return errors.Join(
-		p.configure(&kubelets, "kubelet", n.Name, "KubeletConfiguration", &n.KubeletConfiguration),
-		p.configure(&proxies, "kube-proxy", n.Name, "KubeProxyConfiguration", &n.KubeProxyConfiguration),
+		b.configure(&kubelets, "kubelet", n.Name, "KubeletConfiguration", &n.KubeletConfiguration),
+		b.configure(&proxies, "kube-proxy", n.Name, "KubeProxyConfiguration", &n.KubeProxyConfiguration),
 	)
 }
 
 // controlPlaneKubelets configures the kubelets of the control-plane hosts.
-func (p *plan) controlPlaneKubelets(c *format.ControlPlane) (*kubelet.Settings, error) {
+func (b *Builder) controlPlaneKubelets(c *format.ControlPlane) (*kubelet.Settings, error) {
 	given := c.KubeletConfiguration.Given()
 	if c.External && given {
 		return nil, errors.New("has no effect with external: true, where the hosts have no kubelets")
 	}
-	if c.External || !given && p.clientRate("kubelet") == nil {
+	if c.External || !given && b.clientRate("kubelet") == nil {
 		return nil, nil
 	}
 	kubelets := kubelet.DefaultSettings()
-	return &kubelets, p.configure(&kubelets, "kubelet", cluster.ControlPlanePool, "KubeletConfiguration", &c.KubeletConfiguration)
+	return &kubelets, b.configure(&kubelets, "kubelet", cluster.ControlPlanePool, "KubeletConfiguration", &c.KubeletConfiguration)
 }
 
 // configure applies a configuration of that kind to a program on the nodes of a pool.
-func (p *plan) configure(s componentsettings.Component, program, pool, kind string, c *format.Configuration) error {
-	all, err := settings.Configuration(kind, c, p.read)
+func (b *Builder) configure(s componentsettings.Component, program, pool, kind string, c *format.Configuration) error {
+	all, err := settings.Configuration(kind, c, b.read)
 	if err != nil {
 		return err
 	}
-	all = slices.Concat(p.clientRate(program), all)
-	p.given[program+" "+pool] = all
+	all = slices.Concat(b.clientRate(program), all)
+	b.given[program+" "+pool] = all
 	return settings.Apply(kind, s, all)
 }
 
 // blame says where the setting was given that the cluster refuses; another error stays as it is.
-func (p *plan) blame(err error) error {
+func (b *Builder) blame(err error) error {
 	var refused *cluster.SettingError
 	var contradiction *componentsettings.Error
 	if !errors.As(err, &refused) || !errors.As(err, &contradiction) {
@@ -134,27 +133,5 @@ func (p *plan) blame(err error) error {
 	if refused.Pool != "" {
 		program += " " + refused.Pool
 	}
-	return settings.Blame(contradiction, p.given[program])
-}
-
-// changedSettings lists the settings of a cluster that are not at their defaults.
-func changedSettings(t cluster.Topology) []reports.Setting {
-	var all []reports.Setting
-	for _, c := range t.Settings() {
-		for _, d := range componentsettings.Differences(c.Settings, c.Defaults) {
-			all = append(all, reports.Setting{Component: c.Program, Pool: c.Pool, Name: d.Name, Value: d.Value, Default: d.Default})
-		}
-	}
-	return all
-}
-
-// summarize names settings with their values, each once however many pools have it.
-func summarize(all []reports.Setting) string {
-	var parts []string
-	for _, s := range all {
-		if part := fmt.Sprintf("%s %s=%s", s.Component, s.Name, s.Value); !slices.Contains(parts, part) {
-			parts = append(parts, part)
-		}
-	}
-	return strings.Join(parts, ", ")
+	return settings.Blame(contradiction, b.given[program])
 }

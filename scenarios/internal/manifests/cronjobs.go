@@ -1,4 +1,4 @@
-package scenarios
+package manifests
 
 import (
 	"fmt"
@@ -7,13 +7,14 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // tryCronJobs runs each CronJob of the manifests once by hand. Their schedules may have them run long after everything else is ready, and
 // the question is whether they can run.
-func tryCronJobs(objects []kubectl.Manifest, within time.Duration, unready []string) (steps []format.Step, expect []format.Expectation, notes []string) {
+func tryCronJobs(objects []kubectl.Manifest, within time.Duration, unready []string, run Runner) (steps []format.Step, expect []format.Expectation, notes []reports.Note) {
 	for _, m := range objects {
 		c, ok := m.Object().(*batchv1.CronJob)
 		if !ok || api.Deref(c.Spec.Suspend, false) || tolerates(unready, c) {
@@ -21,13 +22,16 @@ func tryCronJobs(objects []kubectl.Manifest, within time.Duration, unready []str
 		}
 		key := api.KeyOf(c)
 		job := c.Name[:min(len(c.Name), 52)] + "-now"
-		step := format.Step{Name: "run " + key, Do: Kubectl{format.Commands{fmt.Sprintf("create job %s -n %s --from=cronjob/%s", job, c.Namespace, c.Name)}}}
+		step := format.Step{Name: "run " + key, Do: run.Kubectl(fmt.Sprintf("create job %s -n %s --from=cronjob/%s", job, c.Namespace, c.Name))}
 		steps = append(steps, step)
 		expect = append(expect, format.Expectation{
 			Name: "CronJob " + key + " can run", After: format.After{Step: step.Name}, Within: format.Duration(within),
 			Eventually: fmt.Sprintf("ready(get('Job', '%s'))", api.Key(c.Namespace, job)),
 		})
-		notes = append(notes, fmt.Sprintf("CronJob %s is run once by hand, whatever its schedule", key))
+		notes = append(notes, reports.Note{
+			Kind: reports.Remark, Code: codeCronJobRun, Subject: key, Objects: refs(api.CronJobs, c.Namespace, c.Name),
+			Message: fmt.Sprintf("CronJob %s is run once by hand, whatever its schedule", key),
+		})
 	}
 	return steps, expect, notes
 }

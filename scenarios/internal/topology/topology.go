@@ -1,4 +1,4 @@
-package scenarios
+package topology
 
 import (
 	"bytes"
@@ -16,37 +16,66 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/extender"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )
 
-// topology turns the file's description of a cluster into the cluster's own.
-func (p *plan) topology() (cluster.Topology, error) {
-	c := &p.scenario.Spec.Cluster
+// Builder builds the cluster of one scenario.
+type Builder struct {
+	scenario  *format.Scenario
+	read      func(path string) ([]byte, error)
+	resources *api.Table
+	stageSets map[string]*stages.Set
+	// schedulerSettings are the schedulers' arguments, given what the scenario says of each component.
+	schedulerSettings scheduler.Settings
+	given             given
+}
+
+// NewBuilder returns a Builder that reads the scenario's files with read. It adds the kinds that are installed with the cluster
+// to resources.
+func NewBuilder(s *format.Scenario, read func(path string) ([]byte, error), resources *api.Table) *Builder {
+	return &Builder{scenario: s, read: read, resources: resources, stageSets: map[string]*stages.Set{}, given: given{}}
+}
+
+// AddedPool returns a pool that a step adds to the cluster t.
+func (b *Builder) AddedPool(t *cluster.Topology, n *format.NodePool) (cluster.NodePool, error) {
+	pool, err := b.nodePool(n)
+	if err == nil {
+		err = b.blame(t.CheckPool(pool))
+	}
+	return pool, err
+}
+
+// Topology turns the file's description of a cluster into the cluster's own. traffic says whether steps send requests.
+func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
+	c := &b.scenario.Spec.Cluster
 	t := cluster.Topology{
 		ControlPlane: cluster.ControlPlane{
 			APIServers: c.ControlPlane.APIServers, EtcdMembers: c.ControlPlane.Etcd, Zones: c.ControlPlane.Zones, Cores: c.ControlPlane.CPU,
 		},
-		DNS:     !c.DNS.Disabled && sendsRequests(p.scenario.Spec.Steps),
+		DNS:     !c.DNS.Disabled && traffic,
 		Network: network.Config{SameZone: latency(c.Network.SameZone), BetweenZones: latency(c.Network.CrossZone), BetweenRegions: latency(c.Network.CrossRegion)},
 	}
 	var problems []error
 	note := func(field string, err error) {
 		if err != nil {
-			problems = append(problems, p.placed(field, err))
+			problems = append(problems, b.placed(field, err))
 		}
 	}
 	var err error
 	t.ControlPlane.Headless = c.ControlPlane.External
-	refused := p.components(&t)
+	refused := b.components(&t)
 	note("spec.cluster.clusterConfiguration", refused)
 	if t.APIServer != nil {
 		t.APIServer.PodSecurity, err = podSecurity(c.ControlPlane.PodSecurity)
@@ -54,18 +83,18 @@ func (p *plan) topology() (cluster.Topology, error) {
 	}
 	t.CSIDrivers, err = csiDrivers(c.CSIDrivers)
 	note("spec.cluster.csiDrivers", err)
-	t.ControlPlane.Kubelet, err = p.controlPlaneKubelets(&c.ControlPlane)
+	t.ControlPlane.Kubelet, err = b.controlPlaneKubelets(&c.ControlPlane)
 	note("spec.cluster.controlPlane.kubeletConfiguration", err)
 	t.Images, err = images(c.Images)
 	note("spec.cluster.images", err)
-	p.network(&t, note)
+	b.network(&t, traffic, note)
 	t.Costs, err = costs(c.Costs)
 	note("spec.cluster.costs", err)
 	if refused == nil {
-		t.Scheduler, err = p.scheduler(c.Scheduler)
+		t.Scheduler, err = b.scheduler(c.Scheduler)
 		note("spec.cluster.scheduler", err)
 	}
-	t.Autoscaler, err = p.autoscaler()
+	t.Autoscaler, err = b.autoscaler()
 	note("spec.cluster.autoscaler", err)
 	t.Gates = c.Scheduler.FeatureGates
 	for i, e := range c.Scheduler.Extenders {
@@ -74,8 +103,8 @@ func (p *plan) topology() (cluster.Topology, error) {
 		t.Extenders = append(t.Extenders, service)
 	}
 	pools := c.NodePools
-	if p.scenario.Spec.Store != nil {
-		storeTopology(p.scenario.Spec.Store, &t)
+	if b.scenario.Spec.Store != nil {
+		storeTopology(b.scenario.Spec.Store, &t)
 	} else if len(pools) == 0 {
 		pools = []format.NodePool{format.DefaultPool}
 	}
@@ -83,22 +112,22 @@ func (p *plan) topology() (cluster.Topology, error) {
 		t.ControlPlane.Zones = zonesOf(pools)
 	}
 	for i := range pools {
-		pool, err := p.nodePool(&pools[i])
+		pool, err := b.nodePool(&pools[i])
 		note(fmt.Sprintf("spec.cluster.nodePools[%d]", i), err)
 		t.NodePools = append(t.NodePools, pool)
 	}
 	if len(problems) == 0 {
-		note("spec.cluster", p.blame(t.Check()))
+		note("spec.cluster", b.blame(t.Check()))
 	}
 	return t, errors.Join(problems...)
 }
 
 // placed gives an error the field that it is about, unless it says itself where it comes from.
-func (p *plan) placed(field string, err error) error {
+func (b *Builder) placed(field string, err error) error {
 	if at := new(format.Error); errors.As(err, &at) && at.Field != "" {
 		return err
 	}
-	return &format.Error{File: p.scenario.File, Field: field, What: err.Error()}
+	return &format.Error{File: b.scenario.File, Field: field, What: err.Error()}
 }
 
 // zonesOf are the zones that pools name. The control plane stands there too: a zone of its own would be one more in which
@@ -150,8 +179,8 @@ func images(given map[string]format.Image) (map[string]runtime.Image, error) {
 			Bytes: int64(i.Size), Startup: i.Startup.Duration(), ReadyIn: i.ReadyAfter.Duration(), StopAfter: i.Termination.Duration(),
 			RunFor: i.RunFor.Duration(), ExitCode: int32(i.ExitCode), IgnoreSIGTERM: i.IgnoreSigterm, PullError: i.PullError,
 			Writes: i.Writes, PostStart: hookOf(i.PostStart), PreStop: hookOf(i.PreStop),
-			CPU: courseOf(i.Usage.CPU), Memory: courseOf(i.Usage.Memory), Processes: courseOf(i.Usage.Processes),
-			WritableLayer: courseOf(i.Usage.WritableLayer), Logs: courseOf(i.Usage.Logs), Files: courseOf(i.Usage.Files),
+			CPU: amounts.Course(i.Usage.CPU), Memory: amounts.Course(i.Usage.Memory), Processes: amounts.Course(i.Usage.Processes),
+			WritableLayer: amounts.Course(i.Usage.WritableLayer), Logs: amounts.Course(i.Usage.Logs), Files: amounts.Course(i.Usage.Files),
 		}
 		for _, file := range slices.Sorted(maps.Keys(i.Writes)) {
 			if !path.IsAbs(file) {
@@ -165,7 +194,7 @@ func images(given map[string]format.Image) (map[string]runtime.Image, error) {
 			if image.Volumes == nil {
 				image.Volumes = map[string]runtime.Course{}
 			}
-			image.Volumes[folder] = courseOf(i.Usage.Volumes[folder])
+			image.Volumes[folder] = amounts.Course(i.Usage.Volumes[folder])
 		}
 		for _, probe := range i.FailProbes {
 			switch probe {
@@ -184,14 +213,6 @@ func images(given map[string]format.Image) (map[string]runtime.Image, error) {
 	return all, nil
 }
 
-func courseOf[T format.Cores | format.Quantity | format.Thousandths](given format.Course[T]) runtime.Course {
-	var course runtime.Course
-	for _, p := range given {
-		course = append(course, runtime.Point{After: p.After.Duration(), Amount: int64(p.Amount)})
-	}
-	return course
-}
-
 func costs(given map[string]format.CostOverride) (map[string]host.Cost, error) {
 	rows := map[string]host.Cost{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
@@ -208,7 +229,7 @@ func costs(given map[string]format.CostOverride) (map[string]host.Cost, error) {
 	return rows, nil
 }
 
-func (p *plan) nodePool(n *format.NodePool) (cluster.NodePool, error) {
+func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 	pool := cluster.NodePool{Name: n.Name, Count: n.Count, Zones: n.Zones, Region: n.Region, Labels: n.Labels, Capacity: corev1.ResourceList{}}
 	for name, text := range n.Capacity { //sim:unordered builds another map
 		pool.Capacity[corev1.ResourceName(name)] = resource.MustParse(text) // Checked when it was decoded.
@@ -217,22 +238,22 @@ func (p *plan) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 		pool.Taints = append(pool.Taints, corev1.Taint{Key: taint.Key, Value: taint.Value, Effect: corev1.TaintEffect(taint.Effect)})
 	}
 	var err error
-	if pool.Stages, err = p.stages(n.Kubelet.Stages); err != nil {
+	if pool.Stages, err = b.stages(n.Kubelet.Stages); err != nil {
 		return pool, err
 	}
 	if pool.DeviceDrivers, err = deviceDrivers(n); err != nil {
 		return pool, err
 	}
-	if err = p.offer(n.Autoscaling, &pool); err != nil {
+	if err = b.offer(n.Autoscaling, &pool); err != nil {
 		return pool, err
 	}
-	return pool, p.nodeSettings(n, &pool)
+	return pool, b.nodeSettings(n, &pool)
 }
 
 // scheduler reads the scheduler's configuration; nil is the default.
-func (p *plan) scheduler(given format.Scheduler) (*config.Configuration, error) {
-	options := config.Options{Gates: given.FeatureGates, Policy: given.Policy, Ties: given.Ties, Settings: &p.schedulerSettings}
-	arguments := p.given["kube-scheduler"]
+func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, error) {
+	options := config.Options{Gates: given.FeatureGates, Policy: given.Policy, Ties: given.Ties, Settings: &b.schedulerSettings}
+	arguments := b.given["kube-scheduler"]
 	for i := range arguments {
 		if given.Config != "" && strings.HasPrefix(arguments[i].Name, "kube-api-") {
 			return nil, arguments[i].Errorf("kube-scheduler ignores this beside a configuration file: set clientConnection in %s", given.Config)
@@ -242,7 +263,7 @@ func (p *plan) scheduler(given format.Scheduler) (*config.Configuration, error) 
 		if given.Policy != "fgd" {
 			return nil, errors.New("workload: only policy fgd keeps nodes fit for one")
 		}
-		data, err := p.read(given.Workload)
+		data, err := b.read(given.Workload)
 		if err != nil {
 			return nil, err
 		}
@@ -256,7 +277,7 @@ func (p *plan) scheduler(given format.Scheduler) (*config.Configuration, error) 
 	case given.Config != "" && given.Policy != "":
 		return nil, fmt.Errorf("config %s and policy %s: want one of both; the file can enable the policy's plugin", given.Config, given.Policy)
 	case given.Config != "":
-		data, err := p.read(given.Config)
+		data, err := b.read(given.Config)
 		if err != nil {
 			return nil, err
 		}
@@ -283,14 +304,14 @@ func extenderOf(e format.Extender) (extender.Config, error) {
 }
 
 // stages loads a file of KWOK stages; pools that name the same file share them.
-func (p *plan) stages(path string) (*stages.Set, error) {
+func (b *Builder) stages(path string) (*stages.Set, error) {
 	if path == "" {
 		return nil, nil
 	}
-	if set := p.stageSets[path]; set != nil {
+	if set := b.stageSets[path]; set != nil {
 		return set, nil
 	}
-	data, err := p.read(path)
+	data, err := b.read(path)
 	if err != nil {
 		return nil, err
 	}
@@ -298,6 +319,14 @@ func (p *plan) stages(path string) (*stages.Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	p.stageSets[path] = set
+	b.stageSets[path] = set
 	return set, nil
+}
+
+func storeTopology(s *format.Store, t *cluster.Topology) {
+	t.NodePools = nil
+	t.ControlPlane.StoreOnly, t.ControlPlane.APIServers = true, 0
+	if n := uint64(s.SnapshotEntries); n > 0 {
+		t.Etcd.SnapshotEntries, t.Etcd.CatchUpEntries = n, max(n/2, 1) // As etcd's defaults are to each other.
+	}
 }

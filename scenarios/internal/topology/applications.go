@@ -1,4 +1,4 @@
-package scenarios
+package topology
 
 import (
 	"cmp"
@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"net/url"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -25,30 +28,34 @@ const (
 	defaultConcurrency = 200  // Tomcat's maxThreads
 	defaultQueue       = 4096 // Linux' net.core.somaxconn
 	// defaultKeepAlive is an assumption. Real clients range from a connection for each request to one for ever.
-	defaultKeepAlive = format.Duration(time.Minute)
-	maxRequestMemory = 16 << 30
+	defaultKeepAlive      = format.Duration(time.Minute)
+	maxRequestMemory      = 16 << 30
+	defaultRequestTimeout = 5 * time.Second
 )
 
 // fileMethods are the operations on files that applications can have, by their names in IOChaos.
 var fileMethods = []string{"open", "read", "write", "flush", "fsync"}
 
-func (p *plan) prepareApplications() error {
+// Applications returns the applications of the scenario's cluster.
+func (b *Builder) Applications() ([]*requests.Application, error) {
+	var all []*requests.Application
 	var problems []error
-	for i := range p.scenario.Spec.Cluster.Applications {
-		given := &p.scenario.Spec.Cluster.Applications[i]
+	for i := range b.scenario.Spec.Cluster.Applications {
+		given := &b.scenario.Spec.Cluster.Applications[i]
 		reportAt := func(line int, prefix string) reporter {
-			return func(field, format string, args ...any) {
-				problems = append(problems, p.problem(line, fmt.Sprintf("spec.cluster.applications[%d].%s%s", i, prefix, field), fmt.Errorf(format, args...)))
+			return func(field, text string, args ...any) {
+				err := fmt.Errorf(text, args...)
+				problems = append(problems, &format.Error{File: b.scenario.File, Line: line, Field: fmt.Sprintf("spec.cluster.applications[%d].%s%s", i, prefix, field), What: err.Error(), Cause: err})
 			}
 		}
 		a := applicationOf(given, reportAt(given.Line, ""))
 		for j, c := range given.Calls {
-			target := targetOf(c, reportAt(c.Line, fmt.Sprintf("calls[%d].", j)))
+			target := Target(c, reportAt(c.Line, fmt.Sprintf("calls[%d].", j)))
 			a.Calls = append(a.Calls, requests.Call{Target: target, PPM: millionths(cmp.Or(c.Probability, 1)), Optional: c.Optional})
 		}
-		p.applications = append(p.applications, a)
+		all = append(all, a)
 	}
-	return errors.Join(problems...)
+	return all, errors.Join(problems...)
 }
 
 // reporter reports what is wrong with a field.
@@ -57,11 +64,11 @@ type reporter = func(field, format string, args ...any)
 func millionths(part float64) uint32 { return uint32(math.Round(part * 1e6)) }
 
 func applicationOf(given *format.Application, report reporter) *requests.Application {
-	times := func(field string, amounts *format.Amounts) generators.Distribution {
-		if amounts == nil {
+	times := func(field string, of *format.Amounts) generators.Distribution {
+		if of == nil {
 			return nil
 		}
-		d, err := distributionOf(amounts, durations)
+		d, err := amounts.Distribution(of, amounts.Durations)
 		if err != nil {
 			report(field, "%v", err)
 		}
@@ -106,7 +113,8 @@ func filesOf(given map[string][]string, report reporter) (files []requests.File)
 	return files
 }
 
-func targetOf(c format.Call, report reporter) requests.Target {
+// Target returns the target of a call, and reports the fields that are wrong.
+func Target(c format.Call, report reporter) requests.Target {
 	t, err := parseURL(c.URL)
 	switch {
 	case err != nil:
@@ -119,4 +127,19 @@ func targetOf(c format.Call, report reporter) requests.Target {
 	t.Timeout, t.KeepAlive = cmp.Or(c.Timeout.Duration(), defaultRequestTimeout), api.Deref(c.KeepAlive, defaultKeepAlive).Duration()
 	t.Retries, t.Backoff = c.Retries, c.Backoff.Duration()
 	return t
+}
+
+func parseURL(text string) (requests.Target, error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
+		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", text)
+	}
+	if u.RawQuery != "" || u.User != nil {
+		return requests.Target{}, fmt.Errorf("%q: a query or a user in a URL is not simulated", text)
+	}
+	port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16)
+	if err != nil || port == 0 {
+		return requests.Target{}, fmt.Errorf("%q has no valid port", text)
+	}
+	return requests.Target{Host: u.Hostname(), Port: int32(port), Path: cmp.Or(u.Path, "/")}, nil
 }

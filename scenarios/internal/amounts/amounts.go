@@ -1,4 +1,4 @@
-package scenarios
+package amounts
 
 import (
 	"errors"
@@ -8,39 +8,40 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 )
 
-// unit is what the values of a distribution mean.
-type unit struct {
+// Unit is what the values of a distribution mean.
+type Unit struct {
 	parse func(text string) (int64, error)
 }
 
 // The units: nanoseconds, thousandths, bytes, and plain numbers.
 var (
-	durations = &unit{func(text string) (int64, error) {
+	Durations = &Unit{func(text string) (int64, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil {
 			return 0, fmt.Errorf("%q is not a duration: write it as 500ms, 90s, 1m30s or 2h", text)
 		}
 		return int64(d), nil
 	}}
-	cpus = &unit{func(text string) (int64, error) {
+	CPUs = &Unit{func(text string) (int64, error) {
 		q, err := resource.ParseQuantity(text)
 		if err != nil {
 			return 0, fmt.Errorf("%q is not an amount of CPU: write it as 500m or 2", text)
 		}
 		return q.MilliValue(), nil
 	}}
-	memories = &unit{func(text string) (int64, error) {
+	Memories = &Unit{func(text string) (int64, error) {
 		q, err := resource.ParseQuantity(text)
 		if err != nil {
 			return 0, fmt.Errorf("%q is not an amount of memory: write it as 256Mi or 2Gi", text)
 		}
 		return q.Value(), nil
 	}}
-	numbers = &unit{func(text string) (int64, error) {
+	Numbers = &Unit{func(text string) (int64, error) {
 		q, err := resource.ParseQuantity(text)
 		if n, whole := q.AsInt64(); err == nil && whole {
 			return n, nil
@@ -54,7 +55,7 @@ const sane = math.MaxInt64 / 32
 
 // amounts reads the values of one distribution and keeps the first thing wrong.
 type amounts struct {
-	unit *unit
+	unit *Unit
 	err  error
 }
 
@@ -96,8 +97,8 @@ func (a *amounts) fail(what string, err error) {
 	}
 }
 
-// distributionOf makes a distribution of what a file says.
-func distributionOf(f *format.Amounts, u *unit) (generators.Distribution, error) {
+// Distribution makes a distribution of what a file says.
+func Distribution(f *format.Amounts, u *Unit) (generators.Distribution, error) {
 	a := &amounts{unit: u}
 	given := shapes(f, a)
 	if len(given) != 1 {
@@ -224,7 +225,7 @@ func (a *amounts) mixture(all []format.Component) func() generators.Distribution
 		c := &all[i]
 		weights = append(weights, a.weight(fmt.Sprintf("mixture[%d].weight", i), c.Weight, c.HasWeight))
 		total += weights[i]
-		d, err := distributionOf(&c.Of, a.unit)
+		d, err := Distribution(&c.Of, a.unit)
 		a.fail(fmt.Sprintf("mixture[%d].of", i), err)
 		of = append(of, d)
 	}
@@ -232,4 +233,13 @@ func (a *amounts) mixture(all []format.Component) func() generators.Distribution
 		a.fail("mixture", errors.New("nothing has weight"))
 	}
 	return func() generators.Distribution { return generators.Mixture(weights, of) }
+}
+
+// Course converts a course of amounts in a file to the runtime's.
+func Course[T format.Cores | format.Quantity | format.Thousandths](given format.Course[T]) runtime.Course {
+	var course runtime.Course
+	for _, p := range given {
+		course = append(course, runtime.Point{After: p.After.Duration(), Amount: int64(p.Amount)})
+	}
+	return course
 }

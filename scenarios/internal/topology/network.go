@@ -1,4 +1,4 @@
-package scenarios
+package topology
 
 import (
 	"cmp"
@@ -21,11 +21,11 @@ import (
 )
 
 // network reads what the scenario says about the way of requests, and calls note with errors.
-func (p *plan) network(t *cluster.Topology, note func(field string, err error)) {
-	c := &p.scenario.Spec.Cluster
+func (b *Builder) network(t *cluster.Topology, traffic bool, note func(field string, err error)) {
+	c := &b.scenario.Spec.Cluster
 	check, usual := c.Network.HealthCheck, podnetwork.DefaultHealthCheck
 	t.Traffic = cluster.Traffic{
-		Enabled: sendsRequests(p.scenario.Spec.Steps), PolicyDelay: c.Network.PolicyDelay.Duration(), NodeLocalDNS: c.DNS.NodeLocalCache,
+		Enabled: traffic, PolicyDelay: c.Network.PolicyDelay.Duration(), NodeLocalDNS: c.DNS.NodeLocalCache,
 		HealthCheck: podnetwork.HealthCheck{
 			Interval: cmp.Or(check.Interval.Duration(), usual.Interval),
 			Healthy:  cmp.Or(check.HealthyThreshold, usual.Healthy), Unhealthy: cmp.Or(check.UnhealthyThreshold, usual.Unhealthy),
@@ -43,7 +43,7 @@ func (p *plan) network(t *cluster.Topology, note func(field string, err error)) 
 		t.Traffic.ExternalHosts = append(t.Traffic.ExternalHosts, e)
 	}
 	var err error
-	t.Traffic.Ingress, err = p.ingress(c.Ingress)
+	t.Traffic.Ingress, err = b.ingress(c.Ingress)
 	note("spec.cluster.ingress.classes", err)
 	t.Listers, err = listers(c.Images)
 	note("spec.cluster.images", err)
@@ -73,12 +73,12 @@ func externalHost(given format.ExternalHost, earlier []cluster.ExternalHost) (cl
 }
 
 // ingress also lets manifests use the kinds that are installed with the controller.
-func (p *plan) ingress(given *format.Ingress) (*ingress.Settings, error) {
+func (b *Builder) ingress(given *format.Ingress) (*ingress.Settings, error) {
 	if given == nil {
 		return nil, nil
 	}
 	for _, d := range ingress.Definitions() {
-		p.resources.Expect(d)
+		b.resources.Expect(d)
 	}
 	s := ingress.DefaultSettings()
 	s.Replicas, s.Delay = cmp.Or(int32(given.Replicas), s.Replicas), cmp.Or(given.Delay.Duration(), s.Delay)
@@ -107,15 +107,4 @@ func listers(images map[string]format.Image) (map[string]cluster.Lister, error) 
 		}
 	}
 	return all, nil
-}
-
-// droppedPackets explains what clients see only as time-outs.
-func (r *run) droppedPackets() (notes []string) {
-	if count, first := r.cluster.PodNetwork().Denials(); count > 0 {
-		notes = append(notes, fmt.Sprintf("NetworkPolicies dropped %d packets; the first: %v", count, first))
-	}
-	if count := r.cluster.Metrics().Sum("coredns_dropped_requests_total"); count > 0 {
-		notes = append(notes, fmt.Sprintf("DNS servers were overloaded and dropped %d queries", count))
-	}
-	return notes
 }

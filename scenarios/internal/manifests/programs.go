@@ -1,4 +1,4 @@
-package scenarios
+package manifests
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -31,11 +32,12 @@ import (
 //
 // It is created when a container of such a workload has started. Notes tell the user about each, and about those that a workload may
 // create, but probably does not.
-func programSecrets(objects []kubectl.Manifest, within time.Duration) (steps []format.Step, notes []string) {
+func programSecrets(objects []kubectl.Manifest, within time.Duration, run Runner) (steps []format.Step, notes []reports.Note) {
 	missing := missingSecrets(objects)
 	for _, namespace := range slices.Sorted(maps.Keys(missing)) {
 		creators := secretCreators(objects, namespace, missing[namespace])
 		var accounts, able, names, texts, others []string
+		var assumed, lacking []reports.Ref
 		for _, c := range creators {
 			able = append(able, c.account)
 			if len(c.secrets) > 0 {
@@ -44,18 +46,22 @@ func programSecrets(objects []kubectl.Manifest, within time.Duration) (steps []f
 		}
 		for _, name := range slices.Sorted(maps.Keys(missing[namespace])) {
 			if !slices.ContainsFunc(creators, func(c secretCreator) bool { return slices.Contains(c.secrets, name) }) {
-				others = append(others, api.Key(namespace, name))
+				others, lacking = append(others, api.Key(namespace, name)), append(lacking, refs(api.Secrets, namespace, name)...)
 				continue
 			}
 			text, err := yaml.Marshal(missing[namespace][name])
 			if err != nil {
-				panic(fmt.Sprintf("scenarios: a Secret cannot be written: %v", err))
+				panic(fmt.Sprintf("manifests: a Secret cannot be written: %v", err))
 			}
 			names, texts = append(names, api.Key(namespace, name)), append(texts, string(text))
+			assumed = append(assumed, refs(api.Secrets, namespace, name)...)
 		}
 		if len(others) > 0 && len(able) > 0 {
-			notes = append(notes, fmt.Sprintf("no manifest has these secrets: %s; service account %s may create secrets, but nothing says that it creates these",
-				strings.Join(others, ", "), joinOr(able)))
+			notes = append(notes, reports.Note{
+				Kind: reports.Remark, Code: codeMissingSecrets, Subject: namespace, Objects: lacking,
+				Message: fmt.Sprintf("no manifest has these secrets: %s; service account %s may create secrets, but nothing says that it creates these",
+					strings.Join(others, ", "), joinOr(able)),
+			})
 		}
 		if len(names) == 0 {
 			continue
@@ -64,10 +70,13 @@ func programSecrets(objects []kubectl.Manifest, within time.Duration) (steps []f
 			"(p.status.initContainerStatuses + p.status.containerStatuses).exists(c, has(c.state.running) || has(c.state.terminated)))",
 			namespace, strings.Join(slices.Compact(slices.Clone(accounts)), "', '"))
 		steps = append(steps,
-			format.Step{Name: "programs in " + namespace, Do: Wait(started), Within: format.Duration(within)},
-			format.Step{Name: "secrets of " + namespace, Do: Kubectl{format.Commands{"create -f -"}}, Manifest: strings.Join(texts, "---\n")})
-		notes = append(notes, fmt.Sprintf("assumed that a program creates these secrets, which no manifest has: %s; service account %s may create secrets",
-			strings.Join(names, ", "), joinOr(accounts)))
+			format.Step{Name: "programs in " + namespace, Do: run.Wait(started), Within: format.Duration(within)},
+			format.Step{Name: "secrets of " + namespace, Do: run.Kubectl("create -f -"), Manifest: strings.Join(texts, "---\n")})
+		notes = append(notes, reports.Note{
+			Kind: reports.Assumed, Code: codeAssumedSecrets, Subject: namespace, Objects: assumed,
+			Message: fmt.Sprintf("assumed that a program creates these secrets, which no manifest has: %s; service account %s may create secrets",
+				strings.Join(names, ", "), joinOr(accounts)),
+		})
 	}
 	return steps, notes
 }

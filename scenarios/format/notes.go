@@ -1,0 +1,35 @@
+package format
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// codeScenarioNote is the code of a note that was put into Scenario.Notes as plain text.
+const codeScenarioNote reports.Code = "scenario-note"
+
+// AddNote adds notes for the reports of the scenario. Their messages are appended to Notes.
+func (s *Scenario) AddNote(notes ...reports.Note) {
+	s.Notes, s.noteValues = slices.Clip(s.Notes), slices.Concat(s.noteValues, notes) // Copies of a scenario share its slices.
+	for _, n := range notes {
+		s.Notes = append(s.Notes, n.Message)
+	}
+}
+
+// AllNotes returns a value for each entry of Notes. Entries that AddNote did not add are remarks.
+func (s *Scenario) AllNotes() []reports.Note {
+	values := map[string]reports.Note{}
+	for _, n := range s.noteValues {
+		values[n.Message] = n
+	}
+	var all []reports.Note
+	for _, text := range s.Notes {
+		n, ok := values[text]
+		if !ok {
+			n = reports.Note{Kind: reports.Remark, Code: codeScenarioNote, Subject: text, Message: text}
+		}
+		all = append(all, n)
+	}
+	return all
+}

@@ -1,0 +1,23 @@
+package manifests
+
+import (
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// Codes of the notes that this package adds to a scenario.
+const (
+	codeMissingNamespace reports.Code = "missing-namespace"
+	codeTooLongToApply   reports.Code = "too-long-to-apply"
+	codeMissingSecrets   reports.Code = "missing-secrets"
+	codeAssumedSecrets   reports.Code = "assumed-secrets"
+	codeCronJobRun       reports.Code = "cronjob-run-once"
+)
+
+func refs(r *api.Resource, namespace string, names ...string) []reports.Ref {
+	var all []reports.Ref
+	for _, name := range names {
+		all = append(all, reports.Ref{Group: r.Group, Kind: r.Kind, Namespace: namespace, Name: name})
+	}
+	return all
+}
