@@ -3,8 +3,6 @@ package fault
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,11 +21,6 @@ var diskActions = map[string]func(e *EtcdChaos, i *injection, p *host.Process){
 	"bit-rot":    (*EtcdChaos).rot,
 	"disk-loss":  (*EtcdChaos).lose,
 	"clock-skew": (*EtcdChaos).skew,
-}
-
-// etcdActions returns the names of all EtcdChaos actions.
-func etcdActions() []string {
-	return append([]string{"kill", "leader-kill", "pause", "compact", "member-replace", "blackhole-until-snapshot"}, slices.Sorted(maps.Keys(diskActions))...)
 }
 
 func (e *EtcdChaos) slow(i *injection, p *host.Process) {

@@ -63,12 +63,6 @@ func parseEtcdChaos(d *document) (Spec, error) {
 // wholeStore lists the actions without a selector.
 var wholeStore = map[string]bool{"leader-kill": true, "compact": true}
 
-// permanent lists the EtcdChaos actions that cannot be undone.
-var permanent = map[string]bool{"compact": true, "bit-rot": true, "disk-loss": true, "member-replace": true}
-
-// IsPermanent reports whether an EtcdChaos action cannot be undone. Such an action has no duration.
-func IsPermanent(action string) bool { return permanent[action] }
-
 func (e *EtcdChaos) inject(i *injection) error {
 	members := i.Cluster.EtcdProcesses()
 	switch e.Action {

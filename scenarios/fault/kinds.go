@@ -31,21 +31,24 @@ type Kind struct {
 
 // Kinds returns the supported kinds of chaos documents.
 func Kinds() []Kind {
+	kind := func(name, version, example string, parse func(*document) (Spec, error)) Kind {
+		return Kind{name, version, actionNames(name), example, parse}
+	}
 	return []Kind{
-		{"PodChaos", chaosMesh, []string{"pod-kill", "pod-failure", "container-kill"}, podChaosExample, parsePodChaos},
-		{"NetworkChaos", chaosMesh, []string{"partition", "delay", "loss", "duplicate", "corrupt", "bandwidth", "netem"}, networkChaosExample, parseNetworkChaos},
-		{"IOChaos", chaosMesh, []string{"latency", "fault", "mistake"}, ioChaosExample, parseIOChaos},
-		{"DNSChaos", chaosMesh, []string{"error", "random"}, dnsChaosExample, parseDNSChaos},
-		{"TimeChaos", chaosMesh, nil, timeChaosExample, parseTimeChaos},
-		{"StressChaos", chaosMesh, nil, stressChaosExample, parseStressChaos},
-		{"Schedule", chaosMesh, nil, scheduleExample, parseSchedule},
-		{"Workflow", chaosMesh, nil, workflowExample, parseWorkflow},
-		{"NodeChaos", ours, []string{"crash", "reboot", "shutdown", "pause", "slow", "kubelet-stop", "disk-full", "zone-outage", "swizzle-clog"}, nodeChaosExample, parseNodeChaos},
-		{"ControlPlaneChaos", ours, []string{"kill", "pause", "restart", "rolling-restart", "stale-cache"}, controlPlaneChaosExample, parseControlPlaneChaos},
-		{"EtcdChaos", ours, etcdActions(), etcdChaosExample, parseEtcdChaos},
-		{"WatchChaos", ours, []string{"drop-connection", "delay", "freeze", "expire", "coalesce"}, watchChaosExample, parseWatchChaos},
-		{"RuntimeChaos", ours, []string{"image-pull-error", "image-pull-slow", "start-error", "crash-loop", "liveness-failure", "oom-kill", "hang"}, runtimeChaosExample, parseRuntimeChaos},
-		{"VolumeChaos", ours, []string{"attach-fail", "attach-slow", "detach-fail", "detach-slow"}, volumeChaosExample, parseVolumeChaos},
+		kind("PodChaos", chaosMesh, podChaosExample, parsePodChaos),
+		kind("NetworkChaos", chaosMesh, networkChaosExample, parseNetworkChaos),
+		kind("IOChaos", chaosMesh, ioChaosExample, parseIOChaos),
+		kind("DNSChaos", chaosMesh, dnsChaosExample, parseDNSChaos),
+		kind("TimeChaos", chaosMesh, timeChaosExample, parseTimeChaos),
+		kind("StressChaos", chaosMesh, stressChaosExample, parseStressChaos),
+		kind("Schedule", chaosMesh, scheduleExample, parseSchedule),
+		kind("Workflow", chaosMesh, workflowExample, parseWorkflow),
+		kind("NodeChaos", ours, nodeChaosExample, parseNodeChaos),
+		kind("ControlPlaneChaos", ours, controlPlaneChaosExample, parseControlPlaneChaos),
+		kind("EtcdChaos", ours, etcdChaosExample, parseEtcdChaos),
+		kind("WatchChaos", ours, watchChaosExample, parseWatchChaos),
+		kind("RuntimeChaos", ours, runtimeChaosExample, parseRuntimeChaos),
+		kind("VolumeChaos", ours, volumeChaosExample, parseVolumeChaos),
 	}
 }
 

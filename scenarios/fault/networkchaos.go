@@ -99,6 +99,12 @@ func (n *NetworkChaos) inject(i *injection) error {
 	}
 	direction := map[string]network.Direction{"": network.To, "to": network.To, "from": network.From, "both": network.Both}[n.Direction]
 	what := fmt.Sprintf("%s between %s and %s", n.Action, from, to)
+	switch direction {
+	case network.To:
+		what += fmt.Sprintf(" (one-way: only traffic from %s)", from)
+	case network.From:
+		what += fmt.Sprintf(" (one-way: only traffic to %s)", from)
+	}
 	if len(from.machines) > 0 && (to == nil || len(to.machines) > 0) {
 		net := i.Cluster.Network()
 		var others []string // None is everything.

@@ -2,7 +2,6 @@ package generated
 
 import (
 	"reflect"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/fault"
@@ -69,8 +68,8 @@ func (f *chaos) stressChaos() fault.Spec {
 
 // part draws a fault that another one consists of.
 func (f *chaos) part(duration format.Duration) (kind string, spec fault.Spec) {
-	kind, action, _ := strings.Cut(pick(f.draft, f.actions(composed...)...), " ")
-	return kind, specs[kind](&chaos{draft: f.draft, action: action, duration: duration})
+	a := pick(f.draft, f.actions(true)...)
+	return a.Kind, specs[a.Kind](&chaos{draft: f.draft, action: a.Name, losesData: a.LosesData, duration: duration})
 }
 
 // schedule repeats a fault. What one time does to a majority, many may do to more than it.

@@ -3,7 +3,6 @@ package generated
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -11,28 +10,11 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// needsPods lists the kinds that find nobody to hit where the store is alone.
-var needsPods = []string{"PodChaos", "ControlPlaneChaos", "IOChaos", "DNSChaos", "StressChaos", "WatchChaos", "RuntimeChaos", "VolumeChaos"}
-
-// composed lists the kinds that consist of other faults.
-var composed = []string{"Schedule", "Workflow"}
-
-// actions returns every action of every kind, except for the kinds left out.
-func (d *draft) actions(without ...string) (all []string) {
-	for _, k := range fault.Kinds() {
-		if d.store && slices.Contains(needsPods, k.Name) || slices.Contains(without, k.Name) {
-			continue
-		}
-		if len(k.Actions) == 0 {
-			all = append(all, k.Name+" ")
-		}
-		for _, action := range k.Actions {
-			if !d.mends || !forgets[action] {
-				all = append(all, k.Name+" "+action)
-			}
-		}
-	}
-	return all
+// actions returns the actions that the scenario can have. A part of a composed fault is not composed itself.
+func (d *draft) actions(isPart bool) []fault.Action {
+	return slices.DeleteFunc(fault.Actions(), func(a fault.Action) bool {
+		return d.store && !a.OnStore || d.mends && a.LosesData || isPart && a.Composed
+	})
 }
 
 // chaos draws a fault: any action of any kind.
@@ -40,8 +22,8 @@ func (d *draft) chaos() scenarios.Chaos {
 	if !d.store && !d.mends && d.oneIn(20) {
 		return scenarios.Chaos{File: "faults.yaml"}
 	}
-	kind, action, _ := strings.Cut(pick(d, d.actions()...), " ")
-	document := fault.Document(specs[kind](&chaos{draft: d, action: action, duration: d.duration()}))
+	a := pick(d, d.actions(false)...)
+	document := fault.Document(specs[a.Kind](&chaos{draft: d, action: a.Name, losesData: a.LosesData, duration: d.duration()}))
 	if !d.maybe() {
 		document.APIVersion = ""
 	}
@@ -54,8 +36,9 @@ func (d *draft) chaos() scenarios.Chaos {
 // chaos is a fault on its way.
 type chaos struct {
 	*draft
-	action   string
-	duration format.Duration // 0 is for ever.
+	action    string
+	losesData bool
+	duration  format.Duration // 0 is for ever.
 }
 
 // specs is the table of what each kind wants beside action and duration.

@@ -68,9 +68,6 @@ func (f *chaos) staysAway(most int) {
 	}
 }
 
-// forgets lists the faults after which a member may have lost data that it had synced.
-var forgets = map[string]bool{"bit-rot": true, "disk-loss": true, "lost-fsync": true, "mistake": true}
-
 func (f *chaos) etcdChaos() fault.Spec {
 	e := &fault.EtcdChaos{Action: f.action}
 	if !fault.IsPermanent(f.action) {
@@ -91,7 +88,7 @@ func (f *chaos) etcdChaos() fault.Spec {
 	switch {
 	case f.action == "lost-fsync", f.action == "disk-loss":
 		f.harm.Forgetful += f.members // See Harm: one is as bad as all.
-	case forgets[f.action]:
+	case f.losesData:
 		f.harm.Forgetful += most
 	}
 	switch f.action {
