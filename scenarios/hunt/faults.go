@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -13,15 +14,23 @@ import (
 // sees who it is.
 type faultKind struct {
 	// name is the word for it in statistics.
-	name  string
-	takes class
-	// onStore says that it also makes sense where the store runs alone.
-	onStore           bool
+	name              string
+	takes             class
+	hits              target
 	shortest, longest time.Duration // 0 for a fault without a duration
 	draw              func(f *drawnFault) fault.Spec
 	// follow, if not nil, is a second fault, in the middle of the first. Some bugs need both.
 	follow func(f *drawnFault) fault.Spec
 }
+
+// target is the part of a cluster that a fault hits.
+type target int
+
+const (
+	onApplication  target = iota // workers, pods and volumes
+	onControlPlane               // its hosts, its components and their watches
+	onStore                      // the control plane too, but the fault also works if the store runs alone
+)
 
 // often is how many times a kind counts when faults are drawn; 1 for those that are not here. Most known bugs of controllers and of the
 // scheduler need an old view.
@@ -35,6 +44,9 @@ type drawnFault struct {
 	lasts  format.Duration
 }
 
+// unknownVictim marks a fault whose machine is not known in advance. The budget then counts it as a machine of its own.
+func (f *drawnFault) unknownVictim() { f.who = fmt.Sprintf("victim of %x", f.key) }
+
 func (f *drawnFault) victim() fault.Selector { return fault.Selector{Nodes: []string{f.who}} }
 
 // The machines of the control plane, and all others.
@@ -47,63 +59,63 @@ const (
 
 // faultKinds is the table of faults.
 var faultKinds = []faultKind{
-	{"node crash", aNode, false, 5 * second, 7 * minute, nodeChaos("crash"), nil},
-	{"node reboot", aNode, false, 10 * second, 2 * minute, nodeChaos("reboot"), nil},
-	{"node pause", aNode, false, second, 4 * minute, nodeChaos("pause"), nil},
-	{"node shutdown", aNode, false, 30 * second, 4 * minute, nodeChaos("shutdown"), nil},
-	{"slow node", aNode, false, 10 * second, 3 * minute, slowMachine, nil},
-	{"kubelet stop", aNode, false, 5 * second, 5 * minute, nodeChaos("kubelet-stop"), nil},
-	{"node partition", aNode, false, 5 * second, 5 * minute, partition, nil},
-	{"node packet loss", aNode, false, 10 * second, 3 * minute, packetLoss, nil},
-	{"pod kill", aNode, false, 0, 0, podKill, nil},
-	{"zone outage", aZone, false, 30 * second, 5 * minute, zoneOutage, nil},
+	{"node crash", aNode, onApplication, 5 * second, 7 * minute, nodeChaos("crash"), nil},
+	{"node reboot", aNode, onApplication, 10 * second, 2 * minute, nodeChaos("reboot"), nil},
+	{"node pause", aNode, onApplication, second, 4 * minute, nodeChaos("pause"), nil},
+	{"node shutdown", aNode, onApplication, 30 * second, 4 * minute, nodeChaos("shutdown"), nil},
+	{"slow node", aNode, onApplication, 10 * second, 3 * minute, slowMachine, nil},
+	{"kubelet stop", aNode, onApplication, 5 * second, 5 * minute, nodeChaos("kubelet-stop"), nil},
+	{"node partition", aNode, onApplication, 5 * second, 5 * minute, partition, nil},
+	{"node packet loss", aNode, onApplication, 10 * second, 3 * minute, packetLoss, nil},
+	{"pod kill", aNode, onApplication, 0, 0, podChaos("pod-kill"), nil},
+	{"zone outage", aZone, onApplication, 30 * second, 5 * minute, zoneOutage, nil},
 
-	{"control-plane host crash", aHost, true, 2 * second, 2 * minute, nodeChaos("crash"), nil},
-	{"control-plane host pause", aHost, true, second, minute, nodeChaos("pause"), nil},
-	{"slow control-plane host", aHost, true, 10 * second, 2 * minute, slowMachine, nil},
-	{"control-plane host partition", aHost, true, second, minute, partition, nil},
-	{"long control-plane host partition", aHost, false, 30 * second, minute, partition, nil}, // kubectl gives up after 98 s.
-	{"API server kill", aHost, false, second, minute, component("apiserver", "kill"), nil},
-	{"API server pause", aHost, false, second, minute, component("apiserver", "pause"), nil},
-	{"scheduler kill", nothing, false, second, minute, component("scheduler", "kill"), nil},
-	{"scheduler pause", nothing, false, second, minute, component("scheduler", "pause"), nil},
-	{"controller manager kill", nothing, false, second, minute, component("controller-manager", "kill"), nil},
-	{"controller manager pause", nothing, false, second, minute, component("controller-manager", "pause"), nil},
-	{"controller manager with an old view", nothing, false, 30 * second, 9 * minute, oldView("controller-manager"), nil},
-	{"scheduler with an old view", nothing, false, 30 * second, 9 * minute, oldView("scheduler"), nil},
-	{"kubelet with an old view", aNode, false, 7 * minute, 10 * minute, blindKubelet, nil},
-	{"nodes cut off", allNodes, false, 30 * second, 4 * minute, nodesCutOff, nil},
-	{"nodes cut off one by one", allNodes, false, 30 * second, 4 * minute, swizzle, nil},
-	{"controller manager restart", nothing, false, 0, 0, component("controller-manager", "restart"), nil},
+	{"control-plane host crash", aHost, onStore, 2 * second, 2 * minute, nodeChaos("crash"), nil},
+	{"control-plane host pause", aHost, onStore, second, minute, nodeChaos("pause"), nil},
+	{"slow control-plane host", aHost, onStore, 10 * second, 2 * minute, slowMachine, nil},
+	{"control-plane host partition", aHost, onStore, second, minute, partition, nil},
+	{"long control-plane host partition", aHost, onControlPlane, 30 * second, minute, partition, nil}, // kubectl gives up after 98 s.
+	{"API server kill", aHost, onControlPlane, second, minute, component("apiserver", "kill"), nil},
+	{"API server pause", aHost, onControlPlane, second, minute, component("apiserver", "pause"), nil},
+	{"scheduler kill", nothing, onControlPlane, second, minute, component("scheduler", "kill"), nil},
+	{"scheduler pause", nothing, onControlPlane, second, minute, component("scheduler", "pause"), nil},
+	{"controller manager kill", nothing, onControlPlane, second, minute, component("controller-manager", "kill"), nil},
+	{"controller manager pause", nothing, onControlPlane, second, minute, component("controller-manager", "pause"), nil},
+	{"controller manager with an old view", nothing, onControlPlane, 30 * second, 9 * minute, oldView("controller-manager"), nil},
+	{"scheduler with an old view", nothing, onControlPlane, 30 * second, 9 * minute, oldView("scheduler"), nil},
+	{"kubelet with an old view", aNode, onApplication, 7 * minute, 10 * minute, blindKubelet, nil},
+	{"nodes cut off", allNodes, onApplication, 30 * second, 4 * minute, nodesCutOff, nil},
+	{"nodes cut off one by one", allNodes, onApplication, 30 * second, 4 * minute, swizzle, nil},
+	{"controller manager restart", nothing, onControlPlane, 0, 0, component("controller-manager", "restart"), nil},
 
-	{"etcd kill", aHost, true, second, minute, etcdChaos("kill"), nil},
-	{"etcd pause", aHost, true, second, minute, etcdChaos("pause"), nil},
-	{"etcd disk stall", aHost, true, second, 30 * second, etcdChaos("disk-stall"), nil},
-	{"etcd torn write", aHost, true, 2 * second, minute, etcdChaos("torn-write"), nil},
-	{"etcd slow disk", nothing, true, 5 * second, 3 * minute, slowDisk, nil},
-	{"etcd clock skew", nothing, true, 10 * second, 3 * minute, clockSkew, nil},
-	{"etcd compaction", nothing, true, 0, 0, compaction, nil},
-	{"control-plane latency", nothing, true, 5 * second, 3 * minute, latency, nil},
+	{"etcd kill", aHost, onStore, second, minute, etcdChaos("kill"), nil},
+	{"etcd pause", aHost, onStore, second, minute, etcdChaos("pause"), nil},
+	{"etcd disk stall", aHost, onStore, second, 30 * second, etcdChaos("disk-stall"), nil},
+	{"etcd torn write", aHost, onStore, 2 * second, minute, etcdChaos("torn-write"), nil},
+	{"etcd slow disk", nothing, onStore, 5 * second, 3 * minute, slowDisk, nil},
+	{"etcd clock skew", nothing, onStore, 10 * second, 3 * minute, clockSkew, nil},
+	{"etcd compaction", nothing, onStore, 0, 0, compaction, nil},
+	{"control-plane latency", nothing, onStore, 5 * second, 3 * minute, latency, nil},
 
 	// Sieve's three views of a controller: a stale state, an intermediate one, and one that is never observed.
-	{"stale cache", nothing, false, 10 * second, 2 * minute, staleCache, restart},
-	{"API server behind the others", aHost, false, 10 * second, 2 * minute, behindOthers, killOther},
-	{"crash between writes", nothing, false, 0, 0, betweenWrites, nil},
-	{"unseen changes", nothing, false, 10 * second, 2 * minute, watch("coalesce"), nil},
-	{"late watch", nothing, false, 10 * second, 2 * minute, watch("delay"), nil},
-	{"frozen watch", nothing, false, 2 * second, minute, watch("freeze"), nil},
-	{"expired watch", nothing, false, 0, 0, watch("expire"), nil},
-	{"broken watch", nothing, false, 0, 0, watch("drop-connection"), nil},
+	{"stale cache", nothing, onControlPlane, 10 * second, 2 * minute, staleCache, restart},
+	{"API server behind the others", aHost, onControlPlane, 10 * second, 2 * minute, behindOthers, killOther},
+	{"crash between writes", nothing, onControlPlane, 0, 0, betweenWrites, nil},
+	{"unseen changes", nothing, onControlPlane, 10 * second, 2 * minute, watch("coalesce"), nil},
+	{"late watch", nothing, onControlPlane, 10 * second, 2 * minute, watch("delay"), nil},
+	{"frozen watch", nothing, onControlPlane, 2 * second, minute, watch("freeze"), nil},
+	{"expired watch", nothing, onControlPlane, 0, 0, watch("expire"), nil},
+	{"broken watch", nothing, onControlPlane, 0, 0, watch("drop-connection"), nil},
 
-	{"image pull error", aNode, false, 10 * second, 3 * minute, containers("image-pull-error"), nil},
-	{"container start error", aNode, false, 10 * second, 2 * minute, containers("start-error"), nil},
-	{"out of memory", aNode, false, 0, 0, containers("oom-kill"), nil},
-	{"hanging container runtime", aNode, false, 5 * second, 3 * minute, containers("hang"), nil},
-	{"full disk", aNode, false, 30 * second, 3 * minute, nodeChaos("disk-full"), nil},
-	{"failing attachments", nothing, false, 10 * second, 3 * minute, volumes("attach-fail"), nil},
-	{"slow detachments", nothing, false, 30 * second, 5 * minute, volumes("detach-slow"), nil},
-	{"clock jump", aNode, false, 10 * second, 3 * minute, clockJump, nil},
-	{"clock jump of a controller manager", nothing, false, 10 * second, 3 * minute, managerClockJump, nil},
+	{"image pull error", aNode, onApplication, 10 * second, 3 * minute, containers("image-pull-error"), nil},
+	{"container start error", aNode, onApplication, 10 * second, 2 * minute, containers("start-error"), nil},
+	{"out of memory", aNode, onApplication, 0, 0, containers("oom-kill"), nil},
+	{"hanging container runtime", aNode, onApplication, 5 * second, 3 * minute, containers("hang"), nil},
+	{"full disk", aNode, onApplication, 30 * second, 3 * minute, nodeChaos("disk-full"), nil},
+	{"failing attachments", nothing, onApplication, 10 * second, 3 * minute, volumes("attach-fail"), nil},
+	{"slow detachments", nothing, onApplication, 30 * second, 5 * minute, volumes("detach-slow"), nil},
+	{"clock jump", aNode, onApplication, 10 * second, 3 * minute, clockJump, nil},
+	{"clock jump of a controller manager", nothing, onControlPlane, 10 * second, 3 * minute, managerClockJump, nil},
 }
 
 func nodeChaos(action string) func(*drawnFault) fault.Spec {
@@ -117,6 +129,9 @@ func slowMachine(f *drawnFault) fault.Spec {
 }
 
 func zoneOutage(f *drawnFault) fault.Spec {
+	if f.ground.sparesHosts() {
+		return &fault.NodeChaos{Action: "crash", Mode: "all", Selector: fault.Selector{Nodes: f.ground.zones[f.who]}, Duration: f.lasts}
+	}
 	return &fault.NodeChaos{Action: "zone-outage", Zone: f.who, Duration: f.lasts}
 }
 
@@ -124,7 +139,7 @@ func zoneOutage(f *drawnFault) fault.Spec {
 func partition(f *drawnFault) fault.Spec {
 	n := &fault.NetworkChaos{Action: "partition", Mode: "one", Selector: f.victim(), Duration: f.lasts}
 	n.Direction = pick(f.draws, "direction", "both", "both", "to", "from")
-	if f.chance("partial", 50) {
+	if f.chance("partial", 50) && !f.ground.sparesHosts() {
 		n.Target = &fault.Target{Mode: pick(f.draws, "from all", "all", "one"), Selector: controlPlane}
 	}
 	return n
@@ -142,14 +157,6 @@ func latency(f *drawnFault) fault.Spec {
 		Action: "delay", Mode: "all", Selector: controlPlane, Duration: f.lasts, Direction: "both",
 		Delay: &fault.Delay{Latency: format.Duration(d), Jitter: format.Duration(d / 2)},
 	}
-}
-
-// podKill deletes a pod of a workload, or returns nil if there is none.
-func podKill(f *drawnFault) fault.Spec {
-	if len(f.ground.workloads) == 0 {
-		return nil
-	}
-	return &fault.PodChaos{Action: "pod-kill", Mode: "one", Selector: f.pods()}
 }
 
 // component is a fault of a component of the control plane. All schedulers or controller managers may be away at once, since pods go on
@@ -215,7 +222,7 @@ func blindKubelet(f *drawnFault) fault.Spec {
 
 // nodesCutOff separates all nodes from the control plane, while pods reach each other.
 func nodesCutOff(f *drawnFault) fault.Spec {
-	if len(f.ground.nodes) == 0 {
+	if len(f.ground.nodes) == 0 || f.ground.sparesHosts() {
 		return nil
 	}
 	return &fault.NetworkChaos{

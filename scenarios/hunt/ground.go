@@ -41,6 +41,7 @@ type Ground struct {
 	// hosts are those of the control plane, which also have the members of the store.
 	hosts      []string
 	apiServers int
+	members    int
 	workloads  []workload
 	disks      bool // volumes are attached to nodes
 	traffic    bool // steps send requests
@@ -59,6 +60,16 @@ type Ground struct {
 	passing map[string]bool
 	// storeAlone says that nothing but the store runs.
 	storeAlone bool
+	// application is Options.Application.
+	application bool
+}
+
+// serves reports whether workloads answer requests.
+func (g *Ground) serves() bool { return g.traffic && len(g.workloads) > 0 }
+
+// sparesHosts reports whether no fault may hit the control plane, because it is not the user's.
+func (g *Ground) sparesHosts() bool {
+	return g.application && g.scenario.Spec.Cluster.ControlPlane.External
 }
 
 // joiningNode is a worker that a step or an autoscaler adds. left is 0 if it stays.
@@ -73,6 +84,8 @@ type workload struct {
 	namespace, name string
 	selector        metav1.LabelSelector
 	mounts          []corev1.VolumeMount // of the first container
+	image           string               // of the first container
+	paused          bool
 	replicas        int
 	created         time.Duration
 	scaled          bool     // by an autoscaler
@@ -113,6 +126,7 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 	for _, m := range run.Cluster().ControlPlane() {
 		g.hosts = append(g.hosts, m.Name())
 	}
+	g.members = len(run.Cluster().EtcdProcesses())
 	g.readSteps(report)
 	g.findImmediate(report)
 	if report.Held() {
@@ -331,6 +345,7 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 			}
 			g.workloads = append(g.workloads, workload{
 				claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
+				image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused,
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
 				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)],
 			})
@@ -366,10 +381,11 @@ func (g *Ground) withoutExpectations() *Ground {
 
 // Identity changes when seeds stand for other trials than before: with the scenario, the budget, or the program.
 func (g *Ground) Identity(o Options) string {
-	h := sim.HashString(string(format.Encode(New(g, o).ground.scenario)) + g.digest + New(g, o).budget.String())
-	p := g.plan(1, New(g, o).budget)
+	hunt := New(g, o)
+	h := sim.HashString(string(format.Encode(hunt.ground.scenario)) + g.digest + hunt.budget.String())
+	p := hunt.ground.plan(1, hunt.budget)
 	for seed := range uint64(20) { // These change with the tables from which plans are drawn.
-		q := g.plan(seed, New(g, o).budget)
+		q := hunt.ground.plan(seed, hunt.budget)
 		p.items, p.settings = append(p.items, q.items...), slices.Concat(p.settings, q.settings, q.rare)
 	}
 	return fmt.Sprintf("%s %016x", g.scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.items, p.settings))))

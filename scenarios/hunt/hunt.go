@@ -24,6 +24,10 @@ type Options struct {
 	Only []Class
 	// Journal receives a line for each trial, from which Resume goes on.
 	Journal io.Writer
+	// Application says that the scenario was made by scenarios.FromManifests, and that the hunt is about these manifests and not about
+	// Kubernetes. At least half of the faults then hit nodes, pods and volumes, and none hits an external control plane. Run also does
+	// the trials of a drill.
+	Application bool
 }
 
 // Hunt keeps what has been tried and found. It is used from one goroutine.
@@ -103,6 +107,10 @@ func New(g *Ground, o Options) *Hunt {
 	}
 	if len(o.Only) > 0 && !slices.Contains(o.Only, Expectation) {
 		h.ground = g.withoutExpectations()
+	}
+	if o.Application {
+		own := *h.ground
+		own.application, h.ground = true, &own
 	}
 	if o.Budget != nil {
 		h.budget = *o.Budget

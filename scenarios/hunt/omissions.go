@@ -25,7 +25,7 @@ func checkOmissions(s *scenarios.Scenario) error {
 	for _, b := range upstreamBugs {
 		names = append(names, b.name)
 	}
-	for _, k := range slices.Concat(faultKinds, podFaultKinds) {
+	for _, k := range allFaultKinds() {
 		kinds = append(kinds, k.name)
 	}
 	for i := range operations {
@@ -173,7 +173,7 @@ func (h *Hunt) trialNotes() (notes []string) {
 // untried lists the kinds of faults that the scenario and the budget allow, and that no plan has had.
 func (h *Hunt) untried() (names []string) {
 	g := h.ground
-	for _, k := range g.faultKinds() {
+	for _, k := range slices.Concat(g.faultKinds(), extraFaultKinds) {
 		if h.kinds[k.name] == nil && g.has(&k) && newLedger(g, h.budget).take(k.takes, "", span{-recovery, -recovery}) && g.applies(&k) {
 			names = append(names, k.name)
 		}
@@ -183,7 +183,7 @@ func (h *Hunt) untried() (names []string) {
 
 // applies reports whether the scenario has anything that a kind of fault could hit.
 func (g *Ground) applies(k *faultKind) bool {
-	return k.draw(&drawnFault{draws: newDraws(1, k.name), ground: g, who: g.hosts[0]}) != nil
+	return k.draw(&drawnFault{draws: newDraws(1, k.name), ground: g, who: g.hosts[0], lasts: format.Duration(k.shortest)}) != nil
 }
 
 // exhaustedPercent is the share of the window in which the scenario's own steps leave no room for the fault of a node.

@@ -40,11 +40,12 @@ func (o *drawnOperation) on() string {
 	return fmt.Sprintf("%v -n %s", o.workload, o.workload.namespace)
 }
 
-const drain = "drain"
+// Operations that a drill has too.
+const drain, rollOut = "drain", "roll-out"
 
 // operations is the table of operations.
 var operations = []operation{
-	{name: "roll-out", begin: func(o *drawnOperation) string { return "rollout restart " + o.on() }},
+	{name: rollOut, suits: func(w *workload) bool { return !w.paused }, begin: func(o *drawnOperation) string { return "rollout restart " + o.on() }},
 	{
 		name: "scale", resizes: true, suits: func(w *workload) bool { return w.resource != api.DaemonSets && !w.scaled }, longest: 2 * minute,
 		begin: func(o *drawnOperation) string {

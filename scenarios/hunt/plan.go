@@ -115,12 +115,6 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 		used = Budget{Nodes: max(len(g.nodes)+len(g.joining), 1), Hosts: len(g.hosts), Zones: 1}
 	}
 	l := newLedger(g, used)
-	var kinds []faultKind
-	for _, k := range g.faultKinds() {
-		if g.has(&k) && d.chance("with "+k.name, 50) {
-			kinds = append(kinds, slices.Repeat([]faultKind{k}, max(often[k.name], 1))...)
-		}
-	}
 	if !g.storeAlone {
 		for _, e := range rare.Events() {
 			if d.chance("rare "+e.Name, rarePercent) {
@@ -132,11 +126,10 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 		}
 		p.settings = drawSettings(d)
 	}
-	if len(kinds) > 0 {
-		// A fault can come to nothing: the budget has no room for it, or what it would hit does not exist. There must be one at least.
-		for i, n := 0, 1+d.below("faults", mostFaults); i < n || len(p.steps) == 0 && i < 10*mostFaults; i++ {
-			p.addFault(g, l, kinds, d.of(fmt.Sprintf("fault %d", i)))
-		}
+	if g.application {
+		p.addApplicationFaults(g, l, d)
+	} else {
+		p.addClusterFaults(g, l, d)
 	}
 	if used != budget {
 		p.beyond = l.exceeds(budget)
@@ -144,18 +137,10 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 	return p
 }
 
-// faultKinds are the kinds of faults that the scenario can notice.
-func (g *Ground) faultKinds() []faultKind {
-	if g.traffic && len(g.workloads) > 0 {
-		return slices.Concat(faultKinds, podFaultKinds)
-	}
-	return faultKinds
-}
-
 // has reports whether a kind of fault can occur.
 func (g *Ground) has(k *faultKind) bool {
 	switch {
-	case g.storeAlone && !k.onStore, g.excludes(k.name):
+	case g.storeAlone && k.hits != onStore, g.sparesHosts() && k.hits != onApplication, g.excludes(k.name):
 		return false
 	case k.takes == aNode:
 		return len(g.nodes)+len(g.joining) > 0
@@ -228,9 +213,13 @@ func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 		w := pick(d, "workload", g.workloads...)
 		drawn.workload, earliest = &w, w.created+5*time.Second
 	}
-	o := pick(d, "kind", slices.DeleteFunc(slices.Clone(operations), func(o operation) bool {
+	suitable := slices.DeleteFunc(slices.Clone(operations), func(o operation) bool {
 		return o.onNode != onNode || o.suits != nil && !o.suits(drawn.workload)
-	})...)
+	})
+	if len(suitable) == 0 {
+		return
+	}
+	o := pick(d, "kind", suitable...)
 	if g.excludes(o.name) {
 		return
 	}

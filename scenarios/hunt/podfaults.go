@@ -10,17 +10,18 @@ import (
 
 // podFaultKinds are the faults that only requests notice. Each hits one pod, which counts like its node.
 var podFaultKinds = []faultKind{
-	{"pod partition", aNode, false, 5 * second, 2 * minute, podPartition, nil},
-	{"pod latency", aNode, false, 10 * second, 2 * minute, podLatency, nil},
-	{"DNS error", aNode, false, 5 * second, 2 * minute, dnsError, nil},
-	{"CPU stress", aNode, false, 10 * second, 2 * minute, cpuStress, nil},
-	{"slow volume", aNode, false, 10 * second, 2 * minute, slowVolume, nil},
+	{"pod partition", aNode, onApplication, 5 * second, 2 * minute, podPartition, nil},
+	{"pod latency", aNode, onApplication, 10 * second, 2 * minute, podLatency, nil},
+	{"DNS error", aNode, onApplication, 5 * second, 2 * minute, dnsChaos("error"), nil},
+	{"CPU stress", aNode, onApplication, 10 * second, 2 * minute, cpuStress, nil},
+	{"slow volume", aNode, onApplication, 10 * second, 2 * minute, files("latency"), nil},
 }
 
 func (f *drawnFault) workload() workload { return pick(f.draws, "workload", f.ground.workloads...) }
 
 // pods selects the pods of the fault's workload.
 func (f *drawnFault) pods() fault.Selector {
+	f.unknownVictim()
 	w := f.workload()
 	s := fault.Selector{Namespaces: []string{w.namespace}, LabelSelectors: w.selector.MatchLabels}
 	for _, e := range w.selector.MatchExpressions {
@@ -38,8 +39,23 @@ func podLatency(f *drawnFault) fault.Spec {
 	return &fault.NetworkChaos{Action: "delay", Mode: "one", Selector: f.pods(), Duration: f.lasts, Delay: delay}
 }
 
-func dnsError(f *drawnFault) fault.Spec {
-	return &fault.DNSChaos{Action: "error", Mode: "one", Selector: f.pods(), Duration: f.lasts}
+func dnsChaos(action string) func(*drawnFault) fault.Spec {
+	return func(f *drawnFault) fault.Spec {
+		if !f.ground.serves() {
+			return nil
+		}
+		return &fault.DNSChaos{Action: action, Mode: "one", Selector: f.pods(), Duration: f.lasts}
+	}
+}
+
+// podChaos hits one pod of a workload, if there is one.
+func podChaos(action string) func(*drawnFault) fault.Spec {
+	return func(f *drawnFault) fault.Spec {
+		if len(f.ground.workloads) == 0 {
+			return nil
+		}
+		return &fault.PodChaos{Action: action, Mode: "one", Selector: f.pods(), Duration: f.lasts}
+	}
 }
 
 func cpuStress(f *drawnFault) fault.Spec {
@@ -49,14 +65,19 @@ func cpuStress(f *drawnFault) fault.Spec {
 	return &fault.StressChaos{Mode: "one", Selector: f.pods(), Duration: f.lasts, Stressors: fault.Stressors{CPU: &fault.CPUStressor{Workers: 1 + f.below("workers", 4)}}}
 }
 
-func slowVolume(f *drawnFault) fault.Spec {
+// files slows down or fails the file operations of one pod, if an application has any.
+func files(action string) func(*drawnFault) fault.Spec {
 	usesFiles := func(a format.Application) bool { return len(a.Files) > 0 }
-	mounts := f.workload().mounts
-	if len(mounts) == 0 || !slices.ContainsFunc(f.ground.scenario.Spec.Cluster.Applications, usesFiles) {
-		return nil
-	}
-	return &fault.IOChaos{
-		Action: "latency", Mode: "one", Selector: f.pods(), Duration: f.lasts, VolumePath: pick(f.draws, "volume", mounts...).MountPath,
-		Delay: format.Duration(f.lasting("delay", 100*time.Millisecond, 2*second)),
+	return func(f *drawnFault) fault.Spec {
+		if !f.ground.serves() || len(f.workload().mounts) == 0 || !slices.ContainsFunc(f.ground.scenario.Spec.Cluster.Applications, usesFiles) {
+			return nil
+		}
+		c := &fault.IOChaos{Action: action, Mode: "one", Selector: f.pods(), Duration: f.lasts, VolumePath: pick(f.draws, "volume", f.workload().mounts...).MountPath}
+		if action == "latency" {
+			c.Delay = format.Duration(f.lasting("delay", 100*time.Millisecond, 2*second))
+		} else {
+			c.Errno = 5 // EIO
+		}
+		return c
 	}
 }

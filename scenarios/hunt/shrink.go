@@ -59,7 +59,7 @@ func (s *Shrunk) AboutApplication() bool {
 // Unbudgeted are the kinds of the faults that are left and that no budget limits.
 func (s *Shrunk) Unbudgeted() []string {
 	return slices.DeleteFunc(s.Triggers(), func(kind string) bool {
-		return !slices.ContainsFunc(faultKinds, func(k faultKind) bool { return k.name == kind && k.takes == nothing })
+		return !slices.ContainsFunc(allFaultKinds(), func(k faultKind) bool { return k.name == kind && k.takes == nothing })
 	})
 }
 
