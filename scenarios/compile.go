@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim/rare"
@@ -50,6 +51,8 @@ type plan struct {
 	managedFields bool
 	// fileHashes has a hash of each file that was read.
 	fileHashes []uint64
+	// secrets has the values of the Secrets in these files. The run adds those that it sees.
+	secrets secrets.Set
 }
 
 // plannedStep is a step that is ready to run.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -49,8 +50,10 @@ func Start(s *Scenario, o Options) (*Execution, error) {
 	if err != nil {
 		return nil, err
 	}
+	e := &Execution{run: r}
+	e.followSecrets()
 	r.boot()
-	return &Execution{run: r}, nil
+	return e, nil
 }
 
 // Run runs a scenario from its beginning to its end: Start and Finish in one call.
@@ -137,6 +140,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 			return nil
 		}
 		if ctx.Err() != nil {
+			batch.Stopped(ctx)
 			e.interruption = context.Cause(ctx)
 			return e.interruption
 		}
@@ -204,7 +208,11 @@ func (e *Execution) Report() *reports.Report {
 		e.end(expectations.Ending{Why: "the run was stopped", Broken: true})
 	}
 	e.cluster.CheckMutations()
-	return e.report()
+	report := e.report()
+	if known := e.knownSecrets(); !known.Empty() {
+		report.Redact(known.Redact)
+	}
+	return report
 }
 
 // Close ends the simulation and releases what it holds; its objects can still be read. The error says that the trace could

@@ -100,7 +100,7 @@ func write(s *Scenario, path string, data []byte) error {
 func createBeside(root *os.Root, name string) (*os.File, string, error) {
 	for i := 0; ; i++ {
 		temporary := filepath.Join(filepath.Dir(name), fmt.Sprintf(".%s.%d", filepath.Base(name), i))
-		file, err := root.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+		file, err := root.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // A backup contains Secrets.
 		if !errors.Is(err, fs.ErrExist) {
 			return file, temporary, err
 		}

@@ -12,6 +12,7 @@ func (p *plan) read(path string) ([]byte, error) {
 	data, err := read(p.scenario, path)
 	if err == nil {
 		p.fileHashes = append(p.fileHashes, sim.HashString(string(data)))
+		p.secrets.Scan(string(data))
 	}
 	return data, err
 }

@@ -47,6 +47,11 @@ func (r *Recorder) Follow(ctx context.Context, e *scenarios.Execution, until sce
 	err := e.RunUntil(ctx, until)
 	r.end = e.Simulation().Now()
 	r.origin = r.end.Add(-e.Now())
+	redact := e.Redactor()
+	for c := sim.Cause(1); int(c) <= r.log.Len(); c++ {
+		entry := r.log.Entry(c)
+		entry.Text, entry.Outcome = redact(entry.Text), redact(entry.Outcome)
+	}
 	if e.Ended() {
 		return nil
 	}

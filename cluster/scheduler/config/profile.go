@@ -107,7 +107,7 @@ func build(entries []entry, o Options, h *framework.Handle) ([]runtime.Enabled, 
 }
 
 func (e *entry) build(o Options, h *framework.Handle) (framework.Plugin, error) {
-	if factory := o.OutOfTree[e.name]; factory != nil {
+	if factory := o.outOfTree(e.name); factory != nil {
 		var args *apiruntime.Unknown
 		if e.args != nil && len(e.args.Args.Raw) > 0 {
 			args = &apiruntime.Unknown{Raw: e.args.Args.Raw, ContentType: apiruntime.ContentTypeJSON}

@@ -1,0 +1,40 @@
+package scenarios
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
+)
+
+// followSecrets collects the values of all Secrets that the store gets.
+func (e *Execution) followSecrets() {
+	e.cluster.Store().OnCommit(func(c cluster.Commit) {
+		for i := range c.Changes {
+			if c.Changes[i].Resource != api.Secrets {
+				continue
+			}
+			for _, o := range []api.Object{c.Changes[i].Old, c.Changes[i].New} {
+				if secret, ok := o.(*corev1.Secret); ok {
+					e.plan.secrets.AddSecret(secret)
+				}
+			}
+		}
+	})
+}
+
+// knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.
+func (e *Execution) knownSecrets() *secrets.Set {
+	known := &e.plan.secrets
+	known.Scan(string(format.Encode(e.plan.scenario)))
+	for _, o := range e.cluster.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
+		known.AddSecret(o.(*corev1.Secret))
+	}
+	return known
+}
+
+// Redactor returns a function that replaces the values of the run's Secrets in a text. Reports are already redacted. Use it for
+// other texts about the run that people may pass on.
+func (e *Execution) Redactor() func(string) string { return e.knownSecrets().Redact }
