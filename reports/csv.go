@@ -4,8 +4,11 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // WriteCSV writes everything that was measured in some runs, a value in each row. The columns scenario, seed, table, name and labels say what
@@ -40,7 +43,17 @@ func (c *csvWriter) row(table, name, labels string, at *float64, value float64, 
 	if at != nil {
 		when = strconv.FormatFloat(*at, 'f', -1, 64)
 	}
-	c.write(c.run.Scenario.Name, strconv.FormatUint(c.run.Seed, 10), table, name, labels, when, strconv.FormatFloat(value, 'f', -1, 64), unit)
+	seed, number := strconv.FormatUint(c.run.Seed, 10), strconv.FormatFloat(value, 'f', -1, 64)
+	c.write(textCell(c.run.Scenario.Name), seed, table, textCell(name), textCell(labels), when, number, unit)
+}
+
+// formulaStart matches the characters with which spreadsheets begin a formula, at the start of a cell. In many locales a semicolon
+// separates cells, and quotes in the middle of such a cell protect neither it nor a line break.
+var formulaStart = regexp.MustCompile(`(^|[;\n])([\s"]*[-=+@＝＋－＠])`)
+
+// textCell returns a cell that spreadsheets read as text: it puts an apostrophe before what could be a formula.
+func textCell(text string) string {
+	return formulaStart.ReplaceAllString(layout.Printable(text), "$1'$2")
 }
 
 func (c *csvWriter) steps() {

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"encoding/csv"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -35,6 +36,27 @@ func TestCSVHasARowForEachValue(t *testing.T) {
 	} {
 		if !strings.Contains(text, "\n"+want+"\n") {
 			t.Errorf("there is no row %s in %s", want, text)
+		}
+	}
+}
+
+func TestCSVCellsAreNotFormulas(t *testing.T) {
+	at := -1.5
+	for name, want := range map[string]string{
+		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(1)": "'@SUM(1)", "\t=1": "' =1", "\r=1": `\u000d=1`, "a;=1\n@b": "a;'=1\n'@b", "a=b-c": "a=b-c",
+	} {
+		var b strings.Builder
+		r := &Report{Scenario: Scenario{Name: name}, Expectations: []Expectation{{ID: name, Kind: name, At: &at, Verdict: NotSeen}}}
+		if err := WriteCSV(&b, []*Report{r}); err != nil {
+			t.Fatal(err)
+		}
+		rows, err := csv.NewReader(strings.NewReader(b.String())).ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := []string{want, "0", "expectations", want, want, "-1.5", "-1", ""}
+		if !slices.ContainsFunc(rows, func(got []string) bool { return slices.Equal(got, row) }) {
+			t.Errorf("%q: there is no row %q in %q", name, row, rows[:4])
 		}
 	}
 }

@@ -44,8 +44,8 @@ type app struct {
 	ctx context.Context
 	// data is standard output. out is where text for people goes: there, or to standard error where a flag has data written
 	// to standard output.
-	data, out *screen
-	err       *os.File
+	data     *stream
+	out, err *screen
 	// command is the verb that runs, and files how many outputs it has opened.
 	command *cobra.Command
 	files   int
@@ -58,8 +58,8 @@ type app struct {
 }
 
 func newApp(in io.Reader, out, err *os.File) *app {
-	data := &screen{file: out}
-	return &app{in: in, ctx: context.Background(), data: data, out: data, err: err}
+	data := &stream{file: out}
+	return &app{in: in, ctx: context.Background(), data: data, out: &screen{stream: data}, err: &screen{stream: &stream{file: err}}}
 }
 
 // The exit statuses that are not 0. Signals are 128 and their number, as shells count.

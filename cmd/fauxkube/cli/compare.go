@@ -365,5 +365,5 @@ func (a *app) presentComparison(f *compareFlags, d *comparison.Document) error {
 		_, err := fmt.Fprintln(a.out, d.Brief())
 		return err
 	}
-	return d.WriteTerminal(a.out, a.out.width(), wantsColor(a.out.file))
+	return d.WriteTerminal(a.out, a.out.width(), a.out.useColor())
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -116,7 +118,7 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 		return errInterrupted
 	}
 	if text != "" {
-		fmt.Fprintln(a.out, text)
+		fmt.Fprintln(a.objectsOutput(), text)
 	}
 	if answer != nil {
 		return kubectlError{answer}
@@ -171,4 +173,16 @@ func (f *lookFlags) reader(run *scenarios.Execution) (show.Reader, error) {
 		return nil, fmt.Errorf("--view: %s is down at that moment, and its cache is empty", f.view)
 	}
 	return show.Snapshot{Objects: view, Time: now}, nil
+}
+
+// objectsOutput returns where objects are printed. Formats such as YAML and JSONPath are for programs, and tables are for people.
+func (a *app) objectsOutput() io.Writer {
+	output := a.command.Flags().Lookup("output")
+	if output == nil {
+		return a.out
+	}
+	if form := output.Value.String(); form == "" || form == "wide" || strings.HasPrefix(form, "custom-columns") {
+		return a.out
+	}
+	return a.document()
 }

@@ -53,7 +53,7 @@ func (a *app) merge(files *comparisonFiles, args []string) error {
 	if err := outputs.write(d); err != nil {
 		return err
 	}
-	return d.WriteTerminal(a.out, a.out.width(), wantsColor(a.out.file))
+	return d.WriteTerminal(a.out, a.out.width(), a.out.useColor())
 }
 
 func readComparison(path string) (*comparison.Document, error) {

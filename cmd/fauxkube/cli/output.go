@@ -49,7 +49,7 @@ func (a *app) create(flag, path string) (*output, error) {
 func (o *output) open(a *app) (err error) {
 	if a.isStandardOutput(o.path) {
 		o.path, o.to = "standard output", keepOpen{a.data}
-		a.out = &screen{file: a.err}
+		a.out = &screen{stream: &stream{file: a.err.file}}
 		return nil
 	}
 	info, err := os.Stat(o.path)

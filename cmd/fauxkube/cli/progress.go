@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -23,10 +24,10 @@ type progressLine struct {
 const redrawEvery = 100 * time.Millisecond
 
 func (a *app) newProgressLine(quiet bool) *progressLine {
-	if quiet || !isTerminal(a.err) {
+	if quiet || !isTerminal(a.err.file) {
 		return nil
 	}
-	return &progressLine{terminal: a.err, began: time.Now()}
+	return &progressLine{terminal: a.err.file, began: time.Now()}
 }
 
 // isTerminal tells whether escape sequences make sense there.
@@ -83,7 +84,7 @@ func (p *progressLine) draw(text func() string) {
 		return
 	}
 	p.drawn = time.Now()
-	line := []rune(text())
+	line := []rune(strings.ReplaceAll(layout.Printable(text()), "\n", " "))
 	if width, _, err := term.GetSize(int(p.terminal.Fd())); err == nil && width > 1 && len(line) >= width {
 		line = line[:width-1] // A full line would wrap.
 	}

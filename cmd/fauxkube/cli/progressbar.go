@@ -18,17 +18,17 @@ type progressBar struct {
 
 // newProgressBar is for all runs, of which some are left.
 func (a *app) newProgressBar(all, left int, quiet bool) *progressBar {
-	if quiet || !isTerminal(a.err) || left == 0 {
+	if quiet || !isTerminal(a.err.file) || left == 0 {
 		return nil
 	}
 	began, before := time.Now(), int64(all-left)
 	timeLeft := func(s decor.Statistics) string {
 		return remaining(time.Since(began), s.Current-before, s.Total-s.Current)
 	}
-	options := []mpb.ContainerOption{mpb.WithOutput(a.err), mpb.WithWidth(60), mpb.WithRefreshRate(redrawEvery)}
-	if width, _, err := term.GetSize(int(a.err.Fd())); err != nil || width == 0 {
+	options := []mpb.ContainerOption{mpb.WithOutput(a.err.file), mpb.WithWidth(60), mpb.WithRefreshRate(redrawEvery)}
+	if width, _, err := term.GetSize(int(a.err.file.Fd())); err != nil || width == 0 {
 		// A terminal that does not know how wide it is, as recorders have them: mpb would draw nothing.
-		options = append(options, mpb.WithOutput(struct{ io.Writer }{a.err}), mpb.WithAutoRefresh())
+		options = append(options, mpb.WithOutput(struct{ io.Writer }{a.err.file}), mpb.WithAutoRefresh())
 	}
 	container := mpb.New(options...)
 	bar := container.AddBar(int64(all), mpb.BarRemoveOnComplete(),

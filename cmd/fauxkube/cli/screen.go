@@ -3,11 +3,13 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"sync"
 	"syscall"
 
 	"github.com/spf13/pflag"
@@ -16,9 +18,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-// screen is the output of a command. It keeps the first write error, so that commands need not check for errors, but still fail
+// stream is the output of a command. It keeps the first write error, so that commands need not check for errors, but still fail
 // if their output could not be written.
-type screen struct {
+type stream struct {
 	file *os.File
 	err  error
 	// closed is called when the reader has closed the pipe.
@@ -26,7 +28,7 @@ type screen struct {
 }
 
 // Write implements io.Writer.
-func (s *screen) Write(data []byte) (int, error) {
+func (s *stream) Write(data []byte) (int, error) {
 	if s.err != nil {
 		return 0, s.err
 	}
@@ -37,7 +39,7 @@ func (s *screen) Write(data []byte) (int, error) {
 	return n, s.err
 }
 
-func (s *screen) fail(err error) {
+func (s *stream) fail(err error) {
 	s.err = fmt.Errorf("standard output cannot be written: %w", reason(err))
 	if s.closedPipe() && s.closed != nil {
 		s.closed()
@@ -45,13 +47,47 @@ func (s *screen) fail(err error) {
 }
 
 // closedPipe reports whether the reader has gone, as head does after its lines. That is nothing to complain about.
-func (s *screen) closedPipe() bool { return errors.Is(s.err, syscall.EPIPE) }
+func (s *stream) closedPipe() bool { return errors.Is(s.err, syscall.EPIPE) }
 
 // close ends standard output. Some systems tell only then that a disk is full.
-func (s *screen) close() {
+func (s *stream) close() {
 	if err := s.file.Close(); err != nil && s.err == nil {
 		s.fail(err)
 	}
+}
+
+// screen writes text for people to a stream. All text on standard output and standard error goes through a screen, so that nothing from
+// a user's files can act as an escape sequence or a workflow command. Data for programs is written to the stream itself.
+type screen struct {
+	*stream
+	mutex  sync.Mutex
+	filter textFilter
+}
+
+// Write implements io.Writer.
+func (s *screen) Write(text []byte) (int, error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if _, err := s.stream.Write(s.filter.apply(text)); err != nil {
+		return 0, err
+	}
+	return len(text), nil
+}
+
+// useColor reports whether a report should have colors. If so, the screen lets them pass from now on.
+func (s *screen) useColor() bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.filter.colors = wantsColor(s.file)
+	return s.filter.colors
+}
+
+// document returns the writer for YAML, JSON and the like that a command prints. Pipes and files get the exact bytes.
+func (a *app) document() io.Writer {
+	if term.IsTerminal(int(a.data.file.Fd())) {
+		return a.out
+	}
+	return a.data
 }
 
 // The widths that text is laid out for where no terminal says how wide it is.
@@ -74,7 +110,7 @@ func (s *screen) width() int {
 
 // layout is how reports are laid out here.
 func (a *app) layout(quiet, verbose bool) reports.Screen {
-	return reports.Screen{Width: a.out.width(), Color: wantsColor(a.out.file), Quiet: quiet, Verbose: verbose}
+	return reports.Screen{Width: a.out.width(), Color: a.out.useColor(), Quiet: quiet, Verbose: verbose}
 }
 
 // keepClosedPipes lets writes to a pipe without a reader fail, where Go would end the program: files are still written.

@@ -56,9 +56,12 @@ func (a *app) convert(from, form, to string) error {
 		return err
 	}
 	defer out.discard()
-	var into io.Writer = a.data
-	if out != nil {
+	var into io.Writer = a.out
+	switch {
+	case out != nil:
 		into = out
+	case form != "text":
+		into = a.document()
 	}
 	w := bufio.NewWriter(into)
 	err = errors.Join(traceFormats[form](r, w), w.Flush())
