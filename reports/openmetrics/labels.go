@@ -33,14 +33,19 @@ func jobOf(s *metrics.Series) string {
 	if word == "leader" && s.Label("name") == Scheduler {
 		return Scheduler
 	}
-	return cmp.Or(jobs[word], "fauxkube")
+	return cmp.Or(s.Label("job"), jobs[word], "fauxkube")
 }
 
 // labelsOf formats the labels of a series, including those of its target.
 func (r *Recorder) labelsOf(s *metrics.Series) string {
 	text := r.targetLabels(jobOf(s), cmp.Or(s.Label("instance"), s.Label("apiserver"), s.Label("member"), allNodes))
 	for _, l := range s.Labels {
-		if l.Name != "instance" && l.Value != "" { // Prometheus drops empty labels.
+		switch {
+		case l.Value == "": // Prometheus drops empty labels.
+		case l.Name == "job", l.Name == "instance": // They are the target's.
+		case l.Name == "cluster", l.Name == "metrics_path" && jobOf(s) == kubelet, l.Name == "le" && s.Histogram != nil:
+			text += "," + label("exported_"+l.Name, l.Value) // Prometheus resolves conflicts in this way.
+		default:
 			text += "," + label(l.Name, l.Value)
 		}
 	}

@@ -15,6 +15,7 @@ func TestSeriesLookLikeScrapedOnes(t *testing.T) {
 	requests.Add(3)
 	registry.Gauge("scheduler_pending_pods", "instance", "cp-1").Set(4)
 	registry.Histogram("kubelet_pod_start_duration_seconds").Observe(750 * time.Millisecond)
+	registry.With("job", "coredns").Gauge("coredns_cache_entries", "cluster", "own").Set(2)
 	r.Scrape(time.Unix(115, 0), registry, []Target{{APIServer, "cp-0", false}})
 	requests.Inc()
 	r.Scrape(time.Unix(115, 0), registry, nil)
@@ -30,6 +31,7 @@ func TestSeriesLookLikeScrapedOnes(t *testing.T) {
 		"gauge\n" + `scheduler_pending_pods{job="kube-scheduler",instance="cp-1"} 4 115.000`,
 		"_bucket" + nodes + `,le="0.5"} 0 115.000`, "_bucket" + nodes + `,le="1.0"} 1 115.000`, "_bucket" + nodes + `,le="+Inf"} 1 115.000`,
 		"_sum" + nodes + "} 0.75 115.000", "_count" + nodes + "} 1 115.000",
+		`coredns_cache_entries{job="coredns",instance="all-nodes",exported_cluster="own"} 2 115.000`,
 		up + "1 100.000\n" + up + "0 115.000\n", "\n# EOF\n",
 	} {
 		if !strings.Contains(got, want) {
