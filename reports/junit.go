@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/jstemmer/go-junit-report/v2/junit"
@@ -13,31 +14,75 @@ import (
 
 // WriteJUnit writes runs as JUnit XML. There is a test suite for each scenario, and a test case for each expectation,
 // measure and other property, covering all seeds. A failure contains the failing seeds and the command for repeating
-// the first one. Checks that do not belong to a single scenario follow in a suite of their own.
+// the first one. Checks that do not belong to a single scenario follow in suites of their own.
 func WriteJUnit(w io.Writer, runs []*Report, checks ...Check) error {
-	suites := junit.Testsuites{Name: "fauxkube"}
+	var suites []junitSuite
 	for _, group := range groups(runs) {
-		suite := junit.Testsuite{Name: layout.OneLine(group.name), ID: len(suites.Suites)}
+		suite := junitSuite{name: group.name, file: group.runs[0].Scenario.File, hostSeconds: group.hostSeconds(), output: group.remarks()}
 		for _, c := range group.cases() {
-			test := junit.Testcase{Name: layout.OneLine(c.name), Classname: layout.OneLine(group.name), Time: fmt.Sprintf("%.3f", c.hostSeconds)}
+			test := junit.Testcase{Name: c.name, Time: fmt.Sprintf("%.3f", c.hostSeconds)}
 			if len(c.failures) > 0 {
 				test.Failure = &junit.Result{Message: layout.OneLine(c.summary()), Data: strings.Join(c.failures, "\n")}
 			}
+			suite.cases = append(suite.cases, test)
+		}
+		suites = append(suites, suite)
+	}
+	return writeSuites(w, append(suites, suitesOf(checks)...))
+}
+
+// junitSuite is a test suite before it has a unique name.
+type junitSuite struct {
+	name, file  string
+	hostSeconds float64
+	cases       []junit.Testcase
+	output      []string
+}
+
+// writeSuites writes JUnit XML in which no two suites, and no two cases of a suite, have the same name. CI systems identify a case by
+// its class and name, and some keep only the first of several. A case's class is its suite.
+func writeSuites(w io.Writer, all []junitSuite) error {
+	suites := junit.Testsuites{Name: "fauxkube"}
+	for id, name := range uniqueNames(all, func(s junitSuite) (string, string) { return s.name, s.file }) {
+		s := &all[id]
+		suite := junit.Testsuite{Name: name, ID: id, Time: fmt.Sprintf("%.3f", s.hostSeconds)}
+		for i, caseName := range uniqueNames(s.cases, func(c junit.Testcase) (string, string) { return c.Name, "" }) {
+			test := s.cases[i]
+			test.Name, test.Classname = caseName, name
 			suite.AddTestcase(test)
 		}
-		if remarks := group.remarks(); len(remarks) > 0 {
-			suite.SystemOut = &junit.Output{Data: layout.Printable(strings.Join(remarks, "\n"))}
+		if len(s.output) > 0 {
+			suite.SystemOut = &junit.Output{Data: layout.Printable(strings.Join(s.output, "\n"))}
 		}
-		suite.Time = fmt.Sprintf("%.3f", group.hostSeconds())
 		suites.AddSuite(suite)
-	}
-	if len(checks) > 0 {
-		suites.AddSuite(suiteOf(checks, len(suites.Suites)))
 	}
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
 	}
 	return suites.WriteXML(w)
+}
+
+// uniqueNames returns a different one-line name for each item. A name that several items have is followed by the item's file, and by a
+// number if that is not enough.
+func uniqueNames[T any](items []T, nameOf func(T) (name, file string)) []string {
+	count := map[string]int{}
+	for _, item := range items {
+		name, _ := nameOf(item)
+		count[layout.OneLine(name)]++
+	}
+	names, taken := make([]string, len(items)), map[string]bool{}
+	for i, item := range items {
+		name, file := nameOf(item)
+		if name = layout.OneLine(name); count[name] > 1 && file != "" {
+			name += " (" + layout.OneLine(file) + ")"
+		}
+		names[i] = name
+		for n := 2; taken[names[i]] || names[i] != name && count[names[i]] > 0; n++ {
+			names[i] = fmt.Sprintf("%s (%d)", name, n)
+		}
+		taken[names[i]] = true
+	}
+	return names
 }
 
 // Check is something that was checked about several runs together. It succeeded if there are no failures.
@@ -46,15 +91,18 @@ type Check struct {
 	Failures    []string
 }
 
-// suiteOf returns the test suite for checks, which is called like that of the first.
-func suiteOf(checks []Check, id int) junit.Testsuite {
-	suite := junit.Testsuite{Name: layout.OneLine(checks[0].Suite), ID: id, Time: "0.000"}
+// suitesOf returns the test suites for checks.
+func suitesOf(checks []Check) (suites []junitSuite) {
 	for _, c := range checks {
-		test := junit.Testcase{Name: layout.OneLine(c.Name), Classname: layout.OneLine(c.Suite)}
+		test := junit.Testcase{Name: c.Name}
 		if len(c.Failures) > 0 {
 			test.Failure = &junit.Result{Message: layout.OneLine(c.Failures[0]), Data: layout.Printable(strings.Join(c.Failures, "\n"))}
 		}
-		suite.AddTestcase(test)
+		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.name == c.Suite })
+		if i < 0 {
+			i, suites = len(suites), append(suites, junitSuite{name: c.Suite})
+		}
+		suites[i].cases = append(suites[i].cases, test)
 	}
-	return suite
+	return suites
 }

@@ -12,6 +12,9 @@ import (
 func WriteMarkdown(w io.Writer, runs []*Report) error {
 	var b strings.Builder
 	all := groups(runs)
+	for i, name := range uniqueNames(all, func(g *group) (string, string) { return g.name, g.runs[0].Scenario.File }) {
+		all[i].name = name
+	}
 	failed := 0
 	for _, g := range all {
 		if len(g.failing()) > 0 {

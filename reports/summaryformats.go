@@ -2,7 +2,6 @@ package reports
 
 import (
 	"encoding/json"
-	"encoding/xml"
 	"fmt"
 	"io"
 	"strings"
@@ -32,26 +31,23 @@ func (s *Summary) WriteJSON(w io.Writer) error {
 // WriteJUnit writes the summary as JUnit XML, with a suite for each subject. Each finding is a test case that failed, or that was
 // skipped if it is excused. A subject without findings has one case that passed. Notes are the suite's output.
 func (s *Summary) WriteJUnit(w io.Writer) error {
-	suites := junit.Testsuites{Name: "fauxkube"}
+	var suites []junitSuite
 	for _, t := range s.Tallies {
-		suites.AddSuite(t.suite(len(suites.Suites), s.Command))
+		suites = append(suites, t.suite(s.Command))
 	}
 	if len(s.Notes) > 0 {
-		suites.AddSuite(junit.Testsuite{Name: s.Command, ID: len(suites.Suites), Time: "0.000", SystemOut: notesOutput(s.Notes)})
+		suites = append(suites, junitSuite{name: s.Command, output: messages(s.Notes)})
 	}
-	if _, err := io.WriteString(w, xml.Header); err != nil {
-		return err
-	}
-	return suites.WriteXML(w)
+	return writeSuites(w, suites)
 }
 
-func (t *Tally) suite(id int, command string) junit.Testsuite {
-	suite := junit.Testsuite{Name: layout.OneLine(t.Name), ID: id, Time: "0.000", SystemOut: notesOutput(t.Notes)}
+func (t *Tally) suite(command string) junitSuite {
+	suite := junitSuite{name: t.Name, file: t.File, output: messages(t.Notes)}
 	if len(t.Findings) == 0 {
-		suite.AddTestcase(junit.Testcase{Name: command + " finds nothing", Classname: suite.Name})
+		suite.cases = append(suite.cases, junit.Testcase{Name: command + " finds nothing"})
 	}
 	for _, f := range t.Findings {
-		test := junit.Testcase{Name: layout.OneLine(fmt.Sprintf("%s: %s", f.Code, f.name())), Classname: suite.Name}
+		test := junit.Testcase{Name: fmt.Sprintf("%s: %s", f.Code, f.name())}
 		lines := append([]string{f.String()}, f.Details...)
 		if len(f.Seeds) > 0 {
 			lines = append(lines, "seeds: "+layout.Numbers(f.Seeds))
@@ -65,20 +61,16 @@ func (t *Tally) suite(id int, command string) junit.Testsuite {
 		} else {
 			result.Message, test.Skipped = string(f.Excuse)+": "+result.Message, result
 		}
-		suite.AddTestcase(test)
+		suite.cases = append(suite.cases, test)
 	}
 	return suite
 }
 
-func notesOutput(notes []Note) *junit.Output {
-	if len(notes) == 0 {
-		return nil
-	}
-	var lines []string
+func messages(notes []Note) (lines []string) {
 	for _, n := range notes {
 		lines = append(lines, n.Message)
 	}
-	return &junit.Output{Data: layout.Printable(strings.Join(lines, "\n"))}
+	return lines
 }
 
 // NoteLines returns all notes for a terminal, indented and wrapped to a width.
