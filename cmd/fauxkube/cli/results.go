@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -97,22 +96,4 @@ func writeMarkdown(w io.Writer, runs []*reports.Report, compared *baseline.Resul
 		}
 	}
 	return reports.WriteMarkdown(w, runs)
-}
-
-// writeStepSummary adds the Markdown summary to the file that GitHub Actions shows, where there is one.
-func writeStepSummary(runs []*reports.Report, compared *baseline.Result) error {
-	path := os.Getenv("GITHUB_STEP_SUMMARY")
-	if path == "" {
-		return nil
-	}
-	var summary bytes.Buffer
-	if err := writeMarkdown(&summary, runs, compared); err != nil {
-		return err
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666) // Others write to it as well.
-	if err != nil {
-		return fmt.Errorf("the step summary cannot be written: %w", err)
-	}
-	_, err = file.Write(summary.Bytes())
-	return errors.Join(err, file.Close())
 }

@@ -88,7 +88,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	write := func(runs []*reports.Report, compared *baseline.Result) error {
 		err := files.write(runs, compared)
 		if files.markdown == nil {
-			err = errors.Join(err, writeStepSummary(runs, compared))
+			err = errors.Join(err, a.writeStepSummary(runs, compared))
 		}
 		return err
 	}
