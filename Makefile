@@ -2,6 +2,11 @@
 
 GO ?= go
 
+# All targets build with the same flags, so that they share one build cache. A GOFLAGS in the environment replaces the one in Go's
+# configuration file, so begin with what is in effect.
+override GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+export GOFLAGS
+
 # The seed of the property tests, so that `make test` says the same twice. `make check-long` draws its own.
 SEED ?= 1
 # The comparison of controllers. cluster/oracle/controllers/mutexes_test.go says what the flags are for.
@@ -13,7 +18,7 @@ PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}
 MAX_PACKAGES = 850
 FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
-.PHONY: build test lint bench golden mutants fuzz check-long oracle clean
+.PHONY: build test lint api api-append bench golden mutants fuzz check-long oracle clean
 
 # bin/fauxkube.
 build:
@@ -27,16 +32,26 @@ test: lint
 
 # Formatting, what the program imports, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
 # rarely included.
-lint: export GOFLAGS += -tags=long
-lint:
+lint: api
 	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; count=$$(echo "$$packages" | wc -l); \
 	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi; \
 	if [ $$count -gt $(MAX_PACKAGES) ]; then echo "cmd/fauxkube imports $$count packages, at most $(MAX_PACKAGES) are allowed"; exit 1; fi
-	$(GO) vet ./...
-	$(GO) run ./cmd/fauxlint ./...
-	$(GO) tool staticcheck -checks inherit,-SA1019,-ST1005 ./...
+	$(GO) vet -tags long ./...
+	GOFLAGS='$(GOFLAGS) -tags=long' $(GO) run ./cmd/fauxlint ./...
+	$(GO) tool staticcheck -tags long -checks inherit,-SA1019,-ST1005 ./...
+
+# Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
+api:
+	$(GO) run ./cmd/internal/apicheck .ci/api/go
+	$(GO) test -vet=off ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$'
+
+# Adds what is new to the lists, as files RELEASE.txt. It is frozen from then on.
+RELEASE ?= next
+api-append: api
+	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
+	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
 # The speeds that cluster/README.md names, on one core.
 bench:
