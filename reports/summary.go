@@ -43,8 +43,9 @@ type Excuse string
 
 // Values of Excuse.
 const (
-	BeyondBudget Excuse = "beyond-budget" // the faults exceeded what the scenario must survive
-	Filtered     Excuse = "filtered"      // the user asked for other findings only
+	BeyondBudget   Excuse = "beyond-budget" // the faults exceeded what the scenario must survive
+	Filtered       Excuse = "filtered"      // the user asked for other findings only
+	AcceptedByUser Excuse = "accepted"      // the user allowed it, for example with acceptUnready
 )
 
 // AddRun counts a run with its findings and notes.
@@ -58,9 +59,13 @@ func (t *Tally) AddRun(r *Report) {
 	}
 }
 
-// Add adds a finding. If there is one with the same key and excuse, it only adds the seeds and objects to that one.
+// Add adds a finding. If other seeds had one with the same key and excuse, it only adds the seeds to that one. Findings of one seed stay
+// separate if they are about different objects.
 func (t *Tally) Add(f Tallied) {
-	i := slices.IndexFunc(t.Findings, func(known *Tallied) bool { return known.Key() == f.Key() && known.Excuse == f.Excuse })
+	i := slices.IndexFunc(t.Findings, func(known *Tallied) bool {
+		sameSeed := len(f.Seeds) == 0 || slices.Contains(known.Seeds, f.Seeds[0])
+		return known.Key() == f.Key() && known.Excuse == f.Excuse && (!sameSeed || slices.Equal(known.Objects, f.Objects))
+	})
 	if i < 0 {
 		f.Seeds, f.Objects = slices.Clone(f.Seeds), slices.Clone(f.Objects)
 		t.Findings = append(t.Findings, &f)

@@ -4,6 +4,7 @@
 //   - Guard turns a panic or a livelock of one run into a *Bug.
 //   - A Pool runs jobs side by side. Its jobs run on threads, or in Workers, which are processes that may die.
 //   - A List is a Pool for jobs that are known in advance. It runs one Shard of them, and skips those that a Journal has.
+//     Run does that in one call.
 //   - Build identifies the program, because results of different builds must not be mixed.
 //
 // The package runs beside simulations and never in one. It is therefore allowed to use goroutines and the host's clock. Each

@@ -1,0 +1,72 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Options say how Run runs its jobs. They correspond to the flags --jobs, --shard and --journal.
+type Options struct {
+	// Jobs is the largest number of jobs that run at once. 0 means one for each processor.
+	Jobs  int
+	Shard Shard
+	// Journal, if not empty, is the file that keeps the results until all jobs have ended. Head must then identify the jobs.
+	Journal string
+	Head    Head
+}
+
+// The codes of the notes of Run.
+const (
+	CodeShard           reports.Code = "shard"            // other shards have the remaining runs
+	CodeResumed         reports.Code = "resumed"          // some results come from the journal
+	CodeJournalReplaced reports.Code = "journal-replaced" // a journal was not resumed
+)
+
+// Run runs jobs as a List, and opens and removes its journal. The journal stays if a job has no result. The notes say which jobs did
+// not run here, and why.
+func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Context, J) (R, error), done func(int, R, error) error) (notes []reports.Note, err error) {
+	list := List[J, R]{Pool: Pool[J, R]{Size: o.Jobs, Do: do}, Jobs: jobs, Shard: o.Shard}
+	part := len(list.Part())
+	if part == 0 && len(jobs) > 0 {
+		return nil, fmt.Errorf("--shard %s has nothing to run: there are more shards than the %s", o.Shard, layout.Count(len(jobs), "run"))
+	}
+	if part < len(jobs) {
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeShard, Message: fmt.Sprintf("shard %s has %d of %d runs; the verdict says nothing about the others", o.Shard, part, len(jobs))})
+	}
+	if o.Journal != "" {
+		if list.Journal, err = OpenJournal[Entry[R]](o.Journal, o.Head); err != nil {
+			return notes, err
+		}
+		notes = append(notes, journalNotes(o, list.Journal.Replaced, len(list.Resumed()))...)
+	}
+	complete := true
+	err = list.Run(ctx, func(i int, result R, err error) error {
+		complete = complete && err == nil
+		return done(i, result, err)
+	})
+	if err != nil || !complete {
+		return notes, errors.Join(err, list.Journal.Close())
+	}
+	return notes, list.Journal.Remove()
+}
+
+func journalNotes(o Options, replaced *Stored, resumed int) []reports.Note {
+	switch {
+	case resumed > 0:
+		return []reports.Note{{Kind: reports.Remark, Code: CodeResumed, Message: fmt.Sprintf("resumed: %s had %s", o.Journal, layout.Count(resumed, "finished run"))}}
+	case replaced == nil:
+		return nil
+	}
+	why := "other inputs"
+	if replaced.Head.Build != o.Head.Build {
+		why = "another build (" + replaced.Head.Build + ")"
+	}
+	return []reports.Note{{
+		Kind: reports.Remark, Code: CodeJournalReplaced,
+		Message: fmt.Sprintf("not resumed: %s had %s of %s; it is now %s", o.Journal, layout.Count(len(replaced.Lines), "finished run"), why, replaced.Path),
+	}}
+}
