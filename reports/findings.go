@@ -26,7 +26,10 @@ type Finding struct {
 	Code Code `json:"code,omitempty"`
 	// Reason distinguishes findings of one code. It is Kubernetes' own reason if there is one, such as CrashLoopBackOff.
 	Reason Reason `json:"reason,omitempty"`
-	// Objects are the objects concerned. The first one is the one that Object names.
+	// Subject identifies what the finding is about if that is not an object of the API: the ID of a step, an expectation or a measure,
+	// or the name of a component or an application. It is the same for all seeds.
+	Subject string `json:"subject,omitempty"`
+	// Objects are all objects concerned. If Object names an object, that is the first one.
 	Objects []Ref `json:"objects,omitempty"`
 	// Guarantee is the guarantee that was violated, if the source is SourcePromise.
 	Guarantee Guarantee `json:"guarantee,omitempty"`
@@ -76,19 +79,21 @@ func (r *Report) Findings() []Finding {
 	all := slices.Clone(r.added)
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		all = s.Verdict.judge(all, Finding{Source: SourceStep, Object: s.Title(), Message: s.Error})
+		all = s.Verdict.judge(all, s.Problem, Finding{Source: SourceStep, Subject: s.ID, Object: s.Title(), Message: s.Error})
 	}
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
 		details := append([]string{e.Kind + ": " + strings.Join(strings.Fields(e.Text), " ")}, e.Sides...)
-		all = e.Verdict.judge(all, Finding{Source: SourceExpectation, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title()})
+		all = e.Verdict.judge(all, e.Problem, Finding{
+			Source: SourceExpectation, Subject: e.ID, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title(),
+		})
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
-		all = m.Verdict.judge(all, Finding{Source: SourceMeasure, Object: m.ID, Message: m.Message})
+		all = m.Verdict.judge(all, m.Problem, Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message})
 	}
 	if r.Partial != "" {
-		all = append(all, Finding{Source: SourceRun, Object: r.Scenario.Name, Message: r.Partial, Undecided: true})
+		all = NotSeen.judge(all, r.PartialProblem, Finding{Source: SourceRun, Object: r.Scenario.Name, Message: r.Partial})
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return all
@@ -102,12 +107,15 @@ func (s *Step) Title() string {
 	return s.ID
 }
 
-// judge appends a finding unless the verdict is positive.
-func (v Verdict) judge(all []Finding, f Finding) []Finding {
+// judge appends a finding unless the verdict is positive. p is nil in reports of older versions.
+func (v Verdict) judge(all []Finding, p *Problem, f Finding) []Finding {
 	if v == Held {
 		return all
 	}
 	f.Undecided = v == NotSeen
+	if p != nil {
+		f.Code, f.Reason, f.Objects, f.Revision, f.At, f.Value = p.Code, p.Reason, p.Objects, p.Revision, p.At, p.Value
+	}
 	if f.Message == "" {
 		f.Message = "the reason is unknown"
 	}

@@ -9,6 +9,8 @@ type Note struct {
 	// Objects are the objects concerned.
 	Objects []Ref  `json:"objects,omitempty"`
 	Message string `json:"message"`
+	// Traffic is true if the note says what the requests have not tested. Such notes are printed with the requests.
+	Traffic bool `json:"traffic,omitempty"`
 }
 
 // NoteKind says how a note limits a verdict.
@@ -22,9 +24,14 @@ const (
 	Remark   NoteKind = "remark"   // anything else
 )
 
-// AddNote adds a note to the report.
+// AddNote adds a note to the report, and its message to Notes or TrafficNotes.
 func (r *Report) AddNote(n Note) {
-	r.NoteValues, r.Notes = append(r.NoteValues, n), append(r.Notes, n.Message)
+	r.NoteValues = append(r.NoteValues, n)
+	if n.Traffic {
+		r.TrafficNotes = append(r.TrafficNotes, n.Message)
+	} else {
+		r.Notes = append(r.Notes, n.Message)
+	}
 }
 
 // AllNotes returns every note of the run, including assumptions about images, skipped kinds and notes about requests.

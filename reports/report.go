@@ -32,6 +32,8 @@ type Report struct {
 	Mode     string   `json:"mode"`
 	// Partial is the reason why the run ended early or could not start; it is empty for a complete run.
 	Partial string `json:"partial,omitempty"`
+	// PartialProblem has the code for Partial. If the run broke down, its Reason is the function in which that happened.
+	PartialProblem *Problem `json:"partialProblem,omitempty"`
 	// Notes contains information that is important for interpreting the verdict, such as assumptions and omissions.
 	// Each note is a sentence.
 	Notes []string `json:"notes,omitempty"`
@@ -155,6 +157,8 @@ type Step struct {
 	FaultLasts bool `json:"faultLasts,omitempty"`
 	// Tolerated is the error of a step that may fail. Its verdict is Held all the same.
 	Tolerated string `json:"tolerated,omitempty"`
+	// Problem is nil if the verdict is Held, and in reports of older versions.
+	Problem *Problem `json:"problem,omitempty"`
 }
 
 // Expectation is the result of an expectation.
@@ -169,6 +173,8 @@ type Expectation struct {
 	Message string `json:"message,omitempty"`
 	// Sides contains the values on both sides of the comparisons at that time.
 	Sides []string `json:"sides,omitempty"`
+	// Problem is nil if the verdict is Held, and in reports of older versions.
+	Problem *Problem `json:"problem,omitempty"`
 }
 
 // derivedID matches the IDs of expectations without a name.
@@ -190,6 +196,8 @@ type Measure struct {
 	Bound   string   `json:"bound"`
 	Verdict Verdict  `json:"verdict"`
 	Message string   `json:"message,omitempty"`
+	// Problem is nil if the verdict is Held, and in reports of older versions.
+	Problem *Problem `json:"problem,omitempty"`
 }
 
 // Latency summarises a latency in simulated milliseconds.

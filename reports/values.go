@@ -1,5 +1,7 @@
 package reports
 
+import "strings"
+
 // Code identifies a kind of finding or note. Codes are lower-case words with hyphens, and do not change between releases.
 type Code string
 
@@ -18,6 +20,24 @@ type Ref struct {
 	Name      string `json:"name"`
 }
 
+// String returns kind/namespace/name or kind/name, with the kind in lower case.
+func (r Ref) String() string {
+	if r.Namespace == "" {
+		return strings.ToLower(r.Kind) + "/" + r.Name
+	}
+	return strings.ToLower(r.Kind) + "/" + r.Namespace + "/" + r.Name
+}
+
+// Problem says why the verdict of a step, an expectation or a measure is not Held. The row's Finding has the same fields.
+type Problem struct {
+	Code     Code     `json:"code"`
+	Reason   Reason   `json:"reason,omitempty"`
+	Objects  []Ref    `json:"objects,omitempty"`
+	Revision int64    `json:"revision,omitempty"`
+	At       *float64 `json:"atSeconds,omitempty"`
+	Value    *Value   `json:"value,omitempty"`
+}
+
 // Value is an observed value and the bound that it was compared with: "Seen Operator Bound" had to be true.
 type Value struct {
 	// Seen and Bound are CEL literals, such as 0.913 or "Running".
@@ -32,16 +52,21 @@ type Key struct {
 	Code      Code
 	Reason    Reason
 	Guarantee Guarantee
-	// Subject is the ID of a step, an expectation or a measure, or the kind of the first object.
-	Subject string
+	// Subject is Finding.Subject, or the kind of the first object if that is empty.
+	Subject   string
+	Undecided bool
 }
 
-// Key returns the value by which findings are grouped. It does not depend on the wording of any message.
+// Key returns the value by which findings are grouped. It does not depend on the wording of any message, except for findings without a
+// code, which reports of older versions contain: nothing else distinguishes those.
 func (f *Finding) Key() Key {
-	key := Key{Source: f.Source, Code: f.Code, Reason: f.Reason, Guarantee: f.Guarantee}
+	key := Key{Source: f.Source, Code: f.Code, Reason: f.Reason, Guarantee: f.Guarantee, Subject: f.Subject, Undecided: f.Undecided}
 	switch {
+	case f.Subject != "":
 	case f.Source == SourceStep, f.Source == SourceExpectation, f.Source == SourceMeasure:
 		key.Subject = f.Object
+	case f.Code == "":
+		key.Subject = f.Object + ": " + f.Message
 	case len(f.Objects) > 0:
 		key.Subject = f.Objects[0].Kind
 	}

@@ -2,11 +2,9 @@ package scenarios
 
 import (
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
@@ -135,23 +133,4 @@ func (f faultRun) Fail(err error) {
 	}
 	f.step.failure = err.Error()
 	f.run.fail("step %s failed", f.step.title())
-}
-
-// findIdleFaults finds faults that had no effect, because nothing happened that they would have affected. Where a step may fail, that is a
-// note.
-func (r *run) findIdleFaults(report *reports.Report) {
-	if r.partial != "" || r.options.Duration > 0 {
-		return
-	}
-	for _, s := range r.steps {
-		for _, done := range s.injected {
-			for _, text := range done.Idle() {
-				if s.MayFail {
-					report.Notes = append(report.Notes, fmt.Sprintf("step %s had no effect, as it may: %s", s.title(), text))
-					continue
-				}
-				report.Add(reports.Finding{Object: "step " + s.title(), Message: text})
-			}
-		}
-	}
 }

@@ -147,18 +147,22 @@ func (d work) exists(r *run) error {
 func (r *run) findIdleLoads(report *reports.Report) {
 	for _, s := range r.cluster.Loads() {
 		on := fmt.Sprintf("load on %s in namespace %s", s.Pods, s.Namespace)
+		subject := fmt.Sprintf("%s/%s", s.Namespace, s.Pods)
 		switch {
 		case !s.Received:
-			report.Add(reports.Finding{Object: on, Message: "no such pod was ever ready, so that nobody had to do the work"})
+			r.add(report, reports.Finding{Code: reports.CodeLoadIdle, Subject: subject, Object: on, Message: "no such pod was ever ready, so that nobody had to do the work"})
 		case s.Short > 0:
 			short := fmt.Sprintf("for %v, the pods' CPU limits did not allow them to do all the work; at worst, %s of %s cores were missing",
 				s.Short.Round(time.Second), cores(s.Missing), cores(s.Wanted))
 			if len(r.clients) == 0 {
-				report.Notes = append(report.Notes, on+": "+short)
+				report.AddNote(reports.Note{Kind: reports.Remark, Code: reports.CodeLoadThrottled, Subject: subject, Message: on + ": " + short})
 				continue
 			}
-			report.Add(reports.Finding{Object: on, Message: short + ". Requests were answered as if they had: a load step has no queue. " +
-				"Describe the pods in spec.cluster.applications and send the load as requests"})
+			r.add(report, reports.Finding{
+				Code: reports.CodeLoadThrottled, Subject: subject, Object: on,
+				Message: short + ". Requests were answered as if they had: a load step has no queue. " +
+					"Describe the pods in spec.cluster.applications and send the load as requests",
+			})
 		}
 	}
 }

@@ -206,7 +206,7 @@ var onlyRun = regexp.MustCompile(` --(duration|restore|explain) \S+`)
 
 // lookCommand names the run as the command that repeats it does.
 func (r *run) lookCommand(words []string, resource *api.Resource, namespace, at string) string {
-	same, _ := strings.CutPrefix(onlyRun.ReplaceAllString(r.repeat(), ""), "fauxkube run ")
+	same, _ := strings.CutPrefix(onlyRun.ReplaceAllString(r.options.repeat(r.plan.scenario), ""), "fauxkube run ")
 	if !strings.HasPrefix(same, "-") {
 		same = "--in " + same
 	}

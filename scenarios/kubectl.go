@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
@@ -120,19 +121,23 @@ func (all commands) disturbs() bool {
 func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 	var outputs []string
 	run := func() error {
-		for _, c := range all {
+		for i, c := range all {
 			output, err := r.runCommand(t, c, &s.progress)
 			for s.Retry && mayPass(err, c) && t.Err() == nil {
 				t.Sleep(retryPause)
 				output, err = r.runCommand(t, c, &s.progress)
 				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
 			}
-			s.unchanged = append(s.unchanged, s.progress.Unchanged()...)
+			s.recordCommand(i)
 			if output != "" {
 				outputs = append(outputs, output)
 			}
 			if err != nil {
-				return fmt.Errorf("kubectl %s: %w", strings.TrimPrefix(c.Line, "kubectl "), err)
+				reason, objects := s.progress.Problem(err)
+				if reason == reports.ReasonUnknown && t.Err() != nil {
+					reason = reports.ReasonTimedOut
+				}
+				return &stepError{error: fmt.Errorf("kubectl %s: %w", strings.TrimPrefix(c.Line, "kubectl "), err), reason: reason, objects: objects}
 			}
 		}
 		return nil
@@ -148,6 +153,23 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 		err = late
 	}
 	return strings.Join(outputs, "\n"), err
+}
+
+// recordCommand records what the step's command with an index has done.
+func (s *step) recordCommand(index int) {
+	p := &s.progress
+	s.touched = append(s.touched, p.Touched()...)
+	note := func(code reports.Code, text string) {
+		s.notes = append(s.notes, reports.Note{
+			Kind: reports.Remark, Code: code, Subject: fmt.Sprintf("%s/%d", s.ID, index), Objects: p.Touched(), Message: fmt.Sprintf("step %s: %s", s.title(), text),
+		})
+	}
+	for _, line := range p.Unchanged() {
+		note(codeChangedNothing, line)
+	}
+	if line := p.Unmatched(); line != "" {
+		note("nothing-found", line)
+	}
 }
 
 const (

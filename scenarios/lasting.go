@@ -35,8 +35,8 @@ func (r *run) findCutShort(report *reports.Report) {
 	d, what := s.operation.(lasting).lasts()
 	message := fmt.Sprintf("the run ended after %v, but %s for %v", r.now().Round(time.Second), what, d)
 	if r.options.Duration > 0 { // The user wanted it.
-		report.Notes = append(report.Notes, fmt.Sprintf("step %s: %s", s.title(), message))
+		report.AddNote(reports.Note{Kind: reports.Accepted, Code: reports.CodeCutShort, Subject: s.ID, Message: fmt.Sprintf("step %s: %s", s.title(), message)})
 		return
 	}
-	report.Add(reports.Finding{Object: "step " + s.title(), Message: message + ": set a longer spec.timeout"})
+	r.add(report, reports.Finding{Code: reports.CodeCutShort, Subject: s.ID, Object: "step " + s.title(), Message: message + ": set a longer spec.timeout"})
 }

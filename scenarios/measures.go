@@ -42,7 +42,7 @@ func (r *run) measure(m *format.Measure) reports.Measure {
 	row := reports.Measure{ID: m.ID, Metric: metricText(m), Bound: boundText(m), Verdict: reports.Held}
 	value, err := r.measured(m)
 	if err != nil {
-		row.Verdict, row.Message = reports.Failed, err.Error()
+		row.Verdict, row.Message, row.Problem = reports.Failed, err.Error(), r.problemAtEnd(reports.CodeMeasureMissing)
 		if r.ending.Broken {
 			row.Verdict = reports.NotSeen
 		}
@@ -52,10 +52,18 @@ func (r *run) measure(m *format.Measure) reports.Measure {
 	switch {
 	case m.Max.Set && value > m.Max.Value:
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %.4g, more than %s", row.Metric, value, m.Max.Text)
+		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), value, "<=", m.Max.Value)
 	case m.Min.Set && value < m.Min.Value:
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %.4g, less than %s", row.Metric, value, m.Min.Text)
+		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), value, ">=", m.Min.Value)
 	}
 	return row
+}
+
+// outOfBounds adds the comparison that a measure has failed.
+func outOfBounds(p *reports.Problem, seen float64, operator string, bound float64) *reports.Problem {
+	p.Value = &reports.Value{Seen: fmt.Sprint(seen), Operator: operator, Bound: fmt.Sprint(bound)}
+	return p
 }
 
 func metricText(m *format.Measure) string {

@@ -149,6 +149,7 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)
 	}
 	if r.alreadyDone(p.verb, names) { // Not an error: the step that this one undoes may have been removed.
+		s.changedNothing = true
 		return fmt.Sprintf("%s %s: %s", p.verb, strings.Join(names, ", "), fault.ChangedNothing), nil
 	}
 	for _, name := range names {

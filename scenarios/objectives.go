@@ -74,6 +74,7 @@ func (r *run) objective(m *format.Measure) reports.Measure {
 	row := reports.Measure{ID: m.ID, Metric: o.name + " p99", Bound: "at most " + bound.String(), Verdict: reports.Held}
 	if !found {
 		row.Verdict, row.Message = reports.Failed, "nothing was measured for "+o.name
+		row.Problem = r.problemAtEnd(reports.CodeMeasureMissing)
 		if r.ending.Broken {
 			row.Verdict = reports.NotSeen
 		}
@@ -83,6 +84,7 @@ func (r *run) objective(m *format.Measure) reports.Measure {
 	row.Value = &seconds
 	if value > bound {
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %v, more than %v: %s", row.Metric, value.Round(time.Millisecond), bound, what)
+		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), seconds, "<=", bound.Seconds())
 	}
 	return row
 }

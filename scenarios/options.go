@@ -1,10 +1,13 @@
 package scenarios
 
 import (
+	"cmp"
 	"io"
+	"strconv"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -25,6 +28,11 @@ type Options struct {
 	SkipUnknownKinds bool
 	// Repeat is the command that the report shows for repeating the run. By default it runs the scenario's file.
 	Repeat string
+	// Command replaces Repeat with the words of that command, which are quoted when the report is made.
+	Command []string
+	// GetFlags are the flags with which "fauxkube get" looks into this run, such as --in FILE --seed 7. The report shows that command
+	// beside objects. By default the flags name the scenario's file. If Repeat, Command or Restore is set, there is no default.
+	GetFlags []string
 	// Explain names pods whose scheduling the report explains: namespace/name, or a pattern such as web-* that applies to all
 	// namespaces.
 	Explain []string
@@ -46,6 +54,26 @@ func (o Options) ModeOf(s *Scenario) sim.Mode {
 		return sim.Hunt
 	}
 	return o.Mode
+}
+
+// repeat returns the command that repeats a run.
+func (o *Options) repeat(s *Scenario) string {
+	switch {
+	case len(o.Command) > 0:
+		return layout.Command(o.Command...)
+	case o.Repeat != "":
+		return o.Repeat
+	}
+	return layout.Command(append([]string{"fauxkube", "run"}, o.arguments(s)...)...)
+}
+
+// arguments returns the scenario's file and the flags for the seed and the mode.
+func (o *Options) arguments(s *Scenario) []string {
+	words := []string{cmp.Or(s.File, s.Metadata.Name), "--seed", strconv.FormatUint(o.Seed, 10)}
+	if o.Mode != sim.Benchmark {
+		words = append(words, "--mode", o.Mode.String())
+	}
+	return words
 }
 
 // Progress describes the current state of a run.

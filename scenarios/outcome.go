@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,11 +23,7 @@ func (r *run) outcome(report *reports.Report) uint64 {
 			h = sim.Mix(h, sim.HashString(resource.String()+" "+string(content(o))))
 		}
 	}
-	verdicts, err := json.Marshal([]any{report.Timeline, report.Expectations, report.Measures, report.Findings()})
-	if err != nil {
-		panic(fmt.Sprintf("scenarios: verdicts cannot be encoded: %v", err))
-	}
-	return sim.Mix(h, sim.HashString(string(verdicts)))
+	return sim.Mix(h, sim.HashString(string(releasedVerdicts(report))))
 }
 
 // content is an object's encoding in the store without what only tells it from others of its kind.

@@ -261,16 +261,16 @@ func (r *run) requestsOf(step, since string) (*requests.Stats, bool) {
 	return nil, false
 }
 
-// sentRequests is a note for each client: what became of its requests.
-func (r *run) sentRequests(report *reports.Report) (notes []string) {
-	notes = r.droppedPackets()
+// noteRequests adds a note for each client: what became of its requests.
+func (r *run) noteRequests(report *reports.Report) {
+	r.noteDroppedPackets(report)
 	for i := range report.Traffic {
-		notes = append(notes, report.Traffic[i].String())
+		t := &report.Traffic[i]
+		report.AddNote(reports.Note{Kind: reports.Remark, Code: reports.CodeRequestsSent, Subject: t.Step, Message: t.String()})
 	}
 	if assumed := r.cluster.AssumedPorts(); len(assumed) > 0 {
-		notes = append(notes, "assumed to listen at the ports that were asked for, since their pods declare none: "+strings.Join(assumed, ", "))
+		report.AddNote(listNote(reports.Assumed, "open-ports", "assumed to listen at the ports that were asked for, since their pods declare none: ", assumed))
 	}
-	return notes
 }
 
 // findLostRequests finds steps all of whose requests failed, unless an expectation says what should become of them, and those whose
@@ -287,10 +287,16 @@ func (r *run) findLostRequests(report *reports.Report) {
 			if idle {
 				message = fmt.Sprintf("no pod was left to send its requests from %v on: %v", r.since(since).Round(time.Second), s)
 			}
-			report.Add(reports.Finding{Object: "step " + c.step, Message: message + "; an expectation about requests('" + c.step + "').unsent can accept that"})
+			r.add(report, reports.Finding{
+				Code: reports.CodeRequestsUnsent, Subject: c.step,
+				Object: "step " + c.step, Message: message + "; an expectation about requests('" + c.step + "').unsent can accept that",
+			})
 		}
 		if s.Failed > 0 && s.Succeeded == 0 && !r.plan.judged[c.step] {
-			report.Add(reports.Finding{Object: "step " + c.step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s)})
+			r.add(report, reports.Finding{
+				Code: reports.CodeRequestsFailed, Subject: c.step,
+				Object: "step " + c.step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s),
+			})
 		}
 	}
 }

@@ -15,9 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/store"
@@ -30,7 +29,7 @@ func (r *run) report() *reports.Report {
 	report := &reports.Report{
 		Version:  reports.Version,
 		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash())},
-		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.repeat(),
+		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.options.repeat(r.plan.scenario),
 		SimulatedSeconds: r.simulation.Now().Duration().Seconds(), Steps: r.simulation.Steps(),
 		Cluster:      r.clusterFigures(),
 		Timeline:     r.timeline(),
@@ -47,7 +46,10 @@ func (r *run) report() *reports.Report {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), r.starts()
 	}
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
-		report.Notes = append(report.Notes, report.Autoscaling.String())
+		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
+	}
+	if r.partial != "" {
+		report.PartialProblem = r.problemAtEnd(reports.CodeStopped)
 	}
 	report.Planted = Planted(r.options.Bugs)
 	for i := range s.Spec.Measure {
@@ -70,16 +72,18 @@ func (r *run) report() *reports.Report {
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
 // row of the report.
 func (r *run) find(report *reports.Report) {
-	report.Notes = append(report.Notes, r.plan.scenario.Notes...)
-	if changed := report.Cluster.Settings; len(changed) > 0 {
-		report.Notes = append(report.Notes, "settings that are not at their defaults: "+summarize(changed))
+	for _, n := range r.plan.scenario.AllNotes() {
+		report.AddNote(n)
 	}
-	for _, err := range r.broken {
-		report.Add(brokenPromise(err))
+	if changed := report.Cluster.Settings; len(changed) > 0 {
+		report.AddNote(reports.Note{Kind: reports.Remark, Code: "settings", Message: "settings that are not at their defaults: " + summarize(changed)})
+	}
+	for _, v := range r.violations {
+		report.Add(r.violated(v))
 	}
 	for _, task := range r.simulation.Swallowed() {
-		report.Add(reports.Finding{
-			Source: reports.SourcePromise, Object: "task " + task,
+		r.add(report, reports.Finding{
+			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "killed-tasks-end", Object: "task " + task,
 			Message: "it continued after its process was killed, because it recovers from all panics; it was then stopped",
 		})
 	}
@@ -95,7 +99,7 @@ func (r *run) find(report *reports.Report) {
 	r.findIdleFaults(report)
 	_, failed := r.judge.FirstFailure()
 	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
-	inactive, doubts := r.inactive.Find(tolerated)
+	inactive, doubts := r.inactive.Report(tolerated)
 	// Charts have dozens of Roles on which nobody acts. They must not push a pod that fails off the screen.
 	first := len(inactive)
 	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
@@ -103,102 +107,104 @@ func (r *run) find(report *reports.Report) {
 	}
 	unready := r.settling.Diagnose(tolerated, failed)
 	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive[:first], unready, inactive[first:]) {
-		report.Add(f)
+		r.add(report, f)
 	}
 	if r.simulation.Mode() == sim.Hunt && r.closing.begun && !failed {
 		for _, f := range r.settling.Orphans(tolerated) {
-			report.Add(f)
+			r.add(report, f)
 		}
 	}
-	report.Notes = slices.Concat(report.Notes, tolerated.Notes(), doubts, r.sentRequests(report), r.assumptions())
+	for _, n := range slices.Concat(tolerated.Report(), doubts) {
+		report.AddNote(n)
+	}
+	r.noteRequests(report)
+	for _, n := range r.assumptions() {
+		report.AddNote(n)
+	}
+}
+
+// add adds a finding that is made at the end of the run.
+func (r *run) add(report *reports.Report, f reports.Finding) {
+	f.Revision, f.At = r.cluster.Store().Revision(), r.seconds(r.simulation.Now())
+	report.Add(f)
 }
 
 // assumptions returns the assumptions on which the verdict depends.
-func (r *run) assumptions() []string {
-	var notes []string
+func (r *run) assumptions() []reports.Note {
+	var notes []reports.Note
 	for _, o := range r.cluster.Store().List(api.RuntimeClasses, "", nil) {
-		notes = append(notes, fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()))
+		notes = append(notes, reports.Note{
+			Kind: reports.Assumed, Code: "runtime-handler", Subject: o.GetName(), Objects: []reports.Ref{refs.Of(o)},
+			Message: fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()),
+		})
 	}
-	notes = append(notes, convergence.Assumed(r.cluster.Store())...)
+	notes = append(notes, convergence.Assumptions(r.cluster.Store())...)
 	if unused := r.cluster.UnusedImages(); len(unused) > 0 {
-		notes = append(notes, "no container has used these images that the scenario describes: "+strings.Join(unused, ", "))
+		notes = append(notes, listNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
 	}
 	for _, part := range r.cluster.Ineffective() {
-		notes = append(notes, "described in vain: "+part)
+		notes = append(notes, listNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
 	}
 	if hooks := r.cluster.AssumedHooks(); len(hooks) > 0 {
-		notes = append(notes, "the commands of lifecycle hooks are assumed to end at once, without an error: "+strings.Join(withTags(hooks), ", "))
+		notes = append(notes, listNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", withTags(hooks)))
 	}
 	_, failed := r.judge.FirstFailure()
 	if _, what, ok := r.settling.Foreseen(convergence.Forever); ok && !failed {
-		notes = append(notes, "the run ended before this could happen: "+what)
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})
 	}
 	for _, pattern := range r.unexplained() {
-		notes = append(notes, fmt.Sprintf("nothing to explain: the scheduler has seen no pod %s", pattern))
+		notes = append(notes, listNote(reports.Remark, "nothing-to-explain", "nothing to explain: the scheduler has seen no pod ", []string{pattern}))
 	}
 	for _, s := range r.steps {
-		if _, isKubectl := s.operation.(commands); isKubectl {
-			notes = append(notes, idleCommands(s)...)
-		}
-		if s.allowed != "" {
-			notes = append(notes, fmt.Sprintf("step %s failed, as it may: %s", s.title(), s.allowed))
-		}
-		if s.neverFound != "" {
-			notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), s.neverFound))
-		}
-		if strings.HasSuffix(s.output, fault.ChangedNothing) {
-			notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), s.output))
-		}
+		notes = append(notes, s.allNotes()...)
 	}
 	return notes
 }
 
-// idleCommands finds kubectl commands that had nothing to do, or found nothing.
-func idleCommands(s *step) (notes []string) {
-	for _, line := range s.unchanged {
-		notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), line))
+// listNote returns a note about names that the input contains, such as those of images.
+func listNote(kind reports.NoteKind, code reports.Code, introduction string, names []string) reports.Note {
+	list := strings.Join(names, ", ")
+	return reports.Note{Kind: kind, Code: code, Subject: list, Message: introduction + list}
+}
+
+// codeChangedNothing is the code of a note about a step that found everything as it wanted it.
+const codeChangedNothing reports.Code = "changed-nothing"
+
+// allNotes returns the notes about a step.
+func (s *step) allNotes() []reports.Note {
+	notes := slices.Clone(s.notes)
+	add := func(kind reports.NoteKind, code reports.Code, format, text string) {
+		notes = append(notes, reports.Note{Kind: kind, Code: code, Subject: s.ID, Objects: refs.Distinct(s.touched), Message: fmt.Sprintf(format, s.title(), text)})
 	}
-	for line := range strings.Lines(s.output) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, kubectl.NothingFound) {
-			notes = append(notes, fmt.Sprintf("step %s: %s", s.title(), line))
-		}
+	if s.allowed != "" {
+		add(reports.Accepted, reports.CodeStepFailed, "step %s failed, as it may: %s", s.allowed)
+	}
+	if s.neverFound != "" {
+		add(reports.Remark, "never-found", "step %s: %s", s.neverFound)
+	}
+	if s.changedNothing {
+		add(reports.Remark, codeChangedNothing, "step %s: %s", s.output)
 	}
 	return notes
 }
 
-// brokenPromise says whose promise was broken, and how.
-func brokenPromise(err error) reports.Finding {
-	var overcommitted *cluster.OvercommitError
-	var evicted *cluster.EvictionError
-	var violation *invariants.Violation
-	switch {
-	case errors.As(err, &overcommitted):
-		return reports.Finding{Source: reports.SourcePromise, Object: "node/" + overcommitted.Node, Message: err.Error()}
-	case errors.As(err, &evicted):
-		return reports.Finding{Source: reports.SourcePromise, Object: "node/" + evicted.Node, Message: err.Error()}
-	case errors.As(err, &violation):
-		return reports.Finding{Source: reports.SourcePromise, Object: violation.Object, Message: violation.Message()}
+// violated returns the finding for a violated guarantee.
+func (r *run) violated(v *cluster.Violation) reports.Finding {
+	f := reports.Finding{
+		Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: reports.Guarantee(v.Guarantee),
+		Revision: v.Revision, At: r.seconds(v.At), Object: "store and watches", Message: v.Error(),
 	}
-	return reports.Finding{Source: reports.SourcePromise, Object: "store and watches", Message: err.Error()}
+	if v.Resource != nil {
+		f.Objects = []reports.Ref{refs.To(v.Resource, api.Key(v.Namespace, v.Name))}
+		f.Object = f.Objects[0].String()
+	}
+	if invariant := new(invariants.Violation); errors.As(v, &invariant) {
+		f.Object, f.Message = invariant.Object, invariant.Message()
+	}
+	return f
 }
 
 func hex(n uint64) string { return fmt.Sprintf("%016x", n) }
-
-// repeat is the command that runs the same again.
-func (r *run) repeat() string {
-	if r.options.Repeat != "" {
-		return r.options.Repeat
-	}
-	file := r.plan.scenario.File
-	if file == "" {
-		file = r.plan.scenario.Metadata.Name
-	}
-	command := fmt.Sprintf("fauxkube run %s --seed %d", file, r.options.Seed)
-	if r.options.Mode != sim.Benchmark {
-		command += " --mode " + r.options.Mode.String()
-	}
-	return command
-}
 
 func (r *run) clusterFigures() reports.Cluster {
 	topology, objects := r.cluster.Topology(), 0
@@ -240,8 +246,10 @@ func (r *run) timeline() []reports.Step {
 		boot.Started, boot.Ended = start, &end
 	case r.problem != "":
 		boot.Verdict, boot.Error = reports.Failed, r.problem
+		boot.Problem = r.problemAtEnd(reports.CodeBootFailed)
 	default:
 		boot.Verdict, boot.Error = reports.NotSeen, "the run was stopped before the cluster had started"
+		boot.Problem = r.problemAtEnd(reports.CodeStepUnfinished)
 	}
 	rows := []reports.Step{boot}
 	for _, s := range r.steps {

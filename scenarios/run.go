@@ -72,6 +72,8 @@ type run struct {
 	ending  expectations.Ending
 	// broken lists the violated guarantees.
 	broken []error
+	// violations describes them.
+	violations []*cluster.Violation
 
 	partial string
 	problem string // what went wrong outside of any step
@@ -111,7 +113,7 @@ func newRun(p *plan, o Options) (*run, error) {
 		return nil, &format.Error{File: p.scenario.File, Field: "spec.cluster", What: err.Error()}
 	}
 	r.cluster.OnViolation(func(err error) {
-		r.broken = append(r.broken, err)
+		r.broken, r.violations = append(r.broken, err), append(r.violations, r.cluster.Identify(err))
 		r.end(expectations.Ending{}) // Nothing after a violation is meaningful.
 	})
 	if p.scenario.Spec.Store != nil {
@@ -149,6 +151,7 @@ func (r *run) observe() error {
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
+	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.OnChange(r.endIfDone)
 	r.judge.OnFailure(r.showFailure)
 	for i := range r.cluster.APIServerProcesses() {

@@ -19,8 +19,15 @@ type step struct {
 	began, ended       sim.Time
 	hasBegan, hasEnded bool
 	output             string
-	unchanged          []string // what its kubectl commands have left as it was
-	failure            string
+	// touched are the objects that the step has acted on or waited for.
+	touched []reports.Ref
+	// changedNothing is true if everything already was in the state that the step leads to.
+	changedNothing bool
+	// notes are about kubectl commands that had nothing to do or found nothing.
+	notes []reports.Note
+	// failure is the text of the error with which the step failed. err is that error, unless it occurred after the step had ended.
+	failure string
+	err     error
 	// allowed is the error of a step that may fail.
 	allowed string
 	// faultEnded is when the last of the step's faults ended.
@@ -37,7 +44,7 @@ type step struct {
 	progress kubectl.Progress
 	// waiting is set while the step waits for an expression.
 	waiting *expectations.Wait
-	// doubt is what the expression of a wait has looked for in vain.
+	// neverFound is what the expression of a wait has looked for in vain.
 	neverFound string
 }
 
@@ -51,7 +58,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 		s.allowed, err = err.Error(), nil
 	}
 	if err != nil {
-		s.failure = err.Error()
+		s.failure, s.err = err.Error(), err
 		s.ended, s.hasEnded = r.simulation.Now(), true
 		r.showStep(s)
 		r.fail("step %s failed", s.title())
@@ -159,12 +166,12 @@ func (r *run) row(s *step) reports.Step {
 	}
 	switch {
 	case s.failure != "":
-		row.Verdict = reports.Failed
+		row.Verdict, row.Problem = reports.Failed, s.failed(r.problemAtEnd(reports.CodeStepFailed))
 	case !s.hasBegan:
-		row.Verdict = reports.NotSeen
+		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeStepNotStarted)
 		row.Error = fmt.Sprintf("had not started when %s", r.why())
 	case !s.hasEnded:
-		row.Verdict = reports.NotSeen
+		row.Verdict, row.Problem = reports.NotSeen, s.unfinished(r.problemAtEnd(reports.CodeStepUnfinished))
 		if r.ending.TimedOut {
 			row.Verdict = reports.Failed
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -178,14 +179,22 @@ func inOrder(m map[int]string) (values []string) {
 
 // report adds what the clients saw.
 func (x *storeLoad) report(to *reports.Report) {
-	for _, said := range inOrder(x.lost()) {
-		to.Notes = append(to.Notes, "a member is down because its disk lost data, and it was not replaced: "+said)
+	lost := x.lost()
+	for _, i := range slices.Sorted(maps.Keys(lost)) {
+		to.AddNote(reports.Note{
+			Kind: reports.Remark, Code: "member-lost", Subject: strconv.Itoa(i),
+			Message: "a member is down because its disk lost data, and it was not replaced: " + lost[i],
+		})
 	}
-	for _, v := range x.checker.Violations() {
-		to.Add(reports.Finding{Source: reports.SourcePromise, Object: "store", Message: v.Error()})
+	for _, err := range x.checker.Violations() {
+		f := x.run.violated(x.run.cluster.Identify(err))
+		f.Object = "store"
+		to.Add(f)
 	}
 	if gone, lost := x.checker.Loss(x.run.cluster.EtcdMembers()); lost && x.forgot() {
-		to.Add(reports.Finding{Source: reports.SourcePromise, Object: "store", Message: "data loss: " + gone})
+		x.run.add(to, reports.Finding{
+			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "etcd-data-loss", Object: "store", Message: "data loss: " + gone,
+		})
 	}
 	if x.load == nil {
 		return

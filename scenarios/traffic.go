@@ -112,7 +112,8 @@ func (r *run) findUnusedApplications(report *reports.Report) {
 	}
 	for _, a := range report.Applications {
 		if a.Containers == 0 {
-			report.Add(reports.Finding{
+			r.add(report, reports.Finding{
+				Code: reports.CodeApplicationUnused, Subject: a.Name,
 				Object: "application " + a.Name, Message: "no container has run it: it selects none, or an earlier entry of spec.cluster.applications selects the same",
 			})
 		}
@@ -131,10 +132,11 @@ func (r *run) noteOptionalCalls(report *reports.Report) {
 				continue
 			}
 			text := fmt.Sprintf("its optional call of %s failed %d of %d times: %v", call.URL, c.Failed, c.Failed+c.Succeeded, c.Example)
+			subject := a.Name + " " + call.URL
 			if c.Succeeded == 0 && errors.Is(c.Example, dns.ErrNotFound) {
-				report.Add(reports.Finding{Object: "application " + a.Name, Message: text})
+				r.add(report, reports.Finding{Code: reports.CodeOptionalCallFailed, Subject: subject, Object: "application " + a.Name, Message: text})
 			} else {
-				report.Notes = append(report.Notes, "application "+a.Name+": "+text)
+				report.AddNote(reports.Note{Kind: reports.Accepted, Code: reports.CodeOptionalCallFailed, Subject: subject, Message: "application " + a.Name + ": " + text})
 			}
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -38,6 +39,11 @@ func (r *run) findTrafficGaps(report *reports.Report) {
 	r.noteIdlePods(report)
 }
 
+// noteTraffic adds a note about something that the requests have not tested.
+func noteTraffic(report *reports.Report, kind reports.NoteKind, code reports.Code, subject string, objects []reports.Ref, format string, args ...any) {
+	report.AddNote(reports.Note{Kind: kind, Code: code, Subject: subject, Objects: objects, Traffic: true, Message: fmt.Sprintf(format, args...)})
+}
+
 func noteIdleApplications(report *reports.Report) {
 	var idle []string
 	for _, a := range report.Applications {
@@ -46,7 +52,8 @@ func noteIdleApplications(report *reports.Report) {
 		}
 	}
 	if len(idle) > 0 {
-		report.NoteTraffic("these applications received no request, so their descriptions were not tested: %s", strings.Join(idle, "; "))
+		noteTraffic(report, reports.Skipped, "applications-idle", "", nil,
+			"these applications received no request, so their descriptions were not tested: %s", strings.Join(idle, "; "))
 	}
 }
 
@@ -63,6 +70,7 @@ func (r *run) noteIdlePods(report *reports.Report) {
 	}
 	store, named := r.cluster.Store(), map[types.UID]bool{}
 	var parts []string
+	var objects []reports.Ref
 	for _, s := range api.Items[*corev1.Service](store.List(api.Services, "", nil)) {
 		if len(s.Spec.Selector) == 0 || s.Namespace == metav1.NamespaceSystem {
 			continue
@@ -81,6 +89,7 @@ func (r *run) noteIdlePods(report *reports.Report) {
 		for _, p := range pods {
 			if received[p.UID] == 0 && !named[p.UID] && api.PodCondition(p, corev1.PodReady).LastTransitionTime.Time.Before(latest) {
 				idle, named[p.UID] = append(idle, p.Name), true
+				objects = append(objects, refs.Of(p))
 			}
 		}
 		if len(idle) > 0 {
@@ -88,7 +97,8 @@ func (r *run) noteIdlePods(report *reports.Report) {
 		}
 	}
 	if len(parts) > 0 {
-		report.NoteTraffic("ready pods received no request, which happens with kept connections (keepAlive), affinity or traffic policies: %s", strings.Join(parts, "; "))
+		noteTraffic(report, reports.Remark, "pods-idle", "", objects,
+			"ready pods received no request, which happens with kept connections (keepAlive), affinity or traffic policies: %s", strings.Join(parts, "; "))
 	}
 }
 
@@ -103,7 +113,8 @@ func (r *run) noteSaturatedImages(report *reports.Report) {
 		}
 	}
 	if len(images) > 0 {
-		report.NoteTraffic("requests to %s waited for the CPU of their nodes, since each is assumed to take 0.5 ms of it: %s", strings.Join(withTags(images), ", "), describeCPU)
+		noteTraffic(report, reports.Assumed, "request-cpu", "", nil,
+			"requests to %s waited for the CPU of their nodes, since each is assumed to take 0.5 ms of it: %s", strings.Join(withTags(images), ", "), describeCPU)
 	}
 }
 
@@ -128,14 +139,14 @@ func (r *run) findBlindAutoscalers(report *reports.Report) {
 		if count == 0 {
 			continue
 		}
-		f := reports.Finding{Object: "horizontalpodautoscaler " + api.KeyOf(h), Message: fmt.Sprintf(
+		f := reports.Finding{Code: reports.CodeAutoscalerBlind, Objects: []reports.Ref{refs.Of(h)}, Object: "horizontalpodautoscaler " + api.KeyOf(h), Message: fmt.Sprintf(
 			"it can't react to the requests, since they add nothing to the CPU metrics of %s: %s", strings.Join(withTags(images), ", "), describeCPU)}
 		if count < leastLoad || slices.Contains(r.plan.accepted, api.HorizontalPodAutoscalers) {
-			report.NoteTraffic("%v", f)
+			noteTraffic(report, reports.Skipped, f.Code, api.KeyOf(h), f.Objects, "%v", f)
 			continue
 		}
 		f.Message += ", or name its kind in acceptInactive"
-		report.Add(f)
+		r.add(report, f)
 	}
 }
 
@@ -202,11 +213,12 @@ func (r *run) findLateSteps(report *reports.Report) {
 		case s.MayFail || r.isExpected(s) || slices.ContainsFunc(s.injected, func(f *fault.Injected) bool { return len(f.Idle()) > 0 }):
 		case s.began < end:
 			if seen := end.Sub(s.began); stops && s.convergence != nil && 2*seen < s.timeToConverge() {
-				report.NoteTraffic("requests were sent for only %v of the %v from the beginning of step %s until the cluster had converged",
+				noteTraffic(report, reports.Skipped, "requests-ended-early", s.ID, nil,
+					"requests were sent for only %v of the %v from the beginning of step %s until the cluster had converged",
 					seen.Round(time.Second/10), s.timeToConverge().Round(time.Second/10), s.title())
 			}
 		case i == 0 && stops && s.stoppedReceivers == 0 && r.isStillServed():
-			report.Add(reports.Finding{Object: "step " + s.title(), Message: fmt.Sprintf(
+			r.add(report, reports.Finding{Code: reports.CodeStepTooLate, Subject: s.ID, Object: "step " + s.title(), Message: fmt.Sprintf(
 				"it began %v after the last request was sent, so the expectations about requests say nothing about it: send them for longer",
 				s.began.Sub(end).Round(time.Second/10))})
 		case i == 0 || stops:
@@ -214,7 +226,8 @@ func (r *run) findLateSteps(report *reports.Report) {
 		}
 	}
 	if len(late) > 0 {
-		report.NoteTraffic("no request was sent during or after %s: %s", layout.Count(len(late), "step"), layout.Cut(strings.Join(late, ", "), longestList))
+		noteTraffic(report, reports.Skipped, reports.CodeStepTooLate, "", nil,
+			"no request was sent during or after %s: %s", layout.Count(len(late), "step"), layout.Cut(strings.Join(late, ", "), longestList))
 	}
 }
 

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -54,14 +56,25 @@ func (r *run) awaitProgram(t *sim.Task, s *step, program *expressions.Program, l
 		s.waiting.Look() // The time alone may have changed its value.
 	}
 	s.waiting.Stop()
-	switch {
-	case s.waiting.Err != nil:
-		return fmt.Errorf("%s cannot be evaluated: %w", program.Text, s.waiting.Err)
-	case !s.waiting.IsSet():
-		return fmt.Errorf("still false after %v: %s%s", s.Within, program.Text, s.waitState())
+	for _, call := range program.Found.Calls() {
+		if call.Key != "" {
+			s.touched = append(s.touched, refs.To(call.Resource, call.Key))
+		}
+	}
+	if s.waiting.Err != nil || !s.waiting.IsSet() {
+		return s.waitError(program)
 	}
 	s.neverFound, s.waiting = s.waiting.Unfound(), nil
 	return nil
+}
+
+// waitError is the error of a wait whose expression is false or cannot be evaluated.
+func (s *step) waitError(program *expressions.Program) error {
+	objects, value := s.waiting.Problem()
+	if s.waiting.Err != nil {
+		return &stepError{fmt.Errorf("%s cannot be evaluated: %w", program.Text, s.waiting.Err), "EvaluationError", objects, nil}
+	}
+	return &stepError{fmt.Errorf("still false after %v: %s%s", s.Within, program.Text, s.waitState()), reports.ReasonTimedOut, objects, value}
 }
 
 // waitState is what an expression that does not hold looks like.

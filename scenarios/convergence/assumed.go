@@ -1,44 +1,70 @@
 package convergence
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// Assumed lists what pods need of things that are not simulated: profiles and files on their nodes' disks, and the user that an
+// Assumed returns the messages of Assumptions.
+func Assumed(store *cluster.Store) []string { return messages(Assumptions(store)) }
+
+// Assumptions lists what pods need of things that are not simulated: profiles and files on their nodes' disks, and the user that an
 // image names.
-func Assumed(store *cluster.Store) []string {
-	var all []string
-	add := func(what, name string) {
-		all = append(all, fmt.Sprintf("every node is assumed to have %s %s", what, name))
-	}
-	addUser := func(image string) {
-		all = append(all, fmt.Sprintf("the image %s is assumed to name a user by number other than root, since runAsNonRoot is set without runAsUser", image))
+func Assumptions(store *cluster.Store) (all []reports.Note) {
+	index := map[[2]string]int{}
+	add := func(o api.Object, n reports.Note) {
+		key := [2]string{string(n.Code), n.Subject}
+		i, known := index[key]
+		if !known {
+			i, index[key], all = len(all), len(all), append(all, n)
+		}
+		all[i].Objects = append(all[i].Objects, refs.Of(o))
 	}
 	for _, r := range api.Resources() {
 		if r != api.Pods && !r.HasPodTemplate() {
 			continue
 		}
 		for _, o := range store.List(r, "", nil) {
-			if _, spec := podsOf(o); spec != nil {
-				assumedBy(spec, add)
-				nonRootImages(spec, addUser)
-				all = append(all, foldersForReading(spec)...)
+			for _, n := range podAssumptions(o) {
+				add(o, n)
 			}
 		}
 	}
 	for _, o := range store.List(api.PersistentVolumes, "", nil) {
 		if local := o.(*corev1.PersistentVolume).Spec.Local; local != nil { // Otherwise it would be a FailedMount.
-			all = append(all, fmt.Sprintf("the nodes of persistentvolume %s are assumed to have the directory or disk %s", o.GetName(), local.Path))
+			add(o, assumption("local-volume", o.GetName(), "the nodes of persistentvolume %s are assumed to have the directory or disk %s", o.GetName(), local.Path))
 		}
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	for i := range all {
+		all[i].Objects = refs.Distinct(all[i].Objects)
+	}
+	slices.SortFunc(all, func(a, b reports.Note) int {
+		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Subject, b.Subject))
+	})
+	return all
+}
+
+// podAssumptions lists what the pods of one object need.
+func podAssumptions(o api.Object) (all []reports.Note) {
+	_, spec := podsOf(o)
+	if spec == nil {
+		return nil
+	}
+	assumedBy(spec, func(what, name string) {
+		all = append(all, assumption("host-file", what+" "+name, "every node is assumed to have %s %s", what, name))
+	})
+	nonRootImages(spec, func(image string) {
+		all = append(all, assumption("image-user", image,
+			"the image %s is assumed to name a user by number other than root, since runAsNonRoot is set without runAsUser", image))
+	})
+	return append(all, foldersForReading(spec)...)
 }
 
 // mustExist are the types of hostPath volumes that the kubelet does not create.
@@ -94,7 +120,7 @@ func nonRootImages(spec *corev1.PodSpec, add func(image string)) {
 
 // foldersForReading returns what must exist on claims' volumes that are mounted for reading. Elsewhere the kubelet creates the subPath of a
 // mount; there the container fails with CreateContainerConfigError (pkg/kubelet/kubelet_pods.go, makeMounts).
-func foldersForReading(spec *corev1.PodSpec) (all []string) {
+func foldersForReading(spec *corev1.PodSpec) (all []reports.Note) {
 	for _, list := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
 		for i := range list {
 			for _, m := range list[i].VolumeMounts {
@@ -103,7 +129,8 @@ func foldersForReading(spec *corev1.PodSpec) (all []string) {
 					continue
 				}
 				if claim := spec.Volumes[at].PersistentVolumeClaim; claim != nil && claim.ReadOnly {
-					all = append(all, fmt.Sprintf("the volume of claim %s is assumed to have %s, which the kubelet cannot create on a volume for reading", claim.ClaimName, m.SubPath))
+					all = append(all, assumption("volume-folder", claim.ClaimName+" "+m.SubPath,
+						"the volume of claim %s is assumed to have %s, which the kubelet cannot create on a volume for reading", claim.ClaimName, m.SubPath))
 				}
 			}
 		}

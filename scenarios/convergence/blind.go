@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -74,8 +75,10 @@ func (w *watcher) blind(all []*host.Process, pattern string) []reports.Finding {
 	}
 	var names []string
 	var unseen []string
+	var machines []reports.Ref
 	for _, p := range all {
 		names = append(names, p.Machine().Name())
+		machines = append(machines, refs.To(api.Nodes, p.Machine().Name()))
 		for _, r := range client.Unseen(p, lateNews) {
 			unseen = append(unseen, r.Name)
 		}
@@ -85,8 +88,11 @@ func (w *watcher) blind(all []*host.Process, pattern string) []reports.Finding {
 	if unseen = slices.Compact(unseen); len(unseen) > 0 {
 		what = "changes of " + format.Abridge(unseen)
 	}
-	return []reports.Finding{{Object: w.program, Message: fmt.Sprintf("when the run ended, a fault still kept %s from %s, so that %s; acceptUnready: [%s] accepts that",
-		what, format.Abridge(names), w.effect, pattern)}}
+	return []reports.Finding{{
+		Code: reports.CodeComponentBlind, Subject: w.program, Objects: machines, Object: w.program,
+		Message: fmt.Sprintf("when the run ended, a fault still kept %s from %s, so that %s; acceptUnready: [%s] accepts that",
+			what, format.Abridge(names), w.effect, pattern),
+	}}
 }
 
 // machines are those of the control plane and of the nodes.

@@ -11,24 +11,26 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
-func (s *selectors) budgetReason(b *policyv1.PodDisruptionBudget) string {
+func (s *selectors) budgetReason(b *policyv1.PodDisruptionBudget) cause {
 	if b.Spec.Selector == nil {
-		return "it protects nothing: it has no selector"
+		return cause{"NoSelector", "it protects nothing: it has no selector"}
 	}
 	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
 	if err != nil || len(s.selected(b.Namespace, selector)) > 0 || s.matchesGone(b.Namespace, selector) {
-		return ""
+		return cause{}
 	}
-	return "it protects nothing: " + s.unmatchedBy(b, metav1.FormatLabelSelector(b.Spec.Selector), b.Spec.Selector.MatchLabels)
+	return cause{reasonNoMatch, "it protects nothing: " + s.unmatchedBy(b, metav1.FormatLabelSelector(b.Spec.Selector), b.Spec.Selector.MatchLabels)}
 }
 
 // budgetDoubts finds budgets that block every drain: they allow no eviction although all pods are healthy, or they share pods
 // with another budget, which the API server refuses to evict.
-func (s *selectors) budgetDoubts(b *policyv1.PodDisruptionBudget) (doubts []string) {
+func (s *selectors) budgetDoubts(b *policyv1.PodDisruptionBudget) (doubts []reports.Note) {
 	if st := &b.Status; st.ExpectedPods > 0 && st.CurrentHealthy >= st.ExpectedPods && st.DisruptionsAllowed == 0 {
-		doubts = append(doubts, fmt.Sprintf("it allows no eviction even while all pods are healthy, so it blocks drains: it requires %d of %d pods to be healthy", st.DesiredHealthy, st.ExpectedPods))
+		doubts = append(doubts, remark("budget-blocks-drains", "",
+			"it allows no eviction even while all pods are healthy, so it blocks drains: it requires %d of %d pods to be healthy", st.DesiredHealthy, st.ExpectedPods))
 	}
 	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
 	if err != nil {
@@ -41,15 +43,16 @@ func (s *selectors) budgetDoubts(b *policyv1.PodDisruptionBudget) (doubts []stri
 			continue
 		}
 		if i := slices.IndexFunc(selected, func(c candidate) bool { return SelectsPodsOf(other, c.object) }); i >= 0 {
-			doubts = append(doubts, fmt.Sprintf("the budget %s covers the pods of %s as well, and pods with more than one budget cannot be evicted", o.GetName(), selected[i].name()))
+			doubts = append(doubts, remark("budgets-overlap", o.GetName(),
+				"the budget %s covers the pods of %s as well, and pods with more than one budget cannot be evicted", o.GetName(), selected[i].name()))
 		}
 	}
 	return doubts
 }
 
-// quotaReason says which limits of a quota are exceeded, or "". The API server admits no object that would exceed one, but a quota
+// quotaReason says which limits of a quota are exceeded. The API server admits no object that would exceed one, but a quota
 // may be created, or lowered, after the objects.
-func quotaReason(q *corev1.ResourceQuota) string {
+func quotaReason(q *corev1.ResourceQuota) cause {
 	var over []string
 	for _, name := range slices.Sorted(maps.Keys(q.Status.Used)) {
 		used, hard := q.Status.Used[name], q.Spec.Hard[name]
@@ -58,7 +61,7 @@ func quotaReason(q *corev1.ResourceQuota) string {
 		}
 	}
 	if len(over) == 0 {
-		return ""
+		return cause{}
 	}
-	return "it is exceeded, so that nothing that is deleted can be replaced: used are " + strings.Join(over, ", ")
+	return cause{"QuotaExceeded", "it is exceeded, so that nothing that is deleted can be replaced: used are " + strings.Join(over, ", ")}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -46,13 +47,15 @@ func (t *Tracker) components() []component {
 // Stopped finds components of the control plane that have stopped for good. Objects look as desired then because nobody looks at them.
 func (t *Tracker) Stopped(tolerated *Tolerated) (findings []reports.Finding) {
 	for _, c := range t.components() {
-		reason := t.stopped(&c)
-		if reason == "" {
+		why := t.stopped(&c)
+		if !why.found() {
 			continue
 		}
 		if !c.excused(tolerated) {
-			findings = append(findings, reports.Finding{Object: c.program, Message: fmt.Sprintf(
-				"%s when the run ended, so that %s; acceptUnready: [pod/kube-system/%s-*] accepts that", reason, c.effect, c.program)})
+			findings = append(findings, reports.Finding{
+				Code: reports.CodeComponentStopped, Reason: why.reason, Subject: c.program, Objects: c.pods(), Object: c.program,
+				Message: fmt.Sprintf("%s when the run ended, so that %s; acceptUnready: [pod/kube-system/%s-*] accepts that", why.text, c.effect, c.program),
+			})
 		}
 		if c.lease == "" {
 			break // The others could do nothing.
@@ -61,8 +64,8 @@ func (t *Tracker) Stopped(tolerated *Tolerated) (findings []reports.Finding) {
 	return findings
 }
 
-// stopped says why a component does not work, or "".
-func (t *Tracker) stopped(c *component) string {
+// stopped says why a component does not work.
+func (t *Tracker) stopped(c *component) cause {
 	working := 0
 	for _, p := range c.processes {
 		if p.IsUp() && !p.Paused() {
@@ -72,14 +75,22 @@ func (t *Tracker) stopped(c *component) string {
 	silent := t.simulation.Now().Sub(t.renewed[c.lease])
 	switch {
 	case working < c.needed:
-		return fmt.Sprintf("%d of %d processes were running", working, len(c.processes))
+		return causef("NotRunning", "%d of %d processes were running", working, len(c.processes))
 	case c.lease != "" && silent > t.leaderless(c.lease):
-		return fmt.Sprintf("none of its processes had been the leader for %v", silent.Round(time.Second))
+		return causef("NoLeader", "none of its processes had been the leader for %v", silent.Round(time.Second))
 	}
-	return ""
+	return cause{}
 }
 
 // excused reports whether the static pods of all processes that do not work are tolerated.
 func (c *component) excused(tolerated *Tolerated) bool {
 	return !slices.ContainsFunc(c.processes, func(p *host.Process) bool { return !tolerated.excuses(staticPod(p)) })
+}
+
+// pods returns the static pods of a component.
+func (c *component) pods() (all []reports.Ref) {
+	for _, p := range c.processes {
+		all = append(all, refs.Of(staticPod(p)))
+	}
+	return all
 }

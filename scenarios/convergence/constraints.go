@@ -1,7 +1,6 @@
 package convergence
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -38,25 +38,28 @@ func (s *selectors) remember(deleted api.Object) {
 	}
 }
 
-// podReason says what in a pod's spec has no effect although the API accepts it, or "".
-func (s *selectors) podReason(o api.Object) string {
+// podReason says what in a pod's spec has no effect although the API accepts it.
+func (s *selectors) podReason(o api.Object) cause {
 	own, spec := podsOf(o)
 	if spec == nil {
-		return ""
+		return cause{}
 	}
 	for _, list := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
 		for i := range list {
-			if reason := idleHandler(&list[i]); reason != "" {
-				return reason
+			if text := idleHandler(&list[i]); text != "" {
+				return cause{"InvalidHandler", text}
 			}
 		}
 	}
-	if reason := cmp.Or(takenPort(spec), s.missingSubPath(o.GetNamespace(), spec)); reason != "" {
-		return reason
+	if text := takenPort(spec); text != "" {
+		return cause{"PortInUse", text}
+	}
+	if text := s.missingSubPath(o.GetNamespace(), spec); text != "" {
+		return cause{"MissingSubPath", text}
 	}
 	for _, c := range constraintsOf(spec) {
-		if reason := s.topologyReason(&c); reason != "" && c.matters(reason) {
-			return reason
+		if text, matters := s.topologyReason(&c); matters {
+			return cause{"UnknownTopologyKey", text}
 		}
 		if c.selects == "" {
 			continue
@@ -65,28 +68,28 @@ func (s *selectors) podReason(o api.Object) string {
 		if c.anywhere {
 			namespace = ""
 		}
-		if reason := s.constrainsNothing(namespace, own, c.selector); reason != "" {
-			return c.selects + ": " + reason
+		if text := s.constrainsNothing(namespace, own, c.selector); text != "" {
+			return cause{reasonNoMatch, c.selects + ": " + text}
 		}
 	}
-	return ""
+	return cause{}
 }
 
 // podDoubts finds soft constraints over a label that no node has, pull secrets that don't exist, and probes of ports that their
 // container does not declare.
-func (s *selectors) podDoubts(o api.Object) (doubts []string) {
+func (s *selectors) podDoubts(o api.Object) (doubts []reports.Note) {
 	_, spec := podsOf(o)
 	if spec == nil {
 		return nil
 	}
 	for _, c := range constraintsOf(spec) {
-		if reason := s.topologyReason(&c); reason != "" && !c.matters(reason) {
-			doubts = append(doubts, reason)
+		if text, matters := s.topologyReason(&c); text != "" && !matters {
+			doubts = append(doubts, remark("unknown-topology-key", c.name+" "+c.topologyKey, "%s", text))
 		}
 	}
 	for _, secret := range spec.ImagePullSecrets {
 		if _, ok := s.store.Get(api.Secrets, api.Key(o.GetNamespace(), secret.Name)); !ok && secret.Name != "" {
-			doubts = append(doubts, fmt.Sprintf("its images are assumed to be public, since its pull secret %s does not exist", secret.Name))
+			doubts = append(doubts, assumption("public-images", secret.Name, "its images are assumed to be public, since its pull secret %s does not exist", secret.Name))
 		}
 	}
 	for i := range spec.Containers {
@@ -100,7 +103,8 @@ func (s *selectors) podDoubts(o api.Object) (doubts []string) {
 			}
 			port := handlerPort(probe.HTTPGet, probe.TCPSocket).IntVal
 			if ports := without(portsOf(c), port); ports != "" {
-				doubts = append(doubts, fmt.Sprintf("port %d, used by its %s, is assumed to be open, although container %s declares only %s", port, probe.name, c.Name, ports))
+				doubts = append(doubts, assumption("probe-port", c.Name+" "+probe.name,
+					"port %d, used by its %s, is assumed to be open, although container %s declares only %s", port, probe.name, c.Name, ports))
 			}
 		}
 	}
@@ -146,28 +150,25 @@ func constraintsOf(spec *corev1.PodSpec) (all []constraint) {
 // probably is how a reason goes on that has found what was meant.
 const probably = "; did you mean "
 
-// matters reports whether a topology key that no node has is a finding. For a soft constraint it is one only if the key is
-// misspelt: the same manifest may be meant for clusters with and without zones.
-func (c *constraint) matters(reason string) bool { return c.hard || strings.Contains(reason, probably) }
-
-// topologyReason says that no node has the label over which a constraint reaches, or "".
-func (s *selectors) topologyReason(c *constraint) string {
+// topologyReason says that no node has the label over which a constraint reaches, or "". For a soft constraint, that matters only
+// if the key is misspelled: the same manifest may be meant for clusters with and without zones.
+func (s *selectors) topologyReason(c *constraint) (reason string, matters bool) {
 	var known []string
 	for _, node := range s.store.List(api.Nodes, "", nil) {
 		if _, ok := node.GetLabels()[c.topologyKey]; ok {
-			return ""
+			return "", false
 		}
 		known = append(known, slices.Sorted(maps.Keys(node.GetLabels()))...)
 	}
-	reason := fmt.Sprintf("its %s have no effect: no node has the label %s", c.name, c.topologyKey)
+	reason = fmt.Sprintf("its %s have no effect: no node has the label %s", c.name, c.topologyKey)
 	if strings.HasSuffix(c.name, "Affinity") {
 		reason = fmt.Sprintf("its %s has no effect: no node has the label %s", c.name, c.topologyKey)
 	}
 	slices.Sort(known)
 	if near := format.Nearest(c.topologyKey, slices.Compact(known)); near != "" {
-		reason += probably + near + "?"
+		return reason + probably + near + "?", true
 	}
-	return reason
+	return reason, c.hard
 }
 
 // constrainsNothing says why a selector matches neither the pod itself nor any other, or "".

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/cronjob"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -66,14 +67,14 @@ func (t *Tracker) Scheduled(limit sim.Time) (last sim.Time) {
 }
 
 // cronJobDoubts finds CronJobs that the run says nothing about.
-func (s *selectors) cronJobDoubts(c *batchv1.CronJob) []string {
+func (s *selectors) cronJobDoubts(c *batchv1.CronJob) []reports.Note {
 	switch {
 	case c.Status.LastScheduleTime != nil || s.cronJobReason(c) != "" || s.ranByHand(c):
 		return nil
 	case api.Deref(c.Spec.Suspend, false):
-		return []string{"it never ran: it is suspended"}
+		return []reports.Note{remark("never-ran", "", "it never ran: it is suspended")}
 	}
-	return []string{"it never ran: its first schedule is after the run's end"}
+	return []reports.Note{remark("never-ran", "", "it never ran: its first schedule is after the run's end")}
 }
 
 // ranByHand reports whether somebody created a Job from a CronJob.

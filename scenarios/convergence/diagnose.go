@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Diagnose lists what is not as desired, each with the reason that Kubernetes gives: the scheduler's message for a pod
@@ -27,7 +28,7 @@ import (
 // early says that the run ended before the cluster could act on the last change: what nobody has looked at yet is then no
 // finding, and pods that have only begun to start are undecided, as are their workloads.
 func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
-	d := &diagnosis{tracker: t, store: t.cluster.Store(), warnings: map[string]*corev1.Event{}, grouped: map[string]*group{}, owners: map[types.UID]bool{}, pods: map[types.UID]int32{}}
+	d := &diagnosis{tracker: t, store: t.cluster.Store(), warnings: map[string]*corev1.Event{}, grouped: map[groupKey]int{}, owners: map[types.UID]bool{}, pods: map[types.UID]int32{}}
 	for _, o := range d.store.List(api.Events, "", nil) {
 		d.noteWarning(o.(*corev1.Event))
 	}
@@ -37,7 +38,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 		d.filled(o.(*corev1.Pod), tolerated)
 		if pod := o.(*corev1.Pod); d.isBroken(pod) && !tolerated.excuses(pod) {
 			d.undecided = early && t.isStarting(pod)
-			d.pod(pod)
+			d.add(pod, d.podReason(pod))
 			for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
 				onlyStarting, known := d.owners[owner.GetUID()]
 				d.owners[owner.GetUID()] = d.undecided && (onlyStarting || !known)
@@ -49,16 +50,16 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			if !t.Desired(o) && !(early && isUnobserved(o)) && !tolerated.excuses(o) {
 				d.undecided = d.owners[o.GetUID()]
 				d.object(r, o)
-			} else if reason := d.missingPods(o); reason != "" && !early && !tolerated.excuses(o) {
+			} else if text := d.missingPods(o); text != "" && !early && !tolerated.excuses(o) {
 				d.undecided = false
-				d.add(objectName(r, o), reason)
+				d.add(o, cause{"PodsMissing", text})
 			}
 		}
 	}
 	d.undecided = false
 	for _, o := range d.store.List(api.Nodes, "", nil) {
 		if !t.Desired(o) && !tolerated.excuses(o) {
-			d.add("node "+o.GetName(), nodeReason(o.(*corev1.Node), t.up(o.GetName())))
+			d.add(o, nodeReason(o.(*corev1.Node), t.up(o.GetName())))
 		}
 	}
 	for _, r := range d.store.Resources() {
@@ -71,7 +72,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			}
 		}
 	}
-	return d.findings()
+	return counted(d.found)
 }
 
 // workloadsFirst lists the kinds that have a state, except pods and nodes.
@@ -94,7 +95,7 @@ func isStatic(pod *corev1.Pod) bool {
 // isBroken reports whether something is wrong with a pod. A pod that has failed is history once its workload has replaced it.
 func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 	switch {
-	case d.tracker.keepsEnding(pod) != "":
+	case d.tracker.keepsEnding(pod).found():
 		return true
 	case isStatic(pod):
 		return false
@@ -112,8 +113,9 @@ type diagnosis struct {
 	store   *cluster.Store
 	// warnings holds the latest warning by object: kind, namespace and name.
 	warnings map[string]*corev1.Event
-	order    []string
-	grouped  map[string]*group
+	found    []reports.Finding
+	// grouped contains indexes of found.
+	grouped map[groupKey]int
 	// undecided says that the findings that follow are about objects that have not had enough time.
 	undecided bool
 	// owners are the controllers of pods that are not ready. The value is true if all of these pods have only begun to start.
@@ -122,38 +124,47 @@ type diagnosis struct {
 	pods map[types.UID]int32
 }
 
-// group is one reason that several objects share.
-type group struct {
-	first     string
-	reason    string
-	more      int
+// groupKey is equal for objects that one finding describes: pods with the same cause.
+type groupKey struct {
+	object    reports.Ref // without a name for pods
+	cause     cause
 	undecided bool
 }
 
-func (d *diagnosis) add(object, reason string) { d.addGrouped(object, reason, object) }
+// add adds a finding about an object that is not ready.
+func (d *diagnosis) add(o api.Object, c cause) { d.addAs(reports.CodeNotReady, o, c) }
 
-// addGrouped adds a finding, or counts it with an earlier one of the same family and reason.
-func (d *diagnosis) addGrouped(object, reason, family string) {
-	key := fmt.Sprintf("%s\x00%s\x00%t", family, reason, d.undecided)
-	if g := d.grouped[key]; g != nil {
-		g.more++
+// addAs adds a finding, or adds the object to an earlier one with the same cause.
+func (d *diagnosis) addAs(code reports.Code, o api.Object, c cause) {
+	ref := refs.Of(o)
+	key := groupKey{ref, c, d.undecided}
+	if _, isPod := o.(*corev1.Pod); isPod {
+		key.object = reports.Ref{Kind: ref.Kind}
+	}
+	if i, known := d.grouped[key]; known {
+		d.found[i].Objects = append(d.found[i].Objects, ref)
 		return
 	}
-	d.grouped[key] = &group{first: object, reason: reason, undecided: d.undecided}
-	d.order = append(d.order, key)
+	d.grouped[key] = len(d.found)
+	f := finding(code, o, c)
+	f.Undecided = d.undecided
+	d.found = append(d.found, f)
 }
 
-func (d *diagnosis) findings() []reports.Finding {
-	var all []reports.Finding
-	for _, key := range d.order {
-		g := d.grouped[key]
-		object := g.first
-		if g.more > 0 {
-			object += fmt.Sprintf(" and %d more", g.more)
+// finding returns a finding about one object.
+func finding(code reports.Code, o api.Object, c cause) reports.Finding {
+	return reports.Finding{Code: code, Reason: c.reason, Objects: []reports.Ref{refs.Of(o)}, Object: objectName(api.ResourceOf(o), o), Message: c.text}
+}
+
+// counted completes the names of findings that have several objects.
+func counted(findings []reports.Finding) []reports.Finding {
+	for i := range findings {
+		if f := &findings[i]; len(f.Objects) > 1 {
+			f.Object += fmt.Sprintf(" and %d more", len(f.Objects)-1)
+			f.Objects = refs.Distinct(f.Objects)
 		}
-		all = append(all, reports.Finding{Object: object, Message: g.reason, Undecided: g.undecided})
 	}
-	return all
+	return findings
 }
 
 func warningKey(kind, namespace, name string) string { return kind + " " + api.Key(namespace, name) }
@@ -184,28 +195,27 @@ func (d *diagnosis) noteWarning(e *corev1.Event) {
 }
 
 // lastWarning is the latest warning about an object: reason and message.
-func (d *diagnosis) lastWarning(kind string, o api.Object) string {
+func (d *diagnosis) lastWarning(kind string, o api.Object) cause {
 	if e := d.warnings[warningKey(kind, o.GetNamespace(), o.GetName())]; e != nil {
-		return e.Reason + ": " + e.Message
+		return cause{cmp.Or(reports.Reason(e.Reason), reports.ReasonUnknown), e.Reason + ": " + e.Message}
 	}
-	return ""
+	return cause{}
 }
 
 // object explains an object that is neither a pod nor a node.
 func (d *diagnosis) object(r *api.Resource, o api.Object) {
-	name := objectName(r, o)
 	if r == api.ReplicaSets && api.ControllerOf(api.Meta(o)) != nil {
 		// Its Deployment is reported; what the ReplicaSet knows of why is worth having.
-		if reason := replicaFailure(o.(*appsv1.ReplicaSet)); reason != "" {
-			d.add(name, reason)
+		if c := replicaFailure(o.(*appsv1.ReplicaSet)); c.found() {
+			d.add(o, c)
 		}
 		return
 	}
 	if o.GetDeletionTimestamp() != nil {
-		d.add(name, "is being deleted and does not go"+waitingFor(o))
+		d.add(o, cause{reasonTerminating, "is being deleted and does not go" + waitingFor(o)})
 		return
 	}
-	d.add(name, stateText(r, o)+d.because(r, o))
+	d.add(o, cause{d.stateReason(r, o), stateText(r, o) + d.because(r, o)})
 }
 
 // waitingFor says what keeps an object that is being deleted.
@@ -227,24 +237,26 @@ func (d *diagnosis) because(r *api.Resource, o api.Object) string {
 	if job, ok := o.(*batchv1.Job); ok && jobFailure(job) != nil {
 		return "" // The condition says the same.
 	}
-	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && claim.Spec.VolumeName != "" {
-		if _, exists := d.store.Get(api.PersistentVolumes, claim.Spec.VolumeName); !exists {
-			return fmt.Sprintf("; there is no persistentvolume %s, which spec.volumeName names", claim.Spec.VolumeName)
-		}
-	}
-	if driver := d.missingDriver(o); driver != "" {
-		return "; " + driver
-	}
-	return withWarning(d.lastWarning(r.Kind, o))
+	return withWarning(cmp.Or(d.missingVolume(o), d.missingDriver(o), d.lastWarning(r.Kind, o)))
 }
 
-func replicaFailure(rs *appsv1.ReplicaSet) string {
-	for _, c := range rs.Status.Conditions {
-		if c.Type == appsv1.ReplicaSetReplicaFailure && c.Status == corev1.ConditionTrue {
-			return c.Reason + ": " + c.Message
+// missingVolume finds a claim that names a volume that does not exist.
+func (d *diagnosis) missingVolume(o api.Object) cause {
+	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && claim.Spec.VolumeName != "" {
+		if _, exists := d.store.Get(api.PersistentVolumes, claim.Spec.VolumeName); !exists {
+			return causef("MissingVolume", "there is no persistentvolume %s, which spec.volumeName names", claim.Spec.VolumeName)
 		}
 	}
-	return ""
+	return cause{}
+}
+
+func replicaFailure(rs *appsv1.ReplicaSet) cause {
+	for _, c := range rs.Status.Conditions {
+		if c.Type == appsv1.ReplicaSetReplicaFailure && c.Status == corev1.ConditionTrue {
+			return cause{cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown), c.Reason + ": " + c.Message}
+		}
+	}
+	return cause{}
 }
 
 // isUnobserved reports whether the controller of a workload has not seen its last change yet.
@@ -272,10 +284,7 @@ func stateText(r *api.Resource, o api.Object) string {
 		return deploymentText(o)
 	case *appsv1.ReplicaSet:
 		text := replicasText(o.Status.AvailableReplicas, o.Status.Replicas, api.Deref(o.Spec.Replicas, 1))
-		if reason := replicaFailure(o); reason != "" {
-			text += "; " + reason
-		}
-		return text
+		return text + withWarning(replicaFailure(o))
 	case *appsv1.StatefulSet:
 		return fmt.Sprintf("%d of %d replicas are ready", o.Status.ReadyReplicas, api.Deref(o.Spec.Replicas, 1)) +
 			outdatedText(o.Status.Replicas-o.Status.UpdatedReplicas)
@@ -332,117 +341,35 @@ func replicasText(available, exist, want int32) string {
 	return text
 }
 
-func nodeReason(n *corev1.Node, up bool) string {
+func nodeReason(n *corev1.Node, up bool) cause {
 	if !up {
-		return "its machine is down, and it still counts as ready"
+		return cause{"MachineDown", "its machine is down, and it still counts as ready"}
 	}
 	if c := api.NodeCondition(n, corev1.NodeReady); c != nil {
-		return fmt.Sprintf("is not ready: %s: %s", c.Reason, c.Message)
+		return causef(cmp.Or(reports.Reason(c.Reason), reasonNotReady), "is not ready: %s: %s", c.Reason, c.Message)
 	}
-	return "is not ready: its kubelet has not reported"
+	return cause{"NodeStatusNeverUpdated", "is not ready: its kubelet has not reported"}
 }
 
-// pod explains a pod that is neither ready nor ended.
-func (d *diagnosis) pod(pod *corev1.Pod) {
-	d.addGrouped("pod "+api.KeyOf(pod), d.podReason(pod), "pod")
-}
-
-func (d *diagnosis) podReason(pod *corev1.Pod) string {
-	warning := d.lastWarning("Pod", pod)
-	scheduled := api.PodCondition(pod, corev1.PodScheduled)
-	switch {
-	case pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "":
-		return "has failed: " + pod.Status.Reason + ": " + pod.Status.Message
-	case pod.Status.Phase != corev1.PodFailed && d.tracker.Desired(pod):
-		return d.tracker.keepsEnding(pod)
-	case pod.DeletionTimestamp != nil:
-		return "is being deleted and does not go" + withWarning(warning)
-	case pod.Spec.NodeName == "":
-		return d.pendingReason(pod, scheduled, warning)
-	case api.IsPodReady(pod) && unfinishedResize(pod) != nil:
-		return resizeReason(unfinishedResize(pod))
-	}
-	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
-		for i := range statuses {
-			if reason := containerReason(&statuses[i]); reason != "" {
-				return reason + withWarning(warning)
-			}
-		}
-	}
-	if c := api.PodCondition(pod, corev1.PodReady); c != nil && c.Message != "" && warning == "" {
-		return "is not ready: " + c.Message
-	}
-	return "is not ready" + withWarning(warning)
-}
-
-// pendingReason explains a pod without a node.
-func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodCondition, warning string) string {
-	claim := d.unboundClaim(pod)
-	cause := ""
-	if claim != nil {
-		cause = cmp.Or(d.missingDriver(claim), d.lastWarning(api.PersistentVolumeClaims.Kind, claim))
-	}
-	switch {
-	case cause != "" && !strings.HasPrefix(cause, "WaitFor"): // WaitForFirstConsumer and WaitForPodScheduled: the claim waits for the pod.
-		return "waits for claim " + api.KeyOf(claim) + " to be bound; " + cause
-	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName):
-		return fmt.Sprintf("is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
-	case scheduled != nil && scheduled.Message != "":
-		return "cannot be scheduled: " + scheduled.Message
-	case claim != nil:
-		return "waits for claim " + api.KeyOf(claim) + " to be bound"
-	}
-	return "is not scheduled" + withWarning(warning)
-}
-
-// unboundClaim returns the first claim of a pod that has no volume yet, or nil.
-func (d *diagnosis) unboundClaim(pod *corev1.Pod) api.Object {
-	for i := range pod.Spec.Volumes {
-		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
-		if name == "" {
-			continue
-		}
-		if o, ok := d.store.Get(api.PersistentVolumeClaims, api.Key(pod.Namespace, name)); ok && !api.PersistentVolumeClaims.IsReady(o) {
-			return o
-		}
-	}
-	return nil
-}
-
-// missingDriver says that nobody simulates the CSI driver from which a claim wants its volume, and how to change that, or "".
-func (d *diagnosis) missingDriver(o api.Object) string {
+// missingDriver says that nobody simulates the CSI driver from which a claim wants its volume, and how to change that.
+func (d *diagnosis) missingDriver(o api.Object) cause {
 	claim, ok := o.(*corev1.PersistentVolumeClaim)
 	if !ok || claim.Status.Phase == corev1.ClaimBound {
-		return ""
+		return cause{}
 	}
 	driver := claim.Annotations[claims.Provisioner]
 	// Provisioners with a slash in their names are no CSI drivers.
 	if driver == "" || strings.Contains(driver, "/") || driver == volume.DefaultDriver || slices.Contains(d.tracker.cluster.Topology().CSIDrivers, driver) {
-		return ""
+		return cause{}
 	}
-	return fmt.Sprintf("the cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
+	return causef("MissingDriver", "the cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
 }
 
-func withWarning(warning string) string {
-	if warning == "" {
+func withWarning(warning cause) string {
+	if !warning.found() {
 		return ""
 	}
-	return "; " + warning
-}
-
-// containerReason explains a container that does not run.
-func containerReason(c *corev1.ContainerStatus) string {
-	switch {
-	case c.State.Waiting != nil && c.State.Waiting.Reason != "" && c.State.Waiting.Reason != "PodInitializing" && c.State.Waiting.Reason != "ContainerCreating":
-		text := fmt.Sprintf("container %s waits: %s", c.Name, c.State.Waiting.Reason)
-		if c.State.Waiting.Message != "" {
-			text += ": " + c.State.Waiting.Message
-		}
-		return text
-	case c.State.Terminated != nil && c.State.Terminated.ExitCode != 0:
-		return fmt.Sprintf("container %s ended with exit code %d: %s", c.Name, c.State.Terminated.ExitCode, c.State.Terminated.Reason)
-	}
-	return ""
+	return "; " + warning.text
 }
 
 // eventTime is when an event was seen last, whichever of the two event machines wrote it.

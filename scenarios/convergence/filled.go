@@ -1,7 +1,6 @@
 package convergence
 
 import (
-	"fmt"
 	"path"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // filled finds claims to which a pod's containers have written more than fits, according to their images. The program gets an error then,
@@ -25,7 +25,7 @@ func (d *diagnosis) filled(pod *corev1.Pod, tolerated *Tolerated) {
 				}
 				size := claim.Status.Capacity[corev1.ResourceStorage]
 				if after, ok := image.Volumes[folder].Reaches(size.Value() + 1); ok && after <= d.tracker.longestRun(pod, c.Name) && !tolerated.excuses(claim) {
-					d.add("persistentvolumeclaim "+api.KeyOf(claim), fmt.Sprintf("it has %s, which container %s of pod %s fills %v after its start: "+
+					d.addAs(reports.CodeVolumeFull, claim, causef("NoSpaceLeft", "it has %s, which container %s of pod %s fills %v after its start: "+
 						"further writes fail, and what the program does then is not simulated", size.String(), c.Name, api.KeyOf(pod), after.Round(time.Second)))
 				}
 			}

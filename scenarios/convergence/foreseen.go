@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -125,16 +127,19 @@ func (t *Tracker) eachRunning(pod *corev1.Pod, f func(c *corev1.Container, statu
 }
 
 // keepsEnding says which containers of a pod end again and again, however ready it is now, or "".
-func (t *Tracker) keepsEnding(pod *corev1.Pod) string {
+func (t *Tracker) keepsEnding(pod *corev1.Pod) cause {
 	var all []string
+	var reason reports.Reason
 	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
 		if e, ok := foreseen(c, t.cluster.Image(c.Image)); ok && e.fault && restarts(pod, c) && status.RestartCount > 0 && e.after < forgetting {
 			all = append(all, fmt.Sprintf("container %s %s, again and again", c.Name, e.why))
+			reason = cmp.Or(reason, endReason(status))
 		} else if cured, killed := t.killedBefore(pod, c, status); killed && status.RestartCount > 1 && t.simulation.Now() < cured {
 			all = append(all, fmt.Sprintf("container %s is killed again and again for lack of memory on its node: %d times so far", c.Name, status.RestartCount))
+			reason = cmp.Or(reason, reasonOOMKilled)
 		}
 	})
-	return strings.Join(all, "; ")
+	return cause{reason, strings.Join(all, "; ")}
 }
 
 // restarts reports whether a container is meant to run for ever.

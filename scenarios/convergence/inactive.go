@@ -2,7 +2,6 @@ package convergence
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Inactive finds the objects of a run that have no effect: those on which nobody acts, whoever created them and also where
@@ -23,29 +23,28 @@ type Inactive struct {
 	earlier api.PerResource[inactive] // deleted or corrected since
 }
 
-// inactive are a kind's objects on which nobody acts: the first ones by name, the rest in number.
-type inactive struct {
-	named []reports.Finding
-	more  int
-}
+// inactive are the findings about the objects of one kind. The last one contains all objects beyond namedOfAKind.
+type inactive []reports.Finding
 
 // namedOfAKind is how many inactive objects of a kind are named.
 const namedOfAKind = 10
 
-func (i *inactive) add(r *api.Resource, o api.Object, reason string) {
-	switch {
-	case reason == "":
-	case len(i.named) == namedOfAKind:
-		i.more++
-	default:
-		i.named = append(i.named, reports.Finding{Object: objectName(r, o), Message: reason})
+func (i *inactive) add(f reports.Finding) {
+	if len(*i) < namedOfAKind {
+		*i = append(*i, f)
+		return
 	}
+	last := &(*i)[namedOfAKind-1]
+	last.Objects = append(last.Objects, f.Objects...)
 }
 
 // addIdle adds an object if there is a reason why nobody acts on it, and says how to accept that.
 func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) (added bool) {
 	if reason != "" {
-		i.add(r, o, reason+"; --accept-inactive "+r.Kind+" accepts that")
+		i.add(reports.Finding{
+			Code: reports.CodeInactive, Objects: []reports.Ref{refs.To(r, api.KeyOf(o))},
+			Object: objectName(r, o), Message: reason + "; --accept-inactive " + r.Kind + " accepts that",
+		})
 	}
 	return reason != ""
 }
@@ -73,58 +72,68 @@ func (i *Inactive) Commit(c *cluster.Commit) {
 	}
 }
 
-// Find returns a finding for each object that has no effect, unless it is tolerated or nobody acts on it and its kind is
-// accepted. Notes name the objects of accepted kinds, and what is allowed but probably not meant.
+// Find is Report with the messages of the notes.
 func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes []string) {
-	var accepted, kinds []string
-	traffic := i.cluster.Topology().Traffic
+	findings, all := i.Report(tolerated)
+	return findings, messages(all)
+}
+
+// Report returns a finding for each object that has no effect, unless it is tolerated or nobody acts on it and its kind is
+// accepted. Notes name the objects of accepted kinds, and what is allowed but probably not meant.
+func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, notes []reports.Note) {
+	var accepted []reports.Finding
+	var kinds []string
 	for _, r := range i.store.Resources() {
-		idle, wrong := *i.earlier.At(r), inactive{}
-		idle.named = slices.Clone(idle.named)
-		for _, o := range i.store.List(r, "", nil) {
-			if idle.addIdle(r, o, i.cluster.Inactive(o)) {
-				continue
-			}
-			misrouted, doubts := i.routing(o, &traffic)
-			if reason := cmp.Or(i.reason(o), misrouted); reason != "" && !tolerated.excuses(o) {
-				wrong.add(r, o, reason)
-			}
-			for _, text := range append(doubts, i.doubts(o)...) {
-				notes = append(notes, objectName(r, o)+": "+text)
-			}
+		idle, wrong, doubts := i.ofKind(r, tolerated)
+		if i.accepts(r) {
+			accepted = append(accepted, idle...)
+		} else if len(idle) > 0 {
+			findings, kinds = append(findings, idle...), append(kinds, r.Kind)
 		}
-		if !i.accepts(r) {
-			if findings = append(findings, idle.list()...); len(idle.named) > 0 {
-				kinds = append(kinds, r.Kind)
-			}
-		} else {
-			for _, f := range idle.list() {
-				accepted = append(accepted, f.Object)
-			}
-		}
-		findings = append(findings, wrong.list()...)
+		findings, notes = append(findings, wrong...), append(notes, doubts...)
 	}
 	if len(accepted) > 0 {
-		notes = append([]string{"no component handles these objects, which was accepted: " + strings.Join(accepted, ", ")}, notes...)
+		n := reports.Note{Kind: reports.Accepted, Code: reports.CodeInactive}
+		var names []string
+		for _, f := range accepted {
+			n.Objects, names = append(n.Objects, f.Objects...), append(names, f.Object)
+		}
+		n.Message = "no component handles these objects, which was accepted: " + strings.Join(names, ", ")
+		notes = slices.Insert(notes, 0, n)
 	}
 	if len(kinds) > 1 {
-		notes = append([]string{reports.AcceptAll + "--accept-inactive " + strings.Join(kinds, ",")}, notes...)
+		list := strings.Join(kinds, ",")
+		notes = slices.Insert(notes, 0, remark(reports.CodeAcceptAll, list, "%s--accept-inactive %s", reports.AcceptAll, list))
 	}
 	return findings, notes
 }
 
+// ofKind returns the objects of a kind on which nobody acts, those that have no effect, and notes about the others.
+func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated) (idle, wrong inactive, notes []reports.Note) {
+	traffic := i.cluster.Topology().Traffic
+	idle = slices.Clone(*i.earlier.At(r))
+	for n := range idle {
+		idle[n].Objects = slices.Clone(idle[n].Objects)
+	}
+	for _, o := range i.store.List(r, "", nil) {
+		if idle.addIdle(r, o, i.cluster.Inactive(o)) {
+			continue
+		}
+		misrouted, doubts := i.routing(o, &traffic)
+		if c := cmp.Or(i.reason(o), misrouted); c.found() && !tolerated.excuses(o) {
+			wrong.add(finding(reports.CodeIneffective, o, c))
+		}
+		for _, n := range append(doubts, i.doubts(o)...) {
+			notes = append(notes, about(o, n))
+		}
+	}
+	return counted(idle), counted(wrong), notes
+}
+
 // IsIdle reports whether a finding says that nobody acts on an object.
-func IsIdle(f reports.Finding) bool { return strings.Contains(f.Message, "; --accept-inactive ") }
+func IsIdle(f reports.Finding) bool { return f.Code == reports.CodeInactive }
 
 // accepts reports whether the objects of a kind may be inactive. Custom kinds are accepted before the cluster knows them.
 func (i *Inactive) accepts(r *api.Resource) bool {
 	return slices.ContainsFunc(i.accepted, func(a *api.Resource) bool { return a == r || a.Custom && a.String() == r.String() })
-}
-
-// list counts the objects that are not named with the last that is.
-func (i *inactive) list() []reports.Finding {
-	if i.more > 0 {
-		i.named[len(i.named)-1].Object += fmt.Sprintf(" and %d more", i.more)
-	}
-	return i.named
 }

@@ -25,8 +25,8 @@ func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 			continue // They expire.
 		}
 		for _, o := range store.List(r, "", nil) {
-			if lost := lostPart(store, o, exists); lost != "" && !tolerated.excuses(o) {
-				findings = append(findings, reports.Finding{Object: objectName(r, o), Message: "remains although its " + lost + " has gone"})
+			if lost := lostPart(store, o, exists); lost.found() && !tolerated.excuses(o) {
+				findings = append(findings, finding(reports.CodeOrphaned, o, lost))
 			}
 		}
 	}
@@ -34,7 +34,7 @@ func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 }
 
 // lostPart names what an object cannot be without, if that does not exist.
-func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) string {
+func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) cause {
 	owners := o.GetOwnerReferences()
 	owned := len(owners) == 0
 	for i := range owners {
@@ -42,7 +42,7 @@ func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) str
 		owned = owned || exists[owners[i].UID] || !slices.ContainsFunc(store.Resources(), func(r *api.Resource) bool { return r.Kind == owners[i].Kind })
 	}
 	if !owned {
-		return "owner"
+		return cause{"OwnerGone", "remains although its owner has gone"}
 	}
 	node := ""
 	switch o := o.(type) {
@@ -53,8 +53,8 @@ func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) str
 	}
 	if node != "" {
 		if _, ok := store.Get(api.Nodes, node); !ok {
-			return "node"
+			return cause{"NodeGone", "remains although its node has gone"}
 		}
 	}
-	return ""
+	return cause{}
 }

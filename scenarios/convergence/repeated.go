@@ -2,7 +2,6 @@ package convergence
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -69,18 +68,19 @@ func (t *Tracker) persist(f *replacements) bool {
 func (t *Tracker) failuresAhead(a *ahead) {
 	for _, r := range t.failures {
 		if r.repeated && t.persist(r) {
-			a.note(min(r.cured(), a.limit), "pods of %s end again", t.workload(r.last))
+			top := t.workload(r.last)
+			a.note(min(r.cured(), a.limit), "pods of %s end again", objectName(api.ResourceOf(top), top))
 		}
 	}
 }
 
-// workload names what a pod belongs to in the end.
-func (t *Tracker) workload(pod *corev1.Pod) string {
+// workload returns what a pod belongs to in the end.
+func (t *Tracker) workload(pod *corev1.Pod) api.Object {
 	var top api.Object = pod
 	for owner := top; owner != nil; owner = controller(t.cluster.Store(), owner) {
 		top = owner
 	}
-	return objectName(api.ResourceOf(top), top)
+	return top
 }
 
 // failures explains workloads whose pods fail again and again, however ready they are now.
@@ -88,8 +88,8 @@ func (d *diagnosis) failures(tolerated *Tolerated) {
 	t := d.tracker
 	for _, r := range t.failures {
 		if r.repeated && t.simulation.Now() < r.cured() && t.persist(r) && !tolerated.excuses(r.last) {
-			d.add(t.workload(r.last), fmt.Sprintf("its pods end again and again and are replaced: %d so far, the last one %v before the run's end; %s",
-				r.count, t.simulation.Now().Sub(r.at).Round(time.Second), cmp.Or(d.lastWarning(api.Pods.Kind, r.last), r.reason+": "+r.last.Status.Message)))
+			d.add(t.workload(r.last), causef("PodsKeepEnding", "its pods end again and again and are replaced: %d so far, the last one %v before the run's end; %s",
+				r.count, t.simulation.Now().Sub(r.at).Round(time.Second), cmp.Or(d.lastWarning(api.Pods.Kind, r.last).text, r.reason+": "+r.last.Status.Message)))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // unfinishedResize returns the condition of a pod whose containers do not have the resources that its spec asks for yet, or nil.
@@ -62,9 +63,9 @@ func sizeText(claim *corev1.PersistentVolumeClaim) string {
 }
 
 // claimDoubts finds claims that get their size only when a pod uses them.
-func (s *selectors) claimDoubts(claim *corev1.PersistentVolumeClaim) []string {
+func (s *selectors) claimDoubts(claim *corev1.PersistentVolumeClaim) []reports.Note {
 	if isSmaller(claim) && !isMounted(s.store, claim) {
-		return []string{sizeText(claim)}
+		return []reports.Note{remark("expansion-pending", "", "%s", sizeText(claim))}
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Unrouted finds nodes whose pods cannot be reached from other machines, because the cloud has no route to them. No object says so: the
@@ -19,6 +20,10 @@ func (t *Tracker) Unrouted(tolerated *Tolerated) []reports.Finding {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []reports.Finding{{Object: "cloud", Message: fmt.Sprintf("it has no route to the pods on %s, so that other machines cannot reach them: "+
+	var objects []reports.Ref
+	for _, name := range nodes {
+		objects = append(objects, refs.To(api.Nodes, name))
+	}
+	return []reports.Finding{{Code: reports.CodeNoRoute, Objects: objects, Object: "cloud", Message: fmt.Sprintf("it has no route to the pods on %s, so that other machines cannot reach them: "+
 		"the controller manager creates routes with its node-route-controller; configure-cloud-routes=false is for networks that need none", format.Abridge(nodes))}}
 }

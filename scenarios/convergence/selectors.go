@@ -21,6 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // selectors finds objects that have no effect although somebody acts on them: a Service without endpoints, a disruption budget
@@ -66,8 +67,8 @@ func (s *selectors) candidates(namespace string) []candidate {
 	return all
 }
 
-// reason says why an object has no effect, or "".
-func (s *selectors) reason(o api.Object) string {
+// reason says why an object has no effect.
+func (s *selectors) reason(o api.Object) cause {
 	switch o := o.(type) {
 	case *corev1.Service:
 		return s.serviceReason(o)
@@ -76,19 +77,19 @@ func (s *selectors) reason(o api.Object) string {
 	case *corev1.ResourceQuota:
 		return quotaReason(o)
 	case *appsv1.DaemonSet:
-		if reason := s.daemonSetReason(o); reason != "" {
-			return reason
+		if text := s.daemonSetReason(o); text != "" {
+			return cause{"NoNodes", text}
 		}
 	case *batchv1.CronJob:
-		if reason := s.cronJobReason(o); reason != "" {
-			return reason
+		if text := s.cronJobReason(o); text != "" {
+			return cause{"NeverRan", text}
 		}
 	}
 	return s.podReason(o)
 }
 
 // doubts says what about an object is allowed, and still probably not what its author meant.
-func (s *selectors) doubts(o api.Object) []string {
+func (s *selectors) doubts(o api.Object) []reports.Note {
 	switch o := o.(type) {
 	case *corev1.Service:
 		return s.serviceDoubts(o)
@@ -108,33 +109,33 @@ func (s *selectors) doubts(o api.Object) []string {
 	return s.podDoubts(o)
 }
 
-func (s *selectors) serviceReason(service *corev1.Service) string {
+func (s *selectors) serviceReason(service *corev1.Service) cause {
 	switch {
 	case service.Spec.Type == corev1.ServiceTypeExternalName || api.KeyOf(service) == "default/kubernetes":
-		return ""
+		return cause{}
 	case len(service.Spec.Selector) == 0 && !s.hasEndpoint(service):
-		return "it can have no endpoint: it has no selector, and no EndpointSlice names a ready one"
+		return cause{"NoSelector", "it can have no endpoint: it has no selector, and no EndpointSlice names a ready one"}
 	case len(service.Spec.Selector) == 0:
-		return ""
+		return cause{}
 	}
 	if reason := s.balancerReason(service); reason != "" {
-		return reason
+		return cause{"NoNodes", reason}
 	}
 	selector := labels.SelectorFromSet(service.Spec.Selector)
 	selected := s.selected(service.Namespace, selector)
 	switch {
 	case len(selected) == 0 && s.matchesGone(service.Namespace, selector):
-		return ""
+		return cause{}
 	case len(selected) == 0:
-		return "it can have no endpoint: " + s.unmatchedBy(service, selector.String(), service.Spec.Selector)
+		return cause{reasonNoMatch, "it can have no endpoint: " + s.unmatchedBy(service, selector.String(), service.Spec.Selector)}
 	}
-	first := ""
+	var first cause
 	for i := range service.Spec.Ports {
 		reason := portReason(&service.Spec.Ports[i], selected)
 		if reason == "" {
-			return "" // Some projects keep ports that only some configurations use: see serviceDoubts.
+			return cause{} // Some projects keep ports that only some configurations use: see serviceDoubts.
 		}
-		first = cmp.Or(first, reason)
+		first = cmp.Or(first, cause{"UnknownPort", reason})
 	}
 	return first
 }
@@ -179,23 +180,23 @@ func (s *selectors) hasEndpoint(service *corev1.Service) bool {
 
 // serviceDoubts finds Services whose pods were deleted, ports with a name that no container has, and ports with a number that no
 // container declares. Containers may listen on ports that they don't declare, so these are doubtful only if they declare others.
-func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []string) {
+func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Note) {
 	if len(service.Spec.Selector) == 0 {
 		return nil
 	}
 	selected := s.selected(service.Namespace, labels.SelectorFromSet(service.Spec.Selector))
-	reason := s.serviceReason(service)
-	if len(selected) == 0 && reason == "" && service.Spec.Type != corev1.ServiceTypeExternalName {
-		return []string{"it has no endpoint any more, since the workload that it selects was deleted"}
+	reported := s.serviceReason(service).found()
+	if len(selected) == 0 && !reported && service.Spec.Type != corev1.ServiceTypeExternalName {
+		return []reports.Note{remark("workload-deleted", "", "it has no endpoint any more, since the workload that it selects was deleted")}
 	}
-	if len(selected) == 0 || reason != "" {
+	if len(selected) == 0 || reported {
 		return nil
 	}
 	for i := range service.Spec.Ports {
 		port := &service.Spec.Ports[i]
 		if port.TargetPort.Type != intstr.Int {
 			if reason := portReason(port, selected); reason != "" {
-				doubts = append(doubts, reason)
+				doubts = append(doubts, remark("unknown-port", port.Name, "%s", reason))
 			}
 			continue
 		}
@@ -206,7 +207,8 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []string) {
 			}
 		}
 		if listens, _ := runtime.Listens(ports, port.TargetPort.IntVal, port.Protocol); !listens && port.TargetPort.IntVal != 0 {
-			doubts = append(doubts, fmt.Sprintf("its targetPort %d (%s) refuses all requests here, since %s declares only %s; declare it if the program listens there",
+			doubts = append(doubts, remark("undeclared-port", port.Name,
+				"its targetPort %d (%s) refuses all requests here, since %s declares only %s; declare it if the program listens there",
 				port.TargetPort.IntVal, port.Protocol, selected[0].name(), portList(ports)))
 		}
 	}

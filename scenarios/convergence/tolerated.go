@@ -8,6 +8,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Pattern names objects of one kind, such as deployment/default/web or pod/default/job-*.
@@ -47,13 +49,13 @@ func (p *Pattern) Matches(o api.Object) bool {
 type Tolerated struct {
 	store    *cluster.Store
 	patterns []Pattern
-	// found are the names of the objects that each pattern has excused.
-	found [][]string
+	// found are the objects that each pattern has excused.
+	found [][]reports.Ref
 }
 
 // NewTolerated returns the objects in a store that match one of the patterns.
 func NewTolerated(store *cluster.Store, patterns []Pattern) *Tolerated {
-	return &Tolerated{store, patterns, make([][]string, len(patterns))}
+	return &Tolerated{store, patterns, make([][]reports.Ref, len(patterns))}
 }
 
 // excuses reports whether an object, or one that controls it, is tolerated, and remembers it for Notes.
@@ -63,8 +65,8 @@ func (t *Tolerated) excuses(o api.Object) bool {
 			if !t.patterns[i].Matches(o) {
 				continue
 			}
-			if name := objectName(api.ResourceOf(o), o); !slices.Contains(t.found[i], name) {
-				t.found[i] = append(t.found[i], name)
+			if ref := refs.Of(o); !slices.Contains(t.found[i], ref) {
+				t.found[i] = append(t.found[i], ref)
 			}
 			return true
 		}
@@ -95,22 +97,31 @@ func controller(store *cluster.Store, o api.Object) api.Object {
 // shownTolerated is how many objects a note names.
 const shownTolerated = 5
 
-// Notes say what was tolerated, and which patterns had nothing to excuse.
-func (t *Tolerated) Notes() (notes []string) {
+// Notes returns the messages of Report.
+func (t *Tolerated) Notes() []string { return messages(t.Report()) }
+
+// Report says what was tolerated, and which patterns had nothing to excuse.
+func (t *Tolerated) Report() (notes []reports.Note) {
 	var names, unused []string
 	for i := range t.patterns {
-		if names = append(names, t.found[i]...); len(t.found[i]) == 0 {
+		if len(t.found[i]) == 0 {
 			unused = append(unused, t.patterns[i].text)
 		}
 	}
-	if more := len(names) - shownTolerated; more > 0 {
-		names = append(names[:shownTolerated], fmt.Sprintf("and %d more", more))
+	objects := slices.Concat(t.found...)
+	for _, ref := range objects[:min(len(objects), shownTolerated)] {
+		names = append(names, strings.ToLower(ref.Kind)+" "+api.Key(ref.Namespace, ref.Name))
+	}
+	if more := len(objects) - shownTolerated; more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	if len(names) > 0 {
-		notes = append(notes, "not ready at the end, which was accepted: "+strings.Join(names, ", "))
+		notes = append(notes, reports.Note{
+			Kind: reports.Accepted, Code: reports.CodeNotReady, Objects: objects, Message: "not ready at the end, which was accepted: " + strings.Join(names, ", "),
+		})
 	}
-	if len(unused) > 0 {
-		notes = append(notes, "accepted as unready, but nothing of that name was unready at the end: "+strings.Join(unused, ", "))
+	if list := strings.Join(unused, ", "); list != "" {
+		notes = append(notes, remark("accepted-in-vain", list, "accepted as unready, but nothing of that name was unready at the end: %s", list))
 	}
 	return notes
 }

@@ -3,6 +3,7 @@ package convergence
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,28 +12,37 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // routing says why an object that routes requests can't do so, and what else a reader should know about it.
-func (i *Inactive) routing(o api.Object, t *cluster.Traffic) (reason string, doubts []string) {
+func (i *Inactive) routing(o api.Object, t *cluster.Traffic) (broken cause, doubts []reports.Note) {
 	if t.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
-		return ingress.Broken(o, i.store.Get), ingress.Assumptions(o, i.store)
+		if text := ingress.Broken(o, i.store.Get); text != "" {
+			broken = cause{"NoBackend", text}
+		}
+		for n, text := range ingress.Assumptions(o, i.store) {
+			doubts = append(doubts, assumption("ingress-assumed", strconv.Itoa(n+1), "%s", text))
+		}
+		return broken, doubts
 	}
 	if !t.Enabled {
-		return "", nil
+		return cause{}, nil
 	}
 	switch o := o.(type) {
 	case *networkingv1.NetworkPolicy:
 		if len(i.store.List(api.Pods, o.Namespace, api.Selector(&o.Spec.PodSelector))) == 0 {
-			doubts = append(doubts, "its podSelector matches no pod")
+			doubts = append(doubts, remark("selects-nothing", "", "its podSelector matches no pod"))
 		}
 	case *corev1.Service:
 		for _, key := range slices.Sorted(maps.Keys(o.Annotations)) {
 			ofCloud := strings.Contains(strings.ReplaceAll(key, "-", ""), "loadbalancer") || strings.HasPrefix(key, "cloud.google.com/")
 			if ofCloud && key != corev1.AnnotationLoadBalancerSourceRangesKey {
-				doubts = append(doubts, "the simulated load balancer ignores the annotation "+key)
+				doubts = append(doubts, reports.Note{
+					Kind: reports.Skipped, Code: "annotation-ignored", Subject: key, Message: "the simulated load balancer ignores the annotation " + key,
+				})
 			}
 		}
 	}
-	return "", doubts
+	return cause{}, doubts
 }

@@ -1,17 +1,17 @@
 package convergence
 
 import (
-	"fmt"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // outdated says how many pods of a workload keep an earlier template because its spec says so. The run has not tried the new one on them.
-func outdated(o api.Object) []string {
+func outdated(o api.Object) []reports.Note {
 	if !api.ResourceOf(o).IsReady(o) {
 		return nil
 	}
@@ -31,24 +31,26 @@ func outdated(o api.Object) []string {
 	if old <= 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%d of its pods still have an earlier template, since %s", old, field)}
+	return []reports.Note{remark("earlier-template", "", "%d of its pods still have an earlier template, since %s", old, field)}
 }
 
 // statefulSetDoubts finds StatefulSets whose pods cannot be reached by name.
-func (s *selectors) statefulSetDoubts(set *appsv1.StatefulSet) []string {
+func (s *selectors) statefulSetDoubts(set *appsv1.StatefulSet) []reports.Note {
 	name := set.Spec.ServiceName
 	if _, ok := s.store.Get(api.Services, api.Key(set.Namespace, name)); ok || name == "" {
 		return nil
 	}
-	return []string{fmt.Sprintf("its pods have no DNS names such as %s-0.%s, since there is no Service %s, which spec.serviceName names", set.Name, name, name)}
+	return []reports.Note{remark("no-governing-service", "",
+		"its pods have no DNS names such as %s-0.%s, since there is no Service %s, which spec.serviceName names", set.Name, name, name)}
 }
 
 // autoscalerDoubts finds autoscalers that are switched off because their target has no replicas. That may be intended, but no pod runs.
-func autoscalerDoubts(h *autoscalingv2.HorizontalPodAutoscaler) []string {
+func autoscalerDoubts(h *autoscalingv2.HorizontalPodAutoscaler) []reports.Note {
 	for _, c := range h.Status.Conditions {
 		if c.Type == autoscalingv2.ScalingActive && c.Reason == "ScalingDisabled" {
 			target := &h.Spec.ScaleTargetRef
-			return []string{fmt.Sprintf("it is switched off, and no pod runs, since %s %s has spec.replicas: 0; without that field it would keep %d or more",
+			return []reports.Note{remark("autoscaler-off", "",
+				"it is switched off, and no pod runs, since %s %s has spec.replicas: 0; without that field it would keep %d or more",
 				strings.ToLower(target.Kind), target.Name, api.Deref(h.Spec.MinReplicas, 1))}
 		}
 	}

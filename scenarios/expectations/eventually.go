@@ -136,7 +136,7 @@ func (t *trial) unfulfilled() {
 	if t.lastProblem != "" {
 		message += ": " + t.lastProblem
 	}
-	t.fail("%s", message)
+	t.fail(reports.CodeExpectationOverdue, "%s", message)
 }
 
 // finishEventually decides at the end of the run, which is the end of a window without a length, and of every window where

@@ -33,6 +33,9 @@ type Change struct {
 
 // Judge decides the expectations of one run.
 type Judge struct {
+	// Revision, if not nil, returns the current revision of the store, for findings.
+	Revision func() int64
+
 	simulation *sim.Simulation
 	origin     sim.Time
 	steps      map[string]*stepTimes

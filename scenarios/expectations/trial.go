@@ -45,6 +45,8 @@ type trial struct {
 }
 
 // NeverCame ends the message of an expectation about a time that a run did not have.
+//
+// Deprecated: Compare the finding's code with reports.CodeExpectationNeverCame.
 const NeverCame = ", so the time between them never came"
 
 // opener returns the condition that opens the window.
@@ -76,6 +78,7 @@ func (t *trial) close() {
 		return
 	}
 	if !t.opened {
+		t.result.Problem = t.problem(reports.CodeExpectationNeverCame, "")
 		t.decide(reports.NotSeen, "step %s began before step %s had ended"+NeverCame, t.spec.Until.Step, t.spec.From.Step)
 		return
 	}
@@ -92,6 +95,9 @@ func (t *trial) decide(v reports.Verdict, message string, args ...any) {
 	t.decided, t.decidedAt, t.watch.active = true, t.judge.simulation.Now(), false
 	t.spans.until = t.decidedAt
 	t.result.Verdict, t.result.Message = v, fmt.Sprintf(message, args...)
+	if v == reports.NotSeen && t.result.Problem == nil {
+		t.result.Problem = t.problem(reports.CodeExpectationUndecided, "")
+	}
 	t.judge.simulation.Cancel(t.progress.deadline)
 	t.judge.simulation.Cancel(t.progress.stableTimer)
 	t.judge.changed()
@@ -117,7 +123,7 @@ func (t *trial) look() {
 	case errors.As(err, &absent):
 		t.lastProblem = absent.What
 	case err != nil:
-		t.fail("cannot be evaluated at %s: %v", t.now(), err)
+		t.fail(reports.CodeExpectationError, "cannot be evaluated at %s: %v", t.now(), err)
 		t.result.Sides = append(t.result.Sides, t.watch.program.Objects(t.watch.view)...)
 		return
 	default:
@@ -144,14 +150,15 @@ func (t *trial) violated(what string, absent *expressions.AbsentError) {
 		reason = ": " + absent.What
 	}
 	must := map[kind]string{always: "must hold", never: "must never hold", finally: "must hold"}[t.kind]
-	t.fail("was %s at %s (%s)%s; it %s %s", what, t.now(), t.judge.cause, reason, must, t.window())
+	t.fail(reports.CodeExpectationViolated, "was %s at %s (%s)%s; it %s %s", what, t.now(), t.judge.cause, reason, must, t.window())
 	if t.kind != finally {
 		t.beginBreach()
 	}
 }
 
 // fail is a verdict with the time and the values that show it.
-func (t *trial) fail(message string, args ...any) {
+func (t *trial) fail(code reports.Code, message string, args ...any) {
+	t.result.Problem = t.failure(code)
 	t.result.At = t.judge.seconds(t.judge.simulation.Now())
 	t.result.Sides = t.watch.program.Explain(t.watch.view)
 	t.brokenBy, t.brokenAt = t.spans.broken, t.spans.brokenAt

@@ -25,7 +25,7 @@ func (t *trial) rejectVacuous() {
 	}
 	for _, call := range t.watch.program.Requests {
 		if stats, ok := t.watch.view.Requests(call.Step, call.Since); !ok || stats.Succeeded+stats.Failed == 0 {
-			t.result.Verdict = reports.Failed
+			t.result.Verdict, t.result.Problem = reports.Failed, t.problem(reports.CodeExpectationVacuous, "NoRequests")
 			t.result.Message = fmt.Sprintf("passed only because no request of step %s was answered or failed; is there a running pod that sends them?", call.Step)
 			if call.Since != "" {
 				t.result.Message = fmt.Sprintf("passed only because no request of step %s was answered or failed after step %s began", call.Step, call.Since)
@@ -35,19 +35,19 @@ func (t *trial) rejectVacuous() {
 	}
 	found := &t.watch.program.Found
 	if missing := found.Vacuous(t.kind == never); len(missing) > 0 {
-		t.result.Verdict = reports.Failed
+		t.result.Verdict, t.result.Problem = reports.Failed, t.problem(reports.CodeExpectationVacuous, "NothingFound")
 		t.result.Message = fmt.Sprintf("passed only because no object was ever found: during the whole run, nothing matched %s; if that is intended, set allowEmpty: true",
 			t.judge.describe(t.watch.view, missing))
 		return
 	}
 	if nowhere := t.judge.nowhere(t.watch); len(nowhere) > 0 {
-		t.result.Verdict = reports.Failed
+		t.result.Verdict, t.result.Problem = reports.Failed, t.problem(reports.CodeExpectationVacuous, "NoNamespace")
 		t.result.Message = fmt.Sprintf("passed only because it looks into a namespace that has never existed: %s; if that is intended, set allowEmpty: true", t.judge.describe(t.watch.view, nowhere))
 		return
 	}
 	doubts := t.judge.doubts(t.watch, t.kind == never, "during the whole run")
 	if empty := t.ranges.Empty(); len(empty) > 0 {
-		t.result.Verdict = reports.Failed
+		t.result.Verdict, t.result.Problem = reports.Failed, t.problem(reports.CodeExpectationVacuous, "EmptyList")
 		t.result.Message = strings.Join(append([]string{fmt.Sprintf("passed only because %s was empty whenever it was looked at; if that is intended, set allowEmpty: true",
 			strings.Join(empty, " and "))}, doubts...), "; ")
 		return
@@ -91,7 +91,7 @@ func (j *Judge) doubts(w *watch, never bool, when string) (doubts []string) {
 		for _, r := range w.program.Reads {
 			objects = append(objects, w.view.List(r, "", labels.Everything())...)
 		}
-		if hint := selectorHint(selector, objects); strings.Contains(hint, "did you mean") {
+		if hint, misspelled := selectorHint(selector, objects); misspelled {
 			doubts = append(doubts, "nothing has the label "+selector+hint)
 		}
 	}
@@ -131,7 +131,8 @@ func (j *Judge) hint(v expressions.View, l expressions.Lookup) string {
 	if len(objects) == 0 {
 		return fmt.Sprintf(" (there is no %s at all)", l.Resource.Kind)
 	}
-	return parenthesised(selectorHint(l.Selector, objects))
+	hint, _ := selectorHint(l.Selector, objects)
+	return parenthesised(hint)
 }
 
 // nameHint finds the nearest key, or one with the same name in another namespace.
@@ -167,10 +168,10 @@ func keysOf(objects []api.Object) []string {
 }
 
 // selectorHint compares the first requirement that nothing meets with the labels that there are.
-func selectorHint(text string, objects []api.Object) string {
+func selectorHint(text string, objects []api.Object) (hint string, misspelled bool) {
 	selector, err := labels.Parse(text)
 	if err != nil {
-		return ""
+		return "", false
 	}
 	requirements, _ := selector.Requirements()
 	for _, r := range requirements {
@@ -190,11 +191,15 @@ func selectorHint(text string, objects []api.Object) string {
 			continue
 		}
 		if len(values) == 0 {
-			return ": nothing has a label " + r.Key() + strings.Replace(didYouMean(r.Key(), distinct(keys)), ":", ",", 1)
+			hint = ": nothing has a label " + r.Key()
+			if near := format.Nearest(r.Key(), distinct(keys)); near != "" {
+				return hint + ", did you mean " + near + "?", true
+			}
+			return hint, false
 		}
 		return valueHint(r, distinct(values))
 	}
-	return ""
+	return "", false
 }
 
 func distinct(names []string) []string {
@@ -205,15 +210,15 @@ func distinct(names []string) []string {
 // shownValues is how many values of a label a hint lists.
 const shownValues = 5
 
-func valueHint(r labels.Requirement, values []string) string {
+func valueHint(r labels.Requirement, values []string) (hint string, misspelled bool) {
 	for _, wanted := range r.ValuesUnsorted() {
 		if near := format.Nearest(wanted, values); near != "" {
-			return fmt.Sprintf(": did you mean %s=%s?", r.Key(), near)
+			return fmt.Sprintf(": did you mean %s=%s?", r.Key(), near), true
 		}
 	}
 	more := ""
 	if len(values) > shownValues {
 		values, more = values[:shownValues], ", ..."
 	}
-	return fmt.Sprintf(": %s is %s%s", r.Key(), strings.Join(values, ", "), more)
+	return fmt.Sprintf(": %s is %s%s", r.Key(), strings.Join(values, ", "), more), false
 }

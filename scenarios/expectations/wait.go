@@ -3,6 +3,7 @@ package expectations
 import (
 	"errors"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -56,3 +57,11 @@ func (w *Wait) Stop() { w.watch.active = false }
 
 // Explain gives both sides of the expression's comparisons as they are now.
 func (w *Wait) Explain() []string { return w.watch.program.Explain(w.watch.view) }
+
+// Problem describes a wait that has not ended: the objects that its expression reads, and the comparison that is false.
+func (w *Wait) Problem() ([]reports.Ref, *reports.Value) {
+	if w.Err != nil {
+		return w.watch.objects(), nil
+	}
+	return w.watch.objects(), w.watch.program.Unmet(w.watch.view, true)
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // lastApplied is the annotation in which apply remembers what it was given.
@@ -79,11 +80,12 @@ func (e *execution) forEach(fn func(Manifest) error) error {
 	var problems []error
 	for _, m := range e.objects {
 		m, err := e.mapped(m)
+		e.touch(m.resource, m.object.GetNamespace(), m.object.GetName())
 		if err == nil {
 			err = fn(m)
 		}
 		if err != nil {
-			problems = append(problems, err)
+			problems, e.failed = append(problems, err), append(e.failed, refs.To(m.resource, api.KeyOf(m.object)))
 		}
 	}
 	return errors.Join(problems...)

@@ -52,6 +52,7 @@ func runAutoscale(e *execution) error {
 		if _, err := client.Create(e.task, e.client, api.HorizontalPodAutoscalers, h); err != nil {
 			return err
 		}
+		e.touch(api.HorizontalPodAutoscalers, h.Namespace, h.Name)
 		e.printf("%s autoscaled", title(api.HorizontalPodAutoscalers, h.Name))
 		return nil
 	})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -131,9 +132,12 @@ type execution struct {
 // Progress shows what a running command is waiting for. The zero value is ready for use.
 type Progress struct {
 	// pending, if set, says what the command is waiting for and how that stands.
-	pending func() string
+	pending func() *waitError
 	// unchanged has a line for each object that the command has left as it was.
 	unchanged []string
+	// touched are the objects that the command has acted on, and failed those of them for which it has an error.
+	touched, failed []reports.Ref
+	unmatched       string
 }
 
 // Unchanged returns a line for each object that the last command was to change, and that was as wanted already.
@@ -144,7 +148,7 @@ func (p *Progress) Pending() string {
 	if p.pending == nil {
 		return ""
 	}
-	return p.pending()
+	return p.pending().text
 }
 
 func (e *execution) printf(format string, args ...any) { fmt.Fprintf(&e.out, format+"\n", args...) }
@@ -305,9 +309,9 @@ func (c *Command) Run(t *sim.Task, k *client.Client, p *Progress) (string, error
 	switch {
 	case err == nil || t.Err() == nil:
 	case e.pending != nil:
-		err = errors.New(e.pending()) // Better than that a request of the command's ran out of time.
+		err = e.pending() // Better than that a request of the command's ran out of time.
 	case errors.Is(err, client.ErrDeadlineExceeded):
-		err = errors.New("the API server has not answered")
+		err = errNoAnswer
 	}
 	return strings.TrimRight(e.out.String(), "\n"), err
 }

@@ -22,6 +22,7 @@ func runCreate(e *execution) error {
 		if err != nil {
 			return err
 		}
+		e.touch(m.resource, m.object.GetNamespace(), m.object.GetName())
 		if _, err := client.Create(e.task, e.client, m.resource, m.object); err != nil {
 			if m.resource == api.Namespaces {
 				return err

@@ -35,9 +35,9 @@ func runDescribe(e *execution) error {
 	switch {
 	case len(all) > 0 || len(problems) > 0:
 	case e.options.allNamespaces:
-		e.printf(NothingFound)
+		e.printUnmatched("")
 	default:
-		e.printf("%s in %s namespace.", NothingFound, e.options.namespace)
+		e.printUnmatched(e.options.namespace)
 	}
 	return errors.Join(problems...)
 }

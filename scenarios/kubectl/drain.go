@@ -42,6 +42,7 @@ func runCordon(e *execution, unschedulable bool) error {
 }
 
 func (e *execution) cordon(t target, unschedulable bool) error {
+	e.touch(t.resource, "", t.name)
 	word := map[bool]string{true: "cordoned", false: "uncordoned"}[unschedulable]
 	return e.change(t, func(o api.Object) error {
 		node := o.(*corev1.Node)
@@ -58,6 +59,7 @@ func (e *execution) cordon(t target, unschedulable bool) error {
 func runEvict(e *execution) error {
 	for _, name := range e.args {
 		name = strings.TrimPrefix(strings.TrimPrefix(name, "pods/"), "pod/")
+		e.touch(api.Pods, e.options.namespace, name)
 		if err := e.evict(e.options.namespace, name); err != nil {
 			return err
 		}
@@ -136,7 +138,7 @@ func (e *execution) drain(node string) error {
 	if err != nil {
 		return err
 	}
-	e.pending = func() string { return fmt.Sprintf("node %s is not drained: %s", node, remaining(pods)) }
+	e.pending = func() *waitError { return undrained(node, pods) }
 	for waited := time.Duration(0); ; waited += drainPoll {
 		left := 0
 		for _, l := range pods {
@@ -152,7 +154,7 @@ func (e *execution) drain(node string) error {
 			return nil
 		}
 		if e.options.timeout > 0 && waited >= e.options.timeout {
-			return fmt.Errorf("global timeout reached: %v: %s", e.options.timeout, e.pending())
+			return fmt.Errorf("global timeout reached: %v: %w", e.options.timeout, e.pending())
 		}
 		e.task.Sleep(drainPoll)
 		if err := e.task.Err(); err != nil {

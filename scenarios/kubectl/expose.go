@@ -47,6 +47,7 @@ func runExpose(e *execution) error {
 		if _, err := client.Create(e.task, e.client, api.Services, service); err != nil {
 			return err
 		}
+		e.touch(api.Services, service.Namespace, service.Name)
 		e.printf("%s exposed", title(api.Services, service.Name))
 		return nil
 	})

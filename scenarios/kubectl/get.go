@@ -99,9 +99,9 @@ func (e *execution) writeTables(wants []wanted, found []shown, failed bool) erro
 	switch {
 	case written || failed || o.ignoreNotFound:
 	case namespaced:
-		e.printf("%s in %s namespace.", NothingFound, o.namespace)
+		e.printUnmatched(o.namespace)
 	default:
-		e.printf(NothingFound)
+		e.printUnmatched("")
 	}
 	return nil
 }

@@ -58,6 +58,7 @@ func runRun(e *execution) error {
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.namespace, Labels: labels},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{container}, RestartPolicy: corev1.RestartPolicy(o.restart), DNSPolicy: corev1.DNSClusterFirst},
 	}
+	e.touch(api.Pods, o.namespace, name)
 	if _, err := client.Create(e.task, e.client, api.Pods, pod); err != nil {
 		return err
 	}

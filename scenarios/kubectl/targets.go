@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -149,8 +150,9 @@ func (e *execution) each(isRest func(string) bool, fn func(t target, rest []stri
 	}
 	var problems []error
 	for _, t := range found {
+		e.touch(t.resource, t.namespace, t.name)
 		if err := fn(t, rest); err != nil {
-			problems = append(problems, err)
+			problems, e.failed = append(problems, err), append(e.failed, t.ref())
 		}
 	}
 	return errors.Join(problems...)
@@ -162,10 +164,10 @@ const NothingFound = "No resources found"
 // nothingFound is a mistake, but not for those who want objects to be gone.
 func (e *execution) nothingFound() error {
 	if e.verb.name == "delete" || slices.Contains(e.options.conditions, "delete") {
-		e.printf(NothingFound)
+		e.printUnmatched("")
 		return nil
 	}
-	return errors.New("no matching resources found")
+	return errNoMatch
 }
 
 // errTimedOut is what kubectl says when a wait takes too long.
@@ -181,8 +183,9 @@ func (e *execution) await(t target, timeout time.Duration, state func(api.Object
 	note := func(api.Object) { changed.Set() }
 	informer.OnEvent(client.Handler{Add: note, Update: func(_, o api.Object) { note(o) }, Delete: note})
 	informers.Start()
-	late := func() string {
-		return fmt.Sprintf("%v on %s/%s: %s", errTimedOut, t.resource.Name, t.name, lastSeen(informer, t, state))
+	late := func() *waitError {
+		text := fmt.Sprintf("%v on %s/%s: %s", errTimedOut, t.resource.Name, t.name, lastSeen(informer, t, state))
+		return &waitError{reports.ReasonTimedOut, []reports.Ref{t.ref()}, text}
 	}
 	e.pending = late
 	if timeout == 0 {
@@ -197,7 +200,7 @@ func (e *execution) await(t target, timeout time.Duration, state func(api.Object
 		return max(deadline.Sub(process.Monotonic()), 0)
 	}
 	if e.task.Wait(left(), informer.HasSynced()) < 0 {
-		return errors.New(late())
+		return late()
 	}
 	for {
 		changed.Clear()
@@ -210,7 +213,7 @@ func (e *execution) await(t target, timeout time.Duration, state func(api.Object
 			return err
 		}
 		if e.task.Wait(left(), &changed) < 0 {
-			return errors.New(late())
+			return late()
 		}
 	}
 }

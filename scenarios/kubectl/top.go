@@ -50,7 +50,7 @@ func (e *execution) topPods(name string, selector labels.Selector) error {
 		if err != nil || len(pods) > 0 {
 			return errors.Join(err, errNoMetrics)
 		}
-		e.printf(NothingFound)
+		e.printUnmatched("")
 		return nil
 	}
 	rows := [][]string{{"NAME", "CPU(cores)", "MEMORY(bytes)"}}

@@ -1,0 +1,79 @@
+package reports
+
+// Codes of findings whose source is SourcePromise.
+const (
+	// CodeGuaranteeViolated means that Finding.Guarantee does not hold.
+	CodeGuaranteeViolated Code = "guarantee-violated"
+)
+
+// Codes of findings whose source is SourceStep.
+const (
+	CodeBootFailed     Code = "boot-failed"      // the cluster did not start
+	CodeStepFailed     Code = "step-failed"      // the step returned an error
+	CodeStepUnfinished Code = "step-unfinished"  // the step was still running when the run ended
+	CodeStepNotStarted Code = "step-not-started" // the run ended before the step began
+)
+
+// Codes of findings whose source is SourceExpectation.
+const (
+	CodeExpectationViolated  Code = "expectation-violated"   // an always, never or finally had the wrong value
+	CodeExpectationOverdue   Code = "expectation-overdue"    // an eventually did not become true in time
+	CodeExpectationError     Code = "expectation-error"      // the expression cannot be evaluated
+	CodeExpectationVacuous   Code = "expectation-vacuous"    // it held only because it found nothing to look at
+	CodeExpectationNeverCame Code = "expectation-never-came" // its interval ended before it began
+	CodeExpectationUndecided Code = "expectation-undecided"  // the run ended before a decision was possible
+)
+
+// Codes of findings whose source is SourceMeasure.
+const (
+	CodeMeasureOutOfBounds Code = "measure-out-of-bounds"
+	CodeMeasureMissing     Code = "measure-missing" // there is no value
+)
+
+// Codes of findings whose source is SourceObject. If the scenario or an option allows the problem, a note has the same code.
+const (
+	// These are about Finding.Objects.
+	CodeNotReady        Code = "not-ready"        // not in the desired state
+	CodeInactive        Code = "inactive"         // no simulated component acts on it
+	CodeIneffective     Code = "ineffective"      // a component acts on it, but it has no effect, like a Service that selects no pod
+	CodeOrphaned        Code = "orphaned"         // it remains although its owner or node is gone
+	CodeVolumeFull      Code = "volume-full"      // containers write more to a claim than fits
+	CodeNoRoute         Code = "no-route"         // the cloud has no route to a node's pods
+	CodeAutoscalerBlind Code = "autoscaler-blind" // requests do not change the metric that it follows
+
+	// Finding.Subject is a component.
+	CodeComponentStopped Code = "component-stopped"
+	CodeComponentBlind   Code = "component-blind" // a fault still holds back its watches
+
+	// Finding.Subject is the ID of a step.
+	CodeCutShort       Code = "cut-short"       // the run ended before what the step had begun
+	CodeFaultIdle      Code = "fault-idle"      // the fault had no effect
+	CodeStepTooLate    Code = "step-too-late"   // the step began after the requests that were meant to test it
+	CodeRequestsUnsent Code = "requests-unsent" // there was no client to send them
+	CodeRequestsFailed Code = "requests-failed" // all failed, and no expectation is about them
+
+	// Finding.Subject is an application, or the namespace and selector of a load.
+	CodeApplicationUnused  Code = "application-unused"
+	CodeOptionalCallFailed Code = "optional-call-failed"
+	CodeLoadIdle           Code = "load-idle"      // no pod was ready to do the work
+	CodeLoadThrottled      Code = "load-throttled" // CPU limits did not allow all the work
+)
+
+// Codes of findings whose source is SourceRun. Package scenarios/batch has those of runs that broke down.
+const (
+	CodeStopped Code = "stopped" // the run was interrupted
+	CodeNotRun  Code = "not-run" // the run was never begun
+)
+
+// Reasons that findings of several codes have. Most other reasons are Kubernetes' own.
+const (
+	ReasonTimedOut         Reason = "TimedOut"         // a wait or a step reached its time limit
+	ReasonDisruptionBudget Reason = "DisruptionBudget" // a budget refuses the evictions of a drain
+	ReasonUnknown          Reason = "Unknown"
+)
+
+// Codes of notes that are printed in a special way.
+const (
+	CodeAcceptAll    Code = "accept-all"    // the flag that accepts all inactive objects
+	CodeRequestsSent Code = "requests-sent" // what became of the requests of a step; see Report.Traffic
+)

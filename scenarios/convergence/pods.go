@@ -1,0 +1,192 @@
+package convergence
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// podReason explains a pod that is neither ready nor ended.
+func (d *diagnosis) podReason(pod *corev1.Pod) cause {
+	warning := d.lastWarning("Pod", pod)
+	scheduled := api.PodCondition(pod, corev1.PodScheduled)
+	switch {
+	case pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "":
+		return causef(reports.Reason(pod.Status.Reason), "has failed: %s: %s", pod.Status.Reason, pod.Status.Message)
+	case pod.Status.Phase != corev1.PodFailed && d.tracker.Desired(pod):
+		return d.tracker.keepsEnding(pod)
+	case pod.DeletionTimestamp != nil:
+		return cause{reasonTerminating, "is being deleted and does not go" + withWarning(warning)}
+	case pod.Spec.NodeName == "":
+		return d.pendingReason(pod, scheduled, warning)
+	case api.IsPodReady(pod) && unfinishedResize(pod) != nil:
+		return cause{reports.Reason(unfinishedResize(pod).Type), resizeReason(unfinishedResize(pod))}
+	}
+	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for i := range statuses {
+			if c := d.containerCause(pod, &statuses[i]); c.found() {
+				return cause{c.reason, c.text + withWarning(warning)}
+			}
+		}
+	}
+	if c := api.PodCondition(pod, corev1.PodReady); c != nil && c.Message != "" && !warning.found() {
+		return cause{d.unreadyReason(pod, warning), "is not ready: " + c.Message}
+	}
+	return cause{d.unreadyReason(pod, warning), "is not ready" + withWarning(warning)}
+}
+
+// pendingReason explains a pod without a node.
+func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodCondition, warning cause) cause {
+	claim := d.unboundClaim(pod)
+	var unbound cause
+	if claim != nil {
+		unbound = cmp.Or(d.missingDriver(claim), d.lastWarning(api.PersistentVolumeClaims.Kind, claim))
+	}
+	switch {
+	case unbound.found() && unbound.reason != "WaitForFirstConsumer" && unbound.reason != "WaitForPodScheduled": // With those, the claim waits for the pod.
+		return causef("UnboundClaim", "waits for claim %s to be bound; %s", api.KeyOf(claim), unbound.text)
+	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName):
+		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
+	case scheduled != nil && scheduled.Message != "":
+		return cause{cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), "cannot be scheduled: " + scheduled.Message}
+	case claim != nil:
+		return causef("UnboundClaim", "waits for claim %s to be bound", api.KeyOf(claim))
+	}
+	return cause{"NotScheduled", "is not scheduled" + withWarning(warning)}
+}
+
+// unboundClaim returns the first claim of a pod that has no volume yet, or nil.
+func (d *diagnosis) unboundClaim(pod *corev1.Pod) api.Object {
+	for i := range pod.Spec.Volumes {
+		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
+		if name == "" {
+			continue
+		}
+		if o, ok := d.store.Get(api.PersistentVolumeClaims, api.Key(pod.Namespace, name)); ok && !api.PersistentVolumeClaims.IsReady(o) {
+			return o
+		}
+	}
+	return nil
+}
+
+// containerReason explains a container that does not run.
+func containerReason(c *corev1.ContainerStatus) string {
+	switch {
+	case c.State.Waiting != nil && c.State.Waiting.Reason != "" && c.State.Waiting.Reason != "PodInitializing" && c.State.Waiting.Reason != "ContainerCreating":
+		text := fmt.Sprintf("container %s waits: %s", c.Name, c.State.Waiting.Reason)
+		if c.State.Waiting.Message != "" {
+			text += ": " + c.State.Waiting.Message
+		}
+		return text
+	case c.State.Terminated != nil && c.State.Terminated.ExitCode != 0:
+		return fmt.Sprintf("container %s ended with exit code %d: %s", c.Name, c.State.Terminated.ExitCode, c.State.Terminated.Reason)
+	}
+	return ""
+}
+
+// containerCause explains a container that does not run. A container alternates between failing and backing off; both states have
+// the same reason, so that it does not depend on the moment at which the run ends.
+func (d *diagnosis) containerCause(pod *corev1.Pod, c *corev1.ContainerStatus) cause {
+	text := containerReason(c)
+	if text == "" {
+		return cause{}
+	}
+	reason := reasonCrashLoop
+	if waiting := c.State.Waiting; waiting != nil {
+		reason = reports.Reason(waiting.Reason)
+	}
+	switch {
+	case reason == "ErrImagePull":
+		reason = "ImagePullBackOff"
+	case reason == "CreateContainerConfigError":
+		reason = cmp.Or(d.missingVariables(pod), reason)
+	case reason != reasonCrashLoop:
+	case endReason(c) == reasonOOMKilled:
+		reason = reasonOOMKilled
+	case pod.Spec.RestartPolicy == corev1.RestartPolicyNever:
+		reason = "ContainerFailed"
+	}
+	return cause{reason, text}
+}
+
+// endReason is the reason for a container that ends repeatedly.
+func endReason(c *corev1.ContainerStatus) reports.Reason {
+	if ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated); ended != nil && reports.Reason(ended.Reason) == reasonOOMKilled {
+		return reasonOOMKilled
+	}
+	return reasonCrashLoop
+}
+
+// unreadyReason is the reason for a pod that has a node and no container that fails.
+func (d *diagnosis) unreadyReason(pod *corev1.Pod, warning cause) reports.Reason {
+	switch {
+	case !d.tracker.up(pod.Spec.NodeName):
+		return "NodeDown"
+	case pod.Status.Phase == corev1.PodPending:
+		return cmp.Or(d.missingFiles(pod), warning.reason, reasonNotReady)
+	case warning.reason == backOff:
+		return reasonCrashLoop
+	}
+	return cmp.Or(warning.reason, reasonNotReady)
+}
+
+// missingVariables returns a reason if a Secret or ConfigMap does not exist from which a container needs environment variables.
+func (d *diagnosis) missingVariables(pod *corev1.Pod) (reason reports.Reason) {
+	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range list {
+			for _, from := range list[i].EnvFrom {
+				if s := from.SecretRef; s != nil {
+					reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
+				}
+				if m := from.ConfigMapRef; m != nil {
+					reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
+				}
+			}
+			for _, variable := range list[i].Env {
+				from := api.Deref(variable.ValueFrom, corev1.EnvVarSource{})
+				if s := from.SecretKeyRef; s != nil {
+					reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
+				}
+				if m := from.ConfigMapKeyRef; m != nil {
+					reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
+				}
+			}
+		}
+	}
+	return reason
+}
+
+// missingFiles returns a reason if a Secret or ConfigMap does not exist that a volume of a pod needs.
+func (d *diagnosis) missingFiles(pod *corev1.Pod) (reason reports.Reason) {
+	for i := range pod.Spec.Volumes {
+		v := &pod.Spec.Volumes[i]
+		if s := v.Secret; s != nil {
+			reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.SecretName, s.Optional))
+		}
+		if m := v.ConfigMap; m != nil {
+			reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
+		}
+		for _, source := range api.Deref(v.Projected, corev1.ProjectedVolumeSource{}).Sources {
+			if s := source.Secret; s != nil {
+				reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
+			}
+			if m := source.ConfigMap; m != nil {
+				reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
+			}
+		}
+	}
+	return reason
+}
+
+// missing returns MissingSecret or MissingConfigMap if a pod requires an object that does not exist.
+func (d *diagnosis) missing(r *api.Resource, pod *corev1.Pod, name string, optional *bool) reports.Reason {
+	if _, exists := d.store.Get(r, api.Key(pod.Namespace, name)); exists || api.Deref(optional, false) {
+		return ""
+	}
+	return reports.Reason("Missing" + r.Kind)
+}
