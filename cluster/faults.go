@@ -11,7 +11,7 @@ import (
 
 // HoldWatches has a fault act on the watches of a process, until lift is called.
 func (c *Cluster) HoldWatches(p *host.Process, f *client.WatchFault) (lift func()) {
-	sees, release := c.store.checks.Blind(f.Resources), client.HoldWatches(p, f)
+	sees, release := c.store.checks.BlindProcess(p, f.Resources), client.HoldWatches(p, f)
 	return func() {
 		release()
 		sees()

@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidwall/btree"
 	"k8s.io/apimachinery/pkg/labels"
@@ -30,6 +31,9 @@ type Store struct {
 	// watchChecker receives each change first.
 	watchChecker *watchcheck.Checker
 	checks       *invariants.Checker
+	// unwatched is for how long watchChecker has skipped watches, up to the commit at committedAt.
+	unwatched   time.Duration
+	committedAt sim.Time
 }
 
 // objects are those of one kind: by key, and in order of keys. Both lead to one place, so that the change of an object
@@ -66,6 +70,8 @@ type Commit struct {
 	Revision int64
 	At       sim.Time
 	Changes  []Change
+	// Author is whose request led to the commit; nil if that is unknown, as for a restore.
+	Author *api.Author
 }
 
 // Change is what a revision did to one object: Old is nil where it was created, New where it was deleted.
@@ -115,6 +121,7 @@ func (s *Store) replace(b *Backup, now sim.Time) {
 		})
 	}
 	s.checked = b.Revision()
+	s.unwatched, s.committedAt = s.unwatchedUntil(now), now
 	s.watchChecker.Reset(b.Revision())
 	s.checkAnew(b.Revision(), now)
 	for _, f := range s.subscribers {
@@ -126,6 +133,7 @@ func (s *Store) replace(b *Backup, now sim.Time) {
 func (s *Store) commit(c etcd.Commit) {
 	var changes []Change
 	s.checked = c.Revision
+	s.unwatched, s.committedAt = s.unwatchedUntil(c.Time), c.Time
 	s.watchChecker.Advance(c.Revision)
 	s.checks.Commit(c.Revision, c.Time, c.Author)
 	for i := range c.Events {
@@ -143,6 +151,7 @@ func (s *Store) commit(c etcd.Commit) {
 		}
 	}
 	commit := Commit{Revision: c.Revision, At: c.Time, Changes: changes}
+	commit.Author, _ = c.Author.(*api.Author)
 	for _, f := range s.subscribers {
 		f(commit)
 	}

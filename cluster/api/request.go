@@ -49,6 +49,9 @@ func (v Verb) Writes() bool { return v >= VerbCreate }
 type User struct {
 	Name   string
 	Groups []string
+	// Candidate is the identity with which the user's process takes part in a leader election, if it does. Only observers read
+	// it: a real request does not carry it.
+	Candidate string
 
 	// hash is that of the name, 0 where it was not made by NewUser.
 	hash uint64

@@ -30,6 +30,7 @@ func (u unique) release(value, owner string) {
 // assign a range that its predecessor has just assigned to another node.
 func checkPodRanges(c *Checker, broken report) {
 	ranges, assigned := unique{}, map[string]sim.Time{} // when nodes got their ranges
+	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter))
 	on(c, api.Nodes, func(old, new *corev1.Node) {
 		if old != nil && new != nil && api.Shared(old.Spec.PodCIDRs, new.Spec.PodCIDRs) {
 			return
@@ -45,7 +46,7 @@ func checkPodRanges(c *Checker, broken report) {
 		}
 		assigned[new.Name] = c.now
 		for _, r := range new.Spec.PodCIDRs {
-			if other, taken := ranges.take(r, new.Name); taken && c.managers.knowsOf(assigned[other], c.now) {
+			if other, taken := ranges.take(r, new.Name); taken && (!paused() || c.managers.predates(assigned[other])) {
 				broken(new, "its pod CIDR %s also belongs to node %s", r, other)
 			}
 		}

@@ -33,6 +33,7 @@ func checkGrowth(c *Checker, broken report) {
 	const before, after = 10 * time.Minute, 30 * time.Second
 	busy := map[types.UID]sim.Time{} // when a metric was last above its target, by autoscaler
 	largest := map[types.UID]int32{} // size by Deployment
+	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter), c.unanswered(&c.managers, autoscaler))
 	on(c, api.HorizontalPodAutoscalers, func(_, new *autoscalingv2.HorizontalPodAutoscaler) {
 		if new != nil && isBusy(new) {
 			busy[new.UID] = c.now
@@ -52,7 +53,7 @@ func checkGrowth(c *Checker, broken report) {
 			h, since := o.(*autoscalingv2.HorizontalPodAutoscaler), c.now.Add(-before)
 			if h.Spec.ScaleTargetRef.Name == new.Name && api.Deref(h.Spec.MinReplicas, 1) < now {
 				c.later(c.now.Add(after), func() {
-					if c.lostAnswer(autoscaler) || !c.managers.steady(c.now, steadyAfter) {
+					if paused() {
 						return // The status may never have been written.
 					}
 					if at, ever := busy[h.UID]; !ever || at < since {

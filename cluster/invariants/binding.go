@@ -23,11 +23,12 @@ func checkBinding(c *Checker, broken report) {
 func checkRetries(c *Checker, broken report) {
 	const most = 3
 	failures := map[types.UID]int{}
+	paused := c.pausedBy(c.unseen(&c.schedulers, api.Pods, steadyAfter))
 	on(c, api.Pods, func(old, new *corev1.Pod) {
 		switch {
 		case new == nil:
 			delete(failures, old.UID)
-		case old == nil || old.Spec.NodeName == "" || !c.by(schedulerUser) || !c.sees(api.Pods, steadyAfter) || !isUnscheduled(new) || isUnscheduled(old):
+		case old == nil || old.Spec.NodeName == "" || !c.by(schedulerUser) || paused() || !isUnscheduled(new) || isUnscheduled(old):
 		default:
 			if failures[new.UID]++; failures[new.UID] > most {
 				broken(new, "it is bound to %s, and the scheduler has said %d times since then that it cannot be scheduled", new.Spec.NodeName, failures[new.UID])

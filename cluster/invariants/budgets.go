@@ -117,6 +117,8 @@ func checkBudgetStatus(c *Checker, broken report) {
 func checkDisrupted(c *Checker, broken report) {
 	const counts = 110 * time.Second // DeletionTimeout in pkg/controller/disruption, with a margin for clocks
 	allowed := map[types.UID]map[string]sim.Time{}
+	// The controller compares its own time with the API server's.
+	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter), when(ClockWrong, func() bool { return c.clocksOff > 0 }))
 	on(c, api.PodDisruptionBudgets, func(old, new *policyv1.PodDisruptionBudget) {
 		if old == nil || new == nil {
 			if new == nil {
@@ -136,7 +138,7 @@ func checkDisrupted(c *Checker, broken report) {
 			}
 			return
 		}
-		if !c.by(disruptionController) || !c.managers.steady(c.now, steadyAfter) || c.clocksOff > 0 { // It compares its own time with the API server's.
+		if !c.by(disruptionController) || paused() {
 			return
 		}
 		for _, name := range api.SortedKeys(old.Status.DisruptedPods) {

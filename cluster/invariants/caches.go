@@ -23,11 +23,12 @@ func checkCaches(c *Checker, broken report) {
 	}
 	behind := map[string]sim.Time{} // by server, since when
 	looked := sim.Time(0)
+	interrupted := c.pausedBy(when(LeaseLate, func() bool { return looked > 0 && c.now.Sub(looked) > gap }))
 	on(c, api.Leases, func(old, new *coordinationv1.Lease) {
 		if old == nil || new == nil || new.Namespace != "kube-system" || new.Name != "kube-scheduler" {
 			return
 		}
-		if c.now.Sub(looked) > gap {
+		if interrupted() {
 			clear(behind)
 		}
 		looked = c.now

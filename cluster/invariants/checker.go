@@ -79,13 +79,12 @@ type Checker struct {
 	suspendedUntil sim.Time
 	// clocksOff counts the clocks that faults have set wrong.
 	clocksOff int
-	// blind counts the faults that keep components from seeing changes in time.
-	blind      int
-	blindSince sim.Time
-	// sawAgain is when the last of them ended.
-	sawAgain sim.Time
-	// unseen has these faults by resource; nil stands for all resources.
-	unseen     map[*api.Resource]*blindness
+	// checks has an entry for each row of the table. starting is the one whose function is being called.
+	checks   []guarded
+	starting *guarded
+	// sampled is the time up to which the pauses of the checks have been counted.
+	sampled    sim.Time
+	kubelets   heldWatches
 	managers   leadership
 	schedulers leadership
 	// Data used by several checks.
@@ -100,7 +99,7 @@ type Checker struct {
 
 // New returns a checker for an empty cluster.
 func New(c Config) *Checker {
-	k := &Checker{config: c, unseen: map[*api.Resource]*blindness{}}
+	k := &Checker{config: c, checks: make([]guarded, len(table))}
 	k.reset()
 	return k
 }
@@ -108,12 +107,14 @@ func New(c Config) *Checker {
 func (c *Checker) reset() {
 	c.handlers, c.custom = make([][]func(old, new api.Object), len(api.Resources())), nil
 	c.writes, c.lost = writeTimes{keep: max(maxMarks, int(2*c.patience()/markEvery))}, map[string]sim.Time{}
-	c.managers = leadership{late: lateAfter(&c.config.ControllerManager.LeaderElection)}
-	c.schedulers = leadership{late: lateAfter(&c.config.Scheduler.LeaderElection)}
+	c.managers = leadership{late: lateAfter(&c.config.ControllerManager.LeaderElection), held: c.managers.held, deposed: map[string]sim.Time{}}
+	c.schedulers = leadership{late: lateAfter(&c.config.Scheduler.LeaderElection), held: c.schedulers.held, deposed: map[string]sim.Time{}}
 	c.rollouts, c.deadlines, c.refusals, c.starts = nil, nil, nil, nil
 	c.followLeaders()
 	for i := range table {
 		check := &table[i]
+		c.starting = &c.checks[i]
+		c.starting.guards = nil
 		check.start(c, func(o api.Object, format string, args ...any) { c.report(check, o, format, args...) })
 	}
 }
@@ -125,6 +126,8 @@ const suspension = 10 * time.Minute
 // Reset starts again after etcd was restored from a backup. The caller must then report each existing object as
 // created.
 func (c *Checker) Reset(revision int64, now sim.Time) {
+	c.now = now
+	c.sample()
 	c.reset()
 	if now > 0 {
 		c.suspendedUntil = now.Add(suspension)
@@ -138,6 +141,9 @@ func (c *Checker) Commit(revision int64, now sim.Time, author any) {
 	c.now = now
 	c.author, _ = author.(*api.Author)
 	c.writes.note(revision, now)
+	if now.Sub(c.sampled) >= sampleEvery {
+		c.sample()
+	}
 	if len(c.deadlines) > 0 {
 		c.takeLooks()
 	}
@@ -146,6 +152,7 @@ func (c *Checker) Commit(revision int64, now sim.Time, author any) {
 // Change handles a change of the current revision. The Store must already contain it. old is nil if the object was
 // created, new is nil if it was deleted.
 func (c *Checker) Change(r *api.Resource, old, new api.Object) {
+	c.followFormerLeaders(r)
 	handlers := c.custom
 	if !r.Custom {
 		handlers = c.handlers[r.ID]
@@ -166,51 +173,10 @@ func (c *Checker) Lost(r *api.Request) {
 	}
 }
 
-// Blind records that a fault keeps components from seeing changes of some resources in time, until end is called; none means all. Checks
-// that expect leaders to know what has happened don't apply then, and for a while after that.
-func (c *Checker) Blind(resources []*api.Resource) (end func()) {
-	if c.blind++; c.blind == 1 {
-		c.blindSince = c.now
-	}
-	c.managers.unrest, c.schedulers.unrest = c.now, c.now
-	if len(resources) == 0 {
-		resources = []*api.Resource{nil}
-	}
-	for _, r := range resources {
-		if c.unseen[r] == nil {
-			c.unseen[r] = &blindness{}
-		}
-		c.unseen[r].faults++
-	}
-	return func() {
-		c.blind, c.sawAgain = c.blind-1, c.now
-		for _, r := range resources {
-			c.unseen[r].faults--
-			c.unseen[r].ended = c.now
-		}
-	}
-}
-
 // ClockOff records that a fault has set a clock of the control plane or of a node wrong, until end is called.
 func (c *Checker) ClockOff() (end func()) {
 	c.clocksOff++
 	return func() { c.clocksOff-- }
-}
-
-// blindness is how many faults keep changes of a resource from somebody, and when the last one ended.
-type blindness struct {
-	faults int
-	ended  sim.Time
-}
-
-// sees reports whether no fault has kept changes of a resource from anybody for some time.
-func (c *Checker) sees(r *api.Resource, d time.Duration) bool {
-	for _, key := range []*api.Resource{nil, r} {
-		if b := c.unseen[key]; b != nil && (b.faults > 0 || c.now.Sub(b.ended) <= d) {
-			return false
-		}
-	}
-	return c.managers.behind == 0 || c.now.Sub(c.managers.behind) > d
 }
 
 // Refused records that the API server refused a write because the object is invalid.
@@ -281,17 +247,6 @@ const (
 // by reports whether the commit was made by a user.
 func (c *Checker) by(user string) bool {
 	return c.author != nil && c.author.User != nil && c.author.User.Name == user
-}
-
-// lostAnswer reports whether a user has recently got no response to a write, so that it may repeat the write.
-func (c *Checker) lostAnswer(user string) bool {
-	at, ok := c.lost[user]
-	return ok && (c.now.Sub(at) < lostFor || c.catchingUp() && c.blindSince.Sub(at) < lostFor)
-}
-
-// catchingUp reports whether components may not have seen yet what has happened since blindSince.
-func (c *Checker) catchingUp() bool {
-	return c.blind > 0 || c.sawAgain > 0 && c.now.Sub(c.sawAgain) < staleness
 }
 
 // lostFor is how long a client may act on incomplete information after a lost response. It retries after a back-off,

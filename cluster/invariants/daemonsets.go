@@ -19,6 +19,7 @@ type daemonPlace struct {
 // predecessor has just created, and a creation without a response is repeated. The controller may act on an earlier spec.
 func checkDaemons(c *Checker, broken report) {
 	pods := map[daemonPlace]int{}
+	remembers := c.remembers(daemonSetController)
 	on(c, api.Pods, func(old, new *corev1.Pod) {
 		was, is := placeOf(old), placeOf(new)
 		if was == is {
@@ -33,7 +34,7 @@ func checkDaemons(c *Checker, broken report) {
 			return
 		}
 		pods[is]++
-		if old != nil || !c.remembers(daemonSetController) {
+		if old != nil || !remembers() {
 			return
 		}
 		if allowed := daemonsAllowed(c.config.Store, new); pods[is] > allowed {

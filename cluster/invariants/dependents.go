@@ -18,6 +18,7 @@ import (
 type dependents struct {
 	*Checker
 	broken report
+	paused func() bool
 	of     map[types.UID]int32
 	// wrote is when the garbage collector last wrote anything.
 	wrote sim.Time
@@ -29,9 +30,11 @@ const collectionFollows = 5 * time.Minute
 
 func checkDependents(c *Checker, broken report) {
 	if !c.config.ControllerManager.Runs("garbage-collector-controller") {
+		c.disable()
 		return
 	}
 	d := &dependents{Checker: c, broken: broken, of: map[types.UID]int32{}}
+	d.paused = c.pausedBy(c.unsteady(&c.managers, collectionFollows))
 	onAny(c, d.changed)
 }
 
@@ -70,7 +73,7 @@ func (d *dependents) lookLater(owner api.Object) {
 	d.later(d.now.Add(collectionFollows), func() {
 		switch left := d.of[owner.GetUID()]; {
 		case left == 0:
-		case d.now.Sub(d.wrote) < collectionFollows || !d.managers.steady(d.now, collectionFollows):
+		case d.now.Sub(d.wrote) < collectionFollows || d.paused():
 			d.lookLater(owner)
 		default:
 			d.broken(owner, "it was deleted, but for %v the garbage collector has not deleted %d of its dependents", collectionFollows, left)

@@ -17,9 +17,14 @@
 //   - Components act on outdated information. An old state therefore counts for some time after a change (staleness),
 //     or until the status shows that the controller has observed the change.
 //   - A new leader does not know what its predecessor was doing, and a leader that was paused or partitioned may still
-//     act before it notices (leadership).
+//     act before it notices (leadership). Checks pause for a minute or more after a change of leader, and again whenever a
+//     write of a former leader is committed.
+//   - A fault may hold back the watches of a process (heldWatches). That pauses only the checks that depend on this process.
 //   - A client that gets no response to a write may repeat the write (Lost).
 //   - Users can do anything manually. Checks only consider writes by Kubernetes components, which they identify by user
 //     name.
 //   - After etcd has been restored from a backup, nothing is checked for ten minutes.
+//
+// A check declares the conditions under which it pauses with pausedBy. [Checker.Coverage] returns for how long each was
+// paused, and why.
 package invariants

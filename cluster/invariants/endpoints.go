@@ -22,21 +22,37 @@ import (
 type endpoints struct {
 	*Checker
 	broken report
+	paused func() bool
 	shown  map[types.UID]int32
 	// patience is how long the update of an EndpointSlice may take.
 	patience time.Duration
 	// wrote is when the controller last wrote an EndpointSlice.
 	wrote sim.Time
 	// outdated is when an API server was last seen to be behind, by slice that lists an unready pod.
-	outdated map[types.UID]sim.Time
+	outdated     map[types.UID]sim.Time
+	lastOutdated sim.Time
+	// backsOff reports whether the controller may still be waiting after failures that a held watch has caused.
+	backsOff func() bool
 }
+
+// endpointInputs are the resources that the EndpointSlice controller watches.
+var endpointInputs = []*api.Resource{api.EndpointSlices, api.Pods, api.Services, api.Nodes}
 
 func checkEndpoints(c *Checker, broken report) {
 	s := c.config.ControllerManager
 	if !s.Runs("endpointslice-controller") {
+		c.disable()
 		return
 	}
 	e := &endpoints{Checker: c, broken: broken, shown: map[types.UID]int32{}, outdated: map[types.UID]sim.Time{}, patience: time.Minute + s.EndpointSlice.BatchPeriod}
+	e.paused = c.pausedBy(c.unsteady(&c.managers, e.patience))
+	e.backsOff = c.pausedBy(
+		when(WatchHeld, func() bool {
+			held, machine, d := c.managers.held, c.managers.machine, longestBackOff+e.patience
+			return slices.ContainsFunc(endpointInputs, func(r *api.Resource) bool { return held.affect(machine, r, c.now, d) })
+		}),
+	)
+	c.pausedBy(when(CacheStale, func() bool { return within(e.lastOutdated, c.now, longestBackOff) })) // For some slices; see mayWait.
 	on(c, api.EndpointSlices, e.sliceChanged)
 	on(c, api.Pods, e.podChanged)
 }
@@ -65,7 +81,7 @@ func (e *endpoints) look(namespace, name string, uid types.UID) {
 	if ok && found.GetUID() == uid && serves(found.(*corev1.Pod)) {
 		return
 	}
-	if e.now.Sub(e.wrote) < e.patience || !e.managers.steady(e.now, e.patience) {
+	if e.now.Sub(e.wrote) < e.patience || e.paused() {
 		e.lookLater(namespace, name, uid)
 		return
 	}
@@ -92,7 +108,7 @@ const longestBackOff = 1000 * time.Second
 // slice, as it does while its member of etcd is behind. Until the controller has seen its own last write, each attempt fails, and
 // each failure doubles the time to the next.
 func (e *endpoints) mayWait(s *discoveryv1.EndpointSlice, pod string, uid types.UID) bool {
-	if e.blind > 0 || e.sawAgain > 0 && e.now.Sub(e.sawAgain) <= longestBackOff+e.patience {
+	if e.backsOff() {
 		return true
 	}
 	if e.config.Served == nil {
@@ -101,7 +117,7 @@ func (e *endpoints) mayWait(s *discoveryv1.EndpointSlice, pod string, uid types.
 	old := slices.ContainsFunc(e.config.Served(api.Pods, pod), func(o api.Object) bool { return o.GetUID() == uid && serves(o.(*corev1.Pod)) }) ||
 		slices.ContainsFunc(e.config.Served(api.EndpointSlices, api.KeyOf(s)), func(o api.Object) bool { return o.GetResourceVersion() != s.ResourceVersion })
 	if old {
-		e.outdated[s.UID] = e.now
+		e.outdated[s.UID], e.lastOutdated = e.now, e.now
 	}
 	last, known := e.outdated[s.UID]
 	return known && e.now.Sub(last) <= longestBackOff

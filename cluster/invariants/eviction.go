@@ -1,6 +1,7 @@
 package invariants
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -16,13 +17,19 @@ import (
 // deletions. These requests come from other users. An eviction may be delayed by the client's rate limit. During an
 // uninterrupted series of evictions, each may therefore have been decided when the first one was. The time for
 // tolerations starts with the first taint and is measured with a clock that may drift.
+//
+// The controller evicts by name, without a precondition on the UID (addConditionAndDeletePod in pkg/controller/tainteviction).
+// An eviction that has started therefore deletes a new pod that has taken the name in the meantime, wherever that pod is.
 type evictions struct {
 	*Checker
 	broken report
+	paused func() bool
 	nodes  map[string]*tainted
 	pods   map[string]int // by node
 	// last is the time of the last eviction, and busy that of the first eviction in the same uninterrupted series.
 	last, busy sim.Time
+	// due is when a pod that could have been evicted was removed, by key.
+	due map[string]sim.Time
 }
 
 // tainted is a node that has, or had, a NoExecute taint.
@@ -42,6 +49,7 @@ type pastTaint struct {
 
 func checkEvictions(c *Checker, broken report) {
 	e := &evictions{Checker: c, broken: broken, nodes: map[string]*tainted{}, pods: map[string]int{}}
+	e.paused, e.due = c.pausedBy(c.unsteady(&c.managers, steadyAfter)), map[string]sim.Time{}
 	on(c, api.Nodes, e.nodeChanged)
 	on(c, api.Pods, e.podChanged)
 }
@@ -125,32 +133,69 @@ func (e *evictions) count(old, new *corev1.Pod) {
 
 func (e *evictions) podChanged(old, new *corev1.Pod) {
 	e.count(old, new)
-	if old == nil || old.DeletionTimestamp != nil || new != nil && new.DeletionTimestamp == nil || !e.by(nodeController) {
-		return
+	if old != nil && old.DeletionTimestamp == nil && (new == nil || new.DeletionTimestamp != nil) && e.by(nodeController) {
+		e.evicted(old)
 	}
+	if new == nil && e.nodes[old.Spec.NodeName] != nil && e.objection(old, e.now) == "" {
+		key, at := api.KeyOf(old), e.now
+		e.due[key] = at
+		e.later(at.Add(forgetAfter), func() {
+			if e.due[key] == at {
+				delete(e.due, key)
+			}
+		})
+	}
+}
+
+func (e *evictions) evicted(pod *corev1.Pod) {
 	if e.now.Sub(e.last) > evictionPause {
 		e.busy = e.now
 	}
 	e.last = e.now
-	node := old.Spec.NodeName
-	t, decided := e.nodes[node], e.busy
-	if t != nil {
-		decided = min(decided, e.now.Add(-time.Duration(t.pods)*evictionTime))
+	if e.paused() {
+		return
 	}
+	if why := e.objection(pod, e.busy); why != "" && !e.meantForPredecessor(pod) {
+		e.broken(pod, "%s", why)
+	}
+}
+
+// meantForPredecessor reports whether the eviction of an earlier pod of the same name may still have been in progress. Its
+// requests wait for the rate limit together with those for the pods of all tainted nodes.
+func (e *evictions) meantForPredecessor(pod *corev1.Pod) bool {
+	removed, ok := e.due[api.KeyOf(pod)]
+	if !ok {
+		return false
+	}
+	pods := 0
+	for _, t := range e.nodes { //sim:unordered a sum
+		pods += t.pods
+	}
+	return min(e.busy, e.now.Add(-time.Duration(pods)*evictionTime)).Sub(removed) <= staleness
+}
+
+// objection returns why a pod must not be evicted now, or "". The eviction may have been decided at an earlier time.
+func (e *evictions) objection(pod *corev1.Pod, decided sim.Time) string {
+	node := pod.Spec.NodeName
+	t := e.nodes[node]
 	switch {
-	case !e.managers.steady(e.now, steadyAfter):
+	case node == "":
+		return "it was evicted although it was not bound to a node"
 	case t == nil:
-		e.broken(old, "it was evicted from %s, which had no NoExecute taint", node)
-	case t.ended > 0 && decided.Sub(t.ended) > staleness:
-		e.broken(old, "it was evicted from %s %v after the last NoExecute taint had been removed", node, e.now.Sub(t.ended).Round(time.Second))
-	default:
-		stay, since, ends := t.tolerated(old, decided)
-		if after := e.now.Sub(since); !ends {
-			e.broken(old, "it was evicted from %s, whose taints it tolerates", node)
-		} else if after < stay-stay/10 {
-			e.broken(old, "it was evicted from %s %v after the taint had been added, but tolerates it for %v", node, after.Round(time.Second), stay)
-		}
+		return fmt.Sprintf("it was evicted from %s, which had no NoExecute taint", node)
 	}
+	decided = min(decided, e.now.Add(-time.Duration(t.pods)*evictionTime))
+	if t.ended > 0 && decided.Sub(t.ended) > staleness {
+		return fmt.Sprintf("it was evicted from %s %v after the last NoExecute taint had been removed", node, e.now.Sub(t.ended).Round(time.Second))
+	}
+	stay, since, ends := t.tolerated(pod, decided)
+	if !ends {
+		return fmt.Sprintf("it was evicted from %s, whose taints it tolerates", node)
+	}
+	if after := e.now.Sub(since); after < stay-stay/10 {
+		return fmt.Sprintf("it was evicted from %s %v after the taint had been added, but tolerates it for %v", node, after.Round(time.Second), stay)
+	}
+	return ""
 }
 
 // tolerated returns the minimum time for which a pod may stay, considering all taints that the controller may have seen at a time. It

@@ -117,6 +117,9 @@ func checkTermination(c *Checker, broken report) {
 	const patience = 2 * time.Minute
 	nodes := c.followReadiness()
 	wrote := map[string]sim.Time{} // when the kubelet of each node last wrote a pod
+	paused := c.pausedBy(c.unsteady(&c.managers, patience))
+	blind := func(node string) bool { return c.kubelets.affect(node, nil, c.now, patience) }
+	c.pausedBy(when(WatchHeld, func() bool { return blind("") })) // For the pods of those nodes.
 	var late func(pod *corev1.Pod)
 	late = func(pod *corev1.Pod) {
 		found, ok := c.config.Store.Get(api.Pods, api.KeyOf(pod))
@@ -127,7 +130,7 @@ func checkTermination(c *Checker, broken report) {
 		switch {
 		case !known:
 			return // Pods without an existing node are handled by the pod garbage collector.
-		case !node.ready || c.now.Sub(node.since) <= patience || !c.managers.steady(c.now, patience), awaitsImage(found.(*corev1.Pod)),
+		case !node.ready || c.now.Sub(node.since) <= patience || paused() || blind(pod.Spec.NodeName), awaitsImage(found.(*corev1.Pod)),
 			c.now.Sub(wrote[pod.Spec.NodeName]) <= 2*staleness:
 			c.later(c.now.Add(patience), func() { late(pod) })
 		default:

@@ -15,6 +15,7 @@ import (
 // checkGhostNodes checks that the scheduler forgets nodes that are deleted. Exception: it may not know yet that a node has gone.
 func checkGhostNodes(c *Checker, broken report) {
 	gone := map[string]sim.Time{}
+	paused := c.pausedBy(c.unsteady(&c.schedulers, steadyAfter))
 	on(c, api.Nodes, func(old, new *corev1.Node) {
 		switch {
 		case new == nil:
@@ -27,7 +28,7 @@ func checkGhostNodes(c *Checker, broken report) {
 		if old == nil || new == nil || old.Spec.NodeName == new.Spec.NodeName || !c.by(schedulerUser) {
 			return
 		}
-		if since, ok := gone[new.Spec.NodeName]; ok && c.now.Sub(since) > steadyAfter && c.schedulers.steady(c.now, steadyAfter) {
+		if since, ok := gone[new.Spec.NodeName]; ok && c.now.Sub(since) > steadyAfter && !paused() {
 			broken(new, "it was bound to %s, which had been deleted %v before", new.Spec.NodeName, c.now.Sub(since).Round(time.Second))
 		}
 	})

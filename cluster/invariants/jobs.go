@@ -24,6 +24,7 @@ type runningJob struct {
 // does not know yet what its predecessor has just created, and a creation is repeated if its response was lost.
 func checkParallelism(c *Checker, broken report) {
 	jobs := map[types.UID]*runningJob{}
+	remembers := c.remembers(jobController)
 	on(c, api.Jobs, func(old, new *batchv1.Job) {
 		if new == nil {
 			delete(jobs, old.UID)
@@ -53,7 +54,7 @@ func checkParallelism(c *Checker, broken report) {
 		if c.now.Sub(job.changed) <= staleness {
 			most = max(most, job.before)
 		}
-		if job.active > most && c.remembers(jobController) {
+		if job.active > most && remembers() {
 			broken(new, "it was created when there were already %d active pods, with a parallelism of %d", job.active-1, job.parallelism)
 		}
 	})
@@ -65,6 +66,7 @@ func checkParallelism(c *Checker, broken report) {
 // its informer does not show, but not for the CronJob.
 func checkForbid(c *Checker, broken report) {
 	latest := map[types.UID]*batchv1.Job{} // that the controller has started, by CronJob
+	remembers, blind := c.remembers(cronJobController), c.pausedBy(c.unseen(&c.managers, api.CronJobs, steadyAfter))
 	on(c, api.CronJobs, func(old, new *batchv1.CronJob) {
 		if new == nil {
 			delete(latest, old.UID)
@@ -81,7 +83,7 @@ func checkForbid(c *Checker, broken report) {
 		before := latest[ref.UID]
 		latest[ref.UID] = new
 		found, ok := c.config.Store.Get(api.CronJobs, api.Key(new.Namespace, ref.Name))
-		if !ok || !c.remembers(cronJobController) || !c.sees(api.CronJobs, steadyAfter) {
+		if !ok || !remembers() || blind() {
 			return
 		}
 		cronJob := found.(*batchv1.CronJob)
@@ -110,14 +112,9 @@ func hasEnded(j *batchv1.Job) bool {
 	return false
 }
 
-// judges reports whether the commit was made by a controller that must know what it has done before: its process has led for
-// a while, and no response was lost.
-func (c *Checker) judges(user string) bool {
-	return c.remembers(user) && c.managers.steady(c.now, steadyAfter)
-}
-
-// remembers is like judges, but the controller may see changes late. It must know what it has written itself all the same, but
-// not what a deposed leader has written meanwhile.
-func (c *Checker) remembers(user string) bool {
-	return c.by(user) && c.managers.same(c.now, steadyAfter) && !c.lostAnswer(user) && !(c.catchingUp() && c.managers.deposed > c.blindSince)
+// remembers returns a function that reports whether the commit was made by a controller that must know what it has done
+// before: its process has led for a while, and no response was lost. The controller may see the changes of others late.
+func (c *Checker) remembers(user string) func() bool {
+	paused := c.pausedBy(c.newLeader(&c.managers), c.unanswered(&c.managers, user))
+	return func() bool { return c.by(user) && !paused() }
 }

@@ -2,6 +2,7 @@ package invariants
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -14,63 +15,91 @@ import (
 // leadership describes how stable the leadership of a component is.
 type leadership struct {
 	// late is a pause between renewals after which a leader was cut off, paused or overloaded.
-	late    time.Duration
-	holder  string
+	late   time.Duration
+	holder string
+	// machine is where the holder runs; "" if there is no holder.
+	machine string
 	renewed sim.Time
-	// unrest is the last time at which the leader changed, renewed its Lease late, or may have seen an outdated state;
-	// 0 means never.
-	unrest sim.Time
-	// behind is the last time at which an API server returned an outdated state; 0 means never.
+	held    heldWatches
+	// In the following times, 0 means never.
+	// behind is the last time at which an API server returned an outdated state.
 	behind sim.Time
-	// handover is the last time at which the leader changed or renewed its Lease late; 0 means never.
-	handover sim.Time
-	// deposed is the last time at which a leader lost its Lease without releasing it; 0 means never.
-	deposed sim.Time
-	// doubtful is when the first of several leaders lost its Lease like that, each less than longestPause after the one before.
+	// resumed is the last time at which the leader renewed its Lease late.
+	resumed sim.Time
+	// changed is the last time at which the leader changed, or may not have known what a former leader has written.
+	changed sim.Time
+	// doubtful is the earliest time at which one of the leaders that have recently written lost its Lease.
 	doubtful sim.Time
+	// deposed is when each former leader lost its Lease.
+	deposed map[string]sim.Time
 }
 
 // lateAfter returns the interval between renewals above which the leader must have been partitioned, paused or overloaded.
 // Normally, it renews once in each retry period.
 func lateAfter(e *settings.LeaderElection) time.Duration { return e.RetryPeriod * 5 / 2 }
 
-// renew records a renewal of the leader's Lease. lagging means that an API server may return outdated objects.
-func (l *leadership) renew(holder string, lagging bool, now sim.Time) {
-	if l.holder != "" && holder != "" && holder != l.holder {
-		if l.deposed == 0 || now.Sub(l.deposed) > longestPause {
-			l.doubtful = now
-		}
-		l.deposed = now
-	}
-	if l.holder != "" && (holder != l.holder || now.Sub(l.renewed) > l.late) {
-		l.handover, l.unrest = now, now
-	}
-	if l.holder != "" && lagging {
-		l.unrest = now
+// renew records a renewal of the leader's Lease. behind means that an API server may return outdated objects.
+func (l *leadership) renew(holder string, behind bool, now sim.Time) {
+	switch {
+	case l.holder == "":
+	case holder != l.holder:
+		l.deposed[l.holder] = now
+		l.overlap(l.holder, now)
+	case now.Sub(l.renewed) > l.late:
+		l.resumed = now
 	}
 	l.holder, l.renewed = holder, now
+	l.machine, _, _ = strings.Cut(holder, "_")
+	if behind {
+		l.behind = now
+	}
+	if within(l.changed, now, steadyAfter) && (behind || l.held.affect(l.machine, nil, now, 0)) {
+		l.changed = now // The leader has not caught up with its predecessor yet.
+	}
 }
 
-// steady reports whether the same leader has been active without interruption for some time, or since the start. A new
-// leader does not know what its predecessor was doing. A leader that was paused may act on outdated information before
+// overlap records that the leader may not know what a former leader has done up to now.
+func (l *leadership) overlap(former string, now sim.Time) {
+	if !within(l.changed, now, steadyAfter) {
+		l.doubtful = now
+	}
+	l.changed, l.doubtful = now, min(l.doubtful, l.deposed[former])
+}
+
+// within reports whether something happened during the last d. A time of 0 means never.
+func within(at, now sim.Time, d time.Duration) bool { return at > 0 && now.Sub(at) <= d }
+
+// interruption returns why the leader has not been the only one to act, without a break, for the last d; or "" if it has. A
+// new leader does not know what its predecessor was doing. A leader that was paused may act on outdated information before
 // it notices, even if another one has replaced it.
-func (l *leadership) steady(now sim.Time, d time.Duration) bool {
-	return l.same(now, d) && (l.unrest == 0 || now.Sub(l.unrest) > d)
+func (l *leadership) interruption(now sim.Time, d time.Duration) Reason {
+	switch {
+	case within(l.changed, now, d):
+		return LeaderChanged
+	case l.holder != "" && now.Sub(l.renewed) > l.late, within(l.resumed, now, d):
+		return LeaseLate
+	}
+	return ""
 }
 
-// same is like steady, but the leader may see changes late.
-func (l *leadership) same(now sim.Time, d time.Duration) bool {
-	return (l.holder == "" || now.Sub(l.renewed) <= l.late) && (l.handover == 0 || now.Sub(l.handover) > d) &&
-		(l.deposed == 0 || now.Sub(l.deposed) > longestPause)
+// unrest is like interruption, but the leader must also have seen all changes in time.
+func (l *leadership) unrest(now sim.Time, d time.Duration) Reason {
+	switch r := l.interruption(now, d); {
+	case r != "":
+		return r
+	case l.held.affect(l.machine, nil, now, d):
+		return WatchHeld
+	case within(l.behind, now, d):
+		return CacheStale
+	}
+	return ""
 }
 
-// knowsOf reports whether every leader that may act now must know what was written at a time.
-func (l *leadership) knowsOf(at, now sim.Time) bool {
-	return l.steady(now, steadyAfter) || l.deposed > 0 && l.doubtful.Sub(at) > steadyAfter
-}
+// steady reports whether there was no unrest during the last d.
+func (l *leadership) steady(now sim.Time, d time.Duration) bool { return l.unrest(now, d) == "" }
 
-// longestPause is the time after which a former leader is assumed to be dead, not just paused.
-const longestPause = 10 * time.Minute
+// predates reports whether something was written so long before the last change of leader that old and new leaders know it.
+func (l *leadership) predates(at sim.Time) bool { return l.doubtful.Sub(at) > steadyAfter }
 
 // steadyAfter is how long a leader must have been active before checks apply that require it to know earlier events.
 const steadyAfter = time.Minute
@@ -83,15 +112,26 @@ func (c *Checker) followLeaders() {
 		}
 		switch l.Name {
 		case "kube-controller-manager":
-			behind := c.outdated(l)
-			if behind {
-				c.managers.behind = c.now
-			}
-			c.managers.renew(api.Deref(l.Spec.HolderIdentity, ""), behind || c.blind > 0, c.now)
+			c.managers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
 		case "kube-scheduler":
-			c.schedulers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.blind > 0 || c.outdated(l), c.now)
+			c.schedulers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
 		}
 	})
+}
+
+// followFormerLeaders notices a write by a process that does not hold its Lease. The process may have been paused or
+// partitioned, or its request may have been delayed until after its death. A former leader that writes nothing pauses no check.
+func (c *Checker) followFormerLeaders(r *api.Resource) {
+	if c.author == nil || c.author.User == nil || c.author.User.Candidate == "" || r == api.Leases || r == api.Events {
+		return
+	}
+	l := &c.managers
+	if c.by(schedulerUser) {
+		l = &c.schedulers
+	}
+	if writer := c.author.User.Candidate; l.renewed > 0 && writer != l.holder {
+		l.overlap(writer, c.now)
+	}
 }
 
 // outdated reports whether an API server's watch cache lags behind etcd. If the disk of an etcd member stalls, its

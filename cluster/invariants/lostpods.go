@@ -18,6 +18,8 @@ const markingPatience = 2 * time.Minute
 // seen an outdated state or got no answer when it wrote the node. A kubelet whose heartbeats fail may still report its pods as ready.
 func checkMarked(c *Checker, broken report) {
 	m := &marking{Checker: c, broken: broken, ready: map[string]map[string]sim.Time{}, lostAt: map[string]sim.Time{}}
+	// The guards of look, for a node that was lost markingPatience ago.
+	c.pausedBy(c.unsteady(&c.managers, markingPatience+steadyAfter), when(ResponseLost, func() bool { return within(c.lostNodeStatus, c.now, markingPatience) }))
 	on(c, api.Pods, m.podChanged)
 	on(c, api.Nodes, m.nodeChanged)
 }

@@ -22,6 +22,8 @@ type overcommit struct {
 	*Checker
 	broken report
 	nodes  map[string]*load
+	// paused guards all bindings, unsteady those to nodes that others have changed.
+	paused, unsteady func() bool
 }
 
 // load contains the requests of the pods on a node that have not terminated.
@@ -36,9 +38,11 @@ type demand struct{ milliCPU, memoryBytes, storageBytes, pods int64 }
 
 func checkOvercommit(c *Checker, broken report) {
 	if c.config.Unfiltered {
+		c.disable()
 		return
 	}
 	o := &overcommit{Checker: c, broken: broken, nodes: map[string]*load{}}
+	o.paused, o.unsteady = c.pausedBy(c.newLeader(&c.schedulers), c.unanswered(&c.schedulers, schedulerUser)), c.pausedBy(c.unsteady(&c.schedulers, steadyAfter))
 	on(c, api.Pods, o.podChanged)
 	on(c, api.Nodes, o.nodeChanged)
 }
@@ -74,10 +78,10 @@ func (o *overcommit) podChanged(old, new *corev1.Pod) {
 		l.foreign = o.now
 		return
 	}
-	if !o.schedulers.same(o.now, steadyAfter) || o.lostAnswer(schedulerUser) {
+	if o.paused() {
 		return
 	}
-	if l.foreign > 0 && (o.now.Sub(l.foreign) <= staleness || !o.schedulers.steady(o.now, steadyAfter)) {
+	if l.foreign > 0 && (o.now.Sub(l.foreign) <= staleness || o.unsteady()) {
 		return // A scheduler that sees changes late still knows its own decisions.
 	}
 	if node, ok := o.config.Store.Get(api.Nodes, is); ok {

@@ -18,8 +18,10 @@ import (
 // node. Later taints do not affect running pods unless their effect is NoExecute.
 func checkPlacement(c *Checker, broken report) {
 	if c.config.Unfiltered {
+		c.disable()
 		return
 	}
+	paused := c.pausedBy(c.unsteady(&c.schedulers, steadyAfter))
 	changed := map[string]sim.Time{}
 	on(c, api.Nodes, func(old, new *corev1.Node) {
 		switch {
@@ -31,7 +33,7 @@ func checkPlacement(c *Checker, broken report) {
 		}
 	})
 	on(c, api.Pods, func(old, new *corev1.Pod) {
-		if old == nil || new == nil || old.Spec.NodeName == new.Spec.NodeName || !c.by(schedulerUser) || !c.schedulers.steady(c.now, steadyAfter) {
+		if old == nil || new == nil || old.Spec.NodeName == new.Spec.NodeName || !c.by(schedulerUser) || paused() {
 			return
 		}
 		found, ok := c.config.Store.Get(api.Nodes, new.Spec.NodeName)
@@ -87,10 +89,12 @@ func (c *Checker) patience() time.Duration {
 // affected, so the time is counted from its last write. Nodes simulated by KWOK are excluded.
 func checkNoticed(c *Checker, broken report) {
 	if !c.config.ControllerManager.Runs("node-lifecycle-controller") {
+		c.disable()
 		return
 	}
 	const every = time.Minute
 	patience := c.patience()
+	paused := c.pausedBy(c.unsteady(&c.managers, patience))
 	var wrote sim.Time
 	var look func(node *corev1.Node)
 	look = func(node *corev1.Node) {
@@ -101,7 +105,7 @@ func checkNoticed(c *Checker, broken report) {
 		c.later(c.now.Add(every), func() { look(node) })
 		since := c.now.Add(-patience)
 		lease, ok := c.config.Store.Get(api.Leases, api.Key(corev1.NamespaceNodeLease, node.Name))
-		if ok && api.IsNodeReady(found.(*corev1.Node)) && wrote < since && c.managers.steady(c.now, patience) &&
+		if ok && api.IsNodeReady(found.(*corev1.Node)) && wrote < since && !paused() &&
 			!c.writes.writtenAfter(lease, since) && !c.writes.writtenAfter(found, since) {
 			broken(found, "it is marked as ready although it has not renewed its Lease for %v", patience)
 		}

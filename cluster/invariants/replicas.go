@@ -21,6 +21,8 @@ type replicas struct {
 	*Checker
 	broken report
 	sets   map[types.UID]*replicaSet
+	// remembers guards creations and deletions, unsteady only deletions.
+	remembers, unsteady func() bool
 }
 
 type replicaSet struct {
@@ -34,6 +36,7 @@ type replicaSet struct {
 
 func checkReplicas(c *Checker, broken report) {
 	r := &replicas{Checker: c, broken: broken, sets: map[types.UID]*replicaSet{}}
+	r.remembers, r.unsteady = c.remembers(replicaSetController), c.pausedBy(c.unsteady(&c.managers, steadyAfter))
 	on(c, api.ReplicaSets, r.replicaSetChanged)
 	on(c, api.Pods, r.podChanged)
 }
@@ -76,7 +79,7 @@ func (r *replicas) podChanged(old, new *corev1.Pod) {
 	}
 	if is != "" {
 		s := r.of(is)
-		if old == nil && s.known && s.active >= s.most && r.remembers(replicaSetController) {
+		if old == nil && s.known && s.active >= s.most && r.remembers() {
 			r.broken(new, "it was created when there were already %d of %d pods", s.active, s.most)
 		}
 		s.active++
@@ -86,7 +89,7 @@ func (r *replicas) podChanged(old, new *corev1.Pod) {
 		switch {
 		case !r.by(replicaSetController) || new != nil && api.IsPodActive(new): // It was released because its labels had changed.
 			s.left = r.now
-		case s.known && s.active <= s.least && (s.left == 0 || r.now.Sub(s.left) > staleness) && r.judges(replicaSetController):
+		case s.known && s.active <= s.least && (s.left == 0 || r.now.Sub(s.left) > staleness) && r.remembers() && !r.unsteady():
 			r.broken(old, "it was deleted when there were only %d of %d pods", s.active, s.least)
 		}
 		s.active--

@@ -44,7 +44,12 @@ func followRollouts(c *Checker, f resized) {
 		on(c, api.Deployments, r.deploymentChanged)
 		on(c, api.ReplicaSets, r.replicaSetChanged)
 	}
-	c.rollouts.resized = append(c.rollouts.resized, f)
+	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter), c.unanswered(&c.managers, deploymentController))
+	c.rollouts.resized = append(c.rollouts.resized, func(d *deployment, old, new *appsv1.ReplicaSet) {
+		if !paused() {
+			f(d, old, new)
+		}
+	})
 }
 
 func (r *rollouts) of(uid types.UID) *deployment {
@@ -130,7 +135,7 @@ func (r *rollouts) replicaSetChanged(old, new *appsv1.ReplicaSet) {
 	s.available.set(new.Status.AvailableReplicas, r.now)
 	if resized := old == nil || *old.Spec.Replicas != *new.Spec.Replicas; resized {
 		s.size.set(*new.Spec.Replicas, r.now)
-		if d.object != nil && r.by(deploymentController) && r.managers.steady(r.now, steadyAfter) && !r.lostAnswer(deploymentController) {
+		if d.object != nil && r.by(deploymentController) {
 			for _, f := range r.resized {
 				f(d, old, new)
 			}

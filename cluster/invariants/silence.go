@@ -24,6 +24,7 @@ func checkSilence(c *Checker, broken report) {
 	surelySeen := max(grace-2*staleness, grace/2)
 	latest, setBack := map[string]time.Time{}, map[string]sim.Time{}
 	renewed, resumed := map[string]sim.Time{}, map[string]sim.Time{}
+	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter))
 	on(c, api.Leases, func(_, new *coordinationv1.Lease) {
 		if new == nil || new.Namespace != corev1.NamespaceNodeLease || new.Spec.RenewTime == nil {
 			return
@@ -43,7 +44,7 @@ func checkSilence(c *Checker, broken report) {
 		if old == nil || new == nil || !c.by(nodeController) || readyStatus(new) != corev1.ConditionUnknown || readyStatus(old) == corev1.ConditionUnknown {
 			return
 		}
-		if !c.managers.steady(c.now, steadyAfter) {
+		if paused() {
 			return
 		}
 		if at, was := setBack[new.Name]; was && c.now.Sub(at) <= grace {

@@ -31,6 +31,7 @@ func checkIdentities(c *Checker, broken report) {
 // may not have seen yet that one of them no longer is.
 func checkOrder(c *Checker, broken report) {
 	disturbed := map[types.UID]sim.Time{} // when a pod of a StatefulSet ceased to be ready
+	paused := c.pausedBy(c.unseen(&c.managers, api.Pods, staleness))
 	on(c, api.StatefulSets, func(old, new *appsv1.StatefulSet) {
 		if new == nil {
 			delete(disturbed, old.UID)
@@ -47,7 +48,7 @@ func checkOrder(c *Checker, broken report) {
 		}
 		ref := controllerOf(&new.ObjectMeta, api.StatefulSets.Kind)
 		found, ok := c.config.Store.Get(api.StatefulSets, api.Key(new.Namespace, ref.Name))
-		if at, recently := disturbed[ref.UID]; !ok || recently && c.now.Sub(at) <= staleness || !c.sees(api.Pods, staleness) {
+		if at, recently := disturbed[ref.UID]; !ok || recently && c.now.Sub(at) <= staleness || paused() {
 			return
 		}
 		if unready := unreadyBefore(c.config.Store, found.(*appsv1.StatefulSet), new); unready != "" {

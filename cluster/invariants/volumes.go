@@ -46,6 +46,7 @@ const attacher = "system:serviceaccount:kube-system:attachdetach-controller"
 // Exceptions: the node is tainted as out of service, or the controller may not have seen its state yet.
 func checkDetachments(c *Checker, broken report) {
 	since := map[string]sim.Time{} // by node that uses volumes: when these, its taints or its readiness last changed
+	paused := c.pausedBy(c.newLeader(&c.managers), c.unseen(&c.managers, api.Nodes, steadyAfter))
 	on(c, api.Nodes, func(old, new *corev1.Node) {
 		switch {
 		case new == nil:
@@ -61,7 +62,7 @@ func checkDetachments(c *Checker, broken report) {
 			return
 		}
 		at, uses := since[old.Spec.NodeName]
-		if !uses || c.now.Sub(at) < steadyAfter || !c.sees(api.Nodes, steadyAfter) || !c.managers.same(c.now, steadyAfter) {
+		if !uses || c.now.Sub(at) < steadyAfter || paused() {
 			return
 		}
 		node, hasNode := c.config.Store.Get(api.Nodes, old.Spec.NodeName)

@@ -111,8 +111,10 @@ func (s *Scheduler) connect() {
 }
 
 func (s *Scheduler) newClient(agent string) *client.Client {
+	candidate := *user
+	candidate.Candidate = s.config.Identity
 	return client.New(s.process, client.Config{
-		Network: s.config.Network, Server: s.config.Server, UserAgent: agent, User: user,
+		Network: s.config.Network, Server: s.config.Server, UserAgent: agent, User: &candidate,
 		Limiter: client.NewTokenBucket(s.process, s.config.Settings.Client.QPSMilli, s.config.Settings.Client.Burst), Metrics: s.config.Metrics,
 	})
 }

@@ -18,6 +18,8 @@ type Checker struct {
 	kinds     api.PerResource[*kind]
 	resources *api.Table
 	stats     [levels]Stats
+	// outdated contains the watches that were open when the store was replaced.
+	outdated []*Watch
 }
 
 // Level says where in the cluster a watch is.
@@ -82,6 +84,7 @@ func NewChecker(resources *api.Table, present func(r *api.Resource, f func(api.O
 // Watches that are already open are checked again from their next list on.
 func (c *Checker) Reset(revision int64) {
 	c.history = NewHistory(revision, func(v *Violation) { c.report(v) })
+	c.keepOutdated()
 	c.kinds = nil
 	for _, r := range c.resources.Resources() {
 		c.Add(r)

@@ -123,5 +123,6 @@ func (m *Manager) newClient(c client.Config) *client.Client {
 	if c.User == nil {
 		c.User = api.NewUser("system:kube-controller-manager", "system:authenticated")
 	}
+	c.User.Candidate = m.config.Identity
 	return client.New(m.process, c)
 }
