@@ -37,6 +37,8 @@ type plan struct {
 	applications   []*requests.Application
 	// resources are those that the cluster will serve, with what the manifests define.
 	resources *api.Table
+	// customReads are the custom ones among them that expressions read.
+	customReads []*api.Resource
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
 	skipped      []string
 	skippedKinds []*api.ErrNotServed
@@ -209,10 +211,11 @@ func (p *plan) acceptInactive() error {
 
 // compileExpression compiles CEL whose since() refers to steps that exist.
 func (p *plan) compileExpression(text string) (*expressions.Program, error) {
-	program, err := expressions.Compile(text)
+	program, err := expressions.CompileWithKinds(text, p.resources)
 	if err != nil {
 		return nil, err
 	}
+	p.noteCustomReads(program)
 	for _, id := range program.Steps {
 		if p.byID[id] == nil {
 			return nil, fmt.Errorf("since(%q): no step is called that", id)

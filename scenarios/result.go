@@ -91,6 +91,7 @@ func (r *run) find(report *reports.Report) {
 		return // The objects say nothing, or there are none.
 	}
 	r.findCutShort(report)
+	r.findUndefinedKinds(report)
 	r.findIdleLoads(report)
 	r.findLostRequests(report)
 	r.findUnusedApplications(report)

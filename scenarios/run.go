@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
@@ -62,6 +63,8 @@ type run struct {
 	refusals map[types.UID]int
 	// lifts counts faults that are still to be lifted.
 	lifts int
+	// established are the names of the CustomResourceDefinitions that have been established.
+	established map[string]bool
 	// segments are the steps whose convergence is still open.
 	segments []*step
 
@@ -153,7 +156,7 @@ func (r *run) observe() error {
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.OnChange(r.endIfDone)
-	r.judge.OnFailure(r.showFailure)
+	r.judge.OnFailure(func(id string, reads []expressions.Lookup) { r.showFailure(id, r.readsInCluster(reads)) })
 	for i := range r.cluster.APIServerProcesses() {
 		name := viewName(i)
 		view, ok := r.cluster.View(name)
@@ -162,7 +165,10 @@ func (r *run) observe() error {
 		}
 		r.judge.AddView(name, source{view, r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 		view.OnChange(func(resource *api.Resource, key string) {
-			r.judge.ViewChanged(name, expectations.Change{Resource: resource, Key: key})
+			var room [1]expectations.Change
+			for _, change := range r.plan.appendChange(room[:0], resource, key) {
+				r.judge.ViewChanged(name, change)
+			}
 		})
 	}
 	for i, program := range r.plan.expectations {
@@ -180,6 +186,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.history.Commit(&c)
 	r.settling.Commit(&c)
 	r.inactive.Commit(&c)
+	r.noteDefinitions(&c)
 	if !r.started {
 		return
 	}
@@ -189,9 +196,9 @@ func (r *run) commit(c cluster.Commit) {
 	for _, l := range r.loads {
 		l.Commit(&c)
 	}
-	changes := make([]expectations.Change, len(c.Changes))
+	changes := make([]expectations.Change, 0, len(c.Changes))
 	for i := range c.Changes {
-		changes[i] = expectations.Change{Resource: c.Changes[i].Resource, Key: c.Changes[i].Key}
+		changes = r.plan.appendChange(changes, c.Changes[i].Resource, c.Changes[i].Key)
 	}
 	r.judge.Commit(c.Revision, changes)
 }
@@ -236,9 +243,17 @@ func (s source) Requests(step, since string) (*requests.Stats, bool) { return s.
 
 func (s source) File(claim, path string) (string, bool) { return s.cluster.File(claim, path) }
 
-func (s source) Get(r *api.Resource, key string) (api.Object, bool) { return s.objects.Get(r, key) }
+func (s source) Get(r *api.Resource, key string) (api.Object, bool) {
+	if r = inCluster(s.cluster, r); r == nil {
+		return nil, false
+	}
+	return s.objects.Get(r, key)
+}
 
 func (s source) List(r *api.Resource, namespace string, selector labels.Selector) []api.Object {
+	if r = inCluster(s.cluster, r); r == nil {
+		return nil
+	}
 	return s.objects.List(r, namespace, selector)
 }
 

@@ -77,7 +77,7 @@ func (w Workload) prepare(p *plan, step *plannedStep) (operation, error) {
 		c.Lifetime, err = amounts.Distribution(w.Lifetime, amounts.Durations)
 		note(w.Lifetime.Line, ".lifetime", err)
 	}
-	c.Template, c.Resource, err = templateOf(w.Manifest)
+	c.Template, c.Resource, err = templateOf(w.Manifest, p.resources)
 	if err != nil {
 		problems = append(problems, p.manifestProblem(w.ManifestLine, field+".manifest", err))
 	}
@@ -93,7 +93,7 @@ func (w Workload) prepare(p *plan, step *plannedStep) (operation, error) {
 			continue
 		}
 		d, err := amounts.Distribution(s.of, s.unit)
-		if err == nil && c.Resource != nil && !s.quantity.SuitsKind(c.Resource.Kind) {
+		if err == nil && c.Resource != nil && (c.Resource.Custom || !s.quantity.SuitsKind(c.Resource.Kind)) {
 			err = fmt.Errorf("a %s has none: these do: %s", c.Resource.Kind, strings.Join(s.quantity.Kinds, ", "))
 		}
 		note(s.of.Line, ".sizes."+s.quantity.Name, err)
@@ -115,8 +115,8 @@ func (p *plan) manifestProblem(line int, field string, err error) error {
 }
 
 // templateOf reads the one document of a manifest.
-func templateOf(manifest string) (api.Object, *api.Resource, error) {
-	all, err := kubectl.ParseManifests("-", []byte(manifest), metav1.NamespaceDefault, false, kubectl.Files{})
+func templateOf(manifest string, resources *api.Table) (api.Object, *api.Resource, error) {
+	all, err := kubectl.ParseManifests("-", []byte(manifest), metav1.NamespaceDefault, false, kubectl.Files{Resources: resources})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -200,6 +200,15 @@ func (arrivals) disturbs() bool { return true }
 
 // perform creates objects until the last has arrived.
 func (a arrivals) perform(r *run, t *sim.Task, _ *step) (string, error) {
+	if template, ok := a.Template.(*api.Custom); ok {
+		served, err := r.awaitKind(t, a.Resource)
+		if err != nil {
+			return "", err
+		}
+		config := *a.Config
+		config.Resource, config.Template = served, template.As(served)
+		a = arrivals{&config}
+	}
 	var done sim.Signal
 	load := objects.Start(a.Config, r.cluster.Kubectl(), r.simulation, done.Set)
 	r.loads = append(r.loads, load)

@@ -11,6 +11,9 @@ import (
 // expressions that read nothing, impossible comparisons of sizes with 0, comparisons of a value with itself, and
 // combinations of these. It does not detect all constant expressions.
 func (p *Program) Constant() (value, constant bool) {
+	if p.conjunction != nil {
+		return p.conjunction.constant()
+	}
 	root := p.checked.NativeRep().Expr()
 	if p.ReadsNothing() {
 		return p.literalValue(root)
@@ -131,11 +134,7 @@ func readsAnything(e ast.Expr) bool {
 
 // literalValue evaluates an expression without variables.
 func (p *Program) literalValue(e ast.Expr) (value, constant bool) {
-	env, err := environment()
-	if err != nil {
-		return false, false
-	}
-	s, ok := compileOperand(env, p.text(e))
+	s, ok := compileOperand(p.env, p.text(e))
 	if !ok {
 		return false, false
 	}

@@ -106,6 +106,11 @@ func (e *evaluator) eval(v View, found *Lookups) (ref.Val, error) {
 // Until makes evaluations return ErrInterrupted once ctx has ended.
 func (p *Program) Until(ctx context.Context) {
 	p.program.ctx = ctx
+	if p.conjunction != nil {
+		for _, part := range p.conjunction.parts {
+			part.Until(ctx)
+		}
+	}
 	for _, s := range p.sides {
 		s.program.ctx = ctx
 	}

@@ -31,8 +31,7 @@ func (p *Program) compileOperands() {
 	if p.hasOperands {
 		return
 	}
-	env, _ := environment() // Compile has built it.
-	p.sides, p.objects = operands(env, p.checked)
+	p.sides, p.objects = operands(p.env, p.checked)
 	p.hasOperands = true
 	p.Until(p.program.ctx)
 }
@@ -127,6 +126,9 @@ func compileOperand(env *cel.Env, text string) (side, bool) {
 
 // Explain returns a line for each operand of each comparison, with its value. Failure messages contain them.
 func (p *Program) Explain(v View) []string {
+	if p.conjunction != nil {
+		return p.conjunction.explain(v)
+	}
 	var lines []string
 	p.compileOperands()
 	for _, s := range p.sides {
@@ -167,11 +169,7 @@ func renderList(v traits.Lister) string {
 	var names []string
 	more := false
 	for it := v.Iterator(); it.HasNext() == types.True; {
-		o, ok := it.Next().(object)
-		if !ok {
-			return text
-		}
-		named, ok := o.v.Interface().(api.Object)
+		named, ok := it.Next().Value().(api.Object)
 		if !ok {
 			return text
 		}
@@ -192,7 +190,7 @@ func renderList(v traits.Lister) string {
 func render(v ref.Val) string {
 	text := fmt.Sprint(v.Value())
 	switch v := v.(type) {
-	case object:
+	case object, *customObject:
 		if data, err := json.Marshal(v.Value()); err == nil {
 			text = string(data)
 		}

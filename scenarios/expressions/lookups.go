@@ -3,6 +3,7 @@ package expressions
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -15,11 +16,15 @@ type Lookup struct {
 	Exists bool
 	// Namespace and Selector are the arguments of list. Empty means all.
 	Namespace, Selector string
+	// field is set if the lookup is that of a field which the schema of a custom kind does not list.
+	field string
 }
 
 // String returns the call as it is written in an expression.
 func (l Lookup) String() string {
 	switch {
+	case l.field != "":
+		return "the field " + l.Resource.Kind + l.field
 	case l.Exists:
 		return fmt.Sprintf("exists('%s', '%s')", l.Resource.Kind, l.Key)
 	case l.Key != "":
@@ -34,7 +39,29 @@ func (l Lookup) String() string {
 
 // Lookups records whether the calls of get, list and exists found anything, over all evaluations of an expression. Calls of
 // events are not recorded.
-type Lookups struct{ gets, lists, exists lookups }
+type Lookups struct {
+	gets, lists, exists lookups
+	// fields says of each field of a custom kind that could not be checked at compile time whether any object had it.
+	fields map[Lookup]bool
+}
+
+func (l *Lookups) noteField(what Lookup, found bool) {
+	if l.fields == nil {
+		l.fields = map[Lookup]bool{}
+	}
+	l.fields[what] = l.fields[what] || found
+}
+
+// missedFields returns the fields that no object had when they were read.
+func (l *Lookups) missedFields() (missed []Lookup) {
+	for what, found := range l.fields { //sim:unordered sorted below
+		if !found {
+			missed = append(missed, what)
+		}
+	}
+	slices.SortFunc(missed, func(a, b Lookup) int { return strings.Compare(a.String(), b.String()) })
+	return missed
+}
 
 // lookups records the calls of one function: whether any found something, and what became of the first few distinct ones.
 type lookups struct {
@@ -83,8 +110,11 @@ func (l *lookups) missed() (missed []Lookup) {
 }
 
 // Vacuous returns the calls of get and list that found nothing, if no such call has ever found anything; otherwise nil. With
-// onlyGet, calls of list are ignored.
+// onlyGet, calls of list are ignored, and fields of custom objects that were never found count too: they may be misspelt.
 func (l *Lookups) Vacuous(onlyGet bool) []Lookup {
+	if missed := l.missedFields(); onlyGet && len(missed) > 0 {
+		return missed
+	}
 	switch {
 	case l.gets.found, l.lists.found && !onlyGet:
 		return nil

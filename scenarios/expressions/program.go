@@ -51,7 +51,7 @@ func (e *AbsentError) Error() string { return e.What }
 
 // Program is a compiled expression.
 type Program struct {
-	// Text is the expression as written.
+	// Text is the expression as written. It is abridged if it is a long list of conditions.
 	Text string
 	// Reads lists the kinds that the expression reads, without duplicates.
 	Reads []*api.Resource
@@ -68,8 +68,13 @@ type Program struct {
 	// Found records the results of get and list in all evaluations.
 	Found Lookups
 
+	env     *cel.Env
 	checked *cel.Ast
 	program *evaluator
+	// conjunction is set if the expression is evaluated in parts. checked and program are then just "true".
+	conjunction *conjunction
+	// custom are the custom kinds in env.
+	custom []*api.Resource
 	// sides and objects are compiled when they are first needed: see compileOperands.
 	hasOperands bool
 	sides       []side
@@ -95,10 +100,9 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 		cel.EnableMacroCallTracking(), // Explain quotes operands as they were written.
 		cel.Variable("now", cel.TimestampType),
 		cel.Variable("view@", cel.DynType),
+		kindMacros(kindOf),
 		cel.Macros(
-			cel.GlobalMacro("get", 2, kindMacro("get@")), cel.GlobalMacro("exists", 2, kindMacro("exists@")),
-			cel.GlobalMacro("list", 3, kindMacro("list@")), cel.GlobalMacro("list", 2, kindMacro("list@")),
-			cel.GlobalMacro("list", 1, kindMacro("list@")), cel.GlobalMacro("events", 0, eventsMacro),
+			cel.GlobalMacro("events", 0, eventsMacro),
 			cel.GlobalMacro("since", 1, viewMacro("since@")), cel.GlobalMacro("metric", 1, viewMacro("metric@")),
 			cel.GlobalMacro("metric", 2, viewMacro("metric@")), cel.GlobalMacro("file", 2, viewMacro("file@")),
 			cel.GlobalMacro("requests", 1, viewMacro("requests@")), cel.GlobalMacro("requests", 2, viewMacro("requests@")),
@@ -108,7 +112,7 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 	for _, r := range api.Resources() {
 		sample := reflect.TypeOf(r.New())
 		roots = append(roots, sample)
-		options = append(options, kindFunctions(r, celType(sample))...)
+		options = append(options, kindFunctions(r, celType(sample), nil)...)
 	}
 	roots = append(roots, statsType)
 	options = append(options, viewFunctions()...)
@@ -116,6 +120,15 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 	options = append(options, readyFunction())
 	options = append(options, cel.CustomTypeProvider(newProvider(registry, roots)), cel.CustomTypeAdapter(adapter{}))
 	return cel.NewCustomEnv(append([]cel.EnvOption{cel.StdLib()}, options...)...)
+})
+
+// builtInKinds returns the built-in kinds by their kindID.
+var builtInKinds = sync.OnceValue(func() map[string]*api.Resource {
+	all := map[string]*api.Resource{}
+	for _, r := range api.Resources() {
+		all[kindID(r)] = r
+	}
+	return all
 })
 
 // kindOf finds a kind by any of its names, such as Pod, apps/v1/Deployment, deployments or deploy.
@@ -131,16 +144,25 @@ func kindOf(name string) *api.Resource {
 	return api.ForName(name)
 }
 
+// kindMacros returns the macros that take a kind. find returns the kind of a name, or nil.
+func kindMacros(find func(name string) *api.Resource) cel.EnvOption {
+	list := kindMacro("list@", find)
+	return cel.Macros(
+		cel.GlobalMacro("get", 2, kindMacro("get@", find)), cel.GlobalMacro("exists", 2, kindMacro("exists@", find)),
+		cel.GlobalMacro("list", 3, list), cel.GlobalMacro("list", 2, list), cel.GlobalMacro("list", 1, list),
+	)
+}
+
 // kindMacro rewrites get('Pod', x) to get@pods(view@, x), so that the type of the result is known at compile time.
-func kindMacro(function string) cel.MacroFactory {
+func kindMacro(function string, find func(name string) *api.Resource) cel.MacroFactory {
 	return func(m cel.MacroExprFactory, _ ast.Expr, args []ast.Expr) (ast.Expr, *common.Error) {
 		name := ""
 		if args[0].Kind() == ast.LiteralKind {
 			name, _ = args[0].AsLiteral().Value().(string)
 		}
-		r := kindOf(name)
+		r := find(name)
 		if r == nil {
-			return nil, m.NewError(args[0].ID(), fmt.Sprintf("%q is not a kind that is served here: want a literal such as 'Pod'", name))
+			return nil, m.NewError(args[0].ID(), fmt.Sprintf("%q is not a kind that is served here: want a literal such as 'Pod', or a kind that an earlier step defines", name))
 		}
 		if problem := checkArguments(m, function, r, args[1:]); problem != nil {
 			return nil, problem
@@ -159,15 +181,26 @@ func viewMacro(function string) cel.MacroFactory {
 	}
 }
 
-func kindID(r *api.Resource) string { return r.Name + "." + r.Group }
+func kindID(r *api.Resource) string {
+	if r.Custom {
+		return r.Name + "." + r.APIVersion()
+	}
+	return r.Name + "." + r.Group
+}
+
+// converter returns the CEL value of a custom object. It is nil for built-in kinds.
+type converter func(o api.Object, found *Lookups) ref.Val
 
 // kindFunctions returns get, exists and list for one kind.
-func kindFunctions(r *api.Resource, object *cel.Type) []cel.EnvOption {
+func kindFunctions(r *api.Resource, object *cel.Type, convert converter) []cel.EnvOption {
 	id := kindID(r)
 	get := func(args ...ref.Val) ref.Val {
 		key, found := string(args[1].(types.String)), args[0].(viewValue).found
 		o, ok := viewOf(args[0]).Get(r, key)
 		found.gets.note(Lookup{Resource: r, Key: key}, ok)
+		if ok && convert != nil {
+			return convert(o, found)
+		}
 		if ok {
 			return adapter{}.NativeToValue(o)
 		}
@@ -179,7 +212,7 @@ func kindFunctions(r *api.Resource, object *cel.Type) []cel.EnvOption {
 		found.exists.note(Lookup{Resource: r, Key: key, Exists: true}, ok)
 		return types.Bool(ok)
 	}
-	list := func(args ...ref.Val) ref.Val { return listObjects(r, args) }
+	list := func(args ...ref.Val) ref.Val { return listObjects(r, convert, args) }
 	events := func(args ...ref.Val) ref.Val {
 		return types.NewDynamicList(adapter{}, viewOf(args[0]).List(r, "", labels.Everything()))
 	}
@@ -196,7 +229,7 @@ func kindFunctions(r *api.Resource, object *cel.Type) []cel.EnvOption {
 	}
 }
 
-func listObjects(r *api.Resource, args []ref.Val) ref.Val {
+func listObjects(r *api.Resource, convert converter, args []ref.Val) ref.Val {
 	namespace, text, selector := "", "", labels.Everything()
 	if len(args) > 1 {
 		namespace = string(args[1].(types.String))
@@ -211,7 +244,14 @@ func listObjects(r *api.Resource, args []ref.Val) ref.Val {
 	}
 	objects, found := viewOf(args[0]).List(r, namespace, selector), args[0].(viewValue).found
 	found.lists.note(Lookup{Resource: r, Namespace: namespace, Selector: text}, len(objects) > 0)
-	return types.NewDynamicList(adapter{}, objects)
+	if convert == nil {
+		return types.NewDynamicList(adapter{}, objects)
+	}
+	values := make([]ref.Val, len(objects))
+	for i, o := range objects {
+		values[i] = convert(o, found)
+	}
+	return types.NewRefValList(adapter{}, values)
 }
 
 // viewFunctions returns since, metric, file and quantity.
@@ -275,17 +315,29 @@ type viewValue struct {
 
 func viewOf(v ref.Val) View { return v.(viewValue).view }
 
-// maxLength is the maximum length of an expression. Compile time grows faster than linearly.
+// maxLength is the maximum length of an expression, or of each condition of a conjunction. Compile time grows faster than linearly.
 const maxLength = 10_000
 
 // Compile compiles an expression of type bool. Errors name the position in the expression and say what is allowed.
-func Compile(text string) (*Program, error) {
+func Compile(text string) (*Program, error) { return CompileWithKinds(text, nil) }
+
+// CompileWithKinds is like Compile, and also allows the custom kinds in a table. The program passes the resources of that table to
+// its View.
+func CompileWithKinds(text string, kinds *api.Table) (*Program, error) {
 	if len(text) > maxLength {
-		return nil, fmt.Errorf("%d characters long: want at most %d", len(text), maxLength)
+		return compileConjunction(text, kinds)
 	}
+	return compile(text, kinds)
+}
+
+func compile(text string, kinds *api.Table) (*Program, error) {
 	env, err := environment()
 	if err != nil {
 		panic(fmt.Sprintf("expect: the CEL environment does not build: %v", err))
+	}
+	env, custom, err := withCustomKinds(env, text, kinds)
+	if err != nil {
+		return nil, err
 	}
 	checked, issues := env.Compile(text)
 	if issues.Err() != nil {
@@ -297,7 +349,7 @@ func Compile(text string) (*Program, error) {
 	if err := cmp.Or(checkLiterals(checked), checkCountKeys(checked)); err != nil {
 		return nil, err
 	}
-	p := &Program{Text: text, Labels: labelComparisons(checked), checked: checked}
+	p := &Program{Text: text, Labels: labelComparisons(checked), env: env, checked: checked, custom: custom}
 	p.inspect(checked.NativeRep().Expr())
 	if p.program, err = newEvaluator(env, checked); err != nil {
 		return nil, err
@@ -325,18 +377,20 @@ func (p *Program) inspect(e ast.Expr) {
 }
 
 func (p *Program) inspectCall(call ast.CallExpr) {
-	function, id, _ := strings.Cut(call.FunctionName(), "@")
+	function, id, ours := strings.Cut(call.FunctionName(), "@")
+	if !ours {
+		return
+	}
 	switch function {
 	case "get", "exists", "list", "events":
-		for _, r := range api.Resources() {
-			if kindID(r) != id {
-				continue
-			}
-			if !slices.Contains(p.Reads, r) {
-				p.Reads = append(p.Reads, r)
-			}
-			p.noteReach(function, r, call.Args())
+		r := builtInKinds()[id]
+		if r == nil {
+			r = p.custom[slices.IndexFunc(p.custom, func(r *api.Resource) bool { return kindID(r) == id })]
 		}
+		if !slices.Contains(p.Reads, r) {
+			p.Reads = append(p.Reads, r)
+		}
+		p.noteReach(function, r, call.Args())
 	case "metric":
 		p.ReadsMetrics = true
 		p.noteMetric(call.Args())
@@ -358,7 +412,14 @@ func (p *Program) inspectCall(call ast.CallExpr) {
 // Eval evaluates the expression. The error is an *AbsentError if an object or field does not exist, a *CostError if the
 // evaluation was too expensive, and ErrInterrupted if the context passed to Until has ended.
 func (p *Program) Eval(v View) (bool, error) {
-	value, err := p.program.eval(v, &p.Found)
+	if p.conjunction != nil {
+		return p.conjunction.eval(v, &p.Found)
+	}
+	return p.evalNoting(v, &p.Found)
+}
+
+func (p *Program) evalNoting(v View, found *Lookups) (bool, error) {
+	value, err := p.program.eval(v, found)
 	if err != nil {
 		var absent *AbsentError
 		if errors.As(err, &absent) {

@@ -25,6 +25,11 @@ type watchedRange struct {
 // as on the right of an or.
 func (p *Program) Ranges(want bool) *Ranges {
 	r := &Ranges{program: p}
+	if p.conjunction != nil && want {
+		for _, part := range p.conjunction.parts {
+			r.all = append(r.all, part.Ranges(want).all...)
+		}
+	}
 	r.collect(p.checked.NativeRep().Expr(), want)
 	if !want { // An expectation with never is often about a list that should stay empty.
 		return r
@@ -96,11 +101,7 @@ func sizeOf(e ast.Expr) ast.Expr {
 }
 
 func (r *Ranges) add(e ast.Expr) {
-	env, err := environment()
-	if err != nil {
-		return
-	}
-	if s, ok := compileOperand(env, r.program.text(e)); ok {
+	if s, ok := compileOperand(r.program.env, r.program.text(e)); ok {
 		r.all = append(r.all, &watchedRange{side: s})
 	}
 }

@@ -12,10 +12,15 @@ import (
 
 // reach is what an expression may read of one kind: all objects, or the objects and namespaces that it names literally.
 type reach struct {
-	resource   *api.Resource
-	everything bool
-	keys       []string
-	namespaces []string
+	resource         *api.Resource
+	everything       bool
+	keys, namespaces map[string]bool
+}
+
+func (n *reach) include(other *reach) {
+	n.everything = n.everything || other.everything
+	maps.Copy(n.keys, other.keys)
+	maps.Copy(n.namespaces, other.namespaces)
 }
 
 func (p *Program) reachOf(r *api.Resource) *reach {
@@ -24,7 +29,7 @@ func (p *Program) reachOf(r *api.Resource) *reach {
 			return known
 		}
 	}
-	n := &reach{resource: r}
+	n := &reach{resource: r, keys: map[string]bool{}, namespaces: map[string]bool{}}
 	p.reaches = append(p.reaches, n)
 	return n
 }
@@ -40,9 +45,9 @@ func (p *Program) noteReach(function string, r *api.Resource, args []ast.Expr) {
 	case !literal || name == "":
 		n.everything = true
 	case function == "list":
-		n.namespaces = append(n.namespaces, name)
+		n.namespaces[name] = true
 	default:
-		n.keys = append(n.keys, name)
+		n.keys[name] = true
 	}
 }
 
@@ -54,7 +59,7 @@ func (p *Program) Touches(r *api.Resource, key string) bool {
 			continue
 		}
 		namespace, _ := api.SplitKey(key)
-		return n.everything || slices.Contains(n.keys, key) || slices.Contains(n.namespaces, namespace)
+		return n.everything || n.keys[key] || n.namespaces[namespace]
 	}
 	return false
 }

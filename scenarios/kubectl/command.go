@@ -278,7 +278,7 @@ func (c *Command) checkResources() error {
 				continue
 			}
 			if c.resources.ForName(kind) == nil {
-				return fmt.Errorf("kubectl %s: the server doesn't have a resource type %q", c.Line, kind)
+				return fmt.Errorf("kubectl %s: %w", c.Line, errNoSuchType(kind))
 			}
 		}
 		if !pair {

@@ -113,7 +113,10 @@ func (e *execution) wanted() ([]wanted, error) {
 		for _, arg := range e.args {
 			kind, name, ok := strings.Cut(arg, "/")
 			r := e.resources.ForName(kind)
-			if !ok || r == nil || name == "" {
+			if ok && r == nil {
+				return nil, errNoSuchType(kind)
+			}
+			if !ok || name == "" {
 				return nil, fmt.Errorf("there is no need to specify a resource type as a separate argument when passing arguments in resource/name form: %q", arg)
 			}
 			if last := len(all) - 1; last >= 0 && all[last].resource == r {
@@ -129,7 +132,11 @@ func (e *execution) wanted() ([]wanted, error) {
 			all = append(all, e.inAll()...)
 			continue
 		}
-		all = append(all, wanted{e.resources.ForName(kind), nil})
+		r := e.resources.ForName(kind)
+		if r == nil {
+			return nil, errNoSuchType(kind)
+		}
+		all = append(all, wanted{r, nil})
 	}
 	for i := range all {
 		all[i].names = e.args[1:]

@@ -43,8 +43,11 @@ func (e *execution) targets(isRest func(string) bool) (found []target, rest []st
 		for _, arg := range args {
 			kind, name, ok := strings.Cut(arg, "/")
 			r := e.resources.ForName(kind)
-			if !ok || r == nil {
+			if !ok {
 				return nil, nil, fmt.Errorf("%q is not TYPE/NAME of a served type", arg)
+			}
+			if r == nil {
+				return nil, nil, errNoSuchType(kind)
 			}
 			found = append(found, e.target(r, name))
 		}
@@ -52,6 +55,9 @@ func (e *execution) targets(isRest func(string) bool) (found []target, rest []st
 	}
 	for kind := range strings.SplitSeq(args[0], ",") {
 		r := e.resources.ForName(kind)
+		if r == nil {
+			return nil, nil, errNoSuchType(kind)
+		}
 		if len(args) > 1 {
 			for _, name := range args[1:] {
 				found = append(found, e.target(r, name))
@@ -65,6 +71,12 @@ func (e *execution) targets(isRest func(string) bool) (found []target, rest []st
 		found = append(found, selected...)
 	}
 	return found, rest, nil
+}
+
+// errNoSuchType is the error for a type that is not served. A type that was known when the command was parsed may not be served when
+// it runs: its definition may have been deleted, or not be established yet.
+func errNoSuchType(name string) error {
+	return fmt.Errorf("the server doesn't have a resource type %q", name)
 }
 
 func (e *execution) target(r *api.Resource, name string) target {
