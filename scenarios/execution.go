@@ -30,6 +30,10 @@ type Execution struct {
 	*run
 	// interruption is why a call was cut short, if one was.
 	interruption error
+	// final is the report that RunUntil has made at the end of the run, and finalSteps the kernel's steps until then. Making a report
+	// decides the open expectations, so it is not made twice.
+	final      *reports.Report
+	finalSteps uint64
 }
 
 // Start builds a scenario's cluster. Nothing has happened in it when Start returns: the cluster boots as soon as the run
@@ -110,6 +114,11 @@ func (e *Execution) RunUntil(ctx context.Context, m Moment) error {
 		return err
 	}
 	if at, known := find(); !known || at > e.simulation.Now() {
+		if m.atEnd != nil && e.endedAt == e.simulation.Now() {
+			if e.final, e.finalSteps = e.Report(), e.simulation.Steps(); m.atEnd(e.final) {
+				return nil
+			}
+		}
 		return fmt.Errorf("the run ended before %s, after %v%s", m, e.since(e.endedAt).Round(time.Millisecond), because(e.ending.Why))
 	}
 	return nil
@@ -200,6 +209,9 @@ func (e *Execution) Finish(ctx context.Context) (*reports.Report, error) {
 
 // Report sums up what has happened so far. A run that has not ended ends with it, and the report is marked as partial.
 func (e *Execution) Report() *reports.Report {
+	if e.final != nil && e.finalSteps == e.simulation.Steps() {
+		return e.final
+	}
 	if !e.ended {
 		e.partial = fmt.Sprintf("stopped after %v of virtual time", e.now().Round(time.Millisecond))
 		if e.interruption != nil {

@@ -1,9 +1,11 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -64,5 +66,59 @@ func TestNotesAboutManifestsHaveCodes(t *testing.T) {
 	}
 	if want := []reports.Code{"left-out-nodes", "server-fields-dropped", "missing-namespace", "scenario-note"}; !slices.Equal(codes, want) {
 		t.Errorf("got %v, want %v", codes, want)
+	}
+}
+
+func TestFailureIsAMomentIfItIsFoundAtTheEnd(t *testing.T) {
+	const web = oneNode + "  steps: [{kubectl: create deployment web --image=web:1}]\n"
+	for _, c := range []struct {
+		name, spec, moment string
+		found              bool
+	}{
+		{"finally", web + "  expect: [{finally: \"list('Pod', 'default').size() == 2\"}]", "failure", true},
+		{"finally by name", web + "  expect: [{name: two, finally: \"list('Pod', 'default').size() == 2\"}]", "two", true},
+		{"nothing was found", web + "  expect: [{name: x, never: \"get('Pod', 'default/x').status.phase == 'Failed'\"}]", "x", true},
+		{"a pod that is not ready", oneNode + "  timeout: 1m\n  steps: [{kubectl: [cordon n-0, run p --image=a]}]", "failure", true},
+		{"nothing fails", web + "  expect: [{finally: \"list('Pod', 'default').size() == 1 || exists('Pod', 'default/x')\"}]", "failure", false},
+	} {
+		s := decode(t, c.spec)
+		run, err := scenarios.Start(s, scenarios.Options{Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m, err := run.Moment(c.moment)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := run.RunUntil(t.Context(), m); (err == nil) != c.found {
+			t.Errorf("%s: got %v", c.name, err)
+		}
+		got, err := run.Finish(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := runScenario(t, s, scenarios.Options{Seed: 1}); got.Outcome != want.Outcome || got.Digest != want.Digest || reportText(t, got) != reportText(t, want) {
+			t.Errorf("%s: looking for the failure changed the report", c.name)
+		}
+	}
+}
+
+func TestManifestsMayHaveManyObjects(t *testing.T) {
+	var text strings.Builder
+	for i := range 300 {
+		fmt.Fprintf(&text, "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a-dashboard-with-a-long-name-%d}}\n", i)
+	}
+	s, err := fromText(t, "many.yaml", text.String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := runScenario(t, s, scenarios.Options{Seed: 1}); !r.Held() {
+		t.Error(reportText(t, r))
+	}
+	s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "delete", Do: scenarios.Kubectl{Commands: format.Commands{"delete configmap a-dashboard-with-a-long-name-250"}}})
+	s.Spec.Timeout = format.Duration(time.Minute)
+	r := runScenario(t, s, scenarios.Options{Seed: 1})
+	if want := []string{"exists('ConfigMap', 'default/a-dashboard-with-a-long-name-250') is false"}; r.Held() || !slices.Equal(r.Expectations[0].Sides, want) {
+		t.Errorf("got %+v, want %v", r.Expectations, want)
 	}
 }

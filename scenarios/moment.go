@@ -20,6 +20,8 @@ type Moment struct {
 	text string
 	// search prepares to look for the moment in a run. What it returns gives the moment's time, as soon as that is known.
 	search func(*run) func() (sim.Time, bool)
+	// atEnd, if set, decides from the report whether the end of the run is the moment. It is asked if search has found none.
+	atEnd func(*reports.Report) bool
 }
 
 // MomentHelp says how moments are written.
@@ -30,21 +32,21 @@ func (m Moment) String() string { return m.text }
 
 // At is a virtual time since the steps began; At(0) is when the cluster has booted.
 func At(d time.Duration) Moment {
-	return Moment{d.String(), func(r *run) func() (sim.Time, bool) {
+	return Moment{text: d.String(), search: func(r *run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) { return r.origin.Add(d), r.started }
 	}}
 }
 
 // End is when the run is over.
 func End() Moment {
-	return Moment{"its end", func(r *run) func() (sim.Time, bool) {
+	return Moment{text: "its end", search: func(r *run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) { return r.endedAt, r.ended }
 	}}
 }
 
 // Revision is when the store comes to a revision.
 func Revision(revision int64) Moment {
-	return Moment{fmt.Sprintf("revision %d", revision), func(r *run) func() (sim.Time, bool) {
+	return Moment{text: fmt.Sprintf("revision %d", revision), search: func(r *run) func() (sim.Time, bool) {
 		if r.cluster.Store().Revision() > revision {
 			return func() (sim.Time, bool) { return 0, true }
 		}
@@ -58,21 +60,21 @@ func afterStep(s *step, id string, pause time.Duration) Moment {
 	if pause > 0 {
 		text = fmt.Sprintf("%v after %s", pause, text)
 	}
-	return Moment{text, func(*run) func() (sim.Time, bool) {
+	return Moment{text: text, search: func(*run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) { return s.ended.Add(pause), s.hasEnded }
 	}}
 }
 
 // beforeStep is when a step begins, before it does anything.
 func beforeStep(s *step, id string) Moment {
-	return Moment{"the beginning of step " + id, func(*run) func() (sim.Time, bool) {
+	return Moment{text: "the beginning of step " + id, search: func(*run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) { return s.began, s.hasBegan }
 	}}
 }
 
 // failureOf is when an expectation fails, or the run does while the expectation is undecided.
 func failureOf(expectation string) Moment {
-	return Moment{"the failure of " + strconv.Quote(expectation), func(r *run) func() (sim.Time, bool) {
+	return Moment{text: "the failure of " + strconv.Quote(expectation), search: func(r *run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) {
 			verdict, at := r.judge.Verdict(expectation)
 			if verdict == reports.NotSeen {
@@ -80,19 +82,21 @@ func failureOf(expectation string) Moment {
 			}
 			return at, verdict == reports.Failed
 		}
+	}, atEnd: func(report *reports.Report) bool {
+		return slices.ContainsFunc(report.Expectations, func(e reports.Expectation) bool { return e.ID == expectation && e.Verdict == reports.Failed })
 	}}
 }
 
-// failure is when the first expectation fails, or the run does.
+// failure is when the first expectation fails, or the run does. What is only found at the end, such as a pod that is not ready, fails then.
 func failure() Moment {
-	return Moment{"a failure", func(r *run) func() (sim.Time, bool) {
+	return Moment{text: "a failure", search: func(r *run) func() (sim.Time, bool) {
 		return func() (sim.Time, bool) {
 			if at, failed := r.judge.FirstFailure(); failed {
 				return at, true
 			}
 			return r.endedAt, r.failed()
 		}
-	}}
+	}, atEnd: func(report *reports.Report) bool { return report.Verdict() == reports.Failed }}
 }
 
 // failed reports whether the run has ended because of an error other than a failed expectation.
@@ -102,7 +106,7 @@ func (r *run) failed() bool {
 
 // whenTrue is when an expression becomes true, or is true already. It is looked at at each commit of the store.
 func whenTrue(program *expressions.Program) Moment {
-	return Moment{program.Text, func(r *run) func() (sim.Time, bool) {
+	return Moment{text: program.Text, search: func(r *run) func() (sim.Time, bool) {
 		var wait *expectations.Wait
 		return func() (sim.Time, bool) {
 			if !r.started {
