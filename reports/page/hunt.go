@@ -40,6 +40,8 @@ type Hunt struct {
 // HuntFinding is something that broke. Beyond says how the faults exceed the budget; "" if they do not.
 type HuntFinding struct {
 	Title, Beyond, Count string
+	// Filtered says that the user has filtered or accepted the finding.
+	Filtered bool
 	// Story and File are relative to the page; "" if the finding was not explained.
 	Story, File, Size string
 	// Repeat is the command that shows it again, and Note what else to know.
@@ -79,10 +81,10 @@ type HuntMark struct {
 // ChartStyle is the CSS for the timelines of the findings.
 func (*Hunt) ChartStyle() template.CSS { return story.ChartStyle }
 
-// broke is the first finding within the budget, or nil.
+// broke is the first finding that fails the hunt, or nil.
 func (h *Hunt) broke() *HuntFinding {
 	for i := range h.Findings {
-		if h.Findings[i].Beyond == "" {
+		if h.Findings[i].Beyond == "" && !h.Findings[i].Filtered {
 			return &h.Findings[i]
 		}
 	}
@@ -101,7 +103,7 @@ func (h *Hunt) Headline() string {
 	case h.Idle != "":
 		return h.Idle
 	case len(h.Findings) > 0:
-		return "nothing broke within the budget"
+		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the budget or in ways that the hunt was told to accept"
 	}
 	return "nothing broke"
 }

@@ -13,15 +13,15 @@ func (s *Story) WriteMarkdown(to io.Writer) error {
 	events := func(all []Event) {
 		w.line("| time | |\n|---:|---|")
 		for i := range all {
-			w.line("| %s | %s |", layout.Clock(all[i].At), cell(all[i].text()))
+			w.line("| %s | %s |", layout.Clock(all[i].At), layout.Markdown(all[i].text()))
 		}
 	}
-	w.line("## %s\n", cell(s.Title))
+	w.line("## %s\n", layout.Markdown(s.Title))
 	for _, bug := range s.Planted {
-		w.line("**This bug was planted:** %s\n", cell(bug))
+		w.line("**This bug was planted:** %s\n", layout.Markdown(bug))
 	}
 	if s.Message != "" {
-		w.line("%s\n", cell(strings.TrimPrefix(s.Object+": ", ": ")+s.Message))
+		w.line("%s\n", layout.Markdown(strings.TrimPrefix(s.Object+": ", ": ")+s.Message))
 	}
 	w.line("Repeat it with `%s`.\n\n### What happened\n", s.Repeat)
 	events(s.Timeline)
@@ -30,7 +30,7 @@ func (s *Story) WriteMarkdown(to io.Writer) error {
 		events(s.Causes)
 	}
 	for _, c := range s.Changes {
-		w.line("\n### %s, from %s to %s\n\n```diff\n%s\n```", cell(c.Object), layout.Clock(c.From), layout.Clock(s.At), strings.ReplaceAll(strings.Join(c.Lines, "\n"), "```", "'''"))
+		w.line("\n### %s, from %s to %s\n\n```diff\n%s\n```", layout.Markdown(c.Object), layout.Clock(c.From), layout.Clock(s.At), strings.ReplaceAll(strings.Join(c.Lines, "\n"), "```", "'''"))
 	}
 	if text := s.inevitability(); text != "" {
 		w.line("\n### When did it become inevitable?\n\n%s\n\n| from | failed | of |\n|---:|---:|---:|", text)
@@ -39,14 +39,8 @@ func (s *Story) WriteMarkdown(to io.Writer) error {
 		}
 	}
 	for _, note := range s.Notes {
-		w.line("\n%s", cell(note))
+		w.line("\n%s", layout.Markdown(note))
 	}
 	w.line("\n### The scenario\n\n```yaml\n%s```", strings.ReplaceAll(s.Scenario, "```", "'''"))
 	return w.err
-}
-
-// cell keeps a text on one line, and what looks like markup as it is.
-func cell(text string) string {
-	text = strings.Join(strings.Fields(text), " ")
-	return strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`, "`", "'").Replace(text)
 }

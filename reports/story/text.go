@@ -87,7 +87,7 @@ func (s *Story) WriteText(to io.Writer, width int) error {
 		}
 	}
 	for _, c := range s.Changes {
-		w.line("\n%s, from %s to %s", c.Object, layout.Clock(c.From), layout.Clock(s.At))
+		w.line("\n%s, from %s to %s", layout.OneLine(c.Object), layout.Clock(c.From), layout.Clock(s.At))
 		for _, line := range c.Lines[:min(len(c.Lines), mostChanges)] {
 			w.line("  %s", layout.Cut(layout.Printable(line), max(width-2, 20)))
 		}
@@ -103,9 +103,10 @@ func (s *Story) WriteText(to io.Writer, width int) error {
 		}
 	}
 	for _, note := range s.Notes {
-		wrap(note, "\n", "")
+		w.line("")
+		wrap(note, "", "")
 	}
-	w.line("\n%s", s.Repeat)
+	w.line("\n%s", layout.OneLine(s.Repeat))
 	return w.err
 }
 

@@ -26,7 +26,7 @@ import (
 type result struct {
 	digest, outcome string
 	// broken are the promises that were broken.
-	broken []string
+	broken []reports.Finding
 	// err is why there is no report: a livelock, a panic, a scenario that is refused.
 	err string
 
@@ -53,7 +53,7 @@ func run(c generated.Case) (r result) {
 	r.digest, r.outcome, r.report = report.Digest, report.Outcome, report
 	for _, f := range report.Findings() {
 		if f.Source == reports.SourcePromise {
-			r.broken = append(r.broken, f.Message)
+			r.broken = append(r.broken, f)
 		}
 	}
 	return r
@@ -104,8 +104,8 @@ func repeats(c generated.Case) (first result, problem string) {
 		return first, fmt.Sprintf("two runs differ: digests %s and %s, outcomes %s and %s", first.digest, second.digest, first.outcome, second.outcome)
 	}
 	for _, violation := range first.broken {
-		if !c.Harm.Excuses(violation) {
-			return first, "a promise is broken within the fault budget: " + violation
+		if !c.Harm.Suspends(violation.Guarantee) {
+			return first, "a promise is broken within the fault budget: " + violation.Message
 		}
 	}
 	return first, ""

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/etcd/check"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // Harm is the permanent damage that a scenario's faults can do to the store.
@@ -30,19 +31,34 @@ type Harm struct {
 }
 
 // Excuses reports whether the guarantee that a violation names does not apply under these faults.
+//
+// Deprecated: The result depends on the wording of the violation. Use Suspends.
 func (h Harm) Excuses(violation string) bool {
-	about := func(promises ...etcd.Guarantee) bool {
-		for _, p := range promises {
-			if strings.Contains(violation, string(p)) {
-				return true
-			}
+	for _, g := range []struct {
+		text etcd.Guarantee
+		id   reports.Guarantee
+	}{{check.MembersAreEqual, membersConverge}, {check.WatchersCatchUp, watchersCatchUp}, {check.ProgressIsMade, progress}, {check.NothingHangs, requestsEnd}} {
+		if strings.Contains(violation, string(g.text)) {
+			return h.Suspends(g.id)
 		}
-		return false
 	}
-	switch {
-	case about(check.MembersAreEqual, check.WatchersCatchUp): // They begin with "when faults have ended".
+	return h.Suspends("")
+}
+
+// The guarantees that need more than a majority with its data.
+const (
+	membersConverge reports.Guarantee = "etcd-members-converge"
+	watchersCatchUp reports.Guarantee = "etcd-watchers-catch-up"
+	progress        reports.Guarantee = "etcd-progress"
+	requestsEnd     reports.Guarantee = "etcd-requests-end"
+)
+
+// Suspends reports whether a guarantee does not apply under these faults.
+func (h Harm) Suspends(g reports.Guarantee) bool {
+	switch g {
+	case membersConverge, watchersCatchUp: // They apply when all faults have ended.
 		return h.Forgetful+h.Away > 0
-	case about(check.ProgressIsMade, check.NothingHangs):
+	case progress, requestsEnd:
 		return 2*(h.Forgetful+h.Away) >= h.Members
 	}
 	return 2*h.Forgetful >= h.Members

@@ -9,12 +9,18 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // addressesOf is how the names of the steps begin that check the addresses of a Service.
 const addressesOf = "addresses-of-"
+
+// checksAddresses reports whether a finding is that of a step which checks the addresses of a Service.
+func checksAddresses(f *reports.Finding) bool {
+	return f.Source == reports.SourceStep && strings.HasPrefix(f.Object, addressesOf)
+}
 
 // isReady is the condition for a pod p of a Service to be one of its addresses.
 const isReady = "!has(p.metadata.deletionTimestamp) && p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -168,6 +169,13 @@ func (l *ledger) exceeds(b Budget) string {
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// exceeds says how a single disturbance, together with the scenario's own, goes beyond a budget, or returns "".
+func (g *Ground) exceeds(c class, when span, b Budget) string {
+	l := newLedger(g, Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt})
+	l.take(c, "", when)
+	return l.exceeds(b)
 }
 
 // parts divides items that exceed a budget into sets that don't. Every item that fits by itself is in one of them, along with as many

@@ -3,7 +3,6 @@ package hunt
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +23,8 @@ type teller struct {
 	cluster *cluster.Cluster
 	objects []object
 	finding *Finding
+	// byChange is true if an expectation broke with the commit that the finding names.
+	byChange bool
 	// from is when the first fault or operation began, 0 for a bug of Kubernetes. An application was fine until then.
 	from, end time.Duration
 	// wrong is what else was not as desired in the end.
@@ -64,6 +65,8 @@ func (t *teller) tell(timeline []story.Event) []story.Event {
 	for i := range timeline {
 		if e := &timeline[i]; e.Fault {
 			t.addFault(e)
+		} else if e.Key {
+			t.told = append(t.told, *e)
 		}
 	}
 	slices.SortStableFunc(t.told, func(a, b story.Event) int { return int(a.At - b.At) })
@@ -77,9 +80,8 @@ func (t *teller) tell(timeline []story.Event) []story.Event {
 
 // chain is what led to the change with which it broke; nil if no single change did.
 func (t *teller) chain() []runlog.Line {
-	if m := changedIn.FindStringSubmatch(t.finding.Message); m != nil && t.finding.Class == Expectation {
-		revision, _ := strconv.ParseInt(m[1], 10, 64) // The pattern has only digits.
-		return t.log.Causes(revision)
+	if t.byChange {
+		return t.log.Causes(t.finding.Reported.Revision)
 	}
 	if t.finding.Class != Promise {
 		return nil

@@ -1,21 +1,23 @@
 // Package hunt looks for faults and operations that break a scenario, makes the smallest scenario that still breaks, and explains
-// it.
+// it. [Run] does all of that. It consists of parts that can also be used by themselves:
 //
-//	ground, report, err := hunt.Survey(ctx, scenario, options)   a run without faults: what can be hit, and when
-//	h := hunt.New(ground, options)
-//	err = runner.Run(ctx, h.Next, h.Done)                        a trial for each seed
-//	for _, g := range h.Groups() { ... }                         what was found, by what broke
-//	small := hunt.Shrink(ctx, runner, g.Best)                    an ordinary scenario that fails on its own
-//	story, err := hunt.Tell(ctx, small)                          what led to it
+//   - [Survey] runs the scenario without faults, to find out what can be hit and when.
+//   - A [Hunt] hands out a [Trial] for each seed, and groups the findings. A [Runner] runs the trials.
+//   - [Shrink] turns a trial that failed into a small, ordinary scenario that fails on its own.
+//   - [Tell] explains what led to the failure.
 //
 // # Trials
 //
 // A Trial is one run of the scenario with additional steps: faults (faults.go) and operations (operations.go). Each seed draws its
-// own mix and leaves out whole kinds (plan.go). All faults end before the run does. Every desired state must then be reached and
+// own mix and leaves out whole kinds (plan.go, mix.go). All faults end before the run does. Every desired state must then be reached and
 // kept, and the always-on checks and the scenario's expectations must hold. Deadlines of expectations are extended by the time
-// in which there are faults; bounds on metrics are left out.
+// in which there are faults; bounds on metrics are left out. An operation that fails is repeated without faults, and must then finish.
 //
 // A trial is the text of an ordinary scenario file and a seed. It can therefore run in another process and be kept as a file.
+//
+// # Findings
+//
+// Findings belong together if they have the same reports.Key. Messages are used only for titles.
 //
 // # The fault budget
 //
@@ -24,5 +26,5 @@
 //
 // # Concurrency
 //
-// This package starts no goroutines. A Runner runs trials, side by side if it can; package hunt decides which.
+// Only [Parallel] runs trials side by side, through package batch. Which trials run, and what is found, does not depend on that.
 package hunt

@@ -2,11 +2,11 @@ package hunt
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // Class says what sort of thing broke.
@@ -37,115 +37,93 @@ func ParseClass(name string) (Class, error) {
 	return "", fmt.Errorf("%q is no kind of finding: want one of %v", name, classes)
 }
 
-// Finding is why a trial failed. Trials with the same Class and What belong together.
+// Finding is why a trial failed. Same says which findings belong together.
 type Finding struct {
 	Class Class `json:"class"`
-	// What broke, without anything that differs from seed to seed.
+	// What describes what broke, without anything that differs from seed to seed.
 	What string `json:"what"`
 	// Object is the object concerned, and Message what was seen in this trial.
 	Object  string `json:"object,omitempty"`
 	Message string `json:"message,omitempty"`
 	// Upstream names the known bug of Kubernetes that explains it, if there is one.
 	Upstream string `json:"upstream,omitempty"`
+	// Reported is the finding as the run reported it. It is nil in journals of older releases.
+	Reported *reports.Finding `json:"reported,omitempty"`
 }
 
-// Same reports whether two findings are about the same thing.
+// findingKey is equal for findings that belong together.
+type findingKey struct {
+	class    Class
+	upstream string
+	reports.Key
+}
+
+func (f *Finding) key() findingKey { return findingKey{f.Class, f.Upstream, f.reported().Key()} }
+
+// reported returns Reported, or a substitute if that is nil.
+func (f *Finding) reported() *reports.Finding {
+	if f.Reported != nil {
+		return f.Reported
+	}
+	return &reports.Finding{Source: reports.SourceRun, Code: reports.Code(f.Class), Subject: f.What, Object: f.Object, Message: f.String()}
+}
+
+// Same reports whether two findings have the same cause. It compares the keys of Reported, or What if one of them has none.
 func (f *Finding) Same(other *Finding) bool {
-	return f != nil && other != nil && f.Class == other.Class && f.What == other.What && f.Upstream == other.Upstream
-}
-
-// String says what broke, with the names and numbers of this trial.
-func (f *Finding) String() string {
-	switch f.Class {
-	case Promise:
-		return "broken: " + f.What
-	case Unsettled:
-		return f.exactly(f.Object + ": ")
-	case Expectation:
-		return "not met: " + f.What
-	case Step:
-		name, _, _ := strings.Cut(f.What, failsBecause)
-		return "step " + f.exactly(name+failsBecause)
-	case Undecided:
-		return "undecided: " + f.exactly("")
-	case Crash:
-		return "the simulator breaks down: " + f.What
-	}
-	return string(f.Class) + ": " + f.What
-}
-
-// failsBecause is between a step and the reason why it fails.
-const failsBecause = " fails: "
-
-// exactly is What with the words that general has left out.
-func (f *Finding) exactly(about string) string {
-	if !strings.Contains(f.What, omitted) {
-		return f.What
-	}
-	first, _, _ := strings.Cut(reasonOf(f.Message), "\n")
-	if sentence, _, found := strings.Cut(first, ". "); found {
-		first = sentence
-	}
-	return about + strings.TrimSuffix(first, ".")
-}
-
-// findingOf reads the first finding of a report.
-func findingOf(f *reports.Finding) *Finding {
-	found := &Finding{What: f.Object, Object: f.Object, Message: f.Message}
 	switch {
-	case f.Undecided:
-		found.Class, found.What = Undecided, general(f.Message)
-	case f.Source == reports.SourcePromise:
-		found.Class = Promise
-		found.What, found.Message = promiseOf(f.Message)
-	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):
-		found.Class = Expectation
-	case f.Source == reports.SourceStep && strings.HasPrefix(f.Object, addressesOf):
-		found.Class, found.Message = Step, "its EndpointSlices don't list each ready pod exactly once"
-		found.What = f.Object + failsBecause + found.Message
-	case f.Source == reports.SourceStep:
-		found.Class, found.What = Step, f.Object+failsBecause+general(reasonOf(f.Message))
-	default:
-		kind, _, _ := strings.Cut(f.Object, " ")
-		found.Class, found.What = Unsettled, kind+": "+general(f.Message)
+	case f == nil || other == nil:
+		return false
+	case f.Reported == nil || other.Reported == nil:
+		return f.Class == other.Class && f.What == other.What && f.Upstream == other.Upstream
 	}
+	return f.key() == other.key()
+}
+
+// findingOf classifies a finding of a report.
+func findingOf(f *reports.Finding) *Finding {
+	found := &Finding{Class: classOf(f), Object: f.Object, Message: f.Message, Reported: f}
+	found.describe()
 	return found
 }
 
-// reasonOf leaves out the command with which the message of a step begins.
-func reasonOf(message string) string {
-	if strings.HasPrefix(message, "kubectl ") {
-		_, message, _ = strings.Cut(message, ": ")
+func classOf(f *reports.Finding) Class {
+	switch {
+	case f.Undecided:
+		return Undecided
+	case f.Source == reports.SourcePromise:
+		return Promise
+	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):
+		return Expectation
+	case f.Source == reports.SourceStep:
+		return Step
 	}
-	return message
+	return Unsettled
 }
 
-// promiseOf takes the guarantee out of a message, where it follows "broken: ", and returns what was seen as well.
-func promiseOf(message string) (promise, seen string) {
-	if _, rest, ok := strings.Cut(message, "broken: "); ok {
-		promise, seen, _ = strings.Cut(rest, ": ")
-		return promise, seen
+// findingOfBug returns the finding of a trial that broke down.
+func findingOfBug(b *batch.Bug) *Finding {
+	reported := b.Finding()
+	first, _, _ := strings.Cut(b.What, "\n")
+	switch b.Code {
+	case batch.CodeLivelock:
+		return &Finding{Class: Livelock, What: "the simulation makes no progress", Message: b.What, Reported: &reported}
+	case batch.CodeHang:
+		return &Finding{Class: Livelock, What: first, Reported: &reported}
 	}
-	return general(message), message
+	return &Finding{Class: Crash, What: general(first), Message: b.What + "\n" + b.Stack, Reported: &reported}
 }
 
-// omitted takes the place of specific words.
-const omitted = "…"
-
-// specific are words that differ from seed to seed: names with numbers, numbers, and what is in quotes.
-var specific = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
-
-// general shortens a message to what it has in common with those of other seeds.
-func general(message string) string {
-	message, _, _ = strings.Cut(message, "\n")
-	message = specific.ReplaceAllStringFunc(message, func(word string) string {
-		if strings.HasSuffix(word, ".") {
-			return omitted + "." // The end of the sentence.
-		}
-		return omitted
-	})
-	if sentence, _, found := strings.Cut(message, ". "); found {
-		message = sentence
+// invalidTrial returns the finding of a trial that could not run, which is a bug of the hunt.
+func invalidTrial(reason string) *Finding {
+	const what = "a drawn scenario is invalid: "
+	return &Finding{
+		Class: Crash, What: what + general(reason), Message: reason,
+		Reported: &reports.Finding{Source: reports.SourceRun, Code: CodeInvalidTrial, Message: what + reason, Undecided: true},
 	}
-	return strings.TrimSuffix(message, ".")
 }
+
+// Codes of the findings that are about a hunt itself.
+const (
+	CodeInvalidTrial reports.Code = "invalid-trial" // a drawn scenario cannot run
+	CodeNothingShown reports.Code = "nothing-shown" // no fault took place, or a planted bug was never reached
+)

@@ -21,7 +21,7 @@ func TestFindingsAreClassified(t *testing.T) {
 			reports.Finding{Source: reports.SourceStep, Object: "ready", Message: "kubectl wait pod/a-1: timed out after 30s"}, Step, "ready fails: timed out after …",
 			"step ready fails: timed out after 30s",
 		},
-		{reports.Finding{Object: "pod default/web-7c-x2", Message: `waits for claim "data-0" on node-3. More.`}, Unsettled, "pod: waits for claim … on …", `pod default/web-7c-x2: waits for claim "data-0" on node-3`},
+		{reports.Finding{Object: "pod default/web-7c-x2", Objects: []reports.Ref{{Kind: "Pod"}}, Message: `waits for claim "data-0" on node-3. More.`}, Unsettled, "pod: waits for claim … on …", `pod default/web-7c-x2: waits for claim "data-0" on node-3`},
 		{reports.Finding{Undecided: true, Source: reports.SourceExpectation, Object: "three-ready", Message: "the run ended after 30s"}, Undecided, "the run ended after …", "undecided: the run ended after 30s"},
 	} {
 		if got := findingOf(&x.finding); got.Class != x.class || got.What != x.what || got.String() != x.title {

@@ -105,6 +105,11 @@ func (s span) overlaps(other span) bool { return s.from < other.to && other.from
 
 // Survey runs a scenario without faults. There is nothing to hunt for in a scenario that fails by itself: its report says why.
 func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *reports.Report, error) {
+	return survey(ctx, s, scenarios.Options{Seed: seed}, func(*sim.Simulation) {})
+}
+
+// survey passes the simulation to watch before it runs.
+func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, watch func(*sim.Simulation)) (*Ground, *reports.Report, error) {
 	if err := checkOmissions(s); err != nil {
 		return nil, nil, err
 	}
@@ -112,11 +117,12 @@ func Survey(ctx context.Context, s *scenarios.Scenario, seed uint64) (*Ground, *
 		return nil, nil, err
 	}
 	s = scenarios.Embed(s)
-	run, err := scenarios.Start(s, scenarios.Options{Seed: seed})
+	run, err := scenarios.Start(s, o)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer run.Close()
+	watch(run.Simulation())
 	resized, joining := followResizing(run), followNodes(run)
 	report, err := run.Finish(ctx)
 	if err != nil {

@@ -2,6 +2,8 @@ package hunt
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -25,6 +27,22 @@ type Group struct {
 type failure struct {
 	*Trial
 	finding *Finding
+}
+
+// addTo adds a finding to its group.
+func addTo(groups map[findingKey]*Group, t *Trial, f *Finding) {
+	key := f.key()
+	if groups[key] == nil {
+		groups[key] = &Group{}
+	}
+	groups[key].add(failure{t, f})
+}
+
+// sorted returns groups within the budget first, then by how often they occur.
+func sorted(groups map[findingKey]*Group) []*Group {
+	return slices.SortedFunc(maps.Values(groups), func(a, b *Group) int {
+		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs), cmp.Compare(fmt.Sprint(a.key()), fmt.Sprint(b.key())))
+	})
 }
 
 func (g *Group) add(f failure) {

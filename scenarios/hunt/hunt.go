@@ -5,30 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
-
-// Options say what a hunt does. The zero value hunts for everything within DefaultBudget.
-type Options struct {
-	// Seeds are tried in turn. Empty means 1, 2, 3 and so on until the context ends.
-	Seeds format.Seeds
-	// Shard and Shards share the seeds among several hunts: this one tries those whose number modulo Shards is Shard.
-	Shard, Shards uint64
-	Budget        *Budget
-	// Only limits the findings to some classes. Others are only counted, as LeftOut.
-	Only []Class
-	// Journal receives a line for each trial, from which Resume goes on.
-	Journal io.Writer
-	// Application says that the scenario was made by scenarios.FromManifests, and that the hunt is about these manifests and not about
-	// Kubernetes. At least half of the faults then hit nodes, pods and volumes, and none hits an external control plane. Run also does
-	// the trials of a drill.
-	Application bool
-}
 
 // Hunt keeps what has been tried and found. It is used from one goroutine.
 type Hunt struct {
@@ -44,6 +28,8 @@ type Hunt struct {
 	reached map[uint64][]string
 	turn    int
 	seen    map[string]bool
+	// journal is that of Run, or nil.
+	journal *batch.Journal[record]
 	// recorded are the results of earlier hunts that this one has not asked for so far.
 	recorded map[id]*Result
 
@@ -55,9 +41,12 @@ type Hunt struct {
 	LeftOut int
 	// Scheduling is how long pods waited for the scheduler.
 	Scheduling Waits
-	groups     map[string]*Group
-	kinds      map[string]*KindFigures
-	marks      map[string]int
+	// groups are the findings that the hunt looks for, and filtered those that the options or the scenario leave out.
+	groups, filtered map[findingKey]*Group
+	// paused are the simulated seconds in which each check did not judge.
+	paused map[reports.Guarantee]float64
+	kinds  map[string]*KindFigures
+	marks  map[string]int
 	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
 	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
@@ -101,11 +90,11 @@ func (w *Waits) add(ms float64, seed uint64) {
 // New begins a hunt.
 func New(g *Ground, o Options) *Hunt {
 	h := &Hunt{
-		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, groups: map[string]*Group{}, reached: map[uint64][]string{}, seen: map[string]bool{},
+		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, reached: map[uint64][]string{}, seen: map[string]bool{},
 		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
-		ignored: map[string]int{},
+		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
 	}
-	if len(o.Only) > 0 && !slices.Contains(o.Only, Expectation) {
+	if o.filters(Expectation) {
 		h.ground = g.withoutExpectations()
 	}
 	if o.Application {
@@ -124,13 +113,15 @@ type id struct {
 	Variation uint64 `json:"variation,omitempty"`
 	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.parts.
 	Part int `json:"part,omitempty"`
+	// Alone, if not 0, selects an operation of the plan, counted from 1; see Ground.alone.
+	Alone int `json:"alone,omitempty"`
 }
 
 // original reports whether the trial has the plan that was drawn for its seed.
 func (i id) original() bool { return i == id{Seed: i.Seed} }
 
 func (i id) compare(other id) int {
-	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed))
+	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed), cmp.Compare(i.Alone, other.Alone))
 }
 
 // variations is how many times a plan is varied that has reached something new.
@@ -175,7 +166,7 @@ func (h *Hunt) seedAt(n int) (uint64, bool) {
 
 // mine reports whether a seed belongs to this shard.
 func (h *Hunt) mine(seed uint64) bool {
-	return h.options.Shards <= 1 || seed%h.options.Shards == h.options.Shard%h.options.Shards
+	return batch.Shard{Number: int(h.options.Shard), Of: int(h.options.Shards)}.Has(seed)
 }
 
 // trial returns a trial, which depends on nothing but the scenario, the budget and the id.
@@ -188,7 +179,11 @@ func (h *Hunt) trial(which id) *Trial {
 	if which.Part > 0 {
 		p.keep(h.ground.parts(p.items, h.budget)[which.Part-1])
 	}
-	s, err := h.ground.apply(p, seed)
+	g := h.ground
+	if which.Alone > 0 {
+		g, p = g.withoutExpectations(), g.alone(p, which.Alone-1, h.budget)
+	}
+	s, err := g.apply(p, seed)
 	if err != nil {
 		panic(err)
 	}
@@ -233,6 +228,9 @@ func (h *Hunt) Done(t *Trial, r *Result) {
 		}
 		h.Err = err
 	}
+	if h.Err == nil {
+		h.Err = h.journal.Append(record{t.id, r})
+	}
 	h.count(t, r)
 }
 
@@ -275,26 +273,33 @@ func (h *Hunt) count(t *Trial, r *Result) {
 		h.reached[t.id.Seed] = r.Marks
 		h.varyNew()
 		h.measure(t, r) // A variation has no seed that a user can name.
+		h.repeatFailedOperations(t, r)
 	}
 	h.countOmissions(r)
-	f := r.first(h.options.Only)
 	if r.Invalid != "" {
-		f = &Finding{Class: Crash, What: "a drawn scenario is invalid: " + general(r.Invalid), Message: r.Invalid}
-	}
-	if f == nil {
-		if r.Finding != nil {
-			h.LeftOut++
-		}
+		h.found(t, invalidTrial(r.Invalid))
 		return
 	}
-	if f.Upstream != "" && h.ground.ignores(f.Upstream) {
+	if t.id.Alone > 0 && isRefusal(t, r.Finding) {
+		return
+	}
+	f := r.first(h.options.Only)
+	if r.Finding != f {
+		addTo(h.filtered, t, r.Finding)
+	}
+	switch {
+	case f == nil && r.Finding != nil:
+		h.LeftOut++
+	case f == nil:
+	case f.Upstream != "" && h.ground.ignores(f.Upstream):
 		h.ignored[f.Upstream]++
-		return
+		addTo(h.filtered, t, f)
+	default:
+		if f != r.Finding {
+			t.Only = []Class{f.Class} // What repeats the trial is to look for this finding and not for the first one.
+		}
+		h.found(t, f)
 	}
-	if f != r.Finding && r.Invalid == "" {
-		t.Only = []Class{f.Class} // What repeats the trial is to look for this finding and not for the first one.
-	}
-	h.found(t, f)
 }
 
 // found adds a finding to its group.
@@ -302,16 +307,12 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 	if f.Class.isBug() {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
-	if t.Beyond != "" { // The faults within the budget may be enough, or may break something else that this finding hides.
+	if t.Beyond != "" && t.id.Alone == 0 { // The faults within the budget may be enough, or may break something else that this finding hides.
 		for i := range h.ground.parts(t.items, h.budget) {
-			h.again = append(h.again, id{t.id.Seed, t.id.Variation, i + 1})
+			h.again = append(h.again, id{Seed: t.id.Seed, Variation: t.id.Variation, Part: i + 1})
 		}
 	}
-	key := string(f.Class) + " " + f.What + f.Upstream
-	if h.groups[key] == nil {
-		h.groups[key] = &Group{}
-	}
-	h.groups[key].add(failure{t, f})
+	addTo(h.groups, t, f)
 }
 
 // measure adds up how long it took to settle after each fault and operation.
@@ -347,16 +348,7 @@ func (h *Hunt) measure(t *Trial, r *Result) {
 }
 
 // Groups are the findings, those within the budget first, then by how often they occur.
-func (h *Hunt) Groups() []*Group {
-	var all []*Group
-	for _, g := range h.groups { //sim:unordered sorted below
-		all = append(all, g)
-	}
-	slices.SortFunc(all, func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.What+a.Upstream, b.What+b.Upstream))
-	})
-	return all
-}
+func (h *Hunt) Groups() []*Group { return sorted(h.groups) }
 
 // Figures are the measurements, by kind of fault and operation.
 func (h *Hunt) Figures() []*KindFigures {

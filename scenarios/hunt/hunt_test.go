@@ -18,7 +18,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/rare"
 )
@@ -587,7 +586,7 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 // What could not be judged with some seeds is a note. If no seed could judge it, the hunt shows nothing.
 func TestMomentsThatNeverCame(t *testing.T) {
 	never := &Result{}
-	never.readFindings([]reports.Finding{{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Message: "a began before b" + expectations.NeverCame}})
+	never.readFindings([]reports.Finding{{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Code: reports.CodeExpectationNeverCame}})
 	h := New(field(t), Options{})
 	if h.Done(h.Next(), never); h.Failed() || h.Idle() == nil {
 		t.Errorf("after one run: failed: %t, idle: %v", h.Failed(), h.Idle())

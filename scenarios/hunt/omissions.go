@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -29,7 +31,7 @@ func checkOmissions(s *scenarios.Scenario) error {
 		kinds = append(kinds, k.name)
 	}
 	for i := range operations {
-		kinds = append(kinds, operations[i].name)
+		names, kinds = append(names, operations[i].name), append(kinds, operations[i].name)
 	}
 	if err := checkNames(s, "ignore", s.Spec.Hunt.Ignore, slices.DeleteFunc(names, func(n string) bool { return n == "" })); err != nil {
 		return err
@@ -65,7 +67,7 @@ func quoted(names []string) string {
 // nameOf is what the user knows an expectation by. Those that are made for manifests have no ID yet.
 func nameOf(e *format.Expectation) string { return cmp.Or(e.Name, e.ID) }
 
-// ignores reports whether an expectation or a step may fail in trials.
+// ignores reports whether an expectation, a step or a kind of operation may fail in trials.
 func (g *Ground) ignores(name string) bool { return slices.Contains(g.scenario.Spec.Hunt.Ignore, name) }
 
 // excludes reports whether a kind of fault or operation is never drawn.
@@ -74,11 +76,24 @@ func (g *Ground) excludes(kind string) bool {
 }
 
 // Omissions says what the hunt does not check or try, one sentence each. Its verdict says nothing about these.
-func (h *Hunt) Omissions() (notes []string) {
+func (h *Hunt) Omissions() (sentences []string) {
+	for _, n := range h.notes() {
+		sentences = append(sentences, n.Message)
+	}
+	return sentences
+}
+
+// skipped returns a note about something that the hunt has not checked or tried.
+func skipped(code reports.Code, subject, format string, args ...any) reports.Note {
+	return reports.Note{Kind: reports.Skipped, Code: code, Subject: subject, Message: fmt.Sprintf(format, args...)}
+}
+
+// notes returns the omissions.
+func (h *Hunt) notes() (notes []reports.Note) {
 	g, spec := h.ground, &h.ground.scenario.Spec
-	note := func(what string, names []string) {
+	note := func(kind reports.NoteKind, code reports.Code, what string, names []string) {
 		if len(names) > 0 {
-			notes = append(notes, what+": "+quoted(names))
+			notes = append(notes, reports.Note{Kind: kind, Code: code, Message: what + ": " + quoted(names)})
 		}
 	}
 	var passing, afterwards []string
@@ -91,21 +106,38 @@ func (h *Hunt) Omissions() (notes []string) {
 			afterwards = append(afterwards, nameOf(e))
 		}
 	}
-	note("not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
-	note("may stay unready (spec.hunt.acceptUnready)", spec.Hunt.AcceptUnready)
-	note("not checked, because faults can hide a state that does not last", passing)
-	note("not checked: that these stay true during faults, only that they are true again afterwards", afterwards)
+	note(reports.Accepted, "hunt-ignores", "not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
+	note(reports.Accepted, "hunt-accepts-unready", "may stay unready (spec.hunt.acceptUnready)", spec.Hunt.AcceptUnready)
+	note(reports.Skipped, "passing-states-unchecked", "not checked, because faults can hide a state that does not last", passing)
+	note(reports.Skipped, "stability-unchecked", "not checked: that these stay true during faults, only that they are true again afterwards", afterwards)
 	if len(spec.Measure) > 0 {
-		notes = append(notes, "not checked: the bounds in spec.measure")
+		notes = append(notes, skipped("measures-unchecked", "", "not checked: the bounds in spec.measure"))
 	}
-	if !g.storeAlone && !slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
-		notes = append(notes, "not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill")
+	if h.options.filters(Expectation) {
+		notes = append(notes, skipped("expectations-unchecked", "", "not checked: expectations, because --only leaves them out"))
+	} else if g.application {
+		notes = append(notes, skipped("availability-unchecked", "", "not checked: availability during faults, except in the trials of the drill"))
+	} else if !g.storeAlone && !slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
+		notes = append(notes, skipped("availability-unchecked", "",
+			"not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill"))
 	}
-	note("not tried (spec.hunt.without)", spec.Hunt.Without)
+	note(reports.Skipped, "hunt-without", "not tried (spec.hunt.without)", spec.Hunt.Without)
 	if h.LeftOut > 0 {
-		notes = append(notes, fmt.Sprintf("not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
+		notes = append(notes, skipped("recovery-unchecked", "",
+			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
 	}
-	return slices.Concat(notes, h.budgetNotes(), h.trialNotes())
+	return slices.Concat(notes, h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
+}
+
+// neverDrawn returns a note about the actions that are missing from all hunts although they are not made of other faults.
+func neverDrawn() []reports.Note {
+	var names []string
+	for _, a := range fault.Actions() {
+		if a.NotHunted() != "" && !a.Composed {
+			names = append(names, a.String())
+		}
+	}
+	return []reports.Note{skipped("faults-never-drawn", "", "never tried: faults that destroy data (%s)", strings.Join(names, ", "))}
 }
 
 // judgesAvailability reports whether an expectation says something about the time of the faults.
@@ -114,29 +146,33 @@ func (g *Ground) judgesAvailability(e format.Expectation) bool {
 }
 
 // budgetNotes names the faults for which the budget has no room.
-func (h *Hunt) budgetNotes() (notes []string) {
+func (h *Hunt) budgetNotes() (notes []reports.Note) {
 	g := h.ground
 	if len(g.zones) > 0 && h.budget.Zones == 0 {
-		notes = append(notes, "need not be survived: the loss of a zone; --budget zones=1 requires it")
+		notes = append(notes, skipped("outside-budget", "zones", "need not be survived: the loss of a zone; --budget zones=1 requires it"))
 	}
-	if h.budget.Hosts < 0 && len(g.hosts) < 3 {
-		notes = append(notes, "need not be survived: the loss of a control-plane host, since there are fewer than three; --budget hosts=1 requires it")
+	if g.sparesHosts() {
+		notes = append(notes, skipped("external-control-plane", "", "not tried: faults of the control plane, because it is external"))
+	} else if h.budget.Hosts < 0 && len(g.hosts) < 3 {
+		notes = append(notes, skipped("outside-budget", "hosts",
+			"need not be survived: the loss of a control-plane host, since there are fewer than three; --budget hosts=1 requires it"))
 	}
 	if len(g.joining) > 0 {
-		notes = append(notes, fmt.Sprintf("not tried: drains, taints and zone outages of the %s that joined after the start", count(len(g.joining), "node")))
+		notes = append(notes, skipped("joining-nodes", "", "not tried: drains, taints and zone outages of the %s that joined after the start", count(len(g.joining), "node")))
 	}
 	if !g.storeAlone && h.Tried > 0 && h.budget.Nodes > 0 && !h.tookNode {
-		notes = append(notes, "not tried: the loss of a node; none had a fault in any run")
+		notes = append(notes, skipped("no-node-lost", "", "not tried: the loss of a node; none had a fault in any run"))
 	}
 	if share := g.exhaustedPercent(h.budget); share >= 25 {
-		notes = append(notes, fmt.Sprintf("the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more",
-			share, h.budget.Nodes+1))
+		notes = append(notes, skipped("budget-exhausted", "",
+			"the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more", share, h.budget.Nodes+1))
 	}
 	return notes
 }
 
 // countOmissions counts what a trial could not do or judge.
 func (h *Hunt) countOmissions(r *Result) {
+	h.countPauses(r)
 	for _, name := range r.Unjudged {
 		h.unjudged[name]++
 	}
@@ -148,23 +184,26 @@ func (h *Hunt) countOmissions(r *Result) {
 }
 
 // trialNotes says what trials could not do or judge.
-func (h *Hunt) trialNotes() (notes []string) {
+func (h *Hunt) trialNotes() (notes []reports.Note) {
 	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
-		notes = append(notes, fmt.Sprintf("not checked in %d of %d runs, in which the time between its steps never came: %q", h.unjudged[name], h.Tried, name))
+		notes = append(notes, skipped(reports.CodeExpectationNeverCame, name,
+			"not checked in %d of %d runs, in which the time between its steps never came: %q", h.unjudged[name], h.Tried, name))
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
-		notes = append(notes, fmt.Sprintf("the fault of step %s could not be injected in %d of %d runs", name, h.missed[name], h.Tried))
+		notes = append(notes, skipped("fault-not-injected", name, "the fault of step %s could not be injected in %d of %d runs", name, h.missed[name], h.Tried))
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.ignored)) {
-		notes = append(notes, fmt.Sprintf("%d of %d runs ended with the ignored bug %s", h.ignored[name], h.Tried, name))
+		notes = append(notes, skipped("known-bug-ignored", name, "%d of %d runs ended with the ignored bug %s", h.ignored[name], h.Tried, name))
 	}
 	if untried := h.untried(); len(untried) > 0 {
-		notes = append(notes, fmt.Sprintf("not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 3)])))
+		notes = append(notes, skipped("faults-untried", "",
+			"not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 3)])))
 	}
 	for _, k := range h.Figures() {
 		// Now and then, one fault keeps another from taking place.
 		if k.Failed > 0 && k.Kind == drain || k.Failed > max(k.Count, 2) {
-			notes = append(notes, fmt.Sprintf("%s failed %d of %d times, as with seed %d: %s", k.Kind, k.Failed, k.Failed+k.Count, k.FailedSeed, reasonOf(k.Reason)))
+			notes = append(notes, skipped("disturbance-failed", k.Kind,
+				"%s failed %d of %d times, as with seed %d: %s", k.Kind, k.Failed, k.Failed+k.Count, k.FailedSeed, reasonOf(k.Reason)))
 		}
 	}
 	return notes

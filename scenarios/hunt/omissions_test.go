@@ -54,7 +54,7 @@ func TestOwnFaultsUseTheBudget(t *testing.T) {
 		t.Errorf("without a fault: %v", notes)
 	}
 	g.busy = []span{{0, format.MaxDuration}}
-	if notes := New(g, Options{}).budgetNotes(); len(notes) != 1 || !strings.Contains(notes[0], "--budget nodes=2") {
+	if notes := New(g, Options{}).budgetNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "--budget nodes=2") {
 		t.Errorf("with a fault: %v", notes)
 	}
 	l := newLedger(g, Budget{Nodes: 4})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -77,7 +78,16 @@ const FoundBy = "# Found by fauxkube hunt: "
 
 // File is the scenario as a file, which says what it shows.
 func (s *Shrunk) File() string {
-	return FoundBy + strings.Join(strings.Fields(s.Finding.String()), " ") + "\n" + s.Scenario
+	return fileOf(s.Finding.String(), s.Scenario)
+}
+
+// fileOf returns a scenario with a comment that says what it shows, and whether it contains Secrets.
+func fileOf(title, scenario string) string {
+	head := FoundBy + layout.OneLine(title) + "\n"
+	if !secretsOf(scenario).Empty() {
+		head += "# This scenario contains Secrets. Check that their values are removed before you share it.\n"
+	}
+	return head + scenario
 }
 
 // shrinker looks for smaller trials with the same finding.

@@ -3,7 +3,6 @@ package hunt
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -22,13 +21,15 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 
-// Tell explains why a trial fails. It runs the trial again, with a log. repeat is the command that does the same.
+// Tell explains why a trial fails. It runs the trial again, with a log. repeat is the command that does the same. The story
+// does not contain the values of Secrets.
 func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*story.Story, error) {
 	s, err := t.decode()
 	if err != nil {
 		return nil, err
 	}
 	told := &story.Story{Title: f.String(), Message: f.Message, Object: f.Object, Scenario: t.Scenario, Seed: t.Seed, Repeat: repeat, Planted: scenarios.Planted(s.Spec.Bugs)}
+	redactStory(told, secretsOf(t.Scenario).Redact)
 	if f.Class == Crash || f.Class == Livelock {
 		return told, nil // There is nothing to look at but the message.
 	}
@@ -38,6 +39,7 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 		return nil, err
 	}
 	defer run.Close()
+	outages, changed := followOutages(run), followBreakingChange(run, f)
 	moment, err := run.Moment("failure")
 	if err != nil {
 		return nil, err
@@ -47,13 +49,16 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	}
 	told.At = run.Now()
 	boot := run.Simulation().Now().Duration() - told.At
-	objects := concerned(run.Cluster().Store(), s, f)
+	objects := concerned(run.Cluster().Store(), f, *changed)
 	after := texts(run.Cluster().Store(), objects)
 	report := run.Report()
-	told.Timeline = timeline(s, report, told.At)
-	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At}
+	told.Timeline = timeline(s, report, told.At, outages.events())
+	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, byChange: len(*changed) > 0}
 	if f.Class != Promise {
-		causes.from, causes.wrong = firstDisturbance(t, told.Timeline), stillWrong(report, f)
+		causes.from = firstDisturbance(t, told.Timeline)
+	}
+	if f.Class != Promise && !causes.byChange { // Otherwise the run ended at once.
+		causes.wrong = stillWrong(report, f)
 	}
 	told.Causes = causes.tell(told.Timeline)
 	from := lastStep(report, told.At)
@@ -66,6 +71,7 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 			told.Changes = append(told.Changes, story.Change{Object: o.String(), From: from, Lines: lines})
 		}
 	}
+	redactStory(told, run.Redactor()) // It also knows the Secrets in other files.
 	told.Chances, err = Inevitable(ctx, r, t, f, boot, told.At)
 	return told, err
 }
@@ -78,13 +84,28 @@ func firstDisturbance(t *Trial, timeline []story.Event) time.Duration {
 	return 0
 }
 
+// followBreakingChange returns where the objects will be whose change breaks an expectation. There are none for other findings, and if
+// the expectation breaks because time passes.
+func followBreakingChange(run *scenarios.Execution, f *Finding) *[]object {
+	var changed []object
+	r := f.reported()
+	if r.Code != reports.CodeExpectationViolated || r.At == nil {
+		return &changed
+	}
+	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+		if c.Revision == r.Revision && (run.Now()-seconds(*r.At)).Abs() < time.Microsecond {
+			for _, change := range c.Changes {
+				changed = append(changed, object{change.Resource, change.Key})
+			}
+		}
+	})
+	return &changed
+}
+
 // stillWrong lists the objects that were not as desired when a run gave up waiting, with the reasons that Kubernetes gives.
 func stillWrong(report *reports.Report, f *Finding) []reports.Finding {
-	if changedIn.MatchString(f.Message) { // The run ended at once.
-		return nil
-	}
 	return slices.DeleteFunc(report.Findings(), func(other reports.Finding) bool {
-		return findingOf(&other).Class != Unsettled || other.Object == f.Object
+		return classOf(&other) != Unsettled || other.Object == f.Object
 	})
 }
 
@@ -96,46 +117,33 @@ type object struct {
 
 func (o object) String() string { return o.resource.Singular + "/" + o.key }
 
-// inText finds get('Kind', 'key') in expressions.
-var inText = regexp.MustCompile(`get\(['"](\w+)['"], *['"]([^'"]+)['"]\)`)
+// maxConcerned is how many of a finding's objects a story follows. Of more, such as the elements of a list, it follows one.
+const maxConcerned = 3
 
-// changedIn finds the object whose change broke an expectation, in the message.
-var changedIn = regexp.MustCompile(`revision (\d+) changed (\w+) ([^ )]+)`)
-
-// concerned lists the objects that a finding is about: the one that it names, or those that the expectation reads and that broke it.
-func concerned(store *cluster.Store, s *scenarios.Scenario, f *Finding) (all []object) {
-	add := func(kind, key string) {
-		r := api.ForName(kind)
-		if r == nil || slices.Contains(all, object{r, key}) {
-			return
-		}
-		if _, ok := store.Get(r, key); ok || f.Class == Promise {
-			all = append(all, object{r, key})
+// concerned lists the objects that a finding is about, those whose change caused it, and a pod that is not ready of each workload
+// among them.
+func concerned(store *cluster.Store, f *Finding, changed []object) (all []object) {
+	add := func(o object) {
+		if _, exists := store.Get(o.resource, o.key); (exists || f.Class == Promise) && !slices.Contains(all, o) {
+			all = append(all, o)
 		}
 	}
-	addFrom := func(expression string) {
-		for _, m := range inText.FindAllStringSubmatch(expression, -1) {
-			add(m[1], m[2])
+	refs := f.reported().Objects
+	if len(refs) > maxConcerned && len(changed) > 0 {
+		refs = nil
+	} else if len(refs) > maxConcerned || len(refs) > 1 && f.Class == Unsettled {
+		refs = refs[:1]
+	}
+	for _, ref := range refs {
+		for _, r := range store.Resources() {
+			if r.Kind == ref.Kind && r.Group == ref.Group {
+				add(object{r, api.Key(ref.Namespace, ref.Name)})
+				break
+			}
 		}
 	}
-	name, _, _ := strings.Cut(f.Object, " and ") // "pod default/web-1 and 2 more"
-	if kind, key, ok := strings.Cut(name, " "); ok {
-		add(kind, key)
-	} else if kind, key, ok := strings.Cut(name, "/"); ok {
-		add(kind, key)
-	}
-	for i := range s.Spec.Expect {
-		if e := &s.Spec.Expect[i]; e.Name == f.Object || e.ID == f.Object {
-			addFrom(e.Always + e.Never + e.Eventually + e.Finally)
-		}
-	}
-	for i := range s.Spec.Steps {
-		if condition, ok := s.Spec.Steps[i].Do.(scenarios.Wait); ok && s.Spec.Steps[i].Name == f.Object {
-			addFrom(string(condition))
-		}
-	}
-	if m := changedIn.FindStringSubmatch(f.Message); m != nil && f.Class == Expectation {
-		add(m[2], m[3])
+	for _, o := range changed {
+		add(o)
 	}
 	if f.Class != Promise {
 		all = append(all, unreadyPods(store, all)...)
@@ -214,8 +222,8 @@ func lastStep(report *reports.Report, before time.Duration) time.Duration {
 	return last
 }
 
-// timeline lists the steps that had begun, and the faults with their ends.
-func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration) (all []story.Event) {
+// timeline lists the steps that had begun, the faults with their ends, and the outages of nodes.
+func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration, outages []story.Event) (all []story.Event) {
 	chaos := map[string]*fault.Fault{}
 	for _, step := range s.Spec.Steps {
 		if c, ok := step.Do.(scenarios.Chaos); ok {
@@ -252,6 +260,7 @@ func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration
 		}
 		all = append(all, e)
 	}
+	all = append(all, outages...)
 	slices.SortStableFunc(all, func(a, b story.Event) int { return int(a.At - b.At) })
 	return all
 }

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -67,6 +65,8 @@ type Result struct {
 	Failed map[string]string `json:"failed,omitempty"`
 	// Scheduling is the 99th percentile of the time that pods waited for the scheduler, in milliseconds.
 	Scheduling float64 `json:"scheduling,omitempty"`
+	// Paused is the share of the time in which a check did not judge, for each check that paused.
+	Paused map[reports.Guarantee]float64 `json:"paused,omitempty"`
 	// Marks are the rare states that were reached.
 	Marks []string `json:"marks,omitempty"`
 	// Digest is a hash of everything that has happened.
@@ -79,27 +79,6 @@ func (r *Result) first(only []Class) *Finding {
 		if f != nil && (len(only) == 0 || f.Class == Crash || slices.Contains(only, f.Class)) {
 			return f
 		}
-	}
-	return nil
-}
-
-// Runner runs trials, side by side if it can. next returns nil when there is none for now; Run returns when all have ended and next
-// has returned nil. Neither function is called twice at a time.
-type Runner interface {
-	Run(ctx context.Context, next func() *Trial, done func(*Trial, *Result)) error
-}
-
-// Here runs trials in this process, one after the other.
-type Here struct{}
-
-// Run implements Runner.
-func (Here) Run(ctx context.Context, next func() *Trial, done func(*Trial, *Result)) error {
-	for t := next(); t != nil; t = next() {
-		r := t.Run(ctx)
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		done(t, r)
 	}
 	return nil
 }
@@ -128,47 +107,51 @@ func (t *Trial) mustDecode() *scenarios.Scenario {
 }
 
 // Run runs the trial in this process.
-func (t *Trial) Run(ctx context.Context) (result *Result) {
-	result = &Result{}
+func (t *Trial) Run(ctx context.Context) *Result {
+	result := &Result{}
+	_, err := batch.Guard(t.label(), func(watch func(*sim.Simulation)) (struct{}, error) { return struct{}{}, t.run(ctx, watch, result) })
+	if bug := new(batch.Bug); errors.As(err, &bug) {
+		result.Finding = findingOfBug(bug)
+	} else if err != nil {
+		result.Invalid = err.Error()
+	}
+	result.redact(t.Scenario)
+	return result
+}
+
+func (t *Trial) label() batch.Label {
+	return batch.Label{Run: fmt.Sprintf("a trial with seed %d", t.Seed)}
+}
+
+func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Result) error {
 	s, err := t.decode()
 	if err != nil {
-		result.Invalid = err.Error()
-		return result
+		return err
 	}
 	var fork func(*sim.Config)
 	if t.Luck != 0 {
 		fork = func(c *sim.Config) { c.ForkAt, c.ForkEpoch = sim.Time(t.From), t.Luck }
 	}
-	defer func() {
-		if value := recover(); value != nil {
-			result.Finding = crash(value, debug.Stack())
-		}
-	}()
 	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: fork})
 	if err != nil {
-		result.Invalid = err.Error()
-		return result
+		return err
 	}
 	defer run.Close()
+	watch(run.Simulation())
 	report, err := t.finish(ctx, run)
 	result.Simulated = run.Simulation().Now().Duration().Seconds()
 	result.Boot = result.Simulated - run.Now().Seconds()
 	result.Marks = marks.Reached(run.Simulation())
-	var livelock *sim.LivelockError
-	switch {
-	case errors.As(err, &livelock):
-		result.Finding = &Finding{Class: Livelock, What: "the simulation makes no progress", Message: err.Error()}
-	case err != nil:
-		result.Invalid = err.Error()
-	default:
-		result.read(report, t.Only)
-		for _, f := range append([]*Finding{result.Finding}, result.Later...) {
-			if f != nil && len(s.Spec.Bugs) == 0 {
-				f.Upstream = upstreamBugOf(f, result.Marks)
-			}
+	if err != nil {
+		return err
+	}
+	result.read(report, t.Only)
+	for _, f := range append([]*Finding{result.Finding}, result.Later...) {
+		if f != nil && len(s.Spec.Bugs) == 0 {
+			f.Upstream = upstreamBugOf(f, result.Marks)
 		}
 	}
-	return result
+	return nil
 }
 
 // finish runs to the end, or to Until if that comes first.
@@ -220,7 +203,7 @@ func (r *Result) readFindings(all []reports.Finding) {
 	for i := range all {
 		f := findingOf(&all[i])
 		switch {
-		case strings.HasSuffix(f.Message, expectations.NeverCame):
+		case all[i].Code == reports.CodeExpectationNeverCame:
 			r.Unjudged = append(r.Unjudged, f.Object)
 			continue
 		case endedEarly && f.Class == Unsettled:
@@ -253,15 +236,4 @@ func failedAt(report *reports.Report, f *Finding, end float64) float64 {
 		}
 	}
 	return 0
-}
-
-// crash is the finding of a panic, which is a bug of the simulator or of code that runs in it.
-func crash(value any, stack []byte) *Finding {
-	what := fmt.Sprint(value)
-	var panicked *sim.TaskPanic
-	if err, ok := value.(error); ok && errors.As(err, &panicked) {
-		stack = nil
-	}
-	first, _, _ := strings.Cut(what, "\n")
-	return &Finding{Class: Crash, What: general(first), Message: what + "\n" + string(stack)}
 }

@@ -3,32 +3,38 @@ package hunt
 import (
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // upstreamBug is a bug that Kubernetes v1.36 still has, and that a hunt can come across in any scenario.
 type upstreamBug struct {
 	// name is that of the library's scenario that shows it.
 	name string
-	// mark is the rare state in which it strikes, and symptoms are parts of the findings that follow.
-	mark     string
-	symptoms []string
+	// mark is the rare state in which it strikes, and isSymptom recognizes the findings that follow.
+	mark      string
+	isSymptom func(*reports.Finding) bool
 }
 
 var upstreamBugs = []upstreamBug{
 	{
 		"stale-endpoints", "endpoint slices: a Service waits for over a minute because the informer was behind",
-		[]string{"an endpoint is ready only if its pod is", addressesOf},
+		func(f *reports.Finding) bool {
+			return f.Guarantee == "endpoint-readiness" || strings.HasPrefix(f.Object, addressesOf) // The name of a step or an expectation.
+		},
 	},
 	{
 		"leaked-replicaset", "garbage collector: an update hides that an owner was deleted",
-		[]string{"the garbage collector deletes the dependents of deleted owners", "remains although its owner has gone"},
+		func(f *reports.Finding) bool {
+			return f.Guarantee == "gc-dependents" || f.Code == reports.CodeOrphaned && f.Reason == "OwnerGone"
+		},
 	},
 }
 
 // upstreamBugOf names the bug of Kubernetes that explains a finding in a run with some marks, or returns "".
 func upstreamBugOf(f *Finding, marks []string) string {
 	for _, b := range upstreamBugs {
-		if slices.Contains(marks, b.mark) && slices.ContainsFunc(b.symptoms, func(s string) bool { return strings.Contains(f.What, s) }) {
+		if slices.Contains(marks, b.mark) && b.isSymptom(f.reported()) {
 			return b.name
 		}
 	}

@@ -18,10 +18,15 @@ package hunttest
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
+	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
 )
 
 // T is a *testing.T, a *testing.B or a *rapid.T.
@@ -48,39 +53,49 @@ func CheckWith(t T, s *scenarios.Scenario, o hunt.Options) {
 	if len(o.Seeds) == 0 {
 		t.Fatalf("hunttest: the options name no seeds")
 	}
-	ctx := context.Background()
-	ground := survey(t, s)
-	if err := ground.Fits(o.Budget); err != nil {
-		t.Fatalf("hunttest: the budget: %v", err)
-	}
-	h := hunt.New(ground, o)
-	next := func() *hunt.Trial {
-		if h.Failed() {
-			return nil
-		}
-		return h.Next()
-	}
-	if err := (hunt.Here{}).Run(ctx, next, h.Done); err != nil {
+	o.FailFast, o.Stories = true, max(o.Stories, 1)
+	outcome, err := hunt.Run(context.Background(), s, o)
+	if bug := new(batch.Bug); errors.As(err, &bug) {
+		t.Fatalf("%v\n%s", err, bug.Stack)
+	} else if err != nil {
 		t.Fatalf("%v", err)
 	}
-	for _, note := range h.Omissions() {
-		t.Logf("note: %s", note)
+	for _, note := range outcome.Tally().Notes {
+		t.Logf("note: %s", note.Message)
 	}
-	if !h.Failed() {
-		for _, g := range h.Groups() {
-			t.Logf("beyond the budget (%s): %v", g.Beyond, g)
+	for _, f := range outcome.Findings {
+		if f.Excuse != "" {
+			t.Logf("%s: %s", f.Excuse, f.Title)
 		}
-		if err := h.Idle(); err != nil {
-			t.Fatalf("%v", err)
-		}
-		return
 	}
-	found := h.Groups()[0]
-	small, err := hunt.Shrink(ctx, hunt.Here{}, found.Best, &found.Finding)
-	if err != nil {
-		t.Fatalf("%v: %v", found, err)
+	if outcome.Failed() {
+		t.Fatalf("%s", failure(s, outcome))
 	}
-	t.Fatalf("%v\n%s: %s\n\nThe smallest scenario that shows it, for fauxkube run:\n\n%s", found, found.Object, found.Message, small.File())
+}
+
+// failure describes the first finding of a hunt that failed.
+func failure(s *scenarios.Scenario, o *hunt.Outcome) string {
+	switch {
+	case len(o.Findings) == 0 || o.Findings[0].Excuse != "":
+		return o.Idle.Error()
+	case o.Hunt == nil:
+		return failsAnyway(s, o.Survey)
+	case o.Findings[0].Shrunk == nil:
+		return o.Findings[0].Title
+	}
+	f := o.Findings[0]
+	return fmt.Sprintf("%s\n%s: %s\n\nThe smallest scenario that shows it, for fauxkube run:\n\n%s", f.Title, f.Object, f.Shrunk.Finding.Message, redacted(f.Shrunk.File()))
+}
+
+func failsAnyway(s *scenarios.Scenario, report *reports.Report) string {
+	return fmt.Sprintf("%s fails without any fault: %v\n%s", s.Metadata.Name, report.Findings()[0], redacted(string(format.Encode(s))))
+}
+
+// redacted returns a scenario without the values of its Secrets, which don't belong in the log of a test.
+func redacted(scenario string) string {
+	var set secrets.Set
+	set.Scan(scenario)
+	return set.Redact(scenario)
 }
 
 func survey(t T, s *scenarios.Scenario) *hunt.Ground {
@@ -90,7 +105,7 @@ func survey(t T, s *scenarios.Scenario) *hunt.Ground {
 	case err != nil:
 		t.Fatalf("%v", err)
 	case !report.Held():
-		t.Fatalf("%s fails without any fault: %v\n%s", s.Metadata.Name, report.Findings()[0], format.Encode(s))
+		t.Fatalf("%s", failsAnyway(s, report))
 	}
 	return ground
 }

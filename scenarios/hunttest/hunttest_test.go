@@ -48,6 +48,27 @@ func (r *recorder) Fatalf(format string, args ...any) {
 	panic(r)
 }
 
+// failureOf returns the message with which Check fails.
+func failureOf(s *scenarios.Scenario, seeds int) string {
+	r := &recorder{}
+	func() {
+		defer func() { _ = recover() }()
+		hunttest.Check(r, s, seeds)
+	}()
+	return r.said
+}
+
+func TestPlantedBugsMustBeReached(t *testing.T) {
+	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web}, spec: {
+  bugs: [cronjob/gives-up], steps: [{name: up, kubectl: create deployment web --image=shop/web:1}]}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if said := failureOf(all[0], 1); !strings.Contains(said, "cronjob/gives-up was never reached") {
+		t.Errorf("the failure is %q", said)
+	}
+}
+
 func TestFailuresShowTheSmallestScenario(t *testing.T) {
 	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web}, spec: {
   steps: [{name: up, kubectl: create deployment web --image=shop/web:1 --replicas=3}, {name: ready, wait: "get('Deployment', 'default/web').status.availableReplicas == 3"}],
@@ -55,14 +76,10 @@ func TestFailuresShowTheSmallestScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &recorder{}
-	func() {
-		defer func() { _ = recover() }()
-		hunttest.Check(r, all[0], 50)
-	}()
+	said := failureOf(all[0], 50)
 	for _, want := range []string{"not met: nothing is ever lost", "for fauxkube run:", "kind: Scenario", "seeds: "} {
-		if !strings.Contains(r.said, want) {
-			t.Errorf("the failure lacks %q: %s", want, r.said)
+		if !strings.Contains(said, want) {
+			t.Errorf("the failure lacks %q: %s", want, said)
 		}
 	}
 }

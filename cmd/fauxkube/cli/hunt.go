@@ -1,22 +1,17 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
-	"io"
-	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
@@ -27,7 +22,7 @@ type huntFlags struct {
 	seeds   seeds
 	lasts   duration
 	jobs    count
-	shard   string
+	shard   batch.Shard
 	out     string
 	budget  string
 	bugs    []string
@@ -36,6 +31,8 @@ type huntFlags struct {
 	fresh   bool
 	stories uint
 	html    string
+	json    string
+	summary summaryFlags
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -56,8 +53,10 @@ The budget says what must be survived: by default the loss of one node, and of a
 plan in ten goes beyond it. What that breaks is reported, but is no failure. Late watches, stale caches and restarts of schedulers
 and controller managers are always drawn, unless the scenario's spec.hunt.without names them.
 
+With -f, the hunt begins with the trials of fauxkube drill, and at least half of its faults hit nodes, pods and volumes.
+
 There are more runs than seeds. A plan that reaches a rare state first is tried again with other timings, and one that fails beyond the
-budget is tried again in parts that fit it.
+budget is tried again in parts that fit it. An operation that fails is tried again without faults, and must then finish.
 
 An interrupted hunt goes on where it was when the same command is given again; --fresh begins anew.
 
@@ -74,14 +73,15 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	f.addNamespace(flags)
 	flags.Var((*seedCount)(&f.seeds), "seeds", fmt.Sprintf("`NUMBER` of seeds, or a set such as 5,7-9 (default %d)", defaultHuntSeeds))
 	flags.Var(&f.lasts, "for", "host `TIME` to hunt for, in place of a number of seeds")
-	flags.Var(&f.jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
-	flags.StringVar(&f.shard, "shard", "", "`I/N`: the I-th of N shares of the seeds, for several machines")
+	addShard(flags, &f.jobs, &f.shard)
+	f.summary.add(flags)
+	flags.StringVar(&f.json, "json", "", "write the same as --findings to `FILE`, or - for standard output")
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for what is found")
 	flags.StringVar(&f.html, "html", "", "also write the page of the hunt to `FILE`")
 	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
-	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step or a known bug of Kubernetes that may fail; may be given again")
+	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; may be given again")
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written as they ran")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
@@ -89,18 +89,20 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 }
 
 // options turns the flags into those of a hunt.
-func (f *huntFlags) options() (o hunt.Options, err error) {
+func (f *huntFlags) options() (hunt.Options, error) {
+	o := hunt.Options{
+		Shard: uint64(f.shard.Number), Shards: uint64(f.shard.Of), Application: len(f.manifests) > 0,
+		For: time.Duration(f.lasts), Stories: int(f.stories), Folder: filepath.Clean(f.out), Fresh: f.fresh,
+	}
+	if o.Shards > 0 { // Shards on one machine must not replace each other's findings.
+		o.Folder = filepath.Join(f.out, fmt.Sprintf("shard-%d-of-%d", o.Shard, o.Shards))
+	}
 	if f.budget != "" {
 		budget, err := hunt.ParseBudget(f.budget)
 		if err != nil {
 			return o, fmt.Errorf("--budget: %w", err)
 		}
 		o.Budget = &budget
-	}
-	if f.shard != "" {
-		if o.Shard, o.Shards, err = parseShard(f.shard); err != nil {
-			return o, err
-		}
 	}
 	for _, name := range f.only {
 		class, err := hunt.ParseClass(name)
@@ -118,25 +120,41 @@ func (f *huntFlags) options() (o hunt.Options, err error) {
 	return o, nil
 }
 
-func parseShard(text string) (shard, shards uint64, err error) {
-	i, n, _ := strings.Cut(text, "/")
-	shard, err = strconv.ParseUint(i, 10, 31)
-	if err == nil {
-		shards, err = strconv.ParseUint(n, 10, 31)
+// hunt is the verb. It writes the files of its flags however the hunts end.
+func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
+	files, err := f.summary.create(a)
+	if err != nil {
+		return err
 	}
-	if err != nil || shard < 1 || shard > shards {
-		return 0, 0, fmt.Errorf("--shard: %q: want I/N with I from 1 to N, e.g. 2/8", text)
+	defer files.discard()
+	json, err := a.create("--json", f.json)
+	if err != nil {
+		return err
 	}
-	return shard, shards, nil
+	defer json.discard()
+	summary := a.newSummary()
+	if err = a.huntAll(ctx, f, args, summary); ctx.Err() != nil {
+		err = errInterrupted
+	}
+	if err != nil {
+		aborted(summary, err)
+	} else {
+		err = verdictError(summary)
+	}
+	return errors.Join(err, files.write(summary), json.fill(summary.WriteJSON))
 }
 
-func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
+// huntAll hunts in each scenario, and adds the outcomes to a summary.
+func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary *reports.Summary) error {
 	o, err := f.options()
 	if err != nil {
 		return err
 	}
 	sources, err := a.huntSources(f, args)
 	if err != nil {
+		return err
+	}
+	if err := checkHuntNames(sources, o.Folder); err != nil {
 		return err
 	}
 	if f.html != "" && len(sources) > 1 {
@@ -147,31 +165,21 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 		return err
 	}
 	defer html.discard()
-	if o.Shards > 0 { // Shards on one machine must not replace each other's findings.
-		f.out = filepath.Join(f.out, fmt.Sprintf("shard-%d-of-%d", o.Shard, o.Shards))
-	}
-	if err := os.MkdirAll(f.out, 0o777); err != nil {
-		return fmt.Errorf("--out: %s cannot be created: %w", f.out, reason(err))
-	}
-	folders, err := huntFolders(f.out, sources)
-	if err != nil {
-		return err
-	}
-	workers := newHuntWorkers(int(f.jobs))
-	defer workers.close()
-	failed := false
-	for i, s := range sources {
-		err := a.huntOne(ctx, &huntReport{app: a, flags: f, source: s, folder: folders[i], workers: workers, html: html}, o)
-		if ctx.Err() != nil {
-			return errInterrupted
+	workers := &huntWorkers{Args: []string{huntWorkerVerb}}
+	defer workers.Close()
+	o.Runner = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}
+	for _, s := range sources {
+		printer := &huntPrinter{app: a, line: a.newProgressLine(false)}
+		o.Origin, o.Commands, o.Progress = s.origin(o.Folder), f.commands(s), printer.progress
+		outcome, err := hunt.Run(ctx, s.scenario, o)
+		summary.Tallies = append(summary.Tallies, outcome.Tally())
+		alone := outcome.Page() // It is passed on without the other files.
+		for i := range alone.Findings {
+			alone.Findings[i].Story = ""
 		}
-		if err != nil && !errors.Is(err, errFailed) {
+		if err := errors.Join(err, printer.outcome(outcome, err == nil), html.fill(alone.WriteHTML)); err != nil {
 			return err
 		}
-		failed = failed || err != nil
-	}
-	if failed {
-		return errFailed
 	}
 	return nil
 }
@@ -201,100 +209,15 @@ func (a *app) huntSources(f *huntFlags, args []string) ([]source, error) {
 	return sources, err
 }
 
-// huntFolders returns where the hunts in several scenarios write.
-func huntFolders(path string, sources []source) (all []*huntFolder, err error) {
+// checkHuntNames refuses scenarios that would write to the same files.
+func checkHuntNames(sources []source, folder string) error {
+	origins := map[string]string{}
 	for _, s := range sources {
-		folder, err := newHuntFolder(path, s)
-		if err != nil {
-			return nil, err
+		name := s.scenario.Metadata.Name
+		if other, taken := origins[name]; taken {
+			return fmt.Errorf("two scenarios are called %s, from %s and from %s: hunt in one after the other, each with an --out of its own", name, other, s.origin(folder))
 		}
-		for _, other := range all {
-			if other.scenario == folder.scenario {
-				return nil, fmt.Errorf("two scenarios are called %s, from %s and from %s: hunt in one after the other, each with an --out of its own", folder.scenario, other.file, folder.file)
-			}
-		}
-		all = append(all, folder)
+		origins[name] = s.origin(folder)
 	}
-	return all, nil
-}
-
-// huntOne hunts in one scenario.
-func (a *app) huntOne(ctx context.Context, w *huntReport, o hunt.Options) error {
-	s, f := w.source, w.flags
-	bare := *s.scenario
-	bare.Spec.Bugs = nil // What is planted may show without a fault, and must be found all the same.
-	ground, report, err := hunt.Survey(ctx, &bare, seedsOf(s, nil)[0])
-	if err != nil || ctx.Err() != nil {
-		return err
-	}
-	if !report.Held() {
-		report.Repeat = newJob(s, scenarios.Options{Seed: seedsOf(s, nil)[0]}).options.Repeat
-		fmt.Fprintf(a.out, "%s fails without any fault, so there is nothing to hunt for yet:\n\n", s.scenario.Metadata.Name)
-		err := report.WriteTerminal(a.out, a.layout(false, false))
-		fmt.Fprintln(a.out, "\nMake it hold with fauxkube run first, which has --verbose.")
-		return errors.Join(err, errFailed)
-	}
-	if err := ground.Fits(o.Budget); err != nil {
-		return fmt.Errorf("--budget: %s: %w", s.scenario.Metadata.Name, err)
-	}
-	ground.Plant(s.scenario.Spec.Bugs)
-	journal, err := w.folder.openJournal(ground.Identity(o)+" "+programChecksum(), f.fresh)
-	if err != nil {
-		return err
-	}
-	defer journal.Close()
-	o.Journal = journal
-	w.hunt = hunt.New(ground, o)
-	if err := w.hunt.Resume(bytes.NewReader(journal.earlier)); err != nil {
-		return fmt.Errorf("%s: %w; --fresh begins anew", journal.Name(), err)
-	}
-	w.begin(journal.renewed)
-	before, began := w.hunt.Tried, time.Now()
-	if err := w.run(ctx, began); err != nil && ctx.Err() == nil {
-		return err
-	}
-	if w.hunt.Tried == 0 && ctx.Err() == nil {
-		if f.shard == "" {
-			return fmt.Errorf("%s: nothing was tried: --for %v is too short", s.scenario.Metadata.Name, f.lasts)
-		}
-		return fmt.Errorf("%s: there is no seed to try: --shard %s has none of them", s.scenario.Metadata.Name, f.shard)
-	}
-	w.summary(w.hunt.Tried-before, time.Since(began))
-	if ctx.Err() != nil {
-		w.soFar()
-		return errInterrupted
-	}
-	return errors.Join(w.hunt.Err, w.tell(ctx))
-}
-
-// programChecksum identifies this build. Another one may judge the same runs differently.
-var programChecksum = sync.OnceValue(func() string {
-	sum := crc32.NewIEEE()
-	path, _ := os.Executable() // Without the file no worker starts, which reports the error.
-	if file, err := os.Open(path); err == nil {
-		defer file.Close()
-		_, _ = io.Copy(sum, file)
-	}
-	return fmt.Sprintf("%08x", sum.Sum32())
-})
-
-// run tries seeds until there are none left or the time is up.
-func (w *huntReport) run(ctx context.Context, began time.Time) error {
-	h, before := w.hunt, w.hunt.Tried
-	line := w.app.newProgressLine(false)
-	defer line.clear()
-	return w.workers.Run(ctx, func() *hunt.Trial {
-		if w.flags.lasts > 0 && time.Since(began) > time.Duration(w.flags.lasts) {
-			return h.FollowUp()
-		}
-		return h.Next()
-	}, func(t *hunt.Trial, r *hunt.Result) {
-		h.Done(t, r)
-		line.draw(func() string { return huntProgress(h, h.Tried-before, time.Since(began)) })
-	})
-}
-
-func huntProgress(h *hunt.Hunt, tried int, took time.Duration) string {
-	return fmt.Sprintf("%s runs  %.1f/s  %v simulated  %d rare states  %d findings", thousands(uint64(h.Tried)), float64(tried)/took.Seconds(),
-		(time.Duration(h.Simulated) * time.Second).Round(time.Minute), len(h.Marks()), len(h.Groups()))
+	return nil
 }

@@ -20,17 +20,16 @@ func TestHuntWorkersSurviveTheirRuns(t *testing.T) {
 		want        hunt.Class
 		what        string
 	}{
-		{"in time", "", trialTimeout, "", ""},
+		{"in time", "", 0, "", ""},
 		{"too slow", "", time.Millisecond, hunt.Livelock, "a run does not end within 1ms"},
-		{"dead", "worker-dies", trialTimeout, hunt.Crash, "fatal error: runtime: out of memory"},
+		{"dead", "worker-dies", 0, hunt.Crash, "fatal error: runtime: out of memory"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			t.Setenv(plantVariable, x.plant)
-			w := newHuntWorkers(1)
-			w.timeout = x.timeout
-			defer w.close()
+			w := &huntWorkers{Args: []string{huntWorkerVerb}, Timeout: x.timeout}
+			defer w.Close()
 			runs := 0
-			err := w.Run(t.Context(), func() *hunt.Trial {
+			err := hunt.Parallel{Size: 1, Do: w.Do}.Run(t.Context(), func() *hunt.Trial {
 				if runs++; runs > 2 {
 					return nil
 				}

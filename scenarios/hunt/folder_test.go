@@ -1,11 +1,9 @@
-package cli
+package hunt
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
 
 func write(t *testing.T, path, text string) {
@@ -20,9 +18,9 @@ func write(t *testing.T, path, text string) {
 
 // Findings get names that nobody else's files have, and those of other scenarios stay where they are.
 func TestHuntsLeaveOtherFilesAlone(t *testing.T) {
-	f := &huntFolder{path: t.TempDir(), scenario: "shop"}
+	f := &folder{path: t.TempDir(), scenario: "shop"}
 	found := func(name string) string {
-		return hunt.FoundBy + "x\napiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: " + name + "}\nspec: {steps: [{name: a, kubectl: get nodes}]}\n"
+		return FoundBy + "x\napiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: " + name + "}\nspec: {steps: [{name: a, kubectl: get nodes}]}\n"
 	}
 	write(t, f.in("shop-1-breaks.md"), "my own notes")
 	if got, want := f.free("shop-1-breaks"), f.in("shop-1-breaks-2"); got != want {
@@ -49,17 +47,5 @@ func TestHuntsLeaveOtherFilesAlone(t *testing.T) {
 	write(t, f.in("shop-1-breaks.yaml"), found("shop"))
 	if !f.dropRepeated(aside) {
 		t.Error("what was found again is kept twice")
-	}
-}
-
-func TestSeedsAreWrittenAsRanges(t *testing.T) {
-	for text, want := range map[string]string{"3": "1-3", "5,7-9": "5-5,7-9", "7-7": "7-7"} {
-		var s seedCount
-		if err := s.Set(text); err != nil {
-			t.Fatal(err)
-		}
-		if got := ranges(s); got != want {
-			t.Errorf("%s: got %s, want %s", text, got, want)
-		}
 	}
 }

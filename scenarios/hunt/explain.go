@@ -1,0 +1,125 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// maxReasons is how many different reasons for one finding are explained.
+const maxReasons = 3
+
+// explain shrinks the first findings of the trials, and writes the files of all. Runs that a shrunk scenario does not explain become a
+// finding of their own.
+func (o *Outcome) explain(ctx context.Context) (err error) {
+	if o.folder != nil {
+		if o.EarlierFolder, err = o.folder.putAside(); err != nil {
+			return err
+		}
+	}
+	defer o.sortFindings()
+	reasons, number := map[findingKey]int{}, 0
+	for i := 0; i < len(o.Findings); i++ { // Shrinking can add findings.
+		f := o.Findings[i]
+		if f.group == nil || f.Excuse == reports.Filtered {
+			continue
+		}
+		key := f.group.key()
+		number++
+		if reasons[key]++; number <= o.options.Stories && reasons[key] <= maxReasons {
+			o.options.Progress(Explaining, o)
+			if err := o.shrink(ctx, f); err != nil {
+				return err
+			}
+		}
+		if reasons[key] > 1 {
+			f.Title += ", for another reason"
+		}
+		if err := o.writeFinding(ctx, f, number); err != nil {
+			return err
+		}
+	}
+	if o.EarlierFolder != "" && o.folder.dropRepeated(o.EarlierFolder) {
+		o.EarlierFolder = ""
+	}
+	return o.writePlan()
+}
+
+func (o *Outcome) shrink(ctx context.Context, f *Found) error {
+	g := f.group
+	small, err := Shrink(ctx, o.options.Runner, g.Best, &g.Finding)
+	if err != nil {
+		return err
+	}
+	f.Shrunk, f.Finding = small, *small.Finding.reported()
+	if g.Upstream == "" {
+		f.Title = small.Finding.String()
+	}
+	if explained, others := g.Split(small); others != nil {
+		f.Runs, f.Seeds, o.Findings = explained.Runs, explained.Seeds, append(o.Findings, o.foundOf(others))
+	}
+	if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure {
+		f.Remarks = append(f.Remarks, "no budget limits this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
+	}
+	return nil
+}
+
+var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
+
+// writeFinding writes the scenario of a finding, and its story if it was shrunk.
+func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error {
+	if o.folder == nil {
+		return nil
+	}
+	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(f.group.What), "-"), "-")
+	f.Path = o.folder.free(fmt.Sprintf("%s-%d-%s", o.Scenario, number, strings.Trim(name[:min(len(name), 40)], "-")))
+	file, small := f.Path+".yaml", f.Shrunk
+	if small == nil {
+		f.Remarks = append(f.Remarks, "not shrunk; the whole run is "+file)
+		return o.writeScenario(file, fileOf(f.group.String(), f.group.Best.Scenario))
+	}
+	if err := o.writeScenario(file, small.File()); err != nil {
+		return err
+	}
+	if small.Unsure {
+		f.Remarks = append(f.Remarks, "it did not fail again in another process; "+file+" is the whole run")
+		return nil
+	}
+	f.Repeat = layout.Command("fauxkube", "run", file)
+	if all, err := scenarios.Load(file); err != nil || scenarios.Check(all[0]) != nil {
+		f.Remarks = append(f.Remarks, "it reads other files: to run it, move it to where "+o.file+" is")
+	}
+	told, err := Tell(ctx, o.options.Runner, small.Trial, small.Finding, f.Repeat)
+	if err != nil {
+		return err
+	}
+	f.Story = told
+	return errors.Join(writePage(f.Path+".md", told.WriteMarkdown), writePage(f.Path+".html", told.WriteHTML))
+}
+
+// writePlan writes the trial of a hunt with a single seed, for the commands run and log.
+func (o *Outcome) writePlan() error {
+	if o.folder == nil || len(o.options.Seeds) != 1 {
+		return nil
+	}
+	seed := o.options.Seeds[0]
+	o.PlanPath = o.folder.free(fmt.Sprintf("%s-seed-%d", o.Scenario, seed)) + ".yaml"
+	return o.writeScenario(o.PlanPath, fileOf("the faults and operations of one seed", o.Hunt.Plan(seed).Scenario))
+}
+
+// writeScenario writes a scenario, and adds a note if it contains Secrets.
+func (o *Outcome) writeScenario(path, text string) error {
+	private, err := writeScenario(path, text)
+	if private && err == nil {
+		o.Notes = append(o.Notes, reports.Note{
+			Kind: reports.Remark, Code: "contains-secrets", Subject: path, Message: path + " contains the values of Secrets; only you can read it (mode 0600)",
+		})
+	}
+	return err
+}

@@ -1,0 +1,77 @@
+package hunt
+
+import (
+	"io"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// Options say what a hunt does. The zero value hunts for everything within DefaultBudget.
+type Options struct {
+	// Seeds are tried in turn. Empty means 1, 2, 3 and so on until the context ends or For has passed.
+	Seeds format.Seeds
+	// Shard and Shards share the seeds among several hunts: this one tries those whose number modulo Shards is Shard.
+	Shard, Shards uint64
+	Budget        *Budget
+	// Only limits the findings that fail the hunt to some classes. Run reports the others as filtered.
+	Only []Class
+	// Journal receives a line for each trial, from which Resume goes on. Run keeps a journal in Folder instead.
+	Journal io.Writer
+	// Application says that the scenario was made by scenarios.FromManifests, and that the hunt is about these manifests and not about
+	// Kubernetes. At least half of the faults then hit nodes, pods and volumes, and none hits an external control plane. Run also does
+	// the trials of a drill.
+	Application bool
+
+	// Only Run uses the remaining fields.
+
+	// Runner runs the trials. The default is Here.
+	Runner Runner
+	// For, if not 0, is the time on the host after which no new seed is begun.
+	For time.Duration
+	// FailFast ends the trials at the first finding that fails the hunt.
+	FailFast bool
+	// Stories is how many findings are shrunk. With a Folder, they are also explained.
+	Stories int
+	// Folder, if not empty, receives a journal, a page, and the scenario and the story of each finding. A hunt resumes from the
+	// journal that it finds there, unless Fresh is set.
+	Folder string
+	Fresh  bool
+	// Origin says where the scenario comes from. It distinguishes the journals of scenarios that have the same name.
+	Origin string
+	// Commands are shown in findings and on the page.
+	Commands Commands
+	// Progress, if not nil, is called on Run's goroutine. It must not change the outcome.
+	Progress func(Phase, *Outcome)
+}
+
+// filters reports whether Only leaves out a class.
+func (o *Options) filters(c Class) bool { return len(o.Only) > 0 && !slices.Contains(o.Only, c) }
+
+// Commands are command lines with which a user can repeat a hunt and its parts. Each may be empty.
+type Commands struct {
+	// Hunt repeats the hunt, Run the run without faults, and Drill the drill.
+	Hunt, Run, Drill string
+	// Seed repeats the trials of one seed. It must accept a placeholder in place of a number.
+	Seed func(seed string) string
+}
+
+func (c Commands) seed(seed string) string {
+	if c.Seed == nil {
+		return ""
+	}
+	return c.Seed(seed)
+}
+
+// Phase is what Run is doing when it calls Options.Progress.
+type Phase int
+
+// The phases, in their order.
+const (
+	Resumed    Phase = iota // the journal has been read
+	Drilling                // the drill begins
+	Trying                  // a trial has ended
+	Tried                   // all trials have ended, or the hunt was interrupted
+	Explaining              // the next finding is about to be shrunk
+)

@@ -1,0 +1,162 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/story"
+)
+
+// Outcome is the result of Run.
+type Outcome struct {
+	// Scenario is the name of the scenario.
+	Scenario string
+	// Survey is the report of the run without faults. If that failed, nothing else was tried and Hunt is nil.
+	Survey *reports.Report
+	// Hunt has the figures of the trials.
+	Hunt *Hunt
+	// Resumed is how many of the trials come from the journal, and Took is the host's time for the others.
+	Resumed int
+	Took    time.Duration
+	// Earlier is the journal that this hunt has replaced, or nil.
+	Earlier *Earlier
+	// Drilled is the number of the drill's trials; see Options.Application.
+	Drilled int
+
+	// Findings are all findings. Those that fail the hunt come first.
+	Findings []*Found
+	// Notes say what was assumed, accepted, not checked or not tried.
+	Notes []reports.Note
+	// Idle is the reason why the trials show nothing, or nil.
+	Idle error
+
+	// These are paths in Options.Folder, or empty: the page of the hunt, the scenario of its seed if it has only one, and the folder
+	// with findings of earlier hunts that this one did not have.
+	PagePath, PlanPath, EarlierFolder string
+
+	file    string
+	options Options
+	folder  *folder
+	err     error
+}
+
+// Found is a finding with everything that the hunt knows about it.
+type Found struct {
+	reports.Tallied
+	// Title says what broke.
+	Title string
+	// Beyond says how the faults exceed the budget, if they do.
+	Beyond string
+	// Runs is the number of trials that had the finding. It is 0 for findings of the drill and of the run without faults.
+	Runs int
+	// Shrunk and Story are nil unless the finding was shrunk and explained.
+	Shrunk *Shrunk
+	Story  *story.Story
+	// Path is that of the finding's files without their extensions, or empty.
+	Path string
+	// Remarks are what else a reader must know about the finding.
+	Remarks []string
+
+	group *Group
+}
+
+// Tally returns the findings and notes in the form that all commands share.
+func (o *Outcome) Tally() *reports.Tally {
+	t := &reports.Tally{Name: o.Scenario, File: o.file, Runs: o.Drilled, Findings: []*reports.Tallied{}}
+	if o.Hunt != nil {
+		t.Runs += o.Hunt.Tried
+	} else if o.Survey != nil {
+		t.Runs = 1
+	}
+	for _, f := range o.Findings {
+		t.Add(f.Tallied)
+	}
+	if o.Idle != nil {
+		idle := reports.Finding{Source: reports.SourceRun, Code: CodeNothingShown, Object: o.Scenario, Message: o.Idle.Error(), Undecided: true}
+		t.Add(reports.Tallied{Finding: idle, Repeat: o.options.Commands.Hunt})
+	}
+	for _, n := range o.Notes {
+		t.AddNote(n)
+	}
+	return t
+}
+
+// Failed reports whether there is a finding without an excuse, or the hunt shows nothing, or it ended with an error.
+func (o *Outcome) Failed() bool {
+	return o.err != nil || (&reports.Summary{Tallies: []*reports.Tally{o.Tally()}}).Verdict() != reports.Held
+}
+
+// String returns the result in a sentence.
+func (o *Outcome) String() string {
+	if o.Hunt == nil && len(o.Findings) > 0 {
+		return "it fails without any fault"
+	}
+	by := map[reports.Excuse]int{}
+	for _, f := range o.Findings {
+		by[f.Excuse]++
+	}
+	var parts []string
+	for _, c := range []struct {
+		excuse reports.Excuse
+		text   string
+	}{{"", " broke"}, {reports.BeyondBudget, " broke beyond the budget"}, {reports.Filtered, " broke that --only or --ignore leaves out"}, {reports.AcceptedByUser, " broke that you accept"}} {
+		if n := by[c.excuse]; n > 0 {
+			parts = append(parts, count(n, "thing")+c.text)
+		}
+	}
+	if len(parts) == 0 {
+		parts = []string{"nothing broke"}
+	}
+	text := strings.Join(parts, " and ") + " in " + count(o.Tally().Runs, "run")
+	if o.options.Shards > 0 {
+		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
+	}
+	if o.Idle != nil {
+		text += ", but " + o.Idle.Error()
+	}
+	return text
+}
+
+func (o *Outcome) addSurveyFindings() {
+	for _, f := range o.Survey.Findings() {
+		o.Findings = append(o.Findings, &Found{
+			Tallied: reports.Tallied{Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}}, Title: "without any fault: " + f.String(),
+		})
+	}
+}
+
+// collect adds the findings and notes of the trials.
+func (o *Outcome) collect() {
+	for _, g := range o.Hunt.Groups() {
+		o.Findings = append(o.Findings, o.foundOf(g))
+	}
+	for _, g := range sorted(o.Hunt.filtered) {
+		f := o.foundOf(g)
+		f.Excuse, f.Beyond = reports.Filtered, ""
+		o.Findings = append(o.Findings, f)
+	}
+	o.sortFindings()
+	o.Notes = append(o.Notes, o.Hunt.notes()...)
+}
+
+func (o *Outcome) sortFindings() {
+	order := []reports.Excuse{"", reports.BeyondBudget, reports.Filtered, reports.AcceptedByUser}
+	slices.SortStableFunc(o.Findings, func(a, b *Found) int { return slices.Index(order, a.Excuse) - slices.Index(order, b.Excuse) })
+}
+
+func (o *Outcome) foundOf(g *Group) *Found {
+	f := &Found{Title: g.String(), Beyond: g.Beyond, Runs: g.Runs, group: g}
+	f.Tallied = reports.Tallied{Finding: *g.reported(), Repeat: o.options.Commands.seed(strconv.FormatUint(g.Seed, 10)), Seeds: g.Seeds}
+	if g.Beyond != "" {
+		f.Excuse = reports.BeyondBudget
+	}
+	if g.Upstream != "" {
+		f.Title += " (a known bug of Kubernetes v1.36)"
+		f.Remarks = []string{fmt.Sprintf("see fauxkube show %s; --ignore %[1]s accepts it", g.Upstream)}
+	}
+	return f
+}

@@ -1,0 +1,99 @@
+package hunt
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/page"
+	"github.com/fauxkube/fauxkube/sim/marks"
+)
+
+// Page returns the outcome in the words of the hunt's page. Its links are relative to Options.Folder.
+func (o *Outcome) Page() *page.Hunt {
+	budget := DefaultBudget
+	if o.options.Budget != nil {
+		budget = *o.options.Budget
+	}
+	p := &page.Hunt{Scenario: o.Scenario, Summary: "no trials", Budget: budget.String(), Repeat: o.options.Commands.Hunt, Again: o.options.Commands.seed("SEED")}
+	if o.err != nil {
+		p.Idle = "the hunt did not finish: " + o.err.Error()
+	} else if o.Idle != nil {
+		p.Idle = o.Idle.Error()
+	}
+	for _, n := range o.Tally().Notes {
+		p.Omissions = append(p.Omissions, n.Message)
+	}
+	for _, f := range o.Findings {
+		p.Findings = append(p.Findings, o.pageFinding(f))
+	}
+	if o.Hunt != nil {
+		o.addFigures(p)
+	}
+	return p
+}
+
+func (o *Outcome) addFigures(p *page.Hunt) {
+	h := o.Hunt
+	simulated := strings.TrimSuffix(seconds(h.Simulated).Round(time.Minute).String(), "0s")
+	p.Summary = fmt.Sprintf("%s in %v, %s simulated", count(h.Tried-o.Resumed, "run"), o.Took.Round(100*time.Millisecond), simulated)
+	if o.Resumed > 0 {
+		p.Summary = count(o.Resumed, "earlier run") + " and " + p.Summary
+	}
+	if o.Drilled > 0 {
+		p.Summary += ", and a drill of " + count(o.Drilled, "run")
+	}
+	for _, k := range h.Figures() {
+		if k.Settled > 0 {
+			p.Kinds = append(p.Kinds, page.HuntKind{Name: k.Kind, Count: k.Count, Average: k.Sum / float64(k.Settled), Most: k.Worst, Seed: k.WorstSeed})
+		}
+	}
+	if s := h.Scheduling; s.Runs > 0 {
+		rounded := func(ms float64) time.Duration { return seconds(ms / 1000).Round(time.Millisecond) }
+		p.Scheduling = fmt.Sprintf("pods waited for the scheduler for %v (p99, average of the runs), at most %v, with seed %d", rounded(s.Sum/float64(s.Runs)), rounded(s.Worst), s.WorstSeed)
+	}
+	for _, name := range marks.Names() {
+		p.Marks = append(p.Marks, page.HuntMark{Name: name, Count: h.marks[name]})
+	}
+}
+
+func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
+	row := page.HuntFinding{
+		Title: f.Title, Beyond: f.Beyond, Filtered: f.Excuse != "" && f.Excuse != reports.BeyondBudget,
+		Repeat: f.Repeat, Note: strings.Join(f.Remarks, "; "), Explanation: f.Story,
+	}
+	switch {
+	case f.group != nil:
+		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
+	case o.Hunt != nil:
+		row.Count = "found by the drill"
+	}
+	if small := f.Shrunk; small != nil && !small.Unsure {
+		row.Size = small.Size()
+		if kinds := small.Triggers(); len(kinds) > 0 {
+			row.Size += " (" + strings.Join(kinds, ", ") + ")"
+		}
+		if small.Unfinished {
+			row.Size += fmt.Sprintf("; shrinking stopped after %d runs", small.Runs)
+		}
+	}
+	if f.Story != nil {
+		row.Story, row.File = filepath.Base(f.Path)+".html", filepath.Base(f.Path)+".yaml"
+	}
+	return row
+}
+
+// writePage also replaces the page of an earlier hunt if this one has failed, because that page could be taken for a success.
+func (o *Outcome) writePage() error {
+	if o.folder == nil {
+		return nil
+	}
+	if err := writePage(o.folder.pagePath(), o.Page().WriteHTML); err != nil {
+		return err
+	}
+	o.PagePath = o.folder.pagePath()
+	return nil
+}

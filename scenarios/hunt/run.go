@@ -1,0 +1,145 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Run does a whole hunt: a run without faults, the trials, and the shrinking and explaining of what they find.
+//
+// What the hunt finds is no error; see Outcome.Failed. The outcome is never nil. With an error, it contains what was found until then.
+// The error is the cause of ctx if that has ended, and a *batch.Bug if something panicked outside of a trial.
+func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Outcome, error) {
+	if o.Runner == nil {
+		o.Runner = Here{}
+	}
+	if o.Progress == nil {
+		o.Progress = func(Phase, *Outcome) {}
+	}
+	out := &Outcome{Scenario: s.Metadata.Name, file: s.File, options: o}
+	if o.Folder != "" {
+		out.folder = &folder{path: o.Folder, scenario: out.Scenario, origin: o.Origin}
+		if out.err = out.folder.create(o.Fresh); out.err != nil {
+			return out, out.err
+		}
+	}
+	label := batch.Label{Run: "a hunt in " + out.Scenario, Repeat: o.Commands.Hunt}
+	_, out.err = batch.Guard(label, func(watch func(*sim.Simulation)) (struct{}, error) { return struct{}{}, out.run(ctx, s, watch) })
+	if ctx.Err() != nil {
+		out.err = context.Cause(ctx)
+	}
+	return out, errors.Join(out.err, out.writePage())
+}
+
+// run is the order of a hunt.
+func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*sim.Simulation)) error {
+	ground, err := o.survey(ctx, s, watch)
+	if ground == nil {
+		return err
+	}
+	watch(nil)
+	ground.Plant(s.Spec.Bugs)
+	if err := o.resume(ground); err != nil {
+		return err
+	}
+	defer o.Hunt.journal.Close() // Each record has been written when it was appended.
+	o.options.Progress(Resumed, o)
+	err = o.try(ctx)
+	o.collect()
+	if err == nil && o.Hunt.Tried == 0 {
+		return o.whyNoTrials()
+	}
+	o.options.Progress(Tried, o)
+	if err := errors.Join(err, o.Hunt.Err); err != nil {
+		return err
+	}
+	if err := o.checkIdle(ctx); err != nil {
+		return err
+	}
+	return o.explain(ctx)
+}
+
+// survey runs the scenario without faults. It returns nil if there is nothing to hunt for.
+func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(*sim.Simulation)) (*Ground, error) {
+	bare, seed := *s, uint64(1)
+	bare.Spec.Bugs = nil // What is planted may show without a fault, and must be found all the same.
+	if len(s.Spec.Seeds) > 0 {
+		seed = s.Spec.Seeds[0]
+	}
+	ground, report, err := survey(ctx, &bare, scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run}, watch)
+	if err != nil || ctx.Err() != nil {
+		return nil, err
+	}
+	if o.Survey, o.Notes = report, report.AllNotes(); !report.Held() {
+		o.addSurveyFindings()
+		return nil, nil
+	}
+	if err := ground.Fits(o.options.Budget); err != nil {
+		return nil, fmt.Errorf("--budget: %s: %w", o.Scenario, err)
+	}
+	return ground, nil
+}
+
+// resume begins the hunt with the results in the folder's journal.
+func (o *Outcome) resume(g *Ground) (err error) {
+	h := New(g, o.options)
+	if o.folder != nil {
+		if h.journal, err = o.folder.openJournal(g.Identity(o.options), o.options.Fresh); err != nil {
+			return err
+		}
+		if err := h.resume(h.journal.Resumed); err != nil {
+			return errors.Join(fmt.Errorf("%s: %w; --fresh begins anew", o.folder.journalPath(), err), h.journal.Close())
+		}
+		if h.journal.Replaced != nil {
+			o.Earlier = earlierOf(h.journal.Replaced)
+		}
+	}
+	o.Hunt, o.Resumed = h, h.Tried
+	return nil
+}
+
+// try runs trials until no seed is left or the time is up.
+func (o *Outcome) try(ctx context.Context) error {
+	now := time.Now //sim:allow clock the time limit of a hunt is on the host, and no trial depends on it
+	h, began := o.Hunt, now()
+	return o.options.Runner.Run(ctx, func() *Trial {
+		switch {
+		case h.Err != nil, o.options.FailFast && h.Failed():
+			return nil
+		case o.options.For > 0 && now().Sub(began) > o.options.For:
+			return h.FollowUp()
+		}
+		return h.Next()
+	}, func(t *Trial, r *Result) {
+		h.Done(t, r)
+		o.Took = now().Sub(began)
+		o.options.Progress(Trying, o)
+	})
+}
+
+func (o *Outcome) whyNoTrials() error {
+	if o.options.Shards > 1 && len(o.options.Seeds) > 0 {
+		return fmt.Errorf("%s: there is no seed to try: --shard %d/%d has none of them", o.Scenario, o.options.Shard, o.options.Shards)
+	}
+	return fmt.Errorf("%s: nothing was tried: --for %v is too short", o.Scenario, o.options.For)
+}
+
+// checkIdle sets Idle if no fault took place, or if a planted bug never had an effect.
+func (o *Outcome) checkIdle(ctx context.Context) error {
+	if o.Idle = o.Hunt.Idle(); o.Idle != nil {
+		return nil
+	}
+	bugs, compared, err := o.Hunt.WithoutEffect(ctx, o.options.Runner)
+	if len(bugs) > 0 {
+		o.Idle = fmt.Errorf("the planted bug %s was never reached: %d runs are exactly the same without it. Hunt in a scenario with what the bug is about (fauxkube list bugs)",
+			strings.Join(bugs, ", "), compared)
+	}
+	return err
+}
