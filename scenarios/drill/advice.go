@@ -3,10 +3,7 @@ package drill
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -91,9 +88,11 @@ func (w *Workload) adviseOnRollOut(add func(field, reason string, args ...any)) 
 // adviseOnSpec is about fields that matter although every trial may have ended well.
 func (w *Workload) adviseOnSpec(add func(field, reason string, args ...any)) {
 	_, alone := w.object.(*corev1.Pod)
-	if w.Replicas == 1 && !alone && !w.isDaemonSet() && w.singleNode == "" {
+	if w.Replicas == 1 && !alone && !w.accepted && !w.isDaemonSet() && w.singleNode == "" {
 		if w.autoscaler != "" {
 			add("HorizontalPodAutoscaler "+w.autoscaler, "It leaves one replica when there is little to do, and nothing serves while that is being replaced: set spec.minReplicas to 2 or more.")
+		} else if _, stateful := w.object.(*appsv1.StatefulSet); stateful {
+			add("spec.replicas", "With one replica nothing serves while it is being replaced. More replicas help only if the program replicates its data. If you accept that, add --accept-unready statefulset/%s.", api.KeyOf(w.object))
 		} else {
 			add("spec.replicas", "With one replica nothing serves while it is being replaced: run at least 2.")
 		}
@@ -155,52 +154,19 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 		}
 		return !o.Recovered || o.Blocked
 	})
-	if i < 0 {
+	if i < 0 || w.accepted { // The run gives no reason for an accepted workload.
 		return
 	}
 	o := w.Outcomes[i]
-	if quota := exceeded.FindStringSubmatch(o.Reason); quota != nil {
-		add("ResourceQuota "+quota[1], "It leaves no room for another pod while it counts the lost one, so that the workload does not recover from %s (%s) in time (%s): raise it.", o.Trial, o.Target, o.Reason)
+	if o.cause.Quota != "" {
+		add("ResourceQuota "+o.cause.Quota, "It leaves no room for another pod while it counts the lost one, so that the workload does not recover from %s (%s) in time (%s): raise it.", o.Trial, o.Target, o.Reason)
 		return
 	}
-	field := cmp.Or(fieldBehind(o.Reason), pinnedBy(api.PodSpecOf(w.object)), "containers")
+	field := cmp.Or(o.cause.Field, pinnedBy(api.PodSpecOf(w.object)), "containers")
 	if slices.ContainsFunc(w.Advice, func(a Advice) bool { return a.Field == w.podField(field) }) {
 		return
 	}
 	add(w.podField(field), "It does not recover from %s (%s): %s.", o.Trial, o.Target, cmp.Or(o.Reason, "not all replicas are ready again"))
-}
-
-// exceeded is how the API server refuses a pod for which a quota has no room.
-var exceeded = regexp.MustCompile(`exceeded quota: ([^,]+),`)
-
-// causes are parts of the messages of the scheduler and of the attach/detach controller, with the field of the pods' spec that leads
-// to them.
-var causes = []struct{ text, field string }{
-	{"anti-affinity rules", "affinity"},
-	{"pod affinity rules", "affinity"},
-	{"topology spread constraints", "topologySpreadConstraints"},
-	{"Insufficient", "containers[0].resources.requests"},
-	{"free ports", "containers[0].ports"},
-	{"Multi-Attach", "volumes"},
-	{"volume", "volumes"},
-	{"PersistentVolume", "volumes"},
-}
-
-// counted is a part of the scheduler's message: "2 node(s) didn't match pod anti-affinity rules".
-var counted = regexp.MustCompile(`(?:(\d+) )?([^,\d]+)`)
-
-// fieldBehind is the field of the pods' spec that rules out most nodes, or "" if the reason names none.
-func fieldBehind(reason string) (field string) {
-	most := 0
-	for _, part := range counted.FindAllStringSubmatch(reason, -1) {
-		nodes, _ := strconv.Atoi(part[1]) // Reasons of others than the scheduler count nothing.
-		for _, c := range causes {
-			if strings.Contains(part[2], c.text) && max(nodes, 1) > most {
-				most, field = max(nodes, 1), c.field
-			}
-		}
-	}
-	return field
 }
 
 func (w *Workload) recovered(kind string) bool {

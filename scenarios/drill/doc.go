@@ -5,7 +5,11 @@
 // Nobody sends requests to the application. Where an autoscaler sets the number of replicas, the trials begin once it has scaled the
 // idle application down, because that leaves the fewest to lose. If it scales down later, during a trial, that counts as no loss.
 //
-//	drill.go         the trials, and Run, which carries them out
+//	drill.go         Run, which carries out the first run and the trials
+//	trial.go         one trial
+//	result.go        the result and its JSON format
+//	findings.go      what fails a drill
+//	causes.go        why a workload did not recover
 //	plan.go          the workloads, and the trials for them
 //	availability.go  how many pods of each workload could serve during a trial
 //	advice.go        what to change where a workload fell short

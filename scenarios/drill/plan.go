@@ -39,11 +39,11 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			pod, alone := o.(*corev1.Pod)
 			switch {
 			case alone && api.IsPodTerminal(pod):
-				r.NotTried = append(r.NotTried, name+": it has ended")
+				r.leaveOut(name, "it has ended")
 			case !counts:
-				r.NotTried = append(r.NotTried, name+": it keeps no fixed number of pods available")
+				r.leaveOut(name, "it keeps no fixed number of pods available")
 			case replicas.Desired == 0:
-				r.NotTried = append(r.NotTried, name+": it wants no pods")
+				r.leaveOut(name, "it wants no pods")
 			default:
 				w := &Workload{
 					Name: name, Replicas: int(replicas.Desired), object: o, budgets: budgetsOf(store, o), service: serviceOf(store, o),
@@ -51,7 +51,7 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 				}
 				r.Workloads = append(r.Workloads, w)
 				if w.autoscaler != "" {
-					r.NotTried = append(r.NotTried, fmt.Sprintf("%s under load: the HorizontalPodAutoscaler %s had set its replicas to %d while it was idle", name, w.autoscaler, w.Replicas))
+					r.leaveOut(name+" under load", fmt.Sprintf("the HorizontalPodAutoscaler %s had set its replicas to %d while it was idle", w.autoscaler, w.Replicas))
 				}
 			}
 		}
@@ -140,25 +140,27 @@ func autoscalerOf(store *cluster.Store, workload api.Object) string {
 	return ""
 }
 
-// plan lists the trials.
-func (r *Result) plan(c *cluster.Cluster) []trial {
+// plan lists the trials. external says that the provider runs the control plane.
+func (r *Result) plan(c *cluster.Cluster, external bool) []trial {
 	var trials []trial
 	if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return !w.isDaemonSet() }) {
-		trials = r.outages(c)
+		trials = r.outages(c, external)
 	}
 	return append(trials, r.rollOuts()...)
 }
 
 // outages lists the trials that take nodes away from where the application runs.
-func (r *Result) outages(c *cluster.Cluster) []trial {
+func (r *Result) outages(c *cluster.Cluster, external bool) []trial {
 	used := map[string]bool{}
 	for _, w := range r.Workloads {
 		if w.isDaemonSet() {
-			r.NotTried = append(r.NotTried, "loss and drain of nodes for "+w.Name+": its pods belong to their nodes")
+			r.leaveOut("loss and drain of nodes for "+w.Name, "its pods belong to their nodes")
 			continue
 		}
 		for _, pod := range podsOf(c.Store(), w.object) {
-			used[pod.Spec.NodeName] = true
+			if pod.Spec.NodeName != "" { // The pods of an accepted workload may be pending.
+				used[pod.Spec.NodeName] = true
+			}
 		}
 	}
 	var trials []trial
@@ -176,13 +178,15 @@ func (r *Result) outages(c *cluster.Cluster) []trial {
 			trials = append(trials, trial{kind: zoneLoss, target: zone, do: scenarios.Nodes{Crash: zones[zone]}})
 		}
 	} else {
-		r.NotTried = append(r.NotTried, zoneLoss+": all nodes are in one")
+		r.leaveOut(zoneLoss, "all nodes are in one")
 	}
-	if i := c.EtcdLeader(); i >= 0 {
+	if external {
+		r.leaveOut(leaderLoss, "the control plane is external")
+	} else if i := c.EtcdLeader(); i >= 0 {
 		leader := c.ControlPlane()[i].Name()
 		trials = append(trials, trial{kind: leaderLoss, target: leader, do: scenarios.Nodes{Crash: []string{leader}}})
 	} else {
-		r.NotTried = append(r.NotTried, leaderLoss+": no member led at the end of the first run")
+		r.leaveOut(leaderLoss, "no member led at the end of the first run")
 	}
 	for _, node := range slices.Sorted(maps.Keys(used)) {
 		line := fmt.Sprintf("drain %s --ignore-daemonsets --delete-emptydir-data --force --timeout=5m", node)
@@ -195,7 +199,7 @@ func (r *Result) rollOuts() (trials []trial) {
 	for _, w := range r.Workloads {
 		resource := api.ResourceOf(w.object)
 		if reason := heldBack(w.object); reason != "" {
-			r.NotTried = append(r.NotTried, rollOut+" of "+w.Name+": "+reason)
+			r.leaveOut(rollOut+" of "+w.Name, reason)
 			continue
 		}
 		line := fmt.Sprintf("rollout restart %s/%s -n %s", strings.ToLower(resource.Kind), w.object.GetName(), w.object.GetNamespace())
@@ -245,3 +249,6 @@ func heldBack(workload api.Object) string {
 func kubectl(line string) scenarios.Kubectl {
 	return scenarios.Kubectl{Commands: format.Commands{line}}
 }
+
+// zoneOf is the zone that a node is in.
+func zoneOf(n *corev1.Node) string { return n.Labels[corev1.LabelTopologyZone] }

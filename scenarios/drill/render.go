@@ -3,6 +3,7 @@ package drill
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,13 +15,15 @@ import (
 func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	if r.NotReady != nil {
 		reason := "The application never became ready, so that nothing else was tried."
+		if first := r.NotReady.Findings(); len(first) > 0 && first[0].Source == reports.SourcePromise {
+			reason = "A guarantee of the cluster was violated before the first trial, so that nothing was tried."
+		}
 		if len(r.Inactive) > 0 {
 			reason = "No component handles some of the objects, so that nothing was tried. To try the rest, add --accept-inactive " + strings.Join(r.Inactive, ",") + "."
 		}
 		if _, err := fmt.Fprintln(w, strings.Join(layout.Wrap(reason, "", "", screen.Width), "\n")); err != nil {
 			return err
 		}
-		screen.Quiet = true
 		return r.NotReady.WriteTerminal(w, screen)
 	}
 	heading := fmt.Sprintf("%d trials on %d nodes, each in a run of its own", r.Trials, r.Nodes)
@@ -29,10 +32,11 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	}
 	lines := []string{heading, ""}
 	if r.Trials == 0 {
-		lines = []string{"Nothing was tried: no workload in the manifests can be drilled."}
+		lines = []string{"Nothing was tried."}
 	} else {
 		lines = append(lines, r.table(screen.Width)...)
 	}
+	lines = append(lines, r.otherFindings(screen.Width)...)
 	for _, workload := range r.Workloads {
 		if len(workload.Advice) == 0 {
 			continue
@@ -48,8 +52,31 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 			lines = append(lines, layout.Wrap(what, "  ", "    ", screen.Width)...)
 		}
 	}
+	if notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool { return n.Code == CodeNotTried }); len(notes) > 0 {
+		lines = append(append(lines, ""), reports.NoteLines(notes, "", screen.Width)...)
+	}
 	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
 	return err
+}
+
+// otherFindings lists the findings that the table does not show, and those that are excused.
+func (r *Result) otherFindings(width int) (lines []string) {
+	for _, f := range r.Findings {
+		text := f.String()
+		switch {
+		case f.Excuse != "":
+			text = "accepted: " + text
+		case f.Code == CodeNotRecovered || f.Code == CodeDrainBlocked || f.Code == CodeAllReplicasLost:
+			continue
+		default:
+			text = strings.Join(append([]string{text}, f.Details...), "; ")
+		}
+		lines = append(lines, layout.Wrap(text, "", "  ", width)...)
+	}
+	if len(lines) > 0 {
+		return slices.Insert(lines, 0, "")
+	}
+	return nil
 }
 
 // table has a row for each workload and kind of trial, with the worst trial.

@@ -26,11 +26,16 @@ const gcPercent = 400
 
 // Main runs the command that the program's arguments name, and returns the exit status. It sets up the garbage collector and
 // handles signals, so call it once, from the program's main function.
-func Main() int {
+func Main(options ...Option) int {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
 	}
 	a := newApp(os.Stdin, os.Stdout, os.Stderr)
+	for _, o := range options {
+		if err := o.apply(); err != nil {
+			return a.end(err)
+		}
+	}
 	if status, is := a.standIn(os.Args[0], os.Args[1:]); is {
 		return status
 	}

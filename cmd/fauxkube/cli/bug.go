@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/trace"
 )
@@ -50,7 +51,7 @@ func writeRecent(s *sim.Simulation, scenario string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	w := trace.NewWriter(file, trace.Header{Binary: build(), Seed: s.Seed(), Mode: s.Mode().String(), Start: s.Start().UTC().Format("2006-01-02T15:04:05Z")})
+	w := trace.NewWriter(file, trace.Header{Binary: batch.Version(), Seed: s.Seed(), Mode: s.Mode().String(), Start: s.Start().UTC().Format("2006-01-02T15:04:05Z")})
 	s.WriteRecent(w)
 	return file.Name(), errors.Join(w.Close(), file.Close())
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
@@ -176,7 +177,7 @@ func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error
 // compareOn runs what has not been run, and renders all of it.
 func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Subject) error {
 	header := subject.Header()
-	header.Binary = build()
+	header.Binary = batch.Build()
 	outputs, err := f.files.create(a)
 	if err != nil {
 		return err

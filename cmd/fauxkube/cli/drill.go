@@ -1,23 +1,29 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"runtime/debug"
-	"slices"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
+// drillFlags are the flags of drill.
+type drillFlags struct {
+	runFlags
+	json    string
+	summary summaryFlags
+}
+
 func (a *app) drillCommand() *cobra.Command {
-	f := &runFlags{}
-	jsonPath := ""
+	f := &drillFlags{}
 	c := &cobra.Command{
 		Use:   "drill -f MANIFEST...",
 		Short: "Find out what your manifests survive: lost nodes and zones, drains, roll-outs",
@@ -26,72 +32,73 @@ the application, of each zone and of the store's leader, a drain of each node, a
 is a run of its own from the same start.
 
 The table shows the worst trial of each kind: the lowest number of replicas that could serve at a time, and when all
-could again. Below it is what to change, with the field and the reason.
+could again. Below it is what to change, with the field and the reason. A workload that --accept-unready names is tried and
+shown, but fails the drill only if it blocks a drain.
 
 Exit status: 0 every workload recovered from every trial; 1 one never became ready, did not recover, blocked a drain, never
 finished a roll-out, or lost all of several replicas at once, or nothing was tried; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube drill -f app.yaml
   fauxkube drill -f app.yaml --nodes 6 --json drill.json`,
 		Args: exactly(0, "-f MANIFEST and no arguments"),
-		RunE: func(c *cobra.Command, _ []string) error { return a.drill(c.Context(), f, jsonPath) },
+		RunE: func(c *cobra.Command, _ []string) error { return a.drill(c.Context(), f) },
 	}
 	f.addManifests(c.Flags())
 	f.addNamespace(c.Flags())
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
-	c.Flags().StringVar(&jsonPath, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	c.Flags().StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	f.summary.add(c.Flags())
+	f.batch.add(c.Flags())
 	return c
 }
 
-// drill is the verb.
-func (a *app) drill(ctx context.Context, f *runFlags, jsonPath string) error {
-	if len(f.manifests) == 0 {
-		return errors.New("drill requires -f MANIFEST; see `fauxkube drill --help`")
+// drill is the verb. The findings are written whatever happens.
+func (a *app) drill(ctx context.Context, f *drillFlags) error {
+	files, err := f.summary.create(a)
+	if err != nil {
+		return err
 	}
-	out, err := a.create("--json", jsonPath)
+	defer files.discard()
+	out, err := a.create("--json", f.json)
 	if err != nil {
 		return err
 	}
 	defer out.discard()
-	sources, err := a.manifestSource(f)
-	if err != nil {
-		return err
-	}
-	result, err := a.runDrill(ctx, sources[0], seedsOf(sources[0], f.seeds)[0], f.changes.words())
+	summary := a.newSummary()
+	name, result, err := a.runDrill(ctx, f)
 	if ctx.Err() != nil {
-		return errInterrupted
+		err = errInterrupted
+	}
+	if result != nil {
+		summary.Tallies = append(summary.Tallies, &reports.Tally{Name: name, Runs: result.Trials + 1, Findings: result.Findings, Notes: result.Notes})
 	}
 	if err != nil {
-		return err
+		aborted(summary, err)
 	}
-	data, err := json.MarshalIndent(result, "", "  ")
-	if err != nil {
-		return err
+	err = errors.Join(err, files.write(summary))
+	if result != nil {
+		err = errors.Join(err, out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, false)))
 	}
-	if err := errors.Join(out.write(append(data, '\n')), result.WriteTerminal(a.out, a.layout(false, false))); err != nil {
-		return err
-	}
-	if result.Failed() {
-		return errFailed
-	}
-	return nil
+	return cmp.Or(err, verdictError(summary))
 }
 
-// runDrill turns panics of simulated code and livelocks into a *bugError.
-func (a *app) runDrill(ctx context.Context, s source, seed uint64, flags []string) (result *drill.Result, err error) {
-	j := newJob(s, scenarios.Options{Seed: seed})
-	j.options.Repeat = layout.Command(slices.Concat([]string{"fauxkube", "drill"}, s.words, []string{"--seed", uintText(seed)}, flags)...)
-	var current *sim.Simulation
-	defer func() {
-		var livelock *sim.LivelockError
-		if value := recover(); value != nil {
-			err = newBug(j, current, value, debug.Stack())
-		} else if errors.As(err, &livelock) {
-			err = newBug(j, current, livelock, nil)
-		}
-	}()
-	return drill.Run(ctx, s.scenario, drill.Options{Seed: seed, Repeat: j.options.Repeat, Started: func(s *sim.Simulation) {
-		if current = s; a.started != nil {
-			a.started(s)
-		}
-	}})
+// runDrill returns the name of the manifests' scenario, and what drill.Run returns.
+func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Result, error) {
+	if len(f.manifests) == 0 {
+		return "", nil, errors.New("drill requires -f MANIFEST; see `fauxkube drill --help`")
+	}
+	sources, err := a.manifestSource(&f.runFlags)
+	if err != nil {
+		return "", nil, err
+	}
+	first := newJob(sources[0], scenarios.Options{Seed: seedsOf(sources[0], f.seeds)[0]})
+	o := drill.Options{
+		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(),
+		Repeat: layout.Command(append([]string{"fauxkube", "drill"}, first.options.GetFlags...)...),
+	}
+	o.Batch.Jobs = cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
+	if o.Batch.Journal != "" {
+		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first}))
+	}
+	result, err := drill.Run(ctx, first.scenario, o)
+	return first.scenario.Metadata.Name, result, err
 }

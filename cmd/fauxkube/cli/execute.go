@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"slices"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -25,73 +22,88 @@ type job struct {
 	carryOut func(context.Context, *scenarios.Execution) (*reports.Report, error)
 }
 
-// newJob prepares a run and the command that repeats it.
+// newJob prepares a run and the command that repeats it. flags are further flags of that command.
 func newJob(s source, o scenarios.Options, flags ...string) job {
-	words := append([]string{"fauxkube", "run"}, s.words...)
-	words = append(words, "--seed", uintText(o.Seed))
+	words := append(slices.Clone(s.words), "--seed", uintText(o.Seed))
 	if o.Mode != sim.Benchmark {
 		words = append(words, "--mode", o.Mode.String())
 	}
-	o.Repeat = layout.Command(append(words, flags...)...)
+	o.Command = slices.Concat([]string{"fauxkube", "run"}, words, flags)
+	o.Repeat = layout.Command(o.Command...)
+	switch {
+	case o.Restore != nil: // get cannot restore a store.
+	case words[0] == "-f":
+		o.GetFlags = words
+	default:
+		o.GetFlags = append([]string{"--in"}, words...)
+	}
 	return job{s, o, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }}
 }
 
-// execute runs a job. Panics of simulated code and livelocks come out as a *bugError. There is always a report: where
-// there is an error as well, the report says so. After an interrupt it returns soon, whatever the run does.
-func (a *app) execute(ctx context.Context, j job) (*reports.Report, error) {
-	type result struct {
-		report *reports.Report
-		err    error
-	}
-	r := promptly(ctx, func() result {
-		report, err := a.simulate(ctx, j)
-		return result{report, err}
-	}, func() result {
-		return result{unfinished(j, fmt.Sprintf("stopped in the middle of a step that did not end: %v", context.Cause(ctx))), nil}
-	})
-	return r.report, r.err
+// label describes the job for the report of a bug.
+func (j *job) label() batch.Label {
+	name := j.scenario.Metadata.Name
+	return batch.Label{Run: fmt.Sprintf("scenario %s, seed %d, mode %s", name, j.options.Seed, j.options.ModeOf(j.scenario)), Repeat: j.options.Repeat, TraceName: name}
 }
 
-func (a *app) simulate(ctx context.Context, j job) (report *reports.Report, err error) {
-	var s *sim.Simulation
-	defer func() {
-		if value := recover(); value != nil {
-			err = newBug(j, s, value, debug.Stack())
-		}
+// execute runs a job. A panic or a livelock is returned as a *batch.Bug. There is always a report: if there is also an error, the report
+// says so. After an interrupt it returns soon, whatever the run does.
+func (a *app) execute(ctx context.Context, j job) (*reports.Report, error) {
+	report, err := batch.Promptly(ctx, func(ctx context.Context) (*reports.Report, error) { return a.simulate(ctx, j) })
+	return j.withReport(report, err)
+}
+
+// executeAll runs jobs as a batch, and calls done as execute would return.
+func (a *app) executeAll(ctx context.Context, o batch.Options, jobs []job, done func(i int, r *reports.Report, err error) error) ([]reports.Note, error) {
+	if o.Journal != "" {
+		o.Head = batch.NewHead(a.command.Name(), "", inputsOf(jobs))
+	}
+	return batch.Run(ctx, o, jobs, a.simulate, func(i int, r *reports.Report, err error) error {
+		r, err = jobs[i].withReport(r, err)
+		return done(i, r, err)
+	})
+}
+
+func (a *app) simulate(ctx context.Context, j job) (*reports.Report, error) {
+	return batch.Guard(j.label(), func(watch func(*sim.Simulation)) (*reports.Report, error) {
+		began := time.Now()
+		run, err := scenarios.Start(j.scenario, j.options)
 		if err != nil {
-			report = unfinished(j, err.Error())
+			return nil, err
 		}
-	}()
-	began := time.Now()
-	run, err := scenarios.Start(j.scenario, j.options)
-	if err != nil {
-		return nil, err
+		defer run.Close()
+		if watch(run.Simulation()); a.started != nil {
+			a.started(run.Simulation())
+		}
+		if a.placed != nil {
+			a.placed(run.Cluster())
+		}
+		report, err := j.carryOut(ctx, run)
+		if err == nil {
+			report.SetHost(time.Since(began))
+		}
+		return report, err
+	})
+}
+
+// withReport gives a run that ended with an error a report that says so. A run that was abandoned after an interrupt is no error.
+func (j *job) withReport(report *reports.Report, err error) (*reports.Report, error) {
+	switch {
+	case err == nil:
+		return report, nil
+	case errors.Is(err, batch.ErrAbandoned):
+		return unfinished(*j, reports.Problem{Code: reports.CodeStopped}, err.Error()), nil
 	}
-	defer run.Close()
-	s = run.Simulation()
-	if a.started != nil {
-		a.started(s)
-	}
-	if a.placed != nil {
-		a.placed(run.Cluster())
-	}
-	report, err = j.carryOut(ctx, run)
-	var livelock *sim.LivelockError
-	if errors.As(err, &livelock) {
-		err = newBug(j, s, livelock, nil)
-	}
-	if err == nil {
-		report.SetHost(time.Since(began))
-	}
-	return report, err
+	f := findingOf(err)
+	return unfinished(*j, reports.Problem{Code: f.Code, Reason: f.Reason}, err.Error()), err
 }
 
 // unfinished stands for a run without a report of its own: it broke down, or never began.
-func unfinished(j job, why string) *reports.Report {
+func unfinished(j job, p reports.Problem, why string) *reports.Report {
 	return &reports.Report{
 		Version:  reports.Version,
 		Scenario: reports.Scenario{Name: j.scenario.Metadata.Name, File: j.scenario.File},
-		Seed:     j.options.Seed, Mode: j.options.Mode.String(), Partial: why, Repeat: j.options.Repeat,
+		Seed:     j.options.Seed, Mode: j.options.Mode.String(), Partial: why, PartialProblem: &p, Repeat: j.options.Repeat,
 	}
 }
 
@@ -110,30 +122,9 @@ func didNotRun(jobs []job, why error) (all []*reports.Report) {
 			if more := same - reportedSeeds; more > 0 && n == reportedSeeds-1 {
 				text += fmt.Sprintf("; nor did %d more seeds", more)
 			}
-			all = append(all, unfinished(jobs[i+n], text))
+			all = append(all, unfinished(jobs[i+n], reports.Problem{Code: reports.CodeNotRun}, text))
 		}
 		i += same
 	}
 	return all
-}
-
-// executeAll runs jobs side by side, each simulation on one core. done is called for one at a time. Once ctx has
-// ended, nothing new begins.
-func (a *app) executeAll(ctx context.Context, jobs []job, parallel int, done func(i int, r *reports.Report, err error)) {
-	var mutex sync.Mutex
-	var group errgroup.Group
-	group.SetLimit(parallel)
-	for i, j := range jobs {
-		group.Go(func() error {
-			if ctx.Err() != nil {
-				return nil
-			}
-			report, err := a.execute(ctx, j)
-			mutex.Lock()
-			defer mutex.Unlock()
-			done(i, report, err)
-			return nil
-		})
-	}
-	_ = group.Wait() // Its functions return none.
 }

@@ -74,6 +74,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.Var((*seedCount)(&f.seeds), "seeds", fmt.Sprintf("`NUMBER` of seeds, or a set such as 5,7-9 (default %d)", defaultHuntSeeds))
 	flags.Var(&f.lasts, "for", "host `TIME` to hunt for, in place of a number of seeds")
 	addShard(flags, &f.jobs, &f.shard)
+	flags.Lookup("shard").Value = stringFlag{&f.shard}
 	f.summary.add(flags)
 	flags.StringVar(&f.json, "json", "", "write the same as --findings to `FILE`, or - for standard output")
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for what is found")
@@ -150,7 +151,7 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	if err != nil {
 		return err
 	}
-	sources, err := a.huntSources(f, args)
+	sources, err := a.huntSources(f, args, summary)
 	if err != nil {
 		return err
 	}
@@ -184,7 +185,7 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	return nil
 }
 
-func (a *app) huntSources(f *huntFlags, args []string) ([]source, error) {
+func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary) ([]source, error) {
 	var sources []source
 	var err error
 	switch {
@@ -199,7 +200,8 @@ func (a *app) huntSources(f *huntFlags, args []string) ([]source, error) {
 		if err := f.onlyWithManifests(); err != nil {
 			return nil, err
 		}
-		sources, err = a.loadAll(args, f.changes)
+		sources, summary.Notes, err = a.loadAll(args, f.changes)
+		a.printNotes(summary.Notes)
 	}
 	for _, s := range sources {
 		s.scenario.Spec.Bugs = append(s.scenario.Spec.Bugs, f.bugs...)

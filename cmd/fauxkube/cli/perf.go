@@ -1,22 +1,23 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
-	"runtime/debug"
+	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
@@ -28,6 +29,10 @@ type perfFlags struct {
 	seed                     oneSeed
 	json                     string
 	list, skip, quiet        bool
+	summary                  summaryFlags
+	batch                    batchFlags
+	// inputs is a hash of all files that were read.
+	inputs hash.Hash
 }
 
 func (a *app) perfCommand() *cobra.Command {
@@ -69,6 +74,9 @@ Exit status: 0 all workloads ran; 1 one did not come to its end; 2 bad files or 
 	flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs the folder, where thresholds differ by it (default: the folder's name)")
 	flags.Var(&f.seed, "seed", "`SEED` of every run")
 	flags.StringVar(&f.json, "json", "", "write the figures to `FILE`, as DataItems for perf-dash")
+	f.summary.add(flags)
+	flags.Var(&f.batch.shard, "shard", shardUsage)
+	f.batch.addJournal(flags)
 	flags.BoolVar(&f.list, "list", false, "name the workloads with their labels, run nothing")
 	flags.BoolVar(&f.skip, "skip-refused", false, "leave out workloads that cannot be run here, and say why")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress")
@@ -85,38 +93,54 @@ type perfJob struct {
 
 func (j perfJob) name() string { return j.testCase.Name + "/" + j.workload.Name }
 
-// perf is the verb.
+// perf is the verb. The findings are written whatever happens.
 func (a *app) perf(ctx context.Context, f *perfFlags, configs []string) error {
-	jobs, err := f.find(configs)
+	if f.list {
+		jobs, err := f.find(configs)
+		if err != nil {
+			return err
+		}
+		return a.listPerf(jobs)
+	}
+	files, err := f.summary.create(a)
 	if err != nil {
 		return err
 	}
-	if f.list {
-		return a.listPerf(jobs)
-	}
+	defer files.discard()
 	file, err := a.create("--json", f.json)
 	if err != nil {
 		return err
 	}
 	defer file.discard()
-	if jobs, err = a.preparePerf(f, jobs); err != nil {
-		return err
+	summary := a.newSummary()
+	results, err := a.runPerf(ctx, f, configs, summary)
+	if ctx.Err() != nil {
+		err = errInterrupted
 	}
-	results, failed := a.runPerf(ctx, f, jobs)
-	if len(results) > 0 || failed == nil {
-		err = errors.Join(presentPerf(a.out, results), file.write(schedulerperf.JSON(results...)))
+	if err != nil {
+		aborted(summary, err)
 	}
-	return errors.Join(failed, err)
+	if len(results) > 0 {
+		err = errors.Join(err, presentPerf(a.out, results), file.write(schedulerperf.JSON(results...)))
+	}
+	a.printNotes(slices.DeleteFunc(slices.Clone(summary.Notes), func(n reports.Note) bool { return n.Code == codeWorkloadRefused }))
+	return cmp.Or(errors.Join(err, files.write(summary)), verdictError(summary))
 }
 
 // find reads the configurations and selects workloads.
 func (f *perfFlags) find(configs []string) ([]perfJob, error) {
 	var jobs []perfJob
+	f.inputs = sha256.New()
+	read := func(name string) ([]byte, error) {
+		data, err := format.ReadFile(filepath.FromSlash(name))
+		fmt.Fprintf(f.inputs, "%q %q\n", name, data)
+		return data, err
+	}
 	for _, config := range configs {
 		if info, err := os.Stat(config); err == nil && info.IsDir() {
 			config = filepath.Join(config, "performance-config.yaml")
 		}
-		cases, err := schedulerperf.Load(filepath.ToSlash(config), readPerf)
+		cases, err := schedulerperf.Load(filepath.ToSlash(config), read)
 		if err != nil {
 			return nil, err
 		}
@@ -135,10 +159,6 @@ func (f *perfFlags) find(configs []string) ([]perfJob, error) {
 	return jobs, nil
 }
 
-func readPerf(name string) ([]byte, error) {
-	return format.ReadFile(filepath.FromSlash(name))
-}
-
 // matchesAny reports whether a name is one of the patterns; no patterns match every name.
 func matchesAny(patterns []string, name string) bool {
 	for _, p := range patterns {
@@ -151,77 +171,6 @@ func matchesAny(patterns []string, name string) bool {
 		}
 	}
 	return len(patterns) == 0
-}
-
-// preparePerf prepares every workload before the first runs.
-func (a *app) preparePerf(f *perfFlags, jobs []perfJob) ([]perfJob, error) {
-	began := time.Now()
-	var ready []perfJob
-	var refused []error
-	for _, j := range jobs {
-		topic := f.topic
-		if topic == "" {
-			topic = filepath.Base(filepath.Dir(j.config))
-		}
-		run, err := j.testCase.Prepare(j.workload, schedulerperf.Options{
-			Seed: f.seed[0], Topic: topic, HostNow: func() time.Duration { return time.Since(began) },
-		})
-		if err != nil {
-			refused = append(refused, fmt.Errorf("%s: %w", j.config, err))
-			continue
-		}
-		j.run = run
-		ready = append(ready, j)
-	}
-	if len(refused) > 0 && (!f.skip || len(ready) == 0) {
-		return nil, errors.Join(refused...)
-	}
-	for _, err := range refused {
-		fmt.Fprintf(a.err, "left out: %v\n", err)
-	}
-	return ready, nil
-}
-
-// runPerf runs the workloads one after the other: they are timed. A workload that fails does not keep the others.
-func (a *app) runPerf(ctx context.Context, f *perfFlags, jobs []perfJob) (results []*schedulerperf.Result, err error) {
-	for i, j := range jobs {
-		if ctx.Err() != nil {
-			return results, errors.Join(err, errInterrupted)
-		}
-		began := time.Now()
-		result, failure := j.do(ctx, f)
-		var bug *bugError
-		switch {
-		case errors.As(failure, &bug):
-			return results, failure
-		case ctx.Err() != nil:
-			return results, errors.Join(err, errInterrupted)
-		case failure != nil:
-			fmt.Fprintf(a.err, "fauxkube: %s: %v\n", j.config, failure)
-			err = errFailed
-		}
-		if result != nil {
-			results = append(results, result)
-		}
-		if !f.quiet {
-			fmt.Fprintf(a.err, "%d of %d: %s, %.1f s\n", i+1, len(jobs), j.name(), time.Since(began).Seconds())
-		}
-		runtime.GC() // the next one is timed
-	}
-	return results, err
-}
-
-// do runs a workload. A panic comes out as a *bugError.
-func (j perfJob) do(ctx context.Context, f *perfFlags) (result *schedulerperf.Result, err error) {
-	defer func() {
-		if value := recover(); value != nil {
-			err = &bugError{
-				what: fmt.Sprint(value), stack: string(debug.Stack()), run: j.name(), trace: "perf keeps no trace",
-				repeat: layout.Command("fauxkube", "perf", j.config, "--test", j.testCase.Name, "--workload", j.workload.Name, "--seed", f.seed.String()),
-			}
-		}
-	}()
-	return j.run.Do(ctx)
 }
 
 func (a *app) listPerf(jobs []perfJob) error {

@@ -43,9 +43,13 @@ func (p *progressLine) of(j job) func(scenarios.Progress) {
 	if p == nil {
 		return nil
 	}
-	p.began = time.Now()
+	var began time.Time
 	return func(now scenarios.Progress) {
-		p.draw(func() string { return describeProgress(j, now, time.Since(p.began)) })
+		if began.IsZero() {
+			began = time.Now()
+			p.began = began
+		}
+		p.draw(func() string { return describeProgress(j, now, time.Since(began)) })
 	}
 }
 

@@ -84,9 +84,9 @@ func TestChangedCommandsAreNoticed(t *testing.T) {
 		}
 	}
 	for want, change := range map[string]func(root, run *cobra.Command){
-		"fauxkube run":                  func(root, run *cobra.Command) { root.RemoveCommand(run) },
-		"fauxkube run --json string":    replaceRun(func(f *pflag.FlagSet) { f.Bool("json", false, "") }),
-		"fauxkube run -f is --file": replaceRun(func(f *pflag.FlagSet) { f.StringArray("file", nil, "") }),
+		"fauxkube run":               func(root, run *cobra.Command) { root.RemoveCommand(run) },
+		"fauxkube run --json string": replaceRun(func(f *pflag.FlagSet) { f.Bool("json", false, "") }),
+		"fauxkube run -f is --file":  replaceRun(func(f *pflag.FlagSet) { f.StringArray("file", nil, "") }),
 	} {
 		root := newApp(os.Stdin, os.Stdout, os.Stderr).rootCommand()
 		run, _, err := root.Find([]string{"run"})

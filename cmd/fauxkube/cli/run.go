@@ -32,6 +32,7 @@ type runFlags struct {
 	duration duration
 	mode     mode
 
+	batch   batchFlags
 	results resultFlags
 	trace   string
 	metrics string
@@ -83,6 +84,8 @@ func (f *runFlags) add(c *cobra.Command) {
 	flags := c.Flags()
 	flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 7, 1-20 or 1-3,7, in place of the scenario's")
 	f.results.add(flags)
+	f.batch.add(flags)
+	flags.Lookup("jobs").Usage = "`NUMBER` of runs side by side (default 1)"
 	flags.StringVar(&f.trace, "trace", "", "write every step to `FILE`; see trace")
 	flags.StringVar(&f.metrics, "openmetrics", "", "write every metric, each 15 s of simulated time, to `FILE`, for promtool tsdb create-blocks-from openmetrics")
 	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about a `POD`: namespace/name, or a pattern as web-*; may be given again")
@@ -90,6 +93,8 @@ func (f *runFlags) add(c *cobra.Command) {
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
 	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
+	c.MarkFlagsMutuallyExclusive("journal", "trace")
+	c.MarkFlagsMutuallyExclusive("journal", "openmetrics")
 }
 
 // addSource adds the flags that say what is run: run and log share them.
@@ -141,7 +146,8 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	defer metricsFile.discard()
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
-		return errors.Join(err, files.write(nothingRan(append(args, f.manifests...), err), nil))
+		runs := nothingRan(append(args, f.manifests...), err)
+		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	if traceFile != nil {
 		jobs[0].options.Trace = traceFile
@@ -150,14 +156,31 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	if metricsFile != nil {
 		recorder = jobs[0].scrape()
 	}
-	runs, err := a.runEach(ctx, jobs, f)
+	warnings := a.seedWarning(f.seeds)
+	a.printNotes(warnings)
+	runs, notes, err := a.runEach(ctx, jobs, f)
 	if f.results.html != "" {
 		a.explainFailures(ctx, jobs, runs)
 	}
-	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), files.write(runs, nil)); err != nil {
+	summary := a.summarize(runs, append(warnings, notes...))
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), files.write(summary, runs, nil)); err != nil {
 		return err
 	}
-	return a.conclude(ctx, runs, f)
+	if err := a.conclude(runs, notes, f); err != nil {
+		return err
+	}
+	if err = verdictError(summary); err != nil && ctx.Err() != nil {
+		return errInterrupted
+	}
+	return err
+}
+
+// seedWarning returns a note if --seeds is one number. For run and test that is one seed, but for hunt and compare a number of seeds.
+func (a *app) seedWarning(asked seeds) []reports.Note {
+	if !a.command.Flags().Changed("seeds") || len(asked) != 1 || asked[0] < 2 {
+		return nil
+	}
+	return []reports.Note{{Kind: reports.Remark, Code: codeOneSeed, Message: fmt.Sprintf("only seed %d runs; --seeds 1-%[1]d runs %[1]d seeds", asked[0])}}
 }
 
 // runJobs prepares everything that is to run.
@@ -242,24 +265,42 @@ func seedsOf(s source, asked seeds) []uint64 {
 	return []uint64{1}
 }
 
-// runEach runs jobs one after the other. It ends early where a run breaks down or is interrupted; the runs that are left get
-// reports that say so. A single report, and every verbose one, is printed as it comes; several are summed up at the end.
-func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) ([]*reports.Report, error) {
-	line := a.newProgressLine(f.quiet)
-	var runs []*reports.Report
-	for i, j := range jobs {
-		j.options.Progress = line.of(j)
-		report, err := a.execute(ctx, j)
-		line.clear()
-		runs = append(runs, report)
-		if err == nil && (len(jobs) == 1 || f.verbose) {
-			err = a.present(report, f, len(jobs) > 1)
-		}
-		if err != nil || ctx.Err() != nil {
-			return append(runs, didNotRun(jobs[i+1:], cmp.Or(context.Cause(ctx), errAborted))...), err
+// runEach runs jobs, one after the other unless --jobs says otherwise. It ends early if a run breaks down or is interrupted; the
+// remaining runs get reports that say so. A single report, and every verbose one, is printed as soon as those before it are.
+func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*reports.Report, notes []reports.Note, err error) {
+	o := f.batch.options()
+	o.Jobs = cmp.Or(o.Jobs, 1)
+	line := a.newProgressLine(f.quiet || o.Jobs > 1)
+	var part []int
+	for i := range jobs {
+		jobs[i].options.Progress = line.of(jobs[i])
+		if o.Shard.Has(uint64(i) + 1) {
+			part = append(part, i)
 		}
 	}
-	return runs, nil
+	ended, printed := make([]*reports.Report, len(jobs)), 0
+	notes, err = a.executeAll(ctx, o, jobs, func(i int, r *reports.Report, err error) error {
+		line.clear()
+		ended[i] = r
+		for ; err == nil && (len(part) == 1 || f.verbose) && printed < len(part) && ended[part[printed]] != nil; printed++ {
+			err = a.present(ended[part[printed]], f, len(part) > 1)
+		}
+		return err
+	})
+	if errors.Is(err, context.Cause(ctx)) {
+		err = nil // The reports say so.
+	}
+	var left []job
+	for _, i := range part {
+		if ended[i] == nil {
+			left = append(left, jobs[i])
+		}
+	}
+	runs = append(ran(ended), didNotRun(left, cmp.Or(context.Cause(ctx), errAborted))...)
+	if len(runs) == 0 {
+		runs = nothingRan([]string{jobs[0].scenario.Metadata.Name}, err)
+	}
+	return runs, notes, err
 }
 
 // present prints one run's report.
@@ -271,29 +312,28 @@ func (a *app) present(r *reports.Report, f *runFlags, several bool) error {
 	return err
 }
 
-// conclude sums several runs up, and turns verdicts into the exit status. The last line is a digest in any case.
-func (a *app) conclude(ctx context.Context, runs []*reports.Report, f *runFlags) error {
+// conclude prints the notes about the batch, and sums several runs up.
+func (a *app) conclude(runs []*reports.Report, notes []reports.Note, f *runFlags) error {
+	if len(runs) == 1 {
+		for _, line := range reports.NoteLines(notes, "", a.layout(false, false).Width) {
+			fmt.Fprintln(a.err, line) // The digest remains the last line of the output.
+		}
+		return nil
+	}
+	if !f.verbose {
+		if err := reports.WriteRuns(a.out, runs, a.layout(f.quiet, false)); err != nil {
+			return err
+		}
+	}
+	a.printNotes(notes)
 	held := 0
 	for _, r := range runs {
 		if r.Held() {
 			held++
 		}
 	}
-	if len(runs) > 1 {
-		if !f.verbose {
-			if err := reports.WriteRuns(a.out, runs, a.layout(f.quiet, false)); err != nil {
-				return err
-			}
-		}
-		fmt.Fprintf(a.out, "%d of %d runs held\ndigest: %s\n", held, len(runs), commonDigest(runs))
-	}
-	switch {
-	case held == len(runs):
-		return nil
-	case ctx.Err() != nil:
-		return errInterrupted
-	}
-	return errFailed
+	fmt.Fprintf(a.out, "%d of %d runs held\ndigest: %s\n", held, len(runs), commonDigest(runs))
+	return nil
 }
 
 // commonDigest is a single run's digest, or the hash over those of several.

@@ -1,12 +1,11 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
@@ -86,15 +86,11 @@ func (a *app) load(argument string, l changes) ([]source, error) {
 
 // loaded waits for what f loads, unless it is told to stop: a file may hold thousands of expressions to compile.
 func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
-	type result struct {
-		sources []source
-		err     error
+	sources, err := batch.Promptly(a.ctx, func(context.Context) ([]source, error) { return f() })
+	if errors.Is(err, batch.ErrAbandoned) {
+		return nil, errInterrupted
 	}
-	r := promptly(a.ctx, func() (r result) {
-		r.sources, r.err = f()
-		return r
-	}, func() result { return result{err: errInterrupted} })
-	return r.sources, r.err
+	return sources, err
 }
 
 func (a *app) loadOne(argument string, l changes) ([]source, error) {
@@ -156,67 +152,6 @@ func isYAML(path string) bool {
 	extension := filepath.Ext(path)
 	return extension == ".yaml" || extension == ".yml"
 }
-
-// loadAll is load for many arguments, which may also be folders. It reports everything that is wrong, not only the
-// first.
-func (a *app) loadAll(arguments []string, l changes) ([]source, error) {
-	var sources []source
-	var problems []error
-	for _, argument := range arguments {
-		files, err := expand(argument)
-		problems = append(problems, err)
-		for _, file := range files {
-			some, err := a.load(file, l)
-			problems = append(problems, err)
-			sources = append(sources, some...)
-		}
-	}
-	return sources, errors.Join(problems...)
-}
-
-// expand lists the scenario files of a folder, written as itself or with /... at its end; anything else is itself.
-// Like go, it leaves out folders called testdata or with a dot or an underscore in front.
-func expand(argument string) ([]string, error) {
-	folder, all := strings.CutSuffix(argument, "...")
-	if all {
-		folder = filepath.Clean(folder)
-	}
-	if info, err := os.Stat(folder); !all && (err != nil || !info.IsDir() || slices.Contains(library.Names(), argument)) {
-		return []string{argument}, nil
-	} else if err != nil {
-		return nil, fmt.Errorf("%s: no such folder", folder)
-	}
-	var files []string
-	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s: %w", path, reason(err))
-		case entry.IsDir() && path != folder && leftOut(entry.Name()):
-			return filepath.SkipDir
-		case entry.IsDir() || !isYAML(path):
-			return nil
-		}
-		if !entry.Type().IsRegular() && entry.Type()&fs.ModeSymlink == 0 {
-			return nil // A pipe or a device: reading it might never end.
-		}
-		data, err := format.ReadFile(path)
-		if err == nil && saysScenario.Match(data) {
-			files = append(files, explicit(path))
-		}
-		return err
-	})
-	if err == nil && len(files) == 0 {
-		err = fmt.Errorf("%s: no scenario in this folder: a scenario is a YAML file with kind: Scenario", folder)
-	}
-	return files, err
-}
-
-func leftOut(folder string) bool {
-	return folder == "testdata" || strings.HasPrefix(folder, ".") || strings.HasPrefix(folder, "_")
-}
-
-// saysScenario tells scenarios from the manifests beside them, also where the YAML is broken.
-var saysScenario = regexp.MustCompile(`(?m)^(apiVersion:\s*["']?fauxkube\.dev/|kind:\s*["']?Scenario\b)`)
 
 // explicit keeps a path from being taken for a name of the library.
 func explicit(path string) string {

@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/pflag"
 
@@ -15,9 +17,11 @@ type summaryFlags struct {
 }
 
 func (f *summaryFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&f.findings, "findings", "", "write findings and notes to `FILE`, as JSON that is the same for all commands")
+	flags.StringVar(&f.findings, "findings", "", findingsUsage)
 	flags.StringVar(&f.junit, "junit", "", "write findings and notes to `FILE`, as JUnit XML")
 }
+
+const findingsUsage = "write findings and notes to `FILE`, as JSON that is the same for all commands"
 
 // summaryFiles are the files of summaryFlags.
 type summaryFiles struct {
@@ -50,24 +54,56 @@ func (a *app) newSummary() *reports.Summary {
 	return &reports.Summary{Command: a.command.Name(), Build: batch.Build(), Tallies: []*reports.Tally{}}
 }
 
+// summarize returns the summary of runs, with a subject for each scenario.
+func (a *app) summarize(runs []*reports.Report, notes []reports.Note) *reports.Summary {
+	s := a.newSummary()
+	s.Notes = notes
+	tallies := map[[2]string]*reports.Tally{}
+	for _, r := range runs {
+		key := [2]string{r.Scenario.Name, r.Scenario.File}
+		if tallies[key] == nil {
+			tallies[key] = &reports.Tally{Name: r.Scenario.Name, File: r.Scenario.File, Findings: []*reports.Tallied{}}
+			s.Tallies = append(s.Tallies, tallies[key])
+		}
+		tallies[key].AddRun(r)
+	}
+	return s
+}
+
 // aborted adds the error that ended a command to its summary, and returns the summary.
 func aborted(s *reports.Summary, err error) *reports.Summary {
-	f := reports.Finding{Source: reports.SourceRun, Code: codeBadInput, Object: s.Command, Message: err.Error(), Undecided: true}
+	f := findingOf(err)
+	f.Object = cmp.Or(f.Object, s.Command)
+	s.Tallies = append(s.Tallies, &reports.Tally{Name: s.Command, Findings: []*reports.Tallied{{Finding: f}}})
+	return s
+}
+
+// findingOf returns the finding for an error that ended a run or a command.
+func findingOf(err error) reports.Finding {
+	f := reports.Finding{Source: reports.SourceRun, Code: codeBadInput, Message: err.Error(), Undecided: true}
 	var bug *batch.Bug
 	switch {
 	case errors.As(err, &bug):
 		f = bug.Finding()
 	case errors.Is(err, errInterrupted):
-		f.Code = codeInterrupted
+		f.Code = reports.CodeStopped
 	}
-	s.Tallies = append(s.Tallies, &reports.Tally{Name: s.Command, Findings: []*reports.Tallied{{Finding: f}}})
-	return s
+	return f
 }
 
-// The codes of findings about a command as a whole.
+// printNotes prints notes about a command as a whole.
+func (a *app) printNotes(notes []reports.Note) {
+	for _, line := range reports.NoteLines(notes, "", a.layout(false, false).Width) {
+		fmt.Fprintln(a.out, line)
+	}
+}
+
+// The codes of findings and notes about a command as a whole.
 const (
 	codeBadInput    reports.Code = "bad-input"
-	codeInterrupted reports.Code = "interrupted"
+	codeOneSeed     reports.Code = "one-seed"
+	codeFileSkipped reports.Code = "file-skipped"
+	codeNotSelected reports.Code = "not-selected"
 )
 
 // verdictError returns the error that gives a command the exit status of its summary.
@@ -76,10 +112,4 @@ func verdictError(s *reports.Summary) error {
 		return nil
 	}
 	return errFailed
-}
-
-// addShard adds the flags that spread a command's runs over processors and machines.
-func addShard(flags *pflag.FlagSet, jobs *count, shard *batch.Shard) {
-	flags.Var(jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
-	flags.Var(shard, "shard", "`I/N`: do only the I-th of N parts of the runs, for several machines")
 }

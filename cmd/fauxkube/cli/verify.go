@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/lockstep"
 )
@@ -118,6 +119,8 @@ func (a *app) printEqual(j job, children [2]*child, result lockstep.Result) erro
 	return err
 }
 
+const codeRunsDiffer reports.Code = "runs-differ"
+
 // differs prints both sides of the first step that differs.
 func (a *app) differs(f *verifyFlags, j job, d *lockstep.Difference) error {
 	fmt.Fprintf(a.out, "%s seed %d: the runs differ at step %d\n\n  both:\n", j.scenario.Metadata.Name, j.options.Seed, d.Step)
@@ -128,9 +131,9 @@ func (a *app) differs(f *verifyFlags, j job, d *lockstep.Difference) error {
 	repeat := layout.Command(slices.Concat([]string{"fauxkube", "verify"}, j.words, []string{
 		"--seed", uintText(j.options.Seed), "--mode", j.options.Mode.String(), "--gomaxprocs", fmt.Sprintf("%d,%d", f.gomaxprocs[0], f.gomaxprocs[1]),
 	})...)
-	return &bugError{
-		what: fmt.Sprintf("two runs of one seed differ at step %d", d.Step), repeat: repeat,
-		run: fmt.Sprintf("scenario %s, seed %d", j.scenario.Metadata.Name, j.options.Seed), trace: "the steps around it are above",
+	return &batch.Bug{
+		Label: batch.Label{Run: fmt.Sprintf("scenario %s, seed %d", j.scenario.Metadata.Name, j.options.Seed), Repeat: repeat},
+		Code:  codeRunsDiffer, What: fmt.Sprintf("two runs of one seed differ at step %d", d.Step),
 	}
 }
 
@@ -177,17 +180,14 @@ func (c *child) end(stop context.CancelFunc) {
 
 // brokeOff explains a comparison that came to no end with what the children said.
 func brokeOff(children [2]*child, j job, err error, stop context.CancelFunc) error {
-	b := &bugError{
-		what: err.Error(), repeat: j.options.Repeat, trace: "what the process said is above",
-		run: fmt.Sprintf("scenario %s, seed %d", j.scenario.Metadata.Name, j.options.Seed),
-	}
+	b := &batch.Bug{Label: j.label(), Code: batch.CodeWorkerDied, What: err.Error()}
 	// Whoever broke down is given the time to say why. The other one only misses its parent.
 	defer time.AfterFunc(lastWords, stop).Stop()
 	for _, c := range children {
 		_ = c.in.Close()
 		_ = c.command.Wait()
-		if said := c.errors.String(); b.stack == "" || strings.Contains(b.stack, lockstep.ParentGone) {
-			b.stack = said
+		if said := c.errors.String(); b.Stack == "" || strings.Contains(b.Stack, lockstep.ParentGone) {
+			b.Stack = said
 		}
 	}
 	return b

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// batchFlags spread a command's runs over processors, machines and several attempts.
+type batchFlags struct {
+	jobs    count
+	shard   batch.Shard
+	journal string
+}
+
+func (f *batchFlags) add(flags *pflag.FlagSet) {
+	addShard(flags, &f.jobs, &f.shard)
+	f.addJournal(flags)
+}
+
+func (f *batchFlags) addJournal(flags *pflag.FlagSet) {
+	flags.StringVar(&f.journal, "journal", "", "keep finished runs in `FILE` until all are done, so that the same command resumes after an interrupt")
+}
+
+func (f *batchFlags) options() batch.Options {
+	return batch.Options{Jobs: int(f.jobs), Shard: f.shard, Journal: f.journal}
+}
+
+// addShard adds the flags that spread a command's runs over processors and machines.
+func addShard(flags *pflag.FlagSet, jobs *count, shard *batch.Shard) {
+	flags.Var(jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
+	flags.Var(shard, "shard", shardUsage)
+}
+
+const shardUsage = "`I/N`: do only the I-th of N parts of the runs, for several machines"
+
+// stringFlag is a flag that a release has declared with the type string.
+type stringFlag struct{ pflag.Value }
+
+func (stringFlag) Type() string { return "string" }
+
+// inputsOf returns a hash of everything on which the results of jobs depend, for the head of their journal.
+func inputsOf(jobs []job) string {
+	h := sha256.New()
+	for i, j := range jobs {
+		fmt.Fprintln(h, j.options.Repeat, j.options.Explain)
+		if i > 0 && jobs[i-1].scenario == j.scenario {
+			continue
+		}
+		fmt.Fprintf(h, "%q %q\n", format.Encode(j.scenario), j.options.Restore)
+		files := filesOf(j.scenario)
+		for _, path := range slices.Sorted(maps.Keys(files)) {
+			fmt.Fprintf(h, "%q %q\n", path, files[path])
+		}
+	}
+	return fmt.Sprintf("%x", h.Sum(nil))
+}
+
+// filesOf returns the files that a scenario reads, by the path with which it names them.
+func filesOf(s *scenarios.Scenario) map[string][]byte {
+	files := map[string][]byte{}
+	_ = scenarios.Check(scenarios.Remember(s, files)) // The scenario was checked when it was loaded.
+	return files
+}

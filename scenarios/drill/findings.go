@@ -1,0 +1,110 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// The codes of a drill's findings. The first three have the workload as their object, and the TrialKind as their reason.
+const (
+	CodeNotRecovered    reports.Code = "not-recovered"     // replicas are missing at the end, or a roll-out never finishes
+	CodeDrainBlocked    reports.Code = "drain-blocked"     // a drain could not evict the workload's pods
+	CodeAllReplicasLost reports.Code = "all-replicas-lost" // none of several replicas could serve for a time
+	CodeNothingTried    reports.Code = "nothing-tried"
+)
+
+// CodeNotTried is the code of the notes that correspond to Result.NotTried.
+const CodeNotTried reports.Code = "not-tried"
+
+// leaveOut records that something is not tried.
+func (r *Result) leaveOut(what, why string) {
+	if text := what + ": " + why; !slices.Contains(r.NotTried, text) {
+		r.NotTried = append(r.NotTried, text)
+		r.Notes = append(r.Notes, reports.Note{Kind: reports.Skipped, Code: CodeNotTried, Subject: what, Message: "not tried: " + text})
+	}
+}
+
+// accept marks the workloads that match a pattern of spec.acceptUnready.
+func (r *Result) accept(patterns []string) {
+	for _, text := range patterns {
+		pattern, err := convergence.ParsePattern(text)
+		for _, w := range r.Workloads {
+			w.accepted = w.accepted || err == nil && pattern.Matches(w.object) // The first run has checked the patterns.
+		}
+	}
+}
+
+// codeOf returns the code of the finding for an outcome, or "" if the workload survived.
+func (w *Workload) codeOf(o Outcome) reports.Code {
+	switch {
+	case o.Blocked:
+		return CodeDrainBlocked
+	case !o.Recovered:
+		return CodeNotRecovered
+	case o.Lowest == 0 && w.Replicas > 1:
+		return CodeAllReplicasLost
+	}
+	return ""
+}
+
+// judge adds the findings and the advice for each workload.
+func (d *drill) judge() {
+	for _, w := range d.result.Workloads {
+		w.advise()
+		for _, o := range w.Outcomes {
+			if w.codeOf(o) == "" {
+				continue
+			}
+			f := d.tallied(w.finding(o))
+			if w.accepted && !o.Blocked { // A blocked drain harms the cluster, not the workload.
+				f.Excuse = reports.AcceptedByUser
+			}
+			d.tally.Add(f)
+		}
+	}
+}
+
+func (w *Workload) finding(o Outcome) reports.Finding {
+	f := reports.Finding{
+		Source: reports.SourceObject, Code: w.codeOf(o), Reason: trialKinds[o.Trial], Subject: w.Name, Object: w.Name,
+		Objects: []reports.Ref{refs.Of(w.object)},
+	}
+	switch f.Code {
+	case CodeDrainBlocked:
+		f.Message = fmt.Sprintf("blocks the drain of %s", o.Target)
+		for _, budget := range w.budgets {
+			f.Objects, f.Message = append(f.Objects, refs.Of(budget)), f.Message+"; the PodDisruptionBudget "+budget.Name+" selects its pods"
+		}
+	case CodeNotRecovered:
+		f.Message = fmt.Sprintf("does not recover from %s (%s)", o.Trial, o.Target)
+	default:
+		f.Message = fmt.Sprintf("loses all %d replicas at once in the trial %s (%s)", w.Replicas, o.Trial, o.Target)
+	}
+	if o.Reason != "" {
+		f.Details = []string{o.Reason}
+	}
+	return f
+}
+
+func (d *drill) add(f reports.Finding) { d.tally.Add(d.tallied(f)) }
+
+func (d *drill) tallied(f reports.Finding) reports.Tallied {
+	return reports.Tallied{Finding: f, Repeat: d.options.Repeat, Seeds: []uint64{d.options.Seed}}
+}
+
+// inactiveKinds lists the kinds of the objects that no component handles. It returns nil if the report has other findings.
+func inactiveKinds(report *reports.Report) (kinds []string) {
+	for _, f := range report.Findings() {
+		if f.Code != reports.CodeInactive || len(f.Objects) == 0 {
+			return nil
+		}
+		if kind := f.Objects[0].Kind; !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}

@@ -1,0 +1,132 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// TrialKind is a kind of trial. It is the Reason of the findings about such a trial.
+type TrialKind = reports.Reason
+
+// Values of TrialKind.
+const (
+	NodeLoss   TrialKind = "NodeLoss"
+	ZoneLoss   TrialKind = "ZoneLoss"
+	LeaderLoss TrialKind = "LeaderLoss"
+	Drain      TrialKind = "Drain"
+	RollOut    TrialKind = "RollOut"
+)
+
+// trialKinds maps the values of Outcome.Trial to their kinds.
+var trialKinds = map[string]TrialKind{nodeLoss: NodeLoss, zoneLoss: ZoneLoss, leaderLoss: LeaderLoss, drain: Drain, rollOut: RollOut}
+
+// The kinds of trials.
+const (
+	nodeLoss   = "loss of a node"
+	zoneLoss   = "loss of a zone"
+	leaderLoss = "loss of the store's leader"
+	drain      = "drain of a node"
+	rollOut    = "roll-out"
+)
+
+// trial is one thing that is done to a cluster on which the application is ready.
+type trial struct {
+	kind, target string
+	do           format.Action
+	// only is the one workload that the trial is about; nil means all.
+	only *Workload
+	// rest is the time between the moment at which everything is ready and the trial.
+	rest time.Duration
+	// lasts is how long the run goes on at least, although nothing may seem to happen.
+	lasts time.Duration
+}
+
+// concerns reports whether a trial can say something about a workload. The pods of a DaemonSet are lost with their nodes.
+func (t *trial) concerns(w *Workload) bool {
+	if t.only != nil {
+		return t.only == w
+	}
+	return !w.isDaemonSet()
+}
+
+// trialStep is the name of the step that does what a trial is about.
+const trialStep = "trial"
+
+// withTrial is the scenario with a trial after everything has become ready. Nothing is expected: the run ends when the cluster has
+// come to rest.
+func withTrial(s *scenarios.Scenario, t trial) *scenarios.Scenario {
+	var ready []string
+	for i := range s.Spec.Expect {
+		ready = append(ready, "("+s.Spec.Expect[i].Eventually+")")
+	}
+	changed := *s
+	changed.Spec.Expect = nil
+	changed.Spec.Timeout += format.Duration(time.Hour + t.rest + t.lasts)
+	changed.Spec.Steps = append(slices.Clip(s.Spec.Steps),
+		format.Step{Name: "ready", Do: scenarios.Wait(strings.Join(ready, " && ")), Within: format.Duration(time.Hour)},
+		format.Step{Name: trialStep, Do: t.do, After: format.After{Step: "ready", Pause: format.Duration(t.rest)}})
+	if t.lasts > 0 {
+		changed.Spec.Steps = append(changed.Spec.Steps,
+			format.Step{Name: "go on", Do: scenarios.Wait("true"), Within: format.Duration(time.Minute), After: format.After{Step: trialStep, Pause: format.Duration(t.lasts)}})
+	}
+	return &changed
+}
+
+// trialResult is the result of one trial, as a journal stores it.
+type trialResult struct {
+	Outcomes []trialOutcome    `json:"outcomes"`
+	Findings []reports.Finding `json:"findings,omitempty"`
+	Notes    []reports.Note    `json:"notes,omitempty"`
+}
+
+// trialOutcome is an Outcome with its unexported fields.
+type trialOutcome struct {
+	Outcome
+	// Workload is an index in Result.Workloads.
+	Workload int           `json:"workload"`
+	Watched  time.Duration `json:"watchedNanos"`
+	PodsFail bool          `json:"podsFail,omitempty"`
+	Cause    cause         `json:"cause"`
+}
+
+// observe runs a trial to its end, and returns what it did to the workloads.
+func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads []*Workload) (result trialResult, err error) {
+	begins, err := run.Moment("before " + trialStep)
+	if err != nil {
+		return result, err
+	}
+	var f *follower
+	if err := run.RunUntil(ctx, begins); err == nil {
+		f = follow(run, workloads)
+	} else if !run.Ended() {
+		return result, err
+	}
+	report, err := run.Finish(ctx)
+	if err != nil || ctx.Err() != nil {
+		return result, cmp.Or(err, context.Cause(ctx))
+	}
+	blocked := false
+	for i, w := range workloads {
+		if f == nil || !t.concerns(w) || len(run.Broken()) > 0 { // A run ends when a guarantee is violated.
+			continue
+		}
+		o := trialOutcome{Outcome: f.outcome(i, *t), Workload: i}
+		if o.Watched = o.watched; !o.Recovered {
+			o.explain(report, run.Cluster().Store(), w)
+		}
+		result.Outcomes, blocked = append(result.Outcomes, o), blocked || o.Blocked
+	}
+	// The outcomes stand for what is not ready, and for a drain that was blocked.
+	result.Findings = slices.DeleteFunc(report.Findings(), func(f reports.Finding) bool {
+		return f.Code == reports.CodeNotReady && len(result.Outcomes) > 0 || blocked && f.Source == reports.SourceStep
+	})
+	result.Notes = report.AllNotes()
+	return result, nil
+}
