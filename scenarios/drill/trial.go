@@ -66,6 +66,9 @@ func withTrial(s *scenarios.Scenario, t trial) *scenarios.Scenario {
 	for i := range s.Spec.Expect {
 		ready = append(ready, "("+s.Spec.Expect[i].Eventually+")")
 	}
+	if len(ready) == 0 { // All workloads are accepted as unready.
+		ready = []string{"true"}
+	}
 	changed := *s
 	changed.Spec.Expect = nil
 	changed.Spec.Timeout += format.Duration(time.Hour + t.rest + t.lasts)

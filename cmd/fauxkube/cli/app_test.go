@@ -16,6 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/adapter"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/adapter/example"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -24,6 +26,9 @@ const plantVariable = "FAUXKUBE_PLANT"
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"fauxkube": func() {
+		if os.Getenv(plantVariable) == "plugin" {
+			os.Exit(Main(WithPlugin(example.Name, adapter.Factory(example.New))))
+		}
 		a := newApp(os.Stdin, os.Stdout, os.Stderr)
 		a.started = plants[os.Getenv(plantVariable)]
 		if os.Getenv(plantVariable) == "worker-dies" && len(os.Args) > 1 && os.Args[1] == huntWorkerVerb {
@@ -57,17 +62,11 @@ var plants = map[string]func(*sim.Simulation){
 		planted := s.Kind("planted.fact", nil)
 		s.World().After(5*time.Second, func() { s.Observe(planted, uint64(time.Now().UnixNano()), 0) })
 	},
-	"interrupt": func(s *sim.Simulation) {
-		s.World().After(5*time.Second, func() {
-			self, err := os.FindProcess(os.Getpid())
-			if err == nil {
-				err = self.Signal(os.Interrupt)
-			}
-			if err != nil {
-				panic(err)
-			}
-			time.Sleep(200 * time.Millisecond) // Until the signal has arrived.
-		})
+	"interrupt": interrupt,
+	"interrupt-seed-3": func(s *sim.Simulation) {
+		if s.Seed() == 3 {
+			interrupt(s)
+		}
 	},
 	"announce": func(s *sim.Simulation) {
 		s.World().After(5*time.Second, func() { fmt.Fprint(os.Stderr, announcement) })
@@ -81,6 +80,20 @@ var plants = map[string]func(*sim.Simulation){
 	"slow": func(s *sim.Simulation) {
 		s.World().After(5*time.Second, func() { time.Sleep(2 * time.Second) })
 	},
+}
+
+// interrupt sends SIGINT to the program.
+func interrupt(s *sim.Simulation) {
+	s.World().After(5*time.Second, func() {
+		self, err := os.FindProcess(os.Getpid())
+		if err == nil {
+			err = self.Signal(os.Interrupt)
+		}
+		if err != nil {
+			panic(err)
+		}
+		time.Sleep(200 * time.Millisecond) // Until the signal has arrived.
+	})
 }
 
 // announcement is what a plant says when a simulation is under way.

@@ -57,6 +57,7 @@ func (a *app) snapshotSaveCommand() *cobra.Command {
 		Short: "Run a scenario and save its store to a file",
 		Long: `Run a scenario until --at, or until its last step is done, and save the state of its store to a file: every key with
 its history since the last compaction, and the leases. The objects in it are encoded as a real API server stores them.
+That includes the values of Secrets, so only the owner can read the file.
 
 The run ends with the snapshot; what the scenario expects is not asked. Exit status: 0 saved; 1 the run ended before;
 2 bad files or flags; 3 a bug of Fauxkube.`,
@@ -131,7 +132,7 @@ func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument strin
 	if err != nil {
 		return err
 	}
-	if err := out.write(data); err != nil {
+	if err := errors.Join(out.restrict(), out.write(data)); err != nil {
 		return err
 	}
 	return a.showSnapshot(out.path, data, b, false)

@@ -192,13 +192,25 @@ func (o *output) commit() error {
 	return nil
 }
 
+// restrict lets only the owner read a plain file, because it will contain the values of Secrets.
+func (o *output) restrict() error {
+	if !o.replaces() {
+		return nil
+	}
+	if err := os.Chmod(o.temporary, 0o600); err != nil {
+		o.err = err // Nothing is written then.
+		return fmt.Errorf("%s cannot be written: %w", o.path, reason(err))
+	}
+	return nil
+}
+
 // publish gives a plain file its name before it is whole, so that it outlasts a kill or a bug. Only its owner may read it.
 func (o *output) publish() error {
 	if !o.replaces() {
 		return nil
 	}
-	if err := os.Chmod(o.temporary, 0o600); err != nil {
-		return fmt.Errorf("%s cannot be written: %w", o.path, reason(err))
+	if err := o.restrict(); err != nil {
+		return err
 	}
 	if os.Rename(o.temporary, o.plain) == nil { // Otherwise commit copies it.
 		o.plain, o.temporary = "", ""
