@@ -41,6 +41,11 @@ const (
 	CodeNoRoute         Code = "no-route"         // the cloud has no route to a node's pods
 	CodeAutoscalerBlind Code = "autoscaler-blind" // requests do not change the metric that it follows
 
+	// These are about Finding.Objects that no longer exist. The last two are only codes of notes.
+	CodeFailedAndRemoved Code = "failed-and-removed" // a Job or bare pod failed, and Kubernetes removed it
+	CodePodLost          Code = "pod-lost"           // Kubernetes deleted a pod that has no controller
+	CodeJobReplaced      Code = "job-replaced"       // a CronJob replaced a Job that had not completed
+
 	// Finding.Subject is a component.
 	CodeComponentStopped Code = "component-stopped"
 	CodeComponentBlind   Code = "component-blind" // a fault still holds back its watches

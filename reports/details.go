@@ -12,6 +12,7 @@ func (p *printer) details(r *Report) {
 	p.timeline(r)
 	p.expectations(r)
 	p.measures(r)
+	p.checks(r)
 	p.traffic(r)
 	p.latencies(r)
 	p.requests(r)

@@ -85,6 +85,10 @@ type Report struct {
 	Trials []Trial `json:"trials,omitempty"`
 	// Causes led to the first failed expectation, the oldest first. Finding them takes another run, so that only pages have them.
 	Causes []Cause `json:"-"`
+	// Checks has an entry for each guarantee that is always checked. It is nil where only a store ran.
+	Checks []CheckCoverage `json:"checks,omitempty"`
+	// Schedules has an entry for each Schedule of faults that has begun.
+	Schedules []Schedule `json:"schedules,omitempty"`
 	// Decisions explains the scheduling attempts of selected pods.
 	Decisions []Decision `json:"decisions,omitempty"`
 

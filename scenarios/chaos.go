@@ -100,7 +100,7 @@ func (all injections) perform(r *run, t *sim.Task, s *step) (string, error) {
 
 // faultWorld is what the faults of a step act on.
 func (r *run) faultWorld(s *step) *fault.World {
-	return &fault.World{Simulation: r.simulation, Cluster: r.cluster, Run: faultRun{r, s}}
+	return &fault.World{Simulation: r.simulation, Cluster: r.cluster, Run: faultRun{r, s}, Observer: faultRun{r, s}}
 }
 
 // faultRun implements fault.Run for the faults of a step.
@@ -120,7 +120,7 @@ func (f faultRun) Hold() (release func()) {
 }
 
 // StepsDone implements fault.Run.
-func (f faultRun) StepsDone() bool { return f.run.stepsDone() }
+func (f faultRun) StepsDone() bool { return f.run.stepsDone() && !f.run.workGoesOn() }
 
 // Note implements fault.Run.
 func (f faultRun) Note(text string) { f.step.later = append(f.step.later, text) }

@@ -108,17 +108,12 @@ func (r *run) endIfDone() {
 	case !settled:
 		return
 	}
-	over := max(since, r.closing.from).Add(max(r.quiet(), r.settling.Hesitation()))
+	over := max(since, r.closing.from, r.lastFault).Add(max(r.quiet(), r.settling.Hesitation()))
 	if foreseen, _, ok := r.settling.Foreseen(r.limit); ok {
 		over = max(over, foreseen)
 	}
 	until, _ := r.outstanding()
-	for _, l := range r.loads {
-		if leaves := l.LastDeparture(); leaves <= r.limit {
-			until = max(until, leaves.Add(time.Second))
-		}
-	}
-	over = max(over, until, r.settling.Scheduled(r.limit))
+	over = max(over, until, r.lastDeparture().Add(time.Second), r.settling.Scheduled(r.limit))
 	if now < over {
 		r.closing.look = world.After(over.Duration()-now.Duration(), r.endIfDone)
 		return
@@ -138,7 +133,7 @@ func (r *run) quiet() time.Duration {
 // giveUpSettling ends the run although not every desired state holds. It waits on if there is still progress, or if something is due. It
 // begins anew if an expectation has become open again, or if everything holds and the run only waits for something that is foreseen.
 func (r *run) giveUpSettling() {
-	until := r.settling.Progress().Add(r.settleLimit())
+	until := max(r.settling.Progress(), r.lastFault).Add(r.settleLimit())
 	if since, settled := r.settling.Since(); settled {
 		until = max(until, since.Add(quietPeriod)) // What has just settled may change again, as when an autoscaler goes down in steps.
 	} else {

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -144,6 +145,11 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 	names, err := r.matching(p)
 	if err != nil {
 		return "", err
+	}
+	for _, name := range names {
+		if _, m := fault.Machine(r.cluster, name); m != nil || r.cluster.Node(name) != nil {
+			s.touched = append(s.touched, refs.To(api.Nodes, name))
+		}
 	}
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)

@@ -59,7 +59,9 @@ func (r *run) report() *reports.Report {
 		r.store.report(report)
 	}
 	r.reportTraffic(report)
+	r.reportSchedules(report)
 	r.find(report)
+	r.reportCoverage(report)
 	if r.store == nil {
 		report.Events, report.Objects = r.events(), r.showFindings(report)
 		report.Unready = r.exhibits.unready
@@ -106,7 +108,8 @@ func (r *run) find(report *reports.Report) {
 	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
 		first = i + 1
 	}
-	unready := r.settling.Diagnose(tolerated, failed)
+	removed, lost := r.settling.Vanished(tolerated, r.hasLifetime)
+	unready := append(r.settling.Diagnose(tolerated, failed), removed...)
 	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive[:first], unready, inactive[first:]) {
 		r.add(report, f)
 	}
@@ -115,7 +118,7 @@ func (r *run) find(report *reports.Report) {
 			r.add(report, f)
 		}
 	}
-	for _, n := range slices.Concat(tolerated.Report(), doubts) {
+	for _, n := range slices.Concat(lost, tolerated.Report(), doubts) {
 		report.AddNote(n)
 	}
 	r.noteRequests(report)

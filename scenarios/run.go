@@ -63,6 +63,8 @@ type run struct {
 	refusals map[types.UID]int
 	// lifts counts faults that are still to be lifted.
 	lifts int
+	// lastFault is when a fault last acted or was lifted.
+	lastFault sim.Time
 	// established are the names of the CustomResourceDefinitions that have been established.
 	established map[string]bool
 	// segments are the steps whose convergence is still open.

@@ -38,8 +38,8 @@ type step struct {
 	settleFrom           sim.Time
 	convergence          *float64
 	convergenceUndecided bool
-	// stoppedReceivers is the value of run.stoppedReceivers when the step began, if it disturbs the cluster.
-	stoppedReceivers int
+	// acts are the times at which the step has disturbed the cluster.
+	acts []act
 	// progress is that of the kubectl command that the step runs.
 	progress kubectl.Progress
 	// waiting is set while the step waits for an expression.
@@ -98,7 +98,9 @@ func (r *run) stepBegins(s *step) {
 	if s.disturbs() {
 		r.closeSegments()
 		r.stepTotals.begin(r, s.ID)
-		s.stoppedReceivers = r.stoppedReceivers()
+		if _, isFault := s.operation.(injections); !isFault { // Faults tell when they act.
+			s.acts = []act{r.newAct(s)}
+		}
 	}
 	r.countSince(s.ID)
 	r.judge.StepBegan(s.ID)
@@ -131,6 +133,7 @@ func (r *run) logStep(what string, s *step) {
 
 // faultEnds lets a fault's convergence count from its end, unless the next step has begun.
 func (r *run) faultEnds(s *step) {
+	r.lastFault = r.simulation.Now()
 	s.faultEnded = r.seconds(r.simulation.Now())
 	if s.convergenceUndecided {
 		s.settleFrom = r.simulation.Now()

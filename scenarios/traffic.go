@@ -71,11 +71,11 @@ func (r *run) reportTraffic(report *reports.Report) {
 	}
 }
 
-// lastDisturbance names the last step that began to disturb the cluster between two times; "" if there is none.
+// lastDisturbance names the last step that disturbed the cluster between two times; "" if there is none.
 func (r *run) lastDisturbance(from, to sim.Time) (title string) {
-	for _, s := range r.disturbances(from) {
-		if s.began <= to {
-			title = s.title()
+	for _, a := range r.disturbances(from) {
+		if a.at <= to {
+			title = a.step.title()
 		}
 	}
 	return title

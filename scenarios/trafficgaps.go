@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -173,13 +171,6 @@ func isCPUMetric(m autoscalingv2.MetricSpec) bool {
 	return m.Resource != nil && m.Resource.Name == corev1.ResourceCPU || m.ContainerResource != nil && m.ContainerResource.Name == corev1.ResourceCPU
 }
 
-// disturbances returns the steps that began to disturb the cluster at a time or later, in the order of their beginnings.
-func (r *run) disturbances(from sim.Time) []*step {
-	all := slices.DeleteFunc(slices.Clone(r.steps), func(s *step) bool { return !s.hasBegan || s.began < from || !s.disturbs() })
-	slices.SortStableFunc(all, func(a, b *step) int { return cmp.Compare(a.began, b.began) })
-	return all
-}
-
 // stoppedReceivers counts the containers that have received requests and no longer run.
 func (r *run) stoppedReceivers() (n int) {
 	if r.traffic == nil {
@@ -201,27 +192,29 @@ func (r *run) findLateSteps(report *reports.Report) {
 	if !ok {
 		return
 	}
-	all := r.disturbances(r.clients[0].Began())
+	from := r.clients[0].Began()
+	all := r.disturbances(from)
 	var late []string
-	for i, s := range all {
-		stopped := r.stoppedReceivers()
+	for i, a := range all {
+		s, stopped := a.step, r.stoppedReceivers()
 		if i+1 < len(all) {
 			stopped = all[i+1].stoppedReceivers
 		}
-		stops := stopped > s.stoppedReceivers
+		stops := stopped > a.stoppedReceivers
 		switch {
-		case s.MayFail || r.isExpected(s) || slices.ContainsFunc(s.injected, func(f *fault.Injected) bool { return len(f.Idle()) > 0 }):
-		case s.began < end:
-			if seen := end.Sub(s.began); stops && s.convergence != nil && 2*seen < s.timeToConverge() {
+		case s.MayFail || r.isExpected(s) || a.fault != nil && a.fault.ChangedNothing():
+		case s.repeatsBetween(from, min(a.at, end)): // The requests have met an earlier time of the Schedule.
+		case a.at < end:
+			if seen := end.Sub(a.at); stops && a.isLast() && s.convergence != nil && 2*seen < a.timeToConverge() {
 				noteTraffic(report, reports.Skipped, "requests-ended-early", s.ID, nil,
 					"requests were sent for only %v of the %v from the beginning of step %s until the cluster had converged",
-					seen.Round(time.Second/10), s.timeToConverge().Round(time.Second/10), s.title())
+					seen.Round(time.Second/10), a.timeToConverge().Round(time.Second/10), s.title())
 			}
-		case i == 0 && stops && s.stoppedReceivers == 0 && r.isStillServed():
+		case i == 0 && stops && a.stoppedReceivers == 0 && r.isStillServed():
 			r.add(report, reports.Finding{Code: reports.CodeStepTooLate, Subject: s.ID, Object: "step " + s.title(), Message: fmt.Sprintf(
 				"it began %v after the last request was sent, so the expectations about requests say nothing about it: send them for longer",
-				s.began.Sub(end).Round(time.Second/10))})
-		case i == 0 || stops:
+				a.at.Sub(end).Round(time.Second/10))})
+		case (i == 0 || stops) && !slices.Contains(late, s.title()):
 			late = append(late, s.title())
 		}
 	}
@@ -250,9 +243,17 @@ func (r *run) isStillServed() bool {
 // longestList is in columns.
 const longestList = 160
 
-// timeToConverge returns the time from the beginning of a step until the cluster had converged, which it must have.
-func (s *step) timeToConverge() time.Duration {
-	return s.settleFrom.Sub(s.began) + time.Duration(*s.convergence*float64(time.Second))
+// timeToConverge returns the time from an act until the cluster had converged after its step, which it must have.
+func (a act) timeToConverge() time.Duration {
+	return a.step.settleFrom.Sub(a.at) + time.Duration(*a.step.convergence*float64(time.Second))
+}
+
+// isLast reports whether the step did not act at a later time.
+func (a act) isLast() bool { return a.step.acts[len(a.step.acts)-1].at == a.at }
+
+// repeatsBetween reports whether the step has a Schedule and acted at the time from or later, and before to.
+func (s *step) repeatsBetween(from, to sim.Time) bool {
+	return len(s.schedules()) > 0 && slices.ContainsFunc(s.acts, func(a act) bool { return from <= a.at && a.at < to })
 }
 
 // endOfJudgedRequests returns when the last step stopped sending requests. It returns false if one has not, or if no expectation is

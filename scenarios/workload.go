@@ -236,3 +236,15 @@ func (a arrivals) String() string {
 	}
 	return text
 }
+
+// hasLifetime reports whether an object belongs to a workload that deletes its objects after some time.
+func (r *run) hasLifetime(o api.Object) bool {
+	return slices.ContainsFunc(r.steps, func(s *step) bool {
+		a, ok := s.operation.(arrivals)
+		if !ok || a.Lifetime == nil || a.Resource != api.ResourceOf(o) {
+			return false
+		}
+		number, named := strings.CutPrefix(api.KeyOf(o), api.KeyOf(a.Template)+"-")
+		return named && strings.Trim(number, "0123456789") == ""
+	})
+}

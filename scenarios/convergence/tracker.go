@@ -40,6 +40,7 @@ type Tracker struct {
 	renewed map[string]sim.Time
 	// failures are those of pods that workloads replace.
 	failures []*replacements
+	vanished vanished
 }
 
 type objectKey struct {
@@ -51,6 +52,7 @@ type objectKey struct {
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]struct{}{}, changed: changed, watched: map[string]bool{},
 		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}}
+	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.WatchMachines()
 	return t
 }
@@ -88,6 +90,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
+		t.vanished.follow(change, c.Author)
 	}
 	t.compare(before)
 }

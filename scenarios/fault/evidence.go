@@ -48,6 +48,9 @@ func (i *injection) onPower(name string) evidence {
 	return atOnce
 }
 
+// ChangedNothing reports whether no part of the fault has had an effect so far, or until it was lifted.
+func (i *Injected) ChangedNothing() bool { return len(i.Idle()) > 0 }
+
 // Idle says why the fault has had no effect so far, or has had none until it was lifted. It returns nothing if any part of it has had one.
 func (i *Injected) Idle() (reasons []string) {
 	if i.lifted {

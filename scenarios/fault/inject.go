@@ -9,11 +9,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-// ChangedNothing is the end of the description of a fault or an action that had no effect.
+// ChangedNothing is the end of the description of a fault or an action that had no effect. To find out whether a fault had
+// one, call Injected.ChangedNothing.
 const ChangedNothing = "changed nothing"
 
 // World is the simulated cluster that faults are injected into.
@@ -22,13 +25,28 @@ type World struct {
 	Cluster    *cluster.Cluster
 	// Run is the run that the fault is part of; nil in a simulation without one.
 	Run Run
+	// Observer may be nil.
+	Observer Observer
+}
+
+// Observer learns when faults act. For a Schedule, a Workflow or a fault with afterWrites, that is later than Inject.
+type Observer interface {
+	// Acts is called just before a fault acts. The function that it returns is called if the fault could be injected.
+	Acts() (acted func(*Injected))
+}
+
+func (w *World) acts() (acted func(*Injected)) {
+	if w.Observer == nil {
+		return func(*Injected) {}
+	}
+	return w.Observer.Acts()
 }
 
 // Run is what faults with a course of their own, such as a Schedule, need to know and to tell.
 type Run interface {
 	// Hold keeps the run from ending until release is called.
 	Hold() (release func())
-	// StepsDone reports whether all steps have ended.
+	// StepsDone reports whether all steps have ended, and so have the requests, loads and workloads that they began.
 	StepsDone() bool
 	// Note adds what happened later to the output of the step, and Fail lets the step fail.
 	Note(text string)
@@ -53,7 +71,13 @@ func (w *World) run() Run {
 // Injected is a fault that has been injected.
 type Injected struct {
 	// Victims describes what was affected, one line each.
-	Victims  []string
+	Victims []string
+	// Objects are the pods or nodes that were selected.
+	Objects []reports.Ref
+	// parts are the faults that a Workflow has injected, and repetitions is set for a Schedule.
+	parts       []*Injected
+	repetitions *Repetitions
+
 	lifts    []func()
 	evidence []evidence
 	// idle is what Idle returned when the fault was lifted.
@@ -87,9 +111,13 @@ func (f *Fault) Inject(t *sim.Task, w *World, id, namespace string) (*Injected, 
 		i.hit(f.name()+" is paused", idle(fmt.Sprintf("its annotation %s is true", pauseAnnotation)), nil)
 		return &i.done, nil
 	}
+	acted := w.acts()
 	if err := f.spec.inject(i); err != nil {
 		i.done.Lift()
 		return nil, fmt.Errorf("%s: %w", f.name(), err)
+	}
+	if !i.actsLater {
+		acted(&i.done)
 	}
 	return &i.done, nil
 }
@@ -103,6 +131,8 @@ type injection struct {
 	namespace string
 	draws     draws
 	done      Injected
+	// actsLater is true if the fault tells the Observer itself when it acts.
+	actsLater bool
 }
 
 // hit records a part of the fault: what was affected, how to tell whether that has changed anything, and how to undo it, if that is possible.
@@ -141,6 +171,7 @@ func (i *injection) pods(s *Selector, c choice) ([]*corev1.Pod, error) {
 	var pods []*corev1.Pod
 	for _, key := range chosen {
 		pods = append(pods, byKey[key])
+		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, key))
 	}
 	return pods, nil
 }
@@ -148,7 +179,12 @@ func (i *injection) pods(s *Selector, c choice) ([]*corev1.Pod, error) {
 // machines returns the names of the machines that a selector and a mode pick. If the selector is about pods, these are the
 // nodes of the picked pods. Control-plane hosts are candidates only if the selector is not empty.
 func (i *injection) machines(s *Selector, c choice) ([]string, error) {
+	before := len(i.done.Objects)
 	names, err := i.chooseMachines(s, c)
+	i.done.Objects = i.done.Objects[:before] // Pods only served to select the machines.
+	for _, name := range names {
+		i.done.Objects = append(i.done.Objects, refs.To(api.Nodes, name))
+	}
 	i.markMachines(names)
 	return names, err
 }

@@ -14,6 +14,7 @@ func (c *ControlPlaneChaos) interrupt(i *injection, all []*host.Process) error {
 	if err != nil {
 		return err
 	}
+	i.actsLater = true
 	left := c.AfterWrites
 	var ended *host.Process
 	var removes []func()
@@ -25,6 +26,7 @@ func (c *ControlPlaneChaos) interrupt(i *injection, all []*host.Process) error {
 			if left--; left > 0 {
 				return
 			}
+			i.acts()(&i.done)
 			if ended = p; c.Action == "restart" {
 				p.Restart(restartDelay)
 			} else {

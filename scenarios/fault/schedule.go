@@ -21,7 +21,8 @@ spec:
   podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {app: web}}}
 `
 
-// Schedule repeats a fault until the scenario's steps have ended, and injects it at least once. Each time has victims of its own.
+// Schedule repeats a fault until the scenario's steps and their requests, loads and workloads have ended, and injects it at
+// least once. Each time has victims of its own.
 type Schedule struct {
 	// Schedule is a cron expression in UTC, optionally with seconds, or @every with a duration.
 	Schedule string `json:"schedule"`
@@ -72,10 +73,32 @@ func parseSchedule(d *document) (Spec, error) {
 
 func (s *Schedule) inject(i *injection) error {
 	r := &repetition{Schedule: s, injection: i, run: i.World.run()}
+	r.count.Schedule, i.done.repetitions, i.actsLater = s.Schedule, &r.count, true
 	i.hit(fmt.Sprintf("%v: %s", s.repeated, s.Schedule), r.idle, r.stop)
 	r.release = r.run.Hold()
 	i.Cluster.Operator().Go("schedule "+i.id, r.repeat)
 	return nil
+}
+
+// Repetitions counts what a Schedule has done at the times at which it was due.
+type Repetitions struct {
+	// Schedule is the cron expression.
+	Schedule string
+	// Fired counts injections, Forbidden the times at which the previous fault still lasted, and Missed failed injections.
+	Fired, Forbidden, Missed int
+	// OutOfWork is true if it stopped because the steps and their work had ended.
+	OutOfWork bool
+}
+
+// Schedules returns the counts of a Schedule, or of the Schedules in a Workflow.
+func (i *Injected) Schedules() (all []Repetitions) {
+	if i.repetitions != nil {
+		all = append(all, *i.repetitions)
+	}
+	for _, part := range i.parts {
+		all = append(all, part.Schedules()...)
+	}
+	return all
 }
 
 // repetition is a Schedule on its way.
@@ -87,6 +110,7 @@ type repetition struct {
 	all     []*Injected
 	lasting int // how many of all have not ended
 	stopped bool
+	count   Repetitions
 }
 
 func (r *repetition) now() time.Time { return r.Simulation.Start().Add(r.Simulation.Now().Duration()) }
@@ -96,10 +120,15 @@ func (r *repetition) repeat(t *sim.Task) {
 	for n := 1; ; n++ {
 		t.Sleep(r.times.Next(r.now()).Sub(r.now()))
 		if r.stopped || n > 1 && r.run.StepsDone() {
+			r.count.OutOfWork = !r.stopped
 			break
 		}
 		if r.lasting == 0 || r.ConcurrencyPolicy == "Allow" {
+			release := r.run.Hold()
 			r.once(t, n)
+			release()
+		} else {
+			r.count.Forbidden++
 		}
 		if n == 1 {
 			r.release()
@@ -110,6 +139,9 @@ func (r *repetition) repeat(t *sim.Task) {
 // once injects the fault. If it cannot be injected the first time, the step fails; later its victims may be gone for a while.
 func (r *repetition) once(t *sim.Task, n int) {
 	done, err := r.repeated.Inject(t, r.World, fmt.Sprintf("%s/%d", r.id, n), r.namespace)
+	if err != nil {
+		r.count.Missed++
+	}
 	switch {
 	case err != nil && n == 1:
 		r.run.Fail(err)
@@ -122,6 +154,7 @@ func (r *repetition) once(t *sim.Task, n int) {
 	for _, victim := range done.Victims {
 		r.run.Note(fmt.Sprintf("time %d: %s", n, victim))
 	}
+	r.count.Fired++
 	r.all = append(r.all, done)
 	if len(done.lifts) == 0 {
 		return

@@ -152,6 +152,7 @@ func (w *Workflow) check(d *document, name string, around []string, ends bool, p
 
 func (w *Workflow) inject(i *injection) error {
 	f := &flow{Workflow: w, injection: i, run: i.World.run(), begun: map[string]bool{}}
+	i.actsLater = true
 	release := f.run.Hold()
 	i.hit("workflow begins with "+w.Entry, f.idle, f.stop)
 	i.Cluster.Operator().Go("workflow "+i.id, func(t *sim.Task) {
@@ -166,7 +167,6 @@ type flow struct {
 	*Workflow
 	*injection
 	run     Run
-	active  []*Injected
 	begun   map[string]bool // the templates whose faults were injected, by name
 	stopped bool
 }
@@ -215,7 +215,7 @@ func (f *flow) hurt(t *sim.Task, x *Template, id string, until sim.Time) {
 	for _, victim := range done.Victims {
 		f.run.Note(x.Name + ": " + victim)
 	}
-	f.active = append(f.active, done)
+	f.done.parts = append(f.done.parts, done)
 	f.begun[x.Name] = true
 	if x.fault.Duration > 0 {
 		until = min(until, f.Simulation.Now().Add(x.fault.Duration))
@@ -227,7 +227,7 @@ func (f *flow) hurt(t *sim.Task, x *Template, id string, until sim.Time) {
 // idle names every fault of the workflow that has had no effect, also those whose turn never came.
 func (f *flow) idle() string {
 	var all []string
-	for _, done := range f.active {
+	for _, done := range f.done.parts {
 		all = append(all, done.Idle()...)
 	}
 	f.each(f.Entry, map[string]bool{}, func(x *Template) {
@@ -253,7 +253,7 @@ func (w *Workflow) each(name string, seen map[string]bool, visit func(x *Templat
 
 func (f *flow) stop() {
 	f.stopped = true
-	for _, done := range f.active {
+	for _, done := range f.done.parts {
 		done.Lift()
 	}
 }
