@@ -62,7 +62,7 @@ func (d *Document) intervalChart(scenario string, order []string) template.HTML 
 	for _, s := range order {
 		all = append(all, d.values(scenario, s, m.Name, m.JudgedAt)...)
 	}
-	h := newHorizontal(order, slices.Min(all), slices.Max(all), m.axisTitle())
+	h := newHorizontal(d.labels(scenario, order), slices.Min(all), slices.Max(all), m.axisTitle())
 	for i, name := range order {
 		s, color := d.Summary(scenario, name, m.Name, m.JudgedAt), d.color(name)
 		for j, x := range d.values(scenario, name, m.Name, m.JudgedAt) {
@@ -83,7 +83,7 @@ func (d *Document) differenceChart(scenario string, order []string) template.HTM
 	differences := make([][]float64, len(verdicts))
 	x := d.values(scenario, leader, m.Name, m.JudgedAt)
 	for i, v := range verdicts {
-		names = append(names, v.B)
+		names = append(names, d.label(scenario, v.B))
 		for j, y := range d.values(scenario, v.B, m.Name, m.JudgedAt) {
 			differences[i] = append(differences[i], x[j]-y)
 		}

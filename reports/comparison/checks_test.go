@@ -32,7 +32,7 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	all := strings.Join(append(leading, others...), "\n") + page.String()
-	for _, want := range []string{`middle fails "few are lost" on 1 of 6 seeds.`, "middle is better than dear in cost", `class="conclusion failing"`} {
+	for _, want := range []string{`middle cannot win: it fails "few are lost" on 1 of 6 seeds.`, "middle against dear in cost does not count", `class="conclusion failing"`} {
 		if !strings.Contains(all, want) {
 			t.Errorf("no %q in %q and %q", want, leading, others)
 		}

@@ -8,7 +8,7 @@
 //	verdicts   for each pair of schedulers and each metric with a better direction: the differences for equal seeds, their
 //	           significance, and a sentence that says which scheduler is better and by how much, or that the data can't tell
 //
-// All results depend only on the rows, not on the order of the runs. A comparison that was interrupted and resumed, or
+// All results depend only on the rows and the findings, not on the order of the runs. A comparison that was interrupted and resumed, or
 // distributed over several machines and merged, therefore produces an identical document. The only exceptions are the
 // keys `host` and `host_runs`, which contain measurements of the machines.
 //
@@ -20,6 +20,9 @@
 // A scheduler is better than another one if two conditions are met: the 95 % bootstrap confidence interval of the
 // median difference does not contain zero, and Wilcoxon's signed-rank test yields p < 0.05. Neither condition is
 // sufficient alone: the interval is too narrow if there are few seeds, and the test ignores the size of the difference.
+//
+// A scheduler whose runs have findings cannot be better in any metric. Nor can one that leaves more pods without a node than another, in
+// the metrics that this would improve, such as cost. Such schedulers are ranked last (exclusions.go).
 //
 // When many schedulers are compared, some pairs differ by chance. The output therefore also contains p-values with
 // Holm's correction, and a warning if a verdict would not hold with them. The correction does not affect the verdicts,

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -89,6 +90,9 @@ type Metric struct {
 	Simulated bool `json:"simulated,omitempty"`
 	// Chart requests a chart of the values along the axis.
 	Chart bool `json:"chart,omitempty"`
+	// Guard is set if leaving pods without a node can improve this metric. It names the metric that shows how much was placed: a number of
+	// pods without a node, if lower values are better, and otherwise an allocation. See CodePlacesLess.
+	Guard string `json:"guard,omitempty"`
 }
 
 // Measure is a value measured in a run.
@@ -107,6 +111,12 @@ type Run struct {
 	// Host is the CPU time that the run took on the host, and Decisions the number of scheduling decisions.
 	Host      time.Duration `json:"host_ns"`
 	Decisions int           `json:"decisions"`
+	// Findings and Notes are those of the run's report. A scheduler with a finding cannot win. Repeat is the command that repeats the run.
+	Findings []reports.Finding `json:"findings,omitempty"`
+	Notes    []reports.Note    `json:"notes,omitempty"`
+	Repeat   string            `json:"repeat,omitempty"`
+	// Placements is a hash of which pods were bound to which nodes. Only runs of scenarios have it.
+	Placements string `json:"placements,omitempty"`
 }
 
 // Document contains a comparison.
@@ -119,9 +129,12 @@ type Document struct {
 	Metrics   []Metric  `json:"metrics"`
 	Summaries []Summary `json:"summaries"`
 	Verdicts  []Verdict `json:"verdicts"`
-	Host      []Host    `json:"host"`
+	// Excluded lists the schedulers that cannot win in the deciding metric of a scenario.
+	Excluded []Exclusion `json:"excluded,omitempty"`
+	Host     []Host      `json:"host"`
 
-	runs []Run
+	runs     []Run
+	excluded map[contender]Exclusion // for all metrics
 }
 
 // Summary summarises a scheduler's values of a metric over all seeds.
@@ -152,12 +165,13 @@ type Host struct {
 // New creates a document. The first metric determines the ranking.
 func New(h Header, metrics []Metric, runs []Run) *Document {
 	h.Version = Version
-	d := &Document{Header: h, Metrics: metrics, runs: slices.Clone(runs)}
+	d := &Document{Header: h, Metrics: metrics, runs: slices.Clone(runs), excluded: map[contender]Exclusion{}}
 	d.sort()
 	d.Outcome = d.hash()
 	for _, scenario := range d.Scenarios {
 		for i := range metrics {
 			d.summarise(scenario.Name, &metrics[i])
+			d.exclude(scenario.Name, &metrics[i])
 			d.judge(scenario.Name, &metrics[i])
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // Row is a value measured in a run.
@@ -48,6 +50,17 @@ type runOnHost struct {
 	Host      int64  `json:"host_ns"`
 }
 
+// runReport contains what a run reported besides its values.
+type runReport struct {
+	Scheduler  string            `json:"scheduler"`
+	Scenario   string            `json:"scenario"`
+	Seed       uint64            `json:"seed"`
+	Findings   []reports.Finding `json:"findings,omitempty"`
+	Notes      []reports.Note    `json:"notes,omitempty"`
+	Repeat     string            `json:"repeat,omitempty"`
+	Placements string            `json:"placements,omitempty"`
+}
+
 // JSON returns the document in JSON, with one row per line.
 func (d *Document) JSON() []byte {
 	head, err := json.MarshalIndent(d, "", "  ")
@@ -56,10 +69,16 @@ func (d *Document) JSON() []byte {
 	}
 	var b bytes.Buffer
 	b.Write(bytes.TrimSuffix(head, []byte("\n}")))
-	var runs [][]byte
+	var runs, reported [][]byte
 	for i := range d.runs {
 		r := &d.runs[i]
 		runs = append(runs, encode(runOnHost{r.Scheduler, r.Scenario, r.Seed, r.Decisions, r.Host.Nanoseconds()}))
+		if len(r.Findings)+len(r.Notes) > 0 || r.Placements != "" {
+			reported = append(reported, encode(runReport{r.Scheduler, r.Scenario, r.Seed, r.Findings, r.Notes, r.Repeat, r.Placements}))
+		}
+	}
+	if len(reported) > 0 {
+		writeLines(&b, "run_reports", reported)
 	}
 	writeLines(&b, "host_runs", runs)
 	writeLines(&b, "rows", d.rowLines())
@@ -87,8 +106,9 @@ func writeLines(b *bytes.Buffer, key string, lines [][]byte) {
 func Decode(r io.Reader) (*Document, error) {
 	var file struct {
 		Document
-		Runs []runOnHost `json:"host_runs"`
-		Rows []Row       `json:"rows"`
+		Runs    []runOnHost `json:"host_runs"`
+		Rows    []Row       `json:"rows"`
+		Reports []runReport `json:"run_reports"`
 	}
 	data, err := io.ReadAll(r)
 	if err != nil {
@@ -106,11 +126,11 @@ func Decode(r io.Reader) (*Document, error) {
 	if len(file.Metrics) == 0 {
 		return nil, errors.New("the comparison contains no metrics")
 	}
-	return New(file.Header, file.Metrics, collect(file.Runs, file.Rows)), nil
+	return New(file.Header, file.Metrics, collect(file.Runs, file.Rows, file.Reports)), nil
 }
 
 // collect converts rows to runs.
-func collect(hosts []runOnHost, rows []Row) []Run {
+func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 	type key struct {
 		scheduler, scenario string
 		seed                uint64
@@ -133,6 +153,10 @@ func collect(hosts []runOnHost, rows []Row) []Run {
 	for _, h := range hosts {
 		r := run(key{h.Scheduler, h.Scenario, h.Seed})
 		r.Decisions, r.Host = h.Decisions, time.Duration(h.Host)
+	}
+	for _, x := range reported {
+		r := run(key{x.Scheduler, x.Scenario, x.Seed})
+		r.Findings, r.Notes, r.Repeat, r.Placements = x.Findings, x.Notes, x.Repeat, x.Placements
 	}
 	return runs
 }

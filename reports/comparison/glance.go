@@ -54,6 +54,8 @@ func (d *Document) glanceChart(scenario, leader, other string) template.HTML {
 			r.color = betterColor
 		case "worse":
 			r.color = worseColor
+		case notCounted:
+			r.sum = "excluded"
 		case string(Equal):
 			r.sum = "equal"
 		}
@@ -81,5 +83,5 @@ func (d *Document) glanceChart(scenario, leader, other string) template.HTML {
 		g.dot(x.at(within(r.at)), y, 6, "median", r.color, r.told)
 		g.text(chartWidth-amountWidth+10, y+4, "start", "tick", r.sum)
 	}
-	return g.render(fmt.Sprintf("At a glance: %s against %s in every metric. Blue is better, orange worse, grey what the data can't tell; bars are 95 %% intervals.", leader, other))
+	return g.render(fmt.Sprintf("At a glance: %s against %s in every metric. Blue is better, orange worse, grey what the data can't tell or what is excluded; bars are 95 %% intervals.", leader, other))
 }

@@ -23,7 +23,7 @@ type pageData struct {
 
 type scenarioData struct {
 	Name, Conclusion string
-	// Failing means that the first scheduler fails a check of the scenario.
+	// Failing means that the scheduler with the best median cannot win, or that none can.
 	Failing bool
 	// Leading contains the sentences about the first two schedulers, Others those about the others.
 	Leading, Others []string
@@ -50,8 +50,8 @@ func (d *Document) WriteHTML(w io.Writer) error {
 	for _, s := range d.Scenarios {
 		leading, others := d.findings(s.Name)
 		data.Scenarios = append(data.Scenarios, scenarioData{
-			Name: s.Name, Conclusion: leading[0], Failing: d.leaderFails(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
-			Tables: tables(d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
+			Name: s.Name, Conclusion: leading[0], Failing: d.upset(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
+			Tables: tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
 		})
 	}
 	if len(d.Scenarios) == 1 {

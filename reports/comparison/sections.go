@@ -12,6 +12,8 @@ import (
 type section struct {
 	title string
 	lines []string
+	// commands are the indices of the lines that must not be wrapped.
+	commands []int
 	// header and rows form a table. The first column contains names, the others numbers or single words.
 	header []string
 	rows   [][]string
@@ -28,7 +30,8 @@ func (d *Document) sections() []section {
 		if len(d.Scenarios) > 1 {
 			suffix = ", " + s.Name
 		}
-		all = append(all, d.conclusions(s.Name, suffix), d.curves(s.Name, suffix), d.medians(s.Name, suffix), d.differences(s.Name, suffix))
+		all = append(all, d.conclusions(s.Name, suffix), d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
+		all = append(all, d.curves(s.Name, suffix), d.medians(s.Name, suffix), d.differences(s.Name, suffix))
 	}
 	all = append(all, d.host(), d.method())
 	return slices.DeleteFunc(all, func(s section) bool { return len(s.lines) == 0 && len(s.rows) == 0 })
@@ -69,11 +72,7 @@ func (d *Document) conclusions(scenario, suffix string) section {
 func (d *Document) findings(scenario string) (leading, others []string) {
 	leading = []string{d.conclusion(scenario)}
 	order := d.Ranked(scenario)
-	for i, s := range order {
-		if fails := d.fails(scenario, s); fails != "" && (i > 0 || len(order) == 1) { // The conclusion says it of the first.
-			leading = append(leading, s+" "+fails+".")
-		}
-	}
+	leading = append(leading, d.warnings(scenario)...)
 	if len(order) > 0 {
 		leading = append(leading, d.reach(scenario, order[0])...)
 	}
@@ -138,7 +137,7 @@ func (d *Document) curves(scenario, suffix string) section {
 		s.header = append(s.header, fmt.Sprintf("%s at %g", other.Title, *other.JudgedAt), "sd")
 	}
 	for _, scheduler := range d.listed(scenario) {
-		row := []string{scheduler}
+		row := []string{d.label(scenario, scheduler)}
 		for i := range m.At {
 			row = append(row, d.meanCells(scenario, scheduler, m, &m.At[i], wide(m.At[i]))...)
 		}
@@ -197,7 +196,7 @@ func (d *Document) medians(scenario, suffix string) section {
 	}
 	s := section{
 		title:  fmt.Sprintf("Medians over %s, with 95 %% intervals%s", layout.Count(len(d.complete(scenario)), "seed"), suffix),
-		header: append([]string{"metric"}, d.listed(scenario)...),
+		header: append([]string{"metric"}, d.labels(scenario, d.listed(scenario))...),
 
 		narrowTitle: fmt.Sprintf("Medians over %s (the 95 %% intervals are in --json, --markdown and --html)%s", layout.Count(len(d.complete(scenario)), "seed"), suffix),
 	}
@@ -257,9 +256,14 @@ func (d *Document) differences(scenario, suffix string) section {
 	return s
 }
 
+// notCounted is the word for a verdict that is excluded.
+const notCounted = "not counted"
+
 // word returns the verdict on A as a single word.
 func (v *Verdict) word() string {
 	switch {
+	case v.Excluded != "":
+		return notCounted
 	case v.Decision == Better && v.Effect > 0:
 		return "better"
 	case v.Decision == Better:
@@ -303,6 +307,9 @@ func (d *Document) method() section {
 		"effect: matched-pairs rank-biserial correlation, 1 if all ranks speak for the first named, -1 if all speak against it.",
 		"Outcome " + d.Outcome + ": equal outcomes, equal values in every run.",
 	}}
+	if slices.ContainsFunc(d.Verdicts, func(v Verdict) bool { return v.Excluded != "" }) {
+		s.lines = append(s.lines, notCounted+": the "+d.noun()+" that is ahead cannot win, because its runs fail or it leaves more pods without a node.")
+	}
 	for _, x := range d.Details {
 		text := x.Name + ": " + x.About + "."
 		if x.AssumedCost {

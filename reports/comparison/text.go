@@ -3,8 +3,11 @@ package comparison
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // WriteTerminal writes the comparison for a terminal, starting with the conclusion. Lines have at most width columns;
@@ -18,9 +21,12 @@ func (d *Document) WriteTerminal(w io.Writer, width int, color bool) error {
 		if line, _, _ := strings.Cut(table, "\n"); len(s.narrow) > 0 && utf8.RuneCountInString(line) > width {
 			table, s.title = aligned(s.header, s.narrow), s.narrowTitle
 		}
-		fmt.Fprintf(&b, "\n%s\n", s.title)
+		fmt.Fprintf(&b, "\n%s\n", layout.OneLine(s.title))
 		for j, line := range s.lines {
 			text := wrap(line, "  ", width)
+			if slices.Contains(s.commands, j) {
+				text = "  " + layout.Printable(line) + "\n"
+			}
 			if color && i == 0 && j == 0 {
 				text = "\x1b[1m" + strings.TrimSuffix(text, "\n") + "\x1b[0m\n"
 			}
@@ -36,7 +42,7 @@ func (d *Document) WriteTerminal(w io.Writer, width int, color bool) error {
 func wrap(text, indent string, width int) string {
 	var b strings.Builder
 	line := indent
-	for i, word := range strings.Fields(text) {
+	for i, word := range strings.Fields(layout.Printable(text)) {
 		if i > 0 && utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) > width {
 			b.WriteString(line + "\n")
 			line = indent + "  " + word
@@ -56,7 +62,14 @@ func aligned(header []string, rows [][]string) string {
 		return ""
 	}
 	names := nameColumns(header)
-	lines := append([][]string{header}, rows...)
+	var lines [][]string
+	for _, row := range append([][]string{header}, rows...) {
+		line := make([]string, len(row))
+		for i, cell := range row {
+			line[i] = layout.OneLine(cell)
+		}
+		lines = append(lines, line)
+	}
 	widths := make([]int, len(header))
 	for _, line := range lines {
 		for i, cell := range line {
@@ -91,14 +104,14 @@ func nameColumns(header []string) []bool {
 // WriteMarkdown writes the comparison in Markdown, for example for a pull request.
 func (d *Document) WriteMarkdown(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n%s.\n", escape(d.heading()), escape(d.tieRule()))
+	fmt.Fprintf(&b, "# %s\n\n%s.\n", layout.Markdown(d.heading()), layout.Markdown(d.tieRule()))
 	for i, s := range d.sections() {
-		fmt.Fprintf(&b, "\n## %s\n\n", escape(s.title))
+		fmt.Fprintf(&b, "\n## %s\n\n", layout.Markdown(s.title))
 		for j, line := range s.lines {
 			if i == 0 && j == 0 {
-				fmt.Fprintf(&b, "**%s**\n\n", escape(line))
+				fmt.Fprintf(&b, "**%s**\n\n", layout.Markdown(line))
 			} else {
-				fmt.Fprintf(&b, "- %s\n", escape(line))
+				fmt.Fprintf(&b, "- %s\n", layout.Markdown(line))
 			}
 		}
 		if len(s.rows) == 0 {
@@ -107,7 +120,7 @@ func (d *Document) WriteMarkdown(w io.Writer) error {
 		if len(s.lines) > 0 {
 			b.WriteByte('\n')
 		}
-		markdownRow(&b, s.header)
+		markdownRow(&b, s.header, nil)
 		for i, words := range nameColumns(s.header) {
 			if i == 0 {
 				b.WriteByte('|')
@@ -120,37 +133,45 @@ func (d *Document) WriteMarkdown(w io.Writer) error {
 		}
 		b.WriteByte('\n')
 		for _, row := range s.rows {
-			markdownRow(&b, row)
+			markdownRow(&b, row, nameColumns(s.header))
 		}
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-func markdownRow(b *strings.Builder, cells []string) {
-	for _, cell := range cells {
-		fmt.Fprintf(b, "| %s ", escape(cell))
+// markdownRow writes a row. names says which cells contain text instead of numbers; nil means all.
+func markdownRow(b *strings.Builder, cells []string, names []bool) {
+	for i, cell := range cells {
+		if names == nil || names[i] {
+			cell = layout.Markdown(cell)
+		}
+		fmt.Fprintf(b, "| %s ", cell)
 	}
 	b.WriteString("|\n")
 }
 
-// escape escapes characters with a special meaning in Markdown.
-func escape(text string) string {
-	return strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`, "_", `\_`, "\n", " ").Replace(text)
-}
-
-// Brief returns a one-line conclusion for each scenario. It also works for incomplete comparisons.
+// Brief returns a one-line conclusion for each scenario, followed by a line for each scheduler that cannot win and for what never acted.
+// It also works for incomplete comparisons.
 func (d *Document) Brief() string {
-	if d.Partial != "" {
-		return fmt.Sprintf("%s; outcome %s", d.Partial, d.Outcome)
-	}
 	var lines []string
-	for _, s := range d.Scenarios {
-		line := d.conclusion(s.Name)
-		if len(d.Scenarios) > 1 {
-			line = s.Name + ": " + line
-		}
-		lines = append(lines, line)
+	if d.Partial != "" {
+		lines = append(lines, fmt.Sprintf("%s; outcome %s", d.Partial, d.Outcome))
 	}
-	return strings.Join(append(lines, "outcome "+d.Outcome), "\n")
+	for _, s := range d.Scenarios {
+		prefix, texts := "", d.warnings(s.Name)
+		if len(d.Scenarios) > 1 {
+			prefix = s.Name + ": "
+		}
+		if d.Partial == "" {
+			texts = append([]string{d.conclusion(s.Name)}, texts...)
+		}
+		for _, text := range texts {
+			lines = append(lines, layout.OneLine(prefix+text))
+		}
+	}
+	if d.Partial == "" {
+		lines = append(lines, "outcome "+d.Outcome)
+	}
+	return strings.Join(lines, "\n")
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -49,8 +50,10 @@ type Verdict struct {
 	P         float64 `json:"p"`
 	Corrected float64 `json:"p_corrected"`
 	// Effect is the rank-biserial correlation: 1 if A is better for all seeds, and -1 if it is worse for all.
-	Effect   float64 `json:"effect"`
-	Sentence string  `json:"sentence"`
+	Effect float64 `json:"effect"`
+	// Excluded is the reason why A's lead does not count, if there is one. The Decision is then Undecided.
+	Excluded reports.Code `json:"excluded,omitempty"`
+	Sentence string       `json:"sentence"`
 }
 
 // judge compares all pairs of schedulers in a metric.
@@ -77,13 +80,14 @@ func (d *Document) judge(scenario string, m *Metric) {
 		v := &verdicts[i]
 		v.Corrected = corrected
 		v.decide(m)
+		d.discount(v, m)
 		v.Sentence = v.sentence(m)
 	}
 	d.Verdicts = append(d.Verdicts, verdicts...)
 }
 
-// ranked returns the schedulers sorted by their median of a metric, best first. Bounds are not included.
-func (d *Document) ranked(scenario string, m *Metric) []string {
+// byMedian returns the schedulers sorted by their median of a metric, best first. Bounds are not included.
+func (d *Document) byMedian(scenario string, m *Metric) []string {
 	var order []string
 	for _, s := range d.Schedulers {
 		if d.Summary(scenario, s, m.Name, m.JudgedAt) != nil && !slices.Contains(d.Bounds, s) {
@@ -101,7 +105,7 @@ func (d *Document) ranked(scenario string, m *Metric) []string {
 	return order
 }
 
-// Ranked returns the schedulers sorted by the deciding metric, best first.
+// Ranked returns the schedulers sorted by the deciding metric, best first. Those that cannot win come last; see Excluded.
 func (d *Document) Ranked(scenario string) []string { return d.ranked(scenario, d.first(scenario)) }
 
 // first returns the metric that determines the ranking for a scenario.
@@ -170,7 +174,12 @@ func (v *Verdict) sentence(m *Metric) string {
 	numbers := fmt.Sprintf("%s on the same seed (95 %% interval %s); medians %s and %s%s%s; ahead on %d of %s, p %s",
 		m.amount(v.Difference), m.span(v.Low, v.High), m.value(v.MedianA), m.value(v.MedianB), m.unit(), m.where(),
 		v.Ahead, layout.Count(v.Pairs, "seed"), is(probability(v.P)))
-	if v.Decision == Better {
+	switch {
+	case v.Excluded == CodeRunsFail:
+		return fmt.Sprintf("%s against %s in %s does not count, because runs of %[1]s fail: %[4]s.", v.A, v.B, m.Title, numbers)
+	case v.Excluded == CodePlacesLess:
+		return fmt.Sprintf("%s against %s in %s does not count, because %[1]s leaves more pods without a node: %[4]s.", v.A, v.B, m.Title, numbers)
+	case v.Decision == Better:
 		return fmt.Sprintf("%s is better than %s in %s: %s.", v.A, v.B, m.Title, numbers)
 	}
 	return fmt.Sprintf("The data can't tell %s from %s in %s: %s.%s", v.A, v.B, m.Title, numbers, tooFew(v.Pairs))
@@ -333,10 +342,10 @@ func (d *Document) conclusion(scenario string) string {
 	switch {
 	case len(d.complete(scenario)) == 0:
 		return "No seed has been run by every " + d.noun() + ": there is nothing to compare."
+	case d.upset(scenario):
+		return d.upsetConclusion(scenario)
 	case len(order) == 0:
 		return fmt.Sprintf("No %s has been measured in %s%s.", d.noun(), m.Title, m.where())
-	case len(order) > 1 && d.leaderFails(scenario):
-		return d.failedConclusion(scenario)
 	case len(order) == 1:
 		s := d.Summary(scenario, order[0], m.Name, m.JudgedAt)
 		return fmt.Sprintf("%s reaches %s%s%s (median of %s). Name another "+d.noun()+" to compare it with.",
@@ -351,7 +360,7 @@ func (d *Document) conclusion(scenario string) string {
 		switch v.word() {
 		case "worse":
 			ahead = append(ahead, v.B)
-		case "can't tell", string(Equal):
+		case "can't tell", string(Equal), notCounted:
 			level = append(level, v.B)
 		}
 	}
@@ -414,7 +423,7 @@ func (d *Document) elsewhere(scenario string, leader, other string, told []*Metr
 	for i := range d.Metrics {
 		m := &d.Metrics[i]
 		v := d.pair(scenario, m.Name, leader, other)
-		if v.Pairs == 0 || slices.Contains(told, m) {
+		if v.Pairs == 0 || v.Excluded != "" || slices.Contains(told, m) {
 			continue
 		}
 		text := fmt.Sprintf("%s%s (%s against %s%s)", m.Title, m.point(), m.value(v.MedianA), m.value(v.MedianB), m.unit())

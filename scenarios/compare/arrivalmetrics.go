@@ -59,7 +59,7 @@ func (a *Arrivals) Metrics() (all []comparison.Metric) {
 	for _, c := range arrivalCurves {
 		all = append(all, comparison.Metric{Name: c.name, Title: c.title, Unit: c.unit, At: timePoints, Axis: timeAxis, JudgedAt: &atTheEnd, Digits: c.digits, Chart: true})
 	}
-	return all
+	return guarded(all)
 }
 
 func arrivalMeasures(r *arrivals.Result) (all []comparison.Measure) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -143,59 +144,93 @@ func (s *autoscalers) Header() comparison.Header {
 func (s *autoscalers) Metrics() []comparison.Metric {
 	all := slices.Clone(autoscalerMetrics)
 	all[0].Title += s.assumed("prices", prices.CostLabel)
-	return all
+	return guarded(all)
 }
 
 // Run implements Subject.
 func (s *autoscalers) Run(ctx context.Context, c Cell) (comparison.Run, error) {
-	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed}
-	scenario, err := s.variants[slices.Index(s.options.Schedulers, c.Scheduler)].apply(s.scenario(c.Scenario))
-	if err == nil {
-		run.Measures, err = s.measure(ctx, scenario, c.Seed)
-	}
+	run, err := s.runVariant(ctx, c, s.variants[slices.Index(s.options.Schedulers, c.Scheduler)])
 	if err != nil {
 		return comparison.Run{}, fmt.Errorf("scenario %s, autoscaler %s, seed %d: %w", c.Scenario, c.Scheduler, c.Seed, err)
 	}
 	return run, nil
 }
 
-func (s *autoscalers) measure(ctx context.Context, scenario *scenarios.Scenario, seed uint64) (all []comparison.Measure, err error) {
-	length := window(scenario)
-	e, err := scenarios.Start(scenario, scenarios.Options{Seed: seed, Duration: length})
+func (s *autoscalers) runVariant(ctx context.Context, c Cell, v variant) (comparison.Run, error) {
+	scenario, err := v.apply(s.scenario(c.Scenario))
 	if err != nil {
-		return nil, err
+		return comparison.Run{}, err
+	}
+	run, a, err := s.measure(ctx, c, scenario)
+	if err != nil {
+		return comparison.Run{}, err
+	}
+	if a != nil && v.name != "none" && a.Launched+a.Terminated+a.FailedLaunches == 0 {
+		run.Notes = append(run.Notes, neverActed(v.name, "%s neither launched nor terminated a node with seed %d: "+
+			"use a scenario in which pods do not fit, or nodes stay idle for long enough", v.name, c.Seed))
+	}
+	if c.Seed != s.options.Seeds[0] {
+		return run, nil
+	}
+	idle, err := s.idleSettings(ctx, c, v, &run)
+	run.Notes = append(run.Notes, idle...)
+	return run, err
+}
+
+// measure runs a scenario until its timeout. A run that ends earlier has only findings, because its totals can't be compared.
+func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.Scenario) (comparison.Run, *reports.Autoscaling, error) {
+	length := window(scenario)
+	e, err := scenarios.Start(scenario, scenarios.Options{Seed: c.Seed, Duration: length})
+	if err != nil {
+		return comparison.Run{}, nil, err
 	}
 	defer e.Close()
-	used := s.follow(ctx, e)
-	const samples = 60
-	for i := range time.Duration(samples + 1) {
-		at := length * i / samples
-		if err := e.RunUntil(ctx, scenarios.At(at)); err != nil {
-			return nil, cmp.Or(ctx.Err(), errors.Join(e.Broken()...), fmt.Errorf("its cost can't be compared, because %w", err))
-		}
-		nodes, _ := e.Cluster().Fleet().Bill.Machines()
-		all = append(all, comparison.Measure{Metric: "nodes", At: api.Ptr(at.Seconds()), Value: float64(nodes)})
+	used, placed := s.follow(ctx, e)
+	nodes, early := countNodes(ctx, e, length)
+	if errors.As(early, new(*sim.LivelockError)) {
+		return comparison.Run{}, nil, early
 	}
 	report, err := e.Finish(ctx)
 	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return nil, err
+		return comparison.Run{}, nil, err
 	}
-	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
-	if len(report.Traffic) > 0 { // Without requests, a zero would look like a result.
+	run := reportedRun(c, report, placed)
+	switch {
+	case early != nil && len(run.Findings) == 0:
+		return comparison.Run{}, nil, fmt.Errorf("its cost can't be compared, because %w", early)
+	case early != nil:
+		return run, nil, nil
+	case len(report.Traffic) > 0: // Without requests, a zero would look like a result.
 		var lost int64
 		for i := range report.Traffic {
 			lost += report.Traffic[i].Failed + report.Traffic[i].Unsent
 		}
-		all = append(all, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
-	} else if s.options.Decides == lostRequests {
-		return nil, errors.New(lostRequests + " can't decide, because no step sends requests")
+		nodes = append(nodes, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
+	case s.options.Decides == lostRequests:
+		return comparison.Run{}, nil, errors.New(lostRequests + " can't decide, because no step sends requests")
 	}
-	return slices.Concat(all, failedChecks(report), []comparison.Measure{
+	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
+	run.Measures = slices.Concat(nodes, run.Measures, []comparison.Measure{
 		{Metric: "node_cost_dollars", Value: a.CostDollars},
 		{Metric: "unschedulable", Value: float64(u.Unscheduled)},
 		{Metric: "unavailability_seconds", Value: a.UnavailabilitySeconds},
 		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
 		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
 		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
-	}), nil
+	})
+	return run, a, nil
+}
+
+// countNodes runs an execution for some time, and samples the number of its nodes.
+func countNodes(ctx context.Context, e *scenarios.Execution, length time.Duration) (all []comparison.Measure, err error) {
+	const samples = 60
+	for i := range time.Duration(samples + 1) {
+		at := length * i / samples
+		if err := e.RunUntil(ctx, scenarios.At(at)); err != nil {
+			return nil, err
+		}
+		nodes, _ := e.Cluster().Fleet().Bill.Machines()
+		all = append(all, comparison.Measure{Metric: "nodes", At: api.Ptr(at.Seconds()), Value: float64(nodes)})
+	}
+	return all, nil
 }

@@ -198,7 +198,7 @@ func (s *Clusters) Metrics() []comparison.Metric {
 			m.Title += s.assumed("watts", prices.IdleLabel, prices.BusyLabel)
 		}
 	}
-	return metrics
+	return guarded(metrics)
 }
 
 // assumed says so where scenarios have nodes without the labels by which a user gives such figures. It becomes a part of
@@ -224,47 +224,78 @@ func (s *Clusters) assumed(what string, labels ...string) string {
 
 // Run implements Subject.
 func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
-	scenario := s.scenario(c.Scenario)
 	candidate := s.schedulers[slices.Index(s.options.Schedulers, c.Scheduler)]
 	var watch *scheduler.Stopwatch
 	if s.options.Stopwatch != nil {
 		watch = s.options.Stopwatch()
 	}
-	execution, err := scenarios.Start(scenario, scenarios.Options{Seed: c.Seed, Topology: func(t *cluster.Topology) {
-		t.Scheduler, t.Stopwatch = candidate.config, watch
-		t.Costs = candidate.withCosts(t.Costs)
-	}})
+	run, used, err := s.measure(ctx, c, candidate, watch)
 	if err != nil {
-		return comparison.Run{}, fmt.Errorf("%s: %w", c, err)
+		return comparison.Run{}, err
 	}
-	defer execution.Close()
-	usage := s.follow(ctx, execution)
-	report, err := execution.Finish(ctx)
-	switch {
-	case err != nil:
-		return comparison.Run{}, fmt.Errorf("%s: %w", c, err)
-	case ctx.Err() != nil:
-		return comparison.Run{}, ctx.Err()
-	case report.Timeline[0].Verdict != reports.Held:
-		return comparison.Run{}, fmt.Errorf("%s: %s", c, report.Timeline[0].Error)
+	run.Notes = append(run.Notes, unusedProfiles(candidate, c.Seed, used)...)
+	if c.Seed == s.options.Seeds[0] {
+		idle, err := s.idleElements(ctx, c, candidate, &run, used)
+		if err != nil {
+			return comparison.Run{}, err
+		}
+		run.Notes = append(run.Notes, idle...)
 	}
-	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed}
-	run.Measures = clusterMeasures(report, usage.Finish(execution.Simulation().Now()))
 	if watch != nil {
 		run.Host, run.Decisions = watch.Spent, watch.Decisions
 	}
 	return run, nil
 }
 
-// follow boots the cluster of a run, and starts to measure its usage.
-func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution) *usage.Usage {
-	if s.options.Started != nil {
-		s.options.Started(e.Simulation())
+// measure runs a cell with a scheduler. It also returns the profiles for which pods asked.
+func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, watch *scheduler.Stopwatch) (comparison.Run, map[string]bool, error) {
+	execution, err := scenarios.Start(s.scenario(c.Scenario), scenarios.Options{Seed: c.Seed, Topology: func(t *cluster.Topology) {
+		t.Scheduler, t.Stopwatch = candidate.config, watch
+		t.Costs = candidate.withCosts(t.Costs)
+	}})
+	if err != nil {
+		return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, err)
 	}
-	u := usage.NewUsage()
+	defer execution.Close()
+	usage, placed := s.follow(ctx, execution)
+	report, err := execution.Finish(ctx)
+	switch {
+	case err != nil:
+		return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, err)
+	case ctx.Err() != nil:
+		return comparison.Run{}, nil, ctx.Err()
+	}
+	run := reportedRun(c, report, placed)
+	if report.Timeline[0].Verdict == reports.Held {
+		run.Measures = clusterMeasures(report, usage.Finish(execution.Simulation().Now()))
+	}
+	return run, placed.profiles, nil
+}
+
+// reportedRun returns a run with the findings and notes of a report. Its only measures are the failed checks.
+func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
+	run := comparison.Run{
+		Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed,
+		Measures: failedChecks(r), Findings: r.Findings(), Notes: r.AllNotes(), Placements: placed.String(),
+	}
+	for i := range run.Findings {
+		f := &run.Findings[i]
+		j := slices.IndexFunc(r.Expectations, func(e reports.Expectation) bool { return e.ID == f.Object })
+		if f.Source == reports.SourceExpectation && j >= 0 {
+			f.Object = r.Expectations[j].Title() // The comparison does not keep the expectation itself.
+		}
+	}
+	return run
+}
+
+// follow boots the cluster of a run, and starts to measure its usage and its placements.
+func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution) (*usage.Usage, *placements) {
+	s.options.started(ctx, e.Simulation())
+	u, placed := usage.NewUsage(), &placements{profiles: map[string]bool{}}
 	e.Cluster().Store().OnCommit(u.Commit)
+	e.Cluster().Store().OnCommit(placed.commit)
 	if e.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.
 		u.Begin(e.Simulation().Now())
 	}
-	return u
+	return u, placed
 }

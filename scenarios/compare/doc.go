@@ -1,16 +1,14 @@
-// Package compare lays out comparisons of schedulers: which runs there are, which of them a shard does, what a stopped
-// comparison already has, and how shards are put together.
+// Package compare runs comparisons of schedulers, and puts their shards together.
 //
 //	Kinds      what schedulers can be compared on, by the first argument of `fauxkube compare`
 //	Subject    what they are compared on in one comparison
 //	Cells      the runs of a comparison: seed by seed, all schedulers of one seed together
-//	Shard      every n-th of them
-//	Journal    the runs that are done, one on a line, so that a comparison resumes where it was stopped
+//	Run        runs them, or a shard of them, side by side, and resumes from a journal
 //	Merge      the documents of shards become that of the whole
 //	Scheduler  what whole clusters can run; Register names one of your own
 //
-// Nothing here runs anything side by side: a cell depends on nothing but itself, and whoever calls may run as many at
-// once as there are cores. What the runs mean is package reports/comparison's business.
+// A cell depends on nothing but itself. Package batch provides the pool, the guard and the journal.
+// What the runs mean is package reports/comparison's business.
 //
 // # Subjects
 //
@@ -37,7 +35,8 @@
 //	unschedulable           pods without a node at the end
 //	preemptions             pods with the condition DisruptionTarget of reason PreemptionByScheduler
 //	unavailability_seconds  replicas desired and not available, added up over Deployments and StatefulSets
-//	failed_checks           steps, expectations and bounds of the scenario that did not hold; a row "failed: NAME" names each
+//	failed_checks           steps, expectations and bounds of the scenario that did not hold, each named by a row
+//	                        "failed: NAME", and the kinds of other findings
 //	pod_startup, scheduler_scheduling_attempt_duration_seconds
 //	                        milliseconds of simulated time, by percentile: they follow from the cost model, and are
 //	                        called an assumed cost where a scheduler's own plugins declare none

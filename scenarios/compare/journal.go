@@ -1,71 +1,87 @@
 package compare
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
-// Journal is a file with the header of a comparison and its finished runs, one on a line. A line that was cut off by
-// the end of the program that wrote it is dropped. On a nil Journal every method does nothing.
-type Journal struct {
-	file *os.File
+// journalEntry is a run with the index of its cell.
+type journalEntry = batch.Entry[comparison.Run]
+
+// journalHead identifies a comparison. Its inputs are the header as JSON.
+func journalHead(h comparison.Header) batch.Head {
+	inputs, err := json.Marshal(h)
+	if err != nil {
+		panic(fmt.Sprintf("compare: a header cannot be encoded: %v", err))
+	}
+	return batch.Head{Version: batch.JournalVersion, Command: "compare", Subject: h.Subject, Inputs: string(inputs), Build: h.Binary}
+}
+
+// Journal is a file with the finished runs of a comparison. On a nil Journal every method does nothing.
+//
+// Deprecated: Set RunOptions.Journal.
+type Journal struct{ kept *keptRuns }
+
+type keptRuns struct {
+	*batch.Journal[journalEntry]
+	cells []Cell
 }
 
 // OpenJournal continues the file of that name, or begins it, and returns the runs in it. Runs of another comparison are
 // an error, since nobody asked to lose them.
+//
+// Deprecated: Set RunOptions.Journal.
 func OpenJournal(path string, h comparison.Header) (*Journal, []comparison.Run, error) {
-	data, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("%s cannot be read: %w", path, cause(err))
-	}
-	whole := data[:bytes.LastIndexByte(data, '\n')+1]
-	runs, err := parseJournal(path, whole, h)
+	runs, err := storedRuns(path, h)
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o666)
+	file, err := batch.OpenJournal[journalEntry](path, journalHead(h))
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s cannot be written: %w", path, cause(err))
+		return nil, nil, err
 	}
-	j := &Journal{file}
-	err = file.Truncate(int64(len(whole)))
-	if err == nil {
-		_, err = file.Seek(0, 2)
-	}
-	if err == nil && len(whole) == 0 {
-		err = j.write(h)
+	j := &Journal{&keptRuns{file, Cells(h)}}
+	if file.Replaced != nil { // It has the old format.
+		for i := 0; i < len(runs) && err == nil; i++ {
+			err = j.Append(runs[i])
+		}
+		if err == nil {
+			err = os.Remove(file.Replaced.Path)
+		}
 	}
 	if err != nil {
-		return nil, nil, errors.Join(fmt.Errorf("%s cannot be written: %w", path, cause(err)), file.Close())
+		return nil, nil, errors.Join(err, j.Close())
 	}
 	return j, runs, nil
 }
 
-func parseJournal(path string, data []byte, h comparison.Header) ([]comparison.Run, error) {
-	if len(data) == 0 {
-		return nil, nil
+// storedRuns reads a journal of any version, which must be that of a comparison with the header h.
+func storedRuns(path string, h comparison.Header) (runs []comparison.Run, err error) {
+	stored, err := batch.ReadJournal(path)
+	if stored == nil {
+		return nil, err
 	}
-	lines := bytes.Split(bytes.TrimSuffix(data, []byte("\n")), []byte("\n"))
 	var found comparison.Header
-	if err := json.Unmarshal(lines[0], &found); err != nil || found.Version == "" {
-		return nil, fmt.Errorf("%s is not a list of finished runs: move it away", path)
+	if json.Unmarshal([]byte(stored.Head.Inputs), &found) != nil || stored.Head.Command != "compare" {
+		return nil, fmt.Errorf("%s is not the journal of a comparison: move it away", path)
 	}
 	if part := Differ(found, h); part != "" {
 		return nil, fmt.Errorf("%s holds finished runs of another comparison, which differs in %s: remove it, or name another file for the results", path, part)
 	}
-	runs := make([]comparison.Run, len(lines)-1)
-	for i, line := range lines[1:] {
-		if err := json.Unmarshal(line, &runs[i]); err != nil {
-			return nil, fmt.Errorf("%s: line %d is damaged: remove the file to begin anew", path, i+2)
-		}
+	if stored.Head.Version == batch.ComparisonJournalV0 {
+		return batch.Records[comparison.Run](stored)
 	}
-	return runs, nil
+	entries, err := batch.Records[journalEntry](stored)
+	for _, e := range entries {
+		runs = append(runs, e.Result)
+	}
+	return runs, err
 }
 
 // Append writes down a finished run.
@@ -73,19 +89,7 @@ func (j *Journal) Append(r comparison.Run) error {
 	if j == nil {
 		return nil
 	}
-	if err := j.write(r); err != nil {
-		return fmt.Errorf("%s cannot be written: %w", j.file.Name(), cause(err))
-	}
-	return nil
-}
-
-func (j *Journal) write(value any) error {
-	line, err := json.Marshal(value)
-	if err != nil {
-		panic(fmt.Sprintf("compare: %T cannot be encoded: %v", value, err))
-	}
-	_, err = j.file.Write(append(line, '\n'))
-	return err
+	return j.kept.Append(journalEntry{Job: slices.Index(j.kept.cells, cellOf(&r)), Result: r})
 }
 
 // Close keeps the file for the next time.
@@ -93,7 +97,7 @@ func (j *Journal) Close() error {
 	if j == nil {
 		return nil
 	}
-	return j.file.Close()
+	return j.kept.Close()
 }
 
 // Remove takes the file away: everything in it is elsewhere.
@@ -101,14 +105,5 @@ func (j *Journal) Remove() error {
 	if j == nil {
 		return nil
 	}
-	return errors.Join(j.file.Close(), os.Remove(j.file.Name()))
-}
-
-// cause is what the system said, without the name that the message around it has.
-func cause(err error) error {
-	var path *fs.PathError
-	if errors.As(err, &path) {
-		return path.Err
-	}
-	return err
+	return j.kept.Remove()
 }

@@ -106,10 +106,31 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 	return all
 }
 
-// failedChecks names and counts the rows of a report that did not hold. Findings are not among them: they say of unready pods what
-// other metrics count.
+// guarded gives a guard to the metrics that improve if pods get no node. In whole clusters these are all metrics. On traces, a pod without
+// a node already counts against a scheduler in allocation, waiting times and failures.
+func guarded(metrics []comparison.Metric) []comparison.Metric {
+	metrics = slices.Clone(metrics)
+	for i := range metrics {
+		switch m := &metrics[i]; {
+		case m.Better == comparison.Neither:
+		case find(metrics, "failed_checks") != nil:
+			m.Guard = "unschedulable"
+		case slices.Contains([]string{costPerHour, power, "nodes_used", "packing_density", "fragmentation"}, m.Name):
+			m.Guard = allocation
+		}
+	}
+	return metrics
+}
+
+// failedChecks names the rows of a report that did not hold. It counts them and the kinds of all other findings.
 func failedChecks(r *reports.Report) (all []comparison.Measure) {
-	count := 0
+	others := map[reports.Key]bool{}
+	for _, f := range r.Findings() {
+		if f.Source == reports.SourceObject || f.Source == reports.SourcePromise || f.Source == reports.SourceRun {
+			others[f.Key()] = true
+		}
+	}
+	count := len(others)
 	add := func(v reports.Verdict, name string) {
 		if v == reports.Held {
 			return

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 )
 
@@ -13,7 +14,8 @@ type Part struct {
 	Document *comparison.Document
 }
 
-// Merge puts the documents of a comparison's shards together. Shards may overlap, but then their runs must agree.
+// Merge puts the documents of a comparison's shards together. All must come from one build. Shards may overlap,
+// but then their runs must agree.
 func Merge(parts []Part) (*comparison.Document, error) {
 	first := parts[0]
 	type origin struct {
@@ -23,6 +25,9 @@ func Merge(parts []Part) (*comparison.Document, error) {
 	seen := map[Cell]origin{}
 	var runs []comparison.Run
 	for _, p := range parts {
+		if a, b := first.Document.Binary, p.Document.Binary; a != b {
+			return nil, fmt.Errorf("%s and %s are not of one comparison: they come from different builds, %q and %q", first.File, p.File, a, b)
+		}
 		if part := Differ(first.Document.Header, p.Document.Header); part != "" {
 			return nil, fmt.Errorf("%s and %s are not of one comparison: they differ in %s", first.File, p.File, part)
 		}
@@ -31,7 +36,7 @@ func Merge(parts []Part) (*comparison.Document, error) {
 			if before, ok := seen[c]; !ok {
 				seen[c] = origin{p.File, r}
 				runs = append(runs, r)
-			} else if !slices.EqualFunc(before.run.Measures, r.Measures, equalMeasures) {
+			} else if !agree(&before.run, &r) {
 				return nil, fmt.Errorf("%s and %s disagree on %s: one of them was changed, or runs of this binary do not repeat", before.file, p.File, c)
 			}
 		}
@@ -40,9 +45,23 @@ func Merge(parts []Part) (*comparison.Document, error) {
 	if left := Without(cells, runs); len(left) > 0 {
 		return nil, fmt.Errorf("%d of %d runs are in none of the files, the first of them %s", len(left), len(cells), left[0])
 	}
-	return comparison.New(first.Document.Header, first.Document.Metrics, runs), nil
+	noteMissingFindings(first.Document.Metrics, runs)
+	return comparison.New(first.Document.Header, guarded(first.Document.Metrics), runs), nil
 }
 
-func equalMeasures(a, b comparison.Measure) bool {
-	return a.Metric == b.Metric && a.Value == b.Value && (a.At == b.At || a.At != nil && b.At != nil && *a.At == *b.At)
+// agree reports whether two runs have the same values and the same kinds of findings.
+func agree(a, b *comparison.Run) bool {
+	return a.SameMeasures(b) && slices.EqualFunc(a.Findings, b.Findings, func(x, y reports.Finding) bool { return x.Key() == y.Key() })
+}
+
+const codeFindingsNotRecorded reports.Code = "findings-not-recorded"
+
+// noteMissingFindings adds a note to runs of scenarios that an older release wrote. These have no placements.
+func noteMissingFindings(metrics []comparison.Metric, runs []comparison.Run) {
+	for i := range runs {
+		if r := &runs[i]; find(metrics, "failed_checks") != nil && r.Placements == "" && len(r.Findings)+len(r.Notes) == 0 {
+			r.Notes = []reports.Note{{Kind: reports.Skipped, Code: codeFindingsNotRecorded,
+				Message: "the build that wrote the parts recorded only failed steps, expectations and measures: other findings and all notes are unknown"}}
+		}
+	}
 }

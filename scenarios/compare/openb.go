@@ -168,7 +168,7 @@ func (s *Openb) Metrics() []comparison.Metric {
 	if s.options.WholeCluster {
 		all = append(all, wholeMetrics...)
 	}
-	return all
+	return guarded(all)
 }
 
 func (s *Openb) protocolMetrics() []comparison.Metric {

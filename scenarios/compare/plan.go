@@ -2,12 +2,10 @@ package compare
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // Cell names one run.
@@ -30,17 +28,13 @@ type Subject interface {
 	Run(ctx context.Context, c Cell) (comparison.Run, error)
 }
 
-// All runs everything, one run after the other, and returns the comparison.
+// All runs everything, one run after the other, and returns the comparison. Run has more options.
 func All(ctx context.Context, s Subject) (*comparison.Document, error) {
-	var runs []comparison.Run
-	for _, c := range Cells(s.Header()) {
-		r, err := s.Run(ctx, c)
-		if err != nil {
-			return nil, err
-		}
-		runs = append(runs, r)
+	d, err := Run(ctx, s, RunOptions{Jobs: 1})
+	if err != nil {
+		return nil, err
 	}
-	return comparison.New(s.Header(), s.Metrics(), runs), nil
+	return d, nil
 }
 
 // Cells are the runs of a comparison in the order in which they are done: whole seeds first, so that a comparison that
@@ -60,35 +54,23 @@ func Cells(h comparison.Header) []Cell {
 func cellOf(r *comparison.Run) Cell { return Cell{r.Scheduler, r.Scenario, r.Seed} }
 
 // Shard is one of several parts of a comparison. The zero value is all of it.
-type Shard struct{ Number, Of int }
+//
+// Deprecated: Use batch.Shard.
+type Shard batch.Shard
 
 // ParseShard reads "2/3": the second of three.
+//
+// Deprecated: Use batch.ParseShard.
 func ParseShard(text string) (Shard, error) {
-	number, of, found := strings.Cut(text, "/")
-	var s Shard
-	var err1, err2 error
-	s.Number, err1 = strconv.Atoi(number)
-	s.Of, err2 = strconv.Atoi(of)
-	if !found || err1 != nil || err2 != nil || s.Number < 1 || s.Number > s.Of {
-		return Shard{}, errors.New("want a number and how many there are: 1/3, 2/3 or 3/3")
-	}
-	return s, nil
+	s, err := batch.ParseShard(text)
+	return Shard(s), err
 }
 
-func (s Shard) String() string {
-	if s.Of == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%d/%d", s.Number, s.Of)
-}
+func (s Shard) String() string { return batch.Shard(s).String() }
 
 // Part are the cells that the shard does: every Of-th.
-func (s Shard) Part(cells []Cell) []Cell {
-	if s.Of == 0 {
-		return cells
-	}
-	var part []Cell
-	for i := s.Number - 1; i < len(cells); i += s.Of {
+func (s Shard) Part(cells []Cell) (part []Cell) {
+	for _, i := range (&batch.List[Cell, comparison.Run]{Jobs: cells, Shard: batch.Shard(s)}).Part() {
 		part = append(part, cells[i])
 	}
 	return part

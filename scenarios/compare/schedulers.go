@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -125,12 +127,13 @@ type resolved struct {
 	config  *config.Configuration
 	costs   map[string]host.Cost
 	assumed bool
+	source  Scheduler
 }
 
 // resolve reads the configuration; name stands before complaints.
 func (s *Scheduler) resolve(name, ties string) (*resolved, error) {
 	own := len(s.Plugins) > 0 // whose cost nobody has measured; policies declare theirs
-	r := &resolved{name: name, about: s.About, costs: s.Costs, assumed: own && len(s.Costs) == 0}
+	r := &resolved{name: name, about: s.About, costs: s.Costs, assumed: own && len(s.Costs) == 0, source: *s}
 	text := s.Configuration
 	if text == "" {
 		text = configuration
@@ -148,9 +151,23 @@ func (s *Scheduler) resolve(name, ties string) (*resolved, error) {
 		return nil, err
 	}
 	if !slices.Contains(r.config.SchedulerNames(), scheduler.DefaultName) {
-		return nil, fmt.Errorf("%s: no profile is called %s, and that is what pods ask for: got %s", name, scheduler.DefaultName, strings.Join(r.config.SchedulerNames(), ", "))
+		return nil, &noDefaultProfileError{name, r.config.SchedulerNames()}
 	}
 	return r, nil
+}
+
+// noDefaultProfileError says that a configuration is valid, but would schedule no ordinary pod.
+type noDefaultProfileError struct {
+	name     string
+	profiles []string
+}
+
+func (e *noDefaultProfileError) Error() string {
+	text := fmt.Sprintf("%s: no profile is called %s, and that is what pods ask for: got %s", e.name, scheduler.DefaultName, strings.Join(e.profiles, ", "))
+	if isFile(e.name) {
+		text += "; " + layout.Command("--scheduler", e.name+profileMark+e.profiles[0]) + " uses that one in its place"
+	}
+	return text
 }
 
 // withCosts are a cluster's costs with the scheduler's own in their places.
@@ -175,10 +192,11 @@ func (o *Options) find(name string) (*resolved, error) {
 	if s, ok := builtIn[name]; ok {
 		return s.resolve(name, o.Ties)
 	}
-	if !isFile(name) {
+	file, chosen := splitProfile(name)
+	if !isFile(file) {
 		return nil, fmt.Errorf("no scheduler is called %q: there are %s, and files with a KubeSchedulerConfiguration, *.yaml or *.json", name, strings.Join(SchedulerNames(), ", "))
 	}
-	data, err := format.ReadFile(name)
+	data, err := format.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("scheduler %w", err)
 	}
@@ -190,6 +208,14 @@ func (o *Options) find(name string) (*resolved, error) {
 			}
 		}
 	}
+	r, err := s.resolve(name, o.Ties)
+	if chosen == "" || err != nil && !errors.As(err, new(*noDefaultProfileError)) {
+		return r, err
+	}
+	if s, err = s.withDefaultProfile(chosen); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	s.About = "the profile " + chosen + " of the file"
 	return s.resolve(name, o.Ties)
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb/whole"
 )
@@ -25,7 +26,7 @@ func (s *Openb) runWhole(ctx context.Context, t *openb.Trace, run comparison.Run
 	}
 	ties := openb.Ties(s.options.Ties)
 	w, err := whole.Run(ctx, t, whole.Options{
-		Policy: run.Scheduler, Seed: int64(run.Seed), Ties: ties, Started: s.options.Started,
+		Policy: run.Scheduler, Seed: int64(run.Seed), Ties: ties, Started: func(x *sim.Simulation) { s.options.started(ctx, x) },
 		Topology: func(top *cluster.Topology) { top.Stopwatch = watch },
 	})
 	if err != nil {

@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -26,7 +23,7 @@ import (
 type compareFlags struct {
 	options compare.Options
 	seeds   seedCount
-	shard   shard
+	shard   batch.Shard
 	jobs    count
 	quiet   bool
 	files   comparisonFiles
@@ -65,7 +62,7 @@ func (a *app) compareCommand() *cobra.Command {
 	}
 	c.ValidArgs = append(c.ValidArgs, library.Names()...)
 	flags := c.Flags()
-	flags.StringSliceVar(&f.options.Schedulers, "scheduler", nil, "`SCHEDULERS` to compare: names, or files with a KubeSchedulerConfiguration")
+	flags.StringSliceVar(&f.options.Schedulers, "scheduler", nil, "`SCHEDULERS` to compare: names, or files with a KubeSchedulerConfiguration; FILE#PROFILE chooses a profile")
 	flags.StringArrayVar(&f.autoscalers, "autoscaler", nil, "node `AUTOSCALER` to compare, as [LABEL=]NAME[:SETTING=VALUE,...]; repeat the flag")
 	flags.Var(&f.seeds, "seeds", "`N`: the seeds 1 to N; or a set of them, e.g. 42-51 or 1-3,7")
 	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`: a single one")
@@ -78,8 +75,7 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.StringVar(&f.options.Process, "process", "", "`PROCESS` by which the pods of a load arrive: "+strings.Join(compare.Processes(), ", "))
 	flags.BoolVar(&f.options.WholeCluster, "whole-cluster", false, "a trace's pods go through a whole simulated cluster, one after the other")
 	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes of a made-up cluster")
-	flags.Var(&f.shard, "shard", "do `I/N` of the runs, the I-th of N parts")
-	flags.Var(&f.jobs, "jobs", "`NUMBER` of runs at once (default: one for each core)")
+	addShard(flags, &f.jobs, &f.shard)
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress bar, and only the verdict")
 	f.files.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
@@ -125,7 +121,11 @@ requests. They are cluster-autoscaler, karpenter and none. The scenarios need no
 With --json, finished runs are kept in FILE.runs until all are done: a comparison that was stopped resumes when the same
 command is given again. --shard splits one over several machines; merge puts the parts together.
 
-Exit status: 0 compared; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted, the report is partial.`)
+A candidate cannot win if one of its runs fails, or if it gains by leaving more pods without a node than another.
+
+Exit status: 0 compared, even if some candidates fail (--findings and --junit have their failures), or a shard is done;
+1 in some scenario no candidate passes, or nothing could be compared; 2 bad files or flags; 3 a bug of Fauxkube;
+130 interrupted, the report is partial.`)
 	return b.String()
 }
 
@@ -144,17 +144,6 @@ func indented(text string) string {
 	return "  " + strings.Join(lines, "\n  ")
 }
 
-// shard is a flag that takes a part of a comparison.
-type shard compare.Shard
-
-func (s *shard) String() string { return compare.Shard(*s).String() }
-func (s *shard) Type() string   { return "shard" }
-func (s *shard) Set(text string) error {
-	parsed, err := compare.ParseShard(text)
-	*s = shard(parsed)
-	return err
-}
-
 // compare is the verb.
 func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error {
 	f.options.Load = func(argument string) ([]*scenarios.Scenario, error) {
@@ -167,48 +156,71 @@ func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error
 	}
 	f.options.Started = a.started
 	f.options.Stopwatch = func() *scheduler.Stopwatch { return &scheduler.Stopwatch{Now: hostClock} }
-	subject, err := f.subject(args)
-	if err != nil {
-		return err
-	}
-	return a.compareOn(ctx, f, subject)
-}
-
-// compareOn runs what has not been run, and renders all of it.
-func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Subject) error {
-	header := subject.Header()
-	header.Binary = batch.Build()
 	outputs, err := f.files.create(a)
 	if err != nil {
 		return err
 	}
 	defer outputs.discard()
-	m := &matrix{subject: subject, repeat: f.repeat}
+	subject, err := f.subject(args)
+	if err != nil {
+		return outputs.abort(err)
+	}
+	return a.compareOn(ctx, f, subject, outputs)
+}
+
+// compareOn runs what has not been run, and renders all of it.
+func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Subject, outputs *comparisonOutputs) error {
+	var bar *progressBar
+	var failure error
+	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
 	if outputs.json.replaces() {
-		if m.journal, m.runs, err = compare.OpenJournal(f.files.json+".runs", header); err != nil {
-			return err
+		o.Journal = f.files.json + ".runs"
+	}
+	o.Begin = func(start compare.Start) {
+		header := subject.Header()
+		outputs.summary.Notes = a.announceComparison(start, header.Hopeless(), f.quiet)
+		bar = a.newProgressBar(start.Runs, start.Runs-start.Resumed, f.quiet)
+	}
+	o.Save = func(d *comparison.Document, ended error) error {
+		bar.stop()
+		if ended != nil && ctx.Err() != nil && !errors.As(ended, new(*batch.Bug)) {
+			ended = errInterrupted
 		}
+		failure = errors.Join(ended, outputs.write(d, ended))
+		return failure
 	}
-	part := compare.Shard(f.shard).Part(compare.Cells(header))
-	left := compare.Without(part, m.runs)
-	if resumed := len(part) - len(left); resumed > 0 && !f.quiet {
-		fmt.Fprintf(a.err, "resuming: %d of %d runs are there\n", resumed, len(part))
+	d, err := compare.Run(ctx, subject, o)
+	if d == nil {
+		return outputs.abort(err)
 	}
-	if text := header.Hopeless(); text != "" && len(left) > 0 && !f.quiet {
+	if failure != nil { // It names an interrupt as the other commands do.
+		err = failure
+	}
+	err = errors.Join(err, a.presentComparison(d, f.quiet || f.shard.Of > 1 || err != nil && ctx.Err() == nil))
+	if err != nil || f.shard.Of > 1 { // Only all shards together have a verdict.
+		return err
+	}
+	return comparisonError(d)
+}
+
+// announceComparison says what a user should know before the runs begin. It returns what the summary should keep of that.
+func (a *app) announceComparison(start compare.Start, hopeless string, quiet bool) (notes []reports.Note) {
+	if old := start.Replaced; old != nil {
+		whose := "another comparison"
+		if old.Head.Build != batch.Build() {
+			whose = "another build (" + old.Head.Build + ")"
+		}
+		text := fmt.Sprintf("not resumed: the journal had %s of %s; it is now %s", layout.Count(len(old.Lines), "finished run"), whose, old.Path)
+		notes = append(notes, reports.Note{Kind: reports.Remark, Code: batch.CodeJournalReplaced, Message: text})
 		fmt.Fprintln(a.err, "note: "+text)
 	}
-	if err := m.run(ctx, left, f.parallel(), a.newProgressBar(len(part), len(left), f.quiet)); err != nil {
-		return errors.Join(err, m.journal.Close())
+	if start.Resumed > 0 && !quiet {
+		fmt.Fprintf(a.err, "resuming: %d of %d runs are there\n", start.Resumed, start.Runs)
 	}
-	d := comparison.New(header, subject.Metrics(), m.runs)
-	d.Partial = f.partial(ctx, len(d.Runs()), len(part), len(compare.Cells(header)))
-	if err := errors.Join(outputs.write(d), a.presentComparison(f, d)); err != nil {
-		return errors.Join(err, m.journal.Close())
+	if hopeless != "" && start.Resumed < start.Runs && !quiet {
+		fmt.Fprintln(a.err, "note: "+hopeless)
 	}
-	if ctx.Err() != nil {
-		return errors.Join(errInterrupted, m.journal.Close())
-	}
-	return m.journal.Remove()
+	return notes
 }
 
 // subject is what the arguments name.
@@ -223,7 +235,7 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 			return nil, fmt.Errorf("--%s says nothing about %s; see `fauxkube compare --help`", name, strings.Join(args, " "))
 		}
 	}
-	if compare.Shard(f.shard).Of > 0 && f.files.json == "" {
+	if f.shard.Of > 0 && f.files.json == "" {
 		return nil, errors.New("--shard requires --json FILE: the parts are merged from their files")
 	}
 	if len(f.seeds) == 0 {
@@ -269,102 +281,4 @@ func (f *compareFlags) repeat(c compare.Cell) string {
 		words = append(words, "--ties", f.options.Ties)
 	}
 	return layout.Command(append(words, "--scheduler", c.Scheduler, "--seed", fmt.Sprint(c.Seed))...)
-}
-
-func (f *compareFlags) parallel() int {
-	if f.jobs > 0 {
-		return int(f.jobs)
-	}
-	return runtime.GOMAXPROCS(0)
-}
-
-// partial is why runs are missing.
-func (f *compareFlags) partial(ctx context.Context, done, part, all int) string {
-	switch {
-	case ctx.Err() != nil && f.files.json == "":
-		return fmt.Sprintf("interrupted after %d of %d runs; with --json FILE it would resume", done, part)
-	case ctx.Err() != nil:
-		return fmt.Sprintf("interrupted after %d of %d runs; the same command resumes it", done, part)
-	case done < all:
-		return fmt.Sprintf("shard %s, %d of %d runs; fauxkube merge puts the parts together", f.shard.String(), done, all)
-	}
-	return ""
-}
-
-// matrix runs the cells of a comparison.
-type matrix struct {
-	subject compare.Subject
-	journal *compare.Journal
-	repeat  func(compare.Cell) string
-
-	mutex sync.Mutex
-	runs  []comparison.Run
-}
-
-// run runs cells side by side. Once ctx has ended, or one broke down, nothing new begins.
-func (m *matrix) run(ctx context.Context, cells []compare.Cell, parallel int, bar *progressBar) error {
-	defer bar.stop()
-	group, inner := errgroup.WithContext(ctx)
-	group.SetLimit(parallel)
-	for _, c := range cells {
-		group.Go(func() error {
-			if inner.Err() != nil {
-				return nil
-			}
-			result := promptly(inner, func() cellResult { return m.timed(inner, c) }, func() cellResult { return cellResult{err: inner.Err()} })
-			switch {
-			case result.err != nil && inner.Err() != nil && errors.Is(result.err, inner.Err()):
-				return nil
-			case result.err != nil:
-				return result.err
-			}
-			bar.step()
-			return m.keep(result.run)
-		})
-	}
-	return group.Wait()
-}
-
-// cellResult is what became of a cell.
-type cellResult struct {
-	run comparison.Run
-	err error
-}
-
-// timed runs a cell on a thread of its own, whose clock says what it took.
-func (m *matrix) timed(ctx context.Context, c compare.Cell) cellResult {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	began := hostClock()
-	r, err := m.one(ctx, c)
-	if r.Host == 0 {
-		r.Host = hostClock() - began
-	}
-	return cellResult{r, err}
-}
-
-// one runs a cell. A panic comes out as a *bugError.
-func (m *matrix) one(ctx context.Context, c compare.Cell) (r comparison.Run, err error) {
-	defer func() {
-		if value := recover(); value != nil {
-			err = &bugError{what: fmt.Sprint(value), stack: string(debug.Stack()), run: c.String(), repeat: m.repeat(c), trace: "a run without simulated time has no trace"}
-		}
-	}()
-	return m.subject.Run(ctx, c)
-}
-
-func (m *matrix) keep(r comparison.Run) error {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.runs = append(m.runs, r)
-	return m.journal.Append(r)
-}
-
-// presentComparison prints the report; of a shard, what to do with it.
-func (a *app) presentComparison(f *compareFlags, d *comparison.Document) error {
-	if compare.Shard(f.shard).Of > 1 || f.quiet {
-		_, err := fmt.Fprintln(a.out, d.Brief())
-		return err
-	}
-	return d.WriteTerminal(a.out, a.out.width(), a.out.useColor())
 }

@@ -30,6 +30,21 @@ func (s *slowly) Run(ctx context.Context, c compare.Cell) (comparison.Run, error
 	return s.Subject.Run(ctx, c)
 }
 
+func comparingApp(out *os.File) *app {
+	a := newApp(nil, out, out)
+	a.command = a.compareCommand()
+	return a
+}
+
+func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Subject) error {
+	outputs, err := f.files.create(a)
+	if err != nil {
+		return err
+	}
+	defer outputs.discard()
+	return a.compareOn(ctx, f, subject, outputs)
+}
+
 func traceFolder(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -62,7 +77,7 @@ func TestInterruptedComparisonResumes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer out.Close()
-	a := newApp(nil, out, out)
+	a := comparingApp(out)
 	if err := a.compare(t.Context(), flags("whole.json"), []string{"openb"}); err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +88,7 @@ func TestInterruptedComparisonResumes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = a.compareOn(ctx, f, &slowly{subject, 5, interrupt})
+	err = compareOn(ctx, a, f, &slowly{subject, 5, interrupt})
 	if !errors.Is(err, errInterrupted) {
 		t.Fatalf("interrupted: %v", err)
 	}
@@ -81,15 +96,15 @@ func TestInterruptedComparisonResumes(t *testing.T) {
 	if !bytes.Contains(partial, []byte(`"partial": "interrupted after 5 of 12 runs; the same command resumes it"`)) {
 		t.Errorf("what is left says %s", partial[:min(len(partial), 600)])
 	}
-	if kept := read(t, f.files.json+".runs"); bytes.Count(kept, []byte("\n")) != 6 {
-		t.Errorf("a header and 5 runs are kept as %d lines", bytes.Count(kept, []byte("\n")))
+	if kept := read(t, f.files.json+".runs"); bytes.Count(kept, []byte("\n")) != 5 { // The run that ended after the interrupt is not kept.
+		t.Errorf("a header and 4 runs are kept as %d lines", bytes.Count(kept, []byte("\n")))
 	}
 	counted := &slowly{subject, 1 << 30, nil}
-	if err := a.compareOn(t.Context(), f, counted); err != nil {
+	if err := compareOn(t.Context(), a, f, counted); err != nil {
 		t.Fatal(err)
 	}
-	if done := 1<<30 - counted.after; done != 7 {
-		t.Errorf("%d runs are done after 5 of 12 were there", done)
+	if done := 1<<30 - counted.after; done != 8 {
+		t.Errorf("%d runs are done after 4 of 12 were there", done)
 	}
 	if a, b := withoutHost(t, f.files.json), withoutHost(t, flags("whole.json").files.json); a != b {
 		t.Error("the resumed comparison differs from the whole one")
@@ -143,7 +158,7 @@ func TestPanicInAComparisonIsABug(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer null.Close()
-	err = newApp(nil, null, null).compareOn(t.Context(), f, panicking{subject})
+	err = compareOn(t.Context(), comparingApp(null), f, panicking{subject})
 	if status(err) != statusBug || !strings.Contains(err.Error(), "scenario pods, scheduler fgd, seed 2") || !strings.Contains(err.Error(), "fauxkube compare openb --trace") {
 		t.Errorf("status %d: %v", status(err), err)
 	}

@@ -1,0 +1,193 @@
+package comparison
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/statistics"
+)
+
+// The reasons why a scheduler cannot win.
+const (
+	// CodeRunsFail means that at least one of its runs has a finding. It cannot win in any metric.
+	CodeRunsFail reports.Code = "runs-fail"
+	// CodePlacesLess means that it leaves more pods without a node than another one. It cannot win in metrics that have a Guard.
+	CodePlacesLess reports.Code = "places-less"
+)
+
+// Exclusion says that a scheduler cannot win in a metric.
+type Exclusion struct {
+	Scenario  string       `json:"scenario"`
+	Scheduler string       `json:"scheduler"`
+	Metric    string       `json:"metric"`
+	Code      reports.Code `json:"code"`
+	// Than is the scheduler that places more, for CodePlacesLess.
+	Than string `json:"than,omitempty"`
+}
+
+// contender is a scheduler in one metric of a scenario.
+type contender struct{ scenario, scheduler, metric string }
+
+// exclude finds the schedulers that cannot win in a metric.
+func (d *Document) exclude(scenario string, m *Metric) {
+	if m.Better == Neither {
+		return
+	}
+	candidates := d.candidates()
+	passing := slices.DeleteFunc(slices.Clone(candidates), func(s string) bool { return len(d.failingSeeds(scenario, s)) > 0 })
+	var found []Exclusion
+	for _, s := range candidates {
+		e := Exclusion{Scenario: scenario, Scheduler: s, Metric: m.Name, Code: CodeRunsFail}
+		if slices.Contains(passing, s) {
+			i := slices.IndexFunc(passing, func(other string) bool { return d.placesLess(scenario, m, s, other) })
+			if i < 0 {
+				continue
+			}
+			e.Code, e.Than = CodePlacesLess, passing[i]
+		}
+		found, d.excluded[contender{scenario, s, m.Name}] = append(found, e), e
+	}
+	if m == d.first(scenario) {
+		d.Excluded = append(d.Excluded, found...)
+	}
+}
+
+// candidates returns the schedulers without the bounds.
+func (d *Document) candidates() []string {
+	return slices.DeleteFunc(slices.Clone(d.Schedulers), func(s string) bool { return slices.Contains(d.Bounds, s) })
+}
+
+// exclusion returns why a scheduler cannot win in a metric. Its Code is empty if the scheduler can.
+func (d *Document) exclusion(scenario, scheduler string, m *Metric) Exclusion {
+	return d.excluded[contender{scenario, scheduler, m.Name}]
+}
+
+// workTolerance is the share by which a scheduler may allocate less than another one and still count as doing the same work. On traces that
+// overload the cluster, every scheduler leaves some pods out, and which ones is partly chance.
+const workTolerance = .01
+
+// placesLess reports whether a leaves more pods without a node than b, according to the metric's guard. No cycle of schedulers can each
+// place less than the next.
+func (d *Document) placesLess(scenario string, m *Metric, a, b string) bool {
+	i := slices.IndexFunc(d.Metrics, func(guard Metric) bool { return guard.Name == m.Guard })
+	if i < 0 || a == b {
+		return false
+	}
+	guard, at := &d.Metrics[i], m.JudgedAt
+	if guard.JudgedAt == nil {
+		at = nil
+	}
+	x, y := d.values(scenario, a, guard.Name, at), d.values(scenario, b, guard.Name, at)
+	switch {
+	case len(x) == 0 || len(y) == 0:
+		return false
+	case guard.Better == Higher:
+		return statistics.Median(x) < (1-workTolerance)*statistics.Median(y)
+	}
+	return statistics.Median(x) > statistics.Median(y) || slices.Max(x) > 0 && slices.Max(y) == 0
+}
+
+// discount withdraws a verdict in favour of a scheduler that cannot win. Of two that both place less than a third, one can still be
+// better than the other.
+func (d *Document) discount(v *Verdict, m *Metric) {
+	e := d.exclusion(v.Scenario, v.A, m)
+	if v.Decision != Equal && (e.Code == CodeRunsFail || e.Code == CodePlacesLess && d.placesLess(v.Scenario, m, v.A, v.B)) {
+		v.Decision, v.Excluded = Undecided, e.Code
+	}
+}
+
+// ranked returns the schedulers that were measured in a metric: first those that can win, then those that place less, then those that
+// fail, each by their median. Bounds are not included.
+func (d *Document) ranked(scenario string, m *Metric) []string {
+	order := d.byMedian(scenario, m)
+	class := func(s string) int {
+		return slices.Index([]reports.Code{"", CodePlacesLess, CodeRunsFail}, d.exclusion(scenario, s, m).Code)
+	}
+	slices.SortStableFunc(order, func(a, b string) int { return cmp.Compare(class(a), class(b)) })
+	return order
+}
+
+// eligible returns the schedulers that can win in the deciding metric, best first.
+func (d *Document) eligible(scenario string) []string {
+	m := d.first(scenario)
+	return slices.DeleteFunc(d.ranked(scenario, m), func(s string) bool { return d.exclusion(scenario, s, m).Code != "" })
+}
+
+// Decided reports whether each scenario has a scheduler that passes all checks and was measured in the deciding metric.
+func (d *Document) Decided() bool {
+	return !slices.ContainsFunc(d.Scenarios, func(s Scenario) bool { return len(d.eligible(s.Name)) == 0 })
+}
+
+// whyExcluded continues a sentence about a scheduler with the reason why it cannot win in the deciding metric. It returns "" if it can.
+func (d *Document) whyExcluded(scenario, scheduler string) string {
+	switch e := d.exclusion(scenario, scheduler, d.first(scenario)); e.Code {
+	case CodeRunsFail:
+		return d.fails(scenario, scheduler)
+	case CodePlacesLess:
+		return "leaves more pods without a node than " + e.Than
+	}
+	return ""
+}
+
+// label returns the name of a scheduler for tables and charts.
+func (d *Document) label(scenario, scheduler string) string {
+	if d.exclusion(scenario, scheduler, d.first(scenario)).Code != "" {
+		return scheduler + " (cannot win)"
+	}
+	return scheduler
+}
+
+func (d *Document) labels(scenario string, schedulers []string) (all []string) {
+	for _, s := range schedulers {
+		all = append(all, d.label(scenario, s))
+	}
+	return all
+}
+
+// upset reports whether exclusions decide the result: the best median is that of a scheduler that cannot win, or no other was measured.
+func (d *Document) upset(scenario string) bool {
+	order := d.byMedian(scenario, d.first(scenario))
+	if len(order) < 2 && slices.ContainsFunc(d.Excluded, func(e Exclusion) bool { return e.Scenario == scenario }) {
+		return true
+	}
+	return len(order) > 0 && d.whyExcluded(scenario, order[0]) != ""
+}
+
+// upsetConclusion is the conclusion if upset is true. It begins with the schedulers that can win.
+func (d *Document) upsetConclusion(scenario string) string {
+	eligible, m := d.eligible(scenario), d.first(scenario)
+	var text string
+	switch {
+	case !slices.ContainsFunc(d.candidates(), func(s string) bool { return d.exclusion(scenario, s, m).Code == "" }):
+		return "No " + d.noun() + " passes every check of the scenario, so none wins."
+	case len(eligible) == 0:
+		return fmt.Sprintf("No %s that passes every check has been measured in %s.", d.noun(), m.Title)
+	case slices.ContainsFunc(d.Excluded, func(e Exclusion) bool { return e.Scenario == scenario && e.Code == CodePlacesLess }):
+		text = fmt.Sprintf("Of the %ss that pass every check and place the most pods, %s has the best median in %s.", d.noun(), eligible[0], m.Title)
+	case len(eligible) == 1:
+		text = "Only " + eligible[0] + " passes every check of the scenario."
+	default:
+		text = fmt.Sprintf("Of the %d that pass every check of the scenario, %s has the best median in %s.", len(eligible), eligible[0], m.Title)
+	}
+	if best := d.byMedian(scenario, m)[0]; best != eligible[0] {
+		text += fmt.Sprintf(" %s has the best median of all in %s, but %s.", best, m.Title, d.whyExcluded(scenario, best))
+	}
+	return text
+}
+
+// exclusionLines has a sentence for each scheduler that cannot win, with its first finding.
+func (d *Document) exclusionLines(scenario string) (lines []string) {
+	for _, e := range d.Excluded {
+		if e.Scenario != scenario {
+			continue
+		}
+		text := fmt.Sprintf("%s cannot win: it %s.", e.Scheduler, d.whyExcluded(scenario, e.Scheduler))
+		if all := d.tally(scenario, e.Scheduler).Findings; len(all) > 0 {
+			text += fmt.Sprintf(" Seed %d: %s", all[0].Seeds[0], all[0].Finding)
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}

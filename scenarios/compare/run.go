@@ -1,0 +1,158 @@
+package compare
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// RunOptions say how to run a comparison. The zero value runs all of it on all processors, without a journal.
+type RunOptions struct {
+	// Jobs is the largest number of runs at once.
+	Jobs  int
+	Shard batch.Shard
+	// Journal is a file in which finished runs are kept, so that the same comparison resumes after an interrupt or an error. It is removed
+	// when all runs are done and Save has succeeded.
+	Journal string
+	// Repeat returns the command that repeats a run.
+	Repeat func(Cell) string
+	// ThreadClock returns the processor time of the calling thread. Without it, runs that do not measure their own time have none.
+	ThreadClock func() time.Duration
+
+	// Begin is called before the first run, and Ended after each run that was not resumed.
+	Begin func(Start)
+	Ended func()
+	// Save is called with the document that Run is going to return, even if it is partial, and with the error that ended the runs.
+	Save func(d *comparison.Document, ended error) error
+}
+
+// Start describes the work that Run is about to do.
+type Start struct {
+	// Runs is the number of runs in the shard. Resumed of them come from the journal.
+	Runs, Resumed int
+	// Replaced is the journal of another comparison or build that was moved out of the way, or nil.
+	Replaced *batch.Stored
+}
+
+// CodeRunError is the code of a finding that says that a run ended with an error.
+const CodeRunError reports.Code = "run-error"
+
+// Run runs a comparison. An error of a run, such as a *batch.Bug, and the end of ctx stop it. It then returns the error together with
+// a partial document, in which the error is a finding of its run. The document is nil only if the journal cannot be opened.
+func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, error) {
+	header := s.Header()
+	header.Binary = batch.Build()
+	list := &batch.List[Cell, comparison.Run]{Jobs: Cells(header), Shard: o.Shard}
+	list.Size, list.Do = o.Jobs, func(ctx context.Context, c Cell) (comparison.Run, error) { return o.runCell(ctx, s, c) }
+	var start Start
+	if o.Journal != "" {
+		var err error
+		if list.Journal, err = batch.OpenJournal[journalEntry](o.Journal, journalHead(header)); err != nil {
+			return nil, err
+		}
+		start.Replaced = list.Journal.Replaced
+	}
+	start.Runs, start.Resumed = len(list.Part()), len(list.Resumed())
+	if o.Begin != nil {
+		o.Begin(start)
+	}
+	runs, err := o.collect(ctx, list)
+	d := comparison.New(header, s.Metrics(), runs)
+	d.Partial = o.partial(ctx, err, len(runs), start.Runs, len(list.Jobs))
+	if o.Save != nil {
+		err = errors.Join(err, o.Save(d, err))
+	}
+	if err != nil {
+		return d, errors.Join(err, list.Journal.Close())
+	}
+	return d, list.Journal.Remove()
+}
+
+// collect runs the list and returns its runs, including the resumed ones.
+func (o *RunOptions) collect(ctx context.Context, list *batch.List[Cell, comparison.Run]) (runs []comparison.Run, err error) {
+	resumed := list.Resumed()
+	err = list.Run(ctx, func(i int, r comparison.Run, err error) error {
+		var bug *batch.Bug
+		switch c := list.Jobs[i]; {
+		case errors.As(err, &bug):
+			r = failedRun(c, bug.Finding())
+		case err != nil && ctx.Err() != nil:
+			return nil
+		case err != nil:
+			r = failedRun(c, reports.Finding{Source: reports.SourceRun, Code: CodeRunError, Object: c.Scenario, Message: err.Error(), Undecided: true})
+		}
+		if len(r.Findings) > 0 {
+			r.Repeat = o.repeat(list.Jobs[i])
+		}
+		runs = append(runs, r)
+		if _, old := resumed[i]; !old && o.Ended != nil {
+			o.Ended()
+		}
+		return err
+	})
+	return runs, err
+}
+
+func failedRun(c Cell, f reports.Finding) comparison.Run {
+	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: []reports.Finding{f}}
+}
+
+func (o *RunOptions) repeat(c Cell) string {
+	if o.Repeat == nil {
+		return ""
+	}
+	return o.Repeat(c)
+}
+
+// watchKey is the key of a context's value through which a subject tells the guard about its simulation.
+type watchKey struct{}
+
+// started announces a simulation to the guard of its run and to the user.
+func (o *Options) started(ctx context.Context, s *sim.Simulation) {
+	if watch, ok := ctx.Value(watchKey{}).(func(*sim.Simulation)); ok {
+		watch(s)
+	}
+	if o.Started != nil {
+		o.Started(s)
+	}
+}
+
+// runCell runs a cell under the guard, on a thread of its own, whose clock says what it took.
+func (o *RunOptions) runCell(ctx context.Context, s Subject, c Cell) (comparison.Run, error) {
+	clock := func() time.Duration { return 0 }
+	if o.ThreadClock != nil {
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		clock = o.ThreadClock
+	}
+	began := clock()
+	r, err := batch.Guard(batch.Label{Run: c.String(), Repeat: o.repeat(c), TraceName: "compare"}, func(watch func(*sim.Simulation)) (comparison.Run, error) {
+		return s.Run(context.WithValue(ctx, watchKey{}, watch), c)
+	})
+	if r.Host == 0 {
+		r.Host = clock() - began
+	}
+	return r, err
+}
+
+// partial returns the reason why runs are missing, or "".
+func (o *RunOptions) partial(ctx context.Context, err error, done, part, all int) string {
+	switch {
+	case err != nil && ctx.Err() == nil:
+		return fmt.Sprintf("stopped by an error after %d of %d runs", done, part)
+	case err != nil && o.Journal == "":
+		return fmt.Sprintf("interrupted after %d of %d runs; with --json FILE it would resume", done, part)
+	case err != nil:
+		return fmt.Sprintf("interrupted after %d of %d runs; the same command resumes it", done, part)
+	case done < all:
+		return fmt.Sprintf("shard %s, %d of %d runs; fauxkube merge puts the parts together", o.Shard, done, all)
+	}
+	return ""
+}
