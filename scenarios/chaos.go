@@ -120,7 +120,7 @@ func (f faultRun) Hold() (release func()) {
 }
 
 // StepsDone implements fault.Run.
-func (f faultRun) StepsDone() bool { return f.run.stepsDone() && !f.run.workGoesOn() }
+func (f faultRun) StepsDone() bool { return !f.step.added && f.run.stepsDone() && !f.run.workGoesOn() }
 
 // Note implements fault.Run.
 func (f faultRun) Note(text string) { f.step.later = append(f.step.later, text) }

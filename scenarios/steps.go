@@ -46,6 +46,8 @@ type step struct {
 	waiting *expectations.Wait
 	// neverFound is what the expression of a wait has looked for in vain.
 	neverFound string
+	// added is true for a step of Execution.Perform. Its faults repeat for as long as the simulation goes on.
+	added bool
 }
 
 // perform waits for the step's time, does what it says, and tells everybody.

@@ -13,7 +13,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -27,6 +29,10 @@ const recordingVersion = "fauxkube session v1"
 // Header says what run a session was about.
 type Header struct {
 	Recording string `json:"recording"`
+	// Build is the batch.Build of the program that wrote the recording. Older recordings have none.
+	Build string `json:"build,omitempty"`
+	// Warning is for people who open the file.
+	Warning string `json:"warning,omitempty"`
 	// Scenario is the run's scenario as YAML, and Files are those that it reads, by path.
 	Scenario string            `json:"scenario"`
 	Files    map[string]string `json:"files,omitempty"`
@@ -35,7 +41,16 @@ type Header struct {
 	// ToItsEnd says that clients found the cluster at the end of the scenario, and not at the beginning of its steps.
 	ToItsEnd         bool `json:"toItsEnd"`
 	SkipUnknownKinds bool `json:"skipUnknownKinds,omitempty"`
+	// KeepJudging says that the scenario's expectations were not decided before clients connected.
+	KeepJudging bool `json:"keepJudging,omitempty"`
+	// FromCluster and Notes are those of the scenario, and Bugs those of the run's options. The scenario's YAML does not contain them.
+	FromCluster bool           `json:"fromCluster,omitempty"`
+	Notes       []reports.Note `json:"notes,omitempty"`
+	Bugs        []string       `json:"bugs,omitempty"`
 }
+
+// IsOfThisBuild reports whether this program, or one built from the same source, wrote the recording. Only then does it repeat exactly.
+func (h *Header) IsOfThisBuild() bool { return h.Build == batch.Build() }
 
 // line is one after the header.
 type line struct {
@@ -54,7 +69,9 @@ type Recorder struct {
 // NewHeader describes a scenario. It holds the files that the scenario has read, which are complete once it has been started.
 func NewHeader(s *scenarios.Scenario, files map[string][]byte, o scenarios.Options, toItsEnd bool) Header {
 	h := Header{
-		Recording: recordingVersion, Scenario: string(format.Encode(s)), Seed: o.Seed, Mode: o.Mode, ToItsEnd: toItsEnd, SkipUnknownKinds: s.SkipUnknownKinds,
+		Recording: recordingVersion, Scenario: string(format.Encode(s)), Seed: o.Seed, Mode: o.Mode, ToItsEnd: toItsEnd,
+		SkipUnknownKinds: s.SkipUnknownKinds || o.SkipUnknownKinds, FromCluster: s.FromCluster, Notes: s.AllNotes(), Bugs: o.Bugs,
+		Build: batch.Build(), Warning: "This file can contain the values of Secrets.",
 	}
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if h.Files == nil {
@@ -150,13 +167,16 @@ func (r *Recording) checkNext(o *Operation) error {
 
 // ScenarioOf returns the scenario of a recording, ready to be started with the options.
 func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error) {
-	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode}
+	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
 	all, err := scenarios.Decode("recording", []byte(r.Header.Scenario))
 	if err != nil || len(all) != 1 {
 		return nil, options, fmt.Errorf("the scenario in the recording cannot be read: %w", err)
 	}
 	s := all[0]
-	s.SkipUnknownKinds = r.SkipUnknownKinds
+	s.SkipUnknownKinds, s.FromCluster = r.SkipUnknownKinds, r.FromCluster
+	for _, note := range r.Notes {
+		s.AddNote(note)
+	}
 	if len(r.Files) > 0 {
 		s.Read = func(path string) ([]byte, error) {
 			data, ok := r.Files[path]
@@ -179,4 +199,30 @@ func (s *Session) Repeat(ctx context.Context, r *Recording) error {
 		return fmt.Errorf("the digest is %s, and that of the recording %s", got, r.Digest)
 	}
 	return nil
+}
+
+// RepeatByTime replays a recording of another build: it makes each request at its recorded time, and compares nothing. If this run is
+// already past the first operation, because the scenario now takes longer, all operations are delayed by the difference, and their
+// times in r are changed. refused lists the requests that this build does not send to an API server.
+func (s *Session) RepeatByTime(ctx context.Context, r *Recording) (refused []string, err error) {
+	s.writes = map[int]*api.Request{}
+	if len(r.Operations) == 0 {
+		return nil, nil
+	}
+	delay := max(s.Now().Duration()-r.Operations[0].At, 0)
+	cancels := map[int]func(){}
+	for i := range r.Operations {
+		o := &r.Operations[i]
+		o.At += delay
+		if err := s.advanceTo(ctx, sim.Time(o.At)); err != nil {
+			return refused, err
+		}
+		if err := s.apply(o, cancels); err != nil {
+			if o.Request == 0 {
+				return refused, fmt.Errorf("operation %d: %w", i+1, err)
+			}
+			refused, cancels[o.Request] = append(refused, err.Error()), func() {}
+		}
+	}
+	return refused, nil
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -102,10 +101,5 @@ func (s *Session) ReplayUntil(ctx context.Context, operations []Operation, since
 	if err := s.Replay(ctx, operations); err != nil {
 		return err
 	}
-	for s.Now() < at {
-		if err := cmp.Or(s.Advance(at, nil), ctx.Err()); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.advanceTo(ctx, at)
 }

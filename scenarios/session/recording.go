@@ -3,7 +3,6 @@ package session
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -12,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Operation is something that a client did at an instant of virtual time. Where it is neither a request nor the end of one, it only
+// Operation is something that a client did at an instant of virtual time. Where it is neither a request, the end of one, nor a step, it only
 // says that the session came that far.
 type Operation struct {
 	// At is the virtual time since the simulation's start, and Step the number of the kernel's steps until then.
@@ -27,6 +26,8 @@ type Operation struct {
 	Header http.Header `json:"header,omitempty"`
 	// Body may be any bytes.
 	Body string `json:"-"`
+	// Do is the YAML of a step that was started with Perform.
+	Do string `json:"do,omitempty"`
 }
 
 // maxKeptBytes limits the operations that a session keeps in memory: about half a million small requests. A recording has no limit.
@@ -34,7 +35,7 @@ const maxKeptBytes = 384 << 20
 
 // sizeBytes estimates the memory that an operation takes.
 func (o *Operation) sizeBytes() int {
-	size := 512 + len(o.URL) + len(o.Body) // The struct and the map of headers come first.
+	size := 512 + len(o.URL) + len(o.Body) + len(o.Do) // The struct and the map of headers come first.
 	for _, name := range keptHeaders {
 		for _, value := range o.Header[name] {
 			size += len(value)
@@ -85,25 +86,43 @@ func (s *Session) Replay(ctx context.Context, operations []Operation) error {
 		if err := s.reach(ctx, sim.Time(o.At), o.Step); err != nil {
 			return fmt.Errorf("operation %d: %w", i+1, err)
 		}
-		if o.Cancel == 0 && o.Request == 0 {
-			continue
+		if err := s.apply(o, cancels); err != nil {
+			return fmt.Errorf("operation %d: %w", i+1, err)
 		}
-		if o.Cancel > 0 {
-			cancel := cancels[o.Cancel]
-			if cancel == nil {
-				return fmt.Errorf("operation %d cancels request %d, which no operation before it makes", i+1, o.Cancel)
-			}
-			cancel()
-			continue
+	}
+	return nil
+}
+
+// apply does an operation now. cancels has the function that cancels each earlier request.
+func (s *Session) apply(o *Operation, cancels map[int]func()) error {
+	switch {
+	case o.Do != "":
+		return s.Perform(o.Do, func(string, error) {})
+	case o.Cancel > 0:
+		cancel := cancels[o.Cancel]
+		if cancel == nil {
+			return fmt.Errorf("it cancels request %d, which no operation before it makes", o.Cancel)
 		}
+		cancel()
+	case o.Request != 0:
 		call, err := s.repeat(o)
 		if err != nil {
-			return fmt.Errorf("operation %d: %w", i+1, err)
+			return err
 		}
 		if s.writes != nil && call.Request().Verb.Writes() {
 			s.writes[o.Request] = call.Request()
 		}
 		cancels[o.Request] = s.Start(call, deaf{})
+	}
+	return nil
+}
+
+// advanceTo runs the cluster up to a time, unless that has passed.
+func (s *Session) advanceTo(ctx context.Context, at sim.Time) error {
+	for s.Now() < at {
+		if err := cmp.Or(s.Advance(at, nil), ctx.Err()); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -133,7 +152,7 @@ func (s *Session) reach(ctx context.Context, at sim.Time, step uint64) error {
 func (s *Session) repeat(o *Operation) (*Call, error) {
 	call, reply := s.read(*o)
 	if reply != nil {
-		return nil, errors.New("this version of the program does not send the request to an API server: " + string(reply.Body))
+		return nil, fmt.Errorf("%s %s: this build answers it with status %d, without asking an API server", o.Method, o.URL, reply.Status) // The reply may quote a Secret.
 	}
 	return call, nil
 }

@@ -112,6 +112,16 @@ func (s *Session) Start(c *Call, to rest.Answer) (cancel func()) {
 	}
 }
 
+// Perform starts a step now, and records it like a request. See scenarios.Execution.Perform.
+func (s *Session) Perform(step string, done func(output string, err error)) error {
+	if err := s.run.Perform(step, done); err != nil {
+		return err
+	}
+	s.changed = s.Now()
+	s.record(Operation{Do: step})
+	return nil
+}
+
 func (s *Session) perform(c *rest.Call, to rest.Answer) (cancel func()) {
 	s.process.Do(func() {
 		s.process.Because(0) // Nothing in the cluster has caused it.

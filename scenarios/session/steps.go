@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -30,6 +31,12 @@ func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []st
 	})
 	for i := range operations {
 		o := &operations[i]
+		at := format.Duration((o.At - origin).Round(time.Millisecond))
+		if step, err := format.DecodeStep("step", []byte(o.Do), scenarios.StepKinds()); o.Do != "" && err == nil {
+			step.At, step.HasAt = at, true
+			steps = append(steps, step)
+			continue
+		}
 		r := s.writes[o.Request] // Its kind may no longer be served, so it cannot be read again now.
 		if r == nil || r.Resource.IsReview || r.DryRun || r.Resource == api.Events || r.Resource == api.EventsV1 || r.Resource == api.Leases {
 			continue
@@ -40,13 +47,13 @@ func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []st
 			continue
 		}
 		if verb, _, _ := strings.Cut(line, " "); applies && slices.Contains([]string{"apply", "create", "replace", "patch"}, verb) {
-			line += " --field-manager=" + quote(r.FieldManager)
+			line += " --field-manager=" + layout.Command(r.FieldManager)
 		}
 		if r.Namespace != "" {
 			line += " -n " + r.Namespace
 		}
 		steps = append(steps, format.Step{
-			At: format.Duration((o.At - origin).Round(time.Millisecond)), HasAt: true, MayFail: true, // The request may have failed, too.
+			At: at, HasAt: true, MayFail: true, // The request may have failed, too.
 			Do: scenarios.Kubectl{Commands: format.Commands{line}}, Manifest: manifest,
 		})
 	}
@@ -75,7 +82,7 @@ func command(r *api.Request) (line, manifest string) {
 		if r.LabelSelector == nil {
 			return "delete " + what + "--all" + deletion(r.Delete), ""
 		}
-		return "delete " + what + "-l " + quote(r.LabelSelector.String()) + deletion(r.Delete), ""
+		return "delete " + what + "-l " + layout.Command(r.LabelSelector.String()) + deletion(r.Delete), ""
 	}
 	return "", ""
 }
@@ -141,7 +148,7 @@ func patch(r *api.Request, what string) string {
 	if kind == "" {
 		return ""
 	}
-	line := fmt.Sprintf("patch %s --type=%s -p %s", what, kind, quote(string(r.Patch.Data)))
+	line := fmt.Sprintf("patch %s --type=%s -p %s", what, kind, layout.Command(string(r.Patch.Data)))
 	if r.Subresource != "" {
 		line += " --subresource=" + r.Subresource
 	}
@@ -158,6 +165,3 @@ func deletion(o *metav1.DeleteOptions) string {
 	}
 	return flags
 }
-
-// quote writes a word so that a scenario's commands take it as one.
-func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'"'"'`) + "'" }

@@ -122,11 +122,10 @@ func (a *app) end(err error) int {
 
 // status is the exit status for what ended a verb.
 func status(err error) int {
-	var bug *bugError
 	switch {
 	case err == nil:
 		return 0
-	case errors.As(err, &bug), errors.As(err, new(*batch.Bug)):
+	case errors.As(err, new(*batch.Bug)):
 		return statusBug
 	case errors.Is(err, errInterrupted):
 		return statusInterrupted
@@ -144,10 +143,6 @@ const shownErrors = 50
 func (a *app) explain(err error) {
 	if err == nil {
 		return
-	}
-	var bug *bugError
-	if errors.As(err, &bug) {
-		fmt.Fprintln(a.err, strings.TrimSpace(bug.stack))
 	}
 	if bug := new(batch.Bug); errors.As(err, &bug) {
 		fmt.Fprintln(a.err, strings.TrimSpace(bug.Stack))

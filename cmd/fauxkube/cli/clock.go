@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -58,7 +57,7 @@ func (a *app) clock(ctx context.Context, kubeconfig string, changes url.Values) 
 			return err
 		}
 	}
-	now, err := serve.SetClock(ctx, path, changes)
+	now, err := setClock(ctx, path, changes)
 	if err != nil {
 		return err
 	}

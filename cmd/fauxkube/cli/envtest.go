@@ -16,14 +16,13 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/serve"
 )
 
 // controller-runtime's envtest starts the programs kube-apiserver, etcd and kubectl from the folder KUBEBUILDER_ASSETS. Here all of them
@@ -210,40 +209,25 @@ func (a *app) standInAPIServer(args []string) error {
 	if err != nil {
 		return err
 	}
-	beginBefore(sources[0].scenario, time.Now().Add(-headStart))
-	run := scenarios.Options{Seed: 1}
+	options.Run, options.FromStart = scenarios.Options{Seed: 1}, true
 	options.Speed = serve.Speed{Rate: 1, Answers: true}
 	if filepath.Base(filepath.Dir(os.Args[0])) == assetsFull {
 		options.Speed.Busy = true
 	} else {
-		run.Topology = func(t *cluster.Topology) {
+		options.Run.Topology = func(t *cluster.Topology) {
 			t.ControlPlane = cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Headless: true, WithoutControllers: true}
 			t.NodePools, t.WithoutStorage, t.DNS = nil, true, false
 		}
 	}
-	return serveBehind(ctx, newJob(sources[0], run), options)
-}
-
-// serveBehind serves the cluster of a run until ctx ends.
-func serveBehind(ctx context.Context, j job, o serve.Options) error {
-	run, err := scenarios.Start(j.scenario, j.options)
+	server, err := serve.Start(ctx, sources[0].scenario, options)
 	if err != nil {
 		return err
 	}
-	defer run.Close()
-	served := &served{job: j}
-	s, err := served.open(ctx, run)
-	if err != nil {
-		return err
+	select {
+	case <-ctx.Done():
+	case <-server.Done():
 	}
-	if err := s.CatchUp(time.Now()); err != nil {
-		return err
-	}
-	server, err := serve.Listen(s, served.again, o)
-	if err != nil {
-		return err
-	}
-	return server.Run(ctx)
+	return server.Close()
 }
 
 // tlsOptions reads where to listen, and the certificates of the server and of its clients' authority.

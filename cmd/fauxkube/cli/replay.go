@@ -5,15 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
-	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/serve"
 	"github.com/fauxkube/fauxkube/scenarios/session"
 )
 
@@ -25,7 +23,11 @@ func (a *app) replayCommand() *cobra.Command {
 		Long: `Repeat what clients have done to a cluster, at the same virtual times, and compare the digest. With --scenario, what they have changed
 is also written as a scenario: a kubectl command for each request.
 
-Exit status: 0 the same happened; 3 something else did, which is a bug of Fauxkube, or the recording is of another version.`,
+A recording of another build of Fauxkube is replayed by time: the requests are sent at the same virtual times, but the cluster may
+behave differently, so the digest is not compared.
+
+Exit status: 0 the session was replayed; 1 a guarantee was broken in it; 2 bad files or flags; 3 a recording of this build did not
+repeat, which is a bug of Fauxkube.`,
 		Example: `  fauxkube serve --record session.jsonl
   fauxkube replay session.jsonl --scenario - > session.yaml`,
 		Args: exactly(1, "a SESSION"),
@@ -35,77 +37,76 @@ Exit status: 0 the same happened; 3 something else did, which is a bug of Fauxku
 	return c
 }
 
-func (a *app) replay(ctx context.Context, path, scenario string) (err error) {
-	out, err := a.create("--scenario", scenario)
+func (a *app) replay(ctx context.Context, path, scenario string) error {
+	out, err := a.createPrivate("--scenario", scenario)
 	if err != nil {
 		return err
 	}
 	defer out.discard()
-	file, err := os.Open(path)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, reason(err))
-	}
-	defer file.Close()
-	recording, err := session.ReadRecording(io.Reader(file))
+	recording, err := readRecording(path)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	s, options, err := recording.ScenarioOf()
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	j := newJob(source{s, nil}, options)
-	j.options.Repeat = layout.Command("fauxkube", "replay", path)
-	var run *scenarios.Execution
-	defer func() {
-		if value := recover(); value != nil {
-			err = newBug(j, simulationOf(run), value, debug.Stack())
-		}
-	}()
-	if run, err = scenarios.Start(s, options); err != nil {
-		return err
-	}
-	defer run.Close()
-	served := &served{job: j, toItsEnd: recording.ToItsEnd}
-	opened, err := served.open(ctx, run)
-	if err != nil {
-		return err
-	}
-	if err := opened.Repeat(ctx, recording); ctx.Err() != nil {
+	replayed, err := serve.Replay(ctx, recording, layout.Command("fauxkube", "replay", path))
+	switch {
+	case ctx.Err() != nil:
 		return errInterrupted
-	} else if err != nil {
-		return newBug(j, run.Simulation(), err, nil)
+	case status(err) == statusBug:
+		return err
+	case err != nil:
+		return fmt.Errorf("%s: %w", path, err)
 	}
-	requests := 0
-	for i := range recording.Operations {
-		if recording.Operations[i].Request > 0 {
-			requests++
-		}
-	}
-	fmt.Fprintf(a.out, "%d requests repeated, until %v since the steps began\n", requests, run.Now())
-	if recording.Digest == "" {
-		fmt.Fprintln(a.err, "fauxkube: the recording was cut off: it has no digest to compare with")
+	a.printOpening(replayed.Opening)
+	verdict := a.printClosing(replayed.Opening, replayed.Report)
+	fmt.Fprintf(a.out, "%d requests repeated, until %v since the steps began\n", replayed.Requests, replayed.Until)
+	a.explainUncompared(recording)
+	for _, request := range replayed.Refused {
+		fmt.Fprintln(a.err, "left out: "+layout.OneLine(request))
 	}
 	if out != nil {
-		if err := a.writeSession(out, s, opened, recording.Operations); err != nil {
+		if err := a.exportSession(out, replayed); err != nil {
 			return err
 		}
 	}
-	fmt.Fprintf(a.out, "digest: %016x\n", opened.Digest())
-	return out.commit()
+	fmt.Fprintf(a.out, "digest: %s\n", replayed.Report.Digest)
+	return verdict
 }
 
-// writeSession writes a scenario with the steps of the session after its own.
-func (a *app) writeSession(to io.Writer, s *scenarios.Scenario, repeated *session.Session, operations []session.Operation) error {
-	steps, notes := repeated.Steps(operations)
-	for _, note := range notes {
-		fmt.Fprintln(a.err, "left out: "+note)
+func readRecording(path string) (*session.Recording, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, reason(err)
 	}
-	whole := *s
-	whole.Spec.Steps = slices.Concat(s.Spec.Steps, steps)
-	if len(steps) > 0 { // The default limit is for scenarios that run by themselves.
-		whole.Spec.Timeout = max(whole.Spec.Timeout, steps[len(steps)-1].At+format.Duration(30*time.Minute))
+	defer func() { _ = file.Close() }() // It was only read.
+	return session.ReadRecording(file)
+}
+
+// explainUncompared says why the digest of a recording was not compared, if it was not.
+func (a *app) explainUncompared(r *session.Recording) {
+	switch {
+	case !r.IsOfThisBuild():
+		other := r.Build
+		if other == "" {
+			other = "an older one, which the recording does not name"
+		}
+		fmt.Fprintf(a.err, "fauxkube: the recording is of another build (%s; this is %s): it was replayed by time, and its digest was not compared\n",
+			layout.OneLine(other), batch.Build())
+	case r.Digest == "":
+		fmt.Fprintln(a.err, "fauxkube: the recording was cut off: it has no digest to compare with")
 	}
-	_, err := to.Write(format.Encode(&whole))
-	return err
+}
+
+// exportSession writes a scenario with the steps of the session after its own.
+func (a *app) exportSession(out *output, replayed *serve.Replayed) error {
+	scenario, leftOut := replayed.Scenario()
+	for _, request := range leftOut {
+		fmt.Fprintln(a.err, "left out: "+layout.OneLine(request))
+	}
+	_, _ = io.WriteString(out, "# Exported from a recorded session. This file can contain the values of Secrets.\n") // commit returns the error.
+	_, _ = out.Write(format.Encode(scenario))
+	if err := out.commitPrivate(); err != nil {
+		return err
+	}
+	fmt.Fprintf(a.out, "The scenario is written to %s. %s\n", out.path, out.secretsWarning())
+	return nil
 }

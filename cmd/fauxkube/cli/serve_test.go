@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"io"
 	"net/url"
 	"os"
@@ -16,9 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/serve"
-	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/library"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // testServer is fauxkube serve in a process of its own.
@@ -27,6 +27,8 @@ type testServer struct {
 	program, config, recording string
 	out                        io.Reader
 	problems                   bytes.Buffer
+	// welcome is what it printed until it was ready.
+	welcome string
 }
 
 func startServer(t *testing.T, args ...string) *testServer {
@@ -49,6 +51,7 @@ func startServer(t *testing.T, args ...string) *testServer {
 	}
 	t.Cleanup(func() { _ = s.Process.Kill() })
 	for lines := bufio.NewScanner(s.out); lines.Scan(); {
+		s.welcome += lines.Text() + "\n"
 		if strings.Contains(lines.Text(), "ctrl-C") {
 			return s
 		}
@@ -90,20 +93,6 @@ func TestServeWithProblems(t *testing.T) {
 	s.expect(t, statusBadInput, "could be a scenario", "replay", s.recording, "--scenario", manifest)
 }
 
-// Moments that can be found only by running again without the clients are refused, unless they were before any client.
-func TestMomentsDoNotLeaveOutClients(t *testing.T) {
-	sources, err := new(serveFlags).emptyCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &served{job: newJob(sources[0], scenarios.Options{Seed: 1})}
-	for _, moment := range []string{"end", "revision 200"} {
-		if _, err := s.again(t.Context(), moment, nil); err == nil || !strings.Contains(err.Error(), "only a time") {
-			t.Errorf("%s: %v", moment, err)
-		}
-	}
-}
-
 func TestStandInForEtcdIsForThisMachine(t *testing.T) {
 	if err := new(app).standInEtcd([]string{"--listen-client-urls=http://192.0.2.1:2379"}); err == nil || !strings.Contains(err.Error(), "loopback") {
 		t.Error(err)
@@ -113,7 +102,7 @@ func TestStandInForEtcdIsForThisMachine(t *testing.T) {
 // The commands of the README work, as far as there is a kubectl, and what was recorded repeats. Closing the terminal ends the server.
 func TestServe(t *testing.T) {
 	s := startServer(t, "quickstart")
-	now, err := serve.SetClock(t.Context(), s.config, url.Values{"for": {"1m"}})
+	now, err := setClock(t.Context(), s.config, url.Values{"for": {"1m"}})
 	if err != nil || !now.Settled {
 		t.Errorf("clock: %v %v", now, err)
 	}
@@ -147,19 +136,59 @@ func TestServe(t *testing.T) {
 	s.expect(t, 0, "digest: "+cmp.Or(digest, "none was printed"), "replay", s.recording)
 }
 
-// The head start of quickstart is enough for it, and little is left over, which would cost start-up time.
-func TestHeadStart(t *testing.T) {
-	s, err := library.Load("quickstart")
+// serve and replay print the findings and notes that run has. Files with Secrets are private, and nothing else shows their values.
+func TestSessionsReportLikeRunAndKeepSecrets(t *testing.T) {
+	const secret = "hunter2-hunter2"
+	manifest := filepath.Join(t.TempDir(), "app.yaml")
+	err := os.WriteFile(manifest, []byte(`{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: `+secret+`}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: big}, spec: {nodeSelector: {disk: ssd}, containers: [{name: c, image: i}]}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: small}, spec: {containers: [{name: c, image: unknown}]}}`), 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}
-	served := &served{job: newJob(source{s, nil}, scenarios.Options{Seed: 1}), toItsEnd: true}
-	defer served.close()
-	opened, err := served.start(t.Context(), nil)
-	if err != nil {
+	s := startServer(t, "-f", manifest, "--nodes", "1")
+	if err := s.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	if left := headStartOf(s) - opened.Now().Duration(); left < 0 || left > headStart {
-		t.Errorf("%v are left", left)
+	last, err := io.ReadAll(s.out)
+	if err := cmp.Or(err, s.Wait()); err != nil {
+		t.Fatalf("serve: %v\n%s", err, &s.problems)
+	}
+	exported := filepath.Join(t.TempDir(), "exported.txt")
+	if err := os.WriteFile(exported, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	replayed, err := exec.Command(s.program, "replay", s.recording, "--scenario", exported).CombinedOutput()
+	if err != nil {
+		t.Fatalf("replay: %v\n%s", err, replayed)
+	}
+	for _, path := range []string{s.recording, exported} {
+		if info, err := os.Stat(path); err != nil || info.Mode() != 0o600 || !strings.Contains(string(read(t, path)), "the values of Secrets") {
+			t.Errorf("%s is not private, or does not say why: %v, %v", path, info, err)
+		}
+	}
+	var report reports.Report
+	ran, _ := exec.Command(s.program, "run", "-f", manifest, "--nodes", "1", "--json", "-").Output() // The run fails.
+	if err := json.Unmarshal(ran, &report); err != nil || len(report.Findings()) == 0 || len(report.AllNotes()) == 0 {
+		t.Fatalf("run has no findings or no notes: %v\n%s", err, ran)
+	}
+	want := []string{"(mode 0600)"}
+	for _, f := range report.Findings() {
+		want = append(want, f.String())
+	}
+	for _, n := range report.AllNotes() {
+		want = append(want, n.Message)
+	}
+	for command, output := range map[string]string{"serve": s.welcome + string(last) + s.problems.String(), "replay": string(replayed)} {
+		for _, text := range want {
+			if !strings.Contains(layout.OneLine(output), layout.OneLine(text)) {
+				t.Errorf("%s does not print %q:\n%s", command, text, output)
+			}
+		}
+		if strings.Contains(output, secret) {
+			t.Errorf("%s prints a Secret:\n%s", command, output)
+		}
 	}
 }

@@ -27,6 +27,7 @@ var simulated = []string{"sim", "cluster", "workloads", "scenarios"}
 // hostSide are packages below those roots that run beside a simulation and not in it.
 var hostSide = map[string]string{
 	"sim/lockstep":    "drives child processes",
+	"scenarios/serve": "answers clients over sockets and follows the real clock; package session records each request, so that the run repeats",
 	"scenarios/batch": "spreads whole simulations over the cores",
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 
@@ -15,11 +16,25 @@ import (
 // mark begins every kubeconfig of this program: it overwrites no other files.
 const mark = "# Written by fauxkube serve, which replaces and removes it.\n"
 
-// Place is what a context of the kubeconfig leads to: a moment of the cluster, at a path of the server. The path of the present is empty.
-type Place struct{ Name, Path string }
+// WriteKubeconfig writes a configuration for kubectl that only its owner can read, and returns a function that removes it. The
+// current context is the present, and each of Moments is another context. It replaces no files but those that it has written.
+func (s *Server) WriteKubeconfig(path string) (remove func(), err error) {
+	places := []kubeContext{{Name: "fauxkube"}}
+	for _, name := range s.Moments() {
+		places = append(places, kubeContext{Name: name, Path: "/at/" + url.PathEscape(name)})
+	}
+	data, err := s.kubeconfig(places)
+	if err != nil {
+		return nil, err
+	}
+	return func() { removeKubeconfig(path, data) }, writeKubeconfig(path, data)
+}
 
-// Kubeconfig is a configuration for kubectl with a context for each place, of which the first is the current one.
-func (s *Server) Kubeconfig(places []Place) ([]byte, error) {
+// kubeContext is what a context of the kubeconfig leads to: a moment of the cluster, at a path of the server. The path of the present is empty.
+type kubeContext struct{ Name, Path string }
+
+// kubeconfig is a configuration for kubectl with a context for each place, of which the first is the current one.
+func (s *Server) kubeconfig(places []kubeContext) ([]byte, error) {
 	type named map[string]any
 	var clusters, contexts []named
 	for _, p := range places {
@@ -37,8 +52,8 @@ func (s *Server) Kubeconfig(places []Place) ([]byte, error) {
 
 const admin = "fauxkube-admin"
 
-// WriteKubeconfig writes a kubeconfig that only its owner can read. It replaces a file of its own kind only.
-func WriteKubeconfig(path string, data []byte) error {
+// writeKubeconfig writes a kubeconfig that only its owner can read. It replaces a file of its own kind only.
+func writeKubeconfig(path string, data []byte) error {
 	old, err := os.ReadFile(path)
 	if err == nil && !bytes.HasPrefix(old, []byte(mark)) {
 		return fmt.Errorf("%s is not a file that fauxkube serve has written: name another one, and use it as KUBECONFIG", path)
@@ -63,8 +78,8 @@ func WriteKubeconfig(path string, data []byte) error {
 	return err
 }
 
-// RemoveKubeconfig removes the file, unless another server has replaced it.
-func RemoveKubeconfig(path string, data []byte) {
+// removeKubeconfig removes the file, unless another server has replaced it.
+func removeKubeconfig(path string, data []byte) {
 	if now, err := os.ReadFile(path); err == nil && bytes.Equal(now, data) {
 		os.Remove(path)
 	}

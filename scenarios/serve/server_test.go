@@ -46,7 +46,7 @@ func openSession(t testing.TB) *session.Session {
 }
 
 // again runs the cluster of openSession once more.
-func again(t testing.TB) Again {
+func again(t testing.TB) rerun {
 	return func(ctx context.Context, moment string, operations []session.Operation) (*session.Session, error) {
 		at, err := time.ParseDuration(moment)
 		if err != nil {
@@ -60,13 +60,13 @@ func again(t testing.TB) Again {
 // start serves a session until the function that it returns is called.
 func start(t testing.TB, s *session.Session, speed Speed) (*Server, func()) {
 	t.Helper()
-	server, err := Listen(s, again(t), Options{Speed: speed})
+	server, err := listen(s, again(t), Options{Speed: speed})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- server.Run(ctx) }()
+	go func() { ended <- server.run(ctx) }()
 	stopped := false
 	stop := func() {
 		if stopped {
@@ -223,7 +223,7 @@ func TestClientGo(t *testing.T) {
 func TestClockRunsUntilATime(t *testing.T) {
 	server, _ := start(t, openSession(t), Speed{})
 	for _, c := range [][2]string{{"until=20s", `"since":"20s"`}, {"for=5s", `"since":"25s"`}, {"until=1s", `"since":"25s"`}, {"until=x", "want settled"}} {
-		if _, body := ask(t, server, "POST "+clockPath+"?"+c[0], ""); !strings.Contains(body, c[1]) {
+		if _, body := ask(t, server, "POST "+ClockPath+"?"+c[0], ""); !strings.Contains(body, c[1]) {
 			t.Errorf("%s: %s, want %s", c[0], body, c[1])
 		}
 	}

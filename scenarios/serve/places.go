@@ -13,11 +13,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Again runs what is served once more, from its beginning to a moment. The operations are what clients have done since.
-type Again func(ctx context.Context, moment string, operations []session.Operation) (*session.Session, error)
+// rerun runs what is served once more, from its beginning to a moment. The operations are what clients have done since.
+type rerun func(ctx context.Context, moment string, operations []session.Operation) (*session.Session, error)
 
 // maxPlaces is how many moments, and how many forks, are kept. Each is a cluster in memory.
 const maxPlaces = 8
@@ -28,7 +30,7 @@ const maxPlaces = 8
 //	/fork/MOMENT   a copy of the cluster that goes on from there by itself
 type places struct {
 	ctx   context.Context // ends with the server
-	again Again
+	again rerun
 	live  *driver
 	mutex sync.Mutex
 	all   map[string]*place
@@ -172,11 +174,6 @@ func (p *places) forget(key string, which *place) {
 }
 
 func (p *places) make(to *place, kind, moment string) {
-	defer func() {
-		if value := recover(); value != nil {
-			to.err = fmt.Errorf("a bug of Fauxkube: %v", value)
-		}
-	}()
 	select {
 	case p.making <- struct{}{}:
 		defer func() { <-p.making }()
@@ -195,7 +192,9 @@ func (p *places) make(to *place, kind, moment string) {
 	if to.err = cmp.Or(stopped, unreachable); to.err != nil {
 		return
 	}
-	if to.session, to.err = p.again(to.ctx, moment, operations); to.err != nil {
+	label := batch.Label{Run: "the run behind /" + kind + "/" + moment}
+	to.session, to.err = batch.Guard(label, func(func(*sim.Simulation)) (*session.Session, error) { return p.again(to.ctx, moment, operations) })
+	if to.err != nil {
 		return
 	}
 	if kind == "at" {
@@ -208,8 +207,11 @@ func (p *places) make(to *place, kind, moment string) {
 		return
 	}
 	fork := newDriver(to.session, speed)
-	to.host = fork
-	go fork.runGuarded(to.ctx)
+	fork.label, to.host = label, fork
+	go func() {
+		fork.run(to.ctx)               // A bug in a fork ends only the fork.
+		_ = fork.session.Run().Close() // Forks write no trace, so there is no error.
+	}()
 }
 
 // past is a moment in which no time passes.

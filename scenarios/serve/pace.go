@@ -25,12 +25,20 @@ func ParseSpeed(text string) (Speed, error) {
 		return Speed{Rate: 1, Answers: true, Busy: true}, nil
 	}
 	rate, err := strconv.ParseFloat(text, 64)
-	if err != nil || !(rate >= 0 && rate <= maxRate) {
+	if err != nil || (Speed{Rate: rate}).check() != nil {
 		return Speed{}, fmt.Errorf("want max, or a number from 0 to %d: with 60, a minute takes a second", maxRate)
 	}
 	return Speed{Rate: rate}, nil
 }
 
+func (s Speed) check() error {
+	if s.Rate >= 0 && s.Rate <= maxRate {
+		return nil
+	}
+	return fmt.Errorf("the rate of the clock is %v: want a number from 0 to %d", s.Rate, maxRate)
+}
+
+// String returns the speed in the format of ParseSpeed.
 func (s Speed) String() string {
 	if s.Busy {
 		return "max"

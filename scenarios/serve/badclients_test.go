@@ -127,7 +127,7 @@ func (d *deadlines) SetReadDeadline(at time.Time) error {
 
 func TestStrangersHaveLimitedTime(t *testing.T) {
 	w := &deadlines{ResponseWriter: httptest.NewRecorder()}
-	(&Server{Token: "secret"}).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/api", nil))
+	(&Server{Token: "secret"}).serveHTTP(w, httptest.NewRequest(http.MethodPost, "/api", nil))
 	if !w.set {
 		t.Error("a client without the token may take for ever to send its body")
 	}

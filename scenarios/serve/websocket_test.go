@@ -45,7 +45,7 @@ func TestWatchOverWebSocket(t *testing.T) {
 		}
 		ask(t, server, "POST "+maps, `{"metadata":{"name":"x"}}`)
 		ask(t, server, "DELETE "+maps+"/x", "")
-		ask(t, server, "POST "+clockPath+"?for=1s", "")
+		ask(t, server, "POST "+ClockPath+"?for=1s", "")
 		for _, want := range []string{"ADDED", "DELETED"} {
 			var message []byte
 			if err := websocket.Message.Receive(conn, &message); err != nil {

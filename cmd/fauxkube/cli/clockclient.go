@@ -1,4 +1,4 @@
-package serve
+package cli
 
 import (
 	"bytes"
@@ -16,9 +16,14 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/serve"
 )
 
-// kubeconfig is what SetClock needs of one.
+// kubeconfigUser is the user in the kubeconfigs that serve writes.
+const kubeconfigUser = "fauxkube-admin"
+
+// kubeconfig is what setClock needs of one.
 type kubeconfig struct {
 	Clusters []struct {
 		Cluster struct {
@@ -33,8 +38,8 @@ type kubeconfig struct {
 	} `json:"users"`
 }
 
-// SetClock asks the server of a kubeconfig for its clock, and changes it if there are changes: see clockPath.
-func SetClock(ctx context.Context, path string, changes url.Values) (*Clock, error) {
+// setClock asks the server of a kubeconfig for its clock, and changes it if there are changes: see serve.ClockPath.
+func setClock(ctx context.Context, path string, changes url.Values) (*serve.Clock, error) {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist: is fauxkube serve running?", path)
@@ -42,14 +47,14 @@ func SetClock(ctx context.Context, path string, changes url.Values) (*Clock, err
 		return nil, err
 	}
 	var config kubeconfig
-	if err := yaml.Unmarshal(data, &config); err != nil || !bytes.Contains(data, []byte(admin)) || len(config.Clusters) == 0 || len(config.Users) == 0 {
+	if err := yaml.Unmarshal(data, &config); err != nil || !bytes.Contains(data, []byte(kubeconfigUser)) || len(config.Clusters) == 0 || len(config.Users) == 0 {
 		return nil, fmt.Errorf("%s is not a kubeconfig of fauxkube serve", path)
 	}
 	method := http.MethodGet
 	if len(changes) > 0 {
 		method = http.MethodPost
 	}
-	request, err := http.NewRequestWithContext(ctx, method, config.Clusters[0].Cluster.Server+clockPath+"?"+changes.Encode(), nil)
+	request, err := http.NewRequestWithContext(ctx, method, config.Clusters[0].Cluster.Server+serve.ClockPath+"?"+changes.Encode(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -73,15 +78,15 @@ func SetClock(ctx context.Context, path string, changes url.Values) (*Clock, err
 		}
 		return nil, errors.New(status.Message)
 	}
-	var now Clock
+	var now serve.Clock
 	return &now, json.Unmarshal(body, &now)
 }
 
-// CheckUnused returns an error if the server of a kubeconfig is still running. Replacing the file would lose its token.
-func CheckUnused(ctx context.Context, path string) error {
+// checkUnused returns an error if the server of a kubeconfig is still running. Replacing the file would lose its token.
+func checkUnused(ctx context.Context, path string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	if _, err := SetClock(ctx, path, nil); err == nil || errors.Is(err, context.DeadlineExceeded) {
+	if _, err := setClock(ctx, path, nil); err == nil || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%s belongs to a server that is still running: end it, or name another file with --kubeconfig", path)
 	}
 	return nil

@@ -1,19 +1,23 @@
 package serve
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // driver owns a session, and with it the simulation: only its goroutine touches them.
 type driver struct {
 	session *session.Session
 	pace    pace
+	// label names the run in the report of a bug.
+	label batch.Label
 	// inbox has what the other goroutines want done.
 	inbox chan func()
 	// calls and watches count what clients wait for, and answered is set with each piece of an answer.
@@ -38,9 +42,17 @@ func newDriver(s *session.Session, speed Speed) *driver {
 	return d
 }
 
-// run lets time go on until ctx ends.
+// run lets time go on until ctx ends, or until a bug ends the simulation.
 func (d *driver) run(ctx context.Context) {
 	defer close(d.done)
+	_, d.err = batch.Guard(d.label, func(watch func(*sim.Simulation)) (struct{}, error) {
+		watch(d.session.Run().Simulation())
+		d.loop(ctx)
+		return struct{}{}, d.err
+	})
+}
+
+func (d *driver) loop(ctx context.Context) {
 	d.pace.begin(d.session.Now(), time.Now())
 	timer := time.NewTimer(0)
 	for ctx.Err() == nil && d.err == nil {
@@ -75,16 +87,8 @@ func (d *driver) run(ctx context.Context) {
 	}
 }
 
-// runGuarded is run for a cluster beside the one that is served: a bug in it ends only itself.
-func (d *driver) runGuarded(ctx context.Context) {
-	defer d.session.Run().Close()
-	defer func() {
-		if value := recover(); value != nil {
-			d.err = fmt.Errorf("a bug of Fauxkube: %v", value)
-		}
-	}()
-	d.run(ctx)
-}
+// stopError returns why the driver has ended. done must be closed.
+func (d *driver) stopError() error { return cmp.Or(d.err, errStopped) }
 
 // takeAll does what has been asked for.
 func (d *driver) takeAll() {
@@ -140,13 +144,13 @@ func (d *driver) ask(ctx context.Context, f func()) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-d.done:
-		return errStopped
+		return d.stopError()
 	}
 	select {
 	case <-did:
 		return nil
 	case <-d.done:
-		return errStopped
+		return d.stopError()
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,15 +22,22 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/session"
 )
 
-// Server answers clients of Kubernetes at an address of this machine only.
+// Server is a simulated cluster that answers clients of Kubernetes on the loopback interface. Its methods may be called concurrently.
 type Server struct {
+	// Token is the bearer token that clients must send.
+	Token string
+	// Authority is the PEM certificate with which clients verify the server. It is nil if Options.Certificate was set.
+	Authority []byte
+
 	driver   *driver
 	places   *places
 	listener net.Listener
 	http     *http.Server
-	// Token is what clients must send, and Authority the certificate by which they know the server.
-	Token     string
-	Authority []byte
+	origin   *origin
+	// stop ends run, and stopped is closed when it has returned.
+	stop    context.CancelFunc
+	stopped chan struct{}
+	closing *closing
 }
 
 // errStopped is for requests that come when the server ends.
@@ -47,17 +53,6 @@ const (
 	idlePatience   = 3 * time.Minute
 )
 
-// Options say how a server listens. The zero value is any port of 127.0.0.1, with a clock that stands still between requests.
-type Options struct {
-	Speed   Speed
-	Address string // of the loopback interface
-	Port    int
-	// Certificate is the server's; nil makes one.
-	Certificate *tls.Certificate
-	// Clients, if not nil, is the authority whose certificates stand for a token, and name the user.
-	Clients *x509.CertPool
-}
-
 // address is where to listen. There is no way to other machines.
 func (o *Options) address() (string, error) {
 	host := cmp.Or(o.Address, "127.0.0.1")
@@ -72,8 +67,8 @@ func CheckLoopback(host string) error {
 	return nil
 }
 
-// Listen opens the socket. Run then serves.
-func Listen(s *session.Session, again Again, o Options) (*Server, error) {
+// listen opens the socket. run then serves.
+func listen(s *session.Session, again rerun, o Options) (*Server, error) {
 	address, err := o.address()
 	if err != nil {
 		return nil, err
@@ -97,18 +92,18 @@ func Listen(s *session.Session, again Again, o Options) (*Server, error) {
 	server := &Server{driver: newDriver(s, o.Speed), listener: listener, Token: rand.Text(), Authority: authority}
 	server.places = &places{again: again, live: server.driver, all: map[string]*place{}, making: make(chan struct{}, 1)}
 	server.http = &http.Server{
-		Handler: server, TLSConfig: security, ConnContext: new(largeAnswers).withAllowance,
+		Handler: http.HandlerFunc(server.serveHTTP), TLSConfig: security, ConnContext: new(largeAnswers).withAllowance,
 		ReadHeaderTimeout: headerPatience, IdleTimeout: idlePatience, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: log.New(io.Discard, "", 0), // Clients that break off a handshake are their own business.
 	}
 	return server, nil
 }
 
-// URL is where the server is.
+// URL returns the address of the server.
 func (s *Server) URL() string { return "https://" + s.listener.Addr().String() }
 
-// Run serves until ctx ends, and returns what has ended the simulation before, if anything did.
-func (s *Server) Run(ctx context.Context) error {
+// run serves until ctx ends, and returns what has ended the simulation before, if anything did.
+func (s *Server) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s.places.ctx = ctx
@@ -127,8 +122,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return s.driver.err
 }
 
-// ServeHTTP implements http.Handler.
-func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+// serveHTTP routes a request.
+func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Now().Add(bodyPatience)) // Package http also reads the body of a request that is refused.
 	if !s.knows(r) {
@@ -156,12 +151,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			refuseMoment(w, r, err)
 			return
 		}
-		if d, ok := found.host.(*driver); ok && r.URL.Path == clockPath {
+		if d, ok := found.host.(*driver); ok && r.URL.Path == ClockPath {
 			d.serveClock(w, r)
 			return
 		}
 		converse(found, w, r, body)
-	case r.URL.Path == clockPath:
+	case r.URL.Path == ClockPath:
 		s.driver.serveClock(w, r)
 	default:
 		converse(s.driver, w, r, body)
