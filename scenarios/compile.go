@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
@@ -39,6 +40,8 @@ type plan struct {
 	resources *api.Table
 	// customReads are the custom ones among them that expressions read.
 	customReads []*api.Resource
+	// totals are the replicas and objects that the steps so far ask for.
+	totals limits.Totals
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
 	skipped      []string
 	skippedKinds []*api.ErrNotServed

@@ -67,6 +67,9 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 	used := false
 	for _, line := range k.Commands {
 		c, err := kubectl.Parse(line, files)
+		if err == nil {
+			err = c.Count(&p.totals)
+		}
 		if err != nil {
 			problems = append(problems, p.commandProblem(step, err))
 			continue

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
@@ -77,6 +78,8 @@ type run struct {
 	ending  expectations.Ending
 	// broken lists the violated guarantees.
 	broken []error
+	// exceeded is set if the run was stopped because it exceeded a limit.
+	exceeded *reports.Finding
 	// violations describes them.
 	violations []*cluster.Violation
 
@@ -189,6 +192,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.settling.Commit(&c)
 	r.inactive.Commit(&c)
 	r.noteDefinitions(&c)
+	r.enforceReplicaLimit(&c)
 	if !r.started {
 		return
 	}

@@ -102,6 +102,10 @@ func (w Workload) prepare(p *plan, step *plannedStep) (operation, error) {
 	if w.Sizes.GPUs != nil && w.Sizes.GPUMilli != nil {
 		note(w.Sizes.GPUMilli.Line, ".sizes.gpuMilli", errors.New("beside gpus: want whole GPUs or a part of one"))
 	}
+	if len(problems) == 0 {
+		at, err := p.countArrivals(&w, c)
+		note(0, at, err)
+	}
 	return arrivals{c}, errors.Join(problems...)
 }
 
@@ -141,6 +145,12 @@ func arrivalOf(a *format.Arrival) (func() generators.Process, error) {
 	case a.Bursty != nil:
 		calm, burst := phaseOf(a.Bursty.Calm), phaseOf(a.Bursty.Burst)
 		err := errors.Join(positive("bursty.calm.for", calm.For), positive("bursty.burst.for", burst.For))
+		if calm.Mean > 0 {
+			err = errors.Join(err, positive("bursty.calm.every", calm.Mean))
+		}
+		if burst.Mean > 0 {
+			err = errors.Join(err, positive("bursty.burst.every", burst.Mean))
+		}
 		if calm.Mean == 0 && burst.Mean == 0 {
 			err = errors.Join(err, errors.New("bursty: nothing ever arrives: want every in calm, in burst or in both"))
 		}
@@ -184,7 +194,7 @@ func diurnalOf(d *format.Diurnal) (func() generators.Process, error) {
 }
 
 // shortestGap is the minimum mean time between arrivals. A shorter one is probably a mistake.
-const shortestGap = time.Microsecond
+const shortestGap = time.Second / format.MaxRate
 
 func positive(what string, d time.Duration) error {
 	if d < shortestGap {

@@ -10,8 +10,8 @@ import (
 
 // Autoscaling lets the cluster's autoscaler add and remove nodes of a pool.
 type Autoscaling struct {
-	Min              int     `json:"min,omitempty" jsonschema:"minimum=0,maximum=20000" jsonschema_description:"no node is removed if the pool has only this many"`
-	Max              int     `json:"max" jsonschema:"minimum=1,maximum=20000" jsonschema_description:"largest number of nodes, in all zones together"`
+	Min              int     `json:"min,omitempty" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"no node is removed if the pool has only this many"`
+	Max              int     `json:"max" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"largest number of nodes, in all zones together"`
 	ProvisioningTime Latency `json:"provisioningTime,omitempty" jsonschema_description:"from the launch of a machine until its kubelet starts; p50 1m and p99 2m unless given"`
 	Spot             bool    `json:"spot,omitempty" jsonschema_description:"the machines are spot instances, which the cloud can reclaim with two minutes of notice"`
 

@@ -2,6 +2,19 @@ package format
 
 import "time"
 
+// Limits on the size of what is simulated. Input that exceeds one is refused before the run. They are far above real clusters, and
+// say nothing about how long a run takes. The jsonschema tags of fields repeat them, which a test checks.
+const (
+	// MaxNodes is the maximum number of nodes, including those that steps add. Kubernetes supports 5000.
+	MaxNodes = 200_000
+	// MaxReplicas is the maximum number of pods that all workloads together want at a time. Kubernetes supports 150,000 pods.
+	MaxReplicas = 1_000_000
+	// MaxObjects is the maximum number of objects that the steps of a scenario create in all.
+	MaxObjects = 10_000_000
+	// MaxRate is the maximum number of requests or arrivals a second of one step, or of the clients of the store.
+	MaxRate = 1_000_000
+)
+
 // Limits on scenario files. Scenarios may come from untrusted pull requests, so no file may exhaust memory or overflow a
 // number. The limits of single fields are in their jsonschema tags. The JSON Schema contains all limits.
 const (
@@ -9,8 +22,6 @@ const (
 	MaxDuration = 365 * 24 * time.Hour
 	// maxBytes is the largest size: one pebibyte.
 	maxBytes = 1 << 50
-	// MaxNodes is the maximum number of nodes, including those that steps add. Kubernetes supports 5000.
-	MaxNodes = 20_000
 	// maxCores limits the CPUs of a node, and maxAmount every other resource.
 	maxCores  = 10_000
 	maxAmount = maxBytes

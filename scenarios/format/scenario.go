@@ -183,7 +183,7 @@ type Extender struct {
 type Store struct {
 	Duration          Duration `json:"duration,omitempty" jsonschema_description:"how long the clients work at least; until the last fault has been lifted in any case"`
 	Clients           int      `json:"clients,omitempty" jsonschema:"minimum=1,maximum=100" jsonschema_description:"machines that ask; 4 unless given, and one that is slow"`
-	RequestsPerSecond int      `json:"requestsPerSecond,omitempty" jsonschema:"minimum=1,maximum=100000" jsonschema_description:"of all clients together; 20 unless given"`
+	RequestsPerSecond int      `json:"requestsPerSecond,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"of all clients together; 20 unless given"`
 	Keys              int      `json:"keys,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"that they share; 8 unless given"`
 	ValueSize         Quantity `json:"valueSize,omitempty" jsonschema_description:"256 bytes unless given, at most 1Mi"`
 	Watchers          int      `json:"watchers,omitempty" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"watches of each client; 2 unless given"`
@@ -193,7 +193,7 @@ type Store struct {
 // NodePool is a number of equal nodes.
 type NodePool struct {
 	Name     string            `json:"name" jsonschema_description:"prefix of the nodes' names, and their label pool"`
-	Count    int               `json:"count" jsonschema:"minimum=0,maximum=20000" jsonschema_description:"how many nodes"`
+	Count    int               `json:"count" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"how many nodes"`
 	Zones    []string          `json:"zones,omitempty" jsonschema_description:"zones over which the nodes are spread in turn"`
 	Region   string            `json:"region,omitempty"`
 	Capacity map[string]string `json:"capacity,omitempty" jsonschema_description:"resources of each node as quantities: cpu, memory, pods, ephemeral-storage, or extended ones"`

@@ -217,7 +217,7 @@ func (f *fromCluster) strip(m Manifest) (Manifest, error) {
 		removeJobSelector(child(raw, "spec"))
 	}
 	stripped, err := decodeAs(m.resource, raw)
-	stripped.source = m.source
+	stripped.source, stripped.origin = m.source, m.origin
 	return stripped, err
 }
 

@@ -23,6 +23,7 @@ type Manifest struct {
 	raw map[string]any
 	// source is the file that it came from, as kubectl names it.
 	source string
+	origin origin
 }
 
 func readManifests(paths []string, namespace string, explicit bool, files Files) ([]Manifest, error) {
@@ -72,12 +73,12 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		ExpectDefinitions(data, files.resources())
 	}
 	for _, d := range documents(data) {
-		raws, err := flatten(d.text)
+		raws, isList, err := flatten(d.text)
 		if err != nil {
 			problems = append(problems, format.SyntaxError(path, d.line-1, err))
 			continue
 		}
-		for _, raw := range raws {
+		for i, raw := range raws {
 			m, err := decode(raw, namespace, explicit, files.resources())
 			var unknown *api.ErrNotServed
 			if errors.As(err, &unknown) && files.skips(unknown) {
@@ -87,6 +88,9 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 			if err != nil {
 				problems = append(problems, d.problem(path, err))
 				continue
+			}
+			if m.origin = (origin{path, d, i}); !isList {
+				m.origin.item = -1
 			}
 			if m.source = path; path == "-" {
 				m.source = "STDIN"
@@ -104,7 +108,7 @@ func ExpectDefinitions(data []byte, resources *api.Table) {
 		return
 	}
 	for _, d := range documents(data) {
-		raws, _ := flatten(d.text)
+		raws, _, _ := flatten(d.text)
 		for _, raw := range raws {
 			if raw["kind"] != api.CustomResourceDefinitions.Kind {
 				continue
@@ -118,20 +122,21 @@ func ExpectDefinitions(data []byte, resources *api.Table) {
 }
 
 // flatten gives a document's objects: one, or a List's items.
-func flatten(document []byte) ([]map[string]any, error) {
+func flatten(document []byte) (objects []map[string]any, list bool, err error) {
 	var raw map[string]any
 	if err := yaml.Unmarshal(document, &raw); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	if raw == nil {
-		return nil, nil
+		return nil, false, nil
 	}
 	items, isList := raw["items"].([]any)
 	kind, _ := raw["kind"].(string)
 	if of, typed := strings.CutSuffix(kind, "List"); typed && isList {
-		return itemsOf(items, of, raw["apiVersion"])
+		objects, err = itemsOf(items, of, raw["apiVersion"])
+		return objects, true, err
 	}
-	return []map[string]any{raw}, nil
+	return []map[string]any{raw}, false, nil
 }
 
 // itemsOf gives a List's objects. Those of a typed list, such as a DeploymentList, need not say what they are.

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -53,7 +54,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 		o.Read = format.ReadFile
 	}
 	if o.Nodes > format.MaxNodes {
-		return nil, fmt.Errorf("%d nodes: want at most %d", o.Nodes, format.MaxNodes)
+		return nil, fmt.Errorf("%d nodes: want at most %d, which is Fauxkube's limit", o.Nodes, format.MaxNodes)
 	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true, Read: o.Read}
 	s.Metadata.Name = nameOf(files)
@@ -64,6 +65,9 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	}
 	objects, notes, err := kubectl.FromClusterWithNotes(objects)
 	if err != nil {
+		return nil, err
+	}
+	if err := kubectl.Count(new(limits.Totals), objects); err != nil {
 		return nil, err
 	}
 	s.AddNote(notes...)

@@ -111,6 +111,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	if len(t.ControlPlane.Zones) == 0 {
 		t.ControlPlane.Zones = zonesOf(pools)
 	}
+	note("spec.cluster.nodePools", checkNodeCount(pools))
 	for i := range pools {
 		pool, err := b.nodePool(&pools[i])
 		note(fmt.Sprintf("spec.cluster.nodePools[%d]", i), err)
@@ -120,6 +121,18 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 		note("spec.cluster", b.blame(t.Check()))
 	}
 	return t, errors.Join(problems...)
+}
+
+// checkNodeCount applies the limit to scenarios that do not come from a file.
+func checkNodeCount(pools []format.NodePool) error {
+	room := format.MaxNodes
+	for i := range pools {
+		if pools[i].Count > room {
+			return fmt.Errorf("pool %s has %d nodes: want at most %d in all, which is Fauxkube's limit", pools[i].Name, pools[i].Count, format.MaxNodes)
+		}
+		room -= pools[i].Count
+	}
+	return nil
 }
 
 // placed gives an error the field that it is about, unless it says itself where it comes from.

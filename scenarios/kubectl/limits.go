@@ -1,0 +1,146 @@
+package kubectl
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+)
+
+// origin is where an object is in its file.
+type origin struct {
+	path     string
+	document document
+	// item is the object's index in a List, or -1.
+	item int
+}
+
+// Count adds objects to the totals of a scenario. It returns a *format.Error for the first that exceeds a limit.
+func Count(totals *limits.Totals, objects []Manifest) error {
+	for _, m := range objects {
+		field, err := totals.Add(m.object)
+		if err == nil {
+			continue
+		}
+		if m.origin.item >= 0 {
+			field = fmt.Sprintf("items[%d].%s", m.origin.item, field)
+		}
+		d := m.origin.document
+		return &format.Error{
+			File: m.origin.path, Line: d.lineOf(field, d.firstLine()),
+			What: fmt.Sprintf("%s: %s: %v", title(m.resource, m.object.GetName()), field, err),
+		}
+	}
+	return nil
+}
+
+// Count adds what the command asks for to the totals of a scenario, as far as that is known before it runs.
+func (c *Command) Count(totals *limits.Totals) error {
+	if err := c.count(totals); err != nil {
+		return fmt.Errorf("kubectl %s: %w", c.Line, err)
+	}
+	return nil
+}
+
+func (c *Command) count(totals *limits.Totals) error {
+	switch c.verb.name {
+	case "delete":
+		totals.Release()
+	case "apply", "replace":
+		return Count(totals, c.objects)
+	case "create":
+		if len(c.objects) > 0 {
+			return Count(totals, c.objects)
+		}
+		if len(c.args) > 0 && c.resources.ForName(c.args[0]) == api.Deployments {
+			return c.scaleNamed(totals, totals.Scale, "--replicas", int64(c.options.replicas))
+		}
+	case "scale":
+		return c.scaleNamed(totals, totals.Scale, "--replicas", int64(c.options.replicas))
+	case "autoscale":
+		return c.scaleNamed(totals, totals.ScaleUp, "--min", int64(c.options.min))
+	case "patch":
+		for _, field := range []string{"spec.replicas", "spec.parallelism", "spec.jobTemplate.spec.parallelism", "spec.minReplicas"} {
+			if n, ok := patchedNumber(c.options.patch, field); ok {
+				return c.scaleNamed(totals, totals.Scale, field, n)
+			}
+		}
+	}
+	return nil
+}
+
+// scaleNamed calls scale for each workload that the arguments name. field is where n comes from.
+func (c *Command) scaleNamed(totals *limits.Totals, scale func(key string, n int64) error, field string, n int64) error {
+	var pairs []string
+	switch {
+	case len(c.args) == 0:
+	case strings.Contains(c.args[0], "/"):
+		pairs = c.args
+	case len(c.args) == 1: // A selector may match any workload, so earlier replicas are not known any more.
+		totals.Release()
+		pairs = []string{c.args[0] + "/"}
+	default:
+		for _, name := range c.args[1:] {
+			pairs = append(pairs, c.args[0]+"/"+name)
+		}
+	}
+	for _, pair := range pairs {
+		kinds, name, _ := strings.Cut(pair, "/")
+		for kind := range strings.SplitSeq(kinds, ",") {
+			r := c.resources.ForName(kind)
+			if r == nil || r.Custom {
+				continue // No simulated controller creates pods for a custom kind.
+			}
+			err := limits.CheckReplicas(n)
+			if err == nil && name != "" && r != api.HorizontalPodAutoscalers {
+				err = scale(limits.Key(r.Kind, c.options.namespace, name), n)
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", field, err)
+			}
+		}
+	}
+	return nil
+}
+
+// patchedNumber returns the number to which a patch of any type sets a field, such as spec.replicas.
+func patchedNumber(patch, field string) (n int64, found bool) {
+	data, err := yaml.YAMLToJSON([]byte(patch))
+	if err != nil {
+		return 0, false // The command reports that when it runs.
+	}
+	var operations []struct {
+		Op, Path string
+		Value    json.RawMessage
+	}
+	if json.Unmarshal(data, &operations) != nil {
+		return numberAt(data, field)
+	}
+	for _, o := range operations {
+		rest, ok := strings.CutPrefix("."+field+".", strings.ReplaceAll(o.Path, "/", ".")+".")
+		if value, isNumber := numberAt(o.Value, strings.TrimSuffix(rest, ".")); ok && isNumber && o.Op != "test" {
+			n, found = value, true
+		}
+	}
+	return n, found
+}
+
+// numberAt returns the number at a path in JSON. The empty path is the value itself.
+func numberAt(data json.RawMessage, path string) (int64, bool) {
+	if path == "" {
+		var n int64
+		err := json.Unmarshal(data, &n)
+		return n, err == nil
+	}
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(data, &fields) != nil {
+		return 0, false
+	}
+	name, rest, _ := strings.Cut(path, ".")
+	return numberAt(fields[name], rest)
+}
