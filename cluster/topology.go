@@ -71,6 +71,10 @@ type Topology struct {
 	DetectMutations bool
 	// Audit is called for each completed write request.
 	Audit func(apiserver.AuditRecord)
+	// Clients replaces the rate limits of kube-controller-manager (each controller's), kube-scheduler and kubelet, by these names.
+	//
+	// Deprecated: Use ControllerManager, Scheduler and NodePool.Kubelet.
+	Clients map[string]ClientRate
 }
 
 // ControlPlane sizes the control plane.
@@ -89,6 +93,14 @@ type ControlPlane struct {
 	WithoutControllers bool
 	// StoreOnly runs the store's members and nothing else, for work on the store itself.
 	StoreOnly bool
+	// DisableAdmissionPlugins are disabled in addition to those in Topology.APIServer.
+	//
+	// Deprecated: Use Topology.APIServer.
+	DisableAdmissionPlugins []string
+	// SnapshotEntries, if not 0, is the number of entries after which a member of the store takes a snapshot. It keeps half as many.
+	//
+	// Deprecated: Use Topology.Etcd.
+	SnapshotEntries uint64
 }
 
 // NodePool is a number of equal nodes, named <pool>-<number> and labelled pool=<pool>.
@@ -136,7 +148,7 @@ func (t Topology) withDefaults() Topology {
 	}
 	t.Etcd = etcdDefaults(t.Etcd)
 	t.ControllerManager = t.managerSettings(api.Deref(t.ControllerManager, manager.DefaultSettings()))
-	return t
+	return t.withDeprecatedSettings()
 }
 
 func orDefault(n, otherwise int) int {
@@ -161,6 +173,9 @@ func (t Topology) Check() error {
 	}
 	if c.APIServers < 1 {
 		return fmt.Errorf("cluster: %d API servers: want at least 1", c.APIServers)
+	}
+	if err := t.checkClients(); err != nil {
+		return err
 	}
 	if err := t.checkExtenders(); err != nil {
 		return err

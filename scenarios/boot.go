@@ -30,6 +30,9 @@ func (r *run) operator() *host.Process { return r.cluster.Operator() }
 // begin is step time 0.
 func (r *run) begin() {
 	r.origin, r.started = r.simulation.Now(), true
+	if r.options.Begun != nil {
+		r.options.Begun(r.origin)
+	}
 	r.firstNodes = len(r.cluster.Nodes())
 	r.missing.Begin(r.cluster.Store())
 	if slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return m.Objective != "" }) {

@@ -46,6 +46,23 @@ type Options struct {
 	// Configure and Topology can change the configuration of the simulation and of the cluster before they are created.
 	Configure func(*sim.Config)
 	Topology  func(*cluster.Topology)
+
+	// Started is called with the simulation before the cluster is built.
+	//
+	// Deprecated: Use Start and Execution.Simulation, or Bugs.
+	Started func(*sim.Simulation)
+	// Placed is called with the cluster before the first step of the simulation.
+	//
+	// Deprecated: Use Start and Execution.Cluster.
+	Placed func(*cluster.Cluster)
+	// Begun is called with the time at which the scenario's steps begin.
+	//
+	// Deprecated: Use Start and Execution.RunUntil.
+	Begun func(sim.Time)
+	// StepEnded is called with the ID of each of the scenario's steps when it is done.
+	//
+	// Deprecated: Use Start and Execution.RunUntil.
+	StepEnded func(id string)
 }
 
 // ModeOf returns the mode in which a scenario is run.

@@ -109,6 +109,9 @@ func newRun(p *plan, o Options) (*run, error) {
 	if o.Topology != nil {
 		o.Topology(&topology)
 	}
+	if o.Started != nil {
+		o.Started(r.simulation)
+	}
 	for _, bug := range o.Bugs {
 		failpoints.Plant(r.simulation, bug)
 	}
@@ -139,6 +142,9 @@ func newRun(p *plan, o Options) (*run, error) {
 		if planned.EndsGroup != "" {
 			r.byID[planned.EndsGroup] = s
 		}
+	}
+	if o.Placed != nil {
+		o.Placed(r.cluster)
 	}
 	return r, nil
 }

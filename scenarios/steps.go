@@ -122,6 +122,9 @@ func (r *run) stepEnds(s *step) {
 	if s.EndsGroup != "" {
 		r.judge.StepEnded(s.EndsGroup)
 	}
+	if r.options.StepEnded != nil {
+		r.options.StepEnded(s.ID)
+	}
 	r.endIfDone()
 }
 

@@ -99,6 +99,15 @@ func (t *Task) Sleep(d time.Duration) {
 	}
 }
 
+// Yield lets everything else that is due at this instant go first.
+//
+// Deprecated: Wait for the event that the task depends on.
+func (t *Task) Yield() {
+	t.checkRunning()
+	t.wake()
+	t.park()
+}
+
 // Wait parks the task until one of ws is ready and returns its index, or -1 after the timeout. A negative timeout
 // (Forever) means no limit. If several are ready, Wait returns the lowest index, or in Hunt mode a random one. If one
 // is ready when Wait is called, it returns without parking.
