@@ -22,6 +22,8 @@ const (
 	CodeExpectationVacuous   Code = "expectation-vacuous"    // it held only because it found nothing to look at
 	CodeExpectationNeverCame Code = "expectation-never-came" // its interval ended before it began
 	CodeExpectationUndecided Code = "expectation-undecided"  // the run ended before a decision was possible
+	// It has outsideFaults, and disturbances left too little to decide it.
+	CodeExpectationNeverJudged Code = "expectation-never-judged"
 )
 
 // Codes of findings whose source is SourceMeasure.

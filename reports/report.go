@@ -177,6 +177,9 @@ type Expectation struct {
 	Message string `json:"message,omitempty"`
 	// Sides contains the values on both sides of the comparisons at that time.
 	Sides []string `json:"sides,omitempty"`
+	// JudgedShare is the share of its requests, or else of its time, that an expectation with outsideFaults was judged by, from 0 to 1.
+	// It is nil if the run had no disturbance for it.
+	JudgedShare *float64 `json:"judgedShare,omitempty"`
 	// Problem is nil if the verdict is Held, and in reports of older versions.
 	Problem *Problem `json:"problem,omitempty"`
 }

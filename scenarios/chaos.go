@@ -112,8 +112,10 @@ type faultRun struct {
 // Hold implements fault.Run. The time until the cluster has converged counts from the release.
 func (f faultRun) Hold() (release func()) {
 	f.run.lifts++
+	f.step.holds++
 	return func() {
 		f.run.lifts--
+		f.step.holds--
 		f.run.faultEnds(f.step)
 		f.run.endIfDone()
 	}

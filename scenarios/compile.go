@@ -90,6 +90,9 @@ func compile(s *Scenario) (*plan, error) {
 	if err := p.prepareSteps(); err != nil {
 		problems = append(problems, err)
 	}
+	if err := p.checkDisturbances(); err != nil {
+		problems = append(problems, err)
+	}
 	if err := p.acceptInactive(); err != nil {
 		problems = append(problems, err)
 	}

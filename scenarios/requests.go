@@ -220,6 +220,7 @@ func (s sender) perform(r *run, t *sim.Task, of *step) (string, error) {
 	var done sim.Signal
 	c := r.traffic.Send(s.Config, r.judge.RequestsChanged, done.Set)
 	r.clients = append(r.clients, sendingStep{of.ID, c})
+	r.disturbed.Sends(of.ID, c)
 	if s.Count == 0 {
 		return "", nil
 	}
@@ -280,8 +281,7 @@ func (r *run) findLostRequests(report *reports.Report) {
 		if step := r.plan.byID[c.step]; step != nil && step.MayFail {
 			continue
 		}
-		s := c.Stats()
-		since, idle := c.IdleSince()
+		s, since, idle := r.countedRequests(c)
 		if (idle || s.Unsent > s.Sent) && !r.expectsUnsent(c.step) {
 			message := fmt.Sprintf("most of its requests were never sent, since no client ran: %v", s)
 			if idle {

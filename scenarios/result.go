@@ -58,6 +58,7 @@ func (r *run) report() *reports.Report {
 	if r.store != nil {
 		r.store.report(report)
 	}
+	r.noteJudgedShares(report)
 	r.reportTraffic(report)
 	r.reportSchedules(report)
 	r.find(report)

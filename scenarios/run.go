@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
@@ -33,6 +34,7 @@ type run struct {
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
 	judge      *expectations.Judge
+	disturbed  *disturbance.Tracker
 	settling   *convergence.Tracker
 	limit      sim.Time // the end that the scenario's timeout sets
 	phases     *measures.Phases
@@ -146,6 +148,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	if o.Placed != nil {
 		o.Placed(r.cluster)
 	}
+	r.trackDisturbances()
 	return r, nil
 }
 

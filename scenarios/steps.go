@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -48,6 +49,11 @@ type step struct {
 	neverFound string
 	// added is true for a step of Execution.Perform. Its faults repeat for as long as the simulation goes on.
 	added bool
+	// holds counts the faults of the step that keep the run going, and undoneBy are the steps that undo it.
+	holds    int
+	undoneBy []*step
+	// filter is nil without outsideFaults.
+	filter *disturbance.Filter
 }
 
 // perform waits for the step's time, does what it says, and tells everybody.
@@ -56,7 +62,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 	r.stepBegins(s)
 	output, err := s.operation.perform(r, t, s)
 	s.output = output
-	if err != nil && s.MayFail {
+	if err != nil && (s.MayFail || s.disturbedSince(s.began)) {
 		s.allowed, err = err.Error(), nil
 	}
 	if err != nil {
@@ -105,6 +111,7 @@ func (r *run) stepBegins(s *step) {
 		}
 	}
 	r.countSince(s.ID)
+	r.beginDisturbance(s)
 	r.judge.StepBegan(s.ID)
 	if s.BeginsGroup != "" {
 		r.judge.StepBegan(s.BeginsGroup)
@@ -118,6 +125,7 @@ func (r *run) stepEnds(s *step) {
 		s.settleFrom, s.convergenceUndecided = s.ended, true
 		r.segments = append(r.segments, s)
 	}
+	r.endDisturbance(s)
 	r.judge.StepEnded(s.ID)
 	if s.EndsGroup != "" {
 		r.judge.StepEnded(s.EndsGroup)
@@ -140,6 +148,7 @@ func (r *run) logStep(what string, s *step) {
 func (r *run) faultEnds(s *step) {
 	r.lastFault = r.simulation.Now()
 	s.faultEnded = r.seconds(r.simulation.Now())
+	r.endDisturbance(s)
 	if s.convergenceUndecided {
 		s.settleFrom = r.simulation.Now()
 	}

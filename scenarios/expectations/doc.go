@@ -24,5 +24,8 @@
 // never, only get counts. It also fails if a list was always empty of which it says that all have a property, or that there are at
 // most so many. That there are none of something may be said without allowEmpty beside something that was found. Waits are exempt.
 //
+// An expectation with outsideFaults is not evaluated during disturbances and their recovery time, and does not see the requests,
+// Events and failed pods of that time (outside.go, calmview.go). If that leaves nothing to judge, it is not decided.
+//
 // The package is internal to scenarios and may change.
 package expectations

@@ -113,6 +113,8 @@ func (t *trial) unfulfilled() {
 	c := &t.progress
 	after := "after the start"
 	switch {
+	case t.outside != nil && t.outside.resumed:
+		after = "after the recovery time of the last disturbance"
 	case t.spec.After.Pause > 0:
 		after = "counted from " + moment("the end of step", t.spec.After)
 	case t.spec.After.Step != "":

@@ -43,6 +43,8 @@ type Judge struct {
 	// restless are the watches whose value may change without a change of what they read: time, metrics.
 	restless []*watch
 	trials   []*trial
+	// outside has the state of the expectations with outsideFaults.
+	outside []*outside
 	// namespaces are those that have changed: some may be gone.
 	namespaces map[string]bool
 	// round numbers notifications, so that each watch is evaluated once in each.
@@ -152,6 +154,7 @@ func (j *Judge) Commit(revision int64, changes []Change) {
 	j.round++
 	j.revision = revision
 	defer func() { j.revision = 0 }()
+	j.hideLeftovers(changes)
 	described := false
 	for i := range changes {
 		if changes[i].Resource == api.Namespaces {

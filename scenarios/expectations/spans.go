@@ -17,6 +17,8 @@ type spans struct {
 type span struct {
 	from sim.Time
 	met  bool
+	// gap marks a time in which the condition was not looked at.
+	gap bool
 }
 
 // mostSpans is how many changes are kept. The last span covers what comes after them; it counts as not met.
@@ -26,9 +28,9 @@ const mostSpans = 200
 func (s *spans) note(now sim.Time, met bool, revision int64) {
 	last := len(s.all) - 1
 	switch {
-	case last >= 0 && s.all[last].met == met:
+	case last >= 0 && s.all[last].met == met && !s.all[last].gap:
 		return
-	case last == mostSpans-1:
+	case last >= mostSpans-1:
 		s.all[last].met = false
 		return
 	case last >= 0 && !met:
@@ -38,11 +40,18 @@ func (s *spans) note(now sim.Time, met bool, revision int64) {
 	}
 	if last >= 0 && s.all[last].from == now { // Several changes at one moment.
 		s.all = s.all[:last]
-		if last > 0 && s.all[last-1].met == met {
+		if last > 0 && s.all[last-1].met == met && !s.all[last-1].gap {
 			return
 		}
 	}
-	s.all = append(s.all, span{now, met})
+	s.all = append(s.all, span{from: now, met: met})
+}
+
+// pause begins a gap, which lasts until the next call of note.
+func (s *spans) pause(now sim.Time) {
+	if n := len(s.all); n > 0 && n < mostSpans-1 && !s.all[n-1].gap {
+		s.all = append(s.all, span{from: now, gap: true})
+	}
 }
 
 // Trials returns how each expectation went, in the order in which they were added.
@@ -55,6 +64,9 @@ func (j *Judge) Trials() []reports.Trial {
 			r.BrokenAt = *j.seconds(t.brokenAt)
 		}
 		for i, s := range c.all {
+			if s.gap {
+				continue
+			}
 			to := c.until
 			if i+1 < len(c.all) {
 				to = c.all[i+1].from

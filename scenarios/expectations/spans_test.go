@@ -23,11 +23,11 @@ func TestSpans(t *testing.T) {
 		want   []span
 		broken int64 // the number of the look that broke it
 	}{
-		{"no change", []look{{1, true}, {2, true}}, []span{{1, true}}, 0},
-		{"broken", []look{{1, true}, {2, true}, {3, false}, {4, false}}, []span{{1, true}, {3, false}}, 3},
-		{"mended", []look{{1, true}, {3, false}, {4, true}}, []span{{1, true}, {3, false}, {4, true}}, 0},
-		{"for no time", []look{{1, true}, {3, false}, {3, true}}, []span{{1, true}}, 0},
-		{"false at first", []look{{1, false}}, []span{{1, false}}, 0},
+		{"no change", []look{{1, true}, {2, true}}, []span{{from: 1, met: true}}, 0},
+		{"broken", []look{{1, true}, {2, true}, {3, false}, {4, false}}, []span{{from: 1, met: true}, {from: 3, met: false}}, 3},
+		{"mended", []look{{1, true}, {3, false}, {4, true}}, []span{{from: 1, met: true}, {from: 3, met: false}, {from: 4, met: true}}, 0},
+		{"for no time", []look{{1, true}, {3, false}, {3, true}}, []span{{from: 1, met: true}}, 0},
+		{"false at first", []look{{1, false}}, []span{{from: 1, met: false}}, 0},
 	} {
 		var s spans
 		for i, l := range x.looks {

@@ -37,6 +37,8 @@ type trial struct {
 	// progress is the state of an eventually; breach describes the first violation of an always or never.
 	progress progress
 	breach   *breach
+	// outside is nil without outsideFaults.
+	outside *outside
 
 	spans spans
 	// brokenBy and brokenAt are those of the spans when the expectation failed.
@@ -61,14 +63,23 @@ func (t *trial) open() {
 	if t.decided || t.opened {
 		return
 	}
+	t.countTime()
 	if t.opened = t.kind == finally; t.opened {
 		return // Only the end counts.
 	}
 	t.opened, t.watch.active, t.openedAt = true, true, t.judge.simulation.Now()
+	if t.suspended() {
+		t.judge.changed()
+		return
+	}
+	t.setDeadline()
+	t.look()
+}
+
+func (t *trial) setDeadline() {
 	if t.kind == eventually && t.spec.Within > 0 {
 		t.progress.deadline = t.judge.after(t.spec.Within.Duration(), "the time was up", t.withinElapsed)
 	}
-	t.look()
 }
 
 // close ends the window of always and never.
@@ -92,6 +103,7 @@ func (t *trial) close() {
 
 // decide is the verdict; nothing changes it.
 func (t *trial) decide(v reports.Verdict, message string, args ...any) {
+	t.countTime()
 	t.decided, t.decidedAt, t.watch.active = true, t.judge.simulation.Now(), false
 	t.spans.until = t.decidedAt
 	t.result.Verdict, t.result.Message = v, fmt.Sprintf(message, args...)
@@ -105,13 +117,16 @@ func (t *trial) decide(v reports.Verdict, message string, args ...any) {
 
 // look evaluates the expression and draws the conclusion.
 func (t *trial) look() {
-	if t.decided && t.breach == nil || !t.opened {
+	if t.decided && t.breach == nil || !t.opened || t.suspended() {
 		return
 	}
 	ok, err := t.watch.program.Eval(t.watch.view)
 	var absent *expressions.AbsentError
 	if !errors.Is(err, expressions.ErrInterrupted) {
 		met := err == nil && ok != (t.kind == never) || errors.As(err, &absent) && t.kind == never
+		if (err == nil || errors.As(err, &absent)) && !t.counts(met) {
+			return
+		}
 		t.spans.note(t.judge.simulation.Now(), met, t.judge.revision)
 	}
 	switch {
@@ -200,8 +215,10 @@ func (t *trial) needsTime() bool {
 	switch {
 	case t.decided:
 		return false
+	case t.awaitsRecovery():
+		return true
 	case t.kind == eventually:
-		return !t.opened || !t.progress.untilTheEnd(t.spec)
+		return !t.opened || !t.suspended() && !t.progress.untilTheEnd(t.spec)
 	}
 	return !t.opened || t.spec.Until.Step != ""
 }
@@ -213,6 +230,8 @@ func (t *trial) finish(e Ending) {
 		t.endBreach()
 	case !t.opened:
 		t.decide(reports.NotSeen, "not decided: %s, before %s", e.why(), moment("the end of step", t.opener()))
+	case t.kind == eventually && t.suspended() && !e.Broken:
+		t.neverJudged()
 	case t.kind == eventually:
 		t.finishEventually(e)
 	case t.kind == finally && !e.Broken:
@@ -225,7 +244,9 @@ func (t *trial) finish(e Ending) {
 	default:
 		t.decide(reports.NotSeen, "held so far, but %s", e.why())
 	}
+	held := t.result.Verdict == reports.Held
 	t.rejectVacuous()
+	t.finishOutside(held)
 }
 
 func (e Ending) why() string {

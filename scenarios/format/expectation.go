@@ -3,6 +3,7 @@ package format
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -22,8 +23,29 @@ type Expectation struct {
 	AllowEmpty bool     `json:"allowEmpty,omitempty" jsonschema_description:"it is meant that get and list may find nothing for the whole run; without it such an expectation fails, since a misspelt name or label looks the same"`
 	View       string   `json:"view,omitempty" jsonschema_description:"an API server, e.g. apiserver-0, whose cache is read in place of the store"`
 
+	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"judge it only outside of disturbances and their recovery time, without the requests, Events and failed pods of that time; {} takes the defaults"`
+
 	ID   string `json:"-"`
 	Line int    `json:"-"`
+}
+
+// OutsideFaults limits an expectation or a step to the time without disturbances. These are the steps with Disturbance, such as the
+// faults and operations that a hunt adds, and those in Steps.
+type OutsideFaults struct {
+	Recovery    *Duration `json:"recovery,omitempty" jsonschema_description:"how long after the end of a disturbance nothing is judged; 2m unless given"`
+	Steps       []string  `json:"steps,omitempty" jsonschema_description:"names of steps that are left out too; the scenario's other faults and operations count"`
+	StopAtFirst bool      `json:"stopAtFirst,omitempty" jsonschema_description:"always, never and eventually: stop judging at the first disturbance in the window, because its effect lasts"`
+}
+
+// DefaultRecovery covers the 50 s after which the loss of a node shows, the election of new leaders, and the start of pods.
+const DefaultRecovery = 2 * time.Minute
+
+// RecoveryTime returns Recovery or its default.
+func (o *OutsideFaults) RecoveryTime() time.Duration {
+	if o.Recovery == nil {
+		return DefaultRecovery
+	}
+	return o.Recovery.Duration()
 }
 
 // Measure is a limit on the value that a metric has at the end of the run.

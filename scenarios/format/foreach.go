@@ -143,6 +143,9 @@ func stepsFor(repeated *Step, node string) []Step {
 		if own[step.After.Step] != "" {
 			step.After.Step = own[step.After.Step]
 		}
+		if own[step.Undoes] != "" {
+			step.Undoes = own[step.Undoes]
+		}
 		if name := step.Name; name != "" && !strings.Contains(name, node) {
 			step.Name = name + " " + node
 			own[name] = step.Name

@@ -13,6 +13,10 @@ type Step struct {
 	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"the run goes on if the step fails, and says so in a note"`
 	Retry   bool `json:"retry,omitempty" jsonschema_description:"kubectl only: a command is repeated while the control plane does not answer or a Deployment is past its progress deadline, until the time of within is up"`
 
+	Disturbance   bool           `json:"disturbance,omitempty" jsonschema_description:"expectations and steps with outsideFaults are not judged during this step, its faults and their recovery time; hunts set it on the steps that they add"`
+	Undoes        string         `json:"undoes,omitempty" jsonschema_description:"name of an earlier step that this one reverses, as uncordon does with drain; for outsideFaults, that step lasts until this one is over"`
+	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"the step may fail if it overlaps a disturbance or its recovery time, and its requests count only outside of these; {} takes the defaults"`
+
 	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"nodes for which steps are repeated, one node after another: a name, a glob pattern, a list of them, or a mapping"`
 	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"with forEach: what happens to each node, in order. $node stands for its name; the steps' names end with it, as in drain node-0, and the name of the repetition means all of them."`
 

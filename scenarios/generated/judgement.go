@@ -36,6 +36,10 @@ func (d *draft) expectation() format.Expectation {
 		}
 		d.window(&e, kind)
 	}
+	if d.oneIn(4) {
+		e.OutsideFaults = d.outsideFaults()
+		e.OutsideFaults.StopAtFirst = kind != "finally" && d.maybe()
+	}
 	switch kind {
 	case "always":
 		e.Always = condition
@@ -96,3 +100,14 @@ func (d *draft) measure() format.Measure {
 }
 
 func bound(value float64) format.Bound { return format.Bound{Value: value, Set: true} }
+
+func (d *draft) outsideFaults() *format.OutsideFaults {
+	o := &format.OutsideFaults{}
+	if d.maybe() {
+		o.Recovery = new(seconds(10))
+	}
+	if len(d.names) > 0 && d.maybe() {
+		o.Steps = []string{pick(d, d.names...)}
+	}
+	return o
+}

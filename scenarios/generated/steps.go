@@ -24,6 +24,12 @@ func (d *draft) step() {
 	d.begins(&s)
 	s.MayFail = s.ForEach == nil && d.rarely()
 	s.Retry = kind == "kubectl" && s.Within > 0
+	if s.ForEach == nil && d.rarely() {
+		s.Disturbance, s.OutsideFaults = d.maybe(), d.outsideFaults()
+		if len(d.names) > 0 && d.maybe() {
+			s.Undoes = pick(d, d.names...)
+		}
+	}
 	d.add(s)
 }
 

@@ -62,6 +62,9 @@ type Ground struct {
 	storeAlone bool
 	// application is Options.Application.
 	application bool
+	// paused is the ground of the same scenario with a pause for faults, or nil. faultsInPause is set in that ground. See outside.go.
+	paused        *Ground
+	faultsInPause bool
 }
 
 // serves reports whether workloads answer requests.
@@ -160,6 +163,9 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	for i := range g.workloads {
 		w := &g.workloads[i]
 		w.sizedBy, w.sizedAt = g.firstStepAfter(report, resized[w.uid].Sub(origin))
+	}
+	if report.Held() {
+		g.paused = surveyPaused(ctx, s, o.Seed)
 	}
 	return g, report, nil
 }
@@ -280,7 +286,7 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 	g.passing = map[string]bool{}
 	for i := range g.scenario.Spec.Expect {
 		e := &g.scenario.Spec.Expect[i]
-		if e.Eventually == "" {
+		if e.Eventually == "" || e.OutsideFaults != nil {
 			continue
 		}
 		switch m, err := run.Moment(e.Eventually); {
@@ -380,7 +386,7 @@ func (g *Ground) Plant(bugs []string) {
 func (g *Ground) withoutExpectations() *Ground {
 	other, s := *g, *g.scenario
 	s.Spec.Expect, s.Source = nil, nil
-	other.scenario, other.finally = &s, nil
+	other.scenario, other.finally, other.paused = &s, nil, nil
 	other.atEnd = slices.DeleteFunc(slices.Clone(g.atEnd), func(step format.Step) bool { return strings.HasSuffix(step.Name, afterFaults) })
 	return &other
 }

@@ -49,6 +49,8 @@ type Hunt struct {
 	marks  map[string]int
 	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
+	// judged says for each expectation with outsideFaults how much of it the trials have judged.
+	judged map[string]judgement
 	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
 	ignored map[string]int
 	// tookNode says that a fault or an operation has hit a node.
@@ -93,6 +95,7 @@ func New(g *Ground, o Options) *Hunt {
 		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, reached: map[uint64][]string{}, seen: map[string]bool{},
 		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
 		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
+		judged: map[string]judgement{},
 	}
 	if o.filters(Expectation) {
 		h.ground = g.withoutExpectations()
@@ -171,15 +174,15 @@ func (h *Hunt) mine(seed uint64) bool {
 
 // trial returns a trial, which depends on nothing but the scenario, the budget and the id.
 func (h *Hunt) trial(which id) *Trial {
-	p, seed := h.ground.plan(which.Seed, h.budget), which.Seed
+	g := h.ground.forSeed(which.Seed)
+	p, seed := g.plan(which.Seed, h.budget), which.Seed
 	if which.Variation > 0 {
 		seed = newDraws(which.Seed, fmt.Sprintf("variation %d", which.Variation)).key >> 12 // Short enough for every reader of JSON and YAML.
 		p.vary(newDraws(seed, "vary"))
 	}
 	if which.Part > 0 {
-		p.keep(h.ground.parts(p.items, h.budget)[which.Part-1])
+		p.keep(g.parts(p.items, h.budget)[which.Part-1])
 	}
-	g := h.ground
 	if which.Alone > 0 {
 		g, p = g.withoutExpectations(), g.alone(p, which.Alone-1, h.budget)
 	}
@@ -308,7 +311,7 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
 	if t.Beyond != "" && t.id.Alone == 0 { // The faults within the budget may be enough, or may break something else that this finding hides.
-		for i := range h.ground.parts(t.items, h.budget) {
+		for i := range h.ground.forSeed(t.id.Seed).parts(t.items, h.budget) {
 			h.again = append(h.again, id{Seed: t.id.Seed, Variation: t.id.Variation, Part: i + 1})
 		}
 	}

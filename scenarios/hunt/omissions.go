@@ -99,7 +99,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 	var passing, afterwards []string
 	for i := range spec.Expect {
 		switch e := &spec.Expect[i]; {
-		case g.ignores(e.Name):
+		case g.ignores(e.Name), e.OutsideFaults != nil:
 		case g.passing[e.Eventually]:
 			passing = append(passing, nameOf(e))
 		case e.Stable > 0:
@@ -126,7 +126,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 		notes = append(notes, skipped("recovery-unchecked", "",
 			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
 	}
-	return slices.Concat(notes, h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
+	return slices.Concat(notes, h.judgedNotes(), h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
 }
 
 // neverDrawn returns a note about the actions that are missing from all hunts although they are not made of other faults.
@@ -142,7 +142,7 @@ func neverDrawn() []reports.Note {
 
 // judgesAvailability reports whether an expectation says something about the time of the faults.
 func (g *Ground) judgesAvailability(e format.Expectation) bool {
-	return (e.Always+e.Never != "" || strings.Contains(e.Finally, "requests(")) && !g.ignores(e.Name)
+	return (e.Always+e.Never != "" || strings.Contains(e.Finally, "requests(")) && !g.ignores(e.Name) && e.OutsideFaults == nil
 }
 
 // budgetNotes names the faults for which the budget has no room.
@@ -173,6 +173,7 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 // countOmissions counts what a trial could not do or judge.
 func (h *Hunt) countOmissions(r *Result) {
 	h.countPauses(r)
+	h.countJudged(r)
 	for _, name := range r.Unjudged {
 		h.unjudged[name]++
 	}

@@ -110,6 +110,9 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 	if d.chance("long", longPercent) {
 		p.window = max(p.window, longestWindow)
 	}
+	if g.faultsInPause {
+		p.limitToPause()
+	}
 	used := budget
 	if d.chance("beyond", beyondPercent) {
 		used = Budget{Nodes: max(len(g.nodes)+len(g.joining), 1), Hosts: len(g.hosts), Zones: 1}
@@ -288,7 +291,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	s := *g.scenario
 	s.Source, s.Notes = nil, nil
 	s.Spec.Mode, s.Spec.Seeds = sim.Hunt.String(), format.Seeds{seed}
-	s.Spec.Steps, s.Spec.Rare = slices.Concat(s.Spec.Steps, p.steps, g.atEnd), slices.Concat(s.Spec.Rare, p.rare)
+	s.Spec.Steps, s.Spec.Rare = slices.Concat(s.Spec.Steps, markDisturbances(p.steps), g.atEnd), slices.Concat(s.Spec.Rare, p.rare)
 	for i := range s.Spec.Steps[len(s.Spec.Steps)-len(g.atEnd):] {
 		s.Spec.Steps[len(s.Spec.Steps)-1-i].At = format.Duration(max(p.window, p.ends))
 	}
@@ -300,11 +303,11 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	}
 	s.Spec.Timeout += 2 * late // A step can end late, and what is expected after it then has its time all the same.
 	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool {
-		return g.passing[e.Eventually] || g.ignores(e.Name) || e.Within > 0 && g.immediate[e.ID]
+		return g.ignores(e.Name) || e.OutsideFaults == nil && (g.passing[e.Eventually] || e.Within > 0 && g.immediate[e.ID])
 	})
 	s.Spec.Expect = append(s.Spec.Expect, g.finally...)
 	for i := range s.Spec.Expect {
-		if e := &s.Spec.Expect[i]; e.Within > 0 {
+		if e := &s.Spec.Expect[i]; e.Within > 0 && !g.immediate[e.ID] {
 			e.Within += late
 		}
 	}

@@ -37,6 +37,7 @@ func encode(n *yaml.Node) string {
 // faults take more of the control plane than it can do without.
 var needed = []string{
 	"apiVersion", "kind", "metadata", "name", "seeds", "spec", "timeout", "duration", "selector", "labelSelector", "matchLabels", "controlPlane", "apiservers", "etcd",
+	"disturbance", "undoes", "outsideFaults", // Without them, the faults themselves would fail expectations.
 	"within", "retry", // A step with less patience would fail for another reason.
 }
 

@@ -53,6 +53,8 @@ type Result struct {
 	Waiting []string `json:"waiting,omitempty"`
 	// Unjudged are the expectations about a time between two steps that this run did not have.
 	Unjudged []string `json:"unjudged,omitempty"`
+	// Judged has the share of each expectation with outsideFaults that this run has judged, by ID, unless it has not judged it at all.
+	Judged map[string]float64 `json:"judged,omitempty"`
 	// Invalid is why the scenario cannot run at all.
 	Invalid string `json:"invalid,omitempty"`
 	// Simulated and Boot are the simulated seconds in all, and before the steps began.
@@ -146,6 +148,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 		return err
 	}
 	result.read(report, t.Only)
+	result.Judged = judgedShares(s, report)
 	for _, f := range append([]*Finding{result.Finding}, result.Later...) {
 		if f != nil && len(s.Spec.Bugs) == 0 {
 			f.Upstream = upstreamBugOf(f, result.Marks)
@@ -203,6 +206,8 @@ func (r *Result) readFindings(all []reports.Finding) {
 	for i := range all {
 		f := findingOf(&all[i])
 		switch {
+		case all[i].Code == reports.CodeExpectationNeverJudged:
+			continue
 		case all[i].Code == reports.CodeExpectationNeverCame:
 			r.Unjudged = append(r.Unjudged, f.Object)
 			continue

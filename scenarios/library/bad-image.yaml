@@ -44,12 +44,13 @@ spec:
   - {name: ready, kubectl: rollout status statefulset/db}
   - {name: mistake, kubectl: set image statefulset/db db=shop/db:2}
   - {name: undo, after: mistake+2m, kubectl: rollout undo statefulset/db}
-  - {name: delete, after: undo+5m, kubectl: delete pod db-2}
-  - {name: repaired, kubectl: rollout status statefulset/db --timeout=2m}
+  - {name: delete, after: undo+5m, kubectl: delete pod db-2, outsideFaults: {}}
+  - {name: repaired, kubectl: rollout status statefulset/db --timeout=2m, outsideFaults: {recovery: 10m}}
   expect:
   - name: two replicas serve all the time
     always: get('StatefulSet', 'default/db').status.readyReplicas >= 2
     from: ready
+    outsideFaults: {stopAtFirst: true} # A pod that is replaced before the rollback gets the bad image too.
   - name: the rollback does not replace the broken pod
     eventually: get('Pod', 'default/db-2').spec.containers[0].image == 'shop/db:2'
     after: undo+4m
@@ -61,10 +62,6 @@ spec:
     after: delete
     within: 2m
     stable: 1m
-  hunt: # One replica is already down, and a pod that is replaced before the rollback gets the bad image too.
-    ignore:
-    - two replicas serve all the time
-    - delete
-    - repaired
-    - once it is deleted, all run the old image
+    outsideFaults: {recovery: 10m, stopAtFirst: true}
+  hunt: # A pod that is replaced before the rollback gets the bad image too, and stays broken.
     acceptUnready: [statefulset/default/db, service/default/db]

@@ -54,7 +54,7 @@ spec:
     after: change
     within: 1m
     stable: 1m
-  hunt: # Faults and operations move pods without evicting them.
+    outsideFaults: {recovery: 11m, stopAtFirst: true} # An operation can uncordon the node while the drain waits.
+  hunt: # A fault at any earlier time can move both pods to node-1 for good.
     ignore:
     - no pod is evicted until the budget is changed
-    - then the pod moves within a minute

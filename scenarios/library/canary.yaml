@@ -60,16 +60,13 @@ spec:
   - name: analysis
     wait: requests('customers', 'release').sent >= 3000 && requests('customers', 'release').successRate < 0.99
     within: 1m
+    outsideFaults: {}
   - {name: rollback, kubectl: [rollout undo deployment/canary, rollout status deployment/canary]}
   - {name: later, after: rollback+5s, wait: "true"}
   expect:
   - name: the canary costs about a hundred requests
     finally: requests('customers').causes['HTTP 500'] > 50 && requests('customers').failed < 200
+    outsideFaults: {}
   - name: none is lost after the rollback
     finally: requests('customers', 'later').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - the canary costs about a hundred requests
-    - none is lost after the rollback
-    - customers
-    - analysis
+    outsideFaults: {}

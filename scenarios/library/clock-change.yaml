@@ -68,6 +68,6 @@ spec:
     always: list('Job').filter(j, j.metadata.name.startsWith('by-utc')).size() <= 1
   - name: no Job fails
     never: list('Job').exists(j, has(j.status.failed))
-  hunt: # A pod that is evicted or killed counts as failed.
+  hunt: # A pod that is evicted or killed counts as failed, and its Job says so for the rest of the run.
     ignore:
     - no Job fails

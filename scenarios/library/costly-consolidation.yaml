@@ -102,8 +102,8 @@ spec:
       metadata: {name: client, labels: {app: client}}
       spec: {nodeSelector: {pool: system}, containers: [{name: main, image: "shop/client:1"}]}
   - kubectl: [expose deployment red --port=80, expose deployment blue --port=80]
-  - {name: red, after: up+2m, requests: {url: "http://red/", from: app=client, every: 500ms, for: 710s}}
-  - {name: blue, requests: {url: "http://blue/", from: app=client, every: 500ms, for: 710s}}
+  - {name: red, after: up+2m, requests: {url: "http://red/", from: app=client, every: 500ms, for: 710s}, outsideFaults: {}}
+  - {name: blue, requests: {url: "http://blue/", from: app=client, every: 500ms, for: 710s}, outsideFaults: {}}
   - {after: up+14m, kubectl: [delete service red blue, delete deployment red blue]}
   expect:
   - name: red's node is replaced, and its tests start over
@@ -114,10 +114,8 @@ spec:
       1.25 * (metric('node_cost_dollars', 'pool=blue-large') + metric('node_cost_dollars', 'pool=blue-small'))
   - name: red loses requests, blue loses none
     finally: requests('red').failed > 0 && requests('blue').failed == 0
-  hunt: # Faults lose requests too.
+  hunt: # A fault at any time restarts a Job or replaces a node, which changes the bills and whether Karpenter consolidates at all.
     ignore:
     - red's node is replaced, and its tests start over
     - red pays over a quarter more than blue
     - red loses requests, blue loses none
-    - red
-    - blue

@@ -57,6 +57,7 @@ spec:
     after: drain
     within: 3m
     stable: 30s
+    outsideFaults: {stopAtFirst: true}
   - name: the pod that moved finds what it has written before
     eventually: >-
       ['db-0', 'db-1'].exists(name, file('default/data-' + name, 'log') == name + ' started\n' + name + ' started\n')
@@ -65,8 +66,7 @@ spec:
   - name: no disk is attached to two nodes
     always: list('VolumeAttachment').filter(a, a.status.attached).size() <= 2
     from: ready
-  hunt: # Restarts add lines to the log, and more replicas have more disks.
+  hunt: # Each restart adds a line to the log for good, and more replicas have more disks.
     ignore:
     - the pod that moved finds what it has written before
-    - both databases run on the other node
     without: [scale, new disk]

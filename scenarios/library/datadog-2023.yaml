@@ -60,6 +60,4 @@ spec:
   - name: zone by zone, ten always serve
     always: get('Deployment', 'default/intake').status.availableReplicas >= 10
     from: healed
-  hunt: # Faults change how pods are spread over the zones.
-    ignore:
-    - zone by zone, ten always serve
+    outsideFaults: {}

@@ -29,7 +29,7 @@ spec:
       metadata: {name: api}
       spec: {clusterIP: 10.96.0.80, selector: {app: api}, ports: [{port: 80, targetPort: 8080}]}
   - {name: ready, wait: "list('Deployment', 'default').all(d, ready(d))", within: 2m}
-  - {name: before, after: ready+5s, requests: {url: "http://api/", from: app=web, count: 50}}
+  - {name: before, after: ready+5s, requests: {url: "http://api/", from: app=web, count: 50}, outsideFaults: {}}
   - name: restrict
     kubectl: apply -f -
     manifest: |
@@ -42,8 +42,8 @@ spec:
         egress:
         - to: [{podSelector: {matchLabels: {app: api}}}]
           ports: [{port: 8080}] # the pod's port, not the Service's
-  - {name: by-name, after: restrict+1s, requests: {url: "http://api/", from: app=web, count: 50}}
-  - {name: by-address, requests: {url: "http://10.96.0.80/", from: app=web, count: 50}}
+  - {name: by-name, after: restrict+1s, requests: {url: "http://api/", from: app=web, count: 50}, outsideFaults: {}}
+  - {name: by-address, requests: {url: "http://10.96.0.80/", from: app=web, count: 50}, outsideFaults: {}}
   - name: allow-tcp
     kubectl: apply -f -
     manifest: |
@@ -58,33 +58,26 @@ spec:
           - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}
             podSelector: {matchLabels: {k8s-app: kube-dns}}
           ports: [{port: 53}]
-  - {name: with-tcp, after: allow-tcp+1s, requests: {url: "http://api/", from: app=web, count: 50}}
+  - {name: with-tcp, after: allow-tcp+1s, requests: {url: "http://api/", from: app=web, count: 50}, outsideFaults: {}}
   - name: allow-udp
     kubectl: >-
       patch networkpolicy dns --type=json
       -p '[{"op": "add", "path": "/spec/egress/0/ports/-", "value": {"port": 53, "protocol": "UDP"}}]'
-  - {name: with-udp, after: allow-udp+1s, requests: {url: "http://api/", from: app=web, count: 50}}
+  - {name: with-udp, after: allow-udp+1s, requests: {url: "http://api/", from: app=web, count: 50}, outsideFaults: {}}
   expect:
   - name: without a policy, requests succeed
     finally: requests('before').failed == 0
+    outsideFaults: {}
   - name: with it, they fail by name and succeed by address
     finally: requests('by-name').succeeded == 0 && requests('by-address').failed == 0
+    outsideFaults: {}
   - name: all pods stay ready
     always: list('Deployment', 'default').all(d, ready(d))
     from: restrict
+    outsideFaults: {}
   - name: port 53 over TCP is not enough
     finally: requests('with-tcp').succeeded == 0
+    outsideFaults: {}
   - name: with UDP, requests succeed again
     finally: requests('with-udp').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - without a policy, requests succeed
-    - with it, they fail by name and succeed by address
-    - all pods stay ready
-    - with UDP, requests succeed again
-    - before
-    - by-name
-    - by-address
-    - with-tcp
-    - with-udp
-    - port 53 over TCP is not enough
+    outsideFaults: {}

@@ -47,16 +47,14 @@ spec:
   - name: the budget holds
     always: list('Pod', 'default', 'app=web').filter(p, p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 5
     from: ready
+    outsideFaults: {}
   - name: the drained nodes are empty
     eventually: list('Pod', 'default', 'app=web').all(p, p.spec.nodeName == 'node-2')
     after: second
     within: 1s
+    outsideFaults: {stopAtFirst: true}
   - name: the application is whole in the end
     eventually: get('Deployment', 'default/web').status.availableReplicas == 6
     after: back
     within: 2m
     stable: 30s
-  hunt: # A disruption budget limits only evictions, and operations can uncordon the nodes.
-    ignore:
-    - the budget holds
-    - the drained nodes are empty

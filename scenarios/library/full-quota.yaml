@@ -43,6 +43,7 @@ spec:
   - name: the old version serves all the time
     always: get('Deployment', 'default/web').status.availableReplicas >= 3
     from: ready
+    outsideFaults: {stopAtFirst: true} # The quota can refuse the replacement of a lost pod for many minutes.
   - name: the quota refuses the new pod
     eventually: "events().exists(e, e.reason == 'FailedCreate' && e.message.contains('exceeded quota: team, requested: requests.cpu=1, used: requests.cpu=3, limited: requests.cpu=3'))"
     after: rollout
@@ -56,7 +57,5 @@ spec:
     after: raise
     within: 20m # the longest delay of the controller's queue is 1000 s
     stable: 1m
-  hunt: # There is no spare replica for the loss of a node, and no room for a roll-out.
+  hunt: # There is no room for a roll-out.
     without: [roll-out]
-    ignore:
-    - the old version serves all the time

@@ -95,6 +95,7 @@ spec:
     after: customer
     within: 5m
     stable: 2m
+    outsideFaults: {stopAtFirst: true}
   - name: for a while, nothing is left that serves
     eventually: get('Deployment', 'default/ingester').status.availableReplicas == 0
     after: customer
@@ -102,9 +103,7 @@ spec:
   - name: ingesters with a high priority all stay
     always: get('Deployment', 'default/protected-ingester').status.availableReplicas == 8
     from: ready
-  hunt: # The nodes are full on purpose: there is no room for a spare replica or for a roll-out.
-    ignore:
-    - one new pod costs all eight old ones
-    - ingesters with a high priority all stay
+    outsideFaults: {}
+  hunt: # The nodes are full on purpose: there is no room for a roll-out.
     without: [roll-out]
     acceptUnready: [deployment/default/customer]

@@ -53,16 +53,14 @@ spec:
     never: get('Deployment', 'default/tight').status.availableReplicas * 500 >= 3200
     from: full
     until: late
+    outsideFaults: {recovery: 6m, stopAtFirst: true} # An autoscaler keeps additional replicas for five minutes.
   - name: they are enough later
     eventually: get('Deployment', 'default/tight').status.availableReplicas * 500 >= 3200
     after: late
     within: 2m
     stable: 10m
+    outsideFaults: {}
   - name: with more room, there are always enough
     always: get('Deployment', 'default/roomy').status.availableReplicas * 500 >= 3200
     from: ready
-  hunt: # The replicas are sized for the load, not for the loss of a node.
-    ignore:
-    - with more room, there are always enough
-    - with little room, the pods are too few for the load at its height
-    - they are enough later
+    outsideFaults: {}

@@ -57,6 +57,4 @@ spec:
     stable: 30s
   - name: no pod is evicted for the control plane's troubles
     never: events().exists(e, e.reason == 'TaintManagerEviction')
-  hunt: # Faults of nodes do evict pods.
-    ignore:
-    - no pod is evicted for the control plane's troubles
+    outsideFaults: {}

@@ -47,22 +47,18 @@ spec:
           metadata: {labels: {app: client}}
           spec: {containers: [{name: main, image: "shop/client:1"}]}
   - {name: ready, wait: "ready(get('Deployment', 'default/web')) && ready(get('Deployment', 'default/client'))", within: 2m}
-  - {name: careless, after: ready+5s, requests: {url: "http://web/", from: app=client, every: 5ms, timeout: 1s, for: 1m}}
+  - {name: careless, after: ready+5s, requests: {url: "http://web/", from: app=client, every: 5ms, timeout: 1s, for: 1m}, outsideFaults: {}}
   - {name: first, kubectl: set image deployment/web web=shop/web:2}
   - name: hook
     after: first+90s
     kubectl: "patch deployment web -p '{\"spec\":{\"template\":{\"spec\":{\"containers\":[{\"name\":\"web\",\"lifecycle\":{\"preStop\":{\"sleep\":{\"seconds\":5}}}}]}}}}'"
-  - {name: careful, after: hook+90s, requests: {url: "http://web/", from: app=client, every: 5ms, timeout: 1s, for: 1m}}
+  - {name: careful, after: hook+90s, requests: {url: "http://web/", from: app=client, every: 5ms, timeout: 1s, for: 1m}, outsideFaults: {}}
   - {name: second, kubectl: set image deployment/web web=shop/web:3}
   - {name: done, after: second+70s, wait: "ready(get('Deployment', 'default/web'))", within: 2m}
   expect:
   - name: without the hook, requests are refused
     finally: requests('careless').causes['connection refused'] > 0
+    outsideFaults: {}
   - name: with it, none is lost
     finally: requests('careful').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - without the hook, requests are refused
-    - with it, none is lost
-    - careless
-    - careful
+    outsideFaults: {}

@@ -43,7 +43,7 @@ spec:
           metadata: {labels: {app: web}}
           spec: {containers: [{name: web, image: "shop/web:1"}]}
   - {name: ready, kubectl: rollout status deployment/web}
-  - {name: evicted, wait: "list('Pod', 'default', 'app=web').exists(p, p.status.reason == 'Evicted')", within: 15m}
+  - {name: evicted, wait: "list('Pod', 'default', 'app=web').exists(p, p.status.reason == 'Evicted')", within: 15m, outsideFaults: {}}
   - name: limit
     kubectl: >-
       patch deployment cache -p '{"spec":{"template":{"spec":{"containers":[{"name":"cache","resources":{"limits":{"memory":"2Gi"}}}]}}}}'
@@ -54,6 +54,7 @@ spec:
   expect:
   - name: the leak itself is not evicted
     never: list('Pod', 'default', 'app=cache').exists(p, p.status.reason == 'Evicted')
+    outsideFaults: {}
   - name: the node is under pressure for five minutes
     eventually: get('Node', 'n-0').status.conditions.exists(c, c.type == 'MemoryPressure' && c.status == 'True')
     after: evicted
@@ -63,12 +64,8 @@ spec:
     after: back
     within: 10m
     stable: 20m
+    outsideFaults: {}
   - name: the neighbours stay
     always: get('Deployment', 'default/web').status.availableReplicas == 3
     from: back
-  hunt: # With a single node, any fault changes who is evicted.
-    ignore:
-    - evicted
-    - the leak itself is not evicted
-    - the neighbours stay
-    - with a limit, only the leak is killed
+    outsideFaults: {recovery: 6m} # The only node accepts no pods for five minutes after it was under pressure.

@@ -69,7 +69,7 @@ spec:
   - name: silence
     after: ready+10s
     chaos: {kind: WatchChaos, spec: {action: freeze, component: kube-proxy, mode: all, resources: [endpointslices], duration: 5m}}
-  - {name: unnoticed, after: silence+10s, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 50s}}
+  - {name: unnoticed, after: silence+10s, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 50s}, outsideFaults: {}}
   - {name: rollout, after: unnoticed+1m, kubectl: set image deployment/payments main=bank/payments:2}
   - name: beside
     kubectl: apply -f -
@@ -87,26 +87,20 @@ spec:
     after: beside+1m
     wait: ready(get('Deployment', 'default/payments')) && ready(get('Deployment', 'default/ledger-2'))
     within: 1m
-  - {name: pay, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 1m}}
-  - {name: book, after: deployed, requests: {url: "http://ledger/", from: app=client, every: 100ms, timeout: 1s, for: 1m}}
-  - {name: again, after: silence+6m, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 30s}}
+  - {name: pay, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 1m}, outsideFaults: {}}
+  - {name: book, after: deployed, requests: {url: "http://ledger/", from: app=client, every: 100ms, timeout: 1s, for: 1m}, outsideFaults: {}}
+  - {name: again, after: silence+6m, requests: {url: "http://payments/", from: app=client, every: 100ms, timeout: 1s, for: 30s}, outsideFaults: {}}
   - {name: remove, after: again+1m, kubectl: delete deployment ledger-1}
   expect:
   - name: as long as no pod changes, nobody notices
     finally: requests('unnoticed').failed == 0
+    outsideFaults: {}
   - name: after a roll-out, no request arrives, although all pods are ready
     finally: requests('pay').succeeded == 0
+    outsideFaults: {recovery: 5m} # A router that restarts learns where the pods are.
   - name: with the old pods still there, all do
     finally: requests('book').failed == 0
+    outsideFaults: {recovery: 5m} # Routers miss that a pod is replaced for as long as the silence lasts.
   - name: when the routers are told, payments arrive again
     finally: requests('again').failed == 0
-  hunt: # Faults lose requests too, and restart the routers.
-    ignore:
-    - as long as no pod changes, nobody notices
-    - after a roll-out, no request arrives, although all pods are ready
-    - with the old pods still there, all do
-    - when the routers are told, payments arrive again
-    - unnoticed
-    - pay
-    - book
-    - again
+    outsideFaults: {}

@@ -81,14 +81,10 @@ spec:
   expect:
   - name: the tight shop turns thousands of requests away
     finally: requests('tight').moments['overloaded'] > 2000
+    outsideFaults: {}
   - name: its autoscaler catches up in the end
     finally: requests('tight', 'later').successRate > 0.99
+    outsideFaults: {recovery: 5m} # It adds only a quarter at a time.
   - name: the roomy shop loses none
     finally: requests('roomy').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - the tight shop turns thousands of requests away
-    - its autoscaler catches up in the end
-    - the roomy shop loses none
-    - tight
-    - roomy
+    outsideFaults: {}

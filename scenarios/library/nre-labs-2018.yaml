@@ -34,6 +34,7 @@ spec:
     eventually: get('Pod', 'kube-system/etcd-cp-0').status.containerStatuses[0].restartCount >= 4
     after: one
     within: 9m
+    outsideFaults: {stopAtFirst: true}
   - name: with two other members, lessons start all the same
     eventually: get('Deployment', 'default/lessons').status.availableReplicas == 2
     after: lesson
@@ -44,7 +45,6 @@ spec:
     eventually: get('Deployment', 'default/lessons').status.availableReplicas == 4
     after: removed
     within: 1m
-  hunt: # Faults move the times at which etcd is down.
+  hunt: # A fault at any earlier time moves the seconds in which etcd is up between two kills, and the request can hit them.
     ignore:
-    - the kubelet kills etcd again and again
     - without them, no lesson starts

@@ -144,19 +144,18 @@ spec:
     stable: 1m
   - name: all replicas run the new image
     eventually: >-
-      list('Pod', 'shop', 'app=web').size() == 4 &&
-      list('Pod', 'shop', 'app=web').all(p, p.spec.containers[0].image == 'shop/web:v2' &&
+      list('Pod', 'shop', 'app=web').filter(p, p.status.reason != 'Evicted').size() == 4 &&
+      list('Pod', 'shop', 'app=web').all(p, p.status.reason == 'Evicted' || p.spec.containers[0].image == 'shop/web:v2' &&
         p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'))
     after: rollout
     within: 2m
     stable: 30s
   - name: no probe fails on a healthy node
     never: events().exists(e, e.reason == 'Unhealthy' && e.message.startsWith('Liveness'))
+    outsideFaults: {}
   measure:
   - {metric: pod_startup, percentile: 99, max: 20s}
   - {metric: convergence_seconds, fault: rollout, max: 2m}
   hunt: # A node that dies during a roll-out takes more. Remove this to see a hunt find that.
     ignore:
     - a dead node takes no more than one replica
-    - no probe fails on a healthy node # A probe can come just after a container was killed.
-    without: [full disk] # Evicted pods stay in the list.

@@ -53,15 +53,10 @@ spec:
   expect:
   - name: pods that stop at once cause 502s
     finally: requests('no-sleep').causes['HTTP 502'] > 100
+    outsideFaults: {}
   - name: a sleep that is shorter than the delay only reduces them
     finally: requests('short-sleep').failed > 0 && requests('short-sleep').failed < requests('no-sleep').failed
+    outsideFaults: {}
   - name: with a longer one, no request is lost
     finally: requests('long-sleep').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - pods that stop at once cause 502s
-    - a sleep that is shorter than the delay only reduces them
-    - with a longer one, no request is lost
-    - no-sleep
-    - short-sleep
-    - long-sleep
+    outsideFaults: {}

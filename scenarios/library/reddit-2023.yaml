@@ -73,10 +73,8 @@ spec:
   - name: all nodes are said to be ready
     always: list('Node').all(n, n.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'))
     from: ready
+    outsideFaults: {}
   - name: those that accept either label stay
     always: get('DaemonSet', 'default/careful-reflector').status.numberReady == 3
     from: ready
-  hunt: # Neither holds while a node is down.
-    ignore:
-    - all nodes are said to be ready
-    - those that accept either label stay
+    outsideFaults: {}

@@ -106,14 +106,10 @@ spec:
     always: requests('eager').failed + requests('careful').failed == 0
     from: careful
     until: outage
+    outsideFaults: {}
   - name: the eager shop does not recover
     finally: requests('eager', 'later').successRate < 0.01
+    outsideFaults: {}
   - name: the careful shop loses requests only during the outage
     finally: requests('careful').failed > 0 && requests('careful', 'later').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - both shops work before the outage
-    - the eager shop does not recover
-    - the careful shop loses requests only during the outage
-    - eager
-    - careful
+    outsideFaults: {}

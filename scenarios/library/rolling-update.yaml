@@ -42,19 +42,16 @@ spec:
   - name: at most two replicas are missing
     always: get('Deployment', 'default/web').status.availableReplicas >= 18
     from: ready
+    outsideFaults: {}
   # maxSurge allows four. For an instant the status can count more: the new ReplicaSet has grown, and the old one has yet to delete its pod.
   - name: hardly more than four replicas are extra
     always: get('Deployment', 'default/web').status.replicas <= 26
     from: ready
+    outsideFaults: {}
   - name: only the new image runs
-    eventually: list('Pod', 'default', 'app=web').all(p, p.spec.containers[0].image == 'registry.example/web:2')
+    eventually: list('Pod', 'default', 'app=web').all(p, p.status.reason == 'Evicted' || p.spec.containers[0].image == 'registry.example/web:2')
     after: rollout
     within: 4m
     stable: 1m
   measure:
   - {metric: convergence_seconds, fault: rollout, max: 4m}
-  hunt: # The limits of a roll-out don't apply to lost nodes or to scaling.
-    ignore:
-    - at most two replicas are missing
-    - hardly more than four replicas are extra
-    without: [full disk] # Evicted pods stay in the list.

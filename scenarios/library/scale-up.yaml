@@ -21,16 +21,13 @@ spec:
   - {name: shrink, kubectl: scale deployment/web --replicas=10}
   expect:
   - name: every pod finds a node
-    never: events().exists(e, e.reason == 'FailedScheduling')
+    never: events().exists(e, e.reason == 'FailedScheduling' && !e.message.contains('running Bind plugin'))
+    outsideFaults: {}
   - name: it shrinks again
-    eventually: list('Pod', 'default', 'app=web').size() == 10
+    eventually: list('Pod', 'default', 'app=web').filter(p, p.status.reason != 'Evicted').size() == 10
     after: shrink
     within: 3m
     stable: 30s
   measure:
   - {metric: scheduler_pod_scheduling_sli_duration_seconds, percentile: 99, max: 5s}
   - {metric: convergence_seconds, fault: grow, max: 3m}
-  hunt: # A binding that fails is reported in the same way.
-    ignore:
-    - every pod finds a node
-    without: [full disk] # Evicted pods stay in the list.

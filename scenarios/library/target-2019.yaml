@@ -63,13 +63,11 @@ spec:
     eventually: list('Pod', 'default', 'app=packed').filter(p, p.status.reason == 'Evicted').size() >= 30
     after: hang
     within: 15m
+    outsideFaults: {stopAtFirst: true}
   - name: with honest requests, nobody is evicted
     never: list('Pod', 'default', 'app=honest').exists(p, p.status.reason == 'Evicted')
+    outsideFaults: {}
   - name: and only the pods of the broken node are missing
     always: get('Deployment', 'default/honest').status.availableReplicas >= 28
     from: ready
-  hunt: # These count the victims of exactly one broken node.
-    ignore:
-    - the seven pods of the broken node cost thirty others
-    - with honest requests, nobody is evicted
-    - and only the pods of the broken node are missing
+    outsideFaults: {}

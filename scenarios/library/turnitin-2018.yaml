@@ -54,6 +54,4 @@ spec:
   - name: when a server dies, kubelets find another one in time
     always: list('Pod', 'default', 'app=web').size() == 12
     from: over
-  hunt: # Operations change the number of pods.
-    ignore:
-    - when a server dies, kubelets find another one in time
+    outsideFaults: {}

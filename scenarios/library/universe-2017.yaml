@@ -81,6 +81,4 @@ spec:
   - name: and the search API does not notice
     always: get('Deployment', 'default/search').status.availableReplicas == 6
     from: healed
-  hunt: # There is no spare replica for the loss of a node.
-    ignore:
-    - and the search API does not notice
+    outsideFaults: {}

@@ -63,11 +63,9 @@ spec:
     never: has(get('Pod', 'default/build-on-slow').status.podIP)
     from: build
     until: timeout
+    outsideFaults: {stopAtFirst: true}
   - name: with 50, it has one at once
     eventually: has(get('Pod', 'default/build-on-fast').status.podIP)
     after: build
     within: 5s
-  hunt: # Faults change how many requests the kubelet has queued, and nobody replaces an evicted build.
-    ignore:
-    - with 50, it has one at once
-    - with 5 requests a second, a build has no address after a minute
+    outsideFaults: {stopAtFirst: true}

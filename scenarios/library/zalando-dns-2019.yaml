@@ -30,9 +30,9 @@ spec:
     - create deployment aggregator --image=shop/aggregator:1 --replicas=3
     - create deployment monitor --image=shop/monitor:1
   - {name: ready, wait: "list('Deployment').all(d, ready(d))", within: 2m}
-  - {name: usual, after: ready+10s, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 10ms, count: 100}}
-  - {name: spike, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 1ms, for: 10s}}
-  - {name: bystander, requests: {url: "http://catalog.example.com/", from: app=monitor, for: 10s}}
+  - {name: usual, after: ready+10s, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 10ms, count: 100}, outsideFaults: {}}
+  - {name: spike, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 1ms, for: 10s}, outsideFaults: {}}
+  - {name: bystander, requests: {url: "http://catalog.example.com/", from: app=monitor, for: 10s}, outsideFaults: {}}
   - name: ndots
     after: spike+1m
     kubectl:
@@ -40,27 +40,21 @@ spec:
       patch deployment aggregator
       -p '{"spec": {"template": {"spec": {"dnsConfig": {"options": [{"name": "ndots", "value": "2"}]}}}}}'
     - rollout status deployment/aggregator
-  - {name: same-spike, after: ndots+10s, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 1ms, for: 10s}}
+  - {name: same-spike, after: ndots+10s, requests: {url: "http://catalog.example.com/", from: app=aggregator, every: 1ms, for: 10s}, outsideFaults: {}}
   expect:
   - name: the usual load is no problem
     finally: requests('usual').failed == 0
+    outsideFaults: {}
   - name: the spike gets CoreDNS killed for its memory
     eventually: >-
       list('Pod', 'kube-system', 'k8s-app=kube-dns').exists(p, p.status.containerStatuses.exists(c,
       has(c.lastState.terminated) && c.lastState.terminated.reason == 'OOMKilled'))
     after: spike
     within: 30s
+    outsideFaults: {stopAtFirst: true}
   - name: most requests fail, also those of others
     finally: requests('spike').successRate < 0.5 && requests('bystander').successRate < 0.5
+    outsideFaults: {}
   - name: "with ndots: 2, none does"
     finally: requests('same-spike').failed == 0
-  hunt: # Faults lose requests too.
-    ignore:
-    - the usual load is no problem
-    - the spike gets CoreDNS killed for its memory
-    - most requests fail, also those of others
-    - "with ndots: 2, none does"
-    - usual
-    - spike
-    - bystander
-    - same-spike
+    outsideFaults: {}

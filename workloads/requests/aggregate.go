@@ -383,7 +383,7 @@ func (c *Client) estimate(n float64) {
 	s.skipped += n
 	// Rounding the sums, not the increments, keeps rare outcomes from vanishing.
 	more := func(count int64) int64 { return int64(math.Round(float64(count)*to) - math.Round(float64(count)*from)) }
-	for _, t := range c.tallies {
+	count := func(t *tally) {
 		sent := more(s.succeeded)
 		t.succeeded, t.retries = t.succeeded+sent, t.retries+more(s.retries)
 		t.latencies.add(&s.latencies, float64(sent))
@@ -395,5 +395,9 @@ func (c *Client) estimate(n float64) {
 		}
 		t.sent, t.aggregated = t.sent+sent, t.aggregated+sent
 	}
+	for _, t := range c.tallies {
+		count(t)
+	}
+	c.countSelected(now, more(s.size()), count)
 	c.unreported = true
 }

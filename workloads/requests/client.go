@@ -63,8 +63,9 @@ type Client struct {
 	sample   sample
 
 	// tallies begins with that of all requests.
-	tallies []*tally
-	changed func()
+	tallies    []*tally
+	selections []*Selection
+	changed    func()
 	// quietUntil is when changed is next called for a success; unreported is set if one has been left out.
 	quietUntil sim.Time
 	unreported bool
@@ -224,7 +225,9 @@ func (c *Client) send(visitor int) bool {
 	r, l := c.free.take(), c.nextLink()
 	r.client, r.began, r.tallies = c, c.traffic.simulation.Now(), len(c.tallies)
 	if l == nil || l.host == nil || !l.host.Machine.Up() {
-		r.each(func(t *tally) { t.unsent++ })
+		unsent := func(t *tally) { t.unsent++ }
+		r.each(unsent)
+		c.countSelected(r.began, 1, unsent)
 		if c.unreported = true; c.idle == 0 {
 			c.idle = r.began
 		}
@@ -312,8 +315,14 @@ func (r *request) called(err error) {
 	count := func(t *tally) { t.count(r, now, err) }
 	if err != nil && r.orphaned() {
 		count = func(t *tally) { t.sent-- }
-	} else if err != nil {
-		c.recordLoss(r, err)
+	} else {
+		if err != nil {
+			c.recordLoss(r, err)
+		}
+		c.countSelected(r.began, 1, func(t *tally) {
+			t.sent++
+			t.count(r, now, err)
+		})
 	}
 	r.each(count)
 	if c.traffic.aggregator.phase == sampling {

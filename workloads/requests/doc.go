@@ -8,6 +8,7 @@
 //	server.go       an application in one container: its workers, its queue, and SIGTERM
 //	job.go          a request in a server: CPU time, waiting, files, calls, the answer
 //	stats.go        successes, losses by cause and moment; latency.go has the percentiles
+//	selection.go    the same for a part of the requests, such as those outside of faults
 //	history.go      the same over time, for charts and the log
 //	aggregate.go    estimates in place of requests while nothing changes
 //
