@@ -101,7 +101,7 @@ func (r *run) findUndefinedKinds(report *reports.Report) {
 	}
 	for _, kind := range r.plan.customReads {
 		if name := definitionName(kind); !r.established[name] && !r.isDefined(kind) {
-			report.Add(reports.Finding{
+			r.add(report, reports.Finding{
 				Code: codeKindNeverDefined, Object: "customresourcedefinition " + name,
 				Objects: []reports.Ref{{Group: api.CustomResourceDefinitions.Group, Kind: api.CustomResourceDefinitions.Kind, Name: name}},
 				Message: fmt.Sprintf("an expression reads the kind %s, but its definition was never established", kind.Kind),

@@ -90,6 +90,9 @@ func (r *run) find(report *reports.Report) {
 			Message: "it continued after its process was killed, because it recovers from all panics; it was then stopped",
 		})
 	}
+	if r.exceeded != nil {
+		r.add(report, *r.exceeded)
+	}
 	if len(r.broken) > 0 || r.store != nil || report.Partial != "" {
 		return // The objects say nothing, or there are none.
 	}
