@@ -18,20 +18,42 @@ PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}
 MAX_PACKAGES = 850
 FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
-.PHONY: build test lint api api-append bench golden mutants fuzz check-long oracle clean
+# TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
+SKIPPED = $(CURDIR)/bin/tools/skipped.txt
+TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
+
+.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle clean
 
 # bin/fauxkube.
 build:
 	$(GO) build -o bin/ ./cmd/fauxkube
 
-# What CI runs: the rules, then every test, then the comparisons with upstream's own code.
-test: lint
-	$(GO) test $(filter-out $(PROPERTIES),$(PACKAGES))
-	$(GO) test $(PROPERTIES) -rapid.seed=$(SEED)
+# What CI runs: the rules, every test, the race detector, and the comparisons with upstream's own code.
+# It ends with a list of everything that was skipped.
+test: tools
+	@rm -f $(SKIPPED)
+	$(MAKE) lint
+	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
+	$(TEST) $(PROPERTIES) -rapid.seed=$(SEED)
+	$(MAKE) race
 	$(MAKE) oracle
+	@if [ -s $(SKIPPED) ]; then echo "Skipped on this machine:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
+
+tools:
+	$(GO) build -o bin/tools/ ./cmd/internal/testrun
+
+# The race detector, on the packages that start goroutines. It needs cgo, and so a C compiler.
+race: tools
+ifeq ($(shell $(GO) env CGO_ENABLED),1)
+	$(TEST) -race ./sim ./scenarios/batch ./scenarios/servetest
+	$(TEST) -race ./scenarios/serve
+	$(TEST) -race ./cmd/fauxkube/cli -run '^TestScripts$$/^(batch|drill)$$'
+else
+	@echo "race detector: NOT RUN, because cgo is off: install a C compiler" | tee -a $(SKIPPED)
+endif
 
 # Formatting, what the program imports, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
-# rarely included.
+# rarely included. Then golangci-lint on what is new since the release 8ec1a8b.
 lint: api
 	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
@@ -41,6 +63,8 @@ lint: api
 	$(GO) vet -tags long ./...
 	GOFLAGS='$(GOFLAGS) -tags=long' $(GO) run ./cmd/fauxlint ./...
 	$(GO) tool staticcheck -tags long -checks inherit,-SA1019,-ST1005 ./...
+	@mkdir -p bin/tools
+	GO=$(GO) .ci/lint-new $(SKIPPED)
 
 # Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
 api:
@@ -53,7 +77,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# The speeds that cluster/README.md names, on one core.
+# The speeds that cmd/fauxkube/docs/speed.md names, on one core.
 bench:
 	$(GO) test -run '^$$' -bench . -benchtime 2s -benchmem -cpu 1 -timeout 30m ./...
 
@@ -61,12 +85,12 @@ bench:
 # kube-scheduler on 300 random clusters (its first build takes about five minutes of CPU, later ones seconds), our store and
 # etcd v3.6 over 100 random sequences of 100 operations (half a minute), our errors for invalid manifests and kube-apiserver's, the
 # tables of kubectl get, and our controllers and kube-controller-manager's on 100 random cases, six for each kind.
-oracle:
-	cd cluster/etcd/oracle && $(GO) vet . && $(GO) test -count 1 . -rapid.seed=$(SEED)
-	cd cluster/oracle && $(GO) vet ./... && $(GO) test -count 1 ./scheduler -rapid.checks=300 && $(GO) test -count 1 ./validation ./printers ./schemas
-	cd cluster/oracle && $(GO) test -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
-	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
-	cd cluster/oracle && $(GO) test -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)
+oracle: tools
+	cd cluster/etcd/oracle && $(GO) vet . && $(TEST) -count 1 . -rapid.seed=$(SEED)
+	cd cluster/oracle && $(GO) vet ./... && $(TEST) -count 1 ./scheduler -rapid.checks=300 && $(TEST) -count 1 ./validation ./printers ./schemas
+	cd cluster/oracle && $(TEST) -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
+	cd cluster/oracle && $(TEST) -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
+	cd cluster/oracle && $(TEST) -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)
 
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.
 golden:

@@ -6,9 +6,10 @@ permissions: {contents: read}
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
     - uses: actions/checkout@v4
+      with: {fetch-depth: 0} # golangci-lint compares with the last release.
     - uses: actions/setup-go@v5
       with: {go-version-file: go.mod}
     - run: .ci/run

@@ -143,7 +143,7 @@ func Tolerances() []*Tolerance {
 		{Items: `^namespace-delete: requests (generic-garbage-collector .* delete|deployment-controller .* create replicasets 403|endpoint-controller .* (create|delete) endpoints)`,
 			Kind: numbered, Alone: true, Within: within(0, 1), Reason: emptied},
 		{Items: `^namespace-delete: times requests endpointslice-controller .* update endpointslices 200, last$`, Kind: timed, Rare: true, Reason: emptied},
-		{Items: `^namespace-delete: requests namespace-controller .* deletecollection (csistoragecapacities|podtemplates|resourceclaims|resourceclaimtemplates) `,
+		{Items: `^namespace-delete: requests namespace-controller .* deletecollection (csistoragecapacities|podtemplates) `,
 			Kind: numbered, Alone: true, Reason: "these kinds are not served"},
 		{Items: `^pvc-pv: times (events Pod/unbound Warning FailedScheduling from default-scheduler|requests system:kube-scheduler (create|patch) events 20.), `, Kind: timed, Reason: rebound},
 		{Items: `^pvc-pv: (events Pod/unbound Warning FailedScheduling|requests system:kube-scheduler patch events 200)`, Kind: numbered, Alone: true, Within: within(0, 1),

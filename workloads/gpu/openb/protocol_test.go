@@ -5,21 +5,19 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/workloads/gpu/internal/tracetest"
 )
 
 // trace loads one of the published traces, which are not part of the repository.
 func trace(t testing.TB, pods string) *Trace {
 	t.Helper()
-	folder := filepath.Join("..", "..", "..", "..", "shared", "traces", "openb")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the openb traces are not beside the repository: see cmd/fauxkube/docs/gpu.md")
-	}
+	folder := tracetest.Folder(t)
 	trace, err := Load(folder, pods)
 	if err != nil {
 		t.Fatal(err)

@@ -3,8 +3,6 @@ package synthetic
 import (
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
+	"github.com/fauxkube/fauxkube/workloads/gpu/internal/tracetest"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )
 
@@ -76,10 +75,7 @@ func compare(t *testing.T, got, want map[string]float64) {
 }
 
 func TestStatisticsAreTheTraces(t *testing.T) {
-	folder := filepath.Join("..", "..", "..", "..", "shared", "traces", "openb")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the openb traces are not beside the repository: see cmd/fauxkube/docs/gpu.md")
-	}
+	folder := tracetest.Folder(t)
 	real, err := openb.Load(folder, "openb_pod_list_default.csv")
 	if err != nil {
 		t.Fatal(err)

@@ -3,21 +3,17 @@
 package whole
 
 import (
-	"os"
-	"path/filepath"
 	"runtime"
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/workloads/gpu/internal/tracetest"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )
 
 // The complete published trace: 1213 nodes with a kubelet each, 10,866 pods, FGD, seed 42.
 func TestPublishedTracePlacesAsTheProtocol(t *testing.T) {
-	folder := filepath.Join("..", "..", "..", "..", "..", "shared", "traces", "openb")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the openb traces are not beside the repository: see cmd/fauxkube/docs/gpu.md")
-	}
+	folder := tracetest.Folder(t)
 	trace, err := openb.Load(folder, "openb_pod_list_default.csv")
 	if err != nil {
 		t.Fatal(err)
