@@ -108,6 +108,9 @@ func (o *Outcome) String() string {
 			parts = append(parts, count(n, "thing")+c.text)
 		}
 	}
+	if len(parts) == 0 && o.err != nil {
+		return "the hunt did not finish: " + o.err.Error()
+	}
 	if len(parts) == 0 {
 		parts = []string{"nothing broke"}
 	}
@@ -115,7 +118,9 @@ func (o *Outcome) String() string {
 	if o.options.Shards > 0 {
 		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
 	}
-	if o.Idle != nil {
+	if o.err != nil {
+		text += ", and the hunt did not finish: " + o.err.Error()
+	} else if o.Idle != nil {
 		text += ", but " + o.Idle.Error()
 	}
 	return text

@@ -14,6 +14,17 @@ import (
 // maxNamedChecks is how many of the checks that paused are named in a note.
 const maxNamedChecks = 3
 
+// pausedChecks returns the value of Result.Paused.
+func pausedChecks(report *reports.Report) map[reports.Guarantee]float64 {
+	paused := map[reports.Guarantee]float64{}
+	for _, c := range report.Checks {
+		if c.JudgedShare < 1 {
+			paused[c.Guarantee] = 1 - c.JudgedShare
+		}
+	}
+	return paused
+}
+
 func (h *Hunt) countPauses(r *Result) {
 	for check, share := range r.Paused { //sim:unordered each check has a sum of its own
 		h.paused[check] += share * (r.Simulated - r.Boot)

@@ -45,13 +45,16 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 		return err
 	}
 	watch(nil)
+	bare := ground.scenario
 	ground.Plant(s.Spec.Bugs)
 	if err := o.resume(ground); err != nil {
 		return err
 	}
 	defer o.Hunt.journal.Close() // Each record has been written when it was appended.
 	o.options.Progress(Resumed, o)
-	err = o.try(ctx)
+	if err = o.drill(ctx, bare); err == nil {
+		err = o.try(ctx)
+	}
 	o.collect()
 	if err == nil && o.Hunt.Tried == 0 {
 		return o.whyNoTrials()

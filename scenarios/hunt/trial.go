@@ -170,7 +170,7 @@ func (t *Trial) finish(ctx context.Context, run *scenarios.Execution) (*reports.
 
 // read takes from a report what a hunt needs.
 func (r *Result) read(report *reports.Report, only []Class) {
-	r.Digest = report.Digest
+	r.Digest, r.Paused = report.Digest, pausedChecks(report)
 	r.readFindings(report.Findings())
 	if len(only) > 0 {
 		r.Finding, r.Later = r.first(only), nil

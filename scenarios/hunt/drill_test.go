@@ -1,0 +1,44 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill"
+)
+
+// The pod of a StatefulSet is not replaced while its node is gone. No plan shows that, since all its faults end.
+const database = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {serviceName: db, selector: {matchLabels: {app: db}},
+  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}`
+
+func TestApplicationHuntsFindWhatADrillFinds(t *testing.T) {
+	for _, x := range []struct {
+		name   string
+		accept []string
+		o      Options
+		want   reports.Excuse
+	}{
+		{"by default", nil, Options{}, ""},
+		{"accepted", []string{"statefulset/default/db"}, Options{}, reports.AcceptedByUser},
+		{"no budget for nodes", nil, Options{Budget: &Budget{Hosts: -1}}, reports.BeyondBudget},
+		{"only guarantees", nil, Options{Only: []Class{Promise}}, reports.Filtered},
+	} {
+		s, err := scenarios.FromManifests([]string{"db.yaml"}, scenarios.ManifestOptions{
+			Inline: true, AcceptUnready: x.accept, Read: func(string) ([]byte, error) { return []byte(database), nil },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		x.o.Application, x.o.Seeds, x.o.Runner = true, seedsUpTo(3), scripted(func(*Trial) []reports.Finding { return nil })
+		out := mustRun(t, s, x.o)
+		lost := slices.ContainsFunc(out.Findings, func(f *Found) bool {
+			return f.Code == drill.CodeNotRecovered && f.Reason == reports.Reason(drill.NodeLoss) && f.Excuse == x.want
+		})
+		if !lost || out.Failed() != (x.want == "") {
+			t.Errorf("%s: %v: %s", x.name, out, fmt.Sprint(out.Tally().Findings))
+		}
+	}
+}
