@@ -47,46 +47,53 @@ func (g *group) failing() []uint64 {
 	return seeds
 }
 
-// remarks returns the notes of all runs without duplicates.
+// remarks returns the notes of all runs without duplicates, and what became of their requests.
 func (g *group) remarks() []string {
-	all := g.bySeed(func(r *Report) []string {
-		return append(slices.DeleteFunc(r.remarks(), r.isAboutTraffic), r.TrafficNotes...)
-	})
-	all = append(all, g.traffic()...)
-	for _, r := range g.runs {
-		for i := range r.Expectations {
-			if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
-				all = append(all, fmt.Sprintf("%s, seed %d: %s", e.Title(), r.Seed, e.Message))
-			}
-		}
+	all := g.traffic()
+	for _, n := range g.notes(func(n Note) bool { return n.Code != CodeRequestsSent }, true) {
+		all = append(all, n.Message)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// bySeed returns the notes of all runs without duplicates. Those that not every run has come last, and begin with their seeds.
-func (g *group) bySeed(notesOf func(*Report) []string) []string {
-	var texts, common, rare []string
-	seeds := map[string][]uint64{}
+// notes returns the selected notes of all runs without duplicates. Those that not every run has come last, and begin with their seeds.
+// If the text of a note differs between seeds, only the first text is returned, unless everyText is set.
+func (g *group) notes(selected func(Note) bool, everyText bool) []Note {
+	type variant struct {
+		noteKey
+		text string
+	}
+	var all, common, rare []Note
+	seeds, seedsOfKey := map[variant][]uint64{}, map[noteKey][]uint64{}
 	for _, r := range g.runs {
-		for _, text := range notesOf(r) {
-			if seeds[text] == nil {
-				texts = append(texts, text)
+		for _, n := range r.AllNotes() {
+			v := variant{n.key(), n.Message}
+			if !selected(n) || slices.Contains(seeds[v], r.Seed) {
+				continue
 			}
-			if !slices.Contains(seeds[text], r.Seed) {
-				seeds[text] = append(seeds[text], r.Seed)
+			if seedsOfKey[v.noteKey] == nil || everyText && seeds[v] == nil {
+				all = append(all, n)
 			}
+			seeds[v], seedsOfKey[v.noteKey] = append(seeds[v], r.Seed), append(seedsOfKey[v.noteKey], r.Seed)
 		}
 	}
-	for _, text := range texts {
-		switch with := seeds[text]; {
-		case !slices.ContainsFunc(g.runs, func(r *Report) bool { return !slices.Contains(with, r.Seed) }):
-			common = append(common, text)
-		case len(with) == 1:
-			rare = append(rare, fmt.Sprintf("seed %d: %s", with[0], text))
-		default:
-			rare = append(rare, fmt.Sprintf("seeds %s: %s", layout.Numbers(with), text))
+	for _, n := range all {
+		with := seeds[variant{n.key(), n.Message}]
+		if !everyText && len(seedsOfKey[n.key()]) > len(with) {
+			n.Message += fmt.Sprintf(" (seed %d; the details differ between seeds)", with[0])
+			with = seedsOfKey[n.key()]
 		}
+		switch {
+		case !slices.ContainsFunc(g.runs, func(r *Report) bool { return !slices.Contains(with, r.Seed) }):
+			common = append(common, n)
+			continue
+		case len(with) == 1:
+			n.Message = fmt.Sprintf("seed %d: %s", with[0], n.Message)
+		default:
+			n.Message = fmt.Sprintf("seeds %s: %s", layout.Numbers(with), n.Message)
+		}
+		rare = append(rare, n)
 	}
 	return append(common, rare...)
 }

@@ -1,5 +1,12 @@
 package reports
 
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
 // Note is information that a reader needs to interpret a verdict. It does not change the verdict.
 type Note struct {
 	Kind NoteKind `json:"kind"`
@@ -24,8 +31,22 @@ const (
 	Remark   NoteKind = "remark"   // anything else
 )
 
+// Codes of the notes that AllNotes derives from other fields of a report.
+const (
+	codeKindsSkipped  Code = "kinds-skipped"
+	codeExitsAssumed  Code = "exits-assumed"
+	codeUsageAssumed  Code = "usage-assumed"
+	codeImagesAssumed Code = "images-assumed"
+	codeHeldWithNote  Code = "expectation-note"
+	// codePlainText is the code of a note that exists only as text, as in reports of older versions. The text is its subject.
+	codePlainText Code = "plain-text"
+)
+
 // AddNote adds a note to the report, and its message to Notes or TrafficNotes.
 func (r *Report) AddNote(n Note) {
+	if len(r.NoteValues) < len(r.Notes)+len(r.TrafficNotes) {
+		r.NoteValues = r.addedNotes()
+	}
 	r.NoteValues = append(r.NoteValues, n)
 	if n.Traffic {
 		r.TrafficNotes = append(r.TrafficNotes, n.Message)
@@ -34,19 +55,82 @@ func (r *Report) AddNote(n Note) {
 	}
 }
 
-// AllNotes returns every note of the run, including assumptions about images, skipped kinds and notes about requests.
-func (r *Report) AllNotes() []Note {
-	values := map[string]Note{}
-	for _, n := range r.NoteValues {
-		values[n.Message] = n
-	}
-	var all []Note
-	for _, text := range append(r.remarks(), r.TrafficNotes...) {
-		n, ok := values[text]
-		if !ok {
-			n = Note{Kind: Remark, Subject: text, Message: text}
+// addedNotes returns NoteValues, followed by the entries of Notes and TrafficNotes that have no value. Those are the last entries,
+// because AddNote gives a value to all earlier ones.
+func (r *Report) addedNotes() []Note {
+	all := slices.Clone(r.NoteValues)
+	add := func(texts []string, traffic bool) {
+		for _, n := range r.NoteValues {
+			if n.Traffic == traffic && len(texts) > 0 {
+				texts = texts[1:]
+			}
 		}
-		all = append(all, n)
+		for _, text := range texts {
+			all = append(all, Note{Kind: Remark, Code: codePlainText, Subject: text, Message: text, Traffic: traffic})
+		}
+	}
+	add(r.Notes, false)
+	add(r.TrafficNotes, true)
+	return all
+}
+
+// AllNotes returns every note of the run, including assumptions about images, skipped kinds, and notes about requests and about
+// expectations that held. No two of them have the same Code and Subject: a number is appended to a subject that would be repeated.
+func (r *Report) AllNotes() []Note {
+	var all []Note
+	list := func(kind NoteKind, code Code, introduction string, names []string) {
+		if text := strings.Join(names, ", "); text != "" {
+			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + text})
+		}
+	}
+	c := &r.Cluster
+	list(Skipped, codeKindsSkipped, "skipped, not served", c.SkippedKinds)
+	list(Assumed, codeExitsAssumed, "assumed to exit after 1s, with code 0 unless described otherwise", c.AssumedExits)
+	list(Assumed, codeUsageAssumed, "assumed to use 1m of CPU and 4Mi of memory, where the scenario doesn't say how much", c.AssumedUsage)
+	all = append(all, r.addedNotes()...)
+	for i := range r.Expectations {
+		if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
+			all = append(all, Note{Kind: Remark, Code: codeHeldWithNote, Subject: e.ID, Message: e.Title() + ": " + e.Message})
+		}
+	}
+	list(Assumed, codeImagesAssumed,
+		"assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; command and args are ignored)", c.DefaultImages)
+	seen := map[noteKey]int{}
+	for i := range all {
+		key := all[i].key()
+		if seen[key]++; seen[key] > 1 {
+			all[i].Subject = fmt.Sprintf("%s#%d", key.subject, seen[key])
+		}
 	}
 	return all
+}
+
+// noteKey is equal for the same note in runs with different seeds.
+type noteKey struct {
+	code    Code
+	subject string
+}
+
+func (n *Note) key() noteKey { return noteKey{n.Code, n.Subject} }
+
+// isGeneral reports whether a note belongs in the general list. The others are printed with the requests.
+func isGeneral(n Note) bool { return !n.Traffic && n.Code != CodeRequestsSent }
+
+// shorten returns the notes to print if there is room for the given number, one of which is needed to count the omitted ones.
+// Notes about what was skipped or accepted are the last to be omitted.
+func shorten(notes []Note, room int) (shown []Note, omitted int) {
+	if len(notes) <= room {
+		return notes, 0
+	}
+	rank := func(n Note) int {
+		switch {
+		case n.Code == CodeAcceptAll:
+			return 0
+		case n.Kind == Skipped, n.Kind == Accepted:
+			return 1
+		}
+		return 2
+	}
+	shown = slices.SortedStableFunc(slices.Values(notes), func(a, b Note) int { return cmp.Compare(rank(a), rank(b)) })
+	return shown[:room-1], len(notes) - room + 1
 }

@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -42,9 +41,10 @@ func (p *printer) group(g *group, failing int) {
 	line := fmt.Sprintf("%s  %s  %s simulated in %s", name+strings.Repeat(" ", names-layout.Width(name)), seeds, seconds(simulated), seconds(g.hostSeconds()))
 	p.printf("%s  %s\n", p.screen.colored(word, verdict), layout.Cut(line, width-6))
 	lines := g.trafficLines("      ", p.screen)
-	if failing == 0 {
-		lines = append(lines, g.notes(width)...)
-	} else {
+	if failing == 0 || p.screen.Verbose {
+		lines = append(lines, g.noteLines(width, p.screen.Verbose)...)
+	}
+	if failing > 0 {
 		lines = append(lines, g.failures(width, p.screen.Verbose)...)
 	}
 	for _, line := range lines {
@@ -52,49 +52,22 @@ func (p *printer) group(g *group, failing int) {
 	}
 }
 
-// shownNotes is the maximum number of notes to print for a scenario that held.
+// shownNotes is the maximum number of notes to print without Verbose.
 const shownNotes = 3
 
-// notes returns remarks about a scenario that held, without duplicates from different seeds.
-func (g *group) notes(width int) (lines []string) {
+// noteLines lists the general notes of all seeds.
+func (g *group) noteLines(width int, verbose bool) (lines []string) {
 	const indent = "      "
-	var all []string
-	seen := map[string]bool{}
-	add := func(key, text string) {
-		if !seen[key] {
-			seen[key] = true
-			all = append(all, text)
-		}
+	room, length := shownNotes, longNote
+	if verbose {
+		room, length = everything, everything
 	}
-	for _, r := range g.runs {
-		if images := r.Cluster.AssumedExits; len(images) > 0 {
-			add("exits", "assumed to exit after 1s, with code 0 unless described otherwise: "+strings.Join(images, ", "))
-		}
-		if images := r.Cluster.AssumedUsage; len(images) > 0 {
-			add("usage", assumedUsage+strings.Join(images, ", "))
-		}
+	notes, omitted := shorten(g.notes(isGeneral, verbose), room)
+	for _, n := range notes {
+		lines = append(lines, layout.Abridge(n.Message, indent+"note: ", indent+"  ", width, length)...)
 	}
-	all = append(all, g.bySeed(func(r *Report) []string { return slices.DeleteFunc(slices.Clone(r.Notes), r.isAboutTraffic) })...)
-	for _, r := range g.runs {
-		for i := range r.Expectations {
-			if e := &r.Expectations[i]; e.Message != "" { // Times in it differ between seeds.
-				add("expectation "+e.ID, e.Title()+": "+e.Message)
-			}
-		}
-	}
-	for _, r := range g.runs {
-		if images := r.Cluster.DefaultImages; len(images) > 0 {
-			add("images", "the behaviour of these images is assumed, and their command and args are ignored: "+strings.Join(images, ", "))
-		}
-		if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 {
-			add("kinds", "skipped, not served: "+strings.Join(kinds, ", "))
-		}
-	}
-	for i, text := range all {
-		if i == shownNotes-1 && len(all) > shownNotes {
-			return append(lines, fmt.Sprintf("%s%d more notes; `fauxkube run` with --verbose shows all", indent, len(all)-i))
-		}
-		lines = append(lines, layout.Abridge(text, indent+"note: ", indent+"  ", width, longNote)...)
+	if omitted > 0 {
+		lines = append(lines, fmt.Sprintf("%s%d more notes; --verbose shows all", indent, omitted))
 	}
 	return lines
 }

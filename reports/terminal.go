@@ -224,54 +224,32 @@ func linesOf(blocks [][]string, longest int) (sum int) {
 	return sum
 }
 
-// assumedUsage introduces the images of Cluster.AssumedUsage.
-const assumedUsage = "assumed to use 1m of CPU and 4Mi of memory, where the scenario doesn't say how much: "
-
-// remarks returns notes that are important for interpreting the verdict.
-func (r *Report) remarks() []string {
-	var all []string
-	if images := r.Cluster.AssumedExits; len(images) > 0 { // The verdict rests on it.
-		all = append(all, "assumed to exit after 1s, with code 0 unless described otherwise: "+strings.Join(images, ", "))
-	}
-	if images := r.Cluster.AssumedUsage; len(images) > 0 {
-		all = append(all, assumedUsage+strings.Join(images, ", "))
-	}
-	all = append(all, r.Notes...)
-	if images := r.Cluster.DefaultImages; len(images) > 0 {
-		all = append(all, "assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; command and args are ignored): "+strings.Join(images, ", "))
-	}
-	if kinds := r.Cluster.SkippedKinds; len(kinds) > 0 { // First, because the verdict says nothing about them.
-		all = slices.Insert(all, 0, "skipped, not served: "+strings.Join(kinds, ", "))
-	}
-	if i := slices.IndexFunc(all, isToCopy); i > 0 {
-		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
-	}
-	return all
-}
-
 // AcceptAll begins the note with the flag that accepts all inactive objects.
 const AcceptAll = "to accept all: "
-
-// isToCopy reports whether a note is of use only as a whole.
-func isToCopy(note string) bool { return strings.HasPrefix(note, AcceptAll) }
 
 // foot contains the notes, the size of the run, and the command for repeating it. Without Verbose, each note has at most
 // noteLength lines.
 func (r *Report) foot(s Screen, noteLength int) []string {
 	var lines []string
+	room := shownNotes
 	if s.Verbose {
-		noteLength = everything
+		noteLength, room = everything, everything
 	}
-	remarks := slices.DeleteFunc(r.remarks(), r.isAboutTraffic)
-	if len(remarks) > 3 && !s.Verbose {
-		remarks = append(remarks[:2:2], fmt.Sprintf("%d more notes; --verbose shows all", len(remarks)-2))
+	// The body has the notes about expectations.
+	notes := slices.DeleteFunc(r.AllNotes(), func(n Note) bool { return !isGeneral(n) || n.Code == codeHeldWithNote && !s.Verbose })
+	if i := slices.IndexFunc(notes, func(n Note) bool { return n.Code == CodeAcceptAll }); i > 0 {
+		notes = slices.Concat(notes[i:i+1], notes[:i], notes[i+1:])
 	}
-	for _, text := range remarks {
-		if isToCopy(text) {
-			lines = append(lines, "note: "+text)
+	notes, omitted := shorten(notes, room)
+	for _, n := range notes {
+		if n.Code == CodeAcceptAll { // The flag is only useful as a whole.
+			lines = append(lines, "note: "+n.Message)
 			continue
 		}
-		lines = append(lines, layout.Abridge(text, "note: ", "  ", s.text(), noteLength)...)
+		lines = append(lines, layout.Abridge(n.Message, "note: ", "  ", s.text(), noteLength)...)
+	}
+	if omitted > 0 {
+		lines = append(lines, fmt.Sprintf("note: %d more notes; --verbose shows all", omitted))
 	}
 	size := fmt.Sprintf("%s simulated in %s, %s", seconds(r.SimulatedSeconds), seconds(r.Host.Seconds), r.Workers("node"))
 	if l := r.StoreLoad; l != nil {

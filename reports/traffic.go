@@ -95,7 +95,8 @@ func (t *Traffic) String() string {
 
 // NoteTraffic adds to TrafficNotes.
 func (r *Report) NoteTraffic(format string, args ...any) {
-	r.TrafficNotes = append(r.TrafficNotes, fmt.Sprintf(format, args...))
+	text := fmt.Sprintf(format, args...)
+	r.AddNote(Note{Kind: Remark, Code: codePlainText, Subject: text, Message: text, Traffic: true})
 }
 
 // SuccessRate is rounded down, so that 100 % means that no request was lost or not sent.
@@ -121,12 +122,14 @@ func (g *group) trafficLines(indent string, s Screen) (lines []string) {
 		}
 		lines = append(lines, layout.Wrap(text, indent, indent+"  ", s.text())...)
 	}
-	notes := g.bySeed(func(r *Report) []string { return r.TrafficNotes })
-	for i, text := range notes {
-		if i == shownNotes && len(g.runs) > 1 && !s.Verbose {
-			return append(lines, fmt.Sprintf("%s%s about requests; --verbose shows all", indent, layout.Count(len(notes)-i, "more note")))
-		}
-		lines = append(lines, layout.Wrap(text, indent+"note: ", indent+"  ", s.text())...)
+	room := everything
+	if len(g.runs) > 1 && !s.Verbose {
+		room = shownNotes + 1
+	}
+	notes, omitted := shorten(g.notes(func(n Note) bool { return n.Traffic }, s.Verbose), room)
+	lines = append(lines, NoteLines(notes, indent, s.text())...)
+	if omitted > 0 {
+		lines = append(lines, fmt.Sprintf("%s%s about requests; --verbose shows all", indent, layout.Count(omitted, "more note")))
 	}
 	return lines
 }
@@ -174,11 +177,6 @@ func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {
 	if t.Failed > o.most {
 		o.most, o.worst = t.Failed, seed
 	}
-}
-
-// isAboutTraffic reports whether trafficLines says the same as a note.
-func (r *Report) isAboutTraffic(note string) bool {
-	return slices.ContainsFunc(r.Traffic, func(t Traffic) bool { return t.String() == note })
 }
 
 // grouped writes a number with commas between thousands.

@@ -60,7 +60,8 @@ func TestLossesAreSummedOverSeeds(t *testing.T) {
 	for i, lost := range []int64{2, 5, 1} {
 		r := sample(uint64(i+1), Held)
 		r.Traffic = []Traffic{{Step: "c", Sent: 1000, Succeeded: 1000 - lost, Failed: lost}}
-		r.Notes, runs = []string{r.Traffic[0].String(), "always"}, append(runs, r)
+		r.Notes, runs = []string{"always"}, append(runs, r)
+		r.AddNote(Note{Kind: Remark, Code: CodeRequestsSent, Subject: "c", Message: r.Traffic[0].String()})
 	}
 	runs[1].Notes, runs[2].TrafficNotes = append(runs[1].Notes, "once"), []string{"idle"}
 	var b strings.Builder

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -16,8 +15,10 @@ import (
 // without a pause, about 10 a second, so that everything else has had 100 s to become ready.
 const enoughRefusals = 1000
 
-// refused is how a kubelet begins its message in the status of a pod that it does not take.
-const refused = "Pod was rejected: "
+// wasRefused reports whether a change is a kubelet's refusal of a pod: its first status has the phase Failed and a reason.
+func wasRefused(old, pod *corev1.Pod) bool {
+	return old.Status.Phase != corev1.PodFailed && old.Status.StartTime == nil && pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != ""
+}
 
 // countRefusals ends a trial of manifests in which kubelets refuse the pods of a workload again and again: it would go on like
 // that until the time is up. Every workload of a trial must become ready, so the verdict is the same.
@@ -28,7 +29,7 @@ func (r *run) countRefusals(c *cluster.Commit) {
 	for i := range c.Changes {
 		pod, ok := c.Changes[i].New.(*corev1.Pod)
 		old, had := c.Changes[i].Old.(*corev1.Pod)
-		if !ok || !had || old.Status.Phase == corev1.PodFailed || !strings.HasPrefix(pod.Status.Message, refused) {
+		if !ok || !had || !wasRefused(old, pod) {
 			continue
 		}
 		owner := api.ControllerOf(&pod.ObjectMeta)

@@ -1,0 +1,60 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// noted returns a report with a note from every source, and parts of their texts.
+func noted(seed uint64, v Verdict) (*Report, []string) {
+	r := sample(seed, v)
+	r.Notes = []string{"plain text"}
+	r.Cluster.DefaultImages, r.Cluster.AssumedExits, r.Cluster.AssumedUsage = []string{"unknown:1"}, []string{"exits:1"}, []string{"uses:1"}
+	r.Cluster.SkippedKinds = []string{"Widget"}
+	r.Expectations = append(r.Expectations, Expectation{ID: "quiet", Kind: "always", Verdict: Held, Message: fmt.Sprintf("empty until %ds", seed)})
+	r.AddNote(Note{Kind: Remark, Code: "twice", Subject: "step", Message: "first line"})
+	r.AddNote(Note{Kind: Remark, Code: "twice", Subject: "step", Message: "second line"})
+	r.AddNote(Note{Kind: Skipped, Code: "idle", Message: "no requests", Traffic: true})
+	r.AddNote(Note{Kind: Accepted, Code: "allowed", Message: "may fail"})
+	return r, []string{"plain text", "unknown:1", "exits:1", "uses:1", "Widget", "empty until", "first line", "second line", "no requests", "may fail"}
+}
+
+func TestATallyKeepsEachNoteOnce(t *testing.T) {
+	first, texts := noted(1, Held)
+	second, _ := noted(2, Held)
+	var tally Tally
+	tally.AddRun(first)
+	tally.AddRun(second)
+	if len(tally.Notes) != len(texts) {
+		t.Errorf("got %d notes, want %d: %v", len(tally.Notes), len(texts), tally.Notes)
+	}
+	for _, n := range tally.Notes {
+		if n.Kind == "" || n.Code == "" {
+			t.Errorf("no kind or code: %+v", n)
+		}
+	}
+}
+
+func TestVerboseShowsAllNotesAndShortListsKeepOmissions(t *testing.T) {
+	for _, c := range []struct {
+		verdict Verdict
+		verbose bool
+	}{{Held, true}, {Failed, true}, {Held, false}} {
+		first, want := noted(1, c.verdict)
+		second, _ := noted(2, c.verdict)
+		if !c.verbose {
+			want = []string{"Widget", "may fail", "no requests", "more notes"}
+		}
+		var one, both strings.Builder
+		s := Screen{Width: 80, Verbose: c.verbose}
+		if err := first.WriteTerminal(&one, s); err != nil {
+			t.Fatal(err)
+		}
+		if err := WriteRuns(&both, []*Report{first, second}, s); err != nil {
+			t.Fatal(err)
+		}
+		says(t, one.String(), want...)
+		says(t, both.String(), want...)
+	}
+}
