@@ -18,7 +18,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/generated"
 )
 
@@ -154,7 +153,7 @@ func recovers(c generated.Case) (r result, problem string) {
 		return r, r.err
 	}
 	for _, f := range r.report.Findings() {
-		if f.Source == reports.SourceStep || strings.Contains(f.Message, fault.ChangedNothing) {
+		if f.Source == reports.SourceStep || f.Code == reports.CodeFaultIdle {
 			return r, ""
 		}
 	}

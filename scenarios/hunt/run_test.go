@@ -130,7 +130,9 @@ func TestNotesOfTheRunWithoutFaultsAreKept(t *testing.T) {
 
 func TestPausesOfChecksAreSummedUp(t *testing.T) {
 	h := New(field(t), Options{})
-	h.Done(h.Next(), &Result{Simulated: 100, Paused: map[reports.Guarantee]float64{"pod-gc-node": .5}})
+	paused := &Result{Simulated: 100}
+	paused.read(&reports.Report{Checks: []reports.CheckCoverage{{Guarantee: "pod-gc-node", JudgedShare: .5}}}, nil)
+	h.Done(h.Next(), paused)
 	h.Done(h.Next(), &Result{Simulated: 300})
 	if notes := h.pauseNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "pod-gc-node 87.5 %") {
 		t.Errorf("the notes are %+v", notes)
@@ -150,6 +152,9 @@ func TestInterruptedHuntsKeepTheirFindingsAndResume(t *testing.T) {
 	out, err := Run(ctx, decoded(t, small), o)
 	if !errors.Is(err, context.Canceled) || len(out.Findings) != 1 || !strings.Contains(read(t, out.PagePath), "did not finish") {
 		t.Fatalf("%v, with the findings %v", err, out.Findings)
+	}
+	if text := (&Outcome{err: err}).String(); strings.Contains(text, "nothing broke") || !strings.Contains(out.String(), "did not finish") {
+		t.Errorf("interrupted hunts say %q and %q", text, out)
 	}
 	if again := mustRun(t, decoded(t, small), o); again.Resumed != 2 || len(again.Findings) != 1 || again.Findings[0].Key() != out.Findings[0].Key() {
 		t.Errorf("%d runs were resumed, with the findings %v", again.Resumed, again.Findings)
