@@ -50,7 +50,11 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	if result == nil {
 		return err
 	}
-	o.Drilled, o.Notes = result.Trials, append(o.Notes, result.Notes...)
+	o.Drilled = result.Trials
+	for _, n := range result.Notes { // Tally drops those that the run without faults has too.
+		n.Message = "the drill: " + n.Message
+		o.Notes = append(o.Notes, n)
+	}
 	for _, f := range result.Findings {
 		if f.Code == drill.CodeNothingTried {
 			o.Notes = append(o.Notes, skipped(f.Code, "", "the drill: %s", f.Message))
