@@ -114,8 +114,8 @@ func (p *huntPrinter) outcome(o *hunt.Outcome, finished bool) error {
 			return nil
 		}
 		fmt.Fprintf(out, "%s fails without any fault, so there is nothing to hunt for yet:\n\n", o.Scenario)
-		err := o.Survey.WriteTerminal(out, p.app.layout(false, false))
-		fmt.Fprintln(out, "\nMake it hold with fauxkube run first, which has --verbose.")
+		err := o.Survey.WriteTerminal(out, p.app.layout(false, true)) // The short form leaves out findings and notes.
+		fmt.Fprintln(out, "\nMake it hold with fauxkube run first.")
 		return err
 	}
 	if err := p.firstStory(o); err != nil {
