@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -102,8 +103,10 @@ func (h *Hunt) Headline() string {
 		return broke.Title
 	case h.Idle != "":
 		return h.Idle
-	case len(h.Findings) > 0:
+	case slices.ContainsFunc(h.Findings, func(f HuntFinding) bool { return f.Filtered }):
 		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the budget or in ways that the hunt was told to accept"
+	case len(h.Findings) > 0:
+		return "nothing broke within the budget"
 	}
 	return "nothing broke"
 }
