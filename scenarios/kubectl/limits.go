@@ -20,8 +20,20 @@ type origin struct {
 	item int
 }
 
+// Counter adds up the objects and replicas that commands ask for. Its methods return an error if that is more than it allows.
+type Counter interface {
+	// Add counts an object and its replicas. An error is about field.
+	Add(o api.Object) (field string, err error)
+	// Scale sets the replicas of a workload. The key is its kind, a space, and namespace/name.
+	Scale(key string, n int64) error
+	// ScaleUp gives a workload at least n replicas.
+	ScaleUp(key string, n int64) error
+	// Release forgets all replicas, because a command may remove any workload.
+	Release()
+}
+
 // Count adds objects to the totals of a scenario. It returns a *format.Error for the first that exceeds a limit.
-func Count(totals *limits.Totals, objects []Manifest) error {
+func Count(totals Counter, objects []Manifest) error {
 	for _, m := range objects {
 		field, err := totals.Add(m.object)
 		if err == nil {
@@ -40,14 +52,14 @@ func Count(totals *limits.Totals, objects []Manifest) error {
 }
 
 // Count adds what the command asks for to the totals of a scenario, as far as that is known before it runs.
-func (c *Command) Count(totals *limits.Totals) error {
+func (c *Command) Count(totals Counter) error {
 	if err := c.count(totals); err != nil {
 		return fmt.Errorf("kubectl %s: %w", c.Line, err)
 	}
 	return nil
 }
 
-func (c *Command) count(totals *limits.Totals) error {
+func (c *Command) count(totals Counter) error {
 	switch c.verb.name {
 	case "delete":
 		totals.Release()
@@ -75,7 +87,7 @@ func (c *Command) count(totals *limits.Totals) error {
 }
 
 // scaleNamed calls scale for each workload that the arguments name. field is where n comes from.
-func (c *Command) scaleNamed(totals *limits.Totals, scale func(key string, n int64) error, field string, n int64) error {
+func (c *Command) scaleNamed(totals Counter, scale func(key string, n int64) error, field string, n int64) error {
 	var pairs []string
 	switch {
 	case len(c.args) == 0:
