@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointslice"
 	"github.com/fauxkube/fauxkube/cluster/controller/nodelifecycle"
 	"github.com/fauxkube/fauxkube/cluster/controller/podautoscaler"
+	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
 	"github.com/fauxkube/fauxkube/cluster/settings"
 )
 
@@ -43,11 +44,12 @@ type Settings struct {
 }
 
 // DefaultSettings are those of v1.36, with a cluster range that has room for 16384 nodes of 254 pods.
+// Further nodes get their ranges from 240.0.0.0/6, unless ClusterCIDR or NodeCIDRMaskSize is changed.
 func DefaultSettings() Settings {
 	return Settings{
 		Client: settings.ClientRate{QPSMilli: 20_000, Burst: 30}, LeaderElection: settings.DefaultLeaderElection(), Controllers: []string{"*"},
 		Cloud: defaultCloudSettings(), NodeLifecycle: nodelifecycle.DefaultSettings(), EndpointSlice: endpointslice.DefaultSettings(), PodAutoscaler: podautoscaler.DefaultSettings(),
-		ClusterCIDR: netip.MustParsePrefix("10.128.0.0/10"), NodeCIDRMaskSize: 24,
+		ClusterCIDR: podranges.Default, NodeCIDRMaskSize: podranges.NodeBits,
 		TerminatedPodGCThreshold: 12500, NamespaceSyncPeriod: 5 * time.Minute, ResourceQuotaSyncPeriod: 5 * time.Minute,
 		ConcurrentDeploymentSyncs: 5, ConcurrentReplicaSetSyncs: 5, ConcurrentRCSyncs: 5, ConcurrentEndpointSyncs: 5, ConcurrentNamespaceSyncs: 10,
 		ConcurrentGCSyncs: 20, ConcurrentResourceQuotaSyncs: 5, ConcurrentServiceSyncs: 1, ConcurrentStatefulSetSyncs: 5,

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
 )
 
 // errFull says that every range is taken.
@@ -16,6 +18,8 @@ type cidrSet struct {
 	taken    []bool
 	used     int
 	next     int // where the search for a free one begins
+	// overflow, if not nil, is used while all of cluster is taken.
+	overflow *cidrSet
 }
 
 // newCIDRSet cuts cluster, an IPv4 range, into ranges of nodeBits.
@@ -23,12 +27,19 @@ func newCIDRSet(cluster netip.Prefix, nodeBits int) *cidrSet {
 	if !cluster.Addr().Is4() || nodeBits < cluster.Bits() || nodeBits > 32 {
 		panic(fmt.Sprintf("nodeipam: no /%d in %s", nodeBits, cluster))
 	}
-	return &cidrSet{cluster: cluster.Masked(), nodeBits: nodeBits, taken: make([]bool, 1<<(nodeBits-cluster.Bits()))}
+	s := &cidrSet{cluster: cluster.Masked(), nodeBits: nodeBits, taken: make([]bool, 1<<(nodeBits-cluster.Bits()))}
+	if cluster == podranges.Default && nodeBits == podranges.NodeBits {
+		s.overflow = newCIDRSet(podranges.Overflow, nodeBits)
+	}
+	return s
 }
 
 // allocate takes the next free range.
 func (s *cidrSet) allocate() (netip.Prefix, error) {
 	if s.used == len(s.taken) {
+		if s.overflow != nil {
+			return s.overflow.allocate()
+		}
 		return netip.Prefix{}, errFull
 	}
 	for s.taken[s.next] {
@@ -48,6 +59,9 @@ func (s *cidrSet) occupy(p netip.Prefix) { s.mark(p, true) }
 func (s *cidrSet) release(p netip.Prefix) { s.mark(p, false) }
 
 func (s *cidrSet) mark(p netip.Prefix, taken bool) {
+	if s.overflow != nil {
+		s.overflow.mark(p, taken)
+	}
 	if !p.Addr().Is4() || !s.cluster.Overlaps(p) {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
 )
 
 func TestRangesAreHandedOutInOrderAndUsedAgainLast(t *testing.T) {
@@ -76,5 +78,35 @@ func TestForeignRangesAreIgnored(t *testing.T) {
 	s.occupy(netip.MustParsePrefix("10.0.0.0/8"))
 	if s.used != 8 {
 		t.Errorf("one around the cluster's takes %d", s.used)
+	}
+}
+
+func TestTheDefaultRangeSufficesForTheLargestCluster(t *testing.T) {
+	const first, nodes = 16_384, 250_000
+	s, restarted := newCIDRSet(podranges.Default, podranges.NodeBits), newCIDRSet(podranges.Default, podranges.NodeBits)
+	var last netip.Prefix
+	for i := range nodes {
+		p, err := s.allocate()
+		if err != nil || !last.Addr().Less(p.Addr()) || podranges.Default.Overlaps(p) != (i < first) {
+			t.Fatalf("node %d got %s after %s: %v", i, p, last, err)
+		}
+		restarted.occupy(p)
+		last = p
+	}
+	if p, _ := restarted.allocate(); !last.Addr().Less(p.Addr()) {
+		t.Errorf("%s was handed out again after a restart", p)
+	}
+	freed := netip.MustParsePrefix("10.128.7.0/24")
+	s.release(freed)
+	if p, _ := s.allocate(); p != freed {
+		t.Errorf("got %s, want %s, which is free", p, freed)
+	}
+}
+
+func TestARangeWithOtherSettingsRunsOut(t *testing.T) {
+	s := newCIDRSet(podranges.Default, podranges.Default.Bits())
+	s.occupy(podranges.Default)
+	if p, err := s.allocate(); !errors.Is(err, errFull) {
+		t.Errorf("got %s, %v", p, err)
 	}
 }

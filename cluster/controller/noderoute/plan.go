@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/cloud"
+	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
 )
 
 // plan is what has to change so that every pod range has its route.
@@ -54,7 +55,7 @@ func planFor(nodes []*corev1.Node, routes []cloud.Route, cluster netip.Prefix) p
 		p.judged = append(p.judged, j)
 	}
 	for _, r := range routes {
-		if !wanted[r] && isResponsible(r, cluster) {
+		if !wanted[r] && (isResponsible(r, cluster) || cluster == podranges.Default && isResponsible(r, podranges.Overflow)) {
 			p.remove = append(p.remove, r)
 		}
 	}
