@@ -94,6 +94,20 @@ func TestOwnFaultsCountUnlessTheyAreNamed(t *testing.T) {
 	})
 }
 
+func TestAScheduleDisturbsBetweenItsFirings(t *testing.T) {
+	checkJudged(t, small+`
+  steps:
+  - {name: up, kubectl: create deployment web --image=shop/web:1}
+  - name: kills
+    at: 1m
+    chaos: {kind: Schedule, spec: {schedule: "@every 1m", type: PodChaos, podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {app: web}}}}}
+  - {name: end, at: 4m30s, wait: 'true'}
+`, []judgedCase{
+		{`always: "WEB == 1", from: up+30s, until: end`, reports.Failed, -1, -1},
+		{`always: "WEB == 1", from: up+30s, until: end, outsideFaults: {steps: [kills], recovery: 20s}`, reports.Held, .1, .14},
+	})
+}
+
 func TestWhatDoesNotRecoverFails(t *testing.T) {
 	spec := strings.Replace(disturbedShop, "scale deployment web --replicas=1", "get pods", 1) + "  - {name: end, at: 5m10s, wait: 'true'}\n"
 	r := checkJudged(t, spec, []judgedCase{

@@ -51,6 +51,8 @@ type Hunt struct {
 	unjudged, missed map[string]int
 	// judged says for each expectation with outsideFaults how much of it the trials have judged.
 	judged map[string]judgement
+	// withExpectations counts the trials that ran with the expectations of the scenario.
+	withExpectations int
 	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
 	ignored map[string]int
 	// tookNode says that a fault or an operation has hit a node.
@@ -279,6 +281,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 		h.repeatFailedOperations(t, r)
 	}
 	h.countOmissions(r)
+	h.countJudged(t, r)
 	if r.Invalid != "" {
 		h.found(t, invalidTrial(r.Invalid))
 		return

@@ -173,7 +173,6 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 // countOmissions counts what a trial could not do or judge.
 func (h *Hunt) countOmissions(r *Result) {
 	h.countPauses(r)
-	h.countJudged(r)
 	for _, name := range r.Unjudged {
 		h.unjudged[name]++
 	}

@@ -140,7 +140,10 @@ func judgedShares(s *scenarios.Scenario, report *reports.Report) (shares map[str
 // judgement sums up the trials that have judged an expectation. Shares are in millionths, so that the sum does not depend on their order.
 type judgement struct{ trials, millionths int }
 
-func (h *Hunt) countJudged(r *Result) {
+func (h *Hunt) countJudged(t *Trial, r *Result) {
+	if t.id.Alone == 0 && r.Invalid == "" {
+		h.withExpectations++
+	}
 	for id, share := range r.Judged { //sim:unordered sums of integers
 		j := h.judged[id]
 		h.judged[id] = judgement{j.trials + 1, j.millionths + int(share*1e6)}
@@ -163,7 +166,7 @@ func (h *Hunt) judgedNotes() (notes []reports.Note) {
 				of = "requests"
 			}
 			n.Code = codeJudgedInPart
-			n.Message = fmt.Sprintf("checked outside of faults in %d of %d runs, there for %d %% of its %s: %q", j.trials, h.Tried, j.millionths/j.trials/1e4, of, e.ID)
+			n.Message = fmt.Sprintf("checked outside of faults in %d of %d runs, there for %d %% of its %s: %q", j.trials, h.withExpectations, j.millionths/j.trials/1e4, of, e.ID)
 		}
 		notes = append(notes, n)
 	}
