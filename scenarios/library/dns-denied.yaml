@@ -81,3 +81,5 @@ spec:
   - name: with UDP, requests succeed again
     finally: requests('with-udp').failed == 0
     outsideFaults: {}
+  hunt: # A Node that is created again gets a new range of addresses, and the pods that still run on it stay unreachable.
+    without: [node deletion]

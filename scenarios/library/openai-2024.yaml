@@ -35,6 +35,9 @@ spec:
   steps:
   - name: up
     kubectl:
+    - >- # CoreDNS is on the control plane only if that is the first node to be ready, and only until its pods are replaced.
+      patch deployment coredns -n kube-system
+      -p '{"spec": {"template": {"spec": {"nodeSelector": {"node-role.kubernetes.io/control-plane": ""}}}}}'
     - create deployment chat --image=ai/chat:1 --replicas=2
     - create deployment model --image=ai/model:1 --replicas=2 --port=80
     - expose deployment model --port=80
@@ -91,4 +94,5 @@ spec:
     finally: requests('after').failed == 0
     outsideFaults: {recovery: 15m} # The outage never ends if the agents are not removed while they are blocked.
   hunt: # The outage never ends if the agents are not removed while they are blocked.
-    without: [controller manager with an old view, kubelet with an old view, stale cache]
+    # A Node that is created again gets a new range of addresses, and the pods that still run on it stay unreachable.
+    without: [controller manager with an old view, kubelet with an old view, stale cache, node deletion]
