@@ -159,6 +159,8 @@ type Step struct {
 	FaultEnded *float64 `json:"faultEndedSeconds,omitempty"`
 	// FaultLasts says that the fault was still there when the run ended.
 	FaultLasts bool `json:"faultLasts,omitempty"`
+	// OneWay says which traffic a network fault affects, if it affects only one direction.
+	OneWay string `json:"oneWay,omitempty"`
 	// Tolerated is the error of a step that may fail. Its verdict is Held all the same.
 	Tolerated string `json:"tolerated,omitempty"`
 	// Problem is nil if the verdict is Held, and in reports of older versions.

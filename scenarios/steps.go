@@ -174,6 +174,11 @@ func (r *run) row(s *step) reports.Step {
 	if _, isChaos := s.Do.(Chaos); isChaos {
 		row.Fault, row.FaultEnded = true, s.faultEnded
 		row.FaultLasts = slices.ContainsFunc(s.injected, (*fault.Injected).Lasts)
+		var directions []string
+		for _, done := range s.injected {
+			directions = append(directions, done.Directions()...)
+		}
+		row.OneWay = strings.Join(directions, "; ")
 	}
 	if s.hasBegan {
 		row.Started = r.seconds(s.began)

@@ -77,12 +77,25 @@ type Injected struct {
 	// parts are the faults that a Workflow has injected, and repetitions is set for a Schedule.
 	parts       []*Injected
 	repetitions *Repetitions
+	// direction says which traffic a one-way NetworkChaos affects. For a Schedule, it is that of the last firing.
+	direction string
 
 	lifts    []func()
 	evidence []evidence
 	// idle is what Idle returned when the fault was lifted.
 	idle   []string
 	lifted bool
+}
+
+// Directions describes the traffic that a one-way NetworkChaos affects, or that of each one in a Workflow.
+func (i *Injected) Directions() (all []string) {
+	if i.direction != "" {
+		all = append(all, i.direction)
+	}
+	for _, part := range i.parts {
+		all = append(all, part.Directions()...)
+	}
+	return all
 }
 
 // Lasts reports whether the fault goes on until it is lifted, and has not been.

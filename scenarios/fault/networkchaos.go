@@ -101,9 +101,9 @@ func (n *NetworkChaos) inject(i *injection) error {
 	what := fmt.Sprintf("%s between %s and %s", n.Action, from, to)
 	switch direction {
 	case network.To:
-		what += fmt.Sprintf(" (one-way: only traffic from %s)", from)
+		i.done.direction = fmt.Sprintf("only traffic from %s", from)
 	case network.From:
-		what += fmt.Sprintf(" (one-way: only traffic to %s)", from)
+		i.done.direction = fmt.Sprintf("only traffic to %s", from)
 	}
 	if len(from.machines) > 0 && (to == nil || len(to.machines) > 0) {
 		net := i.Cluster.Network()

@@ -155,6 +155,7 @@ func (r *repetition) once(t *sim.Task, n int) {
 		r.run.Note(fmt.Sprintf("time %d: %s", n, victim))
 	}
 	r.count.Fired++
+	r.done.direction = done.direction
 	r.all = append(r.all, done)
 	if len(done.lifts) == 0 {
 		return

@@ -246,6 +246,9 @@ func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration
 			if row.Output != "" {
 				e.Text = strings.ReplaceAll(row.Output, "\n", ", ")
 			}
+			if row.OneWay != "" {
+				e.Text += " (one-way: " + row.OneWay + ")"
+			}
 			if len(f.Resources()) > 0 {
 				e.Text += "; only those of " + strings.Join(f.Resources(), ", ")
 			}
