@@ -23,7 +23,8 @@
 // from then on name and resource version say which one a message carries. Entries of raft's log are known by index and term
 // in the same way. Not covered, since only its effects can be seen, is what a component keeps in its memory.
 //
-// # What may change
+// # Compatibility
 //
-// New, Topology, Cluster, Node and Store are the package's promise. The packages below it may change.
+// Most users need only New, Topology, Cluster, Node and Store. The exported API of this package and of those below it stays
+// compatible, except in folders named internal.
 package cluster

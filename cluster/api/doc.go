@@ -31,6 +31,5 @@
 //	pod := api.Shallow(old)                      // copies ObjectMeta, Spec and Status values, shares what they point to
 //	pod.Labels = api.With(pod.Labels, "a", "b")  // a new map
 //
-// Nothing here reads a clock, draws at random or performs input or output. The package may change without notice; it
-// is not part of the promised surface.
+// Nothing here reads a clock, draws at random or performs input or output.
 package api

@@ -39,6 +39,4 @@
 //     straight down (workers, leader election) is a task.
 //   - client-go itself over a simulated transport: goroutines, real timers and global randomness, and JSON on the hot path.
 //   - A DeltaFIFO between reflector and store: it decouples goroutines, and here there is one thread.
-//
-// This package's API may change; the promised surface is sim, cluster, workloads, scenarios and reports.
 package client

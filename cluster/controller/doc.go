@@ -46,6 +46,4 @@
 //
 // Conditions carry the wall time of the process's machine, in whole seconds like the API's encodings. Waiting uses the
 // monotonic clock.
-//
-// The package may change without notice; it is not part of the promised surface.
 package controller

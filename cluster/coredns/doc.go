@@ -17,6 +17,4 @@
 //
 // Not modelled: TXT, NS and SOA records, truncation and TCP, and the capacity of caches. The objects leave out the
 // ClusterRole and its binding, since everybody may do everything.
-//
-// This package is internal to package cluster, and its API is not stable.
 package coredns

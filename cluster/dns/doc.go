@@ -9,6 +9,4 @@
 // glibc asks for IPv4 and IPv6 addresses at the same time. Both queries leave through one socket and reach the same server, so
 // they are one message here that counts twice. They are lost together.
 // Nothing is cached in a pod, as in images without a caching daemon.
-//
-// This package is internal to package cluster, and its API is not stable.
 package dns

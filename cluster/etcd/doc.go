@@ -64,6 +64,4 @@
 //   - Asynchronous storage writes of raft: etcd v3.6 does not use them, and they would change the latency.
 //   - A table from entry IDs to commands: it would be necessary to know when no member needs an ID any more.
 //   - raft's own election timeout: its jitter comes from crypto/rand.
-//
-// This package's API is not stable.
 package etcd

@@ -16,6 +16,4 @@
 // a query. There is no TLS: all HTTP and HTTPS listeners of all Gateways share the controller's address and ports.
 //
 // The proxy charges CPU time for ingress.request.
-//
-// This package is internal to package cluster, and its API is not stable.
 package ingress

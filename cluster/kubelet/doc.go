@@ -48,6 +48,4 @@
 //
 // The kubelet charges CPU time for kubelet.sync (per sync of a pod), kubelet.status (per status update), kubelet.probe
 // (per probe) and kubelet.relist (per pod inspected).
-//
-// This package is internal to package cluster, and its API is not stable.
 package kubelet

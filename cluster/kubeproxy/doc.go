@@ -23,6 +23,4 @@
 //
 // cluster/oracle/proxy compares the choice of endpoints with upstream's code. Not modelled: the modes ipvs and nftables, IPv6, and
 // the size of the conntrack table.
-//
-// This package is internal to package cluster, and its API is not stable.
 package kubeproxy

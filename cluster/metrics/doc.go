@@ -16,6 +16,4 @@
 // All metrics are in simulated time. The resources used by the simulator itself are measured elsewhere.
 //
 // Throughput is the SchedulingThroughput collector of Kubernetes' scheduler_perf.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package metrics

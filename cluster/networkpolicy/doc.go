@@ -9,6 +9,4 @@
 //
 // Where Kubernetes leaves the choice to the plugin: denied packets are dropped, established connections stay open, an ipBlock also
 // matches addresses of pods, and pods with hostNetwork count as their node. A node always reaches its own pods.
-//
-// This package is internal to package cluster, and its API is not stable.
 package networkpolicy

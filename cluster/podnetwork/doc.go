@@ -22,6 +22,4 @@
 // pod that has the port as a hostPort or is in the host's network. Load balancers choose a node for each connection, and add no latency.
 //
 // Nothing happens here, and no process exists, in clusters without requests.
-//
-// This package is internal to package cluster, and its API is not stable.
 package podnetwork

@@ -35,6 +35,4 @@
 //
 //   - A single process for containerd and the containers: restarting it would stop all pods of the node.
 //   - One task per container: a container needs only a state and at most one timer.
-//
-// This package is internal to package cluster, and its API is not stable.
 package runtime

@@ -45,6 +45,4 @@
 //   - Pods of a PodGroup are scheduled together (podgroup.go) if the feature is enabled. Placements by topology,
 //     preemption for whole groups, and devices are not supported. A group that does not fit waits for its back-off,
 //     whereas an idle upstream scheduler retries it continuously.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package scheduler

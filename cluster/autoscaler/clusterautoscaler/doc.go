@@ -4,5 +4,5 @@
 // expander choose a group, and grows it. A scan that adds nothing looks for unneeded nodes: their utilization is low, and their pods fit
 // elsewhere. A node that stays unneeded for long enough is tainted, drained and terminated. The cloud's controllers then delete its Node.
 //
-// scenarios/autoscaling.md lists what differs from upstream.
+// cmd/fauxkube/docs/autoscaling.md lists what differs from upstream.
 package clusterautoscaler

@@ -6,5 +6,5 @@
 //	consolidate.go  removes nodes whose pods fit elsewhere or on one cheaper node, within the disruption budgets (budgets.go)
 //	terminate.go    drains nodes that are consolidated, expired or interrupted
 //
-// NodePools and NodeClaims are not API objects here. scenarios/autoscaling.md lists what else differs from upstream.
+// NodePools and NodeClaims are not API objects here. cmd/fauxkube/docs/autoscaling.md lists what else differs from upstream.
 package karpenter

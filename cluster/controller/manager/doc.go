@@ -8,6 +8,6 @@
 // bucket of 20 requests a second and a burst of 30; reads, writes and Events of one controller share it in order of arrival. The
 // informers use a client without a limit, and the leader election another.
 //
-// The table in cluster/README.md lists upstream's controllers that are not simulated. Runs with objects of their kinds fail, since nothing
-// acts on them.
+// cmd/fauxkube/docs/simulated.md lists upstream's controllers that are not simulated. Runs with objects of their kinds fail, since
+// nothing acts on them.
 package manager

@@ -22,7 +22,7 @@ var differences = []struct {
 	},
 	{
 		"the time that a lease has left",
-		"it passes for real in etcd; the member's model checks it (issue 3). What was granted is compared",
+		"it passes for real in etcd; the member's model checks it. What was granted is compared",
 		func(answer message) {
 			if r, ok := answer.(*pb.LeaseTimeToLiveResponse); ok && r.TTL > 0 {
 				r.TTL = 1

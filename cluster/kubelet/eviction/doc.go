@@ -13,6 +13,4 @@
 // so that nodefs, imagefs and containerfs are the same, and the node's own processes use exactly what is reserved for them,
 // so that the signal allocatableMemory.available equals memory.available. Where upstream's order depends on the order
 // of a Go map, it is that of the signals here.
-//
-// This package is internal to the kubelet, and its API is not stable.
 package eviction

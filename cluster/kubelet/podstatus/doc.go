@@ -11,5 +11,5 @@
 //	merge.go        the status to send: preserves conditions owned by others, and avoids a terminal phase while containers run
 //
 // Messages, reasons and rules are those of pkg/kubelet in Kubernetes v1.36 (kubelet_pods.go, status/generate.go,
-// status/status_manager.go). This package is internal to the kubelet, and its API is not stable.
+// status/status_manager.go).
 package podstatus

@@ -21,6 +21,5 @@
 // Stages for other resources, CEL expressions and apply steps are rejected with an error.
 //
 // The directory testdata contains the Stage files shipped with KWOK (Apache-2.0, kubernetes-sigs/kwok), with the
-// changes made in the recorded cluster, and the patches that KWOK sent there. This package is internal, and its API is
-// not stable.
+// changes made in the recorded cluster, and the patches that KWOK sent there.
 package stages

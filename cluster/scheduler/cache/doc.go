@@ -14,6 +14,4 @@
 //
 // If a node is deleted before its pods, its entry remains without a node object, outside of snapshots, until the last
 // pod is gone. Similarly, a pod may arrive before its node.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package cache

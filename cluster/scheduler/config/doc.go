@@ -15,6 +15,4 @@
 //   - ignored: parallelism (the cost model has no parallel workers, and decisions are those of a single one),
 //     debugging, kubeconfig, content types, and the TLS settings of extenders
 //   - rejected: delayCacheUntilActive, placements of pod groups, and the feature gates listed in gates.go
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package config

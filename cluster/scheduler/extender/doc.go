@@ -13,6 +13,4 @@
 //
 // As upstream, the scheduling loop waits for each response. The attempt continues with the same snapshot, even if pods
 // or nodes have changed in the meantime.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package extender

@@ -36,6 +36,4 @@
 // Each node has a slot, a small integer that does not change while the node exists. Data used in hot loops is stored in
 // slices indexed by slot. Each resource has a column in a Vector. Symbols assigns numbers to resource and image names,
 // separately for each scheduler. A Status is immutable and can be shared; frequent ones are allocated only once.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package framework

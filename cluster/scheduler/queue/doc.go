@@ -27,6 +27,4 @@
 // # Time
 //
 // The queue does not set timers. It tells its owner when to call Flush next. An empty queue requests no calls.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package queue

@@ -16,6 +16,4 @@
 // Results that depend only on the node object and some of the pod's fields, such as tolerations and selectors, are
 // cached until the node object changes. All pods of a Deployment share these results. Everything else is computed from
 // the snapshot's columns. Property tests compare this with a simple implementation that evaluates each node separately.
-//
-// This package's API is not stable. The supported packages are sim, cluster, workloads, scenarios and reports.
 package runtime
