@@ -67,7 +67,7 @@ type Report struct {
 	TrafficNotes []string `json:"trafficNotes,omitempty"`
 	// TrafficHistory has the requests of all steps over time. It is nil without any.
 	TrafficHistory *History `json:"trafficHistory,omitempty"`
-	// StepTotals is nil in reports of older versions. Its key is that of its earlier name.
+	// StepTotals is nil in reports of older versions. Its key in JSON is "course".
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// Autoscaling is nil without a node autoscaler.
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`

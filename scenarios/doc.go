@@ -50,6 +50,11 @@
 //
 // To judge a run: expectations, convergence, measures, usage (of nodes) and runlog.
 //
-// To run many scenarios: batch, which drill, hunt, hunttest and compare use. Package session is a run that clients drive over
-// HTTP, and library has the scenarios that ship. Packages generated, golden and mutants test the simulator.
+// To run many scenarios: batch, which drill, hunt, hunttest and compare use. It has the guard against panics, the pool, the
+// journal and shards.
+//
+// To give clients a cluster: serve (the HTTP server and its clock), session (their requests, and recordings) and servetest (a
+// cluster for a Go test).
+//
+// Package library has the scenarios that ship. Packages generated, golden and mutants test the simulator.
 package scenarios

@@ -2,5 +2,5 @@
 // store's commits, each at a cost that does not depend on the size of the cluster, and diagnoses the objects that have not
 // converged. [Inactive] lists the objects that nothing in the cluster acts on.
 //
-// It only observes. The package is internal to scenarios and may change.
+// It only observes.
 package convergence

@@ -26,6 +26,4 @@
 //
 // An expectation with outsideFaults is not evaluated during disturbances and their recovery time, and does not see the requests,
 // Events and failed pods of that time (outside.go, calmview.go). If that leaves nothing to judge, it is not decided.
-//
-// The package is internal to scenarios and may change.
 package expectations

@@ -4,7 +4,7 @@
 //	c := rapid.Custom(generated.Draw).Draw(t, "scenario")
 //
 // What must hold for all of them is in this package's test: two runs are equal, every run ends, nothing panics, and no
-// promise that is always checked is broken, as long as the faults stay within Budget.
+// promise that is always checked is broken, unless the harm that the faults do excuses it: see Harm.
 //
 // # Adding to it
 //

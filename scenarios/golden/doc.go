@@ -22,6 +22,4 @@
 //
 // A tolerance names items, a limit within which they may differ, and the reason. One that no recording needs any more
 // fails the tests. falsify_test.go changes recordings in every way that it can think of, and expects a difference each time.
-//
-// This package is internal and may change.
 package golden
