@@ -99,25 +99,26 @@ func TestStandInForEtcdIsForThisMachine(t *testing.T) {
 	}
 }
 
-// The commands of the README work, as far as there is a kubectl, and what was recorded repeats. Closing the terminal ends the server.
+// The commands of the README work, and what was recorded repeats. Closing the terminal ends the server.
 func TestServe(t *testing.T) {
 	s := startServer(t, "quickstart")
 	now, err := setClock(t.Context(), s.config, url.Values{"for": {"1m"}})
 	if err != nil || !now.Settled {
 		t.Errorf("clock: %v %v", now, err)
 	}
-	kubectl, err := exec.LookPath("kubectl")
-	for _, line := range []string{"get pods -n shop", "--context before-crash get pods -n shop"} {
+	t.Run("kubectl", func(t *testing.T) {
+		kubectl, err := exec.LookPath("kubectl")
 		if err != nil {
-			t.Log("there is no kubectl")
-			break
+			t.Skip("kubectl is not installed, so the kubectl commands of the README were not run")
 		}
-		c := exec.Command(kubectl, strings.Fields(line)...)
-		c.Env = append(os.Environ(), "KUBECONFIG="+s.config, "HOME="+t.TempDir())
-		if output, err := c.CombinedOutput(); err != nil || strings.Count(string(output), "Running") != 4 {
-			t.Errorf("kubectl %s: %v\n%s", line, err, output)
+		for _, line := range []string{"get pods -n shop", "--context before-crash get pods -n shop"} {
+			c := exec.Command(kubectl, append(strings.Fields(line), "--kubeconfig", s.config)...)
+			c.Env = append(os.Environ(), "HOME="+t.TempDir())
+			if output, err := c.CombinedOutput(); err != nil || strings.Count(string(output), "Running") != 4 {
+				t.Errorf("kubectl %s: %v\n%s", line, err, output)
+			}
 		}
-	}
+	})
 	end := os.Signal(syscall.SIGHUP)
 	if signal.Ignored(end) { // The tests run under nohup.
 		end = os.Interrupt
