@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"slices"
+
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
@@ -54,10 +56,14 @@ func (c *stepTotals) add(name string, count, nanos int64) {
 	c.now[i].nanos += nanos
 }
 
-// report ends the last step and returns the totals.
+// report ends the last step and returns a copy of the totals, because a served cluster continues after its report.
 func (c *stepTotals) report(r *run) *reports.StepTotals {
 	c.end(r)
-	return &reports.StepTotals{Steps: c.steps, Totals: c.totals}
+	totals := slices.Clone(c.totals)
+	for i, t := range totals {
+		totals[i].Count, totals[i].Nanos = slices.Clone(t.Count), slices.Clone(t.Nanos)
+	}
+	return &reports.StepTotals{Steps: slices.Clone(c.steps), Totals: totals}
 }
 
 // eachTotal visits what has been measured so far. Several amounts may have the same name.
