@@ -296,8 +296,8 @@ func TestLostMetrics(t *testing.T) {
 		{"a latency, though the scenario has changed", true, func(r *reports.Report) { r.Latencies = nil }, true, "no longer has what the baseline measured: scheduling p50"},
 		{"a measure of a scenario that has changed", true, func(r *reports.Report) { r.Measures = nil }, true, "no longer in the scenario, and not compared: throughput"},
 		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true, `not compared: convergence_seconds{fault="rollout"}`},
-		{"with one seed only", false, with(func(r *reports.Report) { r.Latencies = nil }, 3), false, "all simulated metrics of 8 runs are equal"},
-		{"failed attempts", false, func(r *reports.Report) { r.Latencies = r.Latencies[:1] }, false, "all simulated metrics of 8 runs are equal"},
+		{"with one seed only", false, with(func(r *reports.Report) { r.Latencies = nil }, 3), false, "nothing is worse in 8 runs; 10 figures changed"},
+		{"failed attempts", false, func(r *reports.Report) { r.Latencies = r.Latencies[:1] }, false, "nothing is worse in 8 runs; 5 figures changed"},
 	} {
 		after := runs(8, func(r *reports.Report) {
 			bounded("at least 10", 50)(r)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // DefaultThreshold is the fraction of its baseline value by which a metric may get worse.
@@ -36,6 +37,11 @@ type Scenario struct {
 	Equal   []string
 	// broke says that a run failed that held in the baseline.
 	broke bool
+	// figures are all figures that differ, whether or not a metric is derived from them.
+	figures []figureChange
+	// findings and notes are Problems and Notes with their codes.
+	findings []*reports.Tallied
+	notes    []reports.Note
 }
 
 // Change is the difference of a metric. Before and After are medians. Difference is the median change on the same seed, and Low and
@@ -55,7 +61,10 @@ type Change struct {
 	// successRate says that the distance to 1 was compared. A share of the rate itself would say little.
 	successRate bool
 	// Since is the step since which the metric is worse, or "".
-	Since string
+	Since      string
+	sinceTitle string
+	// bound is the value from which on the change counts.
+	bound float64
 }
 
 // pair is two runs with the same seed.
@@ -101,10 +110,10 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 		result.Scenarios = append(result.Scenarios, s)
 		if earlier.runs[name] == nil {
 			if others := earlier.unmatched(later.plain[name], later); len(others) > 0 {
-				s.Problems = append(s.Problems, "was not compared: the baseline has the name from another file, as "+strings.Join(others, ", "))
+				s.problem(codeNotComparable, nil, "was not compared: the baseline has the name from another file, as "+strings.Join(others, ", "))
 				continue
 			}
-			s.Notes = append(s.Notes, "not in the baseline, and not compared")
+			s.note(reports.Skipped, codeScenarioNotCompared, "not in the baseline, and not compared")
 			continue
 		}
 		pairs := s.match(earlier.runs[name], later.runs[name])
@@ -113,7 +122,9 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 	}
 	for _, name := range earlier.names {
 		if later.runs[name] == nil {
-			result.Scenarios = append(result.Scenarios, &Scenario{Name: name, Notes: []string{"only in the baseline, and not compared"}})
+			s := &Scenario{Name: name}
+			s.note(reports.Skipped, codeScenarioNotCompared, "only in the baseline, and not compared")
+			result.Scenarios = append(result.Scenarios, s)
 		}
 	}
 	if len(compared) == 0 {
@@ -188,8 +199,8 @@ func uniqueSeeds(runs []*reports.Report) (kept []*reports.Report, again []uint64
 
 // match pairs runs by seed, and reports those that cannot be compared.
 func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
-	var missing, added, failed, broke []uint64
-	var finding string
+	var missing, added, failed, broke, worse []uint64
+	var finding, further string
 	before, twiceBefore := uniqueSeeds(before)
 	after, twice := uniqueSeeds(after)
 	for _, r := range before {
@@ -203,9 +214,12 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 		case b == nil:
 			added = append(added, r.Seed)
 		case b.Mode != r.Mode:
-			s.Problems = append(s.Problems, fmt.Sprintf("cannot be compared with seed %d: the mode is %s, and was %s", r.Seed, r.Mode, b.Mode))
+			s.problem(codeNotComparable, []uint64{r.Seed}, fmt.Sprintf("cannot be compared with seed %d: the mode is %s, and was %s", r.Seed, r.Mode, b.Mode))
 		case !b.Held():
 			failed = append(failed, r.Seed)
+			if f := newFailure(b, r); f != nil {
+				worse, further = append(worse, r.Seed), cmp.Or(further, f.String())
+			}
 		case !r.Held():
 			if broke = append(broke, r.Seed); len(broke) == 1 {
 				finding = r.Findings()[0].String()
@@ -215,20 +229,30 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 			s.Seeds = append(s.Seeds, r.Seed)
 		}
 	}
-	if s.broke = len(broke) > 0; s.broke {
-		s.Problems = append(s.Problems, fmt.Sprintf("failed with %s, but held in the baseline: %s", seedList(broke), finding))
+	s.broke = len(broke)+len(worse) > 0
+	if len(broke) > 0 {
+		s.problem(codeFailedNow, broke, fmt.Sprintf("failed with %s, but held in the baseline: %s", seedList(broke), finding))
+	}
+	if len(worse) > 0 {
+		s.problem(codeNewFailure, worse, fmt.Sprintf("has a finding with %s that the baseline lacks: %s", seedList(worse), further))
 	}
 	for _, note := range []struct {
 		seeds []uint64
+		code  reports.Code
 		text  string
-	}{{missing, "only the baseline has"}, {added, "the baseline lacks"}, {failed, "failed in the baseline, and not compared:"},
-		{twiceBefore, "counted once, though the baseline has several runs of"}, {twice, "counted once, though there are several runs of"}} {
+	}{
+		{missing, codeSeedsNotRun, "only the baseline has"},
+		{added, codeSeedsNotInBaseline, "the baseline lacks"},
+		{failed, codeFailedInBaseline, "failed in the baseline, and not compared:"},
+		{twiceBefore, codeSeedsTwiceInBaseline, "counted once, though the baseline has several runs of"},
+		{twice, codeSeedsTwice, "counted once, though there are several runs of"},
+	} {
 		if len(note.seeds) > 0 {
-			s.Notes = append(s.Notes, note.text+" "+seedList(note.seeds))
+			s.note(reports.Skipped, note.code, note.text+" "+seedList(note.seeds))
 		}
 	}
 	if len(pairs) == 0 && len(s.Problems) == 0 && len(added) > 0 { // A run that failed only in the baseline is not a problem.
-		s.Problems = append(s.Problems, "was not compared: the baseline lacks "+seedList(added))
+		s.problem(codeNotComparable, added, "was not compared: the baseline lacks "+seedList(added))
 	}
 	return pairs
 }
@@ -243,9 +267,10 @@ func find(runs []*reports.Report, seed uint64) *reports.Report {
 // compare compares every metric.
 func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
-	all, lost := valuesOf(pairs)
-	s.reportMissing(lost, edited)
-	for _, v := range all {
+	t := valuesOf(pairs)
+	s.reportMissing(t.lost, edited)
+	s.noteUnknown(t, s.compareFigures(pairs))
+	for _, v := range t.all {
 		if slices.Equal(v.before, v.after) {
 			s.Equal = append(s.Equal, v.Name)
 			continue
@@ -256,23 +281,44 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	for _, c := range s.Changes {
 		if c.Regression {
 			c.Since = c.since(pairs, threshold)
+			c.sinceTitle = titlesOf(pairs[0].after).of(c.Since)
 		}
 	}
 	slices.SortStableFunc(s.Changes, func(a, b *Change) int { return cmp.Compare(b.rank(), a.rank()) })
 	s.requireEqual(pairs)
 	if text := s.doubt(); text != "" {
-		s.Notes = append(s.Notes, text)
+		s.note(reports.Remark, codePossibleRegression, text)
+	}
+}
+
+// noteUnknown names what could not be compared. lacking are the tables of figures that the baseline lacks.
+func (s *Scenario) noteUnknown(t *table, lacking []string) {
+	for i := range t.added {
+		lacking = appendNew(lacking, cmp.Or(t.added[i].total, t.added[i].shownName()))
+	}
+	if len(lacking) > 0 {
+		s.note(reports.Skipped, codeFiguresNotCompared, "not compared, because the baseline lacks them: "+nameList(lacking))
+	}
+	if len(t.cutShort) > 0 {
+		s.note(reports.Skipped, codeConvergenceNotCompared, fmt.Sprintf("the convergence after %s was not compared in seeds in which the next step began first",
+			layout.Count(len(t.cutShort), "step")))
 	}
 }
 
 // requireEqual fails the comparison if metrics differ although the inputs are the same.
 func (s *Scenario) requireEqual(pairs []pair) {
-	if len(s.Changes) == 0 || slices.ContainsFunc(pairs, func(p pair) bool { return !p.sameInputs() }) {
+	if len(s.Changes)+len(s.figures) == 0 || slices.ContainsFunc(pairs, func(p pair) bool { return !p.sameInputs() }) {
 		return
 	}
-	c := s.Changes[0]
-	s.Problems = append(s.Problems, fmt.Sprintf("has the same scenario and manifests as the baseline, so its metrics must be equal, "+
-		"but %d changed, such as %s (%s); if you changed Fauxkube or a plugin on purpose, write a new baseline with --json", len(s.Changes), c.Name, c.text()))
+	var changed int
+	var name, change string
+	if len(s.Changes) > 0 {
+		changed, name, change = len(s.Changes), s.Changes[0].shownName(), s.Changes[0].text()
+	} else {
+		changed, name, change = len(s.figures), s.figures[0].name, s.figures[0].after+", was "+s.figures[0].before
+	}
+	s.problem(codeNotRepeated, nil, fmt.Sprintf("has the same scenario and manifests as the baseline, so its metrics must be equal, "+
+		"but %d changed, such as %s (%s); if you changed Fauxkube or a plugin on purpose, write a new baseline with --json", changed, name, change))
 }
 
 // reportMissing reports metrics that only the baseline has. They fail the comparison even if the scenario was edited:
@@ -281,16 +327,16 @@ func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 	var removed, gone []string
 	for i := range lost {
 		if m := &lost[i]; m.declared && edited {
-			removed = append(removed, m.Name)
+			removed = append(removed, m.shownName())
 		} else {
-			gone = append(gone, m.Name)
+			gone = append(gone, m.shownName())
 		}
 	}
 	if len(removed) > 0 {
-		s.Problems = append(s.Problems, "needs a new baseline (--json); no longer in the scenario, and not compared: "+strings.Join(removed, ", "))
+		s.problem(codeOutdated, nil, "needs a new baseline (--json); no longer in the scenario, and not compared: "+strings.Join(removed, ", "))
 	}
 	if len(gone) > 0 {
-		s.Problems = append(s.Problems, "no longer has what the baseline measured: "+strings.Join(gone, ", "))
+		s.problem(codeMetricGone, nil, "no longer has what the baseline measured: "+strings.Join(gone, ", "))
 	}
 }
 

@@ -6,8 +6,8 @@
 //
 // # When a metric is worse
 //
-// Simulated metrics repeat with the seed. If the scenario, its files and its settings are unchanged, they must be equal: any
-// difference comes from the simulator or a plugin, and fails the comparison.
+// Simulated figures repeat with the seed. If the scenario, its files and its settings are unchanged, all of Report.Figures must be
+// equal: any difference comes from the simulator or a plugin, and fails the comparison. Metrics are the figures that can be worse.
 //
 // A change of the inputs usually also shifts random delays, which adds noise. A metric is then worse only if all of this is true:
 //
@@ -21,7 +21,10 @@
 // Success rates are compared by their error rates. A stage of a pod's start may get slower if the whole start gets faster.
 //
 // Fewer than 8 seeds cannot exclude chance. A worsening beyond the threshold still fails, but latencies must have grown by
-// at least a second.
+// at least a second, except for the mean and the median of a step's requests.
+//
+// If the next step begins before the cluster has converged, only a lower bound of that time is known. It is compared if it exceeds
+// the other run's time.
 //
 // False alarms were measured by comparing the library's scenarios with themselves under other seeds: 1 % with 12 or more
 // seeds, 4 % with 8, and half with a single seed if faults choose random victims.

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -37,11 +38,20 @@ type Metric struct {
 	grows bool
 	// part is true for a stage of a pod's start.
 	part bool
-	// failures is true if only failures are measured, so that the metric may be absent.
-	failures bool
+	// optional is true if the metric may be absent, for example because it only measures failures.
+	optional bool
+	// steady is true for a time that sums up so many samples that it can be compared with few seeds.
+	steady bool
+	// atLeast is true if Value is only a lower bound.
+	atLeast bool
+	// title is shown in place of a Name that contains a hash.
+	title string
 	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
 	declared bool
 }
+
+// shownName returns the name for users.
+func (m *Metric) shownName() string { return cmp.Or(m.title, m.Name) }
 
 // Differences below these limits do not matter to users, however large they are in percent.
 const (
@@ -54,11 +64,13 @@ const (
 const (
 	unitSeconds  = "s"
 	unitRequests = "requests"
+	unitPercent  = "%"
 )
 
 // Metrics returns the metrics of a run. A measure with the name of a built-in metric is listed once.
 func Metrics(r *reports.Report) []Metric {
-	all := slices.Concat(convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r), expectations(r))
+	all := slices.Concat(convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r), expectations(r),
+		traffic(r), applications(r), autoscaling(r), storeLoad(r), coverage(r))
 	known := map[string]bool{}
 	return slices.DeleteFunc(all, func(m Metric) bool {
 		again := known[m.Name]
@@ -68,15 +80,55 @@ func Metrics(r *reports.Report) []Metric {
 }
 
 func convergence(r *reports.Report) (all []Metric) {
+	titles, disturbing := titlesOf(r), disturbingSteps(r)
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
 		m := Metric{Name: fmt.Sprintf("convergence_seconds{fault=%q}", s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
 		if s.Convergence != nil {
 			m.Value = *s.Convergence
+		} else if seconds, found := untilNextStep(s, disturbing); found {
+			m.Value, m.atLeast = seconds, true
+		}
+		if s.Unnamed {
+			m.title = "convergence after " + titles.of(s.ID)
 		}
 		all = append(all, m)
 	}
 	return all
+}
+
+// disturbingSteps returns the steps whose beginning ends the measurement of convergence, in the order in which they began.
+func disturbingSteps(r *reports.Report) (all []*reports.Step) {
+	if r.StepTotals == nil {
+		return nil
+	}
+	byID := map[string]*reports.Step{}
+	for i := range r.Timeline {
+		byID[r.Timeline[i].ID] = &r.Timeline[i]
+	}
+	for _, id := range r.StepTotals.Steps {
+		if s := byID[id]; s != nil && s.Started != nil {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// untilNextStep returns how long the cluster had to converge after a step before another one disturbed it.
+func untilNextStep(s *reports.Step, disturbing []*reports.Step) (seconds float64, found bool) {
+	i := slices.Index(disturbing, s)
+	if i < 0 || s.Ended == nil {
+		return 0, false
+	}
+	for _, next := range disturbing[i+1:] {
+		if from := *s.Ended; *next.Started >= from {
+			if s.FaultEnded != nil && *s.FaultEnded <= *next.Started {
+				from = max(from, *s.FaultEnded)
+			}
+			return *next.Started - from, true
+		}
+	}
+	return 0, false
 }
 
 func unavailability(r *reports.Report) []Metric {
@@ -111,7 +163,7 @@ func latencies(r *reports.Report) (all []Metric) {
 	for i := range r.Latencies {
 		l := &r.Latencies[i]
 		name := reports.LatencyName(l.Name, l.Labels)
-		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), failures: isFailure.MatchString(name)}
+		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), optional: isFailure.MatchString(name)}
 		m.Name, m.Value = name+" p50", l.P50/1000
 		all = append(all, m)
 		m.Name, m.Value = name+" p99", l.P99/1000
@@ -199,9 +251,9 @@ func expectations(r *reports.Report) (all []Metric) {
 		if e.Kind != "eventually" || e.At == nil {
 			continue
 		}
-		all = append(all, Metric{Name: ExpectationName(e.ID), Value: *e.At, Unit: unitSeconds, declared: true})
+		all = append(all, Metric{Name: ExpectationName(e.ID), title: ExpectationName(e.Title()), Value: *e.At, Unit: unitSeconds, declared: true})
 		if began, known := firstEvaluated(r, e.ID); known {
-			all = append(all, Metric{Name: "time until: " + e.ID, Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
+			all = append(all, Metric{Name: "time until: " + e.ID, title: "time until: " + e.Title(), Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
 		}
 	}
 	return all

@@ -54,7 +54,7 @@ func (c *Change) findOutliers(v *values, threshold float64) {
 	differences := some.differences()
 	c.Before, c.After, c.Difference = statistics.Median(some.before), statistics.Median(some.after), statistics.Median(differences)
 	c.Low, c.High = slices.Min(differences), slices.Max(differences)
-	c.Some = some.seeds
+	c.Some, c.bound = some.seeds, sign*limit
 	chance := statistics.ChanceBeyond(len(some.seeds), min(v.changed, finite), finite)
 	if fixed > 0 {
 		chance = statistics.ChanceOfHeads(len(some.seeds), len(some.seeds)+fixed)

@@ -19,9 +19,13 @@ func (r *Result) headline() string {
 	if n := len(r.Regressions()) - len(r.Problems); n > 0 {
 		return "Baseline: " + layout.Count(n, "regression")
 	}
-	runs, changed, equal := 0, 0, 0
+	runs, changed, equal, figures := 0, 0, 0, 0
 	for _, s := range r.Scenarios {
 		runs, changed, equal = runs+len(s.Seeds), changed+len(s.Changes), equal+len(s.Equal)
+		figures += len(s.figures)
+	}
+	if changed == 0 && figures > 0 {
+		return fmt.Sprintf("Baseline: nothing is worse in %s; %s changed, which `fauxkube report diff --verbose` shows", layout.Count(runs, "run"), layout.Count(figures, "figure"))
 	}
 	if changed == 0 {
 		return fmt.Sprintf("Baseline: all simulated metrics of %s are equal", layout.Count(runs, "run"))
@@ -33,13 +37,15 @@ func (r *Result) headline() string {
 func (r *Result) remarks() []string {
 	all := r.notes()
 	if r.fewSeeds() {
-		all = append(all, fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", minSeeds))
+		all = append(all, fewSeedsText)
 	}
 	if r.Host != "" {
 		all = append(all, r.Host)
 	}
 	return all
 }
+
+var fewSeedsText = fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", minSeeds)
 
 // fewSeeds reports whether a regression may be chance.
 func (r *Result) fewSeeds() bool {
@@ -102,7 +108,12 @@ func (r *Result) rows(detail Detail) (rows [][]string) {
 			if strings.HasPrefix(change, "was ") {
 				change = ""
 			}
-			rows = append(rows, []string{s.Name, c.Name, c.amount(c.Before), c.amount(c.After), change})
+			rows = append(rows, []string{s.Name, c.shownName(), c.amount(c.Before), c.amount(c.After), change})
+		}
+		if detail == Everything {
+			for _, f := range s.figures {
+				rows = append(rows, []string{s.Name, f.name, f.before, f.after, seedList([]uint64{f.seed})})
+			}
 		}
 	}
 	return rows

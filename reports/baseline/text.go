@@ -1,9 +1,11 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
@@ -50,17 +52,21 @@ const manyTimes = 9
 
 // sentence says what is worse, by how much, and since when.
 func (c *Change) sentence() string {
-	text := c.Name + " is worse than in the baseline"
+	text := c.shownName() + " is worse than in the baseline"
 	switch share := math.Abs(c.share(c.Difference)); {
 	case math.IsInf(share, 0) || math.IsNaN(share):
 	case share >= manyTimes:
-		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.Name, share+1)
+		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.shownName(), share+1)
 	default:
-		text = fmt.Sprintf("%s is %s worse than in the baseline", c.Name, percent(share))
+		text = fmt.Sprintf("%s is %s worse than in the baseline", c.shownName(), percent(share))
 	}
-	text += fmt.Sprintf(": %s, was %s (%s)", c.amount(c.After), c.amount(c.Before), c.evidence())
+	after := c.amount(c.After)
+	if c.atLeast && !math.IsInf(c.After, 0) {
+		after = "at least " + after
+	}
+	text += fmt.Sprintf(": %s, was %s (%s)", after, c.amount(c.Before), c.evidence())
 	if c.Since != "" {
-		text += ", since step " + c.Since
+		text += ", since step " + cmp.Or(c.sinceTitle, c.Since)
 	}
 	return text
 }
@@ -118,6 +124,16 @@ func percent(share float64) string {
 		return fmt.Sprintf("%.1g %%", 100*share)
 	}
 	return fmt.Sprintf("%.0f %%", 100*share)
+}
+
+// shownNames is the length of a list of names in a note.
+const shownNames = 8
+
+func nameList(names []string) string {
+	if more := len(names) - shownNames; more > 0 {
+		return fmt.Sprintf("%s, and %d more", strings.Join(names[:shownNames], ", "), more)
+	}
+	return strings.Join(names, ", ")
 }
 
 func seedList(seeds []uint64) string {

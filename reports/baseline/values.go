@@ -20,6 +20,10 @@ type values struct {
 type table struct {
 	all   []*values
 	index map[string]*values
+	// lost are the metrics that only the baseline has, and added those that it lacks.
+	lost, added []Metric
+	// cutShort are the metrics that were not compared in some seed, because only a lower bound is known.
+	cutShort []Metric
 }
 
 func (t *table) add(m Metric, seed uint64, before, after float64) {
@@ -28,16 +32,16 @@ func (t *table) add(m Metric, seed uint64, before, after float64) {
 		v = &values{Metric: m}
 		t.index[m.Name], t.all = v, append(t.all, v)
 	}
+	v.atLeast = v.atLeast || m.atLeast
 	v.seeds, v.before, v.after = append(v.seeds, seed), append(v.before, before), append(v.after, after)
 }
 
-// valuesOf returns the metrics that both runs of a pair have; an absent cumulative metric counts as 0. lost contains
-// the metrics that only the baseline has.
-func valuesOf(pairs []pair) (all []*values, lost []Metric) {
-	t := table{index: map[string]*values{}}
+// valuesOf pairs the metrics that both runs of a pair have. An absent cumulative metric counts as 0.
+func valuesOf(pairs []pair) *table {
+	t := &table{index: map[string]*values{}}
 	for _, p := range pairs {
-		earlier := map[string]Metric{}
-		for _, m := range Metrics(p.before) {
+		before, earlier := Metrics(p.before), map[string]Metric{}
+		for _, m := range before {
 			earlier[m.Name] = m
 		}
 		longer := max(1, p.after.SimulatedSeconds/max(p.before.SimulatedSeconds, 1e-9))
@@ -47,21 +51,44 @@ func valuesOf(pairs []pair) (all []*values, lost []Metric) {
 			switch {
 			case m.grows:
 				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer))
-			case known:
+			case !known:
+				t.added = appendMetric(t.added, m)
+			case e.atLeast || m.atLeast:
+				t.addBounds(e, m, p.after.Seed)
+			default:
 				t.add(m, p.after.Seed, e.Value, m.Value)
 			}
 		}
-		for _, m := range Metrics(p.before) {
+		for _, m := range before {
 			switch _, gone := earlier[m.Name]; {
 			case gone && m.grows:
 				t.add(m, p.after.Seed, m.Value, 0)
-			case gone && !m.failures && !slices.ContainsFunc(lost, func(l Metric) bool { return l.Name == m.Name }):
-				lost = append(lost, m)
+			case gone && !m.optional:
+				t.lost = appendMetric(t.lost, m)
 			}
 		}
 	}
 	t.countChanged()
-	return t.all, slices.DeleteFunc(lost, func(m Metric) bool { return t.index[m.Name] != nil })
+	compared := func(m Metric) bool { return t.index[m.Name] != nil }
+	t.lost, t.added = slices.DeleteFunc(t.lost, compared), slices.DeleteFunc(t.added, compared)
+	return t
+}
+
+// addBounds adds values of which one or both are lower bounds, if they show which is greater.
+func (t *table) addBounds(before, after Metric, seed uint64) {
+	switch {
+	case !before.atLeast && after.Value > before.Value, !after.atLeast && after.Value < before.Value, math.IsInf(after.Value, 1):
+		t.add(after, seed, before.Value, after.Value)
+	case !math.IsInf(before.Value, 1) && (before.atLeast != after.atLeast || before.Value != after.Value):
+		t.cutShort = appendMetric(t.cutShort, after)
+	}
+}
+
+func appendMetric(list []Metric, m Metric) []Metric {
+	if slices.ContainsFunc(list, func(known Metric) bool { return known.Name == m.Name }) {
+		return list
+	}
+	return append(list, m)
 }
 
 // countChanged counts the seeds in which any metric differs.
@@ -111,6 +138,7 @@ func (v *values) change(threshold float64) *Change {
 	differences := v.differences()
 	c.Difference = statistics.Median(differences)
 	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
+		c.bound = c.Before + math.Copysign(limit, c.Difference)
 		c.Low, c.High = statistics.Interval(differences)
 		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < minSeeds || !byChance(differences))
 		c.Regression = c.Clear && c.isWorse(c.Difference)
@@ -152,7 +180,7 @@ func (v *values) limit(before, threshold float64) float64 {
 		return max(least, threshold*(1-math.Abs(before)))
 	}
 	limit := v.least
-	if len(v.before) < minSeeds && v.Unit == unitSeconds && !v.grows {
+	if len(v.before) < minSeeds && v.Unit == unitSeconds && !v.grows && !v.steady {
 		limit = minWithFewSeeds
 	}
 	if !math.IsInf(before, 0) {

@@ -110,7 +110,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	var compared *baseline.Result
 	if f.baseline != "" {
 		compared = baseline.Compare(earlier, runs, float64(f.threshold))
-		addRegressions(summary, compared)
+		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	s.conclude()
 	err = errors.Join(append(s.errors, write(summary, runs, compared))...)
@@ -122,14 +122,6 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		verdict = errInterrupted
 	}
 	return cmp.Or(err, verdict)
-}
-
-func addRegressions(s *reports.Summary, compared *baseline.Result) {
-	t := &reports.Tally{Name: "baseline", Findings: []*reports.Tallied{}}
-	for _, text := range compared.Regressions() {
-		t.Findings = append(t.Findings, &reports.Tallied{Finding: reports.Finding{Source: reports.SourceMeasure, Code: "regression", Message: text}})
-	}
-	s.Tallies = append(s.Tallies, t)
 }
 
 // readBaseline reads the reports of earlier runs, if there are to be any.

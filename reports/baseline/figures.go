@@ -1,0 +1,110 @@
+package baseline
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// figureID identifies a figure, or a time series of them.
+type figureID struct{ table, name, labels string }
+
+// figureChange is a figure that differs, with its values in the first seed in which it does.
+type figureChange struct {
+	name          string
+	seed          uint64
+	before, after string
+}
+
+// figureSet contains the figures of a run.
+type figureSet struct {
+	ids    []figureID
+	series map[figureID][]reports.Figure
+	tables map[string]bool
+}
+
+func figuresOf(r *reports.Report) figureSet {
+	set := figureSet{series: map[figureID][]reports.Figure{}, tables: map[string]bool{}}
+	for _, f := range r.Figures() {
+		id := figureID{f.Table, f.Name, f.Labels}
+		if set.series[id] == nil {
+			set.ids = append(set.ids, id)
+		}
+		set.series[id], set.tables[f.Table] = append(set.series[id], f), true
+	}
+	return set
+}
+
+// compareFigures finds every figure that differs. It returns the tables that the baseline lacks, as one of an older release does.
+func (s *Scenario) compareFigures(pairs []pair) (lacking []string) {
+	changed := map[figureID]bool{}
+	for _, p := range pairs {
+		before, after, titles := figuresOf(p.before), figuresOf(p.after), titlesOf(p.before, p.after)
+		for _, id := range slices.Concat(after.ids, before.ids) {
+			was, is := before.series[id], after.series[id]
+			switch {
+			case !before.tables[id.table]:
+				lacking = appendNew(lacking, id.table)
+			case !changed[id] && !slices.EqualFunc(was, is, sameFigure):
+				changed[id] = true
+				i := 0
+				for i < min(len(was), len(is)) && sameFigure(was[i], is[i]) {
+					i++
+				}
+				name := strings.TrimSpace(id.table + ": " + titles.of(id.name) + " " + id.labels)
+				s.figures = append(s.figures, figureChange{name, p.after.Seed, figureText(was[i:]), figureText(is[i:])})
+			}
+		}
+	}
+	return lacking
+}
+
+func sameFigure(a, b reports.Figure) bool {
+	return a.Value == b.Value && (a.At == nil) == (b.At == nil) && (a.At == nil || *a.At == *b.At)
+}
+
+// figureText formats the first figure of a series.
+func figureText(series []reports.Figure) string {
+	if len(series) == 0 {
+		return "none"
+	}
+	f := series[0]
+	text := strings.TrimSpace(fmt.Sprintf("%.9g %s", f.Value, f.Unit))
+	if f.At != nil {
+		text += fmt.Sprintf(" at %.9g s", *f.At)
+	}
+	return text
+}
+
+func appendNew(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
+	}
+	return append(list, s)
+}
+
+// stepTitles maps the IDs of unnamed steps to what they do.
+type stepTitles map[string]string
+
+func titlesOf(runs ...*reports.Report) stepTitles {
+	titles := stepTitles{}
+	for _, r := range runs {
+		for i := range r.Timeline {
+			if s := &r.Timeline[i]; s.Unnamed {
+				titles[s.ID] = `"` + layout.OneLine(s.Title()) + `"`
+			}
+		}
+	}
+	return titles
+}
+
+// of returns how a step is shown to users.
+func (t stepTitles) of(id string) string {
+	if title, unnamed := t[id]; unnamed {
+		return title
+	}
+	return id
+}

@@ -1,0 +1,105 @@
+package baseline
+
+import (
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// minSteady is the number of requests from which on their mean and median hardly depend on the seed.
+const minSteady = 100
+
+// traffic returns the losses, retries and latencies of each step that sends requests.
+func traffic(r *reports.Report) (all []Metric) {
+	titles := titlesOf(r)
+	for i := range r.Traffic {
+		t := &r.Traffic[i]
+		add := func(name string, m Metric) {
+			m.Name, m.title, m.Better, m.declared = name+" of step "+t.Step, name+" of step "+titles.of(t.Step), Lower, true
+			all = append(all, m)
+		}
+		lost := t.Failed + t.Unsent
+		add("share of lost requests", Metric{Value: 100 * float64(lost) / float64(max(lost+t.Succeeded, 1)), Unit: unitPercent})
+		add("retries", Metric{Value: float64(t.Retries), Unit: unitRequests, least: minShare * float64(t.Sent)})
+		if t.Succeeded == 0 {
+			continue
+		}
+		latency := func(statistic string, seconds float64, steady bool) {
+			add(statistic+" latency", Metric{Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true, steady: steady})
+		}
+		latency("mean", t.Mean, t.Succeeded >= minSteady)
+		latency("p50", t.P50, t.Succeeded >= minSteady)
+		latency("p90", t.P90, false)
+		latency("p99", t.P99, false)
+		latency("p99.9", t.P999, false)
+	}
+	return all
+}
+
+func applications(r *reports.Report) (all []Metric) {
+	for _, a := range r.Applications {
+		add := func(name string, value float64, unit string, least float64) {
+			all = append(all, Metric{Name: name + " of application " + a.Name, Value: value, Unit: unit, Better: Lower, least: least, declared: true})
+		}
+		few := minErrors * float64(a.Received)
+		add("rejected requests", float64(a.Rejected), unitRequests, few)
+		add("failed requests", float64(a.Failed), unitRequests, few)
+		add("abandoned requests", float64(a.Abandoned), unitRequests, few)
+		add("retries", float64(a.Retries), unitRequests, minShare*float64(a.Received))
+		add("CPU time", a.CPU, unitSeconds, minConvergence)
+		add("throttled time", a.Throttled, unitSeconds, minConvergence)
+	}
+	return all
+}
+
+// count returns a metric for events of which fewer are better. A single one more does not matter.
+func count(name string, n int64) Metric {
+	return Metric{Name: name, Value: float64(n), Better: Lower, least: 1, declared: true}
+}
+
+func autoscaling(r *reports.Report) []Metric {
+	a := r.Autoscaling
+	if a == nil {
+		return nil
+	}
+	return []Metric{
+		{Name: "cost of nodes", Value: a.CostDollars, Unit: "$", Better: Lower, declared: true},
+		{Name: "node hours", Value: a.NodeHours, Unit: "h", Better: Lower, declared: true},
+		{Name: "unavailability with the autoscaler", Value: a.UnavailabilitySeconds, Unit: unitSeconds, Better: Lower, total: reports.Unavailability, least: minConvergence, declared: true},
+		count("peak of nodes", int64(a.PeakNodes)), count("nodes launched", a.Launched), count("nodes interrupted", a.Interrupted),
+		count("failed launches", a.FailedLaunches), count("pods evicted", a.EvictedPods),
+	}
+}
+
+func storeLoad(r *reports.Report) []Metric {
+	l := r.StoreLoad
+	if l == nil {
+		return nil
+	}
+	lost := l.Failed + l.Refused
+	return []Metric{
+		{Name: "share of lost requests to etcd", Value: 100 * float64(lost) / float64(max(lost+l.Answered, 1)), Unit: unitPercent, Better: Lower, least: 100 * minErrors, declared: true},
+		count("elections of etcd", int64(len(l.Elections))), count("expired leases of etcd", l.Expiries),
+	}
+}
+
+// coverage returns how much of the run was tested. A run that holds says less if checks and expectations judged less of it, or if
+// faults were not injected.
+func coverage(r *reports.Report) (all []Metric) {
+	for _, c := range r.Checks {
+		all = append(all, Metric{Name: "judged share of check " + string(c.Guarantee), Value: 100 * c.JudgedShare, Unit: unitPercent, Better: Higher, total: "checks", optional: true})
+	}
+	for i := range r.Expectations {
+		e := &r.Expectations[i]
+		m := Metric{Name: "judged share of: " + e.ID, title: "judged share of: " + e.Title(), Value: 100, Unit: unitPercent, Better: Higher, optional: true}
+		if e.JudgedShare != nil {
+			m.Value *= *e.JudgedShare
+		}
+		all = append(all, m)
+	}
+	titles := titlesOf(r)
+	for _, s := range r.Schedules {
+		all = append(all, Metric{
+			Name: "missed faults of step " + s.Step, title: "missed faults of step " + titles.of(s.Step), Value: float64(s.Missed), Better: Lower, total: "schedules", optional: true,
+		})
+	}
+	return all
+}

@@ -1,0 +1,268 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Figure is a number that a run has measured. Table, Name and Labels say what it is. The figures of a time series differ in At only.
+type Figure struct {
+	Table, Name, Labels string
+	// At is in simulated seconds since the steps began. It is nil if the figure is about the whole run.
+	At    *float64
+	Value float64
+	Unit  string
+}
+
+// Figures returns every simulated figure of the report. WriteCSV exports them, and a baseline compares them.
+//
+// A figure that earlier releases did not report belongs in a new table: a baseline can then tell that it is unknown, not different.
+func (r *Report) Figures() []Figure {
+	c := &figureList{run: r}
+	c.steps()
+	c.verdicts()
+	c.measurements()
+	c.history("history", r.History)
+	c.stepTotals()
+	c.storeLoad()
+	c.cluster()
+	c.conditions()
+	c.traffic()
+	c.history("traffic history", r.TrafficHistory)
+	c.applications()
+	c.autoscaling()
+	c.coverage()
+	return c.all
+}
+
+type figureList struct {
+	run *Report
+	all []Figure
+}
+
+func (c *figureList) row(table, name, labels string, at *float64, value float64, unit string) {
+	c.all = append(c.all, Figure{table, name, labels, at, value, unit})
+}
+
+type namedCount struct {
+	label string
+	value int64
+}
+
+func (c *figureList) counts(table, name string, counts []namedCount) {
+	for _, n := range counts {
+		c.row(table, name, n.label, nil, float64(n.value), "")
+	}
+}
+
+func (c *figureList) steps() {
+	for i := range c.run.Timeline {
+		s := &c.run.Timeline[i]
+		if s.Started != nil && s.Ended != nil {
+			c.row("steps", s.ID, "duration", s.Started, *s.Ended-*s.Started, "s")
+		}
+		if s.Convergence != nil {
+			c.row("steps", s.ID, "convergence", s.Ended, *s.Convergence, "s")
+		}
+		if s.FaultEnded != nil {
+			c.row("faults", s.ID, "ended", s.Started, *s.FaultEnded, "s")
+		}
+	}
+}
+
+// verdicts are 1 for what held, 0 for what did not, and -1 for what was not decided.
+func (c *figureList) verdicts() {
+	held := func(v Verdict) float64 { return map[Verdict]float64{Held: 1, NotSeen: -1}[v] }
+	c.row("run", "held", "", nil, held(c.run.Verdict()), "")
+	for i := range c.run.Expectations {
+		e := &c.run.Expectations[i]
+		c.row("expectations", e.ID, e.Kind, e.At, held(e.Verdict), "")
+		if e.JudgedShare != nil {
+			c.row("judged shares", e.ID, "", nil, *e.JudgedShare, "")
+		}
+	}
+	for i := range c.run.Measures {
+		if m := &c.run.Measures[i]; m.Value != nil {
+			c.row("measures", m.Metric, m.Bound, nil, *m.Value, "")
+		}
+	}
+}
+
+func (c *figureList) measurements() {
+	for i := range c.run.Latencies {
+		l := &c.run.Latencies[i]
+		labels := func(statistic string) string { return strings.Trim(l.Labels+","+statistic, ",") }
+		c.row("latencies", l.Name, labels("count"), nil, float64(l.Count), "")
+		c.row("latencies", l.Name, labels("p50"), nil, l.P50, "ms")
+		c.row("latencies", l.Name, labels("p90"), nil, l.P90, "ms")
+		c.row("latencies", l.Name, labels("p99"), nil, l.P99, "ms")
+		c.row("latencies", l.Name, labels("max"), nil, l.Max, "ms")
+	}
+	for _, s := range c.run.Starts {
+		c.row("starts", s.Name, "mean", nil, s.Mean, "ms")
+		c.row("starts", s.Name, "count", nil, float64(s.Pods), "")
+		c.row("starts", s.Name, "p50", nil, s.P50, "ms")
+		c.row("starts", s.Name, "p99", nil, s.P99, "ms")
+	}
+	for _, q := range c.run.Requests {
+		c.row("requests", q.Client, fmt.Sprintf("verb=%s,resource=%s,code=%d", q.Verb, q.Resource, q.Code), nil, float64(q.Count), "")
+	}
+	for _, cost := range c.run.Costs {
+		c.row("cpu", cost.Operation, "", nil, cost.CPUSeconds, "s")
+		c.row("operations", cost.Operation, "count", nil, float64(cost.Count), "")
+		c.row("operations", cost.Operation, "share of cpu", nil, cost.Share, "")
+	}
+	for _, e := range c.run.Events {
+		c.row("events", e.Reason, "type="+e.Type+",object="+e.Object, nil, float64(e.Count), "")
+	}
+	s := &c.run.Store
+	for _, figure := range []struct {
+		name  string
+		value int64
+	}{{"revision", s.Revision}, {"keys", s.Keys}, {"bytes", s.Bytes}, {"leader changes", s.LeaderChanges}, {"fsyncs", s.Fsyncs}} {
+		c.row("store", figure.name, "", nil, float64(figure.value), "")
+	}
+}
+
+// history writes the least value of each interval, and the greatest one if that differs.
+func (c *figureList) history(table string, h *History) {
+	if h == nil {
+		return
+	}
+	for i := range h.Lines {
+		l := &h.Lines[i]
+		for j, low := range l.Low {
+			at := h.From + float64(j)*h.Width
+			c.row(table, l.Name, "low", &at, float64(low), "")
+			if l.High[j] != low {
+				c.row(table, l.Name, "high", &at, float64(l.High[j]), "")
+			}
+		}
+	}
+}
+
+func (c *figureList) stepTotals() {
+	totals := c.run.StepTotals
+	if totals == nil {
+		return
+	}
+	for _, t := range totals.Totals {
+		for i, step := range totals.Steps {
+			count, nanos := t.At(i)
+			if count != 0 {
+				c.row("step totals", t.Name, "step="+step+",count", nil, float64(count), "")
+			}
+			if nanos != 0 {
+				c.row("step totals", t.Name, "step="+step+",sum", nil, float64(nanos)/1e9, "s")
+			}
+		}
+	}
+}
+
+func (c *figureList) storeLoad() {
+	l := c.run.StoreLoad
+	if l == nil {
+		return
+	}
+	c.counts("store totals", "requests", []namedCount{{"answered", l.Answered}, {"failed", l.Failed}, {"refused", l.Refused}})
+	c.counts("store totals", "watches", []namedCount{{"events", l.Events}, {"progress notifications", l.Bookmarks}})
+	c.counts("store totals", "leases", []namedCount{{"renewals", l.Renewals}, {"expiries", l.Expiries}})
+	for _, e := range l.Elections {
+		c.row("store members", e.Member, "elected in term", &e.At, float64(e.Term), "")
+	}
+	for _, e := range l.Exits {
+		c.row("store members", e.Host, "exits", &e.At, float64(e.Times), "")
+		c.row("store members", e.Host, "last exit", &e.At, e.Last, "s")
+	}
+	for _, w := range l.Windows {
+		c.row("store load", "rate", "", &w.At, w.PerSecond, "1/s")
+		c.row("store load", "answered", "", &w.At, float64(w.Answered), "")
+		c.row("store load", "failed", "", &w.At, float64(w.Failed), "")
+		c.row("store load", "write", "p50", &w.At, w.WriteP50, "ms")
+		c.row("store load", "write", "p99", &w.At, w.WriteP99, "ms")
+		c.row("store load", "read", "p50", &w.At, w.ReadP50, "ms")
+		c.row("store load", "read", "p99", &w.At, w.ReadP99, "ms")
+	}
+}
+
+func (c *figureList) cluster() {
+	k := &c.run.Cluster
+	first := k.Nodes
+	if k.FirstNodes != nil {
+		first = *k.FirstNodes
+	}
+	c.row("run", "duration", "", nil, c.run.SimulatedSeconds, "s")
+	c.counts("cluster", "control plane", []namedCount{{"apiservers", int64(k.APIServers)}, {"etcd members", int64(k.EtcdMembers)}})
+	c.counts("cluster", "at first", []namedCount{{"nodes", int64(first)}})
+	c.counts("cluster", "at the end", []namedCount{{"nodes", int64(k.Nodes)}, {"pods", int64(k.PodsAtEnd)}, {"objects", int64(k.Objects)}})
+}
+
+// conditions lists the intervals in which the condition of each expectation was met or not.
+func (c *figureList) conditions() {
+	for _, t := range c.run.Trials {
+		for _, s := range t.Spans {
+			c.row("conditions", t.ID, fmt.Sprintf("met=%t", s.Met), &s.From, s.To-s.From, "s")
+		}
+	}
+}
+
+func (c *figureList) traffic() {
+	for i := range c.run.Traffic {
+		t := &c.run.Traffic[i]
+		c.counts("traffic", t.Step, []namedCount{
+			{"sent", t.Sent}, {"succeeded", t.Succeeded}, {"failed", t.Failed}, {"unsent", t.Unsent}, {"retries", t.Retries}, {"aggregated", t.Aggregated},
+		})
+		if t.Ended != nil {
+			c.row("traffic", t.Step, "ended", nil, *t.Ended, "s")
+		}
+		if t.Succeeded > 0 {
+			c.row("traffic", t.Step, "mean", nil, t.Mean, "s")
+			c.row("traffic", t.Step, "p50", nil, t.P50, "s")
+			c.row("traffic", t.Step, "p90", nil, t.P90, "s")
+			c.row("traffic", t.Step, "p99", nil, t.P99, "s")
+			c.row("traffic", t.Step, "p99.9", nil, t.P999, "s")
+		}
+		for _, l := range t.Losses {
+			labels := "cause=" + l.Cause + ",moment=" + l.Moment
+			c.row("traffic", t.Step, labels+",lost", &l.First, float64(l.Count), "")
+			c.row("traffic", t.Step, labels+",last", &l.First, l.Last, "s")
+		}
+	}
+}
+
+func (c *figureList) applications() {
+	for _, a := range c.run.Applications {
+		c.counts("applications", a.Name, []namedCount{
+			{"containers", int64(a.Containers)}, {"received", a.Received}, {"rejected", a.Rejected}, {"failed", a.Failed}, {"abandoned", a.Abandoned}, {"retries", a.Retries},
+		})
+		c.row("applications", a.Name, "cpu", nil, a.CPU, "s")
+		c.row("applications", a.Name, "throttled", nil, a.Throttled, "s")
+	}
+}
+
+func (c *figureList) autoscaling() {
+	a := c.run.Autoscaling
+	if a == nil {
+		return
+	}
+	c.row("autoscaling", "nodes", "cost", nil, a.CostDollars, "$")
+	c.row("autoscaling", "nodes", "time", nil, a.NodeHours, "h")
+	c.counts("autoscaling", "nodes", []namedCount{
+		{"peak", int64(a.PeakNodes)}, {"launched", a.Launched}, {"terminated", a.Terminated}, {"interrupted", a.Interrupted}, {"failed launches", a.FailedLaunches},
+	})
+	c.row("autoscaling", "pods", "evicted", nil, float64(a.EvictedPods), "")
+	c.row("autoscaling", "pods", "unavailability", nil, a.UnavailabilitySeconds, "s")
+}
+
+// coverage lists how much the checks judged, and how often Schedules fired.
+func (c *figureList) coverage() {
+	for _, check := range c.run.Checks {
+		c.row("checks", string(check.Guarantee), "judged share", nil, check.JudgedShare, "")
+		for _, p := range check.Pauses {
+			c.row("checks", string(check.Guarantee), "reason="+string(p.Reason)+",paused", nil, p.Seconds, "s")
+		}
+	}
+	for _, s := range c.run.Schedules {
+		c.counts("schedules", s.Step, []namedCount{{"fired", int64(s.Fired)}, {"forbidden", int64(s.Forbidden)}, {"missed", int64(s.Missed)}})
+	}
+}
