@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"strings"
 
@@ -39,6 +40,8 @@ type Clusters struct {
 	metrics    []comparison.Metric
 	schedulers []*resolved
 	scenarios  []*scenarios.Scenario
+	// hashes has the hash of each scenario and the files that it reads.
+	hashes []string
 }
 
 // NewClusters compares schedulers on the scenarios that the options name: of the library, or files. What is left open is
@@ -104,9 +107,11 @@ func (s *Clusters) check(i int) error {
 	if slices.ContainsFunc(s.scenarios[:i], func(other *scenarios.Scenario) bool { return other.Metadata.Name == name }) {
 		return fmt.Errorf("scenario %s is named twice", name)
 	}
-	if err := scenarios.Check(scenario); err != nil {
+	files := map[string][]byte{}
+	if err := scenarios.Check(scenarios.Remember(scenario, files)); err != nil {
 		return err
 	}
+	s.hashes = append(s.hashes, inputsHash(scenario.Source, files))
 	if scenario.Spec.Store != nil {
 		return fmt.Errorf("scenario %s runs the store alone: there is nothing to schedule", name)
 	}
@@ -120,6 +125,16 @@ func (s *Clusters) check(i int) error {
 		return fmt.Errorf("scenario %s: %q is not a metric that can decide: want one of %s", name, s.decides(scenario), strings.Join(deciding(s.metrics), ", "))
 	}
 	return nil
+}
+
+// inputsHash covers a scenario and its files, so that runs with different manifests are neither resumed nor merged.
+func inputsHash(source []byte, files map[string][]byte) string {
+	h := fnv.New64a()
+	_, _ = h.Write(source) // Never fails.
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		fmt.Fprintf(h, "%q %q\n", path, files[path])
+	}
+	return fmt.Sprintf("%016x", h.Sum64())
 }
 
 func find(metrics []comparison.Metric, name string) *comparison.Metric {
@@ -161,11 +176,9 @@ func (s *Clusters) Header() comparison.Header {
 	for _, r := range s.schedulers {
 		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: r.about, Hash: r.hash, AssumedCost: r.assumed})
 	}
-	for _, scenario := range s.scenarios {
-		f := fnv.New64a()
-		_, _ = f.Write(scenario.Source) // Never fails.
+	for i, scenario := range s.scenarios {
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
-			Name: scenario.Metadata.Name, About: about(scenario), Decides: s.decides(scenario), Hash: fmt.Sprintf("%016x", f.Sum64()),
+			Name: scenario.Metadata.Name, About: about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i],
 		})
 	}
 	return h

@@ -136,7 +136,7 @@ func TestMergeRefusesWhatDoesNotBelongTogether(t *testing.T) {
 		other *comparison.Document
 		want  string
 	}{
-		{"another binary", document(func(h *comparison.Header) { h.Binary = "x" }, runs), "a and b are not of one comparison: they differ in the binary that ran it"},
+		{"another binary", document(func(h *comparison.Header) { h.Binary = "x" }, runs), "a and b are not of one comparison: they come from different builds"},
 		{"other seeds", document(func(h *comparison.Header) { h.Seeds = []uint64{9} }, runs), "they differ in seeds"},
 		{"another trace", document(func(h *comparison.Header) { h.Scenarios[0].Hash = "x" }, runs), "they differ in scenarios"},
 		{"other ties", document(func(h *comparison.Header) { h.Ties = "x" }, runs), "they differ in the rule for ties"},
@@ -221,7 +221,7 @@ func TestJournalsOfSomethingElseAreRefused(t *testing.T) {
 	}
 	for _, test := range []struct{ data, want string }{
 		{string(kept), "holds finished runs of another comparison, which differs in schedulers"},
-		{"some text\n", "is not a list of finished runs"},
+		{"some text\n", "is not a journal of finished runs"},
 		{string(kept) + "not a run\n", ""},
 	} {
 		if err := os.WriteFile(path, []byte(test.data), 0o600); err != nil {
