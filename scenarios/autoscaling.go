@@ -64,14 +64,6 @@ func (r *run) interruptSpot(node string) error {
 	return nil
 }
 
-// nodeCost returns what the workers of a pool, or all of them, have cost since the first step.
-func nodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
-	if f := c.Fleet(); f != nil {
-		dollars, _, found = f.Bill.Total(pool)
-	}
-	return dollars, found
-}
-
 func (r *run) autoscalingFigures() *reports.Autoscaling {
 	f, m := r.cluster.Fleet(), r.cluster.Metrics()
 	if f == nil {

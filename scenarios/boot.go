@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -36,7 +37,7 @@ func (r *run) begin() {
 	r.firstNodes = len(r.cluster.Nodes())
 	r.missing.Begin(r.cluster.Store())
 	if slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return m.Objective != "" }) {
-		r.cluster.Metrics().Reset(apiCallMetric) // The first requests wait until the store has a leader.
+		r.cluster.Metrics().Reset(verdict.APICallMetric) // The first requests wait until the store has a leader.
 	}
 	r.armLimits()
 	r.judge.Begin()

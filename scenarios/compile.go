@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim/rare"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -124,7 +125,7 @@ func compile(s *Scenario) (*plan, error) {
 		}
 	}
 	for i := range s.Spec.Measure {
-		if err := checkMeasure(&s.Spec.Measure[i]); err != nil {
+		if err := verdict.CheckMeasure(&s.Spec.Measure[i]); err != nil {
 			problems = append(problems, p.problem(s.Spec.Measure[i].Line, fmt.Sprintf("spec.measure[%d]", i), err))
 		}
 	}

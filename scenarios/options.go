@@ -84,6 +84,14 @@ func (o *Options) repeat(s *Scenario) string {
 	return layout.Command(append([]string{"fauxkube", "run"}, o.arguments(s)...)...)
 }
 
+// getFlags returns GetFlags or their default.
+func (o *Options) getFlags(s *Scenario) []string {
+	if o.GetFlags != nil || o.Repeat != "" || len(o.Command) > 0 || o.Restore != nil {
+		return o.GetFlags
+	}
+	return append([]string{"--in"}, o.arguments(s)...)
+}
+
 // arguments returns the scenario's file and the flags for the seed and the mode.
 func (o *Options) arguments(s *Scenario) []string {
 	words := []string{cmp.Or(s.File, s.Metadata.Name), "--seed", strconv.FormatUint(o.Seed, 10)}

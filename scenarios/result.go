@@ -11,21 +11,19 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
-	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/sim"
-	"github.com/fauxkube/fauxkube/workloads/store"
 )
 
 // report sums the run up. It is the table of contents of the result.
 func (r *run) report() *reports.Report {
 	r.closeSegments()
-	s := r.plan.scenario
+	s, end := r.plan.scenario, r.result()
 	report := &reports.Report{
 		Version:  reports.Version,
 		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash())},
@@ -34,16 +32,16 @@ func (r *run) report() *reports.Report {
 		Cluster:      r.clusterFigures(),
 		Timeline:     r.timeline(),
 		Expectations: r.judge.Finish(r.ending),
-		Latencies:    r.latencies(),
-		Requests:     r.requests(),
-		Store:        r.storeFigures(),
-		Costs:        r.costs(),
+		Latencies:    end.Latencies(),
+		Requests:     end.Requests(),
+		Store:        end.StoreFigures(),
+		Costs:        end.Costs(),
 		StepTotals:   r.stepTotals.report(r),
 		Decisions:    r.explained(),
 		Trials:       r.judge.Trials(),
 	}
 	if r.store == nil {
-		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), r.starts()
+		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
 	}
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
@@ -53,7 +51,7 @@ func (r *run) report() *reports.Report {
 	}
 	report.Planted = Planted(r.options.Bugs)
 	for i := range s.Spec.Measure {
-		report.Measures = append(report.Measures, r.measure(&s.Spec.Measure[i]))
+		report.Measures = append(report.Measures, end.Measure(&s.Spec.Measure[i]))
 	}
 	if r.store != nil {
 		r.store.report(report)
@@ -64,12 +62,29 @@ func (r *run) report() *reports.Report {
 	r.find(report)
 	r.reportCoverage(report)
 	if r.store == nil {
-		report.Events, report.Objects = r.events(), r.showFindings(report)
-		report.Unready = r.exhibits.unready
+		report.Events, report.Objects = end.Events(), r.exhibits.Objects(report.Findings())
+		report.Unready = r.exhibits.Unready
 	}
 	report.Digest = hex(r.simulation.Digest())
-	report.Outcome = hex(r.outcome(report))
+	report.Outcome = hex(end.Outcome(report))
 	return report
+}
+
+// result returns the state in which the run has ended.
+func (r *run) result() *verdict.Result {
+	end := &verdict.Result{
+		Cluster: r.cluster, Stored: r.stored(), Startup: r.startup, Missing: r.missing, Convergence: map[string]*float64{},
+		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken,
+	}
+	for id, s := range r.byID { //sim:unordered fills a map
+		end.Convergence[id] = s.convergence
+	}
+	return end
+}
+
+// stored are the resources under which objects are stored: events.k8s.io shows the core Events.
+func (r *run) stored() []*api.Resource {
+	return slices.DeleteFunc(slices.Clone(api.TableOf(r.simulation).Resources()), func(r *api.Resource) bool { return r == api.EventsV1 })
 }
 
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
@@ -266,120 +281,5 @@ func (r *run) timeline() []reports.Step {
 	return rows
 }
 
-// latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
-func (r *run) latencies() []reports.Latency {
-	var rows []reports.Latency
-	add := func(name, labels string, h *metrics.Histogram) {
-		if h.Count() > 0 {
-			rows = append(rows, reports.Latency{
-				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Max()),
-			})
-		}
-	}
-	for _, name := range measures.StartupNames {
-		add(name, "", r.startup.Of(name))
-	}
-	for _, l := range componentLatencies {
-		var pairs []string
-		if l.label != "" {
-			pairs = []string{l.label, l.value}
-		}
-		add(l.name, l.labels(), r.cluster.Metrics().Merged(l.name, pairs...))
-	}
-	return rows
-}
-
-// componentLatency is a latency that a component measures. Only the series that have the label's value count, if there is a label.
-type componentLatency struct{ name, label, value string }
-
-func (l componentLatency) labels() string {
-	if l.label == "" {
-		return ""
-	}
-	return l.label + "=" + l.value
-}
-
-var componentLatencies = []componentLatency{
-	{"scheduler_scheduling_attempt_duration_seconds", "result", "scheduled"},
-	{"scheduler_scheduling_attempt_duration_seconds", "result", "unschedulable"},
-	{"scheduler_scheduling_attempt_duration_seconds", "result", "error"},
-	{name: "scheduler_pod_scheduling_sli_duration_seconds"},
-	{name: "scheduler_scheduling_algorithm_duration_seconds"},
-	{name: "apiserver_request_sli_duration_seconds"},
-	{name: "etcd_disk_wal_fsync_duration_seconds"},
-	{name: store.WriteLatency},
-	{name: store.ReadLatency},
-}
-
-// starts are the stages of the pods' starts.
-func (r *run) starts() (rows []reports.Stage) {
-	for i, name := range measures.StageNames {
-		if h := r.startup.Stage(i); h.Count() > 0 {
-			rows = append(rows, reports.Stage{Name: name, Pods: h.Count(), Mean: ms(h.Sum() / h.Count()), P50: ms(h.Quantile(.5)), P99: ms(h.Quantile(.99))})
-		}
-	}
-	return rows
-}
-
 // ms turns nanoseconds into milliseconds.
 func ms(nanos int64) float64 { return float64(nanos) / 1e6 }
-
-func (r *run) requests() []reports.Requests {
-	var rows []reports.Requests
-	for _, q := range r.cluster.Requests() {
-		resource := q.Resource
-		if q.Subresource != "" {
-			resource += "/" + q.Subresource
-		}
-		rows = append(rows, reports.Requests{Client: q.Client, Verb: verbOf(q.Verb), Resource: resource, Code: q.Code, Count: q.Count})
-	}
-	return rows
-}
-
-// verbOf turns the metrics' verbs, which are HTTP's where it has one, into the API's.
-func verbOf(verb string) string {
-	switch verb {
-	case "POST":
-		return "create"
-	case "PUT":
-		return "update"
-	}
-	return strings.ToLower(verb)
-}
-
-func (r *run) storeFigures() reports.Store {
-	registry, store := r.cluster.Metrics(), r.cluster.Store()
-	figures := reports.Store{
-		Revision: store.Revision(), Keys: int64(store.Keys()), LeaderChanges: mostSeen(registry, "etcd_server_leader_changes_seen_total"),
-		Fsyncs: registry.Sum("etcd_disk_wal_fsync_duration_seconds"),
-	}
-	for _, resource := range r.stored() {
-		for _, o := range store.List(resource, "", nil) {
-			figures.Bytes += int64(api.SizeOf(o))
-		}
-	}
-	return figures
-}
-
-// assumedCost is how the source of a row begins that nobody has declared or measured for what is charged to it.
-const assumedCost = "assumed cost"
-
-// costs are the rows of the cost table that were charged.
-func (r *run) costs() []reports.Cost {
-	var rows []reports.Cost
-	for _, row := range r.cluster.Costs() {
-		if row.Count > 0 {
-			rows = append(rows, reports.Cost{
-				Operation: row.Name, Count: row.Count, CPUSeconds: row.CPU.Seconds(), Share: float64(row.SharePPM) / 1e6,
-				Assumed: strings.HasPrefix(row.Cost.Source, assumedCost),
-			})
-		}
-	}
-	return rows
-}
-
-// mostSeen is the largest of a counter's series: what several processes count of the same thing.
-func mostSeen(r *metrics.Registry, name string) (most int64) {
-	r.EachOf(name, func(s *metrics.Series) { most = max(most, s.Counter.Value()) })
-	return most
-}

@@ -16,6 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
@@ -89,7 +91,7 @@ type run struct {
 	problem string // what went wrong outside of any step
 
 	decisions []decision
-	exhibits  exhibits
+	exhibits  explain.Exhibits
 }
 
 func newRun(p *plan, o Options) (*run, error) {
@@ -170,7 +172,13 @@ func (r *run) observe() error {
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.OnChange(r.endIfDone)
-	r.judge.OnFailure(func(id string, reads []expressions.Lookup) { r.showFailure(id, r.readsInCluster(reads)) })
+	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.scenario)}
+	r.judge.OnFailure(func(id string, reads []expressions.Lookup) {
+		if r.store == nil {
+			r.exhibits.AddUnready(id, r.settling)
+		}
+		r.exhibits.AddFailure(id, r.readsInCluster(reads))
+	})
 	for i := range r.cluster.APIServerProcesses() {
 		name := viewName(i)
 		view, ok := r.cluster.View(name)
@@ -276,7 +284,7 @@ func (s source) List(r *api.Resource, namespace string, selector labels.Selector
 // histograms.
 func (s source) Metric(name string, want map[string]string) (sum float64, found bool) {
 	if name == measures.NodeCost {
-		return nodeCost(s.cluster, want["pool"])
+		return verdict.NodeCost(s.cluster, want["pool"])
 	}
 	if name == measures.Unavailability {
 		return s.missing.Seconds(want)
@@ -288,20 +296,7 @@ func (s source) Metric(name string, want map[string]string) (sum float64, found 
 			}
 		}
 		found = true
-		sum += value(series)
+		sum += verdict.Value(series)
 	})
 	return sum, found
-}
-
-func value(s *metrics.Series) float64 {
-	switch s.Kind() {
-	case metrics.KindCounter:
-		return float64(s.Counter.Value())
-	case metrics.KindGauge:
-		if s.Gauge.IsDuration() {
-			return time.Duration(s.Gauge.Value()).Seconds()
-		}
-		return float64(s.Gauge.Value())
-	}
-	return float64(s.Histogram.Count())
 }

@@ -68,12 +68,12 @@ func (r *run) perform(t *sim.Task, s *step) {
 	if err != nil {
 		s.failure, s.err = err.Error(), err
 		s.ended, s.hasEnded = r.simulation.Now(), true
-		r.showStep(s)
+		r.exhibits.AddStep(s.ID, s.touched)
 		r.fail("step %s failed", s.title())
 		return
 	}
 	r.stepEnds(s)
-	r.showStep(s)
+	r.exhibits.AddStep(s.ID, s.touched)
 	s.done.Set()
 }
 

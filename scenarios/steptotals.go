@@ -5,6 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
@@ -80,13 +81,13 @@ func (r *run) eachTotal(visit func(name string, count, nanos int64)) {
 		distribution(reports.StageName(name), r.startup.Stage(i))
 	}
 	registry := r.cluster.Metrics()
-	distribution(podStartupObjective, r.startup.SLI())
-	registry.EachOf(apiCallMetric, func(s *metrics.Series) { distribution(apiCallObjective, s.Histogram) })
-	registry.EachOf(networkProgrammingMetric, func(s *metrics.Series) { distribution(networkProgrammingObjective, s.Histogram) })
-	for _, l := range componentLatencies {
-		registry.EachOf(l.name, func(s *metrics.Series) {
-			if l.label == "" || s.Label(l.label) == l.value {
-				distribution(reports.LatencyName(l.name, l.labels()), s.Histogram)
+	distribution(verdict.PodStartupObjective, r.startup.SLI())
+	registry.EachOf(verdict.APICallMetric, func(s *metrics.Series) { distribution(verdict.APICallObjective, s.Histogram) })
+	registry.EachOf(verdict.NetworkProgrammingMetric, func(s *metrics.Series) { distribution(verdict.NetworkProgrammingObjective, s.Histogram) })
+	for _, l := range verdict.ComponentLatencies {
+		registry.EachOf(l.Name, func(s *metrics.Series) {
+			if l.Counts(s) {
+				distribution(reports.LatencyName(l.Name, l.Labels()), s.Histogram)
 			}
 		})
 	}

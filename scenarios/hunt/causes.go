@@ -97,10 +97,10 @@ func (t *teller) names() (all []string) {
 	return all
 }
 
-// named lists the first objects concerned, and those that the message names.
+// named lists the first objects concerned, and the finding's other objects.
 func (t *teller) named() (all []string) {
 	all = t.names()
-	for _, name := range t.log.Named(t.finding.Message) {
+	for _, name := range t.log.Existed(t.finding.reported().Objects) {
 		if !slices.Contains(all, name) {
 			all = append(all, name)
 		}

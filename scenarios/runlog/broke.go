@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -95,6 +96,8 @@ func (r *Recorder) After(resource *api.Resource, revision int64, to time.Duratio
 }
 
 // Named lists the objects whose names occur in a text, which have existed.
+//
+// Deprecated: Use Existed, which does not depend on the wording of a text.
 func (r *Recorder) Named(text string) (all []string) {
 	words := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" ,:;()'\"", c) })
 	for i, word := range words {
@@ -105,6 +108,20 @@ func (r *Recorder) Named(text string) (all []string) {
 		object := r.turns[i].object
 		if name := object[strings.LastIndexByte(object, '/')+1:]; slices.Contains(words, name) && !slices.Contains(all, object) {
 			all = append(all, object)
+		}
+	}
+	return all
+}
+
+// Existed returns the names of those objects that have existed, as kind/namespace/name or kind/name.
+func (r *Recorder) Existed(objects []reports.Ref) (all []string) {
+	existed := map[string]bool{}
+	for i := range r.turns {
+		existed[r.turns[i].object] = true
+	}
+	for _, o := range objects {
+		if name := o.String(); existed[name] {
+			all, existed[name] = append(all, name), false
 		}
 	}
 	return all

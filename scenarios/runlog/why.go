@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -96,6 +97,8 @@ func (r *Recorder) Why(object *Pattern, s *Selection) (lines []Line) {
 
 // About returns what led to the last change of the first object that a text names, as in "pod default/web-1 and 2 more" or
 // deployment/web, and the latest that was said about it since. It returns nil if the text names none that has changed.
+//
+// Deprecated: Use AboutObjects, which does not depend on the wording of a text.
 func (r *Recorder) About(text string) (lines []Line) {
 	words := strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" ,:;()'\"\n", c) })
 	for i, word := range words {
@@ -108,17 +111,35 @@ func (r *Recorder) About(text string) (lines []Line) {
 			if err != nil {
 				continue
 			}
-			for _, t := range slices.Backward(r.turns) {
-				if !object.matches(t.object) {
-					continue
-				}
-				lines = r.Why(object, &Selection{})
-				if latest := r.latest(&t, &Selection{}); latest != nil {
-					lines = append(lines, r.lineOf(latest))
-				}
+			if lines = r.about(object); lines != nil {
 				return lines
 			}
 		}
+	}
+	return nil
+}
+
+// AboutObjects returns what led to the last change of the first of the objects that has changed, and the latest that was said about
+// it since. It returns nil if none has changed.
+func (r *Recorder) AboutObjects(objects []reports.Ref) []Line {
+	for _, o := range objects {
+		if lines := r.about(&Pattern{kind: strings.ToLower(o.Kind), namespace: o.Namespace, name: o.Name}); lines != nil {
+			return lines
+		}
+	}
+	return nil
+}
+
+func (r *Recorder) about(object *Pattern) []Line {
+	for _, t := range slices.Backward(r.turns) {
+		if !object.matches(t.object) {
+			continue
+		}
+		lines := r.Why(object, &Selection{})
+		if latest := r.latest(&t, &Selection{}); latest != nil {
+			lines = append(lines, r.lineOf(latest))
+		}
+		return lines
 	}
 	return nil
 }

@@ -28,8 +28,8 @@ func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.R
 		if r.Host.Seconds >= longestExplained.Seconds() {
 			continue
 		}
-		if about := aboutObject(r); about != "" {
-			r.Causes = a.causes(ctx, jobs[i], scenarios.End(), func(log *runlog.Recorder) []runlog.Line { return log.About(about) })
+		if objects := suspects(r); len(objects) > 0 {
+			r.Causes = a.causes(ctx, jobs[i], scenarios.End(), func(log *runlog.Recorder) []runlog.Line { return log.AboutObjects(objects) })
 		}
 		if t := firstBroken(r); t != nil && len(r.Causes) == 0 {
 			until := time.Duration(t.BrokenAt*float64(time.Second)) + time.Second // Until the change was answered.
@@ -38,20 +38,14 @@ func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.R
 	}
 }
 
-// aboutObject is the text of the first finding if that names the object whose story explains it: a broken promise, a failed step, or an object
-// that is not as desired. It is "" for others.
-func aboutObject(r *reports.Report) string {
+// suspects returns the objects of the first finding if their history explains it: a violated guarantee, a failed step, or an object
+// that is not as desired.
+func suspects(r *reports.Report) []reports.Ref {
 	f := r.Findings()[0]
 	if f.Undecided || f.Source != reports.SourcePromise && f.Source != reports.SourceStep && f.Source != reports.SourceObject {
-		return ""
+		return nil
 	}
-	text := f.Object + " " + f.Message
-	for i := range r.Timeline {
-		if s := &r.Timeline[i]; f.Source == reports.SourceStep && s.Verdict == reports.Failed {
-			return text + " " + s.What
-		}
-	}
-	return text
+	return f.Objects
 }
 
 // firstBroken is the failed expectation that comes first among the findings and that the change of an object broke, or nil.

@@ -1,4 +1,4 @@
-package scenarios
+package verdict
 
 import (
 	"cmp"
@@ -13,12 +13,12 @@ import (
 // mostEvents is how many kinds of Events a report has.
 const mostEvents = 60
 
-// events sums up the Events in the store, the warnings first, then by number.
-func (r *run) events() []reports.Event {
+// Events sums up the Events in the store, the warnings first, then by number.
+func (r *Result) Events() []reports.Event {
 	type kind struct{ eventType, reason, object string }
 	var all []reports.Event
 	index := map[kind]int{}
-	for _, o := range r.cluster.Store().List(api.Events, "", nil) {
+	for _, o := range r.Cluster.Store().List(api.Events, "", nil) {
 		e, ok := o.(*corev1.Event)
 		if !ok {
 			continue

@@ -1,4 +1,4 @@
-package scenarios
+package verdict
 
 import (
 	"errors"
@@ -9,14 +9,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
-// checkMeasure finds what is wrong with a bound before the run.
-func checkMeasure(m *format.Measure) error {
+// CheckMeasure finds what is wrong with a bound before the run.
+func CheckMeasure(m *format.Measure) error {
 	if m.Objective != "" {
 		return checkObjective(m)
 	}
@@ -34,16 +35,16 @@ func checkMeasure(m *format.Measure) error {
 	return nil
 }
 
-// measure compares a metric with its bounds at the end of the run.
-func (r *run) measure(m *format.Measure) reports.Measure {
+// Measure compares a metric with its bounds at the end of the run.
+func (r *Result) Measure(m *format.Measure) reports.Measure {
 	if m.Objective != "" {
 		return r.objective(m)
 	}
 	row := reports.Measure{ID: m.ID, Metric: metricText(m), Bound: boundText(m), Verdict: reports.Held}
 	value, err := r.measured(m)
 	if err != nil {
-		row.Verdict, row.Message, row.Problem = reports.Failed, err.Error(), r.problemAtEnd(reports.CodeMeasureMissing)
-		if r.ending.Broken {
+		row.Verdict, row.Message, row.Problem = reports.Failed, err.Error(), r.problem(reports.CodeMeasureMissing)
+		if r.Broken {
 			row.Verdict = reports.NotSeen
 		}
 		return row
@@ -52,10 +53,10 @@ func (r *run) measure(m *format.Measure) reports.Measure {
 	switch {
 	case m.Max.Set && value > m.Max.Value:
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %.4g, more than %s", row.Metric, value, m.Max.Text)
-		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), value, "<=", m.Max.Value)
+		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), value, "<=", m.Max.Value)
 	case m.Min.Set && value < m.Min.Value:
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %.4g, less than %s", row.Metric, value, m.Min.Text)
-		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), value, ">=", m.Min.Value)
+		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), value, ">=", m.Min.Value)
 	}
 	return row
 }
@@ -91,32 +92,39 @@ func boundText(m *format.Measure) string {
 }
 
 // measured is a metric's value: seconds where it is a time.
-func (r *run) measured(m *format.Measure) (float64, error) {
+func (r *Result) measured(m *format.Measure) (float64, error) {
 	switch {
 	case m.Metric == measures.Convergence:
-		if c := r.byID[m.Fault].convergence; c != nil {
+		if c := r.Convergence[m.Fault]; c != nil {
 			return *c, nil
 		}
 		return 0, fmt.Errorf("the cluster did not converge after step %s", m.Fault)
 	case m.Metric == measures.Throughput:
 		return r.throughput(m.Percentile)
 	case m.Metric == measures.NodeCost:
-		dollars, found := nodeCost(r.cluster, m.Labels["pool"])
-		if !found {
-			return 0, fmt.Errorf("%s was not measured: the cluster has no autoscaler, or no such pool", metricText(m))
+		if dollars, found := NodeCost(r.Cluster, m.Labels["pool"]); found {
+			return dollars, nil
 		}
-		return dollars, nil
+		return 0, fmt.Errorf("%s was not measured: the cluster has no autoscaler, or no such pool", metricText(m))
 	case m.Metric == measures.Unavailability:
-		seconds, found := r.missing.Seconds(m.Labels)
+		seconds, found := r.Missing.Seconds(m.Labels)
 		if !found {
 			return 0, fmt.Errorf("%s: no workload has the labels %s", m.Metric, labels.Set(m.Labels))
 		}
 		return seconds, nil
 	}
-	if h := r.startup.Of(m.Metric); h != nil {
+	if h := r.Startup.Of(m.Metric); h != nil {
 		return percentile(h, m)
 	}
 	return r.metric(m)
+}
+
+// NodeCost returns what the nodes of an autoscaled pool have cost, or those of all pools if pool is empty.
+func NodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
+	if f := c.Fleet(); f != nil {
+		dollars, _, found = f.Bill.Total(pool)
+	}
+	return dollars, found
 }
 
 func percentile(h *metrics.Histogram, m *format.Measure) (float64, error) {
@@ -134,17 +142,17 @@ func percentile(h *metrics.Histogram, m *format.Measure) (float64, error) {
 }
 
 // metric looks a component's metric up.
-func (r *run) metric(m *format.Measure) (float64, error) {
+func (r *Result) metric(m *format.Measure) (float64, error) {
 	var sum float64
 	var found, isHistogram bool
-	r.cluster.Metrics().EachOf(m.Metric, func(s *metrics.Series) {
+	r.Cluster.Metrics().EachOf(m.Metric, func(s *metrics.Series) {
 		for k, v := range m.Labels { //sim:unordered all must match
 			if s.Label(k) != v {
 				return
 			}
 		}
 		found, isHistogram = true, s.Kind() == metrics.KindHistogram
-		sum += value(s)
+		sum += Value(s)
 	})
 	switch {
 	case !found:
@@ -155,12 +163,12 @@ func (r *run) metric(m *format.Measure) (float64, error) {
 	case !isHistogram:
 		return sum, nil
 	}
-	return percentile(r.cluster.Metrics().Merged(m.Metric, pairs(m.Labels)...), m)
+	return percentile(r.Cluster.Metrics().Merged(m.Metric, pairs(m.Labels)...), m)
 }
 
 // throughput is scheduler_perf's SchedulingThroughput over the run: the average, or a percentile that it reports.
-func (r *run) throughput(percentile float64) (float64, error) {
-	summary, ok := r.startup.Throughput()
+func (r *Result) throughput(percentile float64) (float64, error) {
+	summary, ok := r.Startup.Throughput()
 	if !ok {
 		return 0, errors.New("no pods were scheduled over more than a second")
 	}

@@ -1,4 +1,4 @@
-package scenarios
+package verdict
 
 import (
 	"encoding/json"
@@ -27,7 +27,7 @@ func releasedVerdicts(report *reports.Report) []byte {
 		}),
 	})
 	if err != nil {
-		panic(fmt.Sprintf("scenarios: verdicts cannot be encoded: %v", err))
+		panic(fmt.Sprintf("verdict: verdicts cannot be encoded: %v", err))
 	}
 	return data
 }

@@ -1,4 +1,4 @@
-package scenarios
+package verdict
 
 import (
 	"cmp"
@@ -18,26 +18,26 @@ type objective struct {
 	name string
 	// measure returns the value that is nearest to its bound, or beyond it, the bound, and what was measured. max, if not 0, is the bound of
 	// everything.
-	measure func(r *run, max time.Duration) (value, bound time.Duration, what string, found bool)
+	measure func(r *Result, max time.Duration) (value, bound time.Duration, what string, found bool)
 }
 
 const (
-	apiCallObjective            = "api-call-latency"
-	podStartupObjective         = "pod-startup-latency"
-	networkProgrammingObjective = "network-programming-latency"
+	APICallObjective            = "api-call-latency"
+	PodStartupObjective         = "pod-startup-latency"
+	NetworkProgrammingObjective = "network-programming-latency"
 )
 
-const networkProgrammingMetric = "kubeproxy_network_programming_duration_seconds"
+const NetworkProgrammingMetric = "kubeproxy_network_programming_duration_seconds"
 
 var objectives = []objective{
-	{apiCallObjective, (*run).apiCallLatency},
-	{podStartupObjective, func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.startup.SLI()
+	{APICallObjective, (*Result).apiCallLatency},
+	{PodStartupObjective, func(r *Result, max time.Duration) (time.Duration, time.Duration, string, bool) {
+		h := r.Startup.SLI()
 		return h.Percentile(99), cmp.Or(max, 5*time.Second), "pods without volumes of their own, without pulls and init containers", h.Count() > 0
 	}},
 	// The bound is open in the definition. This is the one of ClusterLoader2 (CL2_NETWORK_PROGRAMMING_LATENCY_THRESHOLD).
-	{networkProgrammingObjective, func(r *run, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.cluster.Metrics().Merged(networkProgrammingMetric)
+	{NetworkProgrammingObjective, func(r *Result, max time.Duration) (time.Duration, time.Duration, string, bool) {
+		h := r.Cluster.Metrics().Merged(NetworkProgrammingMetric)
 		return h.Percentile(99), cmp.Or(max, 30*time.Second), "changes of endpoints, until the rules of a node have them", h.Count() > 0
 	}},
 }
@@ -64,7 +64,7 @@ func checkObjective(m *format.Measure) error {
 }
 
 // objective compares an objective with its bound, or the scenario's.
-func (r *run) objective(m *format.Measure) reports.Measure {
+func (r *Result) objective(m *format.Measure) reports.Measure {
 	o := objectives[slices.Index(objectiveNames(), m.Objective)]
 	var limit time.Duration
 	if m.Max.Set {
@@ -74,8 +74,8 @@ func (r *run) objective(m *format.Measure) reports.Measure {
 	row := reports.Measure{ID: m.ID, Metric: o.name + " p99", Bound: "at most " + bound.String(), Verdict: reports.Held}
 	if !found {
 		row.Verdict, row.Message = reports.Failed, "nothing was measured for "+o.name
-		row.Problem = r.problemAtEnd(reports.CodeMeasureMissing)
-		if r.ending.Broken {
+		row.Problem = r.problem(reports.CodeMeasureMissing)
+		if r.Broken {
 			row.Verdict = reports.NotSeen
 		}
 		return row
@@ -84,20 +84,20 @@ func (r *run) objective(m *format.Measure) reports.Measure {
 	row.Value = &seconds
 	if value > bound {
 		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %v, more than %v: %s", row.Metric, value.Round(time.Millisecond), bound, what)
-		row.Problem = outOfBounds(r.problemAtEnd(reports.CodeMeasureOutOfBounds), seconds, "<=", bound.Seconds())
+		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), seconds, "<=", bound.Seconds())
 	}
 	return row
 }
 
-// apiCallMetric has the latencies of requests, without their wait for priority and fairness.
-const apiCallMetric = "apiserver_request_sli_duration_seconds"
+// APICallMetric has the latencies of requests, without their wait for priority and fairness.
+const APICallMetric = "apiserver_request_sli_duration_seconds"
 
 // apiCallLatency checks each verb and resource separately: 1s for a single object, 30s for lists. The objective does not
 // cover watches and the deletion of collections.
-func (r *run) apiCallLatency(max time.Duration) (worst, bound time.Duration, what string, found bool) {
+func (r *Result) apiCallLatency(max time.Duration) (worst, bound time.Duration, what string, found bool) {
 	labels := []string{"verb", "group", "resource", "subresource", "scope"}
 	var seen []string
-	r.cluster.Metrics().EachOf(apiCallMetric, func(s *metrics.Series) {
+	r.Cluster.Metrics().EachOf(APICallMetric, func(s *metrics.Series) {
 		var pairs, values []string
 		for _, label := range labels {
 			pairs, values = append(pairs, label, s.Label(label)), append(values, s.Label(label))
@@ -112,7 +112,7 @@ func (r *run) apiCallLatency(max time.Duration) (worst, bound time.Duration, wha
 		if single {
 			limit = cmp.Or(max, time.Second)
 		}
-		calls := r.cluster.Metrics().Merged(apiCallMetric, pairs...)
+		calls := r.Cluster.Metrics().Merged(APICallMetric, pairs...)
 		if calls.Count() == 0 {
 			return
 		}

@@ -1,4 +1,4 @@
-package scenarios
+package verdict
 
 import (
 	"fmt"
@@ -10,16 +10,16 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// outcome hashes what the run came to: the final objects and Events, and the verdicts. Unlike the digest it says nothing
+// Outcome hashes what the run came to: the final objects and Events, and the verdicts. Unlike the digest it says nothing
 // about how, so that it survives a change of the simulator that changes nothing which users see: uids, resource versions
 // and Leases, which are renewed all the time, are left out.
-func (r *run) outcome(report *reports.Report) uint64 {
+func (r *Result) Outcome(report *reports.Report) uint64 {
 	h := sim.HashString("outcome")
-	for _, resource := range r.stored() {
+	for _, resource := range r.Stored {
 		if resource == api.Leases {
 			continue
 		}
-		for _, o := range r.cluster.Store().List(resource, "", nil) {
+		for _, o := range r.Cluster.Store().List(resource, "", nil) {
 			h = sim.Mix(h, sim.HashString(resource.String()+" "+string(content(o))))
 		}
 	}
@@ -37,19 +37,14 @@ func content(o api.Object) []byte {
 	}
 	message, ok := bare.(api.Message)
 	if !ok {
-		panic(fmt.Sprintf("scenarios: %T has no encoding", bare))
+		panic(fmt.Sprintf("verdict: %T has no encoding", bare))
 	}
 	data := make([]byte, message.Size())
 	n, err := message.MarshalToSizedBuffer(data)
 	if err != nil {
-		panic(fmt.Sprintf("scenarios: %T cannot be encoded: %v", bare, err))
+		panic(fmt.Sprintf("verdict: %T cannot be encoded: %v", bare, err))
 	}
 	return data[len(data)-n:]
-}
-
-// stored are the resources under which objects are stored: events.k8s.io shows the core Events.
-func (r *run) stored() []*api.Resource {
-	return slices.DeleteFunc(slices.Clone(api.TableOf(r.simulation).Resources()), func(r *api.Resource) bool { return r == api.EventsV1 })
 }
 
 // pairs lists a map as alternating names and values, sorted.

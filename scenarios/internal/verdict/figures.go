@@ -1,0 +1,151 @@
+package verdict
+
+import (
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/workloads/store"
+)
+
+// Latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
+func (r *Result) Latencies() []reports.Latency {
+	var rows []reports.Latency
+	add := func(name, labels string, h *metrics.Histogram) {
+		if h.Count() > 0 {
+			rows = append(rows, reports.Latency{
+				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Max()),
+			})
+		}
+	}
+	for _, name := range measures.StartupNames {
+		add(name, "", r.Startup.Of(name))
+	}
+	for _, l := range ComponentLatencies {
+		var pairs []string
+		if l.label != "" {
+			pairs = []string{l.label, l.value}
+		}
+		add(l.Name, l.Labels(), r.Cluster.Metrics().Merged(l.Name, pairs...))
+	}
+	return rows
+}
+
+// ComponentLatency is a latency that a component measures. Only the series that have the label's value count, if there is a label.
+type ComponentLatency struct{ Name, label, value string }
+
+// Labels returns label=value, or "" if there is no label.
+func (l ComponentLatency) Labels() string {
+	if l.label == "" {
+		return ""
+	}
+	return l.label + "=" + l.value
+}
+
+// Counts reports whether a series with the latency's name belongs to it.
+func (l ComponentLatency) Counts(s *metrics.Series) bool {
+	return l.label == "" || s.Label(l.label) == l.value
+}
+
+// ComponentLatencies are those that reports show.
+var ComponentLatencies = []ComponentLatency{
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "scheduled"},
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "unschedulable"},
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "error"},
+	{Name: "scheduler_pod_scheduling_sli_duration_seconds"},
+	{Name: "scheduler_scheduling_algorithm_duration_seconds"},
+	{Name: "apiserver_request_sli_duration_seconds"},
+	{Name: "etcd_disk_wal_fsync_duration_seconds"},
+	{Name: store.WriteLatency},
+	{Name: store.ReadLatency},
+}
+
+// Starts are the stages of the pods' starts.
+func (r *Result) Starts() (rows []reports.Stage) {
+	for i, name := range measures.StageNames {
+		if h := r.Startup.Stage(i); h.Count() > 0 {
+			rows = append(rows, reports.Stage{Name: name, Pods: h.Count(), Mean: ms(h.Sum() / h.Count()), P50: ms(h.Quantile(.5)), P99: ms(h.Quantile(.99))})
+		}
+	}
+	return rows
+}
+
+// ms turns nanoseconds into milliseconds.
+func ms(nanos int64) float64 { return float64(nanos) / 1e6 }
+
+func (r *Result) Requests() []reports.Requests {
+	var rows []reports.Requests
+	for _, q := range r.Cluster.Requests() {
+		resource := q.Resource
+		if q.Subresource != "" {
+			resource += "/" + q.Subresource
+		}
+		rows = append(rows, reports.Requests{Client: q.Client, Verb: verbOf(q.Verb), Resource: resource, Code: q.Code, Count: q.Count})
+	}
+	return rows
+}
+
+// verbOf turns the metrics' verbs, which are HTTP's where it has one, into the API's.
+func verbOf(verb string) string {
+	switch verb {
+	case "POST":
+		return "create"
+	case "PUT":
+		return "update"
+	}
+	return strings.ToLower(verb)
+}
+
+func (r *Result) StoreFigures() reports.Store {
+	registry, store := r.Cluster.Metrics(), r.Cluster.Store()
+	figures := reports.Store{
+		Revision: store.Revision(), Keys: int64(store.Keys()), LeaderChanges: mostSeen(registry, "etcd_server_leader_changes_seen_total"),
+		Fsyncs: registry.Sum("etcd_disk_wal_fsync_duration_seconds"),
+	}
+	for _, resource := range r.Stored {
+		for _, o := range store.List(resource, "", nil) {
+			figures.Bytes += int64(api.SizeOf(o))
+		}
+	}
+	return figures
+}
+
+// assumedCost is how the source of a row begins that nobody has declared or measured for what is charged to it.
+const assumedCost = "assumed cost"
+
+// Costs are the rows of the cost table that were charged.
+func (r *Result) Costs() []reports.Cost {
+	var rows []reports.Cost
+	for _, row := range r.Cluster.Costs() {
+		if row.Count > 0 {
+			rows = append(rows, reports.Cost{
+				Operation: row.Name, Count: row.Count, CPUSeconds: row.CPU.Seconds(), Share: float64(row.SharePPM) / 1e6,
+				Assumed: strings.HasPrefix(row.Cost.Source, assumedCost),
+			})
+		}
+	}
+	return rows
+}
+
+// mostSeen is the largest of a counter's series: what several processes count of the same thing.
+func mostSeen(r *metrics.Registry, name string) (most int64) {
+	r.EachOf(name, func(s *metrics.Series) { most = max(most, s.Counter.Value()) })
+	return most
+}
+
+// Value returns the value of a series: seconds for a duration, and the count for a histogram.
+func Value(s *metrics.Series) float64 {
+	switch s.Kind() {
+	case metrics.KindCounter:
+		return float64(s.Counter.Value())
+	case metrics.KindGauge:
+		if s.Gauge.IsDuration() {
+			return time.Duration(s.Gauge.Value()).Seconds()
+		}
+		return float64(s.Gauge.Value())
+	}
+	return float64(s.Histogram.Count())
+}
