@@ -1,5 +1,6 @@
 // Command fauxlint checks the rules that hold Fauxkube together: simulated code takes time, randomness and
-// concurrency from the kernel only, imports point down, and code stays readable. `make lint` runs it over the whole module.
+// concurrency from the kernel only, imports point down, no code matches on a message, and code stays readable.
+// `make lint` runs it over the whole module.
 package main
 
 import (
@@ -8,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxlint/determinism"
 	"github.com/fauxkube/fauxkube/cmd/fauxlint/layers"
 	"github.com/fauxkube/fauxkube/cmd/fauxlint/tidy"
+	"github.com/fauxkube/fauxkube/cmd/fauxlint/wording"
 )
 
-func main() { multichecker.Main(determinism.Analyzer, layers.Analyzer, tidy.Analyzer) }
+func main() { multichecker.Main(determinism.Analyzer, layers.Analyzer, tidy.Analyzer, wording.Analyzer) }

@@ -56,7 +56,7 @@ func (f *Finding) exactly(about string) string {
 	if !strings.Contains(f.What, omitted) {
 		return f.What
 	}
-	first, _, _ := strings.Cut(reasonOf(f.Message), "\n")
+	first, _, _ := strings.Cut(reasonOf(f.Message), "\n") //wording:allow The title only has the first sentence.
 	if sentence, _, found := strings.Cut(first, ". "); found {
 		first = sentence
 	}

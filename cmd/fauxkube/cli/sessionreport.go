@@ -31,7 +31,7 @@ func (a *app) printClosing(opening, closing *reports.Report) error {
 			return slices.ContainsFunc(known, func(k reports.Finding) bool { return k.Key() == f.Key() && k.Object == f.Object })
 		})
 		notes = slices.DeleteFunc(notes, func(n reports.Note) bool {
-			return slices.ContainsFunc(knownNotes, func(k reports.Note) bool { return k.Message == n.Message }) // It was printed.
+			return slices.ContainsFunc(knownNotes, func(k reports.Note) bool { return k.Message == n.Message }) //wording:allow The same text was already printed.
 		})
 	}
 	if len(findings)+len(notes) > 0 {
