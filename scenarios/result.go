@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -61,6 +62,7 @@ func (r *run) report() *reports.Report {
 	r.reportSchedules(report)
 	r.find(report)
 	r.reportCoverage(report)
+	wording.Report(report)
 	if r.store == nil {
 		report.Events, report.Objects = end.Events(), r.exhibits.Objects(report.Findings())
 		report.Unready = r.exhibits.Unready
@@ -149,7 +151,7 @@ func (r *run) find(report *reports.Report) {
 // add adds a finding that is made at the end of the run.
 func (r *run) add(report *reports.Report, f reports.Finding) {
 	f.Revision, f.At = r.cluster.Store().Revision(), r.seconds(r.simulation.Now())
-	report.Add(f)
+	report.Add(wording.Finding(f))
 }
 
 // assumptions returns the assumptions on which the verdict depends.
@@ -224,7 +226,7 @@ func (r *run) violated(v *cluster.Violation) reports.Finding {
 	if invariant := new(invariants.Violation); errors.As(v, &invariant) {
 		f.Object, f.Message = invariant.Object, invariant.Message()
 	}
-	return f
+	return wording.Finding(f)
 }
 
 func hex(n uint64) string { return fmt.Sprintf("%016x", n) }

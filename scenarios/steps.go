@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -61,7 +62,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 	r.awaitTurn(t, s)
 	r.stepBegins(s)
 	output, err := s.operation.perform(r, t, s)
-	s.output = output
+	s.output = wording.Text(output)
 	if err != nil && (s.MayFail || s.disturbedSince(s.began)) {
 		s.allowed, err = err.Error(), nil
 	}

@@ -119,7 +119,7 @@ func (r *Result) measured(m *format.Measure) (float64, error) {
 	return r.metric(m)
 }
 
-// NodeCost returns what the nodes of an autoscaled pool have cost, or those of all pools if pool is empty.
+// NodeCost returns what the workers of a pool, or all of them, have cost since the first step.
 func NodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
 	if f := c.Fleet(); f != nil {
 		dollars, _, found = f.Bill.Total(pool)
