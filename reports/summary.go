@@ -25,6 +25,11 @@ type Tally struct {
 	Runs     int        `json:"runs"`
 	Findings []*Tallied `json:"findings"`
 	Notes    []Note     `json:"notes,omitempty"`
+
+	// groups has the findings that were passed to Add.
+	groups map[tallyKey][]*Tallied
+	// varies has the indices of the notes whose details differ between runs.
+	varies map[int]bool
 }
 
 // Tallied stands for all findings of a subject that have the same Key.
@@ -59,30 +64,61 @@ func (t *Tally) AddRun(r *Report) {
 	}
 }
 
-// Add adds a finding. If other seeds had one with the same key and excuse, it only adds the seeds to that one. Findings of one seed stay
-// separate if they are about different objects.
+// tallyKey is equal for findings of different seeds that are counted as one.
+type tallyKey struct {
+	Key
+	excuse Excuse
+	// object is empty unless the finding is about an object whose name is the same in all seeds.
+	object Ref
+}
+
+// maxTalliedObjects limits the objects that other seeds add to a finding.
+const maxTalliedObjects = 100
+
+// Add adds a finding. If another seed had one with the same key and excuse, it adds the seeds and objects to that one instead. Findings
+// about the state of different objects stay separate, except for pods of different seeds, whose names are random.
 func (t *Tally) Add(f Tallied) {
-	i := slices.IndexFunc(t.Findings, func(known *Tallied) bool {
+	key := tallyKey{Key: f.Key(), excuse: f.Excuse}
+	if f.Source == SourceObject && len(f.Objects) > 0 && f.Objects[0].Kind != "Pod" {
+		key.object = f.Objects[0]
+	}
+	i := slices.IndexFunc(t.groups[key], func(known *Tallied) bool {
 		sameSeed := len(f.Seeds) == 0 || slices.Contains(known.Seeds, f.Seeds[0])
-		return known.Key() == f.Key() && known.Excuse == f.Excuse && (!sameSeed || slices.Equal(known.Objects, f.Objects))
+		return !sameSeed || known.Object == f.Object && slices.Equal(known.Objects, f.Objects)
 	})
 	if i < 0 {
+		if t.groups == nil {
+			t.groups = map[tallyKey][]*Tallied{}
+		}
 		f.Seeds, f.Objects = slices.Clone(f.Seeds), slices.Clone(f.Objects)
-		t.Findings = append(t.Findings, &f)
+		t.Findings, t.groups[key] = append(t.Findings, &f), append(t.groups[key], &f)
 		return
 	}
-	known := t.Findings[i]
+	known := t.groups[key][i]
 	for _, seed := range f.Seeds {
 		if at, found := slices.BinarySearch(known.Seeds, seed); !found {
 			known.Seeds = slices.Insert(known.Seeds, at, seed)
 		}
 	}
+	for _, o := range f.Objects {
+		if len(known.Objects) < maxTalliedObjects && !slices.Contains(known.Objects, o) {
+			known.Objects = append(known.Objects, o)
+		}
+	}
 }
 
-// AddNote adds a note unless there is one with the same code and subject.
+// AddNote adds a note unless there is one with the same code and subject. If that one has other details, it then says so.
 func (t *Tally) AddNote(n Note) {
-	if !slices.ContainsFunc(t.Notes, func(known Note) bool { return known.Code == n.Code && known.Subject == n.Subject }) {
+	i := slices.IndexFunc(t.Notes, func(known Note) bool { return known.Code == n.Code && known.Subject == n.Subject })
+	if i < 0 {
 		t.Notes = append(t.Notes, n)
+		return
+	}
+	if known := &t.Notes[i]; !t.varies[i] && known.Message != n.Message {
+		if t.varies == nil {
+			t.varies = map[int]bool{}
+		}
+		known.Message, t.varies[i] = known.Message+" (in the first such run; the details differ in others)", true
 	}
 }
 

@@ -129,7 +129,7 @@ func compile(s *Scenario) (*plan, error) {
 			problems = append(problems, p.problem(s.Spec.Measure[i].Line, fmt.Sprintf("spec.measure[%d]", i), err))
 		}
 	}
-	return p, errors.Join(problems...)
+	return p, p.redacted(errors.Join(problems...))
 }
 
 // unknown says that a scenario names something that does not exist. what is such a thing, and list the command that has them all.

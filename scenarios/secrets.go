@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"errors"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -33,6 +35,28 @@ func (e *Execution) knownSecrets() *secrets.Set {
 		known.AddSecret(o.(*corev1.Secret))
 	}
 	return known
+}
+
+// redacted removes the values of Secrets from the errors of a scenario, which quote its commands.
+func (p *plan) redacted(err error) error {
+	if err != nil {
+		p.secrets.Scan(string(format.Encode(p.scenario)))
+		redactErrors(err, p.secrets.Redact)
+	}
+	return err
+}
+
+func redactErrors(err error, redact func(string) string) {
+	var joined interface{ Unwrap() []error }
+	var problem *format.Error
+	if errors.As(err, &problem) {
+		problem.What = redact(problem.What)
+	}
+	if errors.As(err, &joined) {
+		for _, part := range joined.Unwrap() {
+			redactErrors(part, redact)
+		}
+	}
 }
 
 // Redactor returns a function that replaces the values of the run's Secrets in a text. Reports are already redacted. Use it for

@@ -58,3 +58,21 @@ spec:
 		}
 	}
 }
+
+func TestValuesOfSecretsAreInNoError(t *testing.T) {
+	all, err := scenarios.Decode("secrets.yaml", []byte(`
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: secrets}
+spec:
+  steps:
+  - kubectl: create secret generic a --from-literal=token=first-VALUE-1 --typo
+  - kubectl: create secret generic b --from-literal='token=second-VALUE-2
+`))
+	if err == nil {
+		err = scenarios.Check(all[0])
+	}
+	if err == nil || strings.Contains(err.Error(), "VALUE") || strings.Count(err.Error(), "(redacted)") < 2 {
+		t.Errorf("the error is %v", err)
+	}
+}

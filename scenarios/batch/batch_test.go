@@ -216,6 +216,8 @@ func TestMain(m *testing.M) {
 				os.Exit(2)
 			case "hang":
 				time.Sleep(time.Hour)
+			case "next":
+				fmt.Println("output of a plugin")
 			case "fail":
 				return "", errors.New("bad input")
 			}

@@ -17,6 +17,8 @@ type Options struct {
 	// Journal, if not empty, is the file that keeps the results until all jobs have ended. Head must then identify the jobs.
 	Journal string
 	Head    Head
+	// Complete, if not nil, is called instead of removing the journal, so that the caller can save the results first.
+	Complete func()
 }
 
 // The codes of the notes of Run.
@@ -50,6 +52,10 @@ func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Con
 	})
 	if err != nil || !complete {
 		return notes, errors.Join(err, list.Journal.Close())
+	}
+	if o.Complete != nil && o.Journal != "" {
+		o.Complete()
+		return notes, list.Journal.Close()
 	}
 	return notes, list.Journal.Remove()
 }

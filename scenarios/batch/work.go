@@ -16,6 +16,7 @@ import (
 func Work[J, R any](ctx context.Context, in io.Reader, out io.Writer, do func(context.Context, J) (R, error)) error {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM) // The parent gets them too, and ends its workers.
 	ctx = context.WithoutCancel(ctx)             // The result of a cancelled run would look like a failure.
+	os.Stdout = os.Stderr                        // What a plugin prints must not get between the results.
 	preferHugePages()
 	jobs, answers := json.NewDecoder(in), json.NewEncoder(out)
 	var heap heapWatch

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -65,20 +66,26 @@ func (w *Workers[J, R]) try(ctx context.Context, job J) (none R, err error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	spare := context.AfterFunc(limited, func() { _ = p.command.Process.Kill() }) // It fails only if the process has ended.
+	stopKilling := context.AfterFunc(limited, func() { _ = p.command.Process.Kill() }) // It fails only if the process has ended.
 	var a answer[R]
 	if err = json.NewEncoder(p.in).Encode(job); err == nil {
 		err = p.out.Decode(&a)
 	}
-	killed := !spare()
+	killed := !stopKilling()
 	if err == nil && !killed {
 		w.release(p)
 		return a.Result, a.err()
+	}
+	garbled := errors.As(err, new(*json.SyntaxError)) || errors.As(err, new(*json.UnmarshalTypeError))
+	if garbled {
+		_ = p.command.Process.Kill() // It may be blocked on output that nobody reads.
 	}
 	p.close()
 	switch {
 	case ctx.Err() != nil:
 		return none, context.Cause(ctx)
+	case garbled:
+		return none, fmt.Errorf("a worker has written something other than results to its standard output: %w", err)
 	case killed:
 		return none, &Bug{Code: CodeHang, What: fmt.Sprintf("a run does not end within %v", timeout)}
 	}
@@ -146,12 +153,19 @@ func (p *worker) close() {
 }
 
 func (p *worker) causeOfDeath() *Bug {
-	said := strings.TrimSpace(p.stderr.text.String())
-	if said == "" {
+	output := strings.TrimSpace(p.stderr.text.String())
+	if output == "" {
 		return &Bug{Code: CodeWorkerDied, Site: siteSignal, What: "a worker was killed, perhaps for lack of memory: " + p.command.ProcessState.String()}
 	}
-	first, _, _ := strings.Cut(said, "\n")
-	return &Bug{Code: CodeWorkerDied, Site: panicSite(said), What: first, Stack: said}
+	first, _, _ := strings.Cut(output, "\n")
+	return &Bug{Code: CodeWorkerDied, Site: cmp.Or(panicSite(output), firstFunction(output)), What: first, Stack: output}
+}
+
+// firstFunction returns the first function outside of the runtime in the output of a fatal error, which has no panic.
+func firstFunction(output string) string {
+	_, stacks, _ := strings.Cut(output, "\ngoroutine ")
+	_, stack, _ := strings.Cut(stacks, "\n")
+	return panicSite("panic()\n" + stack)
 }
 
 // limitedBuffer keeps the beginning of a process's output. The message of a fatal error comes before its stacks.

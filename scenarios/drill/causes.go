@@ -27,17 +27,9 @@ type cause struct {
 // explain sets Reason to the first finding about the workload's pods, its ReplicaSets, which know why they cannot create pods, or the
 // workload itself.
 func (o *trialOutcome) explain(report *reports.Report, store *cluster.Store, w *Workload) {
-	parts := map[reports.Ref]api.Object{refs.Of(w.object): nil}
-	for _, pod := range podsOf(store, w.object) {
-		parts[refs.Of(pod)] = pod
-	}
-	for _, set := range store.List(api.ReplicaSets, w.object.GetNamespace(), nil) {
-		if owner := api.ControllerOf(api.Meta(set)); owner != nil && owner.UID == w.object.GetUID() {
-			parts[refs.Of(set)] = set
-		}
-	}
+	parts := partsOf(store, w)
 	for _, f := range report.Findings() {
-		i := slices.IndexFunc(f.Objects, func(ref reports.Ref) bool { _, is := parts[ref]; return is })
+		i := slices.IndexFunc(f.Objects, func(ref reports.Ref) bool { return parts[ref] })
 		if f.Source != reports.SourceObject || i < 0 {
 			continue
 		}
@@ -50,6 +42,20 @@ func (o *trialOutcome) explain(report *reports.Report, store *cluster.Store, w *
 		}
 		return
 	}
+}
+
+// partsOf returns a workload, its pods and its ReplicaSets.
+func partsOf(store *cluster.Store, w *Workload) map[reports.Ref]bool {
+	parts := map[reports.Ref]bool{refs.Of(w.object): true}
+	for _, pod := range podsOf(store, w.object) {
+		parts[refs.Of(pod)] = true
+	}
+	for _, set := range store.List(api.ReplicaSets, w.object.GetNamespace(), nil) {
+		if owner := api.ControllerOf(api.Meta(set)); owner != nil && owner.UID == w.object.GetUID() {
+			parts[refs.Of(set)] = true
+		}
+	}
+	return parts
 }
 
 func firstSentence(text string) string {

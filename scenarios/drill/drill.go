@@ -32,7 +32,7 @@ type Options struct {
 // Run carries out a drill with a scenario of scenarios.FromManifests. All runs have the options' seed, so that they are the same
 // up to the trial. A panic or a livelock is returned as a *batch.Bug. If an error ends the trials, Run also returns the result so far.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
-	d := &drill{scenario: s, options: o, result: &Result{Version: Version}, tally: reports.Tally{Findings: []*reports.Tallied{}}}
+	d := &drill{scenario: s, options: o, result: &Result{Version: Version, trials: map[*reports.Tallied]TrialKind{}}, byTrial: map[string]*reports.Tally{}, tally: reports.Tally{Findings: []*reports.Tallied{}}}
 	trials, err := batch.Promptly(ctx, func(ctx context.Context) ([]trial, error) {
 		return guarded(d, s, func(run *scenarios.Execution) ([]trial, error) { return d.survey(ctx, run) })
 	})
@@ -53,6 +53,8 @@ type drill struct {
 	options  Options
 	result   *Result
 	tally    reports.Tally
+	// byTrial groups the findings of each kind of trial.
+	byTrial map[string]*reports.Tally
 }
 
 // guarded starts a run of a scenario and passes it to f.
@@ -155,7 +157,7 @@ func (d *drill) count(t *trial, r *trialResult) {
 	}
 	for _, f := range r.Findings {
 		f.Details = append(f.Details, fmt.Sprintf("trial: %s (%s)", t.kind, t.target))
-		d.add(f)
+		d.addOfTrial(t.kind, d.tallied(f))
 	}
 	for _, n := range r.Notes {
 		d.tally.AddNote(n)

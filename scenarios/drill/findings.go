@@ -63,7 +63,7 @@ func (d *drill) judge() {
 			if w.accepted && !o.Blocked { // A blocked drain harms the cluster, not the workload.
 				f.Excuse = reports.AcceptedByUser
 			}
-			d.tally.Add(f)
+			d.addOfTrial(o.Trial, f)
 		}
 	}
 }
@@ -89,6 +89,22 @@ func (w *Workload) finding(o Outcome) reports.Finding {
 	}
 	return f
 }
+
+// addOfTrial adds a finding of a kind of trial. Equal findings of different kinds stay separate.
+func (d *drill) addOfTrial(kind string, f reports.Tallied) {
+	if d.byTrial[kind] == nil {
+		d.byTrial[kind] = &reports.Tally{}
+	}
+	t := d.byTrial[kind]
+	known := len(t.Findings)
+	t.Add(f)
+	for _, added := range t.Findings[known:] {
+		d.tally.Findings, d.result.trials[added] = append(d.tally.Findings, added), trialKinds[kind]
+	}
+}
+
+// TrialOf returns the kind of trial that has one of the result's Findings. It is empty for the first run, and after Parse.
+func (r *Result) TrialOf(f *reports.Tallied) TrialKind { return r.trials[f] }
 
 func (d *drill) add(f reports.Finding) { d.tally.Add(d.tallied(f)) }
 

@@ -33,6 +33,8 @@ type Result struct {
 	Findings []*reports.Tallied `json:"findings"`
 	// Notes contains the notes of all runs, and one for each entry of NotTried.
 	Notes []reports.Note `json:"notes,omitempty"`
+
+	trials map[*reports.Tallied]TrialKind
 }
 
 // Workload is a workload with the worst that happened to it in each kind of trial.

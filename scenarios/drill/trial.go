@@ -128,7 +128,14 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 	}
 	// The outcomes stand for what is not ready, and for a drain that was blocked.
 	result.Findings = slices.DeleteFunc(report.Findings(), func(f reports.Finding) bool {
-		return f.Code == reports.CodeNotReady && len(result.Outcomes) > 0 || blocked && f.Source == reports.SourceStep
+		if f.Code != reports.CodeNotReady || len(result.Outcomes) == 0 {
+			return blocked && f.Source == reports.SourceStep
+		}
+		if t.only == nil {
+			return true
+		}
+		parts := partsOf(run.Cluster().Store(), t.only) // A roll-out has no outcome for the other workloads.
+		return slices.ContainsFunc(f.Objects, func(ref reports.Ref) bool { return parts[ref] })
 	})
 	result.Notes = report.AllNotes()
 	return result, nil

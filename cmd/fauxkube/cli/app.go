@@ -153,7 +153,7 @@ func (a *app) explain(err error) {
 	}
 	more := 0
 	for line := range strings.SplitSeq(layout.Printable(err.Error()), "\n") {
-		if slices.ContainsFunc(said, func(earlier string) bool { return strings.Contains(line, earlier) }) {
+		if slices.ContainsFunc(said, func(earlier string) bool { return strings.HasSuffix(line, earlier) }) || line == "" {
 			continue
 		}
 		if len(said) > shownErrors {

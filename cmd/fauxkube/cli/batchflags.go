@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 
 	"github.com/spf13/pflag"
@@ -18,6 +19,8 @@ type batchFlags struct {
 	jobs    count
 	shard   batch.Shard
 	journal string
+	// complete is true once the journal has the results of all runs.
+	complete bool
 }
 
 func (f *batchFlags) add(flags *pflag.FlagSet) {
@@ -30,7 +33,15 @@ func (f *batchFlags) addJournal(flags *pflag.FlagSet) {
 }
 
 func (f *batchFlags) options() batch.Options {
-	return batch.Options{Jobs: int(f.jobs), Shard: f.shard, Journal: f.journal}
+	return batch.Options{Jobs: int(f.jobs), Shard: f.shard, Journal: f.journal, Complete: func() { f.complete = true }}
+}
+
+// saved removes a complete journal unless err says that the results could not be written. It returns err.
+func (f *batchFlags) saved(err error) error {
+	if err != nil || !f.complete {
+		return err
+	}
+	return os.Remove(f.journal)
 }
 
 // addShard adds the flags that spread a command's runs over processors and machines.

@@ -78,7 +78,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	if result != nil {
 		err = errors.Join(err, out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, false)))
 	}
-	return cmp.Or(err, verdictError(summary))
+	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }
 
 // runDrill returns the name of the manifests' scenario, and what drill.Run returns.

@@ -124,7 +124,7 @@ func (a *app) perf(ctx context.Context, f *perfFlags, configs []string) error {
 		err = errors.Join(err, presentPerf(a.out, results), file.write(schedulerperf.JSON(results...)))
 	}
 	a.printNotes(slices.DeleteFunc(slices.Clone(summary.Notes), func(n reports.Note) bool { return n.Code == codeWorkloadRefused }))
-	return cmp.Or(errors.Join(err, files.write(summary)), verdictError(summary))
+	return cmp.Or(f.batch.saved(errors.Join(err, files.write(summary))), verdictError(summary))
 }
 
 // find reads the configurations and selects workloads.

@@ -163,7 +163,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 		a.explainFailures(ctx, jobs, runs)
 	}
 	summary := a.summarize(runs, append(warnings, notes...))
-	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), files.write(summary, runs, nil)); err != nil {
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), f.batch.saved(files.write(summary, runs, nil))); err != nil {
 		return err
 	}
 	if err := a.conclude(runs, notes, f); err != nil {

@@ -57,7 +57,7 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 	return s
 }
 
-// Why a suite ends before its end.
+// The reasons why a suite stops early.
 var (
 	errFirstFailure = errors.New("another run had failed (--fail-fast)")
 	errOutOfTime    = errors.New("out of host time (--timeout)")
@@ -121,8 +121,8 @@ func (s *suite) put(i int, r *reports.Report) {
 	}
 }
 
-// fillGaps accounts for the runs that never began or were cut off. After a first failure they are left out; for want
-// of time, or interrupted, they have failed.
+// fillGaps accounts for the runs that never began or were cut off. After a first failure they are left out; after a
+// time-out or an interrupt they count as failed.
 func (s *suite) fillGaps(ctx context.Context) {
 	why := context.Cause(ctx)
 	for _, g := range s.groups {
@@ -166,7 +166,7 @@ func (s *suite) printGroup(g *suiteGroup) {
 	_ = reports.WriteRuns(s.app.out, runs, s.app.layout(s.flags.quiet, s.flags.verbose)) // The screen keeps the error.
 }
 
-// all lists the reports in order, with those of seeds that a first failure has spared.
+// all lists the reports in order, including those of seeds that did not run because of --fail-fast.
 func (s *suite) all() (all []*reports.Report) {
 	for _, g := range s.groups {
 		all = append(all, ran(g.reports)...)

@@ -113,7 +113,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	s.conclude()
-	err = errors.Join(append(s.errors, write(summary, runs, compared))...)
+	err = errors.Join(append(s.errors, f.batch.saved(write(summary, runs, compared)))...)
 	if compared != nil {
 		err = errors.Join(err, compared.WriteTerminal(a.out, a.out.width(), baseline.Regressions))
 	}

@@ -97,7 +97,10 @@ func (s *Set) scanCommand(line string) {
 		return
 	}
 	words, err := kubectl.Split(line)
-	if err != nil || !slices.ContainsFunc(words, namesSecrets) {
+	if err != nil { // The error about the open quote shows the command.
+		words = strings.Fields(strings.NewReplacer(`'`, "", `"`, "").Replace(line))
+	}
+	if !slices.ContainsFunc(words, namesSecrets) {
 		return
 	}
 	for i, word := range words {
@@ -107,7 +110,10 @@ func (s *Set) scanCommand(line string) {
 		}
 		switch flag {
 		case "--from-literal":
-			key, literal, _ := strings.Cut(value, "=")
+			key, literal, hasKey := strings.Cut(value, "=")
+			if !hasKey {
+				key, literal = flag, value
+			}
 			s.add(key, literal)
 		case "--docker-password":
 			s.add(flag, value)

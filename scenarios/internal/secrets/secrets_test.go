@@ -43,6 +43,7 @@ func TestValuesAreReplacedAndNamesStay(t *testing.T) {
 		"data.token is [116 48]":              "data.token is (redacted)",
 		"string(s.data.password) is sunshine": "string(s.data.password) is (redacted)",
 		"it is LS0tLS1CRUdJTiBLRV...":         "it is (redacted)...",
+		"postgres://app:sunshine@db":          "postgres://app:(redacted)@db",
 		"host t0":                             "host t0",
 		"n3w-value, bjN3LXZhbHVl":             "(redacted), (redacted)",
 		"colour=ultramarine7":                 "colour=ultramarine7",

@@ -131,7 +131,7 @@ func (s *Set) replace(text string, f form) string {
 }
 
 var (
-	lowerCaseWord = regexp.MustCompile(`^[a-z]+$`)
+	lowerCaseWord = regexp.MustCompile(`^[a-z]{1,11}$`)
 	wordAtEnd     = regexp.MustCompile(`\w$`)
 	wordAtStart   = regexp.MustCompile(`^\w`)
 )
@@ -146,6 +146,7 @@ func (s *Set) reveals(f form, before, after string) bool {
 		return false
 	}
 	quoted := strings.TrimRight(before, `"'`) != before && strings.TrimLeft(after, `"'\`) != after
+	quoted = quoted || strings.HasSuffix(before, ":") && strings.HasPrefix(after, "@") // The password of a URL.
 	return f.encoded || followsKey(before, f.key) || quoted && len(f.text) >= minQuotedLength && !isName
 }
 
