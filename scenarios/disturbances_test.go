@@ -104,7 +104,8 @@ func TestAScheduleDisturbsBetweenItsFirings(t *testing.T) {
   - {name: end, at: 4m30s, wait: 'true'}
 `, []judgedCase{
 		{`always: "WEB == 1", from: up+30s, until: end`, reports.Failed, -1, -1},
-		{`always: "WEB == 1", from: up+30s, until: end, outsideFaults: {steps: [kills], recovery: 20s}`, reports.Held, .1, .14},
+		{`always: "WEB == 1", from: up+30s, until: end, outsideFaults: {steps: [kills], recovery: 20s}`, reports.NotSeen, 0, 0},
+		{`always: "WEB == 1", from: up+30s, until: end, outsideFaults: {steps: [kills], stopAtFirst: true}`, reports.Held, .1, .14},
 	})
 }
 
@@ -114,6 +115,10 @@ func TestWhatDoesNotRecoverFails(t *testing.T) {
 		{`always: "WEB == 1", from: users, outsideFaults: {}`, reports.Failed, .25, .3},
 		{`finally: "USERS.failed == 0", outsideFaults: {}`, reports.Failed, .37, .38},
 		{`finally: "WEB == 1", outsideFaults: {}`, reports.Failed, 1, 1},
+		// These held before the disturbance, and nothing after it is judged.
+		{`always: "WEB == 1", from: users, until: end, outsideFaults: {recovery: 4m}`, reports.NotSeen, 0, 0},
+		{`finally: "USERS.failed == 0", outsideFaults: {recovery: 4m}`, reports.NotSeen, 0, 0},
+		{`always: "WEB == 1", from: users+59s, until: end, outsideFaults: {stopAtFirst: true}`, reports.NotSeen, 0, 0},
 	})
 	if at := *r.Expectations[0].At; at < 270 || at > 271 {
 		t.Errorf("the always failed at %v s, want the end of the recovery at 270 s", at)

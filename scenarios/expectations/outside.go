@@ -124,18 +124,43 @@ func (t *trial) counts(met bool) bool {
 func (t *trial) finishOutside(held bool) {
 	switch o := t.outside; {
 	case o == nil || !o.filter.Any():
-	case held && (!o.judged || t.result.Verdict != reports.Held):
+	case held && (!o.judged || t.result.Verdict != reports.Held || t.judgedTooLittle()):
 		t.neverJudged()
 	case t.result.Verdict != reports.NotSeen:
 		t.result.JudgedShare = new(t.judgedShare())
 	}
 }
 
+// minimumShare is the share of its time or requests for which an expectation must be judged in order to hold.
+const minimumShare = 0.01
+
+// judgedTooLittle reports whether the share is too small, or nothing after the first disturbance has counted, so that a workload which
+// never recovers would pass. An eventually is exempt, since it begins anew after each recovery and may be true at once.
+func (t *trial) judgedTooLittle() bool {
+	o := t.outside
+	switch {
+	case t.kind == eventually:
+		return false
+	case t.judgedShare() < minimumShare:
+		return true
+	case t.spec.OutsideFaults.StopAtFirst:
+		return false
+	case t.kind != finally && o.leftOut > 0 && !o.resumed:
+		return true
+	}
+	for _, call := range t.watch.program.Requests {
+		if o.filter.CutShort(call.Step, call.Since) {
+			return true
+		}
+	}
+	return false
+}
+
 // neverJudged replaces the verdict, if there is one.
 func (t *trial) neverJudged() {
 	t.result = reports.Expectation{ID: t.result.ID, Kind: t.result.Kind, Text: t.result.Text, JudgedShare: new(0.0)}
 	t.result.Problem = t.problem(reports.CodeExpectationNeverJudged, "")
-	t.decide(reports.NotSeen, "never judged: disturbances and their recovery time of %v left too little to decide it", t.spec.OutsideFaults.RecoveryTime())
+	t.decide(reports.NotSeen, "not decided: too little was left to judge after disturbances and their recovery time of %v", t.spec.OutsideFaults.RecoveryTime())
 }
 
 // judgedShare returns the share of the requests that counted, or else that of the window. With several steps, it is the lowest share.

@@ -39,7 +39,7 @@ func (t *Tracker) Begin(step string, marked bool) {
 	for _, f := range t.filters {
 		for _, c := range f.counters {
 			if client := t.clients[c.step]; client != nil && c.since == step {
-				c.selection = client.Select(f.Overlaps)
+				f.startCounting(c, client)
 			}
 		}
 		if marked || slices.Contains(f.steps, step) {
@@ -61,7 +61,7 @@ func (t *Tracker) Sends(step string, client *requests.Client) {
 	for _, f := range t.filters {
 		for _, c := range f.counters {
 			if c.step == step && c.since == "" {
-				c.selection = client.Select(f.Overlaps)
+				f.startCounting(c, client)
 			}
 		}
 	}
@@ -85,6 +85,23 @@ type Filter struct {
 type counter struct {
 	step, since string
 	selection   *requests.Selection
+	// interrupted is true once a request was left out, and resumed once a later one has counted.
+	interrupted, resumed bool
+}
+
+func (f *Filter) startCounting(c *counter, client *requests.Client) {
+	c.selection = client.Select(func(sent sim.Time) bool {
+		leftOut := f.Overlaps(sent)
+		c.resumed = c.resumed || c.interrupted && !leftOut
+		c.interrupted = c.interrupted || leftOut
+		return leftOut
+	})
+}
+
+// CutShort reports whether a disturbance has left out requests of a step, and none has counted since.
+func (f *Filter) CutShort(step, since string) bool {
+	c := f.counter(step, since)
+	return c != nil && c.interrupted && !c.resumed
 }
 
 // OnChange sets the function that is called when a disturbance begins, and when the last recovery ends.
