@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -169,14 +168,14 @@ func applyLine(files []string, namespace string) string {
 
 // missingNamespaces are those of objects that no object before them is, in order.
 func missingNamespaces(objects []kubectl.Manifest) []string {
-	known := []string{"", metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic, corev1.NamespaceNodeLease}
+	known := map[string]bool{"": true, metav1.NamespaceDefault: true, metav1.NamespaceSystem: true, metav1.NamespacePublic: true, corev1.NamespaceNodeLease: true}
 	var missing []string
 	for _, m := range objects {
-		if namespace := m.Object().GetNamespace(); !slices.Contains(known, namespace) {
-			known, missing = append(known, namespace), append(missing, namespace)
+		if namespace := m.Object().GetNamespace(); !known[namespace] {
+			known[namespace], missing = true, append(missing, namespace)
 		}
 		if m.Resource() == api.Namespaces {
-			known = append(known, m.Object().GetName())
+			known[m.Object().GetName()] = true
 		}
 	}
 	return missing

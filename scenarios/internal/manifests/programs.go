@@ -87,6 +87,12 @@ func joinOr(names []string) string { return strings.Join(slices.Compact(names), 
 // missingSecrets returns the Secrets without which pods of the manifests cannot start, except those in the manifests, by namespace and
 // name. They have the keys that the pods use.
 func missingSecrets(objects []kubectl.Manifest) map[string]map[string]*corev1.Secret {
+	given := map[string]bool{}
+	for _, m := range objects {
+		if m.Resource() == api.Secrets {
+			given[api.KeyOf(m.Object())] = true
+		}
+	}
 	missing := map[string]map[string]*corev1.Secret{}
 	for _, m := range objects {
 		pod := api.PodSpecOf(m.Object())
@@ -95,9 +101,7 @@ func missingSecrets(objects []kubectl.Manifest) map[string]map[string]*corev1.Se
 		}
 		namespace := m.Object().GetNamespace()
 		neededSecrets(pod, func(name string, keys ...string) {
-			if slices.ContainsFunc(objects, func(m kubectl.Manifest) bool {
-				return m.Resource() == api.Secrets && api.KeyOf(m.Object()) == api.Key(namespace, name)
-			}) {
+			if given[api.Key(namespace, name)] {
 				return
 			}
 			if missing[namespace] == nil {

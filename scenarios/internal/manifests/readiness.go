@@ -27,16 +27,17 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 			Within: format.Duration(within), Stable: format.Duration(readyStable),
 		})
 	}
+	servers, claims := serversByNamespace(objects, acted), usedClaims(objects)
 	var present []string
 	for _, m := range objects {
 		kind, key := m.Resource().Kind, api.KeyOf(m.Object())
 		service, isService := m.Object().(*corev1.Service)
-		claim, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
+		_, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
 		switch {
 		case !acted(m.Object()):
-		case isClaim && !isUsed(claim, objects): // It may wait for its first pod.
+		case isClaim && !claims[key]: // It may wait for its first pod.
 			present = append(present, fmt.Sprintf("exists('%s', '%s')", kind, key))
-		case isService && selectsAny(service, objects, acted):
+		case isService && selectsAny(service, servers[service.Namespace]):
 			add(kind+" "+key+" has a ready endpoint", fmt.Sprintf(
 				"ready(get('Service', '%s')) && list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s').exists(s, s.endpoints.exists(e, e.conditions.ready))",
 				key, service.Namespace, service.Name))
@@ -56,11 +57,21 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 	return all
 }
 
-// isUsed reports whether pods of one of the objects use a claim.
-func isUsed(claim *corev1.PersistentVolumeClaim, objects []kubectl.Manifest) bool {
-	return slices.ContainsFunc(objects, func(m kubectl.Manifest) bool {
-		return !startsNoPods(m.Object()) && m.Object().GetNamespace() == claim.Namespace && api.UsesClaim(api.PodSpecOf(m.Object()), claim.Name)
-	})
+// usedClaims returns the keys of the claims that the pods of the objects mount.
+func usedClaims(objects []kubectl.Manifest) map[string]bool {
+	used := map[string]bool{}
+	for _, m := range objects {
+		pod := api.PodSpecOf(m.Object())
+		if pod == nil || startsNoPods(m.Object()) {
+			continue
+		}
+		for i := range pod.Volumes {
+			if claim := pod.Volumes[i].PersistentVolumeClaim; claim != nil {
+				used[api.Key(m.Object().GetNamespace(), claim.ClaimName)] = true
+			}
+		}
+	}
+	return used
 }
 
 // startsNoPods reports whether an object has a pod template and still starts no pods by itself: it is scaled to zero, or a CronJob
@@ -81,19 +92,25 @@ func tolerates(patterns []string, o api.Object) bool {
 	})
 }
 
-// selectsAny reports whether a Service selects pods that are to run, among the objects. The run itself finds Services that
+// selectsAny reports whether a Service selects pods that are to run, among the servers of its namespace. The run itself finds Services that
 // can select none.
-func selectsAny(s *corev1.Service, objects []kubectl.Manifest, acted func(api.Object) bool) bool {
+func selectsAny(s *corev1.Service, servers []api.Object) bool {
 	if len(s.Spec.Selector) == 0 {
 		return false
 	}
 	selector := labels.SelectorFromSet(s.Spec.Selector)
+	return slices.ContainsFunc(servers, func(o api.Object) bool { return convergence.SelectsPodsOf(selector, o) })
+}
+
+// serversByNamespace returns the objects whose pods can be the endpoints of a Service.
+func serversByNamespace(objects []kubectl.Manifest, acted func(api.Object) bool) map[string][]api.Object {
+	servers := map[string][]api.Object{}
 	for _, m := range objects {
-		if m.Object().GetNamespace() == s.Namespace && acted(m.Object()) && serves(m.Object()) && convergence.SelectsPodsOf(selector, m.Object()) {
-			return true
+		if o := m.Object(); acted(o) && serves(o) {
+			servers[o.GetNamespace()] = append(servers[o.GetNamespace()], o)
 		}
 	}
-	return false
+	return servers
 }
 
 // serves reports whether an object is a pod, or starts pods that do not end by themselves.
