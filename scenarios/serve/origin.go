@@ -25,6 +25,7 @@ type origin struct {
 	opened  time.Duration
 	named   []string
 	nodes   int
+	failed  bool
 	opening *reports.Report
 }
 
@@ -73,6 +74,7 @@ func (o *origin) startLive(ctx context.Context, headStart time.Duration, watch f
 	}
 	run := s.Run()
 	o.opened, o.named, o.nodes, o.opening = run.Now(), run.Named(), len(run.Cluster().Nodes()), report
+	o.failed = run.HasFailed()
 	if followsRealTime {
 		if err := s.CatchUp(time.Now()); err != nil {
 			_ = run.Close() // The first error is the one that matters.

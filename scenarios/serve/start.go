@@ -82,6 +82,9 @@ func Start(ctx context.Context, s *scenarios.Scenario, o Options) (*Server, erro
 // Opening returns the report of the scenario, as it was before clients could connect. It is nil with Options.FromStart or KeepJudging.
 func (s *Server) Opening() *reports.Report { return s.origin.opening }
 
+// FailedAtStart reports whether a step, an expectation or a guarantee had failed when clients could first connect.
+func (s *Server) FailedAtStart() bool { return s.origin.failed }
+
 // InitialNodes returns the number of nodes at the time when clients could first connect.
 func (s *Server) InitialNodes() int { return s.origin.nodes }
 

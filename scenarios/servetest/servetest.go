@@ -55,10 +55,8 @@ func StartWith(t testing.TB, s *scenarios.Scenario, o serve.Options) *Cluster {
 		c.speed = realTime
 	}
 	t.Cleanup(c.check)
-	for _, moment := range server.Moments() {
-		if moment == "failure" {
-			t.Fatalf("servetest: scenario %s failed before the test began", s.Metadata.Name) // check says why.
-		}
+	if server.FailedAtStart() {
+		t.Fatalf("servetest: scenario %s failed before the test began", s.Metadata.Name) // check says why.
 	}
 	return c
 }

@@ -209,3 +209,10 @@ func TestUnreadyObjectsAreOnlyLogged(t *testing.T) {
 		t.Errorf("failures: %q, logs: %q", o.failures, o.logs)
 	}
 }
+
+func TestStepNamedFailureIsNoFailure(t *testing.T) {
+	o := outcomeOf(t, func(t testing.TB) { servetest.Start(t, scenario(t, `{steps: [{name: failure, wait: "true"}]}`)) })
+	if len(o.failures) > 0 {
+		t.Errorf("failures: %q", o.failures)
+	}
+}
