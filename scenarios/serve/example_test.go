@@ -33,5 +33,5 @@ func ExampleStart() {
 		log.Fatal(err)
 	}
 	fmt.Println(clock.Speed, report.Timeline[1].What)
-	// Output: 0 crash node-0
+	// Output: 0 crash nodes node-0
 }

@@ -184,7 +184,7 @@ func TestWhatFailsATest(t *testing.T) {
 			servetest.Start(t, scenario(t, "{steps: [{kubectl: delete pod nobody}]}"))
 		}},
 		{"a fault without effect", "image-pull-error", inject("{kind: RuntimeChaos, spec: {action: image-pull-error, mode: all, selector: {nodes: [node-0]}}}")},
-		{"a fault without a victim", "no pod", inject(crash)},
+		{"a fault without a victim", "no running pod matches", inject(crash)},
 		{"an invalid fault", "step:2", inject("kind: NodeChaos\nspec: {action: crush, mode: one}")},
 		{"a step that needs a new cluster", "only chaos, nodes", inject("requests: {url: 'http://web/', every: 1s}")},
 		{"a cluster that does not settle", "cannot be scheduled", func(t testing.TB) {
