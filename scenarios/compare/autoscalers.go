@@ -35,6 +35,7 @@ var autoscalerMetrics = []comparison.Metric{
 	{Name: "node_churn", Title: "nodes launched or terminated", Difference: "nodes", Better: comparison.Lower},
 	{Name: "pending_seconds_mean", Title: "mean pending time", Unit: "s", Difference: "s", Better: comparison.Lower, Digits: 1},
 	{Name: "nodes", Title: "nodes", Difference: "nodes", Digits: 1, Axis: secondsAxis, Chart: true},
+	neverPlacedMetric,
 }
 
 // autoscalers compares node autoscalers and their settings on scenarios.
@@ -217,6 +218,7 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
 		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
 		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
+		placed.neverPlaced(int(u.Unscheduled)),
 	})
 	return run, a, nil
 }

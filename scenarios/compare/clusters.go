@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 
@@ -280,7 +281,8 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 	}
 	run := reportedRun(c, report, placed)
 	if report.Timeline[0].Verdict == reports.Held {
-		run.Measures = clusterMeasures(report, usage.Finish(execution.Simulation().Now()))
+		u := usage.Finish(execution.Simulation().Now())
+		run.Measures = append(clusterMeasures(report, u), placed.neverPlaced(int(u.Unscheduled)))
 	}
 	return run, placed.profiles, nil
 }
@@ -304,7 +306,7 @@ func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
 // follow boots the cluster of a run, and starts to measure its usage and its placements.
 func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution) (*usage.Usage, *placements) {
 	s.options.started(ctx, e.Simulation())
-	u, placed := usage.NewUsage(), &placements{profiles: map[string]bool{}}
+	u, placed := usage.NewUsage(), &placements{profiles: map[string]bool{}, waiting: map[string]sim.Time{}}
 	e.Cluster().Store().OnCommit(u.Commit)
 	e.Cluster().Store().OnCommit(placed.commit)
 	if e.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.

@@ -51,7 +51,11 @@ var clusterMetrics = []comparison.Metric{
 	{Name: "used_gpu_milli", Title: "GPU asked for at the end", Unit: "thousandths"},
 	{Name: "used_cpu_milli", Title: "CPU asked for at the end", Unit: "thousandths"},
 	{Name: "used_mem_bytes", Title: "memory asked for at the end", Unit: "bytes"},
+	neverPlacedMetric,
 }
+
+// neverPlacedMetric also counts pods that were deleted while they waited, for example by a scale-down or a clean-up.
+var neverPlacedMetric = comparison.Metric{Name: "never_placed", Title: "pods that never got a node", Difference: "pods"}
 
 // latency is a metric of times in milliseconds, its points percentiles.
 func latency(name, title string) comparison.Metric {
@@ -113,7 +117,9 @@ func guarded(metrics []comparison.Metric) []comparison.Metric {
 	for i := range metrics {
 		switch m := &metrics[i]; {
 		case m.Better == comparison.Neither:
-		case find(metrics, "failed_checks") != nil:
+		case find(metrics, neverPlacedMetric.Name) != nil:
+			m.Guard = neverPlacedMetric.Name
+		case find(metrics, "failed_checks") != nil: // Parts of an older release.
 			m.Guard = "unschedulable"
 		case slices.Contains([]string{costPerHour, power, "nodes_used", "packing_density", "fragmentation"}, m.Name):
 			m.Guard = allocation

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -27,12 +28,41 @@ type placements struct {
 	profiles map[string]bool
 	// sum is a sum of hashes, so that it does not depend on the order of the bindings.
 	sum uint64
+	// waiting has the time at which each pod without a node was created. abandoned counts those that were deleted after minWait or more.
+	waiting   map[string]sim.Time
+	abandoned int
+}
+
+// minWait is how long a pod must have waited for a node for its deletion to count. Without it, a pod that a controller deletes right after
+// its creation would count against a scheduler by chance.
+const minWait = time.Second
+
+// neverPlaced returns the number of pods that never got a node, given the number of those that still wait.
+func (p *placements) neverPlaced(waiting int) comparison.Measure {
+	return comparison.Measure{Metric: neverPlacedMetric.Name, Value: float64(waiting + p.abandoned)}
+}
+
+// countWaiting follows a change of a pod. pod is nil if it was deleted.
+func (p *placements) countWaiting(key string, pod *corev1.Pod, at sim.Time) {
+	since, waits := p.waiting[key]
+	switch {
+	case pod == nil || pod.Spec.NodeName != "":
+		if pod == nil && waits && at.Duration()-since.Duration() >= minWait {
+			p.abandoned++
+		}
+		delete(p.waiting, key)
+	case !waits:
+		p.waiting[key] = at
+	}
 }
 
 func (p *placements) commit(c cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		pod, _ := change.New.(*corev1.Pod)
+		if change.Resource == api.Pods {
+			p.countWaiting(change.Key, pod, c.At)
+		}
 		if change.Resource != api.Pods || pod == nil {
 			continue
 		}
