@@ -89,9 +89,9 @@ func (d *Document) placesLess(scenario string, m *Metric, a, b string) bool {
 	return statistics.Median(x) > statistics.Median(y) || slices.Max(x) > 0 && slices.Max(y) == 0
 }
 
-// discount withdraws a verdict in favour of a scheduler that cannot win. Of two that both place less than a third, one can still be
+// withdrawVerdict withdraws a verdict in favour of a scheduler that cannot win. Of two that both place less than a third, one can still be
 // better than the other.
-func (d *Document) discount(v *Verdict, m *Metric) {
+func (d *Document) withdrawVerdict(v *Verdict, m *Metric) {
 	e := d.exclusion(v.Scenario, v.A, m)
 	if v.Decision != Equal && (e.Code == CodeRunsFail || e.Code == CodePlacesLess && d.placesLess(v.Scenario, m, v.A, v.B)) {
 		v.Decision, v.Excluded = Undecided, e.Code
@@ -146,8 +146,8 @@ func (d *Document) labels(scenario string, schedulers []string) (all []string) {
 	return all
 }
 
-// upset reports whether exclusions decide the result: the best median is that of a scheduler that cannot win, or no other was measured.
-func (d *Document) upset(scenario string) bool {
+// exclusionsDecide reports whether exclusions decide the result: the best median is that of a scheduler that cannot win, or no other was measured.
+func (d *Document) exclusionsDecide(scenario string) bool {
 	order := d.byMedian(scenario, d.first(scenario))
 	if len(order) < 2 && slices.ContainsFunc(d.Excluded, func(e Exclusion) bool { return e.Scenario == scenario }) {
 		return true
@@ -155,8 +155,8 @@ func (d *Document) upset(scenario string) bool {
 	return len(order) > 0 && d.whyExcluded(scenario, order[0]) != ""
 }
 
-// upsetConclusion is the conclusion if upset is true. It begins with the schedulers that can win.
-func (d *Document) upsetConclusion(scenario string) string {
+// conclusionWithExclusions is the conclusion if exclusionsDecide is true. It begins with the schedulers that can win.
+func (d *Document) conclusionWithExclusions(scenario string) string {
 	eligible, m := d.eligible(scenario), d.first(scenario)
 	var text string
 	switch {

@@ -50,7 +50,7 @@ func (d *Document) WriteHTML(w io.Writer) error {
 	for _, s := range d.Scenarios {
 		leading, others := d.findings(s.Name)
 		data.Scenarios = append(data.Scenarios, scenarioData{
-			Name: s.Name, Conclusion: leading[0], Failing: d.upset(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
+			Name: s.Name, Conclusion: leading[0], Failing: d.exclusionsDecide(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
 			Tables: tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
 		})
 	}

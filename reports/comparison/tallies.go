@@ -76,14 +76,14 @@ func (d *Document) comparisonNotes(scenario, scheduler string) (notes []reports.
 	if e := d.exclusion(scenario, scheduler, d.first(scenario)); e.Code == CodePlacesLess {
 		notes = append(notes, reports.Note{Kind: reports.Remark, Code: e.Code, Message: scheduler + " cannot win: it " + d.whyExcluded(scenario, scheduler)})
 	}
-	if text := d.likeness(scenario, scheduler); text != "" {
+	if text := d.sameBehaviorNote(scenario, scheduler); text != "" {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeNoDifference, Message: text})
 	}
 	return notes
 }
 
-// likeness says that a scheduler behaved like one that was named before it, or returns "".
-func (d *Document) likeness(scenario, scheduler string) string {
+// sameBehaviorNote says that a scheduler behaved like one that was named before it, or returns "".
+func (d *Document) sameBehaviorNote(scenario, scheduler string) string {
 	measured := d.byMedian(scenario, d.first(scenario))
 	if !slices.Contains(measured, scheduler) {
 		return ""
@@ -114,7 +114,7 @@ const CodeNeverActed reports.Code = "never-acted"
 func (d *Document) warnings(scenario string) []string {
 	lines := append(d.exclusionLines(scenario), d.noteLines(scenario, true)...)
 	for _, s := range d.candidates() {
-		if text := d.likeness(scenario, s); text != "" {
+		if text := d.sameBehaviorNote(scenario, s); text != "" {
 			lines = append(lines, text+".")
 		}
 	}

@@ -80,7 +80,7 @@ func (d *Document) judge(scenario string, m *Metric) {
 		v := &verdicts[i]
 		v.Corrected = corrected
 		v.decide(m)
-		d.discount(v, m)
+		d.withdrawVerdict(v, m)
 		v.Sentence = v.sentence(m)
 	}
 	d.Verdicts = append(d.Verdicts, verdicts...)
@@ -342,8 +342,8 @@ func (d *Document) conclusion(scenario string) string {
 	switch {
 	case len(d.complete(scenario)) == 0:
 		return "No seed has been run by every " + d.noun() + ": there is nothing to compare."
-	case d.upset(scenario):
-		return d.upsetConclusion(scenario)
+	case d.exclusionsDecide(scenario):
+		return d.conclusionWithExclusions(scenario)
 	case len(order) == 0:
 		return fmt.Sprintf("No %s has been measured in %s%s.", d.noun(), m.Title, m.where())
 	case len(order) == 1:
