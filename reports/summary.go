@@ -51,6 +51,7 @@ const (
 	BeyondBudget   Excuse = "beyond-budget" // the faults exceeded what the scenario must survive
 	Filtered       Excuse = "filtered"      // the user asked for other findings only
 	AcceptedByUser Excuse = "accepted"      // the user allowed it, for example with acceptUnready
+	CannotWin      Excuse = "cannot-win"    // it bars a candidate from winning a comparison, which is an ordinary result
 )
 
 // AddRun counts a run with its findings and notes.

@@ -197,10 +197,10 @@ func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Su
 		err = failure
 	}
 	err = errors.Join(err, a.presentComparison(d, f.quiet || f.shard.Of > 1 || err != nil && ctx.Err() == nil))
-	if err != nil || f.shard.Of > 1 { // Only all shards together have a verdict.
+	if err != nil {
 		return err
 	}
-	return comparisonError(d)
+	return verdictError(outputs.summary)
 }
 
 // announceComparison says what a user should know before the runs begin. It returns what the summary should keep of that.

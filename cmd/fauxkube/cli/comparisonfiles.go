@@ -74,19 +74,23 @@ func (o *comparisonOutputs) write(d *comparison.Document, ended error) error {
 		aborted(s, ended)
 	case d.Partial != "":
 		s.Notes = append(s.Notes, reports.Note{Kind: reports.Skipped, Code: batch.CodeShard, Message: d.Partial})
-	case !d.Decided() && !slices.ContainsFunc(s.Tallies, func(t *reports.Tally) bool { return len(t.Findings) > 0 }):
+		excuseCandidates(s) // Only all shards together can show that no candidate passes.
+	case d.Decided():
+		excuseCandidates(s)
+	case !slices.ContainsFunc(s.Tallies, func(t *reports.Tally) bool { return len(t.Findings) > 0 }):
 		f := reports.Finding{Source: reports.SourceRun, Code: codeNothingCompared, Object: s.Command, Message: d.Brief(), Undecided: true}
 		s.Tallies = append(s.Tallies, &reports.Tally{Name: s.Command, Findings: []*reports.Tallied{{Finding: f}}})
 	}
 	return errors.Join(o.json.write(d.JSON()), o.markdown.fill(d.WriteMarkdown), o.html.fill(d.WriteHTML), o.files.write(s))
 }
 
-// comparisonError returns the error that gives a whole comparison its exit status. That some candidates fail is an ordinary result.
-func comparisonError(d *comparison.Document) error {
-	if d.Decided() {
-		return nil
+// excuseCandidates keeps the findings of candidates from failing the command.
+func excuseCandidates(s *reports.Summary) {
+	for _, t := range s.Tallies {
+		for _, f := range t.Findings {
+			f.Excuse = reports.CannotWin
+		}
 	}
-	return errFailed
 }
 
 // presentComparison prints the report, or only its conclusions.

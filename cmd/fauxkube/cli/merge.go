@@ -43,7 +43,7 @@ func (a *app) merge(files *comparisonFiles, args []string) error {
 	if err := errors.Join(outputs.write(d, nil), a.presentComparison(d, false)); err != nil {
 		return err
 	}
-	return comparisonError(d)
+	return verdictError(outputs.summary)
 }
 
 func mergeFiles(files []string) (*comparison.Document, error) {
