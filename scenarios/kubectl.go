@@ -188,13 +188,16 @@ const retryPause = 10 * time.Second
 
 // mayPass reports whether an error can go away when faults end.
 func mayPass(err error, c *kubectl.Command) bool {
-	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err) ||
-		unanswered(err, c.Repeatable() || c.Restarts()))
+	repeatable := c.Repeatable() || c.Restarts()
+	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err, repeatable) ||
+		unanswered(err, repeatable))
 }
 
-// storeIsDown reports whether an API server has answered that no member of etcd accepts connections.
-func storeIsDown(err error) bool {
-	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), network.ErrRefused.Error())
+// storeIsDown reports whether an API server has answered that no member of etcd accepts connections. A connection to etcd that broke
+// counts only for a request that may be repeated, because it may have taken effect. The status of the answer has no field for the cause.
+func storeIsDown(err error, repeatable bool) bool {
+	says := func(cause error) bool { return strings.Contains(err.Error(), cause.Error()) }
+	return apierrors.IsInternalError(err) && (says(network.ErrRefused) || says(network.ErrUnreachable) || repeatable && says(network.ErrReset))
 }
 
 // runCommand runs one kubectl line; again where the control plane did not answer, and then says so.
