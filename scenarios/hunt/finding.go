@@ -118,7 +118,7 @@ func invalidTrial(reason string) *Finding {
 	const what = "a drawn scenario is invalid: "
 	return &Finding{
 		Class: Crash, What: what + general(reason), Message: reason,
-		Reported: &reports.Finding{Source: reports.SourceRun, Code: CodeInvalidTrial, Message: what + reason, Undecided: true},
+		Reported: &reports.Finding{Source: reports.SourceRun, Code: CodeInvalidTrial, Subject: general(reason), Message: what + reason, Undecided: true},
 	}
 }
 

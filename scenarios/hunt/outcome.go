@@ -73,7 +73,8 @@ func (o *Outcome) Tally() *reports.Tally {
 		t.Runs = 1
 	}
 	for _, f := range o.Findings {
-		t.Add(f.Tallied)
+		own := f.Tallied
+		t.Findings = append(t.Findings, &own) // Tally.Add would merge findings that have the same key and different reasons.
 	}
 	if o.Idle != nil {
 		idle := reports.Finding{Source: reports.SourceRun, Code: CodeNothingShown, Object: o.Scenario, Message: o.Idle.Error(), Undecided: true}
@@ -103,7 +104,7 @@ func (o *Outcome) String() string {
 	for _, c := range []struct {
 		excuse reports.Excuse
 		text   string
-	}{{"", " broke"}, {reports.BeyondBudget, " broke beyond the budget"}, {reports.Filtered, " broke that --only or --ignore leaves out"}, {reports.AcceptedByUser, " broke that you accept"}} {
+	}{{"", " broke"}, {reports.BeyondBudget, " broke beyond the budget"}, {reports.Filtered, " broke (filtered by --only or --ignore)"}, {reports.AcceptedByUser, " broke (accepted)"}} {
 		if n := by[c.excuse]; n > 0 {
 			parts = append(parts, count(n, "thing")+c.text)
 		}

@@ -44,6 +44,6 @@ func (h *Hunt) pauseNotes() []reports.Note {
 	for _, check := range checks[:min(len(checks), maxNamedChecks)] {
 		lowest = append(lowest, fmt.Sprintf("%s %.1f %%", check, percent(check)))
 	}
-	return []reports.Note{skipped("checks-paused", "trials",
+	return []reports.Note{skipped(reports.CodeChecksPaused, "trials",
 		"%s paused while faults made exceptions to their guarantees; the lowest shares of the runs' time in which they judged: %s", count(len(checks), "check"), strings.Join(lowest, ", "))}
 }

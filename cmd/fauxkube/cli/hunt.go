@@ -174,11 +174,11 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 		o.Origin, o.Commands, o.Progress = s.origin(o.Folder), f.commands(s), printer.progress
 		outcome, err := hunt.Run(ctx, s.scenario, o)
 		summary.Tallies = append(summary.Tallies, outcome.Tally())
-		alone := outcome.Page() // It is passed on without the other files.
-		for i := range alone.Findings {
-			alone.Findings[i].Story = ""
+		standalone := outcome.Page() // It has no links, because it is passed on without the other files.
+		for i := range standalone.Findings {
+			standalone.Findings[i].Story = ""
 		}
-		if err := errors.Join(err, printer.outcome(outcome, err == nil), html.fill(alone.WriteHTML)); err != nil {
+		if err := errors.Join(err, printer.outcome(outcome, err == nil), html.fill(standalone.WriteHTML)); err != nil {
 			return err
 		}
 	}
