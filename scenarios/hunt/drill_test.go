@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -40,5 +41,18 @@ func TestApplicationHuntsFindWhatADrillFinds(t *testing.T) {
 		if !lost || out.Failed() != (x.want == "") {
 			t.Errorf("%s: %v: %s", x.name, out, fmt.Sprint(out.Tally().Findings))
 		}
+	}
+}
+
+func TestApplicationHuntsNameSkippedKinds(t *testing.T) {
+	s, err := scenarios.FromManifests([]string{"db.yaml"}, scenarios.ManifestOptions{Inline: true, SkipUnknownKinds: true, Read: func(string) ([]byte, error) {
+		return []byte("---\n" + database + "\n---\n{apiVersion: example.com/v1, kind: Widget, metadata: {name: w}}"), nil
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := mustRun(t, s, Options{Seeds: seedsUpTo(1), Runner: scripted(func(*Trial) []reports.Finding { return nil })})
+	if notes := out.Tally().Notes; !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == "kinds-skipped" && strings.Contains(n.Message, "Widget") }) {
+		t.Errorf("the notes are %v", notes)
 	}
 }

@@ -58,7 +58,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true, Read: o.Read}
 	s.Metadata.Name = nameOf(files)
 	s.Spec.AcceptInactive, s.Spec.AcceptUnready = o.AcceptInactive, o.AcceptUnready
-	objects, err := readAll(s, files, o.Namespace)
+	objects, err := readAll(s, files, o)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +135,8 @@ func splitDefinitions(objects []kubectl.Manifest) (definitions, others []kubectl
 }
 
 // readAll reads the files; the errors name them.
-func readAll(s *format.Scenario, files []string, namespace string) ([]kubectl.Manifest, error) {
+func readAll(s *format.Scenario, files []string, o Options) ([]kubectl.Manifest, error) {
+	var skipped []string
 	var objects []kubectl.Manifest
 	var problems []error
 	resources := api.NewTable()
@@ -147,10 +148,15 @@ func readAll(s *format.Scenario, files []string, namespace string) ([]kubectl.Ma
 		kubectl.ExpectDefinitions(contents[i], resources)
 	}
 	for i, file := range files {
-		found, err := readObjects(s, file, contents[i], namespace, resources)
+		found, err := readObjects(s, file, contents[i], o.Namespace, resources, func(file string, kind *api.ErrNotServed, _ map[string]any) {
+			skipped = append(skipped, fmt.Sprintf("%v (%s)", kind, file))
+		})
 		problems = append(problems, err)
 		objects = append(objects, found...)
 		s.Source = append(s.Source, contents[i]...)
+	}
+	if list := strings.Join(skipped, ", "); o.Inline && list != "" { // Otherwise the run reads the files and reports this itself.
+		s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeKindsSkipped, Subject: list, Message: "skipped, not served: " + list})
 	}
 	return objects, errors.Join(problems...)
 }
@@ -221,10 +227,12 @@ func quote(path string) string {
 	return layout.Command(path)
 }
 
-func readObjects(s *format.Scenario, file string, data []byte, namespace string, resources *api.Table) ([]kubectl.Manifest, error) {
+func readObjects(s *format.Scenario, file string, data []byte, namespace string, resources *api.Table,
+	skipped func(string, *api.ErrNotServed, map[string]any),
+) ([]kubectl.Manifest, error) {
 	files := kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: resources,
-		Skipped: func(string, *api.ErrNotServed, map[string]any) {},
+		Skipped: skipped,
 	}
 	explicit := namespace != ""
 	if !explicit {

@@ -8,6 +8,7 @@ import (
 // Codes of the notes that this package adds to a scenario.
 const (
 	codeMissingNamespace reports.Code = "missing-namespace"
+	codeKindsSkipped     reports.Code = "kinds-skipped"
 	codeTooLongToApply   reports.Code = "too-long-to-apply"
 	codeMissingSecrets   reports.Code = "missing-secrets"
 	codeAssumedSecrets   reports.Code = "assumed-secrets"
