@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
-	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -103,10 +102,8 @@ func (h *Hunt) Headline() string {
 		return broke.Title
 	case h.Idle != "":
 		return h.Idle
-	case slices.ContainsFunc(h.Findings, func(f HuntFinding) bool { return f.Filtered }):
-		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the budget or in ways that the hunt was told to accept"
 	case len(h.Findings) > 0:
-		return "nothing broke within the budget"
+		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the budget or in ways that the hunt was told to accept"
 	}
 	return "nothing broke"
 }
