@@ -59,15 +59,15 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		if f.Code == drill.CodeNothingTried {
 			o.Notes = append(o.Notes, skipped(f.Code, "", "the drill: %s", f.Message))
 		} else {
-			o.Findings = append(o.Findings, o.foundByDrill(f))
+			o.Findings = append(o.Findings, o.foundByDrill(f, result.TrialOf(f)))
 		}
 	}
 	return err
 }
 
 // foundByDrill applies the hunt's budget and filters to a finding of the drill.
-func (o *Outcome) foundByDrill(t *reports.Tallied) *Found {
-	f, g, kind := &Found{Tallied: *t, Title: t.String()}, o.Hunt.ground, drillKinds[drill.TrialKind(t.Reason)]
+func (o *Outcome) foundByDrill(t *reports.Tallied, trial drill.TrialKind) *Found {
+	f, g, kind := &Found{Tallied: *t, Title: t.String()}, o.Hunt.ground, drillKinds[trial]
 	class := cmp.Or(drillClasses[t.Code], classOf(&t.Finding))
 	switch beyond := g.exceeds(kind.takes, span{}, o.Hunt.budget); {
 	case f.Excuse != "":
