@@ -55,6 +55,8 @@ type Hunt struct {
 	withExpectations int
 	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
 	ignored map[string]int
+	// vanished has the notes of Result.Vanished, by code and subject.
+	vanished map[string]vanishing
 	// tookNode says that a fault or an operation has hit a node.
 	tookNode bool
 	// Err is the first error of the journal.
@@ -97,7 +99,7 @@ func New(g *Ground, o Options) *Hunt {
 		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, reached: map[uint64][]string{}, seen: map[string]bool{},
 		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
 		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
-		judged: map[string]judgement{},
+		judged: map[string]judgement{}, vanished: map[string]vanishing{},
 	}
 	if o.filters(Expectation) {
 		h.ground = g.withoutExpectations()
@@ -280,6 +282,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 		h.measure(t, r) // A variation has no seed that a user can name.
 		h.repeatFailedOperations(t, r)
 	}
+	h.countVanished(t, r)
 	h.countOmissions(r)
 	h.countJudged(t, r)
 	if r.Invalid != "" {
@@ -378,6 +381,11 @@ func (h *Hunt) Idle() error {
 	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
 		if h.unjudged[name] == h.Tried {
 			return fmt.Errorf("no run could judge %q: the time between its steps never came", name)
+		}
+	}
+	for _, n := range h.judgedNotes() {
+		if n.Code == codeNeverJudged && h.withExpectations > 0 && !h.Failed() {
+			return fmt.Errorf("no run could judge %q outside of faults: try more seeds, or a shorter recovery", n.Subject)
 		}
 	}
 	if h.Tried > 0 && h.LeftOut == h.Tried {

@@ -98,6 +98,9 @@ func TestAnExpectationThatNoTrialJudgedIsNamed(t *testing.T) {
 	if notes := h.judgedNotes(); len(notes) != 1 || notes[0].Code != codeNeverJudged {
 		t.Errorf("the notes are %v", notes)
 	}
+	if err := h.Idle(); err == nil || !strings.Contains(err.Error(), "outside of faults") {
+		t.Errorf("the hunt is decided: %v", err)
+	}
 }
 
 func TestTrialsWithoutExpectationsAreNotCountedAsUnjudged(t *testing.T) {

@@ -69,6 +69,8 @@ type Result struct {
 	Scheduling float64 `json:"scheduling,omitempty"`
 	// Paused is the share of the time in which a check did not judge, for each check that paused.
 	Paused map[reports.Guarantee]float64 `json:"paused,omitempty"`
+	// Vanished are the notes about pods and Jobs that Kubernetes removed for good.
+	Vanished []reports.Note `json:"vanished,omitempty"`
 	// Marks are the rare states that were reached.
 	Marks []string `json:"marks,omitempty"`
 	// Digest is a hash of everything that has happened.
@@ -170,7 +172,7 @@ func (t *Trial) finish(ctx context.Context, run *scenarios.Execution) (*reports.
 
 // read takes from a report what a hunt needs.
 func (r *Result) read(report *reports.Report, only []Class) {
-	r.Digest, r.Paused = report.Digest, pausedChecks(report)
+	r.Digest, r.Paused, r.Vanished = report.Digest, pausedChecks(report), vanishedNotes(report)
 	r.readFindings(report.Findings())
 	if len(only) > 0 {
 		r.Finding, r.Later = r.first(only), nil
