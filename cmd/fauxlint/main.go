@@ -12,4 +12,6 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxlint/wording"
 )
 
-func main() { multichecker.Main(determinism.Analyzer, layers.Analyzer, tidy.Analyzer, wording.Analyzer) }
+func main() {
+	multichecker.Main(determinism.Analyzer, layers.Analyzer, tidy.Analyzer, wording.Analyzer)
+}
