@@ -221,7 +221,11 @@ func (r *run) commit(c cluster.Commit) {
 	}
 	changes := make([]expectations.Change, 0, len(c.Changes))
 	for i := range c.Changes {
+		first := len(changes)
 		changes = r.plan.appendChange(changes, c.Changes[i].Resource, c.Changes[i].Key)
+		for n := first; n < len(changes); n++ {
+			changes[n].Old, changes[n].New = c.Changes[i].Old, c.Changes[i].New
+		}
 	}
 	r.judge.Commit(c.Revision, changes)
 }

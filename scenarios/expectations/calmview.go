@@ -21,7 +21,7 @@ type calmView struct {
 	expressions.View
 	filter *disturbance.Filter
 	// hidden says for Events and failed pods whether they last occurred, or failed, during a disturbance. Both stay in the API long after it.
-	hidden map[Change]bool
+	hidden map[objectKey]bool
 	// highest has a bit for each call of Requests in an evaluation, in their order. A call whose bit is set returns the highest
 	// values that the requests which were left out could have led to. calls counts the calls.
 	highest, calls uint
@@ -33,7 +33,7 @@ func (v *calmView) List(r *api.Resource, namespace string, selector labels.Selec
 	if r != api.Events && r != api.Pods || !v.filter.Any() {
 		return all
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o api.Object) bool { return v.hidden[Change{r, api.KeyOf(o)}] })
+	return slices.DeleteFunc(slices.Clone(all), func(o api.Object) bool { return v.hidden[objectKey{r, api.KeyOf(o)}] })
 }
 
 // Requests implements expressions.View.
@@ -100,13 +100,13 @@ func (j *Judge) hideLeftovers(changes []Change) {
 		event, isEvent := object.(*corev1.Event)
 		pod, isPod := object.(*corev1.Pod)
 		for _, o := range j.outside {
-			switch _, known := o.view.hidden[c]; {
+			switch _, known := o.view.hidden[objectKey{c.Resource, c.Key}]; {
 			case isEvent:
-				o.view.hidden[c] = o.filter.Overlaps(j.occurred(event))
+				o.view.hidden[objectKey{c.Resource, c.Key}] = o.filter.Overlaps(j.occurred(event))
 			case !isPod || pod.Status.Phase != corev1.PodFailed:
-				delete(o.view.hidden, c)
+				delete(o.view.hidden, objectKey{c.Resource, c.Key})
 			case !known:
-				o.view.hidden[c] = o.filter.Overlaps(j.simulation.Now())
+				o.view.hidden[objectKey{c.Resource, c.Key}] = o.filter.Overlaps(j.simulation.Now())
 			}
 		}
 	}
@@ -119,4 +119,10 @@ func (j *Judge) occurred(e *corev1.Event) sim.Time {
 		times = append(times, e.Series.LastObservedTime.Time)
 	}
 	return min(sim.Time(slices.MaxFunc(times, time.Time.Compare).Sub(j.simulation.Start())), j.simulation.Now())
+}
+
+// objectKey identifies an object.
+type objectKey struct {
+	resource *api.Resource
+	key      string
 }

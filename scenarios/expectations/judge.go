@@ -29,6 +29,8 @@ type Source interface {
 type Change struct {
 	Resource *api.Resource
 	Key      string
+	// Old and New are the object before and after the change, as far as it existed. Both are nil if they are unknown.
+	Old, New api.Object
 }
 
 // Judge decides the expectations of one run.
@@ -188,7 +190,7 @@ func (j *Judge) ViewChanged(name string, c Change) {
 
 func (j *Judge) notify(watches []*watch, c Change) {
 	for _, w := range watches {
-		if w.active && w.round != j.round && (c.Key == "" || w.program.Touches(c.Resource, c.Key)) {
+		if w.active && w.round != j.round && (c.Key == "" || w.program.TouchedBy(c.Resource, c.Key, c.Old, c.New)) {
 			w.round = j.round
 			w.look()
 		}

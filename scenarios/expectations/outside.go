@@ -34,7 +34,7 @@ func (j *Judge) Track(tracker *disturbance.Tracker) {
 		for _, call := range t.watch.program.Requests {
 			filter.Count(call.Step, call.Since)
 		}
-		t.outside = &outside{filter: filter, view: &calmView{View: t.watch.view, filter: filter, hidden: map[Change]bool{}}}
+		t.outside = &outside{filter: filter, view: &calmView{View: t.watch.view, filter: filter, hidden: map[objectKey]bool{}}}
 		t.watch.view = t.outside.view
 		filter.OnChange(t.setDisturbed)
 		j.outside = append(j.outside, t.outside)

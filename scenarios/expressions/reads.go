@@ -15,12 +15,17 @@ type reach struct {
 	resource         *api.Resource
 	everything       bool
 	keys, namespaces map[string]bool
+	// selected has, by namespace, the literal label selectors of lists. Those lists are not in namespaces.
+	selected map[string][]labels.Selector
 }
 
 func (n *reach) include(other *reach) {
 	n.everything = n.everything || other.everything
 	maps.Copy(n.keys, other.keys)
 	maps.Copy(n.namespaces, other.namespaces)
+	for namespace, selectors := range other.selected { //sim:unordered builds another map
+		n.selected[namespace] = append(n.selected[namespace], selectors...)
+	}
 }
 
 func (p *Program) reachOf(r *api.Resource) *reach {
@@ -29,7 +34,7 @@ func (p *Program) reachOf(r *api.Resource) *reach {
 			return known
 		}
 	}
-	n := &reach{resource: r, keys: map[string]bool{}, namespaces: map[string]bool{}}
+	n := &reach{resource: r, keys: map[string]bool{}, namespaces: map[string]bool{}, selected: map[string][]labels.Selector{}}
 	p.reaches = append(p.reaches, n)
 	return n
 }
@@ -45,23 +50,49 @@ func (p *Program) noteReach(function string, r *api.Resource, args []ast.Expr) {
 	case !literal || name == "":
 		n.everything = true
 	case function == "list":
-		n.namespaces[name] = true
+		if selector := literalSelector(args[2:]); selector != nil {
+			n.selected[name] = append(n.selected[name], selector)
+		} else {
+			n.namespaces[name] = true
+		}
 	default:
 		n.keys[name] = true
 	}
 }
 
+// literalSelector returns the label selector that is the first of the arguments, or nil if there is none or it is not a valid literal.
+func literalSelector(args []ast.Expr) labels.Selector {
+	if len(args) == 0 || args[0].Kind() != ast.LiteralKind {
+		return nil
+	}
+	text, isText := args[0].AsLiteral().Value().(string)
+	if selector, err := labels.Parse(text); isText && err == nil {
+		return selector
+	}
+	return nil
+}
+
 // Touches reports whether a change of an object may change the value of the expression. It may return true unnecessarily,
 // but never false wrongly.
-func (p *Program) Touches(r *api.Resource, key string) bool {
+func (p *Program) Touches(r *api.Resource, key string) bool { return p.TouchedBy(r, key, nil, nil) }
+
+// TouchedBy is like Touches, but also uses the labels of the object before and after the change. One of the two is nil if the object was
+// created or deleted, and both are if they are unknown.
+func (p *Program) TouchedBy(r *api.Resource, key string, before, after api.Object) bool {
 	for _, n := range p.reaches {
 		if n.resource != r {
 			continue
 		}
 		namespace, _ := api.SplitKey(key)
-		return n.everything || n.keys[key] || n.namespaces[namespace]
+		return n.everything || n.keys[key] || n.namespaces[namespace] || slices.ContainsFunc(n.selected[namespace], func(s labels.Selector) bool {
+			return before == nil && after == nil || selects(s, before) || selects(s, after)
+		})
 	}
 	return false
+}
+
+func selects(s labels.Selector, o api.Object) bool {
+	return o != nil && s.Matches(labels.Set(o.GetLabels()))
 }
 
 // MetricCall is a call of metric: the name, and the names of the labels in its selector.
