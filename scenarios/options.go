@@ -28,10 +28,8 @@ type Options struct {
 	SkipUnknownKinds bool
 	// Repeat is the command that the report shows for repeating the run. By default it runs the scenario's file.
 	Repeat string
-	// Command replaces Repeat with the words of that command, which are quoted when the report is made.
-	Command []string
 	// GetFlags are the flags with which "fauxkube get" looks into this run, such as --in FILE --seed 7. The report shows that command
-	// beside objects. By default the flags name the scenario's file. If Repeat, Command or Restore is set, there is no default.
+	// beside objects. By default the flags name the scenario's file. If Repeat or Restore is set, there is no default.
 	GetFlags []string
 	// Explain names pods whose scheduling the report explains: namespace/name, or a pattern such as web-* that applies to all
 	// namespaces.
@@ -75,10 +73,7 @@ func (o Options) ModeOf(s *Scenario) sim.Mode {
 
 // repeat returns the command that repeats a run.
 func (o *Options) repeat(s *Scenario) string {
-	switch {
-	case len(o.Command) > 0:
-		return layout.Command(o.Command...)
-	case o.Repeat != "":
+	if o.Repeat != "" {
 		return o.Repeat
 	}
 	return layout.Command(append([]string{"fauxkube", "run"}, o.arguments(s)...)...)
@@ -86,7 +81,7 @@ func (o *Options) repeat(s *Scenario) string {
 
 // getFlags returns GetFlags or their default.
 func (o *Options) getFlags(s *Scenario) []string {
-	if o.GetFlags != nil || o.Repeat != "" || len(o.Command) > 0 || o.Restore != nil {
+	if o.GetFlags != nil || o.Repeat != "" || o.Restore != nil {
 		return o.GetFlags
 	}
 	return append([]string{"--in"}, o.arguments(s)...)

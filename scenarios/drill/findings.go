@@ -70,7 +70,7 @@ func (d *drill) judge() {
 
 func (w *Workload) finding(o Outcome) reports.Finding {
 	f := reports.Finding{
-		Source: reports.SourceObject, Code: w.codeOf(o), Reason: trialKinds[o.Trial], Subject: w.Name, Object: w.Name,
+		Source: reports.SourceObject, Code: w.codeOf(o), Reason: reports.Reason(trialKinds[o.Trial]), Subject: w.Name, Object: w.Name,
 		Objects: []reports.Ref{refs.Of(w.object)},
 	}
 	switch f.Code {

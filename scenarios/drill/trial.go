@@ -13,7 +13,7 @@ import (
 )
 
 // TrialKind is a kind of trial. It is the Reason of the findings about such a trial.
-type TrialKind = reports.Reason
+type TrialKind string
 
 // Values of TrialKind.
 const (

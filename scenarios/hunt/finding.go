@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -114,11 +115,12 @@ func findingOfBug(b *batch.Bug) *Finding {
 }
 
 // invalidTrial returns the finding of a trial that could not run, which is a bug of the hunt.
-func invalidTrial(reason string) *Finding {
+func invalidTrial(field, reason string) *Finding {
+	field = strings.Join(strings.FieldsFunc(field, unicode.IsDigit), "") // Without indices.
 	const what = "a drawn scenario is invalid: "
 	return &Finding{
 		Class: Crash, What: what + general(reason), Message: reason,
-		Reported: &reports.Finding{Source: reports.SourceRun, Code: CodeInvalidTrial, Subject: general(reason), Message: what + reason, Undecided: true},
+		Reported: &reports.Finding{Source: reports.SourceRun, Code: CodeInvalidTrial, Subject: field, Message: what + reason, Undecided: true},
 	}
 }
 

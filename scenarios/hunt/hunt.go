@@ -286,7 +286,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	h.countOmissions(r)
 	h.countJudged(t, r)
 	if r.Invalid != "" {
-		h.found(t, invalidTrial(r.Invalid))
+		h.found(t, invalidTrial(r.InvalidField, r.Invalid))
 		return
 	}
 	if t.id.Alone > 0 && isRefusal(t, r.Finding) {

@@ -19,8 +19,8 @@ func TestFindingsWithOtherReasonsStayApart(t *testing.T) {
 }
 
 func TestInvalidTrialsAreGroupedByReason(t *testing.T) {
-	f := invalidTrial("spec.steps[1].at: negative")
-	if !f.Same(invalidTrial("spec.steps[2].at: negative")) || f.Same(invalidTrial("spec.timeout: too long")) {
+	f := invalidTrial("spec.steps[1].at", "negative")
+	if !f.Same(invalidTrial("spec.steps[2].at", "negative")) || f.Same(invalidTrial("spec.timeout", "too long")) {
 		t.Errorf("the key is %+v", f.key())
 	}
 }

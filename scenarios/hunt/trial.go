@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -57,6 +58,8 @@ type Result struct {
 	Judged map[string]float64 `json:"judged,omitempty"`
 	// Invalid is why the scenario cannot run at all.
 	Invalid string `json:"invalid,omitempty"`
+	// InvalidField is the field of the scenario that Invalid is about, if there is one.
+	InvalidField string `json:"invalidField,omitempty"`
 	// Simulated and Boot are the simulated seconds in all, and before the steps began.
 	Simulated float64 `json:"simulated"`
 	Boot      float64 `json:"boot"`
@@ -118,6 +121,9 @@ func (t *Trial) Run(ctx context.Context) *Result {
 		result.Finding = findingOfBug(bug)
 	} else if err != nil {
 		result.Invalid = err.Error()
+		if problem := new(format.Error); errors.As(err, &problem) {
+			result.InvalidField = problem.Field
+		}
 	}
 	result.redact(t.Scenario)
 	return result

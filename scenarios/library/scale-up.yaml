@@ -21,7 +21,7 @@ spec:
   - {name: shrink, kubectl: scale deployment/web --replicas=10}
   expect:
   - name: every pod finds a node
-    never: events().exists(e, e.reason == 'FailedScheduling' && !e.message.contains('running Bind plugin'))
+    never: events().exists(e, e.reason == 'FailedScheduling')
     outsideFaults: {}
   - name: it shrinks again
     eventually: list('Pod', 'default', 'app=web').filter(p, p.status.reason != 'Evicted').size() == 10

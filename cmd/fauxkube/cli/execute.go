@@ -28,8 +28,7 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 	if o.Mode != sim.Benchmark {
 		words = append(words, "--mode", o.Mode.String())
 	}
-	o.Command = slices.Concat([]string{"fauxkube", "run"}, words, flags)
-	o.Repeat = layout.Command(o.Command...)
+	o.Repeat = layout.Command(slices.Concat([]string{"fauxkube", "run"}, words, flags)...)
 	switch {
 	case o.Restore != nil: // get cannot restore a store.
 	case words[0] == "-f":
