@@ -115,7 +115,7 @@ func (t *Tally) AddNote(n Note) {
 		t.Notes = append(t.Notes, n)
 		return
 	}
-	if known := &t.Notes[i]; !t.varies[i] && known.Message != n.Message {
+	if known := &t.Notes[i]; !t.varies[i] && known.Message != n.Message { //wording:allow Only the text of the note changes.
 		if t.varies == nil {
 			t.varies = map[int]bool{}
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointslice"
+	"github.com/fauxkube/fauxkube/cluster/controller/internal/podranges"
 	"github.com/fauxkube/fauxkube/cluster/controller/nodelifecycle"
 	"github.com/fauxkube/fauxkube/cluster/controller/podautoscaler"
-	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
 	"github.com/fauxkube/fauxkube/cluster/settings"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
+	"github.com/fauxkube/fauxkube/cluster/controller/internal/podranges"
 )
 
 // errFull says that every range is taken.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
+	"github.com/fauxkube/fauxkube/cluster/controller/internal/podranges"
 )
 
 func TestRangesAreHandedOutInOrderAndUsedAgainLast(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/cloud"
-	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
+	"github.com/fauxkube/fauxkube/cluster/controller/internal/podranges"
 )
 
 func TestUnusedRoutesInTheOverflowOfTheDefaultRangeAreRemoved(t *testing.T) {

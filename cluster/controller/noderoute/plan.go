@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/cloud"
-	"github.com/fauxkube/fauxkube/cluster/internal/podranges"
+	"github.com/fauxkube/fauxkube/cluster/controller/internal/podranges"
 )
 
 // plan is what has to change so that every pod range has its route.

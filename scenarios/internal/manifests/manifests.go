@@ -78,18 +78,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s.Spec.Cluster.NodePools = []format.NodePool{pool}
 	s.Spec.Cluster.ControlPlane.External = o.ExternalControlPlane
 	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
-	if missing := missingNamespaces(objects); len(missing) > 0 && o.CreateNamespaces {
-		s.Spec.Steps = []format.Step{
-			{Name: "namespaces", Do: run.Kubectl(creations(missing)...)},
-			// Pods are refused until a controller has made their namespace's service account.
-			{Name: "accounts", Do: run.Wait(accounts(missing)), Within: format.Duration(time.Minute)},
-		}
-	} else if len(missing) > 0 {
-		s.AddNote(reports.Note{
-			Kind: reports.Remark, Code: codeMissingNamespace, Objects: refs(api.Namespaces, "", missing...),
-			Message: fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")),
-		})
-	}
+	addNamespaces(s, objects, o, run)
 	apply := format.Step{Name: "apply"}
 	if o.Inline {
 		definitions, others := splitDefinitions(objects)
@@ -120,6 +109,22 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
 	return s, nil
+}
+
+// addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.
+func addNamespaces(s *format.Scenario, objects []kubectl.Manifest, o Options, run Runner) {
+	if missing := missingNamespaces(objects); len(missing) > 0 && o.CreateNamespaces {
+		s.Spec.Steps = []format.Step{
+			{Name: "namespaces", Do: run.Kubectl(creations(missing)...)},
+			// Pods are refused until a controller has made their namespace's service account.
+			{Name: "accounts", Do: run.Wait(accounts(missing)), Within: format.Duration(time.Minute)},
+		}
+	} else if len(missing) > 0 {
+		s.AddNote(reports.Note{
+			Kind: reports.Remark, Code: codeMissingNamespace, Objects: refs(api.Namespaces, "", missing...),
+			Message: fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")),
+		})
+	}
 }
 
 // splitDefinitions parts the definitions of custom resources, which must be there first, from the other objects.

@@ -17,7 +17,7 @@ import (
 // trace loads one of the published traces, which are not part of the repository.
 func trace(t testing.TB, pods string) *Trace {
 	t.Helper()
-	folder := tracetest.Folder(t)
+	folder := tracetest.Folder(t, os.Getenv)
 	trace, err := Load(folder, pods)
 	if err != nil {
 		t.Fatal(err)

@@ -3,6 +3,7 @@ package synthetic
 import (
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -75,7 +76,7 @@ func compare(t *testing.T, got, want map[string]float64) {
 }
 
 func TestStatisticsAreTheTraces(t *testing.T) {
-	folder := tracetest.Folder(t)
+	folder := tracetest.Folder(t, os.Getenv)
 	real, err := openb.Load(folder, "openb_pod_list_default.csv")
 	if err != nil {
 		t.Fatal(err)

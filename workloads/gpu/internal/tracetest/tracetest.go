@@ -2,17 +2,17 @@
 package tracetest
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 )
 
 const variable = "FAUXKUBE_OPENB_TRACES"
 
-// Folder returns the folder that FAUXKUBE_OPENB_TRACES names. It skips the test if the variable is not set.
-func Folder(t testing.TB) string {
+// Folder returns the folder that FAUXKUBE_OPENB_TRACES names. It skips the test if the variable is not set. Tests pass os.Getenv,
+// which only test files may use.
+func Folder(t testing.TB, getenv func(string) string) string {
 	t.Helper()
-	folder := os.Getenv(variable)
+	folder := getenv(variable)
 	if folder == "" {
 		t.Skip("needs the openb traces: set " + variable + ", see cmd/fauxkube/docs/gpu.md")
 	}

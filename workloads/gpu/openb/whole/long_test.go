@@ -3,6 +3,7 @@
 package whole
 
 import (
+	"os"
 	"runtime"
 	"testing"
 	"time"
@@ -13,7 +14,7 @@ import (
 
 // The complete published trace: 1213 nodes with a kubelet each, 10,866 pods, FGD, seed 42.
 func TestPublishedTracePlacesAsTheProtocol(t *testing.T) {
-	folder := tracetest.Folder(t)
+	folder := tracetest.Folder(t, os.Getenv)
 	trace, err := openb.Load(folder, "openb_pod_list_default.csv")
 	if err != nil {
 		t.Fatal(err)
