@@ -53,7 +53,7 @@ func (s *Set) AddSecret(secret *corev1.Secret) {
 func (s *Set) add(key, value string) {
 	s.addForm(form{key: key, text: base64.StdEncoding.EncodeToString([]byte(value)), encoded: true})
 	if value != "" {
-		s.addForm(form{key: key, text: fmt.Sprint([]byte(value)), encoded: true}) // As CEL's bytes are printed.
+		s.addForm(form{key: key, text: fmt.Sprintf("%d", []byte(value)), encoded: true}) // As CEL's bytes are printed.
 	}
 	inJSON, _ := json.Marshal(value) // Strings can always be encoded.
 	for _, quoted := range []string{string(inJSON), strconv.Quote(value)} {
