@@ -109,7 +109,7 @@ func (w *world) commit(name, text string) {
 	} else {
 		delete(w.store, "Deployment a/"+name)
 	}
-	w.judge.Commit(w.revision, []Change{{api.Deployments, "a/" + name}})
+	w.judge.Commit(w.revision, []Change{{Resource: api.Deployments, Key: "a/" + name}})
 }
 
 const available = "get('Deployment', 'a/web').status.availableReplicas >= 2"
@@ -258,11 +258,11 @@ func TestOnlyTouchedExpressionsAreEvaluated(t *testing.T) {
 	w.expect(format.Expectation{Never: available})
 	w.judge.Begin()
 	before := source.asked
-	w.judge.Commit(1, []Change{{api.Leases, "kube-node-lease/n1"}, {api.Deployments, "a/other"}})
+	w.judge.Commit(1, []Change{{Resource: api.Leases, Key: "kube-node-lease/n1"}, {Resource: api.Deployments, Key: "a/other"}})
 	if source.asked != before {
 		t.Errorf("%d looks at objects that no commit has touched", source.asked-before)
 	}
-	w.judge.Commit(2, []Change{{api.Deployments, "a/web"}, {api.Deployments, "a/web"}})
+	w.judge.Commit(2, []Change{{Resource: api.Deployments, Key: "a/web"}, {Resource: api.Deployments, Key: "a/web"}})
 	if source.asked != before+1 {
 		t.Errorf("%d evaluations of one commit", source.asked-before)
 	}
@@ -280,7 +280,7 @@ func TestViews(t *testing.T) {
 		t.Error("the store's commit was taken for the cache's")
 	}
 	cache["Deployment a/web"] = w.store["Deployment a/web"]
-	w.judge.ViewChanged("apiserver-1", Change{api.Deployments, "a/web"})
+	w.judge.ViewChanged("apiserver-1", Change{Resource: api.Deployments, Key: "a/web"})
 	if w.judge.Undecided() {
 		t.Error("the cache's change was not seen")
 	}

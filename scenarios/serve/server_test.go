@@ -27,6 +27,14 @@ import (
 // open starts a session with a cluster of two nodes.
 func openSession(t testing.TB) *session.Session {
 	t.Helper()
+	s := newSession(t)
+	t.Cleanup(func() { _ = s.Run().Close() }) // It writes no trace, so there is no error.
+	return s
+}
+
+// newSession is openSession for a caller that closes the run.
+func newSession(t testing.TB) *session.Session {
+	t.Helper()
 	s := &scenarios.Scenario{APIVersion: format.APIVersion, Kind: format.Kind}
 	s.Metadata.Name = "serve"
 	s.Spec.Cluster.NodePools = []format.NodePool{{Name: "node", Count: 2}}
@@ -34,7 +42,6 @@ func openSession(t testing.TB) *session.Session {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { run.Close() })
 	if err := run.RunUntil(t.Context(), scenarios.At(0)); err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +59,7 @@ func again(t testing.TB) rerun {
 		if err != nil {
 			return nil, err
 		}
-		s := openSession(t)
+		s := newSession(t) // The server closes it.
 		return s, s.ReplayUntil(ctx, operations, at)
 	}
 }
