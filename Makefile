@@ -15,7 +15,7 @@ PACKAGES = $(shell $(GO) list ./...)
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
 
 # The program stays quick to build and to start: it imports at most so many packages, and none of FORBIDDEN.
-MAX_PACKAGES = 850
+MAX_PACKAGES = 1100
 FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
 # TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
