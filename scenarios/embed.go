@@ -36,7 +36,7 @@ func Embed(s *Scenario) *Scenario {
 		if err != nil || len(data) == 0 {
 			continue // Compiling the scenario says what is wrong.
 		}
-		step.Do, step.Manifest = Kubectl{Commands: format.Commands{line[:from] + "-" + line[to:]}}, string(data)
+		step.Do, step.Manifest = Kubectl{Commands: format.Commands{line[:from] + "-" + line[to:]}}, string(format.Text(data))
 		embedded.Source = nil
 	}
 	return &embedded

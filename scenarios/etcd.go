@@ -59,7 +59,7 @@ func (e Etcd) backup(p *plan) (*cluster.Backup, error) {
 			return nil, nil
 		}
 	}
-	data, err := p.read(e.Restore)
+	data, err := p.readBinary(e.Restore)
 	if err != nil {
 		return nil, err
 	}

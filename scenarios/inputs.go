@@ -7,9 +7,16 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// read reads a file that the scenario names, and records it as an input of the run.
+// read reads a text file that the scenario names, decodes it with format.Text, and records it as an input of the run.
 func (p *plan) read(path string) ([]byte, error) {
 	data, err := read(p.scenario, path)
+	return p.recordInput(format.Text(data), err)
+}
+
+// readBinary is read for a file whose bytes must stay as they are.
+func (p *plan) readBinary(path string) ([]byte, error) { return p.recordInput(read(p.scenario, path)) }
+
+func (p *plan) recordInput(data []byte, err error) ([]byte, error) {
 	if err == nil {
 		p.fileHashes = append(p.fileHashes, sim.HashString(string(data)))
 		p.secrets.Scan(string(data))

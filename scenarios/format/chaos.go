@@ -10,7 +10,7 @@ import (
 func DecodeChaos(file string, data []byte) ([]*Chaos, error) {
 	var all []*Chaos
 	var problems []error
-	err := eachDocument(file, data, func(n *yaml.Node) error {
+	err := eachDocument(file, Text(data), func(n *yaml.Node) error {
 		c := &Chaos{}
 		if err := DecodeStrict(file, "", n, c); err != nil {
 			problems = append(problems, err)

@@ -67,6 +67,7 @@ func fileError(file string, err error) error {
 // Decode reads the scenarios in data. file is the file name for error messages, and kinds lists the supported kinds of
 // steps.
 func Decode(file string, data []byte, kinds []Action) ([]*Scenario, error) {
+	data = Text(data)
 	var scenarios []*Scenario
 	err := eachDocument(file, data, func(n *yaml.Node) error {
 		s, err := decodeOne(file, n, kinds)

@@ -69,6 +69,7 @@ func readManifests(paths []string, namespace string, explicit bool, files Files)
 func ParseManifests(path string, data []byte, namespace string, explicit bool, files Files) ([]Manifest, error) {
 	var all []Manifest
 	var problems []error
+	data = format.Text(data)
 	if files.Resources == nil {
 		ExpectDefinitions(data, files.resources())
 	}
@@ -104,6 +105,7 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 // ExpectDefinitions adds the custom resources that a file defines, wherever in it. What is wrong with a definition is found
 // later.
 func ExpectDefinitions(data []byte, resources *api.Table) {
+	data = format.Text(data)
 	if !bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
 		return
 	}

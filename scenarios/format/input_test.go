@@ -1,0 +1,46 @@
+package format_test
+
+import (
+	"encoding/binary"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+func wide(order binary.AppendByteOrder, text string) string {
+	var data []byte
+	for _, unit := range utf16.Encode([]rune(text)) {
+		data = order.AppendUint16(data, unit)
+	}
+	return string(data)
+}
+
+func TestTextIsTheSameInEveryEncoding(t *testing.T) {
+	const plain = "a: größe 😀  \n\n---\nb: 1\n"
+	windows := strings.ReplaceAll(plain, "\n", "\r\n")
+	for name, c := range map[string]struct{ data, want string }{
+		"plain":                 {plain, plain},
+		"CRLF":                  {windows, plain},
+		"CRLF converted twice":  {strings.ReplaceAll(plain, "\n", "\r\r\n"), plain},
+		"CR":                    {strings.ReplaceAll(plain, "\n", "\r"), plain},
+		"mark":                  {"\uFEFF" + windows, plain},
+		"joined files":          {"\uFEFF" + plain + "\uFEFF" + plain, plain + plain},
+		"UTF-16LE":              {wide(binary.LittleEndian, "\uFEFF"+windows), plain},
+		"UTF-16BE":              {wide(binary.BigEndian, "\uFEFF"+plain), plain},
+		"UTF-16LE without mark": {wide(binary.LittleEndian, plain), plain},
+		"UTF-16BE without mark": {wide(binary.BigEndian, plain), plain},
+		"Latin-1":               {"# gr\xf6n\n", "# gr\uFFFDn\n"},
+		"compressed":            {"\x1f\x8b\x08\x00\r\n\xff", "\x1f\x8b\x08\x00\r\n\xff"},
+		"UTF-32":                {"\xff\xfe\x00\x00a\x00\x00\x00", "\xff\xfe\x00\x00a\x00\x00\x00"},
+	} {
+		got := format.Text([]byte(c.data))
+		if string(got) != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+		if again := format.Text(got); string(again) != string(got) {
+			t.Errorf("%s: decoded twice it is %q", name, again)
+		}
+	}
+}
