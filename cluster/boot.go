@@ -48,7 +48,21 @@ func (t *Topology) addOns() (all []addOn) {
 	if t.Traffic.Ingress != nil {
 		all = append(all, addOn{api.Deployments, ingress.Key}, addOn{api.Services, ingress.Key})
 	}
+	for _, d := range t.Definitions {
+		all = append(all, addOn{api.CustomResourceDefinitions, d.Name})
+	}
 	return all
+}
+
+// installDefinitions creates the topology's custom kinds.
+func (c *Cluster) installDefinitions() {
+	var objects []api.Object
+	for _, d := range c.topology.Definitions {
+		objects = append(objects, d.DeepCopy())
+	}
+	if len(objects) > 0 {
+		c.workstation.createObjects(objects)
+	}
 }
 
 // addOnPatience is how long the boot waits for add-ons after everything else. Their pods may not fit on the nodes.

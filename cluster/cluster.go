@@ -85,6 +85,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	c.startStorage()
 	c.startDNS()
 	c.startTraffic()
+	c.installDefinitions()
 	for _, pool := range t.NodePools {
 		if err := c.AddPool(pool); err != nil {
 			return nil, err

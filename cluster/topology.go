@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -55,6 +56,10 @@ type Topology struct {
 	// DNS installs CoreDNS.
 	DNS     bool
 	Traffic Traffic
+	// Definitions are custom kinds that the cluster serves when it has booted.
+	Definitions []*apiextensionsv1.CustomResourceDefinition
+	// KEDA runs a controller for ScaledObjects, once their kind is defined.
+	KEDA bool
 	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They all behave like the default one.
 	CSIDrivers []string
 	// Images describes container images by reference; what it does not name is 100 MiB, starts in 1 s, answers every

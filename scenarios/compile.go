@@ -41,6 +41,7 @@ type plan struct {
 	resources *api.Table
 	// customReads are the custom ones among them that expressions read.
 	customReads []*api.Resource
+	addOns      usedAddOns
 	// totals are the replicas and objects that the steps so far ask for.
 	totals limits.Totals
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
@@ -94,9 +95,7 @@ func compile(s *Scenario) (*plan, error) {
 	if err := p.checkDisturbances(); err != nil {
 		problems = append(problems, err)
 	}
-	if err := p.acceptInactive(); err != nil {
-		problems = append(problems, err)
-	}
+	problems = append(problems, p.acceptInactive(), p.installAddOns())
 	for i, name := range s.Spec.Bugs {
 		if all := bugNames(); !slices.Contains(all, name) {
 			problems = append(problems, p.problem(0, fmt.Sprintf("spec.bugs[%d]", i), unknown(name, "bug that can be planted", "bugs", all)))

@@ -53,7 +53,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 	files := kubectl.Files{
 		Read:  p.read,
 		Stdin: stdin, SkipUnknownKinds: p.scenario.SkipUnknownKinds, SkipKinds: p.scenario.Spec.AcceptInactive,
-		FromCluster: p.scenario.FromCluster, Resources: p.resources,
+		FromCluster: p.scenario.FromCluster, Resources: p.resources, Assumed: p.addOns.assume,
 		Skipped: func(file string, kind *api.ErrNotServed, _ map[string]any) {
 			p.skipped = append(p.skipped, fmt.Sprintf("%v (%s)", kind, file))
 			p.skippedKinds = append(p.skippedKinds, kind)
@@ -75,6 +75,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			continue
 		}
 		all = append(all, c)
+		p.addOns.add(c)
 		p.managedFields = p.managedFields || c.UsesManagedFields()
 		used = used || c.ReadsStdin()
 	}

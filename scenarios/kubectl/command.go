@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
@@ -163,6 +164,8 @@ type Files struct {
 	SkipUnknownKinds bool
 	SkipKinds        []string
 	Skipped          func(file string, kind *api.ErrNotServed, object map[string]any)
+	// Assumed, if set, allows the kinds of known add-ons without a definition. It gets each kind that is defined for that reason.
+	Assumed func(*addons.Kind)
 	// FromCluster takes objects as a cluster shows them: see the function of that name.
 	FromCluster bool
 	// Resources are what manifests may hold. The definitions in them are added. Nil means the built-in ones.

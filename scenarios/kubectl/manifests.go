@@ -82,6 +82,9 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		for i, raw := range raws {
 			m, err := decode(raw, namespace, explicit, files.resources())
 			var unknown *api.ErrNotServed
+			if errors.As(err, &unknown) && files.assume(unknown) {
+				m, err = decode(raw, namespace, explicit, files.resources())
+			}
 			if errors.As(err, &unknown) && files.skips(unknown) {
 				files.Skipped(path, unknown, raw)
 				continue

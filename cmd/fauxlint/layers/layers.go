@@ -28,7 +28,7 @@ var below = map[string][]string{
 }
 
 // shared are the packages of the cluster that every component may import.
-var shared = []string{"cluster/api", "cluster/client", "cluster/metrics", "cluster/settings"}
+var shared = []string{"cluster/addons", "cluster/api", "cluster/client", "cluster/metrics", "cluster/settings"}
 
 type component struct {
 	root string
@@ -41,6 +41,7 @@ var components = []component{
 	{"cluster/metrics", nil},
 	{"cluster/settings", nil},
 	{"cluster/client", nil},
+	{"cluster/addons", nil},
 	{"cluster/etcd/check", []string{"cluster/etcd", "cluster/watchcheck"}},
 	{"cluster/etcd", nil},
 	{"cluster/apiserver", []string{"cluster/etcd", "cluster/watchcheck"}},

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -237,7 +238,7 @@ func readObjects(s *format.Scenario, file string, data []byte, namespace string,
 ) ([]kubectl.Manifest, error) {
 	files := kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: resources,
-		Skipped: skipped,
+		Skipped: skipped, Assumed: func(*addons.Kind) {}, // The run installs the definitions.
 	}
 	explicit := namespace != ""
 	if !explicit {

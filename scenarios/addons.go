@@ -1,0 +1,51 @@
+package scenarios
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// usedAddOns are the objects of add-ons in the steps' manifests.
+type usedAddOns struct {
+	// assumed are the kinds that no manifest defines.
+	assumed []*addons.Kind
+	objects []kubectl.Manifest
+}
+
+func (u *usedAddOns) assume(kind *addons.Kind) { u.assumed = append(u.assumed, kind) }
+
+func (u *usedAddOns) add(c *kubectl.Command) {
+	for _, m := range c.Manifests() {
+		if addons.Of(m.Resource()) != "" {
+			u.objects = append(u.objects, m)
+		}
+	}
+}
+
+// addOnObjects returns the objects that an add-on must handle: those of its kinds, unless the scenario accepts a kind as inactive.
+func (p *plan) addOnObjects(name addons.Name) (all []kubectl.Manifest) {
+	for _, m := range p.addOns.objects {
+		accepted := slices.ContainsFunc(p.accepted, func(r *api.Resource) bool { return sameKind(r, m.Resource()) })
+		if addons.Of(m.Resource()) == name && !accepted {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// installAddOns adds to the topology what the objects of add-ons need: definitions and controllers.
+func (p *plan) installAddOns() error {
+	for _, kind := range p.addOns.assumed {
+		p.cluster.Definitions = append(p.cluster.Definitions, kind.Definition())
+	}
+	p.cluster.KEDA = len(p.addOnObjects(addons.KEDA)) > 0
+	if p.scenario.SkipUnknownKinds { // The flag also covers objects of these kinds that cannot be simulated.
+		for _, kind := range p.addOns.assumed {
+			p.accepted = append(p.accepted, p.resources.ForName(kind.Plural+"."+kind.Group))
+		}
+	}
+	return nil
+}
