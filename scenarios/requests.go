@@ -132,9 +132,13 @@ func (q Requests) rate(p *plan, report reporter) *requests.Rate {
 			report(field, "%v", err)
 			return nil
 		}
-		if r.Course, err = requests.ReadTrace(bytes.NewReader(data), t.Name, cmp.Or(t.Scale, 1)); err != nil {
+		var notes []string
+		if r.Course, notes, err = requests.ReadTraceWithNotes(bytes.NewReader(data), t.Name, cmp.Or(t.Scale, 1)); err != nil {
 			report(field, "%s: %v", t.File, err)
 			return nil
+		}
+		if len(notes) > 0 {
+			p.scenario.AddNote(reports.Note{Kind: reports.Assumed, Code: "trace-read", Subject: t.File, Message: t.File + ": " + strings.Join(notes, "; ")})
 		}
 	}
 	if b := q.Bursts; b != nil {

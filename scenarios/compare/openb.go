@@ -118,9 +118,10 @@ func (s *Openb) Header() comparison.Header {
 		h.Bounds = []string{Bound}
 	}
 	for i, t := range s.traces {
+		size := fmt.Sprintf("%d nodes, %d GPUs, %d pods", len(t.Nodes), t.GPUCapacity()/policies.GPUMilli, len(t.Pods))
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
 			Name:  scenarioName(s.options.Pods[i]),
-			About: fmt.Sprintf("%d nodes, %d GPUs, %d pods", len(t.Nodes), t.GPUCapacity()/policies.GPUMilli, len(t.Pods)),
+			About: strings.Join(append([]string{size}, t.Notes...), "; "),
 			Hash:  hash(t),
 		})
 	}

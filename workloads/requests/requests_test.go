@@ -37,6 +37,19 @@ var traces = []struct{ text, name, want string }{
 	{"seconds,rate\n0,5\n60,1e9\n", "", "want at most 1000000"},
 	{"seconds,rate\n0,5\n60,1\n", "typo", "rates of typo at 0 times"},
 	{"a,b\n", "", "unknown columns"},
+	{"Rates\n\nseconds;rate\n;\n100;5,0\n160;7\n", "", "[10 14 0]"},
+	{"seconds,rate\n100,5\n,7\n", "", `line 3: column seconds: "" is not a number`},
+}
+
+func TestTracesNameWhatTheyIgnore(t *testing.T) {
+	_, notes, err := ReadTraceWithNotes(strings.NewReader("May\nseconds,rate,who\n0,,a\n5,1,b\n5,2,c\n9,,d\n"), "", 1)
+	want := []string{
+		"text above the header is ignored: line 1", "these columns are ignored: who", "an empty cell counts as no requests: line 3 and 1 more",
+		"the rates of rows with the same time are added: line 5",
+	}
+	if err != nil || !slices.Equal(notes, want) {
+		t.Errorf("got %q, %v; want %q", notes, err, want)
+	}
 }
 
 func TestTracesBecomeRates(t *testing.T) {

@@ -2,7 +2,6 @@ package requests
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/workloads/internal/sheet"
 )
 
 // ReadTrace reads a course of rates from a CSV file. It sums the rows of the function, application or microservice with a name, or all
@@ -26,86 +26,125 @@ import (
 //
 // Each rate holds until the next one, and the last one as long as the one before it. The course then falls to 0.
 func ReadTrace(in io.Reader, name string, scale float64) (runtime.Course, error) {
-	r := csv.NewReader(in)
-	header, err := r.Read()
+	course, _, err := ReadTraceWithNotes(in, name, scale)
+	return course, err
+}
+
+// ReadTraceWithNotes is ReadTrace, and also says which parts of the file were ignored or assumed.
+func ReadTraceWithNotes(in io.Reader, name string, scale float64) (course runtime.Course, notes []string, err error) {
+	t := &trace{rates: map[time.Duration]float64{}}
+	t.Sheet, err = sheet.Open(in, func(c sheet.Columns) bool { return t.format(c) != nil })
+	if header := new(sheet.HeaderError); errors.As(err, &header) {
+		return nil, nil, fmt.Errorf("line %d: unknown columns: want seconds,rate, or those of Azure Functions 2019 or of Alibaba's microservice call rates", header.Line)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the header: %w", err)
+		return nil, nil, err
 	}
-	t := &trace{columns: map[string]int{}, rates: map[time.Duration]float64{}}
-	for i, column := range header {
-		t.columns[strings.ToLower(strings.TrimSpace(column))] = i
-	}
-	readRow := t.format()
-	if readRow == nil {
-		return nil, errors.New("unknown columns: want seconds,rate, or those of Azure Functions 2019 or of Alibaba's microservice call rates")
-	}
-	for t.row, err = r.Read(); err == nil; t.row, err = r.Read() {
-		if name != "" && name != t.text("hashfunction") && name != t.text("hashapp") && name != t.text("msname") {
+	readRow := t.format(t.Columns)
+	for err = t.Next(); err == nil; err = t.Next() {
+		if name != "" && name != t.Text("hashfunction") && name != t.Text("hashapp") && name != t.Text("msname") {
 			continue
 		}
 		if readRow(); t.err != nil {
-			line, _ := r.FieldPos(0)
-			return nil, fmt.Errorf("line %d: %w", line, t.err)
+			return nil, nil, fmt.Errorf("line %d: %w", t.Line(), t.err)
 		}
 	}
 	if !errors.Is(err, io.EOF) {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(t.rates) < 2 {
-		return nil, fmt.Errorf("has rates of %s at %d times: want at least 2", cmp.Or(name, "requests"), len(t.rates))
+		return nil, nil, fmt.Errorf("has rates of %s at %d times: want at least 2", cmp.Or(name, "requests"), len(t.rates))
 	}
-	return t.course(scale)
+	course, err = t.course(scale)
+	return course, t.notes(), err
 }
 
 type trace struct {
-	columns map[string]int
-	row     []string
-	rates   map[time.Duration]float64
-	err     error
+	*sheet.Sheet
+	rates map[time.Duration]float64
+	// empty and repeated count the cells without a rate, and the rows of seconds and rate whose time an earlier row has.
+	empty, repeated occurrences
+	err             error
+}
+
+type occurrences struct{ count, firstLine int }
+
+func (o *occurrences) add(line int) { o.count, o.firstLine = o.count+1, cmp.Or(o.firstLine, line) }
+
+func (o occurrences) String() string {
+	if o.count == 1 {
+		return fmt.Sprintf("line %d", o.firstLine)
+	}
+	return fmt.Sprintf("line %d and %d more", o.firstLine, o.count-1)
+}
+
+func (t *trace) notes() (all []string) {
+	if len(t.Titles) > 0 {
+		all = append(all, fmt.Sprintf("text above the header is ignored: %v", occurrences{len(t.Titles), t.Titles[0]}))
+	}
+	others := slices.DeleteFunc(slices.Clone(t.Columns), func(c string) bool { return c == "seconds" || c == "rate" || c == "msname" || c == "" })
+	if t.Columns.Has("seconds", "rate") && len(others) > 0 {
+		all = append(all, "these columns are ignored: "+strings.Join(others, ", "))
+	}
+	if t.empty.count > 0 {
+		all = append(all, fmt.Sprintf("an empty cell counts as no requests: %v", t.empty))
+	}
+	if t.repeated.count > 0 {
+		all = append(all, fmt.Sprintf("the rates of rows with the same time are added: %v", t.repeated))
+	}
+	return all
 }
 
 // format returns the function that reads a row, or nil.
-func (t *trace) format() func() {
+func (t *trace) format(c sheet.Columns) func() {
 	switch {
-	case t.has("hashfunction", "1"):
+	case c.Has("hashfunction", "1"):
 		return func() {
-			for minute := 1; t.has(strconv.Itoa(minute)); minute++ {
-				t.rates[time.Duration(minute)*time.Minute] += t.number(strconv.Itoa(minute)) / 60
+			for minute := 1; t.Has(strconv.Itoa(minute)); minute++ {
+				t.rates[time.Duration(minute)*time.Minute] += t.rate(strconv.Itoa(minute)) / 60
 			}
 		}
-	case t.has("timestamp", "msname", "value"):
+	case c.Has("timestamp", "msname", "value"):
 		return func() {
-			if metric := t.text("metric") + t.text("metrics"); metric == "providerRPC_MCR" || metric == "HTTP_MCR" {
-				t.rates[t.time("timestamp", time.Millisecond)] += t.number("value")
+			if metric := t.Text("metric") + t.Text("metrics"); metric == "providerRPC_MCR" || metric == "HTTP_MCR" {
+				t.rates[t.time("timestamp", time.Millisecond)] += t.rate("value")
 			}
 		}
-	case t.has("timestamp", "providerrpc_mcr", "http_mcr"):
+	case c.Has("timestamp", "providerrpc_mcr", "http_mcr"):
 		return func() {
-			t.rates[t.time("timestamp", time.Millisecond)] += t.number("providerrpc_mcr") + t.number("http_mcr")
+			t.rates[t.time("timestamp", time.Millisecond)] += t.rate("providerrpc_mcr") + t.rate("http_mcr")
 		}
-	case t.has("seconds", "rate"):
-		return func() { t.rates[t.time("seconds", time.Second)] += t.number("rate") }
+	case c.Has("seconds", "rate"):
+		return func() {
+			at := t.time("seconds", time.Second)
+			if _, seen := t.rates[at]; seen {
+				t.repeated.add(t.Line())
+			}
+			t.rates[at] += t.rate("rate")
+		}
 	}
 	return nil
 }
 
-func (t *trace) has(columns ...string) bool {
-	return !slices.ContainsFunc(columns, func(c string) bool { _, ok := t.columns[c]; return !ok })
-}
-
-func (t *trace) text(column string) string {
-	if i, ok := t.columns[column]; ok {
-		return strings.TrimSpace(t.row[i])
+// rate reads a cell. Empty ones are 0.
+func (t *trace) rate(column string) float64 {
+	if t.Text(column) == "" {
+		t.empty.add(t.Line())
+		return 0
 	}
-	return ""
+	return t.number(column)
 }
 
-// number reads a cell. Empty ones are 0.
 func (t *trace) number(column string) float64 {
 	const most = 4e9 // So many seconds fit into a time.Duration twice.
-	x, err := strconv.ParseFloat(cmp.Or(t.text(column), "0"), 64)
+	text, err := t.Numeral(column)
+	if err != nil {
+		t.err = fmt.Errorf("column %s: %w", column, err)
+		return 0
+	}
+	x, err := strconv.ParseFloat(text, 64)
 	if err != nil || !(x >= 0 && x <= most) {
-		t.err = fmt.Errorf("column %s: %q is not a number from 0 to %g", column, t.text(column), most)
+		t.err = fmt.Errorf("column %s: %q is not a number from 0 to %g", column, t.Text(column), most)
 		return 0
 	}
 	return x

@@ -1,17 +1,18 @@
 package openb
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
+	"github.com/fauxkube/fauxkube/workloads/internal/sheet"
 )
 
 // NodeFile is the name of the file that lists the GPU nodes.
@@ -33,6 +34,8 @@ type Trace struct {
 	Name  string
 	Nodes []policies.Node
 	Pods  []policies.Pod
+	// Notes name the parts of the files that were ignored.
+	Notes []string
 	// times contains the creation and deletion times of the pods in seconds, if the file contains them.
 	times []times
 	// noTimes is the reason why there are no valid times. Run does not need them.
@@ -44,13 +47,13 @@ type times struct{ created, deleted int64 }
 // Load reads the GPU nodes and a list of pods from a directory. Errors contain the file, line and column.
 func Load(folder, pods string) (*Trace, error) {
 	t := &Trace{Name: filepath.Base(pods)}
-	if err := readCSV(filepath.Join(folder, NodeFile), []string{"sn", "cpu_milli", "memory_mib", "gpu", "model"}, t.addNode); err != nil {
+	if err := t.readCSV(filepath.Join(folder, NodeFile), []string{"sn", "cpu_milli", "memory_mib", "gpu", "model"}, t.addNode); err != nil {
 		return nil, err
 	}
 	if !filepath.IsAbs(pods) {
 		pods = filepath.Join(folder, pods)
 	}
-	if err := readCSV(pods, podColumns, t.addPod); err != nil {
+	if err := t.readCSV(pods, podColumns, t.addPod); err != nil {
 		return nil, err
 	}
 	if t.GPUCapacity() == 0 {
@@ -70,7 +73,7 @@ var podColumns = []string{"name", "cpu_milli", "memory_mib", "num_gpu", "gpu_mil
 // ReadPods reads a list of pods. Errors start with name.
 func ReadPods(name string, text io.Reader) ([]policies.Pod, error) {
 	t := &Trace{}
-	if err := readLines(name, text, podColumns, t.addPod); err != nil {
+	if err := t.readLines(name, text, podColumns, t.addPod); err != nil {
 		return nil, err
 	}
 	return t.Pods, nil
@@ -78,26 +81,16 @@ func ReadPods(name string, text io.Reader) ([]policies.Pod, error) {
 
 // row is a line of a file.
 type row struct {
-	columns map[string]int
-	fields  []string
+	*sheet.Sheet
 	// err is the first error in the line.
 	err error
 }
 
 // text returns the value of a column, or "" if the file does not have it.
-func (r *row) text(column string) string {
-	i, ok := r.columns[column]
-	if !ok {
-		return ""
-	}
-	return r.fields[i]
-}
+func (r *row) text(column string) string { return r.Text(column) }
 
 // missing reports whether the file does not have a column.
-func (r *row) missing(column string) bool {
-	_, ok := r.columns[column]
-	return !ok
-}
+func (r *row) missing(column string) bool { return !r.Has(column) }
 
 // number returns the value of a column, which must be an integer from 0 to most.
 func (r *row) number(column string, most int64) int64 {
@@ -109,7 +102,7 @@ func (r *row) number(column string, most int64) int64 {
 }
 
 // readCSV calls add for each line of a file. The required columns can be in any order, and there can be others.
-func readCSV(file string, columns []string, add func(*row)) error {
+func (t *Trace) readCSV(file string, columns []string, add func(*row)) error {
 	f, err := os.Open(file)
 	if err != nil {
 		var cause *os.PathError
@@ -119,53 +112,38 @@ func readCSV(file string, columns []string, add func(*row)) error {
 		return fmt.Errorf("%s cannot be read: %w", file, err)
 	}
 	defer f.Close()
-	return readLines(file, f, columns, add)
+	return t.readLines(file, f, columns, add)
 }
 
 // readLines is like readCSV for an open file.
-func readLines(file string, text io.Reader, columns []string, add func(*row)) error {
-	lines := csv.NewReader(text)
-	r, err := readHeader(lines, columns)
+func (t *Trace) readLines(file string, text io.Reader, columns []string, add func(*row)) error {
+	lines, err := sheet.Open(text, func(c sheet.Columns) bool { return c.Has(columns...) })
+	if header := new(sheet.HeaderError); errors.As(err, &header) {
+		missing := slices.IndexFunc(columns, func(name string) bool { return !header.Columns.Has(name) })
+		return fmt.Errorf("%s: line %d: missing column %s", file, header.Line, columns[missing])
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+	if len(lines.Titles) > 0 {
+		t.Notes = append(t.Notes, filepath.Base(file)+": text above the header is ignored")
+	}
+	r := &row{Sheet: lines}
 	for count := 0; ; count++ {
-		r.fields, err = lines.Read()
-		if err == io.EOF && count == 0 {
+		err = lines.Next()
+		if errors.Is(err, io.EOF) && count == 0 {
 			return fmt.Errorf("%s: the file contains only a header", file)
 		}
-		if err == io.EOF {
+		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 		if add(r); r.err != nil {
-			line, _ := lines.FieldPos(0)
-			return fmt.Errorf("%s: line %d: %w", file, line, r.err)
+			return fmt.Errorf("%s: line %d: %w", file, lines.Line(), r.err)
 		}
 	}
-}
-
-// readHeader reads the header.
-func readHeader(lines *csv.Reader, columns []string) (*row, error) {
-	header, err := lines.Read()
-	if err == io.EOF {
-		return nil, errors.New("the file is empty")
-	}
-	if err != nil {
-		return nil, err
-	}
-	r := &row{columns: map[string]int{}}
-	for i, name := range header {
-		r.columns[name] = i
-	}
-	for _, name := range columns {
-		if _, ok := r.columns[name]; !ok {
-			return nil, fmt.Errorf("line 1: missing column %s", name)
-		}
-	}
-	return r, nil
 }
 
 func (t *Trace) addNode(r *row) {
