@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
+	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
@@ -30,6 +31,7 @@ type Cluster struct {
 	metrics    *metrics.Registry
 	catalogue  *runtime.Catalogue
 	loads      *load.Loads
+	keda       *keda.Operator
 	disks      []*volume.Disks // by CSI driver
 	detector   *storage.Detector
 	violated   func(error)
@@ -86,6 +88,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	c.startDNS()
 	c.startTraffic()
 	c.installDefinitions()
+	c.startKEDA()
 	for _, pool := range t.NodePools {
 		if err := c.AddPool(pool); err != nil {
 			return nil, err

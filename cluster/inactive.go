@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
@@ -39,6 +40,9 @@ func (c *Cluster) Inactive(o api.Object) string {
 		case key == ingress.Key && t.Traffic.Ingress != nil && t.Traffic.Enabled:
 			return textOf(ingress.CheckConfigMap(o))
 		}
+	}
+	if t.KEDA && addons.Of(api.ResourceOf(o)) == addons.KEDA {
+		return inactiveForKEDA(o)
 	}
 	if t.Traffic.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
 		return textOf(t.Traffic.Ingress.Unsupported(o))

@@ -13,14 +13,18 @@ type usedAddOns struct {
 	// assumed are the kinds that no manifest defines.
 	assumed []*addons.Kind
 	objects []kubectl.Manifest
+	steps   map[api.Object]*plannedStep
 }
 
 func (u *usedAddOns) assume(kind *addons.Kind) { u.assumed = append(u.assumed, kind) }
 
-func (u *usedAddOns) add(c *kubectl.Command) {
+func (u *usedAddOns) add(step *plannedStep, c *kubectl.Command) {
+	if u.steps == nil {
+		u.steps = map[api.Object]*plannedStep{}
+	}
 	for _, m := range c.Manifests() {
 		if addons.Of(m.Resource()) != "" {
-			u.objects = append(u.objects, m)
+			u.objects, u.steps[m.Object()] = append(u.objects, m), step
 		}
 	}
 }
@@ -41,11 +45,16 @@ func (p *plan) installAddOns() error {
 	for _, kind := range p.addOns.assumed {
 		p.cluster.Definitions = append(p.cluster.Definitions, kind.Definition())
 	}
-	p.cluster.KEDA = len(p.addOnObjects(addons.KEDA)) > 0
+	err := p.installKEDA()
 	if p.scenario.SkipUnknownKinds { // The flag also covers objects of these kinds that cannot be simulated.
 		for _, kind := range p.addOns.assumed {
 			p.accepted = append(p.accepted, p.resources.ForName(kind.Plural+"."+kind.Group))
 		}
 	}
-	return nil
+	return err
+}
+
+// objectProblem is an error about a field of an add-on's object, with its place in the file.
+func (p *plan) objectProblem(m kubectl.Manifest, field string, err error) error {
+	return p.commandProblem(p.addOns.steps[m.Object()], m.Problem(field, err))
 }

@@ -70,6 +70,15 @@ func (l Demand) prepare(*plan, *plannedStep) (operation, error) {
 	return work{l}, nil
 }
 
+// externalMetrics returns a load of constant external metrics, which are given in thousandths.
+func externalMetrics(namespace string, labels map[string]string, amounts map[string]int64) format.Action {
+	d := Demand{Namespace: namespace, Labels: labels, Metrics: map[string]format.Course[format.Thousandths]{}}
+	for name, amount := range amounts { //sim:unordered builds another map
+		d.Metrics[name] = format.Course[format.Thousandths]{{Amount: format.Thousandths(amount)}}
+	}
+	return d
+}
+
 // work is a load that is ready to begin.
 type work struct{ Demand }
 

@@ -75,7 +75,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			continue
 		}
 		all = append(all, c)
-		p.addOns.add(c)
+		p.addOns.add(step, c)
 		p.managedFields = p.managedFields || c.UsesManagedFields()
 		used = used || c.ReadsStdin()
 	}

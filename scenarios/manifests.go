@@ -40,6 +40,7 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
 		Kubectl: func(lines ...string) format.Action { return Kubectl{lines} },
 		Wait:    func(expression string) format.Action { return Wait(expression) },
+		Metrics: externalMetrics,
 		Ending:  quietPeriod + settleLimit,
 	})
 }

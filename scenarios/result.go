@@ -116,6 +116,7 @@ func (r *run) find(report *reports.Report) {
 	r.findCutShort(report)
 	r.findUndefinedKinds(report)
 	r.findIdleLoads(report)
+	r.findScaledObjects(report)
 	r.findLostRequests(report)
 	r.findUnusedApplications(report)
 	r.noteOptionalCalls(report)

@@ -20,6 +20,8 @@ type Loads struct {
 	values     []*value
 	// Exported, if set, returns a custom metric that the application in a pod exports, in thousandths.
 	Exported func(pod *corev1.Pod, metric string) (amount int64, found bool)
+	// Adapter, if set, returns an external metric that a program in the cluster derives from others, in thousandths.
+	Adapter func(namespace, metric string, selector labels.Selector) (amount int64, found bool)
 }
 
 // Value is a metric of an object, or of something outside of the cluster.
@@ -135,6 +137,25 @@ func (l *Loads) Values(namespace, object, metric string, selector labels.Selecto
 		}
 	}
 	return all
+}
+
+// All returns the metrics that do not belong to pods. They are shared and must not be changed.
+func (l *Loads) All() (all []*Value) {
+	for _, v := range l.values {
+		all = append(all, &v.Value)
+	}
+	return all
+}
+
+// Latest returns the amount of the metric that was set last among those that match, in thousandths.
+func (l *Loads) Latest(matches func(*Value) bool) (amount int64, found bool) {
+	var began sim.Time
+	for _, v := range l.values {
+		if v.began >= began && matches(&v.Value) {
+			amount, found, began = v.Amount.Step(l.simulation.Now().Sub(v.began)), true, v.began
+		}
+	}
+	return amount, found
 }
 
 // HasMetrics reports whether there are custom metrics, or external ones, so that an adapter serves them.

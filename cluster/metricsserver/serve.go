@@ -142,6 +142,11 @@ func (s *Server) customMetrics(r *api.Request, selector labels.Selector) (items 
 }
 
 func (s *Server) externalMetrics(r *api.Request, selector labels.Selector) (items []api.Object, err error) {
+	if adapter := s.Loads.Adapter; adapter != nil {
+		if amount, found := adapter(r.Namespace, r.Name, selector); found {
+			return []api.Object{s.value(r, r.Name, amount)}, nil
+		}
+	}
 	if !s.Loads.HasMetrics(true) {
 		described := schema.GroupResource{Group: r.Resource.Group, Resource: r.Name}
 		return nil, apierrors.NewGenericServerResponse(http.StatusNotFound, "get", described, "", "", 0, true)

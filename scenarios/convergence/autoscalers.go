@@ -40,3 +40,10 @@ func (t *Tracker) nodesAhead(a *ahead) {
 		}
 	}
 }
+
+// scaledObjectsAhead looks at what KEDA still has to do.
+func (t *Tracker) scaledObjectsAhead(a *ahead) {
+	if operator := t.cluster.KEDA(); operator != nil {
+		operator.Outlook(func(wait time.Duration, what string) { a.note(a.now.Add(wait+reaction), "%s", what) })
+	}
+}

@@ -7,6 +7,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -47,7 +48,7 @@ func (s *selectors) statefulSetDoubts(set *appsv1.StatefulSet) []reports.Note {
 // autoscalerDoubts finds autoscalers that are switched off because their target has no replicas. That may be intended, but no pod runs.
 func autoscalerDoubts(h *autoscalingv2.HorizontalPodAutoscaler) []reports.Note {
 	for _, c := range h.Status.Conditions {
-		if c.Type == autoscalingv2.ScalingActive && c.Reason == "ScalingDisabled" {
+		if c.Type == autoscalingv2.ScalingActive && c.Reason == "ScalingDisabled" && !keda.Owns(h) {
 			target := &h.Spec.ScaleTargetRef
 			return []reports.Note{remark("autoscaler-off", "",
 				"it is switched off, and no pod runs, since %s %s has spec.replicas: 0; without that field it would keep %d or more",

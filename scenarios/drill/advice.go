@@ -89,7 +89,9 @@ func (w *Workload) adviseOnRollOut(add func(field, reason string, args ...any)) 
 func (w *Workload) adviseOnSpec(add func(field, reason string, args ...any)) {
 	_, alone := w.object.(*corev1.Pod)
 	if w.Replicas == 1 && !alone && !w.accepted && !w.isDaemonSet() && w.singleNode == "" {
-		if w.autoscaler != "" {
+		if w.scaledObject != "" {
+			add("ScaledObject "+w.scaledObject, "It leaves one replica or none when there is little to do, and nothing serves while that is being replaced: set spec.minReplicaCount to 2 or more.")
+		} else if w.autoscaler != "" {
 			add("HorizontalPodAutoscaler "+w.autoscaler, "It leaves one replica when there is little to do, and nothing serves while that is being replaced: set spec.minReplicas to 2 or more.")
 		} else if _, stateful := w.object.(*appsv1.StatefulSet); stateful {
 			add("spec.replicas", "With one replica nothing serves while it is being replaced. More replicas help only if the program replicates its data. If you accept that, add --accept-unready statefulset/%s.", api.KeyOf(w.object))

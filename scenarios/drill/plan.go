@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -47,8 +48,9 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			default:
 				w := &Workload{
 					Name: name, Replicas: int(replicas.Desired), object: o, budgets: budgetsOf(store, o), service: serviceOf(store, o),
-					singleNode: singleNodeVolume(store, o), autoscaler: autoscalerOf(store, o),
+					singleNode: singleNodeVolume(store, o),
 				}
+				w.autoscaler, w.scaledObject = autoscalerOf(store, o)
 				r.Workloads = append(r.Workloads, w)
 				if w.autoscaler != "" {
 					r.leaveOut(name+" under load", fmt.Sprintf("the HorizontalPodAutoscaler %s had set its replicas to %d while it was idle", w.autoscaler, w.Replicas))
@@ -129,15 +131,18 @@ func serviceOf(store *cluster.Store, workload api.Object) string {
 	return ""
 }
 
-// autoscalerOf names the HorizontalPodAutoscaler that scales a workload.
-func autoscalerOf(store *cluster.Store, workload api.Object) string {
+// autoscalerOf names the HorizontalPodAutoscaler that scales a workload, and the ScaledObject that it belongs to.
+func autoscalerOf(store *cluster.Store, workload api.Object) (name, scaledObject string) {
 	for _, o := range store.List(api.HorizontalPodAutoscalers, workload.GetNamespace(), nil) {
-		target := o.(*autoscalingv2.HorizontalPodAutoscaler).Spec.ScaleTargetRef
-		if target.Kind == api.ResourceOf(workload).Kind && target.Name == workload.GetName() {
-			return o.GetName()
+		h := o.(*autoscalingv2.HorizontalPodAutoscaler)
+		if target := h.Spec.ScaleTargetRef; target.Kind == api.ResourceOf(workload).Kind && target.Name == workload.GetName() {
+			if keda.Owns(h) {
+				scaledObject = api.ControllerOf(&h.ObjectMeta).Name
+			}
+			return h.Name, scaledObject
 		}
 	}
-	return ""
+	return "", ""
 }
 
 // plan lists the trials. external says that the provider runs the control plane.

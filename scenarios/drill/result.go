@@ -52,6 +52,8 @@ type Workload struct {
 	singleNode string
 	// autoscaler is the name of the HorizontalPodAutoscaler that sets the number of replicas, if there is one.
 	autoscaler string
+	// scaledObject is the name of the ScaledObject that the autoscaler belongs to, if any.
+	scaledObject string
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
 }

@@ -35,20 +35,23 @@ type Counter interface {
 // Count adds objects to the totals of a scenario. It returns a *format.Error for the first that exceeds a limit.
 func Count(totals Counter, objects []Manifest) error {
 	for _, m := range objects {
-		field, err := totals.Add(m.object)
-		if err == nil {
-			continue
-		}
-		if m.origin.item >= 0 {
-			field = fmt.Sprintf("items[%d].%s", m.origin.item, field)
-		}
-		d := m.origin.document
-		return &format.Error{
-			File: m.origin.path, Line: d.lineOf(field, d.firstLine()),
-			What: fmt.Sprintf("%s: %s: %v", title(m.resource, m.object.GetName()), field, err),
+		if field, err := totals.Add(m.object); err != nil {
+			return m.Problem(field, err)
 		}
 	}
 	return nil
+}
+
+// Problem returns a *format.Error about a field of the object, with its file and line.
+func (m Manifest) Problem(field string, err error) error {
+	if m.origin.item >= 0 {
+		field = fmt.Sprintf("items[%d].%s", m.origin.item, field)
+	}
+	d := m.origin.document
+	return &format.Error{
+		File: m.origin.path, Line: d.lineOf(field, d.firstLine()),
+		What: fmt.Sprintf("%s: %s: %v", title(m.resource, m.object.GetName()), field, err),
+	}
 }
 
 // Count adds what the command asks for to the totals of a scenario, as far as that is known before it runs.

@@ -8,6 +8,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -83,6 +84,10 @@ func Key(kind, namespace, name string) string { return kind + " " + api.Key(name
 func (t *Totals) Add(o api.Object) (field string, err error) {
 	if err := t.Create(1); err != nil {
 		return "kind", err
+	}
+	if keda.Is(api.ResourceOf(o)) {
+		target, n := keda.MinReplicas(o)
+		return "spec.minReplicaCount", t.ScaleUp(Key(target.Kind, o.GetNamespace(), target.Name), int64(n))
 	}
 	n, field := Replicas(o)
 	if field == "" {

@@ -44,6 +44,8 @@ type Runner struct {
 	// Kubectl and Wait return the actions of steps of these kinds.
 	Kubectl func(lines ...string) format.Action
 	Wait    func(expression string) format.Action
+	// Metrics returns the action of a step that sets external metrics, in thousandths.
+	Metrics func(namespace string, labels map[string]string, amounts map[string]int64) format.Action
 	// Ending is the longest time that a run continues after its last step.
 	Ending time.Duration
 }
@@ -80,6 +82,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s.Spec.Cluster.ControlPlane.External = o.ExternalControlPlane
 	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
 	addNamespaces(s, objects, o, run)
+	activateScaledObjects(s, objects, run)
 	apply := format.Step{Name: "apply"}
 	if o.Inline {
 		definitions, others := splitDefinitions(objects)
