@@ -8,7 +8,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
 	"github.com/fauxkube/fauxkube/cluster/dns"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
@@ -50,13 +49,10 @@ func (c *Cluster) Inactive(o api.Object) string {
 	return kinds.Inactive(o)
 }
 
-// checkPod returns an error if a pod asks the network or the autoscaler for something that is not simulated.
+// checkPod returns an error if a pod asks the network for something that is not simulated.
 func (c *Cluster) checkPod(pod *corev1.Pod) (err error) {
 	if c.topology.Traffic.Enabled {
 		err = cmp.Or(dns.CheckOptions(pod), podnetwork.CheckAnnotations(pod))
-	}
-	if a := c.topology.Autoscaler; err == nil && a != nil && a.Name == clusterautoscaler.Name {
-		err = clusterautoscaler.CheckAnnotations(pod)
 	}
 	return err
 }

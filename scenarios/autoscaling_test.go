@@ -78,7 +78,8 @@ func TestNodesFollowPods(t *testing.T) {
 		{"a stock-out ends", bothKinds, soldOut, 1, 0, 0},
 		{"a cheaper node", "karpenter", autoscaled(noNodes+", "+scaledPool("big", 1, 16, "max: 1"), webPods(2, "1")), 1, 1, 2},
 		{"a spot node is drained", "karpenter", interruption(""), 1, 1, 1},
-		{"a spot node dies", "cluster-autoscaler none", interruption(""), 1, 1, 0},
+		{"a spot node dies", "none", interruption(""), 1, 1, 0},
+		{"the group's own replacement does not count as upcoming", "cluster-autoscaler", interruption(""), 2, 2, 0},
 		{"a termination handler", "none", interruption("terminationHandler: true"), 1, 1, 1},
 		{"a volume holds its pod in its zone", bothKinds, autoscaled(scaledPool("n", 1, 4, "max: 3"),
 			applying("{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"),
@@ -123,7 +124,7 @@ spec: {containers: [{name: c, image: c}]}}`)))
 			t.Fatal(err)
 		}
 		r := runScenario(t, s, scenarios.Options{Duration: time.Minute})
-		if refused := foundIn(messages(r), "is not simulated"); r.Autoscaling.Launched != c.launched || refused != strings.HasPrefix(c.annotation, "enable") {
+		if r.Autoscaling.Launched != c.launched || foundIn(messages(r), "is not simulated") {
 			t.Errorf("%+v: %d launched, found %q", c, r.Autoscaling.Launched, messages(r))
 		}
 	}

@@ -239,6 +239,10 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 		name, _, _ := strings.Cut(e.setting, "=")
 		listed[name] = true
 	}
+	for _, c := range clusterAutoscalerCases() {
+		name, _, _ := strings.Cut(c.setting, "=")
+		listed["clusterAutoscaler."+name] = true
+	}
 	for _, name := range provenElsewhere {
 		listed[name] = true
 	}

@@ -8,12 +8,23 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Name is the name of the program.
 const Name = "cluster-autoscaler"
+
+const (
+	// scanTime is the least time between two scans. It is assumed: upstream's scans read and write the status ConfigMap, and the client
+	// sends five requests a second.
+	scanTime = 400 * time.Millisecond
+	// maxPodChangeAge is for how long after a pod became unschedulable its changes start a scan (loop/trigger.go).
+	maxPodChangeAge = 10 * time.Second
+	// followUpScans is how many scans start without a wait after one that has added or removed nodes (main.go).
+	followUpScans = 2
+)
 
 // status is the object of Events about the whole cluster. The ConfigMap itself is not written.
 var status = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "cluster-autoscaler-status"}}
@@ -23,12 +34,29 @@ type Controller struct {
 	*autoscaler.State
 	settings Settings
 	draws    *sim.Stream
-	backoffs map[*fleet.Group]backoff
+	// owners are the informers of the kinds that control pods. priorities has the ConfigMap of the priority expander, if that is used.
+	owners     map[string]*client.Informer
+	priorities *client.Informer
+
+	started time.Time
+	// podArrived is set when a pod becomes unschedulable.
+	podArrived sim.Signal
+	// followUps is how many of the next scans start without a wait.
+	followUps int
+
+	groups map[*fleet.Group]*group
+	// unregistered is since when each instance has had no Node.
+	unregistered map[string]time.Time
 	// unneeded is since when each node has been unneeded, and unremovable until when a node is not checked again.
 	unneeded, unremovable map[string]time.Time
+	// planned is when unneeded nodes were last looked for, and shortestInterval the shortest time between two such searches.
+	planned          time.Time
+	shortestInterval time.Duration
 	// cooldown is the time before which no scale-down starts.
-	cooldown           time.Time
-	removing, draining int
+	cooldown time.Time
+	// removing has the nodes that are being removed, and whether each is drained.
+	removing map[string]bool
+
 	// scanned is the version of the state at the last scan. Until that changes, nothing happens after due.
 	scanned int
 	due     time.Time
@@ -38,61 +66,78 @@ type Controller struct {
 
 // Start runs the autoscaler.
 func Start(state *autoscaler.State, s Settings) *Controller {
-	c := &Controller{
-		State: state, settings: s, draws: state.Process.Stream(Name),
-		backoffs: map[*fleet.Group]backoff{}, unremovable: map[string]time.Time{},
-	}
+	c := newController(state, s)
+	c.Pods.OnEvent(client.Handler{Add: c.observePod, Update: func(_, o api.Object) { c.observePod(o) }})
 	c.Loop("scan", func(t *sim.Task) {
-		t.Sleep(s.ScanInterval)
+		c.awaitScan(t)
 		c.scan(t)
 	})
 	return c
 }
 
+func newController(state *autoscaler.State, s Settings) *Controller {
+	c := &Controller{
+		State: state, settings: s, draws: state.Process.Stream(Name), started: state.Clock(), shortestInterval: max(s.UnneededTime, 1),
+		groups: map[*fleet.Group]*group{}, unremovable: map[string]time.Time{}, removing: map[string]bool{},
+	}
+	c.watchOwners()
+	c.watchPriorities()
+	for _, g := range c.Fleet.Groups {
+		// The cluster's first nodes may still be starting. They count as asked for.
+		c.groups[g] = &group{requested: g.Size(), requestedAt: c.started}
+	}
+	return c
+}
+
+func (c *Controller) observePod(o api.Object) {
+	pod := o.(*corev1.Pod)
+	if pod.Spec.NodeName != "" || api.IsPodTerminal(pod) {
+		return
+	}
+	scheduled := api.PodCondition(pod, corev1.PodScheduled)
+	if scheduled != nil && scheduled.Reason == corev1.PodReasonUnschedulable && c.Clock().Sub(scheduled.LastTransitionTime.Time) <= maxPodChangeAge {
+		c.podArrived.Set()
+	}
+}
+
+// awaitScan returns when the next scan is due (LoopTrigger.Wait).
+func (c *Controller) awaitScan(t *sim.Task) {
+	if !c.settings.frequentLoops {
+		t.Sleep(c.settings.ScanInterval)
+		return
+	}
+	t.Sleep(scanTime)
+	if c.followUps > 0 {
+		c.followUps--
+	} else {
+		t.Wait(max(c.settings.ScanInterval-scanTime, 0), &c.podArrived)
+	}
+	c.podArrived.Clear()
+}
+
+// scan is upstream's RunOnce.
 func (c *Controller) scan(t *sim.Task) {
 	if c.due = c.Clock(); c.scanned != c.Version() {
 		c.scanned, c.changed = c.Version(), c.Clock()
 	}
-	c.removeOverdue()
-	s := c.Snapshot()
-	if !healthy(s.Nodes) {
+	s := c.view()
+	c.updateGroups()
+	c.removeUnregistered()
+	if !c.clusterHealthy(s.Nodes) {
 		c.Eventf(status, corev1.EventTypeWarning, "ClusterUnhealthy", "Cluster is unhealthy")
 		c.unneeded = nil
 		return
 	}
-	if c.scaleUp(s, c.unschedulable(s)) || !c.settings.ScaleDownEnabled {
+	c.updateTemplates(s)
+	c.addUpcoming(s)
+	morePodsExpected := c.scaleUp(s, c.unschedulable(s))
+	if !c.settings.ScaleDownEnabled {
 		return
 	}
-	if !c.scaleDown(c.findUnneeded(s)) {
-		c.updateSoftTaints(t)
+	if unneeded := c.findUnneeded(s); !morePodsExpected {
+		c.scaleDown(t, c.removable(unneeded))
 	}
-}
-
-func healthy(nodes []*autoscaler.Node) bool {
-	unready := 0
-	for _, n := range nodes {
-		if !n.Upcoming && !api.IsNodeReady(n.Node) && !autoscaler.HasTaint(n.Node, toBeDeleted) {
-			unready++
-		}
-	}
-	return unready <= okUnreadyCount || unready*100 <= maxUnreadyPercent*len(nodes)
-}
-
-func (c *Controller) removeOverdue() {
-	for _, i := range c.Overdue(c.settings.MaxNodeProvisionTime) {
-		if c.Initialized(i.Name).IsZero() {
-			c.Eventf(status, corev1.EventTypeWarning, "ScaleUpTimedOut", "Nodes added to group %s failed to register within %v", i.Group.Name(), c.settings.MaxNodeProvisionTime)
-			c.backOff(i.Group)
-		}
-		if c.Spare(i.Group.Pool) > 0 {
-			c.Eventf(status, corev1.EventTypeNormal, "DeleteUnregistered", "Removed unregistered node %s", i.Name)
-			c.Fleet.Terminate(i.Name)
-		}
-	}
-}
-
-func (c *Controller) expendable(p *autoscaler.Pod) bool {
-	return api.Deref(p.Spec.Priority, 0) < c.settings.ExpendablePriorityCutoff
+	c.updateSoftTaints(t, s.Nodes)
 }
 
 // waits reports whether a time is still to come, and notes it for Outlook.
@@ -103,9 +148,14 @@ func (c *Controller) waits(until time.Time) bool {
 	return until.After(c.Clock())
 }
 
-func (c *Controller) coolDown(d time.Duration) {
-	if until := c.Clock().Add(d); until.After(c.cooldown) {
-		c.cooldown = until
+// coolDown delays scale-downs: in the whole cluster or, with scale-down-delay-type-local, in one group.
+func (c *Controller) coolDown(g *fleet.Group, d time.Duration) {
+	cooldown := &c.cooldown
+	if c.settings.localDelays {
+		cooldown = &c.groups[g].cooldown
+	}
+	if until := c.Clock().Add(d); until.After(*cooldown) {
+		*cooldown = until
 	}
 }
 

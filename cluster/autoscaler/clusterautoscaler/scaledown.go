@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -20,108 +23,135 @@ const (
 	toBeDeleted       = "ToBeDeletedByClusterAutoscaler"
 )
 
-// The timing of a drain (core/scaledown/actuation).
+// An update of a node's taints is repeated only after a conflict (utils/taints).
 const (
-	evictionRetry    = 10 * time.Second
-	evictionHeadroom = 30 * time.Second
-	drainPoll        = 5 * time.Second
+	conflictRetry    = 750 * time.Millisecond
+	conflictDeadline = 5 * time.Second
 )
 
-// scaleDown starts to remove the nodes that have been unneeded for long enough, and reports whether there were any.
-func (c *Controller) scaleDown(unneeded []*autoscaler.Node) (started bool) {
-	for _, n := range unneeded {
-		patience, drain := c.settings.UnneededTime, len(c.toMove(n)) > 0
-		if !api.IsNodeReady(n.Node) {
-			patience = c.settings.UnreadyTime
+// scaleDown taints nodes and starts to remove them. Only a failure to taint delays later scale-downs; a failed drain does not
+// (startDeletion).
+func (c *Controller) scaleDown(t *sim.Task, nodes []removal) {
+	for i, n := range nodes {
+		if err := c.tryUpdate(t, n.Name, c.marker(true)); err != nil {
+			c.Eventf(n.Node.Node, corev1.EventTypeWarning, "ScaleDownFailed", "failed to mark the node as toBeDeleted/unschedulable: %v", err)
+			if !c.settings.localDelays {
+				c.coolDown(n.Group, c.settings.delayAfterFailure)
+			}
+			c.waits(c.Clock().Add(c.settings.ScanInterval))
+			for _, marked := range nodes[:i] {
+				c.UpdateNode(t, marked.Name, c.marker(false))
+			}
+			return
 		}
-		if c.waits(c.unneeded[n.Name].Add(patience)) || c.waits(c.cooldown) || c.Spare(n.Group.Pool) <= 0 ||
-			c.removing >= c.settings.MaxScaleDownParallelism || drain && c.draining >= c.settings.MaxDrainParallelism {
-			continue
+		c.Eventf(n.Node.Node, corev1.EventTypeNormal, "ScaleDown", "marked the node as toBeDeleted/unschedulable")
+	}
+	for _, n := range nodes {
+		c.followUps, c.removing[n.Name] = followUpScans, n.needsDrain()
+		c.SetLeaving(n.Name, true)
+		if !c.settings.localDelays {
+			c.coolDown(n.Group, c.settings.DelayAfterDelete)
 		}
-		started = true
-		c.track(n, drain, 1)
 		c.Process.Go("remove "+n.Name, func(t *sim.Task) {
-			c.remove(t, n, drain)
-			c.track(n, drain, -1)
+			c.remove(t, n)
+			delete(c.removing, n.Name)
+			c.SetLeaving(n.Name, false)
 		})
 	}
-	if started {
-		c.coolDown(c.settings.DelayAfterDelete)
-	}
-	return started
 }
 
-// track counts the start (1) or the end (-1) of a removal.
-func (c *Controller) track(n *autoscaler.Node, drain bool, change int) {
-	c.SetLeaving(n.Name, change > 0)
-	c.removing += change
-	if drain {
-		c.draining += change
-	}
-}
-
-func (c *Controller) remove(t *sim.Task, n *autoscaler.Node, drain bool) {
-	cordon := func(on bool) {
-		c.UpdateNode(t, n.Name, func(o *corev1.Node) {
-			autoscaler.SetTaint(o, c.taint(toBeDeleted, corev1.TaintEffectNoSchedule), on)
+// marker returns a change that marks a node as being removed, or takes that back.
+func (c *Controller) marker(on bool) func(*corev1.Node) {
+	return func(o *corev1.Node) {
+		autoscaler.SetTaint(o, c.taint(toBeDeleted, corev1.TaintEffectNoSchedule), on)
+		if c.settings.cordon {
 			o.Spec.Unschedulable = on
-		})
+		}
 	}
-	cordon(true)
-	c.Eventf(n.Node, corev1.EventTypeNormal, "ScaleDown", "marked the node as toBeDeleted/unschedulable")
-	t.Sleep(deleteDelayAfterTaint)
-	var err error
-	if pods := c.toMove(&autoscaler.Node{Pods: c.PodsOn(n.Name)}); slices.ContainsFunc(pods, func(p *autoscaler.Pod) bool { return c.blocks(p, nil) }) || !drain && len(pods) > 0 {
-		err = errors.New("its pods have changed")
-	} else if drain {
-		err = c.drain(t, n.Name)
+}
+
+func (c *Controller) tryUpdate(t *sim.Task, name string, change func(*corev1.Node)) error {
+	for deadline := c.Clock().Add(conflictDeadline); ; t.Sleep(conflictRetry) {
+		n, err := client.Get[*corev1.Node](t, c.Client, api.Nodes, "", name)
+		if err != nil {
+			return err
+		}
+		n = api.Shallow(n)
+		change(n)
+		if _, err = client.Update(t, c.Client, api.Nodes, n); !apierrors.IsConflict(err) || !c.Clock().Before(deadline) {
+			return err
+		}
 	}
-	if err != nil {
-		c.Eventf(n.Node, corev1.EventTypeWarning, "ScaleDownFailed", "failed to drain and delete node: %v", err)
-		c.coolDown(delayAfterFailure)
-		cordon(false)
+}
+
+func (c *Controller) remove(t *sim.Task, n removal) {
+	t.Sleep(c.settings.deleteDelayAfterTaint)
+	if err := c.vacate(t, n); err != nil {
+		what := "delete empty node"
+		if n.needsDrain() {
+			what = "drain and delete node"
+		}
+		c.Eventf(n.Node.Node, corev1.EventTypeWarning, "ScaleDownFailed", "failed to %s: %v", what, err)
+		c.UpdateNode(t, n.Name, c.marker(false))
 		return
 	}
+	for deadline := c.Clock().Add(c.settings.deletionDelayTimeout); c.Clock().Before(deadline) && delaysDeletion(c.Node(n.Name)); {
+		t.Sleep(drainPoll)
+	}
 	c.Fleet.Terminate(n.Name)
-	if drain {
+	if c.settings.localDelays {
+		c.coolDown(n.Group, c.settings.DelayAfterDelete)
+	}
+	if n.needsDrain() {
 		c.Eventf(status, corev1.EventTypeNormal, "ScaleDown", "Scale-down: node %s removed with drain", n.Name)
 	} else {
 		c.Eventf(status, corev1.EventTypeNormal, "ScaleDownEmpty", "Scale-down: empty node %s removed", n.Name)
 	}
 }
 
-// drain evicts all pods of a node, and waits for them to go. It tries only once for those of DaemonSets, and does not wait for them.
-func (c *Controller) drain(t *sim.Task, node string) error {
-	pods := c.PodsOn(node)
-	for deadline := c.Clock().Add(maxPodEvictionTime); ; t.Sleep(evictionRetry) {
-		pods = slices.DeleteFunc(pods, func(p *autoscaler.Pod) bool {
-			c.Eventf(p.Pod, corev1.EventTypeNormal, "ScaleDown", "deleting pod for node scale down")
-			return c.Evict(t, p, api.Ptr(min(p.GraceSeconds(), int64(c.settings.MaxGracefulTermination/time.Second)))) || p.Daemon
-		})
-		if len(pods) == 0 {
-			break
-		}
-		if c.Clock().After(deadline) {
-			return fmt.Errorf("failed to evict pod %s within allowed timeout", api.KeyOf(pods[0].Pod))
-		}
+// vacate checks the pods of a node again, and evicts them. Expendable pods are left to die with the node (deleteNodesAsync).
+func (c *Controller) vacate(t *sim.Task, n removal) error {
+	pods := slices.DeleteFunc(c.PodsOn(n.Name), c.settings.expendable)
+	switch now, err := c.rules().inspect(pods); {
+	case err != nil:
+		return fmt.Errorf("its pods have changed: %w", err)
+	case !n.needsDrain() && len(now.toMove) > 0:
+		return errors.New("new pods scheduled")
+	case !n.needsDrain() && now.awaited:
+		return errors.New("active on-completion pods present")
 	}
-	for deadline := c.Clock().Add(c.settings.MaxGracefulTermination + evictionHeadroom); c.Clock().Before(deadline); t.Sleep(drainPoll) {
-		if !slices.ContainsFunc(c.PodsOn(node), func(p *autoscaler.Pod) bool { return !p.Daemon }) {
-			return nil
-		}
-	}
-	return errors.New("pods remaining after timeout")
+	required, optional := c.settings.toEvict(pods, n.needsDrain())
+	return c.drain(t, n.Name, required, optional)
 }
 
-// updateSoftTaints asks the scheduler to avoid the unneeded nodes.
-func (c *Controller) updateSoftTaints(t *sim.Task) {
-	left := maxSoftTaints
-	for _, n := range c.Snapshot().Nodes {
-		_, unneeded := c.unneeded[n.Name]
-		if left > 0 && n.Group != nil && !n.Leaving && unneeded != autoscaler.HasTaint(n.Node, deletionCandidate) {
-			left--
-			c.UpdateNode(t, n.Name, func(o *corev1.Node) {
-				autoscaler.SetTaint(o, c.taint(deletionCandidate, corev1.TaintEffectPreferNoSchedule), unneeded)
+// delaysDeletion reports whether somebody has asked for time before the node's machine is terminated.
+func delaysDeletion(n *corev1.Node) bool {
+	if n == nil {
+		return false
+	}
+	for key := range n.Annotations { //sim:unordered any match gives the same result
+		if strings.HasPrefix(key, delayDeletion) {
+			return true
+		}
+	}
+	return false
+}
+
+// updateSoftTaints asks the scheduler to avoid the unneeded nodes. Taints are removed before others are added (UpdateSoftDeletionTaints).
+func (c *Controller) updateSoftTaints(t *sim.Task, nodes []*autoscaler.Node) {
+	left, deadline := c.settings.maxSoftTaints, c.Clock().Add(c.settings.maxSoftTaintTime)
+	for _, add := range []bool{false, true} {
+		for _, n := range nodes {
+			_, unneeded := c.unneeded[n.Name]
+			if unneeded != add || n.Group == nil || n.Upcoming || c.isRemoving(n.Name) || autoscaler.HasTaint(n.Node, deletionCandidate) == add {
+				continue
+			}
+			if left--; left < 0 || !c.Clock().Before(deadline) {
+				return
+			}
+			// The next scan repeats an update that fails.
+			_ = c.tryUpdate(t, n.Name, func(o *corev1.Node) {
+				autoscaler.SetTaint(o, c.taint(deletionCandidate, corev1.TaintEffectPreferNoSchedule), add)
 			})
 		}
 	}

@@ -14,41 +14,29 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 )
 
-// podBuffer delays a scale-up while all pending pods are younger, since more are likely to follow (unschedulablePodTimeBuffer).
-const podBuffer = 2 * time.Second
+// A scale-up waits while all pending pods, or all that request GPUs, are younger than this, since more are likely to follow
+// (allPodsAreNew).
+const (
+	podBuffer    = 2 * time.Second
+	gpuPodBuffer = 30 * time.Second
+)
 
 // option is a way to help pending pods: new nodes of one group.
 type option struct {
 	template *autoscaler.Node
 	nodes    int
-	pods     []*autoscaler.Pod
+	// suited are the pods that fit on one new node, each on its own, and pods those that the option helps.
+	suited, pods []*autoscaler.Pod
 }
 
-// expanders score options. The lowest score wins.
-var expanders = map[string]func(option) float64{
-	"random":      func(option) float64 { return 0 },
-	"most-pods":   func(o option) float64 { return -float64(len(o.pods)) },
-	"least-nodes": func(o option) float64 { return float64(o.nodes) },
-	"least-waste": func(o option) float64 { return -share(o.template, o.pods...) / float64(o.nodes) },
-}
-
-// share adds up the fractions of a node's CPU and memory that pods request.
-func share(n *autoscaler.Node, pods ...*autoscaler.Pod) float64 {
-	var cpu, memory int64
-	for _, p := range pods {
-		cpu, memory = cpu+p.Request(corev1.ResourceCPU), memory+p.Request(corev1.ResourceMemory)
-	}
-	return float64(cpu)/float64(max(n.Status.Capacity.Cpu().MilliValue(), 1)) + float64(memory)/float64(max(n.Status.Capacity.Memory().Value(), 1))
-}
-
-// unschedulable places pods on existing and upcoming nodes, and returns those that need new ones.
+// unschedulable places pods on existing and upcoming nodes, and returns those that need new ones (core/podlistprocessor).
 func (c *Controller) unschedulable(s *autoscaler.Snapshot) []*autoscaler.Pod {
-	pods := slices.Concat(s.Pending, s.Displaced)
+	pods := slices.Concat(s.Pending, slices.DeleteFunc(slices.Clone(s.Displaced), isDaemon))
 	slices.SortStableFunc(pods, func(a, b *autoscaler.Pod) int {
 		return cmp.Compare(api.Deref(b.Spec.Priority, 0), api.Deref(a.Spec.Priority, 0))
 	})
 	return slices.DeleteFunc(pods, func(p *autoscaler.Pod) bool {
-		return c.expendable(p) || s.Place(s.Fit(p, false), 0, len(s.Nodes)) != nil || c.waits(p.CreationTimestamp.Add(c.scaleUpDelay(p)))
+		return c.settings.expendable(p) || c.place(p, s.Fit(p, false), s.Nodes) || isDaemon(p) || c.waits(p.CreationTimestamp.Add(c.scaleUpDelay(p)))
 	})
 }
 
@@ -61,92 +49,142 @@ func (c *Controller) scaleUpDelay(p *autoscaler.Pod) time.Duration {
 	return c.settings.NewPodScaleUpDelay
 }
 
-// scaleUp grows one pool. It reports whether it has tried that, or is about to.
-func (c *Controller) scaleUp(s *autoscaler.Snapshot, pods []*autoscaler.Pod) bool {
-	if !slices.ContainsFunc(pods, func(p *autoscaler.Pod) bool { return !c.waits(p.CreationTimestamp.Add(podBuffer)) }) {
-		return len(pods) > 0
+// bufferEnd returns when the pods stop being too new for a scale-up.
+func bufferEnd(pods []*autoscaler.Pod) time.Time {
+	byAge := func(a, b *autoscaler.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }
+	withGPUs := slices.DeleteFunc(slices.Clone(pods), func(p *autoscaler.Pod) bool {
+		return !slices.ContainsFunc(gpuResources(), func(gpu corev1.ResourceName) bool { return p.Request(gpu) > 0 })
+	})
+	if len(withGPUs) > 0 {
+		return slices.MinFunc(withGPUs, byAge).CreationTimestamp.Add(gpuPodBuffer)
 	}
-	room := cmp.Or(c.settings.MaxNodesTotal, math.MaxInt32) - len(s.Nodes)
-	if room <= 0 {
-		c.Eventf(status, corev1.EventTypeWarning, "MaxNodesTotalReached", "Max total nodes in cluster reached: %d", c.settings.MaxNodesTotal)
+	return slices.MinFunc(pods, byAge).CreationTimestamp.Add(podBuffer)
+}
+
+// scaleUp grows one pool. It reports whether it waits for more pods instead, in which case no scale-down starts either.
+func (c *Controller) scaleUp(s *autoscaler.Snapshot, pods []*autoscaler.Pod) (waiting bool) {
+	if len(pods) == 0 {
 		return false
 	}
-	options := c.options(s, pods, room)
+	if limit := c.settings.MaxNodesTotal; limit > 0 && c.schedulableNodes(s.Nodes) >= limit {
+		c.Eventf(status, corev1.EventTypeWarning, "MaxNodesTotalReached", "Max total nodes in cluster reached: %d", limit)
+		for _, p := range pods {
+			c.Eventf(p.Pod, corev1.EventTypeNormal, "NotTriggerScaleUp", "pod didn't trigger scale-up: max total nodes in cluster reached")
+		}
+		return false
+	}
+	if c.waits(bufferEnd(pods)) {
+		return true
+	}
+	options := c.options(s, pods)
 	if len(options) == 0 {
 		return false
 	}
 	best := c.expand(options)
-	groups := []*fleet.Group{best.template.Group}
-	for _, o := range options {
-		if g := o.template.Group; c.settings.BalanceSimilarNodeGroups && g != groups[0] && g.Pool == groups[0].Pool && slices.Equal(o.pods, best.pods) {
-			groups = append(groups, g)
-		}
-	}
-	if grown := c.grow(groups, best.nodes); len(grown) > 0 {
+	if grown := c.grow(c.similarGroups(best, options), best.nodes); len(grown) > 0 {
 		for _, p := range best.pods {
 			c.Eventf(p.Pod, corev1.EventTypeNormal, "TriggeredScaleUp", "pod triggered scale-up: %v", grown)
 		}
-		c.coolDown(c.settings.DelayAfterAdd)
+		c.followUps = followUpScans
 	}
-	return true
+	return false
 }
 
-// options estimates a scale-up for each group, and explains to the pods that no group can help why that is.
-func (c *Controller) options(s *autoscaler.Snapshot, pods []*autoscaler.Pod, room int) (all []option) {
+func (c *Controller) schedulableNodes(nodes []*autoscaler.Node) (count int) {
+	for _, n := range nodes {
+		if !n.Upcoming && !n.Spec.Unschedulable && c.settings.isReady(n.Node) {
+			count++
+		}
+	}
+	return count
+}
+
+// options estimates a scale-up for each group. If there is none, it explains to the pods why no group can help them.
+func (c *Controller) options(s *autoscaler.Snapshot, pods []*autoscaler.Pod) (all []option) {
+	room := min(cmp.Or(c.settings.MaxNodesTotal, math.MaxInt32)-len(s.Nodes), cmp.Or(c.settings.maxNodesPerScaleUp, math.MaxInt32))
 	var skipped []string
-	reasons := map[*autoscaler.Pod][]string{}
+	var open []option
 	for _, g := range c.Fleet.Groups {
-		switch {
+		switch state := c.groups[g]; {
+		case !state.healthy(&c.settings):
+			skipped = append(skipped, "not ready for scale-up")
+		case c.waits(state.backoff.until):
+			skipped = append(skipped, "in backoff after failed scale-up")
 		case g.Pool.Size() >= g.Pool.Max:
 			skipped = append(skipped, "max node group size reached")
-		case !healthy(slices.DeleteFunc(slices.Clone(s.Nodes), func(n *autoscaler.Node) bool { return n.Group != g })):
-			skipped = append(skipped, "not ready for scale-up")
-		case c.waits(c.backoffs[g].until):
-			skipped = append(skipped, "in backoff after failed scale-up")
 		default:
-			if o := estimate(s.Clone(), g, pods, min(room, g.Pool.Max-g.Pool.Size()), reasons); o.nodes > 0 {
-				all = append(all, o)
+			open = append(open, option{template: state.template})
+		}
+	}
+	reasons := make([][]string, len(pods))
+	for i, p := range pods {
+		fit := s.Fit(p, false)
+		for j := range open {
+			if why := fit.Obstacle(open[j].template); why != "" {
+				reasons[i] = append(reasons[i], why)
+			} else {
+				open[j].suited = append(open[j].suited, p)
 			}
 		}
 	}
-	for _, p := range pods {
-		if why := slices.Concat(skipped, reasons[p]); len(why) == len(c.Fleet.Groups) && len(all) == 0 {
-			c.Eventf(p.Pod, corev1.EventTypeNormal, "NotTriggerScaleUp", "pod didn't trigger scale-up: %s", autoscaler.Summarize(why))
+	for _, o := range open {
+		pool := o.template.Group.Pool
+		if o.nodes, o.pods = c.estimate(s.Clone(), o.template, o.suited, min(room, pool.Max-pool.Size())); o.nodes > 0 {
+			all = append(all, o)
+		}
+	}
+	for i, p := range pods {
+		if len(all) == 0 && len(reasons[i]) == len(open) {
+			c.Eventf(p.Pod, corev1.EventTypeNormal, "NotTriggerScaleUp", "pod didn't trigger scale-up: %s", autoscaler.Summarize(slices.Concat(skipped, reasons[i])))
 		}
 	}
 	return all
 }
 
-// estimate packs pods onto at most limit new nodes, first fit by decreasing size. It adds to reasons why pods don't fit.
-func estimate(s *autoscaler.Snapshot, g *fleet.Group, pods []*autoscaler.Pod, limit int, reasons map[*autoscaler.Pod][]string) option {
-	o, first := option{template: s.Template(g, "template")}, len(s.Nodes)
+// estimate packs pods onto at most limit new nodes, first fit by decreasing size. It returns the number of nodes, and the pods that found
+// a place (BinpackingNodeEstimator).
+func (c *Controller) estimate(s *autoscaler.Snapshot, template *autoscaler.Node, pods []*autoscaler.Pod, limit int) (nodes int, placed []*autoscaler.Pod) {
+	first := len(s.Nodes)
 	pods = slices.Clone(pods)
-	slices.SortStableFunc(pods, func(a, b *autoscaler.Pod) int { return cmp.Compare(share(o.template, b), share(o.template, a)) })
+	slices.SortStableFunc(pods, func(a, b *autoscaler.Pod) int { return cmp.Compare(share(template, b), share(template, a)) })
 	for _, p := range pods {
-		if fit := s.Fit(p, false); s.Place(fit, first, len(s.Nodes)) == nil {
-			if why := fit.Obstacle(o.template); why != "" {
-				reasons[p] = append(reasons[p], why)
-				continue
-			}
-			if o.nodes == limit {
-				continue
-			}
-			o.nodes++
-			s.Nodes = append(s.Nodes, s.Template(g, fmt.Sprint("template/", o.nodes)).With(p))
+		switch fit := s.Fit(p, false); {
+		case c.place(p, fit, s.Nodes[first:]):
+		case nodes > 0 && spreadsOverHosts(p) && c.place(p, fit, s.Nodes[:first]): // The pods on the new nodes may have raised the minimum.
+		case nodes < limit && fit.Obstacle(template) == "":
+			nodes++
+			s.Nodes = append(s.Nodes, planned(template, fmt.Sprint("template/", nodes)).With(p))
+		default:
+			continue
 		}
-		o.pods = append(o.pods, p)
+		placed = append(placed, p)
 	}
-	return o
+	return nodes, placed
 }
 
-// expand applies the expanders in turn, and breaks the remaining tie at random.
-func (c *Controller) expand(options []option) option {
-	for _, name := range c.settings.Expanders {
-		score := expanders[name]
-		lowest := score(slices.MinFunc(options, func(a, b option) int { return cmp.Compare(score(a), score(b)) }))
-		options = slices.DeleteFunc(slices.Clone(options), func(o option) bool { return score(o) > lowest })
+func spreadsOverHosts(p *autoscaler.Pod) bool {
+	return slices.ContainsFunc(p.Spec.TopologySpreadConstraints, func(c corev1.TopologySpreadConstraint) bool { return c.TopologyKey == corev1.LabelHostname })
+}
+
+// similarGroups returns the groups that share a scale-up: the chosen one and, if they are balanced, the zones of its pool that suit all of
+// its pods (ComputeSimilarNodeGroups). Other pools are never similar, because each has its name in a label.
+func (c *Controller) similarGroups(best option, options []option) []*fleet.Group {
+	groups := []*fleet.Group{best.template.Group}
+	for _, o := range options {
+		if g := o.template.Group; c.settings.BalanceSimilarNodeGroups && g != groups[0] && g.Pool == groups[0].Pool && isSubsequence(best.suited, o.suited) {
+			groups = append(groups, g)
+		}
 	}
-	return options[c.draws.Int63n(0, int64(len(options)))]
+	return groups
+}
+
+func isSubsequence(some, all []*autoscaler.Pod) bool {
+	for _, p := range all {
+		if len(some) > 0 && some[0] == p {
+			some = some[1:]
+		}
+	}
+	return len(some) == 0
 }
 
 // grow adds nodes to the smallest of the groups, and describes the groups that have grown.
@@ -167,26 +205,10 @@ func (c *Controller) grow(groups []*fleet.Group, nodes int) (grown []string) {
 		if g.Size() > before {
 			c.Eventf(status, corev1.EventTypeNormal, "ScaledUpGroup", "Scale-up: group %s size set to %d instead of %d (max: %d)", g.Name(), g.Size(), before, g.Pool.Max)
 			grown = append(grown, fmt.Sprintf("{%s %d->%d (max: %d)}", g.Name(), before, g.Size(), g.Pool.Max))
+			state := c.groups[g]
+			state.requested, state.requestedAt = state.requested+g.Size()-before, c.Clock()
+			c.coolDown(g, c.settings.DelayAfterAdd)
 		}
 	}
 	return grown
-}
-
-// backoff keeps the autoscaler from a group that has failed.
-type backoff struct {
-	until  time.Time
-	length time.Duration
-}
-
-func (c *Controller) backOff(g *fleet.Group) {
-	b, now := c.backoffs[g], c.Clock()
-	switch failed := b.until.Add(-b.length); {
-	case now.Sub(failed) > backoffReset:
-		b.length = c.settings.InitialBackoff
-	case !now.Before(b.until):
-		b.length = min(2*b.length, maxBackoff)
-	}
-	b.until = now.Add(b.length)
-	c.backoffs[g] = b
-	c.waits(b.until)
 }
