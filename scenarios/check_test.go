@@ -112,3 +112,17 @@ func TestMistakesInRepeatedStepsAreReportedOnce(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestABrokenTraceGivesOneError(t *testing.T) {
+	err := scenarios.Check(decode(t, "  steps:\n  - {name: c, requests: {url: 'http://web.default/', trace: {file: none.csv}, for: 1m}}\n  expect:\n  - finally: requests('c').failed == 0"))
+	if err == nil || strings.Contains(err.Error(), "\n") {
+		t.Errorf("got %v, want one error", err)
+	}
+}
+
+func TestAnUnknownAnchorIsNotQuoted(t *testing.T) {
+	_, err := scenarios.Decode("test.yaml", []byte("password: *hunter2\n"))
+	if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "in quotes") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -318,7 +318,8 @@ func (p *plan) checkRequests(call expressions.RequestsCall) error {
 	if s == nil {
 		return fmt.Errorf("requests(%q): no step is called that", call.Step)
 	}
-	if _, sends := s.operation.(sender); !sends {
+	_, meant := s.Do.(Requests) // A step with a mistake has no operation.
+	if _, sends := s.operation.(sender); !sends && !meant {
 		return fmt.Errorf("requests(%q): the step sends none", call.Step)
 	}
 	p.judged[call.Step], p.countedSince = true, append(p.countedSince, call.Since)

@@ -113,6 +113,9 @@ var yamlLine = regexp.MustCompile(`line (\d+): `)
 // SyntaxError converts an error of the YAML parser. offset is the number of lines in the file before the parsed text.
 func SyntaxError(file string, offset int, err error) *Error {
 	text := strings.TrimPrefix(strings.TrimPrefix(err.Error(), "error converting YAML to JSON: "), "yaml: ")
+	if strings.HasPrefix(text, "unknown anchor ") { //wording:allow The parser has no type for this error, and its text may be a password.
+		text = "a value that begins with * refers to an anchor, and there is none of that name: put the value in quotes"
+	}
 	e := &Error{File: file, Line: offset, What: "this is not YAML: " + text}
 	if m := yamlLine.FindStringSubmatch(text); m != nil {
 		line, _ := strconv.Atoi(m[1])
