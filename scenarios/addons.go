@@ -5,15 +5,19 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// usedAddOns are the objects of add-ons in the steps' manifests.
+// usedAddOns is what the steps' manifests ask of add-ons.
 type usedAddOns struct {
 	// assumed are the kinds that no manifest defines.
 	assumed []*addons.Kind
-	objects []kubectl.Manifest
-	steps   map[api.Object]*plannedStep
+	// manifests are all objects, of any kind.
+	manifests []kubectl.Manifest
+	steps     map[api.Object]*plannedStep
+	// secrets are those that add-ons are assumed to write.
+	secrets []manifests.NamedSecret
 }
 
 func (u *usedAddOns) assume(kind *addons.Kind) { u.assumed = append(u.assumed, kind) }
@@ -23,15 +27,13 @@ func (u *usedAddOns) add(step *plannedStep, c *kubectl.Command) {
 		u.steps = map[api.Object]*plannedStep{}
 	}
 	for _, m := range c.Manifests() {
-		if addons.Of(m.Resource()) != "" {
-			u.objects, u.steps[m.Object()] = append(u.objects, m), step
-		}
+		u.manifests, u.steps[m.Object()] = append(u.manifests, m), step
 	}
 }
 
 // addOnObjects returns the objects that an add-on must handle: those of its kinds, unless the scenario accepts a kind as inactive.
 func (p *plan) addOnObjects(name addons.Name) (all []kubectl.Manifest) {
-	for _, m := range p.addOns.objects {
+	for _, m := range p.addOns.manifests {
 		accepted := slices.ContainsFunc(p.accepted, func(r *api.Resource) bool { return sameKind(r, m.Resource()) })
 		if addons.Of(m.Resource()) == name && !accepted {
 			all = append(all, m)
@@ -46,9 +48,14 @@ func (p *plan) installAddOns() error {
 		p.cluster.Definitions = append(p.cluster.Definitions, kind.Definition())
 	}
 	err := p.installKEDA()
+	if p.scenario.Spec.AssumeAddOns {
+		p.addOns.secrets = p.namedSecrets()
+	}
 	if p.scenario.SkipUnknownKinds { // The flag also covers objects of these kinds that cannot be simulated.
 		for _, kind := range p.addOns.assumed {
-			p.accepted = append(p.accepted, p.resources.ForName(kind.Plural+"."+kind.Group))
+			if !p.scenario.Spec.AssumeAddOns || !kind.AddOn.CanBeAssumed() {
+				p.accepted = append(p.accepted, p.resources.ForName(kind.Plural+"."+kind.Group))
+			}
 		}
 	}
 	return err

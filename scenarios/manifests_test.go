@@ -157,6 +157,7 @@ func TestObjectsOnWhichNobodyActs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		s.Spec.AssumeAddOns = len(c.found) == 0 // Accepting both kinds also switches off the checks of -f.
 		r := runScenario(t, s, scenarios.Options{})
 		var found []string
 		for _, f := range r.Findings() {

@@ -125,7 +125,7 @@ func (r *run) find(report *reports.Report) {
 	_, failed := r.judge.FirstFailure()
 	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
 	inactive, doubts := r.inactive.Report(tolerated)
-	// Charts have dozens of Roles on which nobody acts. They must not push a pod that fails off the screen.
+	// Charts can have dozens of objects on which nobody acts. They must not push a pod that fails off the screen.
 	first := len(inactive)
 	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
 		first = i + 1
@@ -144,6 +144,7 @@ func (r *run) find(report *reports.Report) {
 		report.AddNote(n)
 	}
 	r.noteRequests(report)
+	r.noteNamedSecrets(report)
 	for _, n := range r.assumptions() {
 		report.AddNote(n)
 	}

@@ -168,6 +168,9 @@ func (r *run) observe() error {
 	r.phases = measures.NewPhases()
 	r.missing, r.stepTotals = measures.NewMissing(r.simulation), newStepTotals()
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
+	if r.plan.scenario.Spec.AssumeAddOns {
+		r.inactive.AssumeAddOns()
+	}
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
@@ -209,6 +212,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.settling.Commit(&c)
 	r.inactive.Commit(&c)
 	r.noteDefinitions(&c)
+	r.writeNamedSecrets(&c)
 	r.enforceReplicaLimit(&c)
 	if !r.started {
 		return

@@ -106,7 +106,7 @@ func TestLossesBehindAnIngressAreCountedWhereTheyBegin(t *testing.T) {
   steps:
   - name: up
     kubectl: [create deployment web --image=web:1 --port=80, expose deployment web --port=80, apply -f -]
-    manifest: '{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: i}, spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}}'
+    manifest: '{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: i}, spec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}}'
   - {name: ask, after: up+1m, requests: {url: "http://shop.example.com/", every: 50ms, for: 20s}}
   - {name: roll, after: ask+2s, kubectl: rollout restart deployment/web}
 `+expecting("requests('ask').moments.gone > 10 && requests('ask').moments.serving == 0"), scenarios.Options{Seed: 1})

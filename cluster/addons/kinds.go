@@ -27,6 +27,9 @@ type Kind struct {
 // all has a list for each add-on.
 var all = [][]Kind{
 	kedaKinds,
+	gatewayKinds,
+	secretKinds,
+	monitoringKinds,
 }
 
 // Find returns the kind of a group, or nil if no add-on has it.

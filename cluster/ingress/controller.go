@@ -1,7 +1,6 @@
 package ingress
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,7 +19,7 @@ import (
 // Settings describe an installation of the controller.
 type Settings struct {
 	Replicas int32
-	// Classes are the names of the IngressClasses and GatewayClasses that it handles. It also handles Ingresses without a class.
+	// Classes are the names of the IngressClasses and GatewayClasses that it handles. It ignores Ingresses without a class.
 	Classes []string
 	// Delay is the time from when a pod sees a change until its requests follow it.
 	Delay time.Duration
@@ -85,7 +84,8 @@ func (c *Controller) run(t *sim.Task) {
 	c.watch().WaitForSync(t)
 	for number := 1; t.Wait(sim.Forever, &c.changed) >= 0; number++ {
 		c.changed.Clear()
-		next := newTable(slices.Concat(c.ingressRules(), c.routeRules()))
+		next := c.builder().newTable()
+		c.addCounters(next)
 		c.followNames(next)
 		c.process.After(c.config.Delay, func() {
 			if number > c.applied {
@@ -125,14 +125,13 @@ func (c *Controller) watch() *client.Informers {
 // Ready implements runtime.Program.
 func (c *Controller) Ready() bool { return c.applied > 0 }
 
-// list returns the objects of a kind, oldest first, since the oldest wins a conflict.
-func (c *Controller) list(kind string) []api.Object {
+func (c *Controller) builder() builder { return builder{c, c.config.Classes} }
+
+func (c *Controller) all(kind string) []api.Object {
 	if c.informers[kind] == nil {
 		return nil
 	}
-	return slices.SortedStableFunc(slices.Values(c.informers[kind].List("", nil)), func(a, b api.Object) int {
-		return a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
-	})
+	return c.informers[kind].List("", nil)
 }
 
 // get returns an object, or nil.
@@ -145,43 +144,17 @@ func (c *Controller) get(kind, namespace, name string) api.Object {
 	return nil
 }
 
-// backend returns the ready endpoints of a Service's port, which is given by number or by name.
-func (c *Controller) backend(namespace, name string, number int32, portName string) backend {
-	b := backend{service: api.Key(namespace, name), weight: 1, invalid: reasonNotFound}
-	s, ok := c.get(api.Services.Kind, namespace, name).(*corev1.Service)
-	if !ok || !hasPort(s, number, portName) {
-		return b
-	}
-	b.invalid = ""
-	for _, code := range codes { // "No 502s" must be a count of 0, not a missing series.
-		c.counter(outcome{b.service, code})
-	}
-	if s.Spec.Type == corev1.ServiceTypeExternalName {
-		b.external = endpoint{s.Spec.ExternalName, externalPort(s, number, portName)}
-		return b
-	}
-	at := portIndex(s, number, portName)
-	for _, slice := range api.Items[*discoveryv1.EndpointSlice](c.informers[api.EndpointSlices.Kind].ByIndex(byService, b.service)) {
-		port := slices.IndexFunc(slice.Ports, func(p discoveryv1.EndpointPort) bool {
-			return p.Port != nil && api.Deref(p.Name, "") == s.Spec.Ports[at].Name
-		})
-		for i := range slice.Endpoints {
-			if e := &slice.Endpoints[i]; port >= 0 && len(e.Addresses) > 0 && api.Deref(e.Conditions.Ready, true) {
-				b.endpoints = append(b.endpoints, endpoint{e.Addresses[0], *slice.Ports[port].Port})
+func (c *Controller) slicesOf(s *corev1.Service) []*discoveryv1.EndpointSlice {
+	return api.Items[*discoveryv1.EndpointSlice](c.informers[api.EndpointSlices.Kind].ByIndex(byService, api.KeyOf(s)))
+}
+
+// addCounters creates the series of all backends. "No 502s" must be a count of 0, not a missing series.
+func (c *Controller) addCounters(t table) {
+	for b := range t.backends() {
+		for _, code := range codes {
+			if b.invalid != reasonNotFound {
+				c.counter(outcome{b.service, code})
 			}
 		}
 	}
-	return b
-}
-
-// hasPort reports whether a backend can use a port of a Service.
-func hasPort(s *corev1.Service, number int32, name string) bool {
-	return portIndex(s, number, name) >= 0 || s.Spec.Type == corev1.ServiceTypeExternalName && number != 0
-}
-
-// portIndex finds a TCP port of a Service by number or by name, or returns -1.
-func portIndex(s *corev1.Service, number int32, name string) int {
-	return slices.IndexFunc(s.Spec.Ports, func(p corev1.ServicePort) bool {
-		return p.Protocol == corev1.ProtocolTCP && (p.Port == number || name != "" && p.Name == name)
-	})
 }

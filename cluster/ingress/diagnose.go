@@ -1,9 +1,10 @@
 package ingress
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -12,19 +13,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// Broken says why an Ingress or an HTTPRoute leads nowhere, or returns "". get looks up other objects.
+// Broken says why an Ingress, a Gateway or an HTTPRoute leads nowhere, or returns "". get looks up other objects.
 func Broken(o api.Object, get func(r *api.Resource, key string) (api.Object, bool)) string {
 	switch api.ResourceOf(o).Kind {
 	case api.Ingresses.Kind:
-		for _, p := range pathsOf(o.(*networkingv1.Ingress)) {
-			to := p.Backend.Service
-			if to == nil {
-				return "it has a backend that is not a Service"
-			}
-			if s, ok := get(api.Services, api.Key(o.GetNamespace(), to.Name)); !ok || !hasPort(s.(*corev1.Service), to.Port.Number, to.Port.Name) {
-				return fmt.Sprintf("there is no Service %s with the port %s", to.Name, cmp.Or(to.Port.Name, fmt.Sprint(to.Port.Number)))
-			}
-		}
+		return brokenBackend(o.(*networkingv1.Ingress), get)
+	case kindGateway:
+		return gatewayProblem(o)
 	case kindRoute:
 		spec, _ := specOf[routeSpec](o) // Unsupported reports the error.
 		parents := statusOf(o).Parents
@@ -42,6 +37,19 @@ func Broken(o api.Object, get func(r *api.Resource, key string) (api.Object, boo
 	return ""
 }
 
+func brokenBackend(i *networkingv1.Ingress, get func(r *api.Resource, key string) (api.Object, bool)) string {
+	for _, p := range allPathsOf(i) {
+		to := p.Backend.Service
+		if to == nil {
+			return "it has a backend that is not a Service"
+		}
+		if s, ok := get(api.Services, api.Key(i.Namespace, to.Name)); !ok || !hasPort(s.(*corev1.Service), to.Port, nginxPort) {
+			return fmt.Sprintf("there is no Service %s with the port %s", to.Name, portText(to.Port))
+		}
+	}
+	return ""
+}
+
 // Store has the objects of a cluster.
 type Store interface {
 	Resources() []*api.Resource
@@ -50,28 +58,46 @@ type Store interface {
 
 // Assumptions lists what is taken for granted about an Ingress or a Gateway.
 func Assumptions(o api.Object, store Store) (all []string) {
-	secure := false
 	switch api.ResourceOf(o).Kind {
 	case api.Ingresses.Kind:
 		i := o.(*networkingv1.Ingress)
-		secure = len(i.Spec.TLS) > 0 || isSet(i, "force-ssl-redirect") || isSet(i, "ssl-passthrough")
-		if protocol := annotation(i, "backend-protocol"); protocol != "" && protocol != "HTTP" {
-			all = append(all, "backend-protocol "+protocol+" is not simulated: the pods are assumed to speak it, and a real controller answers 502 if they don't")
-		}
 		if classOf(i) == "" {
-			all = append(all, "it has no class, and is served as if the controller's were the default one")
+			all = append(all, "ingress-nginx ignores it, since it has no ingressClassName and no IngressClass was the default when it was created")
 		}
+		all = append(all, ingressAssumptions(i)...)
 	case kindGateway:
 		spec, _ := specOf[gatewaySpec](o) // Unsupported reports the error.
-		secure = slices.ContainsFunc(spec.Listeners, func(l listener) bool { return l.Protocol == "HTTPS" })
 		if !hasGatewayClass(store, spec.GatewayClassName) {
 			all = append(all, "there is no GatewayClass "+spec.GatewayClassName+": it is assumed to have been installed with the controller")
 		}
-	}
-	if secure {
-		all = append(all, "TLS is not simulated: requests are served as if they came over HTTPS with a valid certificate")
+		if slices.ContainsFunc(spec.Listeners, func(l listener) bool { return l.Protocol == "HTTPS" }) {
+			all = append(all, assumedTLS)
+		}
 	}
 	return all
+}
+
+const assumedTLS = "TLS is not simulated: requests are served as if they came over HTTPS with a valid certificate"
+
+func ingressAssumptions(i *networkingv1.Ingress) (all []string) {
+	if protocol := annotation(i, "backend-protocol"); protocol != "" && protocol != "HTTP" {
+		all = append(all, "backend-protocol "+protocol+" is not simulated: the pods are assumed to speak it, and a real controller answers 502 if they don't")
+	}
+	if len(i.Spec.TLS) > 0 || isSet(i, "force-ssl-redirect") || isSet(i, "ssl-passthrough") {
+		all = append(all, assumedTLS)
+	}
+	for _, p := range pathsOf(i) {
+		if api.Deref(p.PathType, "") != networkingv1.PathTypeImplementationSpecific && strings.ContainsFunc(p.Path, isSpecial) {
+			return append(all, "the admission webhook of ingress-nginx rejects the path "+p.Path+
+				" unless its pathType is ImplementationSpecific; strict-validate-path-type is assumed to be off")
+		}
+	}
+	return all
+}
+
+// isSpecial reports whether a character is forbidden in paths of the types Exact and Prefix (inspector/rules.go, validPathType).
+func isSpecial(r rune) bool {
+	return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("._-/", r)
 }
 
 func hasGatewayClass(store Store, name string) bool {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 )
 
 // ingress-nginx looks an external name up again within a second after its record has expired or the lookup has failed (balancer.lua,
@@ -17,11 +18,11 @@ const (
 
 // externalPort returns the port to which the proxy connects for an ExternalName Service, or 0. The Service need not list a port that is
 // given by number.
-func externalPort(s *corev1.Service, number int32, name string) int32 {
-	at := portIndex(s, number, name)
+func externalPort(s *corev1.Service, port networkingv1.ServiceBackendPort) int32 {
+	at := tcpPort(s, port)
 	switch {
 	case at < 0:
-		return number
+		return port.Number
 	case s.Spec.Ports[at].TargetPort.IntVal != 0:
 		return s.Spec.Ports[at].TargetPort.IntVal
 	}
@@ -30,11 +31,9 @@ func externalPort(s *corev1.Service, number int32, name string) int32 {
 
 // externalNames lists the names that the backends of a table stand for.
 func (t table) externalNames() (all []string) {
-	for _, r := range t {
-		for i := range r.backends {
-			if b := &r.backends[i]; b.isExternal() {
-				all = append(all, b.external.address)
-			}
+	for b := range t.backends() {
+		if b.isExternal() {
+			all = append(all, b.external.address)
 		}
 	}
 	return all
@@ -69,7 +68,7 @@ type LookUp func(name string, timeout time.Duration, attempts int, done func(add
 // resolved returns the present endpoints of a backend with an external name.
 func (c *Controller) resolved(external endpoint) (all []endpoint) {
 	for _, address := range c.addresses[external.address] {
-		all = append(all, endpoint{address, external.port})
+		all = append(all, endpoint{address: address, port: external.port})
 	}
 	return all
 }

@@ -5,10 +5,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -20,6 +21,11 @@ const (
 	kindRoute   = "HTTPRoute"
 	kindGrant   = "ReferenceGrant"
 
+	kindGRPCRoute = "GRPCRoute"
+	kindTLSRoute  = "TLSRoute"
+	kindTCPRoute  = "TCPRoute"
+	kindUDPRoute  = "UDPRoute"
+
 	reasonNotFound     = "BackendNotFound"
 	reasonNotPermitted = "RefNotPermitted"
 	reasonInvalidKind  = "InvalidKind"
@@ -27,6 +33,12 @@ const (
 	reasonNoParent     = "NoMatchingParent"
 	reasonNotAllowed   = "NotAllowedByListeners"
 	reasonNoHostname   = "NoMatchingListenerHostname"
+)
+
+// reasonDropped marks a backend of an Ingress whose upstream ingress-nginx has removed, and droppedText explains that.
+const (
+	reasonDropped = "Dropped"
+	droppedText   = "ingress-nginx drops the backend %s, since a canary names it with a path that no other Ingress of its host has"
 )
 
 // The following types have the fields that are simulated, and with the type any those that make no difference here.
@@ -74,12 +86,12 @@ type routeRule struct {
 		Weight  *uint32
 		Filters []filter
 	}
-	Timeouts struct{ Request, BackendRequest metav1.Duration }
+	Timeouts struct{ Request, BackendRequest *metav1.Duration }
 }
 
 type match struct {
 	Path                 struct{ Type, Value string }
-	Method               string
+	Method               any // a string, but an object in a GRPCRoute
 	Headers, QueryParams []any
 }
 
@@ -88,151 +100,126 @@ type filter struct{ Type, RequestHeaderModifier, ResponseHeaderModifier, URLRewr
 type grantSpec struct{ From, To []reference }
 
 // specOf decodes the spec of a custom object. Unknown fields are an error.
-func specOf[T any](o api.Object) (spec T, err error) {
+func specOf[T any](o api.Object) (T, error) { return decodeSpec[T](o, true) }
+
+func decodeSpec[T any](o api.Object, strict bool) (spec T, err error) {
 	data, err := json.Marshal(o.(*api.Custom).Fields["spec"])
 	if err != nil {
 		return spec, err
 	}
 	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
+	if strict {
+		d.DisallowUnknownFields()
+	}
 	err = d.Decode(&spec)
 	return spec, err
 }
 
-// gateway returns the spec of a Gateway, and whether the controller handles it.
-func (c *Controller) gateway(namespace, name string) (gatewaySpec, bool) {
-	o := c.get(kindGateway, namespace, name)
-	if o == nil {
-		return gatewaySpec{}, false
-	}
-	spec, err := specOf[gatewaySpec](o)
-	return spec, err == nil && slices.Contains(c.config.Classes, spec.GatewayClassName)
-}
+// noTimeout stands for a time-out of 0s, which switches it off.
+const noTimeout = 365 * 24 * time.Hour
 
-// attachment is the relation of a route to one of the controller's Gateways.
-type attachment struct {
-	parent  reference
-	hosts   []string
-	refusal string // the reason if there are no hosts
-}
-
-func (c *Controller) attach(namespace string, route *routeSpec) (all []attachment) {
-	for _, parent := range route.ParentRefs {
-		home := cmp.Or(parent.Namespace, namespace)
-		gateway, handled := c.gateway(home, parent.Name)
-		if !handled || cmp.Or(parent.Kind, kindGateway) != kindGateway {
-			continue
-		}
-		a := attachment{parent: parent, refusal: reasonNoParent}
-		for _, l := range gateway.Listeners {
-			switch {
-			case cmp.Or(parent.SectionName, l.Name) != l.Name, cmp.Or(parent.Port, l.Port) != l.Port:
-			case c.admits(&l, home, namespace):
-				a.hosts, a.refusal = append(a.hosts, intersect(l.Hostname, route.Hostnames)...), reasonNoHostname
-			case a.refusal == reasonNoParent:
-				a.refusal = reasonNotAllowed
-			}
-		}
-		if len(a.hosts) > 0 {
-			a.refusal = ""
-		}
-		all = append(all, a)
-	}
-	return all
-}
-
-// admits reports whether a listener of a Gateway in the namespace home accepts HTTPRoutes of a namespace.
-func (c *Controller) admits(l *listener, home, namespace string) bool {
-	switch allowed := &l.AllowedRoutes; {
-	case len(allowed.Kinds) > 0 && !slices.ContainsFunc(allowed.Kinds, func(r reference) bool { return r.Kind == kindRoute }):
-		return false
-	case allowed.Namespaces.From == "Selector":
-		selector, err := metav1.LabelSelectorAsSelector(allowed.Namespaces.Selector)
-		o := c.get(api.Namespaces.Kind, "", namespace)
-		return err == nil && o != nil && selector.Matches(labels.Set(o.GetLabels()))
-	default:
-		return allowed.Namespaces.From == "All" || home == namespace
-	}
-}
-
-// intersect returns the host names that both a listener and a route accept.
-func intersect(listener string, route []string) (both []string) {
-	if len(route) == 0 {
-		return []string{listener}
-	}
-	for _, host := range route {
-		if matchesHost(listener, host, true) {
-			both = append(both, host)
-		} else if matchesHost(host, listener, true) {
-			both = append(both, listener)
-		}
-	}
-	return both
-}
-
-func (c *Controller) routeRules() (all []*rule) {
-	for _, o := range c.list(kindRoute) {
+// routeRules returns the matches of all HTTPRoutes in the order of precedence: by host, exact paths, longer prefixes, those with a method,
+// and then by the age and name of the route and the order of its rules (HTTPRouteRule.Matches).
+func (b builder) routeRules() (all []*routeMatch) {
+	for _, o := range b.oldestFirst(kindRoute, strings.Compare) {
 		spec, err := specOf[routeSpec](o)
 		if err != nil {
 			continue // Unsupported reports it.
 		}
-		var hosts []string
-		for _, a := range c.attach(o.GetNamespace(), &spec) {
+		var hosts []listenerHost
+		for _, a := range b.attachments(o, &spec) {
 			hosts = append(hosts, a.hosts...)
 		}
-		for _, r := range spec.Rules {
-			all = append(all, r.expand(hosts, c.backendsOf(o.GetNamespace(), &r))...)
+		for _, r := range spec.rules() {
+			all = append(all, r.expand(hosts, b.backendsOf(o, &r))...)
 		}
 	}
+	rank := func(is bool) int {
+		if is {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(all, func(x, y *routeMatch) int {
+		return cmp.Or(hostRank(y.host)-hostRank(x.host), rank(y.exact)-rank(x.exact), len(y.path)-len(x.path), rank(y.method)-rank(x.method))
+	})
 	return all
 }
 
-// expand returns a rule for each host and each match that a simulated request can meet.
-func (r *routeRule) expand(hosts []string, backends []backend) (all []*rule) {
-	timeout := cmp.Or(max(r.Timeouts.BackendRequest.Duration, 0), max(r.Timeouts.Request.Duration, 0), defaultTimeoutSeconds*time.Second)
+// rules returns the rules with their default: one that matches everything and has no backend.
+func (s *routeSpec) rules() []routeRule {
+	if s.Rules == nil {
+		return []routeRule{{}}
+	}
+	return s.Rules
+}
+
+// timeout returns the shortest of the rule's time-outs.
+func (r *routeRule) timeout() time.Duration {
+	request, try := r.Timeouts.Request, r.Timeouts.BackendRequest
+	if request == nil && try == nil {
+		return defaultTimeoutSeconds * time.Second
+	}
+	shortest := noTimeout
+	for _, d := range []*metav1.Duration{request, try} {
+		if d != nil && d.Duration > 0 {
+			shortest = min(shortest, d.Duration)
+		}
+	}
+	return shortest
+}
+
+// expand returns a match for each host and each match that a simulated request can meet.
+func (r *routeRule) expand(hosts []listenerHost, backends []backend) (all []*routeMatch) {
+	to := &rule{route: true, backends: backends, tries: 1, timeout: r.timeout(), connectTimeout: defaultConnectSeconds * time.Second}
 	matches := r.Matches
 	if len(matches) == 0 {
 		matches = []match{{}}
 	}
 	for _, m := range matches {
-		if cmp.Or(m.Method, "GET") != "GET" || len(m.Headers)+len(m.QueryParams) > 0 {
+		if m.Method != nil && m.Method != "GET" || len(m.Headers)+len(m.QueryParams) > 0 {
 			continue
 		}
-		t := byElements
-		if m.Path.Type == "Exact" {
-			t = exactly
+		path, exact := cmp.Or(m.Path.Value, "/"), m.Path.Type == "Exact"
+		if !exact {
+			path = strings.TrimSuffix(path, "/")
 		}
-		for _, host := range hosts {
-			all = append(all, &rule{host: host, path: cmp.Or(m.Path.Value, "/"), pathType: t, route: true, backends: backends, tries: 1, timeout: timeout})
+		for _, h := range hosts {
+			all = append(all, &routeMatch{rule: to, host: h.host, taken: h.taken, path: path, exact: exact, method: m.Method != nil})
 		}
 	}
 	return all
 }
 
-func (c *Controller) backendsOf(namespace string, r *routeRule) (all []backend) {
-	for _, to := range r.BackendRefs {
-		b := c.backend(cmp.Or(to.Namespace, namespace), to.Name, to.Port, "")
-		switch b.weight = int64(api.Deref(to.Weight, 1)); {
-		case to.Group != "" || cmp.Or(to.Kind, api.Services.Kind) != api.Services.Kind:
-			b.invalid = reasonInvalidKind
-		case cmp.Or(to.Namespace, namespace) != namespace && !c.granted(namespace, to.reference):
-			b.invalid = reasonNotPermitted
-		case b.isExternal(): // The Gateway API advises controllers not to support these (CVE-2021-25740).
-			b.invalid, b.external = reasonUnsupported, endpoint{}
+// backendsOf resolves the backends of a rule of a route of any kind.
+func (b builder) backendsOf(route api.Object, r *routeRule) (all []backend) {
+	namespace, kind, find := route.GetNamespace(), api.ResourceOf(route).Kind, tcpPort
+	if kind == kindUDPRoute {
+		find = udpPort
+	}
+	for _, ref := range r.BackendRefs {
+		to := b.backend(cmp.Or(ref.Namespace, namespace), ref.Name, networkingv1.ServiceBackendPort{Number: ref.Port}, find)
+		switch to.weight = int64(api.Deref(ref.Weight, 1)); {
+		case ref.Group != "" || cmp.Or(ref.Kind, api.Services.Kind) != api.Services.Kind:
+			to.invalid = reasonInvalidKind
+		case cmp.Or(ref.Namespace, namespace) != namespace && !b.granted(kind, namespace, ref.reference):
+			to.invalid = reasonNotPermitted
+		case to.isExternal(): // The Gateway API advises controllers not to support these (CVE-2021-25740).
+			to.invalid, to.external = reasonUnsupported, endpoint{}
 		}
-		all = append(all, b)
+		all = append(all, to)
 	}
 	return all
 }
 
-// granted reports whether a ReferenceGrant lets the routes of a namespace use a Service of another one.
-func (c *Controller) granted(namespace string, service reference) bool {
-	return slices.ContainsFunc(c.list(kindGrant), func(o api.Object) bool {
+// granted reports whether a ReferenceGrant lets the routes of a kind and namespace use a Service of another one.
+func (b builder) granted(kind, namespace string, service reference) bool {
+	return slices.ContainsFunc(b.all(kindGrant), func(o api.Object) bool {
 		grant, err := specOf[grantSpec](o)
 		return err == nil && o.GetNamespace() == service.Namespace &&
-			slices.Contains(grant.From, reference{Group: gatewayGroup, Kind: kindRoute, Namespace: namespace}) &&
+			slices.Contains(grant.From, reference{Group: gatewayGroup, Kind: kind, Namespace: namespace}) &&
 			slices.ContainsFunc(grant.To, func(r reference) bool {
-				return r.Kind == api.Services.Kind && cmp.Or(r.Name, service.Name) == service.Name
+				return r.Group == "" && r.Kind == api.Services.Kind && cmp.Or(r.Name, service.Name) == service.Name
 			})
 	})
 }

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
@@ -24,25 +25,11 @@ const (
 
 // Definitions returns the kinds of the Gateway API that the controller handles. Their schemas accept everything: Unsupported reports
 // unknown fields.
-func Definitions() []*apiextensionsv1.CustomResourceDefinition {
-	define := func(kind, plural string, scope apiextensionsv1.ResourceScope) *apiextensionsv1.CustomResourceDefinition {
-		d := &apiextensionsv1.CustomResourceDefinition{Spec: apiextensionsv1.CustomResourceDefinitionSpec{
-			Group: gatewayGroup, Scope: scope, Names: apiextensionsv1.CustomResourceDefinitionNames{Kind: kind, Plural: plural},
-		}}
-		d.Name, d.Annotations = plural+"."+gatewayGroup, map[string]string{apiextensionsv1.KubeAPIApprovedAnnotation: "unapproved, simulated"}
-		for _, version := range []string{"v1", "v1beta1"} {
-			d.Spec.Versions = append(d.Spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{
-				Name: version, Served: true, Storage: version == "v1",
-				Schema:       &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: api.Ptr(true)}},
-				Subresources: &apiextensionsv1.CustomResourceSubresources{Status: &apiextensionsv1.CustomResourceSubresourceStatus{}},
-			})
-		}
-		return d
+func Definitions() (all []*apiextensionsv1.CustomResourceDefinition) {
+	for _, kind := range []string{kindClass, kindGateway, kindRoute, kindGrant} {
+		all = append(all, addons.Find(gatewayGroup, kind).Definition())
 	}
-	return []*apiextensionsv1.CustomResourceDefinition{
-		define(kindClass, "gatewayclasses", apiextensionsv1.ClusterScoped), define(kindGateway, "gateways", apiextensionsv1.NamespaceScoped),
-		define(kindRoute, "httproutes", apiextensionsv1.NamespaceScoped), define(kindGrant, "referencegrants", apiextensionsv1.NamespaceScoped),
-	}
+	return all
 }
 
 // Manifests returns the objects that install the controller.
@@ -56,11 +43,17 @@ func (s *Settings) Manifests() []api.Object {
 	for _, class := range s.Classes {
 		all = append(all, &networkingv1.IngressClass{ObjectMeta: metav1.ObjectMeta{Name: class}, Spec: networkingv1.IngressClassSpec{Controller: controllerName}})
 	}
+	probe := func(failures int32) *corev1.Probe { // As in deploy/static/provider/cloud/deploy.yaml.
+		return &corev1.Probe{
+			ProbeHandler:        corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/healthz", Port: intstr.FromString("health")}},
+			InitialDelaySeconds: 10, FailureThreshold: failures,
+		}
+	}
 	container := corev1.Container{
 		Name: "controller", Image: Image,
 		Ports:          []corev1.ContainerPort{{Name: "http", ContainerPort: 80}, {Name: "https", ContainerPort: 443}, {Name: "health", ContainerPort: 10254}},
 		Resources:      corev1.ResourceRequirements{Requests: api.Quantities("cpu", "100m", "memory", "90Mi")},
-		ReadinessProbe: &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/healthz", Port: intstr.FromString("health")}}},
+		ReadinessProbe: probe(3), LivenessProbe: probe(5),
 	}
 	return append(all,
 		&corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{

@@ -20,12 +20,14 @@ const (
 	optionRetryOn = "proxy-next-upstream"
 	optionTries   = "proxy-next-upstream-tries"
 	optionTimeout = "proxy-read-timeout"
+
+	optionConnectTimeout = "proxy-connect-timeout"
 )
 
 // These patterns match the annotations, and the keys of the ConfigMap, that make no difference to a request without TLS, headers and body.
 var (
 	harmlessOptions     = []string{"ssl-*", "proxy-body-size", "proxy-buffer*", "proxy-send-timeout"}
-	harmlessAnnotations = []string{"canary-by-header*", "canary-by-cookie", "enable-cors", "cors-*", "rewrite-target"}
+	harmlessAnnotations = []string{"canary-by-header*", "canary-by-cookie", "enable-cors", "cors-*"}
 	harmlessKeys        = []string{
 		"allow-snippet-annotations", "annotations-risk-level", "log-format-*", "access-log-*", "error-log-*", "disable-access-log", "hsts*",
 		"server-tokens", "use-forwarded-headers", "compute-full-forwarded-for", "enable-real-ip", "enable-underscores-in-headers",
@@ -58,15 +60,17 @@ func checkAnnotations(i *networkingv1.Ingress) error {
 
 func isSimulatedAnnotation(name, value string) bool {
 	switch name {
-	case "canary", "force-ssl-redirect", "ssl-passthrough":
+	case "canary", "force-ssl-redirect", "ssl-passthrough", "use-regex":
 		_, err := strconv.ParseBool(value)
 		return err == nil
 	case "canary-weight", "canary-weight-total":
 		return number(value, 0, -1) >= 0
+	case "rewrite-target": // Pods answer every path.
+		return true
 	case "backend-protocol":
 		return slices.Contains([]string{"HTTP", "HTTPS", "GRPC", "GRPCS"}, value)
 	}
-	// $1 refers to a regular expression in a path.
+	// $ begins a variable of nginx.
 	return !strings.Contains(value, "$") && (isSimulatedOption(name, value) || matchesAny(harmlessAnnotations, name))
 }
 
@@ -74,7 +78,7 @@ func isSimulatedOption(name, value string) bool {
 	switch name {
 	case optionRetryOn:
 		return value == "off" || value == "error timeout"
-	case optionTries, optionTimeout: // For nginx, 0 tries means no limit.
+	case optionTries, optionTimeout, optionConnectTimeout: // For nginx, 0 tries means no limit.
 		return number(value, 1, 0) > 0
 	}
 	return matchesAny(harmlessOptions, name)

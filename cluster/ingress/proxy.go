@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -72,19 +73,22 @@ func (e *exchange) Awaited() error {
 func (e *exchange) route() {
 	host, path := e.request.Host, cmp.Or(e.request.Path, "/")
 	e.rule = e.table.find(host, path)
-	if e.rule == nil || !e.rule.route && len(e.rule.backends) == 0 {
+	if e.rule == nil {
 		e.fail(http.StatusNotFound, fmt.Errorf("no Ingress or HTTPRoute matches %s%s", host, path))
 		return
 	}
-	chosen := e.choose()
+	chosen := e.rule.choose(e.hasEndpoints, func(n int64) int64 { return e.draws.Int63n(purposeBackend, n) })
+	e.to = api.Deref(chosen, backend{})
 	if e.to.isExternal() {
 		e.to.endpoints = e.resolved(e.to.external)
 	}
 	switch {
-	case !chosen:
+	case chosen == nil:
 		e.fail(http.StatusInternalServerError, fmt.Errorf("the HTTPRoute for %s%s has no backend with a weight", host, path))
 	case e.to.invalid != "" && e.rule.route:
 		e.fail(http.StatusInternalServerError, fmt.Errorf("backend %s: %s", e.to.service, e.to.invalid))
+	case e.to.invalid == reasonDropped:
+		e.fail(http.StatusServiceUnavailable, fmt.Errorf(droppedText, e.to.service))
 	case e.to.invalid != "":
 		e.fail(http.StatusServiceUnavailable, fmt.Errorf("there is no Service %s with the port that the Ingress names", e.to.service))
 	case len(e.to.endpoints) == 0 && e.to.isExternal():
@@ -97,15 +101,8 @@ func (e *exchange) route() {
 	}
 }
 
-// choose draws a backend by weight. It returns false if none has any.
-func (e *exchange) choose() bool {
-	var total int64
-	for _, b := range e.rule.backends {
-		if total += b.weight; b.weight > 0 && (total == b.weight || e.draws.Int63n(purposeBackend, total) < b.weight) {
-			e.to = b
-		}
-	}
-	return total > 0
+func (c *Controller) hasEndpoints(b *backend) bool {
+	return len(b.endpoints) > 0 || len(c.addresses[b.external.address]) > 0
 }
 
 // send tries an endpoint, and the next one if it gets no response.
@@ -113,7 +110,7 @@ func (e *exchange) send(turn, tries int) {
 	to := e.to.endpoints[turn%len(e.to.endpoints)]
 	r := podnetwork.Request{
 		Client: e.config.Container.IP(), Address: to.address, Port: to.port, Payload: e.request, Bytes: requestBytes,
-		Timeout: e.rule.timeout, ConnectTimeout: min(connectTimeout, e.rule.timeout), KeepAlive: true,
+		Timeout: e.rule.timeout, ConnectTimeout: e.rule.connectTimeout, TimeoutOnceConnected: !e.rule.route, KeepAlive: true,
 	}
 	e.sent = e.process.Monotonic()
 	e.try = e.config.Host.Do(r, func(answer any, err error) {

@@ -62,7 +62,7 @@ func (c *Controller) writeStatuses(t *sim.Task) {
 }
 
 func (c *Controller) writeIngresses(t *sim.Task, address string) (all error) {
-	for _, i := range c.ingresses() {
+	for _, i := range c.builder().ingresses() {
 		if has := i.Status.LoadBalancer.Ingress; len(has) != 1 || has[0].IP != address {
 			i = api.Shallow(i)
 			i.Status.LoadBalancer.Ingress = []networkingv1.IngressLoadBalancerIngress{{IP: address}}
@@ -74,14 +74,14 @@ func (c *Controller) writeIngresses(t *sim.Task, address string) (all error) {
 }
 
 func (c *Controller) writeGateways(t *sim.Task, address string) (all error) {
-	for _, o := range c.list(kindClass) {
+	for _, o := range c.all(kindClass) {
 		if s := statusOf(o); slices.Contains(c.config.Classes, o.GetName()) {
 			c.setCondition(o, &s.Conditions, "Accepted", "")
 			all = errors.Join(all, c.write(t, o, s))
 		}
 	}
-	for _, o := range c.list(kindGateway) {
-		if _, handled := c.gateway(o.GetNamespace(), o.GetName()); handled {
+	for _, o := range c.all(kindGateway) {
+		if _, handled := c.builder().gateway(o.GetNamespace(), o.GetName()); handled {
 			s := statusOf(o)
 			s.Addresses = []gatewayAddress{{"IPAddress", address}}
 			c.setCondition(o, &s.Conditions, "Accepted", "")
@@ -93,18 +93,18 @@ func (c *Controller) writeGateways(t *sim.Task, address string) (all error) {
 }
 
 func (c *Controller) writeRoutes(t *sim.Task) (all error) {
-	for _, o := range c.list(kindRoute) {
+	for _, o := range c.all(kindRoute) {
 		spec, err := specOf[routeSpec](o)
 		if err != nil {
 			continue
 		}
 		invalid, old, s := "", statusOf(o), status{}
 		for _, r := range spec.Rules {
-			for _, b := range c.backendsOf(o.GetNamespace(), &r) {
+			for _, b := range c.builder().backendsOf(o, &r) {
 				invalid = cmp.Or(invalid, b.invalid)
 			}
 		}
-		for i, a := range c.attach(o.GetNamespace(), &spec) {
+		for i, a := range c.builder().attachments(o, &spec) {
 			p := parentStatus{ParentRef: a.parent, ControllerName: controllerName}
 			if i < len(old.Parents) {
 				p.Conditions = old.Parents[i].Conditions

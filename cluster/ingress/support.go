@@ -60,24 +60,14 @@ func CheckDeletion(o api.Object) error {
 	return nil
 }
 
-// checkPaths refuses regular expressions, which rewrite-target switches on.
+// checkPaths refuses paths that are not regular expressions of Go. Another Ingress can make them count as such.
 func checkPaths(i *networkingv1.Ingress) error {
 	for _, p := range pathsOf(i) {
-		if annotation(i, "rewrite-target") != "" && strings.ContainsAny(p.Path, `*+?()[]|^$\`) {
-			return fmt.Errorf("the regular expression in the path %s is not simulated", p.Path)
+		if _, err := compilePath(p.Path); err != nil {
+			return fmt.Errorf("the regular expression in the path %s is invalid or not simulated", p.Path)
 		}
 	}
 	return nil
-}
-
-func pathsOf(i *networkingv1.Ingress) (all []networkingv1.HTTPIngressPath) {
-	for _, r := range i.Spec.Rules {
-		all = append(all, api.Deref(r.HTTP, networkingv1.HTTPIngressRuleValue{}).Paths...)
-	}
-	if to := i.Spec.DefaultBackend; to != nil {
-		all = append(all, networkingv1.HTTPIngressPath{Backend: *to})
-	}
-	return all
 }
 
 func (g *gatewaySpec) check() error {
@@ -91,8 +81,8 @@ func (g *gatewaySpec) check() error {
 
 func (s *routeSpec) check() error {
 	for _, parent := range s.ParentRefs {
-		if cmp.Or(parent.Kind, kindGateway) != kindGateway {
-			return fmt.Errorf("parents of kind %s are not simulated", parent.Kind)
+		if !parent.isGateway() {
+			return fmt.Errorf("parents of kind %s are not simulated", strings.Trim(parent.Kind+"."+parent.Group, "."))
 		}
 	}
 	for _, r := range s.Rules {

@@ -19,6 +19,8 @@ type Request struct {
 	Timeout time.Duration // for connecting and the answer together; must be positive
 	// ConnectTimeout, if set, limits how long Do waits for a new connection.
 	ConnectTimeout time.Duration
+	// TimeoutOnceConnected makes Timeout begin when Do has a connection. It requires ConnectTimeout.
+	TimeoutOnceConnected bool
 	// KeepAlive lets Do reuse the connections of earlier requests with the same client and destination.
 	KeepAlive bool
 }
@@ -92,10 +94,13 @@ type direct func(answer any, err error)
 func (direct) Resolve(c *Call) {
 	if limit := c.request.ConnectTimeout; limit > 0 {
 		c.host.process.After(limit, func() {
-			if !c.over && c.stage < requestSent {
+			if !c.over && (c.stage < requestSent || c.request.TimeoutOnceConnected && c.connection.server == nil) {
 				c.end(c.Timeout())
 			}
 		})
+	}
+	if c.request.TimeoutOnceConnected {
+		c.host.process.Cancel(c.timer)
 	}
 	c.Connect(c.request.Address, c.request.Port)
 }
@@ -191,6 +196,9 @@ func (c *Call) receive() {
 	case c.stage == synSent:
 		c.accept()
 	case c.stage == synAcknowledged:
+		if c.request.TimeoutOnceConnected {
+			c.timer = c.host.process.At(c.request.Timeout, 0, c.host.segment, expires, c)
+		}
 		c.send(requestSent, c.request.Bytes)
 	case c.stage == requestSent && c.reused && n.server.Closed():
 		c.send(resetSent, synBytes)

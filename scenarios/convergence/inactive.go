@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -21,6 +22,9 @@ type Inactive struct {
 	selectors
 	cluster *cluster.Cluster
 	earlier api.PerResource[inactive] // deleted or corrected since
+	// earlierExcused are those among them that are no finding.
+	earlierExcused excused
+	assumesAddOns  bool
 }
 
 // inactive are the findings about the objects of one kind. The last one contains all objects beyond namedOfAKind.
@@ -38,15 +42,12 @@ func (i *inactive) add(f reports.Finding) {
 	last.Objects = append(last.Objects, f.Objects...)
 }
 
-// addIdle adds an object if there is a reason why nobody acts on it, and says how to accept that.
-func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) (added bool) {
-	if reason != "" {
-		i.add(reports.Finding{
-			Code: reports.CodeInactive, Objects: []reports.Ref{refs.To(r, api.KeyOf(o))},
-			Object: objectName(r, o), Message: reason + "; --accept-inactive " + r.Kind + " accepts that",
-		})
-	}
-	return reason != ""
+// addIdle adds an object with the reason why nobody acts on it, and says how to accept that.
+func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) {
+	i.add(reports.Finding{
+		Code: reports.CodeInactive, Objects: []reports.Ref{refs.To(r, api.KeyOf(o))},
+		Object: objectName(r, o), Message: reason + "; --accept-inactive " + r.Kind + " accepts that",
+	})
 }
 
 // objectName is how findings name an object: deployment default/web.
@@ -66,7 +67,7 @@ func (i *Inactive) Commit(c *cluster.Commit) {
 		if change.New == nil && change.Old != nil {
 			i.remember(change.Old)
 		}
-		if reason := i.cluster.InactiveBefore(change); reason != "" {
+		if reason := i.cluster.InactiveBefore(change); reason != "" && !i.earlierExcused.add(i, change.Old) {
 			i.earlier.At(change.Resource).addIdle(change.Resource, change.Old, reason)
 		}
 	}
@@ -83,8 +84,9 @@ func (i *Inactive) Find(tolerated *Tolerated) (findings []reports.Finding, notes
 func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, notes []reports.Note) {
 	var accepted []reports.Finding
 	var kinds []string
+	excused := slices.Clone(i.earlierExcused)
 	for _, r := range i.store.Resources() {
-		idle, wrong, doubts := i.ofKind(r, tolerated)
+		idle, wrong, doubts := i.ofKind(r, tolerated, &excused)
 		if i.accepts(r) {
 			accepted = append(accepted, idle...)
 		} else if len(idle) > 0 {
@@ -92,6 +94,7 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 		}
 		findings, notes = append(findings, wrong...), append(notes, doubts...)
 	}
+	notes = append(notes, excused.notes()...)
 	if len(accepted) > 0 {
 		n := reports.Note{Kind: reports.Accepted, Code: reports.CodeInactive}
 		var names []string
@@ -109,17 +112,21 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 }
 
 // ofKind returns the objects of a kind on which nobody acts, those that have no effect, and notes about the others.
-func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated) (idle, wrong inactive, notes []reports.Note) {
-	traffic := i.cluster.Topology().Traffic
+func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excused) (idle, wrong inactive, notes []reports.Note) {
+	traffic, inspector := i.cluster.Topology().Traffic, ingress.NewInspector(i.store)
 	idle = slices.Clone(*i.earlier.At(r))
 	for n := range idle {
 		idle[n].Objects = slices.Clone(idle[n].Objects)
 	}
 	for _, o := range i.store.List(r, "", nil) {
-		if idle.addIdle(r, o, i.cluster.Inactive(o)) {
+		if reason := i.cluster.Inactive(o); reason != "" && !excused.add(i, o) {
+			idle.addIdle(r, o, reason)
 			continue
 		}
 		misrouted, doubts := i.routing(o, &traffic)
+		if i.isRouting(r) {
+			misrouted, doubts = i.follow(inspector.Inspect(o), tolerated)
+		}
 		if c := cmp.Or(i.reason(o), misrouted); c.found() && !tolerated.excuses(o) {
 			wrong.add(finding(reports.CodeIneffective, o, c))
 		}

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -343,7 +344,7 @@ func portReason(port *corev1.ServicePort, selected []candidate) string {
 // customKinds are the custom kinds of which there are objects.
 func (s *selectors) customKinds() (kinds []string) {
 	for _, r := range s.store.Resources() {
-		if r.Custom && s.store.Count(r) > 0 {
+		if r.Custom && s.store.Count(r) > 0 && !addons.Of(r).CanBeAssumed() {
 			kinds = append(kinds, r.Kind)
 		}
 	}

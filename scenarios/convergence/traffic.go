@@ -19,14 +19,14 @@ import (
 func (i *Inactive) routing(o api.Object, t *cluster.Traffic) (broken cause, doubts []reports.Note) {
 	if t.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
 		if text := ingress.Broken(o, i.store.Get); text != "" {
-			broken = cause{"NoBackend", text}
+			broken = cause{reasonNoBackend, text}
 		}
 		for n, text := range ingress.Assumptions(o, i.store) {
 			doubts = append(doubts, assumption("ingress-assumed", strconv.Itoa(n+1), "%s", text))
 		}
 		return broken, doubts
 	}
-	if !t.Enabled {
+	if _, isPolicy := o.(*networkingv1.NetworkPolicy); !t.Enabled && !isPolicy {
 		return cause{}, nil
 	}
 	switch o := o.(type) {

@@ -147,6 +147,7 @@ func TestWhatIsTried(t *testing.T) {
 	inSystem := strings.Replace(deployment("replicas: 2", "", probe), "name: web}", "name: web, namespace: kube-system}", 1)
 	agent := `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent, namespace: kube-system}, spec: {selector: {matchLabels: {a: b}},
   template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: a, ` + probe + `}]}}}}`
+	class := "\n---\n{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: example.com/gpu}}"
 	ingress := "\n---\n{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}}"
 	for _, c := range []struct {
 		name, manifest string
@@ -164,8 +165,9 @@ func TestWhatIsTried(t *testing.T) {
 			[]string{"drain blocked", "PodDisruptionBudget web: The budget web2 selects the same pods"}, true},
 		{"a quota without room", deployment("replicas: 3", "", probe) + quota, []string{"2 of 3  not in 10m", "ResourceQuota three: It leaves no room"}, true},
 		{"a roll-out that never finishes", deployment("replicas: 3", apart, probe), []string{"3 of 3  never finishes"}, true},
-		{"an Ingress", deployment("replicas: 2", "", probe) + ingress,
-			[]string{"No component handles some", "--accept-inactive Ingress.", "ingress default/web", "repeat with: fauxkube drill -f app.yaml\n"}, true},
+		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"ingress default/web", "Service default/web does not exist"}, true},
+		{"an object that no component handles", deployment("replicas: 2", "", probe) + class,
+			[]string{"No component handles some", "--accept-inactive DeviceClass.", "deviceclass gpu", "repeat with: fauxkube drill -f app.yaml\n"}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := try(t, c.manifest, 3)

@@ -58,6 +58,8 @@ type Spec struct {
 	Cluster ClusterSpec `json:"cluster,omitempty" jsonschema_description:"the cluster; three control-plane hosts and three nodes unless given"`
 	// AcceptInactive is the same as the flag --accept-inactive.
 	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"kinds such as NetworkPolicy whose objects may be there although no component of the simulation handles them; any others fail the run"`
+	// AssumeAddOns is what the flag -f sets.
+	AssumeAddOns bool `json:"assumeAddOns,omitempty" jsonschema_description:"as with -f, the cluster is assumed to have an ingress controller, cert-manager and other usual add-ons: the backends of Ingresses and routes are checked at the end, and the Secrets that add-ons would write are created"`
 	// AcceptUnready is the same as the flag --accept-unready.
 	AcceptUnready []string      `json:"acceptUnready,omitempty" jsonschema_description:"objects that may be unready when the run ends, with all that they control: KIND/NAMESPACE/NAME with wildcards, such as deployment/default/web or pod/default/job-*; any others fail the run"`
 	Store         *Store        `json:"store,omitempty" jsonschema_description:"work for the store alone: nothing else of Kubernetes runs"`

@@ -33,6 +33,7 @@ spec:
         name: api
         annotations: {nginx.ingress.kubernetes.io/proxy-next-upstream: "off"}
       spec:
+        ingressClassName: nginx
         rules:
         - host: api.example.com
           http:

@@ -60,7 +60,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true, Read: o.Read}
 	s.Metadata.Name = nameOf(files)
-	s.Spec.AcceptInactive, s.Spec.AcceptUnready = o.AcceptInactive, o.AcceptUnready
+	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
 	objects, err := readAll(s, files, o)
 	if err != nil {
 		return nil, err

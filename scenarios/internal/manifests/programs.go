@@ -33,7 +33,7 @@ import (
 // It is created when a container of such a workload has started. Notes tell the user about each, and about those that a workload may
 // create, but probably does not.
 func programSecrets(objects []kubectl.Manifest, within time.Duration, run Runner) (steps []format.Step, notes []reports.Note) {
-	missing := missingSecrets(objects)
+	missing := missingSecrets(objects, NamedSecrets(objects))
 	for _, namespace := range slices.Sorted(maps.Keys(missing)) {
 		creators := secretCreators(objects, namespace, missing[namespace])
 		var accounts, able, names, texts, others []string
@@ -84,10 +84,13 @@ func programSecrets(objects []kubectl.Manifest, within time.Duration, run Runner
 // joinOr joins sorted names, each once.
 func joinOr(names []string) string { return strings.Join(slices.Compact(names), " or ") }
 
-// missingSecrets returns the Secrets without which pods of the manifests cannot start, except those in the manifests, by namespace and
-// name. They have the keys that the pods use.
-func missingSecrets(objects []kubectl.Manifest) map[string]map[string]*corev1.Secret {
+// missingSecrets returns the Secrets without which pods of the manifests cannot start, except those in the manifests and those that add-ons
+// write, by namespace and name. They have the keys that the pods use.
+func missingSecrets(objects []kubectl.Manifest, named []NamedSecret) map[string]map[string]*corev1.Secret {
 	given := map[string]bool{}
+	for i := range named {
+		given[named[i].Key()] = given[named[i].Key()] || !named[i].Merges
+	}
 	for _, m := range objects {
 		if m.Resource() == api.Secrets {
 			given[api.KeyOf(m.Object())] = true

@@ -14,26 +14,29 @@ spec:
     kubectl:
     - create deployment slow --image=slow
     - expose deployment slow --port=80
+    - expose deployment slow --port=80 --name=primary
     - create deployment bad --image=bad
     - expose deployment bad --port=80
     - create service externalname api --external-name=api.example.com
     - apply -f -
     manifest: |
-      {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: slow}, spec: {rules: [{host: slow}], defaultBackend: {service: {name: slow, port: {number: 80}}}}}
+      {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: slow}, spec: {ingressClassName: nginx, rules: [{host: slow}], defaultBackend: {service: {name: slow, port: {number: 80}}}}}
       ---
-      {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: api}, spec: {rules: [{host: outside}], defaultBackend: {service: {name: api, port: {number: 80}}}}}
+      {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: api}, spec: {ingressClassName: nginx, rules: [{host: outside}], defaultBackend: {service: {name: api, port: {number: 80}}}}}
       ---
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       metadata: {name: patient, annotations: {nginx.ingress.kubernetes.io/proxy-read-timeout: "2"}}
-      spec: {rules: [{host: patient}, {host: split}], defaultBackend: {service: {name: slow, port: {number: 80}}}}
+      spec: {ingressClassName: nginx, rules: [{host: patient}], defaultBackend: {service: {name: slow, port: {number: 80}}}}
       ---
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       metadata:
         name: canary
         annotations: {nginx.ingress.kubernetes.io/canary: "True", nginx.ingress.kubernetes.io/canary-weight: "10", nginx.ingress.kubernetes.io/canary-weight-total: "10"}
-      spec: {rules: [{host: split}], defaultBackend: {service: {name: bad, port: {number: 80}}}}
+      spec: {ingressClassName: nginx, rules: [{host: split, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: bad, port: {number: 80}}}}]}}]}
+      ---
+      {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: split}, spec: {ingressClassName: nginx, rules: [{host: split}], defaultBackend: {service: {name: primary, port: {number: 80}}}}}
   - {name: ready, wait: "list('Deployment').all(d, ready(d))", within: 2m}
   - {name: before, after: ready+10s, requests: {url: "http://slow/", count: 5}}
   - {name: split, requests: {url: "http://split/", every: 20ms, count: 200}}

@@ -23,17 +23,17 @@ spec:
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       metadata: {name: web}
-      spec: {rules: [{host: shop.example.com, http: {paths: [{path: /cart, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}]}}]}
+      spec: {ingressClassName: nginx, rules: [{host: shop.example.com, http: {paths: [{path: /cart, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}]}}]}
       ---
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       metadata: {name: empty}
-      spec: {rules: [{host: shop.example.com, http: {paths: [{path: /empty, pathType: Prefix, backend: {service: {name: missing, port: {name: http}}}}]}}]}
+      spec: {ingressClassName: nginx, rules: [{host: shop.example.com, http: {paths: [{path: /empty, pathType: Prefix, backend: {service: {name: missing, port: {name: http}}}}]}}]}
       ---
       apiVersion: networking.k8s.io/v1
       kind: Ingress
       metadata: {name: canary, annotations: {nginx.ingress.kubernetes.io/canary: "true", nginx.ingress.kubernetes.io/canary-weight: "30"}}
-      spec: {rules: [{host: shop.example.com, http: {paths: [{path: /cart, pathType: Prefix, backend: {service: {name: canary, port: {name: http}}}}]}}]}
+      spec: {ingressClassName: nginx, rules: [{host: shop.example.com, http: {paths: [{path: /cart, pathType: Prefix, backend: {service: {name: canary, port: {name: http}}}}]}}]}
       ---
       apiVersion: gateway.networking.k8s.io/v1
       kind: Gateway

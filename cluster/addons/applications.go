@@ -1,0 +1,59 @@
+package addons
+
+import "slices"
+
+// Add-ons whose objects ordinary applications contain. None of them runs in the simulation, except the controller of cluster.ingress.
+const (
+	GatewayAPI         Name = "Gateway API"
+	CertManager        Name = "cert-manager"
+	ExternalSecrets    Name = "External Secrets Operator"
+	SealedSecrets      Name = "Sealed Secrets"
+	PrometheusOperator Name = "Prometheus Operator"
+)
+
+// CanBeAssumed reports whether a run can do without the add-on: its objects neither start nor change pods.
+func (n Name) CanBeAssumed() bool {
+	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, PrometheusOperator}, n)
+}
+
+const (
+	gatewayGroup         = "gateway.networking.k8s.io"
+	certManagerGroup     = "cert-manager.io"
+	externalSecretsGroup = "external-secrets.io"
+	monitoringGroup      = "monitoring.coreos.com"
+)
+
+var gatewayKinds = []Kind{
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "GatewayClass", Plural: "gatewayclasses", Versions: []string{"v1", "v1beta1"}, ClusterScoped: true},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "Gateway", Plural: "gateways", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "HTTPRoute", Plural: "httproutes", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "ReferenceGrant", Plural: "referencegrants", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "GRPCRoute", Plural: "grpcroutes", Versions: []string{"v1", "v1alpha2"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "TLSRoute", Plural: "tlsroutes", Versions: []string{"v1", "v1alpha3", "v1alpha2"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "TCPRoute", Plural: "tcproutes", Versions: []string{"v1", "v1alpha2"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "UDPRoute", Plural: "udproutes", Versions: []string{"v1", "v1alpha2"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "BackendTLSPolicy", Plural: "backendtlspolicies", Versions: []string{"v1", "v1alpha3"}},
+}
+
+// secretKinds create Secrets, or say where their values come from.
+var secretKinds = []Kind{
+	{AddOn: CertManager, Group: certManagerGroup, Kind: "Certificate", Plural: "certificates", Versions: []string{"v1"}, ShortNames: []string{"cert", "certs"}},
+	{AddOn: CertManager, Group: certManagerGroup, Kind: "Issuer", Plural: "issuers", Versions: []string{"v1"}},
+	{AddOn: CertManager, Group: certManagerGroup, Kind: "ClusterIssuer", Plural: "clusterissuers", Versions: []string{"v1"}, ClusterScoped: true},
+	{AddOn: ExternalSecrets, Group: externalSecretsGroup, Kind: "ExternalSecret", Plural: "externalsecrets", Versions: []string{"v1", "v1beta1"}, ShortNames: []string{"es"}},
+	{AddOn: ExternalSecrets, Group: externalSecretsGroup, Kind: "SecretStore", Plural: "secretstores", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: ExternalSecrets, Group: externalSecretsGroup, Kind: "ClusterSecretStore", Plural: "clustersecretstores", Versions: []string{"v1", "v1beta1"}, ClusterScoped: true},
+	{AddOn: ExternalSecrets, Group: externalSecretsGroup, Kind: "PushSecret", Plural: "pushsecrets", Versions: []string{"v1alpha1"}},
+	{AddOn: ExternalSecrets, Group: "generators." + externalSecretsGroup, Kind: "Password", Plural: "passwords", Versions: []string{"v1alpha1"}},
+	{AddOn: SealedSecrets, Group: "bitnami.com", Kind: "SealedSecret", Plural: "sealedsecrets", Versions: []string{"v1alpha1"}},
+}
+
+// monitoringKinds only configure Prometheus. The kinds for which the operator starts pods, such as Prometheus itself, are not among them.
+var monitoringKinds = []Kind{
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "ServiceMonitor", Plural: "servicemonitors", Versions: []string{"v1"}, ShortNames: []string{"smon"}},
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "PodMonitor", Plural: "podmonitors", Versions: []string{"v1"}, ShortNames: []string{"pmon"}},
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "PrometheusRule", Plural: "prometheusrules", Versions: []string{"v1"}, ShortNames: []string{"promrule"}},
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "Probe", Plural: "probes", Versions: []string{"v1"}},
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "ScrapeConfig", Plural: "scrapeconfigs", Versions: []string{"v1alpha1"}},
+	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "AlertmanagerConfig", Plural: "alertmanagerconfigs", Versions: []string{"v1alpha1", "v1beta1"}},
+}

@@ -1,0 +1,108 @@
+package convergence
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// AssumeAddOns accepts the objects for the usual add-ons of a cluster, with notes. Ingresses and routes are then checked by following
+// their requests through the objects.
+func (i *Inactive) AssumeAddOns() { i.assumesAddOns = true }
+
+// excuse says why objects that no simulated component handles are no finding. All objects with one excuse share a note.
+type excuse struct {
+	code reports.Code
+	text string // empty if the objects need no note, or get their own
+}
+
+// excuseFor returns the excuse for an object that no simulated component handles, or the zero value.
+func (i *Inactive) excuseFor(o api.Object) excuse {
+	r := api.ResourceOf(o)
+	switch {
+	case r.Actor == api.Roles.Actor:
+		return excuse{"roles-not-enforced", "roles and bindings are not enforced, so missing permissions are not found"}
+	case !i.assumesAddOns:
+		return excuse{}
+	case i.isRouting(r):
+		return excuse{code: codeRouteUnchecked}
+	}
+	if addOn := addons.Of(r); addOn.CanBeAssumed() && addOn != addons.GatewayAPI {
+		return excuse{"add-on-assumed", string(addOn) + " is assumed to be installed, and its objects to be valid"}
+	}
+	switch o := o.(type) {
+	case *networkingv1.NetworkPolicy:
+		if networkpolicy.Validate(o) == nil {
+			return excuse{"policies-not-enforced", "NetworkPolicies are checked only for Ingresses and routes, since pods send no requests here"}
+		}
+	case *corev1.Service:
+		if o.Spec.Type == corev1.ServiceTypeExternalName {
+			return excuse{"external-names", "the external names of Services are assumed to exist"}
+		}
+	}
+	if i.isIdleWebhook(o) {
+		return excuse{"webhooks-not-called", "webhooks are not called, and these match no object of this run"}
+	}
+	return excuse{}
+}
+
+// isRouting reports whether objects of a resource belong to an ingress controller that is assumed, and not simulated.
+func (i *Inactive) isRouting(r *api.Resource) bool {
+	return i.assumesAddOns && (r.Actor == api.Ingresses.Actor || addons.Of(r) == addons.GatewayAPI) && i.cluster.Topology().Traffic.Ingress == nil
+}
+
+// excused are the objects that have an excuse, in the order in which they were found.
+type excused []excusedObject
+
+type excusedObject struct {
+	excuse
+	reports.Ref
+}
+
+// add adds an object that no simulated component handles if it has an excuse, unless the user has accepted its kind.
+func (e *excused) add(i *Inactive, o api.Object) (added bool) {
+	found := i.excuseFor(o)
+	if found.code == "" || i.accepts(api.ResourceOf(o)) {
+		return false
+	}
+	*e = append(*e, excusedObject{found, refs.Of(o)})
+	return true
+}
+
+// notes returns one note for each excuse. It counts the objects by kind.
+func (e excused) notes() (all []reports.Note) {
+	e = slices.DeleteFunc(slices.Clone(e), func(o excusedObject) bool { return o.text == "" })
+	slices.SortStableFunc(e, func(a, b excusedObject) int { return cmp.Or(cmp.Compare(a.code, b.code), cmp.Compare(a.text, b.text)) })
+	for i, o := range e {
+		if i == 0 || o.excuse != e[i-1].excuse {
+			all = append(all, reports.Note{Kind: reports.Skipped, Code: o.code, Subject: o.text, Message: o.text})
+		}
+		all[len(all)-1].Objects = append(all[len(all)-1].Objects, o.Ref)
+	}
+	for i := range all {
+		n := &all[i]
+		n.Objects = refs.Distinct(n.Objects)
+		if len(n.Objects) == 1 {
+			n.Message += ": " + n.Objects[0].String()
+			continue
+		}
+		var kinds []string
+		for _, o := range n.Objects {
+			if kind := strings.ToLower(o.Kind); !slices.Contains(kinds, kind) {
+				kinds = append(kinds, kind)
+			}
+		}
+		n.Message += ": " + layout.Count(len(n.Objects), "object") + " (" + strings.Join(kinds, ", ") + ")"
+	}
+	return all
+}

@@ -1,0 +1,96 @@
+package scenarios
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// namedSecrets returns the Secrets that assumed add-ons write, except for kinds that are accepted as inactive.
+func (p *plan) namedSecrets() []manifests.NamedSecret {
+	return slices.DeleteFunc(manifests.NamedSecrets(p.addOns.manifests), func(s manifests.NamedSecret) bool {
+		return slices.ContainsFunc(p.accepted, func(r *api.Resource) bool { return sameKind(r, api.ResourceOf(s.Source)) })
+	})
+}
+
+// writeNamedSecrets does the part of add-ons such as cert-manager that pods depend on. It writes a Secret when the object that names it is
+// created, and again when the Secret is created or deleted by somebody else.
+func (r *run) writeNamedSecrets(c *cluster.Commit) {
+	for i := range r.plan.addOns.secrets {
+		s := &r.plan.addOns.secrets[i]
+		if slices.ContainsFunc(c.Changes, func(change cluster.Change) bool {
+			isSource := sameKind(change.Resource, api.ResourceOf(s.Source)) && change.Key == api.KeyOf(s.Source)
+			return (change.Old == nil || change.New == nil) && (isSource || change.Resource == api.Secrets && change.Key == s.Key())
+		}) {
+			r.simulation.World().After(0, func() {
+				r.operator().Go("secret "+s.Key(), func(t *sim.Task) {
+					for r.writeNamedSecret(t, s) != nil {
+						t.Sleep(10 * time.Second)
+					}
+				})
+			})
+		}
+	}
+}
+
+// writeNamedSecret creates a Secret, or adds the keys that it lacks. The values are empty.
+func (r *run) writeNamedSecret(t *sim.Task, s *manifests.NamedSecret) (err error) {
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Source.GetNamespace(), Name: s.Name}}
+	stored, exists := r.cluster.Store().Get(api.Secrets, s.Key())
+	if exists {
+		secret = api.Shallow(stored.(*corev1.Secret))
+	}
+	data := map[string][]byte{}
+	for _, key := range s.Keys {
+		data[key] = []byte{}
+	}
+	maps.Copy(data, secret.Data)
+	if !r.hasSource(s) || exists && len(data) == len(secret.Data) || !exists && s.Merges {
+		return nil
+	}
+	if secret.Data = data; exists {
+		_, err = client.Update(t, r.cluster.Kubectl(), api.Secrets, secret)
+	} else {
+		_, err = client.Create(t, r.cluster.Kubectl(), api.Secrets, secret)
+	}
+	return err
+}
+
+func (r *run) hasSource(s *manifests.NamedSecret) bool {
+	kind := inCluster(r.cluster, api.ResourceOf(s.Source))
+	if kind == nil {
+		return false
+	}
+	_, exists := r.cluster.Store().Get(kind, api.KeyOf(s.Source))
+	return exists
+}
+
+func (r *run) noteNamedSecrets(report *reports.Report) {
+	for i := range r.plan.addOns.secrets {
+		s := &r.plan.addOns.secrets[i]
+		keys := "the keys " + format.Abridge(s.Keys)
+		if s.Open {
+			keys = "all keys that pods need"
+		} else if len(s.Keys) == 0 {
+			keys = "no keys"
+		}
+		source, secret := refs.Of(s.Source), refs.To(api.Secrets, s.Key())
+		report.AddNote(reports.Note{
+			Kind: reports.Assumed, Code: "named-secret", Subject: source.String() + " " + s.Name, Objects: []reports.Ref{source, secret},
+			Message: fmt.Sprintf("%s is assumed to give %s %s", source, secret, keys),
+		})
+	}
+}
