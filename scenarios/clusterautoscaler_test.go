@@ -121,7 +121,7 @@ func scaleDownCases() []autoscalerCase {
 	refusing := []string{strings.Replace(web, "metadata: {labels", "metadata: {annotations: {"+annotation+"safe-to-evict: 'true'}, labels", 1), strictBudget}
 	job := strings.Replace(one(applying(`{apiVersion: batch/v1, kind: Job, metadata: {name: work}, spec: {template: {metadata: {annotations: {`+annotation+`safe-to-evict: on-completion}},
 spec: {restartPolicy: Never, containers: [{name: c, image: work}]}}}}`)), "images: {", "images: {work: {runFor: 100s}, ", 1)
-	agents := strings.Replace(agentPods, `{limits: {cpu: "2"}}`, "{}", 1)
+	agents := strings.Replace(agentPods, `{limits: {cpu: \"2\"}}`, "{}", 1)
 	const agentEvicted = "list('Event').exists(e, e.reason == 'ScaleDown' && e.involvedObject.name.startsWith('agent'))"
 	return []autoscalerCase{
 		{"", "skip-nodes-with-custom-controller-pods=false", soon, one(ownedBy("Database")), 80, removed(1)},
@@ -143,7 +143,7 @@ spec: {restartPolicy: Never, containers: [{name: c, image: work}]}}}}`)), "image
 		{"", "node-delete-delay-after-taint=1m", soon, idle, 60, removed(0)},
 		{"", "node-deletion-delay-timeout=5s", soon, one("kubectl: annotate node n-0 delay-deletion." + annotation + "logs=true"), 60, removed(1)},
 		{"", "daemonset-eviction-for-empty-nodes=true", soon, one(agents), 60, agentEvicted},
-		{"", "daemonset-eviction-for-occupied-nodes=false", soon, one(agents, web), 80, "!" + agentEvicted},
+		{"", "daemonset-eviction-for-occupied-nodes=false", soon, one(agents, web), 60, "!" + agentEvicted},
 		{"", "ignore-mirror-pods-utilization=true", soon, one(barePod("name: p, finalizers: [example.com/keep], annotations: {kubernetes.io/config.mirror: x}", "nodeName: n-0, terminationGracePeriodSeconds: 600", "3")), 60, removed(1)},
 		{"", "max-bulk-soft-taint-count=0", "", idle, 30, softTainted + " == 0"},
 		{"", "max-bulk-soft-taint-time=0s", "", idle, 30, softTainted + " == 0"},
