@@ -104,7 +104,8 @@ func (l plannedLookup) values(r *run, t *sim.Task) (values []string, err error) 
 	}
 	var answer sim.Future[*dns.Response]
 	pod := pods[at]
-	dns.ForPod(pod).Lookup(l.question, dns.AskFrom(r.cluster.PodHost(pod.Spec.NodeName), pod.Status.PodIP), func(r *dns.Response, err error) { answer.Set(r, err) })
+	turn := func(servers int64) int64 { return t.Process().Stream("lookup").Int63n(0, servers) }
+	dns.ForPod(pod).AtTurn(turn).Lookup(l.question, dns.AskFrom(r.cluster.PodHost(pod.Spec.NodeName), pod.Status.PodIP), func(r *dns.Response, err error) { answer.Set(r, err) })
 	response, err := answer.Await(t, lookupPatience)
 	if err != nil {
 		return nil, err

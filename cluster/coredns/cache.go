@@ -16,6 +16,10 @@ const (
 	defaultStale  = time.Hour
 )
 
+// unanswered is the SERVFAIL that the server sends when no plugin has written a response. It does not pass through the cache
+// (core/dnsserver/server.go), unlike a SERVFAIL from an upstream server or from the kubernetes plugin.
+var unanswered = &dns.Response{Code: dns.ServerFailure}
+
 type cache struct {
 	zones           []string
 	success, denial cacheClass
@@ -57,7 +61,7 @@ func (c *cache) put(q dns.Question, r *dns.Response, now sim.Monotonic) *dns.Res
 	if r.Code == dns.NameError || len(r.Records) == 0 {
 		class = &c.denial
 	}
-	if r.Code == dns.ServerFailure && c.get(q, now) != nil || r.Code == dns.Refused || inAny(q.Name, class.disabled) {
+	if r == unanswered || r.Code == dns.Refused || inAny(q.Name, class.disabled) {
 		return r
 	}
 	ttl := min(max(r.TTL, class.minTTL), class.maxTTL)

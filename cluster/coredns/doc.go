@@ -1,4 +1,4 @@
-// Package coredns simulates CoreDNS, the DNS server of a cluster, as kubeadm installs it.
+// Package coredns simulates CoreDNS 1.14.2, the DNS server of a cluster, as kubeadm installs it.
 //
 //	manifests.go  the objects that kubeadm creates: Deployment, Service, ConfigMap, ServiceAccount
 //	nodelocal.go  the objects of NodeLocal DNSCache, which is the same server with another Corefile on each node

@@ -56,17 +56,17 @@ func (s *Server) forward(f *forward, q dns.Question, done func(*dns.Response)) {
 	f.open += q.Queries()
 	var try func(from, attempt int)
 	try = func(from, attempt int) {
-		at := s.healthyFrom(f, from)
+		at, healthy := s.healthyFrom(f, from)
 		s.config.Ask(f.servers[at].address, q, forwardTimeout, func(r *dns.Response, err error) {
-			if u := f.servers[at]; err != nil && !u.checking && len(f.servers) > 1 { // A single server gets all queries, healthy or not.
+			if u := f.servers[at]; err != nil && !u.checking {
 				s.check(u, s.file)
 			}
-			if err != nil && attempt+1 < forwardAttempts {
+			if err != nil && healthy && attempt+1 < forwardAttempts {
 				try(at+1, attempt+1)
 				return
 			}
 			if f.open -= q.Queries(); err != nil {
-				r = &dns.Response{Code: dns.ServerFailure}
+				r = unanswered
 			}
 			done(r)
 		})
@@ -90,14 +90,14 @@ func (s *Server) anyServer(f *forward) int {
 	return int(s.draws.Int63n(purposeUpstream, int64(len(f.servers))))
 }
 
-// healthyFrom returns the index of the next healthy server, or that of a random one if none is healthy.
-func (s *Server) healthyFrom(f *forward, from int) int {
+// healthyFrom returns the index of the next healthy server, or that of a random one if none is healthy. That one gets a last attempt.
+func (s *Server) healthyFrom(f *forward, from int) (index int, healthy bool) {
 	for i := range f.servers {
 		if at := (from + i) % len(f.servers); f.servers[at].failures <= maxFailures {
-			return at
+			return at, true
 		}
 	}
-	return s.anyServer(f)
+	return s.anyServer(f), false
 }
 
 // check asks a server about the root zone until it responds, with whatever code, or until the Corefile is replaced.

@@ -54,7 +54,7 @@ func (s *Server) fetch(b *block, q query, done func(*dns.Response)) {
 			return
 		}
 	}
-	done(&dns.Response{Code: dns.ServerFailure})
+	done(unanswered)
 }
 
 // answer returns nil if the question is left to the next plugin.
@@ -63,7 +63,7 @@ func (h *hosts) answer(q dns.Question) *dns.Response {
 	case h == nil, h.addresses[q.Name] == nil && inAny(q.Name, h.fallsThrough):
 		return nil
 	case h.addresses[q.Name] == nil:
-		return &dns.Response{Code: dns.ServerFailure}
+		return unanswered
 	}
 	var targets []target
 	for _, address := range h.addresses[q.Name] {

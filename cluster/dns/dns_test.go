@@ -59,6 +59,9 @@ func TestResolverFollowsGlibc(t *testing.T) {
 		{"web", map[string]string{web: "lost"}, web + " " + web + " web", "no answer from the cluster's DNS: web: lost"},
 		{"a.b.c.d.e.f", map[string]string{"a.b.c.d.e.f": "lost", "a.b.c.d.e.f.shop.svc.cluster.local": "1.1.1.1"}, "a.b.c.d.e.f a.b.c.d.e.f a.b.c.d.e.f.shop.svc.cluster.local", "1.1.1.1"},
 		{"web", map[string]string{web: "SERVFAIL", "web.svc.cluster.local": "1.2.3.4"}, web + " " + web + " web.svc.cluster.local", "1.2.3.4"},
+		{"web", map[string]string{web: "REFUSED", "web.svc.cluster.local": "1.2.3.4"}, web + " " + web + " web", "no answer from the cluster's DNS: web: it responded with REFUSED"},
+		{"web", map[string]string{web: "rejected", "web": "1.2.3.4"}, web + " " + web, "no answer from the cluster's DNS: web: rejected"},
+		{"a.b.c.d.e.f", map[string]string{"a.b.c.d.e.f": "rejected", "a.b.c.d.e.f.shop.svc.cluster.local": "1.1.1.1"}, "a.b.c.d.e.f a.b.c.d.e.f a.b.c.d.e.f.shop.svc.cluster.local", "1.1.1.1"},
 		{"web", map[string]string{web: "SERVFAIL"}, web + " " + web + " web.svc.cluster.local web.cluster.local web", "no answer from the cluster's DNS: web: it responded with SERVFAIL"},
 	} {
 		var asked []string
@@ -71,6 +74,10 @@ func TestResolverFollowsGlibc(t *testing.T) {
 				done(&Response{}, nil)
 			case "lost":
 				done(nil, errors.New(answer))
+			case "rejected":
+				done(nil, rejected{})
+			case "REFUSED":
+				done(&Response{Code: Refused}, nil)
 			case "SERVFAIL":
 				done(&Response{Code: ServerFailure}, nil)
 			default:
@@ -86,6 +93,45 @@ func TestResolverFollowsGlibc(t *testing.T) {
 		})
 		if got != c.want || calls != 1 || !slices.Equal(asked, strings.Fields(c.asked)) {
 			t.Errorf("%s: got %q after asking %v (%d calls), want %q after %s", c.name, got, asked, calls, c.want, c.asked)
+		}
+	}
+}
+
+type rejected struct{}
+
+func (rejected) Error() string  { return "rejected" }
+func (rejected) Rejected() bool { return true }
+
+// Each question is listed as SERVER/NAME/TIMEOUT. The server "up" knows no name, and the others never respond.
+func TestResolverOptions(t *testing.T) {
+	for _, c := range []struct{ servers, search, options, want string }{
+		{"a b c", "", "attempts:1", "a/x/5s b/x/3s c/x/6s"},
+		{"a b", "", "timeout:3", "a/x/3s b/x/3s a/x/3s b/x/3s"},
+		{"a b c", "", "timeout:1 attempts:1", "a/x/1s b/x/1s c/x/1s"},
+		{"a b c", "", "attempts:1 rotate", "b/x/3s c/x/6s a/x/5s"},
+		{"a up", "p q", "", "a/x.p/5s up/x.p/5s a/x.q/5s up/x.q/5s a/x/5s up/x/5s"},
+		{"a up", "p q", "rotate", "up/x.p/5s a/x.q/5s up/x.q/5s up/x/5s"},
+		{"up", "p", "no-tld-query", "up/x.p/5s"},
+		{"up", ". p", "", "up/x/5s up/x.p/5s"},
+		{"up", "p", "ndots:none timeout:2s", "up/x/2s up/x.p/2s"},
+		{"up", "p", "attempts:0", ""},
+	} {
+		config := &corev1.PodDNSConfig{Nameservers: strings.Fields(c.servers), Searches: strings.Fields(c.search)}
+		for option := range strings.FieldsSeq(c.options) {
+			config.Options = append(config.Options, corev1.PodDNSConfigOption{Name: option})
+		}
+		var asked []string
+		ask := func(server string, q Question, timeout time.Duration, done func(*Response, error)) {
+			if asked = append(asked, fmt.Sprintf("%s/%s/%v", server, q.Name, timeout)); server == "up" {
+				done(&Response{Code: NameError}, nil)
+			} else {
+				done(nil, errors.New("lost"))
+			}
+		}
+		var result error
+		ForPod(pod(corev1.DNSNone, config)).AtTurn(func(int64) int64 { return 1 }).Resolve("x", ask, func(_ []string, err error) { result = err })
+		if got := strings.Join(asked, " "); got != c.want || result == nil {
+			t.Errorf("%+v: asked %s, with the result %v", c, got, result)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-// Package dns resolves names as programs in containers do: with glibc's resolver and the resolv.conf that the kubelet writes.
+// Package dns resolves names as programs in containers do: with the resolver of glibc 2.41 and the resolv.conf that the kubelet writes.
 //
 //	message.go     questions and responses
 //	resolvconf.go  resolv.conf, by a pod's dnsPolicy and dnsConfig
@@ -9,4 +9,6 @@
 // glibc asks for IPv4 and IPv6 addresses at the same time. Both queries leave through one socket and reach the same server, so
 // they are one message here that counts twice. They are lost together.
 // Nothing is cached in a pod, as in images without a caching daemon.
+//
+// Not modelled: the resolvers of musl, Go and other runtimes, and the delay that the options single-request and single-request-reopen add.
 package dns

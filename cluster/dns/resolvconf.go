@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -26,10 +27,23 @@ type ResolvConf struct {
 	Search  []string
 	// Dots is the least number of dots with which a name is tried as it is before the search list.
 	Dots     int
-	Timeout  time.Duration // of each question to each server
+	Timeout  time.Duration // of each question to the first server
 	Attempts int
 	// NoAAAA is the option no-aaaa, with which only IPv4 addresses are asked for.
 	NoAAAA bool
+
+	// With rotate, each name is first sent to the server after the previous name's. turn is where that starts.
+	rotate, noTLDQuery bool
+	turn               int
+}
+
+// AtTurn returns the configuration for one lookup. With the option rotate, its first question goes to the server at an index, modulo the
+// number of servers. Callers draw the index, since glibc starts at random and counts all lookups of a process.
+func (c ResolvConf) AtTurn(index func(servers int64) int64) ResolvConf {
+	if c.rotate && len(c.Servers) > 1 {
+		c.turn = int(index(int64(len(c.Servers)))) % len(c.Servers)
+	}
+	return c
 }
 
 // Limits of the kubelet (validation.MaxDNSNameservers, MaxDNSSearchPaths), and glibc's defaults and limits (resolv.h: RES_TIMEOUT,
@@ -75,23 +89,32 @@ func CheckOptions(pod *corev1.Pod) error {
 	return nil
 }
 
-// set applies an option. glibc ignores options and values that it does not understand.
+// optionText returns an option as the kubelet writes it.
+func optionText(option corev1.PodDNSConfigOption) string {
+	if option.Value == nil || *option.Value == "" {
+		return option.Name
+	}
+	return option.Name + ":" + *option.Value
+}
+
+// set applies an option (res_setoptions). glibc ignores options that it does not know, and reads only the leading digits of a value.
 func (c *ResolvConf) set(option corev1.PodDNSConfigOption) {
-	c.NoAAAA = c.NoAAAA || option.Name == "no-aaaa"
-	if option.Value == nil {
-		return
-	}
-	n, err := strconv.Atoi(*option.Value)
-	if err != nil || n < 0 {
-		return
-	}
-	switch option.Name {
-	case "ndots":
+	name, value, hasValue := strings.Cut(optionText(option), ":")
+	n, _ := strconv.Atoi(strings.TrimSuffix(value, strings.TrimLeft(value, "0123456789"))) // 0 without digits
+	switch {
+	case name == "no-aaaa":
+		c.NoAAAA = true
+	case name == "rotate":
+		c.rotate = true
+	case name == "no-tld-query", name == "no_tld_query":
+		c.noTLDQuery = true
+	case !hasValue:
+	case name == "ndots":
 		c.Dots = min(n, maxDots)
-	case "timeout":
+	case name == "timeout":
 		c.Timeout = time.Duration(max(min(n, maxTimeout), 1)) * time.Second
-	case "attempts":
-		c.Attempts = max(min(n, maxAttempts), 1)
+	case name == "attempts":
+		c.Attempts = min(n, maxAttempts)
 	}
 }
 

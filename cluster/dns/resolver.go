@@ -10,7 +10,7 @@ import (
 )
 
 // Ask sends a question to a server and calls done once: with the response, or with the error of the network. It must end by itself
-// after the time-out.
+// after the time-out. An error whose method Rejected() returns true stands for an ICMP error.
 type Ask func(server string, q Question, timeout time.Duration, done func(r *Response, err error))
 
 // Transport sends packets; see podnetwork.Host.
@@ -56,46 +56,61 @@ func (c ResolvConf) Resolve(name string, ask Ask, done func(addresses []string, 
 
 // Lookup goes through the search list until a name has records of the question's type. done is called as by Resolve.
 func (c ResolvConf) Lookup(q Question, ask Ask, done func(r *Response, err error)) {
-	l := &lookup{conf: c, asked: q, ask: ask, done: done, names: c.candidates(strings.ToLower(q.Name))}
-	if len(c.Servers) == 0 {
+	switch {
+	case len(c.Servers) == 0:
 		done(nil, fmt.Errorf("%w: %s: resolv.conf names no server", ErrNoAnswer, q.Name))
-		return
+	case c.Attempts == 0:
+		done(nil, fmt.Errorf("%w: %s: resolv.conf allows no attempts", ErrNoAnswer, q.Name))
+	default:
+		(&lookup{conf: c, asked: q, ask: ask, done: done, names: c.candidates(strings.ToLower(q.Name))}).next()
 	}
-	l.next()
+}
+
+// candidate is a full name to try.
+type candidate struct {
+	name string
+	// searched is false for the name as it was given.
+	searched bool
 }
 
 // candidates lists the full names to try, in order.
-func (c ResolvConf) candidates(name string) []string {
+func (c ResolvConf) candidates(name string) (all []candidate) {
 	if absolute, is := strings.CutSuffix(name, "."); is {
-		return []string{absolute}
+		return []candidate{{name: absolute}}
 	}
-	var all []string
+	dots := strings.Count(name, ".")
+	if dots >= c.Dots {
+		all = append(all, candidate{name: name})
+	}
 	for _, domain := range c.Search {
-		all = append(all, name+"."+strings.TrimSuffix(domain, "."))
+		all = append(all, candidate{strings.TrimSuffix(name+"."+strings.Trim(domain, "."), "."), true})
 	}
-	if strings.Count(name, ".") >= c.Dots {
-		return append([]string{name}, all...)
+	if dots < c.Dots && (dots > 0 || len(c.Search) == 0 || !c.noTLDQuery) {
+		all = append(all, candidate{name: name})
 	}
-	return append(all, name)
+	return all
 }
 
-// lookup is the search for a name's records.
+// lookup is the search for a name's records (__res_context_search).
 type lookup struct {
 	conf  ResolvConf
 	asked Question
-	names []string // still to be tried
+	names []candidate // still to be tried
 	ask   Ask
 	done  func(*Response, error)
 
-	// tries counts the questions about the first of names.
-	tries int
+	// tries counts the questions about the first of names, and reached says whether one of them was not rejected.
+	tries   int
+	reached bool
+	// lastCode is that of the last response to any question.
+	lastCode Code
 	// failed is why a server could not answer one of the names. Another name may still be found.
 	failed error
 }
 
 // next tries the next name.
 func (l *lookup) next() {
-	l.tries = 0
+	l.tries, l.reached = 0, false
 	switch {
 	case len(l.names) > 0:
 		l.question()
@@ -106,44 +121,72 @@ func (l *lookup) next() {
 	}
 }
 
-// question asks the next server about the first name. Each attempt asks all servers in turn.
+// question asks the next server about the first name. Each attempt asks all servers in turn (__res_context_send).
 func (l *lookup) question() {
-	server := l.conf.Servers[l.tries%len(l.conf.Servers)]
+	at := l.tries
+	if l.conf.rotate {
+		at += l.conf.turn
+	}
+	at %= len(l.conf.Servers)
 	l.tries++
-	l.ask(server, Question{Name: l.names[0], Type: l.asked.Type, WithAAAA: l.asked.WithAAAA}, l.conf.Timeout, l.answered)
+	l.ask(l.conf.Servers[at], Question{Name: l.names[0].name, Type: l.asked.Type, WithAAAA: l.asked.WithAAAA}, l.conf.timeoutOf(at), l.answered)
 }
 
-// answered follows glibc's __res_context_search: a server that fails to answer is followed by the next attempt. If no attempt got any
-// response, the rest of the search list is skipped, but the name as it is still gets its turn, and can fail without ending the search. If
-// the servers responded with SERVFAIL, the next name is tried.
-func (l *lookup) answered(r *Response, err error) {
-	last := l.tries >= len(l.conf.Servers)*l.conf.Attempts
-	switch {
-	case err != nil && last:
-		l.failed = fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.asked.Name, err)
-		searched := func(name string) bool { return !strings.EqualFold(name, l.asked.Name) }
-		if searched(l.names[0]) {
-			l.names = slices.DeleteFunc(l.names, searched)
-		} else {
-			l.names = l.names[1:]
-		}
-		l.next()
-	case err != nil:
-		l.question()
-	case r.Code == ServerFailure || r.Code == Refused:
-		l.failed = fmt.Errorf("%w: %s: it responded with %v", ErrNoAnswer, l.asked.Name, r.Code)
-		if !last {
-			l.question()
-			return
-		}
-		l.names = l.names[1:]
-		l.next()
-	default:
-		if slices.ContainsFunc(r.Records, func(x Record) bool { return x.Type == l.asked.Type }) {
-			l.done(r, nil)
-			return
-		}
-		l.names = l.names[1:]
-		l.next()
+// timeoutOf returns how long the resolver waits for the server at an index (send_dg).
+func (c ResolvConf) timeoutOf(server int) time.Duration {
+	if server == 0 {
+		return c.Timeout
 	}
+	return max((c.Timeout << server / time.Duration(len(c.Servers))).Truncate(time.Second), time.Second)
+}
+
+// isRejection reports whether the network refused a question at once, which programs see as ECONNREFUSED.
+func isRejection(err error) bool {
+	var rejection interface{ Rejected() bool }
+	return errors.As(err, &rejection) && rejection.Rejected()
+}
+
+// answered handles the result of a question. Errors, SERVFAIL and REFUSED are followed by the next server or attempt.
+func (l *lookup) answered(r *Response, err error) {
+	l.reached = l.reached || !isRejection(err)
+	if err == nil {
+		l.lastCode = r.Code
+	}
+	switch {
+	case err == nil && slices.ContainsFunc(r.Records, func(x Record) bool { return x.Type == l.asked.Type }):
+		l.done(r, nil)
+	case err == nil && r.Code != ServerFailure && r.Code != Refused:
+		l.dropName()
+		l.next()
+	case l.tries < len(l.conf.Servers)*l.conf.Attempts:
+		l.question()
+	case err != nil:
+		l.giveUp(fmt.Errorf("%w: %s: %w", ErrNoAnswer, l.asked.Name, err))
+	default:
+		l.giveUp(fmt.Errorf("%w: %s: it responded with %v", ErrNoAnswer, l.asked.Name, r.Code))
+	}
+}
+
+// giveUp goes on after all attempts for a name have failed. For a name from the search list, that ends the lookup if every question was
+// rejected. It ends the search list unless the last response was SERVFAIL, but the name as it was given still gets its turn.
+func (l *lookup) giveUp(err error) {
+	l.failed = err
+	switch searched := l.dropName().searched; {
+	case searched && !l.reached:
+		l.names = nil
+	case searched && l.lastCode != ServerFailure:
+		l.names = slices.DeleteFunc(l.names, func(c candidate) bool { return c.searched })
+	}
+	l.next()
+}
+
+// dropName removes the name that has been tried. If the root is on the search list, the name as it was given is not tried after it.
+func (l *lookup) dropName() candidate {
+	tried := l.names[0]
+	l.names = l.names[1:]
+	l.conf.turn++
+	if tried.searched {
+		l.names = slices.DeleteFunc(l.names, func(c candidate) bool { return c == candidate{name: tried.name} })
+	}
+	return tried
 }

@@ -45,7 +45,7 @@ func (h *Host) Ask(client, address string, port int32, payload any, bytes int, t
 	}
 	r, err := h.routePacket(client, address, port)
 	if err != nil && !isSilent(err) {
-		p.After(0, func() { done(nil, err) })
+		p.After(0, func() { done(nil, rejection{err}) })
 		return
 	}
 	h.asked++
@@ -94,7 +94,7 @@ func (h *Host) receive(d network.Datagram) {
 	delete(h.questions, x.Number)
 	h.process.Cancel(q.timer)
 	if x.Err != "" {
-		q.done(nil, errors.New(x.Err))
+		q.done(nil, rejection{errors.New(x.Err)})
 		return
 	}
 	q.done(x.Payload, nil)

@@ -30,7 +30,8 @@ func (l *link) resolve(c *podnetwork.Call, visitor int) {
 			dns.AskFrom(l.host, l.request.Client)(server, q, timeout, done)
 		}
 	}
-	dns.ForPod(l.pod).Resolve(l.Host, ask, func(addresses []string, err error) {
+	turn := func(servers int64) int64 { return l.draws.Int63n(purposeChoice, servers) }
+	dns.ForPod(l.pod).AtTurn(turn).Resolve(l.Host, ask, func(addresses []string, err error) {
 		if err != nil {
 			c.Fail(&runtime.Failure{Err: err, Moment: runtime.Resolving})
 			return
