@@ -71,15 +71,15 @@ func (c *Cluster) startFleet() {
 		}}
 		for i := range max(len(p.Zones), 1) {
 			if zone := p.zone(i); c.fleet.Group(p.Name, zone) == nil {
-				c.fleet.AddGroup(&fleet.Group{Pool: offered, Zone: zone, Template: p.template(zone)})
+				c.fleet.AddGroup(&fleet.Group{Pool: offered, Zone: zone, Template: p.template(zone, c.topology)})
 			}
 		}
 	}
 }
 
-// template returns what a Node of the pool looks like once the kubelet and the cloud have described it.
-func (p NodePool) template(zone string) *corev1.Node {
-	n := kubelet.NodeTemplate(p.labels(), p.FullCapacity(), p.Kubelet)
+// template returns what a Node of the pool looks like once the kubelet, the CSI drivers and the cloud have described it.
+func (p NodePool) template(zone string, t Topology) *corev1.Node {
+	n := kubelet.NodeTemplate(t.withDriverLabels(p.labels(), zone, p.region()), p.FullCapacity(), p.Kubelet)
 	n.Labels[corev1.LabelTopologyZone], n.Labels[corev1.LabelTopologyRegion] = zone, p.region()
 	n.Labels[corev1.LabelInstanceTypeStable] = instanceType(p.Labels, n.Status.Capacity)
 	n.Spec.Taints = p.Taints

@@ -35,7 +35,7 @@ func (n *Node) start(c *Cluster, p NodePool) {
 	c.addInstance(machineInstance(n.machine, ip, p.Labels, capacity))
 	n.kubelet = kubelet.Spawn(n.machine, kubelet.Config{
 		NodeName: n.Name, Network: c.network, Server: apiAddress, Metrics: c.metrics, NodeIP: ip,
-		Capacity: capacity, Labels: c.located(p.labels(), n.zone, p.region()), ExternalCloud: c.cloud != nil, Taints: p.Taints, Settings: p.Kubelet, Disks: c.disks,
+		Capacity: capacity, Labels: c.located(c.topology.withDriverLabels(p.labels(), n.zone, p.region()), n.zone, p.region()), ExternalCloud: c.cloud != nil, Taints: p.Taints, Settings: p.Kubelet, Disks: c.disks,
 		DeviceDrivers: p.DeviceDrivers, OnEviction: c.auditEvictions(n),
 		Runtime: runtime.Config{Catalogue: c.catalogue, Demand: c.loads, OnDevices: c.auditDevices(n.Name, capacity), OnStart: c.auditStart},
 	})
@@ -116,7 +116,9 @@ func (c *Cluster) AddPool(p NodePool) error {
 		n.kwok = c.kwokFor(p.Stages)
 		n.kwok.add(name)
 		c.addInstance(&cloud.Instance{Name: name, Zone: n.zone, Region: p.region(), Running: n.Up})
-		simulated = append(simulated, p.object(name, n.zone))
+		object := p.object(name, n.zone)
+		c.topology.withDriverLabels(object.Labels, n.zone, p.region())
+		simulated = append(simulated, object)
 	}
 	if len(simulated) > 0 {
 		c.workstation.createObjects(simulated)

@@ -31,6 +31,14 @@ func (c *Cluster) addDisks() {
 	}
 }
 
+// withDriverLabels adds the topology labels of the CSI drivers to those of a worker, and returns them.
+func (t Topology) withDriverLabels(labels map[string]string, zone, region string) map[string]string {
+	for _, driver := range t.CSIDrivers {
+		volume.AddNodeLabels(labels, driver, zone, region)
+	}
+	return labels
+}
+
 // startStorage installs the CSI drivers: the sidecars of each run on a machine beside the control plane, as in managed clusters, and
 // the operator creates the drivers' objects.
 func (c *Cluster) startStorage() {

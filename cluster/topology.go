@@ -60,7 +60,8 @@ type Topology struct {
 	Definitions []*apiextensionsv1.CustomResourceDefinition
 	// KEDA runs a controller for ScaledObjects, once their kind is defined.
 	KEDA bool
-	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They all behave like the default one.
+	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They behave like the default one, but known ones
+	// have their own topology keys.
 	CSIDrivers []string
 	// Images describes container images by reference; what it does not name is 100 MiB, starts in 1 s, answers every
 	// probe and exits 1 s after SIGTERM.

@@ -208,7 +208,7 @@ func (s *State) addUnboundClaim(p *Pod, claim *corev1.PersistentVolumeClaim) {
 	case class == nil || api.Deref(class.VolumeBindingMode, "") != storagev1.VolumeBindingWaitForFirstConsumer:
 		p.impossible = "pod has unbound immediate PersistentVolumeClaims"
 	case class.Provisioner == "kubernetes.io/no-provisioner":
-		p.impossible = "node(s) didn't find available persistent volumes to bind"
+		s.addAvailableVolumes(p, claim)
 	case len(class.AllowedTopologies) > 0:
 		choices := make([]corev1.NodeSelectorTerm, len(class.AllowedTopologies))
 		for i, allowed := range class.AllowedTopologies {

@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/sim"
@@ -54,6 +55,9 @@ const (
 	purposeExpand
 )
 
+// idPrefix begins the IDs of the disks that Create makes.
+const idPrefix = "disk-"
+
 // gibibyte is the unit in which disks are sold.
 const gibibyte = 1 << 30
 
@@ -63,7 +67,7 @@ func (d *Disks) Create(t *sim.Task, p *host.Process, name string, bytes int64, z
 	wait(t, p, purposeCreate, createTime)
 	disk := d.byName[name]
 	if disk == nil {
-		disk = &Disk{ID: fmt.Sprintf("disk-%016x", sim.HashString(d.Driver+name)), Files: map[string]string{}, Bytes: whole(bytes), Zone: zone}
+		disk = &Disk{ID: fmt.Sprintf(idPrefix+"%016x", sim.HashString(d.Driver+name)), Files: map[string]string{}, Bytes: whole(bytes), Zone: zone}
 		d.byName[name], d.byID[disk.ID] = disk, disk
 	}
 	if disk.Bytes < bytes {
@@ -81,11 +85,14 @@ func (d *Disks) Delete(t *sim.Task, p *host.Process, name, id string) error {
 }
 
 // Attach attaches a disk to a node and returns its device there. A disk that another node has is refused, unless shared is set,
-// which is a planted bug.
+// which is a planted bug. A disk of a cloud's driver that was not created in the simulation is assumed to exist, and to be empty.
 func (d *Disks) Attach(t *sim.Task, p *host.Process, id, node string, shared bool) (device string, err error) {
 	wait(t, p, purposeAttach, attachTime)
 	if err := d.disturb(t, node, func(f *Fault) Trouble { return f.Attach }); err != nil {
 		return "", err
+	}
+	if d.byID[id] == nil && d.Driver != DefaultDriver && !strings.HasPrefix(id, idPrefix) {
+		d.byID[id] = &Disk{ID: id, Files: map[string]string{}}
 	}
 	disk := d.byID[id]
 	switch {

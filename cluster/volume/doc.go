@@ -11,4 +11,6 @@
 // They call the methods of [Disks], which take the time that a cloud takes. The driver is installed in every cluster, with the
 // default StorageClass "standard", as managed clusters, kind and minikube have it. A disk belongs to a zone and can be
 // attached to one node at a time.
+//
+// Further drivers behave alike. Those of the well-known clouds have the topology keys of the real ones; topology.go names their versions.
 package volume

@@ -15,7 +15,7 @@ const (
 	DefaultDriver = "disk.csi.fauxkube"
 	// DefaultClass is the StorageClass of claims that name none.
 	DefaultClass = "standard"
-	// TopologyKey is the node label that says which disks a node can reach.
+	// TopologyKey is the node label that says which disks a node can reach, unless a driver has its own.
 	TopologyKey = corev1.LabelTopologyZone
 )
 
@@ -25,8 +25,9 @@ const NodeLimit = 25
 
 // OnNode is what the driver says of itself in a node's CSINode.
 func (d *Disks) OnNode(node string) storagev1.CSINodeDriver {
+	t, _ := topologyOf(d.Driver)
 	return storagev1.CSINodeDriver{
-		Name: d.Driver, NodeID: node, TopologyKeys: []string{TopologyKey}, Allocatable: &storagev1.VolumeNodeResources{Count: api.Ptr(int32(NodeLimit))},
+		Name: d.Driver, NodeID: node, TopologyKeys: t.keys(), Allocatable: &storagev1.VolumeNodeResources{Count: api.Ptr(int32(NodeLimit))},
 	}
 }
 

@@ -237,7 +237,7 @@ func (d *diagnosis) because(r *api.Resource, o api.Object) string {
 	if job, ok := o.(*batchv1.Job); ok && jobFailure(job) != nil {
 		return "" // The condition says the same.
 	}
-	return withWarning(cmp.Or(d.missingVolume(o), d.missingDriver(o), d.lastWarning(r.Kind, o)))
+	return withWarning(cmp.Or(d.missingVolume(o), d.missingDriver(o), d.missingTopology(o), d.lastWarning(r.Kind, o)))
 }
 
 // missingVolume finds a claim that names a volume that does not exist.
@@ -357,11 +357,18 @@ func (d *diagnosis) missingDriver(o api.Object) cause {
 	if !ok || claim.Status.Phase == corev1.ClaimBound {
 		return cause{}
 	}
-	driver := claim.Annotations[claims.Provisioner]
-	// Provisioners with a slash in their names are no CSI drivers.
-	if driver == "" || strings.Contains(driver, "/") || driver == volume.DefaultDriver || slices.Contains(d.tracker.cluster.Topology().CSIDrivers, driver) {
-		return cause{}
+	if driver := claim.Annotations[claims.Provisioner]; d.lacksDriver(driver) {
+		return noDriver(driver)
 	}
+	return cause{}
+}
+
+// lacksDriver reports whether a provisioner is a CSI driver that the cluster does not have. Those with a slash in their names are none.
+func (d *diagnosis) lacksDriver(driver string) bool {
+	return driver != "" && !strings.Contains(driver, "/") && driver != volume.DefaultDriver && !slices.Contains(d.tracker.cluster.Topology().CSIDrivers, driver)
+}
+
+func noDriver(driver string) cause {
 	return causef("MissingDriver", "the cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
 }
 

@@ -36,11 +36,11 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 	if _, exists := c.volumes.Get("", name); exists {
 		return nil
 	}
-	zone, err := c.zoneFor(t, claim, class)
+	node, err := c.nodeFor(t, claim, class)
 	if err != nil {
 		return err
 	}
-	if zone == "" {
+	if node == nil || node.Labels[volume.TopologyKey] == "" {
 		return nil // The scheduler chooses another node.
 	}
 	c.recorder.Eventf(claim, corev1.EventTypeNormal, "Provisioning", "External provisioner is provisioning volume for claim %q", key)
@@ -51,12 +51,17 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 		return nil
 	}
 	size := claim.Spec.Resources.Requests[corev1.ResourceStorage]
-	disk, err := c.disks.Create(t, c.env.Process, name, size.Value(), zone)
+	disk, err := c.disks.Create(t, c.env.Process, name, size.Value(), node.Labels[volume.TopologyKey])
 	if err != nil {
 		c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed", err.Error())
 		return err
 	}
-	_, err = client.Create(t, c.client, api.PersistentVolumes, c.persistentVolume(name, claim, class, disk))
+	pv := c.persistentVolume(name, claim, class, disk)
+	if disk.Zone != node.Labels[volume.TopologyKey] { // An earlier try has created the disk elsewhere.
+		node = &corev1.Node{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{volume.TopologyKey: disk.Zone}}}
+	}
+	pv.Spec.NodeAffinity = c.disks.AffinityFor(node, class.AllowedTopologies)
+	_, err = client.Create(t, c.client, api.PersistentVolumes, pv)
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return err // The next try finds the disk by its name.
 	}
@@ -91,9 +96,9 @@ func unsupported(claim *corev1.PersistentVolumeClaim) string {
 	return ""
 }
 
-// zoneFor says where the disk must be: in the zone of the node that was chosen for the first pod, else in one of the cluster's
-// zones. It returns "" if the chosen node is gone, and asks the scheduler for another one.
-func (c *Controller) zoneFor(t *sim.Task, claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) (string, error) {
+// nodeFor returns a node that must be able to reach the disk: the one that was chosen for the first pod, else one in any of the cluster's
+// zones. It returns nil if the chosen node is gone, and asks the scheduler for another one.
+func (c *Controller) nodeFor(t *sim.Task, claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) (*corev1.Node, error) {
 	name := claim.Annotations[claims.SelectedNode]
 	if name == "" {
 		return c.spread(t, claim, class)
@@ -101,29 +106,29 @@ func (c *Controller) zoneFor(t *sim.Task, claim *corev1.PersistentVolumeClaim, c
 	// Upstream watches all nodes. Disks are created so rarely that asking costs less.
 	node, err := client.GetCached[*corev1.Node](t, c.client, api.Nodes, "", name)
 	if err == nil {
-		return node.Labels[volume.TopologyKey], nil
+		return node, nil
 	}
 	c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed", err.Error())
 	if !apierrors.IsNotFound(err) {
-		return "", err
+		return nil, err
 	}
 	next := api.Shallow(claim)
 	next.Annotations = api.Without(next.Annotations, claims.SelectedNode)
 	_, err = client.Update(t, c.client, api.PersistentVolumeClaims, next)
-	return "", err
+	return nil, err
 }
 
 // spread chooses a zone by the claim's name, so that the claims of a StatefulSet's pods are spread over the zones.
-func (c *Controller) spread(t *sim.Task, claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) (string, error) {
+func (c *Controller) spread(t *sim.Task, claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) (*corev1.Node, error) {
 	nodes, err := client.ListAll[*corev1.Node](t, c.client, api.Nodes, "", nil)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	zones := zonesOf(nodes, class.AllowedTopologies)
+	zones := onePerZone(nodes, class.AllowedTopologies)
 	if len(zones) == 0 {
 		err := fmt.Errorf("error generating accessibility requirements: no available topology found")
 		c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed", err.Error())
-		return "", err
+		return nil, err
 	}
 	hash, index := nameHash(claim.Name)
 	return zones[(hash+index)%uint32(len(zones))], nil
@@ -132,24 +137,25 @@ func (c *Controller) spread(t *sim.Task, claim *corev1.PersistentVolumeClaim, cl
 // controlPlane labels nodes that run no ordinary pods.
 const controlPlane = "node-role.kubernetes.io/control-plane"
 
-// zonesOf lists the zones of the nodes, sorted, as far as a class allows them. A zone with control-plane nodes only would do no pod
+// onePerZone returns a node that a class allows for each zone, sorted by zone. A zone with control-plane nodes only would do no pod
 // any good.
-func zonesOf(nodes []*corev1.Node, terms []corev1.TopologySelectorTerm) []string {
-	var zones []string
-	for _, n := range nodes {
+func onePerZone(nodes []*corev1.Node, terms []corev1.TopologySelectorTerm) []*corev1.Node {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *corev1.Node) bool {
 		_, reserved := n.Labels[controlPlane]
-		if zone := n.Labels[volume.TopologyKey]; zone != "" && !reserved && allows(terms, zone) {
-			zones = append(zones, zone)
-		}
+		return n.Labels[volume.TopologyKey] == "" || reserved || !allows(terms, n.Labels)
+	})
+	byZone := func(a, b *corev1.Node) int {
+		return cmp.Compare(a.Labels[volume.TopologyKey], b.Labels[volume.TopologyKey])
 	}
-	slices.Sort(zones)
-	return slices.Compact(zones)
+	slices.SortStableFunc(nodes, byZone)
+	return slices.CompactFunc(nodes, func(a, b *corev1.Node) bool { return byZone(a, b) == 0 })
 }
 
-func allows(terms []corev1.TopologySelectorTerm, zone string) bool {
+func allows(terms []corev1.TopologySelectorTerm, labels map[string]string) bool {
 	return len(terms) == 0 || slices.ContainsFunc(terms, func(term corev1.TopologySelectorTerm) bool {
 		return !slices.ContainsFunc(term.MatchLabelExpressions, func(e corev1.TopologySelectorLabelRequirement) bool {
-			return e.Key != volume.TopologyKey || !slices.Contains(e.Values, zone)
+			value, ok := labels[e.Key]
+			return !ok || !slices.Contains(e.Values, value)
 		})
 	})
 }
@@ -186,9 +192,6 @@ func (c *Controller) persistentVolume(name string, claim *corev1.PersistentVolum
 			ClaimRef:                      client.Reference(claim),
 			PersistentVolumeReclaimPolicy: api.Deref(class.ReclaimPolicy, corev1.PersistentVolumeReclaimDelete),
 			StorageClassName:              class.Name,
-			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-				MatchExpressions: []corev1.NodeSelectorRequirement{{Key: volume.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{disk.Zone}}},
-			}}}},
 		},
 	}
 	source := &corev1.CSIPersistentVolumeSource{
