@@ -33,8 +33,9 @@ func (i *Inactive) isIdleWebhook(o api.Object) bool {
 	default:
 		return false
 	}
-	return !slices.ContainsFunc(all, func(w webhook) bool {
-		return slices.ContainsFunc(i.store.Resources(), func(r *api.Resource) bool {
+	// Programs such as Knative's webhook install an empty configuration, and write its rules when they start.
+	return len(all) > 0 && !slices.ContainsFunc(all, func(w webhook) bool {
+		return len(w.rules) == 0 || slices.ContainsFunc(i.store.Resources(), func(r *api.Resource) bool {
 			return w.isFor(r) && slices.ContainsFunc(i.store.List(r, "", nil), func(o api.Object) bool { return i.isCalledFor(&w, o) })
 		})
 	})

@@ -58,7 +58,7 @@ kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-n
 list settings shows them all.
 
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
-nobody acts in this simulation, such as a NetworkPolicy, unless --accept-inactive names its kind.
+nobody acts in this simulation, such as an operator's custom object, unless --accept-inactive names its kind.
 
 The report goes to standard output. Its last line is the digest over everything that happened: equal digests, equal
 runs. An interrupt stops between two steps and prints the report so far, marked as partial.
@@ -121,7 +121,7 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "the control plane's hosts are no nodes, as on EKS, GKE and AKS")
 	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAME`s of the CSI drivers that your StorageClasses want, e.g. ebs.csi.aws.com")
 	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that are not served, and list them")
-	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them, e.g. NetworkPolicy,Ingress")
+	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them, and are not checked, e.g. NetworkPolicy,Ingress")
 	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web,pod/default/job-*")
 	f.addSettings(flags)
 }

@@ -1,0 +1,55 @@
+package ingress
+
+import (
+	"strings"
+	"testing"
+)
+
+// The first object of each case is inspected.
+func TestWhatInspectionsFind(t *testing.T) {
+	class := func(name, text string) string {
+		return strings.Replace(text, "ingressClassName: nginx", "ingressClassName: "+name, 1)
+	}
+	route := func(kind, rule string) string {
+		return gatewayObject(kind, "r", "parentRefs: [{name: g}], rules: [{"+rule+"}]")
+	}
+	for _, c := range []struct {
+		objects            []string
+		paths              int
+		problem, unchecked string
+	}{
+		{[]string{ingressOf("i", "", "default a", "h/p Prefix b:8080")}, 2, "", ""},
+		{[]string{ingressOf("i", "", "h/p Prefix wbe")}, 0, "h/p: the backend Service default/wbe does not exist; the namespace has a, b, c, empty", ""},
+		{[]string{class("traefik", ingressOf("i", "", "h/ Prefix a:8080"))}, 0, "has no TCP port 8080; it has http 80/TCP", "the class traefik is not simulated"},
+		{[]string{class("null", ingressOf("i", "", "h/ Prefix a"))}, 1, "", "it has no class"},
+		{[]string{ingressOf("i", "limit-rps=5", "h/ Prefix a")}, 1, "", "limit-rps"},
+		{[]string{ingressOf("i", "use-regex=true", "h/(?!x) ImplementationSpecific a")}, 1, "", "regular expression"},
+		{[]string{ingressOf("i", "use-regex=true", "h/(.*) Prefix a")}, 1, "", "admission webhook"},
+		{[]string{ingressOf("i", "permanent-redirect=https://x", "h/ Prefix unused")}, 0, "", "redirects all requests"},
+		{[]string{ingressOf("i@2", "", "h/ Prefix a"), ingressOf("j@1", "", "h/ Prefix b")}, 1, "Ingress default/j has this host and path", ""},
+		{[]string{ingressOf("i", "canary=true", "h/x Prefix b"), ingressOf("j", "", "h/ Prefix a")}, 1, "it is a canary", ""},
+		{[]string{ingressOf("i", "canary=true", "h/ Prefix b"), ingressOf("j", "", "h/ Prefix a")}, 1, "", ""},
+		{[]string{`{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: i, annotations: {alb.ingress.kubernetes.io/actions.redirect: "{}"}},
+			spec: {ingressClassName: alb, defaultBackend: {service: {name: redirect, port: {name: use-annotation}}}}}`}, 0, "", "is an action"},
+
+		{[]string{routeOf("r", "", "> a"), gatewayOf("")}, 1, "", ""},
+		{[]string{routeOf("r", "", "> a")}, 1, "", "no manifest has its Gateway default/g"},
+		{[]string{routeOf("r", "", "> a"), gatewayObject(kindGateway, "edge", "")}, 1, "no route names default/edge", ""},
+		{[]string{routeOf("r", "x", "> a"), gatewayOf("hostname: z")}, 1, reasonNoHostname, ""},
+		{[]string{route(kindRoute, "backendRef: [{name: a, port: 80}]"), gatewayOf("")}, 0, "no backend with a weight", `unknown field "backendRef"`},
+		{[]string{route(kindRoute, "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]"), gatewayOf("")}, 0, "", "requestRedirect"},
+		{[]string{route(kindRoute, "backendRefs: [{name: a, namespace: other, port: 80}]"), gatewayOf("")}, 0, "no ReferenceGrant in namespace other", ""},
+		{[]string{route(kindRoute, "backendRefs: [{name: x, group: x.test, kind: Bucket}]"), gatewayOf("")}, 0, "", "not a Service"},
+		{[]string{route(kindGRPCRoute, "matches: [{method: {service: s}}], backendRefs: [{name: a, port: 80}]"), gatewayOf("")}, 1, "", "the kind GRPCRoute"},
+		{[]string{route(kindTCPRoute, "backendRefs: [{name: a, port: 80}]"), gatewayOf("")}, 1, reasonNotAllowed, "the kind TCPRoute"},
+		{[]string{route(kindUDPRoute, "backendRefs: [{name: a, port: 80}]")}, 0, "has no UDP port 80", "the kind UDPRoute"},
+		{[]string{gatewayOf("", "")}, 0, "listeners l0 and l1", ""},
+	} {
+		s := newStore(t, c.objects...)
+		found := NewInspector(s).Inspect(s.objects[0])
+		says := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
+		if len(found.Paths) != c.paths || !says(found.Problem, c.problem) || !says(strings.Join(found.Unchecked, "; "), c.unchecked) {
+			t.Errorf("%s: %d paths, problem %q, unchecked %q; want %d, %q, %q", c.objects[0], len(found.Paths), found.Problem, found.Unchecked, c.paths, c.problem, c.unchecked)
+		}
+	}
+}
