@@ -129,8 +129,8 @@ func (d *demand) addExtended(l corev1.ResourceList) {
 	}
 }
 
-// lackingExtended checks extended resources, sorted by name. It ignores resources that the node does not have, as the
-// kubelet does (removeMissingExtendedResources).
+// lackingExtended checks extended resources, sorted by name. It ignores those that the node does not have, except for huge
+// pages, as the kubelet does (removeMissingExtendedResources).
 func lackingExtended(free corev1.ResourceList, want, used demand) (missing shortages) {
 	names := make([]corev1.ResourceName, 0, len(want.extended))
 	for name := range want.extended { //sim:unordered sorted below
@@ -140,7 +140,7 @@ func lackingExtended(free corev1.ResourceList, want, used demand) (missing short
 	for _, name := range names {
 		q, taken := want.extended[name], used.extended[name]
 		has, known := free[name]
-		if known && q.Value() > has.Value()-taken.Value() {
+		if (known || !isExtended(name)) && q.Value() > 0 && q.Value() > has.Value()-taken.Value() {
 			missing = append(missing, short(name, q.Value(), taken.Value(), has.Value()))
 		}
 	}

@@ -110,6 +110,8 @@ type Node struct {
 	prepared map[types.UID]map[types.UID]bool
 	// files are those that the kubelet has written to volumes of pods.
 	files map[types.UID]*podFiles
+	// used is true once a kubelet has run on the machine, and left its socket in the folder of device plugins.
+	used bool
 	// computesAllSyncs is for a test: see syncInputs.
 	computesAllSyncs bool
 }

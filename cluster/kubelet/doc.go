@@ -15,15 +15,15 @@
 //	resize.go       allocates the resources of a resized pod, or defers the resize; allocation.go records them, and
 //	                resizeactions.go changes the running containers
 //	pleg.go         detects changes in the container runtime, every second and after each sync
-//	probes.go       startup, readiness and liveness probes
+//	probes.go       startup, readiness and liveness probes; probewait.go has those that wait for the network or an application
 //	kill.go         stops containers: preStop hook, SIGTERM, SIGKILL; sidecars last
 //	terminate.go    terminates a pod: kill, update the status, clean up, and delete it from the API
 //	pressure.go     evicts pods if the node is short of a resource
 //	shutdown.go     terminates the pods before the machine shuts down
 //	statusmanager.go  updates pod statuses with GET and PATCH, one pod after another
 //
-// The node is handled by node.go (registration, status), nodestatus.go (no side effects), lease.go, static.go (mirror
-// pods) and volumes.go (mounts volumes). objects.go watches ConfigMaps and Secrets, and files.go has their content, which
+// The node is handled by node.go (registration, status), nodeadoption.go (a Node that exists already), nodestatus.go (no side effects),
+// noderesources.go (resources that others patch onto the Node), lease.go, static.go (mirror pods) and volumes.go (mounts volumes). objects.go watches ConfigMaps and Secrets, and files.go has their content, which
 // changes with a sync of the pod. Package podstatus computes the status of pods.
 //
 // Names, reasons, messages, intervals and the order of requests are those of pkg/kubelet in Kubernetes v1.36.

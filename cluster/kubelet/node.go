@@ -39,6 +39,7 @@ type nodeKeeper struct {
 	info       corev1.NodeSystemInfo
 	images     []corev1.ContainerImage
 	allocates  corev1.ResourceList
+	newMachine bool // whether this is the first kubelet on its machine
 
 	network     bool // result of the last check
 	runtimeSeen moment
@@ -57,6 +58,7 @@ func (n *nodeKeeper) prepare(k *Kubelet) {
 		kubelet: k, backoff: registerBackoff, dirty: true, fastSince: k.now(),
 		info: systemInfo(k.config.NodeName, k.machine.boots), allocates: allocatableOf(k.config.Capacity, k.settings),
 	}
+	n.newMachine, k.machine.used = !k.machine.used, true
 	n.imagesChanged()
 	n.checkRuntime()
 }
@@ -93,76 +95,6 @@ func (n *nodeKeeper) done() {
 	n.sync()
 }
 
-// takeOver updates the labels of an existing node.
-func (n *nodeKeeper) takeOver() {
-	k := n.kubelet
-	k.client.Start(&api.Request{Verb: api.VerbGet, Resource: api.Nodes, Name: k.config.NodeName}, func(r *api.Response, err error) {
-		if err != nil {
-			n.register()
-			return
-		}
-		node := r.Object.(*corev1.Node)
-		initial, _ := k.initialNode()
-		body := adoption(node, initial)
-		if body == nil {
-			n.done()
-			return
-		}
-		k.client.Start(&api.Request{Verb: api.VerbPatch, Resource: api.Nodes, Subresource: "status", Name: node.Name, Patch: body}, func(_ *api.Response, err error) {
-			if err != nil {
-				n.register()
-				return
-			}
-			n.done()
-		})
-	})
-}
-
-// defaultLabels are the labels that a kubelet corrects on an existing node.
-var defaultLabels = []string{
-	corev1.LabelHostname, corev1.LabelTopologyZone, corev1.LabelTopologyRegion, corev1.LabelFailureDomainBetaZone,
-	corev1.LabelFailureDomainBetaRegion, corev1.LabelInstanceTypeStable, corev1.LabelInstanceType, corev1.LabelOSStable,
-	corev1.LabelArchStable, "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
-}
-
-// adoption returns the patch that sets the labels and annotations of this kubelet on an existing node, or nil if there
-// is nothing to change.
-func adoption(node, initial *corev1.Node) *api.PatchBody {
-	labels, annotations := node.Labels, node.Annotations
-	for _, l := range defaultLabels {
-		if v, has := initial.Labels[l]; has && labels[l] != v {
-			labels = api.With(labels, l, v)
-		}
-	}
-	if annotations[annotationAttach] != "true" {
-		annotations = api.With(annotations, annotationAttach, "true")
-	}
-	if len(labels) == len(node.Labels) && api.MatchesSet(initialDefaults(initial), node.Labels) && len(annotations) == len(node.Annotations) {
-		return nil
-	}
-	wanted := initialDefaults(initial)
-	return &api.PatchBody{Type: types.StrategicMergePatchType, SizeBytes: 60 + 60*len(wanted), Apply: func(o api.Object) (api.Object, error) {
-		next := api.Shallow(o.(*corev1.Node))
-		for _, l := range defaultLabels {
-			if v, has := wanted[l]; has {
-				next.Labels = api.With(next.Labels, l, v)
-			}
-		}
-		next.Annotations = api.With(next.Annotations, annotationAttach, "true")
-		return next, nil
-	}}
-}
-
-func initialDefaults(initial *corev1.Node) map[string]string {
-	out := map[string]string{}
-	for _, l := range defaultLabels {
-		if v, has := initial.Labels[l]; has {
-			out[l] = v
-		}
-	}
-	return out
-}
-
 // initialNode returns the node as this kubelet creates it, and the reasons of the events to record.
 func (k *Kubelet) initialNode() (*corev1.Node, []string) {
 	node := &corev1.Node{
@@ -176,7 +108,7 @@ func (k *Kubelet) initialNode() (*corev1.Node, []string) {
 		node.Spec.Taints = api.Append(k.config.Taints, corev1.Taint{Key: api.TaintUninitialized, Value: "true", Effect: corev1.TaintEffectNoSchedule})
 		node.Annotations[api.AnnotationProvidedNodeIP] = k.config.NodeIP
 	}
-	facts := k.node.facts()
+	facts := k.node.facts(&node.Status)
 	status, events := facts.apply(&node.Status)
 	node.Status = status
 	return node, events
@@ -199,13 +131,14 @@ func (k *Kubelet) nodeEvents(reasons []string) {
 }
 
 // facts collects the data from which the status is computed.
-func (n *nodeKeeper) facts() *facts {
+func (n *nodeKeeper) facts(old *corev1.NodeStatus) *facts {
 	k := n.kubelet
 	f := &facts{
-		capacity: k.config.Capacity, allocatable: n.allocates, info: n.info, images: n.images, now: k.wall(), notReady: n.complaints(),
+		info: n.info, images: n.images, now: k.wall(), notReady: n.complaints(),
 		volumesInUse: k.disks.inUse(), memoryPressure: k.pressure.manager.Has(eviction.MemoryPressure),
 		diskPressure: k.pressure.manager.Has(eviction.DiskPressure), pidPressure: k.pressure.manager.Has(eviction.PIDPressure),
 	}
+	f.capacity, f.allocatable = n.resources(old)
 	if k.config.NodeIP != "" {
 		f.addresses = append(f.addresses, corev1.NodeAddress{Type: corev1.NodeInternalIP, Address: k.config.NodeIP})
 	}
@@ -369,7 +302,7 @@ func (n *nodeKeeper) update(node *corev1.Node, done func(error)) {
 		return
 	}
 	k := n.kubelet
-	next, events := n.facts().apply(&node.Status)
+	next, events := n.facts(&node.Status).apply(&node.Status)
 	n.dirty = len(n.complaints()) > 0 && !k.runtime.Up()
 	changed := nodeStatusChanged(&node.Status, &next)
 	if !changed && !n.due() {
@@ -400,7 +333,7 @@ const (
 	nodePatchRest      = 900
 )
 
-// nodePatch returns the strategic merge patch that changes the node's status. It does not affect conditions owned by
+// nodePatch returns the strategic merge patch that changes the node's status. It does not affect conditions and resources owned by
 // others.
 func nodePatch(old *corev1.NodeStatus, next corev1.NodeStatus) *api.PatchBody {
 	size := nodePatchBase + 4*nodePatchCondition
@@ -414,6 +347,8 @@ func nodePatch(old *corev1.NodeStatus, next corev1.NodeStatus) *api.PatchBody {
 		before := o.(*corev1.Node)
 		n := api.Shallow(before)
 		n.Status = next
+		n.Status.Capacity = patchResources(before.Status.Capacity, old.Capacity, next.Capacity)
+		n.Status.Allocatable = patchResources(before.Status.Allocatable, old.Allocatable, next.Allocatable)
 		n.Status.VolumesAttached = before.Status.VolumesAttached
 		n.Status.Conditions = nil
 		for _, c := range next.Conditions {
@@ -461,6 +396,7 @@ func (k *Kubelet) nodeSeen(node *corev1.Node) {
 			n.dirty = true
 		}
 	}
+	n.dirty = n.dirty || n.resourcesDiffer(&node.Status)
 	if n.cordoned != node.Spec.Unschedulable {
 		n.cordoned = node.Spec.Unschedulable
 		reason := "NodeSchedulable"

@@ -40,6 +40,7 @@ func fullCapacity(c corev1.ResourceList) corev1.ResourceList {
 }
 
 // allocatableOf returns the capacity without the resources reserved by hard eviction thresholds and by the configuration.
+// Huge pages are taken from the memory.
 func allocatableOf(capacity corev1.ResourceList, s *Settings) corev1.ResourceList {
 	thresholds := s.Eviction.effective().Hard
 	out := corev1.ResourceList{}
@@ -48,6 +49,11 @@ func allocatableOf(capacity corev1.ResourceList, s *Settings) corev1.ResourceLis
 		switch name {
 		case corev1.ResourceMemory:
 			kept.Add(*resource.NewQuantity(thresholds[eviction.MemoryAvailable].Of(q.Value()), resource.BinarySI))
+			for other, pages := range capacity { //sim:unordered commutative sum
+				if isHugePages(other) {
+					kept.Add(pages)
+				}
+			}
 		case corev1.ResourceEphemeralStorage:
 			kept.Add(*resource.NewQuantity(thresholds[eviction.NodeFsAvailable].Of(q.Value()), resource.BinarySI))
 		}
