@@ -60,7 +60,8 @@ type probeWorker struct {
 	tally     tally
 	onHold    bool // no probes until the failed container has been replaced
 	triggered bool
-	waiting   bool      // for the answer of a busy application
+	waiting   bool      // for the answer to a probe; see waitingProbe
+	overdue   bool      // a probe became due while waiting
 	cause     sim.Cause // the log entry that led to the container's start
 }
 
@@ -177,7 +178,10 @@ func (n *probeWorker) probe() bool {
 	}
 	n.follow(c)
 	switch {
-	case n.onHold, n.waiting:
+	case n.waiting:
+		n.overdue = true
+		return true
+	case n.onHold:
 		return true
 	case c.State.Running == nil:
 		n.set(failure)
@@ -247,33 +251,42 @@ func (n *probeWorker) ask(status *corev1.PodStatus) result {
 			fmt.Sprintf("%s probe errored and resulted in unknown state: %v", probeNames[n.key.kind], err))
 		return unknown
 	}
-	id := n.id[len(podstatus.ContainerID("")):]
-	if lost := n.lost(status); lost != "" {
-		k.containerEvent(n.pod.pod, n.container, corev1.EventTypeWarning, "Unhealthy", fmt.Sprintf("%s probe failed: %s", probeNames[n.key.kind], lost))
-		return failure
+	if trip := n.trip(status); trip != nil {
+		n.wait(status).travel(trip, status)
+		return unknown
 	}
-	if k.runtime.Answers(n.key.pod, id, n.key.kind) {
-		if a := k.runtime.Application(n.key.pod, id); a != nil && a.Overloaded() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
-			n.await(a, status)
-			return unknown
-		}
-		return success
+	r, complaint, busy := n.answer(status)
+	if busy != nil {
+		n.wait(status).queue(busy)
+	} else if r == failure {
+		n.reportFailure(complaint)
 	}
-	k.containerEvent(n.pod.pod, n.container, corev1.EventTypeWarning, "Unhealthy",
-		fmt.Sprintf("%s probe failed: %s", probeNames[n.key.kind], n.complaint(status, id)))
-	return failure
+	return r
+}
+
+// answer returns what the container answers to a probe that has reached it, or the application in whose queue the probe has to wait.
+// TCP probes never wait there: the kernel accepts them.
+func (n *probeWorker) answer(status *corev1.PodStatus) (r result, complaint string, busy runtime.Application) {
+	k, id := n.kubelet, n.id[len(podstatus.ContainerID("")):]
+	if !k.runtime.Answers(n.key.pod, id, n.key.kind) {
+		return failure, n.complaint(status, id), nil
+	}
+	if a := k.runtime.Application(n.key.pod, id); a != nil && a.Overloaded() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
+		return unknown, "", a
+	}
+	return success, "", nil
 }
 
 var probeNames = [...]string{runtime.Readiness: "Readiness", runtime.Liveness: "Liveness", runtime.Startup: "Startup"}
 
-// lost returns the error message of a probe whose packets a fault of the pod's network holds up. Commands need no network.
-func (n *probeWorker) lost(status *corev1.PodStatus) string {
+// trip returns the trip of a probe whose packets a fault of the pod's network affects, or nil. Commands need no network.
+func (n *probeWorker) trip(status *corev1.PodStatus) runtime.ProbeTrip {
 	h := &n.spec.ProbeHandler
 	toPod := h.HTTPGet != nil && h.HTTPGet.Host == "" || h.TCPSocket != nil && h.TCPSocket.Host == "" || h.GRPC != nil
-	if !toPod || n.pod.pod.Spec.HostNetwork || n.kubelet.runtime.ProbePasses(status.PodIP, n.timeout()) {
-		return ""
+	if !toPod || n.pod.pod.Spec.HostNetwork {
+		return nil
 	}
-	return n.timedOut(status)
+	return n.kubelet.runtime.ProbeTripTo(status.PodIP, n.timeout())
 }
 
 func (n *probeWorker) timeout() time.Duration {

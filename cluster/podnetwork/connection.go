@@ -1,6 +1,7 @@
 package podnetwork
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ type connection struct {
 	Route
 	from   *Host
 	client string
+	dialed string // see packetPath
 	server server // nil until it has accepted
 	// boot is the incarnation of the server's machine when it accepted.
 	boot uint32
@@ -66,8 +68,8 @@ const (
 	back
 )
 
-func (h *Host) open(client string, r Route) *connection {
-	c := &connection{Route: r, from: h, client: client, opened: h.process.Monotonic()}
+func (h *Host) open(client, address string, r Route) *connection {
+	c := &connection{Route: r, from: h, client: client, dialed: h.dialed(client, address), opened: h.process.Monotonic()}
 	r.To.stack()
 	connect := func(leg int, a, b *Host) {
 		w := h.network.network.Wire(a.Machine, b.Machine)
@@ -99,7 +101,11 @@ func (c *connection) carry(direction, bytes int) network.Fate {
 			legs = append(legs, [2]string{c.client, c.Source})
 		}
 		for _, ends := range legs {
-			add(n.pass(ends[direction], ends[1-direction], bytes))
+			p := packetPath{from: ends[direction], to: ends[1-direction]}
+			if direction == forth && p.from == c.client {
+				p.dialed = c.dialed
+			}
+			add(n.pass(p, bytes))
 		}
 	}
 	return all
@@ -155,7 +161,7 @@ type poolKey struct {
 func (h *Host) pool(r *Request) *Pool {
 	key := poolKey{r.Client, r.Address, r.Port}
 	if h.pools[key] == nil {
-		h.pools[key] = &Pool{Lifetime: sim.Forever}
+		h.pools[key] = &Pool{Lifetime: math.MaxInt64}
 	}
 	return h.pools[key]
 }

@@ -8,7 +8,8 @@
 //	balancer.go    load balancers and their health checks
 //	packet.go      a question over UDP, as DNS asks
 //	errors.go      why a request failed
-//	impairment.go  faults between single pods, which also affect the kubelet's probes
+//	impairment.go  faults between single pods
+//	probe.go       the packets of the kubelet's probes, on their way through such faults
 //	intercept.go   wrong answers to questions over UDP, as DNSChaos gives them
 //
 // A request leaves through the kube-proxy table of the client's own node, which may lag behind the API: it may still lead to a pod

@@ -1,6 +1,7 @@
 package podnetwork
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -14,6 +15,16 @@ import (
 type End struct {
 	Address string
 	Pod     types.UID
+	// Block, if it is valid, stands for all of its addresses in place of Address.
+	Block netip.Prefix
+}
+
+func (e End) contains(address string) bool {
+	if !e.Block.IsValid() {
+		return e.Address == address
+	}
+	ip, err := netip.ParseAddr(address)
+	return err == nil && e.Block.Contains(ip)
 }
 
 // Impairment is a fault between single pods.
@@ -26,6 +37,16 @@ type Impairment struct {
 	effect    network.PathConfig
 	pipes     map[string]*network.Pipe // by the sender's address
 	packets   int
+	// atSender is set by FilterAtSender, and bypassed counts the packets that the fault has missed because of it.
+	atSender bool
+	bypassed int
+}
+
+// packetPath names the sender and the receiver of a packet.
+type packetPath struct {
+	from, to string
+	// dialed, if set, is the destination with which the packet leaves the sender, before a node translates it: that of a Service.
+	dialed string
 }
 
 // Partition drops all packets between the pods a and b, or everything else if b is nil, until Heal.
@@ -53,6 +74,21 @@ func (x *Impairment) Heal() {
 // Packets returns how many packets the fault has affected.
 func (x *Impairment) Packets() int { return x.packets }
 
+// FilterAtSender makes the fault select packets by the destination that they have in the sender's pod, as a filter of tc there does.
+// Packets to the address of a Service then bypass a fault that names the pods behind it. Their answers don't.
+func (x *Impairment) FilterAtSender() { x.atSender = true }
+
+// Bypassed returns how many packets the fault would have affected without FilterAtSender.
+func (x *Impairment) Bypassed() int { return x.bypassed }
+
+// dialed returns packetPath.dialed for a client on the host. A node translates its own packets before any fault acts on them.
+func (h *Host) dialed(client, address string) string {
+	if client == h.IP {
+		return ""
+	}
+	return address
+}
+
 func (x *Impairment) covers(from, to string) bool {
 	if from == to {
 		return false
@@ -63,7 +99,7 @@ func (x *Impairment) covers(from, to string) bool {
 }
 
 func (x *Impairment) has(ends []End, address string) bool {
-	i := slices.IndexFunc(ends, func(e End) bool { return e.Address == address })
+	i := slices.IndexFunc(ends, func(e End) bool { return e.contains(address) })
 	if i < 0 || ends[i].Pod == "" {
 		return i >= 0
 	}
@@ -77,9 +113,15 @@ func (n *Network) isImpaired(a, b string) bool {
 }
 
 // pass decides what becomes of a packet between two addresses.
-func (n *Network) pass(from, to string, bytes int) (all network.Fate) {
+func (n *Network) pass(p packetPath, bytes int) (all network.Fate) {
+	from := p.from
 	for _, x := range n.impairments {
-		if !x.covers(from, to) {
+		switch {
+		case p.dialed != "" && x.covers(from, p.dialed):
+		case !x.covers(from, p.to):
+			continue
+		case p.dialed != "" && x.atSender:
+			x.bypassed++
 			continue
 		}
 		x.packets++
@@ -107,12 +149,12 @@ const (
 )
 
 // datagram sends a packet over UDP through the faults of the pods.
-func (h *Host) datagram(from, to string, bytes int, send func()) {
-	if !h.network.isImpaired(from, to) {
+func (h *Host) datagram(p packetPath, bytes int, send func()) {
+	if !h.network.isImpaired(p.from, p.to) && (p.dialed == "" || !h.network.isImpaired(p.from, p.dialed)) {
 		send()
 		return
 	}
-	f := h.network.pass(from, to, bytes)
+	f := h.network.pass(p, bytes)
 	if f.Lost {
 		return
 	}
@@ -123,30 +165,3 @@ func (h *Host) datagram(from, to string, bytes int, send func()) {
 		}
 	})
 }
-
-// answersProbe reports whether a probe of the kubelet gets its answer in time: a connection, a request and a response.
-func (h *Host) answersProbe(pod string, timeout time.Duration) bool {
-	if len(h.network.impairments) == 0 {
-		return true
-	}
-	took := time.Duration(0)
-	for _, s := range []struct {
-		from, to string
-		bytes    int
-		wait     time.Duration
-	}{{h.IP, pod, synBytes, connectTimeout}, {pod, h.IP, synBytes, connectTimeout}, {h.IP, pod, probeBytes, dataTimeout}, {pod, h.IP, probeBytes, dataTimeout}} {
-		for f := h.network.pass(s.from, s.to, s.bytes); ; f = h.network.pass(s.from, s.to, s.bytes) {
-			if !f.Lost {
-				took += f.Delay
-				break
-			}
-			if took += s.wait; took > timeout {
-				return false
-			}
-			s.wait *= 2
-		}
-	}
-	return took <= timeout
-}
-
-const probeBytes = 200 // a line and a few headers

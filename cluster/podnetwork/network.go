@@ -62,7 +62,7 @@ func New(n *network.Network) *Network {
 func (n *Network) Add(h *Host) *Host {
 	h.network = n
 	if h.Runtime != nil {
-		h.Runtime.OnProbe(h.answersProbe)
+		h.Runtime.OnProbeTrip(h.probeTrip)
 	}
 	n.hosts = append(n.hosts, h)
 	return h

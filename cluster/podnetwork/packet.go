@@ -63,7 +63,7 @@ func (h *Host) Ask(client, address string, port int32, payload any, bytes int, t
 	}
 	r.To.stack()
 	x := &packet{Number: number, Client: client, Address: r.Address, Port: r.Port, Payload: payload}
-	h.datagram(client, r.Address, bytes, func() { h.network.network.Send(p, h.address(), r.To.address(), x, bytes) })
+	h.datagram(packetPath{client, r.Address, h.dialed(client, address)}, bytes, func() { h.network.network.Send(p, h.address(), r.To.address(), x, bytes) })
 }
 
 // Bind lets a container take the packets that clients on the host send to an address, ahead of kube-proxy, as NodeLocal DNSCache does.
@@ -109,7 +109,7 @@ func (h *Host) answer(d network.Datagram, x *packet) {
 		if err != nil {
 			response.Err = explain(err, x.Address, x.Port).Error()
 		}
-		h.datagram(x.Address, x.Client, bytes, func() { h.network.network.Send(h.process, h.address(), d.From, response, bytes) })
+		h.datagram(packetPath{from: x.Address, to: x.Client}, bytes, func() { h.network.network.Send(h.process, h.address(), d.From, response, bytes) })
 	}
 	switch {
 	case h.Program != nil:

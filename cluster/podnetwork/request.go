@@ -134,7 +134,7 @@ func (c *Call) ConnectFrom(client, address string, port int32) {
 	c.stage, c.err = routing, err
 	switch {
 	case err == nil:
-		c.connection = c.host.open(client, route)
+		c.connection = c.host.open(client, address, route)
 		c.send(synSent, synBytes)
 	case isSilent(err):
 		c.backoff = max(2*c.backoff, connectTimeout)

@@ -59,7 +59,7 @@ func (r *Runtime) victim() *container {
 			if c.State != Running {
 				continue
 			}
-			if points := c.usageAt(now).MemoryBytes + r.memory.limit/1000*int64(c.oomScoreAdj); worst == nil || points > most {
+			if points := c.badness(now); worst == nil || points > most {
 				worst, most = c, points
 			}
 		}

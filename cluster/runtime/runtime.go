@@ -87,9 +87,9 @@ type Runtime struct {
 	most      Load // what the containers use at most; see MostLoad
 	calls     []*call
 	changed   func(types.UID)
-	// probePasses is nil where there is no network of pods.
-	probePasses func(ip string, timeout time.Duration) bool
-	ids         uint64
+	// probeTrip is nil where there is no network of pods.
+	probeTrip func(ip string, timeout time.Duration) ProbeTrip
+	ids       uint64
 
 	faults       []*Fault
 	ended        []*host.Process // hosted programs that have ended with their containers

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -44,14 +43,6 @@ func (r *Runtime) PodNameAt(ip string) string {
 func (r *Runtime) HasProgram(uid types.UID) bool {
 	p := r.pods[uid]
 	return p != nil && slices.ContainsFunc(p.containers, func(n *container) bool { return n.image.Program != nil })
-}
-
-// OnProbe sets the function that says whether the network lets a probe of a pod's address pass in time.
-func (r *Runtime) OnProbe(passes func(ip string, timeout time.Duration) bool) { r.probePasses = passes }
-
-// ProbePasses reports whether the network lets a probe of a pod's address pass in time.
-func (r *Runtime) ProbePasses(ip string, timeout time.Duration) bool {
-	return r.probePasses == nil || r.probePasses(ip, timeout)
 }
 
 // Accept returns the container that accepts a connection to a pod's address.

@@ -7,12 +7,18 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Stress is what a container uses in addition to its own work.
 type Stress struct {
 	CPUMilli    int64
 	MemoryBytes int64
+	// Growth is how long the memory takes to fill, if that is longer than usual.
+	Growth time.Duration
+	// OOMScoreAdj, unless it is 0, is that of the process that fills the memory, in place of the container's.
+	OOMScoreAdj int
 }
 
 // memoryGrowth is how long the additional memory takes to fill: some GB, of which a thread writes about one in 100 ms (an
@@ -36,12 +42,34 @@ func (r *Runtime) Stress(uid types.UID, name string, s Stress) (end func(), err 
 	if n.described == nil {
 		n.described = n.image
 	}
-	n.addStress(s, memoryGrowth)
+	if s.OOMScoreAdj != 0 {
+		n.stress.OOMScoreAdj = s.OOMScoreAdj
+	}
+	n.addStress(s, max(s.Growth, memoryGrowth))
 	return func() {
 		if n.State == Running {
-			n.addStress(Stress{-s.CPUMilli, -s.MemoryBytes}, oomGranularity)
+			if s.OOMScoreAdj == n.stress.OOMScoreAdj {
+				n.stress.OOMScoreAdj = 0
+			}
+			n.addStress(Stress{CPUMilli: -s.CPUMilli, MemoryBytes: -s.MemoryBytes}, oomGranularity)
 		}
 	}, nil
+}
+
+// badness returns the highest score that the kernel gives to a process of the container: its own, or one that fills memory with an
+// oom_score_adj of its own. The kernel never selects a process with -1000.
+func (n *container) badness(now sim.Monotonic) int64 {
+	used, point := n.usageAt(now).MemoryBytes, n.runtime.memory.limit/1000
+	if n.stress.OOMScoreAdj == 0 {
+		return used + point*int64(n.oomScoreAdj)
+	}
+	age := n.ageAt(now)
+	filled := n.image.Memory.At(age) - n.described.Memory.At(age)
+	own := used - filled + point*int64(n.oomScoreAdj)
+	if n.stress.OOMScoreAdj == -1000 {
+		return own
+	}
+	return max(own, filled+point*int64(n.stress.OOMScoreAdj))
 }
 
 func (r *Runtime) running(uid types.UID, name string) *container {

@@ -5,21 +5,22 @@ import (
 	"time"
 )
 
-// A course turns into another one at a moment: amounts that jump at once, others within a time.
-func TestCoursesTurn(t *testing.T) {
-	own := Course{{0, 10}, {time.Minute, 70}}
-	more := own.turn(30*time.Second, own.plus(100), time.Second)
-	back := more.turn(90*time.Second, own, time.Second)
-	for _, c := range []struct {
-		at   time.Duration
-		want int64
-	}{{0, 10}, {30 * time.Second, 40}, {31 * time.Second, 141}, {time.Minute, 170}, {90 * time.Second, 170}, {91 * time.Second, 70}, {time.Hour, 70}} {
-		if got := back.At(c.at); got != c.want {
-			t.Errorf("at %v: %d, want %d", c.at, got, c.want)
+// The node has 200 MiB, which the stress of a container with a high priority fills in 100 s.
+func TestTheOOMScoreOfStressDecidesWhoIsKilled(t *testing.T) {
+	for adjustment, want := range map[int]string{0: "other", -1000: "other", 1000: "stressed"} {
+		w := newWorld(t, map[string]Image{"stressed": {Memory: Constant(20 * mib)}, "other": {Memory: Constant(30 * mib)}})
+		var killed []string
+		w.r.LimitMemory(200*mib, func(image string) { killed = append(killed, image) })
+		w.startContainer(Container{Pod: "a", Image: "stressed", OOMScoreAdj: -997})
+		w.startContainer(Container{Pod: "b", Image: "other", OOMScoreAdj: 900})
+		if _, err := w.r.Stress("a", w.r.pods["a"].containers[0].Name, Stress{MemoryBytes: 160 * mib, Growth: 100 * time.Second, OOMScoreAdj: adjustment}); err != nil {
+			t.Fatal(err)
 		}
-	}
-	jump := Constant(5).turn(10*time.Second, Constant(50), 0)
-	if jump.Step(9*time.Second) != 5 || jump.Step(10*time.Second) != 50 || jump.cpuTime(20*time.Second) != CPUTime(55, 10*time.Second) {
-		t.Errorf("the jump is %v", jump)
+		if w.run(90 * time.Second); len(killed) > 0 {
+			t.Errorf("%q was killed before the memory was full", killed)
+		}
+		if w.run(20 * time.Second); len(killed) != 1 || killed[0] != want {
+			t.Errorf("with %d, %q were killed, want %s", adjustment, killed, want)
+		}
 	}
 }
