@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
@@ -30,7 +31,7 @@ func (Chaos) ActsOnStore() {}
 func (c Chaos) prepare(p *plan, s *plannedStep) (operation, error) {
 	if c.File == "" {
 		f, err := fault.Parse(p.scenario.File, s.Field+".chaos", (*format.Chaos)(&c))
-		return injections{{f, c.Metadata.Namespace}}, err
+		return injections{{f, c.Metadata.Namespace, ""}}, err
 	}
 	if c.Kind != "" || c.APIVersion != "" || c.Spec.Node != nil {
 		return nil, p.problem(c.Line, s.Field+".chaos.file", errors.New("the file has the whole fault: remove the other fields"))
@@ -50,7 +51,7 @@ func (c Chaos) prepare(p *plan, s *plannedStep) (operation, error) {
 		if err != nil {
 			problems = append(problems, err)
 		}
-		all = append(all, injection{f, document.Metadata.Namespace})
+		all = append(all, injection{f, document.Metadata.Namespace, c.File + ":" + strconv.Itoa(document.Line) + ": "})
 	}
 	return all, errors.Join(problems...)
 }
@@ -61,6 +62,7 @@ type injections []injection
 type injection struct {
 	*fault.Fault
 	namespace string
+	source    string // the beginning of its notes: file and line, unless the step contains the document
 }
 
 func (all injections) String() string {
@@ -96,6 +98,28 @@ func (all injections) perform(r *run, t *sim.Task, s *step) (string, error) {
 		}
 	}
 	return strings.Join(victims, "\n"), nil
+}
+
+// noteFaults adds the notes of the faults' documents and of their injections.
+func (r *run) noteFaults(report *reports.Report) {
+	for _, s := range r.steps {
+		var notes []reports.Note
+		faults, _ := s.operation.(injections)
+		for _, i := range faults {
+			for _, n := range i.Notes() {
+				n.Message = i.source + strings.TrimPrefix(n.Message, s.Field+".chaos.")
+				n.Subject = i.source + strings.TrimPrefix(n.Subject, s.Field+".chaos.")
+				notes = append(notes, n)
+			}
+		}
+		for _, done := range s.injected {
+			notes = append(notes, done.Notes()...)
+		}
+		for _, n := range notes {
+			n.Subject, n.Message = s.ID+"/"+n.Subject, "step "+s.title()+": "+n.Message
+			report.AddNote(n)
+		}
+	}
 }
 
 // faultWorld is what the faults of a step act on.

@@ -104,3 +104,28 @@ func TestACutPodIsNotReady(t *testing.T) {
 		t.Errorf("%v\n%v", r.Expectations, r.Findings())
 	}
 }
+
+// A file that kubectl get has written is read, and notes name the place of what Chaos Mesh would treat differently.
+func TestNotesAboutChaosMeshFiles(t *testing.T) {
+	r, err := withFile(t, `
+  cluster: {nodePools: [{name: n, count: 1}]}
+  steps:
+  - {name: up, kubectl: [create deployment web --image=web:1, rollout status deployment/web]}
+  - {name: faults, chaos: {file: faults.yaml}}
+`, `apiVersion: chaos-mesh.org/v1alpha1
+kind: PodChaos
+metadata: {name: kill, uid: "1", generation: 2, creationTimestamp: null, finalizers: [chaos-mesh/records]}
+spec: {action: container-kill, mode: all, selector: {labelSelectors: {app: web}}}
+status: {experiment: {}}
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	noted := false
+	for _, n := range r.AllNotes() {
+		noted = noted || n.Code == "chaos-mesh-rejects" && n.Subject == "faults/faults.yaml:1: spec.containerNames"
+	}
+	if !r.Held() || !noted {
+		t.Errorf("findings %v, notes %v", r.Findings(), r.AllNotes())
+	}
+}

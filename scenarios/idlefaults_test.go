@@ -31,7 +31,7 @@ func TestFaultsThatHitNothingFail(t *testing.T) {
 		{ours("Schedule", "schedule: '0 2 * * *', type: PodChaos, podChaos: {action: pod-kill, mode: all, selector: {labelSelectors: {app: web}}}"), `the time of the schedule "0 2 * * *" did not come`},
 		{ours("Workflow", "entry: all, templates: [{name: all, templateType: Serial, deadline: 20s, children: [a, b]}, {name: a, templateType: Suspend, deadline: 60s}, "+
 			"{name: b, templateType: PodChaos, deadline: 10s, podChaos: {action: pod-kill, mode: all, selector: {labelSelectors: {app: web}}}}]"), "the turn of template b did not come"},
-		{"{kind: PodChaos, metadata: {annotations: {experiment.chaos-mesh.org/pause: 'true'}}, spec: {action: pod-kill, mode: all, selector: {labelSelectors: {app: web}}}}",
+		{"{kind: PodChaos, metadata: {annotations: {experiment.chaos-mesh.org/pause: 'true'}}, spec: {action: pod-failure, mode: all, selector: {labelSelectors: {app: web}}}}",
 			"its annotation experiment.chaos-mesh.org/pause is true"},
 	} {
 		spec := "  cluster: {nodePools: [{name: n, count: 2}]}\n" + readyWeb[1:]

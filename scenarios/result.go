@@ -60,6 +60,7 @@ func (r *run) report() *reports.Report {
 	r.noteJudgedShares(report)
 	r.reportTraffic(report)
 	r.reportSchedules(report)
+	r.noteFaults(report)
 	r.find(report)
 	r.reportCoverage(report)
 	wording.Report(report)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -17,14 +18,17 @@ type choice struct {
 
 // parseChoice validates mode and value. Chaos Mesh requires a mode; for our own kinds it defaults to one.
 func (d *document) parseChoice(field, mode, value string) (choice, error) {
-	if mode == "" && d.kind.APIVersion == chaosMesh {
+	if mode == "" && d.isChaosMesh() {
 		return choice{}, d.fail(field, "mode is missing: want one of one, all, fixed, fixed-percent, random-max-percent")
 	}
 	c := choice{mode: mode}
 	switch mode {
 	case "", "one", "all":
-		if value != "" {
+		if value != "" && !d.isChaosMesh() {
 			return choice{}, d.fail(field, "mode %s takes no value", cmp.Or(mode, "one"))
+		}
+		if value != "" {
+			d.ignored(strings.TrimSuffix(field, ".mode")+".value", "with mode %s", mode)
 		}
 		return c, nil
 	}
@@ -36,7 +40,9 @@ func (d *document) parseChoice(field, mode, value string) (choice, error) {
 		}
 		return choice{}, d.fail(field, "mode %s has the value %q: want %s", mode, value, want)
 	}
-	c.value = n
+	if c.value = n; n == 0 && d.isChaosMesh() {
+		d.rejected(strings.TrimSuffix(field, ".mode")+".value", "the value 0")
+	}
 	return c, nil
 }
 
@@ -57,10 +63,11 @@ func (c choice) of(names []string, d draws) []string {
 		n = min(n, 1)
 	case "fixed":
 		n = min(n, c.value)
-	case "fixed-percent": // Chaos Mesh rounds down too.
-		n = n * c.value / 100
+	case "fixed-percent":
+		n = percentOf(n, c.value)
 	case "random-max-percent":
-		n = n * int(d.rank("percent")%uint64(c.value+1)) / 100
+		// Chaos Mesh can also draw 0. It then has no victims, and draws again when it next reconciles the experiment.
+		n = percentOf(n, min(c.value, 1+int(d.rank("percent")%uint64(max(c.value, 1)))))
 	}
 	chosen := slices.Clone(names)
 	slices.SortFunc(chosen, func(a, b string) int { return cmp.Or(cmp.Compare(d.rank(a), d.rank(b)), cmp.Compare(a, b)) })
@@ -68,6 +75,9 @@ func (c choice) of(names []string, d draws) []string {
 	slices.Sort(chosen)
 	return chosen
 }
+
+// percentOf rounds up, as Chaos Mesh does (pkg/selector/generic/mode.go).
+func percentOf(n, percent int) int { return (n*percent + 99) / 100 }
 
 func (c choice) String() string {
 	if c.mode == "" {

@@ -2,8 +2,6 @@ package fault
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,19 +15,17 @@ import (
 func (i *injection) killContainers(pods []*corev1.Pod, names []string) error {
 	for _, pod := range pods {
 		if pod.Spec.NodeName == "" {
+			i.spare(pod)
 			continue
 		}
 		node, err := i.kubelet(pod.Spec.NodeName)
 		if err != nil {
 			return err
 		}
-		wanted := names
-		if len(wanted) == 0 {
-			wanted = []string{pod.Spec.Containers[0].Name}
-		}
 		static := pod.Annotations[corev1.MirrorPodAnnotationKey] // The UID that the kubelet knows a static pod by.
-		for _, name := range wanted {
+		for _, name := range i.containers(pod, names) {
 			if !node.Machine.Up() || !node.Runtime.Kill(cmp.Or(types.UID(static), pod.UID), name, runtime.ReasonError) {
+				i.spare(pod)
 				continue
 			}
 			i.hit("container "+name+" of pod "+api.KeyOf(pod)+" killed", atOnce, nil)
@@ -38,8 +34,5 @@ func (i *injection) killContainers(pods []*corev1.Pod, names []string) error {
 	if len(i.done.Victims) > 0 {
 		return nil
 	}
-	if len(names) == 0 {
-		return fmt.Errorf("the selected pods have no running container")
-	}
-	return fmt.Errorf("the selected pods have no running container %s", strings.Join(names, " or "))
+	return noContainer(names)
 }

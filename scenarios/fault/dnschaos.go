@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"path"
@@ -49,7 +48,7 @@ func parseDNSChaos(d *document) (Spec, error) {
 		}
 	}
 	if len(c.ContainerNames) > 0 {
-		return nil, d.fail("spec.containerNames", "the containers of a pod look names up together: remove it")
+		d.note(codeIgnored, "spec.containerNames", "ignored: all containers of the selected pods are affected, since they share their resolv.conf")
 	}
 	var err error
 	if c.choice, err = d.parseChoice("spec.mode", c.Mode, c.Value); err != nil {
@@ -66,12 +65,14 @@ func (c *DNSChaos) inject(i *injection) error {
 	if len(from.machines) > 0 {
 		return fmt.Errorf("the pods with hostNetwork on %s look up no names: select others", strings.Join(from.machines, ", "))
 	}
+	queries := 0
 	x := i.Cluster.PodNetwork().Intercept(i.ends(from, false), dns.Port, func(question any) (any, bool) {
 		q, ok := question.(dns.Question)
 		if !ok || !c.matches(q.Name) {
 			return nil, false
 		}
-		return c.answer(i, q), true
+		queries++
+		return c.answer(q, i.draws.rank(fmt.Sprint(q.Name, "/", queries))), true
 	})
 	asked := waitsFor(func() bool { return x.Answers() > 0 }, "none of the pods in %s has looked up such a name, which only steps with requests do", from)
 	for n, pod := range from.pods {
@@ -84,21 +85,30 @@ func (c *DNSChaos) inject(i *injection) error {
 	return nil
 }
 
+// matches compares the name with a dot at its end, as queries have it. For a pattern without *, the dot is optional.
 func (c *DNSChaos) matches(name string) bool {
-	return len(c.Patterns) == 0 || slices.ContainsFunc(c.Patterns, func(p string) bool { ok, err := path.Match(p, name); return ok && err == nil })
+	name = strings.TrimSuffix(name, ".") + "."
+	match := func(p string) bool { ok, err := path.Match(p, name); return ok && err == nil }
+	return len(c.Patterns) == 0 || slices.ContainsFunc(c.Patterns, func(p string) bool { return match(p) || !strings.Contains(p, "*") && match(p+".") })
 }
 
-// answer is that of Chaos Mesh's DNS server: SERVFAIL, or an address that depends on the name.
-func (c *DNSChaos) answer(i *injection, q dns.Question) *dns.Response {
+// randomIPv6 is the address that Chaos Mesh's DNS server gives to all names.
+const randomIPv6 = "2001:db8::123:12:1"
+
+// answer is that of Chaos Mesh's DNS server (chaos.go of k8s_dns_chaos): SERVFAIL, or for random an address made of the given bits.
+func (c *DNSChaos) answer(q dns.Question, bits uint64) *dns.Response {
+	address := randomIPv6
 	switch {
-	case c.Action == "error":
+	case c.Action == "error", q.Type != dns.A && q.Type != dns.AAAA:
 		return &dns.Response{Code: dns.ServerFailure}
 	case c.Action != "random":
 		panic("fault: DNSChaos does not implement the action " + c.Action)
-	case q.Type != dns.A:
-		return &dns.Response{}
+	case q.Type == dns.A:
+		var bytes [4]byte
+		for n := range bytes {
+			bytes[n], bits = byte(bits%255), bits/255
+		}
+		address = netip.AddrFrom4(bytes).String()
 	}
-	var bytes [4]byte
-	binary.BigEndian.PutUint32(bytes[:], uint32(i.draws.rank(q.Name)))
-	return &dns.Response{Records: []dns.Record{{Name: q.Name, Type: dns.A, Value: netip.AddrFrom4(bytes).String()}}}
+	return &dns.Response{Records: []dns.Record{{Name: q.Name, Type: q.Type, Value: address}}}
 }

@@ -9,10 +9,16 @@
 // network, container runtimes, clouds' disks and what clients receive, never on Kubernetes objects. The exceptions are pod-kill and
 // pod-failure, which delete and patch pods through the API, as in Chaos Mesh.
 //
+// # Chaos Mesh
+//
+// The selectors, modes, webhooks, Schedule and Workflow follow Chaos Mesh v2.8.3, read at its commit 608b61e, with its programs memStress
+// and k8s_dns_chaos. What it accepts is simulated, or refused by name. Fault.Notes and Injected.Notes name the fields that it ignores, what it
+// rejects although earlier releases of Fauxkube accepted it, and where it would do something else.
+//
 // # Victims
 //
-// A selector matches objects in the committed state of the store. The mode then picks one, all, or some of the matches. The
-// choice depends only on the seed, the ID of the step and the names of the candidates: every candidate gets a random rank, and
+// A selector matches objects in the committed state of the store. The mode then picks one, all, or some of the matches; percentages are
+// rounded up. The choice depends only on the seed, the ID of the step and the names of the candidates: every candidate gets a random rank, and
 // those with the lowest ranks are picked. Other steps and the time of the injection therefore don't affect it, and adding or
 // removing a candidate changes at most one victim.
 //

@@ -31,7 +31,9 @@ func without(n *yaml.Node, name string) (rest, value *yaml.Node) {
 	c.Content = nil
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		if n.Content[i].Value == name {
-			value = n.Content[i+1]
+			if value = n.Content[i+1]; value.Kind == yaml.AliasNode {
+				value = value.Alias
+			}
 			continue
 		}
 		c.Content = append(c.Content, n.Content[i], n.Content[i+1])
@@ -39,11 +41,27 @@ func without(n *yaml.Node, name string) (rest, value *yaml.Node) {
 	return &c, value
 }
 
+// withoutOthers removes the specs of all kinds of Chaos Mesh from the mapping at a path, after that of its own kind has been taken out.
+// Chaos Mesh ignores them.
+func (d *document) withoutOthers(n *yaml.Node, at, kind string) *yaml.Node {
+	for _, k := range Kinds() {
+		if k.APIVersion != chaosMesh || k.Name == "Schedule" || k.Name == "Workflow" {
+			continue
+		}
+		var spec *yaml.Node
+		if n, spec = without(n, fieldOf(k.Name)); !isEmpty(spec) {
+			field := at + "." + fieldOf(k.Name)
+			d.notes.add(codeIgnored, field, "%s: ignored with the type %s, as in Chaos Mesh", field, kind)
+		}
+	}
+	return n
+}
+
 // embedded parses the spec of another fault in a field of this document. at is the path of the mapping that has the field, and
 // typeField the name of the field that says which kind it is.
 func (d *document) embedded(at, typeField, kind string, spec *yaml.Node, line int) (*Fault, error) {
 	child := &document{
-		file: d.file, kindField: at + "." + typeField, specField: at + "." + fieldOf(kind),
+		file: d.file, kindField: at + "." + typeField, specField: at + "." + fieldOf(kind), named: d.named, notes: d.notes,
 		chaos: &format.Chaos{Kind: kind, Spec: format.Raw{Node: spec}, Line: line},
 	}
 	return child.parse()

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim/disk"
 )
 
@@ -44,6 +47,14 @@ func onSync(d *disk.Disk) evidence {
 func (i *injection) onPower(name string) evidence {
 	if up := i.Cluster.Node(name); up != nil && !up.Up() {
 		return idle("the machines were down already")
+	}
+	return atOnce
+}
+
+// whileRunning is the evidence of what ends the containers of a pod.
+func whileRunning(pod *corev1.Pod) evidence {
+	if api.IsPodTerminal(pod) {
+		return idle("the selected pods had ended already")
 	}
 	return atOnce
 }

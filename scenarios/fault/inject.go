@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -74,9 +75,13 @@ type Injected struct {
 	Victims []string
 	// Objects are the pods or nodes that were selected.
 	Objects []reports.Ref
-	// parts are the faults that a Workflow has injected, and repetitions is set for a Schedule.
-	parts       []*Injected
-	repetitions *Repetitions
+	// parts are the faults that a Workflow has injected. firings and repetitions are set for a Schedule.
+	parts, firings []*Injected
+	repetitions    *Repetitions
+	// onEnd, if set, is called when a Workflow has come to its end.
+	onEnd       func()
+	notes       notes
+	impairments []*podnetwork.Impairment
 	// direction says which traffic a one-way NetworkChaos affects. For a Schedule, it is that of the last firing.
 	direction string
 
@@ -120,8 +125,8 @@ func (f *Fault) Inject(t *sim.Task, w *World, id, namespace string) (*Injected, 
 		namespace = "default"
 	}
 	i := &injection{World: w, task: t, id: id, namespace: namespace, draws: newDraws(w.Simulation.Seed(), id), fault: f}
-	if f.paused {
-		i.hit(f.name()+" is paused", idle(fmt.Sprintf("its annotation %s is true", pauseAnnotation)), nil)
+	if f.inert != "" {
+		i.hit(f.name()+" does nothing", idle(f.inert), nil)
 		return &i.done, nil
 	}
 	acted := w.acts()
@@ -171,6 +176,9 @@ func (i *injection) choose(c choice, what string, s *Selector, names []string) (
 
 // pods returns the pods that a selector and a mode pick.
 func (i *injection) pods(s *Selector, c choice) ([]*corev1.Pod, error) {
+	if err := s.checkNodes(i.World); err != nil {
+		return nil, err
+	}
 	byKey := map[string]*corev1.Pod{}
 	var keys []string
 	for _, pod := range s.pods(i.World, i.namespace) {
@@ -185,6 +193,9 @@ func (i *injection) pods(s *Selector, c choice) ([]*corev1.Pod, error) {
 	for _, key := range chosen {
 		pods = append(pods, byKey[key])
 		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, key))
+		if !api.IsPodActive(byKey[key]) {
+			i.done.notes.add(codeWeakened, "ended-pod", "pod %s was selected although it has ended or is terminating, as in Chaos Mesh", key)
+		}
 	}
 	return pods, nil
 }

@@ -71,23 +71,25 @@ const (
 
 func parseIOChaos(d *document) (Spec, error) {
 	c := &IOChaos{}
+	action := d.common().Action
+	want := ioActions[action]
+	for _, field := range []string{"delay", "errno", "mistake", "attr"} {
+		if field != want.field && !isEmpty(d.drop(field)) {
+			d.ignored("spec."+field, "with action %s", action)
+		}
+	}
 	if err := d.decode(c); err != nil {
 		return nil, err
 	}
-	want := ioActions[c.Action]
-	given := map[string]bool{"delay": c.Delay != 0, "errno": c.Errno != 0, "mistake": c.Mistake != nil}
-	for _, field := range []string{"delay", "errno", "mistake"} {
-		if given[field] != (field == want.field) {
-			return nil, d.fail("spec."+field, "action %s requires the field spec.%s, and only that one", c.Action, want.field)
-		}
-	}
 	switch {
+	case c.Delay == 0 && c.Errno == 0 && c.Mistake == nil:
+		return nil, d.fail("spec."+want.field, "action %s requires the field spec.%s", action, want.field)
 	case c.VolumePath == "":
 		return nil, d.fail("spec.volumePath", "is missing: want the mount path of a volume, such as %s", etcdVolume)
 	case strings.TrimSuffix(c.VolumePath, "/") != etcdVolume: // The other limits are those of the store's disks.
 	case c.Path != "" && !strings.HasSuffix(c.Path, "*"):
 		return nil, d.fail("spec.path", "single files cannot be affected: want a pattern for all files of the volume, or no path")
-	case len(c.Methods) > 0 && !slices.Contains(c.Methods, want.method):
+	case !c.hasMethod(want.method):
 		return nil, d.fail("spec.methods", "%s: %s affects only %s in the simulation", strings.Join(c.Methods, ", "), c.Action, want.method)
 	case c.Errno != 0 && c.Errno != errnoIO && c.Errno != errnoNoSpace:
 		return nil, d.fail("spec.errno", "%d is not simulated: want 5 (input/output error) or 28 (no space left on device)", c.Errno)
@@ -105,6 +107,10 @@ func (c *IOChaos) inject(i *injection) error {
 	pods, err := i.pods(&c.Selector, c.choice)
 	if err != nil {
 		return err
+	}
+	pods = slices.DeleteFunc(pods, func(pod *corev1.Pod) bool { return !i.runsAny(pod, c.ContainerNames) })
+	if len(pods) == 0 {
+		return noContainer(c.ContainerNames)
 	}
 	for _, pod := range pods { // Refuse all of them before the first is changed.
 		if err := c.check(i, pod); err != nil {

@@ -53,14 +53,17 @@ func (c *IOChaos) actOnApplication(i *injection, pod *corev1.Pod) {
 	}
 }
 
+func (c *IOChaos) hasMethod(method string) bool {
+	return len(c.Methods) == 0 || slices.ContainsFunc(c.Methods, func(m string) bool { return strings.EqualFold(m, method) })
+}
+
 // matcher returns a function that reports whether the fault affects an operation on a file.
 func (c *IOChaos) matcher() func(method, file string) bool {
 	wildcards := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`)
 	pattern := regexp.MustCompile("^" + wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(cmp.Or(c.Path, "**"), "?"))) + "$")
 	volume := strings.TrimSuffix(c.VolumePath, "/") + "/"
 	return func(method, file string) bool {
-		named := len(c.Methods) == 0 || slices.ContainsFunc(c.Methods, func(m string) bool { return strings.EqualFold(m, method) })
 		hasData := method == "read" || method == "write"
-		return named && (hasData || c.Action != "mistake") && strings.HasPrefix(file, volume) && pattern.MatchString(file)
+		return c.hasMethod(method) && (hasData || c.Action != "mistake") && strings.HasPrefix(file, volume) && pattern.MatchString(file)
 	}
 }

@@ -62,6 +62,8 @@ var refused = map[string]string{
 	"AWSChaos":             "clouds are not simulated",
 	"GCPChaos":             "clouds are not simulated",
 	"AzureChaos":           "clouds are not simulated",
+	"PhysicalMachine":      "it registers a machine for PhysicalMachineChaos: use NodeChaos",
+	"RemoteCluster":        "other clusters are not simulated",
 	"StatusCheck":          "use an expectation",
 }
 
@@ -73,12 +75,11 @@ type Fault struct {
 	// Duration is the time after which the fault is lifted; 0 means never.
 	Duration time.Duration
 
-	spec   Spec
-	paused bool
+	spec Spec
+	// inert, if set, says why Chaos Mesh accepts the document but injects nothing.
+	inert string
+	notes *notes // including those of the faults that it contains
 }
-
-// pauseAnnotation keeps Chaos Mesh from injecting a fault, or from following a Schedule, while its value is true. Workflows cannot be paused.
-const pauseAnnotation = "experiment.chaos-mesh.org/pause"
 
 // Resources are those whose watches the fault hits, if it names any.
 func (f *Fault) Resources() []string {
@@ -117,7 +118,7 @@ func Document(spec Spec) format.Chaos {
 
 // Parse validates a chaos document. file and field are its position, for error messages. Errors are *format.Error.
 func Parse(file, field string, c *format.Chaos) (*Fault, error) {
-	return (&document{file: file, field: field, chaos: c}).parse()
+	return (&document{file: file, field: field, chaos: c, named: c.Metadata.Name != "", notes: new(notes)}).parse()
 }
 
 func (d *document) parse() (*Fault, error) {
@@ -138,12 +139,16 @@ func (d *document) parse() (*Fault, error) {
 	if err := d.checkAction(common.Action); err != nil {
 		return nil, err
 	}
+	if d.isChaosMesh() {
+		if err := d.admit(common.Action); err != nil {
+			return nil, err
+		}
+	}
 	spec, err := d.kind.parse(d)
 	if err != nil {
 		return nil, err
 	}
-	return &Fault{Kind: c.Kind, Action: common.Action, Duration: time.Duration(common.Duration), spec: spec,
-		paused: d.kind.APIVersion == chaosMesh && c.Kind != "Workflow" && c.Metadata.Annotations[pauseAnnotation] == "true"}, nil
+	return &Fault{Kind: c.Kind, Action: common.Action, Duration: time.Duration(common.Duration), spec: spec, inert: d.inert, notes: d.notes}, nil
 }
 
 // chaosMeshKind reports whether a kind is one of Chaos Mesh.
@@ -166,6 +171,10 @@ type document struct {
 	kind        *Kind
 	// kindField and specField are set if the document is part of another one.
 	kindField, specField string
+	named                bool // whether the outermost document has a name
+	// inert and notes become those of the Fault.
+	inert string
+	notes *notes
 }
 
 // path returns the full name of a field of the document, such as spec.action.

@@ -49,39 +49,45 @@ type Rate struct {
 	Rate string `json:"rate"`
 }
 
-// parseEffect validates the fields that say what happens to packets: the one that is named like the action, or any with netem.
+// parseEffect validates the fields that say what happens to packets. As in Chaos Mesh, the action only says whether they are dropped, pass
+// a token bucket, or pass netem, which applies all of its fields that are given (mergeNetem in controllers/podnetworkchaos).
 func (n *NetworkChaos) parseEffect(d *document) error {
 	given := 0
 	for _, part := range []struct {
-		action string
-		given  bool
-		parse  func(*document) error
+		field string
+		given bool
+		parse func(*document) error
 	}{
 		{"delay", n.Delay != nil, n.parseDelay}, {"loss", n.Loss != nil, n.parseLoss}, {"duplicate", n.Duplicate != nil, n.parseDuplicate},
 		{"corrupt", n.Corrupt != nil, n.parseCorrupt}, {"bandwidth", n.Bandwidth != nil, n.parseBandwidth}, {"rate", n.Rate != nil, n.parseRate},
 	} {
-		wanted := part.action == n.Action || n.Action == "netem" && part.action != "bandwidth"
 		switch {
-		case part.given && !wanted:
-			return d.fail("spec."+part.action, "only valid with action %s, not with %s", strings.Replace(part.action, "rate", "netem", 1), n.Action)
-		case !part.given && part.action == n.Action:
-			return d.fail("spec.action", "action %s requires the field spec.%s", n.Action, part.action)
-		case part.given:
+		case !part.given:
+		case n.Action == "partition" || (n.Action == "bandwidth") != (part.field == "bandwidth"):
+			d.ignored("spec."+part.field, "with action %s", n.Action)
+		default:
 			given++
 			if err := part.parse(d); err != nil {
 				return err
 			}
 		}
 	}
-	if n.Action == "netem" && given == 0 {
+	e := &n.effect
+	switch {
+	case n.Action == "partition":
+	case given == 0 && n.Action == "netem":
 		return d.fail("spec.action", "netem requires one or more of the fields delay, loss, duplicate, corrupt and rate")
+	case given == 0:
+		return d.fail("spec.action", "action %s requires the field spec.%s", n.Action, n.Action)
+	case e.Extra == nil && e.LossPPM+e.DuplicatePPM+e.CorruptPPM == 0 && e.BytesPerSecond == 0:
+		return d.fail("spec.action", "%s changes nothing: want a latency or percentage above 0", n.Action)
 	}
 	return nil
 }
 
 func (n *NetworkChaos) parseDelay(d *document) (err error) {
 	if n.Delay.Latency == 0 && n.Delay.Jitter == 0 {
-		return d.fail("spec.delay.latency", "changes nothing: want more than 0s")
+		return nil
 	}
 	n.effect.Extra = n.Delay.distribution()
 	if r := n.Delay.Reorder; r != nil {
@@ -162,9 +168,6 @@ func (d *document) rate(field, text string) (int64, error) {
 func (d *document) percentages(field, text, correlation string) (ppm, correlationPPM uint32, err error) {
 	if ppm, err = d.percentage(field, text); err != nil {
 		return 0, 0, err
-	}
-	if ppm == 0 {
-		return 0, 0, d.fail(field, "%s %% changes nothing: want more than 0", text)
 	}
 	correlationPPM, err = d.correlation(field, correlation)
 	return ppm, correlationPPM, err

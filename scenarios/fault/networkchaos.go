@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -61,7 +62,7 @@ func parseNetworkChaos(d *document) (Spec, error) {
 		return nil, d.fail("spec.externalTargets", "with the action %s, they need the direction to", n.Action)
 	}
 	for _, device := range []struct{ field, name string }{{"spec.device", n.Device}, {"spec.targetDevice", n.TargetDevice}} {
-		if device.name != "" && device.name != "eth0" {
+		if name, _, _ := strings.Cut(device.name, "@"); name != "" && name != "eth0" { // ip link shows eth0@if7.
 			return nil, d.fail(device.field, "%s: simulated pods and machines have a single network device, eth0", device.name)
 		}
 	}
@@ -72,7 +73,12 @@ func parseNetworkChaos(d *document) (Spec, error) {
 	if err := n.Selector.check(d, "spec.selector"); err != nil {
 		return nil, err
 	}
+	n.Selector.noteMachines(d, "spec.selector")
+	if n.Target == nil && n.Action != "partition" && n.Direction != "" && n.Direction != "to" && !n.Selector.hasPatterns() {
+		d.rejected("spec.direction", "%s without a target, except for a partition; here the other end is everything else", n.Direction)
+	}
 	if n.Target != nil {
+		n.Target.Selector.noteMachines(d, "spec.target.selector")
 		if n.targetChoice, err = d.parseChoice("spec.target", n.Target.Mode, n.Target.Value); err != nil {
 			return nil, err
 		}
@@ -87,6 +93,9 @@ func (n *NetworkChaos) inject(i *injection) error {
 	from, err := i.side(&n.Selector, n.choice)
 	if err != nil {
 		return err
+	}
+	if n.Selector.namesPods() && len(from.machines) > 0 {
+		i.done.notes.add(codeRejected, "hostNetwork", "Chaos Mesh refuses pods with hostNetwork unless allowHostNetworkTesting is set; here their machines are affected")
 	}
 	var to *side // nil is everything.
 	if n.Target != nil {

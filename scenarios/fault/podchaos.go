@@ -36,11 +36,14 @@ func parsePodChaos(d *document) (Spec, error) {
 	if err := d.decode(p); err != nil {
 		return nil, err
 	}
-	switch {
-	case len(p.ContainerNames) > 0 && p.Action != "container-kill":
-		return nil, d.fail("spec.containerNames", "only valid with action container-kill")
-	case p.GracePeriod > 0 && p.Action != "pod-kill":
-		return nil, d.fail("spec.gracePeriod", "only valid with action pod-kill")
+	if len(p.ContainerNames) > 0 && p.Action != "container-kill" {
+		d.ignored("spec.containerNames", "with action %s, which affects whole pods", p.Action)
+	}
+	if len(p.ContainerNames) == 0 && p.Action == "container-kill" {
+		d.rejected("spec.containerNames", "container-kill without it; here the first container is killed")
+	}
+	if p.GracePeriod > 0 && p.Action != "pod-kill" {
+		d.ignored("spec.gracePeriod", "with action %s", p.Action)
 	}
 	var err error
 	if p.choice, err = d.parseChoice("spec.mode", p.Mode, p.Value); err != nil {
@@ -70,7 +73,7 @@ func (p *PodChaos) inject(i *injection) error {
 		if err != nil {
 			return fmt.Errorf("pod %s: %w", api.KeyOf(pod), err)
 		}
-		i.hit("pod "+api.KeyOf(pod)+" deleted", atOnce, nil)
+		i.hit("pod "+api.KeyOf(pod)+" deleted", whileRunning(pod), nil)
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ func (i *injection) replaceImages(pods []*corev1.Pod) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		e := evidence(atOnce)
+		e := whileRunning(pod)
 		if len(images) == 0 {
 			e = idle("another fault had replaced the images already")
 		}

@@ -3,6 +3,8 @@ package fault
 import (
 	"cmp"
 	"fmt"
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -18,7 +20,7 @@ import (
 type side struct {
 	machines []string
 	pods     []*corev1.Pod
-	external []string // addresses outside of the cluster
+	external []podnetwork.End // from externalTargets
 }
 
 // side returns what a selector and a mode pick. Pods with hostNetwork stand for their machines.
@@ -39,11 +41,13 @@ func (i *injection) podSide(s *Selector, c choice) (*side, error) {
 	found := &side{}
 	for _, pod := range pods {
 		switch {
+		case api.IsPodTerminal(pod):
 		case pod.Spec.HostNetwork && pod.Spec.NodeName != "":
 			if !slices.Contains(found.machines, pod.Spec.NodeName) {
 				found.machines = append(found.machines, pod.Spec.NodeName)
 			}
 		case pod.Status.PodIP == "":
+			i.spare(pod)
 		case i.Cluster.PodHost(pod.Spec.NodeName) == nil:
 			return nil, fmt.Errorf("pod %s is on a node that KWOK simulates, which has no network for pods: select nodes with a kubelet", api.KeyOf(pod))
 		default:
@@ -51,31 +55,58 @@ func (i *injection) podSide(s *Selector, c choice) (*side, error) {
 		}
 	}
 	if len(found.machines)+len(found.pods) == 0 {
-		return nil, fmt.Errorf("none of the pods that match %v has an address yet", s)
+		return nil, fmt.Errorf("none of the pods that match %v has an address", s)
 	}
 	slices.Sort(found.machines)
 	i.markMachines(found.machines)
 	return found, nil
 }
 
-// withExternal adds servers outside of the cluster to a side.
+// withExternal adds externalTargets to a side.
 func (i *injection) withExternal(s *side, targets []string) (*side, error) {
 	for _, target := range targets {
-		addresses := i.Cluster.ExternalAddresses(target)
-		if len(addresses) == 0 {
-			return nil, fmt.Errorf("the external target %s is not among the scenario's cluster.network.externalHosts", target)
+		if _, _, err := net.SplitHostPort(target); err == nil {
+			return nil, fmt.Errorf("the external target %s has a port, which is not simulated: a fault affects all ports of an address", target)
+		}
+		ends := i.resolve(target)
+		if len(ends) == 0 {
+			return nil, fmt.Errorf("the external target %s is not among the scenario's cluster.network.externalHosts, and is no Service with a cluster IP", target)
 		}
 		s = cmp.Or(s, &side{})
-		s.external = append(s.external, addresses...)
+		s.external = append(s.external, ends...)
 	}
 	return s, nil
+}
+
+// resolve returns what an external target stands for: a block of addresses, an address, or the name of an external host or a Service.
+func (i *injection) resolve(target string) (ends []podnetwork.End) {
+	if block, err := netip.ParsePrefix(target); err == nil {
+		return []podnetwork.End{{Address: target, Block: block}}
+	}
+	if _, err := netip.ParseAddr(target); err == nil {
+		return []podnetwork.End{{Address: target}}
+	}
+	target = strings.TrimSuffix(target, ".")
+	for _, address := range i.Cluster.ExternalAddresses(target) {
+		ends = append(ends, podnetwork.End{Address: address})
+	}
+	name, namespace, _ := strings.Cut(strings.TrimSuffix(strings.TrimSuffix(target, ".svc.cluster.local"), ".svc"), ".")
+	if o, ok := i.Cluster.Store().Get(api.Services, api.Key(namespace, name)); ok {
+		if ip := o.(*corev1.Service).Spec.ClusterIP; ip != "" && ip != corev1.ClusterIPNone {
+			return []podnetwork.End{{Address: ip}}
+		}
+	}
+	return ends
 }
 
 func (s *side) String() string {
 	if s == nil {
 		return "everything else"
 	}
-	all := slices.Concat(s.machines, s.external)
+	all := slices.Clone(s.machines)
+	for _, e := range s.external {
+		all = append(all, e.Address)
+	}
 	for _, pod := range s.pods {
 		all = append(all, "pod "+api.KeyOf(pod))
 	}
@@ -91,9 +122,7 @@ func (i *injection) ends(s *side, machines bool) []podnetwork.End {
 	for _, pod := range s.pods {
 		ends = append(ends, podnetwork.End{Address: pod.Status.PodIP, Pod: pod.UID})
 	}
-	for _, address := range s.external {
-		ends = append(ends, podnetwork.End{Address: address})
-	}
+	ends = append(ends, s.external...)
 	if machines {
 		for _, name := range s.machines {
 			if h := i.Cluster.PodHost(name); h != nil {
@@ -116,20 +145,22 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 		if len(a) == 0 || b != nil && len(b) == 0 {
 			return
 		}
-		net := i.Cluster.PodNetwork()
+		pods := i.Cluster.PodNetwork()
 		name = i.id + "/" + name
 		var x *podnetwork.Impairment
 		if n.Action == "partition" {
-			x = net.Partition(name, a, b, direction)
+			x = pods.Partition(name, a, b, direction)
 		} else {
-			x = net.Degrade(name, a, b, direction, n.effect)
+			x = pods.Degrade(name, a, b, direction, n.effect)
 		}
 		var lifts []func()
 		if to == nil {
 			lifts = i.holdWatches(n, from)
+		} else if n.Action != "partition" { // A partition also drops packets where they arrive.
+			x.FilterAtSender()
 		}
-		sent := func() bool { return x.Packets() > 0 }
-		i.hit(what, waitsFor(sent, "%s: no request of a step and no probe was sent there", what), func() {
+		i.done.impairments = append(i.done.impairments, x)
+		i.hit(what, onPackets(x, what), func() {
 			x.Heal()
 			for _, lift := range lifts {
 				lift()
@@ -142,6 +173,25 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 		between("machines", i.ends(machines, true), i.ends(to, false))
 	}
 	return nil
+}
+
+// bypassedReason explains Impairment.FilterAtSender (ApplyTc in controllers/chaosimpl/networkchaos/trafficcontrol).
+const bypassedReason = "packets to a Service were not affected, as in Chaos Mesh, which looks for the addresses of the target's pods before kube-proxy " +
+	"replaces that of the Service: name the Service in externalTargets, or use the direction from to affect the answers"
+
+func isBypassed(x *podnetwork.Impairment) bool { return x.Bypassed() > 0 }
+
+// onPackets is the evidence of a fault between pods.
+func onPackets(x *podnetwork.Impairment, what string) evidence {
+	return func() string {
+		switch {
+		case x.Packets() > 0:
+			return ""
+		case isBypassed(x):
+			return idle(what + ": all packets went to the address of a Service, which Chaos Mesh does not match with a target")()
+		}
+		return idle(what + ": no request of a step and no probe was sent there")()
+	}
 }
 
 // holdWatches keeps news of the API from the programs of pods that a fault cuts off entirely. Lesser faults leave their watches alone.

@@ -97,6 +97,8 @@ func TestNetworkFaultsOfPods(t *testing.T) {
 		{spec: "action: loss, loss: {loss: '100'}, " + between, fails: []string{"web-0 db-0", "db-0 web-0"}},
 		{spec: "action: delay, delay: {latency: 300ms}, " + between, least: 600 * time.Millisecond},
 		{spec: "action: delay, direction: both, delay: {latency: 300ms}, " + between, least: 1200 * time.Millisecond},
+		{spec: "action: loss, delay: {latency: 300ms}, loss: {loss: '0'}, " + between, least: 600 * time.Millisecond},
+		{spec: "action: delay, delay: {latency: 1ms}, loss: {loss: '100'}, " + between, fails: []string{"web-0 db-0", "db-0 web-0"}},
 		{spec: "action: netem, delay: {latency: 300ms}, duplicate: {duplicate: '50'}, rate: {rate: 1mbit}, " + between, least: 600 * time.Millisecond},
 		{spec: "action: bandwidth, bandwidth: {rate: 100kbps, limit: 100, buffer: 10000}, " + between, fails: []string{"web-0 db-0", "db-0 web-0"}},
 	} {
@@ -158,7 +160,7 @@ func TestPodsThatCannotBeHit(t *testing.T) {
 // A container that fills all memory of its node is killed.
 func TestStressRunsOutOfMemory(t *testing.T) {
 	w := newWorld(t)
-	w.inject("kind: StressChaos\nspec: {mode: all, selector: {pods: {default: [web-1]}}, stressors: {memory: {workers: 1}}}")
+	w.inject("kind: StressChaos\nspec: {mode: all, selector: {pods: {default: [web-1]}}, stressors: {memory: {workers: 1, size: 100%}}}")
 	w.run(20 * time.Second)
 	s := w.pod("web-1").Status
 	if len(s.ContainerStatuses) == 0 || s.Phase == corev1.PodRunning && s.ContainerStatuses[0].RestartCount == 0 {
@@ -183,12 +185,12 @@ func (r *recorder) Note(text string) { r.notes = append(r.notes, text) }
 func (r *recorder) Fail(err error)   { r.err = err }
 
 // A Schedule injects its fault again and again, with other victims, until the steps are done; and not while the last one lasts, unless
-// that is allowed.
+// that is allowed. It then catches up when that one ends.
 func TestSchedules(t *testing.T) {
 	for _, c := range []struct {
 		policy string
 		times  string
-	}{{"", "1 3 5"}, {"Allow", "1 2 3 4 5 6"}} {
+	}{{"", "1 2 3 4"}, {"Allow", "1 2 3 4 5 6"}} {
 		w := newWorld(t)
 		r := &recorder{}
 		w.Run = r

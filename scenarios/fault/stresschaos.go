@@ -3,8 +3,6 @@ package fault
 import (
 	"errors"
 	"fmt"
-	"math"
-	"strconv"
 	"strings"
 	"time"
 
@@ -35,7 +33,7 @@ type StressChaos struct {
 	// memory is what the workers fill together: bytes, or a part of the node's memory.
 	memory, memoryPercent int64
 	cpuMilli              int64
-	timeout               time.Duration
+	timeout, growth       time.Duration
 }
 
 // Stressors are the programs that use CPU time and memory.
@@ -61,6 +59,10 @@ type MemoryStressor struct {
 
 func parseStressChaos(d *document) (Spec, error) {
 	c := &StressChaos{}
+	if !isEmpty(d.node("stressngStressors")) {
+		return nil, d.fail("spec.stressngStressors", "is not simulated, and Chaos Mesh starts no stressor at all if it is set: want stressors")
+	}
+	d.drop("stressngStressors")
 	if err := d.decode(c); err != nil {
 		return nil, err
 	}
@@ -70,15 +72,10 @@ func parseStressChaos(d *document) (Spec, error) {
 		}
 	}
 	if m := c.Stressors.Memory; m != nil && m.Workers > 0 {
-		if len(m.Options) > 0 {
-			return nil, d.fail("spec.stressors", "memory.options: %s is not simulated", strings.Join(m.Options, " "))
+		if err := c.parseMemory(d, m); err != nil {
+			return nil, err
 		}
-		var ok bool
-		if c.memory, c.memoryPercent, ok = parseSize(m.Size); !ok {
-			return nil, d.fail("spec.stressors", "memory.size: %q is not a size: want 256MB, 1GiB or 50%%", m.Size)
-		}
-	}
-	if c.cpuMilli+c.memory+c.memoryPercent == 0 {
+	} else if c.cpuMilli == 0 {
 		return nil, d.fail("spec.stressors", "changes nothing: want cpu or memory with one worker or more")
 	}
 	var err error
@@ -88,72 +85,20 @@ func parseStressChaos(d *document) (Spec, error) {
 	return c, c.Selector.check(d, "spec.selector")
 }
 
-// parseCPU also understands the options of stress-ng that repeat the number of workers or limit the time.
-func (c *StressChaos) parseCPU(d *document, cpu *CPUStressor) error {
-	workers, load := cpu.Workers, 100
-	if cpu.Load != nil {
-		load = *cpu.Load
-	}
-	if load < 0 || load > 100 {
-		return d.fail("spec.stressors", "cpu.load: %d is not a percentage from 0 to 100", load)
-	}
-	for _, option := range cpu.Options {
-		words := strings.FieldsFunc(option, func(r rune) bool { return r == ' ' || r == '=' })
-		n := 0
-		if len(words) == 2 {
-			n, _ = strconv.Atoi(words[1])
-		}
-		switch {
-		case n > 0 && n <= 8192 && words[0] == "--cpu":
-			workers = n
-		case n > 0 && n <= math.MaxInt32 && words[0] == "--timeout":
-			c.timeout = time.Duration(n) * time.Second
-		default:
-			return d.fail("spec.stressors", "cpu.options: %s is not simulated: want --cpu N or --timeout SECONDS", option)
-		}
-	}
-	c.cpuMilli = int64(workers) * int64(load) * 10
-	return nil
-}
-
-var sizeUnits = []struct {
-	name  string
-	bytes float64
-}{{"KIB", 1 << 10}, {"MIB", 1 << 20}, {"GIB", 1 << 30}, {"TIB", 1 << 40}, {"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"B", 1}, {"", 1}}
-
-// parseSize parses a number of bytes or a percentage. Without a size, all memory is filled.
-func parseSize(text string) (bytes, percent int64, ok bool) {
-	if text == "" {
-		return 0, 100, true
-	}
-	if number, is := strings.CutSuffix(text, "%"); is {
-		n, err := strconv.ParseUint(number, 10, 8)
-		return 0, int64(n), err == nil && n > 0 && n <= 100
-	}
-	for _, u := range sizeUnits {
-		if number, is := strings.CutSuffix(strings.ToUpper(text), u.name); is {
-			n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
-			return int64(n * u.bytes), 0, err == nil && n > 0 && n*u.bytes < 1e15
-		}
-	}
-	return 0, 0, false
-}
-
 func (c *StressChaos) inject(i *injection) error {
 	pods, err := i.pods(&c.Selector, c.choice)
 	if err != nil {
 		return err
 	}
 	for _, pod := range pods {
-		names := c.ContainerNames
-		if len(names) == 0 {
-			names = []string{pod.Spec.Containers[0].Name} // As in Chaos Mesh.
-		}
-		for _, name := range names {
+		for _, name := range i.containers(pod, c.ContainerNames) {
 			if err := c.stress(i, pod, name); err != nil {
 				return fmt.Errorf("container %s of pod %s: %w", name, api.KeyOf(pod), err)
 			}
 		}
+	}
+	if len(i.done.Victims) == 0 {
+		return noContainer(c.ContainerNames)
 	}
 	return nil
 }
@@ -161,12 +106,18 @@ func (c *StressChaos) inject(i *injection) error {
 func (c *StressChaos) stress(i *injection, pod *corev1.Pod, container string) error {
 	h := i.Cluster.PodHost(pod.Spec.NodeName)
 	switch {
+	case pod.Spec.NodeName == "":
+		i.spare(pod)
+		return nil
 	case h == nil:
 		return errors.New("KWOK simulates its node, where containers use nothing: select nodes with a kubelet")
 	case i.staticProcess(pod) != nil || h.Runtime.HasProgram(pod.UID):
 		return errors.New("its program is simulated, and would not notice: use NodeChaos with slow")
 	}
-	s := runtime.Stress{CPUMilli: c.cpuMilli, MemoryBytes: c.memory}
+	s := runtime.Stress{CPUMilli: c.cpuMilli, MemoryBytes: c.memory, Growth: c.growth}
+	if c.memory+c.memoryPercent > 0 {
+		s.OOMScoreAdj = c.Stressors.Memory.OOMScoreAdj
+	}
 	if c.memoryPercent > 0 {
 		o, _ := i.Cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
 		s.MemoryBytes = o.(*corev1.Node).Status.Capacity.Memory().Value() / 100 * c.memoryPercent
@@ -175,8 +126,9 @@ func (c *StressChaos) stress(i *injection, pod *corev1.Pod, container string) er
 	if errors.Is(err, runtime.ErrNotDescribed) {
 		return fmt.Errorf("%w, so that nobody knows what more would do: add its image with usage to spec.cluster.images, or describe it with cpuTime in spec.cluster.applications", err)
 	}
-	if err != nil {
-		return err
+	if err != nil { // The container does not run.
+		i.spare(pod)
+		return nil
 	}
 	ended := false
 	once := func() {

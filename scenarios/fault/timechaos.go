@@ -51,6 +51,7 @@ func parseTimeChaos(d *document) (Spec, error) {
 	if c.choice, err = d.parseChoice("spec.mode", c.Mode, c.Value); err != nil {
 		return nil, err
 	}
+	c.Selector.noteMachines(d, "spec.selector")
 	return c, c.Selector.check(d, "spec.selector")
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
@@ -27,7 +28,8 @@ spec:
     podChaos: {action: pod-kill, mode: one, selector: {labelSelectors: {app: web}}}
 `
 
-// Workflow injects faults one after another or at the same time. The run does not end before the workflow has.
+// Workflow injects faults one after another or at the same time. The run does not end before the last deadline.
+// A fault without one lasts until the end of the run, and what follows it never begins.
 type Workflow struct {
 	Entry     string     `json:"entry"`
 	Templates []Template `json:"templates"`
@@ -46,6 +48,8 @@ type Template struct {
 	Chaos Spec `json:"-"`
 
 	fault *Fault
+	// hasDeadline tells a deadline of 0 from none.
+	hasDeadline bool
 }
 
 // refusedTemplates are the types of templates that cannot be simulated.
@@ -68,6 +72,9 @@ func parseWorkflow(d *document) (Spec, error) {
 	w.Templates = make([]Template, len(templates.Content))
 	for i, n := range templates.Content {
 		x := &w.Templates[i]
+		if n.Kind == yaml.AliasNode {
+			n = n.Alias
+		}
 		if err := d.parseTemplate(x, n, fmt.Sprintf("%s.templates[%d]", d.path("spec"), i)); err != nil {
 			return nil, err
 		}
@@ -76,8 +83,26 @@ func parseWorkflow(d *document) (Spec, error) {
 		}
 		w.byName[x.Name] = x
 	}
+	w.noteRejected(d)
 	parts := 0
 	return w, w.check(d, w.Entry, nil, false, &parts)
+}
+
+// noteRejected notes what Chaos Mesh's webhook rejects although it could be run (validateTemplate in workflow_webhook.go).
+func (w *Workflow) noteRejected(d *document) {
+	reached := map[string]bool{}
+	w.each(w.Entry, reached, func(*Template) {})
+	for n, x := range w.Templates {
+		if len(validation.IsDNS1123Subdomain(x.Name)) > 0 {
+			d.rejected(fmt.Sprintf("spec.templates[%d].name", n), "%q: it wants lower-case letters, digits, - and .", x.Name)
+		}
+		if !reached[x.Name] {
+			d.note(codeIgnored, fmt.Sprintf("spec.templates[%d]", n), "ignored, as in Chaos Mesh: the entry does not lead to %s", x.Name)
+		}
+		if missing := slices.IndexFunc(x.Children, func(name string) bool { return w.byName[name] == nil }); missing >= 0 {
+			d.rejected(fmt.Sprintf("spec.templates[%d].children", n), "%q, since no template has that name", x.Children[missing])
+		}
+	}
 }
 
 func (d *document) parseTemplate(x *Template, n *yaml.Node, at string) error {
@@ -96,17 +121,23 @@ func (d *document) parseTemplate(x *Template, n *yaml.Node, at string) error {
 	if !composite && kind != "Suspend" {
 		rest, spec = without(n, fieldOf(kind))
 	}
+	if spec != nil && kind != "Schedule" {
+		rest = d.withoutOthers(rest, at, kind)
+	}
+	rest, _ = without(rest, "abortWithStatusCheck") // It concerns only the type StatusCheck.
+	_, deadline := without(n, "deadline")
+	x.hasDeadline = !isEmpty(deadline)
 	if err := format.DecodeStrict(d.file, at, rest, x); err != nil {
 		return err
 	}
 	switch {
 	case x.Name == "":
 		return fail("name", "is missing")
-	case composite != (len(x.Children) > 0):
-		return fail("children", "are required for Serial and Parallel, and not allowed otherwise")
+	case !composite && len(x.Children) > 0:
+		return fail("children", "are only allowed for Serial and Parallel")
 	case composite:
 		return nil
-	case kind == "Suspend" && x.Deadline == 0:
+	case kind == "Suspend" && !x.hasDeadline:
 		return fail("deadline", "is required for Suspend")
 	case kind == "Suspend":
 		return nil
@@ -124,7 +155,7 @@ func (d *document) parseTemplate(x *Template, n *yaml.Node, at string) error {
 	return nil
 }
 
-// check follows the templates from the entry. Each fault must end, by its own deadline or by that of a template around it.
+// check follows the templates from the entry. ends is true if a template around this one has a deadline.
 func (w *Workflow) check(d *document, name string, around []string, ends bool, parts *int) error {
 	x := w.byName[name]
 	*parts++
@@ -138,9 +169,10 @@ func (w *Workflow) check(d *document, name string, around []string, ends bool, p
 	case *parts > maxParts:
 		return d.fail("spec.templates", "more than %d faults and pauses", maxParts)
 	}
-	ends = ends || x.Deadline > 0 || x.fault != nil && x.fault.Duration > 0
+	ends = ends || x.hasDeadline || x.fault != nil && x.fault.Duration > 0
 	if x.fault != nil && !ends {
-		return d.fail("spec.templates", "%s never ends: it needs a deadline", name)
+		field := d.path("spec.templates")
+		d.notes.add(codeWeakened, field+"/"+name, "%s: %s has no deadline, so it never ends and nothing after it begins, as in Chaos Mesh", field, name)
 	}
 	for _, child := range x.Children {
 		if err := w.check(d, child, append(slices.Clip(around), name), ends, parts); err != nil {
@@ -156,7 +188,9 @@ func (w *Workflow) inject(i *injection) error {
 	release := f.run.Hold()
 	i.hit("workflow begins with "+w.Entry, f.idle, f.stop)
 	i.Cluster.Operator().Go("workflow "+i.id, func(t *sim.Task) {
-		f.play(t, w.Entry, i.id+"/"+w.Entry, sim.Time(1<<62))
+		if f.play(t, w.Entry, i.id+"/"+w.Entry, never) && i.done.onEnd != nil {
+			i.done.onEnd()
+		}
 		release()
 	})
 	return nil
@@ -171,25 +205,32 @@ type flow struct {
 	stopped bool
 }
 
-// play runs a template. It returns when the template has ended, at the latest at a given time.
-func (f *flow) play(t *sim.Task, name, id string, until sim.Time) {
+// never is the deadline of what has none.
+const never = sim.Time(1 << 62)
+
+// play runs a template. It returns when the template has ended, at the latest at a given time. If the template never ends, play returns
+// false as soon as nothing more is to be done.
+func (f *flow) play(t *sim.Task, name, id string, until sim.Time) (ended bool) {
 	x := f.byName[name]
-	if x.Deadline > 0 {
+	if x.hasDeadline {
 		until = min(until, f.Simulation.Now().Add(time.Duration(x.Deadline)))
 	}
+	ended = true
 	switch x.TemplateType {
 	case "Serial":
 		for n, child := range x.Children {
-			if f.stopped || f.Simulation.Now() >= until {
-				return
+			if !ended || f.stopped || f.Simulation.Now() >= until {
+				break
 			}
-			f.play(t, child, fmt.Sprintf("%s/%d/%s", id, n, child), until)
+			ended = f.play(t, child, fmt.Sprintf("%s/%d/%s", id, n, child), until)
 		}
 	case "Parallel":
 		var all []*sim.Task
 		for n, child := range x.Children {
 			all = append(all, f.Cluster.Operator().Go("workflow "+id, func(t *sim.Task) {
-				f.play(t, child, fmt.Sprintf("%s/%d/%s", id, n, child), until)
+				if !f.play(t, child, fmt.Sprintf("%s/%d/%s", id, n, child), until) {
+					ended = false
+				}
 			}))
 		}
 		for _, part := range all {
@@ -198,19 +239,22 @@ func (f *flow) play(t *sim.Task, name, id string, until sim.Time) {
 	case "Suspend":
 		t.Sleep(until.Sub(f.Simulation.Now()))
 	default:
-		f.hurt(t, x, id, until)
+		return f.hurt(t, x, id, until)
 	}
+	return ended
 }
 
-// hurt injects a fault and lifts it at a given time.
-func (f *flow) hurt(t *sim.Task, x *Template, id string, until sim.Time) {
+// hurt injects a fault and lifts it at a given time. It returns false at once if that is never.
+func (f *flow) hurt(t *sim.Task, x *Template, id string, until sim.Time) (ended bool) {
 	world := *f.World
-	world.Run = inWorkflow{f.run}
+	if until != never {
+		world.Run = inWorkflow{f.run}
+	}
 	done, err := x.fault.Inject(t, &world, id, f.namespace)
 	if err != nil {
 		f.run.Fail(fmt.Errorf("template %s: %w", x.Name, err))
 		f.stopped = true
-		return
+		return true
 	}
 	for _, victim := range done.Victims {
 		f.run.Note(x.Name + ": " + victim)
@@ -220,8 +264,12 @@ func (f *flow) hurt(t *sim.Task, x *Template, id string, until sim.Time) {
 	if x.fault.Duration > 0 {
 		until = min(until, f.Simulation.Now().Add(x.fault.Duration))
 	}
+	if until == never {
+		return false
+	}
 	t.Sleep(max(until.Sub(f.Simulation.Now()), 0))
 	done.Lift()
+	return true
 }
 
 // idle names every fault of the workflow that has had no effect, also those whose turn never came.
@@ -240,11 +288,11 @@ func (f *flow) idle() string {
 
 // each calls visit for a template and those that it leads to, each of them once.
 func (w *Workflow) each(name string, seen map[string]bool, visit func(x *Template)) {
-	if seen[name] {
+	x := w.byName[name]
+	if x == nil || seen[name] {
 		return
 	}
 	seen[name] = true
-	x := w.byName[name]
 	visit(x)
 	for _, child := range x.Children {
 		w.each(child, seen, visit)

@@ -75,6 +75,7 @@ func (f *chaos) part(duration format.Duration) (kind string, spec fault.Spec) {
 // schedule repeats a fault. What one time does to a majority, many may do to more than it.
 func (f *chaos) schedule() fault.Spec {
 	s := &fault.Schedule{Schedule: pick(f.draft, "@every 20s", "* * * * *", "*/10 * * * * *"), ConcurrencyPolicy: pick(f.draft, "", "Allow", "Forbid")}
+	s.HistoryLimit = 2 // Without it, a fault that has no duration is removed at once.
 	before := f.harm
 	s.Type, s.Chaos = f.part(f.duration)
 	if f.harm != before {

@@ -69,8 +69,7 @@ func (d *draft) duration() format.Duration {
 	return seconds(pick(d, all...))
 }
 
-// victims is how many of a number of candidates are hit: the mode with its value, and the most that it can take. A part of
-// one would be nobody.
+// victims is how many of a number of candidates are hit: the mode with its value, and the most that it can take.
 func (d *draft) victims(candidates int) (mode, value string, most int) {
 	modes := []string{"one", "all", "fixed", "fixed-percent", "random-max-percent"}
 	if candidates < 2 {
@@ -84,7 +83,7 @@ func (d *draft) victims(candidates int) (mode, value string, most int) {
 		return mode, strconv.Itoa(n), min(n, candidates)
 	case "fixed-percent":
 		percent := pick(d, 100, 67, 50)
-		return mode, strconv.Itoa(percent), candidates * percent / 100
+		return mode, strconv.Itoa(percent), (candidates*percent + 99) / 100
 	case "random-max-percent":
 		return mode, "100", candidates
 	}
@@ -93,7 +92,7 @@ func (d *draft) victims(candidates int) (mode, value string, most int) {
 
 func (f *chaos) podChaos() fault.Spec {
 	p := &fault.PodChaos{Action: f.action, Duration: f.duration}
-	p.Mode, p.Value, _ = f.victims(1) // A part of the pods may be nobody.
+	p.Mode, p.Value, _ = f.victims(1)
 	p.Selector = f.podSelector()
 	if grace := pick(f.draft, 0, 5); f.action == "pod-kill" && f.maybe() {
 		p.GracePeriod = grace

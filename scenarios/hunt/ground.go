@@ -88,6 +88,7 @@ type workload struct {
 	selector        metav1.LabelSelector
 	mounts          []corev1.VolumeMount // of the first container
 	image           string               // of the first container
+	container       string               // the name of the first container
 	paused          bool
 	replicas        int
 	created         time.Duration
@@ -357,7 +358,7 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 			}
 			g.workloads = append(g.workloads, workload{
 				claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
-				image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused,
+				container: api.PodSpecOf(o).Containers[0].Name, image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused,
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
 				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)],
 			})

@@ -24,6 +24,7 @@ func (f *drawnFault) pods() fault.Selector {
 	f.unknownVictim()
 	w := f.workload()
 	s := fault.Selector{Namespaces: []string{w.namespace}, LabelSelectors: w.selector.MatchLabels}
+	s.PodPhaseSelectors = []string{"Pending", "Running"} // Chaos Mesh also selects pods that have ended.
 	for _, e := range w.selector.MatchExpressions {
 		s.ExpressionSelectors = append(s.ExpressionSelectors, fault.Expression{Key: e.Key, Operator: string(e.Operator), Values: e.Values})
 	}
@@ -54,7 +55,11 @@ func podChaos(action string) func(*drawnFault) fault.Spec {
 		if len(f.ground.workloads) == 0 {
 			return nil
 		}
-		return &fault.PodChaos{Action: action, Mode: "one", Selector: f.pods(), Duration: f.lasts}
+		c := &fault.PodChaos{Action: action, Mode: "one", Selector: f.pods(), Duration: f.lasts}
+		if action == "container-kill" {
+			c.ContainerNames = []string{f.workload().container}
+		}
+		return c
 	}
 }
 
