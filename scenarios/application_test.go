@@ -55,7 +55,9 @@ func outcomeOf(r *reports.Report, kind, name string) string {
 
 func TestRequestsAlongIngressesReachPodsOrFail(t *testing.T) {
 	const reached, assumed, denied = "remark", "remark assumed", "DeniedByPolicy"
-	byName := func(name string) string { return "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + name + "}}" }
+	byName := func(name string) string {
+		return "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + name + "}}"
+	}
 	cases := []struct{ name, policy, want string }{
 		{"open", "{ports: [{port: http}]}", reached},
 		{"every-pod", "{from: [{namespaceSelector: {}}]}", reached},
@@ -151,15 +153,25 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 			"sideEffects: None, admissionReviewVersions: [v1], clientConfig: {url: 'https://a.test'}, " +
 			`rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]` + rest + "}]}"
 	}
+	policy := func(resource string) string {
+		return "{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: " + resource + "}, " +
+			"spec: {matchConstraints: {resourceRules: [{apiGroups: ['*'], resources: [" + resource + "]}]}}}\n---\n" +
+			"{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: " + resource + "}, spec: {policyName: " + resource + "}}"
+	}
 	r := runManifests(t, scenarios.ManifestOptions{},
+		policy("cronjobs"), policy("pods"), "{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.a.test}}",
 		"{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: p}}, spec: {containers: [{name: c, image: c}]}}", policyFor("p", ""),
 		"{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: r}}", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r}}",
 		"{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: m}}",
 		"{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: c}, spec: {controller: a.test/c}}",
 		"{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {type: ExternalName, externalName: db.test}}",
 		webhook("other-namespaces", ", namespaceSelector: {matchLabels: {inject: enabled}}"), webhook("all-pods", ""))
-	if found := r.Findings(); len(found) != 1 || found[0].Code != reports.CodeInactive || found[0].Objects[0].Name != "all-pods" {
-		t.Errorf("found %v", found)
+	var found []string
+	for _, f := range r.Findings() {
+		found = append(found, f.Object)
+	}
+	if want := []string{"mutatingwebhookconfiguration all-pods", "validatingadmissionpolicy pods", "validatingadmissionpolicybinding pods"}; !slices.Equal(slices.Sorted(slices.Values(found)), want) {
+		t.Errorf("found %q, want %q", found, want)
 	}
 	var codes []reports.Code
 	for _, n := range r.AllNotes() {
@@ -167,7 +179,9 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 			codes = append(codes, n.Code)
 		}
 	}
-	if want := []reports.Code{"add-on-assumed", "external-names", "policies-not-enforced", "roles-not-enforced", "webhooks-not-called"}; !slices.Equal(codes, want) {
+	if want := []reports.Code{
+		"add-on-assumed", "admission-not-evaluated", "apis-not-served", "external-names", "policies-not-enforced", "roles-not-enforced", "webhooks-not-called",
+	}; !slices.Equal(codes, want) {
 		t.Errorf("notes %q, want %q", codes, want)
 	}
 }

@@ -4,19 +4,27 @@ import "slices"
 
 // Add-ons whose objects ordinary applications contain. None of them runs in the simulation, except the controller of cluster.ingress.
 const (
-	GatewayAPI         Name = "Gateway API"
-	CertManager        Name = "cert-manager"
-	ExternalSecrets    Name = "External Secrets Operator"
-	SealedSecrets      Name = "Sealed Secrets"
-	PrometheusOperator Name = "Prometheus Operator"
+	GatewayAPI      Name = "Gateway API"
+	CertManager     Name = "cert-manager"
+	ExternalSecrets Name = "External Secrets Operator"
+	SealedSecrets   Name = "Sealed Secrets"
+	// Aggregation and AdmissionPolicies are parts of kube-apiserver whose kinds are not built in here.
+	Aggregation       Name = "API aggregation"
+	AdmissionPolicies Name = "admission policies"
+
+	prometheusOperator Name = "Prometheus Operator"
+	grafanaOperator    Name = "Grafana Operator"
+	gke                Name = "GKE's controller"
+	traefik            Name = "Traefik"
 )
 
 // CanBeAssumed reports whether a run can do without the add-on: its objects neither start nor change pods.
 func (n Name) CanBeAssumed() bool {
-	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, PrometheusOperator}, n)
+	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, Aggregation, prometheusOperator, grafanaOperator, gke, traefik}, n)
 }
 
 const (
+	admissionGroup       = "admissionregistration.k8s.io"
 	gatewayGroup         = "gateway.networking.k8s.io"
 	certManagerGroup     = "cert-manager.io"
 	externalSecretsGroup = "external-secrets.io"
@@ -48,12 +56,32 @@ var secretKinds = []Kind{
 	{AddOn: SealedSecrets, Group: "bitnami.com", Kind: "SealedSecret", Plural: "sealedsecrets", Versions: []string{"v1alpha1"}},
 }
 
-// monitoringKinds only configure Prometheus. The kinds for which the operator starts pods, such as Prometheus itself, are not among them.
+// monitoringKinds only configure monitoring. The kinds for which an operator starts pods, such as Prometheus itself, are not among them.
 var monitoringKinds = []Kind{
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "ServiceMonitor", Plural: "servicemonitors", Versions: []string{"v1"}, ShortNames: []string{"smon"}},
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "PodMonitor", Plural: "podmonitors", Versions: []string{"v1"}, ShortNames: []string{"pmon"}},
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "PrometheusRule", Plural: "prometheusrules", Versions: []string{"v1"}, ShortNames: []string{"promrule"}},
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "Probe", Plural: "probes", Versions: []string{"v1"}},
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "ScrapeConfig", Plural: "scrapeconfigs", Versions: []string{"v1alpha1"}},
-	{AddOn: PrometheusOperator, Group: monitoringGroup, Kind: "AlertmanagerConfig", Plural: "alertmanagerconfigs", Versions: []string{"v1alpha1", "v1beta1"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "ServiceMonitor", Plural: "servicemonitors", Versions: []string{"v1"}, ShortNames: []string{"smon"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "PodMonitor", Plural: "podmonitors", Versions: []string{"v1"}, ShortNames: []string{"pmon"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "PrometheusRule", Plural: "prometheusrules", Versions: []string{"v1"}, ShortNames: []string{"promrule"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "Probe", Plural: "probes", Versions: []string{"v1"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "ScrapeConfig", Plural: "scrapeconfigs", Versions: []string{"v1alpha1"}},
+	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "AlertmanagerConfig", Plural: "alertmanagerconfigs", Versions: []string{"v1alpha1", "v1beta1"}},
+	{AddOn: gke, Group: "monitoring.googleapis.com", Kind: "PodMonitoring", Plural: "podmonitorings", Versions: []string{"v1"}},
+	{AddOn: grafanaOperator, Group: "grafana.integreatly.org", Kind: "GrafanaDashboard", Plural: "grafanadashboards", Versions: []string{"v1beta1"}},
+}
+
+// proxyKinds configure what a load balancer or a proxy does with requests, but not where it sends them.
+var proxyKinds = []Kind{
+	{AddOn: gke, Group: "cloud.google.com", Kind: "BackendConfig", Plural: "backendconfigs", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: gke, Group: "networking.gke.io", Kind: "FrontendConfig", Plural: "frontendconfigs", Versions: []string{"v1beta1"}},
+	{AddOn: gke, Group: "networking.gke.io", Kind: "ManagedCertificate", Plural: "managedcertificates", Versions: []string{"v1"}},
+	{AddOn: traefik, Group: "traefik.io", Kind: "Middleware", Plural: "middlewares", Versions: []string{"v1alpha1"}},
+	{AddOn: traefik, Group: "traefik.io", Kind: "TLSOption", Plural: "tlsoptions", Versions: []string{"v1alpha1"}},
+}
+
+var apiServerKinds = []Kind{
+	{AddOn: Aggregation, Group: "apiregistration.k8s.io", Kind: "APIService", Plural: "apiservices", Versions: []string{"v1"}, ClusterScoped: true},
+	{AddOn: AdmissionPolicies, Group: admissionGroup, Kind: "ValidatingAdmissionPolicy", Plural: "validatingadmissionpolicies", Versions: []string{"v1"}, ClusterScoped: true},
+	{
+		AddOn: AdmissionPolicies, Group: admissionGroup, Kind: "ValidatingAdmissionPolicyBinding", Plural: "validatingadmissionpolicybindings",
+		Versions: []string{"v1"}, ClusterScoped: true,
+	},
 }

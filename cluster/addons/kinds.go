@@ -30,6 +30,8 @@ var all = [][]Kind{
 	gatewayKinds,
 	secretKinds,
 	monitoringKinds,
+	proxyKinds,
+	apiServerKinds,
 }
 
 // Find returns the kind of a group, or nil if no add-on has it.

@@ -37,7 +37,12 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 	case i.isRouting(r):
 		return excuse{code: codeRouteUnchecked}
 	}
-	if addOn := addons.Of(r); addOn.CanBeAssumed() && addOn != addons.GatewayAPI {
+	switch addOn := addons.Of(r); {
+	case addOn == addons.Aggregation:
+		return excuse{"apis-not-served", "APIServices are not served; autoscalers get their metrics from the simulation"}
+	case addOn == addons.AdmissionPolicies && i.isIdlePolicy(o):
+		return excuse{"admission-not-evaluated", "admission policies are not evaluated, and these match no object of this run"}
+	case addOn.CanBeAssumed() && addOn != addons.GatewayAPI:
 		return excuse{"add-on-assumed", string(addOn) + " is assumed to be installed, and its objects to be valid"}
 	}
 	switch o := o.(type) {

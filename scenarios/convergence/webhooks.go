@@ -5,13 +5,17 @@ import (
 	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// webhook has the fields that say for which objects a webhook of either kind is called.
+// webhook has the fields that say for which objects a webhook of either kind is called, or an admission policy is evaluated.
 type webhook struct {
 	rules               []admissionv1.RuleWithOperations
 	namespaces, objects *metav1.LabelSelector
@@ -34,10 +38,42 @@ func (i *Inactive) isIdleWebhook(o api.Object) bool {
 		return false
 	}
 	// Programs such as Knative's webhook install an empty configuration, and write its rules when they start.
-	return len(all) > 0 && !slices.ContainsFunc(all, func(w webhook) bool {
-		return len(w.rules) == 0 || slices.ContainsFunc(i.store.Resources(), func(r *api.Resource) bool {
-			return w.isFor(r) && slices.ContainsFunc(i.store.List(r, "", nil), func(o api.Object) bool { return i.isCalledFor(&w, o) })
+	return len(all) > 0 && !slices.ContainsFunc(all, func(w webhook) bool { return len(w.rules) == 0 || i.matchesAnObject(&w) })
+}
+
+// isIdlePolicy reports whether a ValidatingAdmissionPolicy, or the one that a binding names, matches no object of the cluster.
+func (i *Inactive) isIdlePolicy(o api.Object) bool {
+	fields := o.(*api.Custom).Fields
+	if name, isBinding, _ := unstructured.NestedString(fields, "spec", "policyName"); isBinding {
+		return slices.ContainsFunc(i.store.Resources(), func(r *api.Resource) bool {
+			policy, exists := i.store.Get(r, name)
+			return exists && r.Kind == "ValidatingAdmissionPolicy" && addons.Of(r) != "" && i.matchesNothing(policy.(*api.Custom).Fields)
 		})
+	}
+	return i.matchesNothing(fields)
+}
+
+func (i *Inactive) matchesNothing(fields map[string]any) bool {
+	var policy admissionv1.ValidatingAdmissionPolicy
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &policy) != nil || policy.Spec.MatchConstraints == nil {
+		return false
+	}
+	c := policy.Spec.MatchConstraints
+	w := webhook{namespaces: c.NamespaceSelector, objects: c.ObjectSelector}
+	for _, r := range c.ResourceRules {
+		w.rules = append(w.rules, r.RuleWithOperations)
+	}
+	return !i.matchesAnObject(&w)
+}
+
+// matchesAnObject ignores the definitions that the run has installed for kinds of add-ons.
+func (i *Inactive) matchesAnObject(w *webhook) bool {
+	installed := func(o api.Object) bool {
+		return api.ResourceOf(o) == api.CustomResourceDefinitions &&
+			slices.ContainsFunc(i.cluster.Topology().Definitions, func(d *apiextensionsv1.CustomResourceDefinition) bool { return d.Name == o.GetName() })
+	}
+	return slices.ContainsFunc(i.store.Resources(), func(r *api.Resource) bool {
+		return w.isFor(r) && slices.ContainsFunc(i.store.List(r, "", nil), func(o api.Object) bool { return !installed(o) && i.isCalledFor(w, o) })
 	})
 }
 
