@@ -24,6 +24,7 @@ func (d *draft) topology() {
 	}
 	if d.rarely() {
 		spec.AcceptInactive = []string{"NetworkPolicy", "StatefulSet", "DaemonSet"}
+		spec.AssumeAddOns = true
 	}
 	if d.rarely() {
 		spec.AcceptUnready = []string{"deployment/default/web", "pod/*/*"}
