@@ -176,7 +176,7 @@ func (e *Execution) Kubectl(ctx context.Context, line string) (output string, er
 	if e.store != nil {
 		return "", errors.New("this scenario runs the store alone: there is no API server to ask")
 	}
-	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.read})
+	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.readBinary})
 	if err != nil {
 		return "", err
 	}

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,27 +9,43 @@ import (
 	"path/filepath"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 )
 
 // The files that a scenario names.
 //
-// Scenarios come with pull requests, so a scenario is no more trusted than its author. It reads files below its own folder,
-// and writes them below the folder in which the program runs. Scenario.Folders opens further folders for both. os.Root
-// holds symbolic links to the same rule.
+// Scenarios come with pull requests, so a scenario is no more trusted than its author. It reads files below its own folder and
+// below the folder in which the program runs, and writes them below the latter. Scenario.Folders opens further folders for both.
+// os.Root holds symbolic links to the same rule.
 
-// read reads a file that a scenario names. Scenarios of the library and from standard input have no folder of their own;
-// theirs is the one in which the program runs.
+// read reads a file that a scenario names, or the entries of a folder: see package folders. Scenarios of the library and from
+// standard input have no folder of their own; theirs is the one in which the program runs.
 func read(s *Scenario, path string) ([]byte, error) {
 	if s.Read != nil {
 		return s.Read(path)
 	}
 	own := filepath.Dir(s.File)
-	root, name, err := openFolder(append([]string{own}, s.Folders...), from(own, path))
-	if errors.Is(err, errOutside) {
-		return nil, &format.Error{File: path, What: "a scenario reads files below its own folder only; --allow-files FOLDER opens another one"}
+	var first error
+	for _, folder := range append([]string{own, "."}, s.Folders...) { // A link may lead out of one folder and stay in another.
+		data, err := readBelow(folder, own, path)
+		if err == nil {
+			return data, nil
+		}
+		if first == nil && !errors.Is(err, errOutside) {
+			first = err
+		}
 	}
+	return nil, cmp.Or[error](first, &format.Error{
+		File: path, What: "a scenario reads files below its own folder and the current one only; --allow-files FOLDER opens another one",
+	})
+}
+
+// readBelow reads a path that is relative to the scenario's own folder, if it is below an open folder.
+func readBelow(open, own, path string) ([]byte, error) {
+	path, wantsEntries := folders.Listed(path)
+	root, name, err := openFolder([]string{open}, from(own, path))
 	if err != nil {
-		return nil, &format.Error{File: path, What: err.Error()}
+		return nil, &format.Error{File: path, What: err.Error(), Cause: err}
 	}
 	defer root.Close()
 	info, err := root.Stat(name)
@@ -37,6 +54,14 @@ func read(s *Scenario, path string) ([]byte, error) {
 		return nil, &format.Error{File: path, What: "no such file"}
 	case err != nil:
 		return nil, &format.Error{File: path, What: reason(err)}
+	case wantsEntries && info.IsDir():
+		entries, err := fs.ReadDir(root.FS(), filepath.ToSlash(name))
+		if err != nil {
+			return nil, &format.Error{File: path, What: reason(err)}
+		}
+		return folders.Listing(entries)
+	case wantsEntries:
+		return nil, &format.Error{File: path, What: "this is not a folder"}
 	case !info.Mode().IsRegular():
 		return nil, &format.Error{File: path, What: "this is not a plain file"} // A pipe would block.
 	}
@@ -137,12 +162,12 @@ func from(folder, path string) string {
 var errOutside = errors.New("outside of the folders that are open")
 
 // openFolder opens the first of the folders that a path lies below, and says what the path is called in it.
-func openFolder(folders []string, path string) (*os.Root, string, error) {
+func openFolder(open []string, path string) (*os.Root, string, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return nil, "", err
 	}
-	for _, folder := range folders {
+	for _, folder := range open {
 		whole, err := filepath.Abs(folder)
 		if err != nil {
 			return nil, "", err

@@ -31,13 +31,13 @@ func workplace(t *testing.T) (own string) {
 	return own
 }
 
-// A scenario reads files below its own folder only, however the path leads away, and never waits for one.
+// A scenario reads files below its own folder and the current one only, however the path leads away, and never waits for one.
 func TestScenarioReadsBelowItsFolder(t *testing.T) {
 	own := workplace(t)
 	outside := filepath.Join(filepath.Dir(own), "outside.yaml")
 	for path, want := range map[string]string{
-		"inside.yaml": "", "./inside.yaml": "", "up/own/inside.yaml": "escapes", "../outside.yaml": "below its own folder only", outside: "below its own folder only",
-		"link.yaml": "escapes", "up/outside.yaml": "escapes", "pipe.yaml": "not a plain file", "none.yaml": "no such file", "/dev/zero": "below its own folder only",
+		"inside.yaml": "", "./inside.yaml": "", "up/own/inside.yaml": "escapes", "../outside.yaml": "below its own folder and the current one only", outside: "below its own folder and the current one only",
+		"link.yaml": "escapes", "up/outside.yaml": "escapes", "pipe.yaml": "not a plain file", "none.yaml": "no such file", "/dev/zero": "below its own folder and the current one only",
 	} {
 		s := decode(t, "  steps:\n  - {kubectl: apply -f "+path+"}")
 		s.File = filepath.Join(own, "test.yaml")
@@ -46,6 +46,18 @@ func TestScenarioReadsBelowItsFolder(t *testing.T) {
 		}
 		if s.Folders = []string{filepath.Dir(own)}; path == "../outside.yaml" && scenarios.Check(s) != nil {
 			t.Errorf("%s with the folder opened: %v", path, scenarios.Check(s))
+		}
+	}
+}
+
+// A scenario also reads below the current folder, and a link may lead from its own folder to there.
+func TestScenarioReadsBelowTheCurrentFolder(t *testing.T) {
+	t.Chdir(filepath.Dir(workplace(t)))
+	for path, allowed := range map[string]bool{"../outside.yaml": true, "link.yaml": true, "..": true, "../..": false} {
+		s := decode(t, "  steps:\n  - {kubectl: apply -f "+path+"}")
+		s.File = filepath.Join("own", "test.yaml")
+		if err := scenarios.Check(s); (err == nil) != allowed {
+			t.Errorf("%s: got %v, want allowed: %v", path, err, allowed)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		stdin = nil
 	}
 	files := kubectl.Files{
-		Read:  p.read,
+		Read: p.readBinary, Noted: p.noteOnce,
 		Stdin: stdin, SkipUnknownKinds: p.scenario.SkipUnknownKinds, SkipKinds: p.scenario.Spec.AcceptInactive,
 		FromCluster: p.scenario.FromCluster, Resources: p.resources, Assumed: p.addOns.assume,
 		Skipped: func(file string, kind *api.ErrNotServed, _ map[string]any) {

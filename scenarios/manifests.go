@@ -17,7 +17,8 @@ type ManifestOptions struct {
 	AcceptInactive []string
 	// AcceptUnready names objects that need not become ready: see format.Spec.
 	AcceptUnready []string
-	// Namespace is that of objects that name none; objects that name another one are refused.
+	// Namespace is that of objects that name none; objects that name another one are refused, except those of a chart.
+	// With Kustomizations or Chart, the namespace is assumed to exist.
 	Namespace string
 	// CreateNamespaces creates the namespaces that objects are in and no manifest before them creates.
 	CreateNamespaces bool
@@ -30,12 +31,22 @@ type ManifestOptions struct {
 	Inline bool
 	// Read reads a file; nil reads it from disk.
 	Read func(path string) ([]byte, error)
+	// Stdin is what the file "-" contains.
+	Stdin []byte
+	// Recursive also reads the folders in a folder, as kubectl's -R does.
+	Recursive bool
+	// Kustomizations are folders that are built as by kubectl's -k.
+	Kustomizations []string
+	// Chart names a Helm chart that is installed after the other manifests. RenderChart must then return what helm template
+	// --include-crds prints for it. apiVersions are the values for helm's flag --api-versions.
+	Chart       string
+	RenderChart func(apiVersions []string) ([]byte, error)
 }
 
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts
 // (two API servers, three members of the store), and everything in them must become ready. Each workload, and each
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints
-// them.
+// them. A file may also be a folder.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
 		Kubectl: func(lines ...string) format.Action { return Kubectl{lines} },

@@ -3,33 +3,64 @@ package format
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
-// DecodeChaos reads the chaos documents in a file, as Chaos Mesh reads them. Errors are *Error; several are joined.
+// DecodeChaos reads the chaos documents in a file, as kubectl reads manifests: YAML, JSON and the items of lists. Errors are *Error;
+// several are joined.
 func DecodeChaos(file string, data []byte) ([]*Chaos, error) {
 	var all []*Chaos
 	var problems []error
-	err := eachDocument(file, Text(data), func(n *yaml.Node) error {
-		c := &Chaos{}
-		if err := DecodeStrict(file, "", withoutServerFields(n), c); err != nil {
-			problems = append(problems, err)
-			return nil
+	for _, document := range stream.Split(Text(data)) {
+		root, err := document.Node()
+		if surplus := new(stream.SurplusError); errors.As(err, &surplus) {
+			return nil, &Error{File: file, Line: surplus.Line, What: surplus.Error()}
+		} else if err != nil {
+			return nil, SyntaxError(file, document.Line-1, err)
 		}
-		if c.File != "" {
-			problems = append(problems, &Error{File: file, Line: c.Line, Field: "file", What: "a chaos document names no other file"})
+		for _, n := range listItems(root) {
+			c := &Chaos{}
+			if err := DecodeStrict(file, "", withoutServerFields(n), c); err != nil {
+				problems = append(problems, err)
+				continue
+			}
+			if c.File != "" {
+				problems = append(problems, &Error{File: file, Line: c.Line, Field: "file", What: "a chaos document names no other file"})
+			}
+			all = append(all, c)
 		}
-		all = append(all, c)
-		return nil
-	})
-	if err != nil {
-		return nil, err
 	}
 	if len(all)+len(problems) == 0 {
 		return nil, &Error{File: file, What: "there is no chaos document in it"}
 	}
 	return all, errors.Join(problems...)
+}
+
+// listItems returns the items of a List at any depth. Any other node is its own only item, and so is a List with a field too many.
+func listItems(n *yaml.Node) (all []*yaml.Node) {
+	if n == nil {
+		return nil
+	}
+	_, kind := stream.Child(n, "kind")
+	_, items := stream.Child(n, "items")
+	fields := 0
+	for _, name := range []string{"apiVersion", "kind", "metadata", "items"} {
+		if key, _ := stream.Child(n, name); key != nil {
+			fields++
+		}
+	}
+	isList := kind != nil && strings.HasSuffix(kind.Value, "List") && items != nil && 2*fields == len(n.Content)
+	if !isList || items.Kind != yaml.SequenceNode && items.Tag != "!!null" {
+		return []*yaml.Node{n}
+	}
+	for _, item := range items.Content {
+		all = append(all, listItems(item)...)
+	}
+	return all
 }
 
 // withoutServerFields returns a chaos document without what a cluster adds to it, so that the output of kubectl get can be read.

@@ -23,7 +23,7 @@ type Scenario struct {
 	File string `json:"-"`
 	// Read reads the files that the scenario names by path; nil reads them from the folder that File is in.
 	Read func(path string) ([]byte, error) `json:"-"`
-	// Folders are open to the scenario beside its own folder, from which it reads, and the current one, to which it writes.
+	// Folders are open to the scenario beside its own folder, from which it reads, and the current one, which it reads and writes.
 	Folders []string `json:"-"`
 	// SkipUnknownKinds leaves out objects of manifests whose kind is not served, in place of refusing them.
 	SkipUnknownKinds bool `json:"-"`

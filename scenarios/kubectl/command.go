@@ -41,6 +41,8 @@ type Command struct {
 type options struct {
 	namespace       string
 	files           []string
+	recursive       bool
+	kustomization   string
 	selector        string
 	all             bool
 	replicas        int
@@ -154,7 +156,7 @@ func (p *Progress) Pending() string {
 
 func (e *execution) printf(format string, args ...any) { fmt.Fprintf(&e.out, format+"\n", args...) }
 
-// Files provides the manifests that -f names.
+// Files provides the manifests that -f and -k name.
 type Files struct {
 	// Read returns a file's content; paths are as written in the command.
 	Read func(path string) ([]byte, error)
@@ -164,6 +166,10 @@ type Files struct {
 	SkipUnknownKinds bool
 	SkipKinds        []string
 	Skipped          func(file string, kind *api.ErrNotServed, object map[string]any)
+	// Noted, if set, gets the notes about what was ignored in files and folders.
+	Noted func(...reports.Note)
+	// Generated says that kustomize or helm wrote the text. Errors then name objects instead of lines.
+	Generated bool
 	// Assumed, if set, allows the kinds of known add-ons without a definition. It gets each kind that is defined for that reason.
 	Assumed func(*addons.Kind)
 	// FromCluster takes objects as a cluster shows them: see the function of that name.
@@ -241,8 +247,8 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	if extra := c.surplus(before); len(extra) > 0 {
 		return nil, fmt.Errorf("kubectl %s: nothing takes %q: want kubectl %s %s, and each command by itself", line, strings.Join(extra, " "), v.name, v.usage)
 	}
-	if len(c.options.files) > 0 {
-		if c.objects, err = readManifests(c.options.files, c.options.namespace, flags.Changed("namespace"), files); err != nil {
+	if c.options.hasSources() {
+		if c.objects, err = c.options.readManifests(flags.Changed("namespace"), files); err != nil {
 			return nil, fmt.Errorf("kubectl %s: %w", line, err)
 		}
 	} else if len(c.args) < v.least {
@@ -254,7 +260,7 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 // surplus are the arguments, out of those before a --, that the command would ignore. Often they are another command.
 func (c *Command) surplus(before int) []string {
 	takes := before
-	switch hasFiles := len(c.options.files) > 0; {
+	switch hasFiles := c.options.hasSources(); {
 	case c.verb.usage == "-f FILE", hasFiles && (c.verb.least < 2 || c.verb.name == "create"):
 		takes = 0
 	case c.verb.name == "create" && before > 0:

@@ -55,7 +55,7 @@ var generated = []*api.Resource{api.Namespaces, api.ServiceAccounts, api.ConfigM
 
 // checkCreate refuses the subcommands of create that are not simulated.
 func (c *Command) checkCreate(args []string) error {
-	if c.verb.name != "create" || len(args) == 0 || len(c.options.files) > 0 {
+	if c.verb.name != "create" || len(args) == 0 || c.options.hasSources() {
 		return nil
 	}
 	what := args[0]

@@ -1,128 +1,163 @@
 package kubectl
 
 import (
-	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
-	"strconv"
+	"maps"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	sigsyaml "sigs.k8s.io/yaml"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
-// document is one document of a file: its text, and the line of the file on which that begins.
-type document struct {
-	text []byte
-	line int
+// Codes of the notes about files.
+const (
+	codeKubectlRejects reports.Code = "kubectl-rejects"
+	codeFieldsIgnored  reports.Code = "fields-ignored"
+)
+
+// entry is an object of a file that has not been decoded into its type yet.
+type entry struct {
+	raw    map[string]any
+	origin origin
 }
 
-// documents splits a file at lines that begin with ---, leaving out documents without content.
-func documents(data []byte) []document {
-	var all []document
-	current := document{line: 1}
-	number := 0
-	flush := func() {
-		if hasContent(current.text) {
-			all = append(all, current)
-		}
-		current = document{line: number + 1}
-	}
-	for line := range bytes.Lines(data) {
-		number++
-		if rest, ok := bytes.CutPrefix(line, []byte("---")); ok && (len(bytes.TrimSpace(rest)) == 0 || bytes.HasPrefix(bytes.TrimSpace(rest), []byte("#"))) {
-			flush()
-			continue
-		}
-		current.text = append(current.text, line...)
-	}
-	flush()
-	return all
+// parsedFile is what a file consists of. Each part of the file is in an entry, named in a note, or refused with a problem.
+type parsedFile struct {
+	entries  []entry
+	notes    []reports.Note
+	problems []error
+	// ignored names the fields that have no effect.
+	ignored []string
 }
 
-// hasContent tells a document from white space and comments.
-func hasContent(text []byte) bool {
-	for line := range bytes.Lines(text) {
-		line = bytes.TrimSpace(line)
-		if len(line) > 0 && line[0] != '#' && string(line) != "..." && string(line) != "null" {
-			return true
+// parseFile finds the objects in a file. generated says that a program wrote the text, so that its lines mean nothing to the user.
+func parseFile(path string, data []byte, generated bool) *parsedFile {
+	c := &parsedFile{}
+	if data = format.Text(data); !format.IsText(data) {
+		c.problems = append(c.problems, &format.Error{File: path, What: "this is not text in UTF-8 or UTF-16: want YAML or JSON"})
+		return c
+	}
+	for _, d := range stream.Split(data) {
+		at := origin{path: path, document: d, generated: generated}
+		if err := c.addDocument(at); err != nil {
+			c.problems = append(c.problems, err)
+		} else if d.Rejected != "" && !generated {
+			c.notes = append(c.notes, reports.Note{
+				Kind: reports.Remark, Code: codeKubectlRejects, Subject: at.place(d.Line),
+				Message: fmt.Sprintf("%s: kubectl rejects %s; it was read all the same", at.place(d.Line), d.Rejected),
+			})
 		}
 	}
-	return false
+	if len(c.ignored) > 0 {
+		c.notes = append(c.notes, reports.Note{
+			Kind: reports.Skipped, Code: codeFieldsIgnored, Subject: path, Message: "ignored, as by kubectl: " + strings.Join(slices.Compact(c.ignored), ", "),
+		})
+	}
+	return c
 }
 
-// fieldNames find the field that a decoder's message is about.
-var fieldNames = []*regexp.Regexp{
-	regexp.MustCompile(`(?:unknown|duplicate) field "([^"]+)"`),
-	regexp.MustCompile(`Go struct field \w+\.([\w.]+)`),
-	regexp.MustCompile(`in (\w[\w.]*): `),
+func (c *parsedFile) addDocument(at origin) error {
+	d := at.document
+	node, err := d.Node() // Other errors are left to the parser that kubectl uses.
+	if surplus := new(stream.SurplusError); errors.As(err, &surplus) {
+		return at.errorAt(surplus.Line, surplus.Error())
+	}
+	if node != nil && node.Kind != yaml.MappingNode {
+		return at.errorAt(d.FirstLine(), "this is not a Kubernetes object: want apiVersion, kind and metadata; several objects go into a List, or between lines with ---")
+	}
+	var raw map[string]any
+	if d.JSON {
+		err = json.Unmarshal(d.Text, &raw)
+	} else {
+		err = sigsyaml.Unmarshal(d.Text, &raw)
+	}
+	if err != nil {
+		return at.syntaxError(err)
+	}
+	if raw == nil {
+		return nil
+	}
+	if err := c.checkRepeatedKeys(at, node, true); err != nil {
+		return err
+	}
+	return c.addObjects(entry{raw, at})
 }
 
-// problem is a decoder's error about a document, with the line of the field that it names.
-func (d document) problem(path string, err error) error {
-	what := strings.TrimPrefix(err.Error(), "strict decoding error: ")
-	e := &format.Error{File: path, Line: d.firstLine(), What: what, Cause: err}
-	var unknown *api.ErrNotServed
-	if errors.As(err, &unknown) {
-		e.Line = d.lineOf("kind", e.Line)
-		if strings.HasPrefix(unknown.APIVersion, "chaos-mesh.org/") || unknown.APIVersion == format.APIVersion {
-			e.What = fmt.Sprintf("%s is a fault, not an object of the cluster: give its file to a step of its own, as in chaos: {file: faults.yaml}", unknown.Kind)
-		}
-		return e
+// checkRepeatedKeys finds keys that a mapping has twice. kubectl keeps the last value. If the key is the kind of an object, a whole
+// object would be lost, and that is an error.
+func (c *parsedFile) checkRepeatedKeys(at origin, n *yaml.Node, isObject bool) error {
+	if n == nil {
+		return nil
 	}
-	for _, expression := range fieldNames {
-		if m := expression.FindStringSubmatch(what); m != nil {
-			e.Line = d.lineOf(m[1], e.Line)
-			break
-		}
-	}
-	return e
-}
-
-// firstLine is the first line with content.
-func (d document) firstLine() int {
-	n := d.line
-	for line := range bytes.Lines(d.text) {
-		if hasContent(line) {
-			break
-		}
-		n++
-	}
-	return n
-}
-
-// lineOf finds a field by its path, such as spec.template.spec.containers[0].image; otherwise where there is none.
-func (d document) lineOf(path string, otherwise int) int {
-	var root yaml.Node
-	if yaml.Unmarshal(d.text, &root) != nil || len(root.Content) == 0 {
-		return otherwise
-	}
-	n := root.Content[0]
-	line := otherwise
-	for part := range strings.SplitSeq(path, ".") {
-		name, rest, _ := strings.Cut(part, "[")
-		key, value := childOf(n, name)
-		if key == nil {
-			return line
-		}
-		line, n = d.line-1+key.Line, value
-		if index, err := strconv.Atoi(strings.TrimSuffix(rest, "]")); err == nil && n.Kind == yaml.SequenceNode && index < len(n.Content) {
-			n = n.Content[index]
-		}
-	}
-	return line
-}
-
-func childOf(n *yaml.Node, name string) (key, value *yaml.Node) {
-	if n.Kind == yaml.MappingNode {
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			if n.Content[i].Value == name {
-				return n.Content[i], n.Content[i+1]
+	if n.Kind != yaml.MappingNode {
+		for _, item := range n.Content {
+			if err := c.checkRepeatedKeys(at, item, isObject); err != nil {
+				return err
 			}
 		}
+		return nil
 	}
-	return nil, nil
+	seen := map[string]int{}
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		key, value := n.Content[i], n.Content[i+1]
+		if before, ok := seen[key.Value]; ok && key.Tag != "!!merge" && !isSameScalar(n.Content[before+1], value) {
+			if _, name := stream.Child(n.Content[before+1], "name"); isObject && (key.Value == "kind" || key.Value == "items" || key.Value == "metadata" && name != nil) {
+				return at.errorAt(key.Line, fmt.Sprintf("%s is given twice, so kubectl would ignore the first object: put a line with --- before each object", key.Value))
+			}
+			c.ignored = append(c.ignored, fmt.Sprintf("%s, which is given again later (%s)", key.Value, at.place(n.Content[before].Line)))
+		}
+		seen[key.Value] = i
+		if err := c.checkRepeatedKeys(at, value, isObject && key.Value == "items"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isSameScalar(a, b *yaml.Node) bool {
+	return a.Kind == yaml.ScalarNode && b.Kind == yaml.ScalarNode && a.Value == b.Value
+}
+
+// addObjects adds an object, or the items of a list. The items of nested lists come after the others, as in kubectl's
+// FlattenListVisitor.
+func (c *parsedFile) addObjects(top entry) error {
+	for queue := []entry{top}; len(queue) > 0; queue = queue[1:] {
+		e := queue[0]
+		kind, _ := e.raw["kind"].(string)
+		of, isList := strings.CutSuffix(kind, "List")
+		value, hasItems := e.raw["items"]
+		items, isArray := value.([]any)
+		switch {
+		case kind == "List" && !hasItems, isList && value != nil && !isArray:
+			return e.origin.fieldError("items", "want the objects of the "+kind+" as a list in items")
+		case !isList || !hasItems:
+			c.entries = append(c.entries, e)
+			continue
+		}
+		for _, field := range slices.Sorted(maps.Keys(e.raw)) {
+			if !slices.Contains([]string{"apiVersion", "kind", "metadata", "items"}, field) {
+				c.ignored = append(c.ignored, fmt.Sprintf("%s of a %s (%s)", field, kind, e.origin.place(e.origin.lineOf(field))))
+			}
+		}
+		for i, item := range items {
+			at := e.origin
+			at.item += fmt.Sprintf("items[%d].", i)
+			object, ok := item.(map[string]any)
+			if !ok {
+				return at.fieldError("", "an item of the List is not an object")
+			}
+			if _, has := object["kind"]; !has && of != "" { // The items of a DeploymentList need not say what they are.
+				object["kind"], object["apiVersion"] = of, e.raw["apiVersion"]
+			}
+			queue = append(queue, entry{object, at})
+		}
+	}
+	return nil
 }

@@ -8,17 +8,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 )
-
-// origin is where an object is in its file.
-type origin struct {
-	path     string
-	document document
-	// item is the object's index in a List, or -1.
-	item int
-}
 
 // Counter adds up the objects and replicas that commands ask for. Its methods return an error if that is more than it allows.
 type Counter interface {
@@ -44,14 +35,7 @@ func Count(totals Counter, objects []Manifest) error {
 
 // Problem returns a *format.Error about a field of the object, with its file and line.
 func (m Manifest) Problem(field string, err error) error {
-	if m.origin.item >= 0 {
-		field = fmt.Sprintf("items[%d].%s", m.origin.item, field)
-	}
-	d := m.origin.document
-	return &format.Error{
-		File: m.origin.path, Line: d.lineOf(field, d.firstLine()),
-		What: fmt.Sprintf("%s: %s: %v", title(m.resource, m.object.GetName()), field, err),
-	}
+	return m.origin.fieldError(field, fmt.Sprintf("%s: %s%s: %v", title(m.resource, m.object.GetName()), m.origin.item, field, err))
 }
 
 // Count adds what the command asks for to the totals of a scenario, as far as that is known before it runs.

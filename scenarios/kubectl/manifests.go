@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -26,138 +24,60 @@ type Manifest struct {
 	origin origin
 }
 
-func readManifests(paths []string, namespace string, explicit bool, files Files) ([]Manifest, error) {
-	contents := make([][]byte, len(paths))
-	for i, path := range paths {
-		data := files.Stdin
-		if path == "-" {
-			if data == nil {
-				return nil, errors.New("-f - reads the step's manifest, and it has none")
-			}
-		} else {
-			var err error
-			if data, err = files.Read(path); err != nil {
-				return nil, err
-			}
-		}
-		contents[i] = data
-		ExpectDefinitions(data, files.resources())
-	}
-	var all []Manifest
-	for i, path := range paths {
-		found, err := ParseManifests(path, contents[i], namespace, explicit, files)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, found...)
-	}
-	if files.FromCluster {
-		var err error
-		if all, _, err = FromCluster(all); err != nil {
-			return nil, err
-		}
-	}
-	if len(all) == 0 {
-		return nil, errors.New("no objects passed to apply")
-	}
-	return all, nil
-}
-
 // ParseManifests decodes the objects in a file strictly, including the items of lists. namespace is the default namespace.
 // If explicit is set, an object with another namespace is an error, as in kubectl. Errors are *format.Error; several are
 // joined. A caller that sets files.Resources must call ExpectDefinitions for all its files first.
 func ParseManifests(path string, data []byte, namespace string, explicit bool, files Files) ([]Manifest, error) {
-	var all []Manifest
-	var problems []error
-	data = format.Text(data)
+	c := parseFile(path, data, files.Generated)
 	if files.Resources == nil {
-		ExpectDefinitions(data, files.resources())
+		c.expectDefinitions(files.resources())
 	}
-	for _, d := range documents(data) {
-		raws, isList, err := flatten(d.text)
-		if err != nil {
-			problems = append(problems, format.SyntaxError(path, d.line-1, err))
-			continue
+	files.note(c.notes)
+	var all []Manifest
+	for _, e := range c.entries {
+		if err := e.misplaced(); err != nil {
+			return nil, err
 		}
-		for i, raw := range raws {
-			m, err := decode(raw, namespace, explicit, files.resources())
-			var unknown *api.ErrNotServed
-			if errors.As(err, &unknown) && files.assume(unknown) {
-				m, err = decode(raw, namespace, explicit, files.resources())
-			}
-			if errors.As(err, &unknown) && files.skips(unknown) {
-				files.Skipped(path, unknown, raw)
-				continue
-			}
-			if err != nil {
-				problems = append(problems, d.problem(path, err))
-				continue
-			}
-			if m.origin = (origin{path, d, i}); !isList {
-				m.origin.item = -1
-			}
-			if m.source = path; path == "-" {
+		m, err := decode(e.raw, namespace, explicit, files.resources())
+		var unknown *api.ErrNotServed
+		if errors.As(err, &unknown) && files.assume(unknown) {
+			m, err = decode(e.raw, namespace, explicit, files.resources())
+		}
+		switch isUnknown := errors.As(err, &unknown); {
+		case isUnknown && files.skips(unknown):
+			files.Skipped(e.origin.file(), unknown, e.raw)
+		case isUnknown:
+			c.problems = append(c.problems, e.unservedError(unknown, files.resources()))
+		case err != nil:
+			c.problems = append(c.problems, e.origin.decodingError(err))
+		default:
+			if m.origin, m.source = e.origin, path; path == "-" {
 				m.source = "STDIN"
 			}
 			all = append(all, m)
 		}
 	}
-	return all, errors.Join(problems...)
+	return all, errors.Join(c.problems...)
 }
 
 // ExpectDefinitions adds the custom resources that a file defines, wherever in it. What is wrong with a definition is found
 // later.
 func ExpectDefinitions(data []byte, resources *api.Table) {
-	data = format.Text(data)
-	if !bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
-		return
-	}
-	for _, d := range documents(data) {
-		raws, _, _ := flatten(d.text)
-		for _, raw := range raws {
-			if raw["kind"] != api.CustomResourceDefinitions.Kind {
-				continue
-			}
-			object, _, _ := api.Decode(mustJSON(raw))
-			if definition, ok := object.(*apiextensionsv1.CustomResourceDefinition); ok {
-				resources.Expect(definition)
-			}
-		}
+	if data = format.Text(data); bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
+		parseFile("", data, false).expectDefinitions(resources)
 	}
 }
 
-// flatten gives a document's objects: one, or a List's items.
-func flatten(document []byte) (objects []map[string]any, list bool, err error) {
-	var raw map[string]any
-	if err := yaml.Unmarshal(document, &raw); err != nil {
-		return nil, false, err
-	}
-	if raw == nil {
-		return nil, false, nil
-	}
-	items, isList := raw["items"].([]any)
-	kind, _ := raw["kind"].(string)
-	if of, typed := strings.CutSuffix(kind, "List"); typed && isList {
-		objects, err = itemsOf(items, of, raw["apiVersion"])
-		return objects, true, err
-	}
-	return []map[string]any{raw}, false, nil
-}
-
-// itemsOf gives a List's objects. Those of a typed list, such as a DeploymentList, need not say what they are.
-func itemsOf(items []any, kind string, apiVersion any) ([]map[string]any, error) {
-	var all []map[string]any
-	for _, item := range items {
-		object, ok := item.(map[string]any)
-		if !ok {
-			return nil, errors.New("an item of the List is not an object")
+func (c *parsedFile) expectDefinitions(resources *api.Table) {
+	for _, e := range c.entries {
+		if e.raw["kind"] != api.CustomResourceDefinitions.Kind {
+			continue
 		}
-		if _, has := object["kind"]; !has && kind != "" {
-			object["kind"], object["apiVersion"] = kind, apiVersion
+		object, _, _ := api.Decode(mustJSON(e.raw))
+		if definition, ok := object.(*apiextensionsv1.CustomResourceDefinition); ok {
+			resources.Expect(definition)
 		}
-		all = append(all, object)
 	}
-	return all, nil
 }
 
 func decode(raw map[string]any, namespace string, explicit bool, resources *api.Table) (Manifest, error) {

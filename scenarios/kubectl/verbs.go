@@ -112,6 +112,8 @@ func describeFlags(f *pflag.FlagSet, o *options) {
 
 func fileFlags(f *pflag.FlagSet, o *options) {
 	f.StringSliceVarP(&o.files, "filename", "f", nil, "")
+	f.BoolVarP(&o.recursive, "recursive", "R", false, "")
+	f.StringVarP(&o.kustomization, "kustomize", "k", "", "")
 }
 
 func applyFlags(f *pflag.FlagSet, o *options) {
@@ -122,7 +124,7 @@ func applyFlags(f *pflag.FlagSet, o *options) {
 }
 
 func createFlags(f *pflag.FlagSet, o *options) {
-	f.StringSliceVarP(&o.files, "filename", "f", nil, "")
+	fileFlags(f, o)
 	f.StringSliceVar(&o.images, "image", nil, "")
 	f.StringArrayVar(&o.literals, "from-literal", nil, "")
 	f.IntVar(&o.replicas, "replicas", 1, "")
@@ -136,7 +138,7 @@ func createFlags(f *pflag.FlagSet, o *options) {
 
 func deleteFlags(f *pflag.FlagSet, o *options) {
 	selectorFlag(f, o)
-	f.StringSliceVarP(&o.files, "filename", "f", nil, "")
+	fileFlags(f, o)
 	f.BoolVar(&o.force, "force", false, "")
 	f.Int64Var(&o.gracePeriod, "grace-period", -1, "")
 	f.BoolVar(&o.wait, "wait", true, "")

@@ -83,7 +83,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 
 // runDrill returns the name of the manifests' scenario, and what drill.Run returns.
 func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Result, error) {
-	if len(f.manifests) == 0 {
+	if !f.hasManifests() {
 		return "", nil, errors.New("drill requires -f MANIFEST; see `fauxkube drill --help`")
 	}
 	sources, err := a.manifestSource(&f.runFlags)

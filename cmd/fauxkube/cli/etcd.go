@@ -255,7 +255,7 @@ Nodes in the file that the scenario's nodePools do not bring have lost their mac
 		Example: "  fauxkube etcd snapshot restore store.db quickstart",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) == 1 && len(f.manifests) == 0 {
+			if len(args) == 1 && !f.hasManifests() {
 				return errors.New("restore requires a SCENARIO or -f MANIFEST behind the FILE, got neither; see `fauxkube etcd snapshot restore --help`")
 			}
 			f.restore = args[0]

@@ -31,7 +31,7 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 	o.Repeat = layout.Command(slices.Concat([]string{"fauxkube", "run"}, words, flags)...)
 	switch {
 	case o.Restore != nil: // get cannot restore a store.
-	case words[0] == "-f":
+	case s.isOfManifests():
 		o.GetFlags = words
 	default:
 		o.GetFlags = append([]string{"--in"}, words...)

@@ -80,7 +80,7 @@ func (a *app) lookCommand(c *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if len(f.manifests) > 0 && flags.Changed("namespace") {
+		if f.hasManifests() && flags.Changed("namespace") {
 			f.namespace = flags.Lookup("namespace").Value.String()
 		}
 		return a.look(c.Context(), f, k)
@@ -138,7 +138,7 @@ func (a *app) lookJob(f *lookFlags) (job, error) {
 	switch {
 	case f.scenario != "":
 		args = []string{f.scenario}
-	case len(f.manifests) == 0:
+	case !f.hasManifests():
 		return job{}, errors.New("which run? Add --in SCENARIO, e.g. --in quickstart, or -f MANIFEST")
 	}
 	sources, err := a.runSources(&f.runFlags, args)

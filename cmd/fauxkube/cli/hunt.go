@@ -92,7 +92,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 // options turns the flags into those of a hunt.
 func (f *huntFlags) options() (hunt.Options, error) {
 	o := hunt.Options{
-		Shard: uint64(f.shard.Number), Shards: uint64(f.shard.Of), Application: len(f.manifests) > 0,
+		Shard: uint64(f.shard.Number), Shards: uint64(f.shard.Of), Application: f.hasManifests(),
 		For: time.Duration(f.lasts), Stories: int(f.stories), Folder: filepath.Clean(f.out), Fresh: f.fresh,
 	}
 	if o.Shards > 0 { // Shards on one machine must not replace each other's findings.
@@ -189,9 +189,9 @@ func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary)
 	var sources []source
 	var err error
 	switch {
-	case len(f.manifests) > 0 && len(args) > 0:
-		return nil, fmt.Errorf("both a scenario (%s) and -f (%s): give one of them", args[0], f.manifests[0])
-	case len(f.manifests) > 0:
+	case f.hasManifests() && len(args) > 0:
+		return nil, f.bothError(args[0])
+	case f.hasManifests():
 		f.inline = true
 		sources, err = a.manifestSource(&f.runFlags)
 	case len(args) == 0:

@@ -62,8 +62,10 @@ func ranges(seeds []uint64) string {
 
 // origin says where a scenario comes from, seen from a folder, so that both can be moved together.
 func (s source) origin(from string) string {
-	if s.words[0] == "-f" {
-		flags := slices.IndexFunc(s.words, func(word string) bool { return strings.HasPrefix(word, "--") })
+	if s.isOfManifests() {
+		flags := slices.IndexFunc(s.words, func(word string) bool {
+			return word == "--namespace" || word == "--create-namespaces" || word == "--nodes"
+		})
 		return layout.Command(s.words[:flags]...)
 	}
 	if s.scenario.File == "" {

@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -14,40 +18,119 @@ import (
 // defaultNodes is how many nodes manifests are run on.
 const defaultNodes = 3
 
-// manifestSource makes a scenario of what -f names.
+// manifestFlags say where manifests come from.
+type manifestFlags struct {
+	manifests      []string
+	recursive      bool
+	kustomizations []string
+	charts         []string // At most one is allowed.
+	values         []string
+	release        string
+}
+
+func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
+	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; may be given again")
+	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the folders in a folder of -f")
+	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; may be given again")
+	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install; needs helm on the PATH")
+	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; may be given again")
+	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
+}
+
+// origins returns the files and folders that -f, -k and --chart name.
+func (m *manifestFlags) origins() []string {
+	return slices.Concat(m.manifests, m.kustomizations, m.charts)
+}
+
+// hasManifests reports whether manifests take the place of a scenario.
+func (m *manifestFlags) hasManifests() bool { return len(m.origins()) > 0 }
+
+// originWords returns the flags that name the same manifests.
+func (m *manifestFlags) originWords() (words []string) {
+	add := func(flag string, values []string) {
+		for _, value := range values {
+			words = append(words, flag, value)
+		}
+	}
+	add("-f", m.manifests)
+	if m.recursive {
+		words = append(words, "-R")
+	}
+	add("-k", m.kustomizations)
+	add("--chart", m.charts)
+	add("--values", m.values)
+	if m.release != "" {
+		words = append(words, "--release", m.release)
+	}
+	return words
+}
+
+// checkOrigins refuses flags that would have no effect.
+func (m *manifestFlags) checkOrigins() error {
+	switch {
+	case m.recursive && len(m.manifests) == 0:
+		return errors.New("-R goes with -f FOLDER")
+	case len(m.charts) == 0 && (len(m.values) > 0 || m.release != ""):
+		return errors.New("--values and --release go with --chart")
+	case len(m.charts) > 1:
+		return errors.New("--chart can be given only once: make the charts dependencies of one chart")
+	case slices.Contains(m.origins(), ""):
+		return errors.New("-f, -k and --chart need a path, and one is empty")
+	}
+	return nil
+}
+
+// bothError is the error for a command line with manifests and a scenario.
+func (m *manifestFlags) bothError(scenario string) error {
+	if err := m.checkOrigins(); err != nil {
+		return err
+	}
+	words := m.originWords()
+	return fmt.Errorf("both a scenario (%s) and %s (%s): give one of them", scenario, words[0], words[1])
+}
+
+// isOfManifests reports whether the source was made of manifests.
+func (s source) isOfManifests() bool {
+	return slices.Contains([]string{"-f", "-k", "--chart"}, s.words[0])
+}
+
+// manifestSource makes a scenario of what -f, -k and --chart name.
 func (a *app) manifestSource(f *runFlags) ([]source, error) {
 	return a.loaded(func() ([]source, error) { return a.loadManifests(f) })
 }
 
-func (a *app) loadManifests(f *runFlags) ([]source, error) {
-	nodes := f.nodes
-	if nodes == 0 {
-		nodes = defaultNodes
-	}
-	files, err := manifestFiles(f.manifests)
-	if err != nil {
+func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
+	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
+	nodes := cmp.Or(f.nodes, defaultNodes)
 	options := scenarios.ManifestOptions{
 		Nodes: int(nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
+		Recursive: f.recursive, Kustomizations: f.kustomizations,
 	}
-	if slices.Contains(files, standardInput) {
-		if options.Read, err = a.readOnce(); err != nil {
+	if slices.Contains(f.manifests, "-") {
+		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {
 			return nil, err
 		}
 	}
-	s, err := scenarios.FromManifests(files, options)
+	var notes []reports.Note
+	if len(f.charts) > 0 {
+		options.Chart = f.charts[0]
+		options.RenderChart = func(apiVersions []string) (data []byte, err error) {
+			data, notes, err = a.renderChart(f, apiVersions)
+			return data, err
+		}
+	}
+	s, err := scenarios.FromManifests(f.manifests, options)
 	if err != nil {
 		return nil, err
 	}
+	s.AddNote(notes...)
 	if err := f.changes.apply(s); err != nil {
 		return nil, err
 	}
-	var words []string
-	for _, manifest := range f.manifests {
-		words = append(words, "-f", manifest)
-	}
+	words := f.originWords()
 	if f.namespace != "" {
 		words = append(words, "--namespace", f.namespace)
 	}
@@ -57,47 +140,66 @@ func (a *app) loadManifests(f *runFlags) ([]source, error) {
 	return []source{{s, append(append(words, "--nodes", fmt.Sprint(nodes)), f.changes.words()...)}}, scenarios.Check(s)
 }
 
-// standardInput is what -f - is called from then on: kubectl's own - has another meaning in a step.
-const standardInput = "/dev/stdin"
+// Codes of the notes about charts.
+const (
+	codeValuesNotChecked reports.Code = "values-not-checked"
+	codeChartNotKept     reports.Code = "chart-not-kept"
+)
 
-// readOnce returns a reader of files that keeps what came from standard input.
-func (a *app) readOnce() (func(string) ([]byte, error), error) {
-	typed, err := format.ReadAll("standard input", a.in)
+// renderChart prints helm's warnings, which stay out of reports because they can quote values.
+func (a *app) renderChart(f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
+	result, err := helm.Render(a.ctx, helm.Release{
+		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
+		KubeVersion: api.KubernetesVersion, APIVersions: apiVersions,
+	})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return func(path string) ([]byte, error) {
-		if path == standardInput {
-			return typed, nil
-		}
-		return format.ReadFile(path)
-	}, nil
+	if result.Warnings != "" {
+		_, _ = fmt.Fprintln(a.err, "helm: "+result.Warnings)
+	}
+	if result.RemoteSchema != "" {
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: codeValuesNotChecked,
+			Message: "the chart's values were not validated, because " + result.RemoteSchema + " refers to a URL and nothing is downloaded",
+		})
+	}
+	if result.NotKept != nil {
+		notes = append(notes, reports.Note{
+			Kind: reports.Remark, Code: codeChartNotKept,
+			Message: fmt.Sprintf("the rendered chart could not be kept, so its random values will differ when this command is repeated: %v", result.NotKept),
+		})
+	}
+	return []byte(result.Manifests), notes, nil
 }
 
-// manifestFiles puts the files of a folder in its place, as kubectl does: not those of folders within it.
-func manifestFiles(paths []string) ([]string, error) {
-	var files []string
-	for _, path := range paths {
-		if path == "-" {
-			path = standardInput
-		}
-		if strings.Contains(path, "://") {
-			return nil, fmt.Errorf("%s: a run reads files only, so that it can be repeated: download it first", path)
-		}
-		entries, err := os.ReadDir(path)
-		if err != nil {
-			files = append(files, path) // Not a folder: whoever reads it will say what is wrong.
-			continue
-		}
-		before := len(files)
-		for _, entry := range entries {
-			if isYAML(entry.Name()) || filepath.Ext(entry.Name()) == ".json" {
-				files = append(files, filepath.Join(path, entry.Name()))
-			}
-		}
-		if len(files) == before {
-			return nil, fmt.Errorf("%s: no manifest in this folder: a manifest is a .yaml, .yml or .json file", path)
-		}
+// adviseSkipping adds to an error the flags that leave out objects of kinds that are not served. It does so only if the command has
+// these flags, and if the run would still test what the user means without any of the objects.
+func (a *app) adviseSkipping(err error) error {
+	skippable, others := countUnserved(err)
+	if skippable == 0 || others > 0 || a.command == nil || a.command.Flags().Lookup("skip-unknown-kinds") == nil {
+		return err
 	}
-	return files, nil
+	return fmt.Errorf("%w; if the application works without such objects, --accept-inactive KIND leaves out the kind's objects, "+
+		"--skip-unknown-kinds all that are not served", err)
+}
+
+// countUnserved counts the errors about kinds that are not served in a tree of errors.
+func countUnserved(err error) (skippable, others int) {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		for _, part := range joined.Unwrap() {
+			s, o := countUnserved(part)
+			skippable, others = skippable+s, others+o
+		}
+		return skippable, others
+	}
+	var unserved interface{ Skippable() bool }
+	switch {
+	case !errors.As(err, &unserved):
+		return 0, 0
+	case unserved.Skippable():
+		return 1, 0
+	}
+	return 0, 1
 }

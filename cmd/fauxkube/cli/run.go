@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/openmetrics"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -21,7 +20,7 @@ import (
 
 // runFlags are the flags of run.
 type runFlags struct {
-	manifests        []string
+	manifestFlags
 	nodes            count
 	namespace        string
 	createNamespaces bool
@@ -45,7 +44,7 @@ type runFlags struct {
 func (a *app) runCommand() *cobra.Command {
 	f := &runFlags{}
 	c := &cobra.Command{
-		Use:   "run (SCENARIO | -f MANIFEST...)",
+		Use:   "run (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER)",
 		Short: "Run a scenario, or your manifests on a default cluster",
 		Long: `Run a scenario: the name of one of the library (see list), a file, or - for standard input. All its seeds run, one
 after the other, unless --seed or --seeds says otherwise.
@@ -53,6 +52,9 @@ after the other, unless --seed or --seeds says otherwise.
 With -f no scenario is needed: the manifests are applied to a cluster of --nodes nodes, and the run ends when everything
 in them is ready, or cannot become so, with what is not and why. They may come from a running cluster, as in
 kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-namespaces -f -
+
+-k builds a kustomization as kubectl does. --chart renders a Helm chart with the helm on your PATH, and installs it with its
+hooks. Both can be combined with -f, and every flag that goes with -f goes with them. Nothing is downloaded.
 
 --set asks what a setting of Kubernetes changes, e.g. --set controllerManager.node-monitor-grace-period=20s. The command
 list settings shows them all.
@@ -69,6 +71,8 @@ Fauxkube; 130 interrupted.`,
   fauxkube run quickstart --seeds 1-20 --quiet
   fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s
   fauxkube run -f app.yaml --nodes 10
+  fauxkube run -k overlays/production -n shop
+  fauxkube run --chart charts/shop --values production.yaml -n shop
   fauxkube run my-scenario.yaml --seed 7 --json report.json --trace run.trace`,
 		ValidArgsFunction: completeOneScenario,
 		RunE:              func(c *cobra.Command, args []string) error { return a.run(c.Context(), f, args) },
@@ -115,7 +119,7 @@ func (f *runFlags) addNamespace(flags *pflag.FlagSet) {
 
 // addManifests adds the flags about manifests and the cluster on which they are tried, which run shares with drill, get and describe.
 func (f *runFlags) addManifests(flags *pflag.FlagSet) {
-	flags.StringArrayVarP(&f.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; may be given again")
+	f.addOrigins(flags)
 	flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes, with -f (default %d)", defaultNodes))
 	flags.BoolVar(&f.createNamespaces, "create-namespaces", false, "create the namespaces that no manifest creates, with -f")
 	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "the control plane's hosts are no nodes, as on EKS, GKE and AKS")
@@ -146,7 +150,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	defer metricsFile.discard()
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
-		runs := nothingRan(append(args, f.manifests...), err)
+		runs := nothingRan(append(args, f.origins()...), err)
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	if traceFile != nil {
@@ -186,9 +190,6 @@ func (a *app) seedWarning(asked seeds) []reports.Note {
 // runJobs prepares everything that is to run.
 func (a *app) runJobs(f *runFlags, args []string) ([]job, error) {
 	sources, err := a.runSources(f, args)
-	if unknown := new(api.ErrNotServed); errors.As(err, &unknown) && unknown.Served() == nil {
-		return nil, fmt.Errorf("%w; --accept-inactive KIND leaves out the kind's objects, --skip-unknown-kinds all that are not served", err)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -204,9 +205,9 @@ func (a *app) runJobs(f *runFlags, args []string) ([]job, error) {
 // runSources loads what the arguments or -f name.
 func (a *app) runSources(f *runFlags, args []string) ([]source, error) {
 	switch {
-	case len(f.manifests) > 0 && len(args) > 0:
-		return nil, fmt.Errorf("both a scenario (%s) and -f (%s): give one of them", args[0], f.manifests[0])
-	case len(f.manifests) > 0:
+	case f.hasManifests() && len(args) > 0:
+		return nil, f.bothError(args[0])
+	case f.hasManifests():
 		return a.manifestSource(f)
 	case len(args) != 1:
 		return nil, fmt.Errorf("run requires a SCENARIO or -f MANIFEST, got %d arguments; see `fauxkube run --help`", len(args))
@@ -225,7 +226,7 @@ func (f *runFlags) onlyWithManifests() error {
 	case f.namespace != "" || f.createNamespaces:
 		return errors.New("--namespace and --create-namespaces go with -f: a scenario's kubectl lines name their namespaces")
 	}
-	return nil
+	return f.checkOrigins()
 }
 
 // jobs is a job for each scenario and seed.

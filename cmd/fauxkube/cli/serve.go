@@ -97,8 +97,8 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	if err != nil {
 		return err
 	}
-	o := serve.Options{Run: j.options, Speed: serve.Speed(f.speed), Port: int(f.port), FromStart: len(args)+len(f.manifests) == 0}
-	if len(f.manifests) > 0 {
+	o := serve.Options{Run: j.options, Speed: serve.Speed(f.speed), Port: int(f.port), FromStart: len(args) == 0 && !f.hasManifests()}
+	if f.hasManifests() {
 		o.HeadStart = manifestsHeadStart
 	}
 	if recording != nil {
@@ -183,7 +183,7 @@ func (a *app) welcome(kubeconfig string, server *serve.Server, took time.Duratio
 func (a *app) serveJob(f *serveFlags, args []string) (job, error) {
 	var sources []source
 	var err error
-	if len(args) == 0 && len(f.manifests) == 0 {
+	if len(args) == 0 && !f.hasManifests() {
 		sources, err = f.emptyCluster()
 	} else {
 		sources, err = a.runSources(&f.runFlags, args)

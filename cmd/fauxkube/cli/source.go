@@ -90,7 +90,7 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 	if errors.Is(err, batch.ErrAbandoned) {
 		return nil, errInterrupted
 	}
-	return sources, err
+	return sources, a.adviseSkipping(err)
 }
 
 func (a *app) loadOne(argument string, l changes) ([]source, error) {

@@ -8,6 +8,8 @@ import (
 // Codes of the notes that this package adds to a scenario.
 const (
 	codeMissingNamespace reports.Code = "missing-namespace"
+	codeAssumedNamespace reports.Code = "assumed-namespace"
+	codeHooksNotRun      reports.Code = "hooks-not-run"
 	codeKindsSkipped     reports.Code = "kinds-skipped"
 	codeTooLongToApply   reports.Code = "too-long-to-apply"
 	codeMissingSecrets   reports.Code = "missing-secrets"

@@ -7,6 +7,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -16,13 +18,11 @@ func (s *Set) Scan(text string) {
 	if !strings.Contains(text, "ecret") {
 		return
 	}
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	for {
+	for _, d := range stream.Split([]byte(text)) {
 		var document yaml.Node
-		if decoder.Decode(&document) != nil {
-			return
+		if yaml.Unmarshal(d.Text, &document) == nil {
+			s.walk(&document, text)
 		}
-		s.walk(&document, text)
 	}
 }
 

@@ -1,0 +1,174 @@
+package helm
+
+import (
+	"archive/tar"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// chart is what must be known about a chart before helm runs.
+type chart struct {
+	// Name and Dependencies are those of Chart.yaml.
+	Name         string
+	Dependencies []struct{ Name string }
+
+	// path is absolute, so that helm cannot take it for the name of a chart in a repository.
+	path string
+	// present are the names of the charts below this one.
+	present      []string
+	remoteSchema string
+}
+
+// readChart reads all files of a chart, and writes them to a hash.
+func readChart(name string, hash io.Writer) (*chart, error) {
+	if strings.Contains(name, "://") {
+		return nil, &format.Error{File: name, What: notDownloaded + ", with helm pull"}
+	}
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, &format.Error{File: name, What: "no such folder: --chart takes a local chart, which helm pull downloads", Cause: err}
+	}
+	c := &chart{}
+	if c.path, err = filepath.Abs(name); err != nil {
+		return nil, err
+	}
+	if !info.IsDir() {
+		err = c.addFile(c.path, "chart.tgz", hash)
+	} else if _, missing := os.Stat(filepath.Join(name, "Chart.yaml")); missing == nil {
+		err = c.addFolder(c.path, "", nil, hash)
+	}
+	if err != nil {
+		return nil, &format.Error{File: name, What: err.Error(), Cause: err}
+	}
+	if c.Name == "" {
+		return nil, &format.Error{File: name, What: "this is not a Helm chart: want a folder or a .tgz file that has a Chart.yaml with a name"}
+	}
+	return c, nil
+}
+
+// addFolder follows symbolic links, as helm does. above are the folders that lead to this one.
+func (c *chart) addFolder(folder, name string, above []os.FileInfo, hash io.Writer) error {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return err
+	}
+	cache, _ := cacheFolder()
+	for _, entry := range entries {
+		inner := filepath.Join(folder, entry.Name())
+		info, err := os.Stat(inner)
+		switch {
+		case err != nil || entry.Name() == ".git" || inner == cache: // helm reports a broken link if it needs the file.
+			continue
+		case info.Mode().IsRegular():
+			err = c.addFile(inner, path.Join(name, entry.Name()), hash)
+		case info.IsDir() && !slices.ContainsFunc(above, func(other os.FileInfo) bool { return os.SameFile(info, other) }):
+			err = c.addFolder(inner, path.Join(name, entry.Name()), append(above, info), hash)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *chart) addFile(file, name string, hash io.Writer) error {
+	opened, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = opened.Close() }()
+	content := io.TeeReader(opened, hash)
+	if file == c.path {
+		c.inspectArchive("", content, 0)
+	} else {
+		c.inspect(name, content, 0)
+	}
+	if _, err := io.Copy(io.Discard, content); err != nil {
+		return err
+	}
+	size, err := opened.Seek(0, io.SeekCurrent)
+	_, _ = fmt.Fprintf(hash, "%d %q\n", size, name)
+	return err
+}
+
+// inspect looks at a file of the chart. helm reports what is wrong with it.
+func (c *chart) inspect(name string, content io.Reader, depth int) {
+	read := func() []byte {
+		data, _ := format.ReadAll(name, content)
+		return format.Text(data)
+	}
+	switch base := path.Base(name); {
+	case name == "Chart.yaml":
+		_ = yaml.Unmarshal(read(), c)
+	case base == "Chart.yaml":
+		var inner chart
+		_ = yaml.Unmarshal(read(), &inner)
+		c.present = append(c.present, inner.Name)
+	case base == "values.schema.json":
+		var schema any
+		if json.Unmarshal(read(), &schema) == nil && refersToURL(schema, false) {
+			c.remoteSchema = name
+		}
+	case path.Ext(name) == ".tgz" && path.Base(path.Dir(name)) == "charts":
+		c.inspectArchive(name, content, depth)
+	}
+}
+
+// deepestArchive limits archives within archives.
+const deepestArchive = 20
+
+func (c *chart) inspectArchive(name string, content io.Reader, depth int) {
+	unpacked, err := gzip.NewReader(content)
+	if err != nil || depth > deepestArchive {
+		return
+	}
+	for archive := tar.NewReader(unpacked); ; {
+		header, err := archive.Next()
+		if err != nil {
+			return
+		}
+		_, inner, _ := strings.Cut(header.Name, "/") // The first part is the chart's name.
+		c.inspect(path.Join(name, inner), archive, depth+1)
+	}
+}
+
+// refersToURL reports whether a JSON schema refers to a document that helm would fetch. hasID says that relative references
+// resolve against a URL.
+func refersToURL(schema any, hasID bool) bool {
+	isURL := func(text string) bool {
+		return strings.HasPrefix(strings.ToLower(text), "http:") || strings.HasPrefix(strings.ToLower(text), "https:")
+	}
+	switch s := schema.(type) {
+	case []any:
+		return slices.ContainsFunc(s, func(item any) bool { return refersToURL(item, hasID) })
+	case map[string]any:
+		for _, key := range []string{"$id", "id"} {
+			id, _ := s[key].(string)
+			hasID = hasID || isURL(id)
+		}
+		for key, value := range s {
+			target, _ := value.(string)
+			isReference := key == "$ref" || key == "$dynamicRef" || key == "$recursiveRef" || key == "$schema"
+			isBuiltIn := key == "$schema" && strings.Contains(target, "://json-schema.org/")
+			if isReference && !isBuiltIn && (isURL(target) || hasID && target != "" && target[0] != '#') || refersToURL(value, hasID) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (c *chart) lacksDependencies() bool {
+	return slices.ContainsFunc(c.Dependencies, func(d struct{ Name string }) bool { return !slices.Contains(c.present, d.Name) })
+}

@@ -1,0 +1,144 @@
+// Package helm renders a chart with the helm program on the PATH. It calls helm template with the arguments that Argo CD v3 uses
+// (util/helm/cmd.go), but it never downloads dependencies.
+//
+// Templates can draw random values, such as passwords and certificates. The result is therefore kept in the user's cache folder,
+// and used again while chart, values, arguments and helm stay the same. A command that is repeated gets the same objects.
+package helm
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// Release says what is rendered.
+type Release struct {
+	// Chart is a folder or a .tgz file.
+	Chart string
+	// Values are files; a later one takes precedence.
+	Values []string
+	// Name is the name of the release. It is the chart's if it is empty.
+	Name        string
+	Namespace   string
+	KubeVersion string
+	APIVersions []string
+}
+
+// Result is a rendered chart.
+type Result struct {
+	Manifests string `json:"manifests"`
+	// Warnings is what helm wrote to standard error.
+	Warnings string `json:"warnings,omitempty"`
+	// RemoteSchema names a schema of values that refers to a URL. If there is one, the values were not validated.
+	RemoteSchema string `json:"-"`
+	// NotKept says why the result could not be kept, or is nil.
+	NotKept error `json:"-"`
+}
+
+// Render renders a chart, or returns the result that was kept.
+func Render(ctx context.Context, r Release) (*Result, error) {
+	key := sha256.New()
+	c, err := readChart(r.Chart, key)
+	if err != nil {
+		return nil, err
+	}
+	var values [][]byte
+	for _, path := range r.Values {
+		if strings.Contains(path, "://") {
+			return nil, &format.Error{File: path, What: notDownloaded}
+		}
+		data, err := format.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, data)
+	}
+	program, info, err := find()
+	if err != nil {
+		return nil, err
+	}
+	arguments := r.arguments(c)
+	_, _ = fmt.Fprintf(key, "%q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values)
+	result, err := kept(fmt.Sprintf("%x", key.Sum(nil)), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
+	if err != nil {
+		return nil, err
+	}
+	result.RemoteSchema = c.remoteSchema
+	return result, nil
+}
+
+const notDownloaded = "a run reads files only, so that it can be repeated: download it first"
+
+// ErrNoHelm is the error if there is no helm program.
+var ErrNoHelm = errors.New("--chart needs the program helm, which is not on the PATH: install it with your package manager, " +
+	"such as `brew install helm` or `snap install helm --classic`, or see https://helm.sh/docs/intro/install/")
+
+func find() (string, os.FileInfo, error) {
+	program, err := exec.LookPath("helm")
+	if err != nil {
+		return "", nil, ErrNoHelm
+	}
+	info, err := os.Stat(program)
+	return program, info, err
+}
+
+// arguments returns those that follow the chart, except the files of values.
+func (r Release) arguments(c *chart) []string {
+	name := r.Name
+	if name == "" {
+		name = strings.ToLower(strings.ReplaceAll(c.Name, "_", "-"))
+	}
+	arguments := []string{"--name-template", name, "--namespace", r.Namespace, "--kube-version", r.KubeVersion}
+	for _, version := range r.APIVersions {
+		arguments = append(arguments, "--api-versions", version)
+	}
+	if c.remoteSchema != "" {
+		arguments = append(arguments, "--skip-schema-validation") // helm would fetch the schema.
+	}
+	return append(arguments, "--include-crds")
+}
+
+// run runs helm. It gets private copies of the values, since a pipe can be read only once.
+func (r Release) run(ctx context.Context, program string, c *chart, arguments []string, values [][]byte) (*Result, error) {
+	folder, err := os.MkdirTemp("", "fauxkube-values-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(folder) }()
+	var names []string
+	for i, data := range values {
+		path := filepath.Join(folder, strconv.Itoa(i)+".yaml")
+		if err := os.WriteFile(path, data, privateFile); err != nil {
+			return nil, err
+		}
+		arguments, names = append(arguments, "--values", path), append(names, path, r.Values[i])
+	}
+	var out, said bytes.Buffer
+	command := exec.CommandContext(ctx, program, append([]string{"template", c.path}, arguments...)...)
+	command.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false")
+	command.Stdout, command.Stderr, command.WaitDelay = &out, &said, time.Second
+	err = command.Run()
+	message := strings.TrimSpace(strings.NewReplacer(names...).Replace(said.String()))
+	switch {
+	case err != nil && message == "":
+		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + err.Error(), Cause: err}
+	case err != nil:
+		if c.lacksDependencies() {
+			message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first."
+		}
+		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + message, Cause: err}
+	case out.Len() > format.MaxFileBytes:
+		return nil, &format.Error{File: r.Chart, What: fmt.Sprintf("the rendered chart is larger than %d MiB, which is the most that is read", format.MaxFileBytes>>20)}
+	}
+	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message}, nil
+}

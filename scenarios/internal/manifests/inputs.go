@@ -1,0 +1,171 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// standardInput is what the file "-" is called, because in a step that name means the step's manifest.
+const standardInput = "/dev/stdin"
+
+// inputs are the objects that the user has given.
+type inputs struct {
+	// files are the paths that were read, with each folder replaced by its files.
+	files []string
+	// plain are the objects of files and kustomizations.
+	plain []kubectl.Manifest
+	chart chart
+	// skipped are the objects that were left out because their kind is not served.
+	skipped []skippedObject
+}
+
+type skippedObject struct {
+	file string
+	kind *api.ErrNotServed
+	raw  map[string]any
+}
+
+// all returns the objects in the order in which they are created.
+func (in *inputs) all() []kubectl.Manifest {
+	return slices.Concat(in.plain, objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after))
+}
+
+// lasting returns the objects that exist from the end of the step "apply" on.
+func (in *inputs) lasting() []kubectl.Manifest {
+	kept := slices.DeleteFunc(slices.Clone(in.chart.before), func(h hook) bool { return h.runs() || h.isDeleted(hookSucceeded) })
+	return slices.Concat(in.plain, objectsOf(kept), in.chart.objects)
+}
+
+// reader decodes the inputs of a scenario. It collects all errors.
+type reader struct {
+	inputs
+	scenario  *format.Scenario
+	resources *api.Table
+	namespace string
+	problems  []error
+}
+
+// readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
+func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) {
+	r := &reader{scenario: s, resources: api.NewTable(), namespace: o.Namespace}
+	sources := r.readFiles(paths, o)
+	for _, folder := range o.Kustomizations {
+		data, err := kustomize.Build(s.Read, folder)
+		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
+	}
+	for _, source := range sources {
+		kubectl.ExpectDefinitions(source.Data, r.resources)
+		s.Source = append(s.Source, format.Text(source.Data)...)
+	}
+	if o.Chart != "" {
+		r.readChart(o)
+	}
+	for i, source := range sources {
+		r.plain = append(r.plain, r.decode(source, o.Namespace != "", i >= len(r.files))...)
+	}
+	if err := errors.Join(r.problems...); err != nil {
+		return nil, err
+	}
+	plain, notes, err := kubectl.FromClusterWithNotes(r.plain)
+	if err != nil {
+		return nil, err
+	}
+	r.plain = plain
+	s.AddNote(notes...)
+	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
+	if len(r.plain)+len(r.chart.objects) == 0 {
+		return nil, &format.Error{File: strings.Join(names, ", "), What: "there is no object in it that is served"}
+	}
+	s.Metadata.Name = nameOf(names[0])
+	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
+}
+
+// readFiles reads files and folders. The scenario gets the same bytes whenever it reads them again, also from a pipe.
+func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
+	read, kept := o.Read, map[string][]byte{}
+	if read == nil {
+		read = folders.Disk
+	}
+	r.scenario.Read = func(path string) ([]byte, error) {
+		if data, ok := kept[path]; ok {
+			return data, nil
+		}
+		return read(path)
+	}
+	for _, path := range paths {
+		if path == "-" && o.Stdin != nil {
+			path, kept[standardInput] = standardInput, o.Stdin
+		}
+		found, notes, err := folders.Expand(r.scenario.Read, path, o.Recursive)
+		r.problems = append(r.problems, err)
+		r.scenario.AddNote(notes...)
+		for _, file := range found {
+			all, r.files, kept[file.Path] = append(all, file), append(r.files, file.Path), file.Data
+		}
+	}
+	return all
+}
+
+// decode returns the objects of a file. explicit refuses those that name another namespace.
+func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.Manifest {
+	s := r.scenario
+	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
+		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
+		Skipped: func(file string, kind *api.ErrNotServed, raw map[string]any) {
+			r.skipped = append(r.skipped, skippedObject{file, kind, raw})
+		},
+		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
+	})
+	for _, m := range objects {
+		if meta := api.Meta(m.Object()); meta.Name == "" && err == nil {
+			what := "a " + m.Resource().Kind + " has no name"
+			if meta.GenerateName != "" {
+				what = fmt.Sprintf("from %s: cannot use generate name with apply", meta.GenerateName)
+			}
+			err = &format.Error{File: file.Path, What: what}
+		}
+	}
+	r.problems = append(r.problems, err)
+	return objects
+}
+
+// tooLongNotes names the definitions that kubectl's client-side apply cannot create.
+func tooLongNotes(objects []kubectl.Manifest) (notes []reports.Note) {
+	for _, m := range objects {
+		if name := m.Object().GetName(); m.Resource() == api.CustomResourceDefinitions && m.TooLongToApply() {
+			notes = append(notes, reports.Note{
+				Kind: reports.Assumed, Code: codeTooLongToApply, Subject: name, Objects: refs(m.Resource(), "", name),
+				Message: fmt.Sprintf("customresourcedefinition %s is too long for kubectl apply without --server-side: "+
+					"a real cluster answers metadata.annotations: Too long", name),
+			})
+		}
+	}
+	return notes
+}
+
+// nameOf makes a scenario's name of a path.
+func nameOf(path string) string {
+	base := filepath.Base(path)
+	name := strings.ToLower(strings.TrimSuffix(base, filepath.Ext(base)))
+	name = strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(name, "-"), "-")
+	if name == "" {
+		return "manifests"
+	}
+	return name[:min(len(name), 63)]
+}

@@ -1,0 +1,139 @@
+package manifests
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// installer adds steps that contain their objects.
+type installer struct {
+	scenario *format.Scenario
+	run      Runner
+	// created are the objects of the steps so far, by kind and key.
+	created map[string]bool
+	err     error
+}
+
+// install adds the steps that create the objects. The one for most of them is called "apply".
+func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
+	s.AddNote(tooLongNotes(in.plain)...)
+	if !o.Inline && !o.generates() {
+		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.Kubectl(applyLine(in.files, o.Namespace))})
+		return nil
+	}
+	if o.Inline {
+		s.FromCluster, s.Read = false, nil
+	}
+	i := &installer{scenario: s, run: run, created: map[string]bool{}}
+	definitions, plain := splitDefinitions(in.plain)
+	ofChart, objects := splitDefinitions(in.chart.objects)
+	i.define(append(definitions, ofChart...))
+	line := applyLine([]string{"-"}, o.Namespace)
+	if o.Chart == "" {
+		objects = plain
+	} else {
+		i.add("manifests", plain, line)
+		i.runHooks(preInstall, in.chart.before)
+		if line = "apply -f -"; slices.ContainsFunc(objects, kubectl.Manifest.TooLongToApply) {
+			line += " --server-side" // Helm does not write kubectl's annotation.
+		}
+	}
+	if len(objects) == 0 { // There are only definitions.
+		objects, line = append(definitions, ofChart...), "apply -f - --server-side"
+	}
+	i.add("apply", objects, line)
+	i.addSkipped(in.skipped, o)
+	i.runHooks(postInstall, in.chart.after)
+	return i.err
+}
+
+// add adds a step whose commands read the objects, unless there are none.
+func (i *installer) add(name string, objects []kubectl.Manifest, lines ...string) {
+	if len(objects) == 0 {
+		return
+	}
+	text, err := kubectl.Encode(objects)
+	if err != nil {
+		i.err = err
+	}
+	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: name, Do: i.run.Kubectl(lines...), Manifest: text})
+	for _, m := range objects {
+		i.created[identity(m)] = true
+	}
+}
+
+func identity(m kubectl.Manifest) string {
+	return strings.ToLower(m.Resource().Kind) + " " + api.KeyOf(m.Object())
+}
+
+// define creates definitions of custom resources. Of two with one name the first counts, as in Helm.
+func (i *installer) define(definitions []kubectl.Manifest) {
+	var distinct []kubectl.Manifest
+	for _, m := range definitions {
+		if !i.created[identity(m)] {
+			distinct, i.created[identity(m)] = append(distinct, m), true
+		}
+	}
+	i.add("definitions", distinct, "create -f -", "wait --for=condition=Established crd --all --timeout=60s")
+}
+
+// addSkipped puts the objects that were left out into the last step, so that the run skips and reports them. Inline scenarios are
+// saved without SkipUnknownKinds, so what only that option skips gets a note instead.
+func (i *installer) addSkipped(skipped []skippedObject, o Options) {
+	step := &i.scenario.Spec.Steps[len(i.scenario.Spec.Steps)-1]
+	var dropped []string
+	for _, object := range skipped {
+		isNamed := slices.ContainsFunc(o.AcceptInactive, func(kind string) bool { return strings.EqualFold(kind, object.kind.Kind) })
+		text, err := json.Marshal(object.raw)
+		if err != nil || o.Inline && (!isNamed || object.kind.Served() != nil) {
+			dropped = append(dropped, fmt.Sprintf("%v (%s)", object.kind, object.file))
+			continue
+		}
+		step.Manifest += "---\n" + string(text) + "\n"
+	}
+	if list := strings.Join(dropped, ", "); list != "" {
+		i.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: codeKindsSkipped, Subject: list, Message: "skipped, not served: " + list})
+	}
+}
+
+// splitDefinitions parts the definitions of custom resources, which must be there first, from the other objects.
+func splitDefinitions(objects []kubectl.Manifest) (definitions, others []kubectl.Manifest) {
+	for _, m := range objects {
+		if m.Resource() == api.CustomResourceDefinitions {
+			definitions = append(definitions, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	return definitions, others
+}
+
+func applyLine(files []string, namespace string) string {
+	line := "apply"
+	if namespace != "" {
+		line += " -n " + namespace
+	}
+	for _, file := range files {
+		line += " -f " + quote(file)
+	}
+	return line
+}
+
+// quote keeps a path together in a line of arguments, also where it holds a comma, which separates files in kubectl.
+func quote(path string) string {
+	if strings.ContainsAny(path, ",\"\n") { // The value of -f is a line of CSV.
+		path = `"` + strings.ReplaceAll(path, `"`, `""`) + `"`
+	}
+	if !strings.ContainsAny(path, " \t'\"") {
+		return path // Only a shell needs more quotes.
+	}
+	return layout.Command(path)
+}

@@ -1,0 +1,106 @@
+package kubectl
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+)
+
+// unserved is the cause of an error about an object whose kind is not served.
+type unserved struct {
+	*api.ErrNotServed
+	skippable bool
+}
+
+func (u unserved) Unwrap() error { return u.ErrNotServed }
+
+// Skippable reports whether the run still tests what the user means if the object is left out. Only then may a command
+// recommend a flag that does so.
+func (u unserved) Skippable() bool { return u.skippable }
+
+// unservedError explains an object whose kind is not served.
+func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error {
+	problem := e.origin.fieldError("kind", kind.Error())
+	group, _, _ := strings.Cut(kind.APIVersion, "/")
+	skippable := false
+	switch meant := meantKind(kind, resources); {
+	case kind.APIVersion == format.APIVersion && kind.Kind == format.Kind:
+		problem.What = "this is a scenario, not a manifest: name it without -f, as in fauxkube run " + e.origin.path
+	case group == "chaos-mesh.org" || kind.APIVersion == format.APIVersion:
+		problem.What = kind.Kind + " is a fault, not an object of the cluster: give its file to a step of its own, as in chaos: {file: faults.yaml}"
+	case strings.HasSuffix(group, ".config.k8s.io") || group == "kubeadm.k8s.io" || group == "kind.x-k8s.io":
+		problem.What = kind.Kind + " is a configuration file, not an object of the cluster: a scenario names such files in spec.cluster"
+	case kind.Served() != nil:
+	case meant != nil:
+		problem.What += fmt.Sprintf("; did you mean %s in version %s?", meant.Kind, meant.APIVersion())
+	case slices.Contains(installers, kind.Kind+"."+group) || hasContainers(e.raw):
+		problem.What += ": its controller is not simulated, so the pods that it would create cannot be tested; give their workloads instead"
+	default:
+		skippable = true
+	}
+	problem.Cause = unserved{kind, skippable}
+	return problem
+}
+
+// installers are well-known kinds that stand for workloads without containing a pod template.
+var installers = []string{
+	"Application.argoproj.io", "ApplicationSet.argoproj.io", "Rollout.argoproj.io", "HelmRelease.helm.toolkit.fluxcd.io",
+	"Kustomization.kustomize.toolkit.fluxcd.io", "HelmChart.helm.cattle.io",
+}
+
+// meantKind returns the served kind of which another is probably a misspelling, or nil.
+func meantKind(kind *api.ErrNotServed, resources *api.Table) *api.Resource {
+	group, _, _ := strings.Cut(kind.APIVersion, "/")
+	isCustom := strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
+	var candidates []*api.Resource
+	var names []string
+	for _, r := range resources.Resources() {
+		if r.Group == group || !isCustom && !r.Custom && (r.Kind == kind.Kind || !strings.Contains(group, ".")) {
+			candidates, names = append(candidates, r), append(names, r.Kind)
+		}
+	}
+	if i := slices.Index(names, format.Nearest(kind.Kind, names)); i >= 0 {
+		return candidates[i]
+	}
+	return nil
+}
+
+// hasContainers reports whether a JSON value has a list of containers with images at any depth.
+func hasContainers(value any) bool {
+	switch v := value.(type) {
+	case []any:
+		return slices.ContainsFunc(v, hasContainers)
+	case map[string]any:
+		containers, _ := v["containers"].([]any)
+		hasImage := func(item any) bool { container, _ := item.(map[string]any); return container["image"] != nil }
+		return slices.ContainsFunc(containers, hasImage) || slices.ContainsFunc(slices.Sorted(maps.Keys(v)), func(key string) bool { return hasContainers(v[key]) })
+	}
+	return false
+}
+
+// misplaced returns an error if the entry is the input of kustomize or helm. No flag skips these: the files beside them are not
+// what reaches the cluster.
+func (e entry) misplaced() error {
+	version, _ := e.raw["apiVersion"].(string)
+	folder, name := filepath.Dir(e.origin.path), filepath.Base(e.origin.path)
+	if e.origin.generated {
+		return nil
+	}
+	if e.origin.path == "-" || strings.HasPrefix(e.origin.path, "/dev/") {
+		folder = "FOLDER"
+	}
+	isNamed := slices.Contains([]string{"kustomization.yaml", "kustomization.yml", "Kustomization"}, name)
+	switch {
+	case strings.HasPrefix(version, "kustomize.config.k8s.io/"), isNamed && version == "":
+		return &format.Error{File: e.origin.path, What: folders.UseKustomize(folder)}
+	case name == "Chart.yaml" && e.raw["kind"] == nil:
+		return &format.Error{File: e.origin.path, What: "this describes a Helm chart: use --chart " + folder}
+	}
+	return nil
+}
