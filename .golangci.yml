@@ -1,7 +1,7 @@
 # For editors, and for .ci/lint-new, which `make lint` runs on the code that is new since 8ec1a8b.
 version: "2"
 run:
-  build-tags: [long]
+  build-tags: [long, kustomize_disable_go_plugin_support]
   relative-path-mode: wd
 linters:
   default: none

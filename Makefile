@@ -4,7 +4,9 @@ GO ?= go
 
 # All targets build with the same flags, so that they share one build cache. A GOFLAGS in the environment replaces the one in Go's
 # configuration file, so begin with what is in effect.
-override GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+# TAGS keeps package plugin out of kustomize. Fauxkube loads no plugin, and with that package the linker keeps 30 MB of unused code.
+TAGS = kustomize_disable_go_plugin_support
+override GOFLAGS := -tags=$(TAGS) $(filter-out -trimpath -tags=$(TAGS),$(shell $(GO) env GOFLAGS)) -trimpath
 export GOFLAGS
 
 # The seed of the property tests, so that `make test` says the same twice. `make check-long` draws its own.
@@ -60,9 +62,9 @@ lint: api
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; count=$$(echo "$$packages" | wc -l); \
 	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi; \
 	if [ $$count -gt $(MAX_PACKAGES) ]; then echo "cmd/fauxkube imports $$count packages, at most $(MAX_PACKAGES) are allowed"; exit 1; fi
-	$(GO) vet -tags long ./...
-	GOFLAGS='$(GOFLAGS) -tags=long' $(GO) run ./cmd/fauxlint ./...
-	$(GO) tool staticcheck -tags long -checks inherit,-SA1019,-ST1005 ./...
+	$(GO) vet -tags long,$(TAGS) ./...
+	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint ./...
+	$(GO) tool staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
 	@mkdir -p bin/tools
 	GO=$(GO) .ci/lint-new $(SKIPPED)
 
@@ -99,7 +101,7 @@ golden:
 # Bugs planted in the store, in watch caches, in informers, in controllers, scheduler and kubelets, one after the other, and who finds each:
 # a table. One that nobody finds fails.
 mutants:
-	$(GO) test -count 1 -v -tags long -run '^(TestMutants|TestChecksFindTheirBugs|TestKnownBugs|TestKnownBugsNeedFaults)$$' -timeout 90m ./scenarios/mutants
+	$(GO) test -count 1 -v -tags long,$(TAGS) -run '^(TestMutants|TestChecksFindTheirBugs|TestKnownBugs|TestKnownBugsNeedFaults)$$' -timeout 90m ./scenarios/mutants
 
 # Every decoder fed with anything, for FUZZTIME each. What it finds stays in testdata/fuzz, to be committed: every test run tries
 # it again.
@@ -113,7 +115,7 @@ fuzz:
 # What takes too long for every change: many seeds, every second of a story, 200 x 2 equal runs. Tests behind the
 # build tag "long".
 check-long:
-	$(GO) test -count 1 -tags long -timeout 4h ./...
+	$(GO) test -count 1 -tags long,$(TAGS) -timeout 4h ./...
 	cd cluster/etcd/oracle && $(GO) test -count 1 -tags long . -timeout 1h
 	cd cluster/oracle && $(GO) test -count 1 -tags long ./kubectl -timeout 1h
 	cd cluster/oracle && $(GO) test -count 1 ./scheduler -rapid.checks=10000 -speed -timeout 2h
