@@ -54,7 +54,7 @@ func outcomeOf(r *reports.Report, kind, name string) string {
 }
 
 func TestRequestsAlongIngressesReachPodsOrFail(t *testing.T) {
-	const reached, assumed, denied = "remark", "remark assumed", "DeniedByPolicy"
+	const reached, assumed, denied = "remark", "skipped remark", "DeniedByPolicy"
 	byName := func(name string) string {
 		return "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + name + "}}"
 	}
@@ -94,9 +94,9 @@ func TestRequestsAlongIngressesReachPodsOrFail(t *testing.T) {
 	check(r, "Ingress", "zero", "NoEndpoint")
 	check(r, "Ingress", "closed", "PortClosed")
 	check(r, "Ingress", "typo", "NoBackend")
-	check(r, "Ingress", "traefik", "remark skipped")
-	check(r, "HTTPRoute", "open", "remark skipped")
-	check(r, "HTTPRoute", "near", "remark skipped assumed")
+	check(r, "Ingress", "traefik", "skipped remark")
+	check(r, "HTTPRoute", "open", "skipped remark")
+	check(r, "HTTPRoute", "near", "skipped skipped remark")
 	check(r, "GRPCRoute", "deny", denied)
 
 	r = runManifests(t, scenarios.ManifestOptions{AcceptInactive: []string{"NetworkPolicy"}}, backendApp("deny", "nginx", 1, 8080), policyFor("deny", ""))
@@ -175,7 +175,7 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 	}
 	var codes []reports.Code
 	for _, n := range r.AllNotes() {
-		if n.Kind == reports.Skipped {
+		if n.Kind != reports.Remark && len(n.Objects) > 0 {
 			codes = append(codes, n.Code)
 		}
 	}

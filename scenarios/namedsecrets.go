@@ -82,15 +82,18 @@ func (r *run) noteNamedSecrets(report *reports.Report) {
 	for i := range r.plan.addOns.secrets {
 		s := &r.plan.addOns.secrets[i]
 		keys := "the keys " + format.Abridge(s.Keys)
-		if s.Open {
+		switch {
+		case s.Open:
 			keys = "all keys that pods need"
-		} else if len(s.Keys) == 0 {
+		case len(s.Keys) == 0:
 			keys = "no keys"
+		case len(s.Keys) == 1:
+			keys = "the key " + s.Keys[0]
 		}
 		source, secret := refs.Of(s.Source), refs.To(api.Secrets, s.Key())
 		report.AddNote(reports.Note{
 			Kind: reports.Assumed, Code: "named-secret", Subject: source.String() + " " + s.Name, Objects: []reports.Ref{source, secret},
-			Message: fmt.Sprintf("%s is assumed to give %s %s", source, secret, keys),
+			Message: fmt.Sprintf("secret %s is assumed to be written for %s, with %s", s.Key(), source, keys),
 		})
 	}
 }

@@ -141,11 +141,11 @@ func (r *run) find(report *reports.Report) {
 			r.add(report, f)
 		}
 	}
+	r.noteNamedSecrets(report)
 	for _, n := range slices.Concat(lost, tolerated.Report(), doubts) {
 		report.AddNote(n)
 	}
 	r.noteRequests(report)
-	r.noteNamedSecrets(report)
 	for _, n := range r.assumptions() {
 		report.AddNote(n)
 	}

@@ -22,6 +22,7 @@ func (i *Inactive) AssumeAddOns() { i.assumesAddOns = true }
 
 // excuse says why objects that no simulated component handles are no finding. All objects with one excuse share a note.
 type excuse struct {
+	kind reports.NoteKind
 	code reports.Code
 	text string // empty if the objects need no note, or get their own
 }
@@ -31,7 +32,7 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 	r := api.ResourceOf(o)
 	switch {
 	case r.Actor == api.Roles.Actor:
-		return excuse{"roles-not-enforced", "roles and bindings are not enforced, so missing permissions are not found"}
+		return excuse{reports.Skipped, "roles-not-enforced", "roles and bindings are not enforced, so missing permissions are not found"}
 	case !i.assumesAddOns:
 		return excuse{}
 	case i.isRouting(r):
@@ -39,24 +40,26 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 	}
 	switch addOn := addons.Of(r); {
 	case addOn == addons.Aggregation:
-		return excuse{"apis-not-served", "APIServices are not served; autoscalers get their metrics from the simulation"}
+		return excuse{reports.Skipped, "apis-not-served", "APIServices are not served; autoscalers get their metrics from the simulation"}
 	case addOn == addons.AdmissionPolicies && i.isIdlePolicy(o):
-		return excuse{"admission-not-evaluated", "admission policies are not evaluated, and these match no object of this run"}
+		return excuse{reports.Skipped, "admission-not-evaluated", "admission policies are not evaluated, and these match no object of this run"}
+	case addOn.CanBeAssumed() && slices.Contains([]string{"ExternalSecret", "SealedSecret", "Certificate"}, r.Kind):
+		return excuse{code: "named-secret"} // The run adds a note about the Secret.
 	case addOn.CanBeAssumed() && addOn != addons.GatewayAPI:
-		return excuse{"add-on-assumed", string(addOn) + " is assumed to be installed, and its objects to be valid"}
+		return excuse{reports.Assumed, "add-on-assumed", string(addOn) + " is assumed to be installed, and its objects to be valid"}
 	}
 	switch o := o.(type) {
 	case *networkingv1.NetworkPolicy:
 		if networkpolicy.Validate(o) == nil {
-			return excuse{"policies-not-enforced", "NetworkPolicies are checked only for Ingresses and routes, since pods send no requests here"}
+			return excuse{reports.Skipped, "policies-not-enforced", "NetworkPolicies are checked only for Ingresses and routes, since pods send no requests here"}
 		}
 	case *corev1.Service:
 		if o.Spec.Type == corev1.ServiceTypeExternalName {
-			return excuse{"external-names", "the external names of Services are assumed to exist"}
+			return excuse{reports.Assumed, "external-names", "the external names of Services are assumed to exist"}
 		}
 	}
 	if i.isIdleWebhook(o) {
-		return excuse{"webhooks-not-called", "webhooks are not called, and these match no object of this run"}
+		return excuse{reports.Skipped, "webhooks-not-called", "webhooks are not called, and these match no object of this run"}
 	}
 	return excuse{}
 }
@@ -90,7 +93,7 @@ func (e excused) notes() (all []reports.Note) {
 	slices.SortStableFunc(e, func(a, b excusedObject) int { return cmp.Or(cmp.Compare(a.code, b.code), cmp.Compare(a.text, b.text)) })
 	for i, o := range e {
 		if i == 0 || o.excuse != e[i-1].excuse {
-			all = append(all, reports.Note{Kind: reports.Skipped, Code: o.code, Subject: o.text, Message: o.text})
+			all = append(all, reports.Note{Kind: o.kind, Code: o.code, Subject: o.text, Message: o.text})
 		}
 		all[len(all)-1].Objects = append(all[len(all)-1].Objects, o.Ref)
 	}

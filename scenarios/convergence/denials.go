@@ -55,7 +55,7 @@ func (t *trace) denial(pod *corev1.Pod, port int32, protocol corev1.Protocol) ca
 	}
 	switch {
 	case len(possible) > 0:
-		t.note(reports.Assumed, "its controller is assumed to be among the clients that NetworkPolicy %s allows at port %d: %s", names, port, strings.Join(possible, "; "))
+		t.note(reports.Skipped, "not checked: that its controller is among the clients that NetworkPolicy %s allows at port %d: %s", names, port, strings.Join(possible, "; "))
 		return cause{}
 	case len(allowed) == 0:
 		return causef(reasonDenied, "NetworkPolicy %s blocks the way: no client may connect to port %d (%s) of the backend's pods", names, port, protocol)

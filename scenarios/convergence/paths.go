@@ -48,9 +48,6 @@ func (t *trace) note(kind reports.NoteKind, format string, args ...any) {
 // follow returns why a request along a path of an Ingress or a route fails, and notes about what was not checked.
 func (i *Inactive) follow(found *ingress.Inspection, tolerated *Tolerated) (broken cause, notes []reports.Note) {
 	t := &trace{Inactive: i, Inspection: found, tolerated: tolerated}
-	for _, text := range found.Unchecked {
-		t.note(reports.Skipped, "%s", text)
-	}
 	if found.Problem != "" {
 		broken = cause{reasonNoBackend, found.Problem}
 	}
@@ -63,8 +60,11 @@ func (i *Inactive) follow(found *ingress.Inspection, tolerated *Tolerated) (brok
 			reached++
 		}
 	}
+	for _, text := range found.Unchecked {
+		t.note(reports.Skipped, "%s", text)
+	}
 	if reached > 0 && !broken.found() {
-		t.notes = slices.Insert(t.notes, 0, remark(codeRouteReaches, "", "requests reach ready endpoints along %s", layout.Count(reached, "path")))
+		t.notes = append(t.notes, remark(codeRouteReaches, "", "requests reach ready endpoints along %s", layout.Count(reached, "path")))
 	}
 	return broken, t.notes
 }
