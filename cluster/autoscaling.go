@@ -27,6 +27,8 @@ type Autoscaler struct {
 	Name              string
 	ClusterAutoscaler clusterautoscaler.Settings
 	Karpenter         karpenter.Settings
+	// InstanceTypes, if not nil, makes Karpenter read NodePools from the API, and launch these types for them.
+	InstanceTypes *karpenter.InstanceTypes
 }
 
 func (a *Autoscaler) settings() []ComponentSettings {
@@ -65,16 +67,18 @@ func (c *Cluster) startFleet() {
 		if p.Scaling == nil {
 			continue
 		}
-		offered := &fleet.Pool{Scaling: *p.Scaling, Name: p.Name, Price: p.MicroDollarsPerHour, Start: func(name, zone string) {
-			c.nodes[name] = &Node{Name: name, Pool: p.Name, zone: zone}
-			c.nodes[name].start(c, p)
-		}}
+		offered := &fleet.Pool{Scaling: *p.Scaling, Name: p.Name, Price: p.MicroDollarsPerHour, Start: func(name, zone string) { c.startInstance(p, name, zone) }}
 		for i := range max(len(p.Zones), 1) {
 			if zone := p.zone(i); c.fleet.Group(p.Name, zone) == nil {
 				c.fleet.AddGroup(&fleet.Group{Pool: offered, Zone: zone, Template: p.template(zone, c.topology)})
 			}
 		}
 	}
+}
+
+func (c *Cluster) startInstance(p NodePool, name, zone string) {
+	c.nodes[name] = &Node{Name: name, Pool: p.Name, zone: zone}
+	c.nodes[name].start(c, p)
 }
 
 // template returns what a Node of the pool looks like once the kubelet, the CSI drivers and the cloud have described it.
@@ -110,6 +114,9 @@ func (c *Cluster) startAutoscaler() {
 		}
 		env := &controller.Env{Process: p, NewClient: newClient, Informers: client.NewInformers(newClient(program)), Metrics: c.metrics}
 		c.autoscaler = a.start(autoscaler.NewState(env, c.fleet, program))
+		if k, ok := c.autoscaler.(*karpenter.Controller); ok && c.topology.hasNodePools() {
+			k.FollowNodePools(c.topology.karpenterCloud(c.startInstance))
+		}
 		env.Informers.Start()
 	})
 }

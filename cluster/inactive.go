@@ -28,6 +28,10 @@ func (c *Cluster) Inactive(o api.Object) string {
 		if err := c.checkPod(o); err != nil {
 			return err.Error()
 		}
+	case *api.Custom:
+		if t.hasNodePools() && addons.Of(api.ResourceOf(o)) == addons.Karpenter {
+			return textOf(t.CheckKarpenter(o))
+		}
 	case *corev1.Service:
 		if o.Spec.Type == corev1.ServiceTypeExternalName && t.HasDNS() {
 			return ""
@@ -80,7 +84,7 @@ func (c *Cluster) InactiveBefore(change *Change) string {
 
 // isCorrectable reports whether objects of a resource configure others, and an update can remove from them what is not simulated.
 func isCorrectable(r *api.Resource) bool {
-	return r == api.ConfigMaps || r == api.NetworkPolicies || r == api.DeviceClasses || r == api.ResourceSlices
+	return r == api.ConfigMaps || r == api.NetworkPolicies || r == api.DeviceClasses || r == api.ResourceSlices || addons.Of(r) == addons.Karpenter
 }
 
 func textOf(err error) string {

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
@@ -47,7 +48,7 @@ func (p *plan) installAddOns() error {
 	for _, kind := range p.addOns.assumed {
 		p.cluster.Definitions = append(p.cluster.Definitions, kind.Definition())
 	}
-	err := p.installKEDA()
+	err := errors.Join(p.installKEDA(), p.installKarpenter())
 	if p.scenario.Spec.AssumeAddOns {
 		p.addOns.secrets = p.namedSecrets()
 	}

@@ -1,13 +1,17 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
@@ -19,7 +23,8 @@ func (p *plan) isAutoscaled(pool string) bool {
 	return slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Name == pool && n.Scaling != nil })
 }
 
-// stockChange begins or ends a stock-out. Its patterns match POOL or POOL/ZONE.
+// stockChange begins or ends a stock-out. Its patterns match POOL or POOL/ZONE. For NodePools, POOL can also be an instance type or a
+// capacity type.
 type stockChange nodeAction
 
 func (c stockChange) String() string { return c.verb + " " + strings.Join(c.globs, ", ") }
@@ -35,6 +40,9 @@ func matchesGroup(glob, pool, zone string) bool {
 }
 
 func (c stockChange) check(p *plan, s *plannedStep) error {
+	if p.hasKarpenterObjects() {
+		return nil // The offerings of NodePools are only known during the run.
+	}
 	for _, glob := range c.globs {
 		if !slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool {
 			in := func(zone string) bool { return matchesGroup(glob, n.Name, zone) }
@@ -46,10 +54,24 @@ func (c stockChange) check(p *plan, s *plannedStep) error {
 	return nil
 }
 
-func (c stockChange) perform(r *run, _ *sim.Task, _ *step) (string, error) {
-	for _, g := range r.cluster.Fleet().Groups {
-		if slices.ContainsFunc(c.globs, func(glob string) bool { return matchesGroup(glob, g.Pool.Name, g.Zone) }) {
-			g.SoldOut = c.verb == "stockOut"
+func (c stockChange) perform(r *run, t *sim.Task, _ *step) (string, error) {
+	f := r.cluster.Fleet()
+	matches := func(glob string, g *fleet.Group) bool {
+		labels := g.Template.Labels
+		return matchesGroup(glob, g.Pool.Name, g.Zone) || !slices.Contains(f.Groups, g) &&
+			(matchesGroup(glob, labels[corev1.LabelInstanceTypeStable], g.Zone) || matchesGroup(glob, labels[karpenter.CapacityTypeLabel], g.Zone))
+	}
+	if f == nil {
+		return "", errors.New("the cluster has no autoscaler")
+	}
+	f.SetSoldOut(func(g *fleet.Group) bool {
+		return slices.ContainsFunc(c.globs, func(glob string) bool { return matches(glob, g) })
+	}, c.verb == "stockOut")
+	if k, ok := r.cluster.Autoscaler().(*karpenter.Controller); ok {
+		for _, glob := range c.globs {
+			if !k.AwaitOffering(t, func(g *fleet.Group) bool { return matches(glob, g) }) {
+				return "", fmt.Errorf("%q matches nothing that Karpenter can launch: want a NodePool, an instance type or a capacity type, optionally with /ZONE", glob)
+			}
 		}
 	}
 	return "", nil
@@ -72,7 +94,9 @@ func (r *run) autoscalingFigures() *reports.Autoscaling {
 	a := &reports.Autoscaling{
 		Autoscaler: r.cluster.Topology().Autoscaler.Name, Launched: m.Sum(fleet.Launched), Terminated: m.Sum(fleet.Terminated),
 		Interrupted: m.Sum(fleet.Interrupted), FailedLaunches: m.Sum(fleet.FailedLaunches), EvictedPods: m.Sum(autoscaler.Evicted),
-		AssumedPrices: slices.ContainsFunc(r.cluster.Topology().NodePools, func(p cluster.NodePool) bool { return p.Labels[prices.CostLabel] == "" }),
+		AssumedPrices: r.cluster.Topology().Autoscaler.InstanceTypes.IsBuiltIn() || slices.ContainsFunc(r.cluster.Topology().NodePools, func(p cluster.NodePool) bool {
+			return p.Labels[prices.CostLabel] == "" && (p.Count > 0 || p.Scaling != nil)
+		}),
 	}
 	a.CostDollars, a.NodeHours, _ = f.Bill.Total("")
 	_, a.PeakNodes = f.Bill.Machines()

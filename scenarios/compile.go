@@ -95,7 +95,11 @@ func compile(s *Scenario) (*plan, error) {
 	if err := p.checkDisturbances(); err != nil {
 		problems = append(problems, err)
 	}
-	problems = append(problems, p.acceptInactive(), p.installAddOns())
+	problems = append(problems, p.acceptInactive())
+	if s := p.withKarpenter(); s != nil {
+		return compile(s)
+	}
+	problems = append(problems, p.installAddOns())
 	for i, name := range s.Spec.Bugs {
 		if all := bugNames(); !slices.Contains(all, name) {
 			problems = append(problems, p.problem(0, fmt.Sprintf("spec.bugs[%d]", i), unknown(name, "bug that can be planted", "bugs", all)))

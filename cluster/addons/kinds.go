@@ -26,6 +26,7 @@ type Kind struct {
 
 // all has a list for each add-on.
 var all = [][]Kind{
+	karpenterKinds,
 	kedaKinds,
 	gatewayKinds,
 	secretKinds,

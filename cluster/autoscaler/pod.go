@@ -103,10 +103,16 @@ func amountOf(name corev1.ResourceName, q resource.Quantity) int64 {
 func (s *State) parse(pod *corev1.Pod) *Pod {
 	p := s.parsed[pod.UID]
 	if p == nil || p.Pod != pod {
-		p = s.newPod(pod)
-		s.addVolumes(p)
+		p = s.ParseVariant(pod)
 		s.parsed[pod.UID] = p
 	}
+	return p
+}
+
+// ParseVariant parses a changed copy of a pod.
+func (s *State) ParseVariant(pod *corev1.Pod) *Pod {
+	p := s.newPod(pod)
+	s.addVolumes(p)
 	return p
 }
 

@@ -95,6 +95,11 @@ func (s *State) nodeChanged(o api.Object) {
 	s.changes++
 	n := o.(*corev1.Node)
 	starting := api.IsUninitialized(n) || HasTaint(n, corev1.TaintNodeNotReady) || HasTaint(n, corev1.TaintNodeNetworkUnavailable) || !api.IsNodeReady(n)
+	if i := s.Fleet.Instance(n.Name); i != nil {
+		starting = starting || slices.ContainsFunc(i.Group.Pool.StartupTaints, func(startup corev1.Taint) bool {
+			return slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool { return t.MatchTaint(&startup) })
+		})
+	}
 	if !starting && s.initialized[n.Name].IsZero() {
 		s.initialized[n.Name] = s.Clock()
 	}
@@ -151,6 +156,9 @@ func (s *State) SetLeaving(node string, leaving bool) {
 		delete(s.leaving, node)
 	}
 }
+
+// IsLeaving reports whether a node is being removed.
+func (s *State) IsLeaving(node string) bool { return s.leaving[node] }
 
 // Spare returns how many more instances a pool can lose without falling below its minimum.
 func (s *State) Spare(p *fleet.Pool) int {

@@ -42,8 +42,11 @@ func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {
 			d.fail(at, field, "meanLifetime and terminationHandler require spot: true")
 		}
 	}
+	if c.InstanceTypes != nil {
+		d.validateInstanceTypes(c.InstanceTypes, orNode(child(n, "instanceTypes"), n), "spec.cluster.instanceTypes")
+	}
 	switch {
-	case c.Autoscaler != "" && !scaled:
+	case c.Autoscaler != "" && c.Autoscaler != "karpenter" && !scaled: // Karpenter may get NodePools from steps.
 		d.fail(orNode(child(n, "autoscaler"), n), "spec.cluster.autoscaler", "no node pool can be scaled: add autoscaling: {max: N} to one")
 	case c.Karpenter.Path != "":
 		d.fail(orNode(child(n, "karpenter"), n), "spec.cluster.karpenter", "want the settings themselves, not a file")
@@ -57,7 +60,7 @@ func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {
 // UseAutoscaler replaces the scenario's node autoscaler, and adds to its settings. It does not affect shallow copies of the scenario.
 func (s *Scenario) UseAutoscaler(name string, changed ...Setting) error {
 	switch c := &s.Spec.Cluster; {
-	case c.Autoscaler == "":
+	case name != "karpenter" && !slices.ContainsFunc(c.NodePools, func(p NodePool) bool { return p.Autoscaling != nil }):
 		return fmt.Errorf("scenario %s has no node pool with autoscaling", s.Metadata.Name)
 	case name == "karpenter":
 		c.Karpenter.Settings = slices.Concat(c.Karpenter.Settings, changed)
@@ -74,7 +77,7 @@ func (s *Scenario) UseAutoscaler(name string, changed ...Setting) error {
 
 // setAutoscaler applies a setting from the command line, unless it would have no effect.
 func (s *Scenario) setAutoscaler(name string, setting Setting) error {
-	if s.Spec.Cluster.Autoscaler != name {
+	if running := s.Spec.Cluster.Autoscaler; running != name && (running != "" || name != "karpenter") { // NodePools bring Karpenter.
 		return setting.Errorf("the scenario does not run %s; put --set autoscaler=%[1]s first", name)
 	}
 	return s.UseAutoscaler(name, setting)

@@ -87,9 +87,10 @@ type ClusterSpec struct {
 	DNS                  DNS                `json:"dns,omitempty"`
 	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"a file with kubeadm's ClusterConfiguration, whose extraArgs hold; those written here go before them"`
 
-	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"what adds and removes nodes of the pools that have autoscaling; none only bills them"`
+	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"what adds and removes nodes of the pools that have autoscaling; none only bills them; karpenter unless given if a step applies a NodePool"`
 	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty"`
 	Karpenter         Configuration      `json:"karpenter,omitempty" jsonschema_description:"fields of a NodePool's spec, such as disruption and limits, and Karpenter's arguments"`
+	InstanceTypes     *InstanceTypes     `json:"instanceTypes,omitempty" jsonschema_description:"the machines that Karpenter's NodePools can launch"`
 
 	Clients    map[string]ClientRate   `json:"clients,omitempty" jsonschema_description:"short for kube-api-qps and kube-api-burst in the extraArgs of kube-controller-manager and kube-scheduler, and for kubeAPIQPS and kubeAPIBurst of every kubelet; what is written there goes before it"`
 	NodePools  []NodePool              `json:"nodePools,omitempty"`

@@ -99,15 +99,19 @@ func (d *decoder) validatePool(p *NodePool, n *yaml.Node, field string) {
 	if p.Name == controlPlanePool {
 		d.fail(n, field+".name", "the name %s is reserved for control-plane hosts", p.Name)
 	}
-	for _, name := range slices.Sorted(maps.Keys(p.Capacity)) {
+	d.validateResources(p.Capacity, n, field+".capacity")
+}
+
+func (d *decoder) validateResources(amounts map[string]string, n *yaml.Node, field string) {
+	for _, name := range slices.Sorted(maps.Keys(amounts)) {
 		most := int64(maxAmount)
 		if name == "cpu" {
 			most = maxCores
 		}
-		if quantity, err := resource.ParseQuantity(p.Capacity[name]); err != nil || quantity.Sign() < 0 {
-			d.fail(n, field+".capacity."+name, "%q is not a quantity", p.Capacity[name])
+		if quantity, err := resource.ParseQuantity(amounts[name]); err != nil || quantity.Sign() < 0 {
+			d.fail(n, field+"."+name, "%q is not a quantity", amounts[name])
 		} else if quantity.CmpInt64(most) > 0 {
-			d.fail(n, field+".capacity."+name, "%s is too large: want at most %d", p.Capacity[name], most)
+			d.fail(n, field+"."+name, "%s is too large: want at most %d", amounts[name], most)
 		}
 	}
 }

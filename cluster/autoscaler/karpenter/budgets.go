@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,7 @@ import (
 const (
 	empty         = "Empty"
 	underutilized = "Underutilized"
+	drifted       = "Drifted"
 )
 
 // budget limits how many nodes are disrupted at once.
@@ -59,7 +61,7 @@ func (b *budget) parse() (err error) {
 		return fmt.Errorf("nodes: got %q, want a number or a percentage", b.Nodes)
 	}
 	for _, reason := range b.Reasons {
-		if reason != empty && reason != underutilized && reason != "Drifted" {
+		if reason != empty && reason != underutilized && reason != drifted {
 			return fmt.Errorf("reasons: got %q, want Empty, Underutilized or Drifted", reason)
 		}
 	}
@@ -76,7 +78,7 @@ func (b *budget) parse() (err error) {
 
 // allowed returns how many of a number of nodes the strictest active budget allows. Percentages are rounded up.
 func allowed(budgets []budget, reason string, nodes int, now time.Time) int {
-	most := nodes
+	most := math.MaxInt32
 	for _, b := range budgets {
 		switch {
 		case len(b.Reasons) > 0 && !slices.Contains(b.Reasons, reason):
@@ -90,16 +92,19 @@ func allowed(budgets []budget, reason string, nodes int, now time.Time) int {
 	return most
 }
 
-// allowance returns how many more nodes may be disrupted. Nodes that are leaving or not ready use up the budget.
-func (c *Controller) allowance(s *autoscaler.Snapshot, reason string) int {
-	nodes, disrupted := 0, 0
+// allowances returns how many more nodes of each NodePool may be disrupted. Nodes that are leaving or not ready use up the budget.
+func (c *Controller) allowances(s *autoscaler.Snapshot, reason string) map[*nodePool]int {
+	nodes, left := map[*nodePool]int{}, map[*nodePool]int{}
 	for _, n := range s.Nodes {
-		if n.Group != nil && !n.Upcoming {
-			nodes++
+		if p := c.poolOf(n.Group); p != nil && !n.Upcoming {
+			nodes[p]++
 			if n.Leaving || !api.IsNodeReady(n.Node) {
-				disrupted++
+				left[p]--
 			}
 		}
 	}
-	return max(allowed(c.settings.budgets, reason, nodes, c.Clock())-disrupted, 0)
+	for _, p := range c.pools {
+		left[p] = max(left[p]+allowed(p.budgets, reason, nodes[p], c.Clock()), 0)
+	}
+	return left
 }

@@ -1,7 +1,6 @@
 package karpenter
 
 import (
-	"cmp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,7 +15,7 @@ import (
 // Name is the name of the program.
 const Name = "karpenter"
 
-// Labels of nodes, and the name of the only NodePool.
+// Labels of nodes, and the name of the NodePool that the settings describe.
 const (
 	CapacityTypeLabel = "karpenter.sh/capacity-type"
 	NodePoolLabel     = "karpenter.sh/nodepool"
@@ -29,6 +28,7 @@ const (
 	validationDelay     = 15 * time.Second
 	registrationTimeout = 15 * time.Minute
 	replacementTimeout  = 10 * time.Minute
+	podEventWindow      = 10 * time.Second
 	recheckPeriod       = 5 * time.Minute
 	unavailableTTL      = 3 * time.Minute
 )
@@ -37,13 +37,28 @@ const (
 type Controller struct {
 	*autoscaler.State
 	settings Settings
+	// cloud is nil unless NodePools are read from the API.
+	cloud *Cloud
+	// pools are in the order in which they are tried. edits counts the changes of them and of classes.
+	pools        []*nodePool
+	classes      map[classRef]*nodeClass
+	edits        int
+	poolsChanged sim.Signal
+	// poolInformer is nil until the kind NodePool has been discovered.
+	poolInformer *client.Informer
+	offerings    map[*fleet.Group]*offering
+	// asked has the values that pods have asked for, by label. used has the NodePools that have launched a node.
+	asked map[string][]string
+	used  map[string]bool
+	notes []Note
+
 	// trigger is set when a pod starts to need a node.
 	trigger sim.Signal
-	// unavailable is until when each offering is assumed to have no capacity.
-	unavailable map[*fleet.Group]time.Time
+	// unavailable is until when the cloud is assumed to have no capacity.
+	unavailable map[market]time.Time
 	// podEvent is when a pod last came to each node or left it; nominated is until when a node is kept for pending pods.
-	podEvent, nominated map[string]time.Time
-	terminating         map[string]bool
+	podEvent, nominated, driftedAt map[string]time.Time
+	terminating                    map[string]bool
 	// consolidated describes the last search that found nothing, and recheck is when it is repeated anyway.
 	consolidated search
 	recheck      time.Time
@@ -52,20 +67,25 @@ type Controller struct {
 	starved bool
 }
 
-// Start runs Karpenter.
+// Start runs Karpenter. If the fleet has groups, they are the offerings of a NodePool that the settings describe.
 func Start(state *autoscaler.State, s Settings) *Controller {
 	c := &Controller{
-		State: state, settings: s, unavailable: map[*fleet.Group]time.Time{},
-		podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, terminating: map[string]bool{},
+		State: state, settings: s, classes: map[classRef]*nodeClass{}, offerings: map[*fleet.Group]*offering{}, asked: map[string][]string{}, used: map[string]bool{},
+		unavailable: map[market]time.Time{}, podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, driftedAt: map[string]time.Time{}, terminating: map[string]bool{},
 	}
-	none := &corev1.Pod{}
-	c.Pods.OnEvent(client.Handler{
-		Add: func(o api.Object) { c.podChanged(none, o) }, Update: c.podChanged, Delete: func(o api.Object) { c.podChanged(o, none) },
-	})
+	if len(c.Fleet.Groups) > 0 {
+		p := s.nodePool()
+		for _, g := range c.Fleet.Groups {
+			c.offerings[g] = &offering{Group: g, nodePool: p, market: market{g.Pool.Name, g.Zone, g.Pool.Spot}}
+			p.offerings = append(p.offerings, c.offerings[g])
+		}
+		c.pools = []*nodePool{p}
+	}
+	c.Pods.OnEvent(client.Handler{Add: c.podAdded, Update: c.podChanged})
 	c.Loop("provisioner", c.provision)
+	c.Loop("expiration", c.expire)
 	c.Loop("disruption", func(t *sim.Task) {
-		c.expire()
-		if !c.consolidate(t) {
+		if !c.disrupt(t) {
 			t.Sleep(pollingPeriod)
 		}
 	})
@@ -73,22 +93,37 @@ func Start(state *autoscaler.State, s Settings) *Controller {
 	return c
 }
 
+func (c *Controller) version() int { return c.Version() + c.edits }
+
+// poolOf returns the NodePool that a group belongs to. It is nil for a nil group, and after the NodePool was deleted.
+func (c *Controller) poolOf(g *fleet.Group) *nodePool {
+	if g == nil {
+		return nil
+	}
+	return c.current(c.offerings[g].nodePool)
+}
+
+func (c *Controller) podAdded(o api.Object) {
+	if c.cloud != nil {
+		c.ask(o.(*corev1.Pod))
+	}
+	c.podChanged(&corev1.Pod{}, o)
+}
+
 func (c *Controller) podChanged(before, after api.Object) {
 	old, pod := before.(*corev1.Pod), after.(*corev1.Pod)
 	if autoscaler.IsUnschedulable(pod) && !autoscaler.IsUnschedulable(old) {
 		c.trigger.Set()
 	}
-	if was, is := occupies(old), occupies(pod); was != is {
-		c.podEvent[cmp.Or(is, was)] = c.Clock()
+	if node := pod.Spec.NodeName; isPodEvent(old, pod) && c.Clock().Sub(c.podEvent[node]) >= podEventWindow {
+		c.podEvent[node] = c.Clock()
 	}
 }
 
-// occupies returns the node that a pod keeps from being empty, or "".
-func occupies(pod *corev1.Pod) string {
-	if !api.IsPodActive(pod) || autoscaler.IsDaemon(pod) {
-		return ""
-	}
-	return pod.Spec.NodeName
+// isPodEvent reports whether a change restarts the consolidateAfter of a pod's node: the pod was bound, began to terminate, or ended.
+func isPodEvent(old, pod *corev1.Pod) bool {
+	return pod.Spec.NodeName != "" && !isOwnedBy(pod, "DaemonSet") &&
+		(old.Spec.NodeName == "" || old.DeletionTimestamp == nil && pod.DeletionTimestamp != nil || !api.IsPodTerminal(old) && api.IsPodTerminal(pod))
 }
 
 // Outlook implements autoscaler.Autoscaler. Expiry and the schedules of budgets are left out, since they never end.
@@ -99,15 +134,23 @@ func (c *Controller) Outlook() (wait time.Duration, what string) {
 	if c.starved {
 		return unavailableTTL, "Karpenter tries again to launch nodes"
 	}
-	if c.validating || c.consolidated.version != c.Version() {
+	if c.isDiscovering() {
+		return time.Minute, "Karpenter reads its NodePools"
+	}
+	if c.validating || c.consolidated.version != c.version() {
 		return validationDelay, "Karpenter decides whether to consolidate nodes"
 	}
 	for _, i := range c.Fleet.Instances() {
-		if c.settings.ConsolidateAfter == Never {
-			break
+		p := c.poolOf(i.Group)
+		if p == nil {
+			return pollingPeriod, "node " + i.Name + " is removed"
 		}
-		if left := c.untilConsolidatable(i.Name) + pollingPeriod; left > 0 && (what == "" || left < wait) {
-			wait, what = left, "Karpenter considers node "+i.Name+" for consolidation"
+		left := c.nominated[i.Name].Sub(c.Clock())
+		if p.consolidateAfter != Never && p.replicas == nil {
+			left = max(left, c.untilConsolidatable(i.Name, p))
+		}
+		if left > -pollingPeriod && (what == "" || left+pollingPeriod < wait) {
+			wait, what = left+pollingPeriod, "Karpenter considers node "+i.Name+" for consolidation"
 		}
 	}
 	return wait, what

@@ -1,13 +1,10 @@
 package karpenter
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/sim"
@@ -23,15 +20,11 @@ func (c *Controller) provision(t *sim.Task) {
 		t.Wait(min(c.settings.BatchIdle, end.Sub(c.Clock())), &c.trigger)
 	}
 	s := c.Snapshot()
-	if c.starved = false; len(s.Pending)+len(s.Displaced) == 0 {
+	if c.starved = false; len(c.waiting(s)) == 0 || len(c.pools) == 0 {
 		return
 	}
-	p := c.simulate(c.newPlan(s))
-	for _, pod := range slices.Concat(s.Pending, s.Displaced) {
-		if n := p.placed[pod]; n != nil {
-			c.nominate(n.Name, pod)
-		}
-	}
+	p := c.simulate(c.newWorld(s), false)
+	c.nominateExisting(p)
 	for _, pod := range p.failed {
 		c.explain(p, pod)
 	}
@@ -44,7 +37,15 @@ func (c *Controller) provision(t *sim.Task) {
 	}
 }
 
-// nominate protects a node from consolidation until the scheduler has had time to use it.
+func (c *Controller) nominateExisting(p *plan) {
+	for _, pod := range p.pods {
+		if n := p.placed[pod]; n != nil {
+			c.nominate(n.Name, pod)
+		}
+	}
+}
+
+// nominate protects a node from disruption until the scheduler has had time to use it.
 func (c *Controller) nominate(node string, pods ...*autoscaler.Pod) {
 	c.nominated[node] = c.Clock().Add(max(2*c.settings.BatchMax, pollingPeriod))
 	for _, p := range pods {
@@ -55,49 +56,47 @@ func (c *Controller) nominate(node string, pods ...*autoscaler.Pod) {
 func (c *Controller) explain(p *plan, pod *autoscaler.Pod) {
 	var reasons []string
 	fit := p.snapshot.Fit(pod, false)
-	for _, n := range p.snapshot.Possible {
-		reasons = append(reasons, cmp.Or(fit.Obstacle(n), c.obstacle(n.Group)))
+	for _, blank := range p.blank {
+		if len(blank.options) == 0 {
+			reasons = append(reasons, "NodePool(s) had no instance type")
+		}
+		for _, o := range blank.options {
+			reason := fit.Obstacle(o.node)
+			switch {
+			case reason != "":
+			case !p.withinLimits(blank.pool, o):
+				reason = "offering(s) would exceed limits"
+			case !o.available:
+				reason, c.starved = noCapacity, true
+			default:
+				reason = "offering(s) were too few for minValues"
+			}
+			reasons = append(reasons, reason)
+		}
 	}
-	c.starved = c.starved || slices.Contains(reasons, noCapacity)
-	c.Eventf(pod.Pod, corev1.EventTypeWarning, "FailedScheduling", "Failed to schedule pod, %s", autoscaler.Summarize(reasons))
-}
-
-// obstacle returns why an offering can't be launched now, or "".
-func (c *Controller) obstacle(g *fleet.Group) string {
-	switch {
-	case g.Pool.Size() >= g.Pool.Max || c.exceeds(g, corev1.ResourceCPU, c.settings.CPULimit) || c.exceeds(g, corev1.ResourceMemory, c.settings.MemoryLimit):
-		return "offering(s) would exceed limits"
-	case c.Clock().Before(c.unavailable[g]):
-		return noCapacity
+	if len(reasons) > 0 {
+		c.Eventf(pod.Pod, corev1.EventTypeWarning, "FailedScheduling", "Failed to schedule pod, %s", autoscaler.Summarize(reasons))
 	}
-	return ""
-}
-
-func (c *Controller) exceeds(added *fleet.Group, name corev1.ResourceName, limit *resource.Quantity) bool {
-	if limit == nil {
-		return false
-	}
-	capacity := func(g *fleet.Group) int64 { return api.Ptr(g.Template.Status.Capacity[name]).Value() }
-	total := capacity(added)
-	for _, g := range c.Fleet.Groups {
-		total += capacity(g) * int64(g.Size())
-	}
-	return total > limit.Value()
 }
 
 // launch starts the best option of a claim that has capacity. It returns nil if there is none.
 func (c *Controller) launch(wanted *claim) *fleet.Instance {
 	slices.SortStableFunc(wanted.options, preferable)
-	for _, n := range wanted.options {
-		if c.obstacle(n.Group) != "" {
+	reported := false
+	for _, o := range wanted.options {
+		if o.Pool.Size() >= o.Pool.Max || !c.isAvailable(o.offering) {
 			continue
 		}
-		i, err := c.Fleet.Launch(n.Group)
+		i, err := c.Fleet.Launch(o.Group)
 		if err == nil {
+			c.launched(i)
 			return i
 		}
-		c.unavailable[n.Group] = c.Clock().Add(unavailableTTL)
-		c.Eventf(wanted.pods[0].Pod, corev1.EventTypeWarning, "InsufficientCapacityError", "Launching a node of %s: %v", n.Group.Name(), err)
+		c.unavailable[o.market] = c.Clock().Add(unavailableTTL)
+		if !reported && len(wanted.pods) > 0 {
+			c.Eventf(wanted.pods[0].Pod, corev1.EventTypeWarning, "InsufficientCapacityError", "Launching a node of %s/%s: %v", o.instanceType, o.zone, err)
+		}
+		reported = wanted.pool.object != nil // A table has hundreds of offerings.
 	}
 	return nil
 }

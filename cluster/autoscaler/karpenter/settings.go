@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -15,7 +16,7 @@ import (
 // Never is a duration that does not end.
 const Never time.Duration = math.MaxInt64
 
-// Settings are Karpenter's arguments and the fields of its NodePool's spec. AddFlags describes them.
+// Settings are Karpenter's arguments and the spec of the NodePool that has the fleet's groups. AddFlags describes them.
 type Settings struct {
 	BatchIdle, BatchMax                                   time.Duration
 	ConsolidateAfter, ExpireAfter, TerminationGracePeriod time.Duration
@@ -33,6 +34,21 @@ func DefaultSettings() Settings {
 		BatchIdle: time.Second, BatchMax: 10 * time.Second, ExpireAfter: 720 * time.Hour, TerminationGracePeriod: Never,
 		budgets: []budget{{amount: 10, percent: true}}, budgetsText: "10%",
 	}
+}
+
+// nodePool returns the NodePool that the settings describe, without offerings.
+func (s *Settings) nodePool() *nodePool {
+	p := &nodePool{
+		name: NodePool, limits: corev1.ResourceList{}, template: template{expireAfter: s.ExpireAfter, gracePeriod: s.TerminationGracePeriod},
+		consolidateAfter: s.ConsolidateAfter, onlyWhenEmpty: s.OnlyWhenEmpty, budgets: s.budgets,
+	}
+	if s.CPULimit != nil {
+		p.limits[corev1.ResourceCPU] = s.CPULimit.DeepCopy()
+	}
+	if s.MemoryLimit != nil {
+		p.limits[corev1.ResourceMemory] = s.MemoryLimit.DeepCopy()
+	}
+	return p
 }
 
 // AddFlags implements settings.Component.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -23,20 +24,29 @@ const (
 
 var disrupted = corev1.Taint{Key: "karpenter.sh/disrupted", Effect: corev1.TaintEffectNoSchedule}
 
-// execute starts a command: it taints the nodes, and terminates them when the replacement is ready. It returns false without capacity.
+// execute starts a command: it taints the nodes, and terminates them when the replacements are ready. It returns false without capacity.
 func (c *Controller) execute(todo *command) bool {
-	var replacement *fleet.Instance
-	if todo.replacement != nil {
-		if replacement = c.launch(todo.replacement); replacement == nil {
+	var replacements []*fleet.Instance
+	for _, wanted := range todo.replacements {
+		i := c.launch(wanted)
+		if i == nil {
 			return false
 		}
+		replacements = append(replacements, i)
+	}
+	if todo.plan != nil {
+		c.nominateExisting(todo.plan)
 	}
 	for _, n := range todo.nodes {
 		c.SetLeaving(n.Name, true)
 		c.Process.Go("disrupt "+n.Name, func(t *sim.Task) {
 			c.UpdateNode(t, n.Name, func(o *corev1.Node) { autoscaler.SetTaint(o, disrupted, true) })
-			if replacement == nil || c.awaitReplacement(t, n, replacement.Name) {
-				c.Eventf(n.Node, corev1.EventTypeNormal, "DisruptionTerminating", "Disrupting Node: %s", todo.reason)
+			deadline := c.Clock().Add(replacementTimeout)
+			if !slices.ContainsFunc(replacements, func(i *fleet.Instance) bool {
+				c.Eventf(n.Node.Node, corev1.EventTypeNormal, "DisruptionLaunching", "Launching NodeClaim %s: %s", i.Name, todo.reason)
+				return !c.awaitInitialized(t, i.Name, deadline)
+			}) {
+				c.Eventf(n.Node.Node, corev1.EventTypeNormal, "DisruptionTerminating", "Disrupting Node: %s", todo.reason)
 				c.terminate(n.Name, todo.reason)
 				return
 			}
@@ -47,9 +57,8 @@ func (c *Controller) execute(todo *command) bool {
 	return true
 }
 
-func (c *Controller) awaitReplacement(t *sim.Task, old *autoscaler.Node, name string) bool {
-	c.Eventf(old.Node, corev1.EventTypeNormal, "DisruptionLaunching", "Launching NodeClaim %s: %s", name, underutilized)
-	for deadline := c.Clock().Add(replacementTimeout); c.Fleet.Instance(name) != nil && c.Clock().Before(deadline); t.Sleep(drainPoll) {
+func (c *Controller) awaitInitialized(t *sim.Task, name string, deadline time.Time) bool {
+	for ; c.Fleet.Instance(name) != nil && c.Clock().Before(deadline); t.Sleep(drainPoll) {
 		if !c.Initialized(name).IsZero() {
 			return true
 		}
@@ -59,24 +68,6 @@ func (c *Controller) awaitReplacement(t *sim.Task, old *autoscaler.Node, name st
 
 // forceful is the reason for evictions that wait neither for a budget nor for a replacement.
 const forceful = "Forceful Termination"
-
-// expire terminates instances that are too old or never became usable, and those whose Node was deleted.
-func (c *Controller) expire() {
-	for _, i := range c.Fleet.Instances() {
-		age, starting := c.Fleet.Age(i), c.Initialized(i.Name).IsZero()
-		if age >= c.settings.ExpireAfter || starting && age > registrationTimeout || !starting && c.Node(i.Name) == nil {
-			c.terminate(i.Name, forceful)
-		}
-	}
-}
-
-func (c *Controller) interrupted(i *fleet.Instance) {
-	c.unavailable[i.Group] = c.Clock().Add(unavailableTTL)
-	if n := c.Node(i.Name); n != nil {
-		c.Eventf(n, corev1.EventTypeWarning, "SpotInterrupted", "Spot interruption warning was triggered")
-	}
-	c.terminate(i.Name, forceful)
-}
 
 // terminate starts to drain a node, and then removes its instance and its Node.
 func (c *Controller) terminate(node, reason string) {
@@ -98,28 +89,36 @@ func (c *Controller) terminate(node, reason string) {
 		delete(c.terminating, node)
 		delete(c.podEvent, node)
 		delete(c.nominated, node)
+		delete(c.driftedAt, node)
+		c.poolsChanged.Set()
 	})
 }
 
-// drain returns when the node's pods are gone and its volumes detached, when its grace period is over, or when its instance is gone.
+// drain returns when the node's pods are gone and its volumes detached, or when its instance is gone. The node's grace period shortens
+// those of its pods, and ends the wait for volumes.
 func (c *Controller) drain(t *sim.Task, node, reason string) {
 	began, retry := c.Clock(), map[types.UID]time.Time{}
 	for ; c.Fleet.Instance(node) != nil; t.Sleep(drainPoll) {
+		gracePeriod := c.offerings[c.Fleet.Instance(node).Group].nodePool.gracePeriod
 		all, n, passed := c.PodsOn(node), c.Node(node), c.Clock().Sub(began)
-		pods, left := slices.DeleteFunc(slices.Clone(all), c.undrainable), c.settings.TerminationGracePeriod-passed
-		if n == nil || left <= 0 || len(pods) == 0 && passed >= minDrainTime && (len(n.Status.VolumesAttached) == 0 || slices.ContainsFunc(all, hasClaim)) {
+		pods, left := slices.DeleteFunc(slices.Clone(all), c.undrainable), gracePeriod-passed
+		if n == nil || len(pods) == 0 && passed >= minDrainTime && (left <= 0 || len(n.Status.VolumesAttached) == 0 || slices.ContainsFunc(all, hasClaim)) {
 			return
 		}
 		slices.SortStableFunc(pods, func(a, b *autoscaler.Pod) int { return tier(a) - tier(b) })
 		for _, p := range pods {
 			switch seconds := int64(left / time.Second); {
 			case p.DeletionTimestamp != nil:
+				if p.DeletionTimestamp.Sub(c.Clock()) > max(left, time.Second) {
+					options := &metav1.DeleteOptions{GracePeriodSeconds: new(max(seconds, 1)), Preconditions: &metav1.Preconditions{UID: new(p.UID)}}
+					_ = client.Delete(t, c.Client, api.Pods, p.Namespace, p.Name, options) // The next pass tries again.
+				}
 			case seconds <= p.GraceSeconds():
 				if c.Delete(t, p, max(seconds, 1)) {
 					c.Eventf(p.Pod, corev1.EventTypeNormal, "Disrupted", "Deleting the pod to accommodate the terminationTime of the node")
 				}
 			case tier(p) > tier(pods[0]) || c.Clock().Before(retry[p.UID]):
-			case !c.optsOut(p) && c.Evict(t, p, nil):
+			case !optsOut(p.Pod, c.Clock()) && c.Evict(t, p, nil):
 				c.Eventf(p.Pod, corev1.EventTypeNormal, "Evicted", "Evicted pod: %s", reason)
 			default:
 				retry[p.UID] = c.Clock().Add(min(passed, maxEvictionDelay))
@@ -134,7 +133,7 @@ const minDrainTime = 5 * time.Second
 
 // undrainable reports whether a drain ignores a pod: it would come back, or it should have ended long ago.
 func (c *Controller) undrainable(p *autoscaler.Pod) bool {
-	return p.Tolerates(disrupted) || p.DeletionTimestamp != nil && c.Clock().Sub(p.DeletionTimestamp.Time) > stuckTerminating
+	return p.Tolerates(disrupted) || isOwnedBy(p.Pod, "Node") || p.DeletionTimestamp != nil && c.Clock().Sub(p.DeletionTimestamp.Time) > stuckTerminating
 }
 
 func hasClaim(p *autoscaler.Pod) bool {

@@ -60,8 +60,10 @@ type Pool struct {
 	Price int64
 	// Start starts the machine of an instance.
 	Start func(name, zone string)
+	// StartupTaints are on a new Node until it can be used.
+	StartupTaints []corev1.Taint
 
-	size, created int
+	size int
 }
 
 // Size counts the pool's instances, including those that are starting or being drained.
@@ -109,20 +111,53 @@ type Fleet struct {
 	instances  []*Instance
 	byName     map[string]*Instance
 	version    int
+	// created counts the machines that there have been, by the name of their pool.
+	created map[string]int
+	stock   []stockChange
 }
 
 // New returns a fleet without groups. stop removes the machine of an instance, if it has started.
 func New(s *sim.Simulation, registry *metrics.Registry, stop func(name string)) *Fleet {
-	return &Fleet{Bill: newBill(s.World().Monotonic), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}}
+	return &Fleet{Bill: newBill(s.World().Monotonic), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}, created: map[string]int{}}
 }
 
 // AddGroup offers a pool in a zone.
 func (f *Fleet) AddGroup(g *Group) {
 	f.Groups = append(f.Groups, g)
+	f.Announce(g)
+}
+
+// Announce opens the account and the counters of a group that need not be in Groups. Pools of one name share them, and the numbers of
+// their instances.
+func (f *Fleet) Announce(g *Group) {
 	f.Bill.of(g.Pool.Name)
 	for _, name := range []string{Launched, Terminated, Interrupted, FailedLaunches} {
 		f.counter(name, g)
 	}
+}
+
+type stockChange struct {
+	concerns func(*Group) bool
+	soldOut  bool
+}
+
+// SetSoldOut begins or ends a stock-out of some groups, including those that are not in Groups or don't exist yet.
+func (f *Fleet) SetSoldOut(concerns func(*Group) bool, soldOut bool) {
+	f.stock = append(f.stock, stockChange{concerns, soldOut})
+	for _, g := range f.Groups {
+		if concerns(g) {
+			g.SoldOut = soldOut
+		}
+	}
+}
+
+func (f *Fleet) isSoldOut(g *Group) bool {
+	for _, change := range slices.Backward(f.stock) {
+		if change.concerns(g) && !slices.Contains(f.Groups, g) {
+			return change.soldOut
+		}
+	}
+	return g.SoldOut
 }
 
 func (f *Fleet) counter(name string, g *Group) *metrics.Counter {
@@ -159,16 +194,17 @@ func (f *Fleet) Adopt(name, pool, zone string, price int64) {
 		f.add(name, g)
 		return
 	}
+	f.created[pool]++
 	f.Bill.open(name, pool, price)
 }
 
 // Launch creates an instance. Names are never used twice.
 func (f *Fleet) Launch(g *Group) (*Instance, error) {
-	if g.SoldOut {
+	if f.isSoldOut(g) {
 		f.counter(FailedLaunches, g).Inc()
 		return nil, ErrNoCapacity
 	}
-	i := f.add(fmt.Sprintf("%s-%d", g.Pool.Name, g.Pool.created), g)
+	i := f.add(fmt.Sprintf("%s-%d", g.Pool.Name, f.created[g.Pool.Name]), g)
 	f.counter(Launched, g).Inc()
 	f.after(i, f.draw(i, purposeProvisioning, cmp.Or(g.Pool.Provisioning, defaultProvisioning)), func() { g.Pool.Start(i.Name, g.Zone) })
 	return i, nil
@@ -179,7 +215,7 @@ func (f *Fleet) add(name string, g *Group) *Instance {
 	f.instances, f.byName[name] = append(f.instances, i), i
 	g.size++
 	g.Pool.size++
-	g.Pool.created++
+	f.created[g.Pool.Name]++
 	f.version++
 	f.Bill.open(name, g.Pool.Name, g.Pool.Price)
 	if mean := g.Pool.MeanLifetime; mean > 0 {

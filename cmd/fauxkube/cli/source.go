@@ -33,6 +33,7 @@ type changes struct {
 	// externalControlPlane is applied before settings, some of which are for the control plane's kubelets.
 	externalControlPlane bool
 	csiDrivers           []string
+	instanceTypes        string
 	settings             []string
 }
 
@@ -54,15 +55,19 @@ func (l changes) words() []string {
 	if len(l.csiDrivers) > 0 {
 		words = append(words, "--csi-drivers", strings.Join(l.csiDrivers, ","))
 	}
+	if l.instanceTypes != "" {
+		words = append(words, "--instance-types", l.instanceTypes)
+	}
 	for _, s := range l.settings {
 		words = append(words, "--set", s)
 	}
 	return words
 }
 
-// addSettings adds the flag --set, which every command has that runs a scenario.
+// addSettings adds the flags --set and --instance-types, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
+	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see docs autoscaling")
 }
 
 // apply changes the scenario's cluster.
@@ -72,6 +77,9 @@ func (l changes) apply(s *scenarios.Scenario) error {
 	}
 	s.Spec.Cluster.CSIDrivers = append(s.Spec.Cluster.CSIDrivers, l.csiDrivers...)
 	var problems []error
+	if l.instanceTypes != "" {
+		problems = append(problems, s.UseInstanceTypes(l.instanceTypes))
+	}
 	for _, setting := range l.settings {
 		problems = append(problems, s.Set(setting))
 	}

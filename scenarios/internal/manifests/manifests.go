@@ -66,6 +66,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	}
 	pool := format.DefaultPool
 	pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
+	pool.Zones = zonesFor(in.all(), pool.Zones)
 	s.Spec.Cluster.NodePools = []format.NodePool{pool}
 	s.Spec.Cluster.ControlPlane.External = o.ExternalControlPlane
 	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)

@@ -1,8 +1,15 @@
 package topology
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
@@ -28,6 +35,54 @@ func (b *Builder) autoscaler() (*cluster.Autoscaler, error) {
 		settings.Apply(clusterautoscaler.Name, &a.ClusterAutoscaler, c.ClusterAutoscaler.ExtraArgs),
 		settings.Apply(karpenter.Name, &a.Karpenter, c.Karpenter.Settings),
 	)
+}
+
+// InstanceTypes returns the table of the machines that Karpenter's NodePools can launch.
+func (b *Builder) InstanceTypes() (*karpenter.InstanceTypes, error) {
+	given := cmp.Or(b.scenario.Spec.Cluster.InstanceTypes, &format.InstanceTypes{})
+	if given.File != "" {
+		data, err := b.read(given.File)
+		if err != nil {
+			return nil, b.placed("spec.cluster.instanceTypes.file", err)
+		}
+		if given, err = format.DecodeInstanceTypes(given.File, data); err != nil {
+			return nil, err
+		}
+	}
+	var rows []karpenter.InstanceType
+	for _, t := range given.Types {
+		capacity, err1 := resources(t.Capacity)
+		reserved, err2 := resources(t.Reserved)
+		if err := cmp.Or(err1, err2); err != nil {
+			return nil, b.placed("spec.cluster.instanceTypes", err)
+		}
+		rows = append(rows, karpenter.InstanceType{Name: t.Name, Capacity: capacity, Reserved: reserved, Labels: t.Labels, Price: t.Price, SpotPrice: t.SpotPrice})
+	}
+	table, err := karpenter.NewInstanceTypes(rows, given.Zones)
+	wrong := new(karpenter.FieldError)
+	if !errors.As(err, &wrong) {
+		return table, err
+	}
+	e := &format.Error{File: given.Source, Line: given.Line, Field: wrong.Field, What: wrong.Problem}
+	for i, t := range given.Types {
+		if strings.HasPrefix(wrong.Field, fmt.Sprintf("types[%d]", i)) {
+			e.Line = t.Line
+		}
+	}
+	if given.Source == "" {
+		e.File, e.Field = b.scenario.File, "spec.cluster.instanceTypes."+e.Field
+	}
+	return nil, e
+}
+
+func resources(given map[string]string) (list corev1.ResourceList, err error) {
+	list = corev1.ResourceList{}
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if list[corev1.ResourceName(name)], err = resource.ParseQuantity(given[name]); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return list, nil
 }
 
 // offer gives a pool its price and its scaling, in a cluster with an autoscaler.

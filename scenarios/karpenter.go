@@ -1,0 +1,100 @@
+package scenarios
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// Codes of the notes about Karpenter's objects.
+const (
+	codeInstanceTypes         reports.Code = "instance-types"
+	codeKarpenterAssumed      reports.Code = "karpenter-assumed"
+	codeKarpenterNotSimulated reports.Code = "karpenter-not-simulated"
+	codeUnknownInstanceLabel  reports.Code = "unknown-instance-label"
+	codeNoInstanceType        reports.Code = "no-instance-type"
+	codeNodePoolUnused        reports.Code = "nodepool-unused"
+)
+
+// hasKarpenterObjects reports whether the steps so far have NodePools or node classes.
+func (p *plan) hasKarpenterObjects() bool { return len(p.addOnObjects(addons.Karpenter)) > 0 }
+
+// withKarpenter returns the scenario with Karpenter as its autoscaler if it has none, but objects for Karpenter. Otherwise it returns nil.
+func (p *plan) withKarpenter() *Scenario {
+	if p.scenario.Spec.Cluster.Autoscaler != "" || !p.hasKarpenterObjects() {
+		return nil
+	}
+	s := *p.scenario
+	s.Spec.Cluster.Autoscaler = karpenter.Name
+	return &s
+}
+
+// installKarpenter lets Karpenter read the NodePools of the steps, and refuses those that it can't simulate.
+func (p *plan) installKarpenter() (err error) {
+	c, a := &p.scenario.Spec.Cluster, p.cluster.Autoscaler
+	scaled := slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Scaling != nil })
+	switch active := a != nil && a.Name == karpenter.Name && p.hasKarpenterObjects(); {
+	case c.InstanceTypes != nil && !p.hasKarpenterObjects():
+		return p.problem(0, "spec.cluster.instanceTypes", errors.New("only Karpenter's NodePools use instance types, and the manifests have none"))
+	case c.Autoscaler == karpenter.Name && !active && !scaled && a != nil:
+		return p.problem(0, "spec.cluster.autoscaler", errors.New("no node pool can be scaled: apply a NodePool, or add autoscaling: {max: N} to a pool"))
+	case !active:
+		return nil
+	}
+	if a.InstanceTypes, err = p.builder.InstanceTypes(); err != nil {
+		return err
+	}
+	var problems []error
+	for _, s := range c.Karpenter.Settings {
+		if !scaled && strings.Contains(s.Name, ".") { // Karpenter's own arguments have no dot.
+			problems = append(problems, s.Errorf("applies only to pools with autoscaling; set it in the NodePool"))
+		}
+	}
+	for _, m := range p.addOnObjects(addons.Karpenter) {
+		// With SkipUnknownKinds, the run notes the object as inactive instead.
+		if wrong := new(karpenter.FieldError); errors.As(p.cluster.CheckKarpenter(m.Object().(*api.Custom)), &wrong) && !p.scenario.SkipUnknownKinds {
+			problems = append(problems, p.objectProblem(m, wrong.Field, errors.New(wrong.Problem)))
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// noteKarpenter says what was assumed about NodePools and node classes, and what of them was not simulated.
+func (r *run) noteKarpenter(report *reports.Report) {
+	controller, ok := r.cluster.Autoscaler().(*karpenter.Controller)
+	if !ok {
+		return
+	}
+	if r.cluster.Topology().Autoscaler.InstanceTypes.IsBuiltIn() {
+		report.AddNote(reports.Note{
+			Kind: reports.Assumed, Code: codeInstanceTypes,
+			Message: "Karpenter chooses from a small built-in table of EC2 instance types, with assumed prices; --instance-types FILE replaces it",
+		})
+	}
+	for _, n := range controller.Notes() {
+		ref := refs.To(n.Resource, n.Name)
+		note := reports.Note{
+			Kind: reports.Skipped, Subject: strings.TrimSpace(ref.String() + " " + n.Field), Objects: []reports.Ref{ref}, Message: ref.String() + ": " + n.Message,
+		}
+		switch n.Topic {
+		case karpenter.Assumption:
+			note.Kind, note.Code = reports.Assumed, codeKarpenterAssumed
+		case karpenter.NotSimulated:
+			note.Code = codeKarpenterNotSimulated
+		case karpenter.UnknownLabel:
+			note.Code = codeUnknownInstanceLabel
+		case karpenter.NoInstanceType:
+			note.Code = codeNoInstanceType
+		case karpenter.Unused:
+			note.Code = codeNodePoolUnused
+		}
+		report.AddNote(note)
+	}
+}
