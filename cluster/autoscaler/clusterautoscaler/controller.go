@@ -135,7 +135,7 @@ func (c *Controller) scan(t *sim.Task) {
 		return
 	}
 	if unneeded := c.findUnneeded(s); !morePodsExpected {
-		c.scaleDown(t, c.removable(unneeded))
+		c.scaleDown(t, c.removable(unneeded, s.Nodes))
 	}
 	c.updateSoftTaints(t, s.Nodes)
 }

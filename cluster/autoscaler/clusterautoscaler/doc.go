@@ -10,6 +10,7 @@
 //	view.go          the nodes and pods that a scan works with, and the templates of new nodes
 //	scaleup.go       which pods need nodes, and how many (core/podlistprocessor, core/scaleup, estimator)
 //	expanders.go     which group grows (expander)
+//	totals.go        limits on the CPUs and memory of the whole cluster (resourcequotas)
 //	unneeded.go      which nodes could go (core/scaledown/planner, core/scaledown/eligibility)
 //	drainability.go  which pods keep their node (simulator/drainability)
 //	scaledown.go     taints and the removal of nodes (core/scaledown/actuation)

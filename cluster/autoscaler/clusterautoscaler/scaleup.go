@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,6 +26,8 @@ const (
 type option struct {
 	template *autoscaler.Node
 	nodes    int
+	// affordable is how many nodes cores-total and memory-total allow.
+	affordable int
 	// suited are the pods that fit on one new node, each on its own, and pods those that the option helps.
 	suited, pods []*autoscaler.Pod
 }
@@ -81,7 +84,7 @@ func (c *Controller) scaleUp(s *autoscaler.Snapshot, pods []*autoscaler.Pod) (wa
 		return false
 	}
 	best := c.expand(options)
-	if grown := c.grow(c.similarGroups(best, options), best.nodes); len(grown) > 0 {
+	if grown := c.grow(c.similarGroups(best, options), min(best.nodes, best.affordable)); len(grown) > 0 {
 		for _, p := range best.pods {
 			c.Eventf(p.Pod, corev1.EventTypeNormal, "TriggeredScaleUp", "pod triggered scale-up: %v", grown)
 		}
@@ -104,16 +107,20 @@ func (c *Controller) options(s *autoscaler.Snapshot, pods []*autoscaler.Pod) (al
 	room := min(cmp.Or(c.settings.MaxNodesTotal, math.MaxInt32)-len(s.Nodes), cmp.Or(c.settings.maxNodesPerScaleUp, math.MaxInt32))
 	var skipped []string
 	var open []option
+	used := c.settings.usageOf(s.Nodes...)
 	for _, g := range c.Fleet.Groups {
-		switch state := c.groups[g]; {
+		state := c.groups[g]
+		switch affordable, exceeded := c.settings.affordable(used, state.template); {
 		case !state.healthy(&c.settings):
 			skipped = append(skipped, "not ready for scale-up")
 		case c.waits(state.backoff.until):
 			skipped = append(skipped, "in backoff after failed scale-up")
 		case g.Pool.Size() >= g.Pool.Max:
 			skipped = append(skipped, "max node group size reached")
+		case affordable == 0:
+			skipped = append(skipped, `exceeded quota: "cluster-wide", resources: `+strings.Join(exceeded, ", "))
 		default:
-			open = append(open, option{template: state.template})
+			open = append(open, option{template: state.template, affordable: affordable})
 		}
 	}
 	reasons := make([][]string, len(pods))

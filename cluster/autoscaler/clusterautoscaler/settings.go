@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/settings"
 )
@@ -34,6 +35,7 @@ type Settings struct {
 	maxNodesPerScaleUp, okUnreadyCount                int
 	maxUnreadyPercentMilli                            int64
 	startupTaints, startupTaintPrefixes, statusTaints []string
+	totals                                            [2]total
 
 	scaleDownUnready, localDelays, ignoreMirrorPodsUtilization, skipCustomControllers bool
 	delayAfterFailure, recheckUnremovable, systemPodTimeout, maxSoftTaintTime         time.Duration
@@ -56,6 +58,7 @@ func DefaultSettings() Settings {
 
 		frequentLoops: true, maxNodeStartupTime: 15 * time.Minute, maxBackoff: 30 * time.Minute, backoffReset: 3 * time.Hour,
 		maxNodesPerScaleUp: 1000, okUnreadyCount: 3, maxUnreadyPercentMilli: 45_000,
+		totals:           [2]total{{corev1.ResourceCPU, 1, 0, 320_000}, {corev1.ResourceMemory, 1 << 30, 0, 6_400_000}},
 		scaleDownUnready: true, skipCustomControllers: true, delayAfterFailure: 3 * time.Minute, recheckUnremovable: 5 * time.Minute,
 		systemPodTimeout: time.Hour, gpuThresholdMilli: 500, maxSoftTaints: 10, maxSoftTaintTime: 3 * time.Second,
 		cordon: true, evictDaemonsOfOccupiedNodes: true,
@@ -87,6 +90,8 @@ func (s *Settings) addScaleUpFlags(f *pflag.FlagSet) {
 	settings.Int(f, &s.maxNodesPerScaleUp, "max-nodes-per-scaleup", 0, math.MaxInt32, "most nodes that one scan adds; 0 for no limit")
 	settings.Int(f, &s.okUnreadyCount, "ok-total-unready-count", 0, math.MaxInt32, "so many unready nodes never stop the autoscaler")
 	settings.Thousandths(f, &s.maxUnreadyPercentMilli, "max-total-unready-percentage", 0, 100, "the autoscaler stops if more percent of the nodes are unready")
+	s.totals[0].addFlag(f, "cores-total", "MIN:MAX of the CPUs of all nodes together")
+	s.totals[1].addFlag(f, "memory-total", "MIN:MAX of their memory, in GiB")
 	list(f, &s.startupTaints, "startup-taint", "keys of taints that new nodes lose when they are ready")
 	list(f, &s.startupTaintPrefixes, "startup-taint-prefix", "prefixes of such keys")
 	list(f, &s.statusTaints, "status-taint", "keys of taints that new nodes are not expected to have")

@@ -138,7 +138,11 @@ func (s *Settings) atMost(n *autoscaler.Node, name corev1.ResourceName, threshol
 }
 
 // removable returns the unneeded nodes whose removal starts now: the empty ones first, the risky ones last (NodesToDelete, CropNodes).
-func (c *Controller) removable(unneeded []removal) (all []removal) {
+func (c *Controller) removable(unneeded []removal, nodes []*autoscaler.Node) (all []removal) {
+	if len(unneeded) == 0 {
+		return nil
+	}
+	used := c.settings.usageOf(nodes...) // As upstream, this includes the nodes that are being removed.
 	rank := func(r removal) int {
 		switch {
 		case r.risky:
@@ -160,7 +164,8 @@ func (c *Controller) removable(unneeded []removal) (all []removal) {
 		if !c.settings.isReady(r.Node.Node) {
 			patience = c.settings.UnreadyTime
 		}
-		if r.awaited || c.Spare(r.Group.Pool) <= taken[r.Group.Pool] || c.waits(c.unneeded[r.Name].Add(patience)) || c.waits(c.cooldown) ||
+		rest, allowed := c.settings.release(used, r.Node)
+		if r.awaited || !allowed || c.Spare(r.Group.Pool) <= taken[r.Group.Pool] || c.waits(c.unneeded[r.Name].Add(patience)) || c.waits(c.cooldown) ||
 			len(all) >= slots || r.needsDrain() && drains <= 0 {
 			continue
 		}
@@ -168,7 +173,7 @@ func (c *Controller) removable(unneeded []removal) (all []removal) {
 			drains--
 		}
 		taken[r.Group.Pool]++
-		all = append(all, r)
+		all, used = append(all, r), rest
 	}
 	return all
 }
