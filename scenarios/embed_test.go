@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,7 +15,10 @@ import (
 func TestEmbeddedScenariosRunAlone(t *testing.T) {
 	folder := t.TempDir()
 	for name, text := range map[string]string{
-		"app.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: \"1\\t2\"}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}\n",
+		"app.yaml":           "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: \"1\\t2\"}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}\n",
+		"more/c.json":        `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}} {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"d"}}`,
+		"more/e/e.yaml":      "{apiVersion: v1, kind: ConfigMap, metadata: {name: e}}",
+		"kustomization.yaml": "{resources: [app.yaml], namePrefix: x-}",
 		"scenario.yaml": `apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: files}
@@ -22,9 +26,12 @@ spec:
   steps:
   - {name: up, kubectl: apply -f app.yaml --namespace default}
   - {name: again, kubectl: apply --filename=app.yaml}
+  - {name: folder, kubectl: apply -f more -R}
+  - {name: built, kubectl: apply -k .}
   expect: [{name: both, eventually: "exists('ConfigMap', 'default/a') && exists('ConfigMap', 'default/b')", within: 1m}]
 `} {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o666); err != nil {
+		path := filepath.Join(folder, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(text), 0o666)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -44,10 +45,14 @@ func (i *inactive) add(f reports.Finding) {
 
 // addIdle adds an object with the reason why nobody acts on it, and says how to accept that.
 func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) {
-	i.add(reports.Finding{
+	f := reports.Finding{
 		Code: reports.CodeInactive, Objects: []reports.Ref{refs.To(r, api.KeyOf(o))},
 		Object: objectName(r, o), Message: reason + "; --accept-inactive " + r.Kind + " accepts that",
-	})
+	}
+	if custom, ok := o.(*api.Custom); ok && operators.CreatesPods(r.Group, r.Kind, custom.Fields) {
+		f.Reason, f.Message = operators.Reason, reason+", so "+operators.Advice
+	}
+	i.add(f)
 }
 
 // objectName is how findings name an object: deployment default/web.
@@ -104,7 +109,7 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 		n.Message = "no component handles these objects, which was accepted: " + strings.Join(names, ", ")
 		notes = slices.Insert(notes, 0, n)
 	}
-	if len(kinds) > 1 {
+	if len(kinds) > 1 && !slices.ContainsFunc(findings, func(f reports.Finding) bool { return f.Reason == operators.Reason }) {
 		list := strings.Join(kinds, ",")
 		notes = slices.Insert(notes, 0, remark(reports.CodeAcceptAll, list, "%s--accept-inactive %s", reports.AcceptAll, list))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -115,7 +116,7 @@ func (d *drill) tallied(f reports.Finding) reports.Tallied {
 // inactiveKinds lists the kinds of the objects that no component handles. It returns nil if the report has other findings.
 func inactiveKinds(report *reports.Report) (kinds []string) {
 	for _, f := range report.Findings() {
-		if f.Code != reports.CodeInactive || len(f.Objects) == 0 {
+		if f.Code != reports.CodeInactive || len(f.Objects) == 0 || f.Reason == operators.Reason {
 			return nil
 		}
 		if kind := f.Objects[0].Kind; !slices.Contains(kinds, kind) {

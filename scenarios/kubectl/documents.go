@@ -56,9 +56,8 @@ func parseFile(path string, data []byte, generated bool) *parsedFile {
 		}
 	}
 	if len(c.ignored) > 0 {
-		c.notes = append(c.notes, reports.Note{
-			Kind: reports.Skipped, Code: codeFieldsIgnored, Subject: path, Message: "ignored, as by kubectl: " + strings.Join(slices.Compact(c.ignored), ", "),
-		})
+		list := strings.Join(slices.Compact(c.ignored), ", ")
+		c.notes = append(c.notes, reports.Note{Kind: reports.Skipped, Code: codeFieldsIgnored, Subject: list, Message: "ignored, as by kubectl: " + list})
 	}
 	return c
 }

@@ -108,6 +108,9 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 			raw["metadata"] = metadata
 		}
 		metadata["namespace"] = meta.Namespace
+	} else if meta.Namespace != "" { // Charts often set one on every object. kubectl removes it (FilterNamespace).
+		meta.Namespace = ""
+		remove(raw, "metadata", "namespace")
 	}
 	return Manifest{resource: resource, object: object, raw: raw}, nil
 }

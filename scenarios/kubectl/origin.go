@@ -26,7 +26,7 @@ type origin struct {
 
 // file returns the name of the file. For a document from helm that is its template.
 func (o origin) file() string {
-	if rest, ok := bytes.CutPrefix(o.document.Text, []byte("# Source: ")); ok && o.generated {
+	if rest, ok := bytes.CutPrefix(o.document.Text, []byte("# Source: ")); ok && (o.generated || o.path == "-") {
 		template, _, _ := bytes.Cut(rest, []byte("\n"))
 		return string(template)
 	}
@@ -37,6 +37,9 @@ func (o origin) file() string {
 func (o origin) place(line int) string {
 	if o.generated {
 		return o.file()
+	}
+	if o.path == "-" {
+		return fmt.Sprintf("line %d of a step's manifest", line)
 	}
 	return fmt.Sprintf("%s:%d", o.path, line)
 }

@@ -2,7 +2,6 @@ package kubectl
 
 import (
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
 )
 
 // unserved is the cause of an error about an object whose kind is not served.
@@ -39,19 +39,13 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 	case kind.Served() != nil:
 	case meant != nil:
 		problem.What += fmt.Sprintf("; did you mean %s in version %s?", meant.Kind, meant.APIVersion())
-	case slices.Contains(installers, kind.Kind+"."+group) || hasContainers(e.raw):
-		problem.What += ": its controller is not simulated, so the pods that it would create cannot be tested; give their workloads instead"
+	case operators.CreatesPods(group, kind.Kind, e.raw):
+		problem.What += ": its controller is not simulated, so " + operators.Advice
 	default:
 		skippable = true
 	}
 	problem.Cause = unserved{kind, skippable}
 	return problem
-}
-
-// installers are well-known kinds that stand for workloads without containing a pod template.
-var installers = []string{
-	"Application.argoproj.io", "ApplicationSet.argoproj.io", "Rollout.argoproj.io", "HelmRelease.helm.toolkit.fluxcd.io",
-	"Kustomization.kustomize.toolkit.fluxcd.io", "HelmChart.helm.cattle.io",
 }
 
 // meantKind returns the served kind of which another is probably a misspelling, or nil.
@@ -69,19 +63,6 @@ func meantKind(kind *api.ErrNotServed, resources *api.Table) *api.Resource {
 		return candidates[i]
 	}
 	return nil
-}
-
-// hasContainers reports whether a JSON value has a list of containers with images at any depth.
-func hasContainers(value any) bool {
-	switch v := value.(type) {
-	case []any:
-		return slices.ContainsFunc(v, hasContainers)
-	case map[string]any:
-		containers, _ := v["containers"].([]any)
-		hasImage := func(item any) bool { container, _ := item.(map[string]any); return container["image"] != nil }
-		return slices.ContainsFunc(containers, hasImage) || slices.ContainsFunc(slices.Sorted(maps.Keys(v)), func(key string) bool { return hasContainers(v[key]) })
-	}
-	return false
 }
 
 // misplaced returns an error if the entry is the input of kustomize or helm. No flag skips these: the files beside them are not

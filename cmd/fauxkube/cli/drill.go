@@ -25,7 +25,7 @@ type drillFlags struct {
 func (a *app) drillCommand() *cobra.Command {
 	f := &drillFlags{}
 	c := &cobra.Command{
-		Use:   "drill -f MANIFEST...",
+		Use:   "drill (-f MANIFEST... | -k FOLDER | --chart FOLDER)",
 		Short: "Find out what your manifests survive: lost nodes and zones, drains, roll-outs",
 		Long: `Apply manifests to a simulated cluster of --nodes nodes. When everything is ready, try the loss of each node that runs
 the application, of each zone and of the store's leader, a drain of each node, and a roll-out of each workload. Each trial

@@ -41,7 +41,7 @@ const defaultHuntSeeds = 200
 func (a *app) huntCommand() *cobra.Command {
 	f := &huntFlags{}
 	c := &cobra.Command{
-		Use:   "hunt (SCENARIO... | -f MANIFEST...)",
+		Use:   "hunt (SCENARIO... | -f MANIFEST... | -k FOLDER | --chart FOLDER)",
 		Short: "Find faults that break a scenario or your manifests, and the smallest scenario that shows it",
 		Long: `Run a scenario, or your manifests, again and again. Each seed draws its own faults (crashes, partitions, slow disks, lost
 leaders) and operations (roll-outs, drains, scaling). Then all faults end, and everything must become as desired and stay so.

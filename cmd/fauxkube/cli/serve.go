@@ -43,7 +43,7 @@ func (s *speed) Set(text string) error {
 func (a *app) serveCommand() *cobra.Command {
 	f := &serveFlags{speed: speed{Rate: 1}}
 	c := &cobra.Command{
-		Use:   "serve [SCENARIO | -f MANIFEST...]",
+		Use:   "serve [SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER]",
 		Short: "Give kubectl and other clients a cluster to talk to",
 		Long: `Start a cluster and serve its API to kubectl, k9s, client-go and other clients on this machine, until an interrupt.
 

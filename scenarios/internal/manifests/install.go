@@ -97,7 +97,7 @@ func (i *installer) addSkipped(skipped []skippedObject, o Options) {
 			dropped = append(dropped, fmt.Sprintf("%v (%s)", object.kind, object.file))
 			continue
 		}
-		step.Manifest += "---\n" + string(text) + "\n"
+		step.Manifest += fmt.Sprintf("---\n# Source: %s\n%s\n", strings.ReplaceAll(object.file, "\n", " "), text)
 	}
 	if list := strings.Join(dropped, ", "); list != "" {
 		i.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: codeKindsSkipped, Subject: list, Message: "skipped, not served: " + list})

@@ -2,9 +2,12 @@ package helm
 
 import (
 	"archive/tar"
+	"bytes"
 	"compress/gzip"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"path"
@@ -28,10 +31,30 @@ type chart struct {
 	// present are the names of the charts below this one.
 	present      []string
 	remoteSchema string
+	// own is a hash of the files that helm renders, and others of those that a template can only read through .Files.
+	own, others hash.Hash
+	// usesFiles says that one of the former contains the word.
+	usesFiles bool
 }
 
-// readChart reads all files of a chart, and writes them to a hash.
-func readChart(name string, hash io.Writer) (*chart, error) {
+// ownFiles are the entries of a chart's folder that helm itself looks at.
+var ownFiles = []string{
+	"Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock", "values.yaml", "values.schema.json", ".helmignore", "templates", "charts", "crds",
+}
+
+// digest covers the files on which the result can depend. Leaving out the others lets a command write its reports into the chart's
+// folder, and still be repeated.
+func (c *chart) digest(values [][]byte) []byte {
+	if c.usesFiles || slices.ContainsFunc(values, mentionsFiles) {
+		return c.others.Sum(c.own.Sum(nil))
+	}
+	return c.own.Sum(nil)
+}
+
+func mentionsFiles(data []byte) bool { return bytes.Contains(data, []byte("Files")) }
+
+// readChart reads all files of a chart.
+func readChart(name string) (*chart, error) {
 	if strings.Contains(name, "://") {
 		return nil, &format.Error{File: name, What: notDownloaded + ", with helm pull"}
 	}
@@ -39,14 +62,14 @@ func readChart(name string, hash io.Writer) (*chart, error) {
 	if err != nil {
 		return nil, &format.Error{File: name, What: "no such folder: --chart takes a local chart, which helm pull downloads", Cause: err}
 	}
-	c := &chart{}
+	c := &chart{own: sha256.New(), others: sha256.New()}
 	if c.path, err = filepath.Abs(name); err != nil {
 		return nil, err
 	}
 	if !info.IsDir() {
-		err = c.addFile(c.path, "chart.tgz", hash)
+		err = c.addFile(c.path, "chart.tgz")
 	} else if _, missing := os.Stat(filepath.Join(name, "Chart.yaml")); missing == nil {
-		err = c.addFolder(c.path, "", nil, hash)
+		err = c.addFolder(c.path, "", nil)
 	}
 	if err != nil {
 		return nil, &format.Error{File: name, What: err.Error(), Cause: err}
@@ -58,7 +81,7 @@ func readChart(name string, hash io.Writer) (*chart, error) {
 }
 
 // addFolder follows symbolic links, as helm does. above are the folders that lead to this one.
-func (c *chart) addFolder(folder, name string, above []os.FileInfo, hash io.Writer) error {
+func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		return err
@@ -71,9 +94,9 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo, hash io.Writ
 		case err != nil || entry.Name() == ".git" || inner == cache: // helm reports a broken link if it needs the file.
 			continue
 		case info.Mode().IsRegular():
-			err = c.addFile(inner, path.Join(name, entry.Name()), hash)
+			err = c.addFile(inner, path.Join(name, entry.Name()))
 		case info.IsDir() && !slices.ContainsFunc(above, func(other os.FileInfo) bool { return os.SameFile(info, other) }):
-			err = c.addFolder(inner, path.Join(name, entry.Name()), append(above, info), hash)
+			err = c.addFolder(inner, path.Join(name, entry.Name()), append(above, info))
 		}
 		if err != nil {
 			return err
@@ -82,23 +105,27 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo, hash io.Writ
 	return nil
 }
 
-func (c *chart) addFile(file, name string, hash io.Writer) error {
+func (c *chart) addFile(file, name string) error {
 	opened, err := os.Open(file)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = opened.Close() }()
-	content := io.TeeReader(opened, hash)
-	if file == c.path {
+	sum := c.own
+	content := io.TeeReader(opened, sum)
+	switch top, _, _ := strings.Cut(name, "/"); {
+	case file == c.path:
 		c.inspectArchive("", content, 0)
-	} else {
+	case slices.Contains(ownFiles, top):
 		c.inspect(name, content, 0)
+	default:
+		sum, content = c.others, io.TeeReader(opened, c.others)
 	}
 	if _, err := io.Copy(io.Discard, content); err != nil {
 		return err
 	}
 	size, err := opened.Seek(0, io.SeekCurrent)
-	_, _ = fmt.Fprintf(hash, "%d %q\n", size, name)
+	_, _ = fmt.Fprintf(sum, "%d %q\n", size, name)
 	return err
 }
 
@@ -122,6 +149,8 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 		}
 	case path.Ext(name) == ".tgz" && path.Base(path.Dir(name)) == "charts":
 		c.inspectArchive(name, content, depth)
+	default:
+		c.usesFiles = c.usesFiles || mentionsFiles(read())
 	}
 }
 

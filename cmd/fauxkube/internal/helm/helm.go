@@ -47,8 +47,7 @@ type Result struct {
 
 // Render renders a chart, or returns the result that was kept.
 func Render(ctx context.Context, r Release) (*Result, error) {
-	key := sha256.New()
-	c, err := readChart(r.Chart, key)
+	c, err := readChart(r.Chart)
 	if err != nil {
 		return nil, err
 	}
@@ -68,8 +67,8 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		return nil, err
 	}
 	arguments := r.arguments(c)
-	_, _ = fmt.Fprintf(key, "%q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values)
-	result, err := kept(fmt.Sprintf("%x", key.Sum(nil)), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
+	key := sha256.Sum256(fmt.Appendf(c.digest(values), "%q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
+	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +78,13 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 
 const notDownloaded = "a run reads files only, so that it can be repeated: download it first"
 
-// ErrNoHelm is the error if there is no helm program.
-var ErrNoHelm = errors.New("--chart needs the program helm, which is not on the PATH: install it with your package manager, " +
+var errNoHelm = errors.New("--chart needs the program helm, which is not on the PATH: install it with your package manager, " +
 	"such as `brew install helm` or `snap install helm --classic`, or see https://helm.sh/docs/intro/install/")
 
 func find() (string, os.FileInfo, error) {
 	program, err := exec.LookPath("helm")
 	if err != nil {
-		return "", nil, ErrNoHelm
+		return "", nil, errNoHelm
 	}
 	info, err := os.Stat(program)
 	return program, info, err
