@@ -45,6 +45,9 @@ func TestVerboseShowsAllNotesAndShortListsKeepOmissions(t *testing.T) {
 		second, _ := noted(2, c.verdict)
 		if !c.verbose {
 			want = []string{"Widget", "may fail", "no requests", "more notes"}
+			for i := range maxLines { // More than a report has room for.
+				first.AddNote(Note{Kind: Remark, Code: "filler", Subject: fmt.Sprint(i), Message: fmt.Sprint("filler ", i)})
+			}
 		}
 		var one, both strings.Builder
 		s := Screen{Width: 80, Verbose: c.verbose}
@@ -54,7 +57,7 @@ func TestVerboseShowsAllNotesAndShortListsKeepOmissions(t *testing.T) {
 		if err := WriteRuns(&both, []*Report{first, second}, s); err != nil {
 			t.Fatal(err)
 		}
-		says(t, one.String(), want...)
+		says(t, one.String(), append(want, "first line")...)
 		says(t, both.String(), want...)
 	}
 }

@@ -38,13 +38,17 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	verdict := r.Verdict()
 	p.printf("%s  %s\n", s.colored(string(verdict), verdict), r.headline(s.text()-len(verdict)-2))
 	const lines = maxLines - 3 // One line for the headline and two empty lines.
-	room := lines - len(r.foot(s, shortNote))
+	notes := shownNotes
+	for r.Held() && notes < lines && len(r.foot(s, notes+1, shortNote)) <= lines-leastBody {
+		notes++ // What was assumed or skipped matters more than a list of what held.
+	}
+	room := lines - len(r.foot(s, notes, shortNote))
 	if s.Verbose {
 		room = everything
 	}
 	body := r.body(room, s)
 	noteLength := longNote // Notes get the lines that the body leaves.
-	for noteLength > shortNote && len(r.foot(s, noteLength)) > lines-len(body) {
+	for noteLength > shortNote && len(r.foot(s, notes, noteLength)) > lines-len(body) {
 		noteLength--
 	}
 	p.lines(body)
@@ -53,12 +57,15 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	if s.Verbose {
 		p.details(r)
 	}
-	p.lines(r.foot(s, noteLength))
+	p.lines(r.foot(s, notes, noteLength))
 	return p.err
 }
 
 // Without Verbose, a note is limited to between shortNote and longNote lines.
 const shortNote, longNote = 2, 5
+
+// leastBody is the number of lines that notes leave for what held.
+const leastBody = 3
 
 // minName is the minimum width for names, enough for most of them.
 const minName = 50
@@ -227,11 +234,10 @@ func linesOf(blocks [][]string, longest int) (sum int) {
 // AcceptAll begins the note with the flag that accepts all inactive objects.
 const AcceptAll = "to accept all: "
 
-// foot contains the notes, the size of the run, and the command for repeating it. Without Verbose, each note has at most
-// noteLength lines.
-func (r *Report) foot(s Screen, noteLength int) []string {
+// foot contains the notes, the size of the run, and the command for repeating it. Without Verbose, there are at most room
+// notes of at most noteLength lines.
+func (r *Report) foot(s Screen, room, noteLength int) []string {
 	var lines []string
-	room := shownNotes
 	if s.Verbose {
 		noteLength, room = everything, everything
 	}
