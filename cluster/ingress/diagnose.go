@@ -56,7 +56,7 @@ type Store interface {
 	Get(r *api.Resource, key string) (api.Object, bool)
 }
 
-// Assumptions lists what is taken for granted about an Ingress or a Gateway.
+// Assumptions lists what is taken for granted about an Ingress, a Gateway or an HTTPRoute.
 func Assumptions(o api.Object, store Store) (all []string) {
 	switch api.ResourceOf(o).Kind {
 	case api.Ingresses.Kind:
@@ -65,6 +65,10 @@ func Assumptions(o api.Object, store Store) (all []string) {
 			all = append(all, "ingress-nginx ignores it, since it has no ingressClassName and no IngressClass was the default when it was created")
 		}
 		all = append(all, ingressAssumptions(i)...)
+	case kindRoute:
+		if spec, _ := specOf[routeSpec](o); spec.rejection() != "" { // Unsupported reports the error.
+			all = append(all, spec.rejection()+"; it is served here nevertheless")
+		}
 	case kindGateway:
 		spec, _ := specOf[gatewaySpec](o) // Unsupported reports the error.
 		if !hasGatewayClass(store, spec.GatewayClassName) {

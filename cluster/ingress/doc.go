@@ -14,6 +14,7 @@
 //	proxy.go         sends a request to the endpoints of a rule
 //	status.go        writes addresses and conditions
 //	support.go       what is not simulated
+//	validation.go    routes that the Gateway API rejects
 //	diagnose.go      objects that lead nowhere, and what is assumed about them
 //	inspect*.go      where requests go in a cluster without this controller
 //

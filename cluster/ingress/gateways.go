@@ -52,8 +52,11 @@ type gatewaySpec struct {
 type listener struct {
 	Name, Hostname, Protocol string
 	Port                     int32
-	TLS                      any
-	AllowedRoutes            struct {
+	TLS                      struct {
+		CertificateRefs                   []reference
+		Mode, Options, FrontendValidation any
+	}
+	AllowedRoutes struct {
 		Kinds      []reference
 		Namespaces struct {
 			From     string
@@ -202,7 +205,7 @@ func (b builder) backendsOf(route api.Object, r *routeRule) (all []backend) {
 		switch to.weight = int64(api.Deref(ref.Weight, 1)); {
 		case ref.Group != "" || cmp.Or(ref.Kind, api.Services.Kind) != api.Services.Kind:
 			to.invalid = reasonInvalidKind
-		case cmp.Or(ref.Namespace, namespace) != namespace && !b.granted(kind, namespace, ref.reference):
+		case cmp.Or(ref.Namespace, namespace) != namespace && !b.granted(route, api.Services.Kind, ref.reference):
 			to.invalid = reasonNotPermitted
 		case to.isExternal(): // The Gateway API advises controllers not to support these (CVE-2021-25740).
 			to.invalid, to.external = reasonUnsupported, endpoint{}
@@ -212,14 +215,12 @@ func (b builder) backendsOf(route api.Object, r *routeRule) (all []backend) {
 	return all
 }
 
-// granted reports whether a ReferenceGrant lets the routes of a kind and namespace use a Service of another one.
-func (b builder) granted(kind, namespace string, service reference) bool {
+// granted reports whether a ReferenceGrant lets an object refer to one of a core kind in another namespace.
+func (b builder) granted(from api.Object, kind string, to reference) bool {
 	return slices.ContainsFunc(b.all(kindGrant), func(o api.Object) bool {
 		grant, err := specOf[grantSpec](o)
-		return err == nil && o.GetNamespace() == service.Namespace &&
-			slices.Contains(grant.From, reference{Group: gatewayGroup, Kind: kind, Namespace: namespace}) &&
-			slices.ContainsFunc(grant.To, func(r reference) bool {
-				return r.Group == "" && r.Kind == api.Services.Kind && cmp.Or(r.Name, service.Name) == service.Name
-			})
+		return err == nil && o.GetNamespace() == to.Namespace &&
+			slices.Contains(grant.From, reference{Group: gatewayGroup, Kind: api.ResourceOf(from).Kind, Namespace: from.GetNamespace()}) &&
+			slices.ContainsFunc(grant.To, func(r reference) bool { return r.Group == "" && r.Kind == kind && cmp.Or(r.Name, to.Name) == to.Name })
 	})
 }

@@ -56,21 +56,22 @@ type Endpoint struct {
 type Inspector struct {
 	builder
 	tables map[string]table // by class
+	claims map[claim]claimant
 }
 
 // NewInspector returns an Inspector for the present objects.
 func NewInspector(store Lister) *Inspector {
-	return &Inspector{builder{objects: stored{store}}, map[string]table{}}
+	return &Inspector{builder: builder{objects: stored{store}}, tables: map[string]table{}}
 }
 
-// Inspect returns the inspection of an Ingress or a route. That of a Gateway has only its problem, and that of other objects is empty.
+// Inspect returns the inspection of an Ingress or a route. That of a Gateway has no paths, and that of other objects is empty.
 func (n *Inspector) Inspect(o api.Object) *Inspection {
 	found := &Inspection{}
 	switch r := api.ResourceOf(o); {
 	case r == api.Ingresses:
 		n.inspectIngress(o.(*networkingv1.Ingress), found)
 	case r.Group == gatewayGroup && r.Kind == kindGateway:
-		found.Problem = gatewayProblem(o)
+		n.inspectGateway(o, found)
 	case r.Group == gatewayGroup && slices.Contains(routeKinds, r.Kind):
 		n.inspectRoute(o, found)
 	}

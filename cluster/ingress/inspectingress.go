@@ -64,6 +64,10 @@ func (n *Inspector) checkPrecedence(i *networkingv1.Ingress, found *Inspection) 
 			ignored = append(ignored, name)
 		}
 	}
+	if at := slices.IndexFunc(ignored, func(name string) bool { return strings.HasSuffix(name, "-snippet") }); at >= 0 {
+		found.leaveOut("by default, ingress-nginx rejects an Ingress with the annotation %s; allow-snippet-annotations and annotations-risk-level "+
+			"are assumed to allow it", ignored[at])
+	}
 	if len(ignored) > 0 {
 		found.leaveOut("these annotations of ingress-nginx are invalid or not simulated, and were ignored: %s", strings.Join(ignored, ", "))
 	}
@@ -82,9 +86,10 @@ func (n *Inspector) checkPrecedence(i *networkingv1.Ingress, found *Inspection) 
 
 // checkPath looks for the location that a path has become. s is nil if only canaries name the host.
 func checkPath(s *server, i *networkingv1.Ingress, p *hostPath, found *Inspection) {
-	var l *location
+	const overlap = "Ingress %s also has %s, so the admission webhook of ingress-nginx rejects the later of the two"
+	var l, otherType *location
 	if s != nil {
-		l = s.written[writtenPath{p.Path, p.isExact()}]
+		l, otherType = s.written[writtenPath{p.Path, p.isExact()}], s.written[writtenPath{p.Path, !p.isExact()}]
 	}
 	switch name := p.host + p.Path; {
 	case isSet(i, "canary") && (l == nil || len(l.backends) == 0):
@@ -97,6 +102,8 @@ func checkPath(s *server, i *networkingv1.Ingress, p *hostPath, found *Inspectio
 	case l.backends[0].invalid == reasonDropped:
 		found.fail("%s: "+droppedText, name, l.backends[0].service)
 	case l.ingress != i:
-		found.leaveOut("Ingress %s also has %s, so the admission webhook of ingress-nginx rejects the later of the two", api.KeyOf(l.ingress), name)
+		found.leaveOut(overlap, api.KeyOf(l.ingress), name)
+	case otherType != nil && !otherType.replaceable && otherType.ingress != i: // checkOverlap in controller.go ignores the type.
+		found.leaveOut(overlap, api.KeyOf(otherType.ingress), name)
 	}
 }

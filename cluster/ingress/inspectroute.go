@@ -33,6 +33,9 @@ func (n *Inspector) inspectRoute(o api.Object, found *Inspection) {
 	} else if err != nil {
 		found.leaveOut("%v; only its parents and backends were checked", err)
 	}
+	if kind == kindRoute {
+		found.Problem = spec.rejection()
+	}
 	n.inspectParents(o, &spec, found)
 	p := Path{Protocol: corev1.ProtocolTCP}
 	if kind == kindUDPRoute {
@@ -50,6 +53,9 @@ func (n *Inspector) inspectRoute(o api.Object, found *Inspection) {
 		for i := range backends {
 			p.Standby = backends[i].weight == 0
 			n.follow(found, p, &backends[i])
+		}
+		if kind == kindRoute {
+			n.checkRivals(claimant{o, at, r}, &spec, p.Name, found)
 		}
 	}
 }
@@ -104,6 +110,25 @@ func (n *Inspector) unusedGateways(namespace string) (keys []string) {
 	return keys
 }
 
+// inspectGateway also checks the references to certificates. Those that are missing get a note, since they are often created separately.
+func (n *Inspector) inspectGateway(o api.Object, found *Inspection) {
+	found.Problem = gatewayProblem(o)
+	spec, _ := decodeSpec[gatewaySpec](o, false) // The error is the problem.
+	for i := range spec.Listeners {
+		l := &spec.Listeners[i]
+		for _, ref := range l.TLS.CertificateRefs {
+			switch home := cmp.Or(ref.Namespace, o.GetNamespace()); {
+			case ref.Group != "" || cmp.Or(ref.Kind, api.Secrets.Kind) != api.Secrets.Kind:
+				found.leaveOut("the certificate %s of listener %s is not a Secret, and was not checked", ref.Name, l.Name)
+			case home != o.GetNamespace() && !n.granted(o, api.Secrets.Kind, ref):
+				found.fail("listener %s: no ReferenceGrant in namespace %s allows its certificate %s (%s)", l.Name, home, ref.Name, reasonNotPermitted)
+			case n.get(api.Secrets.Kind, home, ref.Name) == nil:
+				found.leaveOut("no manifest has the Secret %s, which is assumed to exist: without it, listener %s is invalid", api.Key(home, ref.Name), l.Name)
+			}
+		}
+	}
+}
+
 // gatewayProblem says why a Gateway or one of its listeners is not accepted, or returns "".
 func gatewayProblem(o api.Object) string {
 	spec, err := decodeSpec[gatewaySpec](o, false)
@@ -115,7 +140,7 @@ func gatewayProblem(o api.Object) string {
 	}
 	for i := range spec.Listeners {
 		if other := spec.conflictOf(&spec.Listeners[i]); other != nil {
-			return fmt.Sprintf("its listeners %s and %s have the same port, protocol and hostname, so neither is accepted", spec.Listeners[i].Name, other.Name)
+			return fmt.Sprintf("its listeners %s and %s cannot be told apart on port %d, so neither is accepted", spec.Listeners[i].Name, other.Name, other.Port)
 		}
 	}
 	return ""

@@ -33,8 +33,8 @@ type attachment struct {
 
 // listenerHost is a host name for which a listener uses a route; see routeMatch.
 type listenerHost struct {
-	host  string
-	taken []string
+	listener, host string
+	taken          []string
 }
 
 // attachments returns those to the controller's Gateways.
@@ -55,7 +55,7 @@ func (b builder) attach(route api.Object, spec *routeSpec, parent reference, gat
 		case b.admits(l, cmp.Or(parent.Namespace, route.GetNamespace()), route):
 			a.refusal = reasonNoHostname
 			for _, host := range intersect(l.Hostname, spec.Hostnames) {
-				a.hosts = append(a.hosts, listenerHost{host, gateway.moreSpecific(l)})
+				a.hosts = append(a.hosts, listenerHost{l.Name, host, gateway.moreSpecific(l)})
 			}
 		case a.refusal == reasonNoParent:
 			a.refusal = reasonNotAllowed
@@ -67,11 +67,13 @@ func (b builder) attach(route api.Object, spec *routeSpec, parent reference, gat
 	return a
 }
 
-// conflictOf returns another listener with the same port, protocol and host name, or nil. Neither of the two is accepted
-// (GatewaySpec.Listeners).
+// conflictOf returns another listener that a connection could also belong to, or nil. Neither of the two is accepted (GatewaySpec.Listeners).
 func (g *gatewaySpec) conflictOf(l *listener) *listener {
 	for i := range g.Listeners {
-		if other := &g.Listeners[i]; other != l && other.Port == l.Port && other.Protocol == l.Protocol && other.Hostname == l.Hostname {
+		other := &g.Listeners[i]
+		protocols := []string{l.Protocol, other.Protocol}
+		overTCP := slices.Contains(protocols, "TCP") && !slices.Contains(protocols, "UDP")
+		if other != l && other.Port == l.Port && (overTCP || other.Protocol == l.Protocol && other.Hostname == l.Hostname) {
 			return other
 		}
 	}
