@@ -18,6 +18,7 @@ import (
 
 const (
 	codeTriggerWithoutLoad reports.Code = "trigger-without-load"
+	codeEnoughPartitions   reports.Code = "enough-partitions"
 	codeMetricUnread       reports.Code = "metric-unread"
 )
 
@@ -54,7 +55,7 @@ func (r *run) findScaledObjects(report *reports.Report) {
 			continue // It is reported as inactive.
 		}
 		name, objects, namespace := "scaledobject "+api.KeyOf(o), []reports.Ref{refs.Of(o)}, o.GetNamespace()
-		if err := keda.Refused(o, store.List(resource, namespace, nil), store.List(api.HorizontalPodAutoscalers, namespace, nil)); err != nil {
+		if err := keda.Refused(o, store); err != nil {
 			f := reports.Finding{Code: reports.CodeIneffective, Objects: objects, Object: name, Message: err.Error()}
 			if slices.ContainsFunc(r.plan.accepted, keda.Is) {
 				report.AddNote(reports.Note{Kind: reports.Accepted, Code: f.Code, Objects: objects, Message: f.String()})
@@ -67,6 +68,12 @@ func (r *run) findScaledObjects(report *reports.Report) {
 		metrics, _ := keda.Metrics(o, r.cluster.MetricValues())
 		for _, m := range metrics {
 			unread = slices.DeleteFunc(unread, func(v *load.Value) bool { return slices.Contains(m.Loads, v) })
+			if m.Capped && len(m.Loads) > 0 && !r.plan.scenario.Spec.AssumeAddOns {
+				report.AddNote(reports.Note{
+					Kind: reports.Assumed, Code: codeEnoughPartitions, Objects: objects, Subject: m.Name,
+					Message: fmt.Sprintf("%s: assumed that the topic of %s has enough partitions: KEDA asks for at most one replica for each", name, m.Name),
+				})
+			}
 			if len(m.Loads) == 0 && !m.Scheduled {
 				idle = append(idle, m.Name)
 			}

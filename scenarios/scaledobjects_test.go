@@ -54,7 +54,8 @@ func TestRunWaitsForTheCooldown(t *testing.T) {
 
 func TestScaledObjectsThatDoNotWork(t *testing.T) {
 	for step, want := range map[string]string{
-		"load: {metrics: {jbos: 50}}":                                                    "no trigger and no autoscaler reads it",
+		"load: {metrics: {jbos: 50}}": "no trigger and no autoscaler reads it",
+		`kubectl: "patch so w --type=merge -p '{spec: {minReplicaCount: 1, triggers: [{type: memory, metricType: AverageValue, metadata: {value: 1Gi}}]}}'"`: "requests no memory",
 		"kubectl: autoscale deployment w --max=3":                                        "the HorizontalPodAutoscaler w has the same target",
 		`kubectl: "patch so w --type=merge -p '{spec: {scaleTargetRef: {name: x}}}'"`:    `deployments.apps "x" not found`,
 		`kubectl: "patch so w --type=merge -p '{spec: {triggers: [{type: external}]}}'"`: `"external" is not simulated`,

@@ -41,10 +41,9 @@ func (s *scaledObject) autoscaler(triggers []trigger) *autoscalingv2.HorizontalP
 }
 
 func (s *scaledObject) autoscalerLabels() map[string]string {
-	const longest = 63
 	name := s.autoscalerName()
 	labels := map[string]string{
-		"app.kubernetes.io/name": strings.TrimRight(name[:min(len(name), longest)], "-."), "app.kubernetes.io/version": version,
+		"app.kubernetes.io/name": strings.TrimRight(name[:min(len(name), longestName)], "-."), "app.kubernetes.io/version": version,
 		"app.kubernetes.io/part-of": s.Name, "app.kubernetes.io/managed-by": operatorName,
 	}
 	excluded := strings.Split(s.Annotations[annotationExcludedLabels], ",")

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/load"
@@ -30,6 +29,10 @@ func Validate(o api.Object) error {
 		return nil
 	case err != nil:
 		return err
+	case len(s.Name) > longestName || len(s.autoscalerName()) > longestName:
+		return fmt.Errorf("metadata.name: KEDA's webhook refuses more than %d characters in it, and in the autoscaler's name, %s", longestName, s.autoscalerName())
+	case s.spec.Fallback != nil && min(s.spec.Fallback.FailureThreshold, s.spec.Fallback.Replicas) < 0:
+		return errors.New("spec.fallback: failureThreshold and replicas must not be negative")
 	case s.onlyResources() && s.minReplicas() == 0:
 		return errors.New("spec.minReplicaCount: want at least 1: KEDA's webhook refuses 0, the default, if all triggers are of cpu or memory")
 	case s.onlyResources() && s.spec.Fallback != nil:
@@ -52,30 +55,6 @@ func MinReplicas(o api.Object) (target autoscalingv2.CrossVersionObjectReference
 	return s.target(), s.minReplicas()
 }
 
-// Refused returns why a stored ScaledObject does not work, or why KEDA's webhook would have refused it because of other objects in its
-// namespace (apis/keda/v1alpha1/scaledobject_webhook.go).
-func Refused(o api.Object, scaledObjects, autoscalers []api.Object) error {
-	s, _ := decode(o)
-	if err := Validate(o); err != nil {
-		return err
-	}
-	for _, other := range scaledObjects {
-		if second, _ := decode(other); second.Name < s.Name && second.target() == s.target() {
-			return fmt.Errorf("KEDA's webhook refuses it, since the ScaledObject %s has the same target", second.Name)
-		}
-	}
-	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](autoscalers) {
-		transferred := s.Annotations[annotationTransfer] == "true" && h.Name == s.autoscalerName()
-		if h.Spec.ScaleTargetRef == s.target() && !Owns(h) && !transferred && h.Annotations[annotationOwnership] != "false" {
-			return fmt.Errorf("KEDA's webhook refuses it, since the HorizontalPodAutoscaler %s has the same target", h.Name)
-		}
-	}
-	if ready := s.status.condition(conditionReady); ready.Status == metav1.ConditionFalse {
-		return errors.New(ready.Message)
-	}
-	return nil
-}
-
 // Metric is the external metric of a trigger.
 type Metric struct {
 	// Name is the name in the autoscaler.
@@ -84,6 +63,8 @@ type Metric struct {
 	Activating int64
 	// Scheduled says that the trigger has a value without a load.
 	Scheduled bool
+	// Capped says that KEDA limits the value by the partitions of a Kafka topic, whose number is not known here.
+	Capped bool
 	// Loads are those of the given values that feed it.
 	Loads []*load.Value
 }
@@ -95,7 +76,8 @@ func Metrics(o api.Object, values []*load.Value) (all []Metric, mayRest bool) {
 		if t := &triggers[i]; !t.isResource() {
 			all = append(all, Metric{
 				Name: t.metric.External.Metric.Name, Activating: t.activation + 1, Scheduled: t.window != nil,
-				Loads: slices.DeleteFunc(slices.Clone(values), func(v *load.Value) bool { return !t.isFedBy(s.Namespace, s.Name, v) }),
+				Capped: (t.Type == "kafka" || t.Type == "apache-kafka") && t.Metadata["allowIdleConsumers"] != "true",
+				Loads:  slices.DeleteFunc(slices.Clone(values), func(v *load.Value) bool { return !t.isFedBy(s.Namespace, s.Name, v) }),
 			})
 		}
 	}

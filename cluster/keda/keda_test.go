@@ -100,6 +100,10 @@ func TestProblems(t *testing.T) {
 		{spec: "triggers: [{type: prometheus, metadata: {}}]", invalid: "spec.triggers[0].metadata.threshold: "},
 		{spec: "triggers: [{type: redis, metricType: Utilization}]", invalid: "spec.triggers[0].metricType: "},
 		{spec: "triggers: [{type: cpu, metricType: Utilization, metadata: {value: '50'}}]", invalid: "spec.minReplicaCount: "},
+		{spec: "triggers: [{type: gcp-pubsub, metadata: {subscriptionSize: '5'}}]", invalid: "spec.triggers[0].metadata.subscriptionSize: "},
+		{spec: "triggers: [{type: rabbitmq, metadata: {value: '5'}}]", invalid: "spec.triggers[0].metadata.mode: "},
+		{spec: "triggers: [{type: rabbitmq, metadata: {mode: QueueLength, queueLength: '5'}}]", invalid: "spec.triggers[0].metadata.queueLength: "},
+		{spec: "advanced: {horizontalPodAutoscalerConfig: {name: " + strings.Repeat("a", 64) + "}}, " + queue, invalid: "metadata.name: "},
 		{spec: "triggers: [{type: selenium-grid}]", unsupported: "spec.triggers[0].type: "},
 		{spec: "advanced: {scalingModifiers: {formula: a, target: '1'}}, " + queue, unsupported: "spec.advanced.scalingModifiers"},
 	} {

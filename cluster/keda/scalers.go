@@ -2,8 +2,11 @@ package keda
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -24,6 +27,21 @@ func scalerOf(kind string, m metadata) (s scaler, ok bool) {
 		return s, true
 	}
 	return queryScaler(kind, m)
+}
+
+// checkMetadata finds the combinations of keys that make a trigger's target unclear, and that KEDA refuses.
+func checkMetadata(kind string, m metadata) error {
+	modes := []string{"QueueLength", "MessageRate", "DeliverGetRate", "PublishedToDeliveredRatio", "ExpectedQueueConsumptionTime"}
+	switch {
+	case kind == "gcp-pubsub" && m["subscriptionSize"] != "":
+		return errors.New("metadata.subscriptionSize: KEDA v2.20 has removed it: use mode and value")
+	case kind != "rabbitmq" || m["mode"] == "" && m["value"] == "":
+	case m["queueLength"] != "":
+		return errors.New("metadata.queueLength: cannot be used with mode and value")
+	case !slices.Contains(modes, m["mode"]):
+		return fmt.Errorf("metadata.mode: want one of %s", strings.Join(modes, ", "))
+	}
+	return nil
 }
 
 // queueScaler knows the triggers that measure a queue or a stream.

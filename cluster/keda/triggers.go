@@ -111,6 +111,8 @@ func (s *scaledObject) parseTrigger(index int, given triggerSpec) (t trigger, er
 		t.window, err = parseWindow(given.Metadata)
 	} else if scaler, ok := scalerOf(given.Type, given.Metadata); !ok {
 		err = fmt.Errorf("type: %q %w", given.Type, errUnsupported)
+	} else if err = checkMetadata(given.Type, given.Metadata); err != nil {
+		return t, err
 	} else if target, err = given.Metadata.thousandths(scaler.target, scaler.usual, scaler.whole); err == nil {
 		if name = scaler.name; given.Type == "pulsar" {
 			given.MetricType = autoscalingv2.AverageValueMetricType // It ignores the field.

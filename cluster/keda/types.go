@@ -24,6 +24,9 @@ const (
 	version   = "2.20.2"
 	finalizer = "finalizer.keda.sh"
 
+	// longestName is the length of a label's value.
+	longestName = 63
+
 	annotationPaused         = "autoscaling.keda.sh/paused"
 	annotationPausedReplicas = "autoscaling.keda.sh/paused-replicas"
 	annotationPausedIn       = "autoscaling.keda.sh/paused-scale-in"

@@ -91,7 +91,7 @@ func (m *manifestFlags) bothError(scenario string) error {
 
 // isOfManifests reports whether the source was made of manifests.
 func (s source) isOfManifests() bool {
-	return slices.Contains([]string{"-f", "-k", "--chart"}, s.words[0])
+	return len(s.words) > 0 && slices.Contains([]string{"-f", "-k", "--chart"}, s.words[0])
 }
 
 // manifestSource makes a scenario of what -f, -k and --chart name.
