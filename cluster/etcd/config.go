@@ -90,7 +90,7 @@ const (
 	// (v3_server.go).
 	maxCommittedGap = 5000
 	// maxMessageBytes limits the size of the entries in an append message (etcdserver/raft.go: maxSizePerMsg).
-	maxMessageBytes = 512 << 10
+	maxMessageBytes = 1 << 20
 	// maxInflightMessages limits the number of unacknowledged append messages per follower (raft.go: maxInflightMsgs).
 	maxInflightMessages = 4096 / 8
 	// readIndexRetry is the time after which an unanswered ReadIndex request is repeated (readIndexRetryTime).
