@@ -83,6 +83,7 @@ const (
 	purposeAddress
 	purposeLease
 	purposeBackoff
+	purposeTemplate
 )
 
 // Controller applies stages to nodes and pods, and holds the leases of the nodes.
@@ -275,6 +276,8 @@ func (e *env) StartTime() time.Time { return e.started }
 func (e *env) NodeName() string     { return "" }
 func (e *env) NodeIP() string       { return e.config.NodeIP }
 func (e *env) NodePort() int        { return e.config.NodePort }
+
+func (e *env) draw(n int) int { return int(e.draws.Int63n(purposeTemplate, int64(n))) }
 
 func (e *env) NodeIPsWith(name string) []string {
 	n, ok := (*Controller)(e).node(name)

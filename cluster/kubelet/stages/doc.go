@@ -18,6 +18,9 @@
 // the field directly (getter.go), and the templates of KWOK's "fast" stages are recognised by their text and computed
 // in Go (typed.go). Templates that differ in any way use the general implementation.
 //
+// Templates have KWOK's functions, including sprig's. Time and random numbers come from the simulation, and the keys and values of a
+// map are sorted (sprig.go). Functions that read the machine or the network, or generate keys, are rejected with an error.
+//
 // Stages for other resources, CEL expressions and apply steps are rejected with an error.
 //
 // The directory testdata contains the Stage files shipped with KWOK (Apache-2.0, kubernetes-sigs/kwok), with the

@@ -3,6 +3,7 @@ package stages
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	text "text/template"
@@ -47,25 +48,16 @@ func conditionsAsData() any {
 	return data
 }
 
-// functions returns KWOK's template functions, and the sprig functions that are commonly used in stages. With a nil
-// env, they can only be used for parsing.
+// functions returns KWOK's template functions, its own and sprig's. With a nil env,
+// they can only be used for parsing.
 func functions(env Env) text.FuncMap {
-	m := text.FuncMap{
+	m := sprigFunctions(env)
+	maps.Copy(m, text.FuncMap{
 		"Quote":          quote,
 		"YAML":           toYAML,
 		"Version":        func() string { return Version },
 		"NodeConditions": conditionsAsData,
-		"default": func(otherwise, v any) any {
-			if v == nil || v == "" {
-				return otherwise
-			}
-			return v
-		},
-		"lower": strings.ToLower,
-		"upper": strings.ToUpper,
-		"trim":  strings.TrimSpace,
-		"quote": func(v any) string { return strconv.Quote(fmt.Sprint(v)) },
-		"Now":   func() string { return stamp(env.Now()) },
+		"Now":            func() string { return stamp(env.Now()) },
 
 		"StartTime":   func() string { return stamp(env.StartTime()) },
 		"NodeName":    func() string { return env.NodeName() },
@@ -80,7 +72,7 @@ func functions(env Env) text.FuncMap {
 		"PodIPsWith": func(node string, hostNetwork bool, uid, name, namespace string) []string {
 			return env.PodIPsWith(node, hostNetwork)
 		},
-	}
+	})
 	return m
 }
 

@@ -17,10 +17,22 @@ type template struct{ parsed *text.Template }
 
 func parseTemplate(source string) (*template, error) {
 	t, err := text.New("_").Funcs(functions(nil)).Parse(strings.TrimSpace(source))
-	if err != nil {
-		return nil, fmt.Errorf("template: %w", err)
+	if err == nil {
+		return &template{parsed: t}, nil
 	}
-	return &template{parsed: t}, nil
+	// Find out whether the template is valid in KWOK: it is if it parses with the functions that are left out here.
+	for _, name := range unrepeatable {
+		others := functions(nil)
+		for _, other := range unrepeatable {
+			others[other] = func() string { return "" }
+		}
+		_, errAll := text.New("_").Funcs(others).Parse(source)
+		delete(others, name)
+		if _, errWithout := text.New("_").Funcs(others).Parse(source); errAll == nil && errWithout != nil {
+			return nil, fmt.Errorf("template: the function %s is not supported, because its result would differ from run to run", name)
+		}
+	}
+	return nil, fmt.Errorf("template: %w", err)
 }
 
 // Renderer renders templates with the functions of a controller.
