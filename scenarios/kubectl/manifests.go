@@ -115,22 +115,6 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 	return Manifest{resource: resource, object: object, raw: raw}, nil
 }
 
-// convertAutoscaler turns a HorizontalPodAutoscaler of autoscaling/v1 into one of autoscaling/v2. It is the only kind that v1.36
-// serves in two stable versions (pkg/apis/autoscaling/v1/conversion.go).
-func convertAutoscaler(raw map[string]any) {
-	if raw["apiVersion"] != "autoscaling/v1" || raw["kind"] != api.HorizontalPodAutoscalers.Kind {
-		return
-	}
-	raw["apiVersion"] = api.HorizontalPodAutoscalers.APIVersion()
-	spec, _ := raw["spec"].(map[string]any)
-	if target, ok := spec["targetCPUUtilizationPercentage"]; ok {
-		delete(spec, "targetCPUUtilizationPercentage")
-		spec["metrics"] = []any{map[string]any{"type": "Resource", "resource": map[string]any{
-			"name": "cpu", "target": map[string]any{"type": "Utilization", "averageUtilization": target},
-		}}}
-	}
-}
-
 // Resource returns the resource type of the object.
 func (m Manifest) Resource() *api.Resource { return m.resource }
 

@@ -27,6 +27,10 @@ func autoscalingEntries() []*Entry {
 }
 
 func defaultAutoscaler(h *autoscalingv2.HorizontalPodAutoscaler) {
+	// These carry the fields of autoscaling/v2 in autoscaling/v1, and are never stored (DropRoundTripHorizontalPodAutoscalerAnnotations).
+	for _, name := range [...]string{"metrics", "current-metrics", "conditions", "behavior", "scale-down-tolerance", "scale-up-tolerance"} {
+		delete(h.Annotations, "autoscaling.alpha.kubernetes.io/"+name)
+	}
 	unsetInt32(&h.Spec.MinReplicas, 1)
 	if len(h.Spec.Metrics) == 0 {
 		h.Spec.Metrics = []autoscalingv2.MetricSpec{{

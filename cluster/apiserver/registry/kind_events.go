@@ -1,6 +1,8 @@
 package registry
 
 import (
+	"strings"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,9 +32,22 @@ func eventEntries() []*Entry {
 		fromStorage:    func(o api.Object) api.Object { return api.EventFromCore(o.(*corev1.Event)) },
 		validate:       with(validateEventV1),
 		update:         both(validateEventV1Update),
-		selectable:     eventFields,
-		value:          eventField,
+		selectable:     eventV1Fields,
+		value:          eventV1Field,
 	}}
+}
+
+var eventV1Fields = []string{"regarding.kind", "regarding.namespace", "regarding.name", "regarding.uid",
+	"regarding.apiVersion", "regarding.resourceVersion", "regarding.fieldPath", "reason", "reportingController", "type"}
+
+// eventV1Field returns a field of a stored event by its name in events.k8s.io/v1 (AddFieldLabelConversionsForEvent).
+func eventV1Field(obj api.Object, name string) string {
+	if part, ok := strings.CutPrefix(name, "regarding."); ok {
+		name = "involvedObject." + part
+	} else if name == "reportingController" {
+		name = "reportingComponent"
+	}
+	return eventField(obj, name)
 }
 
 var eventFields = []string{"involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid",
