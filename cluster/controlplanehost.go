@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -111,16 +112,25 @@ func (h *controlPlaneHost) startKubelet() {
 		settings.Hosted = append(settings.Hosted, api.KeyOf(pod)+"-"+m.Name())
 	}
 	labels, capacity := map[string]string{controlPlaneLabel: ""}, controlPlaneCapacity(c.topology.ControlPlane)
+	taints := controlPlaneTaints
+	if nodes := c.topology.ControlPlane.Nodes; len(nodes) > 0 {
+		node := nodes[min(h.index, len(nodes)-1)]
+		if maps.Copy(labels, node.Labels); node.Taints != nil {
+			taints = node.Taints
+		}
+	}
 	c.addInstance(machineInstance(m, h.ip(), labels, capacity))
 	h.kubelet = kubelet.Spawn(m, kubelet.Config{
 		NodeName: m.Name(), Network: c.network, Server: apiAddress, Metrics: c.metrics, NodeIP: h.ip(),
 		Capacity: capacity, Labels: c.located(labels, m.Zone(), m.Region()), ExternalCloud: c.cloud != nil,
-		Taints: controlPlaneTaints, Disks: c.disks, StaticPods: h.staticPods(), Settings: c.topology.ControlPlane.Kubelet,
+		Taints: taints, Disks: c.disks, StaticPods: h.staticPods(), Settings: c.topology.ControlPlane.Kubelet,
 		Runtime: settings,
 	})
 	c.joinPods(h.kubelet, h.ip(), func() *kubeproxy.Proxy { return h.proxy })
 	m.Spawn("kube-proxy", func(p *host.Process) {
-		h.proxy = kubeproxy.Start(p, kubeproxy.Config{NodeName: m.Name(), Network: c.network, Server: apiAddress, Metrics: c.metrics})
+		h.proxy = kubeproxy.Start(p, kubeproxy.Config{
+			NodeName: m.Name(), Network: c.network, Server: apiAddress, Metrics: c.metrics, Settings: c.topology.ControlPlane.KubeProxy,
+		})
 	})
 	if c.topology.HasDNS() {
 		h.kubelet.Runtime.Preload(coredns.Image) // kubeadm pulls it in advance.

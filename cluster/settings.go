@@ -55,6 +55,9 @@ func (t Topology) Settings() []ComponentSettings {
 	if s := t.ControlPlane.Kubelet; s != nil {
 		all = append(all, ComponentSettings{Program: "kubelet", Pool: ControlPlanePool, Settings: s, Defaults: api.Ptr(kubelet.DefaultSettings())})
 	}
+	if s := t.ControlPlane.KubeProxy; s != nil {
+		all = append(all, ComponentSettings{Program: "kube-proxy", Pool: ControlPlanePool, Settings: s, Defaults: api.Ptr(kubeproxy.DefaultSettings())})
+	}
 	for _, p := range t.NodePools {
 		if p.Kubelet != nil {
 			all = append(all, ComponentSettings{Program: "kubelet", Pool: p.Name, Settings: p.Kubelet, Defaults: api.Ptr(kubelet.DefaultSettings())})

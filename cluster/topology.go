@@ -95,6 +95,10 @@ type ControlPlane struct {
 	Headless bool
 	// Kubelet are the settings of the hosts' kubelets; nil means kubelet.DefaultSettings.
 	Kubelet *kubelet.Settings
+	// KubeProxy are the settings of the hosts' kube-proxies; nil means kubeproxy.DefaultSettings.
+	KubeProxy *kubeproxy.Settings
+	// Nodes has the labels and taints of each host. The last entry also applies to the remaining hosts.
+	Nodes []ControlPlaneNode
 	// WithoutControllers runs neither controllers nor schedulers: objects stay as clients write them.
 	WithoutControllers bool
 	// StoreOnly runs the store's members and nothing else, for work on the store itself.
@@ -107,6 +111,14 @@ type ControlPlane struct {
 	//
 	// Deprecated: Use Topology.Etcd.
 	SnapshotEntries uint64
+}
+
+// ControlPlaneNode says how a host of the control plane registers as a node.
+type ControlPlaneNode struct {
+	// Labels are added to the usual ones.
+	Labels map[string]string
+	// Taints replace kubeadm's taint, unless they are nil.
+	Taints []corev1.Taint
 }
 
 // NodePool is a number of equal nodes, named <pool>-<number> and labelled pool=<pool>.

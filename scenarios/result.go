@@ -94,7 +94,7 @@ func (r *run) stored() []*api.Resource {
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
 // row of the report.
 func (r *run) find(report *reports.Report) {
-	for _, n := range r.plan.scenario.AllNotes() {
+	for _, n := range append(r.plan.scenario.AllNotes(), r.plan.builder.Notes()...) {
 		report.AddNote(n)
 	}
 	if changed := report.Cluster.Settings; len(changed) > 0 {

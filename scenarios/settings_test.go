@@ -25,6 +25,9 @@ var together = map[string]string{
 	"kubelet.evictionSoft.memory.available=1Ti":        "kubelet.evictionSoftGracePeriod.memory.available=1h",
 	"kubelet.mergeDefaultEvictionSettings=true":        "kubelet.evictionHard.memory.available=200Mi",
 	"kubelet.kubeAPIQPS=1":                             "kubelet.kubeAPIBurst=1",
+	"kubelet.nodeStatusUpdateFrequency=5s":             "kubelet.nodeStatusReportFrequency=4m",
+	"kubeProxy.ipvs.minSyncPeriod=10s":                 "kubeProxy.mode=ipvs",
+	"kubeProxy.nftables.minSyncPeriod=10s":             "kubeProxy.mode=nftables",
 	"kubelet.registryPullQPS=1":                        "kubelet.registryBurst=1",
 	"controllerManager.configure-cloud-routes=false":   "controllerManager.cloud-provider=external",
 	"controllerManager.route-reconciliation-period=1m": "controllerManager.cloud-provider=external",
@@ -122,6 +125,9 @@ var effects = []struct{ setting, shows string }{
 	{"kubelet.systemReserved.memory=1Gi", ""},
 
 	{"kubeProxy.iptables.minSyncPeriod=10s", ""},
+	{"kubeProxy.ipvs.minSyncPeriod=10s", ""},
+	{"kubeProxy.mode=ipvs", ""},
+	{"kubeProxy.nftables.minSyncPeriod=10s", ""},
 }
 
 // provenElsewhere are settings whose effect needs failures or a shortage at the right moment: packages etcd, client, kubelet and podautoscaler test them.
@@ -370,9 +376,11 @@ crashLoopBackOff: {maxContainerRestartPeriod: 30s}
 kube-controller-manager  node-monitor-grace-period=40s
 kube-controller-manager  node-monitor-period=2s
 kube-scheduler  kube-api-qps=70
+kubelet control plane crashLoopBackOff.maxContainerRestartPeriod=30s
 kubelet control plane maxPods=30
 kubelet a crashLoopBackOff.maxContainerRestartPeriod=30s
 kubelet a maxPods=50
+kubelet b crashLoopBackOff.maxContainerRestartPeriod=30s
 kubelet b maxPods=20
 kube-proxy b iptables.minSyncPeriod=3s`
 	if strings.Join(got, "\n") != want {

@@ -7,7 +7,7 @@
 //	table.go      builds the table from the objects that this proxy has seen
 //	categorize.go selects the endpoints for a port: ready ones, with the traffic policy Local only those on the node, and
 //	              terminating ones if there are no others
-//	lookup.go     selects the endpoint for a connection, by session affinity or at random
+//	lookup.go     selects the endpoint for a connection, by session affinity, at random, or in turn in the mode ipvs
 //
 // A table depends only on the versions of the Services and EndpointSlices. The proxies of a simulation therefore share
 // a cache of tables, whose key is a fingerprint of these versions. A thousand proxies that have seen the same objects
@@ -21,6 +21,6 @@
 // is the time from the change of an endpoint (annotation endpoints.kubernetes.io/last-change-trigger-time) until the
 // table is applied. CPU time is charged for kubeproxy.sync, per service port that has changed.
 //
-// cluster/oracle/proxy compares the choice of endpoints with upstream's code. Not modelled: the modes ipvs and nftables, IPv6, and
-// the size of the conntrack table.
+// cluster/oracle/proxy compares the choice of endpoints with upstream's code. The modes ipvs and nftables differ from iptables
+// only in their minSyncPeriod, and ipvs by round robin. Not modelled: IPv6, and the size of the conntrack table.
 package kubeproxy

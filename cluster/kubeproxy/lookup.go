@@ -72,7 +72,7 @@ func (p *Proxy) Lookup(c Connection) (Target, Verdict) {
 	}
 	masquerade := external && !port.ExternalLocal
 	if port.Affinity == 0 {
-		return Target{p.pick(candidates), masquerade}, Forward
+		return Target{p.pick(port, candidates), masquerade}, Forward
 	}
 	return Target{p.stick(port, c.Client, candidates), masquerade}, Forward
 }
@@ -145,9 +145,20 @@ func (t *Table) find(c Connection) (port *Port, external bool) {
 	return t.addresses[a], t.external[a]
 }
 
-func (p *Proxy) pick(candidates []Endpoint) Endpoint {
+// servicePort identifies a Port across tables.
+type servicePort struct{ service, port string }
+
+func (p *Proxy) pick(port *Port, candidates []Endpoint) Endpoint {
 	if len(candidates) == 1 {
 		return candidates[0]
+	}
+	if p.config.Settings.Mode == IPVS { // Its default scheduler is round robin (pkg/proxy/ipvs/proxier.go).
+		if p.turns == nil {
+			p.turns = map[servicePort]int{}
+		}
+		key := servicePort{port.Service, port.Name}
+		p.turns[key]++
+		return candidates[p.turns[key]%len(candidates)]
 	}
 	return candidates[p.draws.Int63n(purposeEndpoint, int64(len(candidates)))]
 }
@@ -162,7 +173,7 @@ func (p *Proxy) stick(port *Port, client string, candidates []Endpoint) Endpoint
 		return e.IP == a.endpoint.IP && e.Port == a.endpoint.Port
 	})
 	if !valid {
-		a = &affinity{endpoint: p.pick(candidates)}
+		a = &affinity{endpoint: p.pick(port, candidates)}
 		p.affinities[key] = a
 	}
 	a.last = now

@@ -60,6 +60,7 @@ type Proxy struct {
 
 	choices    map[choiceKey]choice // of table
 	affinities map[affinityKey]*affinity
+	turns      map[servicePort]int // connections so far, in the mode ipvs
 	duration   *metrics.Histogram
 	latency    *metrics.Histogram
 }
@@ -160,7 +161,7 @@ func (p *Proxy) request() {
 	p.planned = true
 	wait := time.Duration(0)
 	if p.table != nil {
-		wait = max(p.config.Settings.MinSyncPeriod-p.process.Monotonic().Sub(p.last), 0)
+		wait = max(p.config.Settings.minSyncPeriod()-p.process.Monotonic().Sub(p.last), 0)
 	}
 	p.process.After(wait, p.run)
 }

@@ -30,7 +30,9 @@ type world struct {
 	proxies []*kubeproxy.Proxy
 }
 
-func newWorld(t *testing.T, nodes int) *world {
+func newWorld(t *testing.T, nodes int) *world { return newWorldWith(t, nodes, nil) }
+
+func newWorldWith(t *testing.T, nodes int, settings *kubeproxy.Settings) *world {
 	s := sim.New(sim.Config{Seed: 3})
 	t.Cleanup(s.Close)
 	n := network.New(s, network.Config{})
@@ -50,7 +52,7 @@ func newWorld(t *testing.T, nodes int) *world {
 	w.run(10 * time.Second)
 	for i := range nodes {
 		host.NewMachine(s, host.Config{Name: fmt.Sprint("node-", i), Cores: 2}).Spawn("kube-proxy", func(p *host.Process) {
-			w.proxies[i] = kubeproxy.Start(p, kubeproxy.Config{NodeName: fmt.Sprint("node-", i), Network: n, Server: apiAddress, Metrics: w.metrics})
+			w.proxies[i] = kubeproxy.Start(p, kubeproxy.Config{NodeName: fmt.Sprint("node-", i), Network: n, Server: apiAddress, Metrics: w.metrics, Settings: settings})
 		})
 	}
 	w.run(5 * time.Second)
@@ -137,6 +139,25 @@ func TestProxiesFollowEndpoints(t *testing.T) {
 	}
 	if _, verdict := w.proxies[0].Lookup(kubeproxy.Connection{Address: "10.96.9.9", Port: 80}); verdict != kubeproxy.NoRule {
 		t.Errorf("an unknown address: %v", verdict)
+	}
+}
+
+func TestIPVSSelectsEndpointsInTurn(t *testing.T) {
+	w := newWorldWith(t, 1, &kubeproxy.Settings{Mode: kubeproxy.IPVS})
+	svc := w.send(api.VerbCreate, &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+	}).(*corev1.Service)
+	w.send(api.VerbCreate, slice("10.0.0.1", "10.0.0.2", "10.0.0.3"))
+	w.run(time.Second)
+	for range 10 {
+		seen := map[string]bool{}
+		for range 3 {
+			e, _ := w.proxies[0].Lookup(kubeproxy.Connection{Address: svc.Spec.ClusterIP, Port: 80})
+			seen[e.IP] = true
+		}
+		if len(seen) != 3 {
+			t.Fatalf("three connections went to %v", seen)
+		}
 	}
 }
 

@@ -85,7 +85,7 @@ type ClusterSpec struct {
 	Scheduler            Scheduler          `json:"scheduler,omitempty"`
 	Etcd                 EtcdArguments      `json:"etcd,omitempty"`
 	DNS                  DNS                `json:"dns,omitempty"`
-	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"a file with kubeadm's ClusterConfiguration, whose extraArgs hold; those written here go before them"`
+	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"a configuration file of kubeadm or kind; what is written here takes precedence"`
 
 	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"what adds and removes nodes of the pools that have autoscaling; none only bills them; karpenter unless given if a step applies a NodePool"`
 	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty"`

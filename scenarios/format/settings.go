@@ -149,6 +149,9 @@ func (d *decoder) leaves(n *yaml.Node, path, name string) []Setting {
 		}
 		return []Setting{{Name: name, Value: value, File: d.file, Line: n.Line, Field: path}}
 	}
+	if len(n.Content) == 0 && name == "evictionHard" { // The only empty mapping that means something: no thresholds.
+		return []Setting{{Name: name, Value: "{}", File: d.file, Line: n.Line, Field: path}}
+	}
 	var all []Setting
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
@@ -164,11 +167,8 @@ func (d *decoder) leaves(n *yaml.Node, path, name string) []Setting {
 	return all
 }
 
-// listText returns a list of objects in one line, as a setting is written on the command line. No setting is a list of anything else.
+// listText returns a list in one line of JSON, as a setting is written on the command line.
 func listText(n *yaml.Node) string {
-	if len(n.Content) == 0 || n.Content[0].Kind != yaml.MappingNode {
-		return "a list"
-	}
 	var list any
 	if err := n.Decode(&list); err != nil {
 		return "a list"

@@ -11,11 +11,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
-	"github.com/fauxkube/fauxkube/cluster/kubelet"
-	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
 	"github.com/fauxkube/fauxkube/scenarios/settings"
 )
 
@@ -27,16 +26,7 @@ type given map[string][]format.Setting
 // the scenario go before them.
 func (b *Builder) components(t *cluster.Topology) error {
 	c := &b.scenario.Spec.Cluster
-	var file settings.Arguments
-	if c.ClusterConfiguration != "" {
-		data, err := b.read(c.ClusterConfiguration)
-		if err != nil {
-			return err
-		}
-		if file, err = settings.ClusterConfiguration(c.ClusterConfiguration, data); err != nil {
-			return err
-		}
-	}
+	file, gates := b.file, map[string]configs.Gates{}
 	servers, managers := apiserver.DefaultSettings(), manager.DefaultSettings()
 	b.schedulerSettings = scheduler.DefaultSettings()
 	t.APIServer, t.ControllerManager, t.Etcd = &servers, &managers, cluster.DefaultEtcdSettings()
@@ -52,16 +42,38 @@ func (b *Builder) components(t *cluster.Topology) error {
 		{"kube-scheduler", &b.schedulerSettings, file.Scheduler, c.Scheduler.ExtraArgs},
 		{"etcd", &t.Etcd, file.Etcd, c.Etcd.Local.ExtraArgs},
 	} {
-		all := slices.Concat(b.clientRate(component.program), component.file, component.own)
-		b.given[component.program] = all
-		problems = append(problems, settings.Apply(component.program, component.settings, all))
+		all, own, err := b.configs.Arguments(component.program, component.settings, slices.Concat(b.clientRate(component.program), component.file, component.own))
+		b.given[component.program], gates[component.program] = all, own
+		problems = append(problems, err, settings.Apply(component.program, component.settings, all))
 	}
+	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates)
 	for _, name := range slices.Sorted(maps.Keys(c.Clients)) {
 		if rateSettings[name] == [2]string{} {
 			problems = append(problems, fmt.Errorf("clients: %q is not a client whose rate can be set: want one of %s", name, strings.Join(slices.Sorted(maps.Keys(rateSettings)), ", ")))
 		}
 	}
 	return errors.Join(problems...)
+}
+
+// featureGates returns the gates of the API and those of the scheduler, given those in the arguments of each program and those in
+// spec.cluster.scheduler.featureGates, which count for both.
+func featureGates(arguments map[string]configs.Gates, written map[string]bool) (forAPI, forScheduler map[string]bool) {
+	if len(arguments["kube-apiserver"])+len(arguments["kube-scheduler"]) == 0 {
+		return written, written
+	}
+	const maxUnavailable, workloads = "MaxUnavailableStatefulSet", "GenericWorkload"
+	forAPI, forScheduler = map[string]bool{}, map[string]bool{}
+	maps.Copy(forScheduler, arguments["kube-scheduler"])
+	delete(forScheduler, maxUnavailable)
+	if arguments["kube-apiserver"][maxUnavailable] && arguments["kube-controller-manager"][maxUnavailable] {
+		forAPI[maxUnavailable] = true
+	}
+	if arguments["kube-apiserver"][workloads] || forScheduler[workloads] {
+		forAPI[workloads] = true
+	}
+	maps.Copy(forAPI, written)
+	maps.Copy(forScheduler, written)
+	return forAPI, forScheduler
 }
 
 // rateSettings are the settings that limit the API calls of a client: requests a second, and at once.
@@ -85,38 +97,8 @@ func (b *Builder) clientRate(program string) []format.Setting {
 	}
 }
 
-// nodeSettings configures the kubelets and kube-proxies of a pool.
-func (b *Builder) nodeSettings(n *format.NodePool, pool *cluster.NodePool) error {
-	if n.Kubelet.Stages != "" && (n.KubeletConfiguration.Given() || n.KubeProxyConfiguration.Given()) {
-		return errors.New("kubeletConfiguration and kubeProxyConfiguration have no effect where stages play the nodes")
-	}
-	kubelets, proxies := kubelet.DefaultSettings(), kubeproxy.DefaultSettings()
-	pool.Kubelet, pool.KubeProxy = &kubelets, &proxies
-	return errors.Join(
-		b.configure(&kubelets, "kubelet", n.Name, "KubeletConfiguration", &n.KubeletConfiguration),
-		b.configure(&proxies, "kube-proxy", n.Name, "KubeProxyConfiguration", &n.KubeProxyConfiguration),
-	)
-}
-
-// controlPlaneKubelets configures the kubelets of the control-plane hosts.
-func (b *Builder) controlPlaneKubelets(c *format.ControlPlane) (*kubelet.Settings, error) {
-	given := c.KubeletConfiguration.Given()
-	if c.External && given {
-		return nil, errors.New("has no effect with external: true, where the hosts have no kubelets")
-	}
-	if c.External || !given && b.clientRate("kubelet") == nil {
-		return nil, nil
-	}
-	kubelets := kubelet.DefaultSettings()
-	return &kubelets, b.configure(&kubelets, "kubelet", cluster.ControlPlanePool, "KubeletConfiguration", &c.KubeletConfiguration)
-}
-
-// configure applies a configuration of that kind to a program on the nodes of a pool.
-func (b *Builder) configure(s componentsettings.Component, program, pool, kind string, c *format.Configuration) error {
-	all, err := settings.Configuration(kind, c, b.read)
-	if err != nil {
-		return err
-	}
+// configure applies the simulated settings of a kind of configuration to a program on the nodes of a pool.
+func (b *Builder) configure(s componentsettings.Component, program, pool, kind string, all []format.Setting) error {
 	all = slices.Concat(b.clientRate(program), all)
 	b.given[program+" "+pool] = all
 	return settings.Apply(kind, s, all)

@@ -25,6 +25,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -39,13 +40,21 @@ type Builder struct {
 	stageSets map[string]*stages.Set
 	// schedulerSettings are the schedulers' arguments, given what the scenario says of each component.
 	schedulerSettings scheduler.Settings
+	schedulerGates    map[string]bool
 	given             given
+	configs           *configs.Reader
+	// file is what spec.cluster.clusterConfiguration says, and workers has the nodes of a kind file by the name of their pool.
+	file    *configs.Cluster
+	workers map[string]configs.Node
 }
 
 // NewBuilder returns a Builder that reads the scenario's files with read. It adds the kinds that are installed with the cluster
 // to resources.
 func NewBuilder(s *format.Scenario, read func(path string) ([]byte, error), resources *api.Table) *Builder {
-	return &Builder{scenario: s, read: read, resources: resources, stageSets: map[string]*stages.Set{}, given: given{}}
+	return &Builder{
+		scenario: s, read: read, resources: resources, stageSets: map[string]*stages.Set{}, given: given{},
+		configs: configs.NewReader(read), file: &configs.Cluster{}, workers: map[string]configs.Node{},
+	}
 }
 
 // AddedPool returns a pool that a step adds to the cluster t.
@@ -75,7 +84,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	}
 	var err error
 	t.ControlPlane.Headless = c.ControlPlane.External
-	refused := b.components(&t)
+	refused := errors.Join(b.readClusterFile(&t), b.components(&t))
 	note("spec.cluster.clusterConfiguration", refused)
 	if t.APIServer != nil {
 		t.APIServer.PodSecurity, err = podSecurity(c.ControlPlane.PodSecurity)
@@ -83,8 +92,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	}
 	t.CSIDrivers, err = csiDrivers(c.CSIDrivers)
 	note("spec.cluster.csiDrivers", err)
-	t.ControlPlane.Kubelet, err = b.controlPlaneKubelets(&c.ControlPlane)
-	note("spec.cluster.controlPlane.kubeletConfiguration", err)
+	note("spec.cluster.controlPlane.kubeletConfiguration", b.controlPlaneNodes(&c.ControlPlane, &t.ControlPlane))
 	t.Images, err = images(c.Images)
 	note("spec.cluster.images", err)
 	b.network(&t, traffic, note)
@@ -96,7 +104,6 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	}
 	t.Autoscaler, err = b.autoscaler()
 	note("spec.cluster.autoscaler", err)
-	t.Gates = c.Scheduler.FeatureGates
 	for i, e := range c.Scheduler.Extenders {
 		service, err := extenderOf(e)
 		note(fmt.Sprintf("spec.cluster.scheduler.extenders[%d]", i), err)
@@ -105,8 +112,8 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	pools := c.NodePools
 	if b.scenario.Spec.Store != nil {
 		storeTopology(b.scenario.Spec.Store, &t)
-	} else if len(pools) == 0 {
-		pools = []format.NodePool{format.DefaultPool}
+	} else {
+		pools = b.initialPools()
 	}
 	if len(t.ControlPlane.Zones) == 0 {
 		t.ControlPlane.Zones = zonesOf(pools)
@@ -265,7 +272,7 @@ func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 
 // scheduler reads the scheduler's configuration; nil is the default.
 func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, error) {
-	options := config.Options{Gates: given.FeatureGates, Policy: given.Policy, Ties: given.Ties, Settings: &b.schedulerSettings}
+	options := config.Options{Gates: b.schedulerGates, Policy: given.Policy, Ties: given.Ties, Settings: &b.schedulerSettings}
 	arguments := b.given["kube-scheduler"]
 	for i := range arguments {
 		if given.Config != "" && strings.HasPrefix(arguments[i].Name, "kube-api-") {
@@ -290,12 +297,12 @@ func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, erro
 	case given.Config != "" && given.Policy != "":
 		return nil, fmt.Errorf("config %s and policy %s: want one of both; the file can enable the policy's plugin", given.Config, given.Policy)
 	case given.Config != "":
-		data, err := b.read(given.Config)
+		data, err := b.configs.Scheduler(given.Config)
 		if err != nil {
 			return nil, err
 		}
 		return config.Load(given.Config, data, options)
-	case given.Policy != "" || given.Ties != "" || len(given.FeatureGates) > 0 || len(arguments) > 0:
+	case given.Policy != "" || given.Ties != "" || len(b.schedulerGates) > 0 || len(arguments) > 0:
 		return config.Default(options)
 	}
 	return nil, nil
