@@ -81,6 +81,7 @@ func TestDocumentsThatLoadWithNotes(t *testing.T) {
 		{kind: "Schedule", spec: "schedule: '@every 1m', startingDeadlineSeconds: 59, type: PodChaos, " + kill, inert: true},
 		{kind: "Schedule", spec: "schedule: '@every 1m', startingDeadlineSeconds: 0, type: PodChaos, " + kill, notes: "chaos-mesh-rejects spec.startingDeadlineSeconds"},
 		{kind: "Schedule", spec: "schedule: '@every 1m', type: PodChaos, podChaos: {action: pod-failure, value: '1', " + web + "}", notes: "chaos-field-ignored spec.podChaos.value, fault-weakened spec.historyLimit"},
+		{kind: "Schedule", spec: "schedule: '@every 1m', historyLimit: 0, type: PodChaos, " + kill, notes: "chaos-mesh-rejects spec.historyLimit"},
 		{kind: "Workflow", spec: "entry: a, templates: [{name: a, templateType: Serial, abortWithStatusCheck: false}]"},
 		{kind: "Workflow", spec: "entry: a, templates: [{name: a, templateType: PodChaos, " + kill + "}]", notes: "fault-weakened spec.templates/a"},
 		{kind: "Workflow", spec: "entry: A, templates: [{name: A, templateType: Suspend, deadline: 0s}, {name: b, templateType: Serial, children: [c]}]",

@@ -85,6 +85,9 @@ func (s *Schedule) noteLimits(d *document) {
 	if s.StartingDeadlineSeconds == 0 && !isEmpty(d.node("startingDeadlineSeconds")) {
 		d.rejected("spec.startingDeadlineSeconds", "0; here it means no deadline")
 	}
+	if s.HistoryLimit == 0 && !isEmpty(d.node("historyLimit")) {
+		d.rejected("spec.historyLimit", "0; here it means the same as leaving it out")
+	}
 	if every, ok := s.times.(cron.ConstantDelaySchedule); ok && s.deadline() > 0 && s.deadline() < every.Delay {
 		d.inert = "Chaos Mesh never fires a schedule with @every whose startingDeadlineSeconds is less than its period"
 	}
