@@ -64,5 +64,8 @@ func (p *plan) installAddOns() error {
 
 // objectProblem is an error about a field of an add-on's object, with its place in the file.
 func (p *plan) objectProblem(m kubectl.Manifest, field string, err error) error {
+	if p.scenario.FromCluster { // The user has named the file, and written no step.
+		return m.Problem(field, err)
+	}
 	return p.commandProblem(p.addOns.steps[m.Object()], m.Problem(field, err))
 }

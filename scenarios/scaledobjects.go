@@ -13,12 +13,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 const (
 	codeTriggerWithoutLoad reports.Code = "trigger-without-load"
 	codeEnoughPartitions   reports.Code = "enough-partitions"
+	codeSourcesUnchecked   reports.Code = "sources-unchecked"
 	codeMetricUnread       reports.Code = "metric-unread"
 )
 
@@ -49,10 +51,15 @@ func (r *run) findScaledObjects(report *reports.Report) {
 	}
 	store := r.cluster.Store()
 	unread := slices.DeleteFunc(r.cluster.MetricValues(), r.isReadByAutoscaler)
+	var unchecked []reports.Ref
 	unfed := map[string][]string{} // by namespace
 	for _, o := range store.List(resource, "", nil) {
-		if keda.Unsupported(o) != nil {
-			continue // It is reported as inactive.
+		isOwn := func(v *load.Value) bool {
+			return v.Namespace == o.GetNamespace() && v.Labels[keda.NameLabel] == o.GetName()
+		}
+		if keda.Unsupported(o) != nil { // It is reported as inactive.
+			unread = slices.DeleteFunc(unread, isOwn)
+			continue
 		}
 		name, objects, namespace := "scaledobject "+api.KeyOf(o), []reports.Ref{refs.Of(o)}, o.GetNamespace()
 		if err := keda.Refused(o, store); err != nil {
@@ -62,29 +69,23 @@ func (r *run) findScaledObjects(report *reports.Report) {
 			} else {
 				r.add(report, f)
 			}
+			unread = slices.DeleteFunc(unread, isOwn)
 			continue
 		}
-		var idle []string
 		metrics, _ := keda.Metrics(o, r.cluster.MetricValues())
 		for _, m := range metrics {
 			unread = slices.DeleteFunc(unread, func(v *load.Value) bool { return slices.Contains(m.Loads, v) })
-			if m.Capped && len(m.Loads) > 0 && !r.plan.scenario.Spec.AssumeAddOns {
-				report.AddNote(reports.Note{
-					Kind: reports.Assumed, Code: codeEnoughPartitions, Objects: objects, Subject: m.Name,
-					Message: fmt.Sprintf("%s: assumed that the topic of %s has enough partitions: KEDA asks for at most one replica for each", name, m.Name),
-				})
-			}
-			if len(m.Loads) == 0 && !m.Scheduled {
-				idle = append(idle, m.Name)
-			}
 		}
-		if len(idle) > 0 {
-			unfed[namespace] = append(unfed[namespace], idle...)
-			report.AddNote(reports.Note{
-				Kind: reports.Assumed, Code: codeTriggerWithoutLoad, Objects: objects,
-				Message: fmt.Sprintf("%s: assumed that these metrics are 0, since no load step sets them: %s", name, strings.Join(idle, ", ")),
-			})
+		unfed[namespace] = append(unfed[namespace], r.noteTriggers(report, o, metrics)...)
+		if slices.ContainsFunc(metrics, func(m keda.Metric) bool { return !m.Scheduled }) {
+			unchecked = append(unchecked, objects...)
 		}
+	}
+	if len(unchecked) > 0 {
+		report.AddNote(reports.Note{
+			Kind: reports.Skipped, Code: codeSourcesUnchecked, Objects: unchecked,
+			Message: "KEDA scales " + layout.Count(len(unchecked), "workload") + " by triggers whose addresses, queries and credentials are not checked",
+		})
 	}
 	for _, v := range unread {
 		if names := unfed[v.Namespace]; len(names) > 0 || v.Labels[keda.NameLabel] != "" {
@@ -96,6 +97,27 @@ func (r *run) findScaledObjects(report *reports.Report) {
 			r.add(report, reports.Finding{Code: codeMetricUnread, Subject: key, Object: "external metric " + key, Message: message})
 		}
 	}
+}
+
+// noteTriggers says what was assumed about the triggers of a ScaledObject. It returns the metrics that no load feeds.
+func (r *run) noteTriggers(report *reports.Report, o api.Object, metrics []keda.Metric) (unfed []string) {
+	note := func(code reports.Code, subject, text string) {
+		report.AddNote(reports.Note{
+			Kind: reports.Assumed, Code: code, Subject: subject, Objects: []reports.Ref{refs.Of(o)}, Message: "scaledobject " + api.KeyOf(o) + ": " + text,
+		})
+	}
+	for _, m := range metrics {
+		if m.Capped && len(m.Loads) > 0 && !r.plan.scenario.Spec.AssumeAddOns {
+			note(codeEnoughPartitions, m.Name, fmt.Sprintf("assumed that the topic of %s has enough partitions: KEDA asks for at most one replica for each", m.Name))
+		}
+		if len(m.Loads) == 0 && !m.Scheduled {
+			unfed = append(unfed, m.Name)
+		}
+	}
+	if len(unfed) > 0 {
+		note(codeTriggerWithoutLoad, "", "assumed that these metrics are 0, since no load step sets them: "+strings.Join(unfed, ", "))
+	}
+	return unfed
 }
 
 // isReadByAutoscaler reports whether a metric is for a HorizontalPodAutoscaler that is not KEDA's.
