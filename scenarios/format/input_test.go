@@ -44,3 +44,15 @@ func TestTextIsTheSameInEveryEncoding(t *testing.T) {
 		}
 	}
 }
+
+func TestChaosFilesMayBeStreamsAndLists(t *testing.T) {
+	fault := func(name string) string { return `{"kind":"PodChaos","metadata":{"name":"` + name + `"}}` }
+	text := fault("a") + "\n" + `{"kind":"PodChaosList","items":null}` + "\n---\nkind: List\nitems:\n- " + fault("b")
+	all, err := format.DecodeChaos("f", []byte(text))
+	if err != nil || len(all) != 2 || all[1].Metadata.Name != "b" || all[1].Line != 6 {
+		t.Errorf("got %+v, %v; want a, and b on line 6", all, err)
+	}
+	if _, err := format.DecodeChaos("f", []byte(text+"\n...\n"+fault("c"))); err == nil {
+		t.Error("a fault after the end of a document was accepted")
+	}
+}

@@ -47,7 +47,10 @@ func runApply(e *execution) error {
 		meta := api.Meta(m.object)
 		current, err := client.Get[api.Object](e.task, e.client, m.resource, meta.Namespace, meta.Name)
 		if apierrors.IsNotFound(err) {
-			if _, err := client.Create(e.task, e.client, m.resource, modified.object); err != nil {
+			if modified, err = modified.withoutNulls(); err == nil {
+				_, err = client.Create(e.task, e.client, m.resource, modified.object)
+			}
+			if err != nil {
 				return m.failed("creating", err)
 			}
 			e.printf("%s created", title(m.resource, meta.Name))
@@ -133,6 +136,32 @@ func (m Manifest) annotated() Manifest {
 	object.SetAnnotations(api.With(object.GetAnnotations(), lastApplied, text))
 	annotations[lastApplied] = text
 	return Manifest{resource: m.resource, object: object, raw: raw}
+}
+
+// withoutNulls removes the fields whose value is null, as apply does when it creates an object. Otherwise a null in a map would
+// become an empty string. It modifies the manifest's document.
+func (m Manifest) withoutNulls() (Manifest, error) {
+	if !removeNulls(m.raw) {
+		return m, nil
+	}
+	return decodeAs(m.resource, m.raw)
+}
+
+func removeNulls(value any) (removed bool) {
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			removed = removeNulls(item) || removed
+		}
+	case map[string]any:
+		for key, field := range v { //sim:unordered each field is handled by itself
+			if field == nil {
+				delete(v, key)
+			}
+			removed = removeNulls(field) || field == nil || removed
+		}
+	}
+	return removed
 }
 
 // threeWay computes apply's patch from what was applied last, what is wanted, and what is there.

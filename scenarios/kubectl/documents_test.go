@@ -83,6 +83,13 @@ func TestEveryPartOfAFileIsUsedNamedOrRefused(t *testing.T) {
 	}
 }
 
+func TestLastLineEndsLikeTheOthers(t *testing.T) {
+	all, err := ParseManifests("f", []byte(asYAML("a")+"data:\r\n  k: |\r\n    x \r\n    y"), "default", false, Files{})
+	if err != nil || child(all[0].raw, "data")["k"] != "x \ny\n" {
+		t.Errorf("got %v, %v", all, err)
+	}
+}
+
 func TestAppendedObjectShows(t *testing.T) {
 	forms := []func(string) string{
 		asJSON, asYAML,

@@ -63,6 +63,7 @@ func (o origin) fieldError(field, what string) *format.Error { return o.errorAt(
 // syntaxError converts an error of the YAML parser, and names the usual causes.
 func (o origin) syntaxError(err error) *format.Error {
 	e := format.SyntaxError(o.path, o.document.Line-1, err)
+	e.Line = max(e.Line, o.document.FirstLine()) // The parser does not name its first line.
 	n := o.document.Line
 	for line := range bytes.Lines(o.document.Text) {
 		if n == e.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {

@@ -75,7 +75,7 @@ func run(files *fileSystem, folder string) (output []byte, err error) {
 		defer openapi.ResetOpenAPI()
 	}
 	options := krusty.MakeDefaultOptions()
-	options.Reorder = krusty.ReorderOptionLegacy
+	options.Reorder = krusty.ReorderOptionUnspecified // The same order as kubectl's, without a warning if the kustomization sets one.
 	objects, err := krusty.MakeKustomizer(options).Run(files, inside(folder))
 	if err != nil {
 		return nil, err

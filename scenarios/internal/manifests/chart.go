@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -87,8 +88,13 @@ func (r *reader) readChart(o Options) {
 	r.problems, data = append(r.problems, err), format.Text(data)
 	r.scenario.Source = append(r.scenario.Source, data...)
 	kubectl.ExpectDefinitions(data, r.resources)
-	var notRun []string
+	var notRun, templated []string
+	isTemplate := false
 	for _, d := range stream.Split(data) {
+		if source, ok := bytes.CutPrefix(d.Text, []byte("# Source: ")); ok { // Later documents of a file in crds have no such line.
+			source, _, _ = bytes.Cut(source, []byte("\n"))
+			isTemplate = bytes.Contains(source, []byte("/templates/"))
+		}
 		var h head
 		_ = yaml.Unmarshal(d.Text, &h) // Decoding the objects reports what is wrong.
 		events, isHook := h.list("helm.sh/hook")
@@ -98,8 +104,12 @@ func (r *reader) readChart(o Options) {
 		}
 		for _, m := range r.decode(folders.File{Path: o.Chart, Data: d.Text}, false, true) {
 			r.chart.add(m, &h)
+			if isTemplate && m.Resource() == api.CustomResourceDefinitions {
+				templated = append(templated, m.Object().GetName())
+			}
 		}
 	}
+	r.scenario.AddNote(r.chart.lateDefinitions(templated)...)
 	for _, hooks := range [][]hook{r.chart.before, r.chart.after} {
 		slices.SortStableFunc(hooks, func(a, b hook) int {
 			return cmp.Or(cmp.Compare(a.weight, b.weight), strings.Compare(a.Object().GetName(), b.Object().GetName()))
@@ -110,6 +120,22 @@ func (r *reader) readChart(o Options) {
 			Kind: reports.Skipped, Code: codeHooksNotRun, Message: "hooks that are not run, because they are no part of an installation: " + strings.Join(notRun, ", "),
 		})
 	}
+}
+
+// lateDefinitions returns a note for each definition in a template whose kind the chart uses. Helm looks up all kinds before it
+// creates the objects of templates.
+func (c *chart) lateDefinitions(templated []string) (notes []reports.Note) {
+	objects := slices.Concat(objectsOf(c.before), c.objects)
+	for _, name := range templated {
+		if slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource().Name+"."+m.Resource().Group == name }) {
+			notes = append(notes, reports.Note{
+				Kind: reports.Assumed, Code: codeDefinitionFirst, Subject: name, Objects: refs(api.CustomResourceDefinitions, "", name),
+				Message: fmt.Sprintf("assumed that customresourcedefinition %s is created first, as by Argo CD; helm install fails on a new cluster, "+
+					"because the chart has objects of this kind and the definition is not in its folder crds", name),
+			})
+		}
+	}
+	return notes
 }
 
 func (c *chart) add(m kubectl.Manifest, h *head) {

@@ -9,6 +9,7 @@ import (
 const (
 	codeMissingNamespace reports.Code = "missing-namespace"
 	codeAssumedNamespace reports.Code = "assumed-namespace"
+	codeDefinitionFirst  reports.Code = "assumed-definition"
 	codeHooksNotRun      reports.Code = "hooks-not-run"
 	codeKindsSkipped     reports.Code = "kinds-skipped"
 	codeTooLongToApply   reports.Code = "too-long-to-apply"

@@ -80,6 +80,9 @@ func splitYAML(text []byte, number int) (all []Document) {
 			line = bytes.TrimLeft(line, " \t") // YAML allows no tab here.
 		}
 		current.Text = append(current.Text, line...)
+		if len(line) > 0 && line[len(line)-1] != '\n' { // As in kubectl, which matters in a block scalar.
+			current.Text = append(current.Text, '\n')
+		}
 		number++
 	}
 	if hasContent || hasDirective {
