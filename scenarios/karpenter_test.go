@@ -60,6 +60,8 @@ func TestNodePoolsLaunchAndRemoveNodes(t *testing.T) {
 		{"a node class", []string{ec2Class("kubelet: {systemReserved: {cpu: '2'}}"), plain, webPods(1, "3")}, []string{"p big on-demand"}, 1},
 		{"a stock-out", []string{plain, "nodes: {stockOut: [spot]}", webPods(1, "3")}, []string{"p small on-demand"}, 1},
 		{"consolidation", []string{pool("p", onlyOnDemand, "", ""), webPods(2, "3"), later("kubectl: scale deployment web --replicas=1}")}, []string{"p small on-demand"}, 2},
+		{"balanced consolidation", []string{pool("p", onlyOnDemand, "", "disruption: {consolidationPolicy: Balanced, consolidateAfter: 0s}"), webPods(2, "3"),
+			later("kubectl: scale deployment web --replicas=1}")}, []string{"p small on-demand"}, 2},
 		{"drift", []string{plain, webPods(1, "3"), later(pool("p", onlyBig, "", ""))}, []string{"p big on-demand"}, 2},
 		{"a budget against drift", []string{plain, webPods(1, "3"), later(pool("p", onlyBig, "", `disruption: {consolidateAfter: 0s, budgets: [{nodes: "0", reasons: [Drifted]}]}`))},
 			[]string{"p small spot"}, 1},

@@ -38,14 +38,21 @@ func bySavings(a, b *candidate) int {
 	return cmp.Compare(float64(b.offering.Pool.Price)/b.cost, float64(a.offering.Pool.Price)/a.cost)
 }
 
-// candidates returns the initialized nodes that are neither leaving nor kept for pending pods. It does not look at what protects them.
-func (c *Controller) candidates(s *autoscaler.Snapshot) (all []*candidate) {
+// managed returns the nodes of all NodePools.
+func (c *Controller) managed(s *autoscaler.Snapshot) (all []*candidate) {
 	for _, n := range s.Nodes {
-		if p := c.poolOf(n.Group); p != nil && !n.Upcoming && !n.Leaving && !c.Clock().Before(c.nominated[n.Name]) && c.Spare(n.Group.Pool) > 0 {
+		if p := c.poolOf(n.Group); p != nil {
 			all = append(all, newCandidate(n, c.offerings[n.Group], p))
 		}
 	}
 	return all
+}
+
+// candidates returns the initialized nodes that are neither leaving nor kept for pending pods. It does not look at what protects them.
+func (c *Controller) candidates(s *autoscaler.Snapshot) []*candidate {
+	return slices.DeleteFunc(c.managed(s), func(n *candidate) bool {
+		return n.Upcoming || n.Leaving || c.Clock().Before(c.nominated[n.Name]) || c.Spare(n.Group.Pool) <= 0
+	})
 }
 
 // consolidatable returns the candidates for a reason, Empty or Underutilized, in the order in which they are tried.

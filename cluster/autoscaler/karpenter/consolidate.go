@@ -145,7 +145,34 @@ func (c *Controller) evaluate(w *world, nodes ...*candidate) (*command, string) 
 			return nil, why
 		}
 	}
-	return &command{underutilized, nodes, p.claims, p}, ""
+	found := &command{underutilized, nodes, p.claims, p}
+	if slices.ContainsFunc(nodes, func(n *candidate) bool { return n.pool.balanced }) && !found.isBalanced(c.managed(w.snapshot)) {
+		return nil, "The savings are too small for the disruption"
+	}
+	return found, ""
+}
+
+// isBalanced applies the policy Balanced. In each NodePool that has it, the share of the price that the command saves must be at least half
+// the share of the disruption cost that it causes. all are the nodes of all NodePools.
+func (todo *command) isBalanced(all []*candidate) bool {
+	sum := func(nodes []*candidate, p *nodePool) (price, cost float64) {
+		for _, n := range nodes {
+			if p == nil || n.pool == p {
+				price, cost = price+float64(n.offering.Pool.Price), cost+n.cost
+			}
+		}
+		return price, cost
+	}
+	before, _ := sum(todo.nodes, nil)
+	savings := before
+	for _, replacement := range todo.replacements {
+		savings -= float64(replacement.options[0].Pool.Price)
+	}
+	return !slices.ContainsFunc(todo.nodes, func(n *candidate) bool {
+		price, cost := sum(todo.nodes, n.pool)
+		totalPrice, totalCost := sum(all, n.pool)
+		return n.pool.balanced && savings*(price/before)/totalPrice < cost/totalCost/2
+	})
 }
 
 // undercut keeps the options that cost less than the nodes that the claim replaces. It returns the reason if too few do.

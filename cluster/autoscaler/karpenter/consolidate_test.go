@@ -89,3 +89,18 @@ func TestWhatMayReplaceNodes(t *testing.T) {
 		}
 	}
 }
+
+// The NodePool has two equal nodes, so removing one causes half of all disruption, and must save a quarter of the price of both.
+func TestBalancedConsolidationWeighsSavingsAgainstDisruption(t *testing.T) {
+	for _, c := range []struct {
+		replacement    int64
+		balanced, want bool
+	}{{50, true, true}, {51, true, false}, {99, false, true}} {
+		p := &nodePool{balanced: c.balanced}
+		all := []*candidate{{offering: priced("a", 100, false), pool: p, cost: 3}, {offering: priced("a", 100, false), pool: p, cost: 3}}
+		todo := command{nodes: all[:1], replacements: []*claim{{options: []option{{offering: priced("b", c.replacement, false)}}}}}
+		if got := todo.isBalanced(all); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

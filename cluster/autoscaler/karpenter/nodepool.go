@@ -42,6 +42,7 @@ type nodePool struct {
 
 	consolidateAfter time.Duration
 	onlyWhenEmpty    bool
+	balanced         bool
 	budgets          []budget
 
 	// offerings were made from inputs. freeKeys are the labels in requirements that the table does not have.
@@ -216,9 +217,9 @@ func (p *nodePool) readDisruption(d *disruptionSpec) (err error) {
 	case "WhenEmpty":
 		p.onlyWhenEmpty = true
 	case "Balanced":
-		return invalid(field+"consolidationPolicy", "Balanced is not simulated")
+		p.balanced = true
 	default:
-		return invalid(field+"consolidationPolicy", "got %q, want WhenEmpty or WhenEmptyOrUnderutilized", d.ConsolidationPolicy)
+		return invalid(field+"consolidationPolicy", "got %q, want WhenEmpty, WhenEmptyOrUnderutilized or Balanced", d.ConsolidationPolicy)
 	}
 	if d.ConsolidateAfter == nil {
 		return invalid(field+"consolidateAfter", "Karpenter requires it if spec.disruption is given")

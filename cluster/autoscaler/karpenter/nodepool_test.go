@@ -89,7 +89,7 @@ func TestMistakesInANodePoolNameTheirField(t *testing.T) {
 		{"", "", "weight: 1, replicas: 1", "spec.weight"},
 		{"", "", "limits: {cpu: many}", "spec.limits.cpu"},
 		{"", "", "disruption: {consolidationPolicy: WhenEmpty}", "consolidateAfter"},
-		{"", "", "disruption: {consolidationPolicy: Balanced, consolidateAfter: 1m}", "consolidationPolicy"},
+		{"", "", "disruption: {consolidationPolicy: WhenUnderutilized, consolidateAfter: 1m}", "consolidationPolicy"},
 		{"", "", `disruption: {consolidateAfter: 1m, budgets: [{nodes: "1", schedule: "@daily"}]}`, "budgets[0]"},
 	} {
 		_, err := parseNodePool(poolObject(t, c.requirements, c.template, c.spec))
