@@ -13,13 +13,15 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// Codes of the notes about Karpenter's objects.
+// Codes of the notes and findings about Karpenter's objects.
 const (
 	codeInstanceTypes         reports.Code = "instance-types"
 	codeKarpenterAssumed      reports.Code = "karpenter-assumed"
 	codeKarpenterNotSimulated reports.Code = "karpenter-not-simulated"
 	codeUnknownInstanceLabel  reports.Code = "unknown-instance-label"
 	codeNoInstanceType        reports.Code = "no-instance-type"
+	codeNodeClassMissing      reports.Code = "nodeclass-missing"
+	codeNodeClassRejected     reports.Code = "nodeclass-rejected"
 	codeNodePoolUnused        reports.Code = "nodepool-unused"
 )
 
@@ -66,8 +68,8 @@ func (p *plan) installKarpenter() (err error) {
 	return errors.Join(problems...)
 }
 
-// noteKarpenter says what was assumed about NodePools and node classes, and what of them was not simulated.
-func (r *run) noteKarpenter(report *reports.Report) {
+// reportKarpenter says what was assumed about NodePools and node classes, what of them was not simulated, and which don't belong together.
+func (r *run) reportKarpenter(report *reports.Report) {
 	controller, ok := r.cluster.Autoscaler().(*karpenter.Controller)
 	if !ok {
 		return
@@ -92,6 +94,13 @@ func (r *run) noteKarpenter(report *reports.Report) {
 			note.Code = codeUnknownInstanceLabel
 		case karpenter.NoInstanceType:
 			note.Code = codeNoInstanceType
+		case karpenter.Rejected:
+			note.Code = codeNodeClassRejected
+		case karpenter.MissingClass:
+			note.Code = codeNodeClassMissing
+		case karpenter.WrongClass:
+			r.add(report, reports.Finding{Code: codeNodeClassMissing, Object: ref.String(), Objects: note.Objects, Message: n.Message})
+			continue
 		case karpenter.Unused:
 			note.Code = codeNodePoolUnused
 		}

@@ -98,7 +98,7 @@ func TestManifestsWithNodePoolsSayWhatWasNotSimulated(t *testing.T) {
 	if !r.Held() || r.Autoscaling.Launched != 1 || !r.Autoscaling.AssumedPrices || !slices.Equal(s.Spec.Cluster.NodePools[0].Zones, []string{"eu-1"}) {
 		t.Errorf("%v; findings: %v", r.Autoscaling, r.Findings())
 	}
-	for code, name := range map[reports.Code]string{"unknown-instance-label": "p", "no-instance-type": "q", "nodepool-unused": "a", "karpenter-not-simulated": "c"} {
+	for code, name := range map[reports.Code]string{"unknown-instance-label": "p", "no-instance-type": "q", "nodepool-unused": "a", "karpenter-not-simulated": "c", "nodeclass-rejected": "c"} {
 		if !slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == code && n.Objects[0].Name == name }) {
 			t.Errorf("no note %s about %s in %v", code, name, r.AllNotes())
 		}
@@ -109,6 +109,13 @@ func TestANodePoolThatAPatchBreaksFailsTheRun(t *testing.T) {
 	r := runWith(t, withNodePools(applying(nodePool("p", "", "", "")), `kubectl: 'patch nodepool p --type=merge -p "spec: {wieght: 1}"'`))
 	if !slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Code == reports.CodeInactive }) {
 		t.Errorf("findings: %v", r.Findings())
+	}
+}
+
+func TestAMisspeltNodeClassFailsTheRun(t *testing.T) {
+	r := runWith(t, withNodePools(ec2Class(""), applying(strings.Replace(nodePool("p", "", "", ""), "name: c", "name: typo", 1))))
+	if found := r.Findings(); len(found) != 1 || found[0].Code != "nodeclass-missing" {
+		t.Errorf("findings: %v", found)
 	}
 }
 

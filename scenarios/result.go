@@ -47,7 +47,7 @@ func (r *run) report() *reports.Report {
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
 	}
-	r.noteKarpenter(report)
+	r.reportKarpenter(report)
 	if r.partial != "" {
 		report.PartialProblem = r.problemAtEnd(reports.CodeStopped)
 	}

@@ -24,8 +24,8 @@ type InstanceType struct {
 	Capacity  map[string]string `json:"capacity" jsonschema_description:"resources of the Node: cpu and memory, and optionally pods, ephemeral-storage and extended ones"`
 	Reserved  map[string]string `json:"reserved,omitempty" jsonschema_description:"cpu, memory and ephemeral-storage that the kubelet keeps back from pods"`
 	Labels    map[string]string `json:"labels,omitempty" jsonschema_description:"labels that NodePools and pods can select; kubernetes.io/arch is amd64 unless given"`
-	Price     float64           `json:"price,omitempty" jsonschema_description:"dollars an hour on demand; without it, the type is not offered on demand"`
-	SpotPrice float64           `json:"spotPrice,omitempty" jsonschema_description:"dollars an hour as a spot instance; without it, the type is not offered as one"`
+	Price     float64           `json:"price,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"dollars an hour on demand; without it, the type is not offered on demand"`
+	SpotPrice float64           `json:"spotPrice,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"dollars an hour as a spot instance; without it, the type is not offered as one"`
 
 	Line int `json:"-"`
 }

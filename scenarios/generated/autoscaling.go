@@ -24,6 +24,13 @@ func (d *draft) autoscaling() {
 		c.ClusterAutoscaler.ExtraArgs = argument("scale-down-unneeded-time", "30s")
 		c.Karpenter.Settings = argument("disruption.consolidateAfter", "30s")
 	}
+	if c.Autoscaler == "karpenter" && d.oneIn(2) {
+		d.spec.Steps = append(d.spec.Steps, format.Step{Do: scenarios.Kubectl{Commands: format.Commands{"apply -f nodepool.yaml"}}})
+		c.InstanceTypes = pick(d, nil, &format.InstanceTypes{File: "instance-types.yaml"}, &format.InstanceTypes{Zones: []string{"a"}, Types: []format.InstanceType{{
+			Name: "medium", Capacity: map[string]string{"cpu": "4", "memory": "16Gi"}, Reserved: map[string]string{"cpu": "100m"},
+			Labels: map[string]string{"disk": "ssd"}, Price: 0.2, SpotPrice: 0.1,
+		}}})
+	}
 }
 
 // fleetStep draws what the cloud does to an autoscaled pool.

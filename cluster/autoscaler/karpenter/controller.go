@@ -40,9 +40,11 @@ type Controller struct {
 	// cloud is nil unless NodePools are read from the API.
 	cloud *Cloud
 	// pools are in the order in which they are tried. edits counts the changes of them and of classes.
-	pools        []*nodePool
-	classes      map[classRef]*nodeClass
-	edits        int
+	pools   []*nodePool
+	classes map[classRef]*nodeClass
+	edits   int
+	// referenced has the classes that NodePools have named.
+	referenced   map[classRef]bool
 	poolsChanged sim.Signal
 	// poolInformer is nil until the kind NodePool has been discovered.
 	poolInformer *client.Informer
@@ -71,6 +73,7 @@ type Controller struct {
 func Start(state *autoscaler.State, s Settings) *Controller {
 	c := &Controller{
 		State: state, settings: s, classes: map[classRef]*nodeClass{}, offerings: map[*fleet.Group]*offering{}, asked: map[string][]string{}, used: map[string]bool{},
+		referenced:  map[classRef]bool{},
 		unavailable: map[market]time.Time{}, podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, driftedAt: map[string]time.Time{}, terminating: map[string]bool{},
 	}
 	if len(c.Fleet.Groups) > 0 {

@@ -1,6 +1,7 @@
 package karpenter
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,6 +12,20 @@ import (
 
 // awsPrefix starts the labels that the provider for AWS gives to instance types.
 const awsPrefix = "karpenter.k8s.aws/"
+
+// awsLabels are all labels with that prefix that the provider's definition of NodePools allows.
+var awsLabels = []string{
+	"ec2nodeclass", "capacity-reservation-id", "capacity-reservation-interruptible", "capacity-reservation-type", "placement-group-id", "placement-group-partition",
+	"instance-accelerator-count", "instance-accelerator-manufacturer", "instance-accelerator-name", "instance-capability-flex", "instance-category", "instance-cpu",
+	"instance-cpu-manufacturer", "instance-cpu-sustained-clock-speed-mhz", "instance-ebs-bandwidth", "instance-encryption-in-transit-supported", "instance-family",
+	"instance-generation", "instance-gpu-count", "instance-gpu-manufacturer", "instance-gpu-memory", "instance-gpu-name", "instance-hypervisor", "instance-local-nvme",
+	"instance-memory", "instance-network-bandwidth", "instance-size", "instance-tenancy",
+}
+
+func isAWSLabel(key string) bool {
+	name, ok := strings.CutPrefix(key, awsPrefix)
+	return ok && slices.Contains(awsLabels, name)
+}
 
 // spotShare is the assumed price of a spot instance, as a share of the on-demand price. Clouds advertise discounts of 60 to 90 %.
 const spotShare = 0.35

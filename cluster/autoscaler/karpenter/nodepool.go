@@ -45,10 +45,12 @@ type nodePool struct {
 	balanced         bool
 	budgets          []budget
 
-	// offerings were made from inputs. freeKeys are the labels in requirements that the table does not have.
+	// offerings were made from inputs. freeKeys are the wanted labels that the table does not have.
 	offerings []*offering
 	inputs    string
 	freeKeys  []string
+	// keysAsked is how many labels pods had asked for when freeKeys was computed.
+	keysAsked int
 	// status is what was last written to the object.
 	status string
 }

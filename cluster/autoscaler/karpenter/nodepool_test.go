@@ -57,7 +57,7 @@ func offeringsOf(p *nodePool, class *nodeClass, asked map[string][]string) []*of
 			return n, nil
 		}, nil
 	}}
-	p.freeKeys = cloud.freeKeys(p)
+	p.freeKeys = cloud.freeKeys(p, asked)
 	return cloud.offerings(p, class, p.variants(asked))
 }
 
@@ -78,6 +78,7 @@ func TestMistakesInANodePoolNameTheirField(t *testing.T) {
 		{"{key: a, operator: Gt, values: [x]}", "", "", "requirements[0].values"},
 		{"{key: a, operator: Gt, values: [2]}", "", "", "requirements.values"},
 		{"{key: a, operator: In, values: [b], minValues: 2}", "", "", "requirements[0].minValues"},
+		{"{key: aws/instance-categroy, operator: Exists}", "", "", "requirements[0].key"},
 		{"{key: kubernetes.io/hostname, operator: Exists}", "", "", "requirements[0].key"},
 		{"{key: karpenter.sh/capacity-type, operator: In, values: [ondemand]}", "", "", "requirements[0].values"},
 		{"", "expireAfter: 30d", "", "spec.expireAfter"},
@@ -113,6 +114,8 @@ func TestRequirementsSelectOfferings(t *testing.T) {
 		{"{key: aws/instance-gpu-name, operator: DoesNotExist}", awsPrefix + "instance-category", "c inf m r t", nil},
 		{m5, CapacityTypeLabel, "on-demand spot", nil},
 		{m5, zone, "a b", nil},
+		{m5, awsPrefix + "instance-tenancy", "0 default", map[string][]string{awsPrefix + "instance-tenancy": {"default"}}},
+		{m5, "team", "", map[string][]string{"team": {"red"}}},
 		{m5 + "{key: topology.ebs.csi.aws.com/zone, operator: NotIn, values: [a]}", zone, "b", nil},
 		{m5 + "{key: topology.kubernetes.io/zone, operator: In, values: [eu-west-1a]}", zone, "eu-west-1a", nil},
 		{m5 + "{key: kubernetes.io/arch, operator: In, values: [arm64]}", zone, "", nil},

@@ -28,10 +28,15 @@ const (
 	Assumption Topic = iota
 	// NotSimulated names a field or an action that would have an effect in a real cluster.
 	NotSimulated
+	// Rejected says that a real cluster would not accept a node class, for fields that don't matter to a simulation.
+	Rejected
 	// UnknownLabel names a requirement on a label that the table of instance types does not have.
 	UnknownLabel
 	// NoInstanceType says that a NodePool can't launch anything.
 	NoInstanceType
+	// MissingClass says that a NodePool's node class is not in the input, and WrongClass that another one is, which no NodePool uses.
+	MissingClass
+	WrongClass
 	// Unused says that a NodePool has launched no node.
 	Unused
 )
@@ -51,8 +56,7 @@ func (c *Controller) Notes() []Note {
 		}
 		r := api.ResourceOf(p.object)
 		if c.classes[p.class] == nil {
-			all = append(all, Note{Assumption, r, p.name, "nodeClassRef", fmt.Sprintf("its %s %s is not in the input, and is assumed to exist with defaults; "+
-				"without it, Karpenter launches no nodes", p.class.Kind, p.class.Name)})
+			all = append(all, c.missingClass(p))
 		}
 		if !c.used[p.name] && len(p.offerings) > 0 {
 			all = append(all, Note{Unused, r, p.name, "", "it launched no node, so the run does not show that it works"})
@@ -61,7 +65,43 @@ func (c *Controller) Notes() []Note {
 	return all
 }
 
-func (c *Controller) noteClass(r *api.Resource, name string, class *nodeClass) {
+func (c *Controller) missingClass(p *nodePool) Note {
+	var unused []string
+	for ref := range c.classes { //sim:unordered sorted below
+		if !c.referenced[ref] {
+			unused = append(unused, ref.Kind+"."+ref.Group+" "+ref.Name)
+		}
+	}
+	slices.Sort(unused)
+	n := Note{Topic: MissingClass, Resource: api.ResourceOf(p.object), Name: p.name, Field: "nodeClassRef"}
+	if len(unused) == 0 {
+		n.Message = fmt.Sprintf("its %s %s is not in the input, and is assumed to exist with defaults; without it, Karpenter launches no nodes", p.class.Kind, p.class.Name)
+		return n
+	}
+	n.Topic, n.Message = WrongClass, fmt.Sprintf("its %s.%s %s does not exist, so a real Karpenter launches no nodes for it; no NodePool uses %s",
+		p.class.Kind, p.class.Group, p.class.Name, strings.Join(unused, ", "))
+	return n
+}
+
+// missingFields returns what an EC2NodeClass lacks for a real cluster to accept it.
+func missingFields(o *api.Custom) (missing []string) {
+	spec, _ := o.Fields["spec"].(map[string]any)
+	for _, name := range []string{"amiSelectorTerms", "securityGroupSelectorTerms", "subnetSelectorTerms"} {
+		if spec[name] == nil {
+			missing = append(missing, name)
+		}
+	}
+	if (spec["role"] == nil) == (spec["instanceProfile"] == nil) {
+		missing = append(missing, "exactly one of role and instanceProfile")
+	}
+	return missing
+}
+
+func (c *Controller) noteClass(r *api.Resource, o *api.Custom, class *nodeClass) {
+	name := o.Name
+	if missing := missingFields(o); r.Kind == "EC2NodeClass" && len(missing) > 0 {
+		c.note(r, name, Rejected, "", "a real cluster rejects it, because its spec needs %s", strings.Join(missing, ", "))
+	}
 	c.note(r, name, Assumption, "", "the subnets, images and roles that it selects are assumed to exist")
 	if list := strings.Join(class.ignored, ", "); list != "" {
 		c.note(r, name, NotSimulated, list, "not simulated: %s", list)
@@ -74,7 +114,7 @@ func (c *Controller) notePool(p *nodePool) {
 	}
 	for _, key := range p.freeKeys {
 		if isOfCloud(key) {
-			note(UnknownLabel, key, "the table of instance types has no label %s, so all types are assumed to meet that requirement", key)
+			note(UnknownLabel, key, "the table of instance types has no label %s, so all types are assumed to have the value that the NodePool or a pod asks for", key)
 		} else {
 			note(Assumption, key, "the table of instance types has no label %s, so it is taken for a label of your own, which nodes get when they are launched", key)
 		}

@@ -101,7 +101,7 @@ func (c *Controller) objectChanged(r *api.Resource, o *api.Custom, exists bool) 
 			c.note(r, o.Name, NotSimulated, "deletion", "it was deleted; Karpenter would keep it while it has nodes, and launch no more of them")
 		} else if err == nil {
 			c.classes[ref] = class
-			c.noteClass(r, o.Name, class)
+			c.noteClass(r, o, class)
 		}
 		c.edits++
 		return
@@ -120,7 +120,7 @@ func (c *Controller) objectChanged(r *api.Resource, o *api.Custom, exists bool) 
 		c.pools = slices.Delete(c.pools, i, i+1)
 	}
 	if !gone {
-		c.pools = append(c.pools, p)
+		c.pools, c.referenced[p.class] = append(c.pools, p), true
 		slices.SortStableFunc(c.pools, byWeight)
 	}
 	c.edits++
@@ -167,8 +167,8 @@ func (c *Controller) ask(pod *corev1.Pod) {
 	}
 	for _, term := range nodeTerms(pod, true) {
 		for _, e := range term.MatchExpressions {
-			if add(e.Key); e.Operator == corev1.NodeSelectorOpIn {
-				add(e.Key, e.Values...)
+			if e.Operator != corev1.NodeSelectorOpDoesNotExist {
+				add(e.Key, examples([]requirement{{Key: e.Key, Operator: e.Operator, Values: e.Values}})...)
 			}
 		}
 	}

@@ -56,8 +56,8 @@ type market struct {
 // offer brings the offerings of a NodePool up to date with its node class and with the labels that pods ask for.
 func (c *Controller) offer(p *nodePool) {
 	class := c.classOf(p)
-	if p.inputs == "" {
-		p.freeKeys = c.cloud.freeKeys(p)
+	if p.inputs == "" || p.keysAsked != len(c.asked) {
+		p.freeKeys, p.keysAsked = c.cloud.freeKeys(p, c.asked), len(c.asked)
 	}
 	variants := p.variants(c.asked)
 	inputs := fmt.Sprint(class.content, variants)
@@ -101,18 +101,31 @@ func typeLabels(t *instanceType, p *nodePool) map[string]string {
 	return labels
 }
 
-// freeKeys returns the labels that a NodePool's requirements name, and that neither the table nor its template has.
-func (c *Cloud) freeKeys(p *nodePool) (keys []string) {
+// freeKeys returns the labels that neither the table nor a NodePool's template has, although its requirements name them, or pods ask for
+// them and real instance types have them.
+func (c *Cloud) freeKeys(p *nodePool, asked map[string][]string) (keys []string) {
 	known := maps.Clone(p.ownLabels())
 	for i := range c.Types.types {
 		maps.Copy(known, typeLabels(&c.Types.types[i], p))
 	}
 	for _, r := range p.requirements {
-		if _, ok := known[r.Key]; !ok && !slices.Contains(offeringLabels, r.Key) && !slices.Contains(keys, r.Key) {
-			keys = append(keys, r.Key)
+		keys = append(keys, r.Key)
+	}
+	for key := range asked { //sim:unordered sorted below
+		if describesType(key) {
+			keys = append(keys, key)
 		}
 	}
-	return keys
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool {
+		_, ok := known[key]
+		return ok || slices.Contains(offeringLabels, key)
+	})
+}
+
+// describesType reports whether a cloud gives a label to its instance types.
+func describesType(key string) bool {
+	return isAWSLabel(key) && strings.HasPrefix(key, awsPrefix+"instance-") || strings.HasPrefix(key, "eks.amazonaws.com/instance-") || strings.HasPrefix(key, "karpenter.azure.com/sku-")
 }
 
 // ownLabels returns the labels that all nodes of a NodePool have.

@@ -138,6 +138,8 @@ func checkKey(field, key string) error {
 	switch {
 	case len(validation.IsQualifiedName(key)) > 0:
 		return invalid(field, "%q is not valid as the key of a label", key)
+	case strings.HasPrefix(key, awsPrefix) && !isAWSLabel(key):
+		return invalid(field, "Karpenter's provider for AWS has no label %s", key)
 	case isRestricted(key) || key == NodePoolLabel:
 		return invalid(field, "Karpenter does not allow the label %s here", key)
 	}
