@@ -128,12 +128,16 @@ func TestAddOnsWriteTheSecretsThatTheirObjectsName(t *testing.T) {
 		external("template", "target: {template: {data: {url: x}}}, data: [{secretKey: a}]"), podWithKey("url", "template", "url"), podWithKey("no-replaced", "template", "a"),
 		external("none", "target: {creationPolicy: None}, data: [{secretKey: a}]"), podWithKey("no-secret", "none", "a"),
 		external("merged", "target: {creationPolicy: Merge}, data: [{secretKey: a}]"), podWithKey("merged", "merged", "a"), podWithKey("kept", "merged", "b"),
+		external("alone", "target: {creationPolicy: Merge}, data: [{secretKey: a}]"),
 		"{apiVersion: v1, kind: Secret, metadata: {name: merged}, stringData: {b: x}}",
 		"{apiVersion: bitnami.com/v1alpha1, kind: SealedSecret, metadata: {name: sealed}, spec: {encryptedData: {a: AgB}}}",
 		podWithKey("sealed", "sealed", "a"), podWithKey("no-sealed", "sealed", "b"),
 		"{apiVersion: cert-manager.io/v1, kind: Issuer, metadata: {name: acme}, spec: {acme: {server: s}}}",
 		"{apiVersion: cert-manager.io/v1, kind: Certificate, metadata: {name: c}, spec: {secretName: tls, issuerRef: {name: acme}}}",
 		podWithKey("tls", "tls", "tls.key"), podWithKey("no-ca", "tls", "ca.crt"))
+	if want := "only adds keys to secret default/alone"; !foundIn(r.Notes, want) {
+		t.Errorf("notes %q, want %q", r.Notes, want)
+	}
 	var failing []string
 	for _, f := range r.Findings() {
 		for _, o := range f.Objects {

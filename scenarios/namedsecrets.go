@@ -91,9 +91,13 @@ func (r *run) noteNamedSecrets(report *reports.Report) {
 			keys = "the key " + s.Keys[0]
 		}
 		source, secret := refs.Of(s.Source), refs.To(api.Secrets, s.Key())
-		report.AddNote(reports.Note{
+		n := reports.Note{
 			Kind: reports.Assumed, Code: "named-secret", Subject: source.String() + " " + s.Name, Objects: []reports.Ref{source, secret},
 			Message: fmt.Sprintf("secret %s is assumed to be written for %s, with %s", s.Key(), source, keys),
-		})
+		}
+		if _, exists := r.cluster.Store().Get(api.Secrets, s.Key()); s.Merges && !exists {
+			n.Kind, n.Message = reports.Skipped, fmt.Sprintf("%s only adds keys to secret %s, which nothing creates", source, s.Key())
+		}
+		report.AddNote(n)
 	}
 }

@@ -15,12 +15,13 @@ const (
 	prometheusOperator Name = "Prometheus Operator"
 	grafanaOperator    Name = "Grafana Operator"
 	gke                Name = "GKE's controller"
+	azureMonitor       Name = "Azure Monitor"
 	traefik            Name = "Traefik"
 )
 
 // CanBeAssumed reports whether a run can do without the add-on: its objects neither start nor change pods.
 func (n Name) CanBeAssumed() bool {
-	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, Aggregation, prometheusOperator, grafanaOperator, gke, traefik}, n)
+	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, Aggregation, prometheusOperator, grafanaOperator, gke, azureMonitor, traefik}, n)
 }
 
 const (
@@ -64,6 +65,8 @@ var monitoringKinds = []Kind{
 	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "Probe", Plural: "probes", Versions: []string{"v1"}},
 	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "ScrapeConfig", Plural: "scrapeconfigs", Versions: []string{"v1alpha1"}},
 	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "AlertmanagerConfig", Plural: "alertmanagerconfigs", Versions: []string{"v1alpha1", "v1beta1"}},
+	{AddOn: azureMonitor, Group: "az" + monitoringGroup, Kind: "ServiceMonitor", Plural: "servicemonitors", Versions: []string{"v1"}},
+	{AddOn: azureMonitor, Group: "az" + monitoringGroup, Kind: "PodMonitor", Plural: "podmonitors", Versions: []string{"v1"}},
 	{AddOn: gke, Group: "monitoring.googleapis.com", Kind: "PodMonitoring", Plural: "podmonitorings", Versions: []string{"v1"}},
 	{AddOn: grafanaOperator, Group: "grafana.integreatly.org", Kind: "GrafanaDashboard", Plural: "grafanadashboards", Versions: []string{"v1beta1"}},
 }

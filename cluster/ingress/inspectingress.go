@@ -47,8 +47,33 @@ func (n *Inspector) inspectIngress(i *networkingv1.Ingress, found *Inspection) {
 			n.follow(found, Path{Name: name, Protocol: corev1.ProtocolTCP, Standby: isSet(i, "canary")}, &b)
 		}
 	}
+	n.checkCertificates(i, found)
 	if n.isNginx(class) {
+		n.checkPasswords(i, found)
 		n.checkPrecedence(i, found)
+	}
+}
+
+// checkCertificates names the Secrets for TLS that are missing, unless cert-manager is asked to create them.
+func (n *Inspector) checkCertificates(i *networkingv1.Ingress, found *Inspection) {
+	if cmp.Or(i.Annotations["cert-manager.io/issuer"], i.Annotations["cert-manager.io/cluster-issuer"], i.Annotations["kubernetes.io/tls-acme"]) != "" {
+		return
+	}
+	for _, tls := range i.Spec.TLS {
+		if tls.SecretName != "" && n.get(api.Secrets.Kind, i.Namespace, tls.SecretName) == nil {
+			found.leaveOut("no manifest has the Secret %s with its certificate, which is assumed to exist", api.Key(i.Namespace, tls.SecretName))
+		}
+	}
+}
+
+// checkPasswords fails an Ingress whose auth-secret is missing: ingress-nginx then denies its locations (annotations/auth/main.go).
+func (n *Inspector) checkPasswords(i *networkingv1.Ingress, found *Inspection) {
+	namespace, name, qualified := strings.Cut(annotation(i, "auth-secret"), "/")
+	if !qualified {
+		namespace, name = i.Namespace, namespace
+	}
+	if annotation(i, "auth-type") != "" && n.get(api.Secrets.Kind, namespace, name) == nil {
+		found.fail("ingress-nginx answers 503, since it has auth-type, and its auth-secret %q does not exist", annotation(i, "auth-secret"))
 	}
 }
 

@@ -64,7 +64,11 @@ func (i *Inactive) follow(found *ingress.Inspection, tolerated *Tolerated) (brok
 		t.note(reports.Skipped, "%s", text)
 	}
 	if reached > 0 && !broken.found() {
-		t.notes = append(t.notes, remark(codeRouteReaches, "", "requests reach ready endpoints along %s", layout.Count(reached, "path")))
+		text := "requests reach ready endpoints along %s"
+		if len(t.notes) > 0 {
+			text = "the backends of %s have ready endpoints"
+		}
+		t.notes = append(t.notes, remark(codeRouteReaches, "", text, layout.Count(reached, "path")))
 	}
 	return broken, t.notes
 }

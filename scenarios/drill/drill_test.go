@@ -165,7 +165,7 @@ func TestWhatIsTried(t *testing.T) {
 			[]string{"drain blocked", "PodDisruptionBudget web: The budget web2 selects the same pods"}, true},
 		{"a quota without room", deployment("replicas: 3", "", probe) + quota, []string{"2 of 3  not in 10m", "ResourceQuota three: It leaves no room"}, true},
 		{"a roll-out that never finishes", deployment("replicas: 3", apart, probe), []string{"3 of 3  never finishes"}, true},
-		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"ingress default/web", "Service default/web does not exist"}, true},
+		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"The application became ready, but", "ingress default/web", "Service default/web does not exist"}, true},
 		{"an object that no component handles", deployment("replicas: 2", "", probe) + class,
 			[]string{"No component handles some", "--accept-inactive DeviceClass.", "deviceclass gpu", "repeat with: fauxkube drill -f app.yaml\n"}, true},
 	} {

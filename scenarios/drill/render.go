@@ -15,6 +15,9 @@ import (
 func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	if r.NotReady != nil {
 		reason := "The application never became ready, so that nothing else was tried."
+		if !slices.ContainsFunc(r.NotReady.Findings(), func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }) {
+			reason = "The application became ready, but some of its objects do not work, so that nothing was tried."
+		}
 		if first := r.NotReady.Findings(); len(first) > 0 && first[0].Source == reports.SourcePromise {
 			reason = "A guarantee of the cluster was violated before the first trial, so that nothing was tried."
 		}
