@@ -156,3 +156,25 @@ spec: {restartPolicy: Never, containers: [{name: c, image: work}]}}}}`)), "image
 			strings.Replace(webPods(2, "3"), `requests: {cpu: \"3\"}`, "limits: {amd.com/gpu: 1}", 1)), `cpu: "4"`, `cpu: "4", amd.com/gpu: "4"`, 1), 100, removed(0)},
 	}
 }
+
+func TestArgumentsOfARealClusterAutoscaler(t *testing.T) {
+	with := func(arguments string) string {
+		return strings.Replace(growing, "autoscaler: none", "autoscaler: cluster-autoscaler\n    clusterAutoscaler: {extraArgs: {"+arguments+"}}", 1)
+	}
+	r := runScenario(t, decode(t, with(`v: 4, stderrthreshold: info, logtostderr: true, namespace: kube-system, cloud-provider: aws,
+      node-group-auto-discovery: "asg:tag=example.com/enabled", enforce-node-group-min-size: false, ignore-taint: x, max-nodes-total: 2`)), scenarios.Options{Duration: 20 * time.Second})
+	notes := fmt.Sprint(r.Notes)
+	for _, want := range []string{"logtostderr", "stderrthreshold", "the cloud is the simulated one", "startup-taint=x", "those of spec.cluster.nodePools"} {
+		if !strings.Contains(notes, want) || r.Autoscaling.Launched != 2 {
+			t.Errorf("%v; want 2 launches and %q in %s", r.Autoscaling, want, notes)
+		}
+	}
+	for _, c := range []struct{ arguments, want string }{
+		{"enforce-node-group-min-size: true", "could change the result"},
+		{"scan-intervall: 1s", "did you mean scan-interval?"},
+	} {
+		if err := scenarios.Check(decode(t, with(c.arguments))); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %s", c.arguments, err, c.want)
+		}
+	}
+}

@@ -31,8 +31,9 @@ func (b *Builder) autoscaler() (*cluster.Autoscaler, error) {
 		return nil, nil
 	}
 	a := &cluster.Autoscaler{Name: c.Autoscaler, ClusterAutoscaler: clusterautoscaler.DefaultSettings(), Karpenter: karpenter.DefaultSettings()}
+	arguments, _, err := b.configs.Arguments(clusterautoscaler.Name, &a.ClusterAutoscaler, c.ClusterAutoscaler.ExtraArgs)
 	return a, errors.Join(
-		settings.Apply(clusterautoscaler.Name, &a.ClusterAutoscaler, c.ClusterAutoscaler.ExtraArgs),
+		err, settings.Apply(clusterautoscaler.Name, &a.ClusterAutoscaler, arguments),
 		settings.Apply(karpenter.Name, &a.Karpenter, c.Karpenter.Settings),
 	)
 }
