@@ -12,6 +12,8 @@ import (
 
 	"github.com/Masterminds/sprig/v3"
 	"github.com/google/uuid"
+
+	"github.com/fauxkube/fauxkube/cluster/api/timezones"
 )
 
 // unrepeatable lists sprig's functions that read the machine or the network, or take random numbers from the operating system.
@@ -55,6 +57,10 @@ func timeFunctions(env Env, round func(any) string) text.FuncMap {
 		switch v := v.(type) {
 		case time.Time:
 			return v
+		case *time.Time:
+			return *v
+		case int32:
+			return time.Unix(int64(v), 0)
 		case int64:
 			return time.Unix(v, 0)
 		case int:
@@ -63,7 +69,7 @@ func timeFunctions(env Env, round func(any) string) text.FuncMap {
 		return env.Now()
 	}
 	inZone := func(layout string, v any, zone string) string {
-		location, err := time.LoadLocation(zone)
+		location, err := timezones.Load(zone)
 		if err != nil || zone == "Local" {
 			location = time.UTC
 		}
