@@ -48,7 +48,14 @@ func convertAutoscaler(raw map[string]any) {
 	}
 	// The annotation has the names of Go's fields, which encoding/json matches whatever their case.
 	if behavior := new(autoscalingv2.HorizontalPodAutoscalerBehavior); decode("behavior", behavior) && (behavior.ScaleUp != nil || behavior.ScaleDown != nil) {
-		spec["behavior"] = asFields(behavior)
+		directions := asFields(behavior)
+		for _, name := range []string{"scaleUp", "scaleDown"} {
+			// Upstream validates the rules without the defaults of autoscaling/v2, so it rejects those without policies.
+			if rules, ok := directions[name].(map[string]any); ok && rules["policies"] == nil {
+				rules["policies"] = []any{}
+			}
+		}
+		spec["behavior"] = directions
 	}
 }
 

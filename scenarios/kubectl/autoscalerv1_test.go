@@ -23,6 +23,7 @@ func TestAutoscalerV1AnnotationsBecomeFields(t *testing.T) {
 		{"metrics", `[{"type":`, "metrics: [" + cpu + "]"},
 		{"behavior", `{"ScaleUp":null,"ScaleDown":{"StabilizationWindowSeconds":9,"Policies":[{"Type":"Pods","Value":1,"PeriodSeconds":60}]}}`,
 			"{metrics: [" + cpu + "], behavior: {scaleDown: {stabilizationWindowSeconds: 9, policies: [{type: Pods, value: 1, periodSeconds: 60}]}}}"},
+		{"behavior", `{"ScaleUp":{"SelectPolicy":"Min"}}`, "{metrics: [" + cpu + "], behavior: {scaleUp: {selectPolicy: Min, policies: []}}}"},
 		{"behavior", `{}`, "metrics: [" + cpu + "]"},
 	} {
 		raw := map[string]any{
