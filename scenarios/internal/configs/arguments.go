@@ -2,6 +2,7 @@ package configs
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -93,10 +94,13 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s; did you mean %s?", format.KubernetesVersion, s.Name, t.misspelt(s.Name)))
 		case !known:
 			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s, and does not start with it", format.KubernetesVersion, s.Name))
+		case overridden(s, each) && row.class == refused:
 		case value != "true" && value != "false":
 			problems = append(problems, s.Errorf("feature gate %s: %q is neither true nor false", s.Name, s.Value))
 		case row.class == simulated:
 			gates[s.Name] = value == "true"
+		case row.class == assumed:
+			r.add(assumption(s, fmt.Sprintf("Kubernetes %s no longer has the feature gate %s, and would not start with it; %s", format.KubernetesVersion, s.Name, row.explanation)))
 		case row.class == ignored || value == row.values[0]:
 			r.ignore("feature gates", s)
 		default:

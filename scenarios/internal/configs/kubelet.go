@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+	kubeletapis "k8s.io/kubelet/pkg/apis"
 	"k8s.io/utils/cpuset"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -38,6 +39,7 @@ func (r *Reader) Kubelet(cluster *Cluster, node Node, c *format.Configuration) (
 	if err != nil {
 		return Kubelet{}, err
 	}
+	inFile = slices.DeleteFunc(inFile, func(s format.Setting) bool { return overridden(s, written) })
 	inFile, errFile := r.screenKubelet(r.kubeletDefaults(inFile))
 	written, errWritten := r.screenKubelet(r.kubeletDefaults(written))
 	if c.Path == "" {
@@ -93,6 +95,11 @@ func (r *Reader) screenKubelet(given []format.Setting) ([]format.Setting, error)
 			n, err := strconv.Atoi(s.Value)
 			if err == nil && !r.ManyProcesses && (s.Name != "podPidsLimit" || n <= 0 || n >= manyProcesses) {
 				r.ignore(kindKubelet, s)
+				continue
+			}
+		case "resolvConf":
+			if s.Value == "" {
+				r.add(assumption(s, "an empty value is not simulated: pods with dnsPolicy Default have a name server"))
 				continue
 			}
 		case "eventRecordQPS", "kubeAPIQPS": // The kubelet passes 0 on to client-go, where it means rest.DefaultQPS.
@@ -161,6 +168,10 @@ func (n *Node) addLabels(s format.Setting) error {
 		key, value, _ := strings.Cut(pair, "=")
 		if problems := append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...); len(problems) > 0 {
 			return s.Errorf("%q is not a label: %s", pair, problems[0])
+		}
+		// ValidateKubeletFlags in cmd/kubelet/app/options
+		if domain, _, has := strings.Cut("."+key, "/"); has && (strings.HasSuffix(domain, ".kubernetes.io") || strings.HasSuffix(domain, ".k8s.io")) && !kubeletapis.IsKubeletLabel(key) {
+			return s.Errorf("the kubelet does not start with the label %s, which it may not set: use kubectl label in a step", key)
 		}
 		if n.labels == nil {
 			n.labels = map[string]string{}

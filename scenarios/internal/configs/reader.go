@@ -111,6 +111,9 @@ func (r *Reader) screen(t *table, given []format.Setting) ([]format.Setting, err
 	var problems []error
 	for _, s := range given {
 		row, known := t.find(s.Name)
+		if (row.class == refused || row.class == assumed) && overridden(s, given) {
+			continue
+		}
 		if row.class == alias {
 			s.Name, row.class = row.values[0], simulated
 		}
@@ -157,6 +160,12 @@ func (r *Reader) tolerate(err error) {
 	} else if err != nil {
 		r.add(reports.Note{Kind: reports.Skipped, Code: CodeNotSimulated, Subject: err.Error(), Message: "left out: " + err.Error()})
 	}
+}
+
+// overridden reports whether a setting is given again, later and in another place than its file.
+func overridden(s format.Setting, all []format.Setting) bool {
+	other := last(all, s.Name)
+	return other != nil && other.File != s.File
 }
 
 // last returns the setting of a name that counts, or nil.

@@ -111,6 +111,7 @@ func TestConfigurationFiles(t *testing.T) {
 		{"gates", inline("featureGates: {RotateKubeletServerCertificate: false, SidecarContainers: true}"), "", "feature gates RotateKubeletServerCertificate, SidecarContainers"},
 		{"a gate with an effect", inline("featureGates: {MemoryQoS: true}"), "", "error | MemoryQoS=true is not modelled"},
 		{"a gate that is gone", inline("featureGates: {TTLAfterFinished: true}"), "", "error | no feature gate TTLAfterFinished"},
+		{"one that cannot have mattered", inline("featureGates: {DynamicKubeletConfig: false}"), "", "setting-assumed | DynamicKubeletConfig"},
 		{"aliases that never end", asKubelet, kubeletHead + "a: &a [*a, *a]", "error | too large"},
 
 		{"the mode's own period", asProxy, proxyHead + "mode: ipvs\nipvs: {minSyncPeriod: 5s, scheduler: rr}\niptables: {minSyncPeriod: 9s}", "mode=ipvs | ipvs.minSyncPeriod=5s | !=9s | setting-assumed"},
@@ -138,6 +139,10 @@ func TestConfigurationFiles(t *testing.T) {
 			"controllerManager: {extraArgs: {controllers: '*,bootstrapsigner', node-cidr-mask-size-ipv4: 25}}\netcd: {local: {extraArgs: {listen-metrics-urls: x}}}",
 			"kube-apiserver audit-log-path, enable-admission-plugins | node-cidr-mask-size=25 | etcd listen-metrics-urls | setting-assumed f:3:"},
 		{"a plugin with an effect", asCluster, clusterHead + "apiServer: {extraArgs: {enable-admission-plugins: 'NodeRestriction,AlwaysPullImages'}}", "error f:3: | : AlwaysPullImages is not modelled"},
+		{"an argument that the scenario replaces", asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: MemoryQoS=false}}",
+			clusterHead + "apiServer: {extraArgs: {watch-cache: false, feature-gates: MemoryQoS=true}}", "!error"},
+		{"a field that it replaces", inline("file: f, cpuManagerPolicy: none"), kubeletHead + "cpuManagerPolicy: static", "!error"},
+		{"no election", asCluster, clusterHead + "scheduler: {extraArgs: {leader-elect: false}}", "setting-assumed f:3: scheduler.extraArgs.leader-elect"},
 		{"a disabled API", "apiServer: {extraArgs: {runtime-config: batch/v1=false}}", "", "error | runtime-config"},
 		{"patches", asCluster, initHead + "patches: {directory: /p}", "error f:3: patches.directory"},
 		{"a cloud", asCluster, initHead + "nodeRegistration: {kubeletExtraArgs: {cloud-provider: external}}", "cloud-provider=external"},
@@ -174,6 +179,7 @@ nodes:
 		{"a patch that is refused", asCluster, kindHead + "kubeadmConfigPatches:\n- |\n  kind: KubeletConfiguration\n  cpuCFSQuota: false", "error f:6: cpuCFSQuota"},
 		{"kind and pools", asCluster + ", " + inline(""), kindHead + "nodes: [{}, {role: worker}]", "pool n 1 | !pool worker | document-ignored f: nodes"},
 		{"a field that kind lacks", asCluster, kindHead + "nodes: [{replicas: 3}]", "error f:3: nodes.replicas"},
+		{"a label that the kubelet may not set", asCluster, kindHead + "nodes: [{labels: {node-role.kubernetes.io/worker: ''}}]", "error f:3: | node-role.kubernetes.io/worker"},
 		{"IPv6", asCluster, kindHead + "networking: {ipFamily: dual}", "error f:3: networking.ipFamily"},
 	} {
 		got := built(t, c.spec, c.file)
