@@ -163,6 +163,9 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 			"{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: " + resource + "}, spec: {policyName: " + resource + "}}"
 	}
 	r := runManifests(t, scenarios.ManifestOptions{},
+		"{apiVersion: v1, kind: Pod, metadata: {name: nfs}, spec: {containers: [{name: c, image: c}], volumes: [{name: v, nfs: {server: s, path: /}}]}}",
+		"{apiVersion: v1, kind: Pod, metadata: {name: pending}, spec: {nodeSelector: {a: b}, containers: [{name: c, image: c}], volumes: [{name: v, nfs: {server: s, path: /}}]}}",
+		"{apiVersion: cert-manager.io/v1, kind: Certificate, metadata: {name: typo}, spec: {secretNam: s, issuerRef: {name: i}}}",
 		policy("cronjobs"), policy("pods"), "{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.a.test}}",
 		"{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: p}}, spec: {containers: [{name: c, image: c}]}}", policyFor("p", ""),
 		"{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: r}}", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r}}",
@@ -174,7 +177,9 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 	for _, f := range r.Findings() {
 		found = append(found, f.Object)
 	}
-	if want := []string{"mutatingwebhookconfiguration all-pods", "validatingadmissionpolicy pods", "validatingadmissionpolicybinding pods"}; !slices.Equal(slices.Sorted(slices.Values(found)), want) {
+	if want := []string{
+		"certificate default/typo", "mutatingwebhookconfiguration all-pods", "pod default/pending", "validatingadmissionpolicy pods", "validatingadmissionpolicybinding pods",
+	}; !slices.Equal(slices.Sorted(slices.Values(found)), want) {
 		t.Errorf("found %q, want %q", found, want)
 	}
 	var codes []reports.Code
@@ -184,7 +189,7 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 		}
 	}
 	if want := []reports.Code{
-		"add-on-assumed", "admission-not-evaluated", "apis-not-served", "external-names", "policies-not-enforced", "roles-not-enforced", "webhooks-not-called",
+		"add-on-assumed", "admission-not-evaluated", "apis-not-served", "external-names", "nfs-assumed", "policies-not-enforced", "roles-not-enforced", "webhooks-not-called",
 	}; !slices.Equal(codes, want) {
 		t.Errorf("notes %q, want %q", codes, want)
 	}

@@ -41,7 +41,7 @@ const (
 	droppedText   = "ingress-nginx drops the backend %s, since a canary names it with a path that no other Ingress of its host has"
 )
 
-// The following types have the fields that are simulated, and with the type any those that make no difference here.
+// The following types have the fields that are simulated, and with the type any those that make no difference here or that check refuses.
 
 type gatewaySpec struct {
 	GatewayClassName string
@@ -98,7 +98,7 @@ type match struct {
 	Headers, QueryParams []any
 }
 
-type filter struct{ Type, RequestHeaderModifier, ResponseHeaderModifier, URLRewrite, CORS any }
+type filter struct{ Type, RequestHeaderModifier, ResponseHeaderModifier, URLRewrite, CORS, RequestRedirect, ExtensionRef any }
 
 type grantSpec struct{ From, To []reference }
 

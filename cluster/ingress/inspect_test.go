@@ -42,7 +42,7 @@ func TestWhatInspectionsFind(t *testing.T) {
 		{[]string{routeOf("r", "", "> a"), gatewayObject(kindGateway, "edge", "")}, 1, "no route names default/edge", ""},
 		{[]string{routeOf("r", "x", "> a"), gatewayOf("hostname: z")}, 1, reasonNoHostname, ""},
 		{[]string{route(kindRoute, "backendRef: [{name: a, port: 80}]"), gatewayOf("")}, 0, "no backend with a weight", `unknown field "backendRef"`},
-		{[]string{route(kindRoute, "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]"), gatewayOf("")}, 0, "", "requestRedirect"},
+		{[]string{route(kindRoute, "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]"), gatewayOf("")}, 0, "", "the filter RequestRedirect is not simulated"},
 		{[]string{route(kindRoute, "backendRefs: [{name: a, namespace: other, port: 80}]"), gatewayOf("")}, 0, "no ReferenceGrant in namespace other", ""},
 		{[]string{route(kindRoute, "backendRefs: [{name: x, group: x.test, kind: Bucket}]"), gatewayOf("")}, 0, "", "not a Service"},
 		{[]string{route(kindGRPCRoute, "matches: [{method: {service: s}}], backendRefs: [{name: a, port: 80}]"), gatewayOf("")}, 1, "", "the kind GRPCRoute"},

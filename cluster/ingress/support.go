@@ -86,6 +86,13 @@ func (s *routeSpec) check() error {
 		}
 	}
 	for _, r := range s.Rules {
+		filters := slices.Clone(r.Filters)
+		for _, to := range r.BackendRefs {
+			filters = append(filters, to.Filters...)
+		}
+		if at := slices.IndexFunc(filters, func(f filter) bool { return f.RequestRedirect != nil || f.ExtensionRef != nil }); at >= 0 {
+			return fmt.Errorf("the filter %v is not simulated", filters[at].Type)
+		}
 		for _, m := range r.Matches {
 			if t := m.Path.Type; t != "" && t != "PathPrefix" && t != "Exact" {
 				return fmt.Errorf("paths of type %s are not simulated", t)

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -53,6 +54,10 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 		if networkpolicy.Validate(o) == nil {
 			return excuse{reports.Skipped, "policies-not-enforced", "NetworkPolicies are checked only for Ingresses and routes, since pods send no requests here"}
 		}
+	case *corev1.Pod:
+		if i.lacksOnlyNFS(o) {
+			return excuse{reports.Assumed, "nfs-assumed", "volumes of type nfs are assumed to mount"}
+		}
 	case *corev1.Service:
 		if o.Spec.Type == corev1.ServiceTypeExternalName {
 			return excuse{reports.Assumed, "external-names", "the external names of Services are assumed to exist"}
@@ -62,6 +67,29 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 		return excuse{reports.Skipped, "webhooks-not-called", "webhooks are not called, and these match no object of this run"}
 	}
 	return excuse{}
+}
+
+// lacksOnlyNFS reports whether a pod would be handled without its NFS volumes.
+func (i *Inactive) lacksOnlyNFS(pod *corev1.Pod) bool {
+	rest := api.Shallow(pod)
+	rest.Spec.Volumes = slices.DeleteFunc(slices.Clone(pod.Spec.Volumes), func(v corev1.Volume) bool { return v.NFS != nil })
+	return i.cluster.Inactive(rest) == ""
+}
+
+// incomplete says which field an object that stands for a Secret lacks. Its add-on would reject it, or write nothing.
+func incomplete(o api.Object) cause {
+	r := api.ResourceOf(o)
+	has := func(path ...string) bool {
+		value, _, _ := unstructured.NestedFieldNoCopy(o.(*api.Custom).Fields, append([]string{"spec"}, path...)...)
+		return value != nil && value != ""
+	}
+	switch addOn := addons.Of(r); {
+	case addOn == addons.CertManager && r.Kind == "Certificate" && (!has("secretName") || !has("issuerRef", "name")):
+		return cause{"MissingField", "it needs both spec.secretName and spec.issuerRef.name"}
+	case addOn == addons.ExternalSecrets && r.Kind == "ExternalSecret" && !has("data") && !has("dataFrom"):
+		return cause{"MissingField", "it needs spec.data or spec.dataFrom"}
+	}
+	return cause{}
 }
 
 // isRouting reports whether objects of a resource belong to an ingress controller that is assumed, and not simulated.

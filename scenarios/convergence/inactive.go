@@ -132,7 +132,7 @@ func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excuse
 		if i.isRouting(r) {
 			misrouted, doubts = i.follow(inspector.Inspect(o), tolerated)
 		}
-		if c := cmp.Or(i.reason(o), misrouted); c.found() && !tolerated.excuses(o) {
+		if c := cmp.Or(i.reason(o), misrouted, incomplete(o)); c.found() && !tolerated.excuses(o) {
 			wrong.add(finding(reports.CodeIneffective, o, c))
 		}
 		for _, n := range append(doubts, i.doubts(o)...) {
