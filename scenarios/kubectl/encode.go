@@ -15,7 +15,9 @@ func Encode(all []Manifest) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", m.source, err)
 		}
-		documents[i] = string(data)
+		if documents[i] = string(data); m.origin.generated { // Errors of the step then name the template or the kustomization.
+			documents[i] = "# Source: " + strings.ReplaceAll(m.origin.file(), "\n", " ") + "\n" + documents[i]
+		}
 	}
 	return strings.Join(documents, "---\n"), nil
 }

@@ -51,7 +51,7 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		case err != nil:
 			c.problems = append(c.problems, e.origin.decodingError(err))
 		default:
-			if m.origin, m.source = e.origin, path; path == "-" {
+			if m.origin, m.source = e.origin, e.origin.file(); m.source == "-" {
 				m.source = "STDIN"
 			}
 			all = append(all, m)

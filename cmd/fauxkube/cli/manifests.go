@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/pflag"
@@ -11,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -124,11 +128,11 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	}
 	s, err := scenarios.FromManifests(f.manifests, options)
 	if err != nil {
-		return nil, err
+		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
 	s.AddNote(notes...)
 	if err := f.changes.apply(s); err != nil {
-		return nil, err
+		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")
 	}
 	words := f.originWords()
 	if f.namespace != "" {
@@ -138,6 +142,50 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 		words = append(words, "--create-namespaces")
 	}
 	return []source{{s, append(append(words, "--nodes", fmt.Sprint(nodes)), f.changes.words()...)}}, scenarios.Check(s)
+}
+
+// adviseValues adds to an error that a flag does not mean what it means to helm.
+func (m *manifestFlags) adviseValues(err error, applies bool, meaning string) error {
+	if !applies || len(m.charts) == 0 {
+		return err
+	}
+	return errors.Join(err, fmt.Errorf("%s; give the values of the chart with --values FILE", meaning))
+}
+
+func looksLikeValues(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	data, err := format.ReadFile(path)
+	return err == nil && !bytes.HasPrefix(data, []byte("apiVersion")) && !bytes.Contains(data, []byte("\napiVersion"))
+}
+
+// adviseManifests adds to the error about a scenario the flag for what the path seems to be instead.
+func (a *app) adviseManifests(path string, err error) error {
+	info, missing := os.Stat(path)
+	if err == nil || missing != nil || a.command == nil || a.command.Flags().Lookup("chart") == nil {
+		return err
+	}
+	has := func(name string) bool { _, err := os.Stat(filepath.Join(path, name)); return err == nil }
+	advice := ""
+	switch {
+	case has("Chart.yaml"):
+		advice = "for a Helm chart use --chart"
+	case has("kustomization.yaml") || has("kustomization.yml") || has("Kustomization"):
+		advice = "for a kustomization use -k"
+	case info.IsDir():
+		advice = "for a folder of manifests use -f"
+	case info.Mode().IsRegular():
+		data, _ := format.ReadFile(path)
+		if saysScenario.Match(data) || looksLikeScenario(data) || !bytes.Contains(data, []byte("apiVersion")) || bytes.Contains(data, []byte("chaos-mesh.org/")) {
+			return err
+		}
+		advice = "for a manifest use -f"
+	default:
+		return err
+	}
+	return errors.Join(err, fmt.Errorf("%s %s", advice, layout.Command(path)))
 }
 
 // Codes of the notes about charts.

@@ -104,7 +104,7 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 func (a *app) loadOne(argument string, l changes) ([]source, error) {
 	found, err := a.read(argument)
 	if err != nil {
-		return nil, err
+		return nil, a.adviseManifests(argument, err)
 	}
 	var sources []source
 	var problems []error

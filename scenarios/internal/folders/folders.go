@@ -111,7 +111,7 @@ type walk struct {
 
 func (w *walk) add(folder string, names []string) error {
 	if slices.Contains(names, "Chart.yaml") {
-		return &format.Error{File: folder, What: "this folder is a Helm chart: give it to --chart, or apply the output of helm template"}
+		return &format.Error{File: folder, What: "this folder is a Helm chart: give it to --chart"}
 	}
 	if slices.Contains(names, "Kustomization") { // The reader of manifests recognises the other two names.
 		return &format.Error{File: filepath.Join(folder, "Kustomization"), What: UseKustomize(folder)}

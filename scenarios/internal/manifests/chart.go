@@ -35,6 +35,7 @@ const (
 
 // chart is a rendered chart.
 type chart struct {
+	name    string
 	objects []kubectl.Manifest
 	// before and after are the hooks in the order in which they run.
 	before, after []hook
@@ -93,11 +94,12 @@ func (r *reader) readChart(o Options) {
 	for _, d := range stream.Split(data) {
 		if source, ok := bytes.CutPrefix(d.Text, []byte("# Source: ")); ok { // Later documents of a file in crds have no such line.
 			source, _, _ = bytes.Cut(source, []byte("\n"))
-			isTemplate = bytes.Contains(source, []byte("/templates/"))
+			name, _, _ := bytes.Cut(source, []byte("/"))
+			r.chart.name, isTemplate = string(name), bytes.Contains(source, []byte("/templates/"))
 		}
 		var h head
 		_ = yaml.Unmarshal(d.Text, &h) // Decoding the objects reports what is wrong.
-		events, isHook := h.list("helm.sh/hook")
+		events, isHook := h.list(helmHook)
 		if isHook && !slices.Contains(events, preInstall) && !slices.Contains(events, postInstall) {
 			notRun = append(notRun, fmt.Sprintf("%s %s (%s)", strings.ToLower(h.Kind), h.Metadata.Name, strings.Join(events, ", ")))
 			continue
@@ -139,7 +141,7 @@ func (c *chart) lateDefinitions(templated []string) (notes []reports.Note) {
 }
 
 func (c *chart) add(m kubectl.Manifest, h *head) {
-	events, isHook := h.list("helm.sh/hook")
+	events, isHook := h.list(helmHook)
 	if !isHook || m.Resource() == api.CustomResourceDefinitions { // All definitions are created first.
 		c.objects = append(c.objects, m)
 		return

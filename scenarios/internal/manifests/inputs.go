@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,8 +27,12 @@ const standardInput = "/dev/stdin"
 
 // inputs are the objects that the user has given.
 type inputs struct {
-	// files are the paths that were read, with each folder replaced by its files.
-	files []string
+	// paths are the files and folders that were named, and files the same with each folder replaced by its files.
+	paths, files []string
+	// namespaces are those that are assumed to exist.
+	namespaces []string
+	// generatedNames counts the objects that were given a name, and so differ from their files.
+	generatedNames int
 	// plain are the objects of files and kustomizations.
 	plain []kubectl.Manifest
 	chart chart
@@ -76,9 +81,10 @@ func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) 
 	if o.Chart != "" {
 		r.readChart(o)
 	}
-	for i, source := range sources {
-		r.plain = append(r.plain, r.decode(source, o.Namespace != "", i >= len(r.files))...)
+	if o.generates() {
+		r.namespaces = []string{o.Namespace}
 	}
+	r.decodePlain(sources)
 	if err := errors.Join(r.problems...); err != nil {
 		return nil, err
 	}
@@ -87,13 +93,51 @@ func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) 
 		return nil, err
 	}
 	r.plain = plain
-	s.AddNote(notes...)
+	s.AddNote(append(notes, r.orderNotes()...)...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
 	if len(r.plain)+len(r.chart.objects) == 0 {
 		return nil, &format.Error{File: strings.Join(names, ", "), What: "there is no object in it that is served"}
 	}
-	s.Metadata.Name = nameOf(names[0])
+	s.Metadata.Name = nameOf(cmp.Or(r.chart.name, names[0]))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
+}
+
+// decodePlain decodes the files, and the kustomizations that follow them. It notes objects that replace an earlier one.
+func (r *reader) decodePlain(sources []folders.File) {
+	type place struct {
+		path   string
+		object api.Object
+	}
+	earlier := map[string]place{}
+	for i, source := range sources {
+		isBuilt := i >= len(r.files)
+		objects := r.decode(source, r.namespace != "", isBuilt)
+		if isBuilt {
+			r.namespaces = append(r.namespaces, onlyNamespace(objects))
+		}
+		for _, m := range objects {
+			key := m.Resource().Group + " " + identity(m)
+			if first, ok := earlier[key]; ok && !reflect.DeepEqual(first.object, m.Object()) {
+				r.scenario.AddNote(reports.Note{
+					Kind: reports.Skipped, Code: codeGivenTwice, Subject: identity(m), Objects: refs(m.Resource(), m.Object().GetNamespace(), m.Object().GetName()),
+					Message: fmt.Sprintf("%s is given twice: the one in %s is applied over the one in %s", identity(m), source.Path, first.path),
+				})
+			}
+			earlier[key] = place{source.Path, m.Object()}
+		}
+		r.plain = append(r.plain, objects...)
+	}
+}
+
+// onlyNamespace returns the namespace of the objects if they have only one, as after a kustomization's field namespace.
+func onlyNamespace(objects []kubectl.Manifest) (only string) {
+	for _, m := range objects {
+		namespace := m.Object().GetNamespace()
+		if only = cmp.Or(only, namespace); namespace != "" && namespace != only {
+			return ""
+		}
+	}
+	return only
 }
 
 // readFiles reads files and folders. The scenario gets the same bytes whenever it reads them again, also from a pipe.
@@ -108,15 +152,22 @@ func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
 		}
 		return read(path)
 	}
+	keep := func(path string) ([]byte, error) {
+		data, err := r.scenario.Read(path)
+		if err == nil {
+			kept[path] = data
+		}
+		return data, err
+	}
 	for _, path := range paths {
 		if path == "-" && o.Stdin != nil {
 			path, kept[standardInput] = standardInput, o.Stdin
 		}
-		found, notes, err := folders.Expand(r.scenario.Read, path, o.Recursive)
-		r.problems = append(r.problems, err)
+		found, notes, err := folders.Expand(keep, path, o.Recursive)
+		r.paths, r.problems = append(r.paths, path), append(r.problems, err)
 		r.scenario.AddNote(notes...)
 		for _, file := range found {
-			all, r.files, kept[file.Path] = append(all, file), append(r.files, file.Path), file.Data
+			all, r.files = append(all, file), append(r.files, file.Path)
 		}
 	}
 	return all
@@ -132,11 +183,13 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 		},
 		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
 	})
-	for _, m := range objects {
-		if meta := api.Meta(m.Object()); meta.Name == "" && err == nil {
+	for i, m := range objects {
+		if needsName(m) && err == nil {
+			objects[i], err = r.named(m, file.Path)
+		} else if meta := api.Meta(m.Object()); meta.Name == "" && err == nil {
 			what := "a " + m.Resource().Kind + " has no name"
 			if meta.GenerateName != "" {
-				what = fmt.Sprintf("from %s: cannot use generate name with apply", meta.GenerateName)
+				what = fmt.Sprintf("from %s: cannot use generate name with apply; give it a name, or use kubectl create in a scenario", meta.GenerateName)
 			}
 			err = &format.Error{File: file.Path, What: what}
 		}

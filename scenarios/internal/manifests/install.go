@@ -25,8 +25,12 @@ type installer struct {
 // install adds the steps that create the objects. The one for most of them is called "apply".
 func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	s.AddNote(tooLongNotes(in.plain)...)
-	if !o.Inline && !o.generates() {
-		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.Kubectl(applyLine(in.files, o.Namespace))})
+	if !o.Inline && !o.generates() && in.generatedNames == 0 {
+		line := applyLine(in.paths, o.Namespace)
+		if o.Recursive {
+			line += " -R"
+		}
+		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.Kubectl(line)})
 		return nil
 	}
 	if o.Inline {

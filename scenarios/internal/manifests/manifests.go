@@ -72,7 +72,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout = format.Duration(within + run.Ending)
-	addNamespaces(s, in.all(), o, run)
+	addNamespaces(s, in, o, run)
 	activateScaledObjects(s, in.all(), run)
 	if err := in.install(s, o, run); err != nil {
 		return nil, err
@@ -89,17 +89,21 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 }
 
 // addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.
-func addNamespaces(s *format.Scenario, objects []kubectl.Manifest, o Options, run Runner) {
-	var created []string
-	missing := missingNamespaces(objects)
-	if i := slices.Index(missing, o.Namespace); o.CreateNamespaces {
-		created, missing = missing, nil
-	} else if i >= 0 && o.generates() {
-		created, missing = []string{o.Namespace}, slices.Delete(missing, i, i+1)
-		s.AddNote(reports.Note{
-			Kind: reports.Assumed, Code: codeAssumedNamespace, Subject: o.Namespace, Objects: refs(api.Namespaces, "", o.Namespace),
-			Message: fmt.Sprintf("assumed that the namespace %s exists, without labels, quotas or limits", o.Namespace),
-		})
+func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
+	var created, missing []string
+	for _, name := range missingNamespaces(in.all()) {
+		switch {
+		case o.CreateNamespaces:
+			created = append(created, name)
+		case slices.Contains(in.namespaces, name):
+			created = append(created, name)
+			s.AddNote(reports.Note{
+				Kind: reports.Assumed, Code: codeAssumedNamespace, Subject: name, Objects: refs(api.Namespaces, "", name),
+				Message: fmt.Sprintf("assumed that the namespace %s exists, without labels, quotas or limits", name),
+			})
+		default:
+			missing = append(missing, name)
+		}
 	}
 	if len(created) > 0 {
 		s.Spec.Steps = []format.Step{

@@ -10,6 +10,8 @@ const (
 	codeMissingNamespace reports.Code = "missing-namespace"
 	codeAssumedNamespace reports.Code = "assumed-namespace"
 	codeDefinitionFirst  reports.Code = "assumed-definition"
+	codeOrderIgnored     reports.Code = "hooks-ignored"
+	codeGivenTwice       reports.Code = "object-given-twice"
 	codeHooksNotRun      reports.Code = "hooks-not-run"
 	codeKindsSkipped     reports.Code = "kinds-skipped"
 	codeTooLongToApply   reports.Code = "too-long-to-apply"

@@ -126,7 +126,7 @@ func (r Release) run(ctx context.Context, program string, c *chart, arguments []
 	command.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false")
 	command.Stdout, command.Stderr, command.WaitDelay = &out, &said, time.Second
 	err = command.Run()
-	message := strings.TrimSpace(strings.NewReplacer(names...).Replace(said.String()))
+	message := strings.TrimSpace(strings.NewReplacer(append(names, "--debug flag", "helm template --debug")...).Replace(said.String()))
 	switch {
 	case err != nil && message == "":
 		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + err.Error(), Cause: err}
