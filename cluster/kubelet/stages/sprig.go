@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/Masterminds/sprig/v3"
-	"github.com/google/uuid"
 
 	"github.com/fauxkube/fauxkube/cluster/api/timezones"
 )
@@ -146,9 +145,9 @@ func randomFunctions(env Env) text.FuncMap {
 			return least + draw(limit-least), nil
 		},
 		"uuidv4": func() string {
-			id := uuid.UUID(bytes(len(uuid.UUID{}), "\x00\xff"))
+			id := bytes(16, "\x00\xff")
 			id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80 // The version and the variant (RFC 9562).
-			return id.String()
+			return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
 		},
 		"shuffle": func(s string) string {
 			runes := []rune(s)
