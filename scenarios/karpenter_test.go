@@ -112,6 +112,16 @@ func TestANodePoolThatAPatchBreaksFailsTheRun(t *testing.T) {
 	}
 }
 
+func TestAPendingPodHasKarpentersReason(t *testing.T) {
+	r := runWith(t, withNodePools(applying(nodePool("full", "{key: team, operator: Exists}", "", "limits: {cpu: 1}")), applying(nodePool("other", "", "", "")),
+		webPods(1, "1", "nodeSelector: {team: red}")))
+	for _, want := range []string{"NodePool full: a node for the pod would exceed its limits", "NodePool other: none of its nodes would have the label team=red"} {
+		if !foundIn(messages(r), want) {
+			t.Errorf("got %q, want %s", messages(r), want)
+		}
+	}
+}
+
 func TestAMisspeltNodeClassFailsTheRun(t *testing.T) {
 	r := runWith(t, withNodePools(ec2Class(""), applying(strings.Replace(nodePool("p", "", "", ""), "name: c", "name: typo", 1))))
 	if found := r.Findings(); len(found) != 1 || found[0].Code != "nodeclass-missing" {

@@ -4,8 +4,10 @@ import (
 	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 )
 
 // defaultWindow is --horizontal-pod-autoscaler-downscale-stabilization.
@@ -30,6 +32,14 @@ func (t *Tracker) Hesitation() (longest time.Duration) {
 		longest = max(longest, wait+time.Minute) // Metrics are up to a minute old.
 	}
 	return longest
+}
+
+// whyNoNewNode returns a sentence with Karpenter's reason for launching no node for a pod, or "".
+func (t *Tracker) whyNoNewNode(pod *corev1.Pod) string {
+	if k, ok := t.cluster.Autoscaler().(*karpenter.Controller); ok && k.WhyNoNode(pod) != "" {
+		return "Karpenter launches no node: " + k.WhyNoNode(pod) + ". "
+	}
+	return ""
 }
 
 // nodesAhead looks at what the node autoscaler still has to do.

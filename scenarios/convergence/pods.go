@@ -53,7 +53,7 @@ func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodConditio
 	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName):
 		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
 	case scheduled != nil && scheduled.Message != "":
-		return cause{cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), "cannot be scheduled: " + scheduled.Message + withWarning(d.missingTopologyOf(pod))}
+		return cause{cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), "cannot be scheduled: " + d.tracker.whyNoNewNode(pod) + scheduled.Message + withWarning(d.missingTopologyOf(pod))}
 	case claim != nil:
 		return causef("UnboundClaim", "waits for claim %s to be bound", api.KeyOf(claim))
 	}

@@ -123,7 +123,10 @@ func (w *Workload) adviseOnPlaces(add func(field, reason string, args ...any)) {
 		if o == nil || o.Lowest > 0 {
 			continue
 		}
-		if pin := pinnedBy(api.PodSpecOf(w.object)); pin != "" {
+		spec := api.PodSpecOf(w.object)
+		// A NodePool can launch more nodes that match a selector, unless that names the place itself.
+		canSpread := w.hasNodePools && spec.NodeName == "" && spec.Affinity == nil && spec.NodeSelector[place.key] == "" && spec.NodeSelector[corev1.LabelHostname] == ""
+		if pin := pinnedBy(spec); pin != "" && !canSpread {
 			add(w.podField(pin), "It keeps all replicas in one %s, %s, and they are lost with it: loosen it, and spread them over %s with topologySpreadConstraints.", place.what, o.Target, place.key)
 		} else {
 			add(w.podField("topologySpreadConstraints"), "All replicas were in one %s, %s, and are lost with it: spread them over %s.", place.what, o.Target, place.key)

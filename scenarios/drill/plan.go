@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -48,7 +49,7 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			default:
 				w := &Workload{
 					Name: name, Replicas: int(replicas.Desired), object: o, budgets: budgetsOf(store, o), service: serviceOf(store, o),
-					singleNode: singleNodeVolume(store, o),
+					singleNode: singleNodeVolume(store, o), hasNodePools: slices.ContainsFunc(store.Resources(), karpenter.IsNodePool),
 				}
 				w.autoscaler, w.scaledObject = autoscalerOf(store, o)
 				r.Workloads = append(r.Workloads, w)

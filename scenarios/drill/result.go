@@ -54,6 +54,8 @@ type Workload struct {
 	autoscaler string
 	// scaledObject is the name of the ScaledObject that the autoscaler belongs to, if any.
 	scaledObject string
+	// hasNodePools is true if Karpenter can launch further nodes.
+	hasNodePools bool
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
@@ -54,6 +55,8 @@ type Controller struct {
 	used  map[string]bool
 	notes []Note
 
+	// unplaced says for which pods the last batch found no node, and why.
+	unplaced map[types.UID]string
 	// trigger is set when a pod starts to need a node.
 	trigger sim.Signal
 	// unavailable is until when the cloud is assumed to have no capacity.
@@ -74,6 +77,7 @@ func Start(state *autoscaler.State, s Settings) *Controller {
 	c := &Controller{
 		State: state, settings: s, classes: map[classRef]*nodeClass{}, offerings: map[*fleet.Group]*offering{}, asked: map[string][]string{}, used: map[string]bool{},
 		referenced:  map[classRef]bool{},
+		unplaced:    map[types.UID]string{},
 		unavailable: map[market]time.Time{}, podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, driftedAt: map[string]time.Time{}, terminating: map[string]bool{},
 	}
 	if len(c.Fleet.Groups) > 0 {

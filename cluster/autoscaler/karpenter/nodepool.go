@@ -49,6 +49,8 @@ type nodePool struct {
 	offerings []*offering
 	inputs    string
 	freeKeys  []string
+	// unusable is the reason why the NodePool can launch nothing, or "".
+	unusable string
 	// keysAsked is how many labels pods had asked for when freeKeys was computed.
 	keysAsked int
 	// status is what was last written to the object.

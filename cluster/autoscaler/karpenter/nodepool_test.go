@@ -109,7 +109,7 @@ func TestRequirementsSelectOfferings(t *testing.T) {
 		{m5 + `{key: aws/instance-cpu, operator: Gt, values: ["4"]}`, cpu, "16 8", nil},
 		{m5 + `{key: aws/instance-cpu, operator: Gte, values: ["4"]}, {key: aws/instance-cpu, operator: Lt, values: ["16"]}`, cpu, "4 8", nil},
 		{m5 + `{key: aws/instance-cpu, operator: Lte, values: ["4"]}`, cpu, "2 4", nil},
-		{"{key: beta.kubernetes.io/arch, operator: NotIn, values: [amd64]}", awsPrefix + "instance-family", "c7g m7g r7g t4g", nil},
+		{"{key: beta.kubernetes.io/arch, operator: NotIn, values: [amd64]}", awsPrefix + "instance-family", "c6g c7g m6g m7g r7g t4g", nil},
 		{"{key: aws/instance-gpu-name, operator: Exists}", awsPrefix + "instance-category", "g", nil},
 		{"{key: aws/instance-gpu-name, operator: DoesNotExist}", awsPrefix + "instance-category", "c inf m r t", nil},
 		{m5, CapacityTypeLabel, "on-demand spot", nil},

@@ -119,7 +119,7 @@ func (c *Controller) notePool(p *nodePool) {
 			note(Assumption, key, "the table of instance types has no label %s, so it is taken for a label of your own, which nodes get when they are launched", key)
 		}
 	}
-	if why := c.whyNoOfferings(p); why != "" {
+	if why := p.unusable; why != "" {
 		note(NoInstanceType, "", "it can launch no node: %s", why)
 		c.Eventf(p.object, corev1.EventTypeWarning, "NoCompatibleInstanceTypes", "NodePool can launch no node: %s", why)
 	}
@@ -148,6 +148,7 @@ func (c *Controller) whyNoOfferings(p *nodePool) string {
 		}
 		return ""
 	}
+	const hint = " (--instance-types FILE replaces the table)"
 	// Name the first requirement that leaves nothing.
 	partial, variants := *p, p.variants(c.asked)
 	region, zones := append(p.named(corev1.LabelTopologyRegion), c.cloud.Region)[0], c.cloud.zones(p)
@@ -158,9 +159,9 @@ func (c *Controller) whyNoOfferings(p *nodePool) string {
 		case n == 0:
 			return "no instance type in the table has the labels of its template"
 		case n == 1:
-			return fmt.Sprintf("no instance type in the table meets the requirement %v", p.requirements[0])
+			return fmt.Sprintf("no instance type in the table meets the requirement %v", p.requirements[0]) + hint
 		default:
-			return fmt.Sprintf("no instance type in the table meets the requirement %v together with those before it", p.requirements[n-1])
+			return fmt.Sprintf("no instance type in the table meets the requirement %v together with those before it", p.requirements[n-1]) + hint
 		}
 	}
 	return "its node class is invalid"

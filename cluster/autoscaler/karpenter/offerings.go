@@ -65,6 +65,7 @@ func (c *Controller) offer(p *nodePool) {
 		return
 	}
 	p.inputs, p.offerings = inputs, c.cloud.offerings(p, class, variants)
+	p.unusable = c.whyNoOfferings(p)
 	for _, o := range p.offerings {
 		c.offerings[o.Group] = o
 		c.Fleet.Announce(o.Group)

@@ -90,7 +90,7 @@ func isSoft(t corev1.Taint) bool { return t.Effect == corev1.TaintEffectPreferNo
 
 func (c *Controller) blankClaim(s *autoscaler.Snapshot, p *nodePool) *claim {
 	blank := &claim{pool: p}
-	if p.tooFewValues(p.offerings, true) != nil {
+	if p.unusable != "" {
 		return blank
 	}
 	for _, o := range p.offerings {

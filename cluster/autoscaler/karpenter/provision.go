@@ -10,8 +10,6 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-const noCapacity = "offering(s) had insufficient capacity"
-
 // provision waits for a batch of pods that need nodes, and launches the nodes.
 func (c *Controller) provision(t *sim.Task) {
 	t.Wait(pollingPeriod, &c.trigger)
@@ -20,6 +18,7 @@ func (c *Controller) provision(t *sim.Task) {
 		t.Wait(min(c.settings.BatchIdle, end.Sub(c.Clock())), &c.trigger)
 	}
 	s := c.Snapshot()
+	clear(c.unplaced)
 	if c.starved = false; len(c.waiting(s)) == 0 || len(c.pools) == 0 {
 		return
 	}
@@ -50,32 +49,6 @@ func (c *Controller) nominate(node string, pods ...*autoscaler.Pod) {
 	c.nominated[node] = c.Clock().Add(max(2*c.settings.BatchMax, pollingPeriod))
 	for _, p := range pods {
 		c.Eventf(p.Pod, corev1.EventTypeNormal, "Nominated", "Pod should schedule on: nodeclaim/%s", node)
-	}
-}
-
-func (c *Controller) explain(p *plan, pod *autoscaler.Pod) {
-	var reasons []string
-	fit := p.snapshot.Fit(pod, false)
-	for _, blank := range p.blank {
-		if len(blank.options) == 0 {
-			reasons = append(reasons, "NodePool(s) had no instance type")
-		}
-		for _, o := range blank.options {
-			reason := fit.Obstacle(o.node)
-			switch {
-			case reason != "":
-			case !p.withinLimits(blank.pool, o):
-				reason = "offering(s) would exceed limits"
-			case !o.available:
-				reason, c.starved = noCapacity, true
-			default:
-				reason = "offering(s) were too few for minValues"
-			}
-			reasons = append(reasons, reason)
-		}
-	}
-	if len(reasons) > 0 {
-		c.Eventf(pod.Pod, corev1.EventTypeWarning, "FailedScheduling", "Failed to schedule pod, %s", autoscaler.Summarize(reasons))
 	}
 }
 

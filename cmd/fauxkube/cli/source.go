@@ -67,7 +67,7 @@ func (l changes) words() []string {
 // addSettings adds the flags --set and --instance-types, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
-	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see docs autoscaling")
+	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
 }
 
 // apply changes the scenario's cluster.
