@@ -56,7 +56,6 @@ spec: {type: ExternalName, externalName: example.com}
 		"service default/port":                "no container of deployment default/web has a port called metrics (TCP); they have dns (UDP), http (TCP)",
 		"service default/protocol":            "has a port called dns (TCP)",
 		"service default/manual":              "it has no selector, and no EndpointSlice names a ready one",
-		"service default/alias":               "cluster DNS runs only in scenarios that send requests; --accept-inactive Service accepts that",
 		"poddisruptionbudget default/nothing": "it protects nothing: no pod and no pod template in its namespace has the labels app=wep",
 	}
 	for _, f := range r.Findings() {
@@ -67,6 +66,9 @@ spec: {type: ExternalName, externalName: example.com}
 	}
 	if len(want) > 0 {
 		t.Errorf("not found: %v", want)
+	}
+	if note := "external names of Services are assumed to exist: service/default/alias"; !foundIn(r.Notes, note) {
+		t.Errorf("notes %q, want %q", r.Notes, note)
 	}
 }
 

@@ -40,7 +40,7 @@ type trace struct {
 
 func (t *trace) note(kind reports.NoteKind, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	if !slices.ContainsFunc(t.notes, func(n reports.Note) bool { return n.Message == text }) {
+	if !slices.ContainsFunc(t.notes, func(n reports.Note) bool { return n.Subject == text }) {
 		t.notes = append(t.notes, reports.Note{Kind: kind, Code: codeRouteUnchecked, Subject: text, Message: text})
 	}
 }
