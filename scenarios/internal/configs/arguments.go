@@ -103,6 +103,8 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 			r.add(assumption(s, fmt.Sprintf("Kubernetes %s no longer has the feature gate %s, and would not start with it; %s", format.KubernetesVersion, s.Name, row.explanation)))
 		case row.class == ignored || value == row.values[0]:
 			r.ignore("feature gates", s)
+		case row.values[0] == "":
+			problems = append(problems, s.Errorf("feature gate %s is not modelled here, and it could change the result", s.Name))
 		default:
 			problems = append(problems, s.Errorf("feature gate %s=%s is not modelled here, and it could change the result: want %s", s.Name, value, row.values[0]))
 		}

@@ -110,6 +110,7 @@ func TestConfigurationFiles(t *testing.T) {
 		{"other documents", asKubelet, kubeletHead + "maxPods: 5\n---\n" + kubeletHead + "maxPods: 6\n---\n" + proxyHead, "maxPods=5 | document-ignored f:5: | document-ignored f:9:"},
 		{"gates", inline("featureGates: {RotateKubeletServerCertificate: false, SidecarContainers: true}"), "", "feature gates RotateKubeletServerCertificate, SidecarContainers"},
 		{"a gate with an effect", inline("featureGates: {MemoryQoS: true}"), "", "error | MemoryQoS=true is not modelled"},
+		{"all beta features", inline("featureGates: {AllBeta: true}"), "", "error | AllBeta is not modelled"},
 		{"a gate that is gone", inline("featureGates: {TTLAfterFinished: true}"), "", "error | no feature gate TTLAfterFinished"},
 		{"one that cannot have mattered", inline("featureGates: {DynamicKubeletConfig: false}"), "", "setting-assumed | DynamicKubeletConfig"},
 		{"aliases that never end", asKubelet, kubeletHead + "a: &a [*a, *a]", "error | too large"},
