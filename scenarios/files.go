@@ -43,11 +43,15 @@ func read(s *Scenario, path string) ([]byte, error) {
 // readBelow reads a path that is relative to the scenario's own folder, if it is below an open folder.
 func readBelow(open, own, path string) ([]byte, error) {
 	path, wantsEntries := folders.Listed(path)
+	path, wantsTarget := folders.Linked(path)
 	root, name, err := openFolder([]string{open}, from(own, path))
 	if err != nil {
 		return nil, &format.Error{File: path, What: err.Error(), Cause: err}
 	}
 	defer root.Close()
+	if wantsTarget {
+		return folders.LinkAnswer(root.Readlink(name))
+	}
 	info, err := root.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

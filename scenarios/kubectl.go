@@ -141,7 +141,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				if reason == reports.ReasonUnknown && t.Err() != nil {
 					reason = reports.ReasonTimedOut
 				}
-				return &stepError{error: fmt.Errorf("kubectl %s: %w", strings.TrimPrefix(c.Line, "kubectl "), err), reason: reason, objects: objects}
+				return &stepError{error: fmt.Errorf("kubectl %s: %w", shortLine(c), err), reason: reason, objects: objects}
 			}
 		}
 		return nil
@@ -157,6 +157,15 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 		err = late
 	}
 	return strings.Join(outputs, "\n"), err
+}
+
+// shortLine is a command line for an error. It leaves out a long list of files, which would push the cause out of a report.
+func shortLine(c *kubectl.Command) string {
+	line := strings.TrimPrefix(c.Line, "kubectl ")
+	if parts := strings.Split(line, " -f "); len(parts) > 3 {
+		return parts[0] + " -f " + parts[1] + " ..."
+	}
+	return line
 }
 
 // recordCommand records what the step's command with an index has done.

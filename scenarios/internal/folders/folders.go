@@ -18,7 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// Read returns the bytes of a file, or the result of Listing for a path that Listed recognises.
+// Read returns the bytes of a file, the result of Listing for a path that Listed recognises, or that of LinkAnswer for
+// one that Linked recognises.
 type Read func(path string) ([]byte, error)
 
 const listingSuffix = "/./"
@@ -47,6 +48,9 @@ func List(read Read, path string) (names []string, isFolder bool) {
 
 // Disk is a Read without confinement, for paths that the user has typed.
 func Disk(path string) ([]byte, error) {
+	if link, ok := Linked(path); ok {
+		return LinkAnswer(relativeTarget(link))
+	}
 	if folder, ok := Listed(path); ok {
 		entries, err := os.ReadDir(folder)
 		if err != nil {

@@ -84,9 +84,36 @@ func (f *fileSystem) differs(earlier input) bool {
 	return (err == nil) != (earlier.err == nil) || !bytes.Equal(data, earlier.data)
 }
 
+// mostLinks is Linux's limit on the symbolic links in a path.
+const mostLinks = 40
+
+// resolve replaces the symbolic links in a path by their targets. The library needs that to refuse a file that is outside of its
+// kustomization's folder. In a cycle it returns a path that cannot be read.
+func (f *fileSystem) resolve(path string) string {
+	links := 0
+	var walk func(path string) string
+	walk = func(path string) string {
+		if filepath.Dir(path) == path || strings.HasSuffix(path, filepath.FromSlash(level)) {
+			return path
+		}
+		folder := walk(filepath.Dir(path))
+		path = filepath.Join(folder, filepath.Base(path))
+		target, isLink := folders.Target(f.read, outside(path))
+		if !isLink || links == mostLinks {
+			return path
+		}
+		if links++; !filepath.IsAbs(target) {
+			target = filepath.Join(folder, target)
+		}
+		return walk(filepath.Clean(target))
+	}
+	return walk(filepath.Clean(path))
+}
+
 // ReadFile returns the bytes as they are, because generators copy them. Only YAML and JSON in UTF-16 is decoded.
 func (f *fileSystem) ReadFile(path string) ([]byte, error) {
-	data, err := f.read(outside(filepath.Clean(path)))
+	path = f.resolve(path)
+	data, err := f.read(outside(path))
 	isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path)) || filepath.Base(path) == "Kustomization"
 	if isManifest && !format.IsText(data) {
 		data = format.Text(data)
@@ -95,10 +122,11 @@ func (f *fileSystem) ReadFile(path string) ([]byte, error) {
 }
 
 func (f *fileSystem) IsDir(path string) bool {
-	if _, err := f.read(outside(filepath.Clean(path))); err == nil {
+	path = outside(f.resolve(path))
+	if _, err := f.read(path); err == nil {
 		return false
 	}
-	_, isFolder := folders.List(f.read, outside(filepath.Clean(path)))
+	_, isFolder := folders.List(f.read, path)
 	return isFolder
 }
 
@@ -107,9 +135,9 @@ func (f *fileSystem) Exists(path string) bool {
 	return err == nil
 }
 
-// CleanedAbs returns a folder, or the folder and the name of a file.
+// CleanedAbs returns a folder, or the folder and the name of a file, without symbolic links.
 func (f *fileSystem) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {
-	if path = filepath.Clean(path); f.IsDir(path) {
+	if path = f.resolve(path); f.IsDir(path) {
 		return filesys.ConfirmedDir(path), "", nil
 	}
 	if _, err := f.read(outside(path)); err != nil {

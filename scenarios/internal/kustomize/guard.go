@@ -32,9 +32,6 @@ var remote = sync.OnceValue(func() *regexp.Regexp {
 
 func isRemote(path string) bool { return remote().MatchString(strings.ToLower(path)) }
 
-// mostFolders ends a walk along symbolic links that form a cycle.
-const mostFolders = 5000
-
 // guard walks a kustomization and those that it includes before the library does.
 type guard struct {
 	files *fileSystem
@@ -59,16 +56,14 @@ func (g *guard) checkRoot(folder string) error {
 	case !slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), func(name string) bool { return g.files.Exists(filepath.Join(folder, name)) }):
 		return &format.Error{File: outside(folder), What: "there is no kustomization.yaml in this folder: -f takes plain manifests, and --chart a Helm chart"}
 	}
-	return g.checkFolder(visit{folder: folder})
+	return g.checkFolder(visit{folder: g.files.resolve(folder)})
 }
 
 func (g *guard) checkFolder(v visit) error {
 	if g.seen[v] {
 		return nil
 	}
-	if g.seen[v] = true; len(g.seen) > mostFolders {
-		return fmt.Errorf("it includes more than %d folders; do symbolic links form a cycle?", mostFolders)
-	}
+	g.seen[v] = true
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		path := filepath.Join(v.folder, name)
 		data, err := g.files.ReadFile(path)
@@ -124,7 +119,7 @@ func (g *guard) checkEntry(v visit, path string) error {
 		path = filepath.Join(v.folder, path)
 	}
 	if g.files.IsDir(path) {
-		return g.checkFolder(visit{filepath.Clean(path), v.plugins})
+		return g.checkFolder(visit{g.files.resolve(path), v.plugins})
 	}
 	data, err := g.files.ReadFile(path)
 	f := file{outside(path), data}

@@ -1,8 +1,11 @@
 package kustomize
 
 import (
+	"errors"
 	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -92,5 +95,32 @@ func TestErrorsHaveThePathsOfTheCaller(t *testing.T) {
 	_, err := Build(memory(map[string]string{"app/kustomization.yaml": "resources: [../a.yaml]\n", "a.yaml": config}), "app")
 	if err == nil || !strings.Contains(err.Error(), "file './a.yaml' is not in or below './app'") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestLinksMayNotLeadAFileOutOfItsFolder(t *testing.T) {
+	top := t.TempDir()
+	t.Chdir(top)
+	if err := errors.Join(
+		os.Mkdir("app", 0o755), os.Mkdir("base", 0o755),
+		os.WriteFile("app/a.yaml", []byte(config), 0o644), os.WriteFile("base/a.yaml", []byte(config), 0o644),
+		os.WriteFile("base/kustomization.yaml", []byte("resources: [a.yaml]"), 0o644),
+		os.Symlink("a.yaml", "app/near.yaml"), os.Symlink(filepath.Join(top, "app/a.yaml"), "app/whole.yaml"), os.Symlink("app", "alias"),
+		os.Symlink("../base/a.yaml", "app/far.yaml"), os.Symlink("../base", "app/base"), os.Symlink("loop", "app/loop"), os.Symlink(".", "app/self"),
+	); err != nil {
+		t.Fatal(err)
+	}
+	for entry, want := range map[string]string{
+		"near.yaml": "", "whole.yaml": "", "base": "",
+		"far.yaml": "is not in or below", "base/a.yaml": "is not in or below", "self": "cycle detected", "loop": "symbolic links",
+	} {
+		if err := os.WriteFile("app/kustomization.yaml", []byte("resources: ["+entry+"]"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		for _, folder := range []string{"app", "alias", filepath.Join(top, "app")} {
+			if _, err := Build(folders.Disk, folder); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("%s in %s: got %v, want %q", entry, folder, err, want)
+			}
+		}
 	}
 }
