@@ -134,6 +134,7 @@ func TestMistakesWithNodePools(t *testing.T) {
 	for _, c := range []struct{ spec, want string }{
 		{withNodePools(applying(nodePool("p", "", "", "weight: 0"))), "nodepool.karpenter.sh/p: spec.weight: got 0, want 1 to 100"},
 		{withNodePools(ec2Class("kubelet: {kubeReserved: {cpu: much}}")), "spec.kubelet.kubeReserved.cpu"},
+		{strings.Replace(valid, "karpenter.sh/v1", "karpenter.sh/v1beta1", 1), "convert it to karpenter.sh/v1"},
 		{withNodePools(allRouted), "only Karpenter's NodePools use instance types"},
 		{strings.Replace(valid, ", price: 3", "", 1), "test.yaml:9: spec.cluster.instanceTypes.types[1]: want a price"},
 		{strings.Replace(valid, "8Gi", "8GB", 1), `test.yaml:9: spec.cluster.instanceTypes.types[0].capacity.memory: "8GB" is not a quantity`},
@@ -173,5 +174,15 @@ func TestKarpenterMovesNoPodToANodeWithinConsolidateAfter(t *testing.T) {
 	s := decode(t, strings.Replace(autoscaled(scaledPool("n", 2, 4, "max: 2"), steps...), "autoscaler: none", "autoscaler: karpenter\n    karpenter: {disruption: {consolidateAfter: 90s}}", 1))
 	if r := runScenario(t, s, scenarios.Options{Duration: 4 * time.Minute}); r.Autoscaling.EvictedPods != 0 {
 		t.Error(r.Autoscaling)
+	}
+}
+
+// Each pod needs its own node. The skew would allow both in one zone.
+func TestKarpenterLaunchesInTheEmptiestZone(t *testing.T) {
+	r := runWith(t, withNodePools(applying(nodePool("p", onlySmall, "", "")), webPods(2, "3",
+		"topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone, maxSkew: 2, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]"))+
+		"  measure: [{metric: nodes_launched_total, labels: {zone: b}, min: 1, max: 1}]")
+	if !r.Held() {
+		t.Error(r.Findings())
 	}
 }

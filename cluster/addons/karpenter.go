@@ -17,7 +17,6 @@ var karpenterKinds = []Kind{
 	},
 	{AddOn: Karpenter, Group: "karpenter.k8s.aws", Kind: "EC2NodeClass", Plural: "ec2nodeclasses", Versions: []string{"v1"}, ShortNames: []string{"ec2nc", "ec2ncs"}, ClusterScoped: true},
 	{AddOn: Karpenter, Group: "eks.amazonaws.com", Kind: "NodeClass", Plural: "nodeclasses", Versions: []string{"v1"}, ClusterScoped: true},
-	{AddOn: Karpenter, Group: "karpenter.azure.com", Kind: "AKSNodeClass", Plural: "aksnodeclasses", Versions: []string{"v1beta1", "v1alpha2"}, ClusterScoped: true},
-	{AddOn: Karpenter, Group: "karpenter.k8s.gcp", Kind: "GCENodeClass", Plural: "gcenodeclasses", Versions: []string{"v1alpha1"}, ClusterScoped: true},
+	{AddOn: Karpenter, Group: "karpenter.azure.com", Kind: "AKSNodeClass", Plural: "aksnodeclasses", Versions: []string{"v1beta1", "v1alpha2"}, ShortNames: []string{"aksnc", "aksncs"}, ClusterScoped: true},
 	{AddOn: Karpenter, Group: "karpenter.kwok.sh", Kind: "KWOKNodeClass", Plural: "kwoknodeclasses", Versions: []string{"v1alpha1"}, ClusterScoped: true},
 }

@@ -151,6 +151,14 @@ func (f *Fit) topologyObstacle(n *Node) string {
 	return ""
 }
 
+// Crowding returns how many pods the pod's topology spread constraints count in a node's domains.
+func (f *Fit) Crowding(n *Node) (pods int) {
+	for _, t := range f.spread {
+		pods += t.counts[n.Labels[t.key]]
+	}
+	return pods
+}
+
 // SameDomains reports whether two nodes are in the same domain for each of the pod's topology constraints.
 func (f *Fit) SameDomains(a, b *Node) bool {
 	differs := func(t tally) bool { return a.Labels[t.key] != b.Labels[t.key] }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
@@ -37,6 +38,8 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 	case strings.HasSuffix(group, ".config.k8s.io") || group == "kubeadm.k8s.io" || group == "kind.x-k8s.io":
 		problem.What = kind.Kind + " is a configuration file, not an object of the cluster: a scenario names such files in spec.cluster"
 	case kind.Served() != nil:
+	case addons.Find(group, kind.Kind) != nil && !slices.Contains(addons.Find(group, kind.Kind).Versions, strings.TrimPrefix(kind.APIVersion, group+"/")):
+		problem.What += fmt.Sprintf(": convert it to %s/%s", group, addons.Find(group, kind.Kind).Versions[0])
 	case meant != nil:
 		problem.What += fmt.Sprintf("; did you mean %s in version %s?", meant.Kind, meant.APIVersion())
 	case operators.CreatesPods(group, kind.Kind, e.raw):

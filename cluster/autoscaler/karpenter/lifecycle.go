@@ -61,7 +61,10 @@ func (c *Controller) expire(t *sim.Task) {
 		left := c.offerings[i.Group].nodePool.expireAfter - age
 		switch {
 		case c.terminating[i.Name]:
-		case left <= 0 || c.poolOf(i.Group) == nil || starting && age > registrationTimeout && (n == nil || !api.IsNodeReady(n)):
+		case left <= 0 || c.poolOf(i.Group) == nil || starting && age > registrationTimeout && n == nil:
+			c.terminate(i.Name, forceful)
+		case starting && age > registrationTimeout && !api.IsNodeReady(n):
+			c.note(api.Nodes, i.Name, Assumption, "ready", "it was terminated because it was not ready %v after its launch; Karpenter keeps a node that has registered", registrationTimeout)
 			c.terminate(i.Name, forceful)
 		case !starting && n == nil:
 			c.note(api.Nodes, i.Name, NotSimulated, "deletion", "it was deleted without a drain; Karpenter's finalizer, which drains a node first, is not simulated")

@@ -95,7 +95,7 @@ func parseNodeClass(o *api.Custom) (*nodeClass, error) {
 	}
 	c.disk = cmp.Or(spec.EphemeralStorage.Size, c.volumeSize(spec.BlockDeviceMappings))
 	if spec.OSDiskSizeGB > 0 {
-		c.disk = new(mebibytes(spec.OSDiskSizeGB << 10))
+		c.disk = new(count(spec.OSDiskSizeGB * 1e9))
 	}
 	for _, path := range unknown {
 		name := strings.TrimPrefix(path, "spec.")

@@ -165,7 +165,7 @@ func TestNodeClassesChangeMachines(t *testing.T) {
 		{"kubelet: {maxPods: 110, podsPerCore: 2}, amiSelectorTerms: [{alias: bottlerocket@latest}], " + disks, "110 50Gi 1465Mi []"},
 		{disks, "58 4Gi 893Mi []"},
 		{"instanceStorePolicy: RAID0", "58 237G 893Mi []"},
-		{"maxPods: 30, osDiskSizeGB: 64", "30 64Gi 893Mi []"},
+		{"maxPods: 30, osDiskSizeGB: 64", "30 64G 893Mi []"},
 		{"userData: x, kubelet: {cpuCFSQuota: false, kubeReserved: {memory: 2Gi, pid: '1'}}", "58 20Gi 2Gi [spec.kubelet.cpuCFSQuota spec.userData spec.kubelet.kubeReserved.pid]"},
 	} {
 		class := newClass(t, c.spec)

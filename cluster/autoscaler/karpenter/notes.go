@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 )
 
 // Note is something about an object that limits what a run shows.
@@ -63,6 +64,22 @@ func (c *Controller) Notes() []Note {
 		}
 	}
 	return all
+}
+
+// noteAntiAffinity notes the namespaces of pods that got a new node and repel others from more than that node.
+func (c *Controller) noteAntiAffinity(pods []*autoscaler.Pod) {
+	for _, p := range pods {
+		a := p.Spec.Affinity
+		if a == nil || a.PodAntiAffinity == nil {
+			continue
+		}
+		for _, term := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+			if term.TopologyKey != corev1.LabelHostname {
+				c.note(api.Namespaces, p.Namespace, NotSimulated, "podAntiAffinity",
+					"pods with anti-affinity on %s got their nodes at once; Karpenter can take one batch for each of them", term.TopologyKey)
+			}
+		}
+	}
 }
 
 func (c *Controller) missingClass(p *nodePool) Note {

@@ -256,14 +256,22 @@ func (c *claim) largest() corev1.ResourceList {
 	return most
 }
 
-// add keeps the options that can also hold a pod, unless too few are left. A topology constraint fixes the claim's domain.
+// add keeps the options that can also hold a pod, unless too few are left. A topology constraint fixes the claim's domain: the
+// emptiest one for a spread, and otherwise that of the best option.
 func (c *claim) add(a attempt) bool {
 	var left []option
 	for _, o := range c.options {
-		if a.fits(o.node) && (left == nil || a.fit.SameDomains(left[0].node, o.node)) {
+		if a.fits(o.node) {
 			left = append(left, o)
 		}
 	}
+	if len(left) == 0 {
+		return false
+	}
+	chosen := slices.MinFunc(left, func(x, y option) int {
+		return cmp.Or(trueFirst(x.available, y.available), cmp.Compare(a.fit.Crowding(x.node), a.fit.Crowding(y.node)))
+	})
+	left = slices.DeleteFunc(left, func(o option) bool { return !a.fit.SameDomains(chosen.node, o.node) })
 	if !c.suffice(left) {
 		return false
 	}

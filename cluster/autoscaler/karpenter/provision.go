@@ -30,6 +30,7 @@ func (c *Controller) provision(t *sim.Task) {
 	for _, wanted := range p.claims {
 		if i := c.launch(wanted); i != nil {
 			c.nominate(i.Name, wanted.pods...)
+			c.noteAntiAffinity(wanted.pods)
 		} else {
 			c.starved = true
 		}
