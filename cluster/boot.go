@@ -171,6 +171,9 @@ func (b *Boot) missing() string {
 	} else if len(names) > 0 {
 		parts = append(parts, "not ready: "+strings.Join(names, ", "))
 	}
+	if without := b.withoutPodRange(); without > 0 {
+		parts = append(parts, fmt.Sprintf("%d of them got no range for pods: podSubnet (--cluster-cidr) may be too small for the nodes", without))
+	}
 	if b.noAccount {
 		parts = append(parts, "the namespace default has no service account")
 	}
@@ -178,4 +181,19 @@ func (b *Boot) missing() string {
 		return "the API does not answer"
 	}
 	return strings.Join(parts, "; ")
+}
+
+// withoutPodRange counts the nodes that are not ready and have no addresses for pods, although others have.
+func (b *Boot) withoutPodRange() (count int) {
+	given := false
+	for _, n := range api.Items[*corev1.Node](b.cluster.store.List(api.Nodes, "", nil)) {
+		given = given || n.Spec.PodCIDR != ""
+		if n.Spec.PodCIDR == "" && b.notReady[n.Name] {
+			count++
+		}
+	}
+	if !given {
+		return 0
+	}
+	return count
 }

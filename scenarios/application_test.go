@@ -172,13 +172,17 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 		"{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: m}}",
 		"{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: c}, spec: {controller: a.test/c}}",
 		"{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {type: ExternalName, externalName: db.test}}",
-		webhook("other-namespaces", ", namespaceSelector: {matchLabels: {inject: enabled}}"), webhook("all-pods", ""))
+		webhook("other-namespaces", ", namespaceSelector: {matchLabels: {inject: enabled}}"), webhook("all-pods", ""),
+		webhook("optional-elsewhere", ", failurePolicy: Ignore"),
+		strings.Replace(webhook("optional", ", failurePolicy: Ignore"), "url: 'https://a.test'", "service: {namespace: default, name: db}", 1),
+		strings.Replace(webhook("required", ""), "url: 'https://a.test'", "service: {namespace: default, name: db}", 1))
 	var found []string
 	for _, f := range r.Findings() {
 		found = append(found, f.Object)
 	}
 	if want := []string{
-		"certificate default/typo", "mutatingwebhookconfiguration all-pods", "pod default/pending", "validatingadmissionpolicy pods", "validatingadmissionpolicybinding pods",
+		"certificate default/typo", "mutatingwebhookconfiguration all-pods", "mutatingwebhookconfiguration optional-elsewhere",
+		"mutatingwebhookconfiguration required", "pod default/pending", "validatingadmissionpolicy pods", "validatingadmissionpolicybinding pods",
 	}; !slices.Equal(slices.Sorted(slices.Values(found)), want) {
 		t.Errorf("found %q, want %q", found, want)
 	}
@@ -189,7 +193,8 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 		}
 	}
 	if want := []reports.Code{
-		"add-on-assumed", "admission-not-evaluated", "apis-not-served", "external-names", "nfs-assumed", "policies-not-enforced", "roles-not-enforced", "webhooks-not-called",
+		"add-on-assumed", "admission-not-evaluated", "apis-not-served", "external-names", "nfs-assumed", "policies-not-enforced", "roles-not-enforced",
+		"webhooks-ignored", "webhooks-not-called",
 	}; !slices.Equal(codes, want) {
 		t.Errorf("notes %q, want %q", codes, want)
 	}

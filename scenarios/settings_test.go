@@ -387,3 +387,14 @@ kube-proxy b iptables.minSyncPeriod=3s`
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), want)
 	}
 }
+
+func TestARangeForPodsThatIsTooSmallIsNamed(t *testing.T) {
+	r := run(t, `  cluster:
+    controlPlane: {apiservers: 1, etcd: 1}
+    nodePools: [{name: n, count: 1}]
+    controllerManager: {extraArgs: {cluster-cidr: 10.244.0.0/24}}
+  steps: [{kubectl: get nodes}]`, scenarios.Options{Seed: 1})
+	if text := reportText(t, r); !strings.Contains(text, "1 of them got no range for pods") {
+		t.Errorf("got %s", text)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"net/netip"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -100,6 +101,9 @@ func Thousandths(flags *pflag.FlagSet, field *int64, name string, least, most fl
 func Prefix(flags *pflag.FlagSet, field *netip.Prefix, name, usage string) {
 	flags.Var(&value{kind: "cidr", print: func() string { return field.String() }, set: func(text string) error {
 		p, err := netip.ParsePrefix(text)
+		if strings.Contains(text, ":") {
+			return fmt.Errorf("%q: IPv6 and dual stack are not simulated: want one IPv4 range", text)
+		}
 		if err != nil || !p.Addr().Is4() {
 			return fmt.Errorf("%q is not an IPv4 range: write it as 10.244.0.0/16", text)
 		}

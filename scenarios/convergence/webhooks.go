@@ -19,26 +19,46 @@ import (
 type webhook struct {
 	rules               []admissionv1.RuleWithOperations
 	namespaces, objects *metav1.LabelSelector
+	failurePolicy       *admissionv1.FailurePolicyType
+	service             *admissionv1.ServiceReference
+}
+
+// webhooksOf returns the webhooks that an object configures.
+func webhooksOf(o api.Object) (all []webhook) {
+	switch o := o.(type) {
+	case *admissionv1.ValidatingWebhookConfiguration:
+		for _, w := range o.Webhooks {
+			all = append(all, webhook{w.Rules, w.NamespaceSelector, w.ObjectSelector, w.FailurePolicy, w.ClientConfig.Service})
+		}
+	case *admissionv1.MutatingWebhookConfiguration:
+		for _, w := range o.Webhooks {
+			all = append(all, webhook{w.Rules, w.NamespaceSelector, w.ObjectSelector, w.FailurePolicy, w.ClientConfig.Service})
+		}
+	}
+	return all
 }
 
 // isIdleWebhook reports whether an object configures webhooks, and none of them matches an object of the cluster. Such webhooks cannot
 // have changed the run. Operations and matchConditions are ignored, which can only make more objects match.
 func (i *Inactive) isIdleWebhook(o api.Object) bool {
-	var all []webhook
-	switch o := o.(type) {
-	case *admissionv1.ValidatingWebhookConfiguration:
-		for _, w := range o.Webhooks {
-			all = append(all, webhook{w.Rules, w.NamespaceSelector, w.ObjectSelector})
+	all := webhooksOf(o)
+	return len(all) > 0 && !slices.ContainsFunc(all, i.mayBeCalled)
+}
+
+// mayBeCalled is true without rules: programs such as Knative's webhook install an empty configuration, and write its rules when they start.
+func (i *Inactive) mayBeCalled(w webhook) bool { return len(w.rules) == 0 || i.matchesAnObject(&w) }
+
+// isOptionalWebhook reports whether each webhook of an object that may be called has the failure policy Ignore, and a server in this
+// cluster. A real cluster also admits objects without such a webhook until its server has started.
+func (i *Inactive) isOptionalWebhook(o api.Object) bool {
+	all := webhooksOf(o)
+	return len(all) > 0 && !slices.ContainsFunc(all, func(w webhook) bool {
+		served := false
+		if w.service != nil {
+			_, served = i.store.Get(api.Services, api.Key(w.service.Namespace, w.service.Name))
 		}
-	case *admissionv1.MutatingWebhookConfiguration:
-		for _, w := range o.Webhooks {
-			all = append(all, webhook{w.Rules, w.NamespaceSelector, w.ObjectSelector})
-		}
-	default:
-		return false
-	}
-	// Programs such as Knative's webhook install an empty configuration, and write its rules when they start.
-	return len(all) > 0 && !slices.ContainsFunc(all, func(w webhook) bool { return len(w.rules) == 0 || i.matchesAnObject(&w) })
+		return i.mayBeCalled(w) && (!served || api.Deref(w.failurePolicy, admissionv1.Fail) != admissionv1.Ignore)
+	})
 }
 
 // isIdlePolicy reports whether a ValidatingAdmissionPolicy, or the one that a binding names, matches no object of the cluster.

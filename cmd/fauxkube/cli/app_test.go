@@ -25,6 +25,7 @@ import (
 const plantVariable = "FAUXKUBE_PLANT"
 
 func TestMain(m *testing.M) {
+	actAsStandIn()
 	testscript.Main(m, map[string]func(){"fauxkube": func() {
 		if os.Getenv(plantVariable) == "plugin" {
 			os.Exit(Main(WithPlugin(example.Name, adapter.Factory(example.New))))

@@ -26,8 +26,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// The links that envtest creates lead to the test binary, which then has to act as the program does.
-func init() {
+// The links that envtest creates lead to the test binary, which then has to act as the program does. It cannot do that in an init
+// function, whose thread is locked: tasks that are created there cannot continue in another goroutine.
+func actAsStandIn() {
 	if filepath.Base(os.Args[0]) == "kube-apiserver" {
 		os.Exit(Main())
 	}
