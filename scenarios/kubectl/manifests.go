@@ -100,7 +100,8 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 		if meta.Namespace == "" {
 			meta.Namespace = namespace
 		} else if explicit && meta.Namespace != namespace {
-			return Manifest{}, fmt.Errorf("the namespace from the provided object %q does not match the namespace %q", meta.Namespace, namespace)
+			return Manifest{}, fmt.Errorf("the namespace from the provided object %q does not match the namespace %q: "+
+				"leave out --namespace if the objects name their own", meta.Namespace, namespace)
 		}
 		metadata, _ := raw["metadata"].(map[string]any)
 		if metadata == nil {
