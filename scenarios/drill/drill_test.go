@@ -67,13 +67,23 @@ spec:
 
 func try(t *testing.T, manifest string, nodes int) *Result {
 	t.Helper()
+	return tryOnly(t, manifest, nodes)
+}
+
+// allTrials is set by the long tests.
+var allTrials bool
+
+// tryOnly leaves out other kinds of trials than the given ones, if there are any, unless allTrials is set.
+func tryOnly(t *testing.T, manifest string, nodes int, kinds ...TrialKind) *Result {
+	t.Helper()
+	skip := func(k TrialKind) bool { return len(kinds) > 0 && !allTrials && !slices.Contains(kinds, k) }
 	s, err := scenarios.FromManifests([]string{"app.yaml"}, scenarios.ManifestOptions{
 		Nodes: nodes, Read: func(string) ([]byte, error) { return []byte(manifest), nil },
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Run(t.Context(), s, Options{Seed: 1, Repeat: "fauxkube drill -f app.yaml"})
+	r, err := Run(t.Context(), s, Options{Seed: 1, Repeat: "fauxkube drill -f app.yaml", Skip: skip})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +228,7 @@ func TestSlowRollOuts(t *testing.T) {
 		{"longer than a run waits for progress", set("replicas: 2\n  minReadySeconds: 900\n  podManagementPolicy: Parallel")},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if w := try(t, c.manifest, 3).Workloads[0]; !w.recovered(rollOut) {
+			if w := tryOnly(t, c.manifest, 3, RollOut).Workloads[0]; !w.recovered(rollOut) {
 				t.Errorf("%+v", w.outcomeOf(rollOut))
 			}
 		})
@@ -264,7 +274,7 @@ spec:
 		{"scaled down during the trials", 1, 3600, 3, 2, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := try(t, manifest+fmt.Sprintf(autoscaler, c.least, c.window), 3)
+			r := tryOnly(t, manifest+fmt.Sprintf(autoscaler, c.least, c.window), 3, NodeLoss, RollOut)
 			if r.NotReady != nil {
 				t.Fatalf("%+v", r.NotReady)
 			}

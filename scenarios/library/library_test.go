@@ -32,7 +32,7 @@ func TestEntries(t *testing.T) {
 // Every scenario holds, whatever the seed and the mode, and nobody changes a stored object meanwhile.
 func TestEverythingHolds(t *testing.T) {
 	for _, name := range library.Names() {
-		for _, o := range []scenarios.Options{{Seed: 1}, {Seed: 2}, {Seed: 3, Mode: sim.Hunt}} {
+		for _, o := range libraryRuns {
 			s, err := library.Load(name)
 			if err != nil {
 				t.Fatal(err)
@@ -48,3 +48,6 @@ func TestEverythingHolds(t *testing.T) {
 		}
 	}
 }
+
+// libraryRuns are the runs of each scenario. The long tests add one.
+var libraryRuns = []scenarios.Options{{Seed: 1}, {Seed: 3, Mode: sim.Hunt}}

@@ -2,4 +2,6 @@
 
 package library_test
 
-func init() { storeSeeds = 500 }
+import "github.com/fauxkube/fauxkube/scenarios"
+
+func init() { storeSeeds, libraryRuns = 500, append(libraryRuns, scenarios.Options{Seed: 2}) }

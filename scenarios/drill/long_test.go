@@ -1,0 +1,5 @@
+//go:build long
+
+package drill
+
+func init() { allTrials = true }
