@@ -52,16 +52,30 @@ func (c *Checker) byComponent() bool {
 }
 
 // checkRestarts checks that the containers of a pod with restartPolicy Never run only once. Exceptions: sidecars are
-// always restarted, and containers can have their own restart policies.
+// always restarted, containers can have their own restart policies, and each change of a container's image may restart it once.
 func checkRestarts(c *Checker, broken report) {
+	changes := map[types.UID]map[string]int32{} // of images, by pod and container
 	on(c, api.Pods, func(old, new *corev1.Pod) {
-		if old == nil || new == nil || new.Spec.RestartPolicy != corev1.RestartPolicyNever ||
-			api.Shared(old.Status.ContainerStatuses, new.Status.ContainerStatuses) {
+		if new == nil {
+			delete(changes, old.UID)
+		}
+		if old == nil || new == nil || new.Spec.RestartPolicy != corev1.RestartPolicyNever {
+			return
+		}
+		for i := range min(len(old.Spec.Containers), len(new.Spec.Containers)) {
+			if container := &new.Spec.Containers[i]; container.Image != old.Spec.Containers[i].Image {
+				if changes[new.UID] == nil {
+					changes[new.UID] = map[string]int32{}
+				}
+				changes[new.UID][container.Name]++
+			}
+		}
+		if api.Shared(old.Status.ContainerStatuses, new.Status.ContainerStatuses) {
 			return
 		}
 		for i := range new.Status.ContainerStatuses {
 			s := &new.Status.ContainerStatuses[i]
-			if s.RestartCount > 0 && i < len(new.Spec.Containers) && new.Spec.Containers[i].RestartPolicy == nil && restartsOf(old, s.Name) < s.RestartCount {
+			if s.RestartCount > changes[new.UID][s.Name] && i < len(new.Spec.Containers) && new.Spec.Containers[i].RestartPolicy == nil && restartsOf(old, s.Name) < s.RestartCount {
 				broken(new, "container %s was restarted although the pod's restart policy is Never", s.Name)
 			}
 		}
