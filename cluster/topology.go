@@ -73,6 +73,9 @@ type Topology struct {
 	Network network.Config
 	// Restore is the state that the store begins with; nil is an empty one.
 	Restore *Backup
+	// Existing is a running cluster whose state the simulation begins with. Each of its nodes must be among the Names of a pool. It
+	// excludes Restore.
+	Existing *Existing
 	// DetectMutations hashes every stored object and checks it again: for tests.
 	DetectMutations bool
 	// Audit is called for each completed write request.
@@ -93,6 +96,8 @@ type ControlPlane struct {
 	Cores  int    // 4 per host
 	// Headless leaves the hosts without kubelets, so that they do not show up as nodes.
 	Headless bool
+	// Hosts are nodes of Topology.Existing whose machines are the first hosts, in place of cp-0 and so on. It requires Headless.
+	Hosts []string
 	// Kubelet are the settings of the hosts' kubelets; nil means kubelet.DefaultSettings.
 	Kubelet *kubelet.Settings
 	// KubeProxy are the settings of the hosts' kube-proxies; nil means kubeproxy.DefaultSettings.
@@ -129,8 +134,12 @@ type NodePool struct {
 	Region string   // region-1
 	// Capacity of each node: 4 CPUs, 16Gi, 110 pods, 100Gi ephemeral storage, where it names nothing else.
 	Capacity corev1.ResourceList
-	Labels   map[string]string
-	Taints   []corev1.Taint
+	// Allocatable, if not nil, replaces what the kubelet's settings leave of the resources that it names.
+	Allocatable corev1.ResourceList
+	Labels      map[string]string
+	// WithoutPoolLabel leaves out the label pool.
+	WithoutPoolLabel bool
+	Taints           []corev1.Taint
 	// DeviceDrivers are the drivers for dynamic resource allocation on each node, with the node's devices.
 	DeviceDrivers []kubelet.DeviceDriver
 	// Kubelet and KubeProxy are the settings of those processes; nil means their DefaultSettings.
@@ -142,7 +151,7 @@ type NodePool struct {
 	Names []string
 	// NamePrefix replaces <pool>- in the nodes' names, e.g. to repeat a recording.
 	NamePrefix string
-	// Scaling lets the autoscaler change the number of nodes. It excludes Stages, Names and NamePrefix.
+	// Scaling lets the autoscaler change the number of nodes. It excludes Stages and NamePrefix, and Names other than those of existing nodes.
 	Scaling *fleet.Scaling
 	// MicroDollarsPerHour is the price of a node in a cluster with an autoscaler.
 	MicroDollarsPerHour int64
@@ -249,7 +258,10 @@ func (p NodePool) region() string {
 }
 
 func (p NodePool) labels() map[string]string {
-	labels := map[string]string{"pool": p.Name}
+	labels := map[string]string{}
+	if !p.WithoutPoolLabel {
+		labels["pool"] = p.Name
+	}
 	for k, v := range p.Labels { //sim:unordered builds another map
 		labels[k] = v
 	}
