@@ -27,6 +27,20 @@ type Options struct {
 	Skip func(TrialKind) bool
 	// Batch says how the trials are run. Unless it sets Jobs, they run one at a time.
 	Batch batch.Options
+
+	// The following options apply only to a scenario with spec.cluster.from.
+
+	// Surge is the number of nodes that an upgrade adds and replaces at a time. 0 means 1.
+	Surge int
+	// Baseline, if not nil, is the result of another drill of the same workloads. Only what is worse than there is then a finding.
+	// Outcomes are compared by workload and kind of trial, so the two clusters may have different nodes.
+	Baseline *Result
+	// Before, if not nil, is the scenario without a change. Run drills it too, and uses the result as Baseline.
+	Before *scenarios.Scenario
+	// StopAtFailure ends the drill after the first trial that fails it. The trials that take most away are run first.
+	StopAtFailure bool
+	// Progress, if not nil, is called on Run's goroutine before the first trial and after each one.
+	Progress func(done, of int)
 }
 
 // Run carries out a drill with a scenario of scenarios.FromManifests. All runs have the options' seed, so that they are the same

@@ -92,14 +92,15 @@ func (r *Result) table(width int) []string {
 			if o.Trials > 1 {
 				trial += fmt.Sprintf(" (%d)", o.Trials)
 			}
-			rows = append(rows, []string{name, trial, fmt.Sprintf("%d of %d", o.Lowest, w.Replicas), o.recovery(w.Replicas)})
+			rows = append(rows, []string{name, trial, fmt.Sprintf("%d of %d", o.Lowest, w.Replicas), o.Recovery(w.Replicas)})
 			name = ""
 		}
 	}
 	return layout.Table(rows, func(int) bool { return false }, width)
 }
 
-func (o Outcome) recovery(replicas int) string {
+// Recovery returns the words of the table's last column. replicas is that of the outcome's workload.
+func (o Outcome) Recovery(replicas int) string {
 	switch {
 	case o.Blocked:
 		return "drain blocked"

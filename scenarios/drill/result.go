@@ -33,6 +33,8 @@ type Result struct {
 	Findings []*reports.Tallied `json:"findings"`
 	// Notes contains the notes of all runs, and one for each entry of NotTried.
 	Notes []reports.Note `json:"notes,omitempty"`
+	// Cluster is nil unless the drill was of an imported cluster. Workloads are then ranked by harm, the worst first.
+	Cluster *Cluster `json:"cluster,omitempty"`
 
 	trials map[*reports.Tallied]TrialKind
 }
@@ -43,6 +45,13 @@ type Workload struct {
 	Replicas int       `json:"replicas"`
 	Outcomes []Outcome `json:"outcomes"`
 	Advice   []Advice  `json:"advice,omitempty"`
+	// The following fields are set only in the drill of an imported cluster, where Replicas is the number of pods that served before
+	// the trials. Harm is that of the worst outcome that is not Unavoidable.
+	Harm Harm `json:"harm,omitempty"`
+	// Wanted is the number of replicas that the workload asks for, if fewer served before the trials.
+	Wanted int `json:"wanted,omitempty"`
+	// NotSimulated is true if the pods belong to an operator that is not simulated.
+	NotSimulated bool `json:"notSimulated,omitempty"`
 
 	object  api.Object
 	budgets []*policyv1.PodDisruptionBudget
@@ -75,6 +84,17 @@ type Outcome struct {
 	Blocked bool `json:"blocked,omitempty"`
 	// Reason is what keeps a pod from becoming ready again.
 	Reason string `json:"reason,omitempty"`
+	// The following fields are set only in the drill of an imported cluster. Covered counts Trials and their equivalents.
+	Covered int `json:"covered,omitempty"`
+	// NotSimulated says that lost pods were not replaced because their operator is not simulated.
+	NotSimulated bool `json:"notSimulated,omitempty"`
+	// Unavoidable says that the outcome is shown but is no finding, such as that of the loss of a workload's only pool.
+	Unavoidable bool `json:"unavoidable,omitempty"`
+	// Accepted is the reason with which the user has accepted the outcome.
+	Accepted string `json:"accepted,omitempty"`
+	// Worse says that the outcome is worse than in the drill that this one is compared with. Before is the outcome there, in words.
+	Worse  bool   `json:"worse,omitempty"`
+	Before string `json:"before,omitempty"`
 
 	watched time.Duration // from the trial's beginning to the end of the run
 	// podsFail says that Reason is about a pod that is not ready or cannot be created.

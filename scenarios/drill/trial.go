@@ -22,18 +22,24 @@ const (
 	LeaderLoss TrialKind = "LeaderLoss"
 	Drain      TrialKind = "Drain"
 	RollOut    TrialKind = "RollOut"
+	// Only the drill of an imported cluster has these. It has no LeaderLoss and no Drain, which are part of NodeLoss and PoolUpgrade.
+	PoolLoss    TrialKind = "PoolLoss"
+	PoolUpgrade TrialKind = "PoolUpgrade"
 )
 
 // trialKinds maps the values of Outcome.Trial to their kinds.
-var trialKinds = map[string]TrialKind{nodeLoss: NodeLoss, zoneLoss: ZoneLoss, leaderLoss: LeaderLoss, drain: Drain, rollOut: RollOut}
+var trialKinds = map[string]TrialKind{nodeLoss: NodeLoss, zoneLoss: ZoneLoss, leaderLoss: LeaderLoss, drain: Drain, rollOut: RollOut,
+	poolLoss: PoolLoss, poolUpgrade: PoolUpgrade}
 
 // The kinds of trials.
 const (
-	nodeLoss   = "loss of a node"
-	zoneLoss   = "loss of a zone"
-	leaderLoss = "loss of the store's leader"
-	drain      = "drain of a node"
-	rollOut    = "roll-out"
+	nodeLoss    = "loss of a node"
+	zoneLoss    = "loss of a zone"
+	leaderLoss  = "loss of the store's leader"
+	drain       = "drain of a node"
+	rollOut     = "roll-out"
+	poolLoss    = "loss of a pool"
+	poolUpgrade = "upgrade of a pool"
 )
 
 // trial is one thing that is done to a cluster on which the application is ready.
