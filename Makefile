@@ -24,7 +24,7 @@ FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
 
-.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle clean
+.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle real-plane clean
 
 # bin/fauxkube.
 build:
@@ -93,6 +93,13 @@ oracle: tools
 	cd cluster/oracle && $(TEST) -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(TEST) -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(TEST) -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)
+
+# import, fit and drains against a real etcd, kube-apiserver, controller manager and scheduler, on Linux. Unless REAL_PLANE is a folder
+# with these programs, micromamba installs them from conda-forge.
+REAL_PLANE ?= $(CURDIR)/bin/tools/real-plane/bin
+real-plane:
+	test -x $(REAL_PLANE)/kube-apiserver || micromamba create -y -p $(dir $(REAL_PLANE)) -c conda-forge kubernetes-server=1.34 etcd
+	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane
 
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.
 golden:

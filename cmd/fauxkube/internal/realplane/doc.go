@@ -1,0 +1,13 @@
+// Package realplane compares Fauxkube with a real control plane. It has only tests, which need Linux and the build tag "long".
+//
+// The tests start etcd, kube-apiserver, kube-controller-manager and kube-scheduler on the loopback interface, from the folder that
+// FAUXKUBE_REAL_PLANE names. Without that variable they are skipped. `make real-plane` installs the programs of v1.34 and runs the
+// tests. There are no kubelets: the tests create Ready nodes, mark bound pods as running, and remove deleted pods.
+//
+// # Ties
+//
+// kube-scheduler chooses among nodes with equal scores at random, and controllers race with each other. All comparisons are exact, so
+// the random clusters are drawn such that the compared result does not depend on those choices. The functions that draw them say how.
+// For a workload whose number of replicas does depend on them, the real scheduler fills the cluster first, and fit must then find no
+// room, for the same reasons.
+package realplane
