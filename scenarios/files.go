@@ -44,6 +44,7 @@ func read(s *Scenario, path string) ([]byte, error) {
 func readBelow(open, own, path string) ([]byte, error) {
 	path, wantsEntries := folders.Listed(path)
 	path, wantsTarget := folders.Linked(path)
+	path, isLarge := folders.Large(path)
 	root, name, err := openFolder([]string{open}, from(own, path))
 	if err != nil {
 		return nil, &format.Error{File: path, What: err.Error(), Cause: err}
@@ -74,6 +75,9 @@ func readBelow(open, own, path string) ([]byte, error) {
 		return nil, &format.Error{File: path, What: reason(err)}
 	}
 	defer file.Close()
+	if isLarge {
+		return folders.LargeAnswer(path, file)
+	}
 	return format.ReadAll(path, file)
 }
 

@@ -1,2 +1,19 @@
 // Package dump reads and writes the objects of a real cluster. It knows nothing of the simulation.
+//
+// Read recognises its input by content, not by name:
+//
+//   - the file of fauxkube import, which Dump.Write writes;
+//   - the output of kubectl get -o yaml or -o json, and several of them appended to each other;
+//   - kubectl cluster-info dump of k8s.io/kubectl v0.36.1, as a folder or as its standard output;
+//   - the support bundles of troubleshoot.sh (commit 5bf008f7), Rancher's support-bundle-kit (commit 1efdd22c) and oc adm must-gather
+//     (commit bb74850f of openshift/oc);
+//   - any other folder of JSON and YAML files with objects.
+//
+// A file may be compressed with gzip, and a folder may be a tar or zip archive. Nothing is unpacked to the disk.
+//
+// A file that begins with objects must be whole: a truncated or damaged one is an error, because a twin with a part of the pods would
+// survive too much. A file of a folder that holds something else is skipped and listed. The Dump also says which kinds the input covers,
+// since a cluster without budgets differs from a dump without them.
+//
+// The values of Secrets are replaced while they are read, and errors quote no values.
 package dump

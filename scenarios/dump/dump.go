@@ -35,7 +35,9 @@ type Dump struct {
 	Listed []schema.GroupKind
 	// Gaps are the lists that failed when the dump was taken.
 	Gaps []Gap
-	// Skipped are the files of a folder or an archive that were not read because they hold no objects, but for logs and events.
+	// Partial says that the tool that took the dump left out namespaces, and that the input does not say which.
+	Partial bool
+	// Skipped are the files of a folder or an archive that hold no objects of the cluster. Logs are not listed.
 	Skipped []string
 
 	// Hashed says that the values of ConfigMaps, environment variables, commands and arguments are keyed hashes.

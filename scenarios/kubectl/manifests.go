@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
@@ -86,7 +87,7 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 			return Manifest{}, fmt.Errorf("%s is missing: this is not a Kubernetes object", field)
 		}
 	}
-	convertAutoscaler(raw)
+	versions.ConvertAutoscaler(raw)
 	data, err := json.Marshal(raw)
 	if err != nil {
 		return Manifest{}, err

@@ -58,11 +58,15 @@ func Disk(path string) ([]byte, error) {
 		}
 		return Listing(entries)
 	}
+	path, isLarge := Large(path)
 	file, err := os.Open(path)
 	if err != nil {
 		return format.ReadFile(path) // It words the error.
 	}
 	defer func() { _ = file.Close() }()
+	if isLarge {
+		return LargeAnswer(path, file)
+	}
 	return format.ReadAll(path, file)
 }
 

@@ -1,4 +1,4 @@
-package kubectl
+package versions
 
 import (
 	"encoding/json"
@@ -30,9 +30,13 @@ func TestAutoscalerV1AnnotationsBecomeFields(t *testing.T) {
 			"apiVersion": "autoscaling/v1", "kind": "HorizontalPodAutoscaler", "spec": map[string]any{"targetCPUUtilizationPercentage": 70},
 			"metadata": map[string]any{"annotations": map[string]any{"autoscaling.alpha.kubernetes.io/" + c.annotation: c.value}},
 		}
-		convertAutoscaler(raw)
+		ConvertAutoscaler(raw)
 		var got, want any
-		if err := json.Unmarshal(mustJSON(raw["spec"]), &got); err != nil {
+		spec, err := json.Marshal(raw["spec"])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal(spec, &got); err != nil {
 			t.Fatal(err)
 		}
 		if err := yaml.Unmarshal([]byte(c.want), &want); err != nil {

@@ -1,4 +1,4 @@
-package kubectl
+package versions
 
 import (
 	"encoding/json"
@@ -11,10 +11,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// convertAutoscaler turns a HorizontalPodAutoscaler of autoscaling/v1 into one of autoscaling/v2. It is the only kind that v1.36
+// ConvertAutoscaler turns a HorizontalPodAutoscaler of autoscaling/v1 into one of autoscaling/v2. It is the only kind that v1.36
 // serves in two stable versions (pkg/apis/autoscaling/v1/conversion.go). Like upstream, it skips annotations that it cannot decode.
 // The API server removes the annotations.
-func convertAutoscaler(raw map[string]any) {
+func ConvertAutoscaler(raw map[string]any) {
 	if raw["apiVersion"] != "autoscaling/v1" || raw["kind"] != api.HorizontalPodAutoscalers.Kind {
 		return
 	}
@@ -62,7 +62,7 @@ func convertAutoscaler(raw map[string]any) {
 func asFields[T autoscalingv2.MetricSpec | autoscalingv2.HorizontalPodAutoscalerBehavior](value *T) map[string]any {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(value)
 	if err != nil {
-		panic("kubectl: " + err.Error()) // Types of the API always convert.
+		panic("versions: " + err.Error()) // Types of the API always convert.
 	}
 	return fields
 }

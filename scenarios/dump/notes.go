@@ -1,0 +1,80 @@
+package dump
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+const (
+	codeGap          reports.Code = "dump-gap"
+	codePartial      reports.Code = "dump-partial"
+	codeFilesSkipped reports.Code = "dump-files-skipped"
+)
+
+// Notes says what the dump lacks because a list failed or a namespace was left out, and which files were skipped.
+func (d *Dump) Notes() (notes []reports.Note) {
+	add := func(code reports.Code, subject, message string) {
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: code, Subject: subject, Message: message})
+	}
+	// Kinds that are missing for the same reason in the same namespaces share a note.
+	kindsBy := map[string][]string{}
+	for _, kind := range d.gapsByKind() {
+		where := kind[0].reason()
+		if kind[0].Namespace != "" {
+			var namespaces []string
+			for _, gap := range kind {
+				namespaces = append(namespaces, gap.Namespace)
+			}
+			where += " in the namespaces " + some(namespaces, 8)
+		}
+		kindsBy[where] = append(kindsBy[where], kind[0].GroupKind().String())
+	}
+	for _, where := range api.SortedKeys(kindsBy) {
+		message := fmt.Sprintf("the dump lacks what %s: %s", where, strings.Join(kindsBy[where], ", "))
+		if slices.Contains(kindsBy[where], api.Pods.Kind) {
+			message += ". " + withoutPods
+		}
+		add(codeGap, where, message)
+	}
+	if d.Partial {
+		add(codePartial, "", "the dump has only some of the cluster's namespaces. "+withoutPods)
+	}
+	if len(d.Skipped) > 0 {
+		add(codeFilesSkipped, "", "files of the dump that hold no objects of the cluster were not read: "+some(d.Skipped, 5))
+	}
+	return notes
+}
+
+const withoutPods = "Pods that are missing take no room in the twin, so its nodes have more free than the real ones"
+
+// gapsByKind groups the gaps by kind and reason.
+func (d *Dump) gapsByKind() (groups [][]Gap) {
+	index := map[Gap]int{}
+	for _, gap := range d.Gaps {
+		key := Gap{Group: gap.Group, Kind: gap.Kind, Forbidden: gap.Forbidden}
+		if _, ok := index[key]; !ok {
+			index[key], groups = len(groups), append(groups, nil)
+		}
+		groups[index[key]] = append(groups[index[key]], gap)
+	}
+	return groups
+}
+
+func (g Gap) reason() string {
+	if g.Forbidden {
+		return "was forbidden"
+	}
+	return "could not be read"
+}
+
+// some lists the first names.
+func some(names []string, most int) string {
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}

@@ -1,0 +1,270 @@
+package dump
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
+	kjson "sigs.k8s.io/json"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
+)
+
+// fileReader adds the objects of one file to a collection.
+type fileReader struct {
+	*collection
+	file string
+	// implied is the type of objects that do not state theirs, if the file's name says it.
+	implied metav1.TypeMeta
+	// repair undoes what the tool that wrote the file did to an object. It may be nil.
+	repair func([]byte) []byte
+	// recognised says that the file has had an object or a list.
+	recognised bool
+}
+
+// errForeign is the cause of the error for a file that begins with something else than objects, and errScenario that for a scenario.
+var errForeign, errScenario = errors.New("no objects"), errors.New("a scenario")
+
+// head is what tells objects, lists and other values apart.
+type head struct {
+	metav1.TypeMeta
+	hasName bool
+	// continues says that a list is one page of several.
+	continues bool
+}
+
+func headOf(object []byte) (h head) {
+	if len(object) == 0 || object[0] != '{' {
+		return h
+	}
+	members(object, 0, func(key []byte, start int) int {
+		end := valueEnd(object, start)
+		switch {
+		case end < 0:
+		case string(key) == `"apiVersion"`:
+			h.APIVersion = unquote(object[start:end])
+		case string(key) == `"kind"`:
+			h.Kind = unquote(object[start:end])
+		case string(key) == `"metadata"` && object[start] == '{':
+			members(object, start, func(key []byte, start int) int {
+				isSet := object[start] != 'n' && !bytes.HasPrefix(object[start:], []byte(`""`))
+				h.hasName, h.continues = h.hasName || isSet && string(key) == `"name"`, h.continues || isSet && string(key) == `"continue"`
+				return valueEnd(object, start)
+			})
+		}
+		if h.hasName && h.Kind != "" && h.APIVersion != "" {
+			return -1
+		}
+		return end
+	})
+	return h
+}
+
+// unquote returns a JSON string, or "" for another value.
+func unquote(quoted []byte) (text string) {
+	_ = json.Unmarshal(quoted, &text)
+	return text
+}
+
+func (f *fileReader) read(data []byte) error {
+	return eachDocument(f.file, data, func(d document) error { return f.addDocument(d, true) })
+}
+
+func (f *fileReader) addDocument(d document, atTop bool) error {
+	if f.repair != nil {
+		d.json = f.repair(d.json)
+	}
+	h := headOf(d.json)
+	itemKind, isList := strings.CutSuffix(h.Kind, "List")
+	switch ours := strings.HasPrefix(h.APIVersion, "fauxkube.dev/"); {
+	case ours && h.Kind == format.Kind:
+		return &format.Error{File: f.file, Line: d.line, What: "this is a scenario, not a dump of a cluster", Cause: errScenario}
+	case ours && h.Kind == fileKind:
+		if err := f.addHeader(d); err != nil {
+			return err
+		}
+		f.recognised, itemKind = true, ""
+	case h.hasName:
+		return f.addObject(d.whole(), h)
+	case isList && h.Kind != "APIResourceList" && h.Kind != "APIGroupList":
+		f.recognised = true
+	case d.yamlEnd > 0 && h.APIVersion != "":
+		return truncatedList(f.file, d.yamlEnd)
+	case !d.hasItems && f.implied.Kind == "":
+		return f.addObject(d.value, h)
+	}
+	implied := f.implied
+	if isList && itemKind != "" {
+		implied = metav1.TypeMeta{APIVersion: h.APIVersion, Kind: itemKind}
+	}
+	if !d.hasItems && !isNullOrAbsent(d.json, `"items"`) {
+		return &format.Error{File: f.file, Line: d.line, Field: "items", What: "want a list of objects"}
+	}
+	if implied.Kind != "" {
+		f.recognised = true
+		if f.addList(implied, h.continues); isIgnored(implied.GroupVersionKind().GroupKind()) {
+			return nil
+		}
+	}
+	return f.addItems(d.items, implied, atTop)
+}
+
+// isNullOrAbsent reports whether an object has no value for a key.
+func isNullOrAbsent(object []byte, quotedKey string) bool {
+	result := true
+	if object[0] == '{' {
+		members(object, 0, func(key []byte, start int) int {
+			result = result && (string(key) != quotedKey || object[start] == 'n')
+			return valueEnd(object, start)
+		})
+	}
+	return result
+}
+
+// addItems adds the items of a list. Those of a list at the top of a file may be lists, as jq --slurp writes them.
+func (f *fileReader) addItems(items []value, implied metav1.TypeMeta, atTop bool) error {
+	for i, item := range items {
+		items[i] = value{} // The memory is free for the objects.
+		if f.repair != nil {
+			item.json = f.repair(item.json)
+		}
+		h := headOf(item.json)
+		if atTop && !h.hasName && strings.HasSuffix(h.Kind, "List") {
+			inner := fromConverted(item.json, item.line)
+			if err := f.addDocument(inner, false); err != nil {
+				return err
+			}
+			continue
+		}
+		h.Kind, h.APIVersion = cmp.Or(h.Kind, implied.Kind), cmp.Or(h.APIVersion, implied.APIVersion)
+		if err := f.addObject(item, h); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isIgnored reports whether objects of a kind say nothing about the state that a twin starts in.
+func isIgnored(kind schema.GroupKind) bool {
+	return kind == api.Events.GroupKind() || kind == api.EventsV1.GroupKind() || kind == api.NodeMetrics.GroupKind()
+}
+
+// resourceOf returns the built-in resource of a type in any version, or nil.
+func resourceOf(t metav1.TypeMeta) *api.Resource {
+	if r := api.ForKind(t.APIVersion, t.Kind); r != nil {
+		return r
+	}
+	return (&api.ErrNotServed{APIVersion: t.APIVersion, Kind: t.Kind}).Served()
+}
+
+func (f *fileReader) addObject(v value, h head) error {
+	if h.Kind == "" || h.APIVersion == "" || !h.hasName {
+		return f.notAnObject(v, h)
+	}
+	f.recognised = true
+	kind, r := h.GroupVersionKind().GroupKind(), resourceOf(h.TypeMeta)
+	if isIgnored(kind) || r != nil && r.IsReview {
+		return nil
+	}
+	if r == nil {
+		return f.addCustom(v, h)
+	}
+	if h.APIVersion != r.APIVersion() {
+		var fields map[string]any
+		if err := f.decode(v, h, &fields); err != nil {
+			return err
+		}
+		if !versions.Convert(r, h.APIVersion, fields) {
+			f.addGap(Gap{Group: r.Group, Kind: r.Kind})
+			return nil
+		}
+		converted, err := json.Marshal(fields)
+		if err != nil {
+			return &format.Error{File: f.file, Line: v.line, What: "this object cannot be converted to " + r.APIVersion(), Cause: err}
+		}
+		v = value{json: converted, line: v.line}
+	}
+	o := r.New()
+	if err := f.decode(v, h, o); err != nil {
+		return err
+	}
+	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	o.SetManagedFields(nil)
+	api.NormaliseTimes(o)
+	if metrics, ok := o.(*metricsv1beta1.PodMetrics); ok {
+		f.addUsage(metrics)
+		return nil
+	}
+	return f.add(r.GroupKind(), o, position{f.file, v.line})
+}
+
+func (f *fileReader) addCustom(v value, h head) error {
+	var known struct {
+		Metadata metav1.ObjectMeta `json:"metadata"`
+	}
+	o := &unstructured.Unstructured{}
+	if err := cmp.Or(f.decode(v, h, &known), f.decode(v, h, &o.Object)); err != nil {
+		return err
+	}
+	o.SetAPIVersion(h.APIVersion)
+	o.SetKind(h.Kind)
+	o.SetManagedFields(nil)
+	o.SetLabels(known.Metadata.Labels) // A null in them is an empty string.
+	o.SetAnnotations(known.Metadata.Annotations)
+	return f.add(h.GroupVersionKind().GroupKind(), o, position{f.file, v.line})
+}
+
+func (f *fileReader) notAnObject(v value, h head) error {
+	if err := jsonSyntaxError(f.file, v.source, v.line); v.source != nil && err != nil {
+		return err
+	}
+	problem := &format.Error{File: f.file, Line: v.line}
+	switch {
+	case h.Kind == "Config" && h.APIVersion == "v1":
+		problem.What = "this is a kubeconfig, not a dump of a cluster: fauxkube import --kubeconfig FILE -o cluster.json.gz writes one"
+	case f.recognised && h.Kind != "" && h.APIVersion != "":
+		problem.Field, problem.What = "metadata.name", fmt.Sprintf("this %q has no name: the file may be truncated", h.Kind)
+	case f.recognised:
+		problem.What = "this object lacks apiVersion or kind: the file may be truncated"
+	default:
+		problem.What = "this is not a dump of a cluster: " + wanted
+	}
+	if !f.recognised {
+		problem.Cause = errForeign
+	}
+	return problem
+}
+
+const wanted = "want a file of fauxkube import, the output of kubectl get -o yaml or -o json or of kubectl cluster-info dump, or a support bundle"
+
+// decode decodes leniently, since a newer server has fields that the types lack. Its errors quote no values.
+func (f *fileReader) decode(v value, h head, out any) error {
+	err := kjson.UnmarshalCaseSensitivePreserveInts(v.json, out)
+	if err == nil {
+		return nil
+	}
+	problem := &format.Error{File: f.file, Line: v.line, What: fmt.Sprintf("this %q has a malformed quantity, time or base64 value", h.Kind)}
+	if v.source != nil {
+		if err := jsonSyntaxError(f.file, v.source, v.line); err != nil {
+			return err
+		}
+		err = cmp.Or(json.Unmarshal(v.source, out), err) // Its offset is one in the file.
+	}
+	if mismatch := new(json.UnmarshalTypeError); errors.As(err, &mismatch) {
+		got, _, _ := strings.Cut(mismatch.Value, " ")
+		problem.Field, problem.What = mismatch.Field, fmt.Sprintf("this %q has a value of the wrong type or size: want %s, got %s", h.Kind, mismatch.Type, got)
+		if mismatch.Offset <= int64(len(v.source)) {
+			problem.Line += countLines(v.source[:mismatch.Offset])
+		}
+	}
+	return problem
+}
