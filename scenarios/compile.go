@@ -78,11 +78,13 @@ func Check(s *Scenario) error {
 }
 
 func compile(s *Scenario) (*plan, error) {
-	s = s.Complete()
+	s, _, err := withCluster(s.Complete())
+	if err != nil {
+		return nil, err
+	}
 	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
 	p.builder = topology.NewBuilder(s, p.read, p.resources)
 	var problems []error
-	var err error
 	if p.cluster, err = p.builder.Topology(sendsRequests(s.Spec.Steps)); err != nil {
 		problems = append(problems, err)
 	}

@@ -41,6 +41,8 @@ type ManifestOptions struct {
 	// --include-crds prints for it. apiVersions are the values for helm's flag --api-versions.
 	Chart       string
 	RenderChart func(apiVersions []string) ([]byte, error)
+	// Cluster is a result of FromCluster. The manifests are then applied to that cluster, and Nodes must be 0.
+	Cluster *Scenario
 }
 
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts
@@ -49,9 +51,10 @@ type ManifestOptions struct {
 // them. A file may also be a folder.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
-		Kubectl: func(lines ...string) format.Action { return Kubectl{lines} },
-		Wait:    func(expression string) format.Action { return Wait(expression) },
-		Metrics: externalMetrics,
-		Ending:  quietPeriod + settleLimit,
+		Kubectl:    func(lines ...string) format.Action { return Kubectl{lines} },
+		Wait:       func(expression string) format.Action { return Wait(expression) },
+		Metrics:    externalMetrics,
+		UseCluster: UseCluster,
+		Ending:     quietPeriod + settleLimit,
 	})
 }

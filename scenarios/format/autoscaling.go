@@ -30,22 +30,23 @@ func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {
 		}
 		switch scaled = scaled || a != nil; {
 		case a == nil:
-		case c.Autoscaler == "":
+		case c.Autoscaler == "" && c.From == "":
 			d.fail(at, field, missing)
 		case p.Count < a.Min || p.Count > a.Max:
 			d.fail(at, field, "the pool starts with %d nodes: want a count between min %d and max %d", p.Count, a.Min, a.Max)
 		case p.Kubelet.Stages != "" || len(p.Devices) > 0:
 			d.fail(at, field, "is not simulated for pools with devices or KWOK stages")
-		case a.ProvisioningTime.P99 < a.ProvisioningTime.P50 || a.ProvisioningTime.P50 == 0 && a.ProvisioningTime.P99 > 0:
-			d.fail(at, field+".provisioningTime", "want a p50 above 0, and a p99 of at least p50")
 		case !a.Spot && (a.MeanLifetime > 0 || a.TerminationHandler):
 			d.fail(at, field, "meanLifetime and terminationHandler require spot: true")
+		default:
+			d.validateScaling(a, at, field)
 		}
 	}
 	if c.InstanceTypes != nil {
 		d.validateInstanceTypes(c.InstanceTypes, orNode(child(n, "instanceTypes"), n), "spec.cluster.instanceTypes")
 	}
 	switch {
+	case c.From != "" && c.Karpenter.Path == "": // The dump may have an autoscaler and pools for it.
 	case c.Autoscaler != "" && c.Autoscaler != "karpenter" && !scaled: // Karpenter may get NodePools from steps.
 		d.fail(orNode(child(n, "autoscaler"), n), "spec.cluster.autoscaler", "no node pool can be scaled: add autoscaling: {max: N} to one")
 	case c.Karpenter.Path != "":
@@ -57,10 +58,19 @@ func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {
 	}
 }
 
+func (d *decoder) validateScaling(a *Autoscaling, at *yaml.Node, field string) {
+	switch {
+	case a.Max < a.Min:
+		d.fail(at, field, "max %d is below min %d", a.Max, a.Min)
+	case a.ProvisioningTime.P99 < a.ProvisioningTime.P50 || a.ProvisioningTime.P50 == 0 && a.ProvisioningTime.P99 > 0:
+		d.fail(at, field+".provisioningTime", "want a p50 above 0, and a p99 of at least p50")
+	}
+}
+
 // UseAutoscaler replaces the scenario's node autoscaler, and adds to its settings. It does not affect shallow copies of the scenario.
 func (s *Scenario) UseAutoscaler(name string, changed ...Setting) error {
 	switch c := &s.Spec.Cluster; {
-	case name != "karpenter" && !slices.ContainsFunc(c.NodePools, func(p NodePool) bool { return p.Autoscaling != nil }):
+	case name != "karpenter" && c.From == "" && !slices.ContainsFunc(c.NodePools, func(p NodePool) bool { return p.Autoscaling != nil }):
 		return fmt.Errorf("scenario %s has no node pool with autoscaling", s.Metadata.Name)
 	case name == "karpenter":
 		c.Karpenter.Settings = slices.Concat(c.Karpenter.Settings, changed)
@@ -77,7 +87,7 @@ func (s *Scenario) UseAutoscaler(name string, changed ...Setting) error {
 
 // setAutoscaler applies a setting from the command line, unless it would have no effect.
 func (s *Scenario) setAutoscaler(name string, setting Setting) error {
-	if running := s.Spec.Cluster.Autoscaler; running != name && (running != "" || name != "karpenter") { // NodePools bring Karpenter.
+	if running := s.Spec.Cluster.Autoscaler; running != name && (running != "" || name != "karpenter" && s.Spec.Cluster.From == "") { // NodePools and dumps bring one.
 		return setting.Errorf("the scenario does not run %s; put --set autoscaler=%[1]s first", name)
 	}
 	return s.UseAutoscaler(name, setting)

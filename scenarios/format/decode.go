@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // Error is a mistake in a file: where it is, and what is allowed instead.
@@ -75,6 +77,9 @@ func Decode(file string, data []byte, kinds []Action) ([]*Scenario, error) {
 			return err
 		}
 		s.Source = data
+		if s.Spec.Cluster.From != "" {
+			s.Cache = new(memo.Cache)
+		}
 		scenarios = append(scenarios, s)
 		return nil
 	})

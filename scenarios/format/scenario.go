@@ -2,6 +2,7 @@ package format
 
 import (
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // APIVersion and Kind are what a scenario file says it is.
@@ -35,6 +36,8 @@ type Scenario struct {
 	noteValues []reports.Note
 	// Source is the text that it was read from.
 	Source []byte `json:"-"`
+	// Cache keeps the cluster of spec.cluster.from for all copies of the scenario. Without it, every run reads that file again.
+	Cache *memo.Cache `json:"-"`
 }
 
 // Metadata names a scenario.
@@ -78,6 +81,10 @@ type Hunt struct {
 
 // ClusterSpec describes the machines and what runs on them.
 type ClusterSpec struct {
+	From          string         `json:"from,omitempty" jsonschema_description:"a file of fauxkube import or another dump of a real cluster, which the simulation begins with; or a scenario, whose cluster is taken. nodePools adds pools"`
+	PlaceAfresh   bool           `json:"placeAfresh,omitempty" jsonschema_description:"with from: the pods are created and scheduled anew, and must become ready as before"`
+	ImportedPools []ImportedPool `json:"importedPools,omitempty" jsonschema_description:"with from: changes to the node pools of the dump"`
+
 	ControlPlane ControlPlane `json:"controlPlane,omitempty"`
 	// The next five and ClusterConfiguration are what kubeadm's ClusterConfiguration has.
 	APIServer            ComponentArguments `json:"apiServer,omitempty"`

@@ -192,7 +192,8 @@ func Leaves(file string, n *yaml.Node) ([]Setting, error) {
 
 // Set changes a setting of the cluster as the command line gives it: COMPONENT.NAME=VALUE, where the component is apiServer,
 // controllerManager, scheduler, etcd, clusterAutoscaler, karpenter, kubelet or kubeProxy. The last two mean those of every node;
-// control-plane hosts have no kube-proxy. autoscaler=NAME selects another node autoscaler.
+// control-plane hosts have no kube-proxy. autoscaler=NAME selects another node autoscaler, and pool.NAME.FIELD=VALUE changes a pool of an
+// imported cluster.
 func (s *Scenario) Set(text string) error {
 	name, value, hasValue := strings.Cut(text, "=")
 	if name == "autoscaler" {
@@ -224,16 +225,25 @@ func (s *Scenario) Set(text string) error {
 		return s.setAutoscaler("cluster-autoscaler", setting)
 	case component == "karpenter":
 		return s.setAutoscaler(component, setting)
+	case component == "pool":
+		return c.setPool(setting)
 	case component == "kubelet":
 		for _, p := range pools {
 			p.KubeletConfiguration.Settings = append(p.KubeletConfiguration.Settings, setting)
 		}
-		if !c.ControlPlane.External {
+		if c.From != "" {
+			all := &c.importedPool("*").KubeletConfiguration
+			all.Settings = append(slices.Clip(all.Settings), setting)
+		} else if !c.ControlPlane.External {
 			c.ControlPlane.KubeletConfiguration.Settings = append(c.ControlPlane.KubeletConfiguration.Settings, setting)
 		}
 	case component == "kubeProxy":
 		for _, p := range pools {
 			p.KubeProxyConfiguration.Settings = append(p.KubeProxyConfiguration.Settings, setting)
+		}
+		if c.From != "" {
+			all := &c.importedPool("*").KubeProxyConfiguration
+			all.Settings = append(slices.Clip(all.Settings), setting)
 		}
 	default:
 		known := []string{"apiServer", "controllerManager", "scheduler", "etcd", "kubelet", "kubeProxy", "clusterAutoscaler", "karpenter"}
@@ -245,7 +255,7 @@ func (s *Scenario) Set(text string) error {
 // pools are all node pools: those that the cluster begins with, and those that steps add.
 func (s *Scenario) pools() []*NodePool {
 	c := &s.Spec.Cluster
-	if len(c.NodePools) == 0 {
+	if len(c.NodePools) == 0 && c.From == "" {
 		c.NodePools = []NodePool{DefaultPool}
 	}
 	var all []*NodePool

@@ -44,6 +44,7 @@ func (d *decoder) validateCluster(c *ClusterSpec, n *yaml.Node) {
 		d.fail(n, "spec.cluster.controlPlane.etcd", "%d members: want 1, 3 or 5", members)
 	}
 	d.validateAutoscaling(c, n)
+	d.validateImported(c, n)
 	names := map[string]bool{}
 	for i, pool := range c.NodePools {
 		d.nodes += pool.Count
@@ -78,7 +79,7 @@ func (d *decoder) validateStore(s *Scenario, n *yaml.Node) {
 		{"spec.cluster.apiServer", len(c.APIServer.ExtraArgs) > 0}, {"spec.cluster.controllerManager", len(c.ControllerManager.ExtraArgs) > 0},
 		{"spec.cluster.scheduler", len(c.Scheduler.ExtraArgs) > 0},
 		{"spec.cluster.controlPlane.kubeletConfiguration", c.ControlPlane.KubeletConfiguration.Given()},
-		{"spec.cluster.images", len(c.Images) > 0}, {"spec.expect", len(s.Spec.Expect) > 0},
+		{"spec.cluster.images", len(c.Images) > 0}, {"spec.expect", len(s.Spec.Expect) > 0}, {"spec.cluster.from", c.From != ""},
 	} {
 		if given.is {
 			d.fail(n, given.field, alone)

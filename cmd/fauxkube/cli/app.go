@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -60,6 +61,8 @@ type app struct {
 	profile profiles
 	// folders are open to scenarios beside their own.
 	folders []string
+	// cluster is what --cluster names, once it has been read.
+	cluster *scenarios.Scenario
 }
 
 func newApp(in io.Reader, out, err *os.File) *app {

@@ -64,8 +64,11 @@ func ranges(seeds []uint64) string {
 func (s source) origin(from string) string {
 	if s.isOfManifests() {
 		flags := slices.IndexFunc(s.words, func(word string) bool {
-			return word == "--namespace" || word == "--create-namespaces" || word == "--nodes"
+			return word == "--namespace" || word == "--create-namespaces" || word == "--nodes" || word == "--cluster"
 		})
+		if s.words[flags] == "--cluster" {
+			flags += 2
+		}
 		return layout.Command(s.words[:flags]...)
 	}
 	if s.scenario.File == "" {

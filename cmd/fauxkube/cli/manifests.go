@@ -93,9 +93,9 @@ func (m *manifestFlags) bothError(scenario string) error {
 	return fmt.Errorf("both a scenario (%s) and %s (%s): give one of them", scenario, words[0], words[1])
 }
 
-// isOfManifests reports whether the source was made of manifests.
+// isOfManifests reports whether the source was made of manifests or a cluster, and not of a scenario.
 func (s source) isOfManifests() bool {
-	return len(s.words) > 0 && slices.Contains([]string{"-f", "-k", "--chart"}, s.words[0])
+	return len(s.words) > 0 && slices.Contains([]string{"-f", "-k", "--chart", "--cluster"}, s.words[0])
 }
 
 // manifestSource makes a scenario of what -f, -k and --chart name.
@@ -107,9 +107,12 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
-	nodes := cmp.Or(f.nodes, defaultNodes)
+	cluster, err := a.clusterOf(f)
+	if err != nil {
+		return nil, err
+	}
 	options := scenarios.ManifestOptions{
-		Nodes: int(nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
+		Cluster: cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
 		Recursive: f.recursive, Kustomizations: f.kustomizations,
 	}
@@ -141,7 +144,10 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	if f.createNamespaces {
 		words = append(words, "--create-namespaces")
 	}
-	return []source{{s, append(append(words, "--nodes", fmt.Sprint(nodes)), f.changes.words()...)}}, scenarios.Check(s)
+	if cluster == nil {
+		words = append(words, "--nodes", fmt.Sprint(cmp.Or(f.nodes, defaultNodes)))
+	}
+	return []source{{s, append(words, f.changes.words()...)}}, scenarios.Check(s)
 }
 
 // adviseValues adds to an error that a flag does not mean what it means to helm.

@@ -209,6 +209,8 @@ func (a *app) runSources(f *runFlags, args []string) ([]source, error) {
 		return nil, f.bothError(args[0])
 	case f.hasManifests():
 		return a.manifestSource(f)
+	case f.cluster != "" && len(args) == 0:
+		return a.clusterSource(f, leftAlone)
 	case len(args) != 1:
 		return nil, fmt.Errorf("run requires a SCENARIO or -f MANIFEST, got %d arguments; see `fauxkube run --help`", len(args))
 	}
@@ -221,6 +223,8 @@ func (a *app) runSources(f *runFlags, args []string) ([]source, error) {
 // onlyWithManifests refuses flags that mean nothing for a scenario.
 func (f *runFlags) onlyWithManifests() error {
 	switch {
+	case f.nodes > 0 && f.cluster != "":
+		return errNodesAndCluster
 	case f.nodes > 0:
 		return errors.New("--nodes goes with -f: a scenario's nodePools say how many nodes it has")
 	case f.namespace != "" || f.createNamespaces:

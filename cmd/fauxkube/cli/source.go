@@ -27,6 +27,8 @@ type source struct {
 // changes are what flags change about a scenario: what manifests may hold that is not simulated, and settings of the cluster's
 // components.
 type changes struct {
+	// cluster is the path of --cluster.
+	cluster          string
 	skipUnknownKinds bool
 	acceptInactive   []string
 	acceptUnready    []string
@@ -40,6 +42,9 @@ type changes struct {
 // words are the flags that say the same.
 func (l changes) words() []string {
 	var words []string
+	if l.cluster != "" {
+		words = append(words, "--cluster", l.cluster)
+	}
 	if l.skipUnknownKinds {
 		words = append(words, "--skip-unknown-kinds")
 	}
@@ -64,8 +69,9 @@ func (l changes) words() []string {
 	return words
 }
 
-// addSettings adds the flags --set and --instance-types, which every command has that runs a scenario.
+// addSettings adds the flags --cluster, --set and --instance-types, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
+	l.addCluster(flags)
 	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
 	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
 }
@@ -106,9 +112,16 @@ func (a *app) loadOne(argument string, l changes) ([]source, error) {
 	if err != nil {
 		return nil, a.adviseManifests(argument, err)
 	}
+	cluster, err := a.readCluster(l.cluster)
+	if err != nil {
+		return nil, err
+	}
 	var sources []source
 	var problems []error
 	for _, s := range found {
+		if cluster != nil {
+			scenarios.UseCluster(s, cluster)
+		}
 		s.SkipUnknownKinds, s.Folders = l.skipUnknownKinds, a.folders
 		s.Spec.AcceptInactive = append(s.Spec.AcceptInactive, l.acceptInactive...)
 		s.Spec.AcceptUnready = append(s.Spec.AcceptUnready, l.acceptUnready...)

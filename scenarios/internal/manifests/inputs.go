@@ -98,7 +98,7 @@ func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) 
 	if len(r.plain)+len(r.chart.objects) == 0 {
 		return nil, &format.Error{File: strings.Join(names, ", "), What: "there is no object in it that is served"}
 	}
-	s.Metadata.Name = nameOf(cmp.Or(r.chart.name, names[0]))
+	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
 }
 
@@ -212,8 +212,8 @@ func tooLongNotes(objects []kubectl.Manifest) (notes []reports.Note) {
 	return notes
 }
 
-// nameOf makes a scenario's name of a path.
-func nameOf(path string) string {
+// NameOf makes a scenario's name of a path.
+func NameOf(path string) string {
 	base := filepath.Base(path)
 	name := strings.ToLower(strings.TrimSuffix(base, filepath.Ext(base)))
 	name = strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(name, "-"), "-")

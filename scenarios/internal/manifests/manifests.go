@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,7 @@ type Options struct {
 	Kustomizations       []string
 	Chart                string
 	RenderChart          func(apiVersions []string) ([]byte, error)
+	Cluster              *format.Scenario
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.
@@ -49,6 +51,8 @@ type Runner struct {
 	Wait    func(expression string) format.Action
 	// Metrics returns the action of a step that sets external metrics, in thousandths.
 	Metrics func(namespace string, labels map[string]string, amounts map[string]int64) format.Action
+	// UseCluster gives a scenario the cluster of another.
+	UseCluster func(s, from *format.Scenario)
 	// Ending is the longest time that a run continues after its last step.
 	Ending time.Duration
 }
@@ -58,18 +62,25 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	if o.Nodes > format.MaxNodes {
 		return nil, fmt.Errorf("%d nodes: want at most %d, which is Fauxkube's limit", o.Nodes, format.MaxNodes)
 	}
+	if o.Nodes > 0 && o.Cluster != nil {
+		return nil, errors.New("both a number of nodes and a cluster are given: want one of them")
+	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
 	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
 	in, err := readInputs(s, files, o)
 	if err != nil {
 		return nil, err
 	}
-	pool := format.DefaultPool
-	pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
-	pool.Zones = zonesFor(in.all(), pool.Zones)
-	s.Spec.Cluster.NodePools = []format.NodePool{pool}
-	s.Spec.Cluster.ControlPlane.External = o.ExternalControlPlane
-	s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
+	if o.Cluster != nil {
+		run.UseCluster(s, o.Cluster)
+	} else {
+		pool := format.DefaultPool
+		pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
+		pool.Zones = zonesFor(in.all(), pool.Zones)
+		s.Spec.Cluster.NodePools = []format.NodePool{pool}
+		s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
+	}
+	s.Spec.Cluster.ControlPlane.External = s.Spec.Cluster.ControlPlane.External || o.ExternalControlPlane
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout = format.Duration(within + run.Ending)
 	addNamespaces(s, in, o, run)

@@ -1,0 +1,113 @@
+package scenarios
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+)
+
+// ClusterOptions say how FromCluster reads.
+type ClusterOptions struct {
+	// Read reads a file, as Scenario.Read does; nil reads it from disk.
+	Read func(path string) ([]byte, error)
+	// Stdin, if it is not nil, is the content of the file.
+	Stdin io.Reader
+	// Folders are as in Scenario, for the files that a description of a cluster names.
+	Folders []string
+}
+
+// FromCluster returns a scenario without steps that begins with a cluster. path is a file of fauxkube import, another dump (see package
+// dump), a scenario, or a file with only the field cluster. It is read once, for all copies of the result.
+//
+// LeftAlone, UseCluster and ManifestOptions.Cluster make other scenarios of the result.
+func FromCluster(path string, o ClusterOptions) (*Scenario, error) {
+	s := &Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Cache: new(memo.Cache), Read: o.Read, Folders: o.Folders}
+	s.Metadata.Name, s.Spec.Cluster.From = manifests.NameOf(strings.TrimSuffix(path, ".gz")), path
+	read := o.Read
+	if read == nil {
+		read = folders.Disk
+	}
+	if o.Stdin != nil {
+		s.Metadata.Name = "cluster"
+		read = func(asked string) ([]byte, error) {
+			if _, isListing := folders.Listed(asked); isListing {
+				return nil, &format.Error{File: path, What: "this is not a folder"}
+			}
+			return io.ReadAll(io.LimitReader(o.Stdin, format.MaxReportBytes))
+		}
+	}
+	if _, err := readOrigin(s, path, read); err != nil { // The user has named this path, so it may be anywhere.
+		return nil, err
+	}
+	s, _, err := withCluster(s)
+	return s, err
+}
+
+// LeftAlone returns a copy of a result of FromCluster whose only step waits for a time. It has no step if the time is 0.
+func LeftAlone(cluster *Scenario, d time.Duration) *Scenario {
+	s := *cluster
+	if d > 0 {
+		s.Spec.Steps = []format.Step{{Name: leftAloneStep, At: format.Duration(d), HasAt: true, Do: Wait("true")}}
+		s.Spec.Timeout = format.Duration(d + DefaultTimeout)
+	}
+	return &s
+}
+
+const leftAloneStep = "left-alone"
+
+// UseCluster replaces the nodes of a scenario with the cluster of a result of FromCluster. The scenario keeps its other settings.
+func UseCluster(s, cluster *Scenario) {
+	own, given := &s.Spec.Cluster, cluster.Spec.Cluster
+	own.From, own.NodePools = "", nil
+	own.ControlPlane.Zones = nil
+	if given.From != "" { // The dump says how large the control plane is.
+		own.ControlPlane.APIServers, own.ControlPlane.Etcd, own.ControlPlane.KubeletConfiguration = 0, 0, format.Configuration{}
+	}
+	*own = overlay(given, *own)
+	s.Cache = cluster.Cache
+	s.Source = fmt.Appendf(slices.Clip(s.Source), "\n# --cluster\n%s", format.Encode(&Scenario{Spec: format.Spec{Cluster: withoutPath(given)}}))
+}
+
+// withoutPath leaves out where the dump is, which must not change a run.
+func withoutPath(c format.ClusterSpec) format.ClusterSpec {
+	c.From = ""
+	return c
+}
+
+// overlay returns the description of a cluster with the fields that another one sets. Lists are joined, and maps merged.
+func overlay(base, over format.ClusterSpec) format.ClusterSpec {
+	overlayValue(reflect.ValueOf(&base).Elem(), reflect.ValueOf(over))
+	return base
+}
+
+func overlayValue(base, over reflect.Value) {
+	switch {
+	case over.IsZero():
+	case base.IsZero():
+		base.Set(over)
+	case over.Kind() == reflect.Struct:
+		for i := range over.NumField() {
+			overlayValue(base.Field(i), over.Field(i))
+		}
+	case over.Kind() == reflect.Slice && over.Type().Elem().Kind() == reflect.Struct:
+		base.Set(reflect.AppendSlice(base.Slice3(0, base.Len(), base.Len()), over))
+	case over.Kind() == reflect.Map:
+		merged := reflect.MakeMap(over.Type())
+		for _, from := range []reflect.Value{base, over} {
+			for entry := from.MapRange(); entry.Next(); {
+				merged.SetMapIndex(entry.Key(), entry.Value())
+			}
+		}
+		base.Set(merged)
+	default:
+		base.Set(over)
+	}
+}
