@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"maps"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -87,6 +89,7 @@ func (p NodePool) template(zone string, t Topology) *corev1.Node {
 	n.Labels[corev1.LabelTopologyZone], n.Labels[corev1.LabelTopologyRegion] = zone, p.region()
 	n.Labels[corev1.LabelInstanceTypeStable] = instanceType(p.Labels, n.Status.Capacity)
 	n.Spec.Taints = p.Taints
+	maps.Copy(n.Status.Allocatable, p.Allocatable)
 	return n
 }
 

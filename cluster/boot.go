@@ -77,14 +77,16 @@ func BootLimit(nodes int) time.Duration { return 20*time.Minute + time.Duration(
 func (c *Cluster) Boot() *Boot {
 	b := &Boot{cluster: c, notReady: map[string]bool{}, noAccount: !c.topology.ControlPlane.WithoutControllers}
 	for _, n := range c.Nodes() {
-		b.notReady[n.Name] = true
+		if c.topology.Existing.node(n.Name) == nil {
+			b.notReady[n.Name] = true
+		}
 	}
 	if !c.Topology().ControlPlane.Headless {
 		for _, m := range c.ControlPlane() {
 			b.notReady[m.Name()] = true
 		}
 	}
-	b.limit = BootLimit(len(b.notReady))
+	b.limit = BootLimit(max(len(b.notReady), len(c.nodes)))
 	b.addOns = c.topology.addOns()
 	c.Store().OnCommit(b.commit)
 	return b
@@ -94,6 +96,7 @@ func (c *Cluster) Boot() *Boot {
 func (b *Boot) Await(t *sim.Task) error {
 	booted := t.Within(b.limit, func() {
 		b.awaitServer(t)
+		b.awaitExisting(t)
 		if t.Err() == nil {
 			t.Wait(sim.Forever, &b.ready)
 		}
@@ -127,7 +130,7 @@ func (b *Boot) commit(c Commit) {
 	for i := range c.Changes {
 		switch change := &c.Changes[i]; change.Resource {
 		case api.Nodes:
-			if node, ok := change.New.(*corev1.Node); !ok || usable(node) {
+			if node, ok := change.New.(*corev1.Node); !ok || usable(node) || b.cluster.topology.Existing.node(node.Name) != nil {
 				delete(b.notReady, change.Key)
 			} else {
 				b.notReady[change.Key] = true

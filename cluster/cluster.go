@@ -45,6 +45,7 @@ type Cluster struct {
 	outside     *podnetwork.Host            // nil until it is used
 	hasPolicies bool                        // whether a NetworkPolicy has been created
 	lastIP      int                         // of the nodes
+	existingIPs map[string]bool
 	kwoks       []*kwok
 	workstation *workstation
 
@@ -64,7 +65,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	}
 	c := &Cluster{
 		simulation: s, topology: t, network: network.New(s, t.Network), store: newStore(s), metrics: metrics.NewRegistry(),
-		nodes: map[string]*Node{}, podHosts: map[string]*podnetwork.Host{}, loads: load.New(s),
+		nodes: map[string]*Node{}, podHosts: map[string]*podnetwork.Host{}, loads: load.New(s), existingIPs: t.Existing.existingIPs(),
 	}
 	c.pods = podnetwork.New(c.network)
 	c.startCloud()
@@ -77,10 +78,11 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	}
 	c.watchTheWatches()
 	c.keepPromises()
-	if c.store.backup = t.Restore; t.Restore != nil {
-		s.World().After(0, func() { c.store.replace(t.Restore, s.Now()) })
+	if err := c.beginWith(&t); err != nil {
+		return nil, err
 	}
 	c.addDisks()
+	c.addExistingDisks()
 	c.startFleet()
 	c.startControlPlane()
 	c.workstation = newWorkstation(c)

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,13 +35,23 @@ type controlPlaneHost struct {
 
 func newControlPlaneHost(c *Cluster, i int) *controlPlaneHost {
 	plane := c.topology.ControlPlane
-	return &controlPlaneHost{cluster: c, index: i, machine: host.NewMachine(c.simulation, host.Config{
-		Name: fmt.Sprintf("cp-%d", i), Zone: plane.zone(i), Region: plane.Region, Cores: plane.Cores,
+	config := host.Config{
+		Name: c.machineName(fmt.Sprintf("cp-%d", i)), Zone: plane.zone(i), Region: plane.Region, Cores: plane.Cores,
 		Disk: disk.Config{SyncLatency: c.topology.fsyncLatency()},
-	})}
+	}
+	if i < len(plane.Hosts) {
+		e := c.topology.Existing.node(plane.Hosts[i])
+		config.Name, config.Zone, config.Region = e.Object.Name, cmp.Or(e.Zone(), config.Zone), cmp.Or(e.Region(), config.Region)
+	}
+	return &controlPlaneHost{cluster: c, index: i, machine: host.NewMachine(c.simulation, config)}
 }
 
-func (h *controlPlaneHost) ip() string { return fmt.Sprintf("192.168.0.%d", 10+h.index) }
+func (h *controlPlaneHost) ip() string {
+	if e := h.cluster.topology.Existing.node(h.machine.Name()); e != nil {
+		return e.IP
+	}
+	return fmt.Sprintf("192.168.0.%d", 10+h.index)
+}
 
 // startAPIServer returns the address at which the server listens.
 func (h *controlPlaneHost) startAPIServer() network.Address {
@@ -53,7 +64,7 @@ func (h *controlPlaneHost) startAPIServer() network.Address {
 		view.server = apiserver.Start(p, apiserver.Config{
 			Network: c.network, Address: at, Etcd: h.etcdEndpoints(), AdvertiseIP: h.ip(), Gates: c.topology.Gates,
 			Metrics: registry, Audit: c.topology.Audit, Detector: c.detector, WatchChecker: c.store.watchChecker, Settings: c.topology.APIServer,
-			MetricsAPI: metricsAddress,
+			MetricsAPI: c.metricsAddress(),
 			OnResponse: c.topology.OnResponse,
 			OnChange:   func(_ *apiserver.Server, r *api.Resource, key string) { view.changed(r, key) },
 		})

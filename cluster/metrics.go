@@ -13,15 +13,18 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metricsserver"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/network"
 )
 
 // metricsAddress is where API servers find the metrics APIs.
-const metricsAddress = "metrics-server:10250"
+func (c *Cluster) metricsAddress() network.Address {
+	return address(c.machineName("metrics-server"), 10250)
+}
 
 // startMetricsServer runs metrics-server on a machine beside the control plane, as managed clusters do.
 func (c *Cluster) startMetricsServer() {
 	c.besideControlPlane("metrics-server", c.topology.ControlPlane.Cores).Spawn("metrics-server", func(p *host.Process) {
-		metricsserver.Start(p, metricsserver.Config{Network: c.network, Address: metricsAddress, Cluster: (*measured)(c), Loads: c.loads})
+		metricsserver.Start(p, metricsserver.Config{Network: c.network, Address: c.metricsAddress(), Cluster: (*measured)(c), Loads: c.loads})
 	})
 }
 

@@ -1,12 +1,15 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
+	"github.com/fauxkube/fauxkube/cluster/internal/existing"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -19,7 +22,9 @@ type Node struct {
 	Pool string
 
 	zone    string
-	machine *host.Machine // nil with KWOK, like kubelet and proxy
+	pool    NodePool
+	like    *existing.Node // the existing node that this is, or is a copy of; nil for others
+	machine *host.Machine  // nil with KWOK, like kubelet and proxy
 	kubelet *kubelet.Node
 	proxy   *kubeproxy.Proxy // of the running incarnation
 	kwok    *kwok            // nil without KWOK
@@ -28,22 +33,35 @@ type Node struct {
 
 // start places a machine with a kubelet, a container runtime and a kube-proxy.
 func (n *Node) start(c *Cluster, p NodePool) {
+	if n.pool = p; n.like != nil {
+		p = p.like(n.like)
+	}
 	capacity := p.FullCapacity()
 	cores := capacity[corev1.ResourceCPU]
-	n.machine = host.NewMachine(c.simulation, host.Config{Name: n.Name, Zone: n.zone, Region: p.region(), Cores: int(max(cores.Value(), 1))})
-	ip := c.nextIP()
-	c.addInstance(machineInstance(n.machine, ip, p.Labels, capacity))
-	n.kubelet = kubelet.Spawn(n.machine, kubelet.Config{
+	if i := slices.Index(c.topology.ControlPlane.Hosts, n.Name); i >= 0 && i < len(c.hosts) {
+		n.machine = c.hosts[i].machine
+	} else {
+		n.machine = host.NewMachine(c.simulation, host.Config{Name: n.Name, Zone: n.zone, Region: p.region(), Cores: int(max(cores.Value(), 1))})
+	}
+	ip := c.ipOf(n.Name)
+	instance, config := machineInstance(n.machine, ip, p.Labels, capacity), kubelet.Config{
 		NodeName: n.Name, Network: c.network, Server: apiAddress, Metrics: c.metrics, NodeIP: ip,
 		Capacity: capacity, Labels: c.located(c.topology.withDriverLabels(p.labels(), n.zone, p.region()), n.zone, p.region()), ExternalCloud: c.cloud != nil, Taints: p.Taints, Settings: p.Kubelet, Disks: c.disks,
-		DeviceDrivers: p.DeviceDrivers, OnEviction: c.auditEvictions(n),
+		DeviceDrivers: p.DeviceDrivers, OnEviction: c.auditEvictions(n), Allocatable: p.Allocatable,
 		Runtime: runtime.Config{Catalogue: c.catalogue, Demand: c.loads, OnDevices: c.auditDevices(n.Name, capacity), OnStart: c.auditStart},
-	})
+	}
+	if e := c.topology.Existing; e != nil {
+		config.Usage = e.cluster.Usage
+	}
+	n.resemble(&config, instance)
+	c.addInstance(instance)
+	n.kubelet = kubelet.Spawn(n.machine, config)
 	settings := p.KubeProxy
 	c.joinPods(n.kubelet, ip, n.Proxy)
 	n.machine.Spawn("kube-proxy", func(p *host.Process) {
 		n.proxy = kubeproxy.Start(p, kubeproxy.Config{NodeName: n.Name, Network: c.network, Server: apiAddress, Metrics: c.metrics, Settings: settings})
 	})
+	n.stayDown(c)
 }
 
 // Machine is the node's machine; nil with KWOK.
@@ -97,14 +115,21 @@ func (n *Node) Up() bool {
 
 // AddPool adds nodes. A second pool of the same name continues the numbers of the first. The error names a node that exists already.
 func (c *Cluster) AddPool(p NodePool) error {
-	first := c.countNodes(p.Name)
+	return c.addNodes(p, c.countNodes(p.Name), c.topology.Existing.node)
+}
+
+// addNodes adds the nodes of a pool from a number on. like returns the existing node that one of them is or resembles, or nil.
+func (c *Cluster) addNodes(p NodePool, first int, like func(name string) *existing.Node) error {
 	var simulated []api.Object
 	for i := first; i < first+p.Count; i++ {
 		name := p.nodeName(i)
 		if c.nodes[name] != nil {
 			return fmt.Errorf("cluster: node pool %s: a node %s exists", p.Name, name)
 		}
-		n := &Node{Name: name, Pool: p.Name, zone: p.zone(i)}
+		n := &Node{Name: name, Pool: p.Name, zone: p.zone(i), pool: p, like: like(name)}
+		if n.like != nil {
+			n.zone = cmp.Or(n.like.Zone(), n.zone)
+		}
 		c.nodes[name] = n
 		if c.fleet != nil {
 			c.fleet.Adopt(name, p.Name, n.zone, p.MicroDollarsPerHour)
@@ -137,10 +162,17 @@ func (c *Cluster) countNodes(pool string) int {
 	return count
 }
 
-// nextIP returns an unused address for a node: 172.16.0.0/12 has a million of them.
-func (c *Cluster) nextIP() string {
-	c.lastIP++
-	return fmt.Sprintf("172.%d.%d.%d", 16+c.lastIP>>16, c.lastIP>>8&255, c.lastIP&255)
+// ipOf returns the address of an existing node, or an unused one: 172.16.0.0/12 has a million of them.
+func (c *Cluster) ipOf(node string) string {
+	if e := c.topology.Existing.node(node); e != nil {
+		return e.IP
+	}
+	for {
+		c.lastIP++
+		if ip := fmt.Sprintf("172.%d.%d.%d", 16+c.lastIP>>16, c.lastIP>>8&255, c.lastIP&255); !c.existingIPs[ip] {
+			return ip
+		}
+	}
 }
 
 // DeleteNode takes a machine out of the cluster: it loses its power for good. It does not delete the Node object: that is up to the

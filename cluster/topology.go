@@ -147,7 +147,7 @@ type NodePool struct {
 	KubeProxy *kubeproxy.Settings
 	// Stages simulates the nodes with KWOK stages instead of kubelets.
 	Stages *stages.Set
-	// Names are the nodes', in place of <pool>-<number>: as many as Count.
+	// Names are the nodes', in place of <pool>-<number>: as many as Count. With Topology.Existing there may be fewer.
 	Names []string
 	// NamePrefix replaces <pool>- in the nodes' names, e.g. to repeat a recording.
 	NamePrefix string
@@ -219,11 +219,11 @@ func (t Topology) Check() error {
 		if p.Count < 0 {
 			return fmt.Errorf("cluster: node pool %s: %d nodes", p.Name, p.Count)
 		}
-		if len(p.Names) != 0 && len(p.Names) != p.Count {
+		if len(p.Names) != 0 && len(p.Names) != p.Count && (t.Existing == nil || len(p.Names) > p.Count) {
 			return fmt.Errorf("cluster: node pool %s: %d names for %d nodes", p.Name, len(p.Names), p.Count)
 		}
 	}
-	return nil
+	return t.checkExisting()
 }
 
 func (t Topology) checkStoreOnly() error {

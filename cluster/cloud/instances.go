@@ -1,6 +1,7 @@
 package cloud
 
 import (
+	"cmp"
 	"errors"
 	"net/netip"
 
@@ -21,10 +22,12 @@ type Instance struct {
 	Addresses []corev1.NodeAddress
 	// Running reports whether the machine has power. A machine that crashed counts as stopped until it boots.
 	Running func() bool
+	// ProviderID, if set, is the ID that the machine has in a real cloud.
+	ProviderID string
 }
 
 // ID is the instance's name among all clouds: the node's spec.providerID.
-func (i *Instance) ID() string { return "fauxkube://" + i.Zone + "/" + i.Name }
+func (i *Instance) ID() string { return cmp.Or(i.ProviderID, "fauxkube://"+i.Zone+"/"+i.Name) }
 
 // Cloud is the state of a simulated cloud.
 type Cloud struct {

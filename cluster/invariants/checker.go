@@ -77,6 +77,8 @@ type Checker struct {
 	writes   writeTimes
 	// suspendedUntil is when checking resumes after a restore of etcd.
 	suspendedUntil sim.Time
+	// firstIsGiven means that the state at time 0 is not checked.
+	firstIsGiven bool
 	// clocksOff counts the clocks that faults have set wrong.
 	clocksOff int
 	// checks has an entry for each row of the table. starting is the one whose function is being called.
@@ -134,6 +136,9 @@ func (c *Checker) Reset(revision int64, now sim.Time) {
 	}
 	c.Commit(revision, now, nil)
 }
+
+// TakeFirstStateAsGiven leaves the objects unchecked that the store begins with. It is for those of a real cluster, whose history is unknown.
+func (c *Checker) TakeFirstStateAsGiven() { c.firstIsGiven = true }
 
 // Commit starts a new revision. The caller must then call Change for each of its changes. author is an *api.Author or
 // nil.
@@ -197,7 +202,7 @@ func (c *Checker) Starts(pod types.UID, key string, incarnation uint32) {
 type report func(o api.Object, format string, args ...any)
 
 func (c *Checker) report(check *Check, o api.Object, format string, args ...any) {
-	if c.now < c.suspendedUntil {
+	if c.now < c.suspendedUntil || c.now == 0 && c.firstIsGiven {
 		return
 	}
 	c.config.Found(&Violation{

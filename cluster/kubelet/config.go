@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/existing"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/volume"
@@ -24,9 +25,11 @@ type Config struct {
 
 	// Capacity is the node's capacity. Missing entries default to 110 pods and 100 GiB of disk.
 	Capacity corev1.ResourceList
-	Labels   map[string]string
-	Taints   []corev1.Taint // at registration
-	NodeIP   string
+	// Allocatable replaces what the settings leave of the resources that it names.
+	Allocatable corev1.ResourceList
+	Labels      map[string]string
+	Taints      []corev1.Taint // at registration
+	NodeIP      string
 	// PodCIDR is used until the node's spec contains one.
 	PodCIDR    string
 	ProviderID string
@@ -38,6 +41,12 @@ type Config struct {
 	Disks []*volume.Disks
 	// DeviceDrivers are the node's drivers for dynamic resource allocation.
 	DeviceDrivers []DeviceDriver
+
+	// Existing is set if the node ran before the simulation began. Like is the existing node whose software and limits it has. Capacity
+	// then gets no defaults.
+	Existing, Like *existing.Node
+	// Usage is what the containers of an existing cluster use.
+	Usage existing.Usage
 
 	// Settings are the kubelet's configuration; nil means DefaultSettings.
 	Settings *Settings
@@ -110,6 +119,8 @@ type Node struct {
 	prepared map[types.UID]map[types.UID]bool
 	// files are those that the kubelet has written to volumes of pods.
 	files map[types.UID]*podFiles
+	// stuck are the existing pods that were not ready. They keep their status until they are terminated.
+	stuck map[types.UID]bool
 	// used is true once a kubelet has run on the machine, and left its socket in the folder of device plugins.
 	used bool
 	// computesAllSyncs is for a test: see syncInputs.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/volume"
 )
 
 // deviceMountTime is how long the CSI driver takes to mount a disk on the node. Assumed.
@@ -78,13 +79,31 @@ func (d *disks) resolve(namespace, claim string, done func(volume corev1.UniqueV
 			switch {
 			case err != nil:
 				done("", fmt.Sprintf("error processing PVC %s/%s: failed to fetch PV %s from API server: %v", namespace, claim, name, err))
-			case o.(*corev1.PersistentVolume).Spec.CSI == nil:
+			case !d.mustAttach(o.(*corev1.PersistentVolume).Spec.CSI):
 				done("", "")
 			default:
 				done(api.UniqueVolumeName(o.(*corev1.PersistentVolume).Spec.CSI), "")
 			}
 		})
 	})
+}
+
+// mustAttach reports whether a volume is attached to the node before it is mounted.
+func (d *disks) mustAttach(source *corev1.CSIPersistentVolumeSource) bool {
+	return source != nil && !slices.ContainsFunc(d.kubelet.config.Disks, func(d *volume.Disks) bool { return d.Driver == source.Driver && d.WithoutAttach })
+}
+
+// onNode is what a driver says of itself in the node's CSINode. On a node like an existing one, it has the same limit and topology.
+func (d *disks) onNode(disks *volume.Disks, node string) storagev1.CSINodeDriver {
+	if like := d.kubelet.config.Like; like != nil {
+		for _, driver := range like.Drivers {
+			if driver.Name == disks.Driver {
+				driver.NodeID = node
+				return driver
+			}
+		}
+	}
+	return disks.OnNode(node)
 }
 
 // migratedPlugins are the built-in volume plugins whose volumes CSI drivers handle, as a CSINode lists them.
@@ -102,7 +121,7 @@ func (d *disks) register(node *corev1.Node) {
 	d.csiNode = node.UID
 	var drivers []storagev1.CSINodeDriver
 	for _, disks := range d.kubelet.config.Disks {
-		drivers = append(drivers, disks.OnNode(node.Name))
+		drivers = append(drivers, d.onNode(disks, node.Name))
 	}
 	csiNode := &storagev1.CSINode{
 		ObjectMeta: metav1.ObjectMeta{

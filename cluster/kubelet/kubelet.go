@@ -66,6 +66,8 @@ type Kubelet struct {
 	// preemptor is the critical pod for which others are being terminated, or "".
 	preemptor types.UID
 	bugs      bugs
+	// inherited are the existing pods that have no worker yet, as the store began with them.
+	inherited map[types.UID]*corev1.Pod
 }
 
 type operations struct{ sync, status, probe, relist host.Op }
@@ -81,7 +83,9 @@ type instruments struct {
 
 // start starts a kubelet in the current incarnation of p.
 func start(p *host.Process, c Config, n *Node) *Kubelet {
-	c.Capacity = fullCapacity(c.Capacity)
+	if c.Like == nil {
+		c.Capacity = fullCapacity(c.Capacity)
+	}
 	if c.Settings == nil {
 		c.Settings = api.Ptr(DefaultSettings())
 	}
@@ -105,10 +109,10 @@ func start(p *host.Process, c Config, n *Node) *Kubelet {
 	k.pressure = newPressure(k)
 	k.images = imageCollector{kubelet: k}
 	k.claims = claimManager{kubelet: k}
+	k.node.kubelet = k
 	if c.PodCIDR != "" {
 		k.setPodCIDR(c.PodCIDR)
 	}
-	k.node.kubelet = k
 	k.listen()
 	k.limitMemory()
 	k.record(k.nodeRef, corev1.EventTypeNormal, "Starting", "Starting kubelet.")

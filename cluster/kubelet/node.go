@@ -56,14 +56,19 @@ type nodeKeeper struct {
 func (n *nodeKeeper) prepare(k *Kubelet) {
 	*n = nodeKeeper{
 		kubelet: k, backoff: registerBackoff, dirty: true, fastSince: k.now(),
-		info: systemInfo(k.config.NodeName, k.machine.boots), allocates: allocatableOf(k.config.Capacity, k.settings),
+		info: systemInfo(k.config.NodeName, k.machine.boots), allocates: k.allocatable(k.config.Capacity),
 	}
 	n.newMachine, k.machine.used = !k.machine.used, true
+	n.info = likeInfo(n.info, k.config.Like, k.config.Existing != nil && k.machine.boots == 1)
 	n.imagesChanged()
 	n.checkRuntime()
 }
 
 func (n *nodeKeeper) start(k *Kubelet) {
+	if k.continues() {
+		n.done()
+		return
+	}
 	n.register()
 	k.process.After(fastStatusPeriod, n.fast)
 }
@@ -144,6 +149,7 @@ func (n *nodeKeeper) facts(old *corev1.NodeStatus) *facts {
 	}
 	f.addresses = append(f.addresses, corev1.NodeAddress{Type: corev1.NodeHostName, Address: k.config.NodeName})
 	f.keepsAddresses = k.config.ExternalCloud
+	f.keepConditions(k.config.Existing)
 	return f
 }
 
@@ -156,6 +162,9 @@ func (n *nodeKeeper) complaints() []string {
 		out = append(out, "container runtime is down")
 	}
 	if message := n.kubelet.networkError(); message != "" {
+		out = append(out, message)
+	}
+	if message := n.kubelet.existingComplaint(); message != "" {
 		out = append(out, message)
 	}
 	if n.kubelet.shuttingDown {

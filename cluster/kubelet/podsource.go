@@ -51,6 +51,10 @@ func (s *podSource) start(k *Kubelet) {
 		Delete: func(o api.Object) { s.removed(o.(*corev1.Pod)) },
 	})
 	nodes.Start()
+	if k.continues() {
+		k.inherit()
+	}
+	s.take(k.existingStaticPods())
 	for _, static := range k.config.StaticPods {
 		s.take([]*corev1.Pod{k.staticPod(static)})
 	}
@@ -62,6 +66,7 @@ func (s *podSource) start(k *Kubelet) {
 		early := s.early
 		s.early = nil
 		s.take(early)
+		k.forgetInherited()
 		maps.DeleteFunc(k.machine.allocations, func(uid types.UID, _ allocation) bool { return s.pods[uid] == nil })
 		maps.DeleteFunc(k.machine.files, func(uid types.UID, _ *podFiles) bool { return s.pods[uid] == nil })
 		k.sweep.request()
@@ -90,6 +95,8 @@ func (s *podSource) take(pods []*corev1.Pod) {
 		switch {
 		case podstatus.IsMirror(pod):
 			s.mirrorChanged(pod, pod)
+		case s.kubelet.inherited[pod.UID] != nil:
+			s.kubelet.resume(pod)
 		case s.kubelet.preemptor != "":
 			s.held = append(s.held, pod)
 		case s.terminating(pod), api.IsPodTerminal(pod) && !s.kubelet.bugs.admitsFinished:

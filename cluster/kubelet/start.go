@@ -90,13 +90,7 @@ func (r *round) create(c *corev1.Container, finish func(podstatus.Reason, error)
 		attempt = before.RestartCount + 1
 		w.removeOld(r.rt, c.Name)
 	}
-	spec := runtime.Container{
-		Pod: w.uid, Sandbox: r.sandbox, Name: c.Name, Image: c.Image, RestartCount: attempt, SpecHash: specHash(c),
-		ToCompletion: w.toCompletion(c), Resources: effectiveResources(w.pod, c), Written: k.written(w.pod, c),
-		OOMScoreAdj: oomScoreAdj(w.pod, c, k.config.Capacity.Memory().Value()),
-		Ports:       runtime.PortsOf(c),
-	}
-	k.runtime.CreateContainer(k.process, spec, func(id string, err error) {
+	k.runtime.CreateContainer(k.process, w.describe(c, r.sandbox, attempt), func(id string, err error) {
 		if err != nil {
 			k.containerEvent(w.pod, c, corev1.EventTypeWarning, "Failed", "Error: "+withoutCode(err))
 			finish(podstatus.Reason{Err: errCreate, Message: withoutCode(err)}, errors.New(errCreate))
@@ -115,6 +109,17 @@ func (r *round) create(c *corev1.Container, finish func(podstatus.Reason, error)
 			r.afterStart(c, id, finish)
 		})
 	})
+}
+
+// describe describes a container for the runtime.
+func (w *worker) describe(c *corev1.Container, sandbox string, attempt int32) runtime.Container {
+	k := w.kubelet
+	return runtime.Container{
+		Pod: w.uid, Sandbox: sandbox, Name: c.Name, Image: c.Image, RestartCount: attempt, SpecHash: specHash(c),
+		ToCompletion: w.toCompletion(c), Resources: effectiveResources(w.pod, c), Written: k.written(w.pod, c),
+		OOMScoreAdj: oomScoreAdj(w.pod, c, k.config.Capacity.Memory().Value()),
+		Ports:       runtime.PortsOf(c), Measured: k.config.Usage.Of(w.pod, c.Name),
+	}
 }
 
 // toCompletion reports whether the pod waits for the container to terminate. This is the case for init containers

@@ -42,7 +42,7 @@ func (w *worker) status(rt *runtime.PodStatus, terminal bool) corev1.PodStatus {
 
 // sync brings the pod closer to its spec: it updates the status, mounts volumes, and executes the required actions.
 func (w *worker) sync() {
-	if w.unchanged() {
+	if w.kubelet.machine.stuck[w.uid] || w.unchanged() {
 		w.done(nil, false)
 		return
 	}
@@ -194,10 +194,7 @@ func (r *round) createSandbox() {
 
 func (r *round) runSandbox() {
 	w, k := r.worker, r.worker.kubelet
-	k.runtime.RunSandbox(k.process, runtime.Sandbox{
-		UID: w.uid, Namespace: w.pod.Namespace, Name: w.pod.Name, Attempt: r.actions.attempt, HostNetwork: w.pod.Spec.HostNetwork,
-		Devices: k.devices.of(w.uid), MemoryLimit: memoryLimit(w.pod), HostPorts: runtime.HostPortsOf(w.pod),
-	}, func(id string, err error) {
+	k.runtime.RunSandbox(k.process, w.sandbox(r.actions.attempt), func(id string, err error) {
 		if err != nil {
 			if !w.terminating {
 				k.event(w.pod, corev1.EventTypeWarning, "FailedCreatePodSandBox", fmt.Sprintf("Failed to create pod sandbox: %v", err))
@@ -210,6 +207,14 @@ func (r *round) runSandbox() {
 		k.sandboxReady(w)
 		r.startInit(0)
 	})
+}
+
+// sandbox describes the pod's sandbox for the runtime.
+func (w *worker) sandbox(attempt uint32) runtime.Sandbox {
+	return runtime.Sandbox{
+		UID: w.uid, Namespace: w.pod.Namespace, Name: w.pod.Name, Attempt: attempt, HostNetwork: w.pod.Spec.HostNetwork,
+		Devices: w.kubelet.devices.of(w.uid), MemoryLimit: memoryLimit(w.pod), HostPorts: runtime.HostPortsOf(w.pod),
+	}
 }
 
 // memoryLimit returns the memory limit of the pod's cgroup: the pod-level limit, or else the sum of its containers'

@@ -68,12 +68,7 @@ func (k *Kubelet) update(pod *corev1.Pod, kind updateKind) {
 		pod = asNew(pod)
 	}
 	if w == nil {
-		w = &worker{kubelet: k, uid: pod.UID, created: k.now(), seen: k.runtime.Status(pod.UID), reasons: map[string]podstatus.Reason{}}
-		w.seenAt = k.now()
-		if api.IsPodTerminal(pod) && len(w.seen.Running()) == 0 {
-			w.terminating, w.terminated = true, true // The pod had already terminated before this kubelet started.
-		}
-		k.workers[pod.UID] = w
+		w = k.newWorker(pod)
 	} else if w.terminating && kind == updateCreate {
 		w.restart = true
 		return
@@ -85,6 +80,16 @@ func (k *Kubelet) update(pod *corev1.Pod, kind updateKind) {
 	w.decideTermination(pod, kind)
 	w.pending, w.cause = true, k.process.Cause()
 	w.wake()
+}
+
+func (k *Kubelet) newWorker(pod *corev1.Pod) *worker {
+	w := &worker{kubelet: k, uid: pod.UID, created: k.now(), seen: k.runtime.Status(pod.UID), reasons: map[string]podstatus.Reason{}}
+	w.seenAt = k.now()
+	if api.IsPodTerminal(pod) && len(w.seen.Running()) == 0 {
+		w.terminating, w.terminated = true, true // The pod had already terminated before this kubelet started.
+	}
+	k.workers[pod.UID] = w
+	return w
 }
 
 // kill terminates a pod that no longer exists in the API.

@@ -65,7 +65,12 @@ type Container struct {
 	Written []Written
 	// Ports are those that the pod's spec names for the container; see PortsOf.
 	Ports []Port
+	// Measured is nil if nobody has measured what the container uses.
+	Measured *Measured
 }
+
+// The measurement follows from the pod.
+var _ = content.Leave[Container]("Measured")
 
 // memoryLimit returns the limit of a container's memory in bytes; 0 means none.
 func memoryLimit(r *corev1.ResourceRequirements) int64 {
@@ -109,7 +114,7 @@ func (r *Runtime) CreateContainer(caller *host.Process, spec Container, done fun
 }
 
 func (r *Runtime) record(p *pod, spec Container) *container {
-	image := r.lookup(spec.Image, Creating)
+	image := r.measuredImage(r.lookup(spec.Image, Creating), &spec)
 	n := &container{runtime: r, uid: spec.Pod, image: image, toCompletion: spec.ToCompletion, oomScoreAdj: spec.OOMScoreAdj, written: spec.Written, ports: spec.Ports, ContainerStatus: ContainerStatus{
 		ID: r.identifier("container", spec.Pod, spec.Name), Name: spec.Name, Sandbox: spec.Sandbox,
 		RestartCount: spec.RestartCount, SpecHash: spec.SpecHash, State: Created, CreatedAt: r.daemon.Wall(),

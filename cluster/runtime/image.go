@@ -149,6 +149,7 @@ type Use struct {
 	// AssumedUsage means that a decision depended on what the containers use, and nothing says how much that is.
 	AssumedUsage   bool
 	requestsUseCPU bool
+	measured       bool // whether the CPU and memory of some containers were measured
 	// AssumedHook means that the command of a lifecycle hook was assumed to end at once, because nothing says how long it takes.
 	AssumedHook bool
 	// applied are the parts of the description that apply to a container: "preStop", "postStart", and the paths of volumes.

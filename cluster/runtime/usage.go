@@ -151,6 +151,9 @@ const ResourceProcesses corev1.ResourceName = "pids"
 // DependOn records that a decision depended on how much of a resource the containers of an image use: cpu, memory,
 // ephemeral-storage or pids. If the scenario doesn't say how much that is, the report names the image.
 func (c *Catalogue) DependOn(image string, resource corev1.ResourceName) {
+	if u := c.used[image]; u != nil && u.measured && (resource == corev1.ResourceCPU || resource == corev1.ResourceMemory) {
+		return
+	}
 	if i, _ := c.Lookup(image); !i.states(resource) && (resource != corev1.ResourceCPU || !c.use(image).requestsUseCPU) {
 		c.use(image).AssumedUsage = true
 	}

@@ -14,9 +14,11 @@ import (
 type Disks struct {
 	// Driver is the driver's name.
 	Driver string
-	byName map[string]*Disk
-	byID   map[string]*Disk
-	faults []*Fault
+	// WithoutAttach means that volumes are mounted without being attached first, as network file systems are.
+	WithoutAttach bool
+	byName        map[string]*Disk
+	byID          map[string]*Disk
+	faults        []*Fault
 }
 
 // Disk is one of them.
@@ -25,8 +27,9 @@ type Disk struct {
 	ID    string
 	Bytes int64
 	Zone  string
-	// Nodes are those to which the disk is attached: at most one.
-	Nodes []string
+	// Nodes are those to which the disk is attached: at most one, unless it is Shared.
+	Nodes  []string
+	Shared bool
 	// Files are the contents of the files on the disk, by path.
 	Files map[string]string
 }
@@ -76,6 +79,12 @@ func (d *Disks) Create(t *sim.Task, p *host.Process, name string, bytes int64, z
 	return disk, nil
 }
 
+// Adopt adds a disk that was created before the simulation began. It has no files.
+func (d *Disks) Adopt(disk Disk) {
+	disk.Nodes, disk.Files = slices.Clone(disk.Nodes), map[string]string{}
+	d.byID[disk.ID] = &disk
+}
+
 // Delete deletes a disk; one that is gone already is no error.
 func (d *Disks) Delete(t *sim.Task, p *host.Process, name, id string) error {
 	wait(t, p, purposeDelete, deleteTime)
@@ -99,7 +108,7 @@ func (d *Disks) Attach(t *sim.Task, p *host.Process, id, node string, shared boo
 	case disk == nil:
 		return "", fmt.Errorf("rpc error: code = NotFound desc = disk %s does not exist", id)
 	case slices.Contains(disk.Nodes, node):
-	case len(disk.Nodes) > 0 && !shared:
+	case len(disk.Nodes) > 0 && !shared && !disk.Shared:
 		return "", fmt.Errorf("rpc error: code = FailedPrecondition desc = disk %s is attached to node %s", id, disk.Nodes[0])
 	default:
 		disk.Nodes = append(disk.Nodes, node)

@@ -26,9 +26,17 @@ const NodeLimit = 25
 // OnNode is what the driver says of itself in a node's CSINode.
 func (d *Disks) OnNode(node string) storagev1.CSINodeDriver {
 	t, _ := topologyOf(d.Driver)
+	if d.WithoutAttach {
+		return storagev1.CSINodeDriver{Name: d.Driver, NodeID: node}
+	}
 	return storagev1.CSINodeDriver{
 		Name: d.Driver, NodeID: node, TopologyKeys: t.keys(), Allocatable: &storagev1.VolumeNodeResources{Count: api.Ptr(int32(NodeLimit))},
 	}
+}
+
+// AttacherFinalizer returns the finalizer with which a driver's attacher protects volumes and their attachments.
+func AttacherFinalizer(driver string) string {
+	return "external-attacher/" + strings.ReplaceAll(driver, ".", "-")
 }
 
 // IDOf returns the disk that a node's status lists under a name, or "" if it is another driver's volume.

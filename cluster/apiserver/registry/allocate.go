@@ -44,7 +44,7 @@ func allocateService(ctx *Context, obj, old api.Object) field.ErrorList {
 	}
 	taken := serviceUse{}
 	taken.collect(ctx, s)
-	errs := allocateAddress(ctx, s, taken)
+	errs := allocateAddress(ctx, s, old, taken)
 	defaultFamilies(s)
 	if needsHealthCheck(s) {
 		errs = append(errs, allocateHealthCheck(ctx, s, taken)...)
@@ -104,11 +104,12 @@ func (u *serviceUse) collect(ctx *Context, except *corev1.Service) {
 	})
 }
 
-func allocateAddress(ctx *Context, s *corev1.Service, taken serviceUse) field.ErrorList {
+func allocateAddress(ctx *Context, s *corev1.Service, old api.Object, taken serviceUse) field.ErrorList {
 	switch {
 	case s.Spec.ClusterIP == corev1.ClusterIPNone:
 	case s.Spec.ClusterIP == "":
 		s.Spec.ClusterIP = drawAddress(ctx, taken)
+	case old != nil && s.Spec.ClusterIP == old.(*corev1.Service).Spec.ClusterIP: // It may come from a cluster with another range.
 	default:
 		if errs := checkAddress(s.Spec.ClusterIP, taken); len(errs) > 0 {
 			return errs

@@ -1,7 +1,6 @@
 package attacher
 
 import (
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -42,7 +41,7 @@ type Controller struct {
 
 // New returns an attacher of disks that has not been started.
 func New(disks *volume.Disks) controller.Controller {
-	return &Controller{disks: disks, finalizer: "external-attacher/" + strings.ReplaceAll(disks.Driver, ".", "-")}
+	return &Controller{disks: disks, finalizer: volume.AttacherFinalizer(disks.Driver)}
 }
 
 // Start implements controller.Controller.

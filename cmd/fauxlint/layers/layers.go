@@ -49,7 +49,8 @@ var components = []component{
 	{"cluster/cloud", nil},
 	{"cluster/autoscaler", []string{"cluster/cloud", "cluster/controller"}}, // They are written like controllers.
 	{"cluster/scheduler", nil},
-	{"cluster/kubelet", []string{"cluster/runtime", "cluster/volume"}},
+	{"cluster/kubelet", []string{"cluster/runtime", "cluster/volume", "cluster/internal/existing"}},
+	{"cluster/internal/existing", []string{"cluster/kubelet/podstatus", "cluster/runtime", "cluster/volume"}}, // It is what kubelets begin with.
 	{"cluster/runtime", nil},
 	{"cluster/kubeproxy", nil},
 	{"cluster/dns", nil},
