@@ -8,7 +8,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
@@ -119,7 +121,9 @@ func (w *twin) node(name string) *corev1.Node {
 }
 
 func (w *twin) deletePod(name string) {
-	w.do(func(t *sim.Task) error { return client.Delete(t, w.c.Kubectl(), api.Pods, "default", name, &metav1.DeleteOptions{}) })
+	w.do(func(t *sim.Task) error {
+		return client.Delete(t, w.c.Kubectl(), api.Pods, "default", name, &metav1.DeleteOptions{})
+	})
 }
 
 func TestExisting(t *testing.T) {
@@ -127,6 +131,7 @@ func TestExisting(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *original){
 		"left alone": existingStaysStill, "foreign addresses": existingGetsAddresses, "volumes": existingVolumesMove, "broken": existingStaysBroken,
 		"control plane": existingHostsControlPlane, "copy of a node": existingNodeIsCopied, "usage": existingUsageApplies,
+		"budget with an empty selector": existingBudgetSelectsAll,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, o) })
 	}
@@ -245,4 +250,24 @@ func existingUsageApplies(t *testing.T, o *original) {
 	if !slices.Contains(w.writes, "Pod default/db-0") {
 		t.Errorf("db-0 was not evicted: %v", w.writes)
 	}
+}
+
+func existingBudgetSelectsAll(t *testing.T, o *original) {
+	budget := &policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Name: "all", Namespace: "default"},
+		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}, MinAvailable: api.Ptr(intstr.FromInt32(5))},
+	}
+	w := o.start(t, o.prepare(t, nil))
+	w.do(func(t *sim.Task) error {
+		_, err := client.Create(t, w.c.Kubectl(), api.PodDisruptionBudgets, budget)
+		return err
+	})
+	w.do(func(t *sim.Task) error {
+		eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "db-0", Namespace: "default"}}
+		r := &api.Request{Verb: api.VerbCreate, Resource: api.Pods, Subresource: "eviction", Namespace: "default", Name: "db-0", Object: eviction}
+		if _, err := w.c.Kubectl().Do(t, r); !apierrors.IsTooManyRequests(err) {
+			return fmt.Errorf("the eviction was not refused: %w", err)
+		}
+		return nil
+	})
 }

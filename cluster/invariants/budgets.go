@@ -83,7 +83,7 @@ func isSatisfied(b *policyv1.PodDisruptionBudget) bool {
 func (c *Checker) budgetOf(pod *corev1.Pod) (found *policyv1.PodDisruptionBudget) {
 	c.config.Store.InNamespace(api.PodDisruptionBudgets, pod.Namespace, func(o api.Object) bool {
 		b := o.(*policyv1.PodDisruptionBudget)
-		if s := api.Selector(b.Spec.Selector); !s.Empty() && s.Matches(labels.Set(pod.Labels)) {
+		if api.Selector(b.Spec.Selector).Matches(labels.Set(pod.Labels)) {
 			found = b
 		}
 		return found == nil

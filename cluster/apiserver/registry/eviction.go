@@ -107,7 +107,7 @@ func budgetsOf(ctx *Context, pod *corev1.Pod) []*policyv1.PodDisruptionBudget {
 	ctx.Lookup.Each(api.PodDisruptionBudgets, pod.Namespace, func(o api.Object) bool {
 		b := o.(*policyv1.PodDisruptionBudget)
 		sel := api.Selector(b.Spec.Selector)
-		if !sel.Empty() && sel.Matches(labels.Set(pod.Labels)) {
+		if sel.Matches(labels.Set(pod.Labels)) {
 			found = append(found, b)
 		}
 		return true
