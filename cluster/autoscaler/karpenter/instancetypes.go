@@ -38,6 +38,26 @@ type instanceType struct {
 // IsBuiltIn reports whether the table has the built-in types, whose prices are assumed. It is false for nil.
 func (t *InstanceTypes) IsBuiltIn() bool { return t != nil && t.builtIn }
 
+// BuiltInPrices says where the on-demand prices of the built-in types come from. Their spot prices are not from there, but assumed.
+const BuiltInPrices = "Amazon EC2 on demand in us-east-1 on 2026-07-06, as karpenter-provider-aws v1.14.1 lists them"
+
+// Types returns the rows of the table. They share their maps with it.
+func (t *InstanceTypes) Types() []InstanceType {
+	rows := make([]InstanceType, len(t.types))
+	for i := range t.types {
+		rows[i] = t.types[i].InstanceType
+	}
+	return rows
+}
+
+// Type returns the row with a name.
+func (t *InstanceTypes) Type(name string) (row InstanceType, found bool) {
+	if i := slices.IndexFunc(t.types, func(t instanceType) bool { return t.Name == name }); i >= 0 {
+		return t.types[i].InstanceType, true
+	}
+	return row, false
+}
+
 // NewInstanceTypes returns a table. Without rows, it has common types of Amazon EC2. Without zones, the types are offered in the zones
 // that a NodePool lists, or else in those of the cluster. The error is a *FieldError.
 func NewInstanceTypes(rows []InstanceType, zones []string) (*InstanceTypes, error) {
