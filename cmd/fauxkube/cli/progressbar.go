@@ -18,6 +18,11 @@ type progressBar struct {
 
 // newProgressBar is for all runs, of which some are left.
 func (a *app) newProgressBar(all, left int, quiet bool) *progressBar {
+	return a.newProgressBarOf("runs", all, left, quiet)
+}
+
+// newProgressBarOf counts other things than runs.
+func (a *app) newProgressBarOf(things string, all, left int, quiet bool) *progressBar {
 	if quiet || !isTerminal(a.err.file) || left == 0 {
 		return nil
 	}
@@ -32,7 +37,7 @@ func (a *app) newProgressBar(all, left int, quiet bool) *progressBar {
 	}
 	container := mpb.New(options...)
 	bar := container.AddBar(int64(all), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.CountersNoUnit("%d of %d runs ")), mpb.AppendDecorators(decor.Any(timeLeft)))
+		mpb.PrependDecorators(decor.CountersNoUnit("%d of %d "+things+" ")), mpb.AppendDecorators(decor.Any(timeLeft)))
 	bar.SetCurrent(before)
 	return &progressBar{container, bar}
 }

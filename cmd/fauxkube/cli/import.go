@@ -1,0 +1,166 @@
+package cli
+
+import (
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/importer"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+)
+
+type importFlags struct {
+	output, kubeconfig, context, from string
+	anonymize, quiet                  bool
+}
+
+func (a *app) importCommand() *cobra.Command {
+	f := &importFlags{}
+	c := &cobra.Command{
+		Use:   "import -o FILE",
+		Short: "Read your cluster into a file for --cluster",
+		Long: `Read the objects of a live cluster into a file, from which --cluster starts a twin. It sends only get and list requests,
+one at a time. Where a kind is forbidden it goes on, and says what is missing.
+
+The values of Secrets, ConfigMaps, environment variables, commands and arguments become keyed hashes. The key is not stored.
+Names stay, unless you give --anonymize.
+
+Exit status: 0 the file was written; 2 it was not; 130 interrupted.`,
+		Example: `  fauxkube import -o cluster.json.gz                         the current context of your kubeconfig
+  fauxkube import --context prod --anonymize -o bug.json.gz  a file for a bug report
+  fauxkube import --from bundle.tar.gz -o cluster.json.gz    convert and hash a dump that you have`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 0 || f.output == "" {
+				return errors.New("import takes no arguments and requires -o FILE, such as -o cluster.json.gz; see `fauxkube import --help`")
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, _ []string) error { return a.importCluster(c.Context(), f) },
+	}
+	flags := c.Flags()
+	flags.StringVarP(&f.output, "output", "o", "", "`FILE` to write, compressed if its name ends in .gz; - is standard output")
+	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default: $KUBECONFIG, or ~/.kube/config)")
+	flags.StringVar(&f.context, "context", "", "`NAME` of the context in the kubeconfig (default: its current one)")
+	flags.StringVar(&f.from, "from", "", "read this `PATH` instead of a live cluster: kubectl's output, a support bundle, or an earlier import")
+	flags.BoolVar(&f.anonymize, "anonymize", false, "also replace names, labels, images and addresses")
+	flags.BoolVarP(&f.quiet, "quiet", "q", false, "show no progress bar")
+	return c
+}
+
+func (a *app) importCluster(ctx context.Context, f *importFlags) error {
+	if f.from != "" && (f.kubeconfig != "" || f.context != "") {
+		return errors.New("--from reads a dump, and --kubeconfig and --context select a live cluster: give only one of the two")
+	}
+	out, err := a.createPrivate("--output", f.output)
+	if err != nil {
+		return err
+	}
+	defer out.discard()
+	d, err := a.readForImport(ctx, f)
+	var notes []string
+	if err == nil {
+		notes = importNotes(d) // The user sees the real names.
+		err = importer.Scrub(ctx, d, f.anonymize)
+	}
+	if err == nil {
+		err = writeDump(out, d)
+	}
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if err != nil {
+		return err
+	}
+	if err := out.commitPrivate(); err != nil {
+		return err
+	}
+	return a.showImport(out, d, notes)
+}
+
+func (a *app) readForImport(ctx context.Context, f *importFlags) (*dump.Dump, error) {
+	if f.from != "" {
+		return batch.Promptly(ctx, func(context.Context) (*dump.Dump, error) { return dump.Read(nil, f.from) })
+	}
+	cluster, err := importer.Connect(f.kubeconfig, f.context)
+	if err != nil {
+		return nil, err
+	}
+	var bar *progressBar
+	defer func() { bar.stop() }()
+	return cluster.Fetch(ctx, func(done, all int) {
+		if done == 0 { // Until now, a credential plugin may have asked questions.
+			bar = a.newProgressBarOf("kinds", all, all, f.quiet)
+		} else {
+			bar.step()
+		}
+	})
+}
+
+// writeDump leaves an error of the file to commit.
+func writeDump(out *output, d *dump.Dump) (err error) {
+	if strings.HasSuffix(out.path, ".gz") {
+		compressed := gzip.NewWriter(out)
+		err = errors.Join(d.Write(compressed), compressed.Close())
+	} else {
+		err = d.Write(out)
+	}
+	if out.err != nil {
+		return nil
+	}
+	return err
+}
+
+func countOf(d *dump.Dump, r *api.Resource) (n int) {
+	for _, o := range d.Objects {
+		if api.ResourceOf(o) == r {
+			n++
+		}
+	}
+	return n
+}
+
+func importNotes(d *dump.Dump) (notes []string) {
+	if countOf(d, api.Nodes) == 0 {
+		notes = append(notes, "there are no nodes in the file, so no twin can start from it: it takes the permission to list nodes")
+	}
+	for _, n := range d.Notes() {
+		notes = append(notes, n.Message)
+	}
+	if len(d.Usage) == 0 {
+		notes = append(notes, "metrics.k8s.io gave no usage, so the twin does not know what containers use")
+	}
+	if v, err := version.ParseGeneric(d.ServerVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		notes = append(notes, "the cluster is older than v1.30, and the twin behaves like v1.36")
+	}
+	return notes
+}
+
+func (a *app) showImport(out *output, d *dump.Dump, notes []string) error {
+	contents := fmt.Sprintf("%s: %s, %s and %s of %s", out.path, layout.Count(countOf(d, api.Nodes), "node"), layout.Count(countOf(d, api.Pods), "pod"),
+		layout.Count(len(d.Objects)+len(d.Custom)-countOf(d, api.Nodes)-countOf(d, api.Pods), "other object"), d.Source)
+	if d.ServerVersion != "" {
+		contents += " (" + d.ServerVersion + ")"
+	}
+	privacy := "Values are hashed. Names, labels, images and addresses are not: --anonymize replaces them too."
+	if d.Anonymized {
+		privacy = "Values are hashed and names are replaced. The numbers and sizes of nodes and pods are the real ones."
+	}
+	lines := []string{contents, privacy}
+	for _, note := range notes {
+		lines = append(lines, layout.Wrap(note, "note: ", "      ", a.out.width())...)
+	}
+	if out.replaces() && countOf(d, api.Nodes) > 0 {
+		lines = append(lines, "Next: "+layout.Command("fauxkube", "drill", "--cluster", out.path, "--html", "drill.html"))
+	}
+	_, err := io.WriteString(a.out, layout.Printable(strings.Join(lines, "\n"))+"\n")
+	return err
+}

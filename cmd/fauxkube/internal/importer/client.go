@@ -1,0 +1,205 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	_ "k8s.io/client-go/plugin/pkg/client/auth/oidc" // kubectl has it built in.
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+const (
+	// The rate is kube-controller-manager's default for each of its controllers (--kube-api-qps and --kube-api-burst).
+	requestsPerSecond, burst = 20, 30
+	// pageSize is kubectl's --chunk-size.
+	pageSize = "500"
+	// requestTimeout is a little more than kube-apiserver's --request-timeout.
+	requestTimeout = 70 * time.Second
+	// attempts is how often a request is sent that fails with an error of the server, and how often a list is begun.
+	attempts   = 3
+	retryPause = 200 * time.Millisecond
+)
+
+// Cluster is a connection to the cluster of a kubeconfig's context.
+type Cluster struct {
+	// Context is the name of the context.
+	Context   string
+	namespace string
+	client    *rest.RESTClient
+	// versions has the versions of each API group, the preferred one first, and resources the answers of discovery.
+	versions  map[string][]string
+	resources map[schema.GroupVersion]discovered
+}
+
+type discovered struct {
+	resources []metav1.APIResource
+	err       error
+}
+
+// Connect loads a kubeconfig, and sends no request. Empty arguments select the file and the context that kubectl would.
+func Connect(kubeconfig, contextName string) (*Cluster, error) {
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath, rules.MigrationRules, rules.WarnIfAllMissing = kubeconfig, nil, false
+	file, err := rules.Load()
+	if err != nil {
+		return nil, fmt.Errorf("the kubeconfig cannot be read: %w", err)
+	}
+	if contextName == "" {
+		contextName = file.CurrentContext
+	}
+	if file.Contexts[contextName] == nil {
+		files, known := strings.Join(rules.GetLoadingPrecedence(), ", "), strings.Join(slices.Sorted(maps.Keys(file.Contexts)), ", ")
+		switch {
+		case known == "":
+			return nil, fmt.Errorf("there is no kubeconfig with a context in %s: name one with --kubeconfig", files)
+		case contextName == "":
+			return nil, fmt.Errorf("%s has no current context: give --context with one of %s", files, known)
+		}
+		return nil, fmt.Errorf("%s has no context %q: give --context with one of %s", files, contextName, known)
+	}
+	loaded := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules)
+	c := &Cluster{Context: contextName, namespace: file.Contexts[contextName].Namespace, resources: map[schema.GroupVersion]discovered{}}
+	config, err := loaded.ClientConfig()
+	if err == nil {
+		config.QPS, config.Burst, config.Timeout, config.UserAgent = requestsPerSecond, burst, requestTimeout, "fauxkube-import"
+		config.NegotiatedSerializer, config.WarningHandler = api.Codecs.WithoutConversion(), rest.NoWarnings{}
+		c.client, err = rest.UnversionedRESTClientFor(config)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the context %q cannot be used: %w", contextName, err)
+	}
+	return c, nil
+}
+
+// get is the only function that sends requests. client-go waits and repeats a request that is answered with Retry-After.
+func (c *Cluster) get(ctx context.Context, path string, query map[string]string, out any) error {
+	for attempt := 1; ; attempt++ {
+		request := c.client.Get().AbsPath(path)
+		for name, value := range query {
+			if value != "" {
+				request = request.Param(name, value)
+			}
+		}
+		result := request.Do(ctx)
+		err := result.Error()
+		if err == nil {
+			body, _ := result.Raw()
+			if json.Unmarshal(body, out) != nil {
+				return fmt.Errorf("the answer to GET %s is not what a Kubernetes API server sends", path)
+			}
+			return nil
+		}
+		if attempt == attempts || !apierrors.IsInternalError(err) && !apierrors.IsServiceUnavailable(err) {
+			return err
+		}
+		select {
+		case <-time.After(time.Duration(attempt) * retryPause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// isRefusal reports whether the server has answered with an error that concerns one request. After any other error, none would succeed.
+func isRefusal(err error) bool {
+	return errors.As(err, new(*apierrors.StatusError)) && !apierrors.IsUnauthorized(err)
+}
+
+// resource is where a server has the objects of a kind.
+type resource struct {
+	kind       schema.GroupVersionKind
+	name       string
+	namespaced bool
+}
+
+func pathOf(gv schema.GroupVersion) string {
+	if gv.Group == "" {
+		return "/api/" + gv.Version
+	}
+	return "/apis/" + gv.String()
+}
+
+func (c *Cluster) discoverGroups(ctx context.Context) error {
+	var list metav1.APIGroupList
+	if err := c.get(ctx, "/apis", nil, &list); err != nil {
+		return err
+	}
+	c.versions = map[string][]string{"": {"v1"}}
+	for _, group := range list.Groups {
+		c.versions[group.Name] = []string{group.PreferredVersion.Version}
+		for _, v := range group.Versions {
+			c.versions[group.Name] = append(c.versions[group.Name], v.Version)
+		}
+	}
+	return nil
+}
+
+// find looks a kind up, in the given version if the server has it. It returns nil if the kind is not served.
+func (c *Cluster) find(ctx context.Context, kind schema.GroupVersionKind) (*resource, error) {
+	versions := c.versions[kind.Group]
+	if slices.Contains(versions, kind.Version) {
+		versions = append([]string{kind.Version}, versions...)
+	}
+	for _, version := range versions {
+		gv := schema.GroupVersion{Group: kind.Group, Version: version}
+		answer, known := c.resources[gv]
+		if !known {
+			var list metav1.APIResourceList
+			answer.err = c.get(ctx, pathOf(gv), nil, &list)
+			answer.resources = list.APIResources
+			c.resources[gv] = answer
+		}
+		if answer.err != nil {
+			return nil, answer.err
+		}
+		for _, r := range answer.resources {
+			if r.Kind == kind.Kind && !strings.Contains(r.Name, "/") {
+				return &resource{gv.WithKind(kind.Kind), r.Name, r.Namespaced}, nil
+			}
+		}
+	}
+	return nil, nil
+}
+
+// list returns all objects in a namespace, or in the cluster. It begins again if the server has compacted the revision of its first page.
+func (c *Cluster) list(ctx context.Context, r *resource, namespace string) (items []json.RawMessage, err error) {
+	path, query := pathOf(r.kind.GroupVersion()), map[string]string{"limit": pageSize}
+	if namespace != "" {
+		path += "/namespaces/" + namespace
+	}
+	if r.kind.GroupKind() == api.Secrets.GroupKind() {
+		query["fieldSelector"] = "type!=helm.sh/release.v1" // Helm's records are large, and no pod uses them.
+	}
+	for begun := 1; ; {
+		var page struct {
+			Kind     string            `json:"kind"`
+			Metadata metav1.ListMeta   `json:"metadata"`
+			Items    []json.RawMessage `json:"items"`
+		}
+		err := c.get(ctx, path+"/"+r.name, query, &page)
+		switch {
+		case (apierrors.IsResourceExpired(err) || apierrors.IsGone(err)) && begun < attempts:
+			begun, items, query["continue"] = begun+1, nil, ""
+			continue
+		case err != nil:
+			return nil, err
+		case page.Kind == "" || page.Kind == "Status" || page.Metadata.Continue != "" && page.Metadata.Continue == query["continue"]:
+			return nil, fmt.Errorf("the answer to GET %s/%s is not the next page of a list", path, r.name)
+		}
+		if items, query["continue"] = append(items, page.Items...), page.Metadata.Continue; page.Metadata.Continue == "" {
+			return items, nil
+		}
+	}
+}

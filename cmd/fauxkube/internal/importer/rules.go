@@ -1,0 +1,120 @@
+package importer
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	apiresource "k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/fauxkube/fauxkube/cluster/api/timezones"
+)
+
+// triggerMetadata is the field of the settings of a KEDA trigger, which may be connection strings.
+const triggerMetadata = "ScaleTriggers.metadata"
+
+// isValue reports whether a field of a built-in type holds what users or their programs chose, and not a name or a setting of Kubernetes.
+func isValue(at place) bool {
+	switch at.field {
+	case "EnvVar.value", "HTTPHeader.value", "ExecAction.command", "Container.command", "Container.args", "EphemeralContainerCommon.command",
+		"EphemeralContainerCommon.args", "ConfigMap.data", "ConfigMap.binaryData", "Secret.data", "Secret.stringData",
+		"ContainerStateTerminated.message", "ContainerStateWaiting.message", "GitRepoVolumeSource.repository",
+		"FlexVolumeSource.options", "FlexPersistentVolumeSource.options", "PodCertificateProjection.userAnnotations":
+		return true
+	case "StorageClass.parameters", "CSIVolumeSource.volumeAttributes", "CSIPersistentVolumeSource.volumeAttributes", "VolumeAttachmentStatus.attachmentMetadata":
+		return !strings.HasPrefix(at.key, "csi.storage.k8s.io/") && !slices.Contains([]string{"type", "fsType", "skuName", "replication-type", "zone", "zones"}, at.key)
+	case triggerMetadata:
+		return !isTriggerSetting(at.key)
+	}
+	return false
+}
+
+// isTriggerSetting reports whether a key of a trigger's metadata is a threshold or part of a schedule.
+func isTriggerSetting(key string) bool {
+	key = strings.ToLower(key)
+	return slices.Contains([]string{"type", "value", "start", "end", "timezone", "containername", "podselector"}, key) || !isConfidentialKey(key) &&
+		slices.ContainsFunc([]string{"threshold", "length", "count", "replicas", "size", "targetvalue", "queryvalue", "metricvalue", "activationvalue"},
+			func(end string) bool { return strings.HasSuffix(key, end) })
+}
+
+// isConfidentialKey reports whether a key suggests a secret, and not the name of a Secret.
+func isConfidentialKey(key string) bool {
+	key = strings.ToLower(key)
+	return !strings.HasSuffix(key, "name") && !strings.HasSuffix(key, "ref") && slices.ContainsFunc(
+		[]string{"pass", "token", "secret", "credential", "apikey", "accesskey", "privatekey", "license"},
+		func(word string) bool { return strings.Contains(key, word) })
+}
+
+// isUntypedName reports whether a string that no type describes may stay. Anonymizing still replaces its words.
+func isUntypedName(text string, at place) bool {
+	switch {
+	case isTime(text) && at.trust != noStrings:
+		return true
+	case at.trust == noStrings || at.key == "message" || strings.Contains(text, "\n"):
+		return false
+	case at.trust == allStrings, strings.HasPrefix(at.field, "JSONSchemaProps."):
+		return true
+	case at.t != nil && at.key != "selector" || strings.Contains(text, " "):
+		return false
+	}
+	return slices.Contains([]string{
+		"apiVersion", "apiGroup", "group", "kind", "name", "namespace", "uid", "type", "status", "phase", "reason", "image", "selector",
+		"nodeName", "secretName", "serviceName", "serviceAccountName", "storageClassName", "priorityClassName", "maxSurge", "maxUnavailable", "minAvailable",
+	}, at.key)
+}
+
+// isFormula reports whether a key holds a text with blanks that the simulation parses.
+func isFormula(key string) bool {
+	return slices.Contains([]string{"schedule", "start", "end", "expression", "formula", "podSelector", "selector"}, key)
+}
+
+// isMeaningfulAnnotation reports whether an annotation is a setting or a mark of Kubernetes or of an add-on that the simulation knows.
+func isMeaningfulAnnotation(key, value string) bool {
+	domain, name, _ := strings.Cut(key, "/")
+	isKnown := slices.ContainsFunc([]string{
+		"kubernetes.io", "k8s.io", "x-k8s.io", "karpenter.sh", "keda.sh", "fauxkube.dev", "helm.sh", "prometheus.io", "cert-manager.io", "deprecated.daemonset.template.generation",
+	}, func(known string) bool { return domain == known || strings.HasSuffix(domain, "."+known) })
+	isFreeText := slices.ContainsFunc([]string{"change-cause", "description", "snippet", "auth-", "password", "token", "last-applied"},
+		func(word string) bool { return strings.Contains(name, word) })
+	return value == "true" || value == "false" || isKnown && !isFreeText && !strings.ContainsAny(value, "{\n@") ||
+		key == "csi.volume.kubernetes.io/nodeid" || key == "argocd.argoproj.io/hook" || key == "argocd.argoproj.io/sync-wave"
+}
+
+var sleepCommand = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?:^|[\s;&|(/])(sleep(?: +(?:\d{1,6}(?:\.\d{1,6})?[smhd]?|infinity)\b)+)`)
+})
+
+// sleepsIn returns the sleep commands in the command of a hook. They say how long a pod takes to stop.
+func sleepsIn(command []any) (sleeps []any) {
+	var line strings.Builder
+	for _, word := range command {
+		fmt.Fprint(&line, word, " ")
+	}
+	for _, match := range sleepCommand().FindAllStringSubmatch(strings.NewReplacer(`"`, " ", "'", " ").Replace(line.String()), -1) {
+		sleeps = append(sleeps, match[1])
+	}
+	return sleeps
+}
+
+func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
+
+func isQuantity(text string) bool {
+	_, err := apiresource.ParseQuantity(text)
+	return err == nil
+}
+
+func isTime(text string) bool {
+	if len(text) < len("2006-01-02T15:04:05Z") || text[4] != '-' {
+		return false
+	}
+	_, err := time.Parse(time.RFC3339, text)
+	return err == nil
+}
+
+func isTimeZone(text string) bool {
+	_, err := timezones.Load(text)
+	return err == nil
+}
