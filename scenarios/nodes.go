@@ -31,6 +31,7 @@ type Nodes struct {
 	Interrupt []string         `json:"interrupt,omitempty" jsonschema_description:"spot instances that are given notice, and reclaimed two minutes later; glob patterns"`
 	StockOut  []string         `json:"stockOut,omitempty" jsonschema_description:"autoscaled pools of which the cloud can launch no more machines, as POOL or POOL/ZONE; glob patterns"`
 	Restock   []string         `json:"restock,omitempty" jsonschema_description:"pools whose stock-out ends"`
+	Upgrade   *PoolUpgrade     `json:"upgrade,omitempty" jsonschema_description:"a pool whose nodes are replaced one by one: add a node, drain the old one, remove it"`
 }
 
 // Field implements format.Action.
@@ -56,6 +57,9 @@ func (n Nodes) Validate(report func(field, format string, args ...any)) {
 	if n.Add != nil {
 		count++
 	}
+	if n.Upgrade != nil {
+		count++
+	}
 	if count != 1 {
 		report("", "has %d actions: want exactly one", count)
 	}
@@ -67,6 +71,9 @@ func (n Nodes) prepare(p *plan, s *plannedStep) (operation, error) {
 	}
 	if len(n.Interrupt) > 0 && !p.hasKarpenterObjects() && !slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Scaling != nil && n.Scaling.Spot }) {
 		return nil, p.problem(s.Line, s.Field+".nodes.interrupt", errors.New("the cluster has no spot instances: want a pool with autoscaling.spot"))
+	}
+	if n.Upgrade != nil {
+		return poolUpgrade(*n.Upgrade), poolUpgrade(*n.Upgrade).check(p, s)
 	}
 	if n.Add == nil {
 		action := n.actions()[0]
@@ -93,7 +100,7 @@ func (p *plan) checkNodes(s *plannedStep, action nodeAction) error {
 	names := p.scenario.Spec.NodeNames()
 	for _, glob := range action.globs {
 		matches := func(name string) bool { ok, err := path.Match(glob, name); return ok && err == nil }
-		if len(names) > 0 && !slices.ContainsFunc(names, matches) {
+		if len(names) > 0 && !p.upgrades() && !slices.ContainsFunc(names, matches) {
 			return p.problem(s.Line, s.Field+".nodes."+action.verb, fmt.Errorf("no node matches %q; there are %s", glob, format.Abridge(names)))
 		}
 	}
@@ -106,7 +113,7 @@ type nodeAction struct {
 	globs []string
 }
 
-// actions lists the actions that are given, add aside.
+// actions lists the actions that are given, except add and upgrade.
 func (n Nodes) actions() []nodeAction {
 	var given []nodeAction
 	for _, p := range []nodeAction{

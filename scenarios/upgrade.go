@@ -1,0 +1,78 @@
+package scenarios
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/upgrade"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// PoolUpgrade replaces the nodes of a pool by new ones, which are called surge-1, surge-2 and so on. If disruption budgets block it,
+// it deletes their pods, and fails after the last node.
+type PoolUpgrade struct {
+	Pool  string `json:"pool" jsonschema_description:"the name of the pool"`
+	Surge int    `json:"surge,omitempty" jsonschema_description:"how many nodes are added and replaced at a time; 1 by default"`
+}
+
+// poolUpgrade is the operation of a PoolUpgrade.
+type poolUpgrade PoolUpgrade
+
+func (u poolUpgrade) check(p *plan, s *plannedStep) error {
+	var names []string
+	for _, pool := range p.cluster.NodePools {
+		names = append(names, pool.Name)
+	}
+	for _, earlier := range p.steps {
+		if added, ok := earlier.operation.(addition); ok {
+			names = append(names, added.Name)
+		}
+	}
+	switch {
+	case u.Surge < 0:
+		return p.problem(s.Line, s.Field+".nodes.upgrade.surge", errors.New("want at least 1"))
+	case slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Name == u.Pool && n.Stages != nil }):
+		return p.problem(s.Line, s.Field+".nodes.upgrade.pool", errors.New("nodes that KWOK simulates cannot be upgraded"))
+	case !slices.Contains(names, u.Pool) && !p.hasKarpenterObjects():
+		return p.problem(s.Line, s.Field+".nodes.upgrade.pool", fmt.Errorf("no pool is called %q; there are %s", u.Pool, format.Abridge(names)))
+	}
+	return nil
+}
+
+// upgrades reports whether one of the steps so far replaces nodes.
+func (p *plan) upgrades() bool {
+	return slices.ContainsFunc(p.steps, func(s *plannedStep) bool { _, ok := s.operation.(poolUpgrade); return ok })
+}
+
+func (u poolUpgrade) String() string { return "upgrade the pool " + u.Pool }
+
+func (poolUpgrade) disturbs() bool { return true }
+
+func (u poolUpgrade) perform(r *run, t *sim.Task, s *step) (string, error) {
+	if len(upgrade.Nodes(r.cluster, u.Pool)) == 0 {
+		return "", fmt.Errorf("the pool %s has no nodes", u.Pool)
+	}
+	work := &upgrade.Upgrade{Cluster: r.cluster, Pool: u.Pool, Surge: u.Surge, Added: r.settling.WatchMachines}
+	var err error
+	if run := func() { err = work.Run(t) }; s.Within == 0 {
+		run()
+	} else if !t.Within(s.Within.Duration(), run) {
+		err = fmt.Errorf("did not end within %v", s.Within)
+	}
+	var blocks []string
+	for _, b := range work.Blocks {
+		s.touched = append(s.touched, refs.Of(b.Budgets[0]))
+		blocks = append(blocks, fmt.Sprintf("the PodDisruptionBudget %s blocked the drain of %s: %s", api.KeyOf(b.Budgets[0]), b.Pod.Spec.NodeName, b.Reason()))
+	}
+	if err == nil && len(blocks) > 0 {
+		err = errors.New(strings.Join(slices.Compact(blocks), "; "))
+	}
+	return "replaced " + layout.Count(len(work.Replaced), "node"), err
+}
