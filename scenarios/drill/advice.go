@@ -38,6 +38,27 @@ func (w *Workload) advise() {
 	w.adviseOnClients(add)
 }
 
+// adviseOnCluster is advise for an imported cluster. It leaves out the outcomes that no change of the workload can help.
+func (w *Workload) adviseOnCluster(blockers []Blocker) {
+	if !w.NotSimulated && !w.isPassive() {
+		avoidable := *w
+		avoidable.Outcomes = slices.DeleteFunc(slices.Clone(w.Outcomes), func(o Outcome) bool { return o.Unavoidable || o.Blocked && o.Recovered })
+		avoidable.advise()
+		w.Advice = avoidable.Advice
+	}
+	i := slices.IndexFunc(blockers, func(b Blocker) bool { return b.Workload == w.Name && b.Permanent })
+	if i < 0 || len(w.budgets) == 0 {
+		return
+	}
+	remedy := "set spec.maxUnavailable to 1"
+	if len(w.budgets) > 1 {
+		remedy = "delete one of them"
+	} else if w.budgets[0].Spec.MinAvailable != nil {
+		remedy = "replace minAvailable by maxUnavailable: 1, or run more replicas"
+	}
+	w.Advice = slices.Insert(w.Advice, 0, Advice{"PodDisruptionBudget " + w.budgets[0].Name, fmt.Sprintf("It blocks upgrades (%s): %s.", blockers[i].Reason, remedy)})
+}
+
 // adviseOnBudgets is about disruption budgets that block a drain although all pods are healthy.
 func (w *Workload) adviseOnBudgets(add func(field, reason string, args ...any)) {
 	o := w.outcomeOf(drain)
@@ -155,7 +176,7 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 	explained := len(w.Advice) > 0
 	i := slices.IndexFunc(w.Outcomes, func(o Outcome) bool {
 		if explained {
-			return o.Trial == drain && !o.Recovered && !o.Blocked && !alone
+			return (o.Trial == drain || o.Trial == poolUpgrade) && !o.Recovered && !o.Blocked && !alone
 		}
 		return !o.Recovered || o.Blocked
 	})

@@ -45,7 +45,7 @@ func (f *follower) look() {
 	now := f.cluster.Simulation().Now()
 	for i, w := range f.workloads {
 		s, serving, before := &f.states[i], f.serving(w), f.states[i].short
-		s.short = serving < f.wanted(w)
+		s.short = serving < w.wanted(f.cluster.Store())
 		switch {
 		case s.short:
 			s.lowest = min(s.lowest, serving)
@@ -56,9 +56,9 @@ func (f *follower) look() {
 }
 
 // wanted is the number of pods that a workload had before the trial, or fewer if an autoscaler has since scaled it down.
-func (f *follower) wanted(w *Workload) int {
+func (w *Workload) wanted(store *cluster.Store) int {
 	if w.autoscaler != "" {
-		if o, ok := f.cluster.Store().Get(api.ResourceOf(w.object), api.KeyOf(w.object)); ok {
+		if o, ok := store.Get(api.ResourceOf(w.object), api.KeyOf(w.object)); ok {
 			replicas, _ := api.ReplicasOf(o)
 			return min(w.Replicas, int(replicas.Desired))
 		}
@@ -69,18 +69,19 @@ func (f *follower) wanted(w *Workload) int {
 // serving counts the pods that are ready, are not being deleted, and are on a machine that runs.
 func (f *follower) serving(w *Workload) (n int) {
 	for _, pod := range podsOf(f.cluster.Store(), w.object) {
-		if pod.DeletionTimestamp == nil && api.IsPodReady(pod) && f.up(pod.Spec.NodeName) {
+		if pod.DeletionTimestamp == nil && api.IsPodReady(pod) && isUp(f.cluster, pod.Spec.NodeName) {
 			n++
 		}
 	}
 	return n
 }
 
-func (f *follower) up(node string) bool {
-	if n := f.cluster.Node(node); n != nil {
+// isUp reports whether the machine of a node runs.
+func isUp(c *cluster.Cluster, node string) bool {
+	if n := c.Node(node); n != nil {
 		return n.Up()
 	}
-	for _, m := range f.cluster.ControlPlane() {
+	for _, m := range c.ControlPlane() {
 		if m.Name() == node {
 			return m.Up()
 		}
@@ -89,9 +90,9 @@ func (f *follower) up(node string) bool {
 }
 
 // isReady reports whether a workload's own status says that all its pods are updated and available.
-func (f *follower) isReady(w *Workload) bool {
+func (w *Workload) isReady(store *cluster.Store) bool {
 	r := api.ResourceOf(w.object)
-	o, ok := f.cluster.Store().Get(r, api.KeyOf(w.object))
+	o, ok := store.Get(r, api.KeyOf(w.object))
 	return ok && r.IsReady(o)
 }
 
@@ -102,7 +103,7 @@ func (f *follower) outcome(i int, t trial) Outcome {
 	o := Outcome{Trial: t.kind, Target: t.target, Trials: 1, Lowest: s.lowest, Recovered: !s.short}
 	o.watched = f.cluster.Simulation().Now().Duration() - f.began.Duration()
 	if t.kind == rollOut {
-		o.Recovered = o.Recovered && f.isReady(w) // Old pods may serve while the new ones cannot start.
+		o.Recovered = o.Recovered && w.isReady(f.cluster.Store()) // Old pods may serve while the new ones cannot start.
 	}
 	if o.Recovered {
 		o.RecoverySeconds = (s.fullSince.Duration() - f.began.Duration()).Seconds()

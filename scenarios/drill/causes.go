@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -26,11 +27,11 @@ type cause struct {
 
 // explain sets Reason to the first finding about the workload's pods, its ReplicaSets, which know why they cannot create pods, or the
 // workload itself.
-func (o *trialOutcome) explain(report *reports.Report, store *cluster.Store, w *Workload) {
+func (o *trialOutcome) explain(findings []reports.Finding, store *cluster.Store, w *Workload) {
 	parts := partsOf(store, w)
-	for _, f := range report.Findings() {
+	for _, f := range findings {
 		i := slices.IndexFunc(f.Objects, func(ref reports.Ref) bool { return parts[ref] })
-		if f.Source != reports.SourceObject || i < 0 {
+		if cmp.Or(f.Source, reports.SourceObject) != reports.SourceObject || i < 0 {
 			continue
 		}
 		o.Reason, o.PodsFail = strings.TrimSuffix(f.Message, "."), f.Objects[i] != refs.Of(w.object)
@@ -100,12 +101,15 @@ func causeIn(store *cluster.Store, o api.Object, reason reports.Reason) cause {
 // exceeded is how the API server refuses a pod for which a quota has no room.
 var exceeded = regexp.MustCompile(`exceeded quota: ([^,]+),`)
 
+// requestsField is the cause of pods that find no room.
+const requestsField = "containers[0].resources.requests"
+
 // causes are parts of the messages of the scheduler, with the field of the pods' spec that leads to them.
 var causes = []struct{ text, field string }{
 	{"anti-affinity rules", "affinity"},
 	{"pod affinity rules", "affinity"},
 	{"topology spread constraints", "topologySpreadConstraints"},
-	{"Insufficient", "containers[0].resources.requests"},
+	{"Insufficient", requestsField},
 	{"free ports", "containers[0].ports"},
 	{"volume", "volumes"},
 	{"PersistentVolume", "volumes"},

@@ -10,6 +10,8 @@ type Cluster struct {
 	Trials []Trial `json:"trials"`
 	// Covered is the number of trials that the result stands for: those that were run, and their equivalents.
 	Covered int `json:"covered"`
+	// LeftOut is the number of trials that were not run because of Options.MaxTrials or Options.StopAtFailure.
+	LeftOut int `json:"leftOut,omitempty"`
 	// SinglePoints are sorted by the number of their workloads, the largest first.
 	SinglePoints []SinglePoint `json:"singlePoints,omitempty"`
 	// TiedVolumes are the volumes that pods can use only on one node or in one zone.
@@ -29,6 +31,8 @@ type Node struct {
 	Zone         string `json:"zone,omitempty"`
 	Pool         string `json:"pool,omitempty"`
 	InstanceType string `json:"instanceType,omitempty"`
+	// Spot is true if the cloud may reclaim the node.
+	Spot bool `json:"spot,omitempty"`
 	// ControlPlane is true if the node hosts the control plane.
 	ControlPlane bool `json:"controlPlane,omitempty"`
 	// Down is true if the node was not Ready, and Cordoned if it was unschedulable.
@@ -59,8 +63,10 @@ type Trial struct {
 	Lost []string `json:"lost,omitempty"`
 	// Added lists the nodes that an upgrade or an autoscaler added.
 	Added []Node `json:"added,omitempty"`
-	// Total is true if the trial takes away every node on which its victims could run, such as the loss of the only zone.
+	// Total is true if the trial takes away all nodes, such as the loss of the only zone.
 	Total bool `json:"total,omitempty"`
+	// ControlPlaneDown is true if the API no longer worked after the loss.
+	ControlPlaneDown bool `json:"controlPlaneDown,omitempty"`
 	// Victims are the workloads that lost a pod or blocked the trial, the worst first.
 	Victims []Victim `json:"victims,omitempty"`
 	// Seconds is how long the trial was watched, in simulated time.
@@ -91,7 +97,7 @@ type Harm string
 
 // Values of Harm, from the worst to none.
 const (
-	HarmDown        Harm = "down"        // no replica serves, and the workload does not recover
+	HarmDown        Harm = "down"        // no replica serves for a time, and not all come back
 	HarmOutage      Harm = "outage"      // no replica serves for a time
 	HarmDegraded    Harm = "degraded"    // some replicas do not come back
 	HarmBlocks      Harm = "blocks"      // the workload blocks an upgrade, or its roll-out never finishes
@@ -100,15 +106,16 @@ const (
 	HarmNone        Harm = "none"
 )
 
-// SinglePoint is a node, zone or pool whose loss leaves workloads without a replica that serves.
+// SinglePoint is a node, zone or pool whose loss leaves workloads without a replica that serves, or stops the control plane.
 type SinglePoint struct {
 	Kind   TrialKind `json:"kind"` // NodeLoss, ZoneLoss or PoolLoss
 	Target string    `json:"target"`
 	// Workloads lose all their replicas. Lasting are those of them that do not recover.
 	Workloads []string `json:"workloads"`
 	Lasting   []string `json:"lasting,omitempty"`
-	// Total is as in Trial.
-	Total bool `json:"total,omitempty"`
+	// Total and ControlPlaneDown are as in Trial.
+	Total            bool `json:"total,omitempty"`
+	ControlPlaneDown bool `json:"controlPlaneDown,omitempty"`
 }
 
 // TiedVolume is a volume of a workload that is tied to a node or to a zone. One of Node and Zone is set.
@@ -128,6 +135,10 @@ type Blocker struct {
 	Nodes []string `json:"nodes"`
 	// Reason says why the budget allows no eviction.
 	Reason string `json:"reason"`
+	// Permanent is true if the budget allows no eviction however healthy the pods are.
+	Permanent bool `json:"permanent,omitempty"`
+	// Unhealthy is true if the reason is that pods were unhealthy before the trials. That is no finding.
+	Unhealthy bool `json:"unhealthy,omitempty"`
 }
 
 // Upgrade is the result of replacing all nodes of a pool.
@@ -147,5 +158,9 @@ type Upgrade struct {
 const (
 	CodeEquivalentTrials reports.Code = "equivalent-trials"
 	CodeDrillAssumes     reports.Code = "drill-assumes"
-	CodeAcceptUnused     reports.Code = "accept-unused"
+	CodeSinglePoint      reports.Code = "single-point"
+	CodeTiedVolume       reports.Code = "tied-volume"
+	CodeBlockingBudget   reports.Code = "blocking-budget"
+	CodeUpgradeDuration  reports.Code = "upgrade-duration"
+	CodeByChance         reports.Code = "by-chance"
 )

@@ -27,8 +27,10 @@ type Options struct {
 	Skip func(TrialKind) bool
 	// Batch says how the trials are run. Unless it sets Jobs, they run one at a time.
 	Batch batch.Options
+	// Accept, if not nil, has known weaknesses. Their findings are excused.
+	Accept *Accepted
 
-	// The following options apply only to a scenario with spec.cluster.from.
+	// The following options apply only to a scenario whose spec.cluster.from has workloads.
 
 	// Surge is the number of nodes that an upgrade adds and replaces at a time. 0 means 1.
 	Surge int
@@ -39,26 +41,48 @@ type Options struct {
 	Before *scenarios.Scenario
 	// StopAtFailure ends the drill after the first trial that fails it. The trials that take most away are run first.
 	StopAtFailure bool
+	// MaxTrials, if not 0, limits the drill to the first trials in that order. Cluster.LeftOut counts the others.
+	MaxTrials int
 	// Progress, if not nil, is called on Run's goroutine before the first trial and after each one.
 	Progress func(done, of int)
 }
 
-// Run carries out a drill with a scenario of scenarios.FromManifests. All runs have the options' seed, so that they are the same
+// Run carries out a drill with a scenario of scenarios.FromManifests or scenarios.FromCluster. All runs have the options' seed, so that they are the same
 // up to the trial. A panic or a livelock is returned as a *batch.Bug. If an error ends the trials, Run also returns the result so far.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
-	d := &drill{scenario: s, options: o, result: &Result{Version: Version, trials: map[*reports.Tallied]TrialKind{}}, byTrial: map[string]*reports.Tally{}, tally: reports.Tally{Findings: []*reports.Tallied{}}}
+	if twin, err := scenarios.TwinOf(s); err != nil {
+		return nil, err
+	} else if twin != nil && twin.HasWorkloads {
+		return runImported(ctx, s, o)
+	}
+	d := newDrill(s, o)
 	trials, err := batch.Promptly(ctx, func(ctx context.Context) ([]trial, error) {
-		return guarded(d, s, func(run *scenarios.Execution) ([]trial, error) { return d.survey(ctx, run) })
+		return guarded(d, s, 0, func(run *scenarios.Execution) ([]trial, error) { return d.survey(ctx, run) })
 	})
 	if err != nil {
 		return nil, err
 	}
 	if d.result.NotReady == nil {
-		err = d.try(ctx, d.withoutSkipped(trials))
+		err = d.try(ctx, slices.DeleteFunc(trials, func(t trial) bool { return d.skips(t.kind) }))
 		d.judge()
 	}
+	return d.finish(), err
+}
+
+func newDrill(s *scenarios.Scenario, o Options) *drill {
+	return &drill{
+		scenario: s, options: o, result: &Result{
+			Version: Version, name: s.Metadata.Name, repeat: o.Repeat, partial: o.Batch.Shard.Of > 1,
+			trials: map[*reports.Tallied]TrialKind{}, reasons: map[*reports.Tallied]string{},
+		},
+		byTrial: map[string]*reports.Tally{}, tally: reports.Tally{Findings: []*reports.Tallied{}}, used: map[*acceptance]bool{},
+	}
+}
+
+// finish returns the result with its findings and notes.
+func (d *drill) finish() *Result {
 	d.result.Findings, d.result.Notes = d.tally.Findings, slices.Concat(d.result.Notes, d.tally.Notes)
-	return d.result, err
+	return d.result
 }
 
 // drill is the state of Run.
@@ -69,14 +93,16 @@ type drill struct {
 	tally    reports.Tally
 	// byTrial groups the findings of each kind of trial.
 	byTrial map[string]*reports.Tally
+	// used has the entries of Options.Accept that a weakness has matched.
+	used map[*acceptance]bool
 }
 
-// guarded starts a run of a scenario and passes it to f.
-func guarded[R any](d *drill, s *scenarios.Scenario, f func(*scenarios.Execution) (R, error)) (R, error) {
+// guarded starts a run of a scenario and passes it to f. duration is scenarios.Options.Duration.
+func guarded[R any](d *drill, s *scenarios.Scenario, duration time.Duration, f func(*scenarios.Execution) (R, error)) (R, error) {
 	o := &d.options
 	label := batch.Label{Run: fmt.Sprintf("drill of %s, seed %d", s.Metadata.Name, o.Seed), Repeat: o.Repeat, TraceName: s.Metadata.Name}
 	return batch.Guard(label, func(watch func(*sim.Simulation)) (none R, err error) {
-		run, err := scenarios.Start(s, scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags})
+		run, err := scenarios.Start(s, scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags, Duration: duration})
 		if err != nil {
 			return none, err
 		}
@@ -117,27 +143,39 @@ func (d *drill) survey(ctx context.Context, run *scenarios.Execution) ([]trial, 
 	return trials, nil
 }
 
-func (d *drill) withoutSkipped(trials []trial) []trial {
-	return slices.DeleteFunc(trials, func(t trial) bool {
-		skip := d.options.Skip != nil && d.options.Skip(trialKinds[t.kind])
-		if skip {
-			d.result.leaveOut(t.kind, "it was excluded")
-		}
-		return skip
+// skips reports whether the options exclude a kind of trial, and notes that.
+func (d *drill) skips(kind string) bool {
+	skip := d.options.Skip != nil && d.options.Skip(trialKinds[kind])
+	if skip {
+		d.result.leaveOut(kind, "it was excluded")
+	}
+	return skip
+}
+
+func (d *drill) nothingTried() {
+	d.add(reports.Finding{Source: reports.SourceRun, Code: CodeNothingTried, Message: "nothing was tried: no workload can be drilled", Undecided: true})
+}
+
+// stopped records that an error has ended the trials.
+func (d *drill) stopped(planned int) {
+	d.result.partial = true
+	d.add(reports.Finding{
+		Source: reports.SourceRun, Code: reports.CodeStopped, Undecided: true,
+		Message: fmt.Sprintf("the drill stopped after %d of %s", d.result.Trials, layout.Count(planned, "trial")),
 	})
 }
 
 // try runs the trials and adds their results in the order of the trials, so that the result does not depend on which run ends first.
 func (d *drill) try(ctx context.Context, trials []trial) error {
 	if len(trials) == 0 {
-		d.add(reports.Finding{Source: reports.SourceRun, Code: CodeNothingTried, Message: "nothing was tried: no workload can be drilled", Undecided: true})
+		d.nothingTried()
 		return nil
 	}
 	o := d.options.Batch
 	o.Jobs = cmp.Or(o.Jobs, 1)
 	results := make([]*trialResult, len(trials))
 	notes, err := batch.Run(ctx, o, trials, func(ctx context.Context, t trial) (trialResult, error) {
-		return guarded(d, withTrial(d.scenario, t), func(run *scenarios.Execution) (trialResult, error) {
+		return guarded(d, withTrial(d.scenario, t), 0, func(run *scenarios.Execution) (trialResult, error) {
 			return t.observe(ctx, run, d.result.Workloads)
 		})
 	}, func(i int, r trialResult, err error) error {
@@ -154,10 +192,7 @@ func (d *drill) try(ctx context.Context, trials []trial) error {
 		}
 	}
 	if err != nil {
-		d.add(reports.Finding{
-			Source: reports.SourceRun, Code: reports.CodeStopped, Undecided: true,
-			Message: fmt.Sprintf("the drill stopped after %d of %s", d.result.Trials, layout.Count(len(trials), "trial")),
-		})
+		d.stopped(len(trials))
 	}
 	return err
 }
@@ -169,11 +204,16 @@ func (d *drill) count(t *trial, r *trialResult) {
 		o.watched, o.podsFail, o.cause = o.Watched, o.PodsFail, o.Cause
 		d.result.Workloads[o.Workload].add(o.Outcome)
 	}
-	for _, f := range r.Findings {
-		f.Details = append(f.Details, fmt.Sprintf("trial: %s (%s)", t.kind, t.target))
-		d.addOfTrial(t.kind, d.tallied(f))
-	}
+	d.addAll(t.kind, t.target, r.Findings)
 	for _, n := range r.Notes {
 		d.tally.AddNote(n)
+	}
+}
+
+// addAll adds the findings of a trial's run.
+func (d *drill) addAll(kind, target string, findings []reports.Finding) {
+	for _, f := range findings {
+		f.Details = append(f.Details, fmt.Sprintf("trial: %s (%s)", kind, target))
+		d.addOfTrial(kind, d.tallied(f))
 	}
 }

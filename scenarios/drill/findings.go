@@ -12,10 +12,12 @@ import (
 
 // The codes of a drill's findings. The first three have the workload as their object, and the TrialKind as their reason.
 const (
-	CodeNotRecovered    reports.Code = "not-recovered"     // replicas are missing at the end, or a roll-out never finishes
-	CodeDrainBlocked    reports.Code = "drain-blocked"     // a drain could not evict the workload's pods
-	CodeAllReplicasLost reports.Code = "all-replicas-lost" // none of several replicas could serve for a time
-	CodeNothingTried    reports.Code = "nothing-tried"
+	CodeNotRecovered      reports.Code = "not-recovered"     // replicas are missing at the end, or a roll-out never finishes
+	CodeDrainBlocked      reports.Code = "drain-blocked"     // a drain could not evict the workload's pods
+	CodeAllReplicasLost   reports.Code = "all-replicas-lost" // none of several replicas could serve for a time
+	CodeNothingTried      reports.Code = "nothing-tried"
+	CodeSingleZone        reports.Code = "single-zone"        // the loss of the only zone takes all workloads down
+	CodeUpgradeUnfinished reports.Code = "upgrade-unfinished" // an upgrade could not replace all nodes of its pool
 )
 
 // CodeNotTried is the code of the notes that correspond to Result.NotTried.
@@ -56,27 +58,53 @@ func (w *Workload) codeOf(o Outcome) reports.Code {
 func (d *drill) judge() {
 	for _, w := range d.result.Workloads {
 		w.advise()
-		for _, o := range w.Outcomes {
-			if w.codeOf(o) == "" {
-				continue
+		for i := range w.Outcomes {
+			if o := &w.Outcomes[i]; w.codeOf(*o) != "" {
+				found := weakness{workload: w, outcome: o, harm: harmsOf(*o, w.Replicas)[0]}
+				if d.excuse(&found, false); found.verdict != "" {
+					o.Accepted = found.reason
+				}
+				d.report(found, w.codeOf(*o))
 			}
-			f := d.tallied(w.finding(o))
-			if w.accepted && !o.Blocked { // A blocked drain harms the cluster, not the workload.
-				f.Excuse = reports.AcceptedByUser
-			}
-			d.addOfTrial(o.Trial, f)
 		}
+	}
+	if !d.result.partial {
+		d.noteUnused()
 	}
 }
 
-func (w *Workload) finding(o Outcome) reports.Finding {
+// report adds the finding for a weakness.
+func (d *drill) report(w weakness, code reports.Code) {
+	f := d.tallied(w.workload.finding(*w.outcome, code))
+	if w.outcome.Worse {
+		f.Details = append(f.Details, "before: "+w.outcome.Before)
+	}
+	d.addWeakness(w, f)
+}
+
+// addWeakness adds a finding with what the user's file says about it.
+func (d *drill) addWeakness(w weakness, f reports.Tallied) {
+	if w.verdict != "" {
+		f.Details = append(f.Details, w.verdict)
+	}
+	if w.excused {
+		f.Excuse = reports.AcceptedByUser
+	}
+	d.addOfTrial(w.outcome.Trial, f)
+	d.result.reasons[d.tally.Findings[len(d.tally.Findings)-1]] = w.verdict
+}
+
+func (w *Workload) finding(o Outcome, code reports.Code) reports.Finding {
 	f := reports.Finding{
-		Source: reports.SourceObject, Code: w.codeOf(o), Reason: reports.Reason(trialKinds[o.Trial]), Subject: w.Name, Object: w.Name,
-		Objects: []reports.Ref{refs.Of(w.object)},
+		Source: reports.SourceObject, Code: code, Reason: reports.Reason(trialKinds[o.Trial]), Subject: w.Name, Object: w.Name,
+		Objects: []reports.Ref{w.ref},
 	}
 	switch f.Code {
 	case CodeDrainBlocked:
 		f.Message = fmt.Sprintf("blocks the drain of %s", o.Target)
+		if o.Trial == poolUpgrade {
+			f.Message = "blocks the upgrade of the pool " + o.Target
+		}
 		for _, budget := range w.budgets {
 			f.Objects, f.Message = append(f.Objects, refs.Of(budget)), f.Message+"; the PodDisruptionBudget "+budget.Name+" selects its pods"
 		}
@@ -84,6 +112,9 @@ func (w *Workload) finding(o Outcome) reports.Finding {
 		f.Message = fmt.Sprintf("does not recover from %s (%s)", o.Trial, o.Target)
 	default:
 		f.Message = fmt.Sprintf("loses all %d replicas at once in the trial %s (%s)", w.Replicas, o.Trial, o.Target)
+		if w.Replicas == 1 {
+			f.Message = fmt.Sprintf("loses its only replica in the trial %s (%s)", o.Trial, o.Target)
+		}
 	}
 	if o.Reason != "" {
 		f.Details = []string{o.Reason}

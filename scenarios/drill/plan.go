@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // findWorkloads lists what keeps a number of pods available, and pods that stand alone, in all namespaces. The cluster's own
@@ -33,7 +34,7 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			if api.ControllerOf(api.Meta(o)) != nil {
 				continue
 			}
-			name := nameOf(resource, o)
+			name := owner{ref: refs.Of(o)}.name()
 			replicas, counts := api.ReplicasOf(o)
 			if resource == api.Pods {
 				replicas.Desired, counts = 1, true
@@ -48,8 +49,11 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 				r.leaveOut(name, "it wants no pods")
 			default:
 				w := &Workload{
-					Name: name, Replicas: int(replicas.Desired), object: o, budgets: budgetsOf(store, o), service: serviceOf(store, o),
+					Name: name, Replicas: int(replicas.Desired), object: o, ref: refs.Of(o),
 					singleNode: singleNodeVolume(store, o), hasNodePools: slices.ContainsFunc(store.Resources(), karpenter.IsNodePool),
+				}
+				if pods := podsOf(store, o); len(pods) > 0 {
+					w.budgets, w.service = budgetsOf(store, pods[0]), serviceOf(store, pods[0])
 				}
 				w.autoscaler, w.scaledObject = autoscalerOf(store, o)
 				r.Workloads = append(r.Workloads, w)
@@ -79,14 +83,6 @@ func singleNodeVolume(store *cluster.Store, workload api.Object) string {
 	return ""
 }
 
-func nameOf(r *api.Resource, o api.Object) string {
-	name := strings.ToLower(r.Kind) + "/"
-	if o.GetNamespace() != metav1.NamespaceDefault {
-		name += o.GetNamespace() + "/"
-	}
-	return name + o.GetName()
-}
-
 // podsOf lists the pods of a workload that have not ended.
 func podsOf(store *cluster.Store, workload api.Object) (pods []*corev1.Pod) {
 	if _, alone := workload.(*corev1.Pod); alone {
@@ -107,25 +103,23 @@ func podsOf(store *cluster.Store, workload api.Object) (pods []*corev1.Pod) {
 	return pods
 }
 
-// budgetsOf lists the disruption budgets that select a workload's pods.
-func budgetsOf(store *cluster.Store, workload api.Object) (budgets []*policyv1.PodDisruptionBudget) {
-	pods := podsOf(store, workload)
-	for _, o := range store.List(api.PodDisruptionBudgets, workload.GetNamespace(), nil) {
+// budgetsOf lists the disruption budgets that select a pod.
+func budgetsOf(store *cluster.Store, pod *corev1.Pod) (budgets []*policyv1.PodDisruptionBudget) {
+	for _, o := range store.List(api.PodDisruptionBudgets, pod.Namespace, nil) {
 		budget := o.(*policyv1.PodDisruptionBudget)
 		selector, err := metav1.LabelSelectorAsSelector(budget.Spec.Selector)
-		if err == nil && len(pods) > 0 && selector.Matches(labels.Set(pods[0].Labels)) {
+		if err == nil && selector.Matches(labels.Set(pod.Labels)) {
 			budgets = append(budgets, budget)
 		}
 	}
 	return budgets
 }
 
-// serviceOf names the first Service that selects a workload's pods.
-func serviceOf(store *cluster.Store, workload api.Object) string {
-	pods := podsOf(store, workload)
-	for _, o := range store.List(api.Services, workload.GetNamespace(), nil) {
+// serviceOf names the first Service that selects a pod.
+func serviceOf(store *cluster.Store, pod *corev1.Pod) string {
+	for _, o := range store.List(api.Services, pod.Namespace, nil) {
 		selector := o.(*corev1.Service).Spec.Selector
-		if len(pods) > 0 && len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pods[0].Labels)) {
+		if len(selector) > 0 && api.MatchesSet(selector, pod.Labels) {
 			return o.GetName()
 		}
 	}

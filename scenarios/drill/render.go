@@ -14,20 +14,33 @@ import (
 // WriteTerminal prints the table, and below it what to change.
 func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	if r.NotReady != nil {
-		reason := "The application never became ready, so that nothing else was tried."
-		if !slices.ContainsFunc(r.NotReady.Findings(), func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }) {
-			reason = "The application became ready, but some of its objects do not work, so that nothing was tried."
-		}
-		if first := r.NotReady.Findings(); len(first) > 0 && first[0].Source == reports.SourcePromise {
-			reason = "A guarantee of the cluster was violated before the first trial, so that nothing was tried."
-		}
-		if len(r.Inactive) > 0 {
-			reason = "No component handles some of the objects, so that nothing was tried. To try the rest, add --accept-inactive " + strings.Join(r.Inactive, ",") + "."
-		}
-		if _, err := fmt.Fprintln(w, strings.Join(layout.Wrap(reason, "", "", screen.Width), "\n")); err != nil {
+		if _, err := fmt.Fprintln(w, strings.Join(layout.Wrap(r.whyNotTried(), "", "", screen.Width), "\n")); err != nil {
 			return err
 		}
 		return r.NotReady.WriteTerminal(w, screen)
+	}
+	_, err := fmt.Fprintln(w, strings.Join(r.lines(screen), "\n"))
+	return err
+}
+
+// whyNotTried returns a sentence about NotReady.
+func (r *Result) whyNotTried() string {
+	reason := "The application never became ready, so that nothing else was tried."
+	if !slices.ContainsFunc(r.NotReady.Findings(), func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }) {
+		reason = "The application became ready, but some of its objects do not work, so that nothing was tried."
+	}
+	if first := r.NotReady.Findings(); len(first) > 0 && first[0].Source == reports.SourcePromise {
+		reason = "A guarantee of the cluster was violated before the first trial, so that nothing was tried."
+	}
+	if len(r.Inactive) > 0 {
+		reason = "No component handles some of the objects, so that nothing was tried. To try the rest, add --accept-inactive " + strings.Join(r.Inactive, ",") + "."
+	}
+	return reason
+}
+
+func (r *Result) lines(screen reports.Screen) []string {
+	if r.Cluster != nil {
+		return r.clusterLines(screen)
 	}
 	heading := fmt.Sprintf("%d trials on %d nodes, each in a run of its own", r.Trials, r.Nodes)
 	if r.Trials == 1 {
@@ -39,27 +52,41 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	} else {
 		lines = append(lines, r.table(screen.Width)...)
 	}
-	lines = append(lines, r.otherFindings(screen.Width)...)
-	for _, workload := range r.Workloads {
-		if len(workload.Advice) == 0 {
-			continue
-		}
-		lines = append(lines, "", "To change in "+workload.Name+":")
-		for _, a := range workload.Advice {
-			lines = append(lines, layout.Wrap(a.Field+": "+a.Reason, "  ", "    ", screen.Width)...)
-		}
+	return slices.Concat(lines, r.otherFindings(screen.Width), adviceLines(r.Workloads, screen.Width), r.noteLines(screen.Width))
+}
+
+// list returns indented texts under a heading, or nothing if there are none.
+func list(heading string, texts []string, width int) (lines []string) {
+	if len(texts) > 0 {
+		lines = []string{"", heading}
 	}
-	if len(r.NotTried) > 0 {
-		lines = append(lines, "", "Not tried:")
-		for _, what := range r.NotTried {
-			lines = append(lines, layout.Wrap(what, "  ", "    ", screen.Width)...)
+	for _, text := range texts {
+		lines = append(lines, layout.Wrap(text, "  ", "    ", width)...)
+	}
+	return lines
+}
+
+func adviceLines(workloads []*Workload, width int) (lines []string) {
+	for _, w := range workloads {
+		var texts []string
+		for _, a := range w.Advice {
+			texts = append(texts, a.Field+": "+a.Reason)
 		}
+		lines = append(lines, list("To change in "+w.Name+":", texts, width)...)
 	}
-	if notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool { return n.Code == CodeNotTried }); len(notes) > 0 {
-		lines = append(append(lines, ""), reports.NoteLines(notes, "", screen.Width)...)
+	return lines
+}
+
+// noteLines lists what was not tried, and the notes that have no other place.
+func (r *Result) noteLines(width int) []string {
+	lines := list("Not tried:", r.NotTried, width)
+	notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool {
+		return n.Code == CodeNotTried || slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code })
+	})
+	if len(notes) > 0 {
+		lines = append(append(lines, ""), reports.NoteLines(notes, "", width)...)
 	}
-	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
-	return err
+	return lines
 }
 
 // otherFindings lists the findings that the table does not show, and those that are excused.
@@ -69,6 +96,11 @@ func (r *Result) otherFindings(width int) (lines []string) {
 		switch {
 		case f.Excuse != "":
 			text = "accepted: " + text
+			if reason := r.reasons[f]; reason != "" {
+				text += ": " + reason
+			}
+		case r.reasons[f] != "":
+			text += ": " + r.reasons[f]
 		case f.Code == CodeNotRecovered || f.Code == CodeDrainBlocked || f.Code == CodeAllReplicasLost:
 			continue
 		default:
@@ -88,15 +120,22 @@ func (r *Result) table(width int) []string {
 	for _, w := range r.Workloads {
 		name := w.Name
 		for _, o := range w.Outcomes {
-			trial := o.Trial
-			if o.Trials > 1 {
-				trial += fmt.Sprintf(" (%d)", o.Trials)
-			}
-			rows = append(rows, []string{name, trial, fmt.Sprintf("%d of %d", o.Lowest, w.Replicas), o.Recovery(w.Replicas)})
+			rows = append(rows, o.row(name, w.Replicas))
 			name = ""
 		}
 	}
 	return layout.Table(rows, func(int) bool { return false }, width)
+}
+
+// row is an outcome's row of the table. "(12 for 50)" says that 12 trials stand for 50.
+func (o Outcome) row(workload string, replicas int) []string {
+	trial := o.Trial
+	if o.Covered > o.Trials {
+		trial += fmt.Sprintf(" (%d for %d)", o.Trials, o.Covered)
+	} else if o.Trials > 1 {
+		trial += fmt.Sprintf(" (%d)", o.Trials)
+	}
+	return []string{workload, trial, fmt.Sprintf("%d of %d", o.Lowest, replicas), o.Recovery(replicas)}
 }
 
 // Recovery returns the words of the table's last column. replicas is that of the outcome's workload.
@@ -106,6 +145,12 @@ func (o Outcome) Recovery(replicas int) string {
 		return "drain blocked"
 	case !o.Recovered && o.Trial == rollOut:
 		return "never finishes"
+	case o.NotSimulated:
+		return "not simulated"
+	case o.Never:
+		return "never"
+	case !o.Recovered && o.Missing > 0:
+		return "not in 1h" // watchLimit
 	case !o.Recovered:
 		return "not in " + strings.TrimSuffix(o.watched.Truncate(time.Minute).String(), "0s")
 	case o.Lowest >= replicas:

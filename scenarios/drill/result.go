@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -37,6 +38,16 @@ type Result struct {
 	Cluster *Cluster `json:"cluster,omitempty"`
 
 	trials map[*reports.Tallied]TrialKind
+	// name is that of the scenario, and repeat is Options.Repeat.
+	name, repeat string
+	// partial is true if trials were not run because of an error or a shard.
+	partial bool
+	// reasons has what Options.Accept says about a finding.
+	reasons map[*reports.Tallied]string
+	// inventory is nil unless Cluster is set, and after Parse.
+	inventory *inventory
+	// toAccept are entries for a file of accepted weaknesses that would excuse the worst workload.
+	toAccept []acceptance
 }
 
 // Workload is a workload with the worst that happened to it in each kind of trial.
@@ -53,6 +64,8 @@ type Workload struct {
 	// NotSimulated is true if the pods belong to an operator that is not simulated.
 	NotSimulated bool `json:"notSimulated,omitempty"`
 
+	ref reports.Ref
+	// object is one of the pods if NotSimulated is true.
 	object  api.Object
 	budgets []*policyv1.PodDisruptionBudget
 	// service is the name of a Service that selects the pods, if there is one.
@@ -67,6 +80,12 @@ type Workload struct {
 	hasNodePools bool
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
+
+	// The following fields are set only for an imported cluster. pods are those that had not ended before the trials.
+	pods []*corev1.Pod
+	// finite is true for Jobs and CronJobs.
+	finite bool
+	shape  shape
 }
 
 // Outcome is what happened to a workload in the worst trial of a kind.
@@ -77,7 +96,7 @@ type Outcome struct {
 	// Lowest is the smallest number of pods that could serve at a time.
 	Lowest int `json:"lowest"`
 	// Recovered says that all replicas could serve in the end, and that a roll-out finished; RecoverySeconds is the time from the
-	// trial's beginning until all could serve.
+	// trial's beginning until all could serve; for an upgrade, it is the longest time for which some could not.
 	Recovered       bool    `json:"recovered"`
 	RecoverySeconds float64 `json:"recoverySeconds"`
 	// Blocked says that a drain could not evict the workload's pods.
@@ -86,9 +105,13 @@ type Outcome struct {
 	Reason string `json:"reason,omitempty"`
 	// The following fields are set only in the drill of an imported cluster. Covered counts Trials and their equivalents.
 	Covered int `json:"covered,omitempty"`
+	// Never says that the cluster came to rest before the workload had recovered. Missing is the number of replicas that did not come back.
+	Never   bool `json:"never,omitempty"`
+	Missing int  `json:"missing,omitempty"`
 	// NotSimulated says that lost pods were not replaced because their operator is not simulated.
 	NotSimulated bool `json:"notSimulated,omitempty"`
-	// Unavoidable says that the outcome is shown but is no finding, such as that of the loss of a workload's only pool.
+	// Unavoidable says that the outcome is shown but is no finding, or none of its own: that of the loss of a pool or of the only zone, and
+	// an upgrade that is blocked by pods that were unhealthy before.
 	Unavoidable bool `json:"unavoidable,omitempty"`
 	// Accepted is the reason with which the user has accepted the outcome.
 	Accepted string `json:"accepted,omitempty"`
@@ -100,6 +123,8 @@ type Outcome struct {
 	// podsFail says that Reason is about a pod that is not ready or cannot be created.
 	podsFail bool
 	cause    cause
+	// fails says that the outcome fails the drill of an imported cluster.
+	fails bool
 }
 
 // WriteJSON writes the result as indented JSON.

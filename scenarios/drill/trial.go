@@ -128,7 +128,7 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 		}
 		o := trialOutcome{Outcome: f.outcome(i, *t), Workload: i}
 		if o.Watched = o.watched; !o.Recovered {
-			o.explain(report, run.Cluster().Store(), w)
+			o.explain(report.Findings(), run.Cluster().Store(), w)
 		}
 		result.Outcomes, blocked = append(result.Outcomes, o), blocked || o.Blocked
 	}

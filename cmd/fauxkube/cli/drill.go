@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,20 +15,23 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // drillFlags are the flags of drill.
 type drillFlags struct {
 	runFlags
 	json    string
+	accept  string
+	surge   count
 	summary summaryFlags
 }
 
 func (a *app) drillCommand() *cobra.Command {
 	f := &drillFlags{}
 	c := &cobra.Command{
-		Use:   "drill (-f MANIFEST... | -k FOLDER | --chart FOLDER)",
-		Short: "Find out what your manifests survive: lost nodes and zones, drains, roll-outs",
+		Use:   "drill (-f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
+		Short: "Find out what your manifests or your cluster survive: lost nodes, upgrades, roll-outs",
 		Long: `Apply manifests to a simulated cluster of --nodes nodes. When everything is ready, try the loss of each node that runs
 the application, of each zone and of the store's leader, a drain of each node, and a roll-out of each workload. Each trial
 is a run of its own from the same start.
@@ -35,17 +40,27 @@ The table shows the worst trial of each kind: the lowest number of replicas that
 could again. Below it is what to change, with the field and the reason. A workload that --accept-unready names is tried and
 shown, but fails the drill only if it blocks a drain.
 
+With --cluster, the workloads of that cluster are tried where they run: each node, zone and pool is lost, each pool is
+upgraded node by node, and each workload is rolled out. The result ranks the workloads by harm, and names the single points
+of failure and the budgets that block an upgrade. With manifests as well, they are applied first, and only what they make
+worse is shown and fails the drill.
+
 Exit status: 0 every workload recovered from every trial; 1 one never became ready, did not recover, blocked a drain, never
 finished a roll-out, or lost all of several replicas at once, or nothing was tried; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube drill -f app.yaml
-  fauxkube drill -f app.yaml --nodes 6 --json drill.json`,
-		Args: exactly(0, "-f MANIFEST and no arguments"),
+  fauxkube drill -f app.yaml --nodes 6 --json drill.json
+  fauxkube drill --cluster cluster.json.gz
+  fauxkube drill --cluster cluster.json.gz -k overlays/prod --accept known.yaml`,
+		Args: exactly(0, "-f MANIFEST or --cluster FILE, and no arguments"),
 		RunE: func(c *cobra.Command, _ []string) error { return a.drill(c.Context(), f) },
 	}
 	f.addManifests(c.Flags())
 	f.addNamespace(c.Flags())
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
 	c.Flags().StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	c.Flags().StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, which are shown but do not fail the drill")
+	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
+	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "show all workloads and all advice, with --cluster")
 	f.summary.add(c.Flags())
 	f.batch.add(c.Flags())
 	return c
@@ -76,29 +91,88 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	}
 	err = errors.Join(err, files.write(summary))
 	if result != nil {
-		err = errors.Join(err, out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, false)))
+		err = errors.Join(err, out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
 	}
 	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }
 
-// runDrill returns the name of the manifests' scenario, and what drill.Run returns.
+// runDrill returns the name of the scenario, and what drill.Run returns.
 func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Result, error) {
-	if !f.hasManifests() {
-		return "", nil, errors.New("drill requires -f MANIFEST; see `fauxkube drill --help`")
+	accepted, err := readAccepted(f.accept)
+	if err != nil {
+		return "", nil, err
 	}
-	sources, err := a.manifestSource(&f.runFlags)
+	sources, err := a.drillSources(f)
 	if err != nil {
 		return "", nil, err
 	}
 	first := newJob(sources[0], scenarios.Options{Seed: seedsOf(sources[0], f.seeds)[0]})
 	o := drill.Options{
-		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(),
-		Repeat: layout.Command(append([]string{"fauxkube", "drill"}, first.options.GetFlags...)...),
+		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(), Accept: accepted, Surge: int(f.surge),
 	}
-	o.Batch.Jobs = cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
+	words := append([]string{"fauxkube", "drill"}, first.options.GetFlags...)
+	if f.surge > 1 {
+		words = append(words, "--surge", fmt.Sprint(f.surge))
+	}
 	if o.Batch.Journal != "" {
-		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first}))
+		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first})+strings.Join(words[2+len(first.options.GetFlags):], " "))
+	}
+	if f.accept != "" {
+		words = append(words, "--accept", f.accept)
+	}
+	o.Repeat, o.Batch.Jobs = layout.Command(words...), cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
+	if len(sources) > 1 {
+		o.Before = sources[1].scenario
+	}
+	var bar *progressBar
+	defer func() { bar.stop() }()
+	o.Progress = func(done, of int) {
+		if done == 0 {
+			bar = a.newProgressBar(of, of, false)
+		} else {
+			bar.step()
+		}
 	}
 	result, err := drill.Run(ctx, first.scenario, o)
 	return first.scenario.Metadata.Name, result, err
+}
+
+// drillSources returns what is to be drilled. If that is a change of a cluster's workloads, the cluster without the change follows.
+func (a *app) drillSources(f *drillFlags) (sources []source, err error) {
+	switch {
+	case f.hasManifests():
+		sources, err = a.manifestSource(&f.runFlags)
+	case f.cluster != "":
+		sources, err = a.clusterSource(&f.runFlags, 0)
+	default:
+		err = errors.New("drill requires -f MANIFEST or --cluster FILE; see `fauxkube drill --help`")
+	}
+	if err != nil {
+		return nil, err
+	}
+	twin, err := scenarios.TwinOf(sources[0].scenario)
+	switch imported := twin != nil && twin.HasWorkloads; {
+	case err != nil:
+		return nil, err
+	case !imported && !f.hasManifests():
+		return nil, fmt.Errorf("%s has nodes but no workloads: add -f MANIFEST, or use the file of `fauxkube import`", f.cluster)
+	case !imported && f.surge > 0:
+		return nil, errors.New("--surge requires --cluster with a cluster that has workloads: only then are pools upgraded")
+	case imported && f.hasManifests():
+		before, err := a.clusterSource(&f.runFlags, 0)
+		return append(sources, before...), err
+	}
+	return sources, nil
+}
+
+// readAccepted reads the file of --accept. It returns nil if there is none.
+func readAccepted(file string) (*drill.Accepted, error) {
+	if file == "" {
+		return nil, nil
+	}
+	data, err := format.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return drill.ParseAccepted(file, data)
 }

@@ -1,0 +1,158 @@
+package drill
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// CodeAcceptUnused is the code of the note about an entry of Accepted that excuses nothing.
+const CodeAcceptUnused reports.Code = "accept-unused"
+
+// Accepted lists known weaknesses, which do not fail a drill.
+type Accepted struct {
+	file    string
+	entries []*acceptance
+}
+
+// acceptance is an entry of the file.
+type acceptance struct {
+	// Workload is a name as in the table, or a pattern of path.Match for it. * alone means all.
+	Workload string `json:"workload"`
+	// Trial limits the entry to a kind of trial.
+	Trial TrialKind `json:"trial,omitempty"`
+	// Harm is the worst that is accepted, and Lowest the number of replicas that must go on serving.
+	Harm   Harm   `json:"harm,omitempty"`
+	Lowest int    `json:"lowest,omitempty"`
+	Reason string `json:"reason"`
+
+	Line int `json:"-"`
+}
+
+// ParseAccepted reads a file of known weaknesses. Errors are *format.Error, joined.
+//
+//	accept:
+//	- {workload: statefulset/shop/db, trial: NodeLoss, harm: down, reason: restored from a backup}
+func ParseAccepted(file string, data []byte) (*Accepted, error) {
+	var document, second yaml.Node
+	decoder := yaml.NewDecoder(bytes.NewReader(format.Text(data)))
+	if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+		return nil, &format.Error{File: file, What: "the file is empty: want accept, a list of known weaknesses"}
+	} else if err != nil {
+		return nil, format.SyntaxError(file, 0, err)
+	}
+	if err := decoder.Decode(&second); !errors.Is(err, io.EOF) {
+		return nil, &format.Error{File: file, Line: second.Line, What: "want one document with all known weaknesses"}
+	}
+	var content struct {
+		Accept []acceptance `json:"accept"`
+	}
+	if err := format.DecodeStrict(file, "", document.Content[0], &content); err != nil {
+		return nil, err
+	}
+	accepted := &Accepted{file: file}
+	var problems []error
+	for i := range content.Accept {
+		entry := &content.Accept[i]
+		if field, what := entry.problem(); what != "" {
+			problems = append(problems, &format.Error{File: file, Line: entry.Line, Field: fmt.Sprintf("accept[%d].%s", i, field), What: what})
+		}
+		accepted.entries = append(accepted.entries, entry)
+	}
+	if len(problems) > 0 {
+		return nil, errors.Join(problems...)
+	}
+	return accepted, nil
+}
+
+// problem says what is wrong with an entry, if anything.
+func (a *acceptance) problem() (field, what string) {
+	_, badPattern := path.Match(a.Workload, "")
+	parts := strings.Split(a.Workload, "/")
+	switch {
+	case a.Workload != "*" && (len(parts) < 2 || len(parts) > 3 || slices.Contains(parts, "")) || badPattern != nil:
+		return "workload", fmt.Sprintf(`%q: want a name as in the drill's table, such as statefulset/shop/db, or "*" for all`, a.Workload)
+	case !slices.Contains([]TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss}, a.Trial):
+		return "trial", fmt.Sprintf("%q: want NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain or LeaderLoss", a.Trial)
+	case !slices.Contains([]Harm{"", HarmDown, HarmOutage, HarmDegraded, HarmBlocks}, a.Harm):
+		return "harm", fmt.Sprintf("%q: want down, outage, degraded or blocks", a.Harm)
+	case a.Lowest < 0:
+		return "lowest", "want a number of replicas"
+	case strings.TrimSpace(a.Reason) == "":
+		return "reason", "want the reason why the weakness is accepted"
+	}
+	return "", ""
+}
+
+// concerns reports whether an entry is about the workload and the kind of trial of a weakness.
+func (a *acceptance) concerns(w *weakness) bool {
+	ref, pattern := w.workload.ref, strings.ToLower(a.Workload)
+	short, _ := path.Match(pattern, w.workload.Name) // ParseAccepted has checked the pattern.
+	full, _ := path.Match(pattern, strings.ToLower(ref.Kind)+"/"+ref.Namespace+"/"+ref.Name)
+	return (short || full || pattern == "*") && (a.Trial == "" || a.Trial == trialKinds[w.outcome.Trial])
+}
+
+// covers reports whether a weakness is no worse than what an entry accepts. worsened says that a change has added it to an existing
+// workload. An entry that names no harm does not accept that, and it accepts blocks only if it names the trial.
+func (a *acceptance) covers(w *weakness, worsened bool) bool {
+	if a.Harm == "" {
+		return !worsened && w.outcome.Lowest >= a.Lowest && (w.harm != HarmBlocks || a.Trial != "")
+	}
+	return a.Harm.includes(w.harm) && w.outcome.Lowest >= a.Lowest
+}
+
+// String returns the entry as a line of the file.
+func (a acceptance) String() string {
+	lowest := ""
+	if a.Lowest > 0 {
+		lowest = "lowest: " + strconv.Itoa(a.Lowest) + ", "
+	}
+	return fmt.Sprintf("- {workload: %q, trial: %s, harm: %s, %sreason: WHY}", a.Workload, a.Trial, a.Harm, lowest)
+}
+
+// excuse decides whether the user has accepted a weakness.
+func (d *drill) excuse(w *weakness, worsened bool) {
+	if w.workload.accepted && !w.outcome.Blocked { // A blocked drain harms the cluster, not the workload.
+		w.excused, w.reason = true, "--accept-unready"
+	}
+	if d.options.Accept == nil {
+		return
+	}
+	for _, entry := range d.options.Accept.entries {
+		if !entry.concerns(w) {
+			continue
+		}
+		d.used[entry] = true
+		switch place := fmt.Sprintf("%s:%d", d.options.Accept.file, entry.Line); {
+		case w.excused:
+		case entry.covers(w, worsened):
+			w.excused, w.reason, w.verdict = true, entry.Reason, entry.Reason+" ("+place+")"
+		default:
+			w.verdict = "this is worse than what " + place + " accepts"
+		}
+	}
+}
+
+// noteUnused adds a note for each entry that has matched no weakness.
+func (d *drill) noteUnused() {
+	if d.options.Accept == nil {
+		return
+	}
+	for _, entry := range d.options.Accept.entries {
+		if place := fmt.Sprintf("%s:%d", d.options.Accept.file, entry.Line); !d.used[entry] {
+			d.result.Notes = append(d.result.Notes, reports.Note{
+				Kind: reports.Remark, Code: CodeAcceptUnused, Subject: place, Message: fmt.Sprintf("%s accepts nothing: the trials found no such weakness of %s", place, entry.Workload),
+			})
+		}
+	}
+}

@@ -1,0 +1,263 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// conclude sums up the trials of an imported cluster.
+func (d *clusterDrill) conclude() {
+	r := d.result
+	victims := map[string][]*Victim{}
+	for _, t := range r.Cluster.Trials {
+		for i := range t.Victims {
+			victims[t.Victims[i].Workload] = append(victims[t.Victims[i].Workload], &t.Victims[i])
+		}
+	}
+	r.Workloads = []*Workload{}
+	for _, w := range d.inventory.workloads {
+		if !w.isPassive() || len(victims[w.Name]) > 0 {
+			w.sumUp(r.Cluster.Trials, victims[w.Name])
+			w.adviseOnCluster(r.Cluster.Blockers)
+			r.Workloads = append(r.Workloads, w)
+		}
+	}
+	slices.SortStableFunc(r.Workloads, func(a, b *Workload) int {
+		return cmp.Or(compareBools(b.fails(), a.fails()), compareHarms(b.Harm, a.Harm),
+			countHarm(victims[b.Name], b.Harm)-countHarm(victims[a.Name], a.Harm), b.Replicas-a.Replicas, strings.Compare(a.Name, b.Name))
+	})
+	d.reportWeaknesses()
+	d.findSinglePoints()
+	if r.Cluster.Compared {
+		r.keepWorse()
+	}
+	d.noteConclusions()
+	if r.Cluster.LeftOut == 0 && !r.partial {
+		d.noteUnused()
+	}
+}
+
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}
+
+func countHarm(victims []*Victim, harm Harm) (n int) {
+	for _, v := range victims {
+		if v.Harm == harm && !v.Outcome.Unavoidable {
+			n++
+		}
+	}
+	return n
+}
+
+// compareVictims is positive if a is the one to show: what fails the drill, or else the worse outcome.
+func compareVictims(a, b *Victim) int {
+	x, y := &a.Outcome, &b.Outcome
+	return cmp.Or(compareBools(x.fails, y.fails), compareBools(x.Worse, y.Worse), compareBools(y.Unavoidable, x.Unavoidable), compareBools(x.Blocked, y.Blocked),
+		compareHarms(a.Harm, b.Harm), y.Lowest-x.Lowest, x.Missing-y.Missing, cmp.Compare(x.RecoverySeconds, y.RecoverySeconds))
+}
+
+func (w *Workload) fails() bool {
+	return slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.fails && !o.Unavoidable })
+}
+
+// sumUp sets the worst outcome of each kind of trial, and the harm.
+func (w *Workload) sumUp(trials []Trial, victims []*Victim) {
+	w.Harm = HarmNone
+	for _, kind := range []string{nodeLoss, zoneLoss, poolLoss, poolUpgrade, rollOut} {
+		worst := Outcome{Trial: kind, Lowest: w.Replicas, Recovered: true}
+		own := slices.DeleteFunc(slices.Clone(victims), func(v *Victim) bool { return v.Outcome.Trial != kind })
+		if len(own) > 0 {
+			worst = slices.MaxFunc(own, compareVictims).Outcome
+		}
+		if kind != rollOut && !w.isDaemonSet() && (!w.isPassive() || len(own) > 0) {
+			worst.Trials = 0
+			for _, t := range trials {
+				if t.Name == kind {
+					worst.Target, worst.Trials, worst.Covered = cmp.Or(worst.Target, t.Target), worst.Trials+1, worst.Covered+1+len(t.Equivalent)
+				}
+			}
+		}
+		if worst.Covered = max(worst.Covered, worst.Trials); worst.Trials > 0 {
+			w.Outcomes = append(w.Outcomes, worst)
+		}
+	}
+	for _, v := range victims {
+		if !v.Outcome.Unavoidable && compareHarms(v.Harm, w.Harm) > 0 {
+			w.Harm = v.Harm
+		}
+	}
+}
+
+// reportWeaknesses adds a finding for each workload, kind of trial and code, in the order of the ranking. The loss of the only zone is
+// one finding for all workloads.
+func (d *clusterDrill) reportWeaknesses() {
+	place := map[*Workload]int{}
+	for i, w := range d.result.Workloads {
+		place[w] = i
+	}
+	slices.SortStableFunc(d.weaknesses, func(a, b weakness) int {
+		return cmp.Or(place[a.workload]-place[b.workload], compareBools(a.excused, b.excused), compareHarms(b.harm, a.harm), a.outcome.Lowest-b.outcome.Lowest)
+	})
+	type key struct {
+		workload *Workload
+		trial    string
+		code     reports.Code
+	}
+	seen := map[key]bool{}
+	var inOnlyZone []weakness
+	for _, w := range d.weaknesses {
+		k := key{w.workload, w.outcome.Trial, w.code()}
+		switch {
+		case w.total && !w.outcome.Worse:
+			inOnlyZone = append(inOnlyZone, w)
+		case !seen[k]:
+			seen[k] = true
+			d.report(w, k.code)
+			d.suggest(w)
+		}
+	}
+	if len(inOnlyZone) == 0 {
+		return
+	}
+	first := inOnlyZone[max(slices.IndexFunc(inOnlyZone, func(w weakness) bool { return !w.excused }), 0)]
+	f := d.tallied(reports.Finding{
+		Source: reports.SourceObject, Code: CodeSingleZone, Reason: reports.Reason(ZoneLoss), Subject: first.outcome.Target, Object: "zone " + first.outcome.Target,
+		Message: "all nodes are in this zone, and its loss takes every workload down",
+	})
+	if d.addWeakness(first, f); !first.excused {
+		d.result.toAccept = append(d.result.toAccept, acceptance{Workload: "*", Trial: ZoneLoss, Harm: HarmDown})
+	}
+}
+
+// suggest adds an entry that would accept a weakness, if it is one of the first workload that fails.
+func (d *clusterDrill) suggest(w weakness) {
+	all := &d.result.toAccept
+	entry := acceptance{Workload: w.workload.Name, Trial: trialKinds[w.outcome.Trial], Harm: w.harm}
+	if w.harm == HarmDegraded {
+		entry.Lowest = w.outcome.Lowest
+	}
+	covered := slices.ContainsFunc(*all, func(a acceptance) bool { return a.concerns(&w) && a.covers(&w, true) })
+	if !w.excused && !covered && (len(*all) == 0 || (*all)[0].Workload == entry.Workload) {
+		*all = append(*all, entry)
+	}
+}
+
+func (d *clusterDrill) findSinglePoints() {
+	c := d.result.Cluster
+	for _, t := range c.Trials {
+		if t.Kind == PoolUpgrade || t.Kind == RollOut {
+			continue
+		}
+		p := SinglePoint{Kind: t.Kind, Target: t.Target, Workloads: []string{}, Total: t.Total, ControlPlaneDown: t.ControlPlaneDown && !c.Compared}
+		for _, v := range t.Victims {
+			if v.Outcome.Lowest > 0 || c.Compared && !v.Outcome.Worse {
+				continue
+			}
+			if p.Workloads = append(p.Workloads, v.Workload); v.Harm == HarmDown {
+				p.Lasting = append(p.Lasting, v.Workload)
+			}
+		}
+		if len(p.Workloads) > 0 || p.ControlPlaneDown {
+			c.SinglePoints = append(c.SinglePoints, p)
+		}
+	}
+	slices.SortStableFunc(c.SinglePoints, func(a, b SinglePoint) int {
+		return cmp.Or(len(b.Workloads)-len(a.Workloads), len(b.Lasting)-len(a.Lasting))
+	})
+}
+
+// keepWorse removes the volumes and the budgets of workloads that are no worse off than in the baseline.
+func (r *Result) keepWorse() {
+	worse, blocks := map[string]bool{}, map[string]bool{}
+	for _, w := range r.Workloads {
+		for _, o := range w.Outcomes {
+			worse[w.Name], blocks[w.Name] = worse[w.Name] || o.Worse, blocks[w.Name] || o.Worse && o.Blocked
+		}
+	}
+	r.Cluster.TiedVolumes = slices.DeleteFunc(r.Cluster.TiedVolumes, func(v TiedVolume) bool { return !worse[v.Workload] })
+	r.Cluster.Blockers = slices.DeleteFunc(r.Cluster.Blockers, func(b Blocker) bool { return !blocks[b.Workload] })
+}
+
+// noteConclusions repeats the lists of Result.Cluster as notes, which all formats show.
+func (d *clusterDrill) noteConclusions() {
+	r, c := d.result, d.result.Cluster
+	add := func(code reports.Code, subject, text string, objects ...reports.Ref) {
+		r.Notes = append(r.Notes, reports.Note{Kind: reports.Remark, Code: code, Subject: subject, Message: text, Objects: objects})
+	}
+	for _, p := range c.SinglePoints {
+		add(CodeSinglePoint, p.place(), p.String())
+	}
+	for _, v := range c.TiedVolumes {
+		place := "zone " + v.Zone
+		if v.Node != "" {
+			place = "node " + v.Node
+		}
+		add(CodeTiedVolume, v.Claim+" of "+v.Workload, fmt.Sprintf("the volume %s ties %s to the %s", v.Claim, v.Workload, place), refs.To(api.PersistentVolumeClaims, v.Claim))
+	}
+	for _, b := range c.Blockers {
+		text := fmt.Sprintf("the budget %s of %s blocks the upgrade of the pool %s at %s: %s", b.Budget, b.Workload, b.Pool, abridge(b.Nodes), b.Reason)
+		if b.Unhealthy {
+			text += ". Its pods were unhealthy before the trials, so this is no finding"
+		}
+		add(CodeBlockingBudget, b.Budget+" of "+b.Workload+" in "+b.Pool, text, refs.To(api.PodDisruptionBudgets, b.Budget))
+	}
+	for _, u := range c.Upgrades {
+		add(CodeUpgradeDuration, u.Pool, u.String())
+	}
+	if saved := c.Covered - len(c.Trials); saved > 0 {
+		add(CodeEquivalentTrials, "", fmt.Sprintf("equivalent trials ran once: the loss of %s is covered by that of another node with the same pool, zone, size, labels, taints and pods",
+			layout.Count(saved, "node")))
+	}
+	if len(d.byChance) > 0 {
+		add(CodeByChance, "", "worse only because of where the scheduler happened to put pods, and not counted: "+abridge(d.byChance))
+	}
+}
+
+func (p SinglePoint) place() string {
+	return strings.ToLower(strings.TrimSuffix(string(p.Kind), "Loss")) + " " + p.Target
+}
+
+// String returns a sentence about the single point.
+func (p SinglePoint) String() string {
+	var effects []string
+	if p.ControlPlaneDown {
+		effects = append(effects, "stops the control plane")
+	}
+	switch lasting := len(p.Lasting); {
+	case p.Total:
+		effects = append(effects, "takes every workload down, because no other node is left for them")
+	case lasting == 0 && len(p.Workloads) > 0:
+		effects = append(effects, "takes all replicas of "+abridge(p.Workloads))
+	case lasting > 0:
+		effects = append(effects, fmt.Sprintf("takes all replicas of %s (not recovering: %d)", abridge(p.Workloads), lasting))
+	}
+	return "the loss of the " + p.place() + " " + strings.Join(effects, " and ")
+}
+
+// String returns a sentence about the upgrade.
+func (u Upgrade) String() string {
+	text := fmt.Sprintf("the upgrade of the pool %s (%s, surge %d) ", u.Pool, layout.Count(u.Nodes, "node"), u.Surge)
+	took := time.Duration(u.Seconds * float64(time.Second)).Round(time.Second)
+	switch {
+	case u.Unfinished != "":
+		return text + "does not finish: " + u.Unfinished
+	case u.Blocked > 0:
+		return text + fmt.Sprintf("is blocked at %s; it would otherwise take %v", layout.Count(u.Blocked, "node"), took)
+	}
+	return text + "takes " + took.String()
+}

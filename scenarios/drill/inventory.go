@@ -1,0 +1,249 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	resourcehelper "k8s.io/component-helpers/resource"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// inventory is what runs on an imported cluster before the trials. All trials share it, and none changes it.
+type inventory struct {
+	// workloads are the owners of all pods that have not ended, except static pods.
+	workloads []*Workload
+	// index finds a workload by its name.
+	index map[string]int
+	// rules is a fingerprint of the objects other than workloads that decide where pods can run.
+	rules string
+}
+
+// owner is the workload to which a pod belongs.
+type owner struct {
+	ref reports.Ref
+	// object is nil if the owner is not simulated.
+	object api.Object
+}
+
+// ownerOf returns the topmost simulated controller of a pod, or the pod itself if it has no controller. If its controller is not
+// simulated, it returns that one without an object.
+func ownerOf(store *cluster.Store, pod *corev1.Pod) owner {
+	var top api.Object = pod
+	for range 3 { // The longest chain is Pod, ReplicaSet, Deployment. The limit guards against cycles.
+		ref := api.ControllerOf(api.Meta(top))
+		if ref == nil {
+			break
+		}
+		var next api.Object
+		if r := api.ForKind(ref.APIVersion, ref.Kind); r != nil && r.HasPodTemplate() {
+			next, _ = store.Get(r, api.Key(pod.Namespace, ref.Name))
+		}
+		if next == nil && top == api.Object(pod) {
+			return owner{ref: reports.Ref{Kind: ref.Kind, Namespace: pod.Namespace, Name: ref.Name}}
+		}
+		if next == nil {
+			break
+		}
+		top = next
+	}
+	return owner{refs.Of(top), top}
+}
+
+// name is as Workload.Name.
+func (o owner) name() string {
+	if o.ref.Namespace == metav1.NamespaceDefault {
+		return strings.ToLower(o.ref.Kind) + "/" + o.ref.Name
+	}
+	return strings.ToLower(o.ref.Kind) + "/" + o.ref.Namespace + "/" + o.ref.Name
+}
+
+func isStatic(pod *corev1.Pod) bool {
+	ref := api.ControllerOf(&pod.ObjectMeta)
+	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || ref != nil && ref.Kind == api.Nodes.Kind
+}
+
+// takeInventory groups the pods by their owners.
+func takeInventory(store *cluster.Store) *inventory {
+	inv := &inventory{index: map[string]int{}, rules: rulesOf(store)}
+	for _, pod := range api.Items[*corev1.Pod](store.List(api.Pods, "", nil)) {
+		if api.IsPodTerminal(pod) || isStatic(pod) {
+			continue
+		}
+		o := ownerOf(store, pod)
+		i, known := inv.index[o.name()]
+		if !known {
+			i, inv.index[o.name()] = len(inv.workloads), len(inv.workloads)
+			w := &Workload{Name: o.name(), NotSimulated: o.object == nil, Outcomes: []Outcome{}, ref: o.ref, object: o.object}
+			if w.NotSimulated {
+				w.object = pod
+			}
+			inv.workloads = append(inv.workloads, w)
+		}
+		inv.workloads[i].pods = append(inv.workloads[i].pods, pod)
+	}
+	hasNodePools := slices.ContainsFunc(store.Resources(), karpenter.IsNodePool)
+	for _, w := range inv.workloads {
+		w.hasNodePools = hasNodePools
+		w.describe(store)
+	}
+	return inv
+}
+
+// describe sets what the store says about a workload with its pods.
+func (w *Workload) describe(store *cluster.Store) {
+	wanted := 0
+	for _, pod := range w.pods {
+		if pod.DeletionTimestamp != nil {
+			continue
+		}
+		wanted++
+		if node, ok := store.Get(api.Nodes, pod.Spec.NodeName); ok && api.IsNodeReady(node.(*corev1.Node)) && api.IsPodReady(pod) {
+			w.Replicas++
+		}
+	}
+	if replicas, counts := api.ReplicasOf(w.object); counts {
+		wanted = int(replicas.Desired)
+	} else if _, isPod := w.object.(*corev1.Pod); !isPod {
+		w.finite = true
+	}
+	if w.Replicas = min(w.Replicas, wanted); w.Replicas < wanted && !w.finite {
+		w.Wanted = wanted
+	}
+	w.budgets, w.service = budgetsOf(store, w.pods[0]), serviceOf(store, w.pods[0])
+	w.singleNode = singleNodeVolume(store, w.object)
+	w.autoscaler, w.scaledObject = autoscalerOf(store, w.object)
+	w.shape = shapeOf(w)
+}
+
+// isPassive reports whether a workload has no availability to lose. It can still block an upgrade.
+func (w *Workload) isPassive() bool { return w.finite || w.Replicas == 0 }
+
+// named lists the names of the workloads for which match returns true.
+func (inv *inventory) named(match func(*Workload) bool) (names []string) {
+	for _, w := range inv.workloads {
+		if match(w) {
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
+// nodesOf describes the cluster's nodes.
+func nodesOf(c *cluster.Cluster) []Node {
+	nodes, index := []Node{}, map[string]int{}
+	for _, n := range api.Items[*corev1.Node](c.Store().List(api.Nodes, "", nil)) {
+		index[n.Name], nodes = len(nodes), append(nodes, describeNode(c, n))
+	}
+	for _, pod := range api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)) {
+		if i, bound := index[pod.Spec.NodeName]; bound && !api.IsPodTerminal(pod) {
+			sum, r := &nodes[i].Requested, requestsOf(pod)
+			sum.MilliCPU, sum.MemoryBytes, sum.Pods = sum.MilliCPU+r.MilliCPU, sum.MemoryBytes+r.MemoryBytes, sum.Pods+1
+		}
+	}
+	return nodes
+}
+
+// describeNode leaves out what is requested.
+func describeNode(c *cluster.Cluster, n *corev1.Node) Node {
+	node := Node{
+		Name: n.Name, Zone: zoneOf(n), InstanceType: n.Labels[corev1.LabelInstanceTypeStable], Down: !api.IsNodeReady(n), Cordoned: n.Spec.Unschedulable,
+		Allocatable: resourcesOf(n.Status.Allocatable),
+	}
+	if worker := c.Node(n.Name); worker != nil {
+		node.Pool = worker.Pool
+	}
+	for _, m := range c.ControlPlane() {
+		node.ControlPlane = node.ControlPlane || m.Name() == n.Name
+	}
+	return node
+}
+
+func resourcesOf(list corev1.ResourceList) Resources {
+	return Resources{MilliCPU: list.Cpu().MilliValue(), MemoryBytes: list.Memory().Value(), Pods: list.Pods().Value()}
+}
+
+func requestsOf(pod *corev1.Pod) Resources {
+	return resourcesOf(resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}))
+}
+
+// claimsOf lists the keys of the claims that outlive a pod.
+func claimsOf(pod *corev1.Pod) (keys []string) {
+	for i := range pod.Spec.Volumes {
+		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
+			keys = append(keys, api.Key(pod.Namespace, claim.ClaimName))
+		}
+	}
+	return keys
+}
+
+// tiedVolumes lists the volumes that only one node, or only the nodes of one zone, can reach.
+func (inv *inventory) tiedVolumes(store *cluster.Store) (tied []TiedVolume) {
+	nodes := api.Items[*corev1.Node](store.List(api.Nodes, "", nil))
+	for _, w := range inv.workloads {
+		seen := map[string]bool{}
+		for _, pod := range w.pods {
+			for _, key := range claimsOf(pod) {
+				volume := volumeOf(store, key)
+				if volume == nil || seen[key] || w.finite {
+					continue
+				}
+				seen[key] = true
+				if node, zone := tieOf(volume, nodes); node+zone != "" {
+					tied = append(tied, TiedVolume{Workload: w.Name, Claim: key, Node: node, Zone: zone})
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(tied, func(a, b TiedVolume) int { return cmp.Compare(a.Zone, b.Zone) }) // Those of nodes come first.
+	return tied
+}
+
+func volumeOf(store *cluster.Store, claim string) *corev1.PersistentVolume {
+	o, ok := store.Get(api.PersistentVolumeClaims, claim)
+	if !ok {
+		return nil
+	}
+	o, _ = store.Get(api.PersistentVolumes, o.(*corev1.PersistentVolumeClaim).Spec.VolumeName)
+	volume, _ := o.(*corev1.PersistentVolume)
+	return volume
+}
+
+// tieOf returns the node or else the zone to which a volume is tied, if any.
+func tieOf(volume *corev1.PersistentVolume, nodes []*corev1.Node) (node, zone string) {
+	if volume.Spec.NodeAffinity == nil {
+		return "", ""
+	}
+	reached := slices.DeleteFunc(slices.Clone(nodes), func(n *corev1.Node) bool { return !claims.IsReachable(volume, n.Labels) })
+	if len(reached) == 0 || slices.ContainsFunc(reached, func(n *corev1.Node) bool { return zoneOf(n) != zoneOf(reached[0]) }) {
+		return "", ""
+	}
+	twin := map[string]string{}                 // The labels of another node like the first one.
+	for key, value := range reached[0].Labels { //sim:unordered fills a map
+		if key != corev1.LabelHostname && value != reached[0].Name {
+			twin[key] = value
+		}
+	}
+	if len(reached) == 1 && !claims.IsReachable(volume, twin) {
+		return reached[0].Name, ""
+	}
+	return "", zoneOf(reached[0])
+}
+
+// abridge lists the first few names, and how many more there are.
+func abridge(names []string) string {
+	const shown = 3
+	if len(names) <= shown+1 {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+}

@@ -1,0 +1,151 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// The terminal shows this much of an imported cluster, unless it is verbose.
+const (
+	// fewWorkloads is the number up to which the table has all rows of all workloads.
+	fewWorkloads   = 6
+	shownWorkloads = 12
+	shownAdvice    = 3
+	shownLines     = 6
+)
+
+// section is a list of notes of one code under a heading.
+type section struct {
+	heading string
+	code    reports.Code
+}
+
+func sections() []section {
+	return []section{
+		{"Single points of failure:", CodeSinglePoint}, {"Volumes that pods cannot take elsewhere:", CodeTiedVolume},
+		{"Budgets that block an upgrade:", CodeBlockingBudget}, {"Upgrades:", CodeUpgradeDuration},
+	}
+}
+
+// clusterLines is the terminal output for an imported cluster.
+func (r *Result) clusterLines(screen reports.Screen) []string {
+	if r.Trials == 0 {
+		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen.Width), r.noteLines(screen.Width))
+	}
+	heading := fmt.Sprintf("%s on %s", layout.Count(r.Trials, "trial"), layout.Count(r.Nodes, "node"))
+	if c := r.Cluster; c.Covered > len(c.Trials) {
+		heading += fmt.Sprintf(", which stand for %d: equivalent trials ran once", c.Covered)
+	}
+	lines := slices.Concat([]string{heading}, layout.Wrap(r.tally(), "", "", screen.Width))
+	table, shown := r.ranking(screen)
+	lines = slices.Concat(lines, table, r.otherFindings(screen.Width))
+	for _, s := range sections() {
+		var texts []string
+		for _, n := range r.Notes {
+			if n.Code == s.code {
+				texts = append(texts, n.Message)
+			}
+		}
+		if len(texts) > shownLines+1 && !screen.Verbose {
+			texts = append(texts[:shownLines], fmt.Sprintf("and %d more", len(texts)-shownLines))
+		}
+		lines = append(lines, list(s.heading, texts, screen.Width)...)
+	}
+	if len(shown) > fewWorkloads && !screen.Verbose {
+		shown = shown[:shownAdvice]
+	}
+	lines = append(lines, adviceLines(shown, screen.Width)...)
+	if len(r.toAccept) > 0 {
+		lines = append(lines, "", "To accept a known weakness, put it in a file for --accept:", "  accept:")
+		for _, entry := range r.toAccept {
+			lines = append(lines, "  "+layout.Printable(entry.String()))
+		}
+	}
+	return append(lines, r.noteLines(screen.Width)...)
+}
+
+// tally counts the workloads by what happened to them.
+func (r *Result) tally() string {
+	failing, worse, byHarm := 0, 0, map[Harm]int{}
+	for _, w := range r.Workloads {
+		byHarm[w.Harm]++
+		if w.fails() {
+			failing++
+		}
+		if slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.Worse }) {
+			worse++
+		}
+	}
+	all := layout.Count(len(r.Workloads), "workload")
+	switch {
+	case r.Cluster.Compared && worse == 0:
+		return "The change makes none of " + all + " worse. What was weak before is not shown."
+	case r.Cluster.Compared:
+		return fmt.Sprintf("The change makes %d of %s worse. What was weak before is not shown.", worse, all)
+	}
+	var parts []string
+	for _, h := range []struct {
+		harm  Harm
+		words string
+	}{
+		{HarmDown, "down for good"}, {HarmOutage, "down for a time"}, {HarmDegraded, "short of replicas for good"}, {HarmBlocks, "blocking or stuck"},
+		{HarmUnknown, "not simulated"}, {HarmInterrupted, "short of replicas for a time"}, {HarmNone, "not affected"},
+	} {
+		if byHarm[h.harm] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", byHarm[h.harm], h.words))
+		}
+	}
+	return fmt.Sprintf("%s, %d failing. At worst: %s.", all, failing, strings.Join(parts, ", "))
+}
+
+// ranking returns the table, and the workloads in it.
+func (r *Result) ranking(screen reports.Screen) (lines []string, shown []*Workload) {
+	compared, all := r.Cluster.Compared, screen.Verbose || len(r.Workloads) <= fewWorkloads
+	rows := [][]string{{"WORKLOAD", "TRIAL (WORST OF)", "LOWEST", "RECOVERED"}}
+	if compared {
+		rows[0] = append(rows[0], "BEFORE")
+	}
+	hidden, marked := 0, false
+	for _, w := range r.Workloads {
+		outcomes := slices.DeleteFunc(slices.Clone(w.Outcomes), func(o Outcome) bool {
+			return compared && !o.Worse || !all && harmsOf(o, w.Replicas)[0].rank() <= HarmInterrupted.rank()
+		})
+		switch {
+		case len(outcomes) == 0:
+			continue
+		case len(shown) == shownWorkloads && !screen.Verbose:
+			hidden++
+			continue
+		}
+		shown = append(shown, w)
+		name := w.Name
+		for _, o := range outcomes {
+			row := o.row(name, w.Replicas)
+			switch {
+			case o.Accepted != "":
+				row[3] += " (accepted)"
+			case o.Unavoidable && harmsOf(o, w.Replicas)[0].rank() > HarmInterrupted.rank():
+				row[3], marked = row[3]+" *", true
+			}
+			if compared {
+				row = append(row, o.Before)
+			}
+			rows, name = append(rows, row), ""
+		}
+	}
+	if len(shown) == 0 {
+		return nil, nil
+	}
+	lines = slices.Concat([]string{""}, layout.Table(rows, func(int) bool { return false }, screen.Width))
+	if hidden > 0 {
+		lines = append(lines, fmt.Sprintf("and %s; --verbose shows all", layout.Count(hidden, "more workload")))
+	}
+	if marked {
+		lines = append(lines, layout.Wrap("* not counted against the workload: a whole pool or the only zone is lost, or its pods were unhealthy before", "", "  ", screen.Width)...)
+	}
+	return lines, shown
+}

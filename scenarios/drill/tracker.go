@@ -1,0 +1,251 @@
+package drill
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// tracker counts the pods that can serve during a trial on an imported cluster. Unlike follower, it looks only at the pods that a
+// commit changes, so that its cost does not depend on the number of workloads.
+type tracker struct {
+	cluster   *cluster.Cluster
+	inventory *inventory
+	standings []standing
+	// workloadOf finds the index of a workload by the UID of one of its pods.
+	workloadOf map[types.UID]int
+	began      time.Duration
+	// active is the last time at which something happened that may help a workload.
+	active time.Duration
+	// added are the nodes that have appeared.
+	added []*corev1.Node
+}
+
+// standing is how a workload stands in a trial.
+type standing struct {
+	pods    map[types.UID]*corev1.Pod
+	serving map[types.UID]bool
+	// lost are the pods that served when the trial began and have stopped since. fresh are those that did not serve then.
+	lost  []*corev1.Pod
+	fresh map[types.UID]bool
+	state
+	shortSince time.Duration
+	// longest is the longest time for which the workload was short of pods.
+	longest time.Duration
+}
+
+// track begins to count.
+func track(c *cluster.Cluster, inv *inventory) *tracker {
+	t := &tracker{cluster: c, inventory: inv, standings: make([]standing, len(inv.workloads)), workloadOf: map[types.UID]int{}}
+	for i := range t.standings {
+		t.standings[i] = standing{pods: map[types.UID]*corev1.Pod{}, serving: map[types.UID]bool{}, fresh: map[types.UID]bool{}}
+	}
+	for _, pod := range api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)) {
+		t.update(pod, true)
+	}
+	t.begin()
+	c.Store().OnCommit(t.commit)
+	return t
+}
+
+func (t *tracker) now() time.Duration { return t.cluster.Simulation().Now().Duration() }
+
+// begin forgets what has happened so far.
+func (t *tracker) begin() {
+	t.began, t.active = t.now(), t.now()
+	for i, w := range t.inventory.workloads {
+		s := &t.standings[i]
+		s.lost, s.longest, s.state = nil, 0, state{lowest: w.Replicas, fullSince: t.cluster.Simulation().Now()}
+		clear(s.fresh)
+		t.look(i)
+	}
+}
+
+func (t *tracker) commit(c cluster.Commit) {
+	for i := range c.Changes {
+		switch change := &c.Changes[i]; change.Resource {
+		case api.Pods:
+			if pod, exists := change.New.(*corev1.Pod); exists {
+				t.update(pod, true)
+			} else {
+				t.update(change.Old.(*corev1.Pod), false)
+			}
+		case api.Nodes:
+			old, _ := change.Old.(*corev1.Node)
+			node, _ := change.New.(*corev1.Node)
+			if old == nil {
+				t.added = append(t.added, node)
+			}
+			if old == nil || node == nil || len(old.Spec.Taints) != len(node.Spec.Taints) {
+				t.active = t.now()
+			}
+		}
+	}
+}
+
+// find returns the index of a pod's workload.
+func (t *tracker) find(pod *corev1.Pod) (i int, found bool) {
+	if i, found = t.workloadOf[pod.UID]; !found {
+		if i, found = t.inventory.index[ownerOf(t.cluster.Store(), pod).name()]; found {
+			t.workloadOf[pod.UID] = i
+		}
+	}
+	return i, found
+}
+
+// update takes over the state of a pod.
+func (t *tracker) update(pod *corev1.Pod, exists bool) {
+	i, found := t.find(pod)
+	if !found || t.inventory.workloads[i].isPassive() {
+		return
+	}
+	s := &t.standings[i]
+	old := s.pods[pod.UID]
+	if exists = exists && !api.IsPodTerminal(pod); exists {
+		s.pods[pod.UID] = pod
+	} else {
+		delete(s.pods, pod.UID)
+	}
+	if exists != (old != nil) || exists && hasMoved(old, pod) {
+		t.active = t.now()
+	}
+	switch serves := exists && pod.DeletionTimestamp == nil && api.IsPodReady(pod) && isUp(t.cluster, pod.Spec.NodeName); {
+	case serves == s.serving[pod.UID]:
+		return
+	case serves:
+		s.serving[pod.UID], s.fresh[pod.UID] = true, true
+	default:
+		if delete(s.serving, pod.UID); !s.fresh[pod.UID] {
+			s.lost = append(s.lost, pod)
+		}
+	}
+	t.look(i)
+}
+
+// hasMoved reports whether a pod has come a step further in its life.
+func hasMoved(old, pod *corev1.Pod) bool {
+	return old.Spec.NodeName != pod.Spec.NodeName || api.IsPodReady(old) != api.IsPodReady(pod) || (old.DeletionTimestamp == nil) != (pod.DeletionTimestamp == nil)
+}
+
+// machinesChanged counts again after machines have lost power, which the API does not show yet.
+func (t *tracker) machinesChanged() {
+	for i := range t.standings {
+		for _, pod := range t.podsOf(i) {
+			t.update(pod, true)
+		}
+	}
+}
+
+// podsOf returns the pods of a workload, sorted by name.
+func (t *tracker) podsOf(i int) []*corev1.Pod {
+	return slices.SortedFunc(maps.Values(t.standings[i].pods), func(a, b *corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
+}
+
+func (t *tracker) look(i int) {
+	s, w := &t.standings[i], t.inventory.workloads[i]
+	before := s.short
+	if s.short = !w.isPassive() && len(s.serving) < w.wanted(t.cluster.Store()); s.short {
+		s.lowest = min(s.lowest, len(s.serving))
+	}
+	switch {
+	case s.short && !before:
+		s.shortSince = t.now()
+	case before && !s.short:
+		s.fullSince, s.longest = t.cluster.Simulation().Now(), max(s.longest, t.now()-s.shortSince)
+	}
+}
+
+// A workload has come to rest if nothing has happened for one of these times.
+const (
+	// shortQuiet applies if its pods fit nowhere or are on lost nodes. It exceeds the 50 s after which a lost node shows, and the 100 s
+	// between the evictions of two nodes at --secondary-node-eviction-rate.
+	shortQuiet = 2 * time.Minute
+	// longQuiet applies if pods are starting or are refused, or if an autoscaler may add nodes. It exceeds the 6 minutes after which a
+	// volume is detached by force, and is a Deployment's default progress deadline.
+	longQuiet = 10 * time.Minute
+)
+
+// restsAt returns the time after which a workload that is short of pods will not recover unless something else happens.
+func (t *tracker) restsAt(i int) time.Duration {
+	s, w := &t.standings[i], t.inventory.workloads[i]
+	last, stuck, slow, active := t.active, false, false, 0
+	for uid, pod := range s.pods { //sim:unordered takes maxima and counts
+		if pod.DeletionTimestamp == nil {
+			active++
+		}
+		switch {
+		case s.serving[uid]:
+		case pod.Spec.NodeName == "":
+			stuck, slow = true, slow || hasAutoscaler(t.cluster)
+		case isUp(t.cluster, pod.Spec.NodeName):
+			slow = true
+		default:
+			stuck, last = true, max(last, t.evictionOf(pod))
+		}
+	}
+	_, ordered := w.object.(*appsv1.StatefulSet)
+	if refused := active < w.Replicas && !ordered; slow || refused || !stuck {
+		return last + longQuiet + w.pauses()/time.Duration(max(w.Replicas, 1))
+	}
+	return last + shortQuiet
+}
+
+// evictionOf returns when a pod no longer tolerates that its node is unreachable. It is 0 if no eviction is due.
+func (t *tracker) evictionOf(pod *corev1.Pod) time.Duration {
+	o, exists := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
+	if !exists || pod.DeletionTimestamp != nil {
+		return 0
+	}
+	for _, taint := range o.(*corev1.Node).Spec.Taints {
+		if taint.Effect != corev1.TaintEffectNoExecute || taint.TimeAdded == nil {
+			continue
+		}
+		for _, toleration := range pod.Spec.Tolerations {
+			if toleration.TolerationSeconds != nil && toleration.ToleratesTaint(klog.Logger{}, &taint, false) {
+				seconds := min(*toleration.TolerationSeconds, math.MaxInt32)
+				return taint.TimeAdded.Sub(t.cluster.Simulation().Start()) + time.Duration(seconds)*time.Second
+			}
+		}
+	}
+	return 0
+}
+
+// isDecided reports whether every workload has recovered or has come to rest.
+func (t *tracker) isDecided() bool {
+	for i, w := range t.inventory.workloads {
+		if !t.standings[i].short || w.NotSimulated || w.isDaemonSet() {
+			continue
+		}
+		if t.look(i); t.standings[i].short && t.now() < t.restsAt(i) { // An autoscaler may have lowered the number of replicas.
+			return false
+		}
+	}
+	return true
+}
+
+// moves pairs the lost pods of a workload with those that serve in their place.
+func (t *tracker) moves(i int) (moves []Move) {
+	s := &t.standings[i]
+	fresh := slices.DeleteFunc(t.podsOf(i), func(pod *corev1.Pod) bool { return !s.serving[pod.UID] || !s.fresh[pod.UID] })
+	_, ordered := t.inventory.workloads[i].object.(*appsv1.StatefulSet)
+	for _, pod := range s.lost {
+		requests := requestsOf(pod)
+		move := Move{Pod: pod.Name, From: pod.Spec.NodeName, MilliCPU: requests.MilliCPU, MemoryBytes: requests.MemoryBytes}
+		if at := slices.IndexFunc(fresh, func(other *corev1.Pod) bool { return !ordered || other.Name == pod.Name }); at >= 0 {
+			move.To = fresh[at].Spec.NodeName
+			fresh = slices.Delete(fresh, at, at+1)
+		}
+		moves = append(moves, move)
+	}
+	return moves
+}
