@@ -22,6 +22,7 @@ import (
 type drillFlags struct {
 	runFlags
 	json    string
+	html    string
 	accept  string
 	surge   count
 	summary summaryFlags
@@ -49,7 +50,7 @@ Exit status: 0 every workload recovered from every trial; 1 one never became rea
 finished a roll-out, or lost all of several replicas at once, or nothing was tried; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube drill -f app.yaml
   fauxkube drill -f app.yaml --nodes 6 --json drill.json
-  fauxkube drill --cluster cluster.json.gz
+  fauxkube drill --cluster cluster.json.gz --html drill.html
   fauxkube drill --cluster cluster.json.gz -k overlays/prod --accept known.yaml`,
 		Args: exactly(0, "-f MANIFEST or --cluster FILE, and no arguments"),
 		RunE: func(c *cobra.Command, _ []string) error { return a.drill(c.Context(), f) },
@@ -58,6 +59,7 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 	f.addNamespace(c.Flags())
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
 	c.Flags().StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	c.Flags().StringVar(&f.html, "html", "", "write the result, with a map of the nodes of --cluster, in one self-contained page, to `FILE`")
 	c.Flags().StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, which are shown but do not fail the drill")
 	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
 	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "show all workloads and all advice, with --cluster")
@@ -78,6 +80,11 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		return err
 	}
 	defer out.discard()
+	page, err := a.create("--html", f.html)
+	if err != nil {
+		return err
+	}
+	defer page.discard()
 	summary := a.newSummary()
 	name, result, err := a.runDrill(ctx, f)
 	if ctx.Err() != nil {
@@ -91,7 +98,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	}
 	err = errors.Join(err, files.write(summary))
 	if result != nil {
-		err = errors.Join(err, out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
+		err = errors.Join(err, out.fill(result.WriteJSON), page.fill(result.WriteHTML), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
 	}
 	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }

@@ -1,0 +1,132 @@
+package drill
+
+import (
+	"encoding/json"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// pageResult returns a drill of two nodes in which db goes down for good and web moves a pod. Every text ends in suffix.
+func pageResult(suffix string) *Result {
+	a, b, db, web := "a"+suffix, "b"+suffix, "statefulset/db"+suffix, "deployment/web"+suffix
+	down := Outcome{Trial: nodeLoss, Target: a, Trials: 1, Covered: 2, Never: true, Reason: "no room" + suffix}
+	moved := Outcome{Trial: nodeLoss, Target: a, Trials: 1, Covered: 2, Lowest: 1, Recovered: true, RecoverySeconds: 350}
+	return &Result{
+		Version: Version, Nodes: 2, Trials: 1, name: "cluster" + suffix, repeat: "fauxkube drill" + suffix,
+		Workloads: []*Workload{
+			{Name: db, Replicas: 1, Harm: HarmDown, Outcomes: []Outcome{down}, Advice: []Advice{{"field" + suffix, "advice" + suffix}}},
+			{Name: web, Replicas: 2, Harm: HarmInterrupted, Outcomes: []Outcome{moved}},
+		},
+		Findings: []*reports.Tallied{{Finding: reports.Finding{Code: CodeNotRecovered, Reason: reports.Reason(NodeLoss), Subject: db, Object: db, Message: "does not recover"}}},
+		Notes:    []reports.Note{{Kind: reports.Assumed, Message: "an assumption" + suffix}, {Kind: "new", Message: "a note of a new kind" + suffix}},
+		Cluster: &Cluster{
+			Nodes:   []Node{{Name: a, Zone: "zone" + suffix, Pool: "pool" + suffix}, {Name: b}},
+			Covered: 2,
+			Trials: []Trial{{Kind: NodeLoss, Name: nodeLoss, Target: a, Lost: []string{a}, Equivalent: []string{b}, Victims: []Victim{
+				{Workload: db, Replicas: 1, Outcome: down, Harm: HarmDown, Moves: []Move{{Pod: "db-0" + suffix, From: a}}},
+				{Workload: web, Replicas: 2, Outcome: moved, Harm: HarmInterrupted, Moves: []Move{{Pod: "web-1" + suffix, From: a, To: b, MilliCPU: 250, MemoryBytes: 64 << 20}}},
+			}}},
+			SinglePoints: []SinglePoint{{Kind: NodeLoss, Target: a, Workloads: []string{db}, Lasting: []string{db}}},
+			Blockers:     []Blocker{{Budget: "shop/budget" + suffix, Workload: web, Pool: "pool" + suffix, Nodes: []string{a}, Reason: "allows nothing" + suffix}},
+			Upgrades:     []Upgrade{{Pool: "pool" + suffix, Nodes: 2, Surge: 1, Seconds: 400, Blocked: 1}},
+		},
+	}
+}
+
+func pageOf(t *testing.T, r *Result) string {
+	t.Helper()
+	var page strings.Builder
+	if err := r.WriteHTML(&page); err != nil {
+		t.Fatal(err)
+	}
+	return page.String()
+}
+
+func TestPageVerdict(t *testing.T) {
+	withoutDB := func(r *Result) { r.Workloads, r.Findings = r.Workloads[1:], nil }
+	for name, c := range map[string]struct {
+		change          func(*Result)
+		state, headline string
+	}{
+		"a workload fails": {func(*Result) {}, "failed", "The drill fails for 1 of 2 workloads"},
+		"manifests":        {func(r *Result) { r.Cluster = nil }, "failed", "The drill fails for 1 of 2 workloads"},
+		"all survive":      {withoutDB, "held", "Every workload survives every trial"},
+		"interrupted":      {func(r *Result) { withoutDB(r); r.partial = true }, "incomplete", "Not all trials were run"},
+		"no trial":         {func(r *Result) { withoutDB(r); r.Trials = 0 }, "failed", "Nothing was tried"},
+		"not ready":        {func(r *Result) { withoutDB(r); r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
+		"accepted":         {func(r *Result) { r.Findings[0].Excuse = reports.AcceptedByUser }, "held", "harm to 1 of 2 is accepted or not counted"},
+		"an operator": {func(r *Result) {
+			withoutDB(r)
+			r.Workloads[0].Outcomes[0].NotSimulated = true
+		}, "held", "the recovery of 1 of 1 is not simulated"},
+		"another finding": {func(r *Result) {
+			withoutDB(r)
+			r.Findings = []*reports.Tallied{{Finding: reports.Finding{Code: CodeSingleZone, Object: "zone a", Message: "all nodes are in it"}}}
+		}, "failed", "all nodes are in it"},
+		"a harmful change": {func(r *Result) {
+			r.Cluster.Compared, r.Workloads[0].Outcomes[0].Worse = true, true
+		}, "failed", "The change makes 1 of 2 workloads worse"},
+		"a harmless change": {func(r *Result) { r.Cluster.Compared, r.Findings = true, nil }, "held", "The change makes none of 2 workloads worse"},
+	} {
+		r := pageResult("")
+		c.change(r)
+		got := regexp.MustCompile(`<h1 class="(\w+)">(.*)</h1>`).FindStringSubmatch(pageOf(t, r))
+		if got == nil || got[1] != c.state || !strings.Contains(got[2], c.headline) {
+			t.Errorf("%s: the headline is %q, want %s: %s", name, got, c.state, c.headline)
+		}
+	}
+}
+
+func TestPageShowsConclusionsAndNotes(t *testing.T) {
+	page := pageOf(t, pageResult(""))
+	for _, want := range []string{
+		"1 trial, which stand", "1 of 2</b> workloads survive", "1 down for good", "0 of 1, never", "1 of 2, after 5m50s", `<a href="#trial-0">node a</a>`,
+		"allows nothing", "blocked at 1 node; otherwise 6m40s", "advice", "an assumption", "a note of a new kind",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+	if external := regexp.MustCompile(`(src|href)="[^#]|url\(|@import`).FindString(page); external != "" {
+		t.Errorf("the page refers to another file: %s", external)
+	}
+}
+
+// The outcome that stands for a kind of trial is the one that fails the drill, which may not be the worst.
+func TestPageCountsTheWorstHarmEvenIfAccepted(t *testing.T) {
+	r := pageResult("")
+	r.Workloads[0].Outcomes[0] = Outcome{Trial: nodeLoss, Trials: 1, Lowest: 1, Recovered: true}
+	if got := newPage(r).Cards[0]; got.Survivors != 1 || !slices.Equal(got.Harms, []harmCount{{HarmDown, 1}}) {
+		t.Errorf("the card is %+v", got)
+	}
+}
+
+func TestPageKeepsUsersTextAsText(t *testing.T) {
+	const hostile = `"'></script><img src=x onerror=alert(1)><!--`
+	page := pageOf(t, pageResult(hostile))
+	if strings.Contains(page, "<img") || strings.Contains(page, "<!--") || strings.Count(page, "</script>") != 2 {
+		t.Error("a text has become markup")
+	}
+	if strings.Contains(string(pageScript), "HTML") {
+		t.Error("the script must not parse text with innerHTML or the like")
+	}
+	var data clusterMap
+	if err := json.Unmarshal([]byte(regexp.MustCompile(`(?s)id="data">(.*?)</script>`).FindStringSubmatch(page)[1]), &data); err != nil {
+		t.Fatal(err)
+	}
+	var moves []Move
+	for _, v := range data.Trials[0].Victims {
+		for _, m := range v.Moves {
+			moves = append(moves, Move{Pod: data.Texts[m[0]], From: data.Texts[m[1]], To: data.Texts[m[2]], MilliCPU: m[3], MemoryBytes: m[4] << 20})
+		}
+	}
+	victims := pageResult(hostile).Cluster.Trials[0].Victims
+	if want := slices.Concat(victims[0].Moves, victims[1].Moves); !reflect.DeepEqual(moves, want) {
+		t.Errorf("the map has the moves %+v, want %+v", moves, want)
+	}
+}
