@@ -1,6 +1,7 @@
 package registry
 
 import (
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -23,3 +24,6 @@ func (e *Entry) Problems(obj api.Object) field.ErrorList {
 	}
 	return e.validate(obj)
 }
+
+// QOSClass returns the class that a server gives a new pod.
+func QOSClass(spec *corev1.PodSpec) corev1.PodQOSClass { return podQOS(spec) }

@@ -3,6 +3,7 @@ package twin
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,7 +12,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // builder holds copies of the objects of a dump. It may set their fields, but what is behind pointers, slices and maps may be shared with
@@ -20,50 +23,110 @@ type builder struct {
 	*Model
 	dump    *dump.Dump
 	objects map[*api.Resource]map[string]api.Object
+	uids    map[types.UID]api.Object
+	// custom are the stand-ins for operators' objects.
+	custom []api.Object
+	// owned are the objects that each one controls.
+	owned map[types.UID][]api.Object
+	// dumped has the namespaces in which the dump has an object of a resource.
+	dumped map[*api.Resource]map[string]bool
+	noted  map[*topic][]reports.Ref
+	// rebuilt are the ReplicaSets that were made from their pods.
+	rebuilt map[types.UID]bool
+	// filled are the Secrets and ConfigMaps whose keys were assumed, and statusless the unbound pods that were dumped without a status.
+	filled, statusless map[types.UID]bool
+	// selectingKeys is the result of findSelectingKeys, or nil.
+	selectingKeys map[[2]string]bool
 }
 
 // Build models a dump, without changing it. An error is a *format.Error that points to the object at fault.
 func Build(d *dump.Dump) (*Model, error) {
-	b := &builder{Model: &Model{Source: d.Source, ServerVersion: d.ServerVersion, Time: d.Time, Usage: d.Usage}, dump: d}
+	b := &builder{
+		Model: &Model{Source: d.Source, ServerVersion: d.ServerVersion, Time: d.Time.Truncate(time.Second), Usage: d.Usage, Custom: d.Custom},
+		dump:  d, objects: map[*api.Resource]map[string]api.Object{}, uids: make(map[types.UID]api.Object, len(d.Objects)),
+		owned: map[types.UID][]api.Object{}, dumped: map[*api.Resource]map[string]bool{}, noted: map[*topic][]reports.Ref{},
+		rebuilt: map[types.UID]bool{}, filled: map[types.UID]bool{}, statusless: map[types.UID]bool{},
+	}
 	if b.Time.IsZero() {
-		b.Time = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+		b.Time = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // as in any other simulation
 	}
-	b.objects = map[*api.Resource]map[string]api.Object{}
-	for _, o := range d.Objects {
-		b.add(o)
+	if err := b.takeObjects(); err != nil {
+		return nil, err
 	}
-	for _, r := range api.Resources() {
-		for _, o := range all[api.Object](b, r) {
-			if ns := o.GetNamespace(); ns != "" && b.objects[api.Namespaces][ns] == nil {
-				b.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}})
-			}
-		}
+	b.completePods()
+	if err := b.completeNodes(); err != nil {
+		return nil, err
 	}
+	b.linkOwners()
+	b.alignDeployments()
+	b.alignSets()
+	b.alignJobs()
+	b.assumeReferences()
+	b.completeStorage()
+	b.completeServices()
+	b.assumeNamespaces()
+	b.holdAutoscalers()
+	b.learnImages()
+	b.findBroken()
+	b.recount()
+	b.indexWorkloads()
+	b.tryReplacements()
+	b.writeNotes()
 	for _, r := range api.Resources() {
 		b.Objects = append(b.Objects, all[api.Object](b, r)...)
 	}
-	b.Nodes, b.Pods = all[*corev1.Node](b, api.Nodes), all[*corev1.Pod](b, api.Pods)
+	b.Objects = append(b.Objects, b.custom...)
 	return b.Model, nil
 }
 
-func (b *builder) add(o api.Object) {
-	r := api.ResourceOf(o)
-	o = registry.For(r).Defaulted(o)
+// add stores a copy of an object with what an API server sets, and returns it.
+func add[T api.Object](b *builder, original T) T {
+	r := api.ResourceOf(original)
+	o := registry.For(r).Defaulted(original)
 	m := api.Meta(o)
-	if r.Namespaced && m.Namespace == "" {
+	if !r.Namespaced {
+		m.Namespace = ""
+	} else if m.Namespace == "" {
 		m.Namespace = metav1.NamespaceDefault
 	}
-	if m.UID == "" {
-		h := sha256.Sum256([]byte(r.String() + "/" + api.KeyOf(o)))
-		m.UID = types.UID(fmt.Sprintf("%x-%x-%x-%x-%x", h[:4], h[4:6], h[6:8], h[8:10], h[10:16]))
-	}
-	if m.CreationTimestamp.IsZero() {
-		m.CreationTimestamp = api.Time(b.Time.Add(-time.Hour))
+	b.stamp(o, r.String())
+	if m.Generation == 0 && (r.HasPodTemplate() || slices.Contains([]*api.Resource{api.Pods, api.PodDisruptionBudgets, api.HorizontalPodAutoscalers}, r)) {
+		m.Generation = 1
 	}
 	if b.objects[r] == nil {
 		b.objects[r] = map[string]api.Object{}
 	}
 	b.objects[r][api.KeyOf(o)] = o
+	return o.(T)
+}
+
+// assumedAge is the age of an object without a creation time. It exceeds the usual values of minReadySeconds.
+const assumedAge = time.Hour
+
+// stamp gives an object a UID of its own and a creation time.
+func (b *builder) stamp(o api.Object, kind string) {
+	m := api.Meta(o)
+	for m.UID == "" || b.uids[m.UID] != nil {
+		h := sha256.Sum256([]byte(kind + "/" + api.KeyOf(o) + string(m.UID)))
+		m.UID = types.UID(fmt.Sprintf("%x-%x-%x-%x-%x", h[:4], h[4:6], h[6:8], h[8:10], h[10:16]))
+	}
+	b.uids[m.UID] = o
+	if m.CreationTimestamp.IsZero() {
+		m.CreationTimestamp = api.Time(b.Time.Add(-assumedAge))
+	}
+	m.ResourceVersion = ""
+}
+
+// assume adds an object that the dump lacks, and lists it in a note.
+func assume[T api.Object](b *builder, o T) T {
+	o = add(b, o)
+	b.note(assumedObjects, o)
+	return o
+}
+
+func (b *builder) remove(o api.Object) {
+	delete(b.objects[api.ResourceOf(o)], api.KeyOf(o))
+	delete(b.uids, o.GetUID())
 }
 
 // all returns the objects of a resource, sorted by key.
@@ -73,4 +136,94 @@ func all[T api.Object](b *builder, r *api.Resource) []T {
 		out = append(out, b.objects[r][key].(T))
 	}
 	return out
+}
+
+// get returns an object, or nil.
+func get[T api.Object](b *builder, r *api.Resource, namespace, name string) T {
+	if !r.Namespaced {
+		namespace = ""
+	}
+	o, _ := b.objects[r][api.Key(namespace, name)].(T)
+	return o
+}
+
+// ownedBy returns the objects of one type that an object controls.
+func ownedBy[T api.Object](b *builder, owner api.Object) (out []T) {
+	for _, o := range b.owned[owner.GetUID()] {
+		if typed, ok := o.(T); ok {
+			out = append(out, typed)
+		}
+	}
+	return out
+}
+
+// own makes owner the controller of an object that has none.
+func (b *builder) own(owner, o api.Object) {
+	o.SetOwnerReferences(api.Append(o.GetOwnerReferences(), api.ControllerRef(owner)))
+	b.owned[owner.GetUID()] = append(b.owned[owner.GetUID()], o)
+}
+
+// workloads returns the objects that have a pod template.
+func (b *builder) workloads() (out []api.Object) {
+	for _, r := range api.Resources() {
+		if r.HasPodTemplate() {
+			out = append(out, all[api.Object](b, r)...)
+		}
+	}
+	return out
+}
+
+// podsOf returns the pods of a workload, also those of its ReplicaSets or Jobs.
+func (b *builder) podsOf(workload api.Object) (pods []*corev1.Pod) {
+	for _, o := range b.owned[workload.GetUID()] {
+		if pod, ok := o.(*corev1.Pod); ok {
+			pods = append(pods, pod)
+		} else {
+			pods = append(pods, ownedBy[*corev1.Pod](b, o)...)
+		}
+	}
+	return pods
+}
+
+// controllerOf returns the object that controls another one, or nil.
+func (b *builder) controllerOf(o api.Object) api.Object {
+	if ref := api.ControllerOf(api.Meta(o)); ref != nil {
+		return b.uids[ref.UID]
+	}
+	return nil
+}
+
+// topOf returns the Deployment of a ReplicaSet, the CronJob of a Job, and any other workload itself.
+func (b *builder) topOf(workload api.Object) api.Object {
+	if above := b.controllerOf(workload); above != nil && (api.ResourceOf(above) == api.Deployments || api.ResourceOf(above) == api.CronJobs) {
+		return above
+	}
+	return workload
+}
+
+func (b *builder) note(t *topic, o api.Object) { b.noted[t] = append(b.noted[t], refs.Of(o)) }
+
+// complete reports whether the dump has all objects of a resource in a namespace, so that one that is not there does not exist.
+func (b *builder) complete(r *api.Resource, namespace string) bool {
+	if !r.Namespaced {
+		namespace = ""
+	}
+	isGap := func(g dump.Gap) bool {
+		return g.GroupKind() == r.GroupKind() && (g.Namespace == "" || g.Namespace == namespace)
+	}
+	// Only "fauxkube import", which hashes, is known to ask for all namespaces.
+	asked := b.dumped[r][namespace] || b.dump.Hashed && slices.Contains(b.dump.Listed, r.GroupKind())
+	return asked && !slices.ContainsFunc(b.dump.Gaps, isGap)
+}
+
+func active(pods []*corev1.Pod) []*corev1.Pod {
+	return slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return !api.IsPodActive(p) })
+}
+
+// newest returns the pod that was created last, or nil.
+func newest(pods []*corev1.Pod) *corev1.Pod {
+	if len(pods) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(pods, func(x, y *corev1.Pod) int { return x.CreationTimestamp.Compare(y.CreationTimestamp.Time) })
 }

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -22,10 +24,12 @@ type Model struct {
 	// Nodes and Pods are those of Objects.
 	Nodes []*corev1.Node
 	Pods  []*corev1.Pod
+	// Custom are the custom objects of the dump. They are not among Objects, which has only stand-ins for the owners of pods.
+	Custom []*unstructured.Unstructured
 	// Usage is what containers used, by namespace/pod/container.
 	Usage map[string]corev1.ResourceList
 
-	// CSIDrivers are for Topology.CSIDrivers. They are sorted.
+	// CSIDrivers are for Topology.CSIDrivers, together with WithoutStorage: Objects has all StorageClasses. They are sorted.
 	CSIDrivers []string
 	// Images are for Topology.Images. They say how long the containers of the dump took to become ready.
 	Images map[string]runtime.Image
@@ -36,6 +40,9 @@ type Model struct {
 	Unmanaged []Unmanaged
 	// Notes say what was assumed or left out, and what was broken. They include those of the dump.
 	Notes []reports.Note
+
+	// workloadsOf has the workloads that each pod belongs to.
+	workloadsOf map[types.UID][]types.UID
 }
 
 // Broken is an object that did not work when the dump was taken.

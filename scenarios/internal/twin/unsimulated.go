@@ -1,0 +1,57 @@
+package twin
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kinds"
+)
+
+// simulate takes out of a template what new pods would wait for in vain, because the component that acts on it is not simulated.
+func (b *builder) simulate(workload api.Object, spec *corev1.PodSpec, pods []*corev1.Pod) {
+	// A scheduler that has placed none of the pods may not exist.
+	isServed := len(pods) == 0 || slices.ContainsFunc(pods, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" })
+	if spec.SchedulerName != corev1.DefaultSchedulerName && isServed {
+		spec.SchedulerName = corev1.DefaultSchedulerName
+		b.note(otherScheduler, workload)
+	}
+	if len(spec.ReadinessGates) > 0 || slices.ContainsFunc(pods, func(p *corev1.Pod) bool { return len(p.Spec.ReadinessGates) > 0 }) {
+		spec.ReadinessGates = nil
+		b.note(readinessGates, workload)
+	}
+	if len(spec.SchedulingGates) > 0 && isServed && len(pods) > 0 {
+		spec.SchedulingGates = nil
+		b.note(schedulingGates, workload)
+	}
+	if withoutDevices(spec) {
+		b.note(devicesLeftOut, workload)
+	}
+	b.simulateVolumes(workload, spec)
+}
+
+// withoutDevices removes the claims for devices. The twin's nodes have no drivers that could prepare them.
+func withoutDevices(spec *corev1.PodSpec) (had bool) {
+	if len(spec.ResourceClaims) == 0 {
+		return false
+	}
+	spec.ResourceClaims, spec.Containers, spec.InitContainers = nil, slices.Clone(spec.Containers), slices.Clone(spec.InitContainers)
+	for _, c := range containersOf(spec) {
+		c.Resources.Claims = nil
+	}
+	return true
+}
+
+// simulateVolumes replaces inline volumes of types that are not simulated, such as nfs and csi, by empty directories.
+func (b *builder) simulateVolumes(o api.Object, spec *corev1.PodSpec) {
+	for i, v := range spec.Volumes {
+		if v.Projected != nil || v.ConfigMap != nil || v.EmptyDir != nil || kinds.Inactive(&corev1.Pod{Spec: corev1.PodSpec{Volumes: spec.Volumes[i : i+1]}}) == "" {
+			continue
+		}
+		spec.Volumes = api.Replace(spec.Volumes, i, corev1.Volume{Name: v.Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+		if api.ResourceOf(o) != api.Pods || api.ControllerOf(api.Meta(o)) == nil {
+			b.note(inlineVolumes, o)
+		}
+	}
+}
