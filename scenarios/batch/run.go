@@ -19,6 +19,9 @@ type Options struct {
 	Head    Head
 	// Complete, if not nil, is called instead of removing the journal, so that the caller can save the results first.
 	Complete func()
+	// Begin, if not nil, is called before the first job with the number of results in the journal, and with the journal that was moved
+	// out of the way, or nil.
+	Begin func(resumed int, replaced *Stored)
 }
 
 // The codes of the notes of Run.
@@ -39,11 +42,17 @@ func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Con
 	if part < len(jobs) {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeShard, Message: fmt.Sprintf("shard %s has %d of %d runs; the verdict says nothing about the others", o.Shard, part, len(jobs))})
 	}
+	var replaced *Stored
 	if o.Journal != "" {
 		if list.Journal, err = OpenJournal[Entry[R]](o.Journal, o.Head); err != nil {
 			return notes, err
 		}
-		notes = append(notes, journalNotes(o, list.Journal.Replaced, len(list.Resumed()))...)
+		replaced = list.Journal.Replaced
+	}
+	resumed := len(list.Resumed())
+	notes = append(notes, journalNotes(o, replaced, resumed)...)
+	if o.Begin != nil {
+		o.Begin(resumed, replaced)
 	}
 	complete := true
 	err = list.Run(ctx, func(i int, result R, err error) error {

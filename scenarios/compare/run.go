@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"time"
 
@@ -49,55 +50,59 @@ const CodeRunError reports.Code = "run-error"
 func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, error) {
 	header := s.Header()
 	header.Binary = batch.Build()
-	list := &batch.List[Cell, comparison.Run]{Jobs: Cells(header), Shard: o.Shard}
-	list.Size, list.Do = o.Jobs, func(ctx context.Context, c Cell) (comparison.Run, error) { return o.runCell(ctx, s, c) }
-	var start Start
-	if o.Journal != "" {
-		var err error
-		if list.Journal, err = batch.OpenJournal[journalEntry](o.Journal, journalHead(header)); err != nil {
-			return nil, err
+	cells := Cells(header)
+	start := Start{Runs: len(Shard(o.Shard).Part(cells))}
+	began, journalComplete := false, false
+	b := batch.Options{Jobs: o.Jobs, Shard: o.Shard, Journal: o.Journal, Head: journalHead(header), Complete: func() { journalComplete = true }}
+	b.Begin = func(resumed int, replaced *batch.Stored) {
+		began, start.Resumed, start.Replaced = true, resumed, replaced
+		if o.Begin != nil {
+			o.Begin(start)
 		}
-		start.Replaced = list.Journal.Replaced
 	}
-	start.Runs, start.Resumed = len(list.Part()), len(list.Resumed())
-	if o.Begin != nil {
-		o.Begin(start)
+	jobs := cells
+	if start.Runs == 0 { // A comparison may have more shards than runs.
+		jobs = nil
 	}
-	runs, err := o.collect(ctx, list)
-	d := comparison.New(header, s.Metrics(), runs)
-	d.Partial = o.partial(ctx, err, len(runs), start.Runs, len(list.Jobs))
-	if o.Save != nil {
-		err = errors.Join(err, o.Save(d, err))
-	}
-	if err != nil {
-		return d, errors.Join(err, list.Journal.Close())
-	}
-	return d, list.Journal.Remove()
-}
-
-// collect runs the list and returns its runs, including the resumed ones.
-func (o *RunOptions) collect(ctx context.Context, list *batch.List[Cell, comparison.Run]) (runs []comparison.Run, err error) {
-	resumed := list.Resumed()
-	err = list.Run(ctx, func(i int, r comparison.Run, err error) error {
-		var bug *batch.Bug
-		switch c := list.Jobs[i]; {
-		case errors.As(err, &bug):
-			r = failedRun(c, bug.Finding())
-		case err != nil && ctx.Err() != nil:
+	var runs []comparison.Run
+	do := func(ctx context.Context, c Cell) (comparison.Run, error) { return o.runCell(ctx, s, c) }
+	_, err := batch.Run(ctx, b, jobs, do, func(i int, r comparison.Run, err error) error {
+		if err != nil && ctx.Err() != nil && !errors.As(err, new(*batch.Bug)) {
 			return nil
-		case err != nil:
-			r = failedRun(c, reports.Finding{Source: reports.SourceRun, Code: CodeRunError, Object: c.Scenario, Message: err.Error(), Undecided: true})
 		}
-		if len(r.Findings) > 0 {
-			r.Repeat = o.repeat(list.Jobs[i])
-		}
-		runs = append(runs, r)
-		if _, old := resumed[i]; !old && o.Ended != nil {
+		runs = append(runs, o.recorded(cells[i], r, err))
+		if len(runs) > start.Resumed && o.Ended != nil { // The resumed runs come first.
 			o.Ended()
 		}
 		return err
 	})
-	return runs, err
+	if !began {
+		return nil, err
+	}
+	d := comparison.New(header, s.Metrics(), runs)
+	d.Partial = o.partial(ctx, err, len(runs), start.Runs, len(cells))
+	if o.Save != nil {
+		err = errors.Join(err, o.Save(d, err))
+	}
+	if err != nil || !journalComplete {
+		return d, err
+	}
+	return d, os.Remove(o.Journal)
+}
+
+// recorded returns a run as the document keeps it. An error becomes its finding.
+func (o *RunOptions) recorded(c Cell, r comparison.Run, err error) comparison.Run {
+	var bug *batch.Bug
+	switch {
+	case errors.As(err, &bug):
+		r = failedRun(c, bug.Finding())
+	case err != nil:
+		r = failedRun(c, reports.Finding{Source: reports.SourceRun, Code: CodeRunError, Object: c.Scenario, Message: err.Error(), Undecided: true})
+	}
+	if len(r.Findings) > 0 {
+		r.Repeat = o.repeat(c)
+	}
+	return r
 }
 
 func failedRun(c Cell, f reports.Finding) comparison.Run {
