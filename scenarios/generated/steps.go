@@ -13,12 +13,12 @@ import (
 func (d *draft) step() {
 	kinds := []string{"chaos", "etcd"}
 	if !d.store {
-		kinds = []string{"kubectl", "chaos", "nodes", "workload", "wait", "etcd", "chaos", "kubectl", "repeat", "requests", "lookup", "load"}
+		kinds = []string{"kubectl", "chaos", "nodes", "workload", "wait", "etcd", "chaos", "kubectl", "repeat", "requests", "lookup", "load", "replace"}
 	}
 	kind := pick(d, kinds...)
 	s := map[string]func(*draft) format.Step{
 		"kubectl": (*draft).kubectl, "chaos": (*draft).chaosStep, "nodes": (*draft).nodes, "workload": (*draft).workload, "wait": (*draft).wait, "etcd": (*draft).etcd,
-		"repeat": (*draft).repeat, "requests": (*draft).requests, "lookup": (*draft).lookup, "load": (*draft).load,
+		"repeat": (*draft).repeat, "requests": (*draft).requests, "lookup": (*draft).lookup, "load": (*draft).load, "replace": (*draft).replacePods,
 	}[kind](d)
 	s.Name = d.unique(kind)
 	d.begins(&s)
@@ -63,6 +63,10 @@ func (d *draft) begins(s *format.Step) {
 }
 
 func (d *draft) chaosStep() format.Step { return format.Step{Do: d.chaos()} }
+
+func (d *draft) replacePods() format.Step {
+	return format.Step{Do: scenarios.ReplacePods(pick(d, "default", "*"))}
+}
 
 // load is work for a Deployment, or a metric of something else.
 func (d *draft) load() format.Step {

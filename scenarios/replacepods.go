@@ -1,0 +1,45 @@
+package scenarios
+
+import (
+	"path"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/replace"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// ReplacePods is a step that evicts the pods of ReplicaSets and StatefulSets one by one, in an order that the seed draws. It respects
+// disruption budgets; notes name the pods that stay. Its value is a glob pattern for namespaces.
+type ReplacePods string
+
+// Field implements format.Action.
+func (ReplacePods) Field() string { return "replacePods" }
+
+// Description implements format.Action.
+func (ReplacePods) Description() string {
+	return "a glob pattern for namespaces; the pods of their ReplicaSets and StatefulSets are evicted one by one"
+}
+
+// Validate implements format.Action.
+func (p ReplacePods) Validate(report func(field, format string, args ...any)) {
+	if _, err := path.Match(string(p), ""); err != nil || p == "" {
+		report("", "want a namespace or a glob pattern, such as '*'")
+	}
+}
+
+func (p ReplacePods) prepare(*plan, *plannedStep) (operation, error) { return replacement(p), nil }
+
+// replacement is the operation of ReplacePods.
+type replacement string
+
+func (p replacement) String() string {
+	return "replace the pods of namespace " + string(p) + " one by one"
+}
+
+func (replacement) disturbs() bool { return true }
+
+func (p replacement) perform(r *run, t *sim.Task, s *step) (string, error) {
+	evicted, notes := replace.Pods(t, r.cluster, string(p))
+	s.notes, s.changedNothing = append(s.notes, notes...), evicted == 0
+	return "evicted " + layout.Count(evicted, "pod"), nil
+}
