@@ -28,6 +28,9 @@ type Header struct {
 	// Bounds contains upper bounds for all schedulers, which are not schedulers themselves. They do not take part in
 	// verdicts.
 	Bounds []string `json:"bounds,omitempty"`
+	// Reference is the entry of Schedulers that stands for an imported cluster as it was, or "". It is shown beside the others, and does not
+	// take part in verdicts.
+	Reference string `json:"reference,omitempty"`
 	// HostCost describes what the host's CPU time per decision includes.
 	HostCost string `json:"host_cost"`
 	// Details describes the schedulers.

@@ -54,9 +54,9 @@ func (d *Document) exclude(scenario string, m *Metric) {
 	}
 }
 
-// candidates returns the schedulers without the bounds.
+// candidates returns the schedulers without the bounds and the reference.
 func (d *Document) candidates() []string {
-	return slices.DeleteFunc(slices.Clone(d.Schedulers), func(s string) bool { return slices.Contains(d.Bounds, s) })
+	return slices.DeleteFunc(d.named(), func(s string) bool { return slices.Contains(d.Bounds, s) })
 }
 
 // exclusion returns why a scheduler cannot win in a metric. Its Code is empty if the scheduler can.

@@ -43,7 +43,7 @@ func (d *Document) heading() string {
 	for _, s := range d.Scenarios {
 		names = append(names, fmt.Sprintf("%s (%s)", s.Name, s.About))
 	}
-	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, layout.Count(len(d.Schedulers), d.noun()), strings.Join(names, ", "), layout.Count(len(d.Seeds), "seed"))
+	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, layout.Count(len(d.named()), d.noun()), strings.Join(names, ", "), layout.Count(len(d.Seeds), "seed"))
 }
 
 func (d *Document) tieRule() string {
@@ -70,7 +70,7 @@ func (d *Document) conclusions(scenario, suffix string) section {
 
 // findings returns the sentences about the first two schedulers, and those about the others.
 func (d *Document) findings(scenario string) (leading, others []string) {
-	leading = []string{d.conclusion(scenario)}
+	leading = append([]string{d.conclusion(scenario)}, d.againstReference(scenario)...)
 	order := d.Ranked(scenario)
 	leading = append(leading, d.warnings(scenario)...)
 	if len(order) > 0 {
@@ -149,8 +149,14 @@ func (d *Document) curves(scenario, suffix string) section {
 	return s
 }
 
-// listed returns the schedulers by rank, followed by the bounds.
-func (d *Document) listed(scenario string) []string { return append(d.Ranked(scenario), d.Bounds...) }
+// listed returns the schedulers by rank, followed by the bounds and the reference.
+func (d *Document) listed(scenario string) []string {
+	all := append(d.Ranked(scenario), d.Bounds...)
+	if m := d.first(scenario); d.Summary(scenario, d.Reference, m.Name, m.JudgedAt) != nil {
+		all = append(all, d.Reference)
+	}
+	return all
+}
 
 // judgedCurves returns the other metrics whose verdicts refer to the same point of the same axis as the deciding
 // metric.

@@ -151,8 +151,8 @@ func markdownRow(b *strings.Builder, cells []string, names []bool) {
 	b.WriteString("|\n")
 }
 
-// Brief returns a one-line conclusion for each scenario, followed by a line for each scheduler that cannot win and for what never acted.
-// It also works for incomplete comparisons.
+// Brief returns a one-line conclusion for each scenario, followed by a line for each scheduler that cannot win, for what never acted,
+// and for each note. It also works for incomplete comparisons.
 func (d *Document) Brief() string {
 	var lines []string
 	if d.Partial != "" {
@@ -164,7 +164,10 @@ func (d *Document) Brief() string {
 			prefix = s.Name + ": "
 		}
 		if d.Partial == "" {
-			texts = append([]string{d.conclusion(s.Name)}, texts...)
+			texts = slices.Concat([]string{d.conclusion(s.Name)}, d.againstReference(s.Name), texts)
+		}
+		for _, note := range d.noteLines(s.Name, false) {
+			texts = append(texts, "note: "+note)
 		}
 		for _, text := range texts {
 			lines = append(lines, layout.OneLine(prefix+text))

@@ -89,8 +89,8 @@ func (d *Document) judge(scenario string, m *Metric) {
 // byMedian returns the schedulers sorted by their median of a metric, best first. Bounds are not included.
 func (d *Document) byMedian(scenario string, m *Metric) []string {
 	var order []string
-	for _, s := range d.Schedulers {
-		if d.Summary(scenario, s, m.Name, m.JudgedAt) != nil && !slices.Contains(d.Bounds, s) {
+	for _, s := range d.candidates() {
+		if d.Summary(scenario, s, m.Name, m.JudgedAt) != nil {
 			order = append(order, s)
 		}
 	}
@@ -216,7 +216,7 @@ func tooFew(pairs int) string {
 
 // Hopeless returns a sentence if the comparison has too few seeds for any verdict, or "".
 func (h *Header) Hopeless() string {
-	if needed := seedsFor(1); len(h.Schedulers) > 1 && len(h.Seeds) < needed {
+	if needed := seedsFor(1); len(h.named()) > 1 && len(h.Seeds) < needed {
 		return fmt.Sprintf("%s can't tell which is better: it takes at least %d", layout.Count(len(h.Seeds), "seed"), needed)
 	}
 	return ""

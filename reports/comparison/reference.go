@@ -1,0 +1,30 @@
+package comparison
+
+import (
+	"fmt"
+	"math"
+	"slices"
+)
+
+// named returns the schedulers without the reference.
+func (h *Header) named() []string {
+	return slices.DeleteFunc(slices.Clone(h.Schedulers), func(s string) bool { return s == h.Reference })
+}
+
+// againstReference returns a sentence that compares the best scheduler that can win with the reference, if there are both.
+func (d *Document) againstReference(scenario string) []string {
+	m, eligible := d.first(scenario), d.eligible(scenario)
+	before := d.Summary(scenario, d.Reference, m.Name, m.JudgedAt)
+	if before == nil || len(eligible) == 0 {
+		return nil
+	}
+	after := d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median
+	change := "the same"
+	if difference := after - before.Median; !m.nothing(math.Abs(difference)) {
+		if change = m.amount(difference); before.Median != 0 && m.Difference != "points" {
+			change += ", " + percent(100*math.Abs(difference/before.Median))
+		}
+	}
+	return []string{fmt.Sprintf("%s: %s%s in the cluster as it was imported, and %s with %s (%s).",
+		capital(m.Title), m.value(before.Median), m.unit(), m.value(after), eligible[0], change)}
+}
