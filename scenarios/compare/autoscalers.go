@@ -20,7 +20,7 @@ import (
 )
 
 // Autoscalers is the kind of comparison in which Options.Schedulers names node autoscalers, each as [LABEL=]NAME[:SETTING=VALUE,...].
-var Autoscalers = Kind{Seeds: "1-10", Ties: []string{""}, Known: cluster.Autoscalers, New: newAutoscalers}
+var Autoscalers = Kind{Flags: clusterFlags, Seeds: "1-10", Ties: []string{""}, Known: cluster.Autoscalers, New: newAutoscalers}
 
 const lostRequests = "lost_requests"
 
@@ -93,7 +93,7 @@ func newAutoscalers(o Options) (Subject, error) {
 	if len(o.Scenarios) == 0 {
 		return nil, errors.New("name a scenario to compare the autoscalers on, such as costly-consolidation")
 	}
-	s := &autoscalers{Clusters: Clusters{options: o, metrics: autoscalerMetrics}}
+	s := &autoscalers{Clusters: Clusters{options: o, metrics: autoscalerMetrics, ofAutoscalers: true}}
 	if err := s.load(); err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func newAutoscalers(o Options) (Subject, error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.Contains(s.options.Schedulers, v.label) {
+		if slices.Contains(s.options.Schedulers, v.label) || s.onTwins() && v.label == AsImported {
 			return nil, fmt.Errorf("autoscaler %s is named twice", v.label)
 		}
 		for _, scenario := range s.scenarios {
@@ -123,7 +123,7 @@ func window(s *scenarios.Scenario) time.Duration {
 
 // Header implements Subject.
 func (s *autoscalers) Header() comparison.Header {
-	h := s.Clusters.Header()
+	h := s.header()
 	h.Compared, h.HostCost = "autoscaler", ""
 	for _, v := range s.variants {
 		about := v.name + " with the scenario's settings"
@@ -137,7 +137,11 @@ func (s *autoscalers) Header() comparison.Header {
 	}
 	for i, scenario := range s.scenarios {
 		h.Scenarios[i].About = fmt.Sprint(window(scenario), " simulated")
+		if twin := s.twins[scenario.Metadata.Name]; twin != nil {
+			h.Scenarios[i].About = twin.about() + ", " + h.Scenarios[i].About
+		}
 	}
+	s.addReference(&h, "the cluster left alone for the same time, without an autoscaler")
 	return h
 }
 
@@ -145,20 +149,30 @@ func (s *autoscalers) Header() comparison.Header {
 func (s *autoscalers) Metrics() []comparison.Metric {
 	all := slices.Clone(autoscalerMetrics)
 	all[0].Title += s.assumed("prices", prices.CostLabel)
+	if s.onTwins() {
+		all = append(all, concentrationMetrics...)
+	}
 	return guarded(all)
 }
 
 // Run implements Subject.
 func (s *autoscalers) Run(ctx context.Context, c Cell) (comparison.Run, error) {
-	run, err := s.runVariant(ctx, c, s.variants[slices.Index(s.options.Schedulers, c.Scheduler)])
+	run, err := s.runVariant(ctx, c)
 	if err != nil {
 		return comparison.Run{}, fmt.Errorf("scenario %s, autoscaler %s, seed %d: %w", c.Scenario, c.Scheduler, c.Seed, err)
 	}
 	return run, nil
 }
 
-func (s *autoscalers) runVariant(ctx context.Context, c Cell, v variant) (comparison.Run, error) {
-	scenario, err := v.apply(s.scenario(c.Scenario))
+func (s *autoscalers) runVariant(ctx context.Context, c Cell) (comparison.Run, error) {
+	v, given := variant{text: "none", name: "none"}, s.scenario(c.Scenario)
+	if i := slices.Index(s.options.Schedulers, c.Scheduler); i >= 0 {
+		v = s.variants[i]
+	} else { // AsImported
+		alone := *s.twins[c.Scenario].untouched
+		alone.Spec.Timeout, given = given.Spec.Timeout, &alone
+	}
+	scenario, err := v.apply(given)
 	if err != nil {
 		return comparison.Run{}, err
 	}
@@ -186,7 +200,7 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 		return comparison.Run{}, nil, err
 	}
 	defer e.Close()
-	used, placed := s.follow(ctx, e)
+	used, placed := s.follow(ctx, e, s.twins[c.Scenario])
 	nodes, early := countNodes(ctx, e, length)
 	if errors.As(early, new(*sim.LivelockError)) {
 		return comparison.Run{}, nil, early
@@ -207,7 +221,7 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 			lost += report.Traffic[i].Failed + report.Traffic[i].Unsent
 		}
 		nodes = append(nodes, comparison.Measure{Metric: lostRequests, Value: float64(lost)})
-	case s.options.Decides == lostRequests:
+	case s.options.Decides == lostRequests && c.Scheduler != AsImported:
 		return comparison.Run{}, nil, errors.New(lostRequests + " can't decide, because no step sends requests")
 	}
 	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
@@ -220,6 +234,12 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 		{Metric: "pending_seconds_mean", Value: mean(u.Waits).Seconds()},
 		placed.neverPlaced(int(u.Unscheduled)),
 	})
+	if s.onTwins() {
+		run.Measures = append(run.Measures, concentration(e.Cluster().Store())...)
+		if scenario.Spec.Cluster.Scheduler.Config+scenario.Spec.Cluster.Scheduler.Policy == "" {
+			run.Notes = append(run.Notes, schedulerAssumed("spec.cluster.scheduler.config in a scenario"))
+		}
+	}
 	return run, a, nil
 }
 

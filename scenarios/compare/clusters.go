@@ -23,11 +23,15 @@ import (
 // DecidesAnnotation is the annotation by which a scenario says which metric decides who leads.
 const DecidesAnnotation = "compare"
 
+// clusterFlags are the flags that change the clusters of scenarios.
+var clusterFlags = []string{"cluster", "place", "set", "instance-types", "accept-inactive", "accept-unready"}
+
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{
 	About: "whole simulated clusters: scenarios of the library or files, each run with the scheduler in place of the one that it names. " +
 		"Measured are requests on nodes, waits, preemptions, cost and power of the nodes in use, and the simulated latency of scheduling. " +
 		"Which metric decides is the scenario's to say (annotation compare: METRIC), or --metric's.",
+	Flags:   append([]string{"today"}, clusterFlags...),
 	Default: Options{Schedulers: []string{"default", "most-allocated"}},
 	Seeds:   "1-10",
 	Ties:    []string{"upstream", "random", "name"},
@@ -43,6 +47,9 @@ type Clusters struct {
 	scenarios  []*scenarios.Scenario
 	// hashes has the hash of each scenario and the files that it reads.
 	hashes []string
+	// twins has the imported cluster of every scenario, by name, or is empty.
+	twins         map[string]*imported
+	ofAutoscalers bool
 }
 
 // NewClusters compares schedulers on the scenarios that the options name: of the library, or files. What is left open is
@@ -54,15 +61,19 @@ func newClusters(o Options) (Subject, error) {
 		return nil, err
 	}
 	s := &Clusters{options: o, metrics: clusterMetrics}
-	for _, name := range o.Schedulers {
+	if err := s.load(); err != nil {
+		return nil, err
+	}
+	if o.defaultSchedulers && s.onTwins() {
+		o.Schedulers = append(slices.Clip(o.Schedulers), "bin-packing")
+	}
+	s.options.Schedulers = s.withToday(o.Schedulers)
+	for _, name := range s.options.Schedulers {
 		r, err := o.find(name)
 		if err != nil {
 			return nil, err
 		}
 		s.schedulers = append(s.schedulers, r)
-	}
-	if err := s.load(); err != nil {
-		return nil, err
 	}
 	return s, nil
 }
@@ -80,7 +91,14 @@ func (s *Clusters) load() error {
 		}
 		s.scenarios = append(s.scenarios, found...)
 	}
+	s.twins = map[string]*imported{}
 	for i := range s.scenarios {
+		if err := s.place(i); err != nil {
+			return err
+		}
+		if s.onTwins() && !s.ofAutoscalers {
+			s.metrics = metricsOfTwins(s.onOwnPods())
+		}
 		if err := s.check(i); err != nil {
 			return err
 		}
@@ -159,6 +177,9 @@ func (s *Clusters) decides(scenario *scenarios.Scenario) string {
 	if named := scenario.Metadata.Annotations[DecidesAnnotation]; named != "" {
 		return named
 	}
+	if twin := s.twins[scenario.Metadata.Name]; twin != nil && !s.ofAutoscalers && !twin.pricesKnown() {
+		return nodesUsed
+	}
 	return s.metrics[0].Name
 }
 
@@ -170,32 +191,45 @@ var clusterTies = map[string]string{
 
 // Header implements Subject.
 func (s *Clusters) Header() comparison.Header {
+	h := s.header()
+	s.addReference(&h, "the cluster with its pods where they were, before anything is placed")
+	return h
+}
+
+func (s *Clusters) header() comparison.Header {
 	h := comparison.Header{
 		Version: comparison.Version, Subject: "whole simulated clusters", Ties: clusterTies[s.options.Ties],
 		Schedulers: s.options.Schedulers, Seeds: s.options.Seeds, HostCost: "in the scheduler, from the snapshot to the chosen node",
 	}
 	for _, r := range s.schedulers {
-		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: r.about, Hash: r.hash, AssumedCost: r.assumed})
+		about := r.about
+		if r.name == s.today() && (s.onTwins() || s.options.Today != "") {
+			about = "today's scheduler; " + about
+		}
+		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: about, Hash: r.hash, AssumedCost: r.assumed})
 	}
 	for i, scenario := range s.scenarios {
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
-			Name: scenario.Metadata.Name, About: about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i],
+			Name: scenario.Metadata.Name, About: s.about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i],
 		})
 	}
 	return h
 }
 
 // about says how large the scenario's cluster is.
-func about(s *scenarios.Scenario) string {
+func (s *Clusters) about(scenario *scenarios.Scenario) string {
+	if twin := s.twins[scenario.Metadata.Name]; twin != nil {
+		return twin.about()
+	}
 	nodes := 0
-	for i := range s.Spec.Cluster.NodePools {
-		nodes += s.Spec.Cluster.NodePools[i].Count
+	for i := range scenario.Spec.Cluster.NodePools {
+		nodes += scenario.Spec.Cluster.NodePools[i].Count
 	}
 	text := fmt.Sprintf("%d nodes", nodes)
 	if nodes == 0 {
 		text = "3 nodes"
 	}
-	if d := s.Metadata.Annotations["description"]; d != "" {
+	if d := scenario.Metadata.Annotations["description"]; d != "" {
 		text += ": " + d
 	}
 	return text
@@ -204,6 +238,9 @@ func about(s *scenarios.Scenario) string {
 // Metrics implements Subject.
 func (s *Clusters) Metrics() []comparison.Metric {
 	metrics := slices.Clone(clusterMetrics)
+	if s.onTwins() {
+		metrics = slices.Clone(s.metrics)
+	}
 	for i := range metrics {
 		switch m := &metrics[i]; m.Name {
 		case costPerHour:
@@ -221,7 +258,9 @@ func (s *Clusters) assumed(what string, labels ...string) string {
 	var names []string
 	for _, scenario := range s.scenarios {
 		pools := scenario.Spec.Cluster.NodePools
-		if len(pools) == 0 || slices.ContainsFunc(pools, func(p format.NodePool) bool {
+		twin := s.twins[scenario.Metadata.Name]
+		known := twin != nil && twin.pricesKnown() && labels[0] == prices.CostLabel
+		if (len(pools) == 0 || twin != nil) && !known || slices.ContainsFunc(pools, func(p format.NodePool) bool {
 			return slices.ContainsFunc(labels, func(label string) bool { return p.Labels[label] == "" })
 		}) {
 			names = append(names, scenario.Metadata.Name)
@@ -238,6 +277,9 @@ func (s *Clusters) assumed(what string, labels ...string) string {
 
 // Run implements Subject.
 func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
+	if s.onTwins() && c.Scheduler == AsImported {
+		return s.measureAsImported(ctx, c)
+	}
 	candidate := s.schedulers[slices.Index(s.options.Schedulers, c.Scheduler)]
 	var watch *scheduler.Stopwatch
 	if s.options.Stopwatch != nil {
@@ -246,6 +288,9 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	run, used, err := s.measure(ctx, c, candidate, watch)
 	if err != nil {
 		return comparison.Run{}, err
+	}
+	if s.onTwins() {
+		run.Notes = append(s.twinNotes(), run.Notes...)
 	}
 	run.Notes = append(run.Notes, unusedProfiles(candidate, c.Seed, used)...)
 	if c.Seed == s.options.Seeds[0] {
@@ -271,7 +316,7 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 		return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, err)
 	}
 	defer execution.Close()
-	usage, placed := s.follow(ctx, execution)
+	usage, placed := s.follow(ctx, execution, s.twins[c.Scenario])
 	report, err := execution.Finish(ctx)
 	switch {
 	case err != nil:
@@ -283,6 +328,9 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 	if report.Timeline[0].Verdict == reports.Held {
 		u := usage.Finish(execution.Simulation().Now())
 		run.Measures = append(clusterMeasures(report, u), placed.neverPlaced(int(u.Unscheduled)))
+		if twin := s.twins[c.Scenario]; twin != nil {
+			run.Measures = twin.measures(run.Measures, execution.Cluster(), report, placed)
+		}
 	}
 	return run, placed.profiles, nil
 }
@@ -303,11 +351,16 @@ func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
 	return run
 }
 
-// follow boots the cluster of a run, and starts to measure its usage and its placements.
-func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution) (*usage.Usage, *placements) {
+// follow boots the cluster of a run, and starts to measure its usage and its placements. twin may be nil.
+func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution, twin *imported) (*usage.Usage, *placements) {
 	s.options.started(ctx, e.Simulation())
 	u, placed := usage.NewUsage(), &placements{profiles: map[string]bool{}, waiting: map[string]sim.Time{}}
-	e.Cluster().Store().OnCommit(u.Commit)
+	observe := u.Commit
+	if twin != nil {
+		observe = func(c cluster.Commit) { u.Commit(twin.priced(e.Cluster(), c)) }
+		observe(everything(e.Cluster()))
+	}
+	e.Cluster().Store().OnCommit(observe)
 	e.Cluster().Store().OnCommit(placed.commit)
 	if e.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.
 		u.Begin(e.Simulation().Now())

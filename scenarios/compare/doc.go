@@ -18,6 +18,12 @@
 //
 // The kind Autoscalers compares node autoscalers and their settings instead of schedulers; see cmd/fauxkube/docs/autoscaling.md.
 //
+// # Imported clusters
+//
+// If the scenarios begin with the dump of a real cluster, Options.Placement says how its pods are placed, today's scheduler is among the
+// candidates, and the comparison shows AsImported beside them. twinmeasures.go has their further metrics, which
+// cmd/fauxkube/docs/compare.md describes.
+//
 // # What whole clusters measure
 //
 // Requests, since these are what a scheduler decides by; package usage says what counts as a node in use. Means are over

@@ -36,12 +36,21 @@ type Options struct {
 	WholeCluster bool
 	// Nodes is the size of a cluster that is made up.
 	Nodes int
+	// Today is the scheduler that the cluster has, as in Schedulers. It is added to those. On imported clusters, it is assumed to be
+	// "default" if it is empty.
+	Today string
+	// Placement applies to scenarios that begin with an imported cluster.
+	Placement Placement
+	// Defined are schedulers for this comparison only, by name. Their settings are not checked for an effect.
+	Defined map[string]Scheduler
 	// Load finds the scenarios that an argument names.
 	Load func(argument string) ([]*scenarios.Scenario, error)
 	// Started is called with every simulation before its first step.
 	Started func(*sim.Simulation)
 	// Stopwatch makes what measures decisions on the host; nil measures nothing.
 	Stopwatch func() *scheduler.Stopwatch
+
+	defaultSchedulers bool
 }
 
 // Kind is one way to compare schedulers. The command line knows no more of it than this.
@@ -50,7 +59,8 @@ type Kind struct {
 	Name string
 	// About says what it is, for the help.
 	About string
-	// Flags are those that only some kinds take, of: trace, pods, arrivals, load, process, whole-cluster, nodes.
+	// Flags are those that only some kinds take, of: trace, pods, arrivals, load, process, whole-cluster, nodes, and those about
+	// imported clusters.
 	Flags []string
 	// Default is what counts for flags that are not given, Seeds the text for those.
 	Default Options
@@ -108,7 +118,7 @@ func (o *Options) check() error {
 // Subject is New with what is left open filled in from the defaults.
 func (k *Kind) Subject(o Options) (Subject, error) {
 	if len(o.Schedulers) == 0 {
-		o.Schedulers = k.Default.Schedulers
+		o.Schedulers, o.defaultSchedulers = k.Default.Schedulers, true
 	}
 	if len(o.Pods) == 0 {
 		o.Pods = k.Default.Pods

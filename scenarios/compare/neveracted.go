@@ -31,6 +31,7 @@ type placements struct {
 	// waiting has the time at which each pod without a node was created. abandoned counts those that were deleted after minWait or more.
 	waiting   map[string]sim.Time
 	abandoned int
+	evicted   int
 }
 
 // minWait is how long a pod must have waited for a node for its deletion to count. Without it, a pod that a controller deletes right after
@@ -67,6 +68,9 @@ func (p *placements) commit(c cluster.Commit) {
 			continue
 		}
 		old, _ := change.Old.(*corev1.Pod)
+		if isEvicted(pod) && old != nil && !isEvicted(old) {
+			p.evicted++
+		}
 		switch {
 		case pod.Spec.NodeName == "":
 			p.profiles[pod.Spec.SchedulerName] = true
@@ -129,7 +133,8 @@ const codeEffectNotChecked reports.Code = "effect-not-checked"
 
 // idleElements names the plugins and settings of a user's scheduler that had no effect on a run.
 func (s *Clusters) idleElements(ctx context.Context, c Cell, candidate *resolved, run *comparison.Run, used map[string]bool) ([]reports.Note, error) {
-	if _, isBuiltIn := builtIn[candidate.name]; isBuiltIn {
+	_, isDefined := s.options.Defined[candidate.name]
+	if _, isBuiltIn := builtIn[candidate.name]; isBuiltIn || isDefined {
 		return nil, nil
 	}
 	elements := slices.DeleteFunc(candidate.source.elements(), func(e element) bool { return e.profile != "" && !used[e.profile] })

@@ -41,7 +41,7 @@ var registered = map[string]Scheduler{}
 // Register names a scheduler for comparisons. It is for init functions and the beginning of a test: it panics where the
 // name is taken or the configuration is wrong, and must not be called while anything is compared.
 func Register(name string, s Scheduler) {
-	if _, taken := registered[name]; taken || builtIn[name].About != "" || name == "" || strings.ContainsAny(name, "/, ") {
+	if _, taken := registered[name]; taken || name == AsImported || builtIn[name].About != "" || name == "" || strings.ContainsAny(name, "/, ") {
 		panic(fmt.Sprintf("compare: a scheduler cannot be registered as %q", name))
 	}
 	if _, err := s.resolve(name, ""); err != nil {
@@ -184,8 +184,23 @@ func (r *resolved) withCosts(given map[string]host.Cost) map[string]host.Cost {
 	return all
 }
 
+// FindScheduler returns the configuration that a name or a file stands for, as in Options.Schedulers.
+func FindScheduler(name string) (Scheduler, error) {
+	r, err := new(Options).find(name)
+	switch {
+	case err != nil:
+		return Scheduler{}, err
+	case r.source.policy != "":
+		return Scheduler{}, fmt.Errorf("%s is a policy, and has no KubeSchedulerConfiguration", name)
+	}
+	return r.source, nil
+}
+
 // find understands what a command line calls a scheduler: a name, else a file.
 func (o *Options) find(name string) (*resolved, error) {
+	if s, ok := o.Defined[name]; ok {
+		return s.resolve(name, o.Ties)
+	}
 	if s, ok := registered[name]; ok {
 		return s.resolve(name, o.Ties)
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,15 +33,17 @@ type compareFlags struct {
 	given []string
 	// autoscalers are compared instead of schedulers.
 	autoscalers []string
+	twin        twinFlags
 }
 
 // sometimes are the flags that only some kinds of comparison take.
-var sometimes = []string{"trace", "pods", "arrivals", "load", "process", "whole-cluster", "nodes"}
+var sometimes = []string{"trace", "pods", "arrivals", "load", "process", "whole-cluster", "nodes",
+	"cluster", "place", "today", "set", "instance-types", "accept-inactive", "accept-unready"}
 
 func (a *app) compareCommand() *cobra.Command {
 	f := &compareFlags{}
 	c := &cobra.Command{
-		Use:     "compare SCENARIO... --scheduler A --scheduler B",
+		Use:     "compare (SCENARIO... | --cluster FILE) --scheduler A --scheduler B",
 		Short:   "Compare schedulers or node autoscalers, seed by seed",
 		Long:    compareLong(),
 		Example: compareExample,
@@ -75,12 +78,14 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.StringVar(&f.options.Process, "process", "", "`PROCESS` by which the pods of a load arrive: "+strings.Join(compare.Processes(), ", "))
 	flags.BoolVar(&f.options.WholeCluster, "whole-cluster", false, "a trace's pods go through a whole simulated cluster, one after the other")
 	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes of a made-up cluster")
+	f.twin.add(c)
 	addShard(flags, &f.jobs, &f.shard)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress bar, and only the verdict")
+	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress bar, and only the verdict and the notes")
 	f.files.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "ties")
+	c.MarkFlagsMutuallyExclusive("autoscaler", "today")
 	completeChoices(c, "autoscaler", compare.Autoscalers.Known()...)
 	slices.Sort(ties)
 	completeChoices(c, "ties", slices.Compact(ties)...)
@@ -92,6 +97,7 @@ func (a *app) compareCommand() *cobra.Command {
 const compareExample = `  fauxkube compare
   fauxkube compare packing --scheduler default,most-allocated,bin-packing
   fauxkube compare packing zone-spread --scheduler default,my-scheduler.yaml --seeds 20 --html report.html
+  fauxkube compare --cluster cluster.json.gz --place one-by-one --today mine.yaml
   fauxkube compare costly-consolidation --autoscaler karpenter --autoscaler idle=karpenter:disruption.consolidationPolicy=WhenEmpty
   fauxkube compare synthetic --load 85,95,105 --process bursty --scheduler fgd,bestfit
   fauxkube compare openb --trace traces --arrivals
@@ -115,6 +121,9 @@ What they are compared on:
 		fmt.Fprintf(&b, "\n%s\n%s\n  schedulers: %s\n  ties: %s; seeds unless given: %s\n", name, indented(k.About), strings.Join(k.Known(), ", "), strings.Join(k.Ties, ", "), k.Seeds)
 	}
 	b.WriteString(`
+With --cluster and no scenario, the pods of that cluster are placed afresh on its nodes, or with --place one-by-one
+evicted in turn. The cluster as it was imported is shown beside the candidates. A scenario runs on that cluster.
+
 With --autoscaler, node autoscalers and their settings are compared instead, by cost, churn, unavailability and lost
 requests. They are cluster-autoscaler, karpenter and none. The scenarios need node pools with autoscaling.
 
@@ -146,14 +155,8 @@ func indented(text string) string {
 
 // compare is the verb.
 func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error {
-	f.options.Load = func(argument string) ([]*scenarios.Scenario, error) {
-		sources, err := a.load(argument, changes{})
-		var found []*scenarios.Scenario
-		for _, s := range sources {
-			found = append(found, s.scenario)
-		}
-		return found, err
-	}
+	f.options.Load = func(argument string) ([]*scenarios.Scenario, error) { return f.twin.load(a, argument) }
+	f.options.Today, f.options.Placement = f.twin.today, f.twin.placement()
 	f.options.Started = a.started
 	f.options.Stopwatch = func() *scheduler.Stopwatch { return &scheduler.Stopwatch{Now: hostClock} }
 	outputs, err := f.files.create(a)
@@ -225,14 +228,14 @@ func (a *app) announceComparison(start compare.Start, hopeless string, quiet boo
 
 // subject is what the arguments name.
 func (f *compareFlags) subject(args []string) (compare.Subject, error) {
-	kind, rest := compare.KindOf(args)
+	kind, rest := compare.KindOf(f.twin.arguments(args))
 	if len(f.autoscalers) > 0 {
-		kind, rest, f.options.Schedulers = &compare.Autoscalers, args, f.autoscalers
+		kind, rest, f.options.Schedulers = &compare.Autoscalers, f.twin.arguments(args), f.autoscalers
 	}
 	f.args = args
 	for _, name := range f.given {
 		if !slices.Contains(kind.Flags, name) {
-			return nil, fmt.Errorf("--%s says nothing about %s; see `fauxkube compare --help`", name, strings.Join(args, " "))
+			return nil, fmt.Errorf("--%s says nothing about %s; see `fauxkube compare --help`", name, cmp.Or(strings.Join(args, " "), f.twin.cluster, kind.Name))
 		}
 	}
 	if f.shard.Of > 0 && f.files.json == "" {
@@ -250,7 +253,12 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 
 // repeat is the command that does one of the runs again.
 func (f *compareFlags) repeat(c compare.Cell) string {
-	words := append([]string{"fauxkube", "compare"}, f.args...)
+	words := slices.Concat([]string{"fauxkube", "compare"}, f.args, f.twin.words())
+	if c.Scheduler == compare.AsImported && len(f.autoscalers) > 0 { // Every comparison on the cluster includes it.
+		return layout.Command(append(words, "--autoscaler", "none", "--seed", fmt.Sprint(c.Seed))...)
+	} else if c.Scheduler == compare.AsImported {
+		return layout.Command(append(words, "--seed", fmt.Sprint(c.Seed))...)
+	}
 	for _, given := range f.autoscalers {
 		if given == c.Scheduler || strings.HasPrefix(given, c.Scheduler+"=") || given == "none" && c.Scheduler == compare.FixedNodes {
 			return layout.Command(append(words, "--autoscaler", given, "--seed", fmt.Sprint(c.Seed))...)

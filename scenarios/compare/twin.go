@@ -1,0 +1,176 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// Placement says how the pods of an imported cluster get to the candidates.
+type Placement string
+
+// Values of Placement. The zero value is Afresh for schedulers on a scenario without steps, and otherwise what the scenario says.
+const (
+	// Afresh creates and schedules all pods anew, at once.
+	Afresh Placement = "afresh"
+	// OneByOne evicts the pods in turn; see scenarios.ReplacePods.
+	OneByOne Placement = "one-by-one"
+)
+
+// AsImported is the name under which a comparison shows an imported cluster as it was.
+const AsImported = "as-imported"
+
+// The codes of the notes of comparisons on imported clusters.
+const (
+	codeSchedulerAssumed reports.Code = "scheduler-assumed"
+	codeNodesNotRemoved  reports.Code = "nodes-not-removed"
+)
+
+// imported is a scenario's imported cluster.
+type imported struct {
+	*scenarios.Twin
+	// untouched is the cluster without steps, and with its pods where they were.
+	untouched *scenarios.Scenario
+	placement Placement
+	// ownPods is true if the user gave no steps.
+	ownPods bool
+}
+
+// replaceTime is the simulated time that OneByOne is given for each pod. Most take a few seconds, and a run of schedulers ends when all are
+// done. A run of autoscalers always lasts until its timeout, so it gets less.
+const replaceTime, replaceTimeOfAutoscalers = 5 * time.Minute, 20 * time.Second
+
+// place finds the imported cluster of the i-th scenario, and applies the placement to it.
+func (s *Clusters) place(i int) error {
+	given, placement := s.scenarios[i], s.options.Placement
+	twin, err := scenarios.TwinOf(given)
+	switch name := given.Metadata.Name; {
+	case err != nil:
+		return err
+	case !slices.Contains([]Placement{"", Afresh, OneByOne}, placement):
+		return fmt.Errorf("pods are not placed %q: want %s or %s", placement, Afresh, OneByOne)
+	case twin == nil && placement != "":
+		return fmt.Errorf("--place %s requires the dump of a real cluster, and %s begins with none: give one with --cluster", placement, name)
+	case i > 0 && ((twin != nil) != s.onTwins() || twin != nil && (len(given.Spec.Steps) == 0) != s.onOwnPods()):
+		return fmt.Errorf("scenarios %s and %s have different metrics: either both or neither must begin with an imported cluster, and have steps", s.scenarios[0].Metadata.Name, name)
+	case twin == nil:
+		return nil
+	case !twin.HasWorkloads && len(given.Spec.Steps) == 0:
+		return fmt.Errorf("%s has no pods, so there is nothing to place: dump them too, or name a scenario that creates some", twin.Source)
+	}
+	placed := *given
+	c := &imported{Twin: twin, untouched: untouched(given), placement: placement, ownPods: len(given.Spec.Steps) == 0}
+	if placement == "" && (given.Spec.Cluster.PlaceAfresh || c.ownPods && !s.ofAutoscalers) {
+		c.placement = Afresh
+	}
+	placed.Spec.Cluster.PlaceAfresh = c.placement == Afresh
+	if c.placement == OneByOne {
+		each := replaceTime
+		if s.ofAutoscalers {
+			each = replaceTimeOfAutoscalers
+		}
+		placed.Spec.Steps = append(slices.Clip(placed.Spec.Steps), format.Step{Name: string(OneByOne), HasAt: true, Do: scenarios.ReplacePods("*")})
+		placed.Spec.Timeout = format.Duration(min(window(given)+time.Duration(twin.Pods)*each, format.MaxDuration))
+	}
+	placed.Source = fmt.Appendf(slices.Clip(placed.Source), "\n# --place %s\n", c.placement)
+	s.scenarios[i], s.twins[given.Metadata.Name] = &placed, c
+	return nil
+}
+
+// untouched returns a scenario without its steps, and without its changes to the imported cluster other than prices.
+func untouched(given *scenarios.Scenario) *scenarios.Scenario {
+	s := *given
+	s.Spec.Steps, s.Spec.Expect, s.Spec.Measure = nil, nil, nil
+	c := &s.Spec.Cluster
+	c.PlaceAfresh, c.NodePools, c.ImportedPools = false, nil, nil
+	for _, p := range given.Spec.Cluster.ImportedPools {
+		if p.Price > 0 {
+			c.ImportedPools = append(c.ImportedPools, format.ImportedPool{Name: p.Name, Price: p.Price})
+		}
+	}
+	return &s
+}
+
+func (s *Clusters) onTwins() bool { return len(s.twins) > 0 }
+
+// onOwnPods reports whether only the pods of imported clusters are placed.
+func (s *Clusters) onOwnPods() bool {
+	return s.onTwins() && s.twins[s.scenarios[0].Metadata.Name].ownPods
+}
+
+// withToday returns the schedulers with today's among them. Without a name for it, only imported clusters have one.
+func (s *Clusters) withToday(names []string) []string {
+	if today := s.today(); (s.options.Today != "" || s.onTwins()) && !slices.Contains(names, today) {
+		return append([]string{today}, names...)
+	}
+	return names
+}
+
+func (s *Clusters) today() string { return cmp.Or(s.options.Today, "default") }
+
+func (c *imported) about() string {
+	nodes := 0
+	for i := range c.Pools {
+		nodes += len(c.Pools[i].Nodes)
+	}
+	text := layout.Count(nodes, "node") + " and " + layout.Count(c.Pods, "pod")
+	switch c.placement {
+	case Afresh:
+		text += ", placed afresh"
+	case OneByOne:
+		text += ", replaced one by one"
+	}
+	return text
+}
+
+// pricesKnown reports whether no node has a price that is estimated from its size.
+func (c *imported) pricesKnown() bool {
+	return !slices.ContainsFunc(c.Pools, func(p scenarios.TwinPool) bool { return !p.PriceKnown && !p.ControlPlane })
+}
+
+// addReference adds the imported clusters as they were to a header.
+func (s *Clusters) addReference(h *comparison.Header, about string) {
+	if s.onTwins() {
+		h.Subject, h.Reference, h.Schedulers = "imported clusters", AsImported, append(slices.Clip(h.Schedulers), AsImported)
+		h.Details = append(h.Details, comparison.Detail{Name: AsImported, About: about})
+	}
+}
+
+// twinNotes say what a comparison of schedulers on an imported cluster depends on.
+func (s *Clusters) twinNotes() []reports.Note {
+	notes := []reports.Note{{Kind: reports.Remark, Code: codeNodesNotRemoved,
+		Message: "a node is in use while it has a pod that is neither a DaemonSet's nor static; the others save money only once they are removed"}}
+	if s.options.Today == "" {
+		notes = slices.Insert(notes, 0, schedulerAssumed("--today FILE"))
+	}
+	return notes
+}
+
+func schedulerAssumed(remedy string) reports.Note {
+	return reports.Note{Kind: reports.Assumed, Code: codeSchedulerAssumed,
+		Message: "a dump does not contain the scheduler's configuration, so today's is assumed to be the default; " + remedy + " gives yours"}
+}
+
+// measureAsImported measures an imported cluster when its simulation begins.
+func (s *Clusters) measureAsImported(ctx context.Context, c Cell) (comparison.Run, error) {
+	twin := s.twins[c.Scenario]
+	e, err := scenarios.Start(twin.untouched, scenarios.Options{Seed: c.Seed})
+	if err != nil {
+		return comparison.Run{}, fmt.Errorf("%s: %w", c, err)
+	}
+	defer e.Close()
+	s.options.started(ctx, e.Simulation())
+	if err := e.RunUntil(ctx, scenarios.At(0)); err != nil {
+		return comparison.Run{}, cmp.Or(ctx.Err(), fmt.Errorf("%s: %w", c, err))
+	}
+	measures := slices.Concat(twin.packing(e.Cluster()), concentration(e.Cluster().Store()))
+	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Measures: measures, Placements: AsImported}, nil
+}
