@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/tune"
+)
+
+// tuneFlags are the flags of tune.
+type tuneFlags struct {
+	options      tune.Options
+	twin         twinFlags
+	seed         seeds
+	jobs         count
+	output, json string
+	summary      summaryFlags
+}
+
+func (a *app) tuneCommand() *cobra.Command {
+	f := &tuneFlags{}
+	c := &cobra.Command{
+		Use:   "tune (--cluster FILE | SCENARIO) [--minimize METRIC] [--require CONSTRAINT]... [-o FILE]",
+		Short: "Search for a better configuration of the scheduler",
+		Long: `Search scoring strategies, resource weights and plugin weights of kube-scheduler for the best value of a metric, on
+the nodes and pods of your cluster or on a scenario. The winner is then compared with today's configuration on seeds
+that the search has not seen. Only if it is better there, and keeps the constraints, is its KubeSchedulerConfiguration
+written.
+
+A constraint is METRIC<=LIMIT or METRIC>=LIMIT. The limit is a number, today, today+N or today+N%. A configuration that
+leaves more pods without a node than today's, or of which a run fails, never wins. See fauxkube help tune.
+
+Exit status: 0 a better configuration was confirmed; 1 nothing is better, or the winner was not confirmed, and no
+configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
+		Example: `  fauxkube tune --cluster cluster.json.gz -o scheduler.yaml
+  fauxkube tune --cluster cluster.json.gz --minimize nodes_used --require 'unplaced<=0' --require 'single_node_workloads<=today'
+  fauxkube tune packing --today mine.yaml --maximize packing_density --budget 600`,
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: completeOneScenario,
+		RunE:              func(c *cobra.Command, args []string) error { return a.tune(c.Context(), f, args) },
+	}
+	flags := c.Flags()
+	f.twin.add(c)
+	flags.StringVar(&f.options.Minimize, "minimize", "", "`METRIC` to make as low as possible (default: the one that decides in compare)")
+	flags.StringVar(&f.options.Maximize, "maximize", "", "`METRIC` to make as high as possible")
+	flags.StringArrayVar(&f.options.Require, "require", nil, "`CONSTRAINT` that the result must keep, such as 'unplaced<=0'; may be given again")
+	flags.IntVar(&f.options.Budget, "budget", tune.DefaultBudget, "largest `NUMBER` of runs")
+	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED` of the search, and the first seed of its runs (default 1)")
+	flags.Var(&f.jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
+	flags.StringVarP(&f.output, "output", "o", "", "write the confirmed KubeSchedulerConfiguration to `FILE`, or - for standard output")
+	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	f.summary.add(flags)
+	c.MarkFlagsMutuallyExclusive("minimize", "maximize")
+	return c
+}
+
+// tune is the verb. The findings are written whatever happens.
+func (a *app) tune(ctx context.Context, f *tuneFlags, args []string) error {
+	files, err := f.summary.create(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
+	summary := a.newSummary()
+	if err = a.tuneAndWrite(ctx, f, args, summary); err != nil {
+		aborted(summary, err)
+	}
+	if err = errors.Join(err, files.write(summary)); err != nil {
+		return err
+	}
+	return verdictError(summary)
+}
+
+func (a *app) tuneAndWrite(ctx context.Context, f *tuneFlags, args []string, summary *reports.Summary) error {
+	json, err := a.create("--json", f.json)
+	if err != nil {
+		return err
+	}
+	defer json.discard()
+	configuration, err := a.create("--output", f.output)
+	if err != nil {
+		return err
+	}
+	defer configuration.discard()
+	result, err := a.runTune(ctx, f, args)
+	if err != nil && ctx.Err() != nil && !errors.As(err, new(*batch.Bug)) {
+		err = errInterrupted
+	}
+	if result == nil {
+		return err
+	}
+	summary.Tallies = append(summary.Tallies, tuningTally(result))
+	err = errors.Join(err, json.fill(result.WriteJSON), result.WriteTerminal(a.out, a.out.width()))
+	switch improved := result.Outcome == tune.Improved; {
+	case improved && configuration == nil:
+		fmt.Fprintf(a.out, "\n-o FILE writes this configuration:\n\n%s", result.Configuration)
+	case improved:
+		if failure := configuration.write([]byte(result.Configuration)); failure != nil {
+			return errors.Join(err, failure)
+		}
+		fmt.Fprintf(a.out, "\nThe configuration was written to %s.\n", configuration.path)
+	case configuration != nil:
+		fmt.Fprintf(a.out, "\nNothing was written to %s.\n", configuration.path)
+	}
+	return err
+}
+
+// tuningTally returns the findings and notes of a search.
+func tuningTally(r *tune.Result) *reports.Tally {
+	t := &reports.Tally{Name: r.Scenario, Runs: r.Runs, Findings: []*reports.Tallied{}, Notes: r.Notes}
+	if r.Outcome == tune.NothingBetter || r.Outcome == tune.NotConfirmed {
+		t.Findings = append(t.Findings, &reports.Tallied{Finding: reports.Finding{Source: reports.SourceRun, Code: r.Outcome, Object: r.Scenario, Message: r.Conclusion}})
+	}
+	t.Findings = append(t.Findings, r.Findings...)
+	return t
+}
+
+func (a *app) runTune(ctx context.Context, f *tuneFlags, args []string) (*tune.Result, error) {
+	if args = f.twin.arguments(args); len(args) == 0 {
+		return nil, errors.New("tune requires --cluster FILE or a SCENARIO; see `fauxkube tune --help`")
+	}
+	found, err := f.twin.load(a, args[0])
+	if err != nil {
+		return nil, err
+	}
+	if len(found) != 1 {
+		return nil, fmt.Errorf("%s has %d scenarios: tune takes one", args[0], len(found))
+	}
+	o := f.options
+	if o.Budget < 1 {
+		return nil, fmt.Errorf("--budget: want at least %d runs", tune.MinBudget)
+	}
+	o.Today, o.Placement, o.Seed, o.Jobs, o.Started = f.twin.today, f.twin.placement(), append(f.seed, 1)[0], int(f.jobs), a.started
+	bar := a.newProgressBar(o.Budget, o.Budget, false)
+	defer bar.stop()
+	o.Ended = bar.step
+	return tune.Run(ctx, found[0], o)
+}
