@@ -29,6 +29,7 @@ type collection struct {
 	newest time.Time
 	// headers counts the files of fauxkube import.
 	headers int
+	decoder typedDecoder
 }
 
 type identity struct {

@@ -163,6 +163,9 @@ func resourceOf(t metav1.TypeMeta) *api.Resource {
 	if r := api.ForKind(t.APIVersion, t.Kind); r != nil {
 		return r
 	}
+	if t.GroupVersionKind().GroupKind() == api.PodMetrics.GroupKind() {
+		return api.PodMetrics
+	}
 	return (&api.ErrNotServed{APIVersion: t.APIVersion, Kind: t.Kind}).Served()
 }
 
@@ -194,12 +197,15 @@ func (f *fileReader) addObject(v value, h head) error {
 		v = value{json: converted, line: v.line}
 	}
 	o := r.New()
-	if err := f.decode(v, h, o); err != nil {
-		return err
+	if !f.decoder.decode(v.json, o) {
+		o = r.New()
+		if err := f.decode(v, h, o); err != nil {
+			return err
+		}
+		api.NormaliseTimes(o)
 	}
 	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	o.SetManagedFields(nil)
-	api.NormaliseTimes(o)
 	if metrics, ok := o.(*metricsv1beta1.PodMetrics); ok {
 		f.addUsage(metrics)
 		return nil

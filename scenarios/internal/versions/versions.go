@@ -25,6 +25,9 @@ func Convert(r *api.Resource, apiVersion string, fields map[string]any) bool {
 	case r == api.HorizontalPodAutoscalers && version == "v1":
 		fields["apiVersion"], fields["kind"] = apiVersion, r.Kind
 		ConvertAutoscaler(fields)
+		for _, name := range []string{"metrics", "current-metrics", "conditions", "behavior"} {
+			delete(child(child(fields, "metadata"), "annotations"), "autoscaling.alpha.kubernetes.io/"+name)
+		}
 		return true
 	case !strings.Contains(version, "beta"), r == api.CustomResourceDefinitions:
 		return false

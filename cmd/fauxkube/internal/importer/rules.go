@@ -55,7 +55,7 @@ func isUntypedName(text string, at place) bool {
 		return true
 	case at.trust == noStrings || at.key == "message" || strings.Contains(text, "\n"):
 		return false
-	case at.trust == allStrings, strings.HasPrefix(at.field, "JSONSchemaProps."):
+	case at.trust == allStrings:
 		return true
 	case at.t != nil && at.key != "selector" || strings.Contains(text, " "):
 		return false

@@ -56,9 +56,23 @@ func Scrub(ctx context.Context, d *dump.Dump, anonymize bool) error {
 }
 
 func (s *scrubber) builtIn(o api.Object) (api.Object, error) {
-	if definition, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok {
-		s.simplify(definition)
+	definition, ok := o.(*apiextensionsv1.CustomResourceDefinition)
+	if !ok {
+		return s.typed(o)
 	}
+	definition.Spec.Conversion = &apiextensionsv1.CustomResourceConversion{Strategy: apiextensionsv1.NoneConverter}
+	delete(definition.Annotations, corev1.LastAppliedConfigAnnotation)
+	published := definition.Spec.Versions
+	definition.Spec.Versions = withoutSchemas(published)
+	o, err := s.typed(definition)
+	kind := schema.GroupKind{Group: definition.Spec.Group, Kind: definition.Spec.Names.Kind}
+	if scrubbed, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok && s.names == nil && slices.Contains(simulatedKinds(), kind) {
+		scrubbed.Spec.Versions = published // The simulation relies on their defaults.
+	}
+	return o, err
+}
+
+func (s *scrubber) typed(o api.Object) (api.Object, error) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 	if err != nil {
 		return nil, err
@@ -71,18 +85,15 @@ func (s *scrubber) builtIn(o api.Object) (api.Object, error) {
 	return scrubbed, json.Unmarshal(data, scrubbed)
 }
 
-// simplify removes the schema of a definition, which hashed values would violate, unless the simulation reads the kind.
-func (s *scrubber) simplify(d *apiextensionsv1.CustomResourceDefinition) {
-	d.Spec.Conversion = &apiextensionsv1.CustomResourceConversion{Strategy: apiextensionsv1.NoneConverter}
-	delete(d.Annotations, corev1.LastAppliedConfigAnnotation)
-	if s.names == nil && slices.Contains(simulatedKinds(), schema.GroupKind{Group: d.Spec.Group, Kind: d.Spec.Names.Kind}) {
-		return
-	}
-	for i := range d.Spec.Versions {
-		v := &d.Spec.Versions[i]
+// withoutSchemas returns versions that accept any object, since hashed values would violate a schema.
+func withoutSchemas(versions []apiextensionsv1.CustomResourceDefinitionVersion) []apiextensionsv1.CustomResourceDefinitionVersion {
+	versions = slices.Clone(versions)
+	for i := range versions {
+		v := &versions[i]
 		v.Schema = &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}}
 		v.AdditionalPrinterColumns, v.SelectableFields = nil, nil
 	}
+	return versions
 }
 
 // anonymizeRest replaces the names outside of objects, and sorts anew, since the order says something about the names.

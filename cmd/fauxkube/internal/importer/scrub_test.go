@@ -1,0 +1,261 @@
+package importer
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"os"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiresource "k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/randfill"
+	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/history"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+)
+
+const canary = "canary"
+
+// plant puts the canary into every string of a value, with one element in each slice and map.
+func plant(v reflect.Value) {
+	switch p := v.Addr().Interface().(type) {
+	case *apiresource.Quantity, *metav1.Time, *metav1.MicroTime, *[]metav1.ManagedFieldsEntry, *metav1.TypeMeta:
+		return
+	case *intstr.IntOrString:
+		*p = intstr.FromString(canary)
+		return
+	case *runtime.RawExtension:
+		p.Raw = []byte(`{"canary": ["canary"], "name": "canary"}`)
+		return
+	case *apiextensionsv1.JSONSchemaProps:
+		p.Description = canary
+		return
+	case *[]byte:
+		*p = []byte(canary)
+		return
+	}
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(canary)
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		plant(v.Elem())
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		plant(v.Index(0))
+	case reflect.Map:
+		key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		plant(key)
+		plant(element)
+		v.Set(reflect.MakeMap(v.Type()))
+		v.SetMapIndex(key, element)
+	case reflect.Struct:
+		for _, field := range v.Fields() {
+			plant(field)
+		}
+	}
+}
+
+func scrubbed(t *testing.T, d *dump.Dump, anonymize bool) string {
+	t.Helper()
+	var file bytes.Buffer
+	check(t, Scrub(t.Context(), d, anonymize))
+	check(t, d.Write(&file))
+	return file.String()
+}
+
+func requireNoCanary(t *testing.T, file string) {
+	t.Helper()
+	for _, leak := range regexp.MustCompile(`.{0,80}(?i:`+canary+`|`+base64.StdEncoding.EncodeToString([]byte(canary))+`)`).FindAllString(file, 10) {
+		t.Errorf("leaked: %s", leak)
+	}
+}
+
+func TestAnonymizeLeavesNoStringOfAnyField(t *testing.T) {
+	d := &dump.Dump{
+		ServerVersion: "v1.33.0-canary", Listed: []schema.GroupKind{{Group: "canary.com", Kind: "Canary"}}, Gaps: []dump.Gap{{Group: canary, Kind: canary, Namespace: canary}},
+		Usage: map[string]corev1.ResourceList{"canary/canary/canary": {canary: {}}},
+	}
+	for _, r := range api.Resources() {
+		o := r.New()
+		plant(reflect.ValueOf(o).Elem())
+		applied, err := api.Encode(o)
+		check(t, err)
+		o.GetAnnotations()[corev1.LastAppliedConfigAnnotation] = string(applied)
+		d.Objects = append(d.Objects, o)
+		// The same fields in a kind that is unknown, and in one that is trusted.
+		for _, kind := range []schema.GroupVersionKind{{Group: "canary.com", Version: "v1", Kind: "Canary"}, simulatedKinds()[0].WithVersion("v1")} {
+			custom := &unstructured.Unstructured{}
+			check(t, json.Unmarshal(applied, &custom.Object))
+			custom.SetGroupVersionKind(kind)
+			d.Custom = append(d.Custom, custom)
+		}
+	}
+	requireNoCanary(t, scrubbed(t, d, true))
+}
+
+func read(t *testing.T, text string) *dump.Dump {
+	t.Helper()
+	d, err := dump.Read(func(path string) ([]byte, error) {
+		if path != "in" {
+			return nil, os.ErrNotExist
+		}
+		return []byte(text), nil
+	}, "in")
+	check(t, err)
+	return d
+}
+
+const (
+	container = `{name: app, image: web, command: [canary], args: [--a=canary], env: [{name: A, value: canary}],
+  livenessProbe: {exec: {command: [canary]}}, readinessProbe: {httpGet: {port: 80, path: "/ready?canary", httpHeaders: [{name: A, value: canary}]}},
+  lifecycle: {preStop: {exec: {command: [sh, -c, "curl canary; sleep 15"]}}}}`
+	template = `{metadata: {labels: {app: web}, annotations: {vault/template: canary}}, spec: {containers: [` + container + `], initContainers: [` + container + `]}}`
+)
+
+func TestValuesAreHashedWhereverTheyOccur(t *testing.T) {
+	var documents []string
+	for i, object := range []string{
+		"apiVersion: v1, kind: ConfigMap, data: {a: canary}, binaryData: {b: Y2FuYXJ5}",
+		"apiVersion: v1, kind: Secret, data: {a: Y2FuYXJ5}, stringData: {b: canary}",
+		"apiVersion: v1, kind: Pod, spec: {ephemeralContainers: [" + container + "], volumes: [{name: v, csi: {volumeAttributes: {a: canary}}}]}, " +
+			"status: {containerStatuses: [{lastState: {terminated: {message: canary}}, state: {waiting: {message: canary}}}]}",
+		"apiVersion: v1, kind: PersistentVolume, spec: {mountOptions: [password=canary]}",
+		"apiVersion: batch/v1, kind: CronJob, spec: {jobTemplate: {spec: {template: " + template + "}}}",
+		"apiVersion: apps/v1, kind: ControllerRevision, data: {spec: {template: " + template + "}}",
+		"apiVersion: argoproj.io/v1alpha1, kind: Rollout, spec: {template: " + template + "}",
+		"apiVersion: keda.sh/v1alpha1, kind: ScaledObject, spec: {triggers: [{type: redis, metadata: {address: canary, listLength: '7'}}]}",
+		"apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, spec: {rules: [{matches: [{headers: [{name: a, value: canary}]}]}]}",
+		"apiVersion: example.com/v1, kind: Database, spec: {url: canary, tls: {key: canary}, values: {name: canary}, env: {name: canary}, password: 4711471147}",
+	} {
+		applied, err := yaml.YAMLToJSON([]byte("{" + object + "}"))
+		check(t, err)
+		documents = append(documents, fmt.Sprintf("{%s, metadata: {name: o%d, annotations: {%s: %[4]q, kapp.k14s.io/original: %[4]q, kubernetes.io/change-cause: canary}}}",
+			object, i, corev1.LastAppliedConfigAnnotation, applied))
+	}
+	file := scrubbed(t, read(t, strings.Join(documents, "\n---\n")), false)
+	requireNoCanary(t, strings.ReplaceAll(file, "4711471147", canary))
+	for _, kept := range []string{`"sleep 15"]`, `"listLength":"7"`, `"image":"web"`, `\"image\":\"web\"`, `"app":"web"`, `"hashed":true`} {
+		if !strings.Contains(file, kept) {
+			t.Errorf("%s is lost", kept)
+		}
+	}
+}
+
+func TestRevisionsStayEqualOrDifferent(t *testing.T) {
+	for _, anonymize := range []bool{false, true} {
+		var current corev1.PodTemplateSpec
+		check(t, yaml.Unmarshal([]byte(template), &current))
+		old := current.DeepCopy()
+		old.Spec.Containers[0].Env[0].Value = "other"
+		revision := func(name string, t *corev1.PodTemplateSpec) *appsv1.ControllerRevision {
+			return &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: runtime.RawExtension{Raw: history.Patch(t)}}
+		}
+		d := &dump.Dump{Objects: []api.Object{&appsv1.StatefulSet{Spec: appsv1.StatefulSetSpec{Template: current}}, revision("a", &current), revision("b", old)}}
+		check(t, Scrub(t.Context(), d, anonymize))
+		patch := history.Patch(api.PodTemplate(d.Objects[0]))
+		if !history.Holds(d.Objects[1].(*appsv1.ControllerRevision), patch) || history.Holds(d.Objects[2].(*appsv1.ControllerRevision), patch) {
+			t.Errorf("anonymize %v: the template is %s, the revisions are %v", anonymize, patch, d.Objects[1:])
+		}
+	}
+}
+
+func TestEachImportHasItsOwnKey(t *testing.T) {
+	const text = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {a: b}}"
+	if scrubbed(t, read(t, text), false) == scrubbed(t, read(t, text), false) {
+		t.Error("a hash can be found by trying values")
+	}
+}
+
+func TestOnlySimulatedKindsKeepTheirSchemas(t *testing.T) {
+	const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[1]s}, spec: {group: %[1]s, names: {kind: NodePool},
+  versions: [{name: v1, schema: {openAPIV3Schema: {items: {enum: [of %[1]s]}}}}]}}`
+	file := scrubbed(t, read(t, fmt.Sprintf(definition+"\n---\n", "karpenter.sh")+fmt.Sprintf(definition, "example.com")), false)
+	if !strings.Contains(file, `["of karpenter.sh"]`) || strings.Count(file, "enum") != 1 {
+		t.Error(file)
+	}
+}
+
+func newTestPseudonyms() *pseudonyms { return newPseudonyms((&scrubber{key: []byte("k")}).sum) }
+
+func TestNamesWithAMeaningStay(t *testing.T) {
+	p := newTestPseudonyms()
+	kept := strings.Fields(`kube-system topology.kubernetes.io/zone node.kubernetes.io/instance-type eks.amazonaws.com/nodegroup eks.amazonaws.com/capacityType
+		cloud.google.com/gke-nodepool cloud.google.com/gke-spot kubernetes.azure.com/agentpool kubernetes.azure.com/scalesetpriority karpenter.sh/nodepool
+		node-role.kubernetes.io/control-plane pod-security.kubernetes.io/enforce restricted statefulset.kubernetes.io/pod-name controller-revision-hash
+		cluster-autoscaler.kubernetes.io/safe-to-evict m6i.2xlarge c7gn.metal n2d-highmem-16 Standard_D16ads_v5 ON_DEMAND us-east-1a europe-west4-b eastus2-1
+		PreferNoSchedule PIDPressure CrashLoopBackOff ClusterFirstWithHostNet ReadWriteOncePod WhenEmptyOrUnderutilized scaleTargetRef consolidateAfter
+		system-node-critical nvidia.com/gpu hugepages-2Mi spec.nodeName status.podIP 25% 1h30m v1beta1 0.0.0.0/0 127.0.0.1 2026-01-02T03:04:05Z`)
+	for _, r := range api.Resources() {
+		kept = append(kept, r.Kind, r.APIVersion(), r.Name)
+	}
+	for _, kind := range simulatedKinds() {
+		kept = append(kept, kind.String())
+	}
+	for _, name := range kept {
+		if got := p.replace(name); got != name {
+			t.Errorf("%s becomes %s", name, got)
+		}
+	}
+}
+
+func TestPseudonymsKeepRelations(t *testing.T) {
+	p := newTestPseudonyms()
+	if set, claim := p.replace("orders"), p.replace("data-orders-12"); set == "orders" || claim != "data-"+set+"-12" {
+		t.Errorf("the StatefulSet is %s, its claim %s", set, claim)
+	}
+	const uid = "0a0a0a0a-1111-4222-8333-444444444444"
+	if got := p.replace(uid); got == uid || p.replace("pvc-"+uid) != "pvc-"+got {
+		t.Errorf("the UID is %s, its volume %s", got, p.replace("pvc-"+uid))
+	}
+	if address := p.replace("10.20.30.40"); p.replace("ip-10-20-30-40.ec2.internal") != "ip-"+strings.ReplaceAll(address, ".", "-")+".ec2.internal" {
+		t.Errorf("the address is %s, its host %s", address, p.replace("ip-10-20-30-40.ec2.internal"))
+	}
+	for _, c := range [][3]string{{"10.20.0.0/16", "10.20.30.40", "10.21.0.1"}, {"203.0.113.0/25", "203.0.113.7", "203.0.113.200"}, {"2001:db8:1::/48", "2001:db8:1::7", "2001:db8:2::7"}} {
+		network := netip.MustParsePrefix(p.replace(c[0]))
+		if network.String() == c[0] || !network.Contains(netip.MustParseAddr(p.replace(c[1]))) || network.Contains(netip.MustParseAddr(p.replace(c[2]))) {
+			t.Errorf("%v become %s, %s and %s", c, network, p.replace(c[1]), p.replace(c[2]))
+		}
+	}
+	for _, name := range []string{"123456789012", "bücher", "Ünïcode", "jdoe", "deadbeef1234"} {
+		if got := p.replace("a-" + name); strings.Contains(got, name) {
+			t.Errorf("%s stays", name)
+		}
+	}
+}
+
+func TestPseudonymsAreDistinctAndValid(t *testing.T) {
+	p, originals := newTestPseudonyms(), map[string]string{}
+	fill := randfill.NewWithSeed(1).Funcs(func(name *string, c randfill.Continue) {
+		word := make([]byte, 3+c.Intn(2)*c.Intn(61))
+		for i := range word {
+			word[i] = "abcdefghijklmnopqrstuvwxyz0123456789"[c.Intn(26+10*min(i, 1))]
+		}
+		*name = string(word)
+	})
+	for range 3000 {
+		var name string
+		fill.Fill(&name)
+		got := p.replace(name)
+		if other, taken := originals[got]; taken && other != name || len(validation.IsDNS1035Label(got)) > 0 {
+			t.Fatalf("%s becomes %s, as does %q", name, got, other)
+		}
+		originals[got] = name
+	}
+}

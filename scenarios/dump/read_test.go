@@ -1,0 +1,267 @@
+package dump_test
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/text/encoding/unicode"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const (
+	nodeJSON = `{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "a", "managedFields": [{"manager": "x]\"}"}]}, "newField": 1}`
+	podJSON  = `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "shop"}}`
+	nodeList = `{"kind": "NodeList", "apiVersion": "v1", "items": [{"metadata": {"name": "a"}}]}`
+	podList  = `{"kind": "PodList", "apiVersion": "v1", "items": [{"metadata": {"name": "web", "namespace": "shop"}}]}`
+	listJSON = "{\n\"apiVersion\": \"v1\",\n\"items\": [\n" + nodeJSON + ",\n" + podJSON + "\n],\n\"kind\": \"List\"\n}\n"
+	nodeYAML = "- apiVersion: v1\n  kind: Node\n  metadata:\n    name: a\n"
+	podYAML  = "- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: web\n    namespace: shop\n"
+	logs     = "==== START logs for container c of pod shop/web ====\n{\"kind\": \x00\n---\nno line feed==== END logs for container c of pod shop/web ====\n"
+)
+
+func listYAML(items string) string {
+	return "apiVersion: v1\nitems:\n" + items + "kind: List\nmetadata:\n  resourceVersion: \"\"\n"
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readText(text string) (*dump.Dump, error) {
+	return dump.Read(func(path string) ([]byte, error) {
+		if path != "in" {
+			return nil, os.ErrNotExist
+		}
+		return []byte(text), nil
+	}, "in")
+}
+
+func names(d *dump.Dump) string {
+	var all []string
+	for _, o := range d.Objects {
+		all = append(all, api.ResourceOf(o).ObjectName(o.GetNamespace(), o.GetName()))
+	}
+	for _, o := range d.Custom {
+		all = append(all, o.GetKind()+"/"+o.GetName())
+	}
+	return strings.Join(all, " ")
+}
+
+func gzipped(t *testing.T, text string) string {
+	var b bytes.Buffer
+	w, err := gzip.NewWriterLevel(&b, gzip.BestSpeed)
+	check(t, err)
+	_, err = w.Write([]byte(text))
+	check(t, errors.Join(err, w.Close()))
+	return b.String()
+}
+
+func tarred(t *testing.T, files map[string]string) string {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for name, text := range files {
+		check(t, w.WriteHeader(&tar.Header{Name: name, Size: int64(len(text))}))
+		_, err := w.Write([]byte(text))
+		check(t, err)
+	}
+	check(t, w.Close())
+	return b.String()
+}
+
+func zipped(t *testing.T, files map[string]string) string {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for name, text := range files {
+		file, err := w.Create(name)
+		check(t, err)
+		_, err = file.Write([]byte(text))
+		check(t, err)
+	}
+	check(t, w.Close())
+	return b.String()
+}
+
+func folder(t *testing.T, files map[string]string) string {
+	root := t.TempDir()
+	for name, text := range files {
+		check(t, os.MkdirAll(filepath.Dir(filepath.Join(root, name)), 0o700))
+		check(t, os.WriteFile(filepath.Join(root, name), []byte(text), 0o600))
+	}
+	return root
+}
+
+func TestEveryFormGivesTheSameObjects(t *testing.T) {
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(listYAML(nodeYAML+podYAML), "\n", "\r\n"))
+	check(t, err)
+	const event = `{"apiVersion": "v1", "kind": "Event", "metadata": {"name": "e"}, "count": "is not decoded"}`
+	for name, text := range map[string]string{
+		"JSON list":           listJSON,
+		"YAML list":           listYAML(nodeYAML + podYAML),
+		"indented YAML list":  "apiVersion: v1\nkind: List\nitems:\n  # nodes\n  - " + nodeJSON + "\n\n  - " + podJSON,
+		"flow style":          "{apiVersion: v1, kind: List, items: [" + nodeJSON + ", " + podJSON + "]}",
+		"anchors":             listYAML(strings.Replace(nodeYAML, "v1", "&v v1", 1) + strings.Replace(podYAML, "v1", "*v", 1)),
+		"YAML sequence":       nodeYAML + podYAML,
+		"typed lists":         nodeList + podList,
+		"jq --slurp":          "[" + nodeList + "," + podList + "]",
+		"documents":           "---\n" + nodeJSON + "\n--- # next\n" + podJSON + "\n---\n",
+		"appended YAML lists": listYAML(nodeYAML) + listYAML(podYAML),
+		"twice":               listJSON + listJSON + event,
+		"cluster-info dump":   nodeList + "\n" + logs + logs + podList + "\n" + logs,
+		"byte-order mark":     "\uFEFF" + listJSON,
+		"PowerShell":          utf16,
+		"gzip":                gzipped(t, listJSON),
+		"tar":                 tarred(t, map[string]string{"./d/all.json": listJSON, "./d/._all.json": "\x00"}),
+	} {
+		d, err := readText(text)
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		} else if got := names(d); got != "pod/shop/web node/a" || d.Objects[1].GetManagedFields() != nil || len(d.Notes()) > 0 {
+			t.Errorf("%s: got %s, notes %v", name, got, d.Notes())
+		}
+	}
+}
+
+func TestBadInputGetsOneErrorWithItsPlace(t *testing.T) {
+	const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\n"
+	whole, compressed := listYAML(nodeYAML+podYAML), gzipped(t, listJSON)
+	zeros := strings.Repeat(gzipped(t, strings.Repeat("\x00", 1<<20)), 20)
+	for _, c := range []struct{ name, text, want string }{
+		{"empty", " \n", "in: the file is empty"},
+		{"empty list", listYAML(""), "in: there are no objects"},
+		{"prose", "Dear reader,\nthis is a letter.\n", "in:1: this is not a dump"},
+		{"other JSON", `{"name": "left-pad"}`, "in:1: this is not a dump"},
+		{"picture", "\x89PNG\r\n\x1a\n\x00\x00", "this is not text"},
+		{"kubeconfig", "apiVersion: v1\nkind: Config\nusers: [{user: {token: hunter2}}]\n", "in:1: this is a kubeconfig"},
+		{"cut JSON", listJSON[:len(listJSON)-50], "in:5: the file is truncated"},
+		{"cut YAML", whole[:strings.Index(whole, "    namespace")], "in:10: the file is truncated"},
+		{"cut YAML in a quote", "apiVersion: v1\nitems:\n- a: \"b", "in:3: the file is truncated"},
+		{"cut YAML in its kind", whole[:strings.Index(whole, "st\n")], "in:12: the file is truncated"},
+		{"cut log", nodeList + "\n" + logs[:60], "in:2: the file is truncated"},
+		{"cut gzip", compressed[:len(compressed)-3], "in: the compressed file is truncated"},
+		{"wrong checksum", compressed[:len(compressed)-8] + "abcd" + compressed[len(compressed)-4:], "in: the compressed file is damaged"},
+		{"cut zip", zipped(t, map[string]string{"a.json": listJSON})[:100], "in: the compressed file is truncated"},
+		{"bomb", zeros, "in: this expands"},
+		{"zip bomb", zipped(t, map[string]string{"a.json": strings.Repeat(" ", 17<<20)}), "in/a.json: this expands"},
+		{"damaged file of a folder", tarred(t, map[string]string{"a.json": listJSON, "b.json": podList[:70]}), "in/b.json:1: the file is truncated"},
+		{"damaged JSON", strings.Replace(listJSON, `"web",`, `"web"`, 1), "in:5: the file is damaged"},
+		{"damaged YAML", listYAML(nodeYAML + "- a: b\n   c: d\n"), "in:8: this is not YAML"},
+		{"wrong type", strings.Replace(listJSON, `"shop"}`, "\"shop\"},\n\"spec\": {\"nodeName\": 5}", 1), "in:6: spec.nodeName: this \"Pod\" has a value of the wrong type"},
+		{"no name", listYAML(nodeYAML + "- {apiVersion: v1, kind: Pod}\n"), "in:7: metadata.name:"},
+		{"items of another type", `{"apiVersion": "v1", "kind": "List", "items": 5}`, "in:1: items:"},
+		{"Secret without base64", secret + "data: {a: hunter2}", "in:1: this \"Secret\" has a malformed"},
+		{"Secret with an alias", secret + "data: {a: *hunter2}", "in:1: this is not valid YAML"},
+		{"Secret with a tag", secret + "data: {a: !!int hunter2}", "in:1: this is not valid YAML"},
+		{"later version", `{"apiVersion": "fauxkube.dev/v2", "kind": "ClusterDump", "formatVersion": 2, "time": 5}`, "in:1: formatVersion: this program reads version 1, and the file has version 2"},
+		{"two clusters", strings.Repeat(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "1"}}`+"\n", 2) +
+			`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "2"}}`, "in:3: this is from another cluster than in:1"},
+	} {
+		_, err := readText(c.text)
+		if !errors.As(err, new(*format.Error)) || !strings.Contains(err.Error(), c.want) || strings.ContainsAny(err.Error(), "\n") || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: got %v, want %s", c.name, err, c.want)
+		}
+	}
+}
+
+func TestNoPrefixOfAListLosesObjectsSilently(t *testing.T) {
+	for _, whole := range []string{listJSON, listYAML(nodeYAML + podYAML), gzipped(t, listJSON), gzipped(t, tarred(t, map[string]string{"a.json": nodeList, "b.json": podList}))} {
+		for n := range len(whole) {
+			if d, err := readText(whole[:n]); err == nil && len(d.Objects) != 2 {
+				t.Errorf("%q gives %s", whole[:n], names(d))
+			}
+		}
+	}
+}
+
+func TestAScenarioIsToldApart(t *testing.T) {
+	const text = "apiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: s}\n"
+	_, err := readText(text)
+	if scenario := new(dump.ScenarioError); !errors.As(err, &scenario) || string(scenario.Data) != text {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestWhatADumpSaysBesideItsObjects(t *testing.T) {
+	d, err := readText(listYAML(`- {apiVersion: v1, kind: Node, metadata: {name: a, resourceVersion: "10", labels: {v: new}}}
+- {apiVersion: v1, kind: Node, metadata: {name: a, resourceVersion: "9"}}
+- {apiVersion: v1, kind: Pod, metadata: {name: p, creationTimestamp: "2026-01-02T03:00:00+01:00", deletionTimestamp: "2027-01-01T00:00:00Z"}}
+- {apiVersion: metrics.k8s.io/v1beta1, kind: PodMetrics, metadata: {name: p, namespace: ns}, containers: [{name: c, usage: {cpu: 5m}}]}
+- {apiVersion: example.com/v1, kind: AllowList, metadata: {name: l}, items: [1]}
+- {apiVersion: resource.k8s.io/v1alpha3, kind: ResourceClaim, metadata: {name: old}}
+- {apiVersion: policy/v1beta1, kind: PodDisruptionBudgetList, items: []}
+- {apiVersion: apps/v1, kind: DeploymentList, metadata: {continue: more}, items: []}
+`))
+	check(t, err)
+	if got := names(d); got != "pod/p node/a AllowList/l" || d.Objects[1].GetLabels()["v"] != "new" {
+		t.Errorf("got %s, %v", got, d.Objects[1].GetLabels())
+	}
+	if file, line := d.Where(d.Objects[0]); file != "in" || line != 5 {
+		t.Errorf("the pod is at %s:%d", file, line)
+	}
+	if used := d.Usage["ns/p/c"]; used.Cpu().MilliValue() != 5 || d.Time != time.Date(2026, 1, 2, 2, 0, 0, 0, time.UTC) {
+		t.Errorf("usage %v, time %v", d.Usage, d.Time)
+	}
+	for r, want := range map[*api.Resource]bool{api.Pods: true, api.PodDisruptionBudgets: true, api.Services: false, api.Deployments: false, api.ResourceClaims: false} {
+		if d.Covers(r.GroupKind()) != want {
+			t.Errorf("covers %s: want %v", r, want)
+		}
+	}
+}
+
+func TestValuesOfSecretsAreReplaced(t *testing.T) {
+	d, err := readText(`{"apiVersion": "v1", "kind": "Secret", "data": {"a": "aHVudGVyMg==", "c": "b3RoZXI="}, "stringData": {"b": "hunter2"},
+		"metadata": {"name": "s", "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "hunter2"}}}`)
+	check(t, err)
+	s := d.Objects[0].(*corev1.Secret)
+	if all := fmt.Sprintf("%s %v %v", s.Data, s.StringData, s.Annotations); strings.Contains(all, "hunter2") ||
+		!bytes.Equal(s.Data["a"], s.Data["b"]) || bytes.Equal(s.Data["a"], s.Data["c"]) {
+		t.Errorf("got %s", all)
+	}
+}
+
+// The stored file is never rewritten.
+func TestVersion1IsReadAndWritten(t *testing.T) {
+	stored, err := os.ReadFile("testdata/version1.json")
+	check(t, err)
+	d, err := dump.Read(nil, "testdata/version1.json")
+	check(t, err)
+	if names(d) != "pod/shop/web Rollout/web" || !d.Covers(api.PodDisruptionBudgets.GroupKind()) || len(d.Notes()) != 3 {
+		t.Errorf("got %s, notes %v", names(d), d.Notes())
+	}
+	var written bytes.Buffer
+	if check(t, d.Write(&written)); written.String() != string(stored) {
+		t.Errorf("written:\n%s", &written)
+	}
+}
+
+func TestAFileMayBeLargerThanAManifest(t *testing.T) {
+	root := folder(t, map[string]string{"all.json": listJSON + strings.Repeat(" ", format.MaxFileBytes)})
+	_, err := dump.Read(nil, filepath.Join(root, "all.json"))
+	check(t, err)
+}
+
+func FuzzRead(f *testing.F) {
+	for _, text := range []string{listJSON, listYAML(nodeYAML + podYAML), nodeList + "\n" + logs, "[" + podList + "]"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if _, err := readText(text); err != nil && !errors.As(err, new(*format.Error)) && !errors.As(err, new(*dump.ScenarioError)) {
+			t.Errorf("an error without a place: %v", err)
+		}
+	})
+}
