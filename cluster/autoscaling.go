@@ -31,6 +31,8 @@ type Autoscaler struct {
 	Karpenter         karpenter.Settings
 	// InstanceTypes, if not nil, makes Karpenter read NodePools from the API, and launch these types for them.
 	InstanceTypes *karpenter.InstanceTypes
+	// Settled keeps each node of Topology.Existing until it has lost a pod, even if it looks unneeded.
+	Settled bool
 }
 
 func (a *Autoscaler) settings() []ComponentSettings {
@@ -116,12 +118,32 @@ func (c *Cluster) startAutoscaler() {
 			})
 		}
 		env := &controller.Env{Process: p, NewClient: newClient, Informers: client.NewInformers(newClient(program)), Metrics: c.metrics}
-		c.autoscaler = a.start(autoscaler.NewState(env, c.fleet, program))
+		state := autoscaler.NewState(env, c.fleet, program)
+		for _, name := range c.topology.existingNames() {
+			state.Inherit(name, c.topology.Existing.node(name).Pods, a.Settled)
+		}
+		c.autoscaler = a.start(state)
 		if k, ok := c.autoscaler.(*karpenter.Controller); ok && c.topology.hasNodePools() {
 			k.FollowNodePools(c.topology.karpenterCloud(c.startInstance))
 		}
 		env.Informers.Start()
 	})
+}
+
+// existingNames returns the names of the nodes of Topology.Existing.
+func (t *Topology) existingNames() []string {
+	if t.Existing == nil {
+		return nil
+	}
+	return api.SortedKeys(t.Existing.cluster.Nodes)
+}
+
+// price returns that of one of the pool's nodes.
+func (p NodePool) price(i int) int64 {
+	if i < len(p.Prices) {
+		return p.Prices[i]
+	}
+	return p.MicroDollarsPerHour
 }
 
 func (a *Autoscaler) start(s *autoscaler.State) autoscaler.Autoscaler {

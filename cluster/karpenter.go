@@ -54,8 +54,9 @@ func (t *Topology) karpenterCloud(start func(p NodePool, name, zone string)) *ka
 		}
 		return func(m karpenter.Machine) (*corev1.Node, func(name, zone string)) {
 			p := NodePool{Name: m.NodePool, Region: m.Region, Capacity: m.Capacity, Labels: m.Labels, Taints: m.Taints, Kubelet: &s, KubeProxy: first.KubeProxy}
+			p.WithoutPoolLabel = t.Existing != nil
 			return p.template(m.Zone, *t), func(name, zone string) { start(p, name, zone) }
 		}, s.Validate()
 	}
-	return &karpenter.Cloud{Types: t.Autoscaler.InstanceTypes, Zones: slices.Compact(zones), Region: first.region(), Image: image}
+	return &karpenter.Cloud{Types: t.Autoscaler.InstanceTypes, Zones: slices.Compact(zones), Region: first.region(), Image: image, Existing: t.existingNames()}
 }

@@ -132,7 +132,7 @@ func (c *Cluster) addNodes(p NodePool, first int, like func(name string) *existi
 		}
 		c.nodes[name] = n
 		if c.fleet != nil {
-			c.fleet.Adopt(name, p.Name, n.zone, p.MicroDollarsPerHour)
+			c.fleet.Adopt(name, p.Name, n.zone, p.price(i))
 		}
 		if p.Stages == nil {
 			n.start(c, p)

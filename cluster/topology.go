@@ -155,6 +155,8 @@ type NodePool struct {
 	Scaling *fleet.Scaling
 	// MicroDollarsPerHour is the price of a node in a cluster with an autoscaler.
 	MicroDollarsPerHour int64
+	// Prices replace it for the first nodes, in a pool without Scaling.
+	Prices []int64
 }
 
 const defaultRegion = "region-1"

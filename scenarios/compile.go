@@ -25,6 +25,8 @@ import (
 // plan is a fully parsed scenario.
 type plan struct {
 	scenario *Scenario
+	// imported is nil unless the cluster begins with a dump.
+	imported *imported
 	cluster  cluster.Topology
 	steps    []*plannedStep
 	// byID finds steps by ID, and the last step of a repetition by the repetition's name.
@@ -78,15 +80,19 @@ func Check(s *Scenario) error {
 }
 
 func compile(s *Scenario) (*plan, error) {
-	s, _, err := withCluster(s.Complete())
+	s, from, err := withCluster(s.Complete())
 	if err != nil {
 		return nil, err
 	}
 	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
 	p.builder = topology.NewBuilder(s, p.read, p.resources)
+	chosen := p.beginWith(from)
 	var problems []error
 	if p.cluster, err = p.builder.Topology(sendsRequests(s.Spec.Steps)); err != nil {
 		problems = append(problems, err)
+	}
+	if chosen && p.cluster.Autoscaler != nil && !s.Spec.Cluster.PlaceAfresh {
+		p.builder.AssumeSettled(&p.cluster)
 	}
 	if p.applications, err = p.builder.Applications(); err != nil {
 		problems = append(problems, err)
@@ -270,7 +276,7 @@ func (p *plan) compileExpectation(i int) error {
 	if kind == "eventually" && len(program.Requests) > 0 {
 		return p.problem(e.Line, fmt.Sprintf("spec.expect[%d].%s", i, kind), errors.New("a first request would decide it: want finally or always for what requests() says"))
 	}
-	if servers := cmp.Or(p.scenario.Spec.Cluster.ControlPlane.APIServers, defaultAPIServers); !isView(e.View, servers) {
+	if servers := cmp.Or(p.cluster.ControlPlane.APIServers, p.scenario.Spec.Cluster.ControlPlane.APIServers, defaultAPIServers); !isView(e.View, servers) {
 		return p.problem(e.Line, fmt.Sprintf("spec.expect[%d].view", i), fmt.Errorf("%q is not an API server of this cluster: want apiserver-0 to apiserver-%d", e.View, servers-1))
 	}
 	if value, constant := program.Constant(); constant && (value == (kind == "never") || !program.ReadsNothing()) { // A plain true is meant.

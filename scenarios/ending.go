@@ -42,7 +42,7 @@ func (r *run) armLimits() {
 	}
 	timeout := r.plan.scenario.Spec.Timeout.Duration()
 	if timeout == 0 {
-		timeout = DefaultTimeout
+		timeout = DefaultTimeout + r.plan.timeToPlace()
 	}
 	r.limit = r.simulation.Now().Add(timeout)
 	world.After(timeout, func() {

@@ -81,9 +81,11 @@ func readBelow(open, own, path string) ([]byte, error) {
 	return format.ReadAll(path, file)
 }
 
-// Remember returns a copy of a scenario that notes in files what it reads, by path.
+// Remember returns a copy of a scenario that notes in files what it reads, by path. A dump of a cluster is there as a digest: see
+// ClusterFile.
 func Remember(s *Scenario, files map[string][]byte) *Scenario {
 	noting := *s
+	rememberOrigins(s, files)
 	noting.Read = func(path string) ([]byte, error) {
 		data, err := read(s, path)
 		if err == nil {

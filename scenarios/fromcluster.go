@@ -41,7 +41,7 @@ func FromCluster(path string, o ClusterOptions) (*Scenario, error) {
 			if _, isListing := folders.Listed(asked); isListing {
 				return nil, &format.Error{File: path, What: "this is not a folder"}
 			}
-			return io.ReadAll(io.LimitReader(o.Stdin, format.MaxReportBytes))
+			return io.ReadAll(io.LimitReader(o.Stdin, folders.MaxLargeBytes))
 		}
 	}
 	if _, err := readOrigin(s, path, read); err != nil { // The user has named this path, so it may be anywhere.

@@ -25,8 +25,10 @@ const (
 	codeNodePoolUnused        reports.Code = "nodepool-unused"
 )
 
-// hasKarpenterObjects reports whether the steps so far have NodePools or node classes.
-func (p *plan) hasKarpenterObjects() bool { return len(p.addOnObjects(addons.Karpenter)) > 0 }
+// hasKarpenterObjects reports whether the dump or the steps so far have NodePools or node classes.
+func (p *plan) hasKarpenterObjects() bool {
+	return len(p.addOnObjects(addons.Karpenter)) > 0 || p.imported != nil && len(p.imported.Autoscalers.NodePools) > 0
+}
 
 // withKarpenter returns the scenario with Karpenter as its autoscaler if it has none, but objects for Karpenter. Otherwise it returns nil.
 func (p *plan) withKarpenter() *Scenario {
@@ -43,7 +45,7 @@ func (p *plan) installKarpenter() (err error) {
 	c, a := &p.scenario.Spec.Cluster, p.cluster.Autoscaler
 	scaled := slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Scaling != nil })
 	switch active := a != nil && a.Name == karpenter.Name && p.hasKarpenterObjects(); {
-	case c.InstanceTypes != nil && !p.hasKarpenterObjects():
+	case c.InstanceTypes != nil && !p.hasKarpenterObjects() && p.imported == nil:
 		return p.problem(0, "spec.cluster.instanceTypes", errors.New("only Karpenter's NodePools use instance types, and the manifests have none"))
 	case c.Autoscaler == karpenter.Name && !active && !scaled && a != nil:
 		return p.problem(0, "spec.cluster.autoscaler", errors.New("no node pool can be scaled: apply a NodePool, or add autoscaling: {max: N} to a pool"))
@@ -52,6 +54,9 @@ func (p *plan) installKarpenter() (err error) {
 	}
 	if a.InstanceTypes, err = p.builder.InstanceTypes(); err != nil {
 		return err
+	}
+	if p.imported != nil {
+		p.builder.NoteUnsupported(&p.cluster)
 	}
 	var problems []error
 	for _, s := range c.Karpenter.Settings {
@@ -84,6 +89,9 @@ func (r *run) reportKarpenter(report *reports.Report) {
 		ref := refs.To(n.Resource, n.Name)
 		note := reports.Note{
 			Kind: reports.Skipped, Subject: strings.TrimSpace(ref.String() + " " + n.Field), Objects: []reports.Ref{ref}, Message: ref.String() + ": " + n.Message,
+		}
+		if r.isImportedAndNotApplied(ref) && n.Topic != karpenter.NotSimulated && n.Topic != karpenter.NoInstanceType {
+			continue // The real cluster has shown that it works.
 		}
 		switch n.Topic {
 		case karpenter.Assumption:

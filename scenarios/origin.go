@@ -1,21 +1,40 @@
 package scenarios
 
 import (
-	"cmp"
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	stdhash "hash"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 
-// origin is what spec.cluster.from names: a description of a cluster, or a dump.
+// origin is what spec.cluster.from names: a description of a cluster with the text that it is in, or a dump. It is immutable.
 type origin struct {
 	described *format.ClusterSpec
+	text      []byte
+	imported  *imported
+}
+
+// imported is a dump that is ready for runs.
+type imported struct {
+	*topology.Imported
+	baseline *baseline.Baseline
+	// digest covers the files that were read.
+	digest []byte
+	// export returns the dump as a compressed file of fauxkube import.
+	export func() ([]byte, error)
 }
 
 // originKey is the key of an origin in a scenario's cache.
@@ -25,15 +44,29 @@ type originKey string
 const maxOrigins = 8
 
 // withCluster returns the scenario with the descriptions that spec.cluster.from names filled in, and the dump if there is one.
-func withCluster(s *Scenario) (*Scenario, *origin, error) {
+func withCluster(s *Scenario) (*Scenario, *imported, error) {
+	return followOrigins(s, func(string, *origin) {})
+}
+
+// followOrigins is withCluster, and calls visit with each file on the way.
+func followOrigins(s *Scenario, visit func(path string, o *origin)) (*Scenario, *imported, error) {
 	for range maxOrigins {
-		path := s.Spec.Cluster.From
-		if path == "" {
+		c, naming := &s.Spec.Cluster, s
+		if c.From == "" && (c.PlaceAfresh || len(c.ImportedPools) > 0) {
+			return nil, nil, &format.Error{File: s.File, Field: "spec.cluster", What: "placeAfresh and importedPools require a dump of a cluster, and there is none"}
+		}
+		if c.From == "" {
 			return s, nil, nil
 		}
-		o, err := readOrigin(s, path, func(path string) ([]byte, error) { return read(s, path) })
-		if err != nil || o.described == nil {
-			return s, o, err
+		if s.Spec.Store != nil {
+			return nil, nil, &format.Error{File: s.File, Field: "spec.store", What: "the scenario runs etcd without the rest of Kubernetes, and cannot begin with a cluster"}
+		}
+		o, err := readOrigin(s, c.From, func(path string) ([]byte, error) { return read(naming, path) })
+		if err != nil {
+			return nil, nil, err
+		}
+		if visit(c.From, o); o.imported != nil {
+			return s, o.imported, nil
 		}
 		merged := *s
 		merged.Spec.Cluster.From = ""
@@ -46,29 +79,111 @@ func withCluster(s *Scenario) (*Scenario, *origin, error) {
 // readOrigin reads a path, unless the scenario's cache has it.
 func readOrigin(s *Scenario, path string, read folders.Read) (*origin, error) {
 	return memo.Get(s.Cache, originKey(path), func() (*origin, error) {
-		var last []byte
-		_, err := dump.Read(func(path string) (data []byte, err error) {
-			data, err = read(path)
-			last = data
-			return data, err
-		}, path)
-		if scenario := new(dump.ScenarioError); errors.As(err, &scenario) {
-			last = scenario.Data
+		r := newDumpReader(read)
+		d, err := dump.Read(r.read, path)
+		if err != nil {
+			return describedIn(path, r, err)
 		}
-		if err != nil && len(last) <= format.MaxFileBytes {
-			if described, err := format.DecodeCluster(path, last, stepKinds); described != nil || err != nil {
-				return &origin{described: rebased(described, filepath.Dir(path))}, err
-			}
+		m, err := twin.Build(d)
+		if err != nil {
+			return nil, err
 		}
-		return nil, cmp.Or[error](err, &format.Error{File: path, What: "dumps cannot be run yet"})
+		i := &imported{Imported: topology.Import(m), baseline: baseline.Of(m), digest: r.hash.Sum(nil)}
+		i.export = sync.OnceValues(func() ([]byte, error) { return r.export(path, i.digest) })
+		return &origin{imported: i}, nil
 	})
+}
+
+// describedIn returns the description of a cluster in a file that is no dump. If there is none, it returns notDump.
+func describedIn(path string, r *dumpReader, notDump error) (*origin, error) {
+	var text []byte
+	for asked, data := range r.kept { //sim:unordered at most one matches
+		if file, _ := folders.Large(asked); file == path {
+			text = data
+		}
+	}
+	if scenario := new(dump.ScenarioError); errors.As(notDump, &scenario) {
+		text = scenario.Data
+	}
+	described, err := format.DecodeCluster(path, text, stepKinds)
+	if err != nil {
+		return nil, err
+	}
+	if described == nil {
+		return nil, notDump
+	}
+	return &origin{described: rebased(described, filepath.Dir(path)), text: text}, nil
+}
+
+// dumpReader hashes what it reads, and keeps it if it is small: a pipe cannot be read again.
+type dumpReader struct {
+	from  folders.Read
+	hash  stdhash.Hash
+	kept  map[string][]byte
+	bytes int
+}
+
+func newDumpReader(from folders.Read) *dumpReader {
+	return &dumpReader{from: from, hash: sha256.New(), kept: map[string][]byte{}}
+}
+
+func (r *dumpReader) read(path string) ([]byte, error) {
+	data, err := r.from(path)
+	if err != nil {
+		return nil, err
+	}
+	r.hash.Write(data)
+	if r.bytes += len(data); r.bytes <= format.MaxFileBytes {
+		r.kept[path] = data
+	}
+	return data, nil
+}
+
+// export reads the dump again and encodes it. A run does not keep the dump, which is as large as the model.
+func (r *dumpReader) export(path string, digest []byte) ([]byte, error) {
+	again := newDumpReader(func(path string) ([]byte, error) {
+		if data, ok := r.kept[path]; ok {
+			return data, nil
+		}
+		return r.from(path)
+	})
+	d, err := dump.Read(again.read, path)
+	if err != nil || !bytes.Equal(again.hash.Sum(nil), digest) {
+		return nil, &format.Error{File: path, What: "this has changed or cannot be read a second time: save it with fauxkube import --from", Cause: err}
+	}
+	var file bytes.Buffer
+	compressed := gzip.NewWriter(&file)
+	err = d.Write(compressed)
+	err = errors.Join(err, compressed.Close())
+	return file.Bytes(), err
+}
+
+// rememberOrigins notes the files that spec.cluster.from leads to, which a scenario with a cache does not read again.
+func rememberOrigins(s *Scenario, files map[string][]byte) {
+	if s.Cache == nil {
+		return
+	}
+	// Compiling the scenario says what is wrong.
+	_, _, _ = followOrigins(s, func(path string, o *origin) {
+		if files[path] = o.text; o.imported != nil {
+			files[path] = o.imported.digest
+		}
+	})
+}
+
+// ClusterFile returns the dump that a scenario begins with as a compressed file of fauxkube import, and the path by which the scenario
+// reads it. It has no values of Secrets, but all else that the dump has. The path is empty if there is no dump.
+func ClusterFile(s *Scenario) (path string, data []byte, err error) {
+	s, from, err := withCluster(s)
+	if err != nil || from == nil {
+		return "", nil, err
+	}
+	data, err = from.export()
+	return s.Spec.Cluster.From, data, err
 }
 
 // rebased makes the paths in a description relative to the folder from which its file was named.
 func rebased(c *format.ClusterSpec, folder string) *format.ClusterSpec {
-	if c == nil {
-		return nil
-	}
 	paths := []*string{&c.From, &c.ClusterConfiguration, &c.Scheduler.Config, &c.Scheduler.Workload, &c.ControlPlane.KubeletConfiguration.Path}
 	if c.InstanceTypes != nil {
 		paths = append(paths, &c.InstanceTypes.File)

@@ -94,7 +94,7 @@ func (r *run) stored() []*api.Resource {
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
 // row of the report.
 func (r *run) find(report *reports.Report) {
-	for _, n := range append(r.plan.scenario.AllNotes(), r.plan.builder.Notes()...) {
+	for _, n := range slices.Concat(r.plan.scenario.AllNotes(), r.importedNotes(), r.plan.builder.Notes()) {
 		report.AddNote(n)
 	}
 	if changed := report.Cluster.Settings; len(changed) > 0 {
@@ -143,7 +143,7 @@ func (r *run) find(report *reports.Report) {
 		}
 	}
 	r.noteNamedSecrets(report)
-	for _, n := range slices.Concat(lost, tolerated.Report(), doubts) {
+	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), tolerated.Report(), doubts) {
 		report.AddNote(n)
 	}
 	r.noteRequests(report)
@@ -162,13 +162,16 @@ func (r *run) add(report *reports.Report, f reports.Finding) {
 func (r *run) assumptions() []reports.Note {
 	var notes []reports.Note
 	for _, o := range r.cluster.Store().List(api.RuntimeClasses, "", nil) {
+		if r.isImportedAndNotApplied(refs.Of(o)) {
+			continue
+		}
 		notes = append(notes, reports.Note{
 			Kind: reports.Assumed, Code: "runtime-handler", Subject: o.GetName(), Objects: []reports.Ref{refs.Of(o)},
 			Message: fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()),
 		})
 	}
-	notes = append(notes, convergence.Assumptions(r.cluster.Store())...)
-	if unused := r.cluster.UnusedImages(); len(unused) > 0 {
+	notes = append(notes, r.inactive.Assumptions()...)
+	if unused := r.ownImages(r.cluster.UnusedImages()); len(unused) > 0 {
 		notes = append(notes, listNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
 	}
 	for _, part := range r.cluster.Ineffective() {

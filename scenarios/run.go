@@ -87,6 +87,9 @@ type run struct {
 	// violations describes them.
 	violations []*cluster.Violation
 
+	// moved is what has happened to the pods and nodes of an imported cluster.
+	moved movements
+
 	partial string
 	problem string // what went wrong outside of any step
 
@@ -103,6 +106,9 @@ func newRun(p *plan, o Options) (*run, error) {
 	config := sim.Config{Seed: o.Seed, Mode: o.Mode, Start: p.scenario.Spec.StartTime.Time, Trace: o.Trace, Scenario: hash(p.scenario)}
 	if config.Start.IsZero() && topology.Restore != nil {
 		config.Start = topology.Restore.Taken.Time()
+	}
+	if config.Start.IsZero() && p.imported != nil {
+		config.Start = p.imported.Time
 	}
 	if o.Configure != nil {
 		o.Configure(&config)
@@ -172,6 +178,10 @@ func (r *run) observe() error {
 		r.inactive.AssumeAddOns()
 	}
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
+	if from := r.plan.imported; from != nil {
+		r.inactive.BeginWith(from.baseline)
+		r.settling.BeginWith(from.baseline)
+	}
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.OnChange(r.endIfDone)
@@ -214,6 +224,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.noteDefinitions(&c)
 	r.writeNamedSecrets(&c)
 	r.enforceReplicaLimit(&c)
+	r.followImported(&c)
 	if !r.started {
 		return
 	}

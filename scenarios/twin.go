@@ -1,15 +1,23 @@
 package scenarios
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 
-// Twin describes an imported cluster as its dump has it, without the changes of spec.cluster.importedPools other than prices. It is
-// shared: do not modify it.
+// Twin describes an imported cluster as its dump has it, without the changes of spec.cluster.importedPools other than prices. Its
+// parts are shared: do not modify them.
 type Twin struct {
 	// Source is the path of the dump, and ServerVersion the version of the real API server, if it is known.
 	Source, ServerVersion string
@@ -28,6 +36,9 @@ type Twin struct {
 	Unmanaged []UnmanagedPods
 	// Notes say what was assumed or left out, and what was broken. Every run's report has them too.
 	Notes []reports.Note
+
+	scenario *Scenario
+	from     *imported
 }
 
 // TwinPool is a node pool of an imported cluster.
@@ -52,6 +63,12 @@ type TwinPool struct {
 	// estimated from the size of the nodes.
 	Price, TotalPrice float64
 	PriceKnown        bool
+	// PriceSource says where Price comes from, if PriceKnown is true.
+	PriceSource string
+	// NodePrices are those of Nodes.
+	NodePrices []float64
+	// KeepOrder has the names of Nodes in another order: a smaller count in importedPools keeps the first ones.
+	KeepOrder []string
 }
 
 // BrokenObject is an object that did not work when the dump was taken.
@@ -76,6 +93,96 @@ type UnmanagedPods struct {
 // TwinOf describes the dump that a scenario begins with. It returns nil if there is none, also if spec.cluster.from names a scenario
 // that only describes node pools.
 func TwinOf(s *Scenario) (*Twin, error) {
-	_, _, err := withCluster(s)
-	return nil, err
+	s, from, err := withCluster(s)
+	if err != nil || from == nil {
+		return nil, err
+	}
+	t := &Twin{
+		Source: from.Source, ServerVersion: from.ServerVersion, Time: from.Time, Pods: len(from.Pods), Notes: from.Notes,
+		HasWorkloads: len(from.Pods) > 0 || slices.ContainsFunc(from.Objects, func(o api.Object) bool { return api.ResourceOf(o).HasPodTemplate() }),
+		Autoscaler:   from.Autoscaler(&format.ClusterSpec{}), scenario: s, from: from,
+	}
+	if t.Autoscaler == "" && from.Autoscalers.ClusterAutoscaler {
+		t.Autoscaler = clusterautoscaler.Name
+	}
+	for _, b := range from.Broken {
+		t.Broken = append(t.Broken, BrokenObject{b.Object, b.Reason, b.Workload, b.Ready, b.Desired, b.Detail})
+	}
+	for _, u := range from.Unmanaged {
+		t.Unmanaged = append(t.Unmanaged, UnmanagedPods{u.Owner, u.Pods})
+	}
+	b := t.builder()
+	for i := range from.Pools {
+		pool, err := describePool(b, &from.Pools[i])
+		if err != nil {
+			return nil, err
+		}
+		t.Pools = append(t.Pools, pool)
+	}
+	return t, nil
+}
+
+func (t *Twin) builder() *topology.Builder {
+	b := topology.NewBuilder(t.scenario, func(path string) ([]byte, error) {
+		data, err := read(t.scenario, path)
+		return format.Text(data), err
+	}, api.NewTable())
+	b.Use(t.from.Imported)
+	return b
+}
+
+func describePool(b *topology.Builder, p *twin.Pool) (TwinPool, error) {
+	typical := p.Typical()
+	price, err := b.Price(p.Name, typical)
+	if err != nil {
+		return TwinPool{}, err
+	}
+	pool := TwinPool{
+		Name: p.Name, Zones: p.Zones(), InstanceType: twin.InstanceType(typical), Capacity: twin.Capacity(typical), Allocatable: twin.Allocatable(typical),
+		Mixed: p.Mixed(), Spot: slices.ContainsFunc(p.Nodes, twin.IsSpot), ControlPlane: p.ControlPlane, Karpenter: p.Karpenter, Serverless: p.Serverless,
+		Price: price.Dollars, PriceKnown: true, PriceSource: price.Source,
+	}
+	for _, n := range p.Nodes {
+		pool.KeepOrder = append(pool.KeepOrder, n.Name)
+	}
+	for _, n := range slices.SortedFunc(slices.Values(p.Nodes), func(a, b *corev1.Node) int { return cmp.Compare(a.Name, b.Name) }) {
+		price, _ := b.Price(p.Name, n) // The error is the same for all nodes.
+		pool.Nodes, pool.NodePrices, pool.TotalPrice = append(pool.Nodes, n.Name), append(pool.NodePrices, price.Dollars), pool.TotalPrice+price.Dollars
+		if price.Source == "" {
+			pool.PriceKnown, pool.PriceSource = false, ""
+		}
+	}
+	return pool, nil
+}
+
+// TwinOffer is an instance type that importedPools can give to a pool.
+type TwinOffer struct {
+	InstanceType string
+	// Node is a new node of that type in the pool.
+	Node *corev1.Node
+	// Price is in dollars an hour. If PriceSource is empty, it is an estimate.
+	Price       float64
+	PriceSource string
+}
+
+// Offers returns the types of the dump's nodes and those of the scenario's table, or else of the built-in one, sorted by name.
+func (t *Twin) Offers(pool string) (offers []TwinOffer, err error) {
+	i := slices.IndexFunc(t.from.Pools, func(p twin.Pool) bool { return p.Name == pool })
+	if i < 0 {
+		return nil, fmt.Errorf("the cluster has no pool %q", pool)
+	}
+	b := t.builder()
+	names, err := b.TypeNames()
+	for _, name := range names {
+		n, err := b.NewNode(&t.from.Pools[i], name)
+		if err != nil {
+			return nil, err
+		}
+		price, err := b.Price(pool, n)
+		if err != nil {
+			return nil, err
+		}
+		offers = append(offers, TwinOffer{name, n, price.Dollars, price.Source})
+	}
+	return offers, err
 }

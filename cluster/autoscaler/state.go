@@ -47,6 +47,9 @@ type State struct {
 	parsed      map[types.UID]*Pod
 	changes     int
 	snapshot    *Snapshot
+	// settled has the nodes for IsSettled, and settlers the node of each pod whose deletion ends that.
+	settled  map[string]bool
+	settlers map[types.UID]string
 }
 
 // NewState registers the informers of an autoscaler. component is the source of its Events.

@@ -54,7 +54,7 @@ const schedules = 5
 func (t *Tracker) Scheduled(limit sim.Time) (last sim.Time) {
 	for _, o := range t.cluster.Store().List(api.CronJobs, "", nil) {
 		c := o.(*batchv1.CronJob)
-		if api.Deref(c.Spec.Suspend, false) {
+		if api.Deref(c.Spec.Suspend, false) || t.isOfImport(c) {
 			continue
 		}
 		for _, due := range dueTimes(c, schedules) {

@@ -99,9 +99,9 @@ func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 		return true
 	case isStatic(pod):
 		return false
-	case !d.tracker.Desired(pod):
+	case !d.tracker.Desired(pod) || d.tracker.explainsWorkload(pod):
 		return true
-	case pod.Status.Phase != corev1.PodFailed:
+	case pod.Status.Phase != corev1.PodFailed || d.tracker.endedBeforeImport(pod):
 		return false
 	}
 	owner := controller(d.store, pod)
@@ -215,7 +215,7 @@ func (d *diagnosis) object(r *api.Resource, o api.Object) {
 		d.add(o, cause{reasonTerminating, "is being deleted and does not go" + waitingFor(o)})
 		return
 	}
-	d.add(o, cause{d.stateReason(r, o), stateText(r, o) + d.because(r, o)})
+	d.add(o, cause{d.stateReason(r, o), stateText(r, o) + d.tracker.atImport(o) + d.because(r, o)})
 }
 
 // waitingFor says what keeps an object that is being deleted.

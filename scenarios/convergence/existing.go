@@ -28,6 +28,9 @@ func (d *diagnosis) missingPods(o api.Object) string {
 	if set, ok := o.(*appsv1.DaemonSet); ok {
 		want.Desired, keepsPods = set.Status.DesiredNumberScheduled, true
 	}
+	if b := d.tracker.baseline; keepsPods && b.Short(o.GetUID()) {
+		want.Desired = b.Required(o.GetUID(), want.Desired)
+	}
 	exist := d.pods[o.GetUID()]
 	if !keepsPods || exist >= want.Desired || api.ControllerOf(api.Meta(o)) != nil {
 		return ""

@@ -43,7 +43,9 @@ func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 		}
 	}
 	for _, o := range t.cluster.Store().List(api.Jobs, "", nil) {
-		t.jobAhead(o.(*batchv1.Job), a)
+		if !t.isOfImport(o) {
+			t.jobAhead(o.(*batchv1.Job), a)
+		}
 	}
 	t.failuresAhead(a)
 	t.nodesAhead(a)
@@ -83,7 +85,7 @@ func (t *Tracker) podAhead(pod *corev1.Pod, a *ahead) {
 	if pod.DeletionTimestamp != nil { // It lies in the future until the grace period is over.
 		a.note(t.time(pod.DeletionTimestamp.Time).Add(reaction), "the grace period of pod %s ends", name)
 	}
-	if limit := pod.Spec.ActiveDeadlineSeconds; limit != nil {
+	if limit := pod.Spec.ActiveDeadlineSeconds; limit != nil && !t.isOfImport(pod) {
 		a.note(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", name)
 	}
 	node, ok := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)

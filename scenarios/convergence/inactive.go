@@ -22,10 +22,12 @@ import (
 type Inactive struct {
 	selectors
 	cluster *cluster.Cluster
+	traffic cluster.Traffic
 	earlier api.PerResource[inactive] // deleted or corrected since
 	// earlierExcused are those among them that are no finding.
 	earlierExcused excused
 	assumesAddOns  bool
+	touches        touches
 }
 
 // inactive are the findings about the objects of one kind. The last one contains all objects beyond namedOfAKind.
@@ -62,7 +64,7 @@ func objectName(r *api.Resource, o api.Object) string {
 
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
 func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
-	return &Inactive{cluster: c, selectors: selectors{c.Store(), now, accepted, skipped, map[string]labels.Set{}}}
+	return &Inactive{cluster: c, traffic: c.Topology().Traffic, selectors: selectors{c.Store(), now, accepted, skipped, map[string]labels.Set{}}}
 }
 
 // Commit remembers what is deleted or corrected.
@@ -72,9 +74,10 @@ func (i *Inactive) Commit(c *cluster.Commit) {
 		if change.New == nil && change.Old != nil {
 			i.remember(change.Old)
 		}
-		if reason := i.cluster.InactiveBefore(change); reason != "" && !i.earlierExcused.add(i, change.Old) {
+		if reason := i.cluster.InactiveBefore(change); reason != "" && !i.isUntouched(change.Old) && !i.earlierExcused.add(i, change.Old) {
 			i.earlier.At(change.Resource).addIdle(change.Resource, change.Old, reason)
 		}
+		i.touches.follow(change, c.Author)
 	}
 }
 
@@ -99,7 +102,7 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 		}
 		findings, notes = append(findings, wrong...), append(notes, doubts...)
 	}
-	notes = append(notes, excused.notes()...)
+	notes = slices.Concat(notes, excused.notes(), i.importedInactive())
 	if len(accepted) > 0 {
 		n := reports.Note{Kind: reports.Accepted, Code: reports.CodeInactive}
 		var names []string
@@ -118,21 +121,24 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 
 // ofKind returns the objects of a kind on which nobody acts, those that have no effect, and notes about the others.
 func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excused) (idle, wrong inactive, notes []reports.Note) {
-	traffic, inspector := i.cluster.Topology().Traffic, ingress.NewInspector(i.store)
+	inspector := ingress.NewInspector(i.store)
 	idle = slices.Clone(*i.earlier.At(r))
 	for n := range idle {
 		idle[n].Objects = slices.Clone(idle[n].Objects)
 	}
 	for _, o := range i.store.List(r, "", nil) {
+		if i.isUntouched(o) {
+			if c := i.lostEffect(r, o, inspector, tolerated); c.found() && !tolerated.excuses(o) {
+				wrong.add(finding(reports.CodeIneffective, o, c))
+			}
+			continue
+		}
 		if reason := i.cluster.Inactive(o); reason != "" && !excused.add(i, o) {
 			idle.addIdle(r, o, reason)
 			continue
 		}
-		misrouted, doubts := i.routing(o, &traffic)
-		if i.isRouting(r) {
-			misrouted, doubts = i.follow(inspector.Inspect(o), tolerated)
-		}
-		if c := cmp.Or(i.reason(o), misrouted, incomplete(o)); c.found() && !tolerated.excuses(o) {
+		c, doubts := i.ineffective(r, o, inspector, tolerated)
+		if c.found() && !i.hadNoEffect(o) && !tolerated.excuses(o) {
 			wrong.add(finding(reports.CodeIneffective, o, c))
 		}
 		for _, n := range append(doubts, i.doubts(o)...) {
@@ -140,6 +146,15 @@ func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excuse
 		}
 	}
 	return counted(idle), counted(wrong), notes
+}
+
+// ineffective says why an object has no effect although somebody acts on it, and returns notes about its routes.
+func (i *Inactive) ineffective(r *api.Resource, o api.Object, inspector *ingress.Inspector, tolerated *Tolerated) (cause, []reports.Note) {
+	misrouted, doubts := i.routing(o, &i.traffic)
+	if i.isRouting(r) {
+		misrouted, doubts = i.follow(inspector.Inspect(o), tolerated)
+	}
+	return cmp.Or(i.reason(o), misrouted, incomplete(o)), doubts
 }
 
 // IsIdle reports whether a finding says that nobody acts on an object.

@@ -25,7 +25,7 @@ func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 			continue // They expire.
 		}
 		for _, o := range store.List(r, "", nil) {
-			if lost := lostPart(store, o, exists); lost.found() && !tolerated.excuses(o) {
+			if lost := lostPart(store, o, exists); lost.found() && !t.wasOrphan(o) && !tolerated.excuses(o) {
 				findings = append(findings, finding(reports.CodeOrphaned, o, lost))
 			}
 		}

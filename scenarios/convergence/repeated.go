@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -57,7 +58,7 @@ func (r *replacements) cured() sim.Time { return r.at.Add(calm * r.pause) }
 // persist reports whether the workload still exists and wants pods.
 func (t *Tracker) persist(f *replacements) bool {
 	owner := controller(t.cluster.Store(), f.last)
-	if owner == nil || owner.GetUID() != f.owner {
+	if owner == nil || owner.GetUID() != f.owner || t.baseline.Short(t.workload(f.last).GetUID()) && t.Desired(t.workload(f.last)) {
 		return false
 	}
 	r := api.ResourceOf(owner)
@@ -75,9 +76,11 @@ func (t *Tracker) failuresAhead(a *ahead) {
 }
 
 // workload returns what a pod belongs to in the end.
-func (t *Tracker) workload(pod *corev1.Pod) api.Object {
-	var top api.Object = pod
-	for owner := top; owner != nil; owner = controller(t.cluster.Store(), owner) {
+func (t *Tracker) workload(pod *corev1.Pod) api.Object { return topOf(t.cluster.Store(), pod) }
+
+// topOf returns the topmost controller of an object, or the object.
+func topOf(store *cluster.Store, top api.Object) api.Object {
+	for owner := top; owner != nil; owner = controller(store, owner) {
 		top = owner
 	}
 	return top
@@ -99,6 +102,9 @@ func (d *diagnosis) failures(tolerated *Tolerated) {
 func (t *Tracker) killedBefore(pod *corev1.Pod, c *corev1.Container, status *corev1.ContainerStatus) (cured sim.Time, killed bool) {
 	last := status.LastTerminationState.Terminated
 	if _, known := foreseen(c, t.cluster.Image(c.Image)); known || last == nil || last.Reason != "OOMKilled" || !restarts(pod, c) {
+		return 0, false
+	}
+	if t.baseline != nil && !last.FinishedAt.After(t.simulation.Start()) {
 		return 0, false
 	}
 	return t.time(status.State.Running.StartedAt.Time).Add(calm * last.FinishedAt.Sub(last.StartedAt.Time)), true

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
+	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -41,6 +42,8 @@ type Tracker struct {
 	// failures are those of pods that workloads replace.
 	failures []*replacements
 	vanished vanished
+	// baseline is nil unless the cluster is imported.
+	baseline *baseline.Baseline
 }
 
 type objectKey struct {
@@ -191,6 +194,10 @@ func (t *Tracker) up(node string) bool {
 
 // Desired reports whether an object is as it should be; those of other kinds are.
 func (t *Tracker) Desired(o api.Object) bool {
+	return t.desired(o) || t.baseline != nil && t.noWorse(o)
+}
+
+func (t *Tracker) desired(o api.Object) bool {
 	switch o := o.(type) {
 	case *corev1.Node:
 		return api.IsNodeReady(o) == t.up(o.Name)

@@ -169,7 +169,7 @@ func (t *Tracker) Vanished(tolerated *Tolerated, temporary func(api.Object) bool
 	var order []key
 	groups := map[key]*reports.Finding{}
 	for _, r := range t.vanished.all {
-		if r.obsolete || t.isStored(r.object) || tolerated.excuses(r.object) {
+		if r.obsolete || t.failedAtImport(r) || t.isStored(r.object) || tolerated.excuses(r.object) {
 			continue
 		}
 		f := finding(r.code, r.object, r.cause)

@@ -406,6 +406,11 @@ func (c *Command) OnlyLooks() bool {
 // unrepeatable are the commands that do something else the second time.
 var unrepeatable = []string{"rollout restart", "rollout undo", "evict"}
 
+// ChangesObjects reports whether the command may write anything but nodes, other than by evicting pods.
+func (c *Command) ChangesObjects() bool {
+	return !c.OnlyLooks() && !slices.Contains([]string{"drain", "cordon", "uncordon", "taint"}, c.verb.name)
+}
+
 // AlreadyDone reports whether an error of a second try says that the first had succeeded.
 func (c *Command) AlreadyDone(err error) bool {
 	return apierrors.IsAlreadyExists(err) || errors.Is(err, errTaintNotFound) || c.verb.name == "delete" && apierrors.IsNotFound(err)

@@ -103,7 +103,7 @@ func (c *Controller) candidates(nodes []*autoscaler.Node, rules *rules) []*autos
 
 // isEligible applies the checks that need no simulation (FilterOutUnremovable).
 func (c *Controller) isEligible(n *autoscaler.Node) bool {
-	if n.Group == nil || n.Upcoming || c.isRemoving(n.Name) || n.Group.Pool.Size() <= n.Group.Pool.Min || n.Annotations[scaleDownDisabled] == "true" ||
+	if n.Group == nil || n.Upcoming || c.isRemoving(n.Name) || c.IsSettled(n.Name) || n.Group.Pool.Size() <= n.Group.Pool.Min || n.Annotations[scaleDownDisabled] == "true" ||
 		!c.settings.scaleDownUnready && !c.settings.isReady(n.Node) || !c.settings.underutilized(n, c.Clock()) || c.waits(c.groups[n.Group].cooldown) {
 		return false
 	}

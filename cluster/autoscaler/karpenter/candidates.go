@@ -59,7 +59,7 @@ func (c *Controller) candidates(s *autoscaler.Snapshot) []*candidate {
 func (c *Controller) consolidatable(s *autoscaler.Snapshot, reason string) []*candidate {
 	all := slices.DeleteFunc(c.candidates(s), func(n *candidate) bool {
 		return n.pool.replicas != nil || c.untilConsolidatable(n.Name, n.pool) > 0 || n.isEmpty() != (reason == empty) ||
-			reason != empty && n.pool.onlyWhenEmpty || c.blocked(n, true)
+			reason != empty && n.pool.onlyWhenEmpty || c.IsSettled(n.Name) && n.offering.nodePool == n.pool || c.blocked(n, true)
 	})
 	slices.SortStableFunc(all, bySavings)
 	return all

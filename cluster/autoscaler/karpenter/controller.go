@@ -54,6 +54,8 @@ type Controller struct {
 	asked map[string][]string
 	used  map[string]bool
 	notes []Note
+	// adopted has the NodePools whose existing nodes have been looked for.
+	adopted map[string]bool
 
 	// unplaced says for which pods the last batch found no node, and why.
 	unplaced map[types.UID]string
@@ -153,7 +155,7 @@ func (c *Controller) Outlook() (wait time.Duration, what string) {
 			return pollingPeriod, "node " + i.Name + " is removed"
 		}
 		left := c.nominated[i.Name].Sub(c.Clock())
-		if p.consolidateAfter != Never && p.replicas == nil {
+		if p.consolidateAfter != Never && p.replicas == nil && (!c.IsSettled(i.Name) || c.offerings[i.Group].nodePool != p) {
 			left = max(left, c.untilConsolidatable(i.Name, p))
 		}
 		if left > -pollingPeriod && (what == "" || left+pollingPeriod < wait) {

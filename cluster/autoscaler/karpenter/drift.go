@@ -12,6 +12,9 @@ import (
 // hasDrifted reports whether a node of an offering no longer matches its NodePool or its node class. Other fields than those of the
 // template, such as limits and disruption, make no node drift.
 func (o *offering) hasDrifted(p *nodePool, class *nodeClass) bool {
+	if o.adopted && o.nodePool == p {
+		return false // The real Karpenter has left the node as it is.
+	}
 	return !o.nodePool.equal(&p.template) || !admitAll(p.requirements, o.Template.Labels) || o.class != "" && o.class != class.content
 }
 

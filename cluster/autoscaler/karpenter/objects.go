@@ -54,7 +54,7 @@ func NamedZones(o *api.Custom) []string {
 
 // FollowNodePools makes Karpenter launch nodes for the NodePools in the API. It must be called before the informers start.
 func (c *Controller) FollowNodePools(cloud *Cloud) {
-	c.cloud = cloud
+	c.cloud, c.adopted = cloud, map[string]bool{}
 	followed := map[string]*api.Resource{}
 	c.FollowResources("kinds", func(r *api.Resource) {
 		if addons.Of(r) != addons.Karpenter || IsNodePool(r) && r.Version != "v1" || slices.Contains(c.Resources(), followed[r.String()]) {
@@ -131,6 +131,7 @@ func (c *Controller) objectChanged(r *api.Resource, o *api.Custom, exists bool) 
 func (c *Controller) currentPools() []*nodePool {
 	for _, p := range c.pools {
 		if p.object != nil {
+			c.adopt(p)
 			c.offer(p)
 		}
 	}

@@ -25,6 +25,8 @@ type Cloud struct {
 	Region string
 	// Image returns an image whose kubelet has these settings, by their names in a KubeletConfiguration.
 	Image func(kubelet map[string]string) (Image, error)
+	// Existing are the names of the nodes that ran before the simulation began.
+	Existing []string
 }
 
 // Image returns the Node that a machine becomes, without a name, and a function that starts such a machine.
@@ -45,6 +47,8 @@ type offering struct {
 	nodePool *nodePool
 	class    string
 	market
+	// adopted says that it is the offering of one node that ran before the simulation began.
+	adopted bool
 }
 
 // market is what the cloud runs out of.
@@ -234,7 +238,7 @@ func (c *Cloud) offerings(p *nodePool, class *nodeClass, variants []map[string]s
 			pool := &fleet.Pool{
 				Scaling: fleet.Scaling{Max: math.MaxInt32, Spot: m.spot}, Name: p.name, Price: microDollars(t.price(m.spot)), Start: start, StartupTaints: p.startupTaints,
 			}
-			all = append(all, &offering{&fleet.Group{Pool: pool, Zone: m.zone, Template: node}, p, class.content, m})
+			all = append(all, &offering{&fleet.Group{Pool: pool, Zone: m.zone, Template: node}, p, class.content, m, false})
 		}
 	}
 	return all

@@ -113,12 +113,14 @@ type Fleet struct {
 	version    int
 	// created counts the machines that there have been, by the name of their pool.
 	created map[string]int
+	// adopted are the names of the machines that the fleet did not launch.
+	adopted map[string]bool
 	stock   []stockChange
 }
 
 // New returns a fleet without groups. stop removes the machine of an instance, if it has started.
 func New(s *sim.Simulation, registry *metrics.Registry, stop func(name string)) *Fleet {
-	return &Fleet{Bill: newBill(s.World().Monotonic), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}, created: map[string]int{}}
+	return &Fleet{Bill: newBill(s.World().Monotonic), simulation: s, metrics: registry, stop: stop, byName: map[string]*Instance{}, created: map[string]int{}, adopted: map[string]bool{}}
 }
 
 // AddGroup offers a pool in a zone.
@@ -190,6 +192,7 @@ func (f *Fleet) Version() int { return f.version }
 
 // Adopt bills a machine that the fleet did not launch. It becomes an instance if there is a group for it.
 func (f *Fleet) Adopt(name, pool, zone string, price int64) {
+	f.adopted[name] = true
 	if g := f.Group(pool, zone); g != nil {
 		f.add(name, g)
 		return
@@ -198,13 +201,26 @@ func (f *Fleet) Adopt(name, pool, zone string, price int64) {
 	f.Bill.open(name, pool, price)
 }
 
+// Manage makes an instance of an adopted machine that had no group. The group's pool gets the machine's price.
+func (f *Fleet) Manage(name string, g *Group) {
+	if r, running := f.Bill.running[name]; running {
+		g.Pool.Price = r.price
+		f.Bill.close(name)
+		f.add(name, g)
+	}
+}
+
 // Launch creates an instance. Names are never used twice.
 func (f *Fleet) Launch(g *Group) (*Instance, error) {
 	if f.isSoldOut(g) {
 		f.counter(FailedLaunches, g).Inc()
 		return nil, ErrNoCapacity
 	}
-	i := f.add(fmt.Sprintf("%s-%d", g.Pool.Name, f.created[g.Pool.Name]), g)
+	next := func() string { return fmt.Sprintf("%s-%d", g.Pool.Name, f.created[g.Pool.Name]) }
+	for f.adopted[next()] {
+		f.created[g.Pool.Name]++
+	}
+	i := f.add(next(), g)
 	f.counter(Launched, g).Inc()
 	f.after(i, f.draw(i, purposeProvisioning, cmp.Or(g.Pool.Provisioning, defaultProvisioning)), func() { g.Pool.Start(i.Name, g.Zone) })
 	return i, nil

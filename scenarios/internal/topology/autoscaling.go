@@ -40,6 +40,14 @@ func (b *Builder) autoscaler() (*cluster.Autoscaler, error) {
 
 // InstanceTypes returns the table of the machines that Karpenter's NodePools can launch.
 func (b *Builder) InstanceTypes() (*karpenter.InstanceTypes, error) {
+	if b.imported != nil && b.scenario.Spec.Cluster.InstanceTypes == nil {
+		return b.seenTypes()
+	}
+	return b.givenTypes()
+}
+
+// givenTypes returns the scenario's table of instance types, or else the built-in one.
+func (b *Builder) givenTypes() (*karpenter.InstanceTypes, error) {
 	given := cmp.Or(b.scenario.Spec.Cluster.InstanceTypes, &format.InstanceTypes{})
 	if given.File != "" {
 		data, err := b.read(given.File)

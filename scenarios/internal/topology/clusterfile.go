@@ -20,7 +20,7 @@ import (
 )
 
 // Notes says what the configuration has that is not simulated as it is written.
-func (b *Builder) Notes() []reports.Note { return b.configs.Notes() }
+func (b *Builder) Notes() []reports.Note { return slices.Concat(b.notes, b.configs.Notes()) }
 
 // readClusterFile reads spec.cluster.clusterConfiguration.
 func (b *Builder) readClusterFile(t *cluster.Topology) error {

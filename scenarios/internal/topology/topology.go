@@ -17,12 +17,14 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/extender"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
@@ -46,6 +48,10 @@ type Builder struct {
 	// file is what spec.cluster.clusterConfiguration says, and workers has the nodes of a kind file by the name of their pool.
 	file    *configs.Cluster
 	workers map[string]configs.Node
+	// imported is nil unless the cluster begins with a dump. notes are those about it.
+	imported *Imported
+	notes    []reports.Note
+	types    *karpenter.InstanceTypes
 }
 
 // NewBuilder returns a Builder that reads the scenario's files with read. It adds the kinds that are installed with the cluster
@@ -112,7 +118,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	pools := c.NodePools
 	if b.scenario.Spec.Store != nil {
 		storeTopology(b.scenario.Spec.Store, &t)
-	} else {
+	} else if b.imported == nil {
 		pools = b.initialPools()
 	}
 	if len(t.ControlPlane.Zones) == 0 {
@@ -123,6 +129,9 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 		pool, err := b.nodePool(&pools[i])
 		note(fmt.Sprintf("spec.cluster.nodePools[%d]", i), err)
 		t.NodePools = append(t.NodePools, pool)
+	}
+	if b.imported != nil {
+		note("spec.cluster.from", b.addImported(&t))
 	}
 	if len(problems) == 0 {
 		note("spec.cluster", b.blame(t.Check()))

@@ -1,0 +1,158 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Codes of the notes about a run of an imported cluster.
+const (
+	codeLeftAlone reports.Code = "left-alone"
+	codeClockSet  reports.Code = "start-time-differs"
+)
+
+// beginWith makes the plan begin with a dump, if there is one. It reports whether it has chosen the dump's autoscaler for the scenario.
+func (p *plan) beginWith(from *imported) (chosen bool) {
+	if from == nil {
+		return false
+	}
+	p.imported, p.fileHashes = from, append(p.fileHashes, sim.HashString(string(from.digest)))
+	p.builder.Use(from.Imported)
+	c := &p.scenario.Spec.Cluster
+	if c.Autoscaler != "" {
+		return false
+	}
+	c.Autoscaler = from.Autoscaler(c)
+	return true
+}
+
+// timeToPlace is added to the default timeout. At the default rate of 20 requests a second, controllers need a tenth of a second for a pod.
+func (p *plan) timeToPlace() time.Duration {
+	if p.imported == nil || !p.scenario.Spec.Cluster.PlaceAfresh {
+		return 0
+	}
+	return time.Duration(len(p.imported.Pods)) * time.Second / 10
+}
+
+// movements counts what happens to the pods and nodes of an imported cluster, other than the pods of Jobs.
+type movements struct {
+	// begun is set by the first commit, which has the imported objects.
+	begun                    bool
+	created, deleted         []reports.Ref
+	nodesAdded, nodesRemoved int
+}
+
+// followImported is called at each commit.
+func (r *run) followImported(c *cluster.Commit) {
+	m := &r.moved
+	if r.plan.imported == nil || !m.begun {
+		m.begun = true
+		return
+	}
+	if !r.started {
+		r.startup.Commit(c) // Pods that are placed afresh begin during the boot.
+	}
+	for i := range c.Changes {
+		change := &c.Changes[i]
+		if change.Old != nil && change.New != nil || !r.isLeftAlone() {
+			continue
+		}
+		switch pod, _ := change.New.(*corev1.Pod); {
+		case change.Resource == api.Nodes && change.Old == nil:
+			m.nodesAdded++
+		case change.Resource == api.Nodes:
+			m.nodesRemoved++
+		case change.Resource != api.Pods:
+		case pod != nil && !isOfJob(pod):
+			m.created = append(m.created, refs.Of(pod))
+		case pod == nil && !isOfJob(change.Old):
+			m.deleted = append(m.deleted, refs.Of(change.Old))
+		}
+	}
+}
+
+func isOfJob(pod api.Object) bool {
+	owner := api.ControllerOf(api.Meta(pod))
+	return owner != nil && owner.Kind == api.Jobs.Kind
+}
+
+// isLeftAlone reports whether the scenario is one of LeftAlone.
+func (r *run) isLeftAlone() bool {
+	return len(r.plan.steps) == 1 && r.plan.steps[0].ID == leftAloneStep
+}
+
+// importedNotes returns the notes about the dump, and says what has changed in a cluster that was left alone.
+func (r *run) importedNotes() []reports.Note {
+	from := r.plan.imported
+	if from == nil {
+		return nil
+	}
+	notes := slices.Clone(from.Notes)
+	if start := r.plan.scenario.Spec.StartTime; !start.IsZero() && !start.Equal(from.Time) {
+		notes = append(notes, reports.Note{
+			Kind: reports.Remark, Code: codeClockSet,
+			Message: fmt.Sprintf("spec.startTime is not the time of the dump, %s: the ages of its objects and the schedules of its CronJobs are off", from.Time.Format(time.RFC3339)),
+		})
+	}
+	if r.isLeftAlone() && r.started {
+		notes = append(notes, r.moved.note())
+	}
+	return notes
+}
+
+func (m *movements) note() reports.Note {
+	var parts []string
+	for _, pods := range []struct {
+		verb string
+		all  []reports.Ref
+	}{{"created", m.created}, {"deleted", m.deleted}} {
+		var names []string
+		for _, ref := range pods.all {
+			names = append(names, api.Key(ref.Namespace, ref.Name))
+		}
+		if len(names) > 0 {
+			parts = append(parts, fmt.Sprintf("%s %s (%s)", pods.verb, layout.Count(len(names), "pod"), format.Abridge(names)))
+		}
+	}
+	if m.nodesAdded > 0 {
+		parts = append(parts, "added "+layout.Count(m.nodesAdded, "node"))
+	}
+	if m.nodesRemoved > 0 {
+		parts = append(parts, "removed "+layout.Count(m.nodesRemoved, "node"))
+	}
+	n := reports.Note{Kind: reports.Remark, Code: codeLeftAlone, Subject: "unchanged", Message: "left alone, the cluster created and deleted no node and no pod, other than those of Jobs"}
+	if len(parts) > 0 {
+		n.Subject, n.Objects, n.Message = "changed", refs.Distinct(slices.Concat(m.created, m.deleted)), "left alone, the cluster "+strings.Join(parts, ", ")
+	}
+	return n
+}
+
+// isImportedAndNotApplied reports whether an object is one of the dump that no manifest has.
+func (r *run) isImportedAndNotApplied(ref reports.Ref) bool {
+	return r.plan.imported != nil && r.plan.imported.baseline.Named(ref) != nil &&
+		!slices.ContainsFunc(r.plan.addOns.manifests, func(m kubectl.Manifest) bool { return refs.Of(m.Object()) == ref })
+}
+
+// ownImages leaves out the images that only the dump describes.
+func (r *run) ownImages(names []string) []string {
+	if r.plan.imported == nil {
+		return names
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
+		_, ofDump := r.plan.imported.Images[name]
+		return ofDump
+	})
+}
