@@ -10,10 +10,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// layout is the way in which a tool arranges the files of a support bundle. Only the folders with the cluster's objects are read,
+// arrangement is the way in which a tool arranges the files of a support bundle. Only the folders with the cluster's objects are read,
 // because a bundle also has files such as the manifests of static pods.
-type layout struct {
-	// marks are folders by which the layout is recognised, and folders those that hold objects.
+type arrangement struct {
+	// marks are folders by which the tool is recognised, and folders those that hold objects.
 	marks, folders []string
 	// prepare sets up the reader of a file whose name, from one of folders on, is given. It may be nil.
 	prepare func(f *fileReader, name string)
@@ -23,8 +23,8 @@ type layout struct {
 	partial bool
 }
 
-func layoutOf(root string, files []file) (l layout, found bool) {
-	for _, l := range []layout{
+func arrangementOf(root string, files []file) (l arrangement, found bool) {
+	for _, l := range []arrangement{
 		{marks: []string{troubleshootFolder}, folders: []string{troubleshootFolder}, prepare: prepareTroubleshoot, describe: describeTroubleshoot},
 		{
 			marks: []string{"yamls/cluster/", "yamls/namespaced/"}, folders: []string{"yamls/"},
@@ -36,10 +36,10 @@ func layoutOf(root string, files []file) (l layout, found bool) {
 			return l, true
 		}
 	}
-	return layout{}, false
+	return arrangement{}, false
 }
 
-// inBundle returns the name of a file with that of the root, which may be one of a layout's folders.
+// inBundle returns the name of a file with that of the root, which may be one of the folders of an arrangement.
 func inBundle(root string, f file) string { return filepath.Base(root) + "/" + f.name }
 
 // from returns the end of a name that begins with one of the folders, or "".
@@ -62,7 +62,7 @@ func isLog(name string) bool {
 
 // readBundle reads the files of a folder or an archive.
 func (c *collection) readBundle(root string, files []file) error {
-	l, isKnown := layoutOf(root, files)
+	l, isKnown := arrangementOf(root, files)
 	visited := map[string]bool{}
 	for _, f := range files {
 		name := from(l.folders, inBundle(root, f))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 const (
@@ -23,22 +24,23 @@ func (d *Dump) Notes() (notes []reports.Note) {
 	// Kinds that are missing for the same reason in the same namespaces share a note.
 	kindsBy := map[string][]string{}
 	for _, kind := range d.gapsByKind() {
-		where := kind[0].reason()
+		where := ", in whole or in part"
 		if kind[0].Namespace != "" {
 			var namespaces []string
 			for _, gap := range kind {
 				namespaces = append(namespaces, gap.Namespace)
 			}
-			where += " in the namespaces " + some(namespaces, 8)
+			where = " in " + layout.Count(len(namespaces), "namespace") + " (" + some(namespaces, 8) + ")"
 		}
-		kindsBy[where] = append(kindsBy[where], kind[0].GroupKind().String())
+		where += ", because the list " + kind[0].reason()
+		kindsBy[where] = append(kindsBy[where], kind[0].Kind)
 	}
 	for _, where := range api.SortedKeys(kindsBy) {
-		message := fmt.Sprintf("the dump lacks what %s: %s", where, strings.Join(kindsBy[where], ", "))
+		message := fmt.Sprintf("missing from the dump%s: %s", where, strings.Join(kindsBy[where], ", "))
 		if slices.Contains(kindsBy[where], api.Pods.Kind) {
 			message += ". " + withoutPods
 		}
-		add(codeGap, where, message)
+		add(codeGap, strings.TrimLeft(where, ", "), message)
 	}
 	if d.Partial {
 		add(codePartial, "", "the dump has only some of the cluster's namespaces. "+withoutPods)
@@ -68,7 +70,7 @@ func (g Gap) reason() string {
 	if g.Forbidden {
 		return "was forbidden"
 	}
-	return "could not be read"
+	return "failed or was not asked for"
 }
 
 // some lists the first names.

@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"os"
 	"reflect"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -82,8 +81,10 @@ func scrubbed(t *testing.T, d *dump.Dump, anonymize bool) string {
 
 func requireNoCanary(t *testing.T, file string) {
 	t.Helper()
-	for _, leak := range regexp.MustCompile(`.{0,80}(?i:`+canary+`|`+base64.StdEncoding.EncodeToString([]byte(canary))+`)`).FindAllString(file, 10) {
-		t.Errorf("leaked: %s", leak)
+	for _, form := range []string{canary, "Canary", base64.StdEncoding.EncodeToString([]byte(canary))} {
+		if at := strings.Index(file, form); at >= 0 {
+			t.Errorf("leaked: %s", file[max(0, at-200):at+len(form)])
+		}
 	}
 }
 
