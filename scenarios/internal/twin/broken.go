@@ -153,7 +153,7 @@ func (b *builder) checkServices() {
 		index(ref.Namespace, api.PodTemplate(get[api.Object](b, api.ForName(ref.Kind), ref.Namespace, ref.Name)).Labels)
 	}
 	for _, s := range all[*corev1.Service](b, api.Services) {
-		if len(s.Spec.Selector) == 0 || s.Spec.Type == corev1.ServiceTypeExternalName {
+		if len(s.Spec.Selector) == 0 || s.Spec.Type == corev1.ServiceTypeExternalName || !b.knowsEndpoints(s) {
 			continue
 		}
 		var fewest []map[string]string
@@ -166,4 +166,9 @@ func (b *builder) checkServices() {
 			b.broken(s, WithoutEndpoints, "")
 		}
 	}
+}
+
+// knowsEndpoints reports whether the dump would have the pods of a Service.
+func (b *builder) knowsEndpoints(s *corev1.Service) bool {
+	return b.dump.Covers(api.Pods.GroupKind()) || b.complete(api.Pods, s.Namespace)
 }

@@ -87,7 +87,10 @@ func (b *builder) completeClasses() {
 	b.CSIDrivers = api.SortedKeys(attached)
 	for _, name := range b.CSIDrivers {
 		if b.objects[api.CSIDrivers][name] == nil {
-			assume(b, &storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: storagev1.CSIDriverSpec{AttachRequired: api.Ptr(attached[name])}})
+			driver := add(b, &storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: storagev1.CSIDriverSpec{AttachRequired: api.Ptr(attached[name])}})
+			if name != volume.DefaultDriver {
+				b.note(assumedObjects, driver)
+			}
 		}
 	}
 	for _, claim := range all[*corev1.PersistentVolumeClaim](b, api.PersistentVolumeClaims) {

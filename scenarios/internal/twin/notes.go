@@ -54,8 +54,11 @@ func (b *builder) writeNotes() {
 	b.Notes = b.dump.Notes()
 	b.noteBroken()
 	if !b.dump.Covers(api.PodDisruptionBudgets.GroupKind()) {
-		b.Notes = append(b.Notes, reports.Note{Kind: reports.Skipped, Code: codeNoBudgets,
-			Message: "the dump does not show whether there are PodDisruptionBudgets that it lacks, so drains are judged without those"})
+		message := "PodDisruptionBudgets were not dumped, so drains are judged without them"
+		if len(b.objects[api.PodDisruptionBudgets]) > 0 {
+			message = "not all PodDisruptionBudgets were dumped, so drains are judged without the others"
+		}
+		b.Notes = append(b.Notes, reports.Note{Kind: reports.Skipped, Code: codeNoBudgets, Message: message})
 	}
 	b.Notes = append(b.Notes, refused...)
 	for _, t := range []*topic{
@@ -74,7 +77,7 @@ func (b *builder) writeNotes() {
 	b.noteCustom()
 	if len(b.Images) > 0 {
 		b.Notes = append(b.Notes, reports.Note{Kind: reports.Assumed, Code: codeImages, Message: fmt.Sprintf(
-			"new containers take as long to start as those in the dump did, and fail if none of those worked (%d of the images)", len(b.Images))})
+			"new containers of %d of the images behave like those in the dump: they take as long to start, fail if all of those did, or keep running if a Job did", len(b.Images))})
 	}
 }
 
