@@ -8,6 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
+func init() { generatedCases = 400 }
+
 func TestATwinStaysStillWhateverItsDumpLacks(t *testing.T) {
 	owners := []*api.Resource{api.Deployments, api.ReplicaSets, api.StatefulSets, api.DaemonSets, api.Jobs, api.CronJobs, api.ControllerRevisions}
 	storage := []*api.Resource{api.PersistentVolumeClaims, api.PersistentVolumes, api.StorageClasses, api.CSIDrivers}

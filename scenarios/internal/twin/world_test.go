@@ -98,6 +98,12 @@ func start(t failer, m *twin.Model, objects []api.Object) *world {
 		t.Fatalf("%v", err)
 	}
 	w.cluster.OnViolation(func(err error) { t.Errorf("%v", err) })
+	w.follow()
+	return w
+}
+
+// follow records the moves from now on.
+func (w *world) follow() {
 	w.cluster.Store().OnCommit(func(c cluster.Commit) {
 		for i := range c.Changes {
 			if move := moveOf(&c.Changes[i]); move != "" && c.At > 0 {
@@ -105,7 +111,6 @@ func start(t failer, m *twin.Model, objects []api.Object) *world {
 			}
 		}
 	})
-	return w
 }
 
 func moveOf(c *cluster.Change) string {
