@@ -12,7 +12,7 @@ function element(tag, className, ...children) {
 
 byId('filter')?.addEventListener('input', event => {
   const wanted = event.target.value.trim().toLowerCase();
-  for (const row of document.querySelectorAll('#workloads tbody tr')) row.hidden = !row.querySelector('b').textContent.toLowerCase().includes(wanted);
+  for (const row of document.querySelectorAll('#workloads tbody')) row.hidden = !row.querySelector('b').textContent.toLowerCase().includes(wanted);
 });
 
 if (byId('data')) explore(JSON.parse(byId('data').textContent));

@@ -121,7 +121,7 @@ func (p plant) check(t rapid.TB, folder string, drawn plantedRun) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expectEverywhere(t, folder, reportOf(t, s, drawn.seed), []string{"--json", "--junit"}, "drill", "-f", manifest, "--accept-inactive", "NetworkPolicy", "--seed", seed)
+	expectEverywhere(t, folder, reportOf(t, s, drawn.seed), []string{"--json", "--junit", "--html"}, "drill", "-f", manifest, "--accept-inactive", "NetworkPolicy", "--seed", seed)
 }
 
 func reportOf(t rapid.TB, s *scenarios.Scenario, seed uint64) *reports.Report {
