@@ -24,7 +24,7 @@ var (
 
 // The first screen shows this many entries of its lists. The others are further down, or folded.
 const (
-	pageWorkloads = 6
+	pageWorkloads = 5
 	pageEntries   = 4
 )
 
@@ -102,6 +102,9 @@ func newPage(r *Result) *page {
 	return p
 }
 
+// Columns is the number of columns in the table of workloads.
+func (p *page) Columns() int { return 1 + len(p.Cards) }
+
 // link returns the fragment that shows a trial on the map, or "" if the map does not have it.
 func (p *page) link(name, target string) string {
 	if i, ok := p.trials[trialID{name, target}]; ok {
@@ -176,7 +179,9 @@ func (p *page) addFacts() {
 }
 
 func (p *page) addConclusions(c *Cluster) {
-	for _, point := range c.SinglePoints {
+	points, likely := slices.Clone(c.SinglePoints), []TrialKind{NodeLoss, ZoneLoss, PoolLoss}
+	slices.SortStableFunc(points, func(a, b SinglePoint) int { return slices.Index(likely, a.Kind) - slices.Index(likely, b.Kind) })
+	for _, point := range points {
 		e := entry{Title: point.place(), Harm: HarmOutage}
 		var effects []string
 		if point.ControlPlaneDown {

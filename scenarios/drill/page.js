@@ -71,7 +71,7 @@ function explore({nodes, trials, texts, harms, compared}) {
     const loss = trials[lossOf.get(node.name)], arrivals = change.pods;
     if (node.added || lost) change = {milliCPU: 0, memoryBytes: 0, pods: 0}; // The requests of an added node include its arrivals.
     const classes = ['node', node.spot && 'spot', (node.down || node.cordoned) && 'off', lost && 'lost', !lost && (arrivals > 0 || node.added) && 'receives'];
-    const e = element('button', classes.filter(Boolean).join(' '), element('span', '', (node.added ? 'new: ' : '') + short(node.name)),
+    const e = element('button', classes.filter(Boolean).join(' '), element('span', '', element('bdi', '', short(node.name), node.added && ' (new)')),
       bar('cpu', node, 'milliCPU', change), bar('memory', node, 'memoryBytes', change),
       !lost && arrivals > 0 && element('em', '', `+${arrivals}`), !trial && loss && isHarmful(loss.harm) && element('i', `dot ${loss.harm}`));
     const text = describe(node, change, lost);
@@ -143,7 +143,7 @@ function explore({nodes, trials, texts, harms, compared}) {
     const e = element('details', '', element('summary', '', element('b', '', texts[victim.name]),
       element('span', '', element('i', `dot ${victim.harm}`), texts[victim.text], stranded > 0 && ` · ${count(stranded, 'pod')} not replaced`),
       victim.mark && element('span', 'soft', texts[victim.mark]), victim.reason && element('span', 'soft', texts[victim.reason])),
-    element('ul', '', ...moves.map(m => element('li', '', `${m.pod}: ${short(m.from)} → `, m.to ? short(m.to) : element('b', 'failed', 'not replaced'))),
+    element('ul', '', ...moves.map(m => element('li', '', m.pod, element('br'), `${short(m.from)} → `, m.to ? short(m.to) : element('b', 'failed', 'not replaced'))),
       !moves.length && element('li', 'soft', 'No pod moved.')));
     e.setAttribute('name', 'victim'); // Opening one closes the others.
     e.ontoggle = () => {
@@ -167,6 +167,7 @@ function explore({nodes, trials, texts, harms, compared}) {
       `${count(victims.length, 'workload')} affected`, moves.length > 0 && `${count(moves.length - stranded, 'pod')} moved`, stranded > 0 && `${stranded} not replaced`];
     const summary = element('p', '', figures.filter(Boolean).join(' · '));
     panel.replaceChildren(element('h3', '', `${trial.title}: ${trial.target}`), summary, ...(trial.remarks ?? []).map(text => element('p', '', text[0].toUpperCase() + text.slice(1) + '.')));
+    if (victims.length) panel.append(element('p', 'soft', 'For each workload: the fewest replicas that served, and when all served again.'));
     if (trial.equivalent) panel.append(element('p', 'soft', `This trial also stands for ${count(trial.equivalent.length, 'equivalent node')}: ${trial.equivalent.map(short).join(', ')}.`));
     const showFrom = start => {
       const entries = victims.slice(start, start + victimsAtOnce).map(v => victimEntry(v, moves)), left = victims.length - start - entries.length;

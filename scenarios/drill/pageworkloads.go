@@ -10,7 +10,6 @@ import (
 // card sums up one kind of trial on the page.
 type card struct {
 	Trial, Title string
-	Trials       int
 	// Workloads is the number of those that were tried. Harms counts them by the worst that happened to them, the worst first.
 	Workloads, Survivors int
 	Harms                []harmCount
@@ -127,11 +126,6 @@ func (w *pageWorkload) add(column int, c *cell) {
 
 func (c *card) add(o Outcome, harm Harm) {
 	c.Workloads++
-	if c.Trial == rollOut { // Each workload has its own.
-		c.Trials++
-	} else {
-		c.Trials = max(c.Trials, o.Trials, o.Covered)
-	}
 	if o.Worse {
 		c.Worse++
 	}
