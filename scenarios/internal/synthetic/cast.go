@@ -84,7 +84,7 @@ func cast(healthy bool) []*workload {
 		{namespace: "shop", name: "storefront", replicas: 6, milliCPU: 500, memoryMi: 1024, placement: preferZones, budget: oneAtATime, sidecar: true, autoscaled: true},
 		{namespace: "shop", name: "catalog", replicas: 3, milliCPU: 250, memoryMi: 1024, placement: acrossZones, budget: oneAtATime},
 		{namespace: "shop", name: "cart", replicas: 3, milliCPU: 250, memoryMi: 512, placement: acrossNodes, budget: oneAtATime},
-		{namespace: "shop", name: "checkout", replicas: 2, milliCPU: 500, memoryMi: 1024, placement: oneNode, pool: generalPool, sidecar: true},
+		{namespace: "shop", name: "checkout", replicas: 2, milliCPU: 500, memoryMi: 1024, placement: oneNode, sidecar: true},
 		{namespace: "shop", name: "payments", replicas: 2, milliCPU: 250, memoryMi: 768, placement: preferZones, pool: generalPool, budget: allAvailable},
 		{namespace: "shop", name: "recommender", replicas: 3, milliCPU: 750, memoryMi: 3072, pool: spotPool, placement: preferZones},
 		{namespace: "shop", name: "search", replicas: 2, milliCPU: 500, memoryMi: 4096, placement: oneZone},

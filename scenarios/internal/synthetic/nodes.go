@@ -138,10 +138,15 @@ func amounts(milliCPU, memoryMi int64) corev1.ResourceList {
 }
 
 // spareMilliCPU returns the CPU that random workloads may request, so that 62% of the untainted nodes is requested in the end.
+// A small cluster needs more room to spare, and gets 48%.
 func (g *generator) spareMilliCPU() (spare int64) {
+	percent := int64(62)
+	if g.options.Nodes < 20 {
+		percent = 48
+	}
 	for _, n := range g.nodes {
 		if n.pool != dataPool {
-			spare += n.milliCPU*62/100 - n.usedMilliCPU
+			spare += n.milliCPU*percent/100 - n.usedMilliCPU
 		}
 	}
 	return spare
