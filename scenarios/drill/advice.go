@@ -45,6 +45,10 @@ func (w *Workload) adviseOnCluster(blockers []Blocker) {
 		avoidable.Outcomes = slices.DeleteFunc(slices.Clone(w.Outcomes), func(o Outcome) bool { return o.Unavoidable || o.Blocked && o.Recovered })
 		avoidable.advise()
 		w.Advice = avoidable.Advice
+		if o := avoidable.outcomeOf(poolLoss); o != nil && o.Lowest == 0 && w.Replicas > 1 {
+			w.Advice = slices.Insert(w.Advice, 0, Advice{w.podField(cmp.Or(pinnedBy(api.PodSpecOf(w.object)), "topologySpreadConstraints")),
+				fmt.Sprintf("All replicas were in one pool, %s, and are lost with it: let some run in another pool.", o.Target)})
+		}
 	}
 	i := slices.IndexFunc(blockers, func(b Blocker) bool { return b.Workload == w.Name && b.Permanent })
 	if i < 0 || len(w.budgets) == 0 {
@@ -115,7 +119,11 @@ func (w *Workload) adviseOnSpec(add func(field, reason string, args ...any)) {
 		} else if w.autoscaler != "" {
 			add("HorizontalPodAutoscaler "+w.autoscaler, "It leaves one replica when there is little to do, and nothing serves while that is being replaced: set spec.minReplicas to 2 or more.")
 		} else if _, stateful := w.object.(*appsv1.StatefulSet); stateful {
-			add("spec.replicas", "With one replica nothing serves while it is being replaced. More replicas help only if the program replicates its data. If you accept that, add --accept-unready statefulset/%s.", api.KeyOf(w.object))
+			accept := "add --accept-unready statefulset/" + api.KeyOf(w.object)
+			if w.isImported() {
+				accept = "name it in a file for --accept"
+			}
+			add("spec.replicas", "With one replica nothing serves while it is being replaced. More replicas help only if the program replicates its data. If you accept that, %s.", accept)
 		} else {
 			add("spec.replicas", "With one replica nothing serves while it is being replaced: run at least 2.")
 		}
@@ -147,6 +155,7 @@ func (w *Workload) adviseOnPlaces(add func(field, reason string, args ...any)) {
 		spec := api.PodSpecOf(w.object)
 		// A NodePool can launch more nodes that match a selector, unless that names the place itself.
 		canSpread := w.hasNodePools && spec.NodeName == "" && spec.Affinity == nil && spec.NodeSelector[place.key] == "" && spec.NodeSelector[corev1.LabelHostname] == ""
+		canSpread = canSpread || w.reach[place.key] > 1 && spec.NodeName == "" && api.Deref(spec.Affinity, corev1.Affinity{}).PodAffinity == nil
 		if pin := pinnedBy(spec); pin != "" && !canSpread {
 			add(w.podField(pin), "It keeps all replicas in one %s, %s, and they are lost with it: loosen it, and spread them over %s with topologySpreadConstraints.", place.what, o.Target, place.key)
 		} else {
@@ -192,7 +201,11 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 	if slices.ContainsFunc(w.Advice, func(a Advice) bool { return a.Field == w.podField(field) }) {
 		return
 	}
-	add(w.podField(field), "It does not recover from %s (%s): %s.", o.Trial, o.Target, cmp.Or(o.Reason, "not all replicas are ready again"))
+	remedy := ""
+	if w.isImported() && field == requestsField {
+		remedy = " The nodes on which it can run need spare room: add some, or request less."
+	}
+	add(w.podField(field), "It does not recover from %s (%s): %s.%s", o.Trial, o.Target, cmp.Or(o.Reason, "not all replicas are ready again"), remedy)
 }
 
 func (w *Workload) recovered(kind string) bool {

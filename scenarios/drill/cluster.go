@@ -12,7 +12,7 @@ type Cluster struct {
 	Covered int `json:"covered"`
 	// LeftOut is the number of trials that were not run because of Options.MaxTrials or Options.StopAtFailure.
 	LeftOut int `json:"leftOut,omitempty"`
-	// SinglePoints are sorted by the number of their workloads, the largest first.
+	// SinglePoints are the nodes and zones, the worst first, and then the pools.
 	SinglePoints []SinglePoint `json:"singlePoints,omitempty"`
 	// TiedVolumes are the volumes that pods can use only on one node or in one zone.
 	TiedVolumes []TiedVolume `json:"tiedVolumes,omitempty"`

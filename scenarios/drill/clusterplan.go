@@ -187,7 +187,7 @@ func (d *clusterDrill) stateAssumptions(c *cluster.Cluster) {
 	}
 	if plans(PoolUpgrade) {
 		assume("upgrade", fmt.Sprintf("an upgrade replaces %s at a time. A new machine takes %s to start and has none of the old one's local volumes, and pods "+
-			"start as fast as their probes allow. If a budget blocks a drain, its pod is deleted so that the upgrade goes on, and that wait is not part of the duration",
+			"stop as fast as their hooks allow. If a budget blocks a drain, its pod is deleted so that the upgrade goes on, and that wait is not part of the duration",
 			layout.Count(max(d.options.Surge, 1), "node"), layout.ShortClock(upgrade.Provisioning)))
 	}
 	if names := d.inventory.named(func(w *Workload) bool { return w.NotSimulated }); len(names) > 0 && len(d.plan) > 0 {

@@ -177,7 +177,8 @@ func (d *clusterDrill) findSinglePoints() {
 		}
 	}
 	slices.SortStableFunc(c.SinglePoints, func(a, b SinglePoint) int {
-		return cmp.Or(len(b.Workloads)-len(a.Workloads), len(b.Lasting)-len(a.Lasting))
+		return cmp.Or(compareBools(a.Kind == PoolLoss, b.Kind == PoolLoss), compareBools(b.Total || b.ControlPlaneDown, a.Total || a.ControlPlaneDown),
+			len(b.Lasting)-len(a.Lasting), len(b.Workloads)-len(a.Workloads))
 	})
 }
 

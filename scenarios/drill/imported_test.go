@@ -160,7 +160,7 @@ func TestFullClusterInOneZone(t *testing.T) {
 
 func TestLossRanksWorkloadsAndNamesSinglePoints(t *testing.T) {
 	small := podSpec("100m", "")
-	r := twoZones().deployment("spread", small, "a", "b").deployment("together", small, "a", "a").deployment("single", small, "b").
+	r := twoZones().deployment("spread", small, "a", "b").deployment("together", podSpec("100m", "nodeSelector: {eks.amazonaws.com/nodegroup: main}"), "a", "a").deployment("single", small, "b").
 		deployment("pinned", podSpec("100m", "nodeSelector: {kubernetes.io/hostname: b}"), "b").deployment("limping", small, "a", "b", "b!").
 		pods("db", "example.com/v1", "Database", "db", small, "a", "b").drill(t, "", Options{}, NodeLoss)
 	var ranking []string
@@ -173,7 +173,7 @@ func TestLossRanksWorkloadsAndNamesSinglePoints(t *testing.T) {
 		t.Errorf("ranking: got %q, want %q", ranking, want)
 	}
 	checkFindings(t, r, "deployment/pinned not-recovered NodeLoss", "deployment/together all-replicas-lost NodeLoss")
-	checkShown(t, r, "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
+	checkShown(t, r, "topologySpreadConstraints: All replicas were in one node, a,", "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
 		"the loss of the node b takes all replicas of deployment/pinned, deployment/single (not recovering: 1)", "the loss of the node a takes all replicas of deployment/together")
 	if v := r.Cluster.Trials[0].Victims[0]; len(v.Moves) != 2 || v.Moves[0].From != "a" || v.Moves[0].To != "b" {
 		t.Errorf("the pods of %s moved like this: %+v", v.Workload, v.Moves)

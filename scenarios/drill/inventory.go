@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -91,16 +92,16 @@ func takeInventory(store *cluster.Store) *inventory {
 		}
 		inv.workloads[i].pods = append(inv.workloads[i].pods, pod)
 	}
-	hasNodePools := slices.ContainsFunc(store.Resources(), karpenter.IsNodePool)
+	hasNodePools, nodes := slices.ContainsFunc(store.Resources(), karpenter.IsNodePool), api.Items[*corev1.Node](store.List(api.Nodes, "", nil))
 	for _, w := range inv.workloads {
 		w.hasNodePools = hasNodePools
-		w.describe(store)
+		w.describe(store, nodes)
 	}
 	return inv
 }
 
 // describe sets what the store says about a workload with its pods.
-func (w *Workload) describe(store *cluster.Store) {
+func (w *Workload) describe(store *cluster.Store, nodes []*corev1.Node) {
 	wanted := 0
 	for _, pod := range w.pods {
 		if pod.DeletionTimestamp != nil {
@@ -123,7 +124,18 @@ func (w *Workload) describe(store *cluster.Store) {
 	w.singleNode = singleNodeVolume(store, w.object)
 	w.autoscaler, w.scaledObject = autoscalerOf(store, w.object)
 	w.shape = shapeOf(w)
+	required, zones := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *api.PodSpecOf(w.object)}), map[string]bool{}
+	w.reach = map[string]int{}
+	for _, n := range nodes {
+		if matches, err := required.Match(n); matches && err == nil {
+			zones[zoneOf(n)] = true
+			w.reach[corev1.LabelHostname]++
+		}
+	}
+	w.reach[corev1.LabelTopologyZone] = len(zones)
 }
+
+func (w *Workload) isImported() bool { return len(w.pods) > 0 }
 
 // isPassive reports whether a workload has no availability to lose. It can still block an upgrade.
 func (w *Workload) isPassive() bool { return w.finite || w.Replicas == 0 }

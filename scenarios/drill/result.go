@@ -86,6 +86,8 @@ type Workload struct {
 	// finite is true for Jobs and CronJobs.
 	finite bool
 	shape  shape
+	// reach counts the places to which its node selector and node affinity admit pods, by the key of their label.
+	reach map[string]int
 }
 
 // Outcome is what happened to a workload in the worst trial of a kind.
