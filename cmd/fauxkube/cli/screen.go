@@ -144,7 +144,7 @@ func (a *app) taken(flag, path string) error {
 	if a.command == nil { // A test calls the verb.
 		return nil
 	}
-	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) { // A new scenario may have its natural name.
+	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && a.command.Name()+flag != "fit--output" { // A new scenario may have its natural name, and fit checks its own file.
 		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
 	}
 	if slices.ContainsFunc(a.command.Flags().Args(), func(argument string) bool { return sameFile(path, argument) }) {

@@ -1,0 +1,211 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// codeTooFewFit is the code of the finding that fewer replicas fit than --at-least requires.
+const codeTooFewFit reports.Code = "too-few-fit"
+
+// fitFlags are the flags of fit.
+type fitFlags struct {
+	runFlags
+	json, output                string
+	summary                     summaryFlags
+	atLeast, limit, tries, jobs count
+	keepTypes                   bool
+}
+
+// The flags that go with only one of the two questions.
+var (
+	replicaFlags = []string{"at-least", "limit"}
+	nodeFlags    = []string{"output", "keep-types", "tries", "jobs"}
+)
+
+func (a *app) fitCommand() *cobra.Command {
+	f := &fitFlags{}
+	c := &cobra.Command{
+		Use:   "fit --cluster FILE [KIND/NAMESPACE/NAME] [-f MANIFEST]",
+		Short: "Find out how many more replicas fit into your cluster, or how few nodes it needs",
+		Long: `With a workload: add replicas to the twin of your cluster until one does not fit. Print their number, their nodes, and
+what stops the next one. Nothing is preempted, and autoscalers are off. With -f, -k or --chart, the manifests are applied
+first; the workload need not be named if they have only one.
+
+Without a workload: search for the cheapest number and type of nodes for each pool that carry today's pods, and that are
+no worse than today's when a node or a zone is lost. Print them, and what they save. The answer is confirmed by a drill,
+but it is not a proven optimum.
+
+Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, or today's cluster could not be drilled;
+2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
+		Example: `  fauxkube fit --cluster cluster.json.gz deployment/shop/web
+  fauxkube fit --cluster cluster.json.gz -f worker.yaml --at-least 20
+  fauxkube fit --cluster cluster.json.gz -o smaller.yaml`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 1 || slices.Contains(args, "") {
+				return fmt.Errorf("fit takes at most one workload, as in deployment/shop/web, got %q; see `fauxkube fit --help`", args)
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error { return a.fit(c.Context(), f, strings.Join(args, "")) },
+	}
+	flags := c.Flags()
+	f.addManifests(flags)
+	f.addNamespace(flags)
+	flags.Lookup("nodes").Hidden = true // The cluster's file says which nodes there are.
+	flags.Lookup("instance-types").Usage = "`FILE` with instance types and their prices, in place of the built-in ones of EC2; see help autoscaling"
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
+	flags.Var(&f.atLeast, "at-least", "fail unless this `NUMBER` of further replicas fit")
+	flags.Var(&f.limit, "limit", fmt.Sprintf("stop counting at this `NUMBER` of further replicas (default %d, or --at-least if that is more)", fit.DefaultLimit))
+	flags.StringVarP(&f.output, "output", "o", "", "write the nodes that were found to `FILE`, which --cluster takes")
+	flags.BoolVar(&f.keepTypes, "keep-types", false, "change only the numbers of nodes, not their types")
+	flags.Var(&f.tries, "tries", "`NUMBER` of candidates to simulate (default 6 to 40, fewer for a larger cluster)")
+	flags.VarP(&f.jobs, "jobs", "j", "`NUMBER` of runs side by side (default: one for each processor)")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "list all nodes, or all candidates")
+	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
+	f.summary.add(flags)
+	return c
+}
+
+// fitResult is a *fit.Room or a *fit.Plan.
+type fitResult interface {
+	WriteJSON(io.Writer) error
+	WriteTerminal(io.Writer, reports.Screen) error
+}
+
+// fit is the verb. The findings are written whatever happens.
+func (a *app) fit(ctx context.Context, f *fitFlags, workload string) error {
+	files, err := f.summary.create(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
+	out, err := a.create("--json", f.json)
+	if err != nil {
+		return err
+	}
+	defer out.discard()
+	summary, tally := a.newSummary(), &reports.Tally{Runs: 1, Findings: []*reports.Tallied{}}
+	result, err := a.runFit(ctx, f, workload, tally)
+	if ctx.Err() != nil {
+		err = errInterrupted
+	}
+	if err != nil {
+		return errors.Join(err, files.write(aborted(summary, err)))
+	}
+	summary.Tallies = append(summary.Tallies, tally)
+	err = errors.Join(files.write(summary), out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
+	for _, finding := range tally.Findings {
+		if finding.Code == codeTooFewFit {
+			_, _ = fmt.Fprintln(a.out, "\nfailed: "+finding.String())
+		}
+	}
+	return cmp.Or(err, verdictError(summary))
+}
+
+// check refuses flags that do not go with the question.
+func (f *fitFlags) check(c *cobra.Command, ofReplicas bool) error {
+	others, question := replicaFlags, "a workload"
+	if ofReplicas {
+		others, question = nodeFlags, "the search for fewer nodes, which takes no workload"
+	}
+	switch i := slices.IndexFunc(others, c.Flags().Changed); {
+	case f.cluster == "":
+		return errors.New("fit requires --cluster FILE, which fauxkube import writes; see `fauxkube fit --help`")
+	case i >= 0:
+		return fmt.Errorf("--%s goes with %s", others[i], question)
+	case f.limit > 0 && f.atLeast > f.limit:
+		return fmt.Errorf("--at-least %d can never be reached with --limit %d", f.atLeast, f.limit)
+	case f.output != "" && f.cluster == "-":
+		return errors.New("the file of --output refers to that of --cluster, which therefore cannot be standard input")
+	}
+	return nil
+}
+
+// runFit answers the question, and adds the findings and notes to tally.
+func (a *app) runFit(ctx context.Context, f *fitFlags, workload string, tally *reports.Tally) (fitResult, error) {
+	ofReplicas := workload != "" || f.hasManifests()
+	if err := f.check(a.command, ofReplicas); err != nil {
+		return nil, err
+	}
+	words := []string{"fauxkube", "fit", workload}
+	if kind, name, _ := strings.Cut(workload, "/"); f.namespace != "" && name != "" && !strings.Contains(name, "/") {
+		if words[2] = kind + "/" + f.namespace + "/" + name; !f.hasManifests() {
+			f.namespace = ""
+		}
+	}
+	load := a.manifestSource
+	if !f.hasManifests() {
+		load = func(f *runFlags) ([]source, error) { return a.clusterSource(f, 0) }
+	}
+	sources, err := load(&f.runFlags)
+	if err != nil {
+		return nil, err
+	}
+	s, seed, workload := sources[0].scenario, seedsOf(sources[0], f.seeds)[0], words[2]
+	words = slices.Concat(slices.DeleteFunc(words, func(word string) bool { return word == "" }), sources[0].words, []string{"--seed", fmt.Sprint(seed)})
+	o := fit.Options{Seed: seed, Repeat: layout.Command(words...)}
+	if tally.Name = s.Metadata.Name; !ofReplicas {
+		return a.fitNodes(ctx, f, s, o, tally)
+	}
+	o.Limit = int(cmp.Or(f.limit, max(fit.DefaultLimit, f.atLeast)))
+	room, err := fit.Replicas(ctx, s, workload, o)
+	if err != nil {
+		return nil, err
+	}
+	if tally.Notes = room.Notes; room.More < int(f.atLeast) {
+		tally.Add(reports.Tallied{Repeat: o.Repeat, Finding: reports.Finding{
+			Source: reports.SourceRun, Code: codeTooFewFit, Reason: reports.Reason(room.Stop.Cause), Object: room.Workload, Subject: room.Workload,
+			Message: fmt.Sprintf("there is room for %s, and --at-least requires %d", layout.Count(room.More, "further replica"), f.atLeast), Details: []string{room.Stop.Message},
+		}})
+	}
+	return room, nil
+}
+
+func (a *app) fitNodes(ctx context.Context, f *fitFlags, s *scenarios.Scenario, o fit.Options, tally *reports.Tally) (fitResult, error) {
+	if old, err := os.Stat(f.output); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(f.output) {
+		if data, _ := format.ReadFile(f.output); !bytes.HasPrefix(data, []byte(fit.ClusterHeading)) {
+			return nil, fmt.Errorf("--output: %s exists, and fit has not written it: name another file", f.output)
+		}
+	}
+	answer, err := a.create("--output", f.output)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.discard()
+	line := a.newProgressLine(false)
+	defer line.clear()
+	o.KeepTypes, o.Tries, o.Jobs = f.keepTypes, int(f.tries), cmp.Or(int(f.jobs), runtime.GOMAXPROCS(0))
+	if line != nil {
+		o.Progress = func(candidate string) { line.draw(func() string { return "drilling " + candidate }) }
+	}
+	plan, err := fit.Nodes(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	tally.Notes = plan.Notes
+	for _, finding := range plan.Findings {
+		tally.Add(reports.Tallied{Finding: finding, Repeat: o.Repeat})
+	}
+	if len(plan.Findings) > 0 {
+		return plan, nil
+	}
+	return plan, answer.fill(func(w io.Writer) error { return plan.WriteCluster(w, filepath.Dir(f.output)) })
+}

@@ -1,0 +1,147 @@
+package fit
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+)
+
+// census knows which workloads a cluster began with, and which were applied later.
+type census struct {
+	store *cluster.Store
+	// replicas has what each workload wanted at the beginning, by name.
+	replicas map[string]int
+	// applied are the names of the workloads that kubectl has written.
+	applied []string
+}
+
+// operator is the user of a scenario's kubectl commands.
+const operator = "kubernetes-admin"
+
+// countable returns the kinds whose pods can be counted. A DaemonSet has no number of replicas.
+func countable() []*api.Resource {
+	return slices.DeleteFunc(slices.Clone(api.Resources()), func(r *api.Resource) bool {
+		return r != api.Pods && !r.HasPodTemplate() || r == api.DaemonSets
+	})
+}
+
+func nameOf(o api.Object) string { return api.ResourceOf(o).ObjectName(o.GetNamespace(), o.GetName()) }
+
+// wanted returns the number of pods that a workload wants. A pod wants itself.
+func wanted(o api.Object) int {
+	if api.ResourceOf(o) == api.Pods {
+		return 1
+	}
+	if api.ResourceOf(o) == api.CronJobs {
+		return 0
+	}
+	n, _ := limits.Replicas(o)
+	return int(n)
+}
+
+func newCensus(store *cluster.Store) *census {
+	c, kinds := &census{store: store, replicas: map[string]int{}}, countable()
+	for _, r := range kinds {
+		for _, o := range store.List(r, "", nil) {
+			c.replicas[nameOf(o)] = wanted(o)
+		}
+	}
+	store.OnCommit(func(commit cluster.Commit) {
+		if commit.Author == nil || commit.Author.User == nil || commit.Author.User.Name != operator {
+			return
+		}
+		for _, change := range commit.Changes {
+			if change.New != nil && slices.Contains(kinds, change.Resource) && api.ControllerOf(api.Meta(change.New)) == nil && !slices.Contains(c.applied, nameOf(change.New)) {
+				c.applied = append(c.applied, nameOf(change.New))
+			}
+		}
+	})
+	return c
+}
+
+// workload is the object whose replicas are counted.
+type workload struct {
+	api.Object
+	store *cluster.Store
+	// before is the number of replicas that it wanted when the cluster began.
+	before int
+}
+
+// find returns the workload that the user has named.
+func (c *census) find(name string) (*workload, error) {
+	switch {
+	case name != "":
+	case len(c.applied) == 0:
+		return nil, errors.New("the manifests add or change no workload: name one, as in deployment/NAMESPACE/NAME")
+	case len(c.applied) > 1:
+		return nil, fmt.Errorf("the manifests have %d workloads: name one of %s", len(c.applied), format.Abridge(c.applied))
+	default:
+		name = c.applied[0]
+	}
+	parts := strings.Split(name, "/")
+	r := api.ForName(parts[0])
+	switch {
+	case len(parts) < 2 || len(parts) > 3 || slices.Contains(parts, ""):
+		return nil, fmt.Errorf("%q is not a workload: want KIND/NAMESPACE/NAME, as in deployment/shop/web", name)
+	case r == api.DaemonSets:
+		return nil, fmt.Errorf("%s: a DaemonSet has one pod on each node, and no number of replicas", name)
+	case !slices.Contains(countable(), r):
+		return nil, fmt.Errorf("%s: want a deployment, statefulset, replicaset, replicationcontroller, job, cronjob or pod", name)
+	}
+	var all, matching []string
+	var found api.Object
+	for _, o := range c.store.List(r, "", nil) {
+		all = append(all, nameOf(o))
+		if o.GetName() == parts[len(parts)-1] && (len(parts) == 2 || o.GetNamespace() == parts[1]) {
+			found, matching = o, append(matching, nameOf(o))
+		}
+	}
+	switch near := format.Nearest(name, all); {
+	case len(matching) == 1:
+		return &workload{Object: found, store: c.store, before: c.replicas[nameOf(found)]}, nil
+	case len(matching) > 1:
+		return nil, fmt.Errorf("%s is in %d namespaces: name one of %s", name, len(matching), format.Abridge(matching))
+	case near != "":
+		return nil, fmt.Errorf("the cluster has no %s; did you mean %s?", name, near)
+	case len(all) > 0:
+		return nil, fmt.Errorf("the cluster has no %s; it has %s", name, format.Abridge(all))
+	}
+	return nil, fmt.Errorf("the cluster has no %s, and no other %s", name, r.Singular)
+}
+
+// replicaSets returns those of a Deployment.
+func (w *workload) replicaSets() (sets []*appsv1.ReplicaSet) {
+	for _, o := range w.store.List(api.ReplicaSets, w.GetNamespace(), nil) {
+		if api.IsControlledBy(api.Meta(o), w.GetUID()) {
+			sets = append(sets, o.(*appsv1.ReplicaSet))
+		}
+	}
+	return sets
+}
+
+// pods returns the workload's active pods, the oldest first.
+func (w *workload) pods() (pods []*corev1.Pod) {
+	owners := []types.UID{w.GetUID()}
+	for _, set := range w.replicaSets() {
+		owners = append(owners, set.UID)
+	}
+	for _, o := range w.store.List(api.Pods, w.GetNamespace(), nil) {
+		pod := o.(*corev1.Pod)
+		if owner := api.ControllerOf(&pod.ObjectMeta); api.IsPodActive(pod) && (pod.UID == w.GetUID() || owner != nil && slices.Contains(owners, owner.UID)) {
+			pods = append(pods, pod)
+		}
+	}
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(a.CreationTimestamp.Unix(), b.CreationTimestamp.Unix()) })
+	return pods
+}
