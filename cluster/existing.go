@@ -110,17 +110,22 @@ func (t Topology) checkExisting() error {
 }
 
 // beginWith has the store begin with a backup or with an existing cluster, if the topology has one.
-func (c *Cluster) beginWith(t *Topology) (err error) {
-	b := t.Restore
-	if t.Existing != nil {
-		if b, err = t.Existing.backup(c.store.resources); err != nil {
-			return err
-		}
-		c.store.checks.TakeFirstStateAsGiven()
+func (c *Cluster) beginWith(t *Topology) error {
+	s := c.simulation
+	if c.store.backup = t.Restore; t.Restore != nil {
+		s.World().After(0, func() { c.store.replace(t.Restore, s.Now()) })
 	}
-	if c.store.backup = b; b != nil {
-		c.simulation.World().After(0, func() { c.store.replace(b, c.simulation.Now()) })
+	if t.Existing == nil {
+		return nil
 	}
+	b, err := t.Existing.backup(c.store.resources)
+	if err != nil {
+		return err
+	}
+	c.store.backup = b
+	c.store.checks.TakeFirstStateAsGiven()
+	first := c.store.takeOver(b, s.Now()) // Before any watch begins, so that all are checked.
+	s.World().After(0, func() { c.store.announce(first) })
 	return nil
 }
 

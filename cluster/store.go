@@ -96,7 +96,16 @@ func (s *Store) begin(canonical *etcd.Canonical, b *Backup, now sim.Time) {
 }
 
 // replace takes over what a backup holds, and tells the difference to what was there as one commit.
-func (s *Store) replace(b *Backup, now sim.Time) {
+func (s *Store) replace(b *Backup, now sim.Time) { s.announce(s.takeOver(b, now)) }
+
+func (s *Store) announce(commit Commit) {
+	for _, f := range s.subscribers {
+		f(commit)
+	}
+}
+
+// takeOver is replace without telling the subscribers.
+func (s *Store) takeOver(b *Backup, now sim.Time) Commit {
 	before := s.kinds
 	s.kinds, s.keys = nil, 0
 	commit := Commit{Revision: b.Revision(), At: now}
@@ -124,9 +133,7 @@ func (s *Store) replace(b *Backup, now sim.Time) {
 	s.unwatched, s.committedAt = s.unwatchedUntil(now), now
 	s.watchChecker.Reset(b.Revision())
 	s.checkAnew(b.Revision(), now)
-	for _, f := range s.subscribers {
-		f(commit)
-	}
+	return commit
 }
 
 // commit takes over one revision.
@@ -152,9 +159,7 @@ func (s *Store) commit(c etcd.Commit) {
 	}
 	commit := Commit{Revision: c.Revision, At: c.Time, Changes: changes}
 	commit.Author, _ = c.Author.(*api.Author)
-	for _, f := range s.subscribers {
-		f(commit)
-	}
+	s.announce(commit)
 }
 
 // apply takes over one change; false for keys that hold no object of the API, such as allocators and the API servers'
