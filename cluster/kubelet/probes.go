@@ -63,6 +63,7 @@ type probeWorker struct {
 	waiting   bool      // for the answer to a probe; see waitingProbe
 	overdue   bool      // a probe became due while waiting
 	cause     sim.Cause // the log entry that led to the container's start
+	steady    steadyProbe
 }
 
 // add starts the probes of a pod that are not running yet.
@@ -164,6 +165,9 @@ func (p *prober) stop(w *worker, all bool) {
 
 // probe runs the probe once. It reports whether to continue.
 func (n *probeWorker) probe() bool {
+	if n.passesAgain() {
+		return true
+	}
 	k := n.kubelet
 	status, known := k.statuses.get(n.key.pod)
 	if !known {
@@ -194,6 +198,7 @@ func (n *probeWorker) probe() bool {
 	}
 	if r := n.ask(status); r != unknown { // Ignore probes that could not be performed, or are counted later.
 		n.count(r)
+		n.noteSteady(r)
 	}
 	return true
 }

@@ -45,6 +45,7 @@ type statusEntry struct {
 	to              types.UID // the UID of the pod to which the status was written, because the mirror pod of a static pod can be replaced
 	finished        bool      // whether the pod has terminated permanently
 	queued          bool
+	forgotten       bool
 	since           moment // when the oldest unsent change was made
 	cause           sim.Cause
 }
@@ -151,7 +152,12 @@ func (m *statusManager) change(w *worker, id string, edit func(*corev1.Container
 }
 
 // forget removes a deleted pod.
-func (m *statusManager) forget(uid types.UID) { delete(m.entries, uid) }
+func (m *statusManager) forget(uid types.UID) {
+	if e := m.entries[uid]; e != nil {
+		e.forgotten = true
+		delete(m.entries, uid)
+	}
+}
 
 // enqueue queues a pod's status for sending.
 func (m *statusManager) enqueue(e *statusEntry) {
@@ -218,7 +224,7 @@ func (m *statusManager) send(e *statusEntry) {
 func (m *statusManager) compareAndPatch(e *statusEntry, version uint64, pod *corev1.Pod) {
 	k := m.kubelet
 	if uid := k.source.translate(pod); uid != e.uid {
-		delete(m.entries, e.uid) // The pod was deleted and recreated.
+		m.forget(e.uid) // The pod was deleted and recreated.
 		m.release()
 		return
 	}
@@ -263,7 +269,7 @@ func (m *statusManager) sent(e *statusEntry, version uint64, pod *corev1.Pod) {
 			m.retry(e.uid)
 			return
 		}
-		delete(m.entries, e.uid)
+		m.forget(e.uid)
 		m.release()
 	})
 }

@@ -43,7 +43,7 @@ func (w *worker) status(rt *runtime.PodStatus, terminal bool) corev1.PodStatus {
 // sync brings the pod closer to its spec: it updates the status, mounts volumes, and executes the required actions.
 func (w *worker) sync() {
 	if w.kubelet.machine.stuck[w.uid] || w.unchanged() {
-		w.done(nil, false)
+		w.syncUnchanged()
 		return
 	}
 	k := w.kubelet

@@ -43,11 +43,27 @@ func (w *worker) unchanged() bool {
 // didNothing is called after a sync without actions and errors.
 func (w *worker) didNothing() {
 	w.idle = w.synced == w.inputs() && w.synced.resize == nil && !dependsOnMore(w.pod)
+	w.reads = w.idle && readsObjects(w.pod)
 }
 
-// dependsOnMore reports whether syncs of a pod depend on the time, or on other objects.
+// syncUnchanged is the part of a sync that does not follow from its inputs: it reads the objects that the pod refers to.
+func (w *worker) syncUnchanged() {
+	if w.reads {
+		w.remount()
+		w.kubelet.disks.expand(w)
+		w.kubelet.objects.checkPullSecrets(w.pod)
+	}
+	w.done(nil, false)
+}
+
+// dependsOnMore reports whether the status or the actions of a pod depend on the time, or on other objects.
 func dependsOnMore(pod *corev1.Pod) bool {
-	if pod.Spec.ActiveDeadlineSeconds != nil || pod.Spec.Resources != nil || len(pod.Spec.ImagePullSecrets) > 0 || podstatus.IsStatic(pod) {
+	return pod.Spec.ActiveDeadlineSeconds != nil || pod.Spec.Resources != nil || podstatus.IsStatic(pod)
+}
+
+// readsObjects reports whether each sync of a pod looks at other objects.
+func readsObjects(pod *corev1.Pod) bool {
+	if len(pod.Spec.ImagePullSecrets) > 0 {
 		return true
 	}
 	for i := range pod.Spec.Volumes {

@@ -51,6 +51,7 @@ type worker struct {
 	lastSync moment
 	synced   syncInputs // of the last sync that was computed
 	idle     bool       // whether that sync had nothing to do
+	reads    bool       // whether the syncs of the idle pod read other objects
 	probed   uint64     // counts what changes for the pod's probes
 	requeued sim.Timer
 	deadline sim.Timer

@@ -31,6 +31,7 @@ type Controller struct {
 	owned    controller.Owned
 	queue    *client.WorkQueue[string]
 	syncCost host.Op
+	compared comparisons
 
 	deployments, replicaSets, pods *client.Informer
 
@@ -39,7 +40,9 @@ type Controller struct {
 }
 
 // New returns a controller that has not been started.
-func New(workers int) controller.Controller { return &Controller{workers: workers} }
+func New(workers int) controller.Controller {
+	return &Controller{workers: workers, compared: comparisons{}}
+}
 
 // Start implements controller.Controller.
 func (c *Controller) Start(env *controller.Env) {
@@ -90,7 +93,7 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 
 // run is the table of contents of a sync.
 func (s *pass) run(candidates []*appsv1.ReplicaSet) error {
-	if equality.Semantic.DeepEqual(s.d.Spec.Selector, &metav1.LabelSelector{}) {
+	if selector := s.d.Spec.Selector; selector != nil && len(selector.MatchLabels)+len(selector.MatchExpressions) == 0 {
 		return s.refuse()
 	}
 	if err := s.claim(candidates); err != nil {
@@ -330,7 +333,7 @@ func (s *pass) syncStatus(newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet)
 // looked at again when its deadline passes.
 func (s *pass) syncRollout(newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet) error {
 	status := rolloutStatus(s.d, newRS, oldRSs, s.env.Clock(), s.env.Now())
-	if !equality.Semantic.DeepEqual(s.d.Status, status) {
+	if !api.Same(&s.d.Status, &status) {
 		return s.replaceStatus(status)
 	}
 	key := api.KeyOf(s.d)

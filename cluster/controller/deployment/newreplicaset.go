@@ -59,7 +59,7 @@ func replicaSetName(name, hash string) string {
 // newAndOld finds the new and the old ReplicaSets, keeps annotations and revision of the new one up to date, and creates
 // it, if wanted, where there is none.
 func (s *pass) newAndOld(create bool) (newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet, err error) {
-	newRS, oldRSs = split(s.d, s.all)
+	newRS, oldRSs = s.compared.split(s.d, s.all)
 	revision := maxRevision(oldRSs) + 1
 	switch {
 	case newRS != nil:

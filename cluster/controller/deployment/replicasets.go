@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -34,11 +35,33 @@ func bySizeNewer(a, b *appsv1.ReplicaSet) int {
 	return byCreation(b, a)
 }
 
+// comparisons remembers for each ReplicaSet whether it has the template of its Deployment. A Deployment that lacks pods is synced ten times
+// a second, and templates are large.
+type comparisons map[types.UID]comparison
+
+// comparison is valid until one of the two specs changes.
+type comparison struct {
+	deployment  types.UID
+	generations [2]int64
+	same        bool
+}
+
+func (c comparisons) sameTemplate(d *appsv1.Deployment, rs *appsv1.ReplicaSet) bool {
+	now := comparison{deployment: d.UID, generations: [2]int64{d.Generation, rs.Generation}}
+	if was, ok := c[rs.UID]; ok && was.deployment == now.deployment && was.generations == now.generations {
+		return was.same
+	}
+	if now.same = sameTemplate(&rs.Spec.Template, &d.Spec.Template); rs.UID != "" {
+		c[rs.UID] = now
+	}
+	return now.same
+}
+
 // split finds the ReplicaSet whose template is the Deployment's, nil if there is none, and all others from old to new.
 // Of several with the template the oldest counts as new.
-func split(d *appsv1.Deployment, all []*appsv1.ReplicaSet) (newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet) {
+func (c comparisons) split(d *appsv1.Deployment, all []*appsv1.ReplicaSet) (newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet) {
 	for _, rs := range slices.SortedFunc(slices.Values(all), byCreation) {
-		if newRS == nil && sameTemplate(&rs.Spec.Template, &d.Spec.Template) {
+		if newRS == nil && c.sameTemplate(d, rs) {
 			newRS = rs
 		} else {
 			oldRSs = append(oldRSs, rs)

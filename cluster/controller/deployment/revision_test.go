@@ -76,7 +76,7 @@ func TestTheOldestReplicaSetWithTheTemplateIsTheNewOne(t *testing.T) {
 	d := deploy(1, "1", "0", "a")
 	first, second, other := set(d, "a", 1, 0, 0), set(d, "a", 2, 0, 0), set(d, "b", 0, 0, 0)
 	second.UID, second.Name = "x", "web-x"
-	newRS, oldRSs := split(d, []*appsv1.ReplicaSet{second, other, first})
+	newRS, oldRSs := comparisons{}.split(d, []*appsv1.ReplicaSet{second, other, first})
 	if newRS != first || len(oldRSs) != 2 || oldRSs[0] != other || oldRSs[1] != second {
 		t.Errorf("new %s, %d old", newRS.Name, len(oldRSs))
 	}

@@ -17,7 +17,7 @@ type rollout struct {
 
 // step applies one sync's decisions; it reports whether anything moved.
 func (r *rollout) step() bool {
-	newRS, oldRSs := split(r.d, r.sets)
+	newRS, oldRSs := comparisons{}.split(r.d, r.sets)
 	if size := newSize(r.d, r.sets, newRS); size != *newRS.Spec.Replicas {
 		r.resize(newRS, size)
 		return true
@@ -89,7 +89,7 @@ func TestARollingUpdateEndsWhereNewPodsBecomeAvailable(t *testing.T) {
 				r.becomeAvailable(0, 1)
 			}
 		}
-		newRS, oldRSs := split(r.d, r.sets)
+		newRS, oldRSs := comparisons{}.split(r.d, r.sets)
 		if *newRS.Spec.Replicas != replicas(r.d) || total(oldRSs, specReplicas) != 0 {
 			t.Fatalf("the new ReplicaSet has %d of %d replicas, old ones still %d",
 				*newRS.Spec.Replicas, replicas(r.d), total(oldRSs, specReplicas))

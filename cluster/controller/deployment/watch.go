@@ -36,7 +36,10 @@ func (c *Controller) watch() {
 	c.replicaSets.OnEvent(client.Handler{
 		Add:    c.owned.Added,
 		Update: c.owned.Updated,
-		Delete: c.owned.Deleted,
+		Delete: func(rs api.Object) {
+			delete(c.compared, rs.GetUID())
+			c.owned.Deleted(rs)
+		},
 	})
 	c.pods.OnEvent(client.Handler{Delete: c.podDeleted})
 }
