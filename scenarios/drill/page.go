@@ -157,7 +157,7 @@ func (p *page) verdict() (state, headline string) {
 	case unknown > 0:
 		return state, fmt.Sprintf("No workload fails the drill, but the recovery of %d of %d is not simulated", unknown, len(p.Workloads))
 	}
-	return state, "Every workload survives every trial"
+	return state, "Every workload that was tried survives"
 }
 
 func (p *page) addFacts() {
@@ -206,6 +206,11 @@ func (p *page) addConclusions(c *Cluster) {
 		}
 		p.Blockers.add(entry{Title: b.Budget, Text: text, Link: p.link(poolUpgrade, b.Pool), Harm: HarmBlocks})
 	}
+	if slices.ContainsFunc(p.result.Notes, func(n reports.Note) bool { return n.Code == codeTwinWithoutBudgets }) {
+		p.Blockers.add(entry{Title: "Not known:", Text: "the dump may lack budgets", Harm: HarmUnknown})
+	} else if len(c.Upgrades) == 0 {
+		p.Blockers.add(entry{Title: "Not known:", Text: "no upgrade was tried", Harm: HarmUnknown})
+	}
 	for _, u := range c.Upgrades {
 		took := time.Duration(u.Seconds * float64(time.Second)).Round(time.Second)
 		e := entry{Title: "pool " + u.Pool, Link: p.link(poolUpgrade, u.Pool), Harm: HarmNone}
@@ -236,8 +241,11 @@ func isOutcome(f *reports.Tallied) bool {
 	return f.Code == CodeNotRecovered || f.Code == CodeDrainBlocked || f.Code == CodeAllReplicasLost
 }
 
-// codeTwinBroken is the code of the note that lists what was broken at import.
-const codeTwinBroken reports.Code = "twin-broken"
+// The codes of the twin's notes that have a place of their own on the page.
+const (
+	codeTwinBroken         reports.Code = "twin-broken"
+	codeTwinWithoutBudgets reports.Code = "twin-without-budgets"
+)
 
 // noteGroup is a list of notes under a heading.
 type noteGroup struct {

@@ -55,7 +55,7 @@ func TestPageVerdict(t *testing.T) {
 	}{
 		"a workload fails": {func(*Result) {}, "failed", "The drill fails for 1 of 2 workloads"},
 		"manifests":        {func(r *Result) { r.Cluster = nil }, "failed", "The drill fails for 1 of 2 workloads"},
-		"all survive":      {withoutDB, "held", "Every workload survives every trial"},
+		"all survive":      {withoutDB, "held", "Every workload that was tried survives"},
 		"interrupted":      {func(r *Result) { withoutDB(r); r.partial = true }, "incomplete", "Not all trials were run"},
 		"no trial":         {func(r *Result) { withoutDB(r); r.Trials = 0 }, "failed", "Nothing was tried"},
 		"not ready":        {func(r *Result) { withoutDB(r); r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
@@ -94,6 +94,21 @@ func TestPageShowsConclusionsAndNotes(t *testing.T) {
 	}
 	if external := regexp.MustCompile(`(src|href)="[^#]|url\(|@import`).FindString(page); external != "" {
 		t.Errorf("the page refers to another file: %s", external)
+	}
+}
+
+func TestPageDoesNotClearBudgetsThatWereNotTried(t *testing.T) {
+	for want, change := range map[string]func(*Result){
+		"None found":               func(*Result) {},
+		"no upgrade was tried":     func(r *Result) { r.Cluster.Upgrades = nil },
+		"the dump may lack budget": func(r *Result) { r.Notes = []reports.Note{{Code: codeTwinWithoutBudgets}} },
+	} {
+		r := pageResult("")
+		r.Cluster.Blockers = nil
+		change(r)
+		if page := pageOf(t, r); !strings.Contains(page, want) || want != "None found" && strings.Contains(page, "None found") {
+			t.Errorf("the page does not say %q about budgets", want)
+		}
 	}
 }
 
