@@ -216,7 +216,7 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 		for _, block := range blocks(text, "console") {
 			for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
 				line, shown := command(sample)
-				if shown = strings.TrimRight(shown, "\n"); shown == "" {
+				if shown = strings.TrimRight(shown, "\n"); shown == "" || !slowSamples && strings.HasPrefix(line, slowSample) {
 					continue
 				}
 				c := exec.Command(shell, "-c", strings.ReplaceAll(line, "go run ./cmd/fauxkube", "fauxkube"))
@@ -240,6 +240,11 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 		}
 	}
 }
+
+// slowSample begins the samples that take many seconds. They are run only if slowSamples is true, as it is with the build tag long.
+const slowSample = "fauxkube drill --cluster scenarios/examples/cluster.json.gz"
+
+var slowSamples bool
 
 // shellError matches a message of the shell itself, such as "sh: 1: Syntax error" or "sh: 1: kubectl: not found".
 var shellError = regexp.MustCompile(`(?m)^(/\S*/)?sh: `)
