@@ -49,6 +49,10 @@ func (p *pseudonyms) replace(text string) string {
 	if isTime(text) {
 		return text
 	}
+	const canary = "nginx.ingress.kubernetes.io/canary" // Elsewhere the word names a user's workload.
+	if rest, ok := strings.CutPrefix(text, canary); ok {
+		return canary + p.replace(rest)
+	}
 	return p.parts.ReplaceAllStringFunc(text, p.part)
 }
 

@@ -202,7 +202,7 @@ func TestNamesWithAMeaningStay(t *testing.T) {
 		node-role.kubernetes.io/control-plane pod-security.kubernetes.io/enforce restricted statefulset.kubernetes.io/pod-name controller-revision-hash
 		cluster-autoscaler.kubernetes.io/safe-to-evict m6i.2xlarge c7gn.metal n2d-highmem-16 Standard_D16ads_v5 ON_DEMAND us-east-1a europe-west4-b eastus2-1
 		PreferNoSchedule PIDPressure CrashLoopBackOff ClusterFirstWithHostNet ReadWriteOncePod WhenEmptyOrUnderutilized scaleTargetRef consolidateAfter
-		system-node-critical nvidia.com/gpu hugepages-2Mi spec.nodeName status.podIP 25% 1h30m v1beta1 0.0.0.0/0 127.0.0.1 2026-01-02T03:04:05Z`)
+		nginx.ingress.kubernetes.io/canary-weight nvidia-tesla-t4 system-node-critical nvidia.com/gpu hugepages-2Mi spec.nodeName status.podIP 25% 1h30m v1beta1 0.0.0.0/0 127.0.0.1 2026-01-02T03:04:05Z`)
 	for _, r := range api.Resources() {
 		kept = append(kept, r.Kind, r.APIVersion(), r.Name)
 	}
