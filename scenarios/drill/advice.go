@@ -46,7 +46,7 @@ func (w *Workload) adviseOnCluster(blockers []Blocker) {
 		avoidable.advise()
 		w.Advice = avoidable.Advice
 		if o := avoidable.outcomeOf(poolLoss); o != nil && o.Lowest == 0 && w.Replicas > 1 {
-			w.Advice = slices.Insert(w.Advice, 0, Advice{w.podField(cmp.Or(pinnedBy(api.PodSpecOf(w.object)), "topologySpreadConstraints")),
+			w.Advice = slices.Insert(w.Advice, 0, Advice{w.podField(cmp.Or(w.pinnedBy(), "topologySpreadConstraints")),
 				fmt.Sprintf("All replicas were in one pool, %s, and are lost with it: let some run in another pool.", o.Target)})
 		}
 	}
@@ -156,7 +156,7 @@ func (w *Workload) adviseOnPlaces(add func(field, reason string, args ...any)) {
 		// A NodePool can launch more nodes that match a selector, unless that names the place itself.
 		canSpread := w.hasNodePools && spec.NodeName == "" && spec.Affinity == nil && spec.NodeSelector[place.key] == "" && spec.NodeSelector[corev1.LabelHostname] == ""
 		canSpread = canSpread || w.reach[place.key] > 1 && spec.NodeName == "" && api.Deref(spec.Affinity, corev1.Affinity{}).PodAffinity == nil
-		if pin := pinnedBy(spec); pin != "" && !canSpread {
+		if pin := w.pinnedBy(); pin != "" && !canSpread {
 			add(w.podField(pin), "It keeps all replicas in one %s, %s, and they are lost with it: loosen it, and spread them over %s with topologySpreadConstraints.", place.what, o.Target, place.key)
 		} else {
 			add(w.podField("topologySpreadConstraints"), "All replicas were in one %s, %s, and are lost with it: spread them over %s.", place.what, o.Target, place.key)
@@ -166,13 +166,13 @@ func (w *Workload) adviseOnPlaces(add func(field, reason string, args ...any)) {
 }
 
 // pinnedBy is the field that limits the nodes to which pods can go, if there is one.
-func pinnedBy(spec *corev1.PodSpec) string {
-	switch {
+func (w *Workload) pinnedBy() string {
+	switch spec := api.PodSpecOf(w.object); {
 	case spec.NodeName != "":
 		return "nodeName"
-	case len(spec.NodeSelector) > 0:
+	case len(spec.NodeSelector) > 0 && !w.anywhere:
 		return "nodeSelector"
-	case spec.Affinity != nil && (spec.Affinity.NodeAffinity != nil || spec.Affinity.PodAffinity != nil):
+	case spec.Affinity != nil && (spec.Affinity.NodeAffinity != nil && !w.anywhere || spec.Affinity.PodAffinity != nil):
 		return "affinity"
 	}
 	return ""
@@ -197,7 +197,7 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 		add("ResourceQuota "+o.cause.Quota, "It leaves no room for another pod while it counts the lost one, so that the workload does not recover from %s (%s) in time (%s): raise it.", o.Trial, o.Target, o.Reason)
 		return
 	}
-	field := cmp.Or(o.cause.Field, pinnedBy(api.PodSpecOf(w.object)), "containers")
+	field := cmp.Or(o.cause.Field, w.pinnedBy(), "containers")
 	if slices.ContainsFunc(w.Advice, func(a Advice) bool { return a.Field == w.podField(field) }) {
 		return
 	}

@@ -103,8 +103,8 @@ func (w *Workload) sumUp(trials []Trial, victims []*Victim) {
 	}
 }
 
-// reportWeaknesses adds a finding for each workload, kind of trial and code, in the order of the ranking. The loss of the only zone is
-// one finding for all workloads.
+// reportWeaknesses adds a finding for each workload, kind of trial and code, in the order of the ranking. The loss of the only node or
+// zone is one finding for all workloads.
 func (d *clusterDrill) reportWeaknesses() {
 	place := map[*Workload]int{}
 	for i, w := range d.result.Workloads {
@@ -119,28 +119,32 @@ func (d *clusterDrill) reportWeaknesses() {
 		code     reports.Code
 	}
 	seen := map[key]bool{}
-	var inOnlyZone []weakness
+	total := map[string][]weakness{}
 	for _, w := range d.weaknesses {
 		k := key{w.workload, w.outcome.Trial, w.code()}
 		switch {
 		case w.total && !w.outcome.Worse:
-			inOnlyZone = append(inOnlyZone, w)
+			total[k.trial] = append(total[k.trial], w)
 		case !seen[k]:
 			seen[k] = true
 			d.report(w, k.code)
 			d.suggest(w)
 		}
 	}
-	if len(inOnlyZone) == 0 {
+	d.reportTotal(total[nodeLoss], CodeSingleNode, "it is the only node, and its loss takes every workload down")
+	d.reportTotal(total[zoneLoss], CodeSingleZone, "all nodes are in this zone, and its loss takes every workload down")
+}
+
+// reportTotal adds one finding for the weaknesses of a trial that took all nodes away, if there are any.
+func (d *clusterDrill) reportTotal(all []weakness, code reports.Code, message string) {
+	if len(all) == 0 {
 		return
 	}
-	first := inOnlyZone[max(slices.IndexFunc(inOnlyZone, func(w weakness) bool { return !w.excused }), 0)]
-	f := d.tallied(reports.Finding{
-		Source: reports.SourceObject, Code: CodeSingleZone, Reason: reports.Reason(ZoneLoss), Subject: first.outcome.Target, Object: "zone " + first.outcome.Target,
-		Message: "all nodes are in this zone, and its loss takes every workload down",
-	})
+	first := all[max(slices.IndexFunc(all, func(w weakness) bool { return !w.excused }), 0)]
+	kind, target := trialKinds[first.outcome.Trial], first.outcome.Target
+	f := d.tallied(reports.Finding{Source: reports.SourceObject, Code: code, Reason: reports.Reason(kind), Subject: target, Object: placeOf(kind) + " " + target, Message: message})
 	if d.addWeakness(first, f); !first.excused {
-		d.result.toAccept = append(d.result.toAccept, acceptance{Workload: "*", Trial: ZoneLoss, Harm: HarmDown})
+		d.result.toAccept = append(d.result.toAccept, acceptance{Workload: "*", Trial: kind, Harm: HarmDown})
 	}
 }
 
@@ -229,9 +233,10 @@ func (d *clusterDrill) noteConclusions() {
 	}
 }
 
-func (p SinglePoint) place() string {
-	return strings.ToLower(strings.TrimSuffix(string(p.Kind), "Loss")) + " " + p.Target
-}
+// placeOf returns what a kind of trial loses: node, zone or pool.
+func placeOf(kind TrialKind) string { return strings.ToLower(strings.TrimSuffix(string(kind), "Loss")) }
+
+func (p SinglePoint) place() string { return placeOf(p.Kind) + " " + p.Target }
 
 // String returns a sentence about the single point.
 func (p SinglePoint) String() string {

@@ -90,7 +90,7 @@ func (k nodeKeys) addPod(spec *corev1.PodSpec) {
 }
 
 func (inv *inventory) nodeKeys(store *cluster.Store) nodeKeys {
-	k := nodeKeys{labels: map[string]bool{corev1.LabelTopologyZone: true}, named: map[string]bool{}}
+	k := nodeKeys{labels: map[string]bool{corev1.LabelTopologyZone: true, corev1.LabelFailureDomainBetaZone: true}, named: map[string]bool{}}
 	for _, w := range inv.workloads {
 		template := api.PodSpecOf(w.object)
 		k.addPod(template)

@@ -16,6 +16,7 @@ const (
 	CodeDrainBlocked      reports.Code = "drain-blocked"     // a drain could not evict the workload's pods
 	CodeAllReplicasLost   reports.Code = "all-replicas-lost" // none of several replicas could serve for a time
 	CodeNothingTried      reports.Code = "nothing-tried"
+	CodeSingleNode        reports.Code = "single-node"        // the loss of the only node takes all workloads down
 	CodeSingleZone        reports.Code = "single-zone"        // the loss of the only zone takes all workloads down
 	CodeUpgradeUnfinished reports.Code = "upgrade-unfinished" // an upgrade could not replace all nodes of its pool
 )

@@ -11,7 +11,7 @@ type weakness struct {
 	workload *Workload
 	outcome  *Outcome
 	harm     Harm
-	// total is true if the trial took all nodes away.
+	// total is true if the trial took the only node or zone away.
 	total bool
 	// excused is true if the user has accepted it, for the reason.
 	excused bool
@@ -104,17 +104,17 @@ func compareHarms(a, b Harm) int { return a.rank() - b.rank() }
 // judgeVictim adds the weaknesses that a trial has shown in a workload.
 func (d *clusterDrill) judgeVictim(t *Trial, v *Victim, blockers []Blocker) {
 	w, o := d.inventory.workloads[d.inventory.index[v.Workload]], &v.Outcome
-	byConstruction := t.Total && t.Kind != NodeLoss || t.Kind == PoolLoss && !d.pools[t.Target].Spot
+	byConstruction := t.Total || t.Kind == PoolLoss && !d.pools[t.Target].Spot
 	unhealthy := !slices.ContainsFunc(blockers, func(b Blocker) bool { return b.Workload == w.Name && !b.Unhealthy })
 	harms := harmsOf(*o, w.Replicas)
 	o.Unavoidable = byConstruction || o.Blocked && unhealthy && len(harms) == 1
 	accepted := ""
 	for _, harm := range harms {
-		found := weakness{workload: w, outcome: o, harm: harm, total: t.Total && t.Kind == ZoneLoss}
+		found := weakness{workload: w, outcome: o, harm: harm, total: t.Total && t.Kind != PoolLoss}
 		if found.code() == "" || found.code() == CodeDrainBlocked && unhealthy {
 			continue
 		}
-		// The loss of a single replica fails no drill by itself. That of the only zone does, once for all workloads.
+		// The loss of a single replica fails no drill by itself. That of the only node or zone does, once for all workloads.
 		counts := (harm != HarmOutage || w.Replicas > 1) && (!byConstruction || found.total && d.baseline == nil)
 		existed := d.baseline.has(w)
 		if counts || existed {

@@ -132,7 +132,7 @@ func (w *Workload) describe(store *cluster.Store, nodes []*corev1.Node) {
 			w.reach[corev1.LabelHostname]++
 		}
 	}
-	w.reach[corev1.LabelTopologyZone] = len(zones)
+	w.reach[corev1.LabelTopologyZone], w.anywhere = len(zones), w.reach[corev1.LabelHostname] == len(nodes)
 }
 
 func (w *Workload) isImported() bool { return len(w.pods) > 0 }

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -251,4 +252,6 @@ func kubectl(line string) scenarios.Kubectl {
 }
 
 // zoneOf is the zone that a node is in.
-func zoneOf(n *corev1.Node) string { return n.Labels[corev1.LabelTopologyZone] }
+func zoneOf(n *corev1.Node) string {
+	return cmp.Or(n.Labels[corev1.LabelTopologyZone], n.Labels[corev1.LabelFailureDomainBetaZone])
+}

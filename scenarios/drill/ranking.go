@@ -2,6 +2,7 @@ package drill
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -88,18 +89,13 @@ func (r *Result) tally() string {
 		return fmt.Sprintf("The change makes %d of %s worse. What was weak before is not shown.", worse, all)
 	}
 	var parts []string
-	for _, h := range []struct {
-		harm  Harm
-		words string
-	}{
-		{HarmDown, "down for good"}, {HarmOutage, "down for a time"}, {HarmDegraded, "short of replicas for good"}, {HarmBlocks, "blocking or stuck"},
-		{HarmUnknown, "not simulated"}, {HarmInterrupted, "short of replicas for a time"}, {HarmNone, "not affected"},
-	} {
-		if byHarm[h.harm] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", byHarm[h.harm], h.words))
-		}
+	for _, harm := range slices.Backward(slices.SortedFunc(maps.Keys(byHarm), compareHarms)) {
+		parts = append(parts, fmt.Sprintf("%d %s", byHarm[harm], harm.words()))
 	}
-	return fmt.Sprintf("%s, %d failing. At worst: %s.", all, failing, strings.Join(parts, ", "))
+	if i := slices.IndexFunc(r.Cluster.Trials, func(t Trial) bool { return t.Total && t.Kind != PoolLoss }); i >= 0 {
+		return fmt.Sprintf("%s, all lost with the only %s. In the other trials, %d failing; at worst %s.", all, placeOf(r.Cluster.Trials[i].Kind), failing, strings.Join(parts, ", "))
+	}
+	return fmt.Sprintf("%s, %d failing. At worst, in the trials that count: %s.", all, failing, strings.Join(parts, ", "))
 }
 
 // ranking returns the table, and the workloads in it.
@@ -145,7 +141,7 @@ func (r *Result) ranking(screen reports.Screen) (lines []string, shown []*Worklo
 		lines = append(lines, fmt.Sprintf("and %s; --verbose shows all", layout.Count(hidden, "more workload")))
 	}
 	if marked {
-		lines = append(lines, layout.Wrap("* not counted against the workload: a whole pool or the only zone is lost, or its pods were unhealthy before", "", "  ", screen.Width)...)
+		lines = append(lines, layout.Wrap("* not counted against the workload: a whole pool or all nodes are lost, or its pods were unhealthy before", "", "  ", screen.Width)...)
 	}
 	return lines, shown
 }

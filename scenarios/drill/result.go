@@ -88,6 +88,8 @@ type Workload struct {
 	shape  shape
 	// reach counts the places to which its node selector and node affinity admit pods, by the key of their label.
 	reach map[string]int
+	// anywhere is true if they admit pods to all nodes.
+	anywhere bool
 }
 
 // Outcome is what happened to a workload in the worst trial of a kind.
@@ -112,7 +114,7 @@ type Outcome struct {
 	Missing int  `json:"missing,omitempty"`
 	// NotSimulated says that lost pods were not replaced because their operator is not simulated.
 	NotSimulated bool `json:"notSimulated,omitempty"`
-	// Unavoidable says that the outcome is shown but is no finding, or none of its own: that of the loss of a pool or of the only zone, and
+	// Unavoidable says that the outcome is shown but is no finding, or none of its own: that of the loss of a pool or of all nodes, and
 	// an upgrade that is blocked by pods that were unhealthy before.
 	Unavoidable bool `json:"unavoidable,omitempty"`
 	// Accepted is the reason with which the user has accepted the outcome.
