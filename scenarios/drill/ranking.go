@@ -35,7 +35,7 @@ func sections() []section {
 // clusterLines is the terminal output for an imported cluster.
 func (r *Result) clusterLines(screen reports.Screen) []string {
 	if r.Trials == 0 {
-		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen.Width), r.noteLines(screen.Width))
+		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen), r.noteLines(screen.Width))
 	}
 	heading := fmt.Sprintf("%s on %s", layout.Count(r.Trials, "trial"), layout.Count(r.Nodes, "node"))
 	if c := r.Cluster; c.Covered > len(c.Trials) {
@@ -43,7 +43,7 @@ func (r *Result) clusterLines(screen reports.Screen) []string {
 	}
 	lines := slices.Concat([]string{heading}, layout.Wrap(r.tally(), "", "", screen.Width))
 	table, shown := r.ranking(screen)
-	lines = slices.Concat(lines, table, r.otherFindings(screen.Width))
+	lines = slices.Concat(lines, table, r.otherFindings(screen))
 	for _, s := range sections() {
 		var texts []string
 		for _, n := range r.Notes {

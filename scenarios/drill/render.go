@@ -52,7 +52,7 @@ func (r *Result) lines(screen reports.Screen) []string {
 	} else {
 		lines = append(lines, r.table(screen.Width)...)
 	}
-	return slices.Concat(lines, r.otherFindings(screen.Width), adviceLines(r.Workloads, screen.Width), r.noteLines(screen.Width))
+	return slices.Concat(lines, r.otherFindings(screen), adviceLines(r.Workloads, screen.Width), r.noteLines(screen.Width))
 }
 
 // list returns indented texts under a heading, or nothing if there are none.
@@ -90,10 +90,19 @@ func (r *Result) noteLines(width int) []string {
 }
 
 // otherFindings lists the findings that the table does not show, and those that are excused.
-func (r *Result) otherFindings(width int) (lines []string) {
+func (r *Result) otherFindings(screen reports.Screen) (lines []string) {
+	excused, limit := 0, len(r.Findings)
+	if r.Cluster != nil && !screen.Verbose {
+		limit = shownWorkloads
+	}
 	for _, f := range r.Findings {
 		text := f.String()
+		if f.Excuse != "" {
+			excused++
+		}
 		switch {
+		case f.Excuse != "" && excused > limit:
+			continue
 		case f.Excuse != "":
 			text = "accepted: " + text
 			if reason := r.reasons[f]; reason != "" {
@@ -106,7 +115,10 @@ func (r *Result) otherFindings(width int) (lines []string) {
 		default:
 			text = strings.Join(append([]string{text}, f.Details...), "; ")
 		}
-		lines = append(lines, layout.Wrap(text, "", "  ", width)...)
+		lines = append(lines, layout.Wrap(text, "", "  ", screen.Width)...)
+	}
+	if excused > limit {
+		lines = append(lines, fmt.Sprintf("accepted: %d more; --verbose shows all", excused-limit))
 	}
 	if len(lines) > 0 {
 		return slices.Insert(lines, 0, "")
