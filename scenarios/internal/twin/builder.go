@@ -29,8 +29,9 @@ type builder struct {
 	// owned are the objects that each one controls.
 	owned map[types.UID][]api.Object
 	// dumped has the namespaces in which the dump has an object of a resource.
-	dumped map[*api.Resource]map[string]bool
-	noted  map[*topic][]reports.Ref
+	dumped     map[*api.Resource]map[string]bool
+	noted      map[*topic][]reports.Ref
+	exhaustive bool // see isExhaustive
 	// rebuilt are the ReplicaSets that were made from their pods.
 	rebuilt map[types.UID]bool
 	// filled are the Secrets and ConfigMaps whose keys were assumed, and statusless the unbound pods that were dumped without a status.
@@ -47,6 +48,7 @@ func Build(d *dump.Dump) (*Model, error) {
 		owned: map[types.UID][]api.Object{}, dumped: map[*api.Resource]map[string]bool{}, noted: map[*topic][]reports.Ref{},
 		rebuilt: map[types.UID]bool{}, filled: map[types.UID]bool{}, statusless: map[types.UID]bool{},
 	}
+	b.exhaustive = isExhaustive(d)
 	if b.Time.IsZero() {
 		b.Time = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // as in any other simulation
 	}
@@ -57,6 +59,7 @@ func Build(d *dump.Dump) (*Model, error) {
 	if err := b.completeNodes(); err != nil {
 		return nil, err
 	}
+	b.removeFinalizers()
 	b.linkOwners()
 	b.alignDeployments()
 	b.alignSets()
@@ -211,9 +214,17 @@ func (b *builder) complete(r *api.Resource, namespace string) bool {
 	isGap := func(g dump.Gap) bool {
 		return g.GroupKind() == r.GroupKind() && (g.Namespace == "" || g.Namespace == namespace)
 	}
-	// Only "fauxkube import", which hashes, is known to ask for all namespaces.
-	asked := b.dumped[r][namespace] || b.dump.Hashed && slices.Contains(b.dump.Listed, r.GroupKind())
+	asked := b.dumped[r][namespace] || b.exhaustive && slices.Contains(b.dump.Listed, r.GroupKind())
 	return asked && !slices.ContainsFunc(b.dump.Gaps, isGap)
+}
+
+// isExhaustive reports whether a dump was made by asking for every kind in every namespace, as "fauxkube import" does. Other tools and
+// people leave out some of these kinds, and often have just some objects of the others.
+func isExhaustive(d *dump.Dump) bool {
+	rare := []*api.Resource{api.RuntimeClasses, api.ControllerRevisions, api.ReplicationControllers, api.CSINodes}
+	return !d.Partial && !slices.ContainsFunc(rare, func(r *api.Resource) bool {
+		return !slices.Contains(d.Listed, r.GroupKind()) && !slices.ContainsFunc(d.Gaps, func(g dump.Gap) bool { return g.GroupKind() == r.GroupKind() })
+	})
 }
 
 func active(pods []*corev1.Pod) []*corev1.Pod {

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-func init() { generatedCases = 400 }
+func init() { quietCases = 200 }
 
 func TestATwinStaysStillWhateverItsDumpLacks(t *testing.T) {
 	owners := []*api.Resource{api.Deployments, api.ReplicaSets, api.StatefulSets, api.DaemonSets, api.Jobs, api.CronJobs, api.ControllerRevisions}

@@ -43,6 +43,7 @@ var (
 	schedulingGates    = &topic{reports.Assumed, "twin-scheduling-gates", "scheduling gates of new pods are assumed to be removed at once"}
 	devicesLeftOut     = &topic{reports.Skipped, "twin-devices", "claims for devices are left out, so new pods may be placed where no device is free"}
 	inlineVolumes      = &topic{reports.Assumed, "twin-inline-volumes", "inline volumes such as csi and nfs are assumed to be available on every node"}
+	finalizersRemoved  = &topic{reports.Assumed, "twin-finalizers", "finalizers of components that are not simulated are assumed to delay no deletion"}
 	withoutIPv6        = &topic{reports.Skipped, "twin-ipv6", "IPv6 is not simulated, so these Services have only an IPv4 address"}
 	autoscalersHeld    = &topic{reports.Assumed, "twin-autoscalers-held", "load is assumed to stay as it was, so these autoscalers do not scale down, and scale up only under load that a scenario adds"}
 	autoscalersLeftOut = &topic{reports.Skipped, "twin-autoscalers-left-out", "autoscalers whose targets are missing or not simulated are left out"}
@@ -64,7 +65,7 @@ func (b *builder) writeNotes() {
 	for _, t := range []*topic{
 		reallyMissing, unmanagedPods, assumedNodes, assumedCapacity, podsNotDumped, assumedObjects, assumedVolumes, devicesLeftOut, webhooksLeftOut,
 		carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
-		autoscalersHeld, autoscalersLeftOut,
+		autoscalersHeld, autoscalersLeftOut, finalizersRemoved,
 	} {
 		if objects := refs.Distinct(b.noted[t]); len(objects) > 0 {
 			names := some(objects)

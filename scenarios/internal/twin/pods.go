@@ -15,13 +15,19 @@ import (
 // defaultTolerationSeconds is the API server's default for nodes that are not ready or unreachable.
 const defaultTolerationSeconds = 300
 
+// devicesGate keeps a pod pending that had claims for devices.
+const devicesGate = "fauxkube.dev/devices"
+
 // completePods adds what admission and the kubelet write into every pod.
 func (b *builder) completePods() {
 	defaults := registry.NodeTolerations(defaultTolerationSeconds, defaultTolerationSeconds)
 	for _, pod := range b.Pods {
 		b.simulateVolumes(pod, &pod.Spec)
-		if withoutDevices(&pod.Spec) && api.ControllerOf(&pod.ObjectMeta) == nil {
+		if withoutDevices(&pod.Spec) {
 			b.note(devicesLeftOut, pod)
+			if pod.Spec.NodeName == "" && api.PodCondition(pod, corev1.PodScheduled) != nil { // It may have waited for a device.
+				pod.Spec.SchedulingGates = api.Append(pod.Spec.SchedulingGates, corev1.PodSchedulingGate{Name: devicesGate})
+			}
 		}
 		pod.Status.ResourceClaimStatuses, pod.Status.ExtendedResourceClaimStatus = nil, nil
 		if pod.Status.QOSClass == "" {

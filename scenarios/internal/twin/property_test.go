@@ -19,16 +19,20 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/generated"
 )
 
-// generatedCases is the number of scenarios that are drawn.
-var generatedCases = 6
+// quietCases is the number of twins to test. Not every scenario ends in a quiet cluster.
+var quietCases = 2
 
 // A generated scenario is run to its end and dumped. If the cluster then stays still for ten minutes, so does its twin.
 func TestTheTwinOfAQuietClusterHasTheSameObjectsLater(t *testing.T) {
 	t.Chdir(t.TempDir())
 	quiet := 0
-	for seed := range generatedCases {
+	for seed := 0; quiet < quietCases && seed < 20*quietCases; seed++ {
+		draw := generated.Draw
+		if seed%2 == 1 {
+			draw = generated.DrawRecovery
+		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			c := rapid.Custom(generated.Draw).Example(seed)
+			c := rapid.Custom(draw).Example(seed)
 			d, ok := dumpIfQuiet(t, c)
 			if !ok {
 				return
@@ -54,9 +58,7 @@ func TestTheTwinOfAQuietClusterHasTheSameObjectsLater(t *testing.T) {
 			}
 		})
 	}
-	if t.Logf("%d of %d clusters were quiet", quiet, generatedCases); quiet == 0 {
-		t.Error("no case tested anything")
-	}
+	equal(t, "quiet clusters", quiet, quietCases)
 }
 
 // dumpIfQuiet returns the dump at the end of a run, and whether the cluster had settled and stayed still afterwards.

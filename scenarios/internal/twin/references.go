@@ -1,6 +1,7 @@
 package twin
 
 import (
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -96,8 +97,8 @@ func (b *builder) lacks(r *api.Resource, user api.Object, name string) bool {
 	if get[api.Object](b, r, user.GetNamespace(), name) != nil {
 		return false
 	}
-	// Dumps other than imports often have just some Secrets, such as those of one type.
-	if !b.complete(r, user.GetNamespace()) || !b.dump.Hashed && (r == api.Secrets || !r.Namespaced) {
+	// Other dumps often have just some Secrets, such as those of one type.
+	if !b.complete(r, user.GetNamespace()) || !b.exhaustive && (r == api.Secrets || !r.Namespaced) {
 		return true
 	}
 	if api.ResourceOf(user) != api.Pods {
@@ -125,9 +126,7 @@ func (b *builder) addKeys(o api.Object, keys []string) {
 
 func withEntry(m map[string][]byte, key string, value []byte) map[string][]byte {
 	out := map[string][]byte{key: value}
-	for k, v := range m { //sim:unordered builds another map
-		out[k] = v
-	}
+	maps.Copy(out, m)
 	return out
 }
 

@@ -106,10 +106,20 @@ func TestUsageAboveAnAutoscalersTargetIsLowered(t *testing.T) {
 
 func TestAnObjectThatACompleteDumpLacksIsNotAssumed(t *testing.T) {
 	d := awkward(t)
-	d.Hashed, d.Listed = true, append(d.Listed, api.Secrets.GroupKind())
+	d.Listed = append(d.Listed, api.Secrets.GroupKind())
+	equal(t, "the Secret exists if only some kinds were dumped", find[*corev1.Secret](build(t, d).Objects, "default/keys") != nil, true)
+	for _, r := range api.Resources() {
+		d.Listed = append(d.Listed, r.GroupKind())
+	}
 	m := build(t, d)
 	equal(t, "the Secret exists", find[*corev1.Secret](m.Objects, "default/keys") != nil, false)
 	equal(t, "note", noted(m, "twin-references-missing"), "deployment/default/web")
+}
+
+func TestPodsThatAdmissionWouldRefuseAreNoted(t *testing.T) {
+	d := awkward(t)
+	d.Objects = append(d.Objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ops", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}})
+	equal(t, "note", noted(build(t, d), "twin-pods-refused"), "daemonset/ops/agent")
 }
 
 func TestImagesTakeAsLongToBecomeReadyAsTheyDid(t *testing.T) {

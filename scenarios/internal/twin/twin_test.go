@@ -71,6 +71,8 @@ func TestWhatIsAssumedOrBrokenIsListed(t *testing.T) {
 		"twin-other-scheduler":     "deployment/default/web",
 		"twin-readiness-gates":     "deployment/default/web",
 		"twin-inline-volumes":      "deployment/default/web",
+		"twin-finalizers":          "pod/default/kafka-0",
+		"twin-devices":             "pod/default/needs-device",
 		"twin-ipv6":                "service/default/web",
 		"twin-autoscalers-held":    "horizontalpodautoscaler/default/api",
 		"twin-volumes-assumed":     "persistentvolumeclaim/default/data-db-0 persistentvolumeclaim/default/data-db-1 persistentvolumeclaim/default/data-queue-3",
@@ -87,7 +89,7 @@ func TestWhatIsAssumedOrBrokenIsListed(t *testing.T) {
 		broken = append(broken, strings.TrimSpace(fmt.Sprint(b.Object.Name, " ", b.Reason, " ", b.Ready, "/", b.Desired, " ", b.Workload.Name, " ", b.Detail)))
 	}
 	equal(t, "broken", strings.Join(broken, "; "), "down NodeNotReady 0/0; crash-abc ShortOfReplicas 0/1; crash-abc-1 PodNotReady 0/0 crash-abc CrashLoopBackOff; "+
-		"huge PodPending 0/0; stuck ClaimUnbound 0/0; nobody WithoutEndpoints 0/0; going StuckTerminating 0/0")
+		"huge PodPending 0/0; needs-device PodPending 0/0  Unschedulable; stuck ClaimUnbound 0/0; nobody WithoutEndpoints 0/0; going StuckTerminating 0/0")
 	affinity := func(volume string) string {
 		return find[*corev1.PersistentVolume](m.Objects, volume).Spec.NodeAffinity.Required.NodeSelectorTerms[0].MatchExpressions[0].Values[0]
 	}
@@ -119,8 +121,8 @@ func TestChangesTakePodsOffTheirNodes(t *testing.T) {
 		pods     string
 		apiReady int32
 	}{
-		{twin.Change{PlaceAfresh: true}, "huge@ kafka-0@ lonely@ train-x@ agent-x@a", 0},
-		{twin.Change{WithoutNodes: []string{"a"}}, "api-2@b db-0@b huge@ kafka-0@b lonely@unlisted queue-3@b train-x@", 1},
+		{twin.Change{PlaceAfresh: true}, "huge@ kafka-0@ lonely@ needs-device@ train-x@ agent-x@a", 0},
+		{twin.Change{WithoutNodes: []string{"a"}}, "api-2@b db-0@b huge@ kafka-0@b lonely@unlisted needs-device@ queue-3@b train-x@", 1},
 	} {
 		objects := m.Changed(c.change)
 		var pods []string

@@ -3,7 +3,9 @@ package twin
 import (
 	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
@@ -53,5 +55,33 @@ func (b *builder) simulateVolumes(o api.Object, spec *corev1.PodSpec) {
 		if api.ResourceOf(o) != api.Pods || api.ControllerOf(api.Meta(o)) == nil {
 			b.note(inlineVolumes, o)
 		}
+	}
+}
+
+// removeFinalizers takes off nodes, pods and templates the finalizers that nothing in the twin would remove. They would block every drain.
+// An object that is stuck keeps them.
+func (b *builder) removeFinalizers() {
+	remove := func(o api.Object, m *metav1.ObjectMeta) {
+		if len(m.Finalizers) == 0 || b.overdue(m.DeletionTimestamp) {
+			return
+		}
+		kept := slices.DeleteFunc(slices.Clone(m.Finalizers), func(f string) bool {
+			return f != batchv1.JobTrackingFinalizer && f != metav1.FinalizerDeleteDependents && f != metav1.FinalizerOrphanDependents
+		})
+		if len(kept) < len(m.Finalizers) {
+			m.Finalizers = kept
+			b.note(finalizersRemoved, o)
+		}
+	}
+	for _, n := range b.Nodes {
+		if n.DeletionTimestamp == nil { // Otherwise the finalizer is all that keeps it.
+			remove(n, &n.ObjectMeta)
+		}
+	}
+	for _, pod := range b.Pods {
+		remove(pod, &pod.ObjectMeta)
+	}
+	for _, o := range b.workloads() {
+		remove(o, &api.PodTemplate(o).ObjectMeta)
 	}
 }

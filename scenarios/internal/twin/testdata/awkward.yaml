@@ -85,7 +85,7 @@ items:
   status: *running
 - apiVersion: v1
   kind: Pod
-  metadata: {name: kafka-0, labels: {app: kafka}, ownerReferences: [{apiVersion: core.strimzi.io/v1beta2, kind: StrimziPodSet, name: kafka, controller: true}]}
+  metadata: {name: kafka-0, finalizers: [example.com/operator], labels: {app: kafka}, ownerReferences: [{apiVersion: core.strimzi.io/v1beta2, kind: StrimziPodSet, name: kafka, controller: true}]}
   spec: {nodeName: b, containers: *plain}
   status: *running
 - {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: kafka}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: kafka}}}}
@@ -112,3 +112,8 @@ items:
   metadata: {name: stuck, annotations: {volume.kubernetes.io/storage-provisioner: ebs.csi.aws.com, volume.kubernetes.io/selected-node: a}}
   spec: {storageClassName: gp2, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 - {apiVersion: v1, kind: Namespace, metadata: {name: going, deletionTimestamp: "2026-05-01T00:00:00Z"}, spec: {finalizers: [kubernetes]}}
+- apiVersion: v1
+  kind: Pod
+  metadata: {name: needs-device}
+  spec: {containers: *plain, resourceClaims: [{name: gpu, resourceClaimName: gpu}]}
+  status: {phase: Pending, conditions: [{type: PodScheduled, status: "False", reason: Unschedulable}]}
