@@ -2,6 +2,7 @@ package tune
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -18,6 +19,23 @@ func (r *Result) WriteJSON(w io.Writer) error {
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(r)
+}
+
+// FirstLine is the line with which WriteConfiguration begins.
+const FirstLine = "# Written by fauxkube tune.\n"
+
+// WriteConfiguration writes the configuration, with the conclusion and the notes as comments. It fails unless the outcome is Improved.
+func (r *Result) WriteConfiguration(w io.Writer) error {
+	if r.Outcome != Improved {
+		return errors.New("no configuration was confirmed")
+	}
+	const width = 120
+	lines := layout.Wrap(layout.OneLine(r.Conclusion), "# ", "# ", width)
+	for _, n := range r.Notes {
+		lines = append(lines, layout.Wrap(layout.OneLine(n.Message), "# note: ", "#   ", width)...)
+	}
+	_, err := io.WriteString(w, FirstLine+strings.Join(lines, "\n")+"\n"+r.Configuration)
+	return err
 }
 
 // WriteTerminal writes the result for a terminal with a number of columns, beginning with the conclusion.

@@ -144,7 +144,7 @@ func (a *app) taken(flag, path string) error {
 	if a.command == nil { // A test calls the verb.
 		return nil
 	}
-	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && a.command.Name()+flag != "fit--output" { // A new scenario may have its natural name, and fit checks its own file.
+	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && a.command.Name()+flag != "fit--output" && a.command.Name()+flag != "tune--output" { // A new scenario may have its natural name, and fit and tune check their own files.
 		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
 	}
 	if slices.ContainsFunc(a.command.Flags().Args(), func(argument string) bool { return sameFile(path, argument) }) {
@@ -169,7 +169,7 @@ func values(f *pflag.Flag) []string {
 	if several, ok := f.Value.(pflag.SliceValue); ok {
 		return several.GetSlice()
 	}
-	if f.Value.Type() == "string" {
+	if f.Value.Type() == "string" || f.Value.Type() == "path" {
 		return []string{f.Value.String()}
 	}
 	return nil

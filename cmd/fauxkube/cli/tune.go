@@ -1,14 +1,17 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 
@@ -82,6 +85,9 @@ func (a *app) tuneAndWrite(ctx context.Context, f *tuneFlags, args []string, sum
 		return err
 	}
 	defer json.discard()
+	if err := mayReplaceConfiguration(f.output); err != nil {
+		return err
+	}
 	configuration, err := a.create("--output", f.output)
 	if err != nil {
 		return err
@@ -100,7 +106,7 @@ func (a *app) tuneAndWrite(ctx context.Context, f *tuneFlags, args []string, sum
 	case improved && configuration == nil:
 		fmt.Fprintf(a.out, "\n-o FILE writes this configuration:\n\n%s", result.Configuration)
 	case improved:
-		if failure := configuration.write([]byte(result.Configuration)); failure != nil {
+		if failure := configuration.fill(result.WriteConfiguration); failure != nil {
 			return errors.Join(err, failure)
 		}
 		fmt.Fprintf(a.out, "\nThe configuration was written to %s.\n", configuration.path)
@@ -108,6 +114,17 @@ func (a *app) tuneAndWrite(ctx context.Context, f *tuneFlags, args []string, sum
 		fmt.Fprintf(a.out, "\nNothing was written to %s.\n", configuration.path)
 	}
 	return err
+}
+
+// mayReplaceConfiguration refuses a YAML file that tune has not written: it may be a manifest, or today's configuration.
+func mayReplaceConfiguration(path string) error {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 || !isYAML(path) {
+		return nil
+	}
+	if data, err := format.ReadFile(path); err != nil || !bytes.HasPrefix(data, []byte(tune.FirstLine)) {
+		return fmt.Errorf("--output: %s exists, and tune has not written it: name another file", path)
+	}
+	return nil
 }
 
 // tuningTally returns the findings and notes of a search.
