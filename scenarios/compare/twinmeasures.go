@@ -135,8 +135,8 @@ func (c *imported) priced(in *cluster.Cluster, commit cluster.Commit) cluster.Co
 // price returns what a node costs in dollars an hour, or 0 if only its size can tell.
 func (c *imported) price(in *cluster.Cluster, name string) float64 {
 	for i := range c.Pools {
-		if _, found := slices.BinarySearch(c.Pools[i].Nodes, name); found {
-			return c.Pools[i].TotalPrice / float64(len(c.Pools[i].Nodes))
+		if j, found := slices.BinarySearch(c.Pools[i].Nodes, name); found {
+			return c.Pools[i].NodePrices[j]
 		}
 	}
 	if node := in.Node(name); node != nil {

@@ -1,0 +1,106 @@
+package compare
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// onSpread compares on testdata/spread.yaml with one seed. change may be nil.
+func onSpread(t *testing.T, k *Kind, o Options, change func(*scenarios.Scenario)) *comparison.Document {
+	t.Helper()
+	s, err := scenarios.FromCluster("testdata/spread.yaml", scenarios.ClusterOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if change != nil {
+		change(s)
+	}
+	o.Scenarios, o.Seeds = []string{"spread"}, []uint64{1}
+	o.Load = func(string) ([]*scenarios.Scenario, error) { return []*scenarios.Scenario{s}, nil }
+	subject, err := k.Subject(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, err := All(t.Context(), subject)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
+type values map[string]float64
+
+func expectValues(t *testing.T, d *comparison.Document, want map[string]values) {
+	t.Helper()
+	if len(d.Runs()) != len(want) {
+		t.Errorf("got the schedulers %v", d.Schedulers)
+	}
+	for _, r := range d.Runs() {
+		for metric, expected := range want[r.Scheduler] {
+			if got := value(t, r, metric); got < expected-.01 || got > expected+.01 {
+				t.Errorf("%s: %s is %v, want %v", r.Scheduler, metric, got, expected)
+			}
+		}
+	}
+}
+
+var spreadAsImported = values{nodesUsed: 4, costPerHour: 2, unplaced: 0, "node_concentration": 25, "zone_concentration": 50, "single_node_workloads": 0}
+
+func TestOwnPodsAreMeasuredAtTheEnd(t *testing.T) {
+	packed := values{nodesUsed: 1, costPerHour: .5, unplaced: 0, "packing_density": 62.5, "node_concentration": 100, "single_node_workloads": 1, "single_zone_workloads": 1}
+	for placement, evictions := range map[Placement]values{"": {"evicted_pods": 0}, OneByOne: {"evicted_pods": 4, "not_replaced": 1}} {
+		d := onSpread(t, &clusters, Options{Schedulers: []string{"bin-packing"}, Placement: placement}, nil)
+		expectValues(t, d, map[string]values{AsImported: spreadAsImported, "default": evictions, "bin-packing": packed})
+		if got := d.Ranked("spread"); !slices.Equal(got, []string{"bin-packing", "default"}) || len(d.Excluded) > 0 {
+			t.Errorf("%q: the ranking is %v, without %v", placement, got, d.Excluded)
+		}
+		for _, tally := range d.Tallies() {
+			if !slices.ContainsFunc(tally.Notes, func(n reports.Note) bool { return n.Code == codeSchedulerAssumed }) {
+				t.Errorf("%s has the notes %v", tally.Name, tally.Notes)
+			}
+		}
+	}
+}
+
+func TestSchedulerThatPlacesNothingOnATwinCannotWin(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "nowhere.yaml")
+	text := profile(`
+  pluginConfig:
+  - name: NodeAffinity
+    args: {addedAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: absent, operator: Exists}]}]}}}`)
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	d := onSpread(t, &clusters, Options{Schedulers: []string{file}}, func(s *scenarios.Scenario) {
+		s.Spec.AcceptUnready = []string{"replicaset/default/*", "pod/default/*", "poddisruptionbudget/default/*"} // So that only the guard can exclude it.
+	})
+	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0}})
+	if len(d.Excluded) != 1 || d.Excluded[0].Scheduler != file || d.Excluded[0].Code != comparison.CodePlacesLess || d.Ranked("spread")[0] != "default" {
+		t.Errorf("excluded: %+v\n%s", d.Excluded, d.Brief())
+	}
+}
+
+func TestScenarioRunsOnTheTwinWithItsPodsInPlace(t *testing.T) {
+	d := onSpread(t, &clusters, Options{Schedulers: []string{"bin-packing"}, Today: "bin-packing"}, func(s *scenarios.Scenario) {
+		s.Spec.Steps = []format.Step{{Do: scenarios.Kubectl{Commands: []string{"scale replicaset/web --replicas=8"}}}}
+	})
+	expectValues(t, d, map[string]values{AsImported: spreadAsImported, "bin-packing": {nodesUsed: 4, costPerHour: 2, "pods": 9, "node_concentration": 62.5}})
+	if brief := d.Brief(); strings.Contains(brief, "--today") {
+		t.Errorf("today's scheduler was given, but:\n%s", brief)
+	}
+}
+
+func TestAutoscalerRemovesNodesOfATwin(t *testing.T) {
+	d := onSpread(t, &Autoscalers, Options{Schedulers: []string{"cluster-autoscaler"}}, func(s *scenarios.Scenario) {
+		s.Spec.Cluster.ImportedPools = []format.ImportedPool{{Name: "*", Autoscaling: &format.Autoscaling{Max: 4}}}
+	})
+	expectValues(t, d, map[string]values{AsImported: {"node_cost_dollars": 1, "node_churn": 0}, "cluster-autoscaler": {"node_churn": 3, "unschedulable": 0}})
+}

@@ -1,0 +1,43 @@
+//go:build long
+
+package tune
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// The pods of the cluster are spread over four nodes, and fit on one.
+func TestSearchesOnATwin(t *testing.T) {
+	twin, err := scenarios.FromCluster("../compare/testdata/spread.yaml", scenarios.ClusterOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []struct {
+		name  string
+		o     Options
+		want  reports.Code
+		nodes float64
+	}{
+		{"packing wins", Options{}, Improved, 1},
+		{"nothing can be better", Options{Today: "bin-packing"}, NothingBetter, 0},
+		{"a constraint excludes the best", Options{Require: []string{"single_zone_workloads<=0"}}, Improved, 2},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			x.o.Minimize, x.o.Seed, x.o.Budget = "nodes_used", 1, 150
+			r, err := Run(t.Context(), twin, x.o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Outcome != x.want || r.Outcome == Improved && r.verdict("nodes_used").MedianA != x.nodes {
+				t.Errorf("%s; want %s with %v nodes", r.Conclusion, x.want, x.nodes)
+			}
+			if excluded := slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeExcluded }); excluded != (x.o.Require != nil) {
+				t.Errorf("the notes are %v", r.Notes)
+			}
+		})
+	}
+}
