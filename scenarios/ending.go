@@ -114,6 +114,9 @@ func (r *run) endIfDone() {
 	}
 	until, _ := r.outstanding()
 	over = max(over, until, r.lastDeparture().Add(time.Second), r.settling.Scheduled(r.limit))
+	if r.options.EndWhenQuiet {
+		over = max(max(since, r.closing.from, r.lastFault).Add(r.quiet()), r.lastDeparture().Add(time.Second))
+	}
 	if now < over {
 		r.closing.look = world.After(over.Duration()-now.Duration(), r.endIfDone)
 		return

@@ -21,6 +21,9 @@ type Options struct {
 	// Duration, if not 0, is the simulated time after which the run ends, counted from the first step. Without it, the run
 	// ends when the scenario is decided. Expectations that are undecided at the end are reported as such.
 	Duration time.Duration
+	// EndWhenQuiet ends the run once the cluster has matched its desired state for a minute. Without it, the run also waits for what
+	// autoscalers and CronJobs are going to do.
+	EndWhenQuiet bool
 	// Restore, if not nil, is the content of a backup file from which the store is restored at the start. The clock then
 	// starts at the time of the backup, unless the scenario sets another time.
 	Restore []byte

@@ -32,6 +32,8 @@ type placements struct {
 	waiting   map[string]sim.Time
 	abandoned int
 	evicted   int
+	// waits are how long the pods that got a node have waited for it.
+	waits []time.Duration
 }
 
 // minWait is how long a pod must have waited for a node for its deletion to count. Without it, a pod that a controller deletes right after
@@ -50,6 +52,9 @@ func (p *placements) countWaiting(key string, pod *corev1.Pod, at sim.Time) {
 	case pod == nil || pod.Spec.NodeName != "":
 		if pod == nil && waits && at.Duration()-since.Duration() >= minWait {
 			p.abandoned++
+		}
+		if pod != nil && waits {
+			p.waits = append(p.waits, at.Duration()-since.Duration())
 		}
 		delete(p.waiting, key)
 	case !waits:

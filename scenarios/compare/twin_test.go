@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
@@ -80,9 +81,10 @@ func TestSchedulerThatPlacesNothingOnATwinCannotWin(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := onSpread(t, &clusters, Options{Schedulers: []string{file}}, func(s *scenarios.Scenario) {
+		s.Spec.Timeout = format.Duration(time.Minute)
 		s.Spec.AcceptUnready = []string{"replicaset/default/*", "pod/default/*", "poddisruptionbudget/default/*"} // So that only the guard can exclude it.
 	})
-	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0}})
+	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0, "pending_seconds_p99": 0}})
 	if len(d.Excluded) != 1 || d.Excluded[0].Scheduler != file || d.Excluded[0].Code != comparison.CodePlacesLess || d.Ranked("spread")[0] != "default" {
 		t.Errorf("excluded: %+v\n%s", d.Excluded, d.Brief())
 	}
@@ -99,8 +101,9 @@ func TestScenarioRunsOnTheTwinWithItsPodsInPlace(t *testing.T) {
 }
 
 func TestAutoscalerRemovesNodesOfATwin(t *testing.T) {
-	d := onSpread(t, &Autoscalers, Options{Schedulers: []string{"cluster-autoscaler"}}, func(s *scenarios.Scenario) {
+	d := onSpread(t, &Autoscalers, Options{Schedulers: []string{"quick=cluster-autoscaler:scale-down-unneeded-time=20s"}}, func(s *scenarios.Scenario) {
+		s.Spec.Timeout = format.Duration(3 * time.Minute)
 		s.Spec.Cluster.ImportedPools = []format.ImportedPool{{Name: "*", Autoscaling: &format.Autoscaling{Max: 4}}}
 	})
-	expectValues(t, d, map[string]values{AsImported: {"node_cost_dollars": 1, "node_churn": 0}, "cluster-autoscaler": {"node_churn": 3, "unschedulable": 0}})
+	expectValues(t, d, map[string]values{AsImported: {"node_cost_dollars": .1, "node_churn": 0}, "quick": {"node_churn": 3, "unschedulable": 0}})
 }

@@ -14,9 +14,10 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// DefaultBudget is the number of runs that takes about a minute on a cluster of ten nodes. MinBudget is enough for the usual configurations.
+// DefaultBudget is the number of runs that takes about a minute on two cores for a dozen nodes and 100 pods.
+// MinBudget is enough for the usual configurations.
 const (
-	DefaultBudget = 300
+	DefaultBudget = 180
 	MinBudget     = reserved + 7*searchSeeds
 )
 

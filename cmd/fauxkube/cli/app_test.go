@@ -115,6 +115,9 @@ func labelWithProcessors(c *cluster.Cluster) {
 	})
 }
 
+// longScripts is the condition [long] of scripts. The build tag long sets it.
+var longScripts bool
+
 // The scripts are the specification of the command line: every verb, every kind of bad input, with exit status and
 // message. `exits N command...` runs a command and wants that status.
 func TestScripts(t *testing.T) {
@@ -131,6 +134,12 @@ func TestScripts(t *testing.T) {
 					ts.Fatalf("exit status %s, want %d", got, wanted)
 				}
 			},
+		},
+		Condition: func(name string) (bool, error) {
+			if name != "long" {
+				return false, fmt.Errorf("unknown condition %q", name)
+			}
+			return longScripts, nil
 		},
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("TMPDIR", e.WorkDir)
