@@ -290,7 +290,7 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 		return comparison.Run{}, err
 	}
 	if s.onTwins() {
-		run.Notes = append(s.twinNotes(), run.Notes...)
+		run.Notes = append(s.twinNotes(s.twins[c.Scenario]), run.Notes...)
 	}
 	run.Notes = append(run.Notes, unusedProfiles(candidate, c.Seed, used)...)
 	if c.Seed == s.options.Seeds[0] {

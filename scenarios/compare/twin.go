@@ -31,6 +31,7 @@ const AsImported = "as-imported"
 // The codes of the notes of comparisons on imported clusters.
 const (
 	codeSchedulerAssumed reports.Code = "scheduler-assumed"
+	codeUnmanagedMoved   reports.Code = "unmanaged-pods-moved"
 	codeNodesNotRemoved  reports.Code = "nodes-not-removed"
 )
 
@@ -145,9 +146,13 @@ func (s *Clusters) addReference(h *comparison.Header, about string) {
 }
 
 // twinNotes say what a comparison of schedulers on an imported cluster depends on.
-func (s *Clusters) twinNotes() []reports.Note {
+func (s *Clusters) twinNotes(c *imported) []reports.Note {
 	notes := []reports.Note{{Kind: reports.Remark, Code: codeNodesNotRemoved,
 		Message: "a node is in use while it has a pod that is neither a DaemonSet's nor static; the others save money only once they are removed"}}
+	if c.placement == Afresh && len(c.Unmanaged) > 0 {
+		notes = append(notes, reports.Note{Kind: reports.Assumed, Code: codeUnmanagedMoved,
+			Message: "the pods of controllers that are not simulated are assumed to be free to move; if an operator ties them to their nodes, fewer nodes can be emptied"})
+	}
 	if s.options.Today == "" {
 		notes = slices.Insert(notes, 0, schedulerAssumed("--today FILE"))
 	}

@@ -44,9 +44,9 @@ const (
 type reason string
 
 const (
-	noController reason = "no ReplicaSet or StatefulSet would create them again"
-	notReady     reason = "they were not ready"
-	stuck        reason = "the replacement of another pod of their controller did not become ready"
+	noController reason = "no ReplicaSet or StatefulSet would create a replacement"
+	notReady     reason = "only ready pods are evicted"
+	stuck        reason = "the replacement of another pod of the same controller did not become ready"
 	refused      reason = "a disruption budget does not allow it"
 	failed       reason = "the request failed"
 )
