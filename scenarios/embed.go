@@ -20,6 +20,9 @@ var manifestFlag = sync.OnceValue(func() *regexp.Regexp {
 // Embed returns the scenario with its manifests and faults in it, so that it can be changed as a whole and be moved to another folder. Steps with
 // several commands or -f flags, or a file with several faults, stay as they are.
 func Embed(s *Scenario) *Scenario {
+	if resolved, _, err := withCluster(s); err == nil { // Compiling the scenario says what is wrong.
+		s = resolved
+	}
 	embedded := *s
 	embedded.Spec.Steps = slices.Clone(s.Spec.Steps)
 	for i := range embedded.Spec.Steps {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // The files that a scenario names.
@@ -85,7 +86,10 @@ func readBelow(open, own, path string) ([]byte, error) {
 // ClusterFile.
 func Remember(s *Scenario, files map[string][]byte) *Scenario {
 	noting := *s
-	rememberOrigins(s, files)
+	if noting.Cache == nil && s.Spec.Cluster.From != "" {
+		noting.Cache = new(memo.Cache)
+	}
+	rememberOrigins(&noting, files)
 	noting.Read = func(path string) ([]byte, error) {
 		data, err := read(s, path)
 		if err == nil {

@@ -50,11 +50,22 @@ type ManifestOptions struct {
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints
 // them. A file may also be a folder.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
+	var cluster *manifests.Cluster
+	if o.Cluster != nil {
+		_, from, err := withCluster(o.Cluster)
+		if err != nil {
+			return nil, err
+		}
+		if from != nil {
+			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed}
+		}
+	}
 	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
 		Kubectl:    func(lines ...string) format.Action { return Kubectl{lines} },
 		Wait:       func(expression string) format.Action { return Wait(expression) },
 		Metrics:    externalMetrics,
 		UseCluster: UseCluster,
+		Cluster:    cluster,
 		Ending:     quietPeriod + settleLimit,
 	})
 }

@@ -229,7 +229,9 @@ func (r *run) matching(p nodeAction) ([]string, error) {
 	for _, glob := range p.globs {
 		candidates := all
 		if strings.HasPrefix(glob, "cp-") && p.verb != "delete" && p.verb != "terminate" {
-			candidates = nil
+			if candidates = nil; r.plan.imported != nil { // Its nodes may have any names.
+				candidates = slices.Clone(all)
+			}
 			for _, m := range r.cluster.ControlPlane() {
 				candidates = append(candidates, m.Name())
 			}

@@ -33,6 +33,7 @@ type imported struct {
 	baseline *baseline.Baseline
 	// digest covers the files that were read.
 	digest []byte
+	hashed bool
 	// export returns the dump as a compressed file of fauxkube import.
 	export func() ([]byte, error)
 }
@@ -88,7 +89,8 @@ func readOrigin(s *Scenario, path string, read folders.Read) (*origin, error) {
 		if err != nil {
 			return nil, err
 		}
-		i := &imported{Imported: topology.Import(m), baseline: baseline.Of(m), digest: r.hash.Sum(nil)}
+		i := &imported{Imported: topology.Import(m), digest: r.hash.Sum(nil), hashed: d.Hashed}
+		i.baseline = baseline.Of(m, i.Autoscalers.Objects)
 		i.export = sync.OnceValues(func() ([]byte, error) { return r.export(path, i.digest) })
 		return &origin{imported: i}, nil
 	})
@@ -160,9 +162,6 @@ func (r *dumpReader) export(path string, digest []byte) ([]byte, error) {
 
 // rememberOrigins notes the files that spec.cluster.from leads to, which a scenario with a cache does not read again.
 func rememberOrigins(s *Scenario, files map[string][]byte) {
-	if s.Cache == nil {
-		return
-	}
 	// Compiling the scenario says what is wrong.
 	_, _, _ = followOrigins(s, func(path string, o *origin) {
 		if files[path] = o.text; o.imported != nil {

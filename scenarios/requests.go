@@ -185,6 +185,9 @@ func (q Requests) prepare(p *plan, s *plannedStep) (operation, error) {
 		if c.Namespace == "" {
 			c.Namespace = metav1.NamespaceDefault
 		}
+		if !p.cluster.HasDNS() && p.imported != nil && !p.scenario.Spec.Cluster.DNS.Disabled {
+			return nil, p.problem(s.Line, s.Field+".requests.from", errors.New("pods cannot look names up, since the DNS server of the dump is not simulated: send the requests from outside"))
+		}
 		if !p.cluster.HasDNS() {
 			return nil, p.problem(s.Line, s.Field+".requests.from", errors.New("pods cannot look names up, since the cluster has no CoreDNS"))
 		}

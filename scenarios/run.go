@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -100,6 +101,9 @@ type run struct {
 func newRun(p *plan, o Options) (*run, error) {
 	r := &run{plan: p, options: o, byID: map[string]*step{}, saved: map[string][]byte{}}
 	topology := p.cluster
+	if o.Restore != nil && p.imported != nil {
+		return nil, errors.New("a run begins with a saved store or with a dump of a cluster, not with both")
+	}
 	if err := restoreFrom(o.Restore, &topology); err != nil {
 		return nil, err
 	}

@@ -100,7 +100,7 @@ func (i *Inactive) importedInactive() []reports.Note {
 	for _, r := range i.store.Resources() {
 		n := 0
 		for _, o := range i.store.List(r, "", nil) {
-			if r != api.Events && r != api.EventsV1 && i.cluster.Inactive(o) != "" && i.isUntouched(o) {
+			if r != api.Events && r != api.EventsV1 && !r.Custom && i.cluster.Inactive(o) != "" && i.isUntouched(o) {
 				n++
 			}
 		}

@@ -50,7 +50,13 @@ func (f *drawnFault) unknownVictim() { f.who = fmt.Sprintf("victim of %x", f.key
 func (f *drawnFault) victim() fault.Selector { return fault.Selector{Nodes: []string{f.who}} }
 
 // The machines of the control plane, and all others.
-var controlPlane = fault.Selector{Nodes: []string{"cp-*"}}
+// controlPlane selects the hosts of the control plane. Those of an imported cluster have names of their own.
+func (g *Ground) controlPlane() fault.Selector {
+	if g.imported {
+		return fault.Selector{Nodes: g.hosts}
+	}
+	return fault.Selector{Nodes: []string{"cp-*"}}
+}
 
 const (
 	second = time.Second
@@ -140,7 +146,7 @@ func partition(f *drawnFault) fault.Spec {
 	n := &fault.NetworkChaos{Action: "partition", Mode: "one", Selector: f.victim(), Duration: f.lasts}
 	n.Direction = pick(f.draws, "direction", "both", "both", "to", "from")
 	if f.chance("partial", 50) && !f.ground.sparesHosts() {
-		n.Target = &fault.Target{Mode: pick(f.draws, "from all", "all", "one"), Selector: controlPlane}
+		n.Target = &fault.Target{Mode: pick(f.draws, "from all", "all", "one"), Selector: f.ground.controlPlane()}
 	}
 	return n
 }
@@ -154,7 +160,7 @@ func packetLoss(f *drawnFault) fault.Spec {
 func latency(f *drawnFault) fault.Spec {
 	d := f.between("latency", 10*time.Millisecond, 500*time.Millisecond).Round(10 * time.Millisecond)
 	return &fault.NetworkChaos{
-		Action: "delay", Mode: "all", Selector: controlPlane, Duration: f.lasts, Direction: "both",
+		Action: "delay", Mode: "all", Selector: f.ground.controlPlane(), Duration: f.lasts, Direction: "both",
 		Delay: &fault.Delay{Latency: format.Duration(d), Jitter: format.Duration(d / 2)},
 	}
 }
@@ -227,7 +233,7 @@ func nodesCutOff(f *drawnFault) fault.Spec {
 	}
 	return &fault.NetworkChaos{
 		Action: "partition", Mode: "all", Selector: fault.Selector{Nodes: f.ground.nodes}, Duration: f.lasts, Direction: "both",
-		Target: &fault.Target{Mode: "all", Selector: controlPlane},
+		Target: &fault.Target{Mode: "all", Selector: f.ground.controlPlane()},
 	}
 }
 

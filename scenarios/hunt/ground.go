@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -62,6 +63,12 @@ type Ground struct {
 	storeAlone bool
 	// application is Options.Application.
 	application bool
+	// imported says that the cluster begins with a dump, and externalHosts that none of its nodes hosts the control plane. broken is what
+	// did not work in it.
+	imported, externalHosts bool
+	broken                  map[reports.Ref]bool
+	// clusterFile is Trial.Cluster.
+	clusterFile string
 	// paused is the ground of the same scenario with a pause for faults, or nil. faultsInPause is set in that ground. See outside.go.
 	paused        *Ground
 	faultsInPause bool
@@ -72,7 +79,7 @@ func (g *Ground) serves() bool { return g.traffic && len(g.workloads) > 0 }
 
 // sparesHosts reports whether no fault may hit the control plane, because it is not the user's.
 func (g *Ground) sparesHosts() bool {
-	return g.application && g.scenario.Spec.Cluster.ControlPlane.External
+	return g.application && (g.scenario.Spec.Cluster.ControlPlane.External || g.externalHosts)
 }
 
 // joiningNode is a worker that a step or an autoscaler adds. left is 0 if it stays.
@@ -135,6 +142,9 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	g := &Ground{scenario: s, digest: report.Digest, storeAlone: s.Spec.Store != nil, apiServers: len(run.Cluster().APIServerProcesses())}
 	for _, m := range run.Cluster().ControlPlane() {
 		g.hosts = append(g.hosts, m.Name())
+	}
+	if err := g.readTwin(len(run.Cluster().Topology().ControlPlane.Hosts) == 0); err != nil {
+		return nil, nil, err
 	}
 	g.members = len(run.Cluster().EtcdProcesses())
 	g.readSteps(report)
@@ -327,7 +337,7 @@ func (g *Ground) findNodes(c *cluster.Cluster, origin time.Time) {
 	g.zones = map[string][]string{}
 	for _, o := range c.Store().List(api.Nodes, "", nil) {
 		node := o.(*corev1.Node)
-		if slices.Contains(g.hosts, node.Name) || c.Node(node.Name) == nil || c.Node(node.Name).Machine() == nil || node.CreationTimestamp.After(origin) {
+		if slices.Contains(g.hosts, node.Name) || g.broken[refs.Of(node)] || c.Node(node.Name) == nil || c.Node(node.Name).Machine() == nil || node.CreationTimestamp.After(origin) {
 			continue
 		}
 		g.nodes = append(g.nodes, node.Name)
@@ -353,7 +363,7 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 	for _, r := range []*api.Resource{api.Deployments, api.StatefulSets, api.DaemonSets} {
 		for _, o := range c.Store().List(r, "", nil) {
 			replicas, counts := api.ReplicasOf(o)
-			if o.GetNamespace() == "kube-system" || api.ControllerOf(api.Meta(o)) != nil || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
+			if o.GetNamespace() == "kube-system" || g.broken[refs.Of(o)] || api.ControllerOf(api.Meta(o)) != nil || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
 				continue
 			}
 			g.workloads = append(g.workloads, workload{

@@ -196,6 +196,7 @@ func (h *Hunt) trial(which id) *Trial {
 	}
 	t := &Trial{
 		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, items: p.items, id: which,
+		Cluster: h.ground.clusterFile, cache: s.Cache,
 	}
 	for _, step := range p.steps {
 		t.added = append(t.added, step.Name)
@@ -212,7 +213,7 @@ func (g *Ground) Bare(seed uint64) *Trial {
 	if err != nil {
 		panic(err)
 	}
-	return &Trial{Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s))}
+	return &Trial{Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Cluster: g.clusterFile, cache: s.Cache}
 }
 
 // WithFaults returns the scenario with the faults and operations of a seed, within a budget. keep is asked about each of them.

@@ -46,6 +46,11 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 	}
 	watch(nil)
 	bare := ground.scenario
+	if o.folder != nil {
+		if err := o.folder.keepCluster(ground); err != nil {
+			return err
+		}
+	}
 	ground.Plant(s.Spec.Bugs)
 	if err := o.resume(ground); err != nil {
 		return err

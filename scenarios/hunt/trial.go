@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -23,6 +24,8 @@ type Trial struct {
 	File     string   `json:"file,omitempty"`
 	Folders  []string `json:"folders,omitempty"`
 	Scenario string   `json:"scenario"`
+	// Cluster, if it is not empty, is the path of the file that spec.cluster.from names.
+	Cluster string `json:"cluster,omitempty"`
 	// Beyond says how the faults exceed what the scenario must survive; "" if they don't.
 	Beyond string `json:"beyond,omitempty"`
 	// From and Luck fork the run: from that time on, since the steps began, all random numbers are others. 0 is the run as it is.
@@ -34,6 +37,8 @@ type Trial struct {
 	// Only, if not empty, are the classes among which Result.Finding is chosen.
 	Only []Class `json:"only,omitempty"`
 
+	// cache is that of the hunt's scenario. It is nil in another process.
+	cache *memo.Cache
 	id    id
 	items []item
 	// added are the names of the steps that are not the scenario's own.
@@ -101,7 +106,12 @@ func (t *Trial) decode() (*scenarios.Scenario, error) {
 		return nil, err
 	}
 	all[0].Folders = append(slices.Clone(t.Folders), filepath.Dir(file))
-	return all[0], nil
+	if t.cache != nil {
+		all[0].Cache = t.cache
+	} else if t.Cluster != "" {
+		all[0].Cache, err = clusterAt(t.Cluster)
+	}
+	return all[0], err
 }
 
 // mustDecode reads the scenario of a trial that has run.

@@ -73,7 +73,7 @@ func (f *fromCluster) left() []reports.Note {
 	for _, reason := range []struct {
 		code reports.Code
 		text string
-	}{{byCluster, "the cluster has its own"}, {bySimulation, "the simulation has nodes of its own"}, {byOwner, "their owners make them again"}} {
+	}{{CodeNodesLeftOut, "only --cluster FILE runs on the nodes of a file"}, {byCluster, "the cluster has its own"}, {byOwner, "their owners make them again"}} {
 		var counts []string
 		for _, resource := range slices.Sorted(maps.Keys(f.out[reason.code])) {
 			counts = append(counts, fmt.Sprintf("%d %s", f.out[reason.code][resource], resource))
@@ -92,11 +92,13 @@ func isLive(m Manifest) bool {
 	return meta.UID != "" || meta.ResourceVersion != "" || len(meta.ManagedFields) > 0 || len(status) > 0
 }
 
-// Codes of the notes. The first three are the reasons why objects are left out.
+// CodeNodesLeftOut is the code of the note that the Nodes of a running cluster were left out.
+const CodeNodesLeftOut reports.Code = "left-out-nodes"
+
+// Codes of the other notes. The first two are further reasons why objects are left out.
 const (
 	byOwner           reports.Code = "left-out-owned"
 	byCluster         reports.Code = "left-out-system"
-	bySimulation      reports.Code = "left-out-nodes"
 	codeFieldsDropped reports.Code = "server-fields-dropped"
 	codeOwnerMissing  reports.Code = "owner-missing"
 )
@@ -115,7 +117,7 @@ func (f *fromCluster) madeAgain(m Manifest) reports.Code {
 	}
 	switch m.resource {
 	case api.Nodes, api.CSINodes:
-		return bySimulation
+		return CodeNodesLeftOut
 	case api.Events, api.EventsV1, api.Leases, api.ControllerRevisions, api.VolumeAttachments:
 		return byCluster
 	case api.Endpoints, api.EndpointSlices:

@@ -55,10 +55,14 @@ func (o *origin) headStart() time.Duration {
 	}
 }
 
-// startLive starts the run that clients will talk to. Unless the scenario has a start time, the cluster's clock then shows the real time.
+// startLive starts the run that clients will talk to. Unless the scenario has a start time or a dump, the cluster's clock then shows the real time.
 func (o *origin) startLive(ctx context.Context, headStart time.Duration, watch func(*sim.Simulation)) (*session.Session, error) {
 	start := &o.scenario.Spec.StartTime
-	followsRealTime := start.IsZero()
+	twin, err := scenarios.TwinOf(o.scenario)
+	if err != nil {
+		return nil, err
+	}
+	followsRealTime := start.IsZero() && twin == nil
 	if followsRealTime {
 		start.Time = time.Now().Add(-headStart).UTC().Truncate(time.Second)
 	}

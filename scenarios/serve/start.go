@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"io"
+	"maps"
 	"sync"
 	"time"
 
@@ -53,6 +54,14 @@ func Start(ctx context.Context, s *scenarios.Scenario, o Options) (*Server, erro
 		return nil, err
 	}
 	files := map[string][]byte{}
+	var clusterPath string
+	var cluster []byte
+	if o.Record != nil {
+		var err error
+		if clusterPath, cluster, err = scenarios.ClusterFile(s); err != nil {
+			return nil, err
+		}
+	}
 	from := &origin{scenario: scenarios.Remember(s, files), options: o.Run, toItsEnd: !o.FromStart, keepJudging: o.KeepJudging}
 	opened, err := batch.Guard(from.label(), func(watch func(*sim.Simulation)) (*session.Session, error) {
 		return from.startLive(ctx, cmp.Or(o.HeadStart, from.headStart()), watch)
@@ -65,8 +74,9 @@ func Start(ctx context.Context, s *scenarios.Scenario, o Options) (*Server, erro
 		return nil, cmp.Or(err, opened.Run().Close())
 	}
 	if o.Record != nil {
+		maps.DeleteFunc(files, func(path string, _ []byte) bool { return cluster != nil && path == clusterPath })
 		header := session.NewHeader(from.scenario, files, o.Run, from.toItsEnd)
-		header.KeepJudging = o.KeepJudging
+		header.KeepJudging, header.ClusterPath, header.Cluster = o.KeepJudging, clusterPath, cluster
 		opened.Record(o.Record, header)
 	}
 	from.scenario.Read = s.Read // Later runs are concurrent, and must not write to files.

@@ -47,6 +47,9 @@ type Header struct {
 	FromCluster bool           `json:"fromCluster,omitempty"`
 	Notes       []reports.Note `json:"notes,omitempty"`
 	Bugs        []string       `json:"bugs,omitempty"`
+	// Cluster is the dump that the scenario reads at ClusterPath: see scenarios.ClusterFile.
+	ClusterPath string `json:"clusterPath,omitempty"`
+	Cluster     []byte `json:"cluster,omitempty"`
 }
 
 // IsOfThisBuild reports whether this program, or one built from the same source, wrote the recording. Only then does it repeat exactly.
@@ -177,8 +180,11 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 	for _, note := range r.Notes {
 		s.AddNote(note)
 	}
-	if len(r.Files) > 0 {
+	if len(r.Files) > 0 || r.Cluster != nil {
 		s.Read = func(path string) ([]byte, error) {
+			if r.Cluster != nil && path == r.ClusterPath {
+				return r.Cluster, nil
+			}
 			data, ok := r.Files[path]
 			if !ok {
 				return nil, fmt.Errorf("%s is not in the recording", path)

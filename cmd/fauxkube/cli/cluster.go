@@ -2,18 +2,66 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // leftAlone is how long a cluster runs if there is neither a scenario nor a manifest.
 const leftAlone = 10 * time.Minute
 
-var errNodesAndCluster = errors.New("both --nodes and --cluster: the cluster's file says which nodes there are; give one of them")
+var (
+	errNodesAndCluster = errors.New("both --nodes and --cluster: the cluster's file says which nodes there are; give one of them")
+	errStdinTwice      = errors.New("standard input can be read only once: name a file with --cluster")
+)
+
+// refuseCluster returns the error for --cluster with a command that does not have the flag, or nil for any other error of flags.
+func refuseCluster(c *cobra.Command, err error) error {
+	if unknown := new(pflag.NotExistError); !errors.As(err, &unknown) || unknown.GetSpecifiedName() != "cluster" {
+		return nil
+	}
+	why := "it runs no cluster"
+	switch c.Name() {
+	case "perf":
+		why = "its cases create their own nodes; compare --cluster measures schedulers on yours"
+	case "explain":
+		why = "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"
+	case "replay":
+		why = "a recording contains its cluster"
+	case "import":
+		why = "--context names a live cluster, and --from a dump"
+	}
+	return fmt.Errorf("%s has no flag --cluster: %s", c.Name(), why)
+}
+
+// scenarioOrCluster requires one argument, or none with --cluster.
+func (l *changes) scenarioOrCluster(c *cobra.Command, args []string) error {
+	if l.cluster != "" && len(args) == 0 {
+		return nil
+	}
+	return exactly(1, "a SCENARIO")(c, args)
+}
+
+// firstOf returns the argument that scenarioOrCluster has accepted, as load takes it.
+func firstOf(args []string) string { return append(args, "")[0] }
+
+// warnOfNodes prints the note that the Nodes of manifests were left out, for the commands that print no notes.
+func (a *app) warnOfNodes(s *scenarios.Scenario) {
+	if a.command == nil || !slices.Contains([]string{"get", "describe", "log"}, a.command.Name()) {
+		return
+	}
+	for _, n := range s.AllNotes() {
+		if n.Code == kubectl.CodeNodesLeftOut {
+			_, _ = fmt.Fprintln(a.err, "note: "+n.Message)
+		}
+	}
+}
 
 // pathFlag is a flag that takes one path.
 type pathFlag string
@@ -80,4 +128,12 @@ func (a *app) clusterSource(f *runFlags, alone time.Duration) ([]source, error) 
 		}
 		return []source{{s, slices.Concat(f.changes.words(), a.folderFlags())}}, scenarios.Check(s)
 	})
+}
+
+// inputs returns the paths of the manifests, or else that of the cluster.
+func (f *runFlags) inputs() []string {
+	if f.hasManifests() || f.cluster == "" {
+		return f.origins()
+	}
+	return []string{f.cluster}
 }

@@ -43,25 +43,53 @@ var standIns = map[string]func(a *app, args []string) error{
 
 func (a *app) envtestCommand() *cobra.Command {
 	controllers := false
+	var f changes
 	c := &cobra.Command{
 		Use:   "envtest",
 		Short: "Run the tests of an operator, which use controller-runtime's envtest, against simulated API servers",
 		Long: `Print the setting by which envtest finds its programs. Each test environment then is a simulated cluster, which starts in a fraction of
 a second. As with envtest's own programs, only the API server runs: there are no controllers, no garbage collection and no nodes.
-With --controllers, there are.`,
+With --controllers, there are, and with --cluster too, each environment begins as that cluster.`,
 		Example: `  eval "$(fauxkube envtest)" && go test ./...`,
 		Args:    exactly(0, "no arguments"),
 		RunE: func(*cobra.Command, []string) error {
+			cluster, err := a.envtestCluster(f.cluster, controllers)
+			if err != nil {
+				return err
+			}
 			folder, err := linkAssets(controllers)
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(a.out, "export KUBEBUILDER_ASSETS=%s\n", layout.Command(folder))
+			_, err = fmt.Fprintf(a.out, "export KUBEBUILDER_ASSETS=%s\n%s", layout.Command(folder), cluster)
 			return err
 		},
 	}
 	c.Flags().BoolVar(&controllers, "controllers", false, "run controllers, the scheduler and three nodes as well")
+	f.addCluster(c.Flags())
 	return c
+}
+
+// clusterVariable has the path of --cluster for the stand-in of kube-apiserver.
+const clusterVariable = "FAUXKUBE_ENVTEST_CLUSTER"
+
+// envtestCluster checks --cluster, and returns the line for the shell that passes it on.
+func (a *app) envtestCluster(path string, controllers bool) (string, error) {
+	switch {
+	case path == "" && os.Getenv(clusterVariable) == "":
+		return "", nil
+	case path == "":
+		return "unset " + clusterVariable + "\n", nil
+	case !controllers:
+		return "", errors.New("--cluster goes with --controllers: without them there are no nodes")
+	case path == "-":
+		return "", errors.New("each test environment reads --cluster again: name a file")
+	}
+	whole, err := filepath.Abs(path)
+	if err == nil {
+		_, err = a.clusterSource(&runFlags{changes: changes{cluster: whole}}, 0)
+	}
+	return fmt.Sprintf("export %s=%s\n", clusterVariable, layout.Command(whole)), err
 }
 
 // linkAssets makes the folder with the links, which are to this program as it is now.
@@ -205,13 +233,17 @@ func (a *app) standInAPIServer(args []string) error {
 	if plugins := values["disable-admission-plugins"]; plugins != "" {
 		f.settings = append(f.settings, "apiServer.disable-admission-plugins="+plugins)
 	}
-	sources, err := f.emptyCluster()
+	full := filepath.Base(filepath.Dir(os.Args[0])) == assetsFull
+	if full {
+		f.cluster = os.Getenv(clusterVariable)
+	}
+	j, err := a.serveJob(f, nil)
 	if err != nil {
 		return err
 	}
 	options.Run, options.FromStart = scenarios.Options{Seed: 1}, true
 	options.Speed = serve.Speed{Rate: 1, Answers: true}
-	if filepath.Base(filepath.Dir(os.Args[0])) == assetsFull {
+	if full {
 		options.Speed.Busy = true
 	} else {
 		options.Run.Topology = func(t *cluster.Topology) {
@@ -219,7 +251,7 @@ func (a *app) standInAPIServer(args []string) error {
 			t.NodePools, t.WithoutStorage, t.DNS = nil, true, false
 		}
 	}
-	server, err := serve.Start(ctx, sources[0].scenario, options)
+	server, err := serve.Start(ctx, j.scenario, options)
 	if err != nil {
 		return err
 	}

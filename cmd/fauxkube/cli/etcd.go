@@ -48,6 +48,7 @@ type snapshotFlags struct {
 	at     duration
 	seed   seeds
 	mode   mode
+	changes
 }
 
 func (a *app) snapshotSaveCommand() *cobra.Command {
@@ -64,15 +65,16 @@ The run ends with the snapshot; what the scenario expects is not asked. Exit sta
 		Example: `  fauxkube etcd snapshot save quickstart -o store.db --at 2m
   fauxkube etcd snapshot status store.db
   fauxkube etcd snapshot restore store.db quickstart`,
-		Args:              exactly(1, "a SCENARIO"),
+		Args:              f.scenarioOrCluster,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.saveSnapshot(c.Context(), f, args[0]) },
+		RunE:              func(c *cobra.Command, args []string) error { return a.saveSnapshot(c.Context(), f, firstOf(args)) },
 	}
 	flags := c.Flags()
 	flags.StringVarP(&f.output, "output", "o", "", "`FILE` to write")
 	flags.Var(&f.at, "at", "simulated `TIME` of the snapshot, since the steps began (default: when the last step is done)")
 	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED`, in place of the scenario's first")
 	flags.Var(&f.mode, "mode", modeUsage)
+	f.addCluster(flags)
 	if err := c.MarkFlagRequired("output"); err != nil {
 		panic(err)
 	}
@@ -83,7 +85,7 @@ The run ends with the snapshot; what the scenario expects is not asked. Exit sta
 const snapshotStep = "etcd snapshot save"
 
 func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument string) error {
-	sources, err := a.load(argument, changes{})
+	sources, err := a.load(argument, f.changes)
 	if err != nil {
 		return err
 	}
@@ -107,7 +109,7 @@ func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument strin
 	step.At, step.HasAt = format.Duration(f.at), f.at > 0 || len(s.Spec.Steps) == 0
 	s.Spec.Steps = append(slices.Clip(s.Spec.Steps), step)
 	saved := false
-	j := newJob(source{&s, []string{argument}}, scenarios.Options{Seed: seedsOf(sources[0], f.seed)[0], Mode: sim.Mode(f.mode)})
+	j := newJob(source{&s, sources[0].words}, scenarios.Options{Seed: seedsOf(sources[0], f.seed)[0], Mode: sim.Mode(f.mode)})
 	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 		taken, err := run.Moment(snapshotStep)
 		if err != nil {
@@ -255,7 +257,7 @@ Nodes in the file that the scenario's nodePools do not bring have lost their mac
 		Example: "  fauxkube etcd snapshot restore store.db quickstart",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if len(args) == 1 && !f.hasManifests() {
+			if len(args) == 1 && !f.hasManifests() && f.cluster == "" {
 				return errors.New("restore requires a SCENARIO or -f MANIFEST behind the FILE, got neither; see `fauxkube etcd snapshot restore --help`")
 			}
 			f.restore = args[0]

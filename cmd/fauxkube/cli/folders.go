@@ -19,6 +19,10 @@ import (
 // loadAll is load for many arguments, which may also be folders. It reports everything that is wrong, not only the first.
 // The notes name what the folders contain and is not used.
 func (a *app) loadAll(arguments []string, l changes) ([]source, []reports.Note, error) {
+	if len(arguments) == 0 && l.cluster != "" {
+		sources, err := a.load("", l)
+		return sources, nil, err
+	}
 	var found listing
 	var problems []error
 	for _, argument := range arguments {

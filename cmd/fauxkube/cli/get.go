@@ -138,7 +138,7 @@ func (a *app) lookJob(f *lookFlags) (job, error) {
 	switch {
 	case f.scenario != "":
 		args = []string{f.scenario}
-	case !f.hasManifests():
+	case !f.hasManifests() && f.cluster == "":
 		return job{}, errors.New("which run? Add --in SCENARIO, e.g. --in quickstart, or -f MANIFEST")
 	}
 	sources, err := a.runSources(&f.runFlags, args)

@@ -151,6 +151,7 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	if err != nil {
 		return err
 	}
+	o.Application = o.Application || f.cluster != "" && len(args) == 0
 	sources, err := a.huntSources(f, args, summary)
 	if err != nil {
 		return err
@@ -194,6 +195,8 @@ func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary)
 	case f.hasManifests():
 		f.inline = true
 		sources, err = a.manifestSource(&f.runFlags)
+	case len(args) == 0 && f.cluster != "":
+		sources, err = a.clusterSource(&f.runFlags, 0)
 	case len(args) == 0:
 		return nil, errors.New("hunt requires a SCENARIO or -f MANIFEST; see `fauxkube hunt --help`")
 	default:

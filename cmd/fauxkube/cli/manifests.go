@@ -107,6 +107,9 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
+	if f.cluster == "-" && slices.Contains(f.manifests, "-") {
+		return nil, errStdinTwice
+	}
 	cluster, err := a.clusterOf(f)
 	if err != nil {
 		return nil, err
@@ -134,6 +137,7 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
 	s.AddNote(notes...)
+	a.warnOfNodes(s)
 	if err := f.changes.apply(s); err != nil {
 		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")
 	}

@@ -44,7 +44,7 @@ type runFlags struct {
 func (a *app) runCommand() *cobra.Command {
 	f := &runFlags{}
 	c := &cobra.Command{
-		Use:   "run (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER)",
+		Use:   "run (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
 		Short: "Run a scenario, or your manifests on a default cluster",
 		Long: `Run a scenario: the name of one of the library (see list), a file, or - for standard input. All its seeds run, one
 after the other, unless --seed or --seeds says otherwise.
@@ -55,6 +55,9 @@ kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-n
 
 -k builds a kustomization as kubectl does. --chart renders a Helm chart with the helm on your PATH, and installs it with its
 hooks. Both can be combined with -f, and every flag that goes with -f goes with them. Nothing is downloaded.
+
+--cluster begins with your own cluster, as import or kubectl has saved it: its nodes replace those of a scenario, and manifests
+are applied over its objects. Alone, it leaves the cluster alone for ten minutes. See help twin.
 
 --set asks what a setting of Kubernetes changes, e.g. --set controllerManager.node-monitor-grace-period=20s. The command
 list settings shows them all.
@@ -71,6 +74,7 @@ Fauxkube; 130 interrupted.`,
   fauxkube run quickstart --seeds 1-20 --quiet
   fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s
   fauxkube run -f app.yaml --nodes 10
+  fauxkube run -f app.yaml --cluster cluster.json.gz
   fauxkube run -k overlays/production -n shop
   fauxkube run --chart charts/shop --values production.yaml -n shop
   fauxkube run my-scenario.yaml --seed 7 --json report.json --trace run.trace`,
@@ -150,7 +154,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	defer metricsFile.discard()
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
-		runs := nothingRan(append(args, f.origins()...), err)
+		runs := nothingRan(append(args, f.inputs()...), err)
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	if traceFile != nil {

@@ -132,6 +132,11 @@ func (a *app) serveUntilInterrupt(ctx context.Context, server *serve.Server, kub
 		defer stop()
 	}
 	a.printOpening(server.Opening())
+	if a.cluster != nil && server.Opening() == nil {
+		if twin, _ := scenarios.TwinOf(a.cluster); twin != nil { // It has been checked.
+			a.printNotes(twin.Notes)
+		}
+	}
 	a.welcome(kubeconfig, server, time.Since(began))
 	select {
 	case <-ctx.Done():
@@ -183,10 +188,13 @@ func (a *app) welcome(kubeconfig string, server *serve.Server, took time.Duratio
 func (a *app) serveJob(f *serveFlags, args []string) (job, error) {
 	var sources []source
 	var err error
-	if len(args) == 0 && !f.hasManifests() {
-		sources, err = f.emptyCluster()
-	} else {
+	switch {
+	case len(args) > 0 || f.hasManifests():
 		sources, err = a.runSources(&f.runFlags, args)
+	case f.cluster != "":
+		sources, err = a.clusterSource(&f.runFlags, 0)
+	default:
+		sources, err = f.emptyCluster()
 	}
 	if err != nil {
 		return job{}, err

@@ -93,8 +93,11 @@ func (l changes) apply(s *scenarios.Scenario) error {
 }
 
 // load finds the scenarios that one argument names: one of the library, a file, or - for standard input. Each is
-// checked as far as that is possible before it runs.
+// checked as far as that is possible before it runs. An empty argument stands for the cluster of --cluster, left alone.
 func (a *app) load(argument string, l changes) ([]source, error) {
+	if argument == "" && l.cluster != "" {
+		return a.clusterSource(&runFlags{changes: l}, leftAlone)
+	}
 	return a.loaded(func() ([]source, error) { return a.loadOne(argument, l) })
 }
 
@@ -108,6 +111,9 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 }
 
 func (a *app) loadOne(argument string, l changes) ([]source, error) {
+	if argument == "-" && l.cluster == "-" {
+		return nil, errStdinTwice
+	}
 	found, err := a.read(argument)
 	if err != nil {
 		return nil, a.adviseManifests(argument, err)

@@ -141,7 +141,7 @@ func (a *app) readBaseline(f *testFlags) ([]*reports.Report, error) {
 
 // prepareSuite loads all files before anything runs.
 func (a *app) prepareSuite(f *testFlags, args []string) (*suite, error) {
-	if len(args) == 0 {
+	if len(args) == 0 && f.cluster == "" {
 		return nil, errors.New("test requires a PATH, e.g. scenarios/...; see `fauxkube test --help`")
 	}
 	wanted, err := regexp.Compile(f.run)

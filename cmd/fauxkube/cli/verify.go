@@ -34,16 +34,16 @@ type verifyFlags struct {
 func (a *app) verifyCommand() *cobra.Command {
 	f := &verifyFlags{}
 	c := &cobra.Command{
-		Use:   "verify SCENARIO",
+		Use:   "verify (SCENARIO | --cluster FILE)",
 		Short: "Prove that a scenario repeats: two processes in lock-step",
 		Long: `Run a scenario in two processes at once, with different numbers of processors, and compare them step by step. Equal
 digests end with status 0, whether or not the scenario's expectations hold. Otherwise both sides of the first step that
 differs are shown, with the steps before it on which both agreed, and the status is 3: it is a bug of Fauxkube.`,
 		Example: `  fauxkube verify quickstart
   fauxkube verify my-scenario.yaml --seeds 1-20 --gomaxprocs 1,8`,
-		Args:              exactly(1, "a SCENARIO"),
+		Args:              f.scenarioOrCluster,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.verify(c.Context(), f, args[0]) },
+		RunE:              func(c *cobra.Command, args []string) error { return a.verify(c.Context(), f, firstOf(args)) },
 	}
 	flags := c.Flags()
 	flags.Var(&f.seeds, "seeds", "`SET` of seeds, in place of the scenario's")
@@ -60,7 +60,7 @@ func (a *app) verify(ctx context.Context, f *verifyFlags, argument string) error
 	if len(f.gomaxprocs) != 2 || min(f.gomaxprocs[0], f.gomaxprocs[1]) < 1 {
 		return errors.New("--gomaxprocs: want two numbers of at least 1, e.g. 1,2")
 	}
-	if argument == "-" {
+	if argument == "-" || f.cluster == "-" {
 		return errors.New("verify reads its scenario twice, and standard input only once: name a file")
 	}
 	sources, err := a.load(argument, f.changes)
@@ -203,8 +203,8 @@ const childVerb = "lockstep-child"
 func (a *app) childCommand() *cobra.Command {
 	var f verifyFlags
 	c := &cobra.Command{
-		Use: childVerb, Hidden: true, Args: exactly(1, "a SCENARIO"),
-		RunE: func(c *cobra.Command, args []string) error { return a.child(c.Context(), &f, args[0]) },
+		Use: childVerb, Hidden: true, Args: f.scenarioOrCluster,
+		RunE: func(c *cobra.Command, args []string) error { return a.child(c.Context(), &f, firstOf(args)) },
 	}
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "seed")
 	c.Flags().Var(&f.mode, "mode", "mode")

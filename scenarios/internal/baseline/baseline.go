@@ -2,6 +2,8 @@
 package baseline
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
@@ -24,13 +26,13 @@ type Baseline struct {
 	Unreplaced []*corev1.Pod
 }
 
-// Of returns the baseline of a model.
-func Of(m *twin.Model) *Baseline {
+// Of returns the baseline of a model and of further objects that runs begin with.
+func Of(m *twin.Model, more []api.Object) *Baseline {
 	b := &Baseline{
 		byUID: make(map[types.UID]api.Object, len(m.Objects)), byRef: make(map[reports.Ref]api.Object, len(m.Objects)),
 		broken: map[types.UID]bool{}, ready: map[types.UID]int32{},
 	}
-	for _, o := range m.Objects {
+	for _, o := range slices.Concat(m.Objects, more) {
 		b.byUID[o.GetUID()], b.byRef[refs.Of(o)] = o, o
 	}
 	for _, entry := range m.Broken {

@@ -33,6 +33,8 @@ type inputs struct {
 	namespaces []string
 	// generatedNames counts the objects that were given a name, and so differ from their files.
 	generatedNames int
+	// rewritten says that plain has other objects than the files.
+	rewritten bool
 	// plain are the objects of files and kustomizations.
 	plain []kubectl.Manifest
 	chart chart
@@ -67,8 +69,11 @@ type reader struct {
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
-func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) {
+func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
 	r := &reader{scenario: s, resources: api.NewTable(), namespace: o.Namespace}
+	if cluster != nil {
+		cluster.Define(r.resources)
+	}
 	sources := r.readFiles(paths, o)
 	for _, folder := range o.Kustomizations {
 		data, err := kustomize.Build(s.Read, folder)
@@ -88,15 +93,26 @@ func readInputs(s *format.Scenario, paths []string, o Options) (*inputs, error) 
 	if err := errors.Join(r.problems...); err != nil {
 		return nil, err
 	}
+	ran := map[reports.Ref]bool{}
+	for _, m := range r.plain {
+		ran[refOf(m.Object())] = hasRun(m.Object())
+	}
 	plain, notes, err := kubectl.FromClusterWithNotes(r.plain)
 	if err != nil {
 		return nil, err
 	}
 	r.plain = plain
-	s.AddNote(append(notes, r.orderNotes()...)...)
+	s.AddNote(slices.Concat(nodeNotes(r.all()), notes, r.orderNotes())...)
+	if err := r.assumeReferences(ran, cluster); err != nil {
+		return nil, err
+	}
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
 	if len(r.plain)+len(r.chart.objects) == 0 {
-		return nil, &format.Error{File: strings.Join(names, ", "), What: "there is no object in it that is served"}
+		what := "there is no object in it that is served"
+		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
+			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
+		}
+		return nil, &format.Error{File: strings.Join(names, ", "), What: what}
 	}
 	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
@@ -196,6 +212,14 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 	}
 	r.problems = append(r.problems, err)
 	return objects
+}
+
+// nodeNotes says that Nodes in manifests do not get machines.
+func nodeNotes(objects []kubectl.Manifest) []reports.Note {
+	if !slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Nodes }) {
+		return nil
+	}
+	return []reports.Note{{Kind: reports.Skipped, Code: codeNodesApplied, Message: "the Nodes in the manifests get no machines; use --cluster FILE to run on these nodes"}}
 }
 
 // tooLongNotes names the definitions that kubectl's client-side apply cannot create.

@@ -25,7 +25,7 @@ type installer struct {
 // install adds the steps that create the objects. The one for most of them is called "apply".
 func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	s.AddNote(tooLongNotes(in.plain)...)
-	if !o.Inline && !o.generates() && in.generatedNames == 0 {
+	if !o.Inline && !o.generates() && in.generatedNames == 0 && !in.rewritten {
 		line := applyLine(in.paths, o.Namespace)
 		if o.Recursive {
 			line += " -R"
@@ -86,7 +86,11 @@ func (i *installer) define(definitions []kubectl.Manifest) {
 			distinct, i.created[identity(m)] = append(distinct, m), true
 		}
 	}
-	i.add("definitions", distinct, "create -f -", "wait --for=condition=Established crd --all --timeout=60s")
+	create := "create -f -"
+	if i.run.Cluster != nil { // It may have some of them.
+		create = "apply -f - --server-side --force-conflicts"
+	}
+	i.add("definitions", distinct, create, "wait --for=condition=Established crd --all --timeout=60s")
 }
 
 // addSkipped puts the objects that were left out into the last step, so that the run skips and reports them. Inline scenarios are

@@ -53,6 +53,8 @@ type Runner struct {
 	Metrics func(namespace string, labels map[string]string, amounts map[string]int64) format.Action
 	// UseCluster gives a scenario the cluster of another.
 	UseCluster func(s, from *format.Scenario)
+	// Cluster is the dump that Options.Cluster begins with, or nil.
+	Cluster *Cluster
 	// Ending is the longest time that a run continues after its last step.
 	Ending time.Duration
 }
@@ -67,7 +69,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
 	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
-	in, err := readInputs(s, files, o)
+	in, err := readInputs(s, files, o, run.Cluster)
 	if err != nil {
 		return nil, err
 	}
@@ -85,13 +87,16 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	s.Spec.Timeout = format.Duration(within + run.Ending)
 	addNamespaces(s, in, o, run)
 	activateScaledObjects(s, in.all(), run)
+	if err := in.prepareCluster(s, run); err != nil {
+		return nil, err
+	}
 	if err := in.install(s, o, run); err != nil {
 		return nil, err
 	}
 	steps, notes := programSecrets(in.all(), within, run)
 	in.addSecretSteps(s, steps)
 	s.AddNote(notes...)
-	objects := in.lasting()
+	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
 	s.Spec.Expect = readiness(objects, within, o.AcceptUnready)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
@@ -104,6 +109,7 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 	var created, missing []string
 	for _, name := range missingNamespaces(in.all()) {
 		switch {
+		case run.Cluster.object(refs(api.Namespaces, "", name)[0]) != nil:
 		case o.CreateNamespaces:
 			created = append(created, name)
 		case slices.Contains(in.namespaces, name):

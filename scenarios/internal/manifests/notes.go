@@ -7,17 +7,22 @@ import (
 
 // Codes of the notes that this package adds to a scenario.
 const (
-	codeMissingNamespace reports.Code = "missing-namespace"
-	codeAssumedNamespace reports.Code = "assumed-namespace"
-	codeDefinitionFirst  reports.Code = "assumed-definition"
-	codeOrderIgnored     reports.Code = "hooks-ignored"
-	codeGivenTwice       reports.Code = "object-given-twice"
-	codeHooksNotRun      reports.Code = "hooks-not-run"
-	codeKindsSkipped     reports.Code = "kinds-skipped"
-	codeTooLongToApply   reports.Code = "too-long-to-apply"
-	codeMissingSecrets   reports.Code = "missing-secrets"
-	codeAssumedSecrets   reports.Code = "assumed-secrets"
-	codeCronJobRun       reports.Code = "cronjob-run-once"
+	codeMissingNamespace  reports.Code = "missing-namespace"
+	codeAssumedNamespace  reports.Code = "assumed-namespace"
+	codeDefinitionFirst   reports.Code = "assumed-definition"
+	codeOrderIgnored      reports.Code = "hooks-ignored"
+	codeGivenTwice        reports.Code = "object-given-twice"
+	codeHooksNotRun       reports.Code = "hooks-not-run"
+	codeKindsSkipped      reports.Code = "kinds-skipped"
+	codeTooLongToApply    reports.Code = "too-long-to-apply"
+	codeMissingSecrets    reports.Code = "missing-secrets"
+	codeAssumedSecrets    reports.Code = "assumed-secrets"
+	codeAssumedReferences reports.Code = "assumed-references"
+	codeNodesApplied      reports.Code = "nodes-without-machines"
+	codeImmutableKept     reports.Code = "immutable-kept"
+	codeAdopted           reports.Code = "assumed-last-applied"
+	codeHashedRollOut     reports.Code = "hashed-roll-out"
+	codeCronJobRun        reports.Code = "cronjob-run-once"
 )
 
 func refs(r *api.Resource, namespace string, names ...string) []reports.Ref {

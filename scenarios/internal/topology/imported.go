@@ -10,13 +10,11 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
@@ -40,7 +38,7 @@ type Imported struct {
 	Autoscalers twin.Autoscalers
 	Definitions []*apiextensionsv1.CustomResourceDefinition
 
-	hasStorage, hasDNS bool
+	hasDNS bool
 
 	lock sync.Mutex
 	// variants are the states that were asked for last, the latest one first.
@@ -60,12 +58,10 @@ const keptVariants = 4
 func Import(m *twin.Model) *Imported {
 	i := &Imported{Model: m, Pools: twin.Pools(m)}
 	i.Autoscalers = twin.AutoscalersOf(m, i.Pools)
-	for _, o := range m.Objects {
+	for _, o := range slices.Concat(m.Objects, i.Autoscalers.Objects) {
 		switch o := o.(type) {
 		case *apiextensionsv1.CustomResourceDefinition:
 			i.Definitions = append(i.Definitions, o)
-		case *storagev1.StorageClass:
-			i.hasStorage = true
 		case *corev1.Pod:
 			i.hasDNS = i.hasDNS || o.Labels["k8s-app"] == "kube-dns" || o.Namespace == "openshift-dns"
 		case *corev1.Service:
@@ -90,7 +86,7 @@ func (i *Imported) existing(change twin.Change, copies []twin.Copy) (*cluster.Ex
 		fmt.Fprintln(&key, c.Original.Name, c.Node.String())
 	}
 	v := variant{key.String(), sync.OnceValues(func() (*cluster.Existing, error) {
-		return cluster.NewExisting(slices.Concat(i.Changed(change), twin.ObjectsOf(i.Model, copies)), i.Usage)
+		return cluster.NewExisting(slices.Concat(i.Changed(change), twin.ObjectsOf(i.Model, copies), i.Autoscalers.Objects), i.Usage)
 	})}
 	i.lock.Lock()
 	if at := slices.IndexFunc(i.variants, func(other variant) bool { return other.key == v.key }); at >= 0 {
@@ -169,9 +165,9 @@ func (b *Builder) importControlPlane(plane *cluster.ControlPlane, pools []Import
 // importAddOns leaves out the add-ons that the dump has its own of, and describes its drivers and images.
 func (b *Builder) importAddOns(t *cluster.Topology) {
 	i := b.imported
-	t.WithoutStorage = i.hasStorage
+	t.WithoutStorage = true // The model has the classes and the drivers.
 	for _, driver := range i.CSIDrivers {
-		if !slices.Contains(t.CSIDrivers, driver) && (driver != volume.DefaultDriver || t.WithoutStorage) {
+		if !slices.Contains(t.CSIDrivers, driver) {
 			t.CSIDrivers = append(slices.Clip(t.CSIDrivers), driver)
 		}
 	}

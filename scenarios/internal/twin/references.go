@@ -78,7 +78,7 @@ func (b *builder) assumeFor(user api.Object, spec *corev1.PodSpec) {
 			assume(b, &corev1.Secret{ObjectMeta: in(s.Name), Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: []byte("{}")}})
 		}
 	}
-	neededData(spec, func(r *api.Resource, name string, keys []string) {
+	NeededData(spec, func(r *api.Resource, name string, keys []string) {
 		switch {
 		case r == api.ConfigMaps && name == rootCA:
 			return
@@ -130,8 +130,8 @@ func withEntry(m map[string][]byte, key string, value []byte) map[string][]byte 
 	return out
 }
 
-// neededData calls found for each Secret and ConfigMap without which a pod does not start, with the keys that it must have.
-func neededData(spec *corev1.PodSpec, found func(r *api.Resource, name string, keys []string)) {
+// NeededData calls found for each Secret and ConfigMap without which a pod does not start, with the keys that it must have.
+func NeededData(spec *corev1.PodSpec, found func(r *api.Resource, name string, keys []string)) {
 	need := func(r *api.Resource, name string, optional *bool, items ...corev1.KeyToPath) {
 		var keys []string
 		for _, item := range items {
