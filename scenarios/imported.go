@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -155,4 +156,24 @@ func (r *run) ownImages(names []string) []string {
 		_, ofDump := r.plan.imported.Images[name]
 		return ofDump
 	})
+}
+
+// importedMachines returns the names of all machines that a run of a dump ever has, or nil if it can get others than those of the dump.
+func (p *plan) importedMachines() (names []string) {
+	c := &p.scenario.Spec.Cluster
+	adds := func(step format.Step) bool {
+		adder, ok := step.Do.(format.NodeAdder)
+		return ok && adder.AddedNodes() != nil || step.ForEach != nil
+	}
+	if c.Autoscaler != "" || len(c.NodePools) > 0 || slices.ContainsFunc(p.scenario.Spec.Steps, adds) {
+		return nil
+	}
+	for i := range p.cluster.NodePools {
+		names = append(names, p.cluster.NodePools[i].Names...)
+	}
+	plane := &p.cluster.ControlPlane
+	for i := len(plane.Hosts); len(names) > 0 && i < max(cmp.Or(plane.APIServers, defaultAPIServers), cmp.Or(plane.EtcdMembers, 3)); i++ {
+		names = append(names, fmt.Sprint("cp-", i))
+	}
+	return names
 }

@@ -98,6 +98,9 @@ func (n Nodes) prepare(p *plan, s *plannedStep) (operation, error) {
 // checkNodes refuses patterns that match no machine.
 func (p *plan) checkNodes(s *plannedStep, action nodeAction) error {
 	names := p.scenario.Spec.NodeNames()
+	if p.imported != nil {
+		names = p.importedMachines()
+	}
 	for _, glob := range action.globs {
 		matches := func(name string) bool { ok, err := path.Match(glob, name); return ok && err == nil }
 		if len(names) > 0 && !p.upgrades() && !slices.ContainsFunc(names, matches) {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"sync"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
@@ -46,7 +48,17 @@ const maxOrigins = 8
 
 // withCluster returns the scenario with the descriptions that spec.cluster.from names filled in, and the dump if there is one.
 func withCluster(s *Scenario) (*Scenario, *imported, error) {
-	return followOrigins(s, func(string, *origin) {})
+	s, from, err := followOrigins(s, func(string, *origin) {})
+	if from == nil || !slices.ContainsFunc(s.Spec.Steps, func(step format.Step) bool { return step.ForEach != nil }) {
+		return s, from, err
+	}
+	pools, err := from.builder(s).ImportedPools()
+	nodes, knowing := map[string][]*corev1.Node{}, *s
+	for i := range pools {
+		nodes[pools[i].Name] = pools[i].Nodes
+	}
+	knowing.SetImportedNodes(nodes)
+	return &knowing, from, err
 }
 
 // followOrigins is withCluster, and calls visit with each file on the way.

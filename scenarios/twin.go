@@ -111,7 +111,7 @@ func TwinOf(s *Scenario) (*Twin, error) {
 	for _, u := range from.Unmanaged {
 		t.Unmanaged = append(t.Unmanaged, UnmanagedPods{u.Owner, u.Pods})
 	}
-	b := t.builder()
+	b := t.from.builder(t.scenario)
 	for i := range from.Pools {
 		pool, err := describePool(b, &from.Pools[i])
 		if err != nil {
@@ -122,12 +122,13 @@ func TwinOf(s *Scenario) (*Twin, error) {
 	return t, nil
 }
 
-func (t *Twin) builder() *topology.Builder {
-	b := topology.NewBuilder(t.scenario, func(path string) ([]byte, error) {
-		data, err := read(t.scenario, path)
+// builder returns one that describes the pools of a scenario, outside of a plan.
+func (from *imported) builder(s *Scenario) *topology.Builder {
+	b := topology.NewBuilder(s, func(path string) ([]byte, error) {
+		data, err := read(s, path)
 		return format.Text(data), err
 	}, api.NewTable())
-	b.Use(t.from.Imported)
+	b.Use(from.Imported)
 	return b
 }
 
@@ -171,7 +172,7 @@ func (t *Twin) Offers(pool string) (offers []TwinOffer, err error) {
 	if i < 0 {
 		return nil, fmt.Errorf("the cluster has no pool %q", pool)
 	}
-	b := t.builder()
+	b := t.from.builder(t.scenario)
 	names, err := b.TypeNames()
 	for _, name := range names {
 		n, err := b.NewNode(&t.from.Pools[i], name)

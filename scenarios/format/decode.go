@@ -162,6 +162,8 @@ func orNode(n, otherwise *yaml.Node) *yaml.Node {
 // decoder decodes YAML nodes into Go values and collects the errors.
 type decoder struct {
 	file string
+	// unknownNodes says that the nodes are in a file that has not been read.
+	unknownNodes bool
 	// kinds holds one value of each supported kind of step.
 	kinds  []Action
 	errors []error

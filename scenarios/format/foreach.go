@@ -70,6 +70,11 @@ func (d *decoder) expand(s *Scenario) []Step {
 	var nodes []plannedNode
 	if slices.ContainsFunc(s.Spec.Steps, func(step Step) bool { return step.ForEach != nil }) {
 		nodes = s.Spec.initialNodes()
+		if d.unknownNodes = s.Spec.Cluster.From != "" && s.importedNodes == nil; s.importedNodes != nil {
+			// The default pool and the hosts of the control plane are not there.
+			nodes = slices.DeleteFunc(nodes, func(n plannedNode) bool { return n.pool == "" || len(s.Spec.Cluster.NodePools) == 0 })
+			nodes = slices.Concat(s.importedNodes, nodes)
+		}
 	}
 	before := len(d.errors)
 	for i := range s.Spec.Steps {
@@ -261,6 +266,9 @@ func (d *decoder) choose(c *Choice, nodes []plannedNode, at *yaml.Node, field st
 		d.fail(at, field, "want names, a pool or labels")
 		return nil
 	}
+	if d.unknownNodes {
+		return []string{"node"} // The steps are checked for any node.
+	}
 	var chosen, known []string
 	for _, n := range nodes {
 		plane := n.pool == ""
@@ -310,9 +318,9 @@ func OncePerRepetition(problems []error) []error {
 }
 
 // NodeNames returns the names of all machines that the scenario ever has, those of the control plane included; nil if steps or an autoscaler add
-// some, since their names depend on what was deleted before.
+// some, since their names depend on what was deleted before, and with spec.cluster.from.
 func (s *Spec) NodeNames() (names []string) {
-	if len(addedPools(s.Steps)) > 0 || s.Cluster.Autoscaler != "" {
+	if len(addedPools(s.Steps)) > 0 || s.Cluster.Autoscaler != "" || s.Cluster.From != "" {
 		return nil
 	}
 	for _, n := range s.initialNodes() {

@@ -3,12 +3,14 @@ package format
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	corev1 "k8s.io/api/core/v1"
 )
 
 // ImportedPool changes node pools of the cluster in spec.cluster.from. Zero fields change nothing.
@@ -138,4 +140,14 @@ func (c *ClusterSpec) setPool(s Setting) error {
 		return s.Errorf(fields)
 	}
 	return nil
+}
+
+// SetImportedNodes tells ExpandSteps of the nodes of spec.cluster.from, by the name of their pool. Package scenarios calls it.
+func (s *Scenario) SetImportedNodes(pools map[string][]*corev1.Node) {
+	s.importedNodes = []plannedNode{}
+	for _, pool := range slices.Sorted(maps.Keys(pools)) {
+		for _, n := range pools[pool] {
+			s.importedNodes = append(s.importedNodes, plannedNode{name: n.Name, pool: pool, labels: n.Labels})
+		}
+	}
 }

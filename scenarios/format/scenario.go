@@ -34,6 +34,8 @@ type Scenario struct {
 	Notes []string `json:"-"`
 	// noteValues has the values of those Notes that AddNote added.
 	noteValues []reports.Note
+	// importedNodes are those of SetImportedNodes.
+	importedNodes []plannedNode
 	// Source is the text that it was read from.
 	Source []byte `json:"-"`
 	// Cache keeps the cluster of spec.cluster.from for all copies of the scenario. Without it, every run reads that file again.

@@ -84,8 +84,11 @@ func Draw(t *rapid.T) Case {
 
 // finish writes the file.
 func (d *draft) finish() Case {
+	c := Case{Seed: uint64(d.number(1, 1000)), Mode: pick(d, sim.Benchmark, sim.Hunt), Harm: d.harm}
+	d.imported()
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Metadata: format.Metadata{Name: "generated"}, Spec: d.spec}
-	return Case{Source: string(format.Encode(s)), Seed: uint64(d.number(1, 1000)), Mode: pick(d, sim.Benchmark, sim.Hunt), Harm: d.harm}
+	c.Source = string(format.Encode(s))
+	return c
 }
 
 // draft is a scenario on its way, with what later steps may refer to.

@@ -162,10 +162,20 @@ func (a *assumer) assumeClaims(user api.Object, spec *corev1.PodSpec) {
 		fresh := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: user.GetNamespace(), Name: v.PersistentVolumeClaim.ClaimName}}
 		claim := need(a, fresh)
 		claim.Spec.Resources.Requests, claim.Spec.AccessModes = api.Quantities("storage", "1Gi"), []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
-		if replicas, _ := api.ReplicasOf(user); claim != fresh || replicas.Desired > 1 || api.ResourceOf(user) == api.DaemonSets {
-			claim.Spec.AccessModes[0] = corev1.ReadWriteMany
+		if replicas, _ := api.ReplicasOf(user); a.assumed[refOf(claim)] != nil && (claim != fresh || replicas.Desired > 1 || api.ResourceOf(user) == api.DaemonSets) {
+			a.share(claim)
 		}
 	}
+}
+
+// share gives a claim a volume for several nodes, which the simulated drivers do not provision.
+func (a *assumer) share(claim *corev1.PersistentVolumeClaim) {
+	spec := &claim.Spec
+	spec.AccessModes[0], spec.StorageClassName, spec.VolumeName = corev1.ReadWriteMany, new(""), claim.Namespace+"."+claim.Name
+	need(a, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: spec.VolumeName}, Spec: corev1.PersistentVolumeSpec{
+		AccessModes: spec.AccessModes, Capacity: spec.Resources.Requests,
+		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/assumed/" + spec.VolumeName}},
+	}})
 }
 
 func (a *assumer) assumeClass(claim *corev1.PersistentVolumeClaimSpec) {
