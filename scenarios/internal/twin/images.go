@@ -15,8 +15,6 @@ const (
 	longestStart = 10 * time.Minute
 	// longestStartup is below the kubelet's --runtime-request-timeout of 2 minutes.
 	longestStartup = 100 * time.Second
-	// jobsLast is how much longer a running Job is assumed to take: longer than any drill.
-	jobsLast = 7 * 24 * time.Hour
 )
 
 // evidence is what the pods of a dump show about one image.
@@ -28,9 +26,8 @@ type evidence struct {
 	uses     int
 	// keepsRunning: some container of the image is not an init container that ends.
 	keepsRunning bool
-	// onlyInJobs: all its containers are main containers of pods that end. runsFor is the age of the oldest such pod that runs.
-	onlyInJobs         bool
-	runsFor            time.Duration
+	// onlyInJobs: all its containers are main containers of pods that end. runs: one of them is running.
+	onlyInJobs, runs   bool
 	worked, pulled     bool
 	crashes, pullFails bool
 }
@@ -58,11 +55,6 @@ func (b *builder) learnImages() {
 	}
 	for _, pod := range b.Pods {
 		observe(pod, images)
-		for i := range pod.Spec.Containers {
-			if e := images[runtime.Plain(pod.Spec.Containers[i].Image)]; api.IsPodActive(pod) && api.IsPodReady(pod) {
-				e.runsFor = max(e.runsFor, b.Time.Sub(pod.CreationTimestamp.Time), time.Second)
-			}
-		}
 	}
 	b.Images = map[string]runtime.Image{}
 	for _, name := range api.SortedKeys(images) {
@@ -93,6 +85,7 @@ func observe(pod *corev1.Pod, images map[string]*evidence) {
 	for _, c := range containersOf(&pod.Spec) {
 		e, s := images[runtime.Plain(c.Image)], statusOf(pod, c.Name)
 		e.worked = e.worked || api.IsPodReady(pod) || pod.Status.Phase == corev1.PodSucceeded
+		e.runs = e.runs || api.IsPodActive(pod) && api.IsPodReady(pod)
 		if s == nil {
 			continue
 		}
@@ -152,8 +145,8 @@ func (e *evidence) describe() (image runtime.Image, known bool) {
 		return runtime.Image{RunFor: time.Second, ExitCode: 1, FailReadiness: true}, true
 	case e.pullFails && !e.worked && !e.pulled:
 		return runtime.Image{PullError: "the image could not be pulled when the cluster was dumped"}, true
-	case e.onlyInJobs && e.runsFor > 0: // By default a replacement would end at once, and free its room.
-		return runtime.Image{RunFor: e.runsFor + jobsLast}, true
+	case e.onlyInJobs && e.runs: // By default a replacement would end at once, and free its room.
+		return runtime.Image{RunFor: -1}, true
 	case !e.keepsRunning && runFor > runtime.DefaultRunFor && runFor <= longestStart:
 		return runtime.Image{RunFor: runFor}, true
 	case readyIn > 0:

@@ -181,6 +181,9 @@ func (s *storage) volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.Persist
 		node = s.nodeOf(users[0])
 	}
 	key := corev1.LabelTopologyZone
+	if node != nil && node.Labels[key] == "" {
+		key = corev1.LabelFailureDomainBetaZone
+	}
 	if node != nil && (isLocal(provisioner) || provisioner == "" && isLocal(class)) {
 		key, pv.Spec.Local = corev1.LabelHostname, &corev1.LocalVolumeSource{Path: "/mnt/" + name}
 	} else {
