@@ -119,3 +119,20 @@ func TestACommandWithoutAnswerSaysSo(t *testing.T) {
 		t.Errorf("got %s: %s", s.Verdict, s.Error)
 	}
 }
+
+// kubectl evicts each pod by itself, so one that can never be evicted does not keep the others on the node.
+func TestDrainEvictsTheOthersIfAPodHasTwoBudgets(t *testing.T) {
+	r := run(t, small+`  steps:
+  - kubectl: [apply -f -, cordon n-1, run a --image=app, run b --image=app, wait pod/a pod/b --for=condition=Ready]
+    manifest: |
+      ---
+      {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: one}, spec: {minAvailable: 0, selector: {matchLabels: {run: a}}}}
+      ---
+      {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: two}, spec: {minAvailable: 0, selector: {matchLabels: {run: a}}}}
+  - {name: drain, kubectl: drain n-0 --force, mayFail: true}
+  - {name: left, kubectl: get pods -o name}
+`, scenarios.Options{})
+	if got := stepOf(t, r, "left").Output; got != "pod/a" {
+		t.Errorf("got %q after the drain, want pod/a; the findings are %v", got, r.Findings())
+	}
+}

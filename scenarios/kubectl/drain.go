@@ -130,6 +130,8 @@ type leaving struct {
 	finished bool
 	// refused is the last answer that kept the pod, nil if there was none.
 	refused error
+	// failed is set if the API server has refused the eviction for good. The drain fails with it when the other pods are done.
+	failed error
 }
 
 // drain evicts all pods that may go, and waits until they are gone.
@@ -141,17 +143,20 @@ func (e *execution) drain(node string) error {
 	e.pending = func() *waitError { return undrained(node, pods) }
 	for waited := time.Duration(0); ; waited += drainPoll {
 		left := 0
+		var failures []error
 		for _, l := range pods {
 			if err := e.advance(l); err != nil {
 				return err
 			}
-			if !l.finished {
+			if l.failed != nil {
+				failures = append(failures, l.failed)
+			} else if !l.finished {
 				left++
 			}
 		}
 		if left == 0 {
 			e.pending = nil
-			return nil
+			return errors.Join(failures...)
 		}
 		if e.options.timeout > 0 && waited >= e.options.timeout {
 			return fmt.Errorf("global timeout reached: %v: %w", e.options.timeout, e.pending())
@@ -202,7 +207,7 @@ func refusal(err error) string {
 
 // advance takes one pod a step further: evict, try again later, see whether it is gone.
 func (e *execution) advance(l *leaving) error {
-	if l.finished {
+	if l.finished || l.failed != nil {
 		return nil
 	}
 	if !l.evicted {
@@ -236,6 +241,8 @@ func (e *execution) sendOff(l *leaving) error {
 	case apierrors.IsTooManyRequests(err):
 		e.printf("error when evicting pods/%q -n %q (will retry after 5s): %v", l.pod.Name, l.pod.Namespace, err)
 		l.retryIn, l.refused = evictionRetry, err
+	case apierrors.IsInternalError(err) && apierrors.ReasonForError(err) == metav1.StatusReasonUnknown: // The pod has several budgets.
+		l.refused, l.failed = err, fmt.Errorf("error when evicting pods/%q -n %q: %w", l.pod.Name, l.pod.Namespace, err)
 	default:
 		return fmt.Errorf("error when evicting pods/%q -n %q: %w", l.pod.Name, l.pod.Namespace, err)
 	}

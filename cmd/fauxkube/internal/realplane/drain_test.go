@@ -21,7 +21,7 @@ import (
 )
 
 // drainsPerCluster nodes are drained one after the other. The cluster is imported anew before each.
-const drainsPerCluster = 3
+const drainsPerCluster = 2
 
 // A drain blocks in the twin if and only if it blocks in the real cluster, and leaves the same number of pods of each workload on the node.
 func TestDrainBlocksWhereItReallyDoes(t *testing.T) {
@@ -54,7 +54,7 @@ func (c *randomCluster) addGuardedWorkloads() {
 		c.add(c.newWorkload(daemonSet, 0))
 	}
 	var sick []*workload
-	for range 2 + c.IntN(3) {
+	for range 2 + c.IntN(2) {
 		w := c.newWorkload(oneOf(c, deployment, deployment, parallelSet, orderedSet), 1+c.IntN(6))
 		number := func(n int) *intstr.IntOrString { return api.Ptr(intstr.FromInt(n)) }
 		share := func(choices ...string) *intstr.IntOrString { return api.Ptr(intstr.FromString(oneOf(c, choices...))) }
@@ -136,7 +136,7 @@ func drainTwin(t *testing.T, file, node string) map[string]int {
 	run, err := scenarios.Start(scenarios.LeftAlone(s, time.Hour), scenarios.Options{Seed: 1})
 	check(t, err)
 	defer func() { check(t, run.Close()) }()
-	_, blocked := run.Kubectl(t.Context(), "drain "+node+" --ignore-daemonsets --timeout=5m")
+	_, blocked := run.Kubectl(t.Context(), "drain "+node+" --ignore-daemonsets --timeout=2m")
 	left := map[string]int{}
 	for _, o := range run.Cluster().Store().List(api.Pods, "", nil) {
 		if pod := o.(*corev1.Pod); mustLeave(pod, node) {

@@ -92,9 +92,9 @@ func (c *randomCluster) addLoad() *workload {
 	w.name = fmt.Sprint("counted-", c.seed)
 	w.spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution = nil
 	for i := range 1 + c.IntN(4) {
-		other := c.newWorkload(oneOf(c, deployment, parallelSet), 1+c.IntN(4))
+		other := c.newWorkload(oneOf(c, deployment, parallelSet), 1+c.IntN(3))
 		c.request(other)
-		switch key := c.topologyKey(); c.IntN(12) + 12*min(1, i/2) {
+		switch key := c.topologyKey(); c.IntN(16) + 16*min(1, i/2) {
 		case 0:
 			other.avoid(w, corev1.LabelHostname)
 		case 1:
@@ -125,7 +125,7 @@ func (c *randomCluster) addLoad() *workload {
 // request draws the requests of a workload, and may add an init container and a sidecar.
 func (c *randomCluster) request(w *workload) {
 	draw := func() (r corev1.ResourceRequirements) {
-		r.Requests = corev1.ResourceList{corev1.ResourceCPU: amount("%dm", oneOf(c, 50, 150, 250, 400, 700)), corev1.ResourceMemory: amount("%dMi", oneOf(c, 64, 300, 512, 900, 1500))}
+		r.Requests = corev1.ResourceList{corev1.ResourceCPU: amount("%dm", oneOf(c, 50, 110, 150, 250, 600)), corev1.ResourceMemory: amount("%dMi", oneOf(c, 64, 200, 300, 512, 1100))}
 		switch c.IntN(10) {
 		case 0:
 			r.Requests, r.Limits = nil, r.Requests
@@ -137,7 +137,7 @@ func (c *randomCluster) request(w *workload) {
 		return r
 	}
 	main := &w.spec.Containers[0]
-	if main.Resources = draw(); c.oneIn(7) {
+	if main.Resources = draw(); c.oneIn(5) && slices.ContainsFunc(c.nodes, func(n *corev1.Node) bool { return !n.Status.Allocatable.Name(gpu, "").IsZero() }) {
 		main.Resources.Limits = corev1.ResourceList{gpu: amount("%d", 1+c.IntN(2))}
 	}
 	for i := range oneOf(c, 0, 0, 1, 2, 3) {

@@ -36,7 +36,7 @@ const (
 	// readerName is the user of plane.readerConfig.
 	readerName = "reader"
 	// patience bounds every wait for the control plane.
-	patience = 5 * time.Minute
+	patience = 2 * time.Minute
 )
 
 // plane is a running control plane. All tests share one, so they do not run in parallel.

@@ -104,7 +104,7 @@ func (c *randomCluster) newWorkload(kind workloadKind, replicas int) *workload {
 			NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{need}}},
 		}}
 	}
-	switch c.IntN(8) {
+	switch c.IntN(10) {
 	case 0:
 		w.avoid(w, oneOf(c, corev1.LabelHostname, corev1.LabelHostname, corev1.LabelTopologyZone))
 	case 1:

@@ -6,10 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -100,6 +102,12 @@ func (p *plane) budgetsAtRest(ctx context.Context, pods []corev1.Pod) error {
 		return err
 	}
 	for _, b := range budgets.Items {
+		// The controller updates only one of a pod's budgets, and the API server reads none of them.
+		if slices.ContainsFunc(budgets.Items, func(o policyv1.PodDisruptionBudget) bool {
+			return o.Name != b.Name && maps.Equal(o.Spec.Selector.MatchLabels, b.Spec.Selector.MatchLabels)
+		}) {
+			continue
+		}
 		selector, healthy := labels.SelectorFromSet(b.Spec.Selector.MatchLabels), 0
 		for i := range pods {
 			if pods[i].Namespace == b.Namespace && selector.Matches(labels.Set(pods[i].Labels)) && isReady(&pods[i]) {
