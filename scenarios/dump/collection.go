@@ -48,10 +48,14 @@ func newCollection(source string) *collection {
 func (c *collection) add(kind schema.GroupKind, o api.Object, at position) error {
 	id := identity{kind, o.GetNamespace(), o.GetName()}
 	if other, ok := c.objects[id]; ok {
+		differs := o.GetUID() != "" && other.GetUID() != "" && o.GetUID() != other.GetUID()
 		// This namespace cannot be deleted, so its UID identifies a cluster.
-		if id == (identity{api.Namespaces.GroupKind(), "", metav1.NamespaceSystem}) && o.GetUID() != "" && other.GetUID() != "" && o.GetUID() != other.GetUID() {
+		if id == (identity{api.Namespaces.GroupKind(), "", metav1.NamespaceSystem}) && differs {
 			first := c.dump.positions[other]
 			return &format.Error{File: at.file, Line: at.line, What: fmt.Sprintf("this is from another cluster than %s:%d: give the dump of one cluster", first.file, first.line)}
+		}
+		if differs {
+			c.dump.ambiguous = append(c.dump.ambiguous, api.ObjectName(kind.Kind, id.namespace, id.name))
 		}
 		if revision(o) <= revision(other) {
 			return nil
@@ -143,6 +147,7 @@ func (c *collection) finish() *Dump {
 		return cmp.Or(compareKinds(a.GroupKind(), b.GroupKind()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.reason(), b.reason()))
 	})
 	slices.Sort(d.Skipped)
+	d.ambiguous = slices.Compact(slices.Sorted(slices.Values(d.ambiguous)))
 	replaceSecrets(d.Objects)
 	return d
 }

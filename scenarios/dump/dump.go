@@ -46,6 +46,8 @@ type Dump struct {
 	Anonymized bool
 
 	positions map[metav1.Object]position
+	// ambiguous names the objects that the input has with different UIDs.
+	ambiguous []string
 }
 
 // Gap is a list of objects that could not be read from the cluster.

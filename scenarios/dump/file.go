@@ -95,6 +95,9 @@ func (f *fileReader) addHeader(d document) error {
 	if err := f.decode(d.value, kind, &h); err != nil {
 		return err
 	}
+	if h.APIVersion != format.APIVersion {
+		return &format.Error{File: f.file, Line: d.line, Field: "apiVersion", What: fmt.Sprintf("want %s, got %.40q", format.APIVersion, h.APIVersion)}
+	}
 	if f.headers++; f.headers > 1 {
 		return &format.Error{File: f.file, Line: d.line, What: "this is a second file of fauxkube import: give only one"}
 	}

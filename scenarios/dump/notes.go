@@ -12,6 +12,7 @@ import (
 
 const (
 	codeGap          reports.Code = "dump-gap"
+	codeAmbiguous    reports.Code = "dump-ambiguous"
 	codePartial      reports.Code = "dump-partial"
 	codeFilesSkipped reports.Code = "dump-files-skipped"
 )
@@ -44,6 +45,10 @@ func (d *Dump) Notes() (notes []reports.Note) {
 	}
 	if d.Partial {
 		add(codePartial, "", "the dump has only some of the cluster's namespaces. "+withoutPods)
+	}
+	if len(d.ambiguous) > 0 {
+		add(codeAmbiguous, "", "the dump may mix several clusters or times: it has different objects of the same name, and only that with the highest "+
+			"resourceVersion was read: "+some(d.ambiguous, 5))
 	}
 	if len(d.Skipped) > 0 {
 		add(codeFilesSkipped, "", "files of the dump that hold no objects of the cluster were not read: "+some(d.Skipped, 5))

@@ -109,6 +109,9 @@ func (f *fileReader) addDocument(d document, atTop bool) error {
 	if !d.hasItems && !isNullOrAbsent(d.json, `"items"`) {
 		return &format.Error{File: f.file, Line: d.line, Field: "items", What: "want a list of objects"}
 	}
+	if h.continues && implied.Kind == "" {
+		return &format.Error{File: f.file, Line: d.line, Field: "metadata.continue", What: "this list is only one page of several: kubectl get without --raw reads them all"}
+	}
 	if implied.Kind != "" {
 		f.recognised = true
 		if f.addList(implied, h.continues); isIgnored(implied.GroupVersionKind().GroupKind()) {

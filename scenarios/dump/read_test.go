@@ -168,6 +168,8 @@ func TestBadInputGetsOneErrorWithItsPlace(t *testing.T) {
 		{"Secret with an alias", secret + "data: {a: *hunter2}", "in:1: this is not valid YAML"},
 		{"Secret with a tag", secret + "data: {a: !!int hunter2}", "in:1: this is not valid YAML"},
 		{"later version", `{"apiVersion": "fauxkube.dev/v2", "kind": "ClusterDump", "formatVersion": 2, "time": 5}`, "in:1: formatVersion: this program reads version 1, and the file has version 2"},
+		{"other apiVersion", `{"apiVersion": "fauxkube.dev/v9", "kind": "ClusterDump", "formatVersion": 1}`, "in:1: apiVersion: want"},
+		{"one page", strings.Replace(whole, `resourceVersion: ""`, "continue: abc", 1), "in:1: metadata.continue:"},
 		{"two clusters", strings.Repeat(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "1"}}`+"\n", 2) +
 			`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "2"}}`, "in:3: this is from another cluster than in:1"},
 	} {
@@ -220,6 +222,14 @@ func TestWhatADumpSaysBesideItsObjects(t *testing.T) {
 		if d.Covers(r.GroupKind()) != want {
 			t.Errorf("covers %s: want %v", r, want)
 		}
+	}
+}
+
+func TestDifferentObjectsOfOneNameGetANote(t *testing.T) {
+	d, err := readText(listYAML(nodeYAML + "    uid: one\n" + nodeYAML + "    uid: two\n"))
+	check(t, err)
+	if notes := d.Notes(); len(d.Objects) != 1 || len(notes) != 1 || notes[0].Code != "dump-ambiguous" {
+		t.Errorf("got %s, notes %v", names(d), notes)
 	}
 }
 

@@ -23,15 +23,18 @@ type pseudonyms struct {
 	// of has the result for each word that was seen, and taken all pseudonyms.
 	of    map[string]string
 	taken map[string]bool
+	// hosts has the addresses of nodes, with dashes.
+	hosts map[string]bool
 	// parts matches what is replaced as a whole, generic the words that say nothing, and humps the parts of a word in camel case.
 	parts, generic, humps *regexp.Regexp
 }
 
 func newPseudonyms(sum func(string) []byte) *pseudonyms {
 	p := &pseudonyms{
-		sum: sum, public: map[string]bool{}, of: map[string]string{}, taken: map[string]bool{},
+		sum: sum, public: map[string]bool{}, of: map[string]string{}, taken: map[string]bool{}, hosts: map[string]bool{},
 		parts: regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\d{1,3}(?:\.\d{1,3}){3}\b(?:/\d{1,2}\b)?|` +
-			`(?:(?:ip|ec2)-\d{1,3}|10|100|172|192)(?:-\d{1,3}){3}\b|[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,7}(?:/\d{1,3})?$|[0-9A-Za-z[:^ascii:]]+`),
+			`(?:ip-|ec2-)?\d{1,3}(?:-\d{1,3}){3}\b\.?|[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,7}(?:/\d{1,3})?(?:$|[\s,;"'\])/%])|` +
+			`[0-9A-Za-z[:^ascii:]]+`),
 		// Short words, amounts, durations, versions of APIs, and families of instance types such as m6i and D16ads.
 		generic: regexp.MustCompile(`^(?:[A-Za-z]{1,2}|\d{1,6}[A-Za-z]{0,2}|(?:\d{1,4}[hms]){2,3}|v\d(?:alpha|beta)\d|[A-Za-z]{1,2}\d{1,3}[a-z]{0,4})$`),
 		humps:   regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+|\d+|.`),
@@ -43,6 +46,13 @@ func newPseudonyms(sum func(string) []byte) *pseudonyms {
 		p.public[r.Name], p.public[r.Singular] = true, true
 	}
 	return p
+}
+
+// learnHosts notes the addresses in a text about a node. In other names, four numbers with dashes may be a version and an ordinal.
+func (p *pseudonyms) learnHosts(text string) {
+	for _, part := range p.parts.FindAllString(text, -1) {
+		p.hosts[strings.ReplaceAll(strings.TrimSuffix(part, "."), ".", "-")] = true
+	}
 }
 
 func (p *pseudonyms) replace(text string) string {
@@ -133,6 +143,9 @@ func (p *pseudonyms) invent(word string) string {
 
 // address replaces an IP address, a range, or an address with dashes in the name of a host.
 func (p *pseudonyms) address(text string) string {
+	if last := len(text) - 1; strings.ContainsAny(text[last:], " \t\r\n\f,;\"'])/%") { // It ends an IPv6 address.
+		return p.address(text[:last]) + text[last:]
+	}
 	if prefix, err := netip.ParsePrefix(text); err == nil {
 		moved := netip.PrefixFrom(p.move(prefix.Addr()), prefix.Bits())
 		if prefix == prefix.Masked() {
@@ -143,9 +156,10 @@ func (p *pseudonyms) address(text string) string {
 	if address, err := netip.ParseAddr(text); err == nil {
 		return p.move(address).String()
 	}
-	numbers := strings.TrimPrefix(strings.TrimPrefix(text, "ip-"), "ec2-")
-	if address, err := netip.ParseAddr(strings.ReplaceAll(numbers, "-", ".")); err == nil {
-		return strings.TrimSuffix(text, numbers) + strings.ReplaceAll(p.move(address).String(), ".", "-")
+	// Dashes stand for dots after a prefix of AWS, before a domain, and in a private or known address.
+	numbers := strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(text, "ip-"), "ec2-"), ".")
+	if address, err := netip.ParseAddr(strings.ReplaceAll(numbers, "-", ".")); err == nil && (numbers != text || address.IsPrivate() || p.hosts[numbers]) {
+		return strings.Replace(text, numbers, strings.ReplaceAll(p.move(address).String(), ".", "-"), 1)
 	}
 	// It only looks like an address, as a MAC address or a version does.
 	at := strings.IndexAny(text, ".:-/")

@@ -21,7 +21,7 @@ func isValue(at place) bool {
 	switch at.field {
 	case "EnvVar.value", "HTTPHeader.value", "ExecAction.command", "Container.command", "Container.args", "EphemeralContainerCommon.command",
 		"EphemeralContainerCommon.args", "ConfigMap.data", "ConfigMap.binaryData", "Secret.data", "Secret.stringData",
-		"ContainerStateTerminated.message", "ContainerStateWaiting.message", "GitRepoVolumeSource.repository",
+		"WebhookClientConfig.url", "GitRepoVolumeSource.repository",
 		"FlexVolumeSource.options", "FlexPersistentVolumeSource.options", "PodCertificateProjection.userAnnotations":
 		return true
 	case "StorageClass.parameters", "CSIVolumeSource.volumeAttributes", "CSIPersistentVolumeSource.volumeAttributes", "VolumeAttachmentStatus.attachmentMetadata":
@@ -29,7 +29,8 @@ func isValue(at place) bool {
 	case triggerMetadata:
 		return !isTriggerSetting(at.key)
 	}
-	return false
+	// Messages quote commands and the answers of webhooks. Those of a pod's conditions say only why it is not scheduled or not ready.
+	return strings.HasSuffix(at.field, ".message") && at.field != "PodCondition.message"
 }
 
 // isTriggerSetting reports whether a key of a trigger's metadata is a threshold or part of a schedule.
@@ -43,8 +44,9 @@ func isTriggerSetting(key string) bool {
 // isConfidentialKey reports whether a key suggests a secret, and not the name of a Secret.
 func isConfidentialKey(key string) bool {
 	key = strings.ToLower(key)
-	return !strings.HasSuffix(key, "name") && !strings.HasSuffix(key, "ref") && slices.ContainsFunc(
-		[]string{"pass", "token", "secret", "credential", "apikey", "accesskey", "privatekey", "license"},
+	isReference := strings.HasSuffix(key, "name") || strings.HasSuffix(key, "namespace") || strings.HasSuffix(key, "ref")
+	return key == "pin" || !isReference && slices.ContainsFunc(
+		[]string{"pass", "pwd", "token", "secret", "credential", "apikey", "accesskey", "privatekey", "license"},
 		func(word string) bool { return strings.Contains(key, word) })
 }
 
@@ -77,9 +79,10 @@ func isMeaningfulAnnotation(key, value string) bool {
 	isKnown := slices.ContainsFunc([]string{
 		"kubernetes.io", "k8s.io", "x-k8s.io", "karpenter.sh", "keda.sh", "fauxkube.dev", "helm.sh", "prometheus.io", "cert-manager.io", "deprecated.daemonset.template.generation",
 	}, func(known string) bool { return domain == known || strings.HasSuffix(domain, "."+known) })
-	isFreeText := slices.ContainsFunc([]string{"change-cause", "description", "snippet", "auth-", "password", "token", "last-applied"},
+	isFreeText := slices.ContainsFunc([]string{"change-cause", "description", "snippet", "auth-", "param", "last-applied"},
 		func(word string) bool { return strings.Contains(name, word) })
-	return value == "true" || value == "false" || isKnown && !isFreeText && !strings.ContainsAny(value, "{\n@") ||
+	mayBeSecret := isConfidentialKey(name) || strings.HasSuffix(name, "key") || strings.ContainsAny(value, "{\n@?") || strings.Contains(value, "://")
+	return value == "true" || value == "false" || isKnown && !isFreeText && !mayBeSecret ||
 		key == "csi.volume.kubernetes.io/nodeid" || key == "argocd.argoproj.io/hook" || key == "argocd.argoproj.io/sync-wave"
 }
 

@@ -37,6 +37,11 @@ func Scrub(ctx context.Context, d *dump.Dump, anonymize bool) error {
 	s := &scrubber{key: []byte(rand.Text()), fields: map[reflect.Type]map[string]place{}}
 	if anonymize {
 		s.names = newPseudonyms(s.sum)
+		for _, o := range d.Objects {
+			if node, ok := o.(*corev1.Node); ok {
+				s.names.learnHosts(fmt.Sprint(node.Name, " ", node.Status.Addresses))
+			}
+		}
 	}
 	for i, o := range d.Objects {
 		scrubbed, err := s.builtIn(o)

@@ -138,6 +138,10 @@ func TestValuesAreHashedWhereverTheyOccur(t *testing.T) {
 		"apiVersion: v1, kind: Pod, spec: {ephemeralContainers: [" + container + "], volumes: [{name: v, csi: {volumeAttributes: {a: canary}}}]}, " +
 			"status: {containerStatuses: [{lastState: {terminated: {message: canary}}, state: {waiting: {message: canary}}}]}",
 		"apiVersion: v1, kind: PersistentVolume, spec: {mountOptions: [password=canary]}",
+		"apiVersion: apps/v1, kind: Deployment, status: {conditions: [{message: canary}]}",
+		"apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, webhooks: [{clientConfig: {url: 'https://a/canary'}}]",
+		"apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {annotations: {service.beta.kubernetes.io/api-key: canary, prometheus.io/param_a: canary, " +
+			"prometheus.io/path: '/m?a=canary', cert-manager.io/secret: canary, nginx.ingress.kubernetes.io/permanent-redirect: 'https://a/canary'}}",
 		"apiVersion: batch/v1, kind: CronJob, spec: {jobTemplate: {spec: {template: " + template + "}}}",
 		"apiVersion: apps/v1, kind: ControllerRevision, data: {spec: {template: " + template + "}}",
 		"apiVersion: argoproj.io/v1alpha1, kind: Rollout, spec: {template: " + template + "}",
@@ -147,6 +151,7 @@ func TestValuesAreHashedWhereverTheyOccur(t *testing.T) {
 	} {
 		applied, err := yaml.YAMLToJSON([]byte("{" + object + "}"))
 		check(t, err)
+		object, _, _ = strings.Cut(object, ", metadata: {annotations") // Those stay in the applied configuration.
 		documents = append(documents, fmt.Sprintf("{%s, metadata: {name: o%d, annotations: {%s: %[4]q, kapp.k14s.io/original: %[4]q, kubernetes.io/change-cause: canary}}}",
 			object, i, corev1.LastAppliedConfigAnnotation, applied))
 	}
@@ -237,6 +242,26 @@ func TestPseudonymsKeepRelations(t *testing.T) {
 	for _, name := range []string{"123456789012", "bücher", "Ünïcode", "jdoe", "deadbeef1234"} {
 		if got := p.replace("a-" + name); strings.Contains(got, name) {
 			t.Errorf("%s stays", name)
+		}
+	}
+}
+
+func TestAddressesAndLongNumbersAreReplacedInAnyPlace(t *testing.T) {
+	file := scrubbed(t, read(t, `
+apiVersion: v1
+kind: Node
+metadata: {name: node-203-0-113-77, annotations: {alpha.kubernetes.io/provided-node-ip: "2001:db8:4242::77,203.0.113.77"}}
+status: {addresses: [{address: "[2001:db8:4242::77]:80"}]}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: db-15-4-2-0}, spec: {nodeName: node-203-0-113-77, hostname: static-198-51-100-7.example.com}}
+---
+{apiVersion: example.com/v1, kind: A, metadata: {name: a}, spec: {account: 123456789012, ratio: -0.25, replicas: 3}}`), true)
+	for text, want := range map[string]bool{
+		"db8:4242": false, "203.0.113.77": false, "203-0-113-77": false, "198-51-100-7.": false, "123456789012": false,
+		"db-15-4-2-0": true, `"replicas":3`: true, ":-0.25": true,
+	} {
+		if strings.Contains(file, text) != want {
+			t.Errorf("%s stays: want %v\n%s", text, want, file)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -79,7 +80,18 @@ func (s *scrubber) walk(value any, at place) any {
 	if isValue(at) || at.t == nil && at.trust == noStrings { // YAML makes a number of a password without quotes.
 		return s.hash(fmt.Sprint(value))
 	}
+	if at.t == nil && s.names != nil { // A long number may be that of an account.
+		return json.Number(s.number(value))
+	}
 	return value
+}
+
+// number replaces the long runs of digits in an int64 or a float64.
+func (s *scrubber) number(value any) string {
+	if f, ok := value.(float64); ok {
+		return s.name(strconv.FormatFloat(f, 'f', -1, 64))
+	}
+	return s.name(fmt.Sprint(value))
 }
 
 func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
