@@ -29,7 +29,7 @@ func (a *app) importCommand() *cobra.Command {
 		Use:   "import -o FILE",
 		Short: "Read your cluster into a file for --cluster",
 		Long: `Read the objects of a live cluster into a file, from which --cluster starts a twin. It sends only get and list requests,
-one at a time. Where a kind is forbidden it goes on, and says what is missing.
+one at a time. Where a kind is forbidden it goes on, and says what is missing; only nodes are required.
 
 The values of Secrets, ConfigMaps, environment variables, commands and arguments become keyed hashes. The key is not stored.
 Names stay, unless you give --anonymize.
@@ -130,7 +130,7 @@ func countOf(d *dump.Dump, r *api.Resource) (n int) {
 
 func importNotes(d *dump.Dump) (notes []string) {
 	if countOf(d, api.Nodes) == 0 {
-		notes = append(notes, "there are no nodes in the file, so no twin can start from it: it takes the permission to list nodes")
+		notes = append(notes, "there are no nodes in the file, so no twin can start from it")
 	}
 	for _, n := range d.Notes() {
 		notes = append(notes, n.Message)

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -77,9 +76,6 @@ func (c *Cluster) Fetch(ctx context.Context, progress func(done, all int)) (*dum
 		}
 	}
 	source := "the cluster of the context " + c.Context
-	if !bytes.Contains(f.lists.Bytes(), []byte(`"metadata"`)) {
-		return nil, errors.New(source + " lets you list no objects: `fauxkube help import` has the permissions that are needed")
-	}
 	d, err := dump.Read(func(path string) ([]byte, error) {
 		if path != source {
 			return nil, fs.ErrNotExist
@@ -115,6 +111,9 @@ func (f *fetch) addKind(ctx context.Context, kind schema.GroupVersionKind) error
 
 // addGap notes the error of a list, or returns it if the import cannot go on.
 func (f *fetch) addGap(kind schema.GroupVersionKind, namespace string, err error) error {
+	if kind.GroupKind() == api.Nodes.GroupKind() && apierrors.IsForbidden(err) {
+		return fmt.Errorf("%w. No twin can start without nodes, so nothing was written: `fauxkube help import` has a role that is enough", err)
+	}
 	essential := kind.GroupKind() == api.Pods.GroupKind() || kind.GroupKind() == api.Nodes.GroupKind()
 	if err == nil || !isRefusal(err) || essential && !apierrors.IsForbidden(err) {
 		return err

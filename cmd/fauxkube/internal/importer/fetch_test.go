@@ -167,7 +167,8 @@ func TestFetch(t *testing.T) {
 		{"a token expires", expireOnce, everything},
 		{"only by namespace", refusing(403, "/api/v1/pods"), everything},
 		{"no Secrets", refusing(403, "/secrets"), "pods 3, others 4, custom [Database Shard NodePool], usage 1, gaps [{ Secret  true}]"},
-		{"no nodes", refusing(403, "/nodes"), "pods 3, others 4, custom [Database Shard NodePool], usage 1, gaps [{ Node  true}]"},
+		{"no nodes", refusing(403, "/nodes"), `the list of the kind Node in the context "test" failed: Forbidden. ` +
+			"No twin can start without nodes, so nothing was written: `fauxkube help import` has a role that is enough"},
 		{"one namespace is closed", refusing(403, "/api/v1/pods", "/bank/pods"), "pods 2, others 5, custom [NodePool], usage 1, gaps [{ Pod bank true}]"},
 		{"only the namespace of the context", refusing(403, "/api/v1/pods", "/namespaces"),
 			"pods 2, others 3, custom [NodePool], usage 1, gaps [{ Namespace  true} { Pod  true}]"},
