@@ -80,7 +80,7 @@ func (r *Report) AllNotes() []Note {
 	var all []Note
 	list := func(kind NoteKind, code Code, introduction string, names []string) {
 		if text := strings.Join(names, ", "); text != "" {
-			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + text})
+			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + firstNames(names)})
 		}
 	}
 	c := &r.Cluster
@@ -103,6 +103,16 @@ func (r *Report) AllNotes() []Note {
 		}
 	}
 	return all
+}
+
+// namesInNote is how many names the message of a note lists. Its subject has all of them.
+const namesInNote = 12
+
+func firstNames(names []string) string {
+	if len(names) <= namesInNote+1 {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:namesInNote], ", "), len(names)-namesInNote)
 }
 
 // noteKey is equal for the same note in runs with different seeds.
