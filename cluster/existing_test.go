@@ -131,7 +131,7 @@ func TestExisting(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *original){
 		"left alone": existingStaysStill, "foreign addresses": existingGetsAddresses, "volumes": existingVolumesMove, "broken": existingStaysBroken,
 		"control plane": existingHostsControlPlane, "copy of a node": existingNodeIsCopied, "usage": existingUsageApplies,
-		"budget with an empty selector": existingBudgetSelectsAll,
+		"no zones": existingWithoutZones, "budget with an empty selector": existingBudgetSelectsAll,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, o) })
 	}
@@ -270,4 +270,13 @@ func existingBudgetSelectsAll(t *testing.T, o *original) {
 		}
 		return nil
 	})
+}
+
+func existingWithoutZones(t *testing.T, o *original) {
+	o = with(o, func(n *corev1.Node) { delete(n.Labels, corev1.LabelTopologyZone) })
+	o = with(o, func(s *appsv1.StatefulSet) { s.Spec.Replicas = api.Ptr(int32(2)) })
+	w := o.start(t, o.prepare(t, nil))
+	if pod := w.pod("db-1"); !api.IsPodReady(pod) {
+		t.Errorf("the pod with a new volume is not ready: %v", pod.Status.Conditions)
+	}
 }

@@ -97,6 +97,9 @@ func (c *Cluster) addExistingDisks() {
 			c.disks[i].Adopt(*disk)
 		}
 	}
+	for _, disks := range c.disks {
+		disks.Reach = c.topology.Existing.cluster.ReachOf(disks.Driver)
+	}
 }
 
 // existingIPs returns the addresses of the existing nodes.

@@ -36,7 +36,7 @@ type Image struct {
 	ReadyIn   time.Duration // all probes fail until this long after the start
 	StopAfter time.Duration // time from SIGTERM to the exit; 0 means 1 s, and negative values mean none
 
-	RunFor        time.Duration // time after which the process exits by itself; 0 means never, or DefaultRunFor if the pod waits for it
+	RunFor        time.Duration // time after which the process exits by itself; 0 means never, or DefaultRunFor if the pod waits for it; negative values mean never
 	ExitCode      int32         // exit code after RunFor
 	TermExitCode  int32         // exit code after SIGTERM: 0, or 143 for a process without a signal handler. 0 is 143 if the pod waits for the process to finish
 	Crashes       int32         // only this number of attempts exit after RunFor; 0 means all

@@ -16,10 +16,25 @@ type Disks struct {
 	Driver string
 	// WithoutAttach means that volumes are mounted without being attached first, as network file systems are.
 	WithoutAttach bool
-	byName        map[string]*Disk
-	byID          map[string]*Disk
-	faults        []*Fault
+	// Reach says where new disks can be used.
+	Reach  Reach
+	byName map[string]*Disk
+	byID   map[string]*Disk
+	faults []*Fault
 }
+
+// Reach is the set of nodes that can use a disk.
+type Reach uint8
+
+// Values of Reach.
+const (
+	// InZone are the nodes in the zone of the one for which the disk was created.
+	InZone Reach = iota
+	// OnNode is that node alone.
+	OnNode
+	// Everywhere are all nodes. It is for clusters without zones.
+	Everywhere
+)
 
 // Disk is one of them.
 type Disk struct {

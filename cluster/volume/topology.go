@@ -76,6 +76,12 @@ func AddNodeLabels(labels map[string]string, driver, zone, region string) {
 func (d *Disks) AffinityFor(node *corev1.Node, allowed []corev1.TopologySelectorTerm) *corev1.VolumeNodeAffinity {
 	t, known := topologyOf(d.Driver)
 	keys := t.ofVolumes
+	switch d.Reach {
+	case Everywhere:
+		return nil
+	case OnNode:
+		keys = []string{corev1.LabelHostname}
+	}
 	for _, term := range allowed {
 		for _, e := range term.MatchLabelExpressions {
 			if !known && !slices.Contains(keys, e.Key) {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -21,6 +22,19 @@ type Driver struct {
 	// WithoutAttach means that its volumes are mounted without being attached first, as network file systems are.
 	WithoutAttach bool
 	Disks         []*volume.Disk
+}
+
+// ReachOf returns where the new disks of a driver can be used. Drivers for the disks of nodes are recognised by their names.
+func (c *Cluster) ReachOf(driver string) volume.Reach {
+	if slices.ContainsFunc([]string{"local", "hostpath", "lvm", "zfs"}, func(word string) bool { return strings.Contains(driver, word) }) {
+		return volume.OnNode
+	}
+	for _, n := range c.Nodes { //sim:unordered any one will do
+		if n.Object.Labels[volume.TopologyKey] != "" {
+			return volume.InZone
+		}
+	}
+	return volume.Everywhere
 }
 
 // attachVolumes attaches each disk to the nodes whose pods use it, and to no other. It replaces the VolumeAttachments.

@@ -40,7 +40,7 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 	if err != nil {
 		return err
 	}
-	if node == nil || node.Labels[volume.TopologyKey] == "" {
+	if node == nil || node.Labels[volume.TopologyKey] == "" && c.disks.Reach == volume.InZone {
 		return nil // The scheduler chooses another node.
 	}
 	c.recorder.Eventf(claim, corev1.EventTypeNormal, "Provisioning", "External provisioner is provisioning volume for claim %q", key)
@@ -100,6 +100,9 @@ func unsupported(claim *corev1.PersistentVolumeClaim) string {
 // zones. It returns nil if the chosen node is gone, and asks the scheduler for another one.
 func (c *Controller) nodeFor(t *sim.Task, claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) (*corev1.Node, error) {
 	name := claim.Annotations[claims.SelectedNode]
+	if name == "" && c.disks.Reach == volume.Everywhere {
+		return &corev1.Node{}, nil
+	}
 	if name == "" {
 		return c.spread(t, claim, class)
 	}
