@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -32,6 +33,8 @@ type Controller struct {
 	queue    *client.WorkQueue[string]
 	syncCost host.Op
 	compared comparisons
+	// spinning has the inputs of the last sync of the Deployments for which it did nothing but queue the next one.
+	spinning map[string]inputs
 
 	deployments, replicaSets, pods *client.Informer
 
@@ -41,7 +44,7 @@ type Controller struct {
 
 // New returns a controller that has not been started.
 func New(workers int) controller.Controller {
-	return &Controller{workers: workers, compared: comparisons{}}
+	return &Controller{workers: workers, compared: comparisons{}, spinning: map[string]inputs{}}
 }
 
 // Start implements controller.Controller.
@@ -74,17 +77,38 @@ type pass struct {
 	t   *sim.Task
 	d   *appsv1.Deployment
 	all []*appsv1.ReplicaSet
+	// spins is true if the sync has queued the next one, and the passing of time will not change its result.
+	spins bool
+}
+
+// inputs are the cached objects on which the sync of a rolling update depends.
+type inputs struct {
+	d          *appsv1.Deployment
+	candidates []*appsv1.ReplicaSet
+	// clock is the time of the sync. A fault can set the clock back.
+	clock time.Time
 }
 
 func (c *Controller) sync(t *sim.Task, key string) error {
 	found, ok := c.deployments.Get(api.SplitKey(key))
+	last := c.spinning[key]
+	delete(c.spinning, key)
 	if !ok {
 		return nil
 	}
 	s := &pass{Controller: c, t: t, d: found.(*appsv1.Deployment)}
 	candidates := c.candidates(s.d)
 	c.env.Process.Compute(t, c.syncCost, int64(len(candidates)))
+	if last.d == s.d && slices.Equal(last.candidates, candidates) && !c.env.Clock().Before(last.clock) {
+		c.spinning[key] = last
+		c.queue.AddRateLimited(key)
+		return nil
+	}
+	given := inputs{s.d, slices.Clone(candidates), c.env.Clock()}
 	err := s.run(candidates)
+	if s.spins && err == nil && c.env.Clock().Equal(given.clock) { // It has sent no request.
+		c.spinning[key] = given
+	}
 	if controller.IsNamespaceTerminating(err) {
 		return nil // Nothing more can be created there.
 	}
@@ -341,6 +365,7 @@ func (s *pass) syncRollout(newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet
 	case !ok:
 	case after < time.Second:
 		s.queue.AddRateLimited(key)
+		s.spins = isRollingUpdate(s.d) && condition(status.Conditions, appsv1.DeploymentProgressing).Reason == reasonReplicaSetAvailable
 	default:
 		// A second more, so that whole-second times do not make the check come too early.
 		s.queue.AddAfter(key, after+time.Second)
