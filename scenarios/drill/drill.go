@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -93,6 +94,8 @@ type drill struct {
 	tally    reports.Tally
 	// byTrial groups the findings of each kind of trial.
 	byTrial map[string]*reports.Tally
+	// topology is scenarios.Options.Topology for all runs.
+	topology func(*cluster.Topology)
 	// used has the entries of Options.Accept that a weakness has matched.
 	used map[*acceptance]bool
 }
@@ -102,7 +105,7 @@ func guarded[R any](d *drill, s *scenarios.Scenario, duration time.Duration, f f
 	o := &d.options
 	label := batch.Label{Run: fmt.Sprintf("drill of %s, seed %d", s.Metadata.Name, o.Seed), Repeat: o.Repeat, TraceName: s.Metadata.Name}
 	return batch.Guard(label, func(watch func(*sim.Simulation)) (none R, err error) {
-		run, err := scenarios.Start(s, scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags, Duration: duration})
+		run, err := scenarios.Start(s, scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags, Duration: duration, Topology: d.topology})
 		if err != nil {
 			return none, err
 		}
@@ -136,7 +139,7 @@ func (d *drill) survey(ctx context.Context, run *scenarios.Execution) ([]trial, 
 	if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return w.autoscaler != "" }) {
 		rest = max(rest, run.Simulation().Now().Duration()) // By then they had scaled down what is idle.
 	}
-	trials := r.plan(run.Cluster(), d.scenario.Spec.Cluster.ControlPlane.External)
+	trials := r.plan(run.Cluster(), isExternal(run.Cluster().Topology().ControlPlane))
 	for i := range trials {
 		trials[i].rest = rest
 	}

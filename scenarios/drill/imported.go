@@ -62,6 +62,7 @@ func runImported(ctx context.Context, s *scenarios.Scenario, o Options) (*Result
 // survey does the first run, in which nothing is tried, and plans the trials.
 func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDrill, error) {
 	d := &clusterDrill{drill: newDrill(s, o), pools: map[string]scenarios.TwinPool{}}
+	d.topology = withoutStandbys
 	twin, err := scenarios.TwinOf(s)
 	if err != nil {
 		return nil, err
@@ -88,6 +89,17 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 			return d, nil
 		})
 	})
+}
+
+// isExternal reports whether the control plane runs on none of the nodes.
+func isExternal(c cluster.ControlPlane) bool { return c.Headless && len(c.Hosts) == 0 }
+
+// withoutStandbys gives an external control plane one host, unless the scenario sizes it. No trial touches it, and its replicas would
+// take much of the time of each run.
+func withoutStandbys(t *cluster.Topology) {
+	if c := &t.ControlPlane; isExternal(*c) && c.APIServers+c.EtcdMembers == 0 {
+		c.APIServers, c.EtcdMembers = 1, 1
+	}
 }
 
 // isRearrangement reports whether a change alters what a trial would find. Jobs come and go all the time, and do not count.
