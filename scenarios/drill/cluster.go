@@ -1,9 +1,16 @@
 package drill
 
-import "github.com/fauxkube/fauxkube/reports"
+import (
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
 
 // Cluster is the part of a Result that only the drill of an imported cluster has. Workloads are named as in Workload.Name.
 type Cluster struct {
+	// Time is when the cluster was read, and ServerVersion is that of its API server, if it is known.
+	Time          time.Time `json:"time,omitzero"`
+	ServerVersion string    `json:"serverVersion,omitempty"`
 	// Nodes are the nodes before any trial, sorted by name.
 	Nodes []Node `json:"nodes"`
 	// Trials are those that were run: losses of nodes, zones and pools, then upgrades, then roll-outs.

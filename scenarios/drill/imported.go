@@ -26,6 +26,7 @@ type clusterDrill struct {
 	plan   []clusterTrial
 	// pools are those of the dump, by name.
 	pools map[string]scenarios.TwinPool
+	twin  scenarios.Twin
 	// baseline is nil unless the drill is compared with another one.
 	baseline   *baseline
 	weaknesses []weakness
@@ -67,7 +68,8 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 	if err != nil {
 		return nil, err
 	}
-	for _, pool := range api.Deref(twin, scenarios.Twin{}).Pools {
+	d.twin = api.Deref(twin, scenarios.Twin{})
+	for _, pool := range d.twin.Pools {
 		d.pools[pool.Name] = pool
 	}
 	return batch.Promptly(ctx, func(ctx context.Context) (*clusterDrill, error) {
@@ -139,6 +141,7 @@ func (d *clusterDrill) takeStock(c *cluster.Cluster, report *reports.Report) {
 	d.inventory = takeInventory(c.Store())
 	r.inventory = d.inventory
 	r.Cluster = &Cluster{Nodes: nodesOf(c), Trials: []Trial{}, TiedVolumes: d.inventory.tiedVolumes(c.Store()), Compared: known != nil}
+	r.Cluster.Time, r.Cluster.ServerVersion = d.twin.Time, d.twin.ServerVersion
 	for i := range r.Cluster.Nodes {
 		for _, pool := range d.pools { //sim:unordered a node is in one pool
 			if n := &r.Cluster.Nodes[i]; n.Pool == pool.Name || slices.Contains(pool.Nodes, n.Name) { // The simulation has no pools of control-plane hosts.

@@ -163,7 +163,11 @@ func (p *page) verdict() (state, headline string) {
 func (p *page) addFacts() {
 	r := p.result
 	nodes, trials := layout.Count(r.Nodes, "node"), layout.Count(r.Trials, "trial")
+	taken := ""
 	if c := r.Cluster; c != nil {
+		if !c.Time.IsZero() {
+			taken = strings.TrimSpace(c.ServerVersion + " as of " + c.Time.UTC().Format("2006-01-02 15:04 MST"))
+		}
 		zones := map[string]bool{}
 		for _, n := range c.Nodes {
 			zones[n.Zone] = true
@@ -175,7 +179,7 @@ func (p *page) addFacts() {
 			trials += fmt.Sprintf(", which stand for %d", c.Covered)
 		}
 	}
-	p.Facts = slices.DeleteFunc([]string{p.Name, nodes, trials}, func(fact string) bool { return fact == "" })
+	p.Facts = slices.DeleteFunc([]string{p.Name, taken, nodes, trials}, func(fact string) bool { return fact == "" })
 }
 
 func (p *page) addConclusions(c *Cluster) {

@@ -85,7 +85,7 @@ func TestPageVerdict(t *testing.T) {
 func TestPageShowsConclusionsAndNotes(t *testing.T) {
 	page := pageOf(t, pageResult(""))
 	for _, want := range []string{
-		"1 trial, which stand", "1 of 2</b> workloads survive", "1 down for good", "0 of 1, never", "1 of 2, after 5m50s", `<a href="#trial-0">node a</a>`,
+		"1 trial, which stand", "1 of 2</b> workloads are harmed", "1 down for good", "0 of 1, never", "1 of 2, after 5m50s", `<a href="#trial-0">node a</a>`,
 		"allows nothing", "blocked at 1 node; otherwise 6m40s", "advice", "an assumption", "a note of a new kind",
 	} {
 		if !strings.Contains(page, want) {

@@ -13,6 +13,8 @@ type card struct {
 	// Workloads is the number of those that were tried. Harms counts them by the worst that happened to them, the worst first.
 	Workloads, Survivors int
 	Harms                []harmCount
+	// Harmed are those that do not survive. The harm to NotCounted of them could not be avoided.
+	Harmed, NotCounted int
 	// Worse is the number of workloads that a change makes worse.
 	Worse int
 	// Warning is a harm to the cluster rather than to a workload.
@@ -47,7 +49,7 @@ type cell struct {
 func (h Harm) words() string {
 	return map[Harm]string{
 		HarmDown: "down for good", HarmOutage: "down for a time", HarmDegraded: "short of replicas for good", HarmBlocks: "blocking or stuck",
-		HarmUnknown: "not simulated", HarmInterrupted: "short of replicas for a time", HarmNone: "not affected",
+		HarmUnknown: "recovery not simulated", HarmInterrupted: "short of replicas for a time", HarmNone: "not affected",
 	}[h]
 }
 
@@ -99,12 +101,12 @@ func (p *page) addWorkloads() {
 			if o == nil {
 				continue
 			}
-			harm := slices.MaxFunc(harmsOf(*o, w.Replicas), compareHarms)
+			harm := w.shown(slices.MaxFunc(harmsOf(*o, w.Replicas), compareHarms))
 			row.add(i, &cell{
 				Outcome: *o, Harm: harm, Text: outcomeText(*o, w.Replicas), Mark: outcomeMark(*o, harm), Link: p.link(o.Trial, o.Target),
 				fails: failing[trialID{string(trialKinds[o.Trial]), w.Name}],
 			})
-			harm = worseHarm(harm, gravest[trialID{c.Trial, w.Name}]) // The outcome that fails the drill need not be the worst.
+			harm = worseHarm(harm, w.shown(gravest[trialID{c.Trial, w.Name}])) // The outcome that fails the drill need not be the worst.
 			row.gravest = worseHarm(row.gravest, harm)
 			c.add(*o, harm)
 		}
@@ -112,6 +114,14 @@ func (p *page) addWorkloads() {
 	}
 	p.rankWorkloads()
 	p.addWarnings()
+}
+
+// shown returns the harm that the page names. It does not say that an outage ends if the operator that would end it is not simulated.
+func (w *Workload) shown(h Harm) Harm {
+	if h == HarmOutage && w.NotSimulated {
+		return HarmUnknown
+	}
+	return h
 }
 
 func worseHarm(a, b Harm) Harm { return slices.MaxFunc([]Harm{a, b}, compareHarms) }
@@ -132,6 +142,9 @@ func (c *card) add(o Outcome, harm Harm) {
 	if harm.rank() <= HarmInterrupted.rank() {
 		c.Survivors++
 		return
+	}
+	if c.Harmed++; o.Unavoidable {
+		c.NotCounted++
 	}
 	i, found := slices.BinarySearchFunc(c.Harms, harm, func(h harmCount, harm Harm) int { return compareHarms(harm, h.Harm) })
 	if !found {
