@@ -35,7 +35,7 @@ func (f *filler) room(twin *scenarios.Twin) *Room {
 	further = further[min(f.before, len(further)):]
 	sample := cmp.Or(f.sample, &corev1.Pod{Spec: f.template.Spec})
 	r := &Room{
-		Version: RoomVersion, Workload: nameOf(f.Object), Replicas: f.before, More: len(further), Stop: *f.stop,
+		Version: RoomVersion, Workload: nameOf(f.Object), Replicas: f.before, Wanted: wanted(f.Object), Unplaced: wanted(f.Object) - len(f.bound()), More: len(further), Stop: *f.stop,
 		Requests: resourcehelper.PodRequests(sample, resourcehelper.PodResourcesOptions{}), Pools: []PoolRoom{}, Nodes: []NodeRoom{},
 	}
 	more, reasons, poolOf := map[string]int{}, f.reasonsByNode(), poolsByNode(twin)
@@ -91,9 +91,7 @@ func (f *filler) notes(r *Room, twin *scenarios.Twin) (notes []reports.Note) {
 		}
 	}
 	add(len(unrequested) > 0, reports.Remark, codeNoRequests, "a replica requests no %s, so the count ignores what it uses of that", strings.Join(unrequested, " and no "))
-	has := len(f.bound())
-	add(has < wanted(f.Object), reports.Remark, codeLacksReplicas, "%d of the %s that the workload wants have no node; they come before further ones",
-		wanted(f.Object)-has, layout.Count(wanted(f.Object), "replica"))
+	add(r.Unplaced > 0, reports.Remark, codeLacksReplicas, "the workload wants %s, and lacks a node for %d", layout.Count(r.Wanted, "replica"), r.Unplaced)
 	pending, lower := f.otherPods()
 	add(pending > 0, reports.Remark, codeOthersPending, "other workloads have %s without a node; the scheduler has tried them first, and no room is kept for them", layout.Count(pending, "pod"))
 	add(lower > 0 && r.Stop.Cause == StopScheduler, reports.Remark, codeNoPreemption,
@@ -105,7 +103,7 @@ func (f *filler) notes(r *Room, twin *scenarios.Twin) (notes []reports.Note) {
 		h := o.(*autoscalingv2.HorizontalPodAutoscaler)
 		if target := h.Spec.ScaleTargetRef; target.Name == f.GetName() && target.Kind == api.ResourceOf(f.Object).Kind {
 			reach := "all of which fit"
-			if short := int(h.Spec.MaxReplicas) - r.Replicas - r.More; short > 0 || has < f.before && r.More == 0 {
+			if short := int(h.Spec.MaxReplicas) - r.Replicas - r.More; short > 0 || r.Unplaced > 0 && r.More == 0 {
 				reach = "not all of which fit"
 			}
 			add(r.Stop.Cause != StopLimit, reports.Remark, codePodAutoscaler, "%s scales the workload to at most %s, %s", nameOf(h), layout.Count(int(h.Spec.MaxReplicas), "replica"), reach)

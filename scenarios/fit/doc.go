@@ -19,8 +19,8 @@
 //
 // Nodes looks for a sizing: a type and a number of nodes for each pool. Simulations are expensive, so bounds propose the sizings: sums of
 // requests that the nodes must offer as they are, without their largest node, and without each zone. A bound never asks for more than
-// today's nodes offer. Only a drill can accept a sizing. While the search goes on, the drill has only the worst losses; the winner then
-// gets all, and if it fails, the search continues.
+// today's nodes offer. Only a drill can accept a sizing. While the search goes on, the drill has only the losses of zones; the winner then
+// gets those of its nodes, and if it fails, the search continues.
 //
 //	nodes.go       Nodes, and the drills
 //	pools.go       the pools, their other types, and what those cost

@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// group is the running pods of one controller that have the same requests and may use the same nodes.
+// group is the running pods of one workload that have the same requests and may use the same nodes.
 type group struct {
 	name    string
 	count   int64
@@ -35,14 +36,15 @@ const fewPerNode = 4
 // resident is a pod on a node, with what the scheduler requires of another node for it.
 type resident struct {
 	*corev1.Pod
-	node    *corev1.Node
-	request amounts
+	node     *corev1.Node
+	workload string
+	request  amounts
 	// volumes are the node affinities of its volumes.
 	volumes []*corev1.NodeSelector
 }
 
 func newResident(pod *corev1.Pod, node *corev1.Node, store *cluster.Store) *resident {
-	r := &resident{Pod: pod, node: node, request: amountsOf(resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}))}
+	r := &resident{Pod: pod, node: node, workload: workloadOf(pod, store), request: amountsOf(resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}))}
 	r.request[corev1.ResourcePods] = 1
 	for i := range pod.Spec.Volumes {
 		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
@@ -105,12 +107,16 @@ func (r *resident) isExclusive() bool {
 	})
 }
 
-// owner names the pod's controller, or the pod if it has none.
-func (r *resident) owner() string {
-	if owner := api.ControllerOf(&r.ObjectMeta); owner != nil {
-		return api.ObjectName(owner.Kind, r.Namespace, owner.Name)
+// workloadOf names a pod's Deployment, or else its controller, or else the pod.
+func workloadOf(pod *corev1.Pod, store *cluster.Store) string {
+	owner := api.ControllerOf(&pod.ObjectMeta)
+	if owner == nil {
+		return nameOf(pod)
 	}
-	return nameOf(r.Pod)
+	if set, ok := store.Get(api.ReplicaSets, api.Key(pod.Namespace, owner.Name)); ok && set.GetUID() == owner.UID {
+		owner = cmp.Or(api.ControllerOf(api.Meta(set)), owner)
+	}
+	return api.ObjectName(owner.Kind, pod.Namespace, owner.Name)
 }
 
 // addGroups sorts the pods of all pools into groups.
@@ -118,10 +124,10 @@ func (m *model) addGroups() {
 	groups := map[string]*group{}
 	for _, p := range m.pools {
 		for _, r := range p.residents {
-			key := fmt.Sprint(r.owner(), r.request, r.volumes, r.Spec.NodeSelector, r.Spec.Affinity)
+			key := fmt.Sprint(r.workload, r.request, r.volumes, r.Spec.NodeSelector, r.Spec.Affinity)
 			g := groups[key]
 			if g == nil {
-				g = &group{name: r.owner(), request: r.request, exclusive: r.isExclusive()}
+				g = &group{name: r.workload, request: r.request, exclusive: r.isExclusive()}
 				g.large = amountsOf(r.node.Status.Allocatable).times(r.request) < fewPerNode
 				m.findCells(g, r)
 				groups[key], m.groups = g, append(m.groups, g)

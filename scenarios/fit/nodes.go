@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -22,7 +23,7 @@ func Nodes(ctx context.Context, s *scenarios.Scenario, o Options) (*Plan, error)
 	if err = cmp.Or(err, checkForNodes(s, twin)); err != nil {
 		return nil, err
 	}
-	j := &judge{ctx: ctx, options: o, today: *s}
+	j := &judge{ctx: ctx, options: o, today: *s, baselines: map[drill.TrialKind]*drill.Result{}}
 	if twin.Autoscaler != "" || s.Spec.Cluster.Autoscaler != "" {
 		j.today.Spec.Cluster.Autoscaler = cluster.NoAutoscaler
 	}
@@ -72,8 +73,10 @@ type judge struct {
 	options Options
 	today   scenarios.Scenario
 	model   *model
-	// baseline is the drill of today's cluster. It is nil until there is a sizing to compare with it.
-	baseline *drill.Result
+	// baselines are the drills of today's cluster. Each is run when a sizing needs it.
+	baselines map[drill.TrialKind]*drill.Result
+	// notReady has the findings of a drill in which today's cluster was not ready.
+	notReady []reports.Finding
 	tried    []*attempt
 	// left is the number of sizings that may still be simulated. ranOut is true if the search has asked for more.
 	left   int
@@ -86,35 +89,51 @@ type judge struct {
 type attempt struct {
 	sizing sizing
 	afresh bool
-	result *drill.Result
+	// results has its last drill of each kind.
+	results map[drill.TrialKind]*drill.Result
 }
 
-func (a *attempt) confirmed() bool { return !a.result.Failed() && a.result.Cluster.LeftOut == 0 }
+// losses are the kinds of trials that a sizing must pass.
+var losses = []drill.TrialKind{drill.ZoneLoss, drill.NodeLoss}
+
+func (a *attempt) failures() (findings []reports.Finding) {
+	for _, kind := range losses {
+		findings = append(findings, failures(a.results[kind])...)
+	}
+	return findings
+}
+
+func (a *attempt) confirmed() bool {
+	nodes := a.results[drill.NodeLoss]
+	return len(a.failures()) == 0 && nodes != nil && nodes.Cluster.LeftOut == 0
+}
 
 const (
-	// screenedNodes is the number of nodes, those that carry most, whose loss is tried while the search goes on.
+	// screenedNodes is the number of nodes, those that carry most, whose loss is tried while the search goes on in a single zone.
 	screenedNodes = 2
-	// triesAfterFailure are added when the best sizing fails in the whole drill, up to mostRounds times.
+	// triesAfterFailure are added when the best sizing fails at the loss of a node, up to mostRounds times.
 	triesAfterFailure, mostRounds = 2, 4
 )
 
-// findBest returns the cheapest sizing that it can confirm. The search tries only the worst losses, and its result then gets all.
+func (j *judge) stopped() bool { return j.err != nil || len(j.notReady) > 0 }
+
+// findBest returns the cheapest sizing that it can confirm. The search tries only the worst losses, and its result then gets the others.
 func (j *judge) findBest(tries int) sizing {
 	j.left = tries
-	for round := 0; j.err == nil; round++ {
+	for round := 0; !j.stopped(); round++ {
 		s := &search{model: j.model, passes: j.screen, best: j.model.today()}
 		for _, a := range j.tried {
 			s.try(a.sizing)
 		}
 		s.run()
 		a := j.find(s.best)
-		if a == nil || j.err != nil {
+		if a == nil {
 			break
 		}
 		if !a.confirmed() {
-			j.simulate(a, 0)
+			j.simulate(a, drill.NodeLoss, 0)
 		}
-		if j.err == nil && a.confirmed() {
+		if !j.stopped() && a.confirmed() {
 			return a.sizing
 		}
 		if round < mostRounds {
@@ -131,46 +150,59 @@ func (j *judge) find(l sizing) *attempt {
 	return nil
 }
 
-// screen reports whether a sizing passes the worst losses. Only the pods of removed nodes move, as when those are drained. If they find no
-// room, all pods are placed afresh.
+// screen reports whether a sizing passes the worst losses: those of the zones, or of the fullest nodes if there is one zone. Only the pods
+// of removed nodes move, as when those are drained. If they find no room, all pods are placed afresh.
 func (j *judge) screen(l sizing) bool {
-	a := j.find(l)
-	if a == nil {
-		if j.ranOut = j.ranOut || j.left == 0; j.left == 0 || !j.hasBaseline() {
-			return false
-		}
-		a, j.left = &attempt{sizing: l}, j.left-1
-		trials := len(j.model.zones) + screenedNodes
-		j.simulate(a, trials)
-		if keepsNodes := func(c choice) bool { return c.offer == nil && c.count > 0 }; j.err == nil && a.result.NotReady != nil && slices.ContainsFunc(l, keepsNodes) {
-			a.afresh = true
-			j.simulate(a, trials)
-		}
-		if j.err != nil {
-			return false
-		}
-		j.tried = append(j.tried, a)
+	if a := j.find(l); a != nil {
+		return len(a.failures()) == 0
 	}
-	return j.err == nil && !a.result.Failed()
+	if j.left == 0 {
+		j.ranOut = true
+		return false
+	}
+	j.left--
+	a, kind, trials := &attempt{sizing: l, results: map[drill.TrialKind]*drill.Result{}}, drill.ZoneLoss, 0
+	if len(j.model.zones) == 1 {
+		kind, trials = drill.NodeLoss, screenedNodes
+	}
+	j.simulate(a, kind, trials)
+	keepsNodes := func(c choice) bool { return c.offer == nil && c.count > 0 }
+	if !j.stopped() && a.results[kind].NotReady != nil && slices.ContainsFunc(l, keepsNodes) {
+		a.afresh = true
+		j.simulate(a, kind, trials)
+	}
+	if j.stopped() {
+		return false
+	}
+	j.tried = append(j.tried, a)
+	return len(a.failures()) == 0
 }
 
-// hasBaseline drills today's cluster if that has not been done, and reports whether sizings can be compared with it.
-func (j *judge) hasBaseline() bool {
-	if j.baseline == nil && j.err == nil {
-		j.progress("today's cluster")
-		j.baseline, j.err = drill.Run(j.ctx, &j.today, j.drillOptions())
+// simulate drills a sizing with at most a number of trials of a kind, or with all if that is 0.
+func (j *judge) simulate(a *attempt, kind drill.TrialKind, trials int) {
+	o := drill.Options{
+		Seed: j.options.Seed, Repeat: j.options.Repeat, Batch: batch.Options{Jobs: j.options.Jobs}, Skip: func(k drill.TrialKind) bool { return k != kind },
 	}
-	return j.err == nil && j.baseline.NotReady == nil
+	if j.baselines[kind] == nil && !j.stopped() {
+		j.baselines[kind] = j.drill("today's cluster", &j.today, o)
+		if j.err == nil && j.baselines[kind].NotReady != nil {
+			j.notReady = failures(j.baselines[kind])
+		}
+	}
+	if !j.stopped() {
+		s := j.today
+		s.Spec.Cluster = j.clusterOf(a)
+		o.Baseline, o.StopAtFailure, o.MaxTrials = j.baselines[kind], true, trials
+		a.results[kind] = j.drill(j.model.describeSizing(a.sizing), &s, o)
+	}
 }
 
-// simulate drills a sizing with at most a number of trials, or with all if that is 0.
-func (j *judge) simulate(a *attempt, trials int) {
-	j.progress(j.model.describeSizing(a.sizing))
-	s := j.today
-	s.Spec.Cluster = j.clusterOf(a)
-	o := j.drillOptions()
-	o.Baseline, o.StopAtFailure, o.MaxTrials = j.baseline, true, trials
-	a.result, j.err = drill.Run(j.ctx, &s, o)
+func (j *judge) drill(what string, s *scenarios.Scenario, o drill.Options) (result *drill.Result) {
+	if report := j.options.Progress; report != nil {
+		o.Progress = func(done, of int) { report(fmt.Sprintf("%s: %d of %d trials", what, done, of)) }
+	}
+	result, j.err = drill.Run(j.ctx, s, o)
+	return result
 }
 
 // clusterOf describes the cluster of a sizing.
@@ -189,22 +221,9 @@ func (j *judge) clusterOf(a *attempt) format.ClusterSpec {
 	return c
 }
 
-func (j *judge) drillOptions() drill.Options {
-	return drill.Options{
-		Seed: j.options.Seed, Repeat: j.options.Repeat, Batch: batch.Options{Jobs: j.options.Jobs},
-		Skip: func(k drill.TrialKind) bool { return k != drill.NodeLoss && k != drill.ZoneLoss },
-	}
-}
-
-func (j *judge) progress(what string) {
-	if j.options.Progress != nil {
-		j.options.Progress(what)
-	}
-}
-
-// failures returns the findings that fail a drill.
+// failures returns the findings that fail a drill, which may be nil.
 func failures(r *drill.Result) (findings []reports.Finding) {
-	for _, f := range r.Findings {
+	for _, f := range api.Deref(r, drill.Result{}).Findings {
 		if f.Excuse == "" {
 			findings = append(findings, f.Finding)
 		}

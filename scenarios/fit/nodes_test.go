@@ -49,6 +49,7 @@ func TestBoundsGiveTheFewestNodes(t *testing.T) {
 		{"two nodes in the zone of a selector", nine().replicaSet("web", podSpec("1", "nodeSelector: {topology.kubernetes.io/zone: b}"), "", "w-1"), []int{4}},
 		{"a tainted pool", nine().pool("t", 3, "", taint).replicaSet("web", podSpec("1", toleration), "", "t-0"), []int{2, 0}},
 		{"spot nodes replace no others", nine().pool("s", 3, "eks.amazonaws.com/capacityType: SPOT", "").replicaSet("web", podSpec("1", ""), "", on(5)...), []int{2, 2}},
+		{"an assumed node stays", nine().replicaSet("web", podSpec("1", ""), "", "w-0", "unknown"), []int{2, 1}},
 		{"the control plane stays", nine().pool("c", 3, `node-role.kubernetes.io/control-plane: ""`, taint).replicaSet("web", podSpec("1", ""), "", on(2)...), []int{3, 2}},
 	} {
 		s := &search{model: modelOfDump(t, c.dump)}

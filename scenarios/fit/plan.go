@@ -27,6 +27,8 @@ type Plan struct {
 	Smaller bool `json:"smaller"`
 	Today   Size `json:"today"`
 	Found   Size `json:"found"`
+	// PendingPods had no node at import. No room is provided for them.
+	PendingPods int `json:"pendingPods,omitempty"`
 	// SavedPerMonth is in dollars. It is the sum over the pools whose prices are known, and absent if no such pool changes.
 	SavedPerMonth *float64   `json:"savedPerMonth,omitempty"`
 	Pools         []PoolPlan `json:"pools"`
@@ -163,18 +165,15 @@ func (m *model) describeSizing(l sizing) string {
 // plan describes the result of the search.
 func (j *judge) plan(best sizing, t *scenarios.Twin) *Plan {
 	m, winner := j.model, j.find(best)
-	if j.baseline == nil {
-		j.baseline = &drill.Result{}
-	}
+	p := &Plan{Version: PlanVersion, Findings: j.notReady, Smaller: winner != nil, Candidates: []Candidate{}, Exhausted: j.ranOut}
 	if winner == nil {
-		winner = &attempt{sizing: best, result: j.baseline}
+		winner = &attempt{sizing: best, results: j.baselines}
 	}
-	p := &Plan{
-		Version: PlanVersion, Smaller: winner.result != j.baseline, PlaceAfresh: winner.afresh, Trials: trialsOf(winner.result),
-		Candidates: []Candidate{}, Exhausted: j.ranOut, cluster: j.clusterOf(winner),
-	}
-	if j.baseline.NotReady != nil {
-		p.Findings = failures(j.baseline)
+	p.PlaceAfresh, p.cluster = winner.afresh, j.clusterOf(winner)
+	for _, b := range t.Broken {
+		if b.Reason == twin.PodPending {
+			p.PendingPods++
+		}
 	}
 	var today, found []Size
 	today, p.Today = m.sizes(m.today())
@@ -194,28 +193,34 @@ func (j *judge) plan(best sizing, t *scenarios.Twin) *Plan {
 	for _, a := range j.tried {
 		p.Candidates = append(p.Candidates, j.candidate(a))
 	}
-	p.Notes = distinct(j.notes(best, t), notesOf(&j.today, t), slices.DeleteFunc(slices.Clone(winner.result.Notes), func(n reports.Note) bool {
-		// The plan itself says what was not tried and which prices it uses. Remarks of a drill are about weaknesses.
-		return n.Kind == reports.Remark || n.Code == drill.CodeNotTried || n.Code == codePricesEstimated
-	}))
+	p.Notes = distinct(j.notes(best, t), notesOf(&j.today, t))
+	for _, kind := range losses {
+		if result := winner.results[kind]; result != nil {
+			p.addDrill(result)
+		}
+	}
 	return p
 }
 
-func trialsOf(r *drill.Result) (t Trials) {
+// addDrill adds the trials and the assumptions of a drill. The plan itself says what was not tried and which prices it uses, and a drill's
+// remarks are about weaknesses.
+func (p *Plan) addDrill(r *drill.Result) {
 	for _, trial := range api.Deref(r.Cluster, drill.Cluster{}).Trials {
-		if t.Runs++; trial.Kind == drill.ZoneLoss {
-			t.Zones += 1 + len(trial.Equivalent)
+		if p.Trials.Runs++; trial.Kind == drill.ZoneLoss {
+			p.Trials.Zones += 1 + len(trial.Equivalent)
 		} else {
-			t.Nodes += 1 + len(trial.Equivalent)
+			p.Trials.Nodes += 1 + len(trial.Equivalent)
 		}
 	}
-	return t
+	p.Notes = distinct(p.Notes, slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool {
+		return n.Kind == reports.Remark || n.Code == drill.CodeNotTried || n.Code == codePricesEstimated
+	}))
 }
 
 func (j *judge) candidate(a *attempt) Candidate {
 	c := Candidate{PlaceAfresh: a.afresh, Result: Screened}
 	c.Pools, c.Total = j.model.sizes(a.sizing)
-	if findings := failures(a.result); len(findings) > 0 {
+	if findings := a.failures(); len(findings) > 0 {
 		c.Result, c.Finding = Failed, &findings[0]
 	} else if a.confirmed() {
 		c.Result = Passed
@@ -236,7 +241,7 @@ func (j *judge) limitOf(l sizing, i int) string {
 	if b := j.model.violated(fewer, 0); b != nil {
 		return "one node fewer leaves " + j.model.describe(b)
 	}
-	if a := j.find(fewer); a != nil && a.result.Failed() {
+	if a := j.find(fewer); a != nil && len(a.failures()) > 0 {
 		return "with one node fewer, " + j.candidate(a).Finding.String()
 	}
 	return ""
@@ -275,8 +280,8 @@ func (j *judge) notes(best sizing, t *scenarios.Twin) (notes []reports.Note) {
 	add(unrequested > 0, reports.Assumed, codeNoRequests, "the cluster has %s without a request for CPU or for memory; no room is kept for what is not requested", layout.Count(unrequested, "pod"))
 	add(spot, reports.Remark, codeSpotAndMove, "pods of removed nodes may move to spot nodes, unless selectors or taints keep them away")
 	add(t.Autoscaler != "", reports.Skipped, codeNoAutoscaler, "%s is turned off in all runs: the nodes must survive a loss without new ones", t.Autoscaler)
-	weak := len(failures(j.baseline))
-	add(weak > 0 && j.baseline.NotReady == nil, reports.Remark, codeWeakToday,
+	weak := len((&attempt{results: j.baselines}).failures())
+	add(weak > 0 && len(j.notReady) == 0, reports.Remark, codeWeakToday,
 		"today's cluster fails these trials with %s, which smaller ones may have too; fauxkube drill shows them", layout.Count(weak, "finding"))
 	return notes
 }

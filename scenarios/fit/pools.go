@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/workloads/prices"
@@ -71,6 +72,9 @@ func newModel(t *scenarios.Twin, store *cluster.Store, keepTypes, ownTable bool)
 	}
 	for _, described := range t.Pools {
 		p := newPool(described, store, onNode)
+		if slices.ContainsFunc(t.Notes, p.hasAssumedNode) {
+			p.fixed = "the dump lacks the size of a node, so it is only assumed"
+		}
 		if p.fixed == "" && !keepTypes {
 			offers, err := t.Offers(p.Name)
 			if err != nil {
@@ -92,6 +96,12 @@ func newModel(t *scenarios.Twin, store *cluster.Store, keepTypes, ownTable bool)
 	m.addGroups()
 	m.addBounds()
 	return m, nil
+}
+
+// hasAssumedNode reports whether a note of the twin says that it has invented one of the pool's nodes, or its capacity.
+func (p *pool) hasAssumedNode(n reports.Note) bool {
+	return (n.Code == "twin-nodes-assumed" || n.Code == "twin-capacity-assumed") &&
+		slices.ContainsFunc(n.Objects, func(node reports.Ref) bool { return slices.Contains(p.Nodes, node.Name) })
 }
 
 // systemPoolLabel marks the pools of which AKS requires one node.

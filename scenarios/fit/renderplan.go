@@ -21,7 +21,7 @@ func (p *Plan) WriteTerminal(w io.Writer, screen reports.Screen) error {
 			lines = append(lines, layout.Wrap(f.String(), "  ", "    ", screen.Width)...)
 		}
 	} else {
-		lines = paragraph(paragraph(wrap(p.headline()), p.table(screen.Width)), p.limits(screen.Width))
+		lines = paragraph(paragraph(wrap(p.headline()+p.pending()), p.table(screen.Width)), p.limits(screen.Width))
 		lines = paragraph(paragraph(lines, wrap(p.requirement())), wrap(p.effort()))
 	}
 	if screen.Verbose {
@@ -48,6 +48,13 @@ func (p *Plan) headline() string {
 		return text + fmt.Sprintf(" That saves %s of %s a month.", dollars(p.SavedPerMonth), dollars(p.Today.PerMonth))
 	}
 	return text + fmt.Sprintf(" That saves %s a month in the pools whose prices are known.", dollars(p.SavedPerMonth))
+}
+
+func (p *Plan) pending() string {
+	if p.PendingPods == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" No room is provided for %s.", layout.Count(p.PendingPods, "pending pod"))
 }
 
 func dollars(amount *float64) string {
@@ -113,8 +120,15 @@ func (p *Plan) requirement() string {
 	if !p.Smaller {
 		who = "Today's cluster was tried with"
 	}
-	text += fmt.Sprintf("%s the loss of %s and of %s, in %s. Upgrades, roll-outs and losses of pools were not tried.",
-		who, layout.Count(p.Trials.Nodes, "node"), layout.Count(p.Trials.Zones, "zone"), layout.Count(p.Trials.Runs, "run"))
+	var lost []string
+	if p.Trials.Nodes > 0 {
+		lost = append(lost, layout.Count(p.Trials.Nodes, "node"))
+	}
+	if p.Trials.Zones > 0 {
+		lost = append(lost, layout.Count(p.Trials.Zones, "zone"))
+	}
+	text += fmt.Sprintf("%s the loss of %s, one at a time, in %s. Upgrades, roll-outs and losses of pools were not tried.",
+		who, strings.Join(lost, " and of "), layout.Count(p.Trials.Runs, "run"))
 	if p.PlaceAfresh {
 		text += " All pods must be scheduled anew: draining the removed nodes alone leaves some without room."
 	}

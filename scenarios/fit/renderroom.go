@@ -66,6 +66,9 @@ func (r *Room) headline() string {
 	if r.Replicas > 0 {
 		text += fmt.Sprintf(" beside today's %d", r.Replicas)
 	}
+	if r.Short() {
+		text += fmt.Sprintf(". That is too few for the %d that the manifests want", r.Wanted)
+	}
 	return text + "."
 }
 

@@ -36,8 +36,8 @@ type Options struct {
 	Tries int
 	// Jobs is the number of runs that Nodes does side by side. 0 means 1.
 	Jobs int
-	// Progress, if not nil, is called by Nodes with a description of each cluster before it is simulated.
-	Progress func(candidate string)
+	// Progress, if not nil, is called by Nodes with a description of what it is simulating.
+	Progress func(what string)
 }
 
 // Replicas counts how many more replicas of a workload fit into a scenario's cluster, after the scenario's steps. workload is

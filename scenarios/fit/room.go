@@ -22,6 +22,9 @@ type Room struct {
 	Workload string `json:"workload"`
 	// Replicas is the number that the workload wants in the cluster as it was read. It is 0 for a workload that manifests add.
 	Replicas int `json:"replicas"`
+	// Wanted is the number that it wants after the manifests, and Unplaced how many of those have no node.
+	Wanted   int `json:"wanted"`
+	Unplaced int `json:"unplaced,omitempty"`
 	// More is the number that fit beyond Replicas. It is a lower bound if Stop.Cause is StopLimit.
 	More int `json:"more"`
 	// Requests are those of one replica, as the scheduler counts them.
@@ -76,6 +79,11 @@ const (
 	StopKubelet   StopCause = "kubelet"   // a replica was bound, and then refused or evicted
 	StopLimit     StopCause = "limit"     // Options.Limit was reached
 )
+
+// Short reports whether manifests raise the number of replicas beyond what fits.
+func (r *Room) Short() bool {
+	return r.Wanted > r.Replicas+r.More && r.Wanted > r.Replicas && r.Stop.Cause != StopLimit
+}
 
 // WriteJSON writes the result as indented JSON.
 func (r *Room) WriteJSON(w io.Writer) error { return indented(w).Encode(r) }

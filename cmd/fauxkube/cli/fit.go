@@ -47,7 +47,7 @@ func (a *app) fitCommand() *cobra.Command {
 		Short: "Find out how many more replicas fit into your cluster, or how few nodes it needs",
 		Long: `With a workload: add replicas to the twin of your cluster until one does not fit. Print their number, their nodes, and
 what stops the next one. Nothing is preempted, and autoscalers are off. With -f, -k or --chart, the manifests are applied
-first; the workload need not be named if they have only one.
+first; the workload need not be named if they have only one. The count begins at today's replicas, whatever they want.
 
 Without a workload: search for the cheapest number and type of nodes for each pool that carry today's pods, and that are
 no worse than today's when a node or a zone is lost. Print them, and what they save. The answer is confirmed by a drill,
@@ -72,7 +72,7 @@ Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, 
 	flags.Lookup("nodes").Hidden = true // The cluster's file says which nodes there are.
 	flags.Lookup("instance-types").Usage = "`FILE` with instance types and their prices, in place of the built-in ones of EC2; see help autoscaling"
 	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
-	flags.Var(&f.atLeast, "at-least", "fail unless this `NUMBER` of further replicas fit")
+	flags.Var(&f.atLeast, "at-least", "fail unless this `NUMBER` of replicas fit beyond today's, and all that the manifests want")
 	flags.Var(&f.limit, "limit", fmt.Sprintf("stop counting at this `NUMBER` of further replicas (default %d, or --at-least if that is more)", fit.DefaultLimit))
 	flags.StringVarP(&f.output, "output", "o", "", "write the nodes that were found to `FILE`, which --cluster takes")
 	flags.BoolVar(&f.keepTypes, "keep-types", false, "change only the numbers of nodes, not their types")
@@ -170,10 +170,14 @@ func (a *app) runFit(ctx context.Context, f *fitFlags, workload string, tally *r
 	if err != nil {
 		return nil, err
 	}
-	if tally.Notes = room.Notes; room.More < int(f.atLeast) {
+	if tally.Notes = room.Notes; room.More < int(f.atLeast) || f.atLeast > 0 && room.Short() {
+		message := fmt.Sprintf("there is room for %s, and --at-least requires %d", layout.Count(room.More, "further replica"), f.atLeast)
+		if room.Short() {
+			message = fmt.Sprintf("only %d of the %d replicas that the manifests want fit", room.Replicas+room.More, room.Wanted)
+		}
 		tally.Add(reports.Tallied{Repeat: o.Repeat, Finding: reports.Finding{
 			Source: reports.SourceRun, Code: codeTooFewFit, Reason: reports.Reason(room.Stop.Cause), Object: room.Workload, Subject: room.Workload,
-			Message: fmt.Sprintf("there is room for %s, and --at-least requires %d", layout.Count(room.More, "further replica"), f.atLeast), Details: []string{room.Stop.Message},
+			Message: message, Details: []string{room.Stop.Message},
 		}})
 	}
 	return room, nil
@@ -194,7 +198,7 @@ func (a *app) fitNodes(ctx context.Context, f *fitFlags, s *scenarios.Scenario, 
 	defer line.clear()
 	o.KeepTypes, o.Tries, o.Jobs = f.keepTypes, int(f.tries), cmp.Or(int(f.jobs), runtime.GOMAXPROCS(0))
 	if line != nil {
-		o.Progress = func(candidate string) { line.draw(func() string { return "drilling " + candidate }) }
+		o.Progress = func(what string) { line.draw(func() string { return what }) }
 	}
 	plan, err := fit.Nodes(ctx, s, o)
 	if err != nil {
