@@ -77,7 +77,7 @@ func (c *Cluster) AddNodeLike(name, original string) error {
 	case c.nodes[name] != nil:
 		return fmt.Errorf("cluster: a node %s exists", name)
 	}
-	p := like.pool
+	p := *like.pool
 	p.Count, p.Names, p.Zones = 1, []string{name}, []string{like.zone}
 	return c.addNodes(p, 0, func(string) *existing.Node { return like.like })
 }

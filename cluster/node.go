@@ -22,7 +22,7 @@ type Node struct {
 	Pool string
 
 	zone    string
-	pool    NodePool
+	pool    *NodePool
 	like    *existing.Node // the existing node that this is, or is a copy of; nil for others
 	machine *host.Machine  // nil with KWOK, like kubelet and proxy
 	kubelet *kubelet.Node
@@ -33,7 +33,7 @@ type Node struct {
 
 // start places a machine with a kubelet, a container runtime and a kube-proxy.
 func (n *Node) start(c *Cluster, p NodePool) {
-	if n.pool = p; n.like != nil {
+	if n.like != nil {
 		p = p.like(n.like)
 	}
 	capacity := p.FullCapacity()
@@ -126,7 +126,7 @@ func (c *Cluster) addNodes(p NodePool, first int, like func(name string) *existi
 		if c.nodes[name] != nil {
 			return fmt.Errorf("cluster: node pool %s: a node %s exists", p.Name, name)
 		}
-		n := &Node{Name: name, Pool: p.Name, zone: p.zone(i), pool: p, like: like(name)}
+		n := &Node{Name: name, Pool: p.Name, zone: p.zone(i), pool: &p, like: like(name)}
 		if n.like != nil {
 			n.zone = cmp.Or(n.like.Zone(), n.zone)
 		}
