@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -208,11 +207,27 @@ func (f *filler) whyUnbound(pod *corev1.Pod) (*Stop, error) {
 		return nil, errors.New("the scheduler does not try the replicas of " + nameOf(f.Object))
 	case len(claims) > 0 && (e.Node != "" || len(e.Nodes) == 0):
 		f.explanation = nil
-		return &Stop{Cause: StopVolume, Message: fmt.Sprintf("the claim %s gets no volume within %v", strings.Join(claims, ", "), patience)}, nil
+		return &Stop{Cause: StopVolume, Message: fmt.Sprintf("the claim %s gets no volume%s", claims[0], f.whyNoVolume(claims[0]))}, nil
 	case e.Node != "":
 		return nil, fmt.Errorf("the scheduler has chosen %s for a replica of %s, but has not bound it within %v", e.Node, nameOf(f.Object), patience)
 	}
 	return &Stop{Cause: StopScheduler, Message: e.Message}, nil
+}
+
+// whyNoVolume returns the end of a sentence about a claim that gets no volume.
+func (f *filler) whyNoVolume(name string) string {
+	o, ok := f.store.Get(api.PersistentVolumeClaims, api.Key(f.GetNamespace(), name))
+	if !ok {
+		return ": it does not exist"
+	}
+	class := api.Deref(o.(*corev1.PersistentVolumeClaim).Spec.StorageClassName, "")
+	if class == "" {
+		return ": it has no StorageClass, and no free volume matches it"
+	}
+	if _, ok := f.store.Get(api.StorageClasses, class); !ok {
+		return ": the cluster has no StorageClass " + class
+	}
+	return fmt.Sprintf(" from the StorageClass %s within %v", class, patience)
 }
 
 // checkShared stops the count if the last replica is on another node than the first user of a claim that only one node can attach.
@@ -223,7 +238,7 @@ func (f *filler) checkShared(claim string) {
 		if node := pod.Spec.NodeName; node != "" && node != last.Spec.NodeName && api.IsPodActive(pod) && api.UsesClaim(&pod.Spec, claim) {
 			f.placed = f.placed[:len(f.placed)-1]
 			f.stop = &Stop{Cause: StopVolume, Message: fmt.Sprintf("the scheduler puts it on %s, where it cannot start: all replicas share the claim %s, "+
-				"which is ReadWriteOnce and in use on %s", last.Spec.NodeName, claim, node)}
+				"which the twin has as ReadWriteOnce and in use on %s", last.Spec.NodeName, claim, node)}
 			return
 		}
 	}

@@ -239,6 +239,9 @@ func (j *judge) limitOf(l sizing, i int) string {
 		return "pods, volumes or the provider need these nodes"
 	}
 	if b := j.model.violated(fewer, 0); b != nil {
+		if b.lost != "" && j.model.offered(fewer, b) == 0 {
+			return "with one node fewer, some pods have no node left after the loss of " + b.lost
+		}
 		return "one node fewer leaves " + j.model.describe(b)
 	}
 	if a := j.find(fewer); a != nil && len(a.failures()) > 0 {

@@ -21,7 +21,7 @@ func (p *Plan) WriteTerminal(w io.Writer, screen reports.Screen) error {
 			lines = append(lines, layout.Wrap(f.String(), "  ", "    ", screen.Width)...)
 		}
 	} else {
-		lines = paragraph(paragraph(wrap(p.headline()+p.pending()), p.table(screen.Width)), p.limits(screen.Width))
+		lines = paragraph(paragraph(wrap(p.headline()+p.caveats()), p.table(screen.Width)), p.limits(screen.Width))
 		lines = paragraph(paragraph(lines, wrap(p.requirement())), wrap(p.effort()))
 	}
 	if screen.Verbose {
@@ -50,11 +50,14 @@ func (p *Plan) headline() string {
 	return text + fmt.Sprintf(" That saves %s a month in the pools whose prices are known.", dollars(p.SavedPerMonth))
 }
 
-func (p *Plan) pending() string {
-	if p.PendingPods == 0 {
-		return ""
+func (p *Plan) caveats() (text string) {
+	if p.Smaller {
+		text = " The nodes are sized by the pods' requests: check that the pods use no more."
 	}
-	return fmt.Sprintf(" No room is provided for %s.", layout.Count(p.PendingPods, "pending pod"))
+	if p.PendingPods > 0 {
+		text += fmt.Sprintf(" No room is provided for %s.", layout.Count(p.PendingPods, "pending pod"))
+	}
+	return text
 }
 
 func dollars(amount *float64) string {
