@@ -75,6 +75,7 @@ func (b *builder) linkOwners() {
 			b.link(o, standIns)
 		}
 	}
+	b.cutCycles()
 	b.adopt(api.ReplicaSets, api.Deployments)
 	b.assumeReplicaSets()
 	b.adopt(api.Pods, api.ReplicaSets, api.ReplicationControllers, api.StatefulSets, api.DaemonSets, api.Jobs)
@@ -108,6 +109,26 @@ func (b *builder) link(o api.Object, standIns map[reports.Ref]api.Object) {
 		b.remove(o)
 	case r == api.Pods:
 		m.Finalizers = slices.DeleteFunc(slices.Clone(m.Finalizers), func(f string) bool { return f == batchv1.JobTrackingFinalizer })
+	}
+}
+
+// deepestOwner bounds a chain of controllers. Real ones have up to five links.
+const deepestOwner = 32
+
+// cutCycles removes the controller of each object that would control itself. It begins with the kinds that are usually at the top.
+func (b *builder) cutCycles() {
+	for _, r := range slices.Concat([]*api.Resource{api.Deployments, api.CronJobs, api.StatefulSets, api.DaemonSets, api.ReplicaSets, api.Jobs}, api.Resources()) {
+		for _, o := range all[api.Object](b, r) {
+			direct := b.controllerOf(o)
+			owner := direct
+			for depth := 0; owner != nil && owner != o && depth < deepestOwner; depth++ {
+				owner = b.controllerOf(owner)
+			}
+			if owner != nil {
+				o.SetOwnerReferences(nil)
+				b.owned[direct.GetUID()] = slices.DeleteFunc(b.owned[direct.GetUID()], func(other api.Object) bool { return other == o })
+			}
+		}
 	}
 }
 

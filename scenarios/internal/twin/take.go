@@ -1,8 +1,11 @@
 package twin
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -29,10 +32,13 @@ func (b *builder) takeObjects() error {
 		if job, ok := o.(*batchv1.Job); ok {
 			selectOwnPods(job)
 		}
-		if problem := fatalProblem(o, original.GetCreationTimestamp().Time.IsZero()); problem != nil {
+		if problem := fatalProblem(o, original.GetCreationTimestamp().Time); problem != nil {
 			file, line := b.dump.Where(original)
 			return &format.Error{File: file, Line: line, Field: problem.Field, What: r.Kind + " " + api.KeyOf(o) + ": " + problem.ErrorBody()}
 		}
+	}
+	if !isPlausible(b.Time) {
+		return &format.Error{File: b.Source, What: fmt.Sprintf("the newest time in the dump is %s; %s", b.Time.Format(time.RFC3339), plausibleTimes)}
 	}
 	b.Pods = all[*corev1.Pod](b, api.Pods)
 	return nil
@@ -56,11 +62,18 @@ func (b *builder) enters(o api.Object) bool {
 }
 
 // fatalProblem returns a reason for which controllers cannot work with an object, or nil. An object that a server has stored may break
-// other rules, because they are newer than it or because its values were redacted.
-func fatalProblem(o api.Object, handWritten bool) *field.Error {
+// other rules, because they are newer than it or because its values were redacted. created is the time in the dump.
+func fatalProblem(o api.Object, created time.Time) *field.Error {
 	r := api.ResourceOf(o)
 	if o.GetName() == "" {
 		return field.Required(field.NewPath("metadata", "name"), "")
+	}
+	handWritten := created.IsZero()
+	if !handWritten && !isPlausible(created) {
+		return field.Invalid(field.NewPath("metadata", "creationTimestamp"), created.Format(time.RFC3339), plausibleTimes)
+	}
+	if problem := badAmount(o); problem != nil {
+		return problem
 	}
 	if pod, ok := o.(*corev1.Pod); ok && len(pod.Spec.Containers) == 0 {
 		return field.Required(field.NewPath("spec", "containers"), "")
@@ -73,6 +86,42 @@ func fatalProblem(o api.Object, handWritten bool) *field.Error {
 		isEmpty := problem.Type == field.ErrorTypeRequired && (problem.Field == "spec.template" || strings.HasSuffix(problem.Field, ".containers"))
 		if handWritten || isEmpty || slices.ContainsFunc(vital, func(path string) bool { return strings.HasPrefix(problem.Field, path) }) {
 			return problem
+		}
+	}
+	return nil
+}
+
+// The simulated clocks count nanoseconds since 1970 in 64 bits.
+const plausibleTimes = "the year must be from 1970 to 2150"
+
+func isPlausible(t time.Time) bool { return t.Year() >= 1970 && t.Year() <= 2150 }
+
+// badAmount returns a resource of a node, or a request of a pod, that is negative or too large to add up.
+func badAmount(o api.Object) *field.Error {
+	check := func(list corev1.ResourceList, path ...string) (problem *field.Error) {
+		for name, q := range list { //sim:unordered the first by name is kept
+			most := 1e18
+			if name == corev1.ResourceCPU {
+				most = 1e9
+			}
+			if q.Sign() >= 0 && q.AsApproximateFloat64() <= most {
+				continue
+			}
+			if at := field.NewPath(path[0], path[1:]...).Key(string(name)); problem == nil || at.String() < problem.Field {
+				problem = field.Invalid(at, q.String(), fmt.Sprintf("must be from 0 to %g", most))
+			}
+		}
+		return problem
+	}
+	switch o := o.(type) {
+	case *corev1.Node:
+		return cmp.Or(check(o.Status.Capacity, "status", "capacity"), check(o.Status.Allocatable, "status", "allocatable"))
+	case *corev1.Pod:
+		for _, c := range containersOf(&o.Spec) {
+			// A pod that asks for too much is only pending.
+			if problem := check(c.Resources.Requests, "spec", "containers["+c.Name+"]", "resources", "requests"); problem != nil && o.Spec.NodeName != "" {
+				return problem
+			}
 		}
 	}
 	return nil

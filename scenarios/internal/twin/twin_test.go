@@ -144,7 +144,10 @@ func TestObjectsThatNoControllerCanHandleAreErrors(t *testing.T) {
 		"{apiVersion: apps/v1, kind: Deployment, metadata: {name: x, creationTimestamp: \"2026-01-01T00:00:00Z\"}, spec: {template: {spec: {containers: [{name: c, image: i}]}}}}": "spec.selector",
 		"{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: x}, spec: {selector: {matchExpressions: [{key: a, operator: Near}]}}}":                                "spec.selector",
 		"{apiVersion: v1, kind: ReplicationController, metadata: {name: x}, spec: {selector: {a: b}}}":                                                                             "spec.template",
-		"{apiVersion: v1, kind: Pod, metadata: {name: x}}": "spec.containers",
+		"{apiVersion: v1, kind: Namespace, metadata: {name: x, creationTimestamp: \"9999-01-01T00:00:00Z\"}}":                                                                      "metadata.creationTimestamp",
+		"{apiVersion: v1, kind: Node, metadata: {name: x}, status: {allocatable: {cpu: \"-4\"}}}":                                                                                  "status.allocatable[cpu]",
+		"{apiVersion: v1, kind: Node, metadata: {name: x}, status: {capacity: {cpu: \"1e12\"}}}":                                                                                   "status.capacity[cpu]",
+		"{apiVersion: v1, kind: Pod, metadata: {name: x}}":                                                                                                                         "spec.containers",
 	} {
 		_, err := twin.Build(parse(t, node+text))
 		if located := new(format.Error); !errors.As(err, &located) || located.Line != 3 || !strings.HasPrefix(located.Field, field) {
@@ -154,4 +157,14 @@ func TestObjectsThatNoControllerCanHandleAreErrors(t *testing.T) {
 	if _, err := twin.Build(parse(t, "{apiVersion: v1, kind: Namespace, metadata: {name: a}}")); err == nil {
 		t.Error("a dump without nodes was accepted")
 	}
+}
+
+func TestACycleOfOwnersIsCut(t *testing.T) {
+	const spec = "spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}"
+	object := func(kind, owner string) string {
+		return fmt.Sprintf("{apiVersion: apps/v1, kind: %s, metadata: {name: x, ownerReferences: [{apiVersion: apps/v1, kind: %s, name: x, controller: true}]}, %s}\n---\n", kind, owner, spec)
+	}
+	m := build(t, parse(t, node+object("Deployment", "ReplicaSet")+object("ReplicaSet", "Deployment")))
+	equal(t, "owners of the Deployment", len(find[*appsv1.Deployment](m.Objects, "default/x").OwnerReferences), 0)
+	equal(t, "owners of the ReplicaSet", len(find[*appsv1.ReplicaSet](m.Objects, "default/x").OwnerReferences), 1)
 }
