@@ -22,6 +22,7 @@ import (
 // Codes of the notes about a run of an imported cluster.
 const (
 	codeLeftAlone reports.Code = "left-alone"
+	codePreempted reports.Code = "imported-pods-preempted"
 	codeClockSet  reports.Code = "start-time-differs"
 )
 
@@ -54,6 +55,8 @@ type movements struct {
 	begun                    bool
 	created, deleted         []reports.Ref
 	nodesAdded, nodesRemoved int
+	// preempted are the pods of the dump that the scheduler has deleted for others.
+	preempted []reports.Ref
 }
 
 // followImported is called at each commit.
@@ -68,6 +71,9 @@ func (r *run) followImported(c *cluster.Commit) {
 	}
 	for i := range c.Changes {
 		change := &c.Changes[i]
+		if pod, ok := change.Old.(*corev1.Pod); ok && change.New == nil && r.wasPreempted(pod) {
+			m.preempted = append(m.preempted, refs.Of(pod))
+		}
 		if change.Old != nil && change.New != nil || !r.isLeftAlone() {
 			continue
 		}
@@ -83,6 +89,12 @@ func (r *run) followImported(c *cluster.Commit) {
 			m.deleted = append(m.deleted, refs.Of(change.Old))
 		}
 	}
+}
+
+// wasPreempted reports whether the scheduler has made a pod of the dump go.
+func (r *run) wasPreempted(pod *corev1.Pod) bool {
+	c := api.PodCondition(pod, corev1.DisruptionTarget)
+	return c != nil && c.Reason == corev1.PodReasonPreemptionByScheduler && r.plan.imported.baseline.Original(pod.UID) != nil
 }
 
 func isOfJob(pod api.Object) bool {
@@ -101,7 +113,14 @@ func (r *run) importedNotes() []reports.Note {
 	if from == nil {
 		return nil
 	}
-	notes := slices.Clone(from.Notes)
+	var notes []reports.Note
+	if pods := r.moved.preempted; len(pods) > 0 {
+		notes = append(notes, reports.Note{
+			Kind: reports.Remark, Code: codePreempted, Objects: pods,
+			Message: fmt.Sprintf("the scheduler preempted %s of the dump: %s", layout.Count(len(pods), "pod"), format.Abridge(keysOf(pods))),
+		})
+	}
+	notes = append(notes, from.Notes...)
 	if start := r.plan.scenario.Spec.StartTime; !start.IsZero() && !start.Equal(from.Time) {
 		notes = append(notes, reports.Note{
 			Kind: reports.Remark, Code: codeClockSet,
@@ -114,17 +133,20 @@ func (r *run) importedNotes() []reports.Note {
 	return notes
 }
 
+func keysOf(objects []reports.Ref) (keys []string) {
+	for _, ref := range objects {
+		keys = append(keys, api.Key(ref.Namespace, ref.Name))
+	}
+	return keys
+}
+
 func (m *movements) note() reports.Note {
 	var parts []string
 	for _, pods := range []struct {
 		verb string
 		all  []reports.Ref
 	}{{"created", m.created}, {"deleted", m.deleted}} {
-		var names []string
-		for _, ref := range pods.all {
-			names = append(names, api.Key(ref.Namespace, ref.Name))
-		}
-		if len(names) > 0 {
+		if names := keysOf(pods.all); len(names) > 0 {
 			parts = append(parts, fmt.Sprintf("%s %s (%s)", pods.verb, layout.Count(len(names), "pod"), format.Abridge(names)))
 		}
 	}

@@ -88,6 +88,9 @@ func checkImported(t *testing.T, r *reports.Report, object string, note reports.
 	if r.Held() != (object == "") || object != "" && !found {
 		t.Errorf("want a finding about %q:\n%s", object, reportText(t, r))
 	}
+	if slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Message == "" }) {
+		t.Errorf("a finding has no message:\n%s", reportText(t, r))
+	}
 	if _, ok := noteOf(r, note); note != "" && !ok {
 		t.Errorf("no note %s:\n%s", note, reportText(t, r))
 	}
@@ -160,11 +163,21 @@ func TestManifestsAreAppliedOverTheObjectsOfADump(t *testing.T) {
 	for name, c := range map[string]struct {
 		objects           []string
 		manifest, finding string
+		note              reports.Code
 	}{
 		"a field is removed": {objects: twoNodesAnd(dumpedApp("web", pinned, "node-a")), manifest: setOf("web", 2, needing("1500m"))},
 		"broken before":      {objects: twoNodesAnd(dumpedApp("web", pinned, "node-a", "")), manifest: setOf("web", 2, pinned)},
 		"broken, and worse":  {objects: twoNodesAnd(dumpedApp("web", pinned, "node-a", "")), manifest: setOf("web", 2, needing("3")), finding: "deployment default/web"},
-		"a new Service":      {objects: twoNodesAnd(), manifest: fmt.Sprintf(service, "new", "app: none"), finding: "service default/new"},
+		"too large":          {objects: twoNodesAnd(dumpedApp("web", pinned, "node-a")), manifest: setOf("web", 1, needing("3")), finding: "deployment default/web"},
+		"another namespace": {
+			objects: twoNodesAnd(dumpedApp("web", needing("100m"), "node-a")), note: "name-in-other-namespace",
+			manifest: strings.Replace(setOf("web", 1, needing("100m")), "namespace: default", "namespace: kube-public", 1),
+		},
+		"preemption": {
+			objects: twoNodesAnd(dumpedApp("web", needing("1500m"), "node-a")), note: "imported-pods-preempted",
+			manifest: setOf("urgent", 1, "priorityClassName: system-cluster-critical, "+pinned),
+		},
+		"a new Service": {objects: twoNodesAnd(), manifest: fmt.Sprintf(service, "new", "app: none"), finding: "service default/new"},
 		"a Service loses its pods": {
 			objects: twoNodesAnd(tiered, fmt.Sprintf(service, "front", "tier: front")), manifest: setOf("web", 1, needing("100m")), finding: "service default/front",
 		},
@@ -181,7 +194,7 @@ func TestManifestsAreAppliedOverTheObjectsOfADump(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			checkImported(t, runScenario(t, s, scenarios.Options{Seed: 1}), c.finding, "")
+			checkImported(t, runScenario(t, s, scenarios.Options{Seed: 1}), c.finding, c.note)
 		})
 	}
 }
@@ -221,6 +234,20 @@ func TestADumpIsReadOnceAndIsAnInput(t *testing.T) {
 	}
 	if digests[0] == digests[1] {
 		t.Error("two dumps are remembered alike")
+	}
+}
+
+func TestTheSecretsOfADumpAreRedactedWhereObjectsRepeatThem(t *testing.T) {
+	const password = "Tr0ub4dor-and-3"
+	run, err := scenarios.Start(onDump(t, "", "", twoNodesAnd("{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: default}, stringData: {password: "+password+"}}")...), scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := run.Redactor()("postgres://app:" + password + "@db"); strings.Contains(text, password) {
+		t.Errorf("not redacted: %s", text)
+	}
+	if err := run.Close(); err != nil {
+		t.Error(err)
 	}
 }
 

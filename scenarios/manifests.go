@@ -57,7 +57,7 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 			return nil, err
 		}
 		if from != nil {
-			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed}
+			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed, Anonymized: from.anonymized}
 		}
 	}
 	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{

@@ -35,7 +35,10 @@ type imported struct {
 	baseline *baseline.Baseline
 	// digest covers the files that were read.
 	digest []byte
-	hashed bool
+	// hashed and anonymized are as in dump.Dump.
+	hashed, anonymized bool
+	// secrets have the values of the dump's Secrets, which the model does not have.
+	secrets []*corev1.Secret
 	// export returns the dump as a compressed file of fauxkube import.
 	export func() ([]byte, error)
 }
@@ -101,7 +104,7 @@ func readOrigin(s *Scenario, path string, read folders.Read) (*origin, error) {
 		if err != nil {
 			return nil, err
 		}
-		i := &imported{Imported: topology.Import(m), digest: r.hash.Sum(nil), hashed: d.Hashed}
+		i := &imported{Imported: topology.Import(m), digest: r.hash.Sum(nil), hashed: d.Hashed, anonymized: d.Anonymized, secrets: d.SecretValues()}
 		i.baseline = baseline.Of(m, i.Autoscalers.Objects)
 		i.export = sync.OnceValues(func() ([]byte, error) { return r.export(path, i.digest) })
 		return &origin{imported: i}, nil

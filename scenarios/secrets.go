@@ -34,6 +34,14 @@ func (e *Execution) knownSecrets() *secrets.Set {
 	for _, o := range e.cluster.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
 		known.AddSecret(o.(*corev1.Secret))
 	}
+	if from := e.plan.imported; from != nil && len(from.secrets) > 0 {
+		for _, secret := range from.secrets {
+			known.AddSecret(secret)
+		}
+		for _, o := range from.Objects {
+			known.AddName(o.GetName())
+		}
+	}
 	return known
 }
 

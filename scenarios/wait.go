@@ -31,8 +31,16 @@ func (w Wait) prepare(p *plan, s *plannedStep) (operation, error) {
 	if err != nil {
 		return nil, p.problem(s.Line, s.Field+".wait", err)
 	}
+	if s.ID == leftAloneStep && w == "true" {
+		return idling{condition{program}}, nil
+	}
 	return condition{program}, nil
 }
+
+// idling is the step of LeftAlone.
+type idling struct{ condition }
+
+func (idling) String() string { return "nothing is done to the cluster until now" }
 
 // condition is the compiled expression of a step that waits.
 type condition struct{ *expressions.Program }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -91,7 +92,7 @@ func (i *Inactive) lostEffect(r *api.Resource, o api.Object, inspector *ingress.
 // codeImportedInactive is the code of the note about imported objects that have no effect in the simulation.
 const codeImportedInactive reports.Code = "imported-inactive"
 
-// importedInactive counts the untouched objects on which nobody acts, by kind.
+// importedInactive counts the untouched objects on which nobody acts, by kind. Every cluster has roles, which do not affect its pods here.
 func (i *Inactive) importedInactive() []reports.Note {
 	if i.touches.baseline == nil {
 		return nil
@@ -100,7 +101,7 @@ func (i *Inactive) importedInactive() []reports.Note {
 	for _, r := range i.store.Resources() {
 		n := 0
 		for _, o := range i.store.List(r, "", nil) {
-			if r != api.Events && r != api.EventsV1 && !r.Custom && i.cluster.Inactive(o) != "" && i.isUntouched(o) {
+			if r != api.Events && r != api.EventsV1 && !r.Custom && r.Group != rbacv1.GroupName && i.cluster.Inactive(o) != "" && i.isUntouched(o) {
 				n++
 			}
 		}

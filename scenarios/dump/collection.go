@@ -148,7 +148,7 @@ func (c *collection) finish() *Dump {
 	})
 	slices.Sort(d.Skipped)
 	d.ambiguous = slices.Compact(slices.Sorted(slices.Values(d.ambiguous)))
-	replaceSecrets(d.Objects)
+	d.secretValues = replaceSecrets(d.Objects)
 	return d
 }
 

@@ -45,7 +45,8 @@ type Dump struct {
 	// Anonymized says that names were replaced too.
 	Anonymized bool
 
-	positions map[metav1.Object]position
+	secretValues []*corev1.Secret
+	positions    map[metav1.Object]position
 	// ambiguous names the objects that the input has with different UIDs.
 	ambiguous []string
 }

@@ -10,7 +10,10 @@ import (
 
 // replaceSecrets replaces the values of Secrets by numbered placeholders, which are equal where the values were. It also drops their
 // annotations, since tools keep copies of the values there.
-func replaceSecrets(objects []api.Object) {
+//
+// It returns Secrets with the short values, which other objects may repeat.
+func replaceSecrets(objects []api.Object) (short []*corev1.Secret) {
+	const longest = 1024
 	numbers := map[string]int{}
 	for _, o := range objects {
 		secret, ok := o.(*corev1.Secret)
@@ -30,6 +33,9 @@ func replaceSecrets(objects []api.Object) {
 			}
 			if numbers[value] == 0 {
 				numbers[value] = len(numbers) + 1
+				if len(value) <= longest {
+					short = append(short, &corev1.Secret{Data: map[string][]byte{key: []byte(value)}})
+				}
 			}
 			// An API server accepts the credentials for a registry only as a JSON object.
 			secret.Data[key] = fmt.Appendf(nil, `{"redacted":%d}`, numbers[value])
@@ -42,4 +48,14 @@ func replaceSecrets(objects []api.Object) {
 			}
 		}
 	}
+	return short
+}
+
+// SecretValues returns Secrets with the values of up to 1 KiB that were replaced, so that reports can redact them where a variable or a
+// message repeats one. Write leaves them out. There are none if the dump is hashed.
+func (d *Dump) SecretValues() []*corev1.Secret {
+	if d.Hashed {
+		return nil
+	}
+	return d.secretValues
 }

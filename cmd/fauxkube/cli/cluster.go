@@ -51,9 +51,9 @@ func (l *changes) scenarioOrCluster(c *cobra.Command, args []string) error {
 // firstOf returns the argument that scenarioOrCluster has accepted, as load takes it.
 func firstOf(args []string) string { return append(args, "")[0] }
 
-// warnOfNodes prints the note that the Nodes of manifests were left out, for the commands that print no notes.
+// warnOfNodes prints the note that the Nodes of manifests were left out, for the commands that print no notes, or only after a long time.
 func (a *app) warnOfNodes(s *scenarios.Scenario) {
-	if a.command == nil || !slices.Contains([]string{"get", "describe", "log"}, a.command.Name()) {
+	if a.command == nil || !slices.Contains([]string{"get", "describe", "log", "drill", "hunt"}, a.command.Name()) {
 		return
 	}
 	for _, n := range s.AllNotes() {

@@ -89,6 +89,17 @@ func (b *Baseline) Named(ref reports.Ref) api.Object {
 	return b.byRef[ref]
 }
 
+// NamespacesOf returns the namespaces that have an imported object with the kind and the name of another, sorted.
+func (b *Baseline) NamespacesOf(ref reports.Ref) (namespaces []string) {
+	for other := range b.byRef { //sim:unordered sorted below
+		if other.Name == ref.Name && other.Kind == ref.Kind && other.Group == ref.Group {
+			namespaces = append(namespaces, other.Namespace)
+		}
+	}
+	slices.Sort(namespaces)
+	return namespaces
+}
+
 // Broken reports whether an object did not work at import, or has pods that did not.
 func (b *Baseline) Broken(uid types.UID) bool { return b != nil && (b.broken[uid] || b.Short(uid)) }
 

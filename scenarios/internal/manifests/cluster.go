@@ -26,8 +26,8 @@ type Cluster struct {
 	Baseline *baseline.Baseline
 	// Define adds its custom kinds to a table.
 	Define func(*api.Table)
-	// Hashed is as in dump.Dump.
-	Hashed bool
+	// Hashed and Anonymized are as in dump.Dump.
+	Hashed, Anonymized bool
 }
 
 func (c *Cluster) object(ref reports.Ref) api.Object {
@@ -152,6 +152,7 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 	if c == nil {
 		return nil
 	}
+	s.AddNote(c.matchNotes(slices.Concat(in.plain, in.chart.objects))...)
 	before := len(in.plain)
 	in.plain, in.chart.objects = c.leaveOutImmutable(s, in.plain), c.leaveOutImmutable(s, in.chart.objects)
 	if in.rewritten = in.rewritten || len(in.plain) < before; len(in.plain)+len(in.chart.objects) == 0 {
@@ -160,4 +161,34 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
 	s.Spec.Steps = append(s.Spec.Steps, steps...)
 	return err
+}
+
+// matchNotes says which objects are new, and where that is probably not meant: the workloads of the cluster are then not tested.
+func (c *Cluster) matchNotes(objects []kubectl.Manifest) (notes []reports.Note) {
+	if c.Anonymized {
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: codeAnonymized,
+			Message: "the names in the dump are replaced, so the manifests match none of its namespaces and objects; import without --anonymize to test a change",
+		})
+	}
+	var created []string
+	for _, m := range objects {
+		ref := refOf(m.Object())
+		if c.object(ref) != nil {
+			continue
+		}
+		if created = append(created, identity(m)); !m.Resource().HasPodTemplate() {
+			continue
+		}
+		if namespaces := c.Baseline.NamespacesOf(ref); len(namespaces) > 0 {
+			notes = append(notes, reports.Note{
+				Kind: reports.Skipped, Code: codeNamesake, Subject: identity(m), Objects: []reports.Ref{ref},
+				Message: fmt.Sprintf("%s is new; the one of that name in %s is not changed. If you mean that one, give its namespace with -n", identity(m), format.Abridge(namespaces)),
+			})
+		}
+	}
+	return append(notes, reports.Note{
+		Kind: reports.Remark, Code: codeMatched,
+		Message: fmt.Sprintf("the cluster has %d of the %d objects in the manifests; new: %s", len(objects)-len(created), len(objects), format.Abridge(created)),
+	})
 }

@@ -97,7 +97,9 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	in.addSecretSteps(s, steps)
 	s.AddNote(notes...)
 	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
-	s.Spec.Expect = readiness(objects, within, o.AcceptUnready)
+	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
+	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })
+	s.Spec.Expect = readiness(created, within, o.AcceptUnready)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
