@@ -316,6 +316,10 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 		return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, err)
 	}
 	defer execution.Close()
+	var lost *lostPods
+	if s.onOwnPods() {
+		lost = watchLostPods(execution.Cluster(), s.twins[c.Scenario])
+	}
 	usage, placed := s.follow(ctx, execution, s.twins[c.Scenario])
 	report, err := execution.Finish(ctx)
 	switch {
@@ -325,6 +329,7 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 		return comparison.Run{}, nil, ctx.Err()
 	}
 	run := reportedRun(c, report, placed)
+	run.Findings = append(run.Findings, lost.findings()...)
 	if report.Timeline[0].Verdict == reports.Held {
 		u := usage.Finish(execution.Simulation().Now())
 		run.Measures = append(clusterMeasures(report, u), placed.neverPlaced(int(u.Unscheduled)))

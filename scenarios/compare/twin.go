@@ -68,7 +68,7 @@ func (s *Clusters) place(i int) error {
 		return fmt.Errorf("%s has no pods, so there is nothing to place: dump them too, or name a scenario that creates some", twin.Source)
 	}
 	placed := *given
-	c := &imported{Twin: twin, untouched: untouched(given), placement: placement, ownPods: len(given.Spec.Steps) == 0}
+	c := &imported{Twin: twin, untouched: untouched(given, twin), placement: placement, ownPods: len(given.Spec.Steps) == 0}
 	if placement == "" && (given.Spec.Cluster.PlaceAfresh || c.ownPods && !s.ofAutoscalers) {
 		c.placement = Afresh
 	}
@@ -87,10 +87,11 @@ func (s *Clusters) place(i int) error {
 }
 
 // untouched returns a scenario without its steps, and without its changes to the imported cluster other than prices.
-func untouched(given *scenarios.Scenario) *scenarios.Scenario {
+func untouched(given *scenarios.Scenario, twin *scenarios.Twin) *scenarios.Scenario {
 	s := *given
 	s.Spec.Steps, s.Spec.Expect, s.Spec.Measure = nil, nil, nil
 	c := &s.Spec.Cluster
+	c.From = twin.Source // From may name another scenario, which has changes of its own.
 	c.PlaceAfresh, c.NodePools, c.ImportedPools = false, nil, nil
 	for _, p := range given.Spec.Cluster.ImportedPools {
 		if p.Price > 0 {

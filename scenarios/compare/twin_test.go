@@ -107,3 +107,51 @@ func TestAutoscalerRemovesNodesOfATwin(t *testing.T) {
 	})
 	expectValues(t, d, map[string]values{AsImported: {"node_cost_dollars": .1, "node_churn": 0}, "quick": {"node_churn": 3, "unschedulable": 0}})
 }
+
+// A pod that ran at import must not free its node by completing. It keeps running, unless the user says that its image exits.
+func TestCompletedPodsAreNoSaving(t *testing.T) {
+	const job = `
+- apiVersion: v1
+  kind: Pod
+  metadata: {name: batch, namespace: default, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: batch, uid: batch, controller: true}]}
+  spec: {nodeName: n3, restartPolicy: Never, containers: [{name: c, image: "batch:1", resources: {requests: {cpu: "3"}}}]}
+  status: {phase: Running, conditions: [{type: Ready, status: "True"}]}
+`
+	data, err := os.ReadFile("testdata/spread.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, images := range []map[string]format.Image{nil, {"batch:1": {RunFor: format.Duration(5 * time.Second)}}} {
+		d := onSpread(t, &clusters, Options{Schedulers: []string{"bin-packing"}, Today: "bin-packing"}, func(s *scenarios.Scenario) {
+			withJob, err := scenarios.FromCluster("spread.yaml", scenarios.ClusterOptions{Stdin: strings.NewReader(string(data) + job)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			*s = *withJob
+			s.Metadata.Name, s.Spec.Cluster.Images = "spread", images
+		})
+		r := d.Runs()[0]
+		lost := slices.ContainsFunc(r.Findings, func(f reports.Finding) bool { return f.Code == codePodsLost })
+		if exits := images != nil; lost != exits || d.Decided() == exits || !exits && value(t, r, nodesUsed) != 2 {
+			t.Errorf("with the images %v: %s", images, d.Brief())
+		}
+	}
+}
+
+func TestAsImportedIgnoresTheChangesOfAnotherScenario(t *testing.T) {
+	dump, err := os.ReadFile("testdata/spread.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]string{"spread.yaml": string(dump), "changed.yaml": "cluster: {from: spread.yaml, importedPools: [{name: '*', count: 2}]}"}
+	d := onSpread(t, &clusters, Options{Schedulers: []string{"default"}}, func(s *scenarios.Scenario) {
+		s.Spec.Cluster.From = "changed.yaml"
+		s.Read = func(path string) ([]byte, error) {
+			if text, found := files[path]; found {
+				return []byte(text), nil
+			}
+			return nil, os.ErrNotExist
+		}
+	})
+	expectValues(t, d, map[string]values{AsImported: spreadAsImported, "default": {nodesUsed: 2}})
+}

@@ -20,19 +20,19 @@ func TestSearchesOnATwin(t *testing.T) {
 		name  string
 		o     Options
 		want  reports.Code
-		nodes []float64
+		nodes float64
 	}{
-		{"packing wins", Options{}, Improved, []float64{1}},
-		{"nothing can be better", Options{Today: "bin-packing"}, NothingBetter, nil},
-		{"a constraint excludes the best", Options{Require: []string{"single_zone_workloads<=0"}}, Improved, []float64{2, 3}}, // Two zones take two nodes or more.
+		{"packing wins", Options{}, Improved, 1},
+		{"nothing can be better", Options{Today: "bin-packing"}, NothingBetter, 0},
+		{"a constraint excludes the best", Options{Require: []string{"single_zone_workloads<=0"}}, Improved, 2},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			x.o.Minimize, x.o.Seed, x.o.Budget = "nodes_used", 1, 150
+			x.o.Minimize, x.o.Seed, x.o.Budget = "nodes_used", 1, 100
 			r, err := Run(t.Context(), twin, x.o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if r.Outcome != x.want || r.Outcome == Improved && !slices.Contains(x.nodes, r.verdict("nodes_used").MedianA) {
+			if r.Outcome != x.want || r.Outcome == Improved && r.verdict("nodes_used").MedianA != x.nodes {
 				t.Errorf("%s; want %s with %v nodes", r.Conclusion, x.want, x.nodes)
 			}
 			if excluded := slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeExcluded }); excluded != (x.o.Require != nil) {

@@ -128,7 +128,14 @@ func (s space) usual() [][]float64 {
 		}
 		return x
 	}
+	// A shape with an early peak fills nodes only that far. It often keeps constraints on concentration that MostAllocated breaks.
+	peak := func(percent float64) []float64 {
+		x := point(shaped, 2, 1, 2)
+		x[peakAxis], x[fullScoreAxis] = (percent/10-8)/2, -5.0/3
+		return x
+	}
 	return [][]float64{
-		point(most, 1, 1, 2), point(most, 5, 1, 2), point(most, 10, 0, 0), point(shaped, 5, 1, 2), point(least, 5, 1, 2), point(least, 1, 1, 10),
+		point(most, 1, 1, 2), point(most, 5, 1, 2), point(most, 10, 0, 0), point(shaped, 5, 1, 2), peak(50), peak(30),
+		point(least, 5, 1, 2), point(least, 1, 1, 10),
 	}
 }

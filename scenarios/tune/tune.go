@@ -18,7 +18,7 @@ import (
 // MinBudget is enough for the usual configurations.
 const (
 	DefaultBudget = 180
-	MinBudget     = reserved + 7*searchSeeds
+	MinBudget     = reserved + 9*searchSeeds
 )
 
 // Options say what to search for.

@@ -172,7 +172,7 @@ func TestInterruptConfirmsNothing(t *testing.T) {
 	defer cancel()
 	runs := 0
 	r, err := packing(always(outcome{nodes: 5}), always(outcome{nodes: 8})).search(ctx, t, Options{Jobs: 1, Budget: MinBudget, Ended: func() {
-		if runs++; runs == 66 { // The confirmation has enough pairs for a verdict by then.
+		if runs++; runs == 72 { // The confirmation has enough pairs for a verdict by then.
 			cancel()
 		}
 	}})
