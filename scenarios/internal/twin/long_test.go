@@ -21,7 +21,6 @@ func TestATwinStaysStillWhateverItsDumpLacks(t *testing.T) {
 		"claims":      {api.PersistentVolumeClaims},
 		"volumes":     {api.PersistentVolumes},
 		"storage":     storage,
-		"nodes":       {api.Nodes},
 		"references":  {api.Namespaces, api.ServiceAccounts, api.Secrets, api.ConfigMaps, api.PriorityClasses},
 	} {
 		t.Run(name, func(t *testing.T) {

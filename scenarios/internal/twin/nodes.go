@@ -16,6 +16,9 @@ import (
 
 // completeNodes assumes the nodes that pods name, and gives all nodes the labels, resources and condition that a kubelet reports.
 func (b *builder) completeNodes() error {
+	if len(b.objects[api.Nodes]) == 0 { // Every answer depends on their sizes and zones.
+		return &format.Error{File: b.Source, What: "the dump has no Nodes; use \"fauxkube import\" with the permission to list nodes, or \"kubectl get nodes,all,pdb,pvc,pv -A -o yaml\""}
+	}
 	missing := map[string][]*corev1.Pod{}
 	for _, pod := range b.Pods {
 		// Pods that have ended stay for a minute after their node is gone.
@@ -26,9 +29,7 @@ func (b *builder) completeNodes() error {
 	for _, name := range api.SortedKeys(missing) {
 		b.note(assumedNodes, add(b, b.nodeFor(name, missing[name])))
 	}
-	if b.Nodes = all[*corev1.Node](b, api.Nodes); len(b.Nodes) == 0 {
-		return &format.Error{File: b.Source, What: "the dump has no Nodes and no pod that names one; \"fauxkube import\" writes a complete dump"}
-	}
+	b.Nodes = all[*corev1.Node](b, api.Nodes)
 	for _, n := range b.Nodes {
 		for _, l := range [][2]string{{corev1.LabelHostname, n.Name}, {corev1.LabelOSStable, "linux"}, {corev1.LabelArchStable, "amd64"}} {
 			if _, has := n.Labels[l[0]]; !has {

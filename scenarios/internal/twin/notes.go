@@ -30,7 +30,7 @@ var (
 	assumedObjects     = &topic{reports.Assumed, "twin-assumed", "assumed, because the dump lacks them"}
 	assumedNodes       = &topic{reports.Assumed, "twin-nodes-assumed", "pods name nodes that the dump lacks, which are assumed to be ready, in no zone, and without room for more pods"}
 	assumedCapacity    = &topic{reports.Assumed, "twin-capacity-assumed", "nodes without a capacity are assumed to have 4 CPUs and 16Gi"}
-	assumedVolumes     = &topic{reports.Assumed, "twin-volumes-assumed", "volumes that the dump lacks are assumed to be usable in the zone of their pod, or only on its node if the class is a local one"}
+	assumedVolumes     = &topic{reports.Assumed, "twin-volumes-assumed", "volumes that the dump lacks are assumed to be disks for one node at a time (ReadWriteOnce) unless the claim or its pods show otherwise, in the zone of their pod, or on its node if the class is a local one; failures to attach them rest on that"}
 	podsNotDumped      = &topic{reports.Assumed, "twin-pods-missing", "the dump lacks pods of these workloads, so the twin creates and places them itself"}
 	reallyMissing      = &topic{reports.Remark, "twin-references-missing", "new pods of these workloads cannot start, because the cluster lacks a ServiceAccount, ConfigMap, Secret or class that they name"}
 	unmanagedPods      = &topic{reports.Skipped, "twin-unmanaged-pods", "these controllers are not simulated; their pods keep running, but nothing replaces them"}

@@ -46,6 +46,9 @@ func (b *builder) completePods() {
 		if pod.Spec.NodeName == "" && !api.IsPodTerminal(pod) && pod.Status.Phase != corev1.PodPending {
 			pod.Status, b.statusless[pod.UID] = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: pod.Status.QOSClass}, true
 		}
+		if api.IsPodReady(pod) { // New nodes and changes of the model start copies of it.
+			withoutSysctls(&pod.Spec)
+		}
 		if isMirror(pod) {
 			continue
 		}

@@ -149,7 +149,7 @@ func TestImagesTakeAsLongToBecomeReadyAsTheyDid(t *testing.T) {
 				}},
 			},
 		}
-		image := build(t, &dump.Dump{Objects: []api.Object{pod}}).Images["app:1"]
+		image := build(t, &dump.Dump{Objects: []api.Object{pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}}).Images["app:1"]
 		equal(t, c.name, [2]time.Duration{image.ReadyIn, image.Startup}, [2]time.Duration{c.readyIn, c.wantStartup})
 	}
 }

@@ -154,7 +154,7 @@ func TestObjectsThatNoControllerCanHandleAreErrors(t *testing.T) {
 			t.Errorf("%s: got %v, want an error about %s in line 3", text, err, field)
 		}
 	}
-	if _, err := twin.Build(parse(t, "{apiVersion: v1, kind: Namespace, metadata: {name: a}}")); err == nil {
+	if _, err := twin.Build(parse(t, "{apiVersion: v1, kind: Pod, metadata: {name: x}, spec: {nodeName: a, containers: [{name: c, image: i}]}}")); err == nil {
 		t.Error("a dump without nodes was accepted")
 	}
 }

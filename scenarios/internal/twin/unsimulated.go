@@ -27,10 +27,21 @@ func (b *builder) simulate(workload api.Object, spec *corev1.PodSpec, pods []*co
 		spec.SchedulingGates = nil
 		b.note(schedulingGates, workload)
 	}
+	if slices.ContainsFunc(pods, api.IsPodReady) {
+		withoutSysctls(spec)
+	}
 	if withoutDevices(spec) {
 		b.note(devicesLeftOut, workload)
 	}
 	b.simulateVolumes(workload, spec)
+}
+
+// withoutSysctls removes the sysctls of a pod that has run. The real kubelets allow them, but the twin's have the default list.
+func withoutSysctls(spec *corev1.PodSpec) {
+	if c := spec.SecurityContext; c != nil && len(c.Sysctls) > 0 {
+		spec.SecurityContext = api.Shallow(c)
+		spec.SecurityContext.Sysctls = nil
+	}
 }
 
 // withoutDevices removes the claims for devices. The twin's nodes have no drivers that could prepare them.

@@ -19,6 +19,7 @@ items:
         serviceAccountName: web
         priorityClassName: high
         schedulerName: other
+        securityContext: {sysctls: [{name: net.ipv4.ip_forward, value: "1"}]}
         readinessGates: [{conditionType: example.com/registered}]
         containers: [{name: web, image: "web:1", env: &env [{name: KEY, valueFrom: {secretKeyRef: {name: keys, key: api}}}]}]
         volumes: [{name: vault, csi: {driver: secrets-store.csi.k8s.io}}]
