@@ -236,6 +236,8 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 	})
 	if s.onTwins() {
 		run.Measures = append(run.Measures, concentration(e.Cluster().Store())...)
+		run.Notes = append(run.Notes, reports.Note{Kind: reports.Remark, Code: codeCostIncludesDelay, Message: fmt.Sprintf(
+			"the cost is the total of the first %v: an autoscaler that removes the same nodes sooner is cheaper in it, but saves nothing in the long run", length)})
 		if scenario.Spec.Cluster.Scheduler.Config+scenario.Spec.Cluster.Scheduler.Policy == "" {
 			run.Notes = append(run.Notes, schedulerAssumed("spec.cluster.scheduler.config in a scenario"))
 		}

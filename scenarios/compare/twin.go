@@ -30,9 +30,10 @@ const AsImported = "as-imported"
 
 // The codes of the notes of comparisons on imported clusters.
 const (
-	codeSchedulerAssumed reports.Code = "scheduler-assumed"
-	codeUnmanagedMoved   reports.Code = "unmanaged-pods-moved"
-	codeNodesNotRemoved  reports.Code = "nodes-not-removed"
+	codeSchedulerAssumed  reports.Code = "scheduler-assumed"
+	codeUnmanagedMoved    reports.Code = "unmanaged-pods-moved"
+	codeCostIncludesDelay reports.Code = "cost-includes-delay"
+	codeNodesNotRemoved   reports.Code = "nodes-not-removed"
 )
 
 // imported is a scenario's imported cluster.

@@ -22,9 +22,9 @@ func TestSearchesOnATwin(t *testing.T) {
 		want  reports.Code
 		nodes float64
 	}{
-		{"packing wins", Options{}, Improved, 1},
+		{"packing wins", Options{Require: []string{"single_node_workloads<=1", "single_zone_workloads<=1"}}, Improved, 1},
 		{"nothing can be better", Options{Today: "bin-packing"}, NothingBetter, 0},
-		{"a constraint excludes the best", Options{Require: []string{"single_zone_workloads<=0"}}, Improved, 2},
+		{"a default constraint excludes the best", Options{}, Improved, 2},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			x.o.Minimize, x.o.Seed, x.o.Budget = "nodes_used", 1, 100
@@ -35,7 +35,7 @@ func TestSearchesOnATwin(t *testing.T) {
 			if r.Outcome != x.want || r.Outcome == Improved && r.verdict("nodes_used").MedianA != x.nodes {
 				t.Errorf("%s; want %s with %v nodes", r.Conclusion, x.want, x.nodes)
 			}
-			if excluded := slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeExcluded }); excluded != (x.o.Require != nil) {
+			if excluded := slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeExcluded }); excluded != (x.nodes == 2) {
 				t.Errorf("the notes are %v", r.Notes)
 			}
 		})

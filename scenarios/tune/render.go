@@ -112,7 +112,7 @@ func (r *Result) verdict(metric string) *comparison.Verdict {
 	return nil
 }
 
-const better = "better"
+const better, worse = "better", "worse"
 
 // word says how the winner did in a verdict, which may be nil.
 func word(v *comparison.Verdict) string {
@@ -124,7 +124,7 @@ func word(v *comparison.Verdict) string {
 	case v.Effect > 0:
 		return better
 	}
-	return "worse"
+	return worse
 }
 
 func number(m *comparison.Metric, value float64) string { return fmt.Sprintf("%.*f", m.Digits, value) }

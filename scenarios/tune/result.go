@@ -3,6 +3,7 @@ package tune
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 	"github.com/fauxkube/fauxkube/reports"
@@ -133,10 +134,24 @@ func (s *search) decide(r *Result, winner *candidate, d *comparison.Document) {
 		r.Outcome = Improved
 		r.Conclusion = fmt.Sprintf("A configuration is better than today's (%s) in %s: %s instead of %s, on %d seeds that the search has not seen.",
 			r.Today, s.goal.Title, number(&s.goal, v.MedianA), amount(&s.goal, v.MedianB), v.Pairs)
+		if losses := r.losses(); len(losses) > 0 {
+			r.Conclusion += " It is worse in " + strings.Join(losses, ", ") + "."
+		}
 		return
 	}
 	r.Outcome = NotConfirmed
 	r.Conclusion = fmt.Sprintf("The best configuration of the search is not confirmed: on %d new seeds, %s. Keep today's (%s).", len(runs), why, r.Today)
+}
+
+// losses names the metrics in which the winner is worse than today's.
+func (r *Result) losses() (all []string) {
+	for i := range r.Confirmation.Metrics {
+		m := &r.Confirmation.Metrics[i]
+		if v := r.verdict(m.Name); word(v) == worse {
+			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, number(m, v.MedianA), amount(m, v.MedianB)))
+		}
+	}
+	return all
 }
 
 // remarks say what is wrong with today's scheduler, what the winner gives up, and why the candidate with the best value is not the winner.

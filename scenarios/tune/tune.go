@@ -142,11 +142,24 @@ func (s *search) readGoal(subject compare.Subject) (err error) {
 	return nil
 }
 
+// addSafeguards keeps a search from saving nodes by putting all replicas of a workload on one node or in one zone. It applies to the metrics
+// that today's runs have, unless the user has a constraint on them.
+func (s *search) addSafeguards() {
+	for _, name := range []string{"single_node_workloads", "single_zone_workloads"} {
+		m := comparison.Metric{Name: name}
+		if valuesOf(s.today.runs, &m) != nil && !slices.ContainsFunc(s.constraints, func(c constraint) bool { return c.metric.Name == name }) {
+			s.constraints = append(s.constraints, constraint{text: name + "<=today", metric: m, factor: 1})
+		}
+	}
+	s.judge(s.today)
+}
+
 // measureToday runs today's configuration, and checks that the runs have the metrics.
 func (s *search) measureToday(ctx context.Context) error {
 	if err := s.measure(ctx, s.tried, 0, searchSeeds); err != nil {
 		return err
 	}
+	s.addSafeguards()
 	metrics := []comparison.Metric{s.goal}
 	for _, c := range s.constraints {
 		metrics = append(metrics, c.metric)

@@ -18,8 +18,8 @@ import (
 
 // outcome is what a run measures.
 type outcome struct {
-	nodes, imbalance, unplaced float64
-	fails                      bool
+	nodes, imbalance, unplaced, single float64
+	fails                              bool
 }
 
 // world stands for a cluster. It gets the scoring that is read back from a candidate's configuration.
@@ -45,6 +45,7 @@ func (f fakeSubject) Run(_ context.Context, c compare.Cell) (comparison.Run, err
 	o := f.world(read.scoring, c.Seed)
 	r := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Measures: []comparison.Measure{
 		{Metric: "nodes_used", Value: o.nodes}, {Metric: "imbalance", Value: o.imbalance}, {Metric: neverPlaced, Value: o.unplaced},
+		{Metric: "single_node_workloads", Value: o.single},
 	}}
 	if o.fails {
 		r.Findings = []reports.Finding{{Source: reports.SourceObject, Code: "planted", Object: "web"}}
@@ -106,6 +107,7 @@ func TestOutcomes(t *testing.T) {
 		{"nothing is better", packing(same, same), nil, NothingBetter, "", false},
 		{"a limit excludes the best", packing(always(best), always(good)), []string{"imbalance<=20"}, Improved, configv1.RequestedToCapacityRatio, true},
 		{"a relative limit excludes all", packing(always(best), always(good)), []string{"imbalance <= today+10%"}, NothingBetter, "", true},
+		{"replicas on one node are excluded by default", packing(always(outcome{nodes: 5, single: 1}), always(good)), nil, Improved, configv1.RequestedToCapacityRatio, true},
 		{"unplaced pods never win", packing(always(outcome{nodes: 5, unplaced: 1}), same), nil, NothingBetter, "", true},
 		{"failing runs never win", packing(always(outcome{nodes: 5, fails: true}), same), nil, NothingBetter, "", true},
 		{"luck in the search", packing(later(best, outcome{nodes: 15}, 2), same), nil, NotConfirmed, configv1.MostAllocated, false},
@@ -129,6 +131,9 @@ func TestOutcomes(t *testing.T) {
 				if r.Confirmation != nil && slices.ContainsFunc(c.Seeds, func(seed uint64) bool { return slices.Contains(r.Confirmation.Seeds, seed) }) {
 					t.Errorf("the search has used the seeds %v, and the confirmation %v", c.Seeds, r.Confirmation.Seeds)
 				}
+			}
+			if named := strings.Contains(r.Conclusion, "worse in imbalance"); named != (x.want == Improved) {
+				t.Errorf("the conclusion is %q", r.Conclusion)
 			}
 			var text strings.Builder
 			if err := errors.Join(r.WriteTerminal(&text, 100), r.WriteJSON(&text)); err != nil {

@@ -36,12 +36,14 @@ that the search has not seen. Only if it is better there, and keeps the constrai
 written.
 
 A constraint is METRIC<=LIMIT or METRIC>=LIMIT. The limit is a number, today, today+N or today+N%. A configuration that
-leaves more pods without a node than today's, or of which a run fails, never wins. See fauxkube help tune.
+leaves more pods without a node than today's, or of which a run fails, never wins. On an imported cluster, the
+constraints single_node_workloads<=today and single_zone_workloads<=today apply unless you give others for these
+metrics. See fauxkube help tune.
 
 Exit status: 0 a better configuration was confirmed; 1 nothing is better, or the winner was not confirmed, and no
 configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube tune --cluster cluster.json.gz -o scheduler.yaml
-  fauxkube tune --cluster cluster.json.gz --minimize nodes_used --require 'unplaced<=0' --require 'single_node_workloads<=today'
+  fauxkube tune --cluster cluster.json.gz --minimize nodes_used --require 'unplaced<=0' --require 'node_concentration<=today+5'
   fauxkube tune packing --today mine.yaml --maximize packing_density --budget 600`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeOneScenario,
