@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -19,7 +18,7 @@ import (
 // it deletes their pods, and fails after the last node.
 type PoolUpgrade struct {
 	Pool  string `json:"pool" jsonschema_description:"the name of the pool"`
-	Surge int    `json:"surge,omitempty" jsonschema_description:"how many nodes are added and replaced at a time; 1 by default"`
+	Surge int    `json:"surge,omitempty" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"how many nodes are added and replaced at a time; 1 by default"`
 }
 
 // poolUpgrade is the operation of a PoolUpgrade.
@@ -35,12 +34,10 @@ func (u poolUpgrade) check(p *plan, s *plannedStep) error {
 			names = append(names, added.Name)
 		}
 	}
-	switch {
-	case u.Surge < 0:
+	if u.Surge < 0 {
 		return p.problem(s.Line, s.Field+".nodes.upgrade.surge", errors.New("want at least 1"))
-	case slices.ContainsFunc(p.cluster.NodePools, func(n cluster.NodePool) bool { return n.Name == u.Pool && n.Stages != nil }):
-		return p.problem(s.Line, s.Field+".nodes.upgrade.pool", errors.New("nodes that KWOK simulates cannot be upgraded"))
-	case !slices.Contains(names, u.Pool) && !p.hasKarpenterObjects():
+	}
+	if !slices.Contains(names, u.Pool) && !p.hasKarpenterObjects() {
 		return p.problem(s.Line, s.Field+".nodes.upgrade.pool", fmt.Errorf("no pool is called %q; there are %s", u.Pool, format.Abridge(names)))
 	}
 	return nil
@@ -56,8 +53,14 @@ func (u poolUpgrade) String() string { return "upgrade the pool " + u.Pool }
 func (poolUpgrade) disturbs() bool { return true }
 
 func (u poolUpgrade) perform(r *run, t *sim.Task, s *step) (string, error) {
-	if len(upgrade.Nodes(r.cluster, u.Pool)) == 0 {
+	nodes := upgrade.Nodes(r.cluster, u.Pool)
+	if len(nodes) == 0 {
 		return "", fmt.Errorf("the pool %s has no nodes", u.Pool)
+	}
+	for _, name := range nodes {
+		if m := r.cluster.Node(name).Machine(); m == nil || slices.Contains(r.cluster.ControlPlane(), m) {
+			return "", fmt.Errorf("the node %s cannot be replaced: it hosts the control plane, or KWOK simulates it", name)
+		}
 	}
 	work := &upgrade.Upgrade{Cluster: r.cluster, Pool: u.Pool, Surge: u.Surge, Added: r.settling.WatchMachines}
 	var err error

@@ -8,7 +8,7 @@ type Step struct {
 	// Do is what the step does. A file names it by its kind, as in kubectl: get pods.
 	Do       Action   `json:"-"`
 	Manifest string   `json:"manifest,omitempty" jsonschema_description:"what apply -f - and create -f - read, inline YAML of one or more documents"`
-	Within   Duration `json:"within,omitempty" jsonschema_description:"how long a wait, kubectl or a reboot may take; the run fails after it"`
+	Within   Duration `json:"within,omitempty" jsonschema_description:"how long a wait, kubectl, a reboot or an upgrade may take; the run fails after it"`
 
 	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"the run goes on if the step fails, and says so in a note"`
 	Retry   bool `json:"retry,omitempty" jsonschema_description:"kubectl only: a command is repeated while the control plane does not answer or a Deployment is past its progress deadline, until the time of within is up"`

@@ -94,12 +94,17 @@ func (d *draft) nodes() format.Step {
 	}
 	var n scenarios.Nodes
 	actions := []string{"reboot", "add", "delete", "crash", "boot", "pause", "resume"}
+	if p.count > 0 {
+		actions = append(actions, "upgrade")
+	}
 	if slices.Equal(d.spec.Cluster.ControllerManager.ExtraArgs, inCloud) {
 		actions = append(actions, "terminate", "terminate")
 	}
 	switch pick(d, actions...) {
 	case "terminate":
 		n.Terminate = targets
+	case "upgrade":
+		return format.Step{Do: scenarios.Nodes{Upgrade: &scenarios.PoolUpgrade{Pool: p.name, Surge: pick(d, 0, 2)}}, Within: minutes(5)}
 	case "reboot":
 		n.Reboot = targets
 	case "add":

@@ -42,6 +42,8 @@ func (b Block) Reason() string {
 	switch {
 	case len(b.Budgets) > 1:
 		return fmt.Sprintf("the budget %s selects the same pods, and a pod with several budgets cannot be evicted", b.Budgets[1].Name)
+	case b.Permanent() && s.DesiredHealthy > s.ExpectedPods:
+		return fmt.Sprintf("it needs %d healthy pods, but the workload has only %d, so it never allows an eviction", s.DesiredHealthy, s.ExpectedPods)
 	case b.Permanent():
 		return fmt.Sprintf("it needs %d of %d pods to be healthy, so it never allows an eviction", s.DesiredHealthy, s.ExpectedPods)
 	case s.ExpectedPods == 0:
