@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
@@ -34,6 +35,10 @@ type Twin struct {
 	Broken []BrokenObject
 	// Unmanaged are the pods whose controllers are not simulated. Nothing replaces them.
 	Unmanaged []UnmanagedPods
+	// PodWebhooks are the webhooks without whose answer the real cluster creates no pods. The simulation does not call them.
+	PodWebhooks []PodWebhook
+	// AllBudgets is false if the dump may lack PodDisruptionBudgets.
+	AllBudgets bool
 	// Notes say what was assumed or left out, and what was broken. Every run's report has them too.
 	Notes []reports.Note
 
@@ -90,6 +95,16 @@ type UnmanagedPods struct {
 	Pods  []reports.Ref
 }
 
+// PodWebhook is an admission webhook for new pods whose failurePolicy is Fail.
+type PodWebhook struct {
+	// Name is that of the webhook, and Service the namespace/name of the Service that answers.
+	Name, Service string
+	// The selectors limit the pods that it checks. nil selects all.
+	NamespaceSelector, ObjectSelector *metav1.LabelSelector
+	// Conditional says that matchConditions limit them further.
+	Conditional bool
+}
+
 // TwinOf describes the dump that a scenario begins with. It returns nil if there is none, also if spec.cluster.from names a scenario
 // that only describes node pools.
 func TwinOf(s *Scenario) (*Twin, error) {
@@ -107,6 +122,10 @@ func TwinOf(s *Scenario) (*Twin, error) {
 	}
 	for _, b := range from.Broken {
 		t.Broken = append(t.Broken, BrokenObject{b.Object, b.Reason, b.Workload, b.Ready, b.Desired, b.Detail})
+	}
+	t.AllBudgets = from.AllBudgets
+	for _, h := range from.PodWebhooks {
+		t.PodWebhooks = append(t.PodWebhooks, PodWebhook(h))
 	}
 	for _, u := range from.Unmanaged {
 		t.Unmanaged = append(t.Unmanaged, UnmanagedPods{u.Owner, u.Pods})

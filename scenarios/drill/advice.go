@@ -30,6 +30,9 @@ func (w *Workload) advise() {
 	}
 	w.adviseOnBudgets(add)
 	if _, ok := w.object.(*appsv1.StatefulSet); ok && !w.recovered(nodeLoss) {
+		if w.reach[corev1.LabelHostname] == 1 && w.pinnedBy() != "" {
+			add(w.podField(w.pinnedBy()), "Only one node can run its pods, so a replacement would stay Pending: add such a node, or loosen it.")
+		}
 		add("Node", "A StatefulSet does not replace a pod on a lost node, which might still run: once its machine is off, taint the Node with node.kubernetes.io/out-of-service. If the Node is deleted instead, the new pod waits 6 more minutes for its volumes.")
 	}
 	w.adviseOnRest(add)
@@ -44,7 +47,12 @@ func (w *Workload) adviseOnCluster(blockers []Blocker) {
 		avoidable := *w
 		avoidable.Outcomes = slices.DeleteFunc(slices.Clone(w.Outcomes), func(o Outcome) bool { return o.Unavoidable || o.Blocked && o.Recovered })
 		avoidable.advise()
+		if i := slices.IndexFunc(avoidable.Outcomes, func(o Outcome) bool { return o.cause.ControlPlane }); i >= 0 {
+			avoidable.Advice = slices.Insert(avoidable.Advice, 0, Advice{"control plane", fmt.Sprintf(
+				"It stops with the %s (%s), so nothing replaces the lost pods: run it on three nodes in different zones.", avoidable.Outcomes[i].Trial, avoidable.Outcomes[i].Target)})
+		}
 		w.Advice = avoidable.Advice
+		w.adviseOnDependencies()
 		if o := avoidable.outcomeOf(poolLoss); o != nil && o.Lowest == 0 && w.Replicas > 1 {
 			w.Advice = slices.Insert(w.Advice, 0, Advice{w.podField(cmp.Or(w.pinnedBy(), "topologySpreadConstraints")),
 				fmt.Sprintf("All replicas were in one pool, %s, and are lost with it: let some run in another pool.", o.Target)})
@@ -128,7 +136,11 @@ func (w *Workload) adviseOnSpec(add func(field, reason string, args ...any)) {
 			add("spec.replicas", "With one replica nothing serves while it is being replaced: run at least 2.")
 		}
 	}
-	if w.Replicas > 1 && len(w.budgets) == 0 && !w.isDaemonSet() {
+	if unprotected := w.Replicas > 1 && len(w.budgets) == 0 && !w.isDaemonSet(); unprotected && w.budgetsUnknown {
+		if o := w.outcomeOf(poolUpgrade); o != nil && o.Lowest == 0 {
+			add("PodDisruptionBudget", "The dump lacks budgets, and without one an upgrade evicts all these pods at once: dump the budgets too, or add one with spec.maxUnavailable: 1.")
+		}
+	} else if unprotected {
 		add("PodDisruptionBudget", "None selects these pods, so that drains of several nodes may evict all of them at once: add one with spec.maxUnavailable: 1.")
 	}
 	if o := w.outcomeOf(rollOut); o != nil && o.Lowest == 0 && w.Replicas > 1 {
@@ -184,7 +196,10 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 	_, alone := w.object.(*corev1.Pod)
 	explained := len(w.Advice) > 0
 	i := slices.IndexFunc(w.Outcomes, func(o Outcome) bool {
-		if explained {
+		if w.isImported() && (o.cause.ControlPlane || o.cause.Webhook != "") {
+			return false
+		}
+		if explained && !(w.isImported() && o.podsFail && o.cause != cause{} && o.Trial != rollOut) {
 			return (o.Trial == drain || o.Trial == poolUpgrade) && !o.Recovered && !o.Blocked && !alone
 		}
 		return !o.Recovered || o.Blocked

@@ -23,6 +23,9 @@ type cause struct {
 	Field string `json:"field,omitempty"`
 	// Quota is the name of a ResourceQuota that has no room.
 	Quota string `json:"quota,omitempty"`
+	// Webhook is the name of a webhook that cannot answer, and ControlPlane says that the control plane is down.
+	Webhook      string `json:"webhook,omitempty"`
+	ControlPlane bool   `json:"controlPlane,omitempty"`
 }
 
 // explain sets Reason to the first finding about the workload's pods, its ReplicaSets, which know why they cannot create pods, or the

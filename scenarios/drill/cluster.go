@@ -120,6 +120,8 @@ type SinglePoint struct {
 	// Workloads lose all their replicas. Lasting are those of them that do not recover.
 	Workloads []string `json:"workloads"`
 	Lasting   []string `json:"lasting,omitempty"`
+	// Webhooks are served by these workloads. The real cluster creates none of the pods that they check until they answer again.
+	Webhooks []string `json:"webhooks,omitempty"`
 	// Total and ControlPlaneDown are as in Trial.
 	Total            bool `json:"total,omitempty"`
 	ControlPlaneDown bool `json:"controlPlaneDown,omitempty"`

@@ -148,7 +148,7 @@ func (d *clusterDrill) rollOuts() (trials []clusterTrial) {
 		case w.NotSimulated:
 			reason = "its operator is not simulated"
 		case reason == "" && !api.ResourceOf(w.object).IsReady(w.object):
-			reason = "it was not ready before the trials"
+			reason = "not all its replicas were updated and ready before the trials"
 		}
 		if reason == "" {
 			restarts = append(restarts, i)

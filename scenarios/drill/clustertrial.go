@@ -180,7 +180,7 @@ func (a *attempt) blameLostNode(h *hit) {
 	switch {
 	case i < 0:
 	case a.result.ControlPlaneDown:
-		h.Reason, h.Cause = "the control plane is down", cause{}
+		h.Reason, h.Cause = "the control plane is down", cause{ControlPlane: true}
 	case pods[i].DeletionTimestamp == nil:
 		h.Reason, h.Cause = fmt.Sprintf("the pod %s is not evicted from its lost node: it tolerates that, or so many nodes are lost that Kubernetes stops evicting", pods[i].Name), cause{}
 	case !slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !api.IsPodReady(pod) }) && h.Cause == (cause{}):

@@ -75,6 +75,10 @@ func (w *Workload) fails() bool {
 	return slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.fails && !o.Unavoidable })
 }
 
+func (w *Workload) isWorse() bool {
+	return slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.Worse })
+}
+
 // sumUp sets the worst outcome of each kind of trial, and the harm.
 func (w *Workload) sumUp(trials []Trial, victims []*Victim) {
 	w.Harm = HarmNone
@@ -148,7 +152,7 @@ func (d *clusterDrill) reportTotal(all []weakness, code reports.Code, message st
 	}
 }
 
-// suggest adds an entry that would accept a weakness, if it is one of the first workload that fails.
+// suggest adds an entry that would accept a weakness.
 func (d *clusterDrill) suggest(w weakness) {
 	all := &d.result.toAccept
 	entry := acceptance{Workload: w.workload.Name, Trial: trialKinds[w.outcome.Trial], Harm: w.harm}
@@ -156,7 +160,7 @@ func (d *clusterDrill) suggest(w weakness) {
 		entry.Lowest = w.outcome.Lowest
 	}
 	covered := slices.ContainsFunc(*all, func(a acceptance) bool { return a.concerns(&w) && a.covers(&w, true) })
-	if !w.excused && !covered && (len(*all) == 0 || (*all)[0].Workload == entry.Workload) {
+	if !w.excused && !covered {
 		*all = append(*all, entry)
 	}
 }
@@ -172,6 +176,9 @@ func (d *clusterDrill) findSinglePoints() {
 			if v.Outcome.Lowest > 0 || c.Compared && !v.Outcome.Worse {
 				continue
 			}
+			if g := d.inventory.workloads[d.inventory.index[v.Workload]].gate; g.webhook != "" {
+				p.Webhooks = append(p.Webhooks, g.webhook)
+			}
 			if p.Workloads = append(p.Workloads, v.Workload); v.Harm == HarmDown {
 				p.Lasting = append(p.Lasting, v.Workload)
 			}
@@ -181,7 +188,7 @@ func (d *clusterDrill) findSinglePoints() {
 		}
 	}
 	slices.SortStableFunc(c.SinglePoints, func(a, b SinglePoint) int {
-		return cmp.Or(compareBools(a.Kind == PoolLoss, b.Kind == PoolLoss), compareBools(b.Total || b.ControlPlaneDown, a.Total || a.ControlPlaneDown),
+		return cmp.Or(compareBools(a.Kind == PoolLoss, b.Kind == PoolLoss), compareBools(b.Total || b.ControlPlaneDown || len(b.Webhooks) > 0, a.Total || a.ControlPlaneDown || len(a.Webhooks) > 0),
 			len(b.Lasting)-len(a.Lasting), len(b.Workloads)-len(a.Workloads))
 	})
 }
@@ -214,6 +221,11 @@ func (d *clusterDrill) noteConclusions() {
 		}
 		add(CodeTiedVolume, v.Claim+" of "+v.Workload, fmt.Sprintf("the volume %s ties %s to the %s", v.Claim, v.Workload, place), refs.To(api.PersistentVolumeClaims, v.Claim))
 	}
+	for _, w := range r.Workloads {
+		if path := w.hostData(); path != "" && (!c.Compared || w.isWorse()) {
+			add(CodeTiedVolume, "hostPath of "+w.Name, fmt.Sprintf("%s writes to the hostPath %s; the trials assume that it starts on another node without that data", w.Name, path), w.ref)
+		}
+	}
 	for _, b := range c.Blockers {
 		text := fmt.Sprintf("the budget %s of %s blocks the upgrade of the pool %s at %s: %s", b.Budget, b.Workload, b.Pool, abridge(b.Nodes), b.Reason)
 		if b.Unhealthy {
@@ -222,7 +234,11 @@ func (d *clusterDrill) noteConclusions() {
 		add(CodeBlockingBudget, b.Budget+" of "+b.Workload+" in "+b.Pool, text, refs.To(api.PodDisruptionBudgets, b.Budget))
 	}
 	for _, u := range c.Upgrades {
-		add(CodeUpgradeDuration, u.Pool, u.String())
+		text := u.String()
+		if c.Compared && u.Blocked > 0 && !slices.ContainsFunc(c.Blockers, func(b Blocker) bool { return b.Pool == u.Pool }) {
+			text += ". The change has not caused that"
+		}
+		add(CodeUpgradeDuration, u.Pool, text)
 	}
 	if saved := c.Covered - len(c.Trials); saved > 0 {
 		add(CodeEquivalentTrials, "", fmt.Sprintf("equivalent trials ran once: the loss of %s is covered by that of another node with the same pool, zone, size, labels, taints and pods",
@@ -249,8 +265,13 @@ func (p SinglePoint) String() string {
 		effects = append(effects, "takes every workload down, because no other node is left for them")
 	case lasting == 0 && len(p.Workloads) > 0:
 		effects = append(effects, "takes all replicas of "+abridge(p.Workloads))
+	case lasting > 0 && lasting == len(p.Workloads):
+		effects = append(effects, "takes all replicas of "+abridge(p.Workloads)+", for good")
 	case lasting > 0:
-		effects = append(effects, fmt.Sprintf("takes all replicas of %s (not recovering: %d)", abridge(p.Workloads), lasting))
+		effects = append(effects, fmt.Sprintf("takes all replicas of %s, and those of %s for good", abridge(p.Workloads), abridge(p.Lasting)))
+	}
+	if len(p.Webhooks) > 0 && !p.Total {
+		effects = append(effects, "stops the creation of the pods that the webhook "+abridge(p.Webhooks)+" checks, which the times of other workloads do not include")
 	}
 	return "the loss of the " + p.place() + " " + strings.Join(effects, " and ")
 }

@@ -24,6 +24,7 @@
 //	imported.go      the first run and the batch of trials
 //	cluster.go       the part of the result that only this drill has
 //	inventory.go     the workloads, nodes and volumes before the trials
+//	dependencies.go  webhooks and host folders, which are not simulated
 //	clusterplan.go   the trials
 //	equivalence.go   the nodes whose loss need not be tried twice
 //	clustertrial.go  one trial

@@ -81,6 +81,7 @@ func (d *clusterDrill) count(planned *clusterTrial, r *clusterResult) {
 	for _, h := range r.Hits {
 		w, o := d.inventory.workloads[h.Workload], h.Outcome
 		o.watched, o.podsFail, o.cause = h.Watched, h.PodsFail, h.Cause
+		w.gate.correct(&o, w.Replicas, t.Kind)
 		harms := harmsOf(o, w.Replicas)
 		t.Victims = append(t.Victims, Victim{Workload: w.Name, Replicas: w.Replicas, Outcome: o, Harm: slices.MaxFunc(harms, compareHarms), Moves: h.Moves})
 	}

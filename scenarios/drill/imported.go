@@ -65,11 +65,11 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 	d := &clusterDrill{drill: newDrill(s, o), pools: map[string]scenarios.TwinPool{}}
 	d.topology = withoutStandbys
 	twin, err := scenarios.TwinOf(s)
-	if err != nil {
-		return nil, err
+	if err != nil || twin == nil {
+		return nil, cmp.Or(err, errors.New("the scenario has no imported cluster"))
 	}
-	d.twin = api.Deref(twin, scenarios.Twin{})
-	for _, pool := range d.twin.Pools {
+	d.twin = *twin
+	for _, pool := range twin.Pools {
 		d.pools[pool.Name] = pool
 	}
 	return batch.Promptly(ctx, func(ctx context.Context) (*clusterDrill, error) {
@@ -139,6 +139,10 @@ func (d *clusterDrill) takeStock(c *cluster.Cluster, report *reports.Report) {
 		return
 	}
 	d.inventory = takeInventory(c.Store())
+	d.inventory.findGates(c.Store(), d.twin.PodWebhooks)
+	for _, w := range d.inventory.workloads {
+		w.budgetsUnknown = !d.twin.AllBudgets
+	}
 	r.inventory = d.inventory
 	r.Cluster = &Cluster{Nodes: nodesOf(c), Trials: []Trial{}, TiedVolumes: d.inventory.tiedVolumes(c.Store()), Compared: known != nil}
 	r.Cluster.Time, r.Cluster.ServerVersion = d.twin.Time, d.twin.ServerVersion

@@ -174,7 +174,8 @@ func TestLossRanksWorkloadsAndNamesSinglePoints(t *testing.T) {
 	}
 	checkFindings(t, r, "deployment/pinned not-recovered NodeLoss", "deployment/together all-replicas-lost NodeLoss")
 	checkShown(t, r, "topologySpreadConstraints: All replicas were in one node, a,", "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
-		"the loss of the node b takes all replicas of deployment/pinned, deployment/single (not recovering: 1)", "the loss of the node a takes all replicas of deployment/together")
+		"the loss of the node b takes all replicas of deployment/pinned, deployment/single, and those of deployment/pinned for good", "0 of 1 never (fails)",
+		"The drill fails: deployment/pinned, deployment/together", "!None selects these pods", "the loss of the node a takes all replicas of deployment/together")
 	if v := r.Cluster.Trials[0].Victims[0]; len(v.Moves) != 2 || v.Moves[0].From != "a" || v.Moves[0].To != "b" {
 		t.Errorf("the pods of %s moved like this: %+v", v.Workload, v.Moves)
 	}
@@ -188,7 +189,7 @@ func TestUpgradeFindsAllBudgetsThatBlock(t *testing.T) {
 	checkFindings(t, r, "deployment/first drain-blocked PoolUpgrade", "deployment/last drain-blocked PoolUpgrade")
 	checkShown(t, r, "the budget default/first of deployment/first blocks the upgrade of the pool main at a", "the budget default/last of deployment/last blocks the upgrade of the pool main at b",
 		"the budget default/sick of deployment/sick blocks", "deployment/fine upgrade of a pool 1 of 2 after", "database/db upgrade of a pool 1 of 2 not simulated",
-		"!budget default/db", "is blocked at 2 nodes; it would otherwise take 2m", "replace minAvailable by maxUnavailable: 1")
+		"!budget default/db", "Not counted: an upgrade is blocked while pods of deployment/sick are unhealthy", "is blocked at 2 nodes; it would otherwise take 2m", "replace minAvailable by maxUnavailable: 1")
 }
 
 // A roll-out that never finishes must not take the room that the next one needs.
@@ -227,4 +228,24 @@ func TestAcceptedWeaknessesAreShownAndExcused(t *testing.T) {
 		drill(t, "", Options{Accept: accepted}, NodeLoss)
 	checkFindings(t, r, "deployment/pinned not-recovered NodeLoss")
 	checkShown(t, r, "(accepted)", "a cache (known.yaml:2)", "this is worse than what known.yaml:3 accepts", "known.yaml:4 accepts nothing", "!known.yaml:3 accepts nothing")
+}
+
+func TestWebhooksAndHostFoldersAreNotOverlooked(t *testing.T) {
+	const hostPath = `containers: [{name: c, image: "app:1", volumeMounts: [{name: d, mountPath: /d}]}], volumes: [{name: d, hostPath: {path: /data}}]`
+	d := twoZones().deployment("policy", podSpec("100m", ""), "a").deployment("mesh", podSpec("100m", ""), "b").deployment("files", hostPath, "b")
+	for name, more := range map[string]string{"policy": "", "mesh": "objectSelector: {matchLabels: {inject: always}}"} {
+		fmt.Fprintf(d, `---
+{apiVersion: v1, kind: Service, metadata: {name: %[1]s, namespace: default}, spec: {selector: {app: %[1]s}, ports: [{port: 443}]}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata: {name: %[1]s}
+webhooks:
+- {name: %[1]s.example.com, sideEffects: None, admissionReviewVersions: [v1], clientConfig: {service: {name: %[1]s, namespace: default}},
+  rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}], %[2]s}
+`, name, more)
+	}
+	r := d.drill(t, "", Options{}, NodeLoss)
+	checkFindings(t, r, "deployment/policy not-recovered NodeLoss")
+	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks", "exclude its own namespace", "deployment/files writes to the hostPath /data")
 }

@@ -9,7 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	resourcehelper "k8s.io/component-helpers/resource"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/klog/v2"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -124,15 +126,24 @@ func (w *Workload) describe(store *cluster.Store, nodes []*corev1.Node) {
 	w.singleNode = singleNodeVolume(store, w.object)
 	w.autoscaler, w.scaledObject = autoscalerOf(store, w.object)
 	w.shape = shapeOf(w)
+	w.findReach(nodes)
+}
+
+// findReach sets reach and anywhere.
+func (w *Workload) findReach(nodes []*corev1.Node) {
 	required, zones := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *api.PodSpecOf(w.object)}), map[string]bool{}
-	w.reach = map[string]int{}
+	w.reach, w.anywhere = map[string]int{}, true
 	for _, n := range nodes {
-		if matches, err := required.Match(n); matches && err == nil {
+		if matches, err := required.Match(n); !matches || err != nil {
+			w.anywhere = false
+		} else if !slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool {
+			return t.Effect != corev1.TaintEffectPreferNoSchedule && !corev1helpers.TolerationsTolerateTaint(klog.Logger{}, w.pods[0].Spec.Tolerations, &t, false)
+		}) {
 			zones[zoneOf(n)] = true
 			w.reach[corev1.LabelHostname]++
 		}
 	}
-	w.reach[corev1.LabelTopologyZone], w.anywhere = len(zones), w.reach[corev1.LabelHostname] == len(nodes)
+	w.reach[corev1.LabelTopologyZone] = len(zones)
 }
 
 func (w *Workload) isImported() bool { return len(w.pods) > 0 }

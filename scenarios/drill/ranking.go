@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,6 +18,7 @@ const (
 	shownWorkloads = 12
 	shownAdvice    = 3
 	shownLines     = 6
+	noteHeight     = 4
 )
 
 // section is a list of notes of one code under a heading.
@@ -35,13 +37,16 @@ func sections() []section {
 // clusterLines is the terminal output for an imported cluster.
 func (r *Result) clusterLines(screen reports.Screen) []string {
 	if r.Trials == 0 {
-		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen), r.noteLines(screen.Width))
+		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen), r.noteLines(screen))
 	}
 	heading := fmt.Sprintf("%s on %s", layout.Count(r.Trials, "trial"), layout.Count(r.Nodes, "node"))
 	if c := r.Cluster; c.Covered > len(c.Trials) {
 		heading += fmt.Sprintf(", which stand for %d: equivalent trials ran once", c.Covered)
 	}
-	lines := slices.Concat([]string{heading}, layout.Wrap(r.tally(), "", "", screen.Width))
+	lines := []string{heading}
+	for _, sentence := range append([]string{r.tally()}, r.warnings()...) {
+		lines = append(lines, layout.Wrap(sentence, "", "  ", screen.Width)...)
+	}
 	table, shown := r.ranking(screen)
 	lines = slices.Concat(lines, table, r.otherFindings(screen))
 	for _, s := range sections() {
@@ -62,22 +67,47 @@ func (r *Result) clusterLines(screen reports.Screen) []string {
 	lines = append(lines, adviceLines(shown, screen.Width)...)
 	if len(r.toAccept) > 0 {
 		lines = append(lines, "", "To accept a known weakness, put it in a file for --accept:", "  accept:")
-		for _, entry := range r.toAccept {
+		for i, entry := range r.toAccept {
+			if i == shownWorkloads && !screen.Verbose {
+				lines = append(lines, fmt.Sprintf("  # and %d more; --verbose shows all", len(r.toAccept)-i))
+				break
+			}
 			lines = append(lines, "  "+layout.Printable(entry.String()))
 		}
 	}
-	return append(lines, r.noteLines(screen.Width)...)
+	return slices.Concat(lines, r.noteLines(screen), []string{""}, layout.Wrap(r.verdict(), "", "  ", screen.Width))
+}
+
+// verdict is the last line, which agrees with the exit status.
+func (r *Result) verdict() string {
+	var failing []string
+	for _, f := range r.Findings {
+		if name := cmp.Or(f.Object, f.Message); f.Excuse == "" && !slices.Contains(failing, name) {
+			failing = append(failing, name)
+		}
+	}
+	switch {
+	case len(failing) > 0:
+		return "The drill fails: " + abridge(failing)
+	case r.partial:
+		return "Nothing fails the drill in the trials that were run."
+	}
+	return "Nothing fails the drill."
 }
 
 // tally counts the workloads by what happened to them.
 func (r *Result) tally() string {
 	failing, worse, byHarm := 0, 0, map[Harm]int{}
 	for _, w := range r.Workloads {
-		byHarm[w.Harm]++
+		if w.NotSimulated && w.Harm == HarmOutage { // It is not known for how long.
+			byHarm[HarmUnknown]++
+		} else {
+			byHarm[w.Harm]++
+		}
 		if w.fails() {
 			failing++
 		}
-		if slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.Worse }) {
+		if w.isWorse() {
 			worse++
 		}
 	}
@@ -93,9 +123,40 @@ func (r *Result) tally() string {
 		parts = append(parts, fmt.Sprintf("%d %s", byHarm[harm], harm.words()))
 	}
 	if i := slices.IndexFunc(r.Cluster.Trials, func(t Trial) bool { return t.Total && t.Kind != PoolLoss }); i >= 0 {
-		return fmt.Sprintf("%s, all lost with the only %s. In the other trials, %d failing; at worst %s.", all, placeOf(r.Cluster.Trials[i].Kind), failing, strings.Join(parts, ", "))
+		return fmt.Sprintf("%s, all lost with the only %s. Their worst harm in the other trials: %s.", all, placeOf(r.Cluster.Trials[i].Kind), strings.Join(parts, ", "))
 	}
-	return fmt.Sprintf("%s, %d failing. At worst, in the trials that count: %s.", all, failing, strings.Join(parts, ", "))
+	return fmt.Sprintf("%s, %d failing. Their worst harm: %s.", all, failing, strings.Join(parts, ", "))
+}
+
+// warnings are sentences about serious outcomes that the tally does not count.
+func (r *Result) warnings() (sentences []string) {
+	var stopping, unhealthy []string
+	for _, p := range r.Cluster.SinglePoints {
+		if p.ControlPlaneDown && !p.Total && p.Kind != PoolLoss {
+			stopping = append(stopping, p.place())
+		}
+	}
+	if len(stopping) > 0 {
+		sentences = append(sentences, "The control plane stops, and no lost pod is replaced, with the loss of: "+abridge(stopping)+".")
+	}
+	inPool := 0
+	for _, w := range r.Workloads {
+		if o := w.outcomeOf(poolLoss); o != nil && o.Unavoidable && o.Lowest == 0 && !r.Cluster.Compared {
+			inPool++
+		}
+	}
+	if inPool > 0 {
+		sentences = append(sentences, "Not counted: the loss of a pool takes all replicas of "+layout.Count(inPool, "workload")+".")
+	}
+	for _, b := range r.Cluster.Blockers {
+		if b.Unhealthy && !slices.Contains(unhealthy, b.Workload) {
+			unhealthy = append(unhealthy, b.Workload)
+		}
+	}
+	if len(unhealthy) > 0 {
+		sentences = append(sentences, "Not counted: an upgrade is blocked while pods of "+abridge(unhealthy)+" are unhealthy, as they were at the import.")
+	}
+	return sentences
 }
 
 // ranking returns the table, and the workloads in it.
@@ -122,6 +183,8 @@ func (r *Result) ranking(screen reports.Screen) (lines []string, shown []*Worklo
 		for _, o := range outcomes {
 			row := o.row(name, w.Replicas)
 			switch {
+			case o.fails && !o.Unavoidable:
+				row[3] += " (fails)"
 			case o.Accepted != "":
 				row[3] += " (accepted)"
 			case o.Unavoidable && harmsOf(o, w.Replicas)[0].rank() > HarmInterrupted.rank():

@@ -52,7 +52,7 @@ func (r *Result) lines(screen reports.Screen) []string {
 	} else {
 		lines = append(lines, r.table(screen.Width)...)
 	}
-	return slices.Concat(lines, r.otherFindings(screen), adviceLines(r.Workloads, screen.Width), r.noteLines(screen.Width))
+	return slices.Concat(lines, r.otherFindings(screen), adviceLines(r.Workloads, screen.Width), r.noteLines(screen))
 }
 
 // list returns indented texts under a heading, or nothing if there are none.
@@ -78,13 +78,19 @@ func adviceLines(workloads []*Workload, width int) (lines []string) {
 }
 
 // noteLines lists what was not tried, and the notes that have no other place.
-func (r *Result) noteLines(width int) []string {
-	lines := list("Not tried:", r.NotTried, width)
+func (r *Result) noteLines(screen reports.Screen) []string {
+	lines := list("Not tried:", r.NotTried, screen.Width)
 	notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool {
 		return n.Code == CodeNotTried || slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code })
 	})
 	if len(notes) > 0 {
-		lines = append(append(lines, ""), reports.NoteLines(notes, "", width)...)
+		lines = append(lines, "")
+	}
+	if r.Cluster == nil || screen.Verbose {
+		return append(lines, reports.NoteLines(notes, "", screen.Width)...)
+	}
+	for _, n := range notes {
+		lines = append(lines, layout.Abridge(n.Message, "note: ", "  ", screen.Width, noteHeight)...)
 	}
 	return lines
 }

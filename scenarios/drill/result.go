@@ -46,7 +46,7 @@ type Result struct {
 	reasons map[*reports.Tallied]string
 	// inventory is nil unless Cluster is set, and after Parse.
 	inventory *inventory
-	// toAccept are entries for a file of accepted weaknesses that would excuse the worst workload.
+	// toAccept are entries for a file of accepted weaknesses that would excuse the findings.
 	toAccept []acceptance
 }
 
@@ -86,10 +86,13 @@ type Workload struct {
 	// finite is true for Jobs and CronJobs.
 	finite bool
 	shape  shape
-	// reach counts the places to which its node selector and node affinity admit pods, by the key of their label.
+	// reach counts the places to which its node selector and node affinity admit pods and whose taints they tolerate, by the key of their label.
 	reach map[string]int
-	// anywhere is true if they admit pods to all nodes.
+	// anywhere is true if its node selector and node affinity admit pods to all nodes.
 	anywhere bool
+	// budgetsUnknown is true if the dump may lack disruption budgets.
+	budgetsUnknown bool
+	gate           gate
 }
 
 // Outcome is what happened to a workload in the worst trial of a kind.

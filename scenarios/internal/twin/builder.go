@@ -79,6 +79,7 @@ func Build(d *dump.Dump) (*Model, error) {
 		b.Objects = append(b.Objects, all[api.Object](b, r)...)
 	}
 	b.Objects = append(b.Objects, b.custom...)
+	b.PodWebhooks, b.AllBudgets = podWebhooks(b.dump.Objects), b.dump.Covers(api.PodDisruptionBudgets.GroupKind())
 	return b.Model, nil
 }
 

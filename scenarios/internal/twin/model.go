@@ -38,6 +38,10 @@ type Model struct {
 	Broken []Broken
 	// Unmanaged are the pods that nothing in the simulation replaces, although an operator may do so in reality.
 	Unmanaged []Unmanaged
+	// PodWebhooks are not among Objects, and are not called.
+	PodWebhooks []PodWebhook
+	// AllBudgets is false if the dump may lack PodDisruptionBudgets.
+	AllBudgets bool
 	// Notes say what was assumed or left out, and what was broken. They include those of the dump.
 	Notes []reports.Note
 
