@@ -88,7 +88,7 @@ func (a *acceptance) problem() (field, what string) {
 		return "harm", fmt.Sprintf("%q: want down, outage, degraded or blocks", a.Harm)
 	case a.Lowest < 0:
 		return "lowest", "want a number of replicas"
-	case strings.TrimSpace(a.Reason) == "":
+	case strings.TrimSpace(a.Reason) == "" || a.Reason == "WHY": // The entries that the drill prints have this placeholder.
 		return "reason", "want the reason why the weakness is accepted"
 	}
 	return "", ""
@@ -113,11 +113,14 @@ func (a *acceptance) covers(w *weakness, worsened bool) bool {
 
 // String returns the entry as a line of the file.
 func (a acceptance) String() string {
-	lowest := ""
+	trial, lowest := "", ""
+	if a.Trial != "" {
+		trial = "trial: " + string(a.Trial) + ", "
+	}
 	if a.Lowest > 0 {
 		lowest = "lowest: " + strconv.Itoa(a.Lowest) + ", "
 	}
-	return fmt.Sprintf("- {workload: %q, trial: %s, harm: %s, %sreason: WHY}", a.Workload, a.Trial, a.Harm, lowest)
+	return fmt.Sprintf("- {workload: %q, %sharm: %s, %sreason: WHY}", a.Workload, trial, a.Harm, lowest)
 }
 
 // excuse decides whether the user has accepted a weakness.

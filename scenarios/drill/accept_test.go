@@ -13,6 +13,7 @@ func TestBadAcceptFileIsRefusedWithItsPlace(t *testing.T) {
 		"accepted: []":                         "k.yaml:1: accepted",
 		"accept:\n- {workload: db, reason: x}": "k.yaml:2: accept[0].workload",
 		"accept:\n- {workload: \"a/[\", reason: x}":          "k.yaml:2",
+		"accept:\n- {workload: a/b, reason: WHY}":            "k.yaml:2: accept[0].reason",
 		"accept:\n- {workload: a/b}":                         "k.yaml:2: accept[0].reason",
 		"accept:\n- {workload: a/b, reason: x, trial: node}": "k.yaml:2: accept[0].trial",
 		"accept:\n- {workload: a/b, reason: x, harm: none}":  "k.yaml:2: accept[0].harm",

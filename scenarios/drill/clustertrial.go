@@ -241,7 +241,10 @@ func (a *attempt) findBlockers(blocks []upgrade.Block) map[int]bool {
 			if w.NotSimulated && !w.wasBlocked(b) {
 				continue // It waits for a pod that the operator would have replaced.
 			}
-			blocked[i], blocker.Workload, blocker.Unhealthy = true, w.Name, w.Wanted > 0 && !b.Permanent()
+			if blocker.Permanent && !w.wasBlocked(b) { // A budget with a number in minAvailable expects only the pods that exist.
+				blocker.Permanent, blocker.Reason = false, "a pod that was evicted before has not been replaced, and it allows no further eviction"
+			}
+			blocked[i], blocker.Workload, blocker.Unhealthy = true, w.Name, w.Wanted > 0 && !blocker.Permanent
 		}
 		at := slices.IndexFunc(a.result.Blockers, func(known Blocker) bool { return known.Budget == blocker.Budget && known.Workload == blocker.Workload })
 		if at < 0 {

@@ -31,6 +31,7 @@
 //	tracker.go       how many pods of each workload could serve, and when a trial is decided
 //	harm.go          which outcomes count against a workload
 //	baseline.go      what is worse than in another drill
+//	applying.go      what a change does before any trial
 //	conclusions.go   the ranking, the findings and the single points of failure
 //	ranking.go       the terminal output
 package drill

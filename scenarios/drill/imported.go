@@ -77,6 +77,10 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 			if err := run.RunUntil(ctx, scenarios.At(0)); err != nil && !run.Ended() {
 				return nil, err
 			}
+			var applying *tracker
+			if o.Before != nil {
+				applying = track(run.Cluster(), o.Baseline.inventory)
+			}
 			d.begins = pause
 			run.Cluster().Store().OnCommit(func(c cluster.Commit) {
 				if slices.ContainsFunc(c.Changes, isRearrangement) {
@@ -87,7 +91,9 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 			if err != nil || ctx.Err() != nil {
 				return nil, cmp.Or(err, context.Cause(ctx))
 			}
-			d.takeStock(run.Cluster(), report)
+			if d.takeStock(run.Cluster(), report); applying != nil && d.result.NotReady == nil {
+				d.judgeChange(applying)
+			}
 			return d, nil
 		})
 	})
@@ -135,7 +141,7 @@ func (d *clusterDrill) takeStock(c *cluster.Cluster, report *reports.Report) {
 	if report.Partial != "" || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool {
 		return known != nil || f.Source != reports.SourceObject && f.Source != reports.SourceExpectation
 	}) {
-		r.NotReady, r.Inactive = report, inactiveKinds(report)
+		r.NotReady, r.Inactive, r.changed = report, inactiveKinds(report), d.options.Before != nil
 		return
 	}
 	d.inventory = takeInventory(c.Store())
@@ -219,5 +225,6 @@ func (d *clusterDrill) try(ctx context.Context, before *clusterDrill) error {
 
 // hasFailed reports whether the trials so far fail the drill.
 func (d *clusterDrill) hasFailed() bool {
-	return len(d.tally.Findings) > 0 || slices.ContainsFunc(d.weaknesses, func(w weakness) bool { return !w.excused })
+	return slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Excuse == "" }) ||
+		slices.ContainsFunc(d.weaknesses, func(w weakness) bool { return !w.excused })
 }

@@ -202,7 +202,9 @@ func TestRollOutsDoNotInfluenceEachOther(t *testing.T) {
 func TestOnlyEquivalentNodesShareATrial(t *testing.T) {
 	spec := podSpec("100m", "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: disk, operator: Exists}]}}]}}")
 	d := twoZones().node("a2", "north", "main", "unused: x").node("c", "north", "other", "").node("d", "north", "main", "disk: ssd").node("e", "north", "main", "")
-	survey, err := survey(t.Context(), d.deployment("web", spec, "a", "a2", "b", "c", "d", "e", "e").scenario(t), Options{Skip: func(k TrialKind) bool { return k != NodeLoss }})
+	d.WriteString(strings.Replace(new(dumped).node("f", "north", "main", "").String(), "8Gi", "4Gi", 1))
+	d.node("g", "north", "main", "").WriteString("spec: {taints: [{key: old, effect: PreferNoSchedule}]}\n")
+	survey, err := survey(t.Context(), d.deployment("web", spec, "a", "a2", "b", "c", "d", "e", "e", "f", "g").scenario(t), Options{Skip: func(k TrialKind) bool { return k != NodeLoss }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +212,7 @@ func TestOnlyEquivalentNodesShareATrial(t *testing.T) {
 	for _, trial := range survey.plan {
 		got = append(got, strings.Join(append([]string{trial.Target}, trial.Equivalent...), "="))
 	}
-	if want := []string{"a=a2", "b", "c", "d", "e"}; !slices.Equal(got, want) {
+	if want := []string{"a=a2", "b", "c", "d", "e", "f", "g"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -248,4 +250,19 @@ webhooks:
 	r := d.drill(t, "", Options{}, NodeLoss)
 	checkFindings(t, r, "deployment/policy not-recovered NodeLoss")
 	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks", "exclude its own namespace", "deployment/files writes to the hostPath /data")
+}
+
+func TestHarmWhileAChangeIsAppliedFails(t *testing.T) {
+	spec := podSpec("1500m", "")
+	change := `{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 1000}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: urgent}
+spec: {template: {spec: {restartPolicy: Never, ` + podSpec("1500m", "priorityClassName: high, nodeSelector: {kubernetes.io/hostname: a}") + "}}}\n" +
+		strings.Replace(deploymentOf("idle", 0, spec), ", uid: idle", "", 1)
+	r := twoZones().deployment("web", spec, "a").deployment("idle", spec, "b").drill(t, change, Options{}, RollOut)
+	checkFindings(t, r, "deployment/web harmed-by-change ", "deployment/idle harmed-by-change ")
+	checkShown(t, r, "makes 2 of 2 workloads worse", "deployment/web: applying the change preempts 1 pod, and 0 of 1 serve", "deployment/idle: the change leaves it without a ready pod",
+		`- {workload: "deployment/idle", harm: down, reason: WHY}`)
 }

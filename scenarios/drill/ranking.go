@@ -97,7 +97,7 @@ func (r *Result) verdict() string {
 
 // tally counts the workloads by what happened to them.
 func (r *Result) tally() string {
-	failing, worse, byHarm := 0, 0, map[Harm]int{}
+	failing, known, worse, byHarm := 0, map[string]bool{}, map[string]bool{}, map[Harm]int{}
 	for _, w := range r.Workloads {
 		if w.NotSimulated && w.Harm == HarmOutage { // It is not known for how long.
 			byHarm[HarmUnknown]++
@@ -108,15 +108,21 @@ func (r *Result) tally() string {
 			failing++
 		}
 		if w.isWorse() {
-			worse++
+			worse[w.Name] = true
+		}
+		known[w.Name] = true
+	}
+	for _, f := range r.Findings {
+		if f.Code == CodeHarmedByChange {
+			worse[f.Object], known[f.Object] = true, true
 		}
 	}
-	all := layout.Count(len(r.Workloads), "workload")
+	all := layout.Count(len(known), "workload")
 	switch {
-	case r.Cluster.Compared && worse == 0:
+	case r.Cluster.Compared && len(worse) == 0:
 		return "The change makes none of " + all + " worse. What was weak before is not shown."
 	case r.Cluster.Compared:
-		return fmt.Sprintf("The change makes %d of %s worse. What was weak before is not shown.", worse, all)
+		return fmt.Sprintf("The change makes %d of %s worse. What was weak before is not shown.", len(worse), all)
 	}
 	var parts []string
 	for _, harm := range slices.Backward(slices.SortedFunc(maps.Keys(byHarm), compareHarms)) {

@@ -26,6 +26,9 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 // whyNotTried returns a sentence about NotReady.
 func (r *Result) whyNotTried() string {
 	reason := "The application never became ready, so that nothing else was tried."
+	if r.changed {
+		reason = "The change never became ready, so that nothing else was tried."
+	}
 	if !slices.ContainsFunc(r.NotReady.Findings(), func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }) {
 		reason = "The application became ready, but some of its objects do not work, so that nothing was tried."
 	}

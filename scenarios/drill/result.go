@@ -42,6 +42,8 @@ type Result struct {
 	name, repeat string
 	// partial is true if trials were not run because of an error or a shard.
 	partial bool
+	// changed is true if NotReady is about a change of an imported cluster.
+	changed bool
 	// reasons has what Options.Accept says about a finding.
 	reasons map[*reports.Tallied]string
 	// inventory is nil unless Cluster is set, and after Parse.

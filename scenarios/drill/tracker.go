@@ -38,6 +38,8 @@ type standing struct {
 	// lost are the pods that served when the trial began and have stopped since. fresh are those that did not serve then.
 	lost  []*corev1.Pod
 	fresh map[types.UID]bool
+	// preempted are the pods that the scheduler has preempted.
+	preempted []types.UID
 	state
 	shortSince time.Duration
 	// longest is the longest time for which the workload was short of pods.
@@ -65,7 +67,7 @@ func (t *tracker) begin() {
 	t.began, t.active = t.now(), t.now()
 	for i, w := range t.inventory.workloads {
 		s := &t.standings[i]
-		s.lost, s.longest, s.state = nil, 0, state{lowest: w.Replicas, fullSince: t.cluster.Simulation().Now()}
+		s.lost, s.preempted, s.longest, s.state = nil, nil, 0, state{lowest: w.Replicas, fullSince: t.cluster.Simulation().Now()}
 		clear(s.fresh)
 		t.look(i)
 	}
@@ -111,6 +113,9 @@ func (t *tracker) update(pod *corev1.Pod, exists bool) {
 	}
 	s := &t.standings[i]
 	old := s.pods[pod.UID]
+	if isPreempted(pod) && !slices.Contains(s.preempted, pod.UID) {
+		s.preempted = append(s.preempted, pod.UID)
+	}
 	if exists = exists && !api.IsPodTerminal(pod); exists {
 		s.pods[pod.UID] = pod
 	} else {
