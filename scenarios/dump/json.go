@@ -98,9 +98,10 @@ func compact(out, text []byte, i int) (_ []byte, end int) {
 			}
 		default:
 			out, i = append(out, c), i+1
-			if c == '{' || c == '[' {
+			switch c {
+			case '{', '[':
 				depth++
-			} else if c == '}' || c == ']' {
+			case '}', ']':
 				if depth--; depth == 0 {
 					return out, i
 				}

@@ -78,8 +78,8 @@ func (s space) scoring(x []float64) Scoring {
 		c.Strategy = configv1.RequestedToCapacityRatio
 		c.Shape = []configv1.UtilizationShapePoint{
 			{Utilization: 0, Score: round(3*x[emptyScoreAxis], 0, 10)},
-			{Utilization: 10 * round(8+2*x[peakAxis], 1, 9), Score: 10},
-			{Utilization: 100, Score: round(5+3*x[fullScoreAxis], 0, 10)},
+			{Utilization: 10 * round(8+float64(2*x[peakAxis]), 1, 9), Score: 10},
+			{Utilization: 100, Score: round(5+float64(3*x[fullScoreAxis]), 0, 10)},
 		}
 	}
 	for i, name := range s.plugins {

@@ -4,7 +4,9 @@ package memo
 import "sync"
 
 // Cache is safe for concurrent use. A nil Cache keeps nothing.
-type Cache struct{ results sync.Map }
+type Cache struct {
+	results sync.Map //sim:allow syncmap concurrent runs share it before they begin, and get the same result in any order
+}
 
 // Get returns the result of the first compute that was given with the key. Keys of different types are different, and all results
 // for one type of key must have one type.

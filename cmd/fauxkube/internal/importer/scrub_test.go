@@ -184,7 +184,7 @@ func TestRevisionsStayEqualOrDifferent(t *testing.T) {
 
 func TestEachImportHasItsOwnKey(t *testing.T) {
 	const text = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {a: b}}"
-	if scrubbed(t, read(t, text), false) == scrubbed(t, read(t, text), false) {
+	if first, second := scrubbed(t, read(t, text), false), scrubbed(t, read(t, text), false); first == second {
 		t.Error("a hash can be found by trying values")
 	}
 }

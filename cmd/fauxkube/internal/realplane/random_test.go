@@ -20,10 +20,9 @@ var (
 	firstSeed = flag.Int("first-seed", 1, "seed of the first random cluster")
 )
 
-const (
-	gpu       corev1.ResourceName = "example.com/gpu"
-	poolLabel                     = "eks.amazonaws.com/nodegroup"
-)
+const gpu corev1.ResourceName = "example.com/gpu"
+
+const poolLabel = "eks.amazonaws.com/nodegroup"
 
 // randomCluster is a cluster on the real control plane whose objects are drawn from a seed.
 type randomCluster struct {
