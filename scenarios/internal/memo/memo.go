@@ -17,3 +17,6 @@ func Get[K comparable, V any](c *Cache, key K, compute func() (V, error)) (V, er
 	result, _ := c.results.LoadOrStore(key, sync.OnceValues(compute))
 	return result.(func() (V, error))()
 }
+
+// Equal reports true, so that comparisons of scenarios with package cmp ignore the cache. It is not part of their content.
+func (*Cache) Equal(*Cache) bool { return true }
