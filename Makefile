@@ -15,6 +15,9 @@ SEED ?= 1
 CONTROLLERS = -tags mutexes -ldflags=-checklinkname=0 ./controllers
 PACKAGES = $(shell $(GO) list ./...)
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
+# Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` 100.
+CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest)
+CLUSTER_CHECKS = 25
 
 # The program stays quick to build and to start: it imports at most so many packages, and none of FORBIDDEN.
 MAX_PACKAGES = 1100
@@ -36,7 +39,8 @@ test: tools
 	@rm -f $(SKIPPED)
 	$(MAKE) lint
 	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
-	$(TEST) $(PROPERTIES) -rapid.seed=$(SEED)
+	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
+	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
 	$(MAKE) race
 	$(MAKE) oracle
 	@if [ -s $(SKIPPED) ]; then echo "Skipped on this machine:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
