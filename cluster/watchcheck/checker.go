@@ -52,6 +52,8 @@ type kind struct {
 	resource *api.Resource
 	all      *part
 	parts    map[string]*part
+	// grouped has the objects by their value of field, until one changes.
+	grouped map[string][]api.Object
 	// A change is recorded only in the parts that it can affect: those that select its value of field, those that select its
 	// name, and all others.
 	field   string
@@ -114,12 +116,30 @@ func (c *Checker) Stats() [levels]Stats { return c.stats }
 
 // sum is the fingerprint of a selection's objects.
 func (c *Checker) sum(r *api.Resource, selector *watchcache.Selector) (sum uint64) {
-	c.present(r, func(o api.Object) {
+	add := func(o api.Object) {
 		if selector == nil || selector.Matches(o) {
 			sum += StateHash(revisionOf(o))
 		}
-	})
+	}
+	if k := *c.kinds.At(r); selector != nil && k.field != "" {
+		if value, ok := selector.Value(k.field); ok {
+			for _, o := range c.withValue(k, value) {
+				add(o)
+			}
+			return sum
+		}
+	}
+	c.present(r, add)
 	return sum
+}
+
+// withValue returns the objects whose field has a value. Kubelets that start together share one pass over all pods.
+func (c *Checker) withValue(k *kind, value string) []api.Object {
+	if k.grouped == nil {
+		k.grouped = map[string][]api.Object{}
+		c.present(k.resource, func(o api.Object) { k.grouped[k.value(o)] = append(k.grouped[k.value(o)], o) })
+	}
+	return k.grouped[value]
 }
 
 func revisionOf(o api.Object) int64 { return int64(api.ParseRV(api.Meta(o).ResourceVersion)) }
@@ -143,6 +163,7 @@ func (c *Checker) Change(r *api.Resource, old, new api.Object) {
 	revision := c.history.Newest()
 	k := *c.kinds.At(r)
 	k.all.note(revision, old, new)
+	k.grouped = nil
 	if len(k.parts) == 0 {
 		return
 	}
