@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -93,6 +94,7 @@ func (a *app) readCluster(path string) (_ *scenarios.Scenario, err error) {
 			o.Stdin = a.in
 		}
 		a.cluster, err = scenarios.FromCluster(path, o)
+		runtime.GC() // The text of a large dump is garbage now, and the simulation can use its memory.
 	}
 	return a.cluster, err
 }
