@@ -219,7 +219,7 @@ func (p *plane) close() {
 	}
 	for _, c := range slices.Backward(p.processes) {
 		_ = c.Process.Kill() // It may have ended already.
-		<-p.exited //nolint:errcheck // The error only says that it was killed.
+		<-p.exited           //nolint:errcheck // The error only says that it was killed.
 	}
 	_ = os.RemoveAll(p.folder)
 }
