@@ -86,6 +86,9 @@ func (c *figureList) verdicts() {
 			c.row("measures", m.Metric, m.Bound, nil, *m.Value, "")
 		}
 	}
+	for _, n := range c.run.NotMeasured() {
+		c.row("not measured", n.Subject, "", nil, held(NotSeen), "")
+	}
 }
 
 func (c *figureList) measurements() {

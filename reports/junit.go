@@ -26,6 +26,9 @@ func WriteJUnit(w io.Writer, runs []*Report, checks ...Check) error {
 			}
 			suite.cases = append(suite.cases, test)
 		}
+		for _, n := range group.notes(isNotMeasured, false) {
+			suite.cases = append(suite.cases, junit.Testcase{Name: n.Subject, Skipped: &junit.Result{Message: layout.OneLine(n.Message)}})
+		}
 		suites = append(suites, suite)
 	}
 	return writeSuites(w, append(suites, suitesOf(checks)...))

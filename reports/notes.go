@@ -123,8 +123,8 @@ type noteKey struct {
 
 func (n *Note) key() noteKey { return noteKey{n.Code, n.Subject} }
 
-// isGeneral reports whether a note belongs in the general list. The others are printed with the requests.
-func isGeneral(n Note) bool { return !n.Traffic && n.Code != CodeRequestsSent }
+// isGeneral reports whether a note belongs in the general list. The others are printed with the requests or the measures.
+func isGeneral(n Note) bool { return !n.Traffic && n.Code != CodeRequestsSent && !isNotMeasured(n) }
 
 // shorten returns the notes to print if there is room for the given number, one of which is needed to count the omitted ones.
 // Notes about what was skipped or accepted are the last to be omitted.

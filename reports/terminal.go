@@ -32,6 +32,9 @@ const maxLines = 20
 func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	p := &printer{w: w, screen: s}
 	if s.Quiet && r.Held() {
+		for _, line := range notMeasuredLines(r.NotMeasured(), "", s.text(), false) {
+			p.printf("%s\n", line)
+		}
 		p.printf("digest: %s\n", r.Digest)
 		return p.err
 	}
@@ -53,6 +56,7 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	}
 	p.lines(body)
 	p.lines(r.trafficLines(s))
+	p.lines(notMeasuredLines(r.NotMeasured(), "", s.text(), s.Verbose))
 	p.decisions(r.Decisions)
 	if s.Verbose {
 		p.details(r)
@@ -96,6 +100,9 @@ func (r *Report) extent() string {
 	}
 	if len(parts) == 0 {
 		parts = append(parts, layout.Count(len(r.Timeline), "step"))
+	}
+	if n := len(r.NotMeasured()); n > 0 {
+		parts = append(parts, fmt.Sprintf("%d not measured", n))
 	}
 	return strings.Join(parts, ", ")
 }

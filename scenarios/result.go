@@ -58,6 +58,9 @@ func (r *run) report() *reports.Report {
 	if r.store != nil {
 		r.store.report(report)
 	}
+	if r.benchmark != nil {
+		r.benchmark.AddTo(report)
+	}
 	r.noteJudgedShares(report)
 	r.reportTraffic(report)
 	r.reportSchedules(report)
@@ -171,7 +174,7 @@ func (r *run) assumptions() []reports.Note {
 		})
 	}
 	notes = append(notes, r.inactive.Assumptions()...)
-	if unused := r.ownImages(r.cluster.UnusedImages()); len(unused) > 0 {
+	if unused := r.withoutBenchmarkImages(r.ownImages(r.cluster.UnusedImages())); len(unused) > 0 {
 		notes = append(notes, listNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
 	}
 	for _, part := range r.cluster.Ineffective() {

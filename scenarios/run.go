@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
@@ -48,6 +49,9 @@ type run struct {
 	inactive   *convergence.Inactive
 	// store is the work of a run on the store alone, nil in others.
 	store *storeLoad
+	// benchmark and driver are nil until a step of a benchmark begins.
+	benchmark *benchmark.Run
+	driver    benchmark.Driver
 
 	// origin is when the steps began.
 	origin  sim.Time

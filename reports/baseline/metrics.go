@@ -230,9 +230,9 @@ func measures(r *reports.Report) (all []Metric) {
 			m.Unit, m.least = unitSeconds, minLatency
 		}
 		switch {
-		case strings.HasPrefix(measure.Bound, "at most"):
+		case strings.HasPrefix(measure.Bound, "at most"), measure.Bound == reports.LowerIsBetter:
 			m.Better = Lower
-		case strings.HasPrefix(measure.Bound, "at least"):
+		case strings.HasPrefix(measure.Bound, "at least"), measure.Bound == reports.HigherIsBetter:
 			m.Better = Higher
 		}
 		all = append(all, m)

@@ -197,6 +197,9 @@ func newRun(r *reports.Report) *runData {
 		d.Headline, d.Rest = headline(d.Headline)
 	default:
 		d.Headline = fmt.Sprintf("everything held: %s, %s, and all built-in checks", layout.Count(len(r.Expectations), "expectation"), layout.Count(len(r.Measures), "measure"))
+		if n := len(r.NotMeasured()); n > 0 {
+			d.Headline += fmt.Sprintf("; %d not measured", n)
+		}
 	}
 	if len(d.Findings) > shownFindings {
 		d.More = len(d.Findings) - shownFindings
@@ -298,6 +301,9 @@ func (d *runData) objectives(compared *baseline.Result) (all []objective) {
 			}
 		}
 		all = append(all, o)
+	}
+	for _, n := range d.NotMeasured() {
+		all = append(all, objective{Name: n.Subject, State: stateOf(reports.NotSeen), Note: n.Message})
 	}
 	for i := range d.Expectations {
 		e := &d.Expectations[i]

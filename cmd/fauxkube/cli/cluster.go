@@ -29,8 +29,6 @@ func refuseCluster(c *cobra.Command, err error) error {
 	}
 	why := "it runs no cluster"
 	switch c.Name() {
-	case "perf":
-		why = "its cases create their own nodes; compare --cluster measures schedulers on yours"
 	case "explain":
 		why = "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"
 	case "replay":

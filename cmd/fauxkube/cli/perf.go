@@ -27,10 +27,10 @@ type perfFlags struct {
 	tests, workloads, labels []string
 	topic                    string
 	seed                     oneSeed
-	json                     string
-	list, skip, quiet        bool
-	summary                  summaryFlags
-	batch                    batchFlags
+	list, skip               bool
+	toolFlags
+	// unwritten says which files of --report-dir could not be written.
+	unwritten error
 	// inputs is a hash of all files that were read.
 	inputs hash.Hash
 }
@@ -68,18 +68,21 @@ Exit status: 0 all workloads ran; 1 one did not come to its end; 2 bad files or 
 		panic(err)
 	}
 	flags := c.Flags()
-	flags.StringSliceVar(&f.tests, "test", nil, "only test cases of these `NAMES`; * stands for anything")
-	flags.StringSliceVar(&f.workloads, "workload", nil, "only workloads of these `NAMES`; * stands for anything")
-	flags.StringSliceVar(&f.labels, "label", nil, "only workloads with these `LABELS`; -label: without it")
-	flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs the folder, where thresholds differ by it (default: the folder's name)")
+	f.addTools(c)
+	f.own(flags, schedulerPerf, func() {
+		flags.StringSliceVar(&f.tests, "test", nil, "only test cases of these `NAMES`; * stands for anything")
+		flags.StringSliceVar(&f.workloads, "workload", nil, "only workloads of these `NAMES`; * stands for anything")
+		flags.StringSliceVar(&f.labels, "label", nil, "only workloads with these `LABELS`; -label: without it")
+		flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs the folder, where thresholds differ by it (default: the folder's name)")
+		flags.BoolVar(&f.list, "list", false, "name the workloads with their labels, run nothing")
+		flags.BoolVar(&f.skip, "skip-refused", false, "leave out workloads that cannot be run here, and say why")
+	})
 	flags.Var(&f.seed, "seed", "`SEED` of every run")
-	flags.StringVar(&f.json, "json", "", "write the figures to `FILE`, as DataItems for perf-dash")
-	f.summary.add(flags)
 	flags.Var(&f.batch.shard, "shard", shardUsage)
 	f.batch.addJournal(flags)
-	flags.BoolVar(&f.list, "list", false, "name the workloads with their labels, run nothing")
-	flags.BoolVar(&f.skip, "skip-refused", false, "leave out workloads that cannot be run here, and say why")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress")
+	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
+	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	return c
 }
 
@@ -93,27 +96,42 @@ type perfJob struct {
 
 func (j perfJob) name() string { return j.testCase.Name + "/" + j.workload.Name }
 
-// perf is the verb. The findings are written whatever happens.
+// perf is the verb. The kind of file decides how it goes on.
 func (a *app) perf(ctx context.Context, f *perfFlags, configs []string) error {
-	if f.list {
+	tool, files, err := f.toolOf(configs)
+	if err == nil {
+		err = f.checkOwners(a.command.Flags(), tool, configs[0])
+	}
+	if tool != nil && err == nil {
+		return a.perfWithTool(ctx, f, tool, files)
+	}
+	return a.perfScheduler(ctx, f, configs, err)
+}
+
+// perfScheduler runs cases of scheduler_perf, unless the command line was refused. The findings are written whatever happens.
+func (a *app) perfScheduler(ctx context.Context, f *perfFlags, configs []string, refusal error) error {
+	if f.list && refusal == nil {
 		jobs, err := f.find(configs)
 		if err != nil {
 			return err
 		}
 		return a.listPerf(jobs)
 	}
-	files, err := f.summary.create(a)
+	files, err := (&summaryFlags{findings: f.results.findings, junit: f.results.junit}).create(a)
 	if err != nil {
 		return err
 	}
 	defer files.discard()
-	file, err := a.create("--json", f.json)
+	file, err := a.create("--json", f.results.json)
 	if err != nil {
 		return err
 	}
 	defer file.discard()
 	summary := a.newSummary()
-	results, err := a.runPerf(ctx, f, configs, summary)
+	var results []*schedulerperf.Result
+	if err = refusal; err == nil {
+		results, err = a.runPerf(ctx, f, configs, summary)
+	}
 	if ctx.Err() != nil {
 		err = errInterrupted
 	}

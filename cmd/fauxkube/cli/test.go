@@ -90,7 +90,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		}
 		return err
 	}
-	earlier, err := a.readBaseline(f)
+	earlier, err := a.readBaseline(f.baseline)
 	var s *suite
 	if err == nil {
 		s, err = a.prepareSuite(f, args)
@@ -125,14 +125,14 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 }
 
 // readBaseline reads the reports of earlier runs, if there are to be any.
-func (a *app) readBaseline(f *testFlags) ([]*reports.Report, error) {
-	if f.baseline == "" {
+func (a *app) readBaseline(path string) ([]*reports.Report, error) {
+	if path == "" {
 		if a.command.Flags().Changed("threshold") {
 			return nil, errors.New("--threshold goes with --baseline")
 		}
 		return nil, nil
 	}
-	all, err := readReports(f.baseline)
+	all, err := readReports(path)
 	if err != nil {
 		return nil, fmt.Errorf("--baseline: %w", err)
 	}

@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// defaultPerfNodes is the size of SIG Scalability's smallest regular job.
+const defaultPerfNodes = 100
+
+// codePerfCluster is the code of the note that describes perf's default cluster.
+const codePerfCluster reports.Code = "perf-cluster"
+
+// scalabilitySettings are those of SIG Scalability's jobs (kubernetes/kops, tests/e2e/scenarios/scalability/run-test.sh).
+var scalabilitySettings = []string{
+	"scheduler.kube-api-qps=500", "scheduler.kube-api-burst=500",
+	"controllerManager.kube-api-qps=500", "controllerManager.kube-api-burst=500",
+	"controllerManager.endpoint-updates-batch-period=500ms", "controllerManager.endpointslice-updates-batch-period=500ms",
+	"apiServer.max-requests-inflight=800", "apiServer.max-mutating-requests-inflight=400",
+	"etcd.quota-backend-bytes=8589934592",
+}
+
+// perfCluster returns a scenario without steps that has the cluster on which a tool's benchmarks run.
+func (a *app) perfCluster(f *toolFlags) (*scenarios.Scenario, error) {
+	given, err := a.clusterOf(&f.runFlags)
+	if err != nil {
+		return nil, err
+	}
+	s := &scenarios.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Folders: slices.Clone(a.folders)}
+	s.Spec.AcceptInactive, s.Spec.AcceptUnready = f.acceptInactive, f.acceptUnready
+	switch {
+	case given != nil && f.stages != "":
+		err = errors.New("both --stages and --cluster: the cluster's file says what simulates its nodes; give one of them")
+	case given != nil:
+		scenarios.UseCluster(s, given)
+	default:
+		err = useScalabilityCluster(s, int(cmp.Or(f.nodes, defaultPerfNodes)), f.stages)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s, f.changes.apply(s)
+}
+
+// useScalabilityCluster describes a cluster like those of SIG Scalability's jobs, whose script has one control-plane host and nodes of the type
+// e2-standard-2 in three zones.
+func useScalabilityCluster(s *scenarios.Scenario, nodes int, stages string) error {
+	if nodes > format.MaxNodes {
+		return fmt.Errorf("--nodes: %d nodes: want at most %d", nodes, format.MaxNodes)
+	}
+	pool, simulated := format.DefaultPool, "kubelets"
+	pool.Count, pool.Capacity = nodes, map[string]string{"cpu": "2", "memory": "8Gi"}
+	if stages != "" {
+		path, err := filepath.Abs(stages)
+		if err != nil {
+			return fmt.Errorf("--stages: %w", err)
+		}
+		pool.Kubelet.Stages, s.Folders, simulated = path, append(s.Folders, filepath.Dir(path)), "KWOK stages"
+	}
+	c := &s.Spec.Cluster
+	c.NodePools, c.ControlPlane = []format.NodePool{pool}, format.ControlPlane{APIServers: 1, Etcd: 1, CPU: scalabilityCores(nodes)}
+	for _, setting := range scalabilitySettings {
+		if err := s.Set(setting); err != nil {
+			return err
+		}
+	}
+	s.AddNote(reports.Note{Kind: reports.Assumed, Code: codePerfCluster, Message: fmt.Sprintf(
+		"the cluster is like SIG Scalability's: %d nodes of 2 cores and 8Gi with %s, one control-plane host of %d cores, "+
+			"and 500 requests a second for the scheduler and each controller unless --set changes that", nodes, simulated, c.ControlPlane.CPU)})
+	return nil
+}
+
+// scalabilityCores is 8 up to 100 nodes and 72 with 5000, as in the jobs (c5.2xlarge and c5.18xlarge), and linear in between.
+func scalabilityCores(nodes int) int { return min(max(8, 8+(nodes-100)*64/4900), 1024) }

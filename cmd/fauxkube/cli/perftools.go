@@ -1,0 +1,281 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// perfTool is a load generator whose configurations perf runs as scenarios. Its value holds the flags that only it has.
+type perfTool interface {
+	name() string
+	addFlags(flags *pflag.FlagSet)
+	// recognizes reports whether the text of a file, which may be a template, is a configuration of this tool.
+	recognizes(text []byte) bool
+	// load reads a configuration for a cluster with a number of worker nodes.
+	load(path string, nodes int) ([]*benchmark.Benchmark, error)
+}
+
+// perfTools returns all tools. A file that none of them recognizes is scheduler_perf's.
+func perfTools() []perfTool {
+	return []perfTool{}
+}
+
+// toolFlags are the flags of perf that go with every perfTool.
+type toolFlags struct {
+	runFlags
+	stages, reportDir, baseline string
+	threshold                   share
+
+	tools []perfTool
+	// owners has the name of the tool for each flag that goes with only one, and anyTool for those that go with all but scheduler_perf.
+	owners map[string]string
+}
+
+const (
+	schedulerPerf = "scheduler_perf"
+	anyTool       = "ClusterLoader2 and kube-burner"
+)
+
+// own records who owns the flags that add declares.
+func (f *toolFlags) own(flags *pflag.FlagSet, owner string, add func()) {
+	before := map[string]bool{}
+	flags.VisitAll(func(flag *pflag.Flag) { before[flag.Name] = true })
+	add()
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if !before[flag.Name] {
+			f.owners[flag.Name] = owner
+		}
+	})
+}
+
+func (f *toolFlags) addTools(c *cobra.Command) {
+	flags := c.Flags()
+	f.tools, f.threshold, f.owners = perfTools(), baseline.DefaultThreshold, map[string]string{}
+	f.results.add(flags)
+	flags.Lookup("json").Usage = "write the report as JSON to `FILE`; for scheduler_perf, the figures as DataItems for perf-dash"
+	flags.Lookup("junit").Usage = "write JUnit XML to `FILE`"
+	f.owners["html"], f.owners["markdown"], f.owners["csv"] = anyTool, anyTool, anyTool
+	f.own(flags, anyTool, func() {
+		flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes (default %d)", defaultPerfNodes))
+		flags.StringVar(&f.stages, "stages", "", "`FILE` with KWOK Stages that simulate the nodes in place of kubelets")
+		f.addSettings(flags)
+		flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them")
+		flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web")
+		flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 1-5")
+		flags.StringVar(&f.reportDir, "report-dir", "", "write the results into `FOLDER`, in the tool's own formats")
+		flags.StringVar(&f.baseline, "baseline", "", "`FILE` with the reports of earlier runs, to compare these with")
+		addThreshold(c, &f.threshold)
+		flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
+	})
+	for _, tool := range f.tools {
+		f.own(flags, tool.name(), func() { tool.addFlags(flags) })
+	}
+}
+
+// toolOf returns the tool of the configurations, nil for scheduler_perf, and their files. A folder stands for its config.yaml unless it has a
+// performance-config.yaml.
+func (f *toolFlags) toolOf(configs []string) (tool perfTool, files []string, err error) {
+	for i, path := range configs {
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			if _, err := os.Stat(filepath.Join(path, "performance-config.yaml")); err != nil {
+				path = filepath.Join(path, "config.yaml")
+			}
+		}
+		var found perfTool
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			text, _ := format.ReadFile(path) // Loading it says what is wrong.
+			if at := slices.IndexFunc(f.tools, func(t perfTool) bool { return t.recognizes(text) }); at >= 0 {
+				found = f.tools[at]
+			}
+		} else if _, err := os.Stat(configs[i]); err != nil {
+			return nil, nil, &format.Error{File: configs[i], What: "no such file"}
+		}
+		if i > 0 && found != tool {
+			return nil, nil, fmt.Errorf("%s is for %s, and %s for %s: run them with separate commands", configs[0], nameOfTool(tool), configs[i], nameOfTool(found))
+		}
+		tool, files = found, append(files, path)
+	}
+	return tool, files, nil
+}
+
+func nameOfTool(t perfTool) string {
+	if t == nil {
+		return schedulerPerf
+	}
+	return t.name()
+}
+
+// checkOwners refuses flags that would have no effect with a tool's configuration.
+func (f *toolFlags) checkOwners(flags *pflag.FlagSet, tool perfTool, config string) (err error) {
+	flags.Visit(func(flag *pflag.Flag) {
+		if owner := f.owners[flag.Name]; owner != "" && owner != nameOfTool(tool) && (owner != anyTool || tool == nil) {
+			err = cmp.Or(err, fmt.Errorf("--%s goes with configurations of %s, and %s is read as one of %s", flag.Name, owner, config, nameOfTool(tool)))
+		}
+	})
+	return err
+}
+
+// perfWithTool runs the configurations of a tool. The files are written whatever happens.
+func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, configs []string) error {
+	files, err := f.results.create(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
+	earlier, err := a.readBaseline(f.baseline)
+	var jobs []job
+	if err == nil {
+		jobs, err = a.toolJobs(f, tool, configs)
+	}
+	if err != nil {
+		runs := nothingRan(configs, err)
+		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
+	}
+	warnings := a.seedWarning(f.seeds)
+	a.printNotes(warnings)
+	runs, notes, err := a.runEach(ctx, jobs, &f.runFlags)
+	summary := a.summarize(runs, append(warnings, notes...))
+	var compared *baseline.Result
+	if f.baseline != "" {
+		compared = baseline.Compare(earlier, runs, float64(f.threshold))
+		summary.Tallies = append(summary.Tallies, compared.Tally())
+	}
+	if err = errors.Join(err, f.batch.saved(errors.Join(f.unwritten, files.write(summary, runs, compared)))); err != nil {
+		return err
+	}
+	err = a.conclude(runs, notes, &f.runFlags)
+	if compared != nil {
+		err = errors.Join(err, compared.WriteTerminal(a.out, a.out.width(), baseline.Regressions))
+	}
+	verdict := verdictError(summary)
+	if verdict != nil && ctx.Err() != nil {
+		verdict = errInterrupted
+	}
+	return cmp.Or(err, verdict)
+}
+
+// toolJobs reads and checks all configurations, and returns a job for each benchmark and seed.
+func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []job, err error) {
+	sources, err := a.loaded(func() ([]source, error) { return a.toolSources(f, tool, configs) })
+	if err != nil {
+		return nil, err
+	}
+	if f.reportDir != "" {
+		if err := os.MkdirAll(f.reportDir, 0o777); err != nil {
+			return nil, fmt.Errorf("--report-dir: %s cannot be created: %w", f.reportDir, reason(err))
+		}
+	}
+	if len(f.seeds) == 0 {
+		f.seeds = seeds(f.seed)
+	}
+	for i, s := range sources {
+		for _, seed := range f.seeds {
+			folder := f.reportDir
+			if len(sources) > 1 {
+				folder = filepath.Join(folder, fmt.Sprintf("%d-%s", i+1, plainFileName(s.scenario.Metadata.Name)))
+			}
+			if len(f.seeds) > 1 {
+				folder = filepath.Join(folder, "seed-"+uintText(seed))
+			}
+			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
+			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+				report, err := run.Finish(ctx)
+				if err == nil && f.reportDir != "" {
+					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles()))
+				}
+				return report, err
+			}})
+		}
+	}
+	return jobs, nil
+}
+
+func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (sources []source, err error) {
+	cluster, err := a.perfCluster(&f.toolFlags)
+	if err != nil {
+		return nil, err
+	}
+	nodes, err := scenarios.CountNodes(cluster)
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range configs {
+		all, err := tool.load(path, nodes)
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range all {
+			s := scenarios.UseBenchmark(cluster, b)
+			if err := scenarios.Check(s); err != nil {
+				return nil, err
+			}
+			sources = append(sources, source{s, slices.Concat([]string{path}, a.toolWords(&f.toolFlags, tool))})
+		}
+	}
+	return sources, nil
+}
+
+// toolWords returns the flags on which a run depends.
+func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
+	a.command.Flags().Visit(func(flag *pflag.Flag) {
+		if f.owners[flag.Name] != tool.name() && flag.Name != "nodes" && flag.Name != "stages" {
+			return
+		}
+		given := []string{flag.Value.String()}
+		if several, ok := flag.Value.(pflag.SliceValue); ok {
+			given = several.GetSlice()
+		}
+		for _, value := range given {
+			words = append(words, "--"+flag.Name+"="+value)
+		}
+	})
+	return slices.Concat(words, a.folderFlags(), f.changes.words())
+}
+
+// writeToolFiles writes a benchmark's results below a folder.
+func (a *app) writeToolFiles(folder string, files []benchmark.File) error {
+	for _, file := range files {
+		name := filepath.FromSlash(file.Name)
+		if !filepath.IsLocal(name) {
+			return fmt.Errorf("--report-dir: the result %q would be outside of the folder", file.Name)
+		}
+		o := &output{path: filepath.Join(folder, name)}
+		err := os.MkdirAll(filepath.Dir(o.path), 0o777)
+		if err == nil {
+			err = o.open(a)
+		}
+		if err != nil {
+			return fmt.Errorf("--report-dir: %s cannot be written: %w", o.path, reason(err))
+		}
+		if err := o.write(file.Data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// plainFileName replaces all characters but letters and digits.
+func plainFileName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' {
+			return r
+		}
+		return '-'
+	}, name)
+}
