@@ -37,6 +37,7 @@ type Cluster struct {
 	violated   func(error)
 
 	hosts       []*controlPlaneHost
+	beside      []*host.Machine
 	failures    memberFailures
 	nodes       map[string]*Node
 	cloud       *cloud.Cloud // nil unless the cluster runs in one

@@ -110,6 +110,7 @@ type Simulation struct {
 	nextBlock  uint64
 	hunt       *Stream
 	watchdog   watchdog
+	probe      probe
 }
 
 // New returns an empty simulation at Time 0. Call Close to release it.
@@ -250,6 +251,9 @@ func (s *Simulation) next(until Time) (bool, error) {
 	}
 	if e.at != s.now {
 		s.now, s.instantSteps = e.at, 0
+	}
+	if s.now >= s.probe.due && s.probe.look != nil {
+		s.runProbe()
 	}
 	if s.config.ForkEpoch != 0 && s.config.ForkStep == 0 && e.at >= s.config.ForkAt {
 		s.epoch = mix(s.epoch, s.config.ForkEpoch)

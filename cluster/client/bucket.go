@@ -63,6 +63,9 @@ type TokenBucket struct {
 	lane    sim.Lane
 	waiting []reservation // in order of arrival and of due time
 	head    int
+	// listed says that Throttles has the bucket, as one of this incarnation of the process.
+	listed      bool
+	incarnation uint64
 }
 
 // reservation is a waiter whose token will be there at due.
@@ -122,6 +125,7 @@ func (b *TokenBucket) take(g grantee) bool {
 	b.waiting = append(b.waiting, reservation{due: now.Add(delay), call: g})
 	if b.Waiting() == 1 {
 		b.arm(delay)
+		b.list()
 	}
 	return false
 }

@@ -118,6 +118,15 @@ func (d *Disk) Name() string { return d.config.Name }
 // Used returns the total size of all files in bytes.
 func (d *Disk) Used() int64 { return d.used }
 
+// Backlog returns how long the disk needs for the requests that it has.
+func (d *Disk) Backlog() time.Duration {
+	now := d.simulation.Now()
+	if last := len(d.requests) - 1; last >= d.head {
+		return max(d.requests[last].end.Sub(now), 0)
+	}
+	return 0
+}
+
 // Stats returns the counts so far.
 func (d *Disk) Stats() Stats { return d.stats }
 

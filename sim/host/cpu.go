@@ -32,6 +32,8 @@ type cpu struct {
 	outstanding []work
 	head        int
 	charged     time.Duration
+	// planned is the time for which cores have worked or will, by the current schedule.
+	planned time.Duration
 }
 
 func (c *cpu) init(s *sim.Simulation, cores int) {
@@ -59,7 +61,7 @@ func (c *cpu) submit(w *work) {
 	}
 	w.start = max(now, free)
 	w.end = w.start.Add(c.duration(w.cost))
-	c.freeAt[core] = w.end
+	c.freeAt[core], c.planned = w.end, c.planned+w.end.Sub(w.start)
 	if !w.silent {
 		w.timer = w.process.AtTime(w.end, w.lane, w.kind, w.num, w.ref)
 	}
@@ -96,6 +98,7 @@ func (c *cpu) replan(speed int64, keep func(w *work) bool) (taken []work) {
 	now := c.simulation.Now()
 	old := c.outstanding[c.head:]
 	was := c.speed
+	c.planned -= c.ahead(now)
 	c.outstanding, c.head, c.speed = nil, 0, speed
 	for i := range c.freeAt {
 		c.freeAt[i] = now
