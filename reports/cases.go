@@ -47,10 +47,10 @@ func (g *group) failing() []uint64 {
 	return seeds
 }
 
-// remarks returns the notes of all runs without duplicates, and what became of their requests.
+// remarks returns the notes of all runs without duplicates, except those about saturation, and what became of their requests.
 func (g *group) remarks() []string {
 	all := g.traffic()
-	for _, n := range g.notes(func(n Note) bool { return n.Code != CodeRequestsSent }, true) {
+	for _, n := range g.notes(func(n Note) bool { return n.Code != CodeRequestsSent && !isSaturation(n) }, true) {
 		all = append(all, n.Message)
 	}
 	slices.Sort(all)

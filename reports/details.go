@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // details prints the tables of --verbose.
@@ -18,6 +20,9 @@ func (p *printer) details(r *Report) {
 	p.requests(r)
 	p.storeLoad(r)
 	p.costs(r)
+	if r.CostTable != nil {
+		p.printf("cost table: %s\n", layout.OneLine(r.CostTable.String()))
+	}
 	s := r.Store
 	p.printf("\nstore: revision %d, %d keys, %d leader changes, %d fsyncs\n", s.Revision, s.Keys, s.LeaderChanges, s.Fsyncs)
 	p.printf("%s events a second\noutcome: %s\n", thousands(r.Host.EventsPerSecond), r.Outcome)

@@ -32,6 +32,7 @@ func (r *Report) Figures() []Figure {
 	c.applications()
 	c.autoscaling()
 	c.coverage()
+	c.capacity()
 	return c.all
 }
 

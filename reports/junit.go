@@ -19,6 +19,7 @@ func WriteJUnit(w io.Writer, runs []*Report, checks ...Check) error {
 	var suites []junitSuite
 	for _, group := range groups(runs) {
 		suite := junitSuite{name: group.name, file: group.runs[0].Scenario.File, hostSeconds: group.hostSeconds(), output: group.remarks()}
+		suite.saturation, suite.costTables = group.saturation(), costTables(group.runs)
 		for _, c := range group.cases() {
 			test := junit.Testcase{Name: c.name, Time: fmt.Sprintf("%.3f", c.hostSeconds)}
 			if len(c.failures) > 0 {
@@ -40,6 +41,9 @@ type junitSuite struct {
 	hostSeconds float64
 	cases       []junit.Testcase
 	output      []string
+	// saturation goes before the output and before the text of each failure.
+	saturation []string
+	costTables []string
 }
 
 // writeSuites writes JUnit XML in which no two suites, and no two cases of a suite, have the same name. CI systems identify a case by
@@ -49,13 +53,20 @@ func writeSuites(w io.Writer, all []junitSuite) error {
 	for id, name := range uniqueNames(all, func(s junitSuite) (string, string) { return s.name, s.file }) {
 		s := &all[id]
 		suite := junit.Testsuite{Name: name, ID: id, Time: fmt.Sprintf("%.3f", s.hostSeconds)}
+		for _, table := range s.costTables {
+			suite.AddProperty("costTable", layout.OneLine(table))
+		}
 		for i, caseName := range uniqueNames(s.cases, func(c junit.Testcase) (string, string) { return c.Name, "" }) {
 			test := s.cases[i]
 			test.Name, test.Classname = caseName, name
+			if test.Failure != nil && len(s.saturation) > 0 {
+				test.Failure.Message = layout.OneLine(s.saturation[0]) + "; " + test.Failure.Message
+				test.Failure.Data = layout.Printable(strings.Join(s.saturation, "\n")) + "\n" + test.Failure.Data
+			}
 			suite.AddTestcase(test)
 		}
-		if len(s.output) > 0 {
-			suite.SystemOut = &junit.Output{Data: layout.Printable(strings.Join(s.output, "\n"))}
+		if output := slices.Concat(s.saturation, s.output); len(output) > 0 {
+			suite.SystemOut = &junit.Output{Data: layout.Printable(strings.Join(output, "\n"))}
 		}
 		suites.AddSuite(suite)
 	}

@@ -22,6 +22,11 @@ func WriteMarkdown(w io.Writer, runs []*Report) error {
 		}
 	}
 	fmt.Fprintf(&b, "## Fauxkube: %d of %d scenarios held\n\n", len(all)-failed, len(all))
+	for _, g := range all {
+		for _, text := range g.saturation() {
+			fmt.Fprintf(&b, "⚠️ %s: %s\n\n", layout.Markdown(g.name), layout.Markdown(text))
+		}
+	}
 	b.WriteString("| | scenario | seeds | failing seeds | simulated |\n|---|---|---|---|---|\n")
 	for _, g := range all {
 		mark, seeds := "✅", "-"
@@ -33,6 +38,9 @@ func WriteMarkdown(w io.Writer, runs []*Report) error {
 			simulated += r.SimulatedSeconds
 		}
 		fmt.Fprintf(&b, "| %s | %s | %d | %s | %s |\n", mark, layout.Markdown(g.name), len(g.runs), seeds, seconds(simulated))
+	}
+	if tables := costTables(runs); len(tables) > 0 {
+		fmt.Fprintf(&b, "\nCost table: %s\n", layout.Markdown(strings.Join(tables, "; ")))
 	}
 	for _, g := range all {
 		for i, remark := range g.remarks() {

@@ -77,7 +77,8 @@ func (r *Report) addedNotes() []Note {
 // AllNotes returns every note of the run, including assumptions about images, skipped kinds, and notes about requests and about
 // expectations that held. No two of them have the same Code and Subject: a number is appended to a subject that would be repeated.
 func (r *Report) AllNotes() []Note {
-	var all []Note
+	added := r.addedNotes()
+	all := slices.DeleteFunc(slices.Clone(added), func(n Note) bool { return !isSaturation(n) })
 	list := func(kind NoteKind, code Code, introduction string, names []string) {
 		if text := strings.Join(names, ", "); text != "" {
 			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + firstNames(names)})
@@ -87,7 +88,7 @@ func (r *Report) AllNotes() []Note {
 	list(Skipped, codeKindsSkipped, "skipped, not served", c.SkippedKinds)
 	list(Assumed, codeExitsAssumed, "assumed to exit after 1s, with code 0 unless described otherwise", c.AssumedExits)
 	list(Assumed, codeUsageAssumed, "assumed to use 1m of CPU and 4Mi of memory, where the scenario doesn't say how much", c.AssumedUsage)
-	all = append(all, r.addedNotes()...)
+	all = append(all, slices.DeleteFunc(added, isSaturation)...)
 	for i := range r.Expectations {
 		if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
 			all = append(all, Note{Kind: Remark, Code: codeHeldWithNote, Subject: e.ID, Message: e.Title() + ": " + e.Message})
@@ -123,8 +124,10 @@ type noteKey struct {
 
 func (n *Note) key() noteKey { return noteKey{n.Code, n.Subject} }
 
-// isGeneral reports whether a note belongs in the general list. The others are printed with the requests or the measures.
-func isGeneral(n Note) bool { return !n.Traffic && n.Code != CodeRequestsSent && !isNotMeasured(n) }
+// isGeneral reports whether a note belongs in the general list. The others are printed first, or with the requests or the measures.
+func isGeneral(n Note) bool {
+	return !n.Traffic && n.Code != CodeRequestsSent && !isNotMeasured(n) && !isSaturation(n)
+}
 
 // shorten returns the notes to print if there is room for the given number, one of which is needed to count the omitted ones.
 // Notes about what was skipped or accepted are the last to be omitted.

@@ -26,7 +26,10 @@ const (
 
 // Report is the result of running a scenario with a seed. Durations are in simulated seconds unless stated otherwise.
 type Report struct {
-	Version  string   `json:"version"`
+	Version string `json:"version"`
+	// Saturation says what the control plane ran out of, causes first. The notes with CodeSaturated sum it up.
+	Saturation []Saturation `json:"saturation,omitempty"`
+
 	Scenario Scenario `json:"scenario"`
 	Seed     uint64   `json:"seed"`
 	Mode     string   `json:"mode"`
@@ -60,6 +63,8 @@ type Report struct {
 	Store        Store         `json:"store"`
 	StoreLoad    *StoreLoad    `json:"storeLoad,omitempty"`
 	Costs        []Cost        `json:"costs"`
+	// CostTable is nil in reports of older versions.
+	CostTable *CostTable `json:"costTable,omitempty"`
 	// Traffic has an entry for each step that sends requests, and Applications one for each that the scenario describes.
 	Traffic      []Traffic     `json:"traffic,omitempty"`
 	Applications []Application `json:"applications,omitempty"`
@@ -115,6 +120,8 @@ type Cluster struct {
 	Nodes       int    `json:"nodes"`
 	PodsAtEnd   int    `json:"podsAtEnd"`
 	Objects     int    `json:"objectsAtEnd"`
+	// ControlPlaneCores is the number of cores of each control-plane host. Older reports lack it.
+	ControlPlaneCores int `json:"controlPlaneCores,omitempty"`
 	// FirstNodes is the number of workers when the steps began. It is nil if that is Nodes, their number at the end.
 	FirstNodes *int `json:"nodesAtFirst,omitempty"`
 	// Settings lists the settings of Kubernetes' components that differ from their defaults.

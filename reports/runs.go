@@ -40,7 +40,7 @@ func (p *printer) group(g *group, failing int) {
 	name := layout.Cut(layout.OneLine(g.name), names)
 	line := fmt.Sprintf("%s  %s  %s simulated in %s", name+strings.Repeat(" ", names-layout.Width(name)), seeds, seconds(simulated), seconds(g.hostSeconds()))
 	p.printf("%s  %s\n", p.screen.colored(word, verdict), layout.Cut(line, width-6))
-	lines := g.trafficLines("      ", p.screen)
+	lines := append(saturationLines(g.saturation(), "      ", p.screen), g.trafficLines("      ", p.screen)...)
 	lines = append(lines, notMeasuredLines(g.notes(isNotMeasured, false), "      ", width, p.screen.Verbose)...)
 	if failing == 0 || p.screen.Verbose {
 		lines = append(lines, g.noteLines(width, p.screen.Verbose)...)

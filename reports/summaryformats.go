@@ -11,14 +11,22 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// MarshalJSON adds the version and the verdict.
+// MarshalJSON adds the version, the verdict, and the notes about saturation, each after the name of its subject.
 func (s *Summary) MarshalJSON() ([]byte, error) {
 	type plain Summary
+	var saturated []string
+	for _, t := range s.Tallies {
+		texts, _ := SplitSaturation(t.Notes)
+		for _, text := range texts {
+			saturated = append(saturated, t.Name+": "+text)
+		}
+	}
 	return json.Marshal(struct {
-		Version string  `json:"version"`
-		Verdict Verdict `json:"verdict"`
+		Version   string   `json:"version"`
+		Verdict   Verdict  `json:"verdict"`
+		Saturated []string `json:"saturated,omitempty"`
 		*plain
-	}{SummaryVersion, s.Verdict(), (*plain)(s)})
+	}{SummaryVersion, s.Verdict(), saturated, (*plain)(s)})
 }
 
 // WriteJSON writes the summary as indented JSON.
@@ -42,7 +50,8 @@ func (s *Summary) WriteJUnit(w io.Writer) error {
 }
 
 func (t *Tally) suite(command string) junitSuite {
-	suite := junitSuite{name: t.Name, file: t.File, output: messages(t.Notes)}
+	saturation, others := SplitSaturation(t.Notes)
+	suite := junitSuite{name: t.Name, file: t.File, output: messages(others), saturation: saturation}
 	if len(t.Findings) == 0 {
 		suite.cases = append(suite.cases, junit.Testcase{Name: command + " finds nothing"})
 	}

@@ -40,12 +40,22 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	}
 	verdict := r.Verdict()
 	p.printf("%s  %s\n", s.colored(string(verdict), verdict), r.headline(s.text()-len(verdict)-2))
-	const lines = maxLines - 3 // One line for the headline and two empty lines.
+	lines := maxLines - 3 // One line for the headline and two empty lines.
+	if saturation := saturationLines(r.Saturated(), "  ", s); len(saturation) > 0 {
+		p.lines(saturation)
+		lines -= len(saturation) + 1
+	}
 	notes := shownNotes
 	for r.Held() && notes < lines && len(r.foot(s, notes+1, shortNote)) <= lines-leastBody {
 		notes++ // What was assumed or skipped matters more than a list of what held.
 	}
+	for notes > 1 && len(r.Saturation) > 0 && len(r.foot(s, notes, shortNote)) > lines-firstBlock-2 {
+		notes--
+	}
 	room := lines - len(r.foot(s, notes, shortNote))
+	if len(r.Saturation) > 0 {
+		room = max(room, firstBlock+2) // The first finding is shown even if the report gets too long.
+	}
 	if s.Verbose {
 		room = everything
 	}

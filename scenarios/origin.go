@@ -202,6 +202,9 @@ func rebased(c *format.ClusterSpec, folder string) *format.ClusterSpec {
 	if c.InstanceTypes != nil {
 		paths = append(paths, &c.InstanceTypes.File)
 	}
+	if c.CostTable != nil {
+		paths = append(paths, &c.CostTable.File)
+	}
 	for i := range c.NodePools {
 		p := &c.NodePools[i]
 		paths = append(paths, &p.Kubelet.Stages, &p.KubeletConfiguration.Path, &p.KubeProxyConfiguration.Path)

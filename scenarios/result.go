@@ -41,6 +41,7 @@ func (r *run) report() *reports.Report {
 		Decisions:    r.explained(),
 		Trials:       r.judge.Trials(),
 	}
+	r.reportCapacity(report)
 	if r.store == nil {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/saturation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
@@ -46,6 +47,7 @@ type run struct {
 	missing    *measures.Missing
 	history    *measures.History
 	stepTotals *stepTotals
+	saturation *saturation.Monitor
 	inactive   *convergence.Inactive
 	// store is the work of a run on the store alone, nil in others.
 	store *storeLoad
@@ -179,7 +181,7 @@ func (r *run) observeComponents(t *cluster.Topology) {
 
 // observe subscribes everything that follows the state of the cluster to its changes.
 func (r *run) observe() error {
-	r.phases = measures.NewPhases()
+	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
 	r.missing, r.stepTotals = measures.NewMissing(r.simulation), newStepTotals()
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	if r.plan.scenario.Spec.AssumeAddOns {

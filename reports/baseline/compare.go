@@ -20,6 +20,8 @@ type Result struct {
 	Scenarios []*Scenario
 	// Problems are reasons why nothing could be compared. Each fails the comparison.
 	Problems []string
+	// OtherCosts has a sentence for each cost table that is not the baseline's. Every output begins with them.
+	OtherCosts []string
 	// Host says in a sentence how the simulation's cost on the host has changed.
 	Host string
 }
@@ -116,6 +118,7 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 			s.note(reports.Skipped, codeScenarioNotCompared, "not in the baseline, and not compared")
 			continue
 		}
+		result.compareCostTables(earlier.runs[name], later.runs[name])
 		pairs := s.match(earlier.runs[name], later.runs[name])
 		s.compare(pairs, threshold)
 		compared = append(compared, pairs...)

@@ -53,6 +53,9 @@ func finding(code reports.Code, subject, message string) reports.Finding {
 // its value has the median and the limit that it exceeded.
 func (r *Result) Tally() *reports.Tally {
 	t := &reports.Tally{Name: "baseline", Findings: []*reports.Tallied{}}
+	for _, text := range r.OtherCosts {
+		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeOtherCosts, Subject: text, Message: text})
+	}
 	for _, text := range r.Problems {
 		t.Findings = append(t.Findings, &reports.Tallied{Finding: finding(codeNothingCompared, t.Name, text)})
 	}

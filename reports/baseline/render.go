@@ -59,7 +59,7 @@ const shownRegressions = 10
 
 // Lines are the result in sentences, the most important first.
 func (r *Result) Lines() []string {
-	return slices.Concat([]string{r.headline()}, r.shown(Regressions), r.remarks())
+	return slices.Concat(r.OtherCosts, []string{r.headline()}, r.shown(Regressions), r.remarks())
 }
 
 // shown returns the regressions to print.
@@ -83,7 +83,10 @@ const (
 
 // WriteTerminal writes the result for a terminal.
 func (r *Result) WriteTerminal(w io.Writer, width int, detail Detail) error {
-	lines := layout.Wrap(r.headline(), "", "  ", width)
+	var lines []string
+	for _, text := range append(slices.Clone(r.OtherCosts), r.headline()) {
+		lines = append(lines, layout.Wrap(text, "", "  ", width)...)
+	}
 	for _, text := range r.shown(detail) {
 		lines = append(lines, layout.Wrap(text, "  ", "    ", width)...)
 	}
@@ -124,7 +127,7 @@ const summaryLines = 10
 
 // WriteMarkdown writes the result for a job summary, in at most ten lines.
 func (r *Result) WriteMarkdown(w io.Writer) error {
-	mark, all := "✅", append(r.Regressions(), r.remarks()...)
+	mark, all := "✅", slices.Concat(r.OtherCosts, r.Regressions(), r.remarks())
 	if r.Regressed() {
 		mark = "❌"
 	}
@@ -145,5 +148,5 @@ func (r *Result) Checks() []reports.Check {
 	if r == nil {
 		return nil
 	}
-	return []reports.Check{{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.Regressions()}}
+	return []reports.Check{{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}}
 }

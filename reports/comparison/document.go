@@ -60,6 +60,8 @@ type Scenario struct {
 	About string `json:"about"`
 	// Hash is a hash of the scenario.
 	Hash string `json:"hash"`
+	// CostTable has the name and the fingerprint of the cost table. It is empty if no cluster is simulated, and in older documents.
+	CostTable string `json:"cost_table,omitempty"`
 }
 
 // Direction determines which values of a metric are better.

@@ -27,6 +27,7 @@ type scenarioData struct {
 	Failing bool
 	// Leading contains the sentences about the first two schedulers, Others those about the others.
 	Leading, Others []string
+	Saturated       []string
 	Charts          []template.HTML
 	Tables          []sectionData
 }
@@ -51,7 +52,8 @@ func (d *Document) WriteHTML(w io.Writer) error {
 		leading, others := d.findings(s.Name)
 		data.Scenarios = append(data.Scenarios, scenarioData{
 			Name: s.Name, Conclusion: leading[0], Failing: d.exclusionsDecide(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
-			Tables: tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
+			Saturated: d.saturationSection(s.Name, "").lines,
+			Tables:    tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
 		})
 	}
 	if len(d.Scenarios) == 1 {

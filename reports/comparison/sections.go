@@ -30,7 +30,7 @@ func (d *Document) sections() []section {
 		if len(d.Scenarios) > 1 {
 			suffix = ", " + s.Name
 		}
-		all = append(all, d.conclusions(s.Name, suffix), d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
+		all = append(all, d.saturationSection(s.Name, suffix), d.conclusions(s.Name, suffix), d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
 		all = append(all, d.curves(s.Name, suffix), d.medians(s.Name, suffix), d.differences(s.Name, suffix))
 	}
 	all = append(all, d.host(), d.method())
@@ -322,6 +322,11 @@ func (d *Document) method() section {
 			text += " Its simulated scheduling latency is an assumed cost: it declares none of its own."
 		}
 		s.lines = append(s.lines, text)
+	}
+	for _, x := range d.Scenarios {
+		if x.CostTable != "" {
+			s.lines = append(s.lines, "Cost table of "+x.Name+": "+x.CostTable+".")
+		}
 	}
 	if d.Partial != "" {
 		s.lines = append([]string{"PARTIAL: " + d.Partial}, s.lines...)

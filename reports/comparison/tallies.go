@@ -112,7 +112,7 @@ const CodeNeverActed reports.Code = "never-acted"
 
 // warnings returns the sentences that belong beside the conclusion: who cannot win, and what never acted.
 func (d *Document) warnings(scenario string) []string {
-	lines := append(d.exclusionLines(scenario), d.noteLines(scenario, true)...)
+	lines := append(d.exclusionLines(scenario), d.noteLines(scenario, CodeNeverActed)...)
 	for _, s := range d.candidates() {
 		if text := d.sameBehaviorNote(scenario, s); text != "" {
 			lines = append(lines, text+".")
@@ -136,18 +136,24 @@ func (d *Document) failureSection(scenario, suffix string) section {
 	return s
 }
 
-// noteSection lists the notes of all runs in a scenario that are not among its warnings.
+// noteSection lists the notes of all runs in a scenario that have no other place.
 func (d *Document) noteSection(scenario, suffix string) section {
-	return section{title: "Notes" + suffix, lines: d.noteLines(scenario, false)}
+	return section{title: "Notes" + suffix, lines: d.noteLines(scenario, "")}
 }
 
-// noteLines returns either the notes with CodeNeverActed or all others. A note that only some schedulers have begins with their names.
-func (d *Document) noteLines(scenario string, neverActed bool) (lines []string) {
+// saturationSection says what the control plane ran out of, which may matter more than the candidates.
+func (d *Document) saturationSection(scenario, suffix string) section {
+	return section{title: "Saturation" + suffix, lines: d.noteLines(scenario, reports.CodeSaturated)}
+}
+
+// noteLines returns the notes with CodeNeverActed or reports.CodeSaturated, or all others if code is empty.
+// A note that only some schedulers have begins with their names.
+func (d *Document) noteLines(scenario string, code reports.Code) (lines []string) {
 	var texts []string
 	owners := map[string][]string{}
 	for _, s := range d.candidates() {
 		for _, n := range d.tally(scenario, s).Notes {
-			if (n.Code == CodeNeverActed) != neverActed {
+			if apart := n.Code == CodeNeverActed || n.Code == reports.CodeSaturated; n.Code != code && (apart || code != "") {
 				continue
 			}
 			if owners[n.Message] == nil {

@@ -166,7 +166,8 @@ func (d *Document) Brief() string {
 		if d.Partial == "" {
 			texts = slices.Concat([]string{d.conclusion(s.Name)}, d.againstReference(s.Name), texts)
 		}
-		for _, note := range d.noteLines(s.Name, false) {
+		texts = append(d.saturationSection(s.Name, "").lines, texts...)
+		for _, note := range d.noteLines(s.Name, "") {
 			texts = append(texts, "note: "+note)
 		}
 		for _, text := range texts {

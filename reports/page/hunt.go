@@ -28,6 +28,8 @@ type Hunt struct {
 	Repeat, Again string
 	// Idle says why the hunt shows nothing; "" if it does.
 	Idle string
+	// Saturated says what the control plane ran out of without any fault.
+	Saturated []string
 	// Omissions say what was not checked or not tried.
 	Omissions []string
 	Findings  []HuntFinding

@@ -46,6 +46,8 @@ type pageData struct {
 	// Baseline says what has become worse, if the runs were compared with earlier ones.
 	Baseline  []string
 	Regressed bool
+	// OtherCosts goes before it.
+	OtherCosts []string
 	// Summary has a line for each scenario, where there are several runs.
 	Summary []*group
 	Runs    []*runData
@@ -59,6 +61,8 @@ type group struct {
 	Failed                      []uint64
 	Seeds                       string // describes Failed
 	Reason                      string
+	// Saturated is the first sentence about saturation in any of the runs.
+	Saturated string
 }
 
 // runData is a report with its charts and tables.
@@ -106,7 +110,7 @@ const (
 func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
 	data := pageData{}
 	if compared != nil {
-		data.Baseline, data.Regressed = compared.Lines(), compared.Regressed()
+		data.OtherCosts, data.Baseline, data.Regressed = compared.OtherCosts, compared.Lines()[len(compared.OtherCosts):], compared.Regressed()
 	}
 	for i, r := range runs {
 		d := newRun(r)
@@ -166,6 +170,9 @@ func (p *pageData) add(d *runData) {
 		i, p.Summary = len(p.Summary), append(p.Summary, &group{Name: d.Scenario.Name, File: d.Scenario.File})
 	}
 	g := p.Summary[i]
+	if saturated := d.Saturated(); g.Saturated == "" && len(saturated) > 0 {
+		g.Saturated = fmt.Sprintf("seed %d: %s", d.Seed, saturated[0])
+	}
 	if g.Of++; d.Held() {
 		g.Held++
 	} else {

@@ -17,6 +17,9 @@ func (s *Story) WriteMarkdown(to io.Writer) error {
 		}
 	}
 	w.line("## %s\n", layout.Markdown(s.Title))
+	for _, text := range s.Saturated {
+		w.line("**%s**\n", layout.Markdown(text))
+	}
 	for _, bug := range s.Planted {
 		w.line("**This bug was planted:** %s\n", layout.Markdown(bug))
 	}

@@ -13,6 +13,8 @@ type Story struct {
 	Title, Message, Object string
 	// Planted names the bugs that were planted, each with what it does.
 	Planted []string
+	// Saturated says what the control plane ran out of before it broke.
+	Saturated []string
 	// At is when it broke. All times count from when the scenario's steps began.
 	At time.Duration
 	// Scenario is the text of the scenario that shows it, Seed its seed, and Repeat the command that runs it.

@@ -69,6 +69,9 @@ func (s *Story) WriteText(to io.Writer, width int) error {
 		}
 	}
 	wrap(s.Title, "", "  ")
+	for _, text := range s.Saturated {
+		wrap(text, "", "  ")
+	}
 	for _, bug := range s.Planted {
 		wrap("this bug was planted: "+bug, "  ", "  ")
 	}

@@ -24,7 +24,7 @@ import (
 const DecidesAnnotation = "compare"
 
 // clusterFlags are the flags that change the clusters of scenarios.
-var clusterFlags = []string{"cluster", "place", "set", "instance-types", "accept-inactive", "accept-unready"}
+var clusterFlags = []string{"cluster", "place", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready"}
 
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{
@@ -47,6 +47,8 @@ type Clusters struct {
 	scenarios  []*scenarios.Scenario
 	// hashes has the hash of each scenario and the files that it reads.
 	hashes []string
+	// costTables has the name of each scenario's cost table.
+	costTables []string
 	// twins has the imported cluster of every scenario, by name, or is empty.
 	twins         map[string]*imported
 	ofAutoscalers bool
@@ -127,10 +129,11 @@ func (s *Clusters) check(i int) error {
 		return fmt.Errorf("scenario %s is named twice", name)
 	}
 	files := map[string][]byte{}
-	if err := scenarios.Check(scenarios.Remember(scenario, files)); err != nil {
+	table, err := scenarios.CostTable(scenarios.Remember(scenario, files))
+	if err != nil {
 		return err
 	}
-	s.hashes = append(s.hashes, inputsHash(scenario.Source, files))
+	s.hashes, s.costTables = append(s.hashes, inputsHash(scenario.Source, files)), append(s.costTables, table.String())
 	if scenario.Spec.Store != nil {
 		return fmt.Errorf("scenario %s runs the store alone: there is nothing to schedule", name)
 	}
@@ -210,7 +213,7 @@ func (s *Clusters) header() comparison.Header {
 	}
 	for i, scenario := range s.scenarios {
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
-			Name: scenario.Metadata.Name, About: s.about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i],
+			Name: scenario.Metadata.Name, About: s.about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i], CostTable: s.costTables[i],
 		})
 	}
 	return h

@@ -3,6 +3,7 @@ package compare
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -100,11 +101,21 @@ func Differ(a, b comparison.Header) string {
 	}{
 		{"format", a.Version, b.Version}, {"the binary that ran it", a.Binary, b.Binary}, {"subject", a.Subject, b.Subject},
 		{"the rule for ties", a.Ties, b.Ties}, {"schedulers", a.Schedulers, b.Schedulers}, {"seeds", a.Seeds, b.Seeds},
-		{"scenarios", a.Scenarios, b.Scenarios}, {"what schedulers are configured to do", a.Details, b.Details},
+		{"cost tables", costTables(a), costTables(b)}, {"scenarios", a.Scenarios, b.Scenarios}, {"what schedulers are configured to do", a.Details, b.Details},
 	} {
 		if x, y := fmt.Sprintf("%q", part.a), fmt.Sprintf("%q", part.b); x != y {
 			return part.name
 		}
 	}
 	return ""
+}
+
+// costTables returns the different cost tables of a comparison.
+func costTables(h comparison.Header) (names []string) {
+	for _, s := range h.Scenarios {
+		if !slices.Contains(names, s.CostTable) {
+			names = append(names, s.CostTable)
+		}
+	}
+	return names
 }

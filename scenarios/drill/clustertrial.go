@@ -31,6 +31,8 @@ type clusterResult struct {
 	ControlPlaneDown bool              `json:"controlPlaneDown,omitempty"`
 	Watched          time.Duration     `json:"watchedNanos"`
 	Findings         []reports.Finding `json:"findings,omitempty"`
+	// Saturated has the notes about what the control plane ran out of.
+	Saturated []reports.Note `json:"saturated,omitempty"`
 	// Aborted is true if the run ended by itself, as it does when a guarantee is violated. The trial then has no outcomes.
 	Aborted bool `json:"aborted,omitempty"`
 }
@@ -73,6 +75,7 @@ func (t clusterTrial) run(ctx context.Context) (result clusterResult, err error)
 				result = clusterResult{Findings: run.Report().Findings(), Aborted: true}
 				return false, nil
 			}
+			result.Saturated = append(result.Saturated, run.Saturated()...)
 			return len(t.restarts) > 0, err
 		})
 	}

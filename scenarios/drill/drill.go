@@ -208,7 +208,15 @@ func (d *drill) count(t *trial, r *trialResult) {
 		d.result.Workloads[o.Workload].add(o.Outcome)
 	}
 	d.addAll(t.kind, t.target, r.Findings)
-	for _, n := range r.Notes {
+	d.addNotes(t.kind, t.target, r.Notes)
+}
+
+// addNotes adds the notes of a trial's run. Those about saturation get the trial's name, because their times are of that run.
+func (d *drill) addNotes(kind, target string, notes []reports.Note) {
+	for _, n := range notes {
+		if n.Code == reports.CodeSaturated {
+			n.Message += fmt.Sprintf("; trial: %s (%s)", kind, target)
+		}
 		d.tally.AddNote(n)
 	}
 }

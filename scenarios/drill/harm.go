@@ -70,6 +70,7 @@ func (w weakness) code() reports.Code {
 
 // count adds the result of a trial, and judges it.
 func (d *clusterDrill) count(planned *clusterTrial, r *clusterResult) {
+	d.addNotes(planned.Name, planned.Target, r.Saturated)
 	c, t := d.result.Cluster, planned.Trial
 	d.result.Trials++
 	if d.addAll(t.Name, t.Target, r.Findings); r.Aborted {

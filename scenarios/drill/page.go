@@ -48,6 +48,7 @@ type page struct {
 	State, Headline string
 	Facts           []string
 	Compared        bool
+	Saturated       []string
 
 	Cards     []*card
 	Workloads []*pageWorkload
@@ -278,6 +279,8 @@ func (p *page) addNotes() {
 	for _, n := range p.result.Notes {
 		switch n.Code {
 		case CodeSinglePoint, CodeBlockingBudget, CodeUpgradeDuration:
+		case reports.CodeSaturated:
+			p.Saturated = append(p.Saturated, n.Message)
 		case CodeTiedVolume:
 			add("volumes", n)
 		case codeTwinBroken:

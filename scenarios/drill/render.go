@@ -19,7 +19,8 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 		}
 		return r.NotReady.WriteTerminal(w, screen)
 	}
-	_, err := fmt.Fprintln(w, strings.Join(r.lines(screen), "\n"))
+	saturation, _ := reports.SaturationLines(r.Notes, screen.Width)
+	_, err := fmt.Fprintln(w, strings.Join(append(saturation, r.lines(screen)...), "\n"))
 	return err
 }
 
@@ -84,7 +85,7 @@ func adviceLines(workloads []*Workload, width int) (lines []string) {
 func (r *Result) noteLines(screen reports.Screen) []string {
 	lines := list("Not tried:", r.NotTried, screen.Width)
 	notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool {
-		return n.Code == CodeNotTried || slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code })
+		return n.Code == CodeNotTried || n.Code == reports.CodeSaturated || slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code })
 	})
 	if len(notes) > 0 {
 		lines = append(lines, "")

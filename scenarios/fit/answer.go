@@ -24,6 +24,10 @@ func (p *Plan) WriteCluster(w io.Writer, folder string) error {
 		c.InstanceTypes = api.Shallow(c.InstanceTypes)
 		paths = append(paths, &c.InstanceTypes.File)
 	}
+	if c.CostTable != nil {
+		c.CostTable = api.Shallow(c.CostTable)
+		paths = append(paths, &c.CostTable.File)
+	}
 	c.ImportedPools = slices.Clone(c.ImportedPools)
 	for i := range c.ImportedPools {
 		paths = append(paths, &c.ImportedPools[i].KubeletConfiguration.Path, &c.ImportedPools[i].KubeProxyConfiguration.Path)

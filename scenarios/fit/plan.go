@@ -203,7 +203,7 @@ func (j *judge) plan(best sizing, t *scenarios.Twin) *Plan {
 }
 
 // addDrill adds the trials and the assumptions of a drill. The plan itself says what was not tried and which prices it uses, and a drill's
-// remarks are about weaknesses.
+// remarks are about weaknesses, except for those about saturation.
 func (p *Plan) addDrill(r *drill.Result) {
 	for _, trial := range api.Deref(r.Cluster, drill.Cluster{}).Trials {
 		if p.Trials.Runs++; trial.Kind == drill.ZoneLoss {
@@ -213,7 +213,7 @@ func (p *Plan) addDrill(r *drill.Result) {
 		}
 	}
 	p.Notes = distinct(p.Notes, slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool {
-		return n.Kind == reports.Remark || n.Code == drill.CodeNotTried || n.Code == codePricesEstimated
+		return n.Kind == reports.Remark && n.Code != reports.CodeSaturated || n.Code == drill.CodeNotTried || n.Code == codePricesEstimated
 	}))
 }
 

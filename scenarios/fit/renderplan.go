@@ -27,7 +27,8 @@ func (p *Plan) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	if screen.Verbose {
 		lines = paragraph(lines, p.candidates(screen.Width))
 	}
-	return writeLines(w, paragraph(lines, reports.NoteLines(p.Notes, "", screen.Width)))
+	saturation, notes := reports.SaturationLines(p.Notes, screen.Width)
+	return writeLines(w, append(saturation, paragraph(lines, reports.NoteLines(notes, "", screen.Width))...))
 }
 
 func (p *Plan) headline() string {

@@ -31,7 +31,8 @@ func (r *Room) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	if r.More > 0 {
 		lines = paragraph(paragraph(lines, r.poolTable(screen.Width)), r.nodeTable(screen))
 	}
-	return writeLines(w, paragraph(lines, reports.NoteLines(r.Notes, "", screen.Width)))
+	saturation, notes := reports.SaturationLines(r.Notes, screen.Width)
+	return writeLines(w, append(saturation, paragraph(lines, reports.NoteLines(notes, "", screen.Width))...))
 }
 
 // paragraph appends more lines after an empty one, if there are any.

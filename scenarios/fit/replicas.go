@@ -70,7 +70,7 @@ func Replicas(ctx context.Context, s *scenarios.Scenario, workload string, o Opt
 			return nil, err
 		}
 		room := f.room(twin)
-		room.Notes = slices.Concat(f.notes(room, twin), notesOf(s, twin))
+		room.Notes = slices.Concat(run.Saturated(), f.notes(room, twin), notesOf(s, twin))
 		return room, nil
 	})
 }

@@ -290,6 +290,9 @@ func (d *decoder) structure(n *yaml.Node, path string, v reflect.Value) {
 		if line := v.FieldByName(field.Name + "Line"); line.IsValid() {
 			line.SetInt(int64(value.Line))
 		}
+		if mayBeAuto(field) && d.auto(value, join(path, key.Value), v.FieldByIndex(field.Index)) {
+			continue
+		}
 		d.value(value, join(path, key.Value), v.FieldByIndex(field.Index))
 		d.bounds(value, join(path, key.Value), field, v.FieldByIndex(field.Index))
 	}

@@ -95,7 +95,11 @@ func structNode(v reflect.Value) *yaml.Node {
 			n.Content = append(n.Content, textNode(v.Field(i).Interface().(Action).Field()), nodeOf(v.Field(i)))
 		}
 		if name := fileName(field); name != "" && isGiven(v, field) {
-			n.Content = append(n.Content, textNode(name), nodeOf(v.Field(i)))
+			value := nodeOf(v.Field(i))
+			if mayBeAuto(field) && v.Field(i).Int() == Auto {
+				value = textNode(autoWord)
+			}
+			n.Content = append(n.Content, textNode(name), value)
 		}
 	}
 	return n

@@ -106,6 +106,7 @@ type ClusterSpec struct {
 	CSIDrivers []string                `json:"csiDrivers,omitempty" jsonschema_description:"names of further CSI drivers that your StorageClasses name, such as ebs.csi.aws.com"`
 	Images     map[string]Image        `json:"images,omitempty" jsonschema_description:"by image reference; without a tag, or with :*, it means every tag"`
 	Costs      map[string]CostOverride `json:"costs,omitempty" jsonschema_description:"rows of the cost table that differ"`
+	CostTable  *CostTable              `json:"costTable,omitempty" jsonschema_description:"a table of fauxkube calibrate in place of the built-in one; costs take precedence"`
 	Network    Network                 `json:"network,omitempty"`
 	Ingress    *Ingress                `json:"ingress,omitempty" jsonschema_description:"installs a controller for Ingresses and the Gateway API; {} for the defaults"`
 
@@ -139,7 +140,7 @@ type ControlPlane struct {
 	APIServers int      `json:"apiservers,omitempty" jsonschema:"minimum=1,maximum=9" jsonschema_description:"API servers, each on a control-plane host; 2 unless given"`
 	Etcd       int      `json:"etcd,omitempty" jsonschema:"minimum=1,maximum=5" jsonschema_description:"members of the store: 1, 3 or 5; 3 unless given"`
 	Zones      []string `json:"zones,omitempty" jsonschema_description:"zones over which the hosts are spread; those of the node pools unless given"`
-	CPU        int      `json:"cpu,omitempty" jsonschema:"minimum=1,maximum=1024" jsonschema_description:"cores of each control-plane host; 4 unless given"`
+	CPU        int      `json:"cpu,omitempty" auto:"true" jsonschema:"minimum=1,maximum=1024" jsonschema_description:"cores of each control-plane host, or auto: from 2 to 32 by the number of nodes; 4 unless given"`
 	// External is the flag --external-control-plane.
 	External    bool         `json:"external,omitempty" jsonschema_description:"the control plane is run by somebody else, as on EKS, GKE and AKS: its hosts are no nodes, and their zones no topology domains"`
 	PodSecurity *PodSecurity `json:"podSecurity,omitempty" jsonschema_description:"kube-apiserver's PodSecurityConfiguration"`

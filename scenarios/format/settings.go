@@ -193,7 +193,7 @@ func Leaves(file string, n *yaml.Node) ([]Setting, error) {
 // Set changes a setting of the cluster as the command line gives it: COMPONENT.NAME=VALUE, where the component is apiServer,
 // controllerManager, scheduler, etcd, clusterAutoscaler, karpenter, kubelet or kubeProxy. The last two mean those of every node;
 // control-plane hosts have no kube-proxy. autoscaler=NAME selects another node autoscaler, and pool.NAME.FIELD=VALUE changes a pool of an
-// imported cluster.
+// imported cluster. controlPlane.cpu=VALUE sets that field.
 func (s *Scenario) Set(text string) error {
 	name, value, hasValue := strings.Cut(text, "=")
 	if name == "autoscaler" {
@@ -208,7 +208,7 @@ func (s *Scenario) Set(text string) error {
 		return &Error{Field: "--set " + text, What: "write it as COMPONENT.NAME=VALUE, e.g. controllerManager.node-monitor-grace-period=20s"}
 	}
 	setting := Setting{Name: name, Value: value, Field: "--set " + component + "." + name}
-	if s.Spec.Store != nil && component != "etcd" {
+	if s.Spec.Store != nil && component != "etcd" && component != "controlPlane" {
 		return setting.Errorf("the scenario runs the store alone: only etcd has settings")
 	}
 	s.Source = fmt.Appendf(slices.Clip(s.Source), "\n# --set %s", text) // It is another scenario now.
@@ -216,6 +216,9 @@ func (s *Scenario) Set(text string) error {
 	arguments := map[string]*Arguments{
 		"apiServer": &c.APIServer.ExtraArgs, "controllerManager": &c.ControllerManager.ExtraArgs,
 		"scheduler": &c.Scheduler.ExtraArgs, "etcd": &c.Etcd.Local.ExtraArgs,
+	}
+	if component == "controlPlane" {
+		return c.ControlPlane.set(setting)
 	}
 	pools := s.pools()
 	switch {
@@ -246,7 +249,7 @@ func (s *Scenario) Set(text string) error {
 			all.Settings = append(slices.Clip(all.Settings), setting)
 		}
 	default:
-		known := []string{"apiServer", "controllerManager", "scheduler", "etcd", "kubelet", "kubeProxy", "clusterAutoscaler", "karpenter"}
+		known := []string{"apiServer", "controllerManager", "scheduler", "etcd", "kubelet", "kubeProxy", "clusterAutoscaler", "karpenter", "controlPlane"}
 		return setting.Errorf("unknown component%s", suggest(component, known))
 	}
 	return nil

@@ -45,6 +45,9 @@ func (d *decoder) validateCluster(c *ClusterSpec, n *yaml.Node) {
 	}
 	d.validateAutoscaling(c, n)
 	d.validateImported(c, n)
+	if c.CostTable != nil {
+		d.validateCostTable(c.CostTable, orNode(child(n, "costTable"), n), "spec.cluster.costTable")
+	}
 	names := map[string]bool{}
 	for i, pool := range c.NodePools {
 		d.nodes += pool.Count

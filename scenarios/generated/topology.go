@@ -36,6 +36,9 @@ func (d *draft) topology() {
 	if d.rarely() {
 		cluster.Costs = costs
 	}
+	if d.rarely() {
+		cluster.CostTable = pick(d, &format.CostTable{File: "costs.yaml"}, &format.CostTable{Name: "drawn", Base: "0123abcd", Rows: costs})
+	}
 	if d.store {
 		return
 	}
@@ -78,6 +81,9 @@ func (d *draft) controlPlane() {
 	}
 	if cores := d.number(1, 8); d.maybe() {
 		plane.CPU = cores
+		if cores == 7 {
+			plane.CPU = format.Auto
+		}
 	}
 	d.hosts = d.members
 	if d.store {

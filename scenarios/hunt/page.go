@@ -24,7 +24,9 @@ func (o *Outcome) Page() *page.Hunt {
 	} else if o.Idle != nil {
 		p.Idle = o.Idle.Error()
 	}
-	for _, n := range o.Tally().Notes {
+	var notes []reports.Note
+	p.Saturated, notes = reports.SplitSaturation(o.Tally().Notes)
+	for _, n := range notes {
 		p.Omissions = append(p.Omissions, n.Message)
 	}
 	for _, f := range o.Findings {

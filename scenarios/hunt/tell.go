@@ -52,7 +52,7 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	objects := concerned(run.Cluster().Store(), f, *changed)
 	after := texts(run.Cluster().Store(), objects)
 	report := run.Report()
-	told.Timeline = timeline(s, report, told.At, outages.events())
+	told.Timeline, told.Saturated = timeline(s, report, told.At, outages.events()), report.Saturated()
 	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, byChange: len(*changed) > 0}
 	if f.Class != Promise {
 		causes.from = firstDisturbance(t, told.Timeline)

@@ -40,7 +40,7 @@ func (r *Result) WriteConfiguration(w io.Writer) error {
 
 // WriteTerminal writes the result for a terminal with a number of columns, beginning with the conclusion.
 func (r *Result) WriteTerminal(w io.Writer, width int) error {
-	var lines []string
+	lines, notes := reports.SaturationLines(r.Notes, width)
 	add := func(first, text string) {
 		lines = append(lines, layout.Wrap(layout.OneLine(text), first, strings.Repeat(" ", len(first)), width)...)
 	}
@@ -68,8 +68,8 @@ func (r *Result) WriteTerminal(w io.Writer, width int) error {
 		rows := r.medians()
 		lines = slices.Concat(lines, []string{""}, layout.Table(rows, func(column int) bool { return column > 0 && column < len(rows[0])-1 }, width))
 	}
-	if len(r.Notes) > 0 {
-		lines = slices.Concat(lines, []string{""}, reports.NoteLines(r.Notes, "", width))
+	if len(notes) > 0 {
+		lines = slices.Concat(lines, []string{""}, reports.NoteLines(notes, "", width))
 	}
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
 	return err

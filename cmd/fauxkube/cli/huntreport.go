@@ -118,6 +118,10 @@ func (p *huntPrinter) outcome(o *hunt.Outcome, finished bool) error {
 		fmt.Fprintln(out, "\nMake it hold with fauxkube run first.")
 		return err
 	}
+	saturation, notes := reports.SaturationLines(o.Tally().Notes, out.width())
+	for _, line := range saturation {
+		fmt.Fprintln(out, line)
+	}
 	if err := p.firstStory(o); err != nil {
 		return err
 	}
@@ -126,7 +130,7 @@ func (p *huntPrinter) outcome(o *hunt.Outcome, finished bool) error {
 	}
 	fmt.Fprintln(out)
 	p.findings(o.Page().Findings)
-	for _, line := range reports.NoteLines(o.Tally().Notes, "", out.width()) {
+	for _, line := range reports.NoteLines(notes, "", out.width()) {
 		fmt.Fprintln(out, line)
 	}
 	if !finished {

@@ -36,6 +36,7 @@ type changes struct {
 	externalControlPlane bool
 	csiDrivers           []string
 	instanceTypes        string
+	costTable            string
 	settings             []string
 }
 
@@ -63,17 +64,21 @@ func (l changes) words() []string {
 	if l.instanceTypes != "" {
 		words = append(words, "--instance-types", l.instanceTypes)
 	}
+	if l.costTable != "" {
+		words = append(words, "--cost-table", l.costTable)
+	}
 	for _, s := range l.settings {
 		words = append(words, "--set", s)
 	}
 	return words
 }
 
-// addSettings adds the flags --cluster, --set and --instance-types, which every command has that runs a scenario.
+// addSettings adds the flags --cluster, --set, --instance-types and --cost-table, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	l.addCluster(flags)
 	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
 	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
+	flags.StringVar(&l.costTable, "cost-table", "", "`FILE` of fauxkube calibrate, in place of the built-in cost table")
 }
 
 // apply changes the scenario's cluster.
@@ -85,6 +90,9 @@ func (l changes) apply(s *scenarios.Scenario) error {
 	var problems []error
 	if l.instanceTypes != "" {
 		problems = append(problems, s.UseInstanceTypes(l.instanceTypes))
+	}
+	if l.costTable != "" {
+		problems = append(problems, s.UseCostTable(l.costTable))
 	}
 	for _, setting := range l.settings {
 		problems = append(problems, s.Set(setting))

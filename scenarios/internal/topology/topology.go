@@ -52,6 +52,9 @@ type Builder struct {
 	imported *Imported
 	notes    []reports.Note
 	types    *karpenter.InstanceTypes
+	// costTable is the name of spec.cluster.costTable, and tableRows are its rows.
+	costTable string
+	tableRows map[string]host.Cost
 }
 
 // NewBuilder returns a Builder that reads the scenario's files with read. It adds the kinds that are installed with the cluster
@@ -104,6 +107,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	b.network(&t, traffic, note)
 	t.Costs, err = costs(c.Costs)
 	note("spec.cluster.costs", err)
+	note("spec.cluster.costTable", b.addCostTable(&t))
 	if refused == nil {
 		t.Scheduler, err = b.scheduler(c.Scheduler)
 		note("spec.cluster.scheduler", err)
@@ -133,7 +137,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	if b.imported != nil {
 		note("spec.cluster.from", b.addImported(&t))
 	}
-	if len(problems) == 0 {
+	if b.sizeControlPlane(&t); len(problems) == 0 {
 		note("spec.cluster", b.blame(t.Check()))
 	}
 	return t, errors.Join(problems...)
@@ -245,17 +249,24 @@ func images(given map[string]format.Image) (map[string]runtime.Image, error) {
 func costs(given map[string]format.CostOverride) (map[string]host.Cost, error) {
 	rows := map[string]host.Cost{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		c := given[name]
-		row := host.Cost{Fixed: c.Fixed.Duration(), PerUnit: c.PerUnit.Duration(), Source: "the scenario"}
-		switch {
-		case c.P50 == 0 && c.P99 > 0:
-			return nil, fmt.Errorf("%s: has a p99 without a p50", name)
-		case c.P50 > 0:
-			row.Dist = sim.LogNormal(c.P50.Duration(), c.P99.Duration())
+		row, err := costOf(given[name], "the scenario")
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		rows[name] = row
 	}
 	return rows, nil
+}
+
+func costOf(c format.CostOverride, source string) (host.Cost, error) {
+	row := host.Cost{Fixed: c.Fixed.Duration(), PerUnit: c.PerUnit.Duration(), Source: source}
+	switch {
+	case c.P50 == 0 && c.P99 > 0:
+		return row, errors.New("has a p99 without a p50")
+	case c.P50 > 0:
+		row.Dist = sim.LogNormal(c.P50.Duration(), c.P99.Duration())
+	}
+	return row, nil
 }
 
 func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {

@@ -1,0 +1,223 @@
+package reports
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Resource is something that a control plane can run out of.
+type Resource string
+
+// Values of Resource.
+const (
+	CPU       Resource = "cpu"        // the cores of a machine
+	Disk      Resource = "disk"       // the disk of a member of the store
+	Seats     Resource = "seats"      // the seats of a level of API Priority and Fairness
+	RateLimit Resource = "rate-limit" // the requests a second that a client allows itself
+)
+
+// Resources returns all resources. A shortage of an earlier one often causes that of a later one.
+func Resources() []Resource { return []Resource{CPU, Disk, Seats, RateLimit} }
+
+// Saturation says that a component ran out of a resource for some time. It does not change the verdict.
+type Saturation struct {
+	Resource Resource `json:"resource"`
+	// Component is a program on Machine. For CPU, it is the one that used most.
+	Component string `json:"component"`
+	Machine   string `json:"machine"`
+	// Part is the priority level, or the controller whose client is limited.
+	Part string `json:"part,omitempty"`
+	// From is when the first episode began and To when the last one ended, since the steps began. Seconds is how long all lasted.
+	From     float64 `json:"fromSeconds"`
+	To       float64 `json:"toSeconds"`
+	Seconds  float64 `json:"seconds"`
+	Episodes int     `json:"episodes"`
+	// Limit is the number of cores, seats, or requests a second.
+	Limit float64 `json:"limit,omitempty"`
+	// LongestWait is the longest wait for a core or the disk that was seen, and LongestQueue the largest number of waiting requests.
+	LongestWait  float64 `json:"longestWaitSeconds,omitempty"`
+	LongestQueue int     `json:"longestQueue,omitempty"`
+	// SlowedBy is the share of the cores' speed that a fault took away.
+	SlowedBy float64 `json:"slowedBy,omitempty"`
+	// Users are the programs that used the cores, the largest first.
+	Users []CPUUser `json:"users,omitempty"`
+}
+
+// CPUUser is a program with its share of a machine's CPU time, from 0 to 1.
+type CPUUser struct {
+	Program string  `json:"program"`
+	Share   float64 `json:"share"`
+}
+
+// CodeSaturated is the code of a note that sums up the saturation of one resource, which is its subject. Every output begins with these
+// notes, because they explain findings and latencies.
+const CodeSaturated Code = "saturated"
+
+// SaturationNotes returns a note for each resource that ran out. It describes the first entry for that resource, and names the others.
+func SaturationNotes(all []Saturation) (notes []Note) {
+	for _, resource := range Resources() {
+		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool { return s.Resource != resource })
+		if len(same) == 0 {
+			continue
+		}
+		text := "saturated: " + same[0].String()
+		if others := same[1:]; len(others) > 0 {
+			const named = 3
+			var names []string
+			for i := range others[:min(len(others), named)] {
+				names = append(names, others[i].beside(&same[0]))
+			}
+			if text += "; also " + strings.Join(names, ", "); len(others) > named {
+				text += fmt.Sprintf(" and %d more", len(others)-named)
+			}
+		}
+		if resource == CPU && same[0].SlowedBy == 0 {
+			text += "; --set controlPlane.cpu=auto, or a number, changes the cores"
+		}
+		notes = append(notes, Note{Kind: Remark, Code: CodeSaturated, Subject: string(resource), Message: text})
+	}
+	return notes
+}
+
+// String says who ran out of what, and when.
+func (s *Saturation) String() string {
+	when := fmt.Sprintf("from %s to %s", moment(s.From), moment(s.To))
+	if s.Episodes > 1 {
+		when = fmt.Sprintf("%d times %s, %s in all", s.Episodes, when, moment(s.Seconds))
+	}
+	queue := "with up to " + layout.Count(s.LongestQueue, "request") + " waiting"
+	switch s.Resource {
+	case CPU:
+		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), seconds(s.LongestWait))
+	case Disk:
+		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, seconds(s.LongestWait))
+	case Seats:
+		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), layout.Count(int(s.Limit), "seat"), when, queue)
+	}
+	return fmt.Sprintf("%s was held back by its own rate limit (QPS %g) %s, %s", s.who(), s.Limit, when, queue)
+}
+
+func (s *Saturation) who() string {
+	switch {
+	case s.Resource == CPU:
+		return s.Machine
+	case s.Resource == Seats:
+		return fmt.Sprintf("priority level %s of %s on %s", s.Part, s.Component, s.Machine)
+	case s.Part != "":
+		return fmt.Sprintf("%s of %s on %s", s.Part, s.Component, s.Machine)
+	}
+	return s.Component + " on " + s.Machine
+}
+
+// beside is like who, but leaves out what the first entry has said.
+func (s *Saturation) beside(first *Saturation) string {
+	switch {
+	case s.Resource == CPU || s.Component != first.Component || s.Part == "" && first.Part != "":
+		return s.who()
+	case s.Part == first.Part:
+		return "on " + s.Machine
+	}
+	return s.Part + " on " + s.Machine
+}
+
+// use says who used the cores.
+func (s *Saturation) use() string {
+	const named, least = 3, .1
+	text := "of its " + layout.Count(int(s.Limit), "core")
+	if s.SlowedBy > 0 {
+		text += fmt.Sprintf(", which a fault slowed by %.0f %%", 100*s.SlowedBy)
+	}
+	for i, u := range s.Users[:min(len(s.Users), named)] {
+		if i == 0 {
+			text += fmt.Sprintf(", %s used %.0f %%", u.Program, 100*u.Share)
+		} else if u.Share >= least {
+			text += fmt.Sprintf(", %s %.0f %%", u.Program, 100*u.Share)
+		}
+	}
+	return text
+}
+
+// moment formats seconds since the steps began, without fractions.
+func moment(s float64) string {
+	if s = math.Round(s); s < 0 {
+		return seconds(-s) + " before the first step"
+	}
+	return seconds(s)
+}
+
+func isSaturation(n Note) bool { return n.Code == CodeSaturated }
+
+// SplitSaturation returns the messages of the notes with CodeSaturated, and all other notes.
+func SplitSaturation(notes []Note) (saturation []string, others []Note) {
+	for _, n := range notes {
+		if isSaturation(n) {
+			saturation = append(saturation, n.Message)
+		} else {
+			others = append(others, n)
+		}
+	}
+	return saturation, others
+}
+
+// Saturated returns a sentence for each resource that ran out.
+func (r *Report) Saturated() []string {
+	saturation, _ := SplitSaturation(r.NoteValues)
+	return saturation
+}
+
+// SaturationLines returns the notes with CodeSaturated for a terminal, followed by an empty line if there are any, and all other notes.
+func SaturationLines(notes []Note, width int) (lines []string, others []Note) {
+	saturation, others := SplitSaturation(notes)
+	for _, text := range saturation {
+		lines = append(lines, layout.Wrap(text, "", "  ", width)...)
+	}
+	if len(lines) > 0 {
+		lines = append(lines, "")
+	}
+	return lines, others
+}
+
+// saturationLines wraps messages. Without Verbose, all but the first are cut, so that there is room for the findings.
+func saturationLines(saturation []string, indent string, s Screen) (lines []string) {
+	for i, text := range saturation {
+		block := layout.Wrap(text, indent, indent+"  ", s.text())
+		if i > 0 && !s.Verbose {
+			block = layout.Limit(block, max(3-i, 1), s.text())
+		}
+		lines = append(lines, block...)
+	}
+	return lines
+}
+
+// saturation returns a message for each resource that ran out in any run of a scenario.
+func (g *group) saturation() []string { return messages(g.notes(isSaturation, false)) }
+
+// capacity lists the size of the control plane and its saturation in one table, which reports of older versions lack.
+func (c *figureList) capacity() {
+	const table = "capacity"
+	if c.run.CostTable == nil {
+		return
+	}
+	c.row(table, "cores of a control-plane host", "", nil, float64(c.run.Cluster.ControlPlaneCores), "")
+	c.row(table, "replaced rows of the cost table", "", nil, float64(c.run.CostTable.Replaced), "")
+	for i := range c.run.Saturation {
+		s := &c.run.Saturation[i]
+		row := func(label string, value float64, unit string) {
+			c.row(table, fmt.Sprintf("%s of %s saturated", s.Resource, s.who()), label, &s.From, value, unit)
+		}
+		row("until", s.To, "s")
+		row("duration", s.Seconds, "s")
+		row("episodes", float64(s.Episodes), "")
+		row("limit", s.Limit, "")
+		row("longest wait", s.LongestWait, "s")
+		row("longest queue", float64(s.LongestQueue), "")
+		row("slowed by", s.SlowedBy, "")
+		for _, u := range s.Users {
+			row("share of "+u.Program, u.Share, "")
+		}
+	}
+}
