@@ -349,6 +349,22 @@ func TestStages(t *testing.T) {
 	}
 }
 
+func TestAViewIsJudgedAtEachOfItsChanges(t *testing.T) {
+	r := run(t, `
+  cluster: {nodePools: [{name: n, count: 1}]}
+  steps:
+  - {name: up, at: 5s, kubectl: create configmap a}
+  expect:
+  - {name: by key, never: "exists('ConfigMap', 'default/a')", view: apiserver-0}
+  - {name: by namespace, never: "list('ConfigMap', 'default').exists(c, c.metadata.name == 'a')", view: apiserver-0}
+`, scenarios.Options{})
+	for _, e := range r.Expectations {
+		if e.Verdict != reports.Failed || e.At == nil || *e.At < 5 || *e.At > 6 {
+			t.Errorf("%s: %s: %s", e.ID, e.Verdict, e.Message)
+		}
+	}
+}
+
 // An API server's cache is a view of its own, and is empty while the server is down.
 func TestViewsOfAPIServers(t *testing.T) {
 	r := run(t, `

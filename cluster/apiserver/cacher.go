@@ -3,6 +3,7 @@ package apiserver
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -340,7 +341,7 @@ func (c *cacher) observed(key string) {
 		c.server.definitions.changed(key)
 	}
 	if f := c.server.config.OnChange; f != nil {
-		f(c.server, c.entry.Resource, key)
+		f(c.server, c.entry.Resource, strings.TrimPrefix(key, c.entry.KeyPrefix))
 	}
 }
 

@@ -31,7 +31,7 @@ type Config struct {
 	Audit func(AuditRecord)
 	// OnResponse is called with the HTTP status of each request that apiserver_request_total counts. It may be nil.
 	OnResponse func(code int)
-	// OnChange is called after each change of an object in the server's cache, and with an empty key after the cache
+	// OnChange is called after each change of an object in the server's cache with its key, namespace/name or name, and with an empty key after the cache
 	// was filled by a list. Observers can then read the cache with Server.Get and Server.Each. It may be nil.
 	OnChange func(s *Server, r *api.Resource, key string)
 	// WatchChecker verifies the events of all watches, both on etcd and on this server; nil disables the checks.
