@@ -9,10 +9,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/watchcache"
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 )
 
@@ -59,6 +61,51 @@ func keysOf(obj api.Object) (keys []string) {
 		keys = append(keys, fmt.Sprint(portPrefix, port))
 	}
 	return keys
+}
+
+// allocations is an index of the cached services by the keys of keysOf.
+type allocations struct {
+	users map[string][]types.UID
+	// indexed has the services in users, by their key in the cache.
+	indexed map[string]api.Object
+}
+
+// changed follows a change of the cache of services. The key is "" if the cache was filled anew.
+func (a *allocations) changed(cache *watchcache.Cache, key string) {
+	if key == "" || a.users == nil {
+		*a = allocations{map[string][]types.UID{}, map[string]api.Object{}}
+		for _, s := range cache.List(watchcache.Query{Selector: &watchcache.Selector{}}).Items {
+			a.changed(cache, string(registry.For(api.Services).AppendKey(nil, s.GetNamespace(), s.GetName())))
+		}
+		return
+	}
+	old := a.indexed[key]
+	for _, used := range keysOf(old) {
+		if a.users[used] = slices.DeleteFunc(a.users[used], func(uid types.UID) bool { return uid == old.GetUID() }); len(a.users[used]) == 0 {
+			delete(a.users, used)
+		}
+	}
+	delete(a.indexed, key)
+	if s, exists := cache.Get(key); exists {
+		a.indexed[key] = s
+		for _, used := range keysOf(s) {
+			a.users[used] = append(a.users[used], s.GetUID())
+		}
+	}
+}
+
+func (a *allocations) inUse(key string, except types.UID) bool {
+	return slices.ContainsFunc(a.users[key], func(uid types.UID) bool { return uid != except })
+}
+
+// AddressInUse implements registry.AllocationLookup.
+func (o *operation) AddressInUse(ip string, except types.UID) bool {
+	return o.server.allocations.inUse(addressPrefix+ip, except)
+}
+
+// NodePortInUse implements registry.AllocationLookup.
+func (o *operation) NodePortInUse(port int32, except types.UID) bool {
+	return o.server.allocations.inUse(fmt.Sprint(portPrefix, port), except)
 }
 
 // reservation returns the object stored under a key of keysOf. It names the service.

@@ -340,6 +340,9 @@ func (c *cacher) observed(key string) {
 	if c.entry.Resource == api.CustomResourceDefinitions {
 		c.server.definitions.changed(key)
 	}
+	if c.entry.Resource == api.Services {
+		c.server.allocations.changed(c.cache, key)
+	}
 	if f := c.server.config.OnChange; f != nil {
 		f(c.server, c.entry.Resource, strings.TrimPrefix(key, c.entry.KeyPrefix))
 	}

@@ -37,6 +37,7 @@ type Server struct {
 	bugs        bugs
 	cachers     api.PerResource[*cacher] // by the ID of the resource as which objects are stored
 	definitions *definitions
+	allocations allocations
 	holds       int // calls of HoldCaches that have not been released
 	ops         ops
 	kinds       kinds

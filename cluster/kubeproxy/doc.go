@@ -4,7 +4,8 @@
 // How a change takes effect:
 //
 //	proxy.go      receives the change from an informer and requests a sync, at most once per second (minSyncPeriod)
-//	table.go      builds the table from the objects that this proxy has seen
+//	version.go    remembers which objects the proxy had seen at a sync, until a connection needs the table
+//	table.go      builds the table from these objects
 //	categorize.go selects the endpoints for a port: ready ones, with the traffic policy Local only those on the node, and
 //	              terminating ones if there are no others
 //	lookup.go     selects the endpoint for a connection, by session affinity, at random, or in turn in the mode ipvs

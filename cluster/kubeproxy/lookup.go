@@ -59,12 +59,12 @@ func (p *Proxy) Lookup(c Connection) (Target, Verdict) {
 	if c.Protocol == "" {
 		c.Protocol = corev1.ProtocolTCP
 	}
-	port, external := p.table.find(c)
+	port, external := p.Table().find(c)
 	if port == nil {
 		return Target{}, NoRule
 	}
 	candidates, verdict := p.choose(choiceKey{port, p.where(), external, c.Outside})
-	if verdict != Reject && !Accepts(p.table.sources[address{c.Address, c.Port, c.Protocol}], c.Client) {
+	if verdict != Reject && !Accepts(p.Table().sources[address{c.Address, c.Port, c.Protocol}], c.Client) {
 		return Target{}, Filter // Only Services with endpoints have such a rule (pkg/proxy/iptables/proxier.go, usesFWChain).
 	}
 	if verdict != Forward {
@@ -79,7 +79,7 @@ func (p *Proxy) Lookup(c Connection) (Target, Verdict) {
 
 // Service returns the namespace/name of the Service whose rule applies to a connection; "" if there is none.
 func (p *Proxy) Service(c Connection) string {
-	if port, _ := p.table.find(c); port != nil {
+	if port, _ := p.Table().find(c); port != nil {
 		return port.Service
 	}
 	return ""
@@ -128,10 +128,10 @@ func (t *Table) HasLocalEndpoint(healthCheckNodePort int32, node string) bool {
 
 // Healthy answers the health check of a load balancer: at a Service's healthCheckNodePort, or at the proxy's own port if that is 0.
 func (p *Proxy) Healthy(healthCheckNodePort int32) bool {
-	if p.table == nil || !p.process.IsUp() || p.process.Paused() {
+	if p.applied == nil || !p.process.IsUp() || p.process.Paused() {
 		return false
 	}
-	return healthCheckNodePort == 0 || p.table.HasLocalEndpoint(healthCheckNodePort, p.config.NodeName)
+	return healthCheckNodePort == 0 || p.Table().HasLocalEndpoint(healthCheckNodePort, p.config.NodeName)
 }
 
 func (t *Table) find(c Connection) (port *Port, external bool) {

@@ -50,15 +50,15 @@ type Proxy struct {
 	node     *client.Informer
 
 	state   fingerprint
-	table   *Table
-	applied fingerprint // of table
+	applied *version    // nil before the first sync
+	newest  *version    // of the last sync that has begun
 	fresh   []time.Time // when the endpoints changed that the next sync applies
 	changes int64
 	planned bool
 	last    sim.Monotonic
 	synced  bool
 
-	choices    map[choiceKey]choice // of table
+	choices    map[choiceKey]choice // of the applied table
 	affinities map[affinityKey]*affinity
 	turns      map[servicePort]int // connections so far, in the mode ipvs
 	duration   *metrics.Histogram
@@ -101,17 +101,11 @@ func without(names ...string) labels.Selector {
 	return s
 }
 
-// byService is the name of the index of slices by service.
-const byService = "service"
-
 func (p *Proxy) watch(c *client.Client) {
 	informers := client.NewInformers(c)
 	p.services = informers.For(api.Services, client.Options{LabelSelector: without(labelProxyName, labelHeadless)})
 	p.slices = informers.For(api.EndpointSlices, client.Options{LabelSelector: without(labelProxyName, labelHeadless)})
 	p.node = informers.For(api.Nodes, client.Options{FieldSelector: api.ByField("metadata.name", p.config.NodeName)})
-	p.slices.AddIndex(byService, func(o api.Object) []string {
-		return []string{api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])}
-	})
 	for _, i := range []*client.Informer{p.services, p.slices} {
 		i.OnEvent(client.Handler{
 			Add:    func(o api.Object) { p.changed(nil, o) },
@@ -138,6 +132,9 @@ func (p *Proxy) changed(old, o api.Object) {
 			p.note(slice)
 		}
 	}
+	if p.newest != nil {
+		p.newest.since = append(p.newest.since, change{old, o})
+	}
 	p.changes++
 	p.request()
 }
@@ -160,7 +157,7 @@ func (p *Proxy) request() {
 	}
 	p.planned = true
 	wait := time.Duration(0)
-	if p.table != nil {
+	if p.applied != nil {
 		wait = max(p.config.Settings.minSyncPeriod()-p.process.Monotonic().Sub(p.last), 0)
 	}
 	p.process.After(wait, p.run)
@@ -170,22 +167,15 @@ func (p *Proxy) request() {
 func (p *Proxy) run() {
 	began := p.process.Monotonic()
 	p.last, p.planned = began, false
-	state, fresh, changes := p.state, p.fresh, p.changes
+	v, fresh, changes := p.newVersion(), p.fresh, p.changes
 	p.fresh, p.changes = nil, 0
-	table := p.shared.get(state, p.build)
 	p.process.ChargeFunc(p.sync, changes, func() {
-		p.table, p.applied, p.choices = table, state, nil
+		p.applied, p.choices = v, nil
 		p.duration.Observe(p.process.Monotonic().Sub(began))
 		now := p.process.Wall().Time()
 		for _, t := range fresh {
 			p.latency.Observe(max(now.Sub(t), 0))
 		}
-	})
-}
-
-func (p *Proxy) build() *Table {
-	return NewTable(api.Items[*corev1.Service](p.services.List("", nil)), func(s *corev1.Service) []*discoveryv1.EndpointSlice {
-		return api.Items[*discoveryv1.EndpointSlice](p.slices.ByIndex(byService, api.KeyOf(s)))
 	})
 }
 
@@ -197,6 +187,3 @@ func (p *Proxy) where() where {
 	}
 	return w
 }
-
-// Table returns the applied table, or nil before the first sync.
-func (p *Proxy) Table() *Table { return p.table }

@@ -179,3 +179,30 @@ func TestSyncsAreASecondApart(t *testing.T) {
 		t.Errorf("%d syncs for 41 changes in 4 seconds", n)
 	}
 }
+
+func TestATableLacksWhatCameAfterItsSync(t *testing.T) {
+	w := newWorld(t, 1)
+	service := func(name string) kubeproxy.Connection {
+		s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}}
+		return kubeproxy.Connection{Address: w.send(api.VerbCreate, s).(*corev1.Service).Spec.ClusterIP, Port: 80}
+	}
+	web := service("web")
+	w.run(3 * time.Second)
+	stored := w.send(api.VerbCreate, slice("10.0.0.1"))
+	w.run(100 * time.Millisecond) // The proxy has synced, and waits a second until it does so again.
+	moved := slice("10.0.0.2")
+	moved.ResourceVersion = stored.GetResourceVersion()
+	w.send(api.VerbUpdate, moved)
+	late := service("late")
+	for _, want := range []struct {
+		after time.Duration
+		ip    string
+		late  kubeproxy.Verdict
+	}{{100 * time.Millisecond, "10.0.0.1", kubeproxy.NoRule}, {time.Second, "10.0.0.2", kubeproxy.Reject}} {
+		w.run(want.after)
+		target, _ := w.proxies[0].Lookup(web)
+		if _, verdict := w.proxies[0].Lookup(late); target.IP != want.ip || verdict != want.late {
+			t.Errorf("web leads to %q and the new Service has the verdict %v, want %+v", target.IP, verdict, want)
+		}
+	}
+}

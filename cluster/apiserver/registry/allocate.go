@@ -3,10 +3,12 @@ package registry
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -42,8 +44,10 @@ func allocateService(ctx *Context, obj, old api.Object) field.ErrorList {
 	if old != nil && allAllocated(s, old.(*corev1.Service)) {
 		return nil
 	}
-	taken := serviceUse{}
-	taken.collect(ctx, s)
+	taken := serviceUse{allServices{ctx.Lookup}, s.UID, map[int32]bool{}}
+	if indexed, ok := ctx.Lookup.(AllocationLookup); ok {
+		taken.AllocationLookup = indexed
+	}
 	errs := allocateAddress(ctx, s, old, taken)
 	defaultFamilies(s)
 	if needsHealthCheck(s) {
@@ -80,28 +84,43 @@ func allAllocated(s, old *corev1.Service) bool {
 	return sameNodePorts(s, old)
 }
 
-// serviceUse holds the addresses and ports used by other services.
+// serviceUse says which addresses and ports other services use.
 type serviceUse struct {
-	addresses map[string]bool
-	ports     map[int32]bool
+	AllocationLookup
+	service types.UID
+	// own are ports that were allocated for another purpose of this service.
+	own map[int32]bool
 }
 
-func (u *serviceUse) collect(ctx *Context, except *corev1.Service) {
-	u.addresses, u.ports = make(map[string]bool), make(map[int32]bool)
-	ctx.Lookup.Each(api.Services, "", func(o api.Object) bool {
-		s := o.(*corev1.Service)
-		if s.UID == except.UID {
-			return true
-		}
-		for _, ip := range s.Spec.ClusterIPs {
-			u.addresses[ip] = true
-		}
-		for _, p := range s.Spec.Ports {
-			u.ports[p.NodePort] = true
-		}
-		u.ports[s.Spec.HealthCheckNodePort] = true
-		return true
+func (u serviceUse) address(ip string) bool { return u.AddressInUse(ip, u.service) }
+
+func (u serviceUse) port(port int32) bool { return u.own[port] || u.NodePortInUse(port, u.service) }
+
+// AllocationLookup is implemented by a Lookup that need not visit all services to say whether any but one uses a cluster IP or a node port.
+type AllocationLookup interface {
+	AddressInUse(ip string, except types.UID) bool
+	NodePortInUse(port int32, except types.UID) bool
+}
+
+// allServices is the AllocationLookup for any other Lookup.
+type allServices struct{ Lookup }
+
+func (l allServices) AddressInUse(ip string, except types.UID) bool {
+	return l.contains(except, func(s *corev1.ServiceSpec) bool { return slices.Contains(s.ClusterIPs, ip) })
+}
+
+func (l allServices) NodePortInUse(port int32, except types.UID) bool {
+	return l.contains(except, func(s *corev1.ServiceSpec) bool {
+		return s.HealthCheckNodePort == port || slices.ContainsFunc(s.Ports, func(p corev1.ServicePort) bool { return p.NodePort == port })
 	})
+}
+
+func (l allServices) contains(except types.UID, uses func(*corev1.ServiceSpec) bool) (found bool) {
+	l.Each(api.Services, "", func(o api.Object) bool {
+		found = found || o.GetUID() != except && uses(&o.(*corev1.Service).Spec)
+		return !found
+	})
+	return found
 }
 
 func allocateAddress(ctx *Context, s *corev1.Service, old api.Object, taken serviceUse) field.ErrorList {
@@ -125,12 +144,12 @@ func drawAddress(ctx *Context, taken serviceUse) string {
 	const size = 1 << (32 - serviceNetBits)
 	for range allocateAttempts {
 		n := staticShare + ctx.Random()%(size-staticShare-1)
-		if ip := addressAt(uint32(n)); !taken.addresses[ip] {
+		if ip := addressAt(uint32(n)); !taken.address(ip) {
 			return ip
 		}
 	}
 	for n := uint32(1); n < size-1; n++ {
-		if ip := addressAt(n); !taken.addresses[ip] {
+		if ip := addressAt(n); !taken.address(ip) {
 			return ip
 		}
 	}
@@ -155,7 +174,7 @@ func checkAddress(ip string, taken serviceUse) field.ErrorList {
 	switch {
 	case addr.Is4() && !network.Contains(addr):
 		return fail(fmt.Sprintf("the provided IP (%s) is not in the valid range. The range of valid IPs is %s", ip, network))
-	case taken.addresses[ip]:
+	case taken.address(ip):
 		return fail("provided IP is already allocated")
 	}
 	return nil
@@ -173,7 +192,7 @@ func allocatePorts(ctx *Context, s *corev1.Service, taken serviceUse) field.Erro
 		case p.NodePort < firstNodePort || p.NodePort >= firstNodePort+nodePorts:
 			errs = append(errs, field.Invalid(path, p.NodePort, fmt.Sprintf("provided port is not in the valid range. The range of valid ports is %d-%d",
 				firstNodePort, firstNodePort+nodePorts-1)))
-		case taken.ports[p.NodePort]:
+		case taken.port(p.NodePort):
 			errs = append(errs, field.Invalid(path, p.NodePort, "provided port is already allocated"))
 		}
 		mine[p.NodePort] = p.Protocol
@@ -191,17 +210,17 @@ func allocateHealthCheck(ctx *Context, s *corev1.Service, taken serviceUse) fiel
 	if *port == 0 {
 		*port = drawPort(ctx, taken, mine)
 	}
-	if taken.ports[*port] {
+	if taken.port(*port) {
 		return field.ErrorList{field.Invalid(specPath.Child("healthCheckNodePort"), *port, "provided port is already allocated")}
 	}
-	taken.ports[*port] = true
+	taken.own[*port] = true
 	return nil
 }
 
 func drawPort(ctx *Context, taken serviceUse, mine map[int32]corev1.Protocol) int32 {
 	for offset, start := uint64(0), ctx.Random()%nodePorts; offset < nodePorts; offset++ {
 		port := int32(firstNodePort + (start+offset)%nodePorts)
-		if _, used := mine[port]; !used && !taken.ports[port] {
+		if _, used := mine[port]; !used && !taken.port(port) {
 			return port
 		}
 	}
