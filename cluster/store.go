@@ -39,8 +39,9 @@ type Store struct {
 // objects are those of one kind: by key, and in order of keys. Both lead to one place, so that the change of an object
 // that exists, as most are, leaves the order alone.
 type objects struct {
-	places map[string]*place
-	order  btree.Map[string, *place]
+	places  map[string]*place
+	order   btree.Map[string, *place]
+	indexes []*labelIndex
 }
 
 type place struct{ object api.Object }
@@ -57,10 +58,18 @@ func (o *objects) set(key string, object api.Object) (old api.Object) {
 		o.order.Set(key, p)
 	}
 	old, p.object = p.object, object
+	for _, index := range o.indexes {
+		index.move(key, p, old, object)
+	}
 	return old
 }
 
 func (o *objects) remove(key string) {
+	if p := o.places[key]; p != nil {
+		for _, index := range o.indexes {
+			index.move(key, p, p.object, nil)
+		}
+	}
 	delete(o.places, key)
 	o.order.Delete(key)
 }
@@ -236,10 +245,10 @@ func (s *Store) List(r *api.Resource, namespace string, selector labels.Selector
 		}
 		return true
 	}
-	if namespace == "" {
-		s.kinds.At(r).order.Scan(take)
+	if candidates := s.kinds.At(r).candidates(selector); namespace == "" {
+		candidates.Scan(take)
 	} else {
-		s.kinds.At(r).order.Ascend(namespace+"/", take)
+		candidates.Ascend(namespace+"/", take)
 	}
 	return found
 }

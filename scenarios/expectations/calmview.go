@@ -33,7 +33,11 @@ func (v *calmView) List(r *api.Resource, namespace string, selector labels.Selec
 	if r != api.Events && r != api.Pods || !v.filter.Any() {
 		return all
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o api.Object) bool { return v.hidden[objectKey{r, api.KeyOf(o)}] })
+	return slices.DeleteFunc(slices.Clone(all), func(o api.Object) bool { return v.hides(r, api.KeyOf(o)) })
+}
+
+func (v *calmView) hides(r *api.Resource, key string) bool {
+	return v.filter.Any() && v.hidden[objectKey{r, key}]
 }
 
 // Requests implements expressions.View.

@@ -3,7 +3,8 @@
 // A Judge is told of everything that can change a verdict: commits of the store, changes of an API server's cache, and
 // the beginnings and ends of steps. It samples nothing. At a commit it evaluates the open expectations whose
 // expressions read something that the commit changed; those that read the time, or metrics, it evaluates at every
-// commit and at the bounds of their window.
+// commit and at the bounds of their window. Loops over lists of the store look only at the objects that have changed: see
+// expressions.CountingView.
 //
 // Each expectation has a window:
 //

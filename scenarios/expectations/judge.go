@@ -45,6 +45,8 @@ type Judge struct {
 	// restless are the watches whose value may change without a change of what they read: time, metrics.
 	restless []*watch
 	trials   []*trial
+	// undecided is the index of the trial that Undecided asks first: the one that needed time when it was called last.
+	undecided int
 	// outside has the state of the expectations with outsideFaults.
 	outside []*outside
 	// namespaces are those that have changed: some may be gone.
@@ -55,6 +57,8 @@ type Judge struct {
 	cause string
 	// revision is that of the commit that is being notified, 0 otherwise.
 	revision int64
+	// fromScratch makes every evaluation look at all objects. Tests compare the verdicts.
+	fromScratch bool
 	// onChange is called when the run may no longer be needed.
 	onChange func()
 	// onFailure is called when an expectation fails, with what its expression reads.
@@ -67,19 +71,22 @@ type stepTimes struct {
 	hasBegan, hasEnded bool
 }
 
-// source is a Source with the watches on it, by the ID of the resource that they read.
+// source is a Source with the watches on it. readers has their programs, in the same order.
 type source struct {
 	Source
-	watches api.PerResource[[]*watch]
+	watches []*watch
+	readers expressions.Readers
 }
 
 // watch evaluates a program when it may have changed.
 type watch struct {
 	program *expressions.Program
 	view    expressions.View
-	active  bool
-	round   uint64
-	look    func()
+	// counting is view, or nil if the watch is on an API server's cache, which empties without notice when the server stops.
+	counting *expressions.CountingView
+	active   bool
+	round    uint64
+	look     func()
 }
 
 // New returns a judge without expectations. store is what expressions see that name no view.
@@ -131,9 +138,12 @@ func (j *Judge) Expect(e *format.Expectation, p *expressions.Program) error {
 
 func (j *Judge) watch(p *expressions.Program, s *source, look func()) *watch {
 	w := &watch{program: p, view: view{judge: j, Source: s}, look: look}
-	for _, r := range p.Reads {
-		*s.watches.At(r) = append(*s.watches.At(r), w)
+	if s == j.sources[""] && !j.fromScratch {
+		w.counting = &expressions.CountingView{View: w.view}
+		w.view = w.counting
 	}
+	s.watches = append(s.watches, w)
+	s.readers.Add(p)
 	if p.ReadsTime || p.ReadsMetrics {
 		j.restless = append(j.restless, w)
 	}
@@ -157,48 +167,55 @@ func (j *Judge) Commit(revision int64, changes []Change) {
 	j.revision = revision
 	defer func() { j.revision = 0 }()
 	j.hideLeftovers(changes)
-	described := false
+	var touched []*watch
+	store, described := j.sources[""], false
 	for i := range changes {
 		if changes[i].Resource == api.Namespaces {
 			j.namespaces[changes[i].Key] = true
 		}
-		watches := *j.sources[""].watches.At(changes[i].Resource)
-		if len(watches) == 0 {
+		if !store.readers.Read(changes[i].Resource) {
 			continue
 		}
 		if !described {
 			j.cause, described = fmt.Sprintf("revision %d changed %s %s", revision, changes[i].Resource.Kind, changes[i].Key), true
 		}
-		j.notify(watches, changes[i])
+		touched = store.appendTouched(touched, changes[i])
 	}
+	j.notify(touched)
 	if len(j.restless) > 0 {
 		j.cause = fmt.Sprintf("at revision %d", revision)
-		j.notifyRestless()
+		j.notify(j.restless)
 	}
 }
 
 // ViewChanged must be called for each change of a view.
 func (j *Judge) ViewChanged(name string, c Change) {
-	watches := *j.sources[name].watches.At(c.Resource)
-	if len(watches) == 0 {
+	s := j.sources[name]
+	if !s.readers.Read(c.Resource) {
 		return
 	}
 	j.round++
 	j.cause = fmt.Sprintf("%s saw a change of %s %s", name, c.Resource.Kind, c.Key)
-	j.notify(watches, c)
+	j.notify(s.appendTouched(nil, c))
 }
 
-func (j *Judge) notify(watches []*watch, c Change) {
-	for _, w := range watches {
-		if w.active && w.round != j.round && (c.Key == "" || w.program.TouchedBy(c.Resource, c.Key, c.Old, c.New)) {
-			w.round = j.round
-			w.look()
+// appendTouched tells the watches that a change touches about it, and appends them.
+func (s *source) appendTouched(touched []*watch, c Change) []*watch {
+	for _, i := range s.readers.TouchedBy(c.Resource, c.Key, c.Old, c.New) {
+		w := s.watches[i]
+		switch touched = append(touched, w); {
+		case w.counting == nil:
+		case w.active:
+			w.counting.Changed(c.Resource, c.Key)
+		default:
+			w.counting.Changed(c.Resource, "") // It may never be evaluated again.
 		}
 	}
+	return touched
 }
 
-func (j *Judge) notifyRestless() {
-	for _, w := range j.restless {
+func (j *Judge) notify(watches []*watch) {
+	for _, w := range watches {
 		if w.active && w.round != j.round {
 			w.round = j.round
 			w.look()
@@ -237,7 +254,7 @@ func (j *Judge) StepEnded(id string) {
 	}
 	j.round++
 	j.cause = "step " + id + " ended"
-	j.notifyRestless()
+	j.notify(j.restless)
 }
 
 // RequestsChanged must be called after each request, for expressions that read requests.
@@ -271,10 +288,11 @@ func (j *Judge) after(d time.Duration, cause string, fn func()) sim.Timer {
 
 // Undecided reports whether the run must go on for a verdict, given that all steps have ended.
 func (j *Judge) Undecided() bool {
-	for _, t := range j.trials {
-		if t.needsTime() {
+	for range j.trials {
+		if j.trials[j.undecided].needsTime() {
 			return true
 		}
+		j.undecided = (j.undecided + 1) % len(j.trials)
 	}
 	return false
 }

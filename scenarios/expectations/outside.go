@@ -34,8 +34,13 @@ func (j *Judge) Track(tracker *disturbance.Tracker) {
 		for _, call := range t.watch.program.Requests {
 			filter.Count(call.Step, call.Since)
 		}
-		t.outside = &outside{filter: filter, view: &calmView{View: t.watch.view, filter: filter, hidden: map[objectKey]bool{}}}
-		t.watch.view = t.outside.view
+		calm := &calmView{View: t.watch.view, filter: filter, hidden: map[objectKey]bool{}}
+		t.outside = &outside{filter: filter, view: calm}
+		if c := t.watch.counting; c != nil {
+			calm.View, c.View, c.Hides = c.View, calm, calm.hides
+		} else {
+			t.watch.view = calm
+		}
 		filter.OnChange(t.setDisturbed)
 		j.outside = append(j.outside, t.outside)
 	}

@@ -58,6 +58,8 @@ func newEvaluator(env *cel.Env, checked *cel.Ast) (*evaluator, error) {
 	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
 	if e.costly = outgrows(env, checked); e.costly {
 		options = append(options, cel.CostLimit(costLimit), cel.InterruptCheckFrequency(interruptFrequency))
+	} else {
+		options = append(options, withAggregates(checked))
 	}
 	var err error
 	e.program, err = env.Program(checked, options...)

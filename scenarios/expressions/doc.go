@@ -26,6 +26,9 @@
 // Compile rejects arguments that can never match anything, such as a key without a namespace for a namespaced kind.
 // Expressions whose cost may grow faster than the cluster are evaluated with a CEL cost limit.
 //
+// Readers finds the programs that a change touches. On a CountingView, all, exists, exists_one and size over a list look only at the
+// objects that have changed since the last evaluation (aggregate.go).
+//
 // Reading an object that does not exist returns an *AbsentError. For eventually and wait it means "not yet", for always it is
 // a violation.
 package expressions

@@ -214,6 +214,9 @@ func kindFunctions(r *api.Resource, object *cel.Type, convert converter) []cel.E
 	}
 	list := func(args ...ref.Val) ref.Val { return listObjects(r, convert, args) }
 	events := func(args ...ref.Val) ref.Val {
+		if single, ok := singleObject(viewOf(args[0])); ok {
+			return types.NewDynamicList(adapter{}, single)
+		}
 		return types.NewDynamicList(adapter{}, viewOf(args[0]).List(r, "", labels.Everything()))
 	}
 	overload := func(function string, n int, result *cel.Type, fn func(...ref.Val) ref.Val) cel.FunctionOpt {
@@ -230,6 +233,9 @@ func kindFunctions(r *api.Resource, object *cel.Type, convert converter) []cel.E
 }
 
 func listObjects(r *api.Resource, convert converter, args []ref.Val) ref.Val {
+	if single, ok := singleObject(viewOf(args[0])); ok {
+		return types.NewDynamicList(adapter{}, single)
+	}
 	namespace, text, selector := "", "", labels.Everything()
 	if len(args) > 1 {
 		namespace = string(args[1].(types.String))

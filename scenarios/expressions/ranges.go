@@ -6,7 +6,6 @@ import (
 	"github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
-	"github.com/google/cel-go/common/types/traits"
 )
 
 // Ranges are the lists that an expression makes a statement about which is true of an empty list: all of them are so, or there are at most
@@ -16,6 +15,7 @@ type Ranges struct {
 	all     []*watchedRange
 }
 
+// watchedRange has the text of a list, and a program for its size.
 type watchedRange struct {
 	side
 	found bool
@@ -101,8 +101,9 @@ func sizeOf(e ast.Expr) ast.Expr {
 }
 
 func (r *Ranges) add(e ast.Expr) {
-	if s, ok := compileOperand(r.program.env, r.program.text(e)); ok {
-		r.all = append(r.all, &watchedRange{side: s})
+	text := r.program.text(e)
+	if s, ok := compileOperand(r.program.env, "size("+text+")"); ok {
+		r.all = append(r.all, &watchedRange{side: side{text, s.program}})
 	}
 }
 
@@ -113,10 +114,8 @@ func (r *Ranges) Note(v View) {
 			continue
 		}
 		w.program.ctx = r.program.program.ctx
-		value, err := w.program.eval(v, &Lookups{})
-		if sized, ok := value.(traits.Sizer); err == nil && ok {
-			w.found = sized.Size() != types.IntZero
-		}
+		length, err := w.program.eval(v, &Lookups{})
+		w.found = err == nil && length != types.IntZero
 	}
 }
 

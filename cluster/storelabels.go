@@ -1,0 +1,91 @@
+package cluster
+
+import (
+	"github.com/tidwall/btree"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// labelIndex has the objects of a kind by the value of one label. It is made by the first list that selects by that label.
+type labelIndex struct {
+	label   string
+	byValue map[string]*btree.Map[string, *place]
+}
+
+// maxLabelIndexes limits the indexes of a kind, since each slows down its commits.
+const maxLabelIndexes = 8
+
+// candidates returns objects among which are all that a selector matches.
+func (o *objects) candidates(selector labels.Selector) *btree.Map[string, *place] {
+	if selector == nil {
+		return &o.order
+	}
+	best := &o.order
+	requirements, _ := selector.Requirements()
+	for i := range requirements {
+		label := requirements[i].Key()
+		value, exact := selector.RequiresExactMatch(label)
+		if !exact {
+			continue
+		}
+		index := o.indexOf(label)
+		if index == nil {
+			continue
+		}
+		having := index.byValue[value]
+		if having == nil {
+			return new(btree.Map[string, *place])
+		}
+		if having.Len() < best.Len() {
+			best = having
+		}
+	}
+	return best
+}
+
+// indexOf returns nil if the kind has too many indexes for another.
+func (o *objects) indexOf(label string) *labelIndex {
+	for _, index := range o.indexes {
+		if index.label == label {
+			return index
+		}
+	}
+	if len(o.indexes) == maxLabelIndexes {
+		return nil
+	}
+	index := &labelIndex{label, map[string]*btree.Map[string, *place]{}}
+	o.order.Scan(func(key string, p *place) bool {
+		index.move(key, p, nil, p.object)
+		return true
+	})
+	o.indexes = append(o.indexes, index)
+	return index
+}
+
+// move follows the change of an object. old is nil if it was created, and now if it was deleted.
+func (x *labelIndex) move(key string, p *place, old, now api.Object) {
+	from, had := x.valueOf(old)
+	to, has := x.valueOf(now)
+	if had == has && from == to {
+		return
+	}
+	if had {
+		if x.byValue[from].Delete(key); x.byValue[from].Len() == 0 {
+			delete(x.byValue, from)
+		}
+	}
+	if has {
+		if x.byValue[to] == nil {
+			x.byValue[to] = new(btree.Map[string, *place])
+		}
+		x.byValue[to].Set(key, p)
+	}
+}
+
+func (x *labelIndex) valueOf(o api.Object) (value string, has bool) {
+	if o != nil {
+		value, has = o.GetLabels()[x.label]
+	}
+	return value, has
+}
