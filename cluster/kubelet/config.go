@@ -162,6 +162,9 @@ func (b *bootCounter) ProcessDown(p *host.Process) {
 
 // ProcessPaused notifies the kubelet when containerd hangs, unless the whole machine does.
 func (b *bootCounter) ProcessPaused(p *host.Process) {
+	if k := (*Node)(b).Kubelet(); k != nil && p == b.Process {
+		k.wakeAll() // What becomes due now is delayed.
+	}
 	if !b.Machine.Paused() {
 		b.ProcessDown(p)
 	}

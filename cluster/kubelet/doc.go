@@ -16,6 +16,7 @@
 //	                resizeactions.go changes the running containers
 //	pleg.go         detects changes in the container runtime, every second and after each sync
 //	probes.go       startup, readiness and liveness probes; probewait.go has those that wait for the network or an application
+//	resting.go      leaves out the probes and periodic syncs of pods for which nothing changes; see SkipIdleWork
 //	kill.go         stops containers: preStop hook, SIGTERM, SIGKILL; sidecars last
 //	terminate.go    terminates a pod: kill, update the status, clean up, and delete it from the API
 //	pressure.go     evicts pods if the node is short of a resource

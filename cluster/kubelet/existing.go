@@ -110,6 +110,7 @@ func (p *prober) resume(w *worker, status *corev1.PodStatus) {
 				if n := p.workers[probeKey{w.uid, list[i].Name, kind}]; n != nil {
 					n.id, n.onHold = list[i].ContainerID, kind == runtime.Startup
 					p.results[resultKey{n.id, kind}] = success
+					n.restFromTheStart(&list[i])
 				}
 			}
 		}

@@ -67,13 +67,16 @@ func (w *worker) refresh(v *corev1.Volume) {
 	if a == nil || k.now() < a.next {
 		return
 	}
+	w.refreshing++
 	k.objects.check(w.pod.Namespace, needs(v), func(message string) {
 		w.tokens(v, tokensUnless(message, v), func(missing string) {
+			w.refreshing--
 			switch message := cmp.Or(message, missing); {
 			case w.volumes.attempts[v.Name] != a: // The pod has ended.
 			case message == "":
 				a.delay = 0
 				w.writeFiles(v)
+				w.restIfIdle()
 			default:
 				w.mountFailed(a, v, message)
 				k.process.After(a.delay, func() { w.refresh(v) })

@@ -66,6 +66,7 @@ type Kubelet struct {
 	// preemptor is the critical pod for which others are being terminated, or "".
 	preemptor types.UID
 	bugs      bugs
+	resting   *restingAllowed
 	// inherited are the existing pods that have no worker yet, as the store began with them.
 	inherited map[types.UID]*corev1.Pod
 }
@@ -95,6 +96,7 @@ func start(p *host.Process, c Config, n *Node) *Kubelet {
 		nodeRef: &corev1.ObjectReference{Kind: "Node", Name: c.NodeName, UID: types.UID(c.NodeName)},
 	}
 	k.base = k.started.Add(-time.Duration(k.draws.Int63n(purposeHeartbeat, int64(c.Settings.NodeStatusUpdateFrequency))))
+	k.resting = p.Attach(restingKey, newRestingAllowed).(*restingAllowed)
 	k.register()
 	k.connect()
 	k.pleg = pleg{kubelet: k}

@@ -193,6 +193,7 @@ func (n *nodeKeeper) checkRuntime() {
 	}
 	n.runtimeSeen, n.checked = k.now(), true
 	if ready := k.runtime.NetworkReady(); ready != n.network {
+		n.kubelet.wakeAll()
 		n.network, n.dirty = ready, true
 	}
 }

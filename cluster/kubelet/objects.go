@@ -28,6 +28,7 @@ type objectCache struct {
 	kubelet *Kubelet
 	watched map[string]*watchedObject
 	asking  map[string][]func(api.Object, error)
+	changes uint64 // counts the changes of watched objects
 }
 
 // watchedObject is a ConfigMap or Secret.
@@ -38,6 +39,7 @@ type watchedObject struct {
 	informer  *client.Informer
 	immutable api.Object // it is no longer watched
 	used      moment
+	resting   int // counts the resting syncs that would read it
 }
 
 func newObjectCache(k *Kubelet) objectCache {
@@ -65,12 +67,12 @@ func (c *objectCache) check(namespace string, refs []reference, done func(messag
 // checkPullSecrets reports pull secrets of a pod that don't exist. Its images are pulled all the same.
 func (c *objectCache) checkPullSecrets(pod *corev1.Pod) {
 	var missing []string
-	named := slices.DeleteFunc(slices.Clone(pod.Spec.ImagePullSecrets), func(s corev1.LocalObjectReference) bool { return s.Name == "" })
+	named := pullSecrets(pod)
 	left := len(named)
 	for _, secret := range named {
-		c.get(pod.Namespace, reference{resource: api.Secrets, name: secret.Name}, func(_ api.Object, err error) {
+		c.get(pod.Namespace, secret, func(_ api.Object, err error) {
 			if err != nil {
-				missing = append(missing, secret.Name)
+				missing = append(missing, secret.name)
 			}
 			if left--; left == 0 && len(missing) > 0 {
 				c.kubelet.event(pod, corev1.EventTypeWarning, "FailedToRetrieveImagePullSecret",
@@ -78,6 +80,15 @@ func (c *objectCache) checkPullSecrets(pod *corev1.Pod) {
 			}
 		})
 	}
+}
+
+func pullSecrets(pod *corev1.Pod) (named []reference) {
+	for _, secret := range pod.Spec.ImagePullSecrets {
+		if secret.Name != "" {
+			named = append(named, reference{resource: api.Secrets, name: secret.Name})
+		}
+	}
+	return named
 }
 
 func (r *reference) cacheKey(namespace string) string {
@@ -125,6 +136,8 @@ func (c *objectCache) get(namespace string, ref reference, done func(api.Object,
 	if w == nil {
 		w = &watchedObject{reference: ref, namespace: namespace, informers: client.NewInformers(c.kubelet.client)}
 		w.informer = w.informers.For(ref.resource, client.Options{Namespace: namespace, FieldSelector: api.ByField("metadata.name", ref.name)})
+		changed := func(api.Object) { c.objectChanged(w) }
+		w.informer.OnEvent(client.Handler{Add: changed, Update: func(_, o api.Object) { changed(o) }, Delete: changed})
 		w.informers.Start()
 		c.watched[key] = w
 		c.kubelet.process.After(idleSyncs*c.kubelet.settings.SyncFrequency, func() { c.stopIfIdle(key) })
@@ -173,7 +186,11 @@ func isImmutable(o api.Object) bool {
 
 func (c *objectCache) stopIfIdle(key string) {
 	w, limit := c.watched[key], idleSyncs*c.kubelet.settings.SyncFrequency
-	if idle := c.kubelet.now().Sub(w.used); idle < limit {
+	idle := c.kubelet.now().Sub(w.used)
+	if w.resting > 0 {
+		idle = 2 * c.kubelet.settings.SyncFrequency // The last sync was less long ago.
+	}
+	if idle < limit {
 		c.kubelet.process.After(limit-idle, func() { c.stopIfIdle(key) })
 		return
 	}

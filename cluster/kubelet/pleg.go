@@ -26,6 +26,9 @@ type changedPod struct {
 
 // mark records that a pod's state in the runtime has changed.
 func (g *pleg) mark(uid types.UID) {
+	if w := g.kubelet.workers[uid]; w != nil {
+		w.wakeSync()
+	}
 	if g.marked == nil {
 		g.marked = map[types.UID]bool{}
 	}
@@ -99,6 +102,7 @@ func (g *pleg) look(uid types.UID) {
 	if w == nil {
 		return
 	}
+	w.wakeSync()
 	before := w.seen
 	w.seen, w.seenAt = k.runtime.Status(uid), k.now()
 	if containersDiffer(before, w.seen) {

@@ -221,7 +221,8 @@ func (s *podSource) updated(old, pod *corev1.Pod) {
 		s.kubelet.update(pod, updateSync)
 	}
 	if w := s.kubelet.workers[pod.UID]; w != nil {
-		w.pod, _ = s.kubelet.machine.allocated(pod)
+		allocated, _ := s.kubelet.machine.allocated(pod)
+		w.setPod(allocated)
 	}
 }
 

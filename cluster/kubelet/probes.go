@@ -56,6 +56,8 @@ type probeWorker struct {
 	container *corev1.Container
 	spec      *corev1.Probe
 	timer     sim.Timer
+	due       moment // of the timer, or of a probe that rests
+	resting   bool
 	id        string // the container to which the results belong
 	tally     tally
 	onHold    bool // no probes until the failed container has been replaced
@@ -92,7 +94,7 @@ func (p *prober) addContainer(w *worker, c *corev1.Container) {
 		}
 		n := &probeWorker{kubelet: p.kubelet, key: key, pod: w, container: c, spec: probe.spec}
 		p.workers[key] = n
-		w.probed++
+		w.probesChanged()
 		n.start()
 	}
 }
@@ -113,6 +115,7 @@ func (n *probeWorker) period() time.Duration {
 }
 
 func (n *probeWorker) arm(d time.Duration) {
+	n.due, n.resting = n.kubelet.now().Add(d), false
 	n.timer = n.kubelet.process.At(d, 0, n.kubelet.kinds.probe, 0, n)
 }
 
@@ -120,17 +123,21 @@ func probeDue(_ uint64, ref any) {
 	n := ref.(*probeWorker)
 	n.triggered = false
 	n.kubelet.process.Because(n.cause)
+	// Upstream's ticker keeps its phase if the kubelet was paused.
+	now := n.kubelet.now()
+	wait := n.period() - now.Sub(n.due)%n.period()
 	switch {
 	case !n.probe():
 		n.kubelet.probes.remove(n)
-	case !n.triggered: // Otherwise the next probe is already scheduled.
-		n.arm(n.period())
+	case n.triggered: // The next probe is already scheduled.
+	case !n.restUntil(now.Add(wait)):
+		n.arm(wait)
 	}
 }
 
 // trigger runs the probe immediately instead of at its next scheduled time.
 func (n *probeWorker) trigger() {
-	n.pod.probed++
+	n.pod.probesChanged()
 	if n.triggered {
 		return
 	}
@@ -141,7 +148,8 @@ func (n *probeWorker) trigger() {
 
 func (p *prober) remove(n *probeWorker) {
 	p.kubelet.process.Cancel(n.timer)
-	n.pod.probed++
+	n.resting = false
+	n.pod.probesChanged()
 	if n.id != "" {
 		delete(p.results, resultKey{n.id, n.key.kind})
 	}
@@ -224,7 +232,7 @@ func (n *probeWorker) follow(c *corev1.ContainerStatus) {
 		delete(n.kubelet.probes.results, resultKey{n.id, n.key.kind})
 	}
 	n.id, n.onHold = c.ContainerID, false
-	n.pod.probed++
+	n.pod.probesChanged()
 	n.cause = n.kubelet.statuses.entries[n.key.pod].cause
 	n.kubelet.process.Because(n.cause)
 	if !n.kubelet.ranBefore(c) {
@@ -413,7 +421,7 @@ func (n *probeWorker) set(r result) {
 		return
 	}
 	p.results[key] = r
-	n.pod.probed++
+	n.pod.probesChanged()
 	k := n.kubelet
 	if r == success && n.key.kind != runtime.Liveness {
 		k.client.Log(n.pod.pod, probeNames[n.key.kind]+" probe succeeded")

@@ -30,12 +30,16 @@ func (n *probeWorker) noteSteady(r result) {
 
 // passesAgain performs a probe that succeeds as the last one did. It returns false without any effect if something may have changed.
 func (n *probeWorker) passesAgain() bool {
-	s, k := &n.steady, n.kubelet
-	if s.pod != n.pod.pod || s.status.version != s.version || s.status.forgotten || !s.container.Undisturbed(n.key.kind) || n.trip(&s.status.status) != nil {
-		*s = steadyProbe{}
+	if !n.isSteady() {
+		n.steady = steadyProbe{}
 		return false
 	}
-	k.process.ChargeFunc(k.ops.probe, 1, func() {})
+	n.kubelet.process.ChargeFunc(n.kubelet.ops.probe, 1, func() {})
 	n.tally.run++
 	return true
+}
+
+func (n *probeWorker) isSteady() bool {
+	s := &n.steady
+	return s.pod == n.pod.pod && s.status.version == s.version && !s.status.forgotten && s.container.Undisturbed(n.key.kind) && n.trip(&s.status.status) == nil
 }

@@ -68,6 +68,7 @@ func (r *resizer) state(uid types.UID) *resizeState {
 	s := r.states[uid]
 	if s == nil {
 		s = &resizeState{}
+		r.kubelet.workers[uid].wakeAll()
 		r.states[uid] = s
 	}
 	return s

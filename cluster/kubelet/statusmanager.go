@@ -102,6 +102,7 @@ func (m *statusManager) store(pod *corev1.Pod, s corev1.PodStatus, force, finish
 	if e.version == e.sent {
 		e.since = m.kubelet.now()
 	}
+	m.kubelet.workers[pod.UID].wakeAll()
 	e.status = s
 	e.version++
 	e.cause = m.kubelet.process.Cause()
@@ -154,6 +155,7 @@ func (m *statusManager) change(w *worker, id string, edit func(*corev1.Container
 // forget removes a deleted pod.
 func (m *statusManager) forget(uid types.UID) {
 	if e := m.entries[uid]; e != nil {
+		m.kubelet.workers[uid].wakeAll()
 		e.forgotten = true
 		delete(m.entries, uid)
 	}

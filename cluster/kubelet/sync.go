@@ -42,6 +42,7 @@ func (w *worker) status(rt *runtime.PodStatus, terminal bool) corev1.PodStatus {
 
 // sync brings the pod closer to its spec: it updates the status, mounts volumes, and executes the required actions.
 func (w *worker) sync() {
+	w.objectChanges = w.kubelet.objects.changes
 	if w.kubelet.machine.stuck[w.uid] || w.unchanged() {
 		w.syncUnchanged()
 		return

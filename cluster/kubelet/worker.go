@@ -54,7 +54,15 @@ type worker struct {
 	reads    bool       // whether the syncs of the idle pod read other objects
 	probed   uint64     // counts what changes for the pod's probes
 	requeued sim.Timer
+	due      moment // of requeued
 	deadline sim.Timer
+
+	// See resting.go.
+	resting       bool
+	restingProbes []*probeWorker
+	watches       []*watchedObject // those that the resting sync would read
+	objectChanges uint64           // objectCache.changes when the last sync began
+	refreshing    int              // counts the volumes whose files are being updated
 
 	reasons  map[string]podstatus.Reason // why containers could not be started
 	volumes  volumes
@@ -77,7 +85,9 @@ func (k *Kubelet) update(pod *corev1.Pod, kind updateKind) {
 	if w.finished {
 		return
 	}
-	w.pod, _ = k.machine.allocated(pod)
+	allocated, _ := k.machine.allocated(pod)
+	w.wakeSync()
+	w.setPod(allocated)
 	w.decideTermination(pod, kind)
 	w.pending, w.cause = true, k.process.Cause()
 	w.wake()
@@ -198,7 +208,8 @@ func (w *worker) done(err error, phaseChange bool) {
 	case phaseChange:
 		w.pending = true
 	case err == nil:
-		w.requeue(k.jittered(purposeWorker, k.settings.SyncFrequency, workerJitterPart))
+		w.requeueAt(w.nextSync(k.now()))
+		w.restIfIdle()
 	case errors.Is(err, errNetworkNotReady):
 		w.requeue(k.jittered(purposeWorker, transientBackoff, workerJitterPart))
 	default:
@@ -217,10 +228,15 @@ func (w *worker) done(err error, phaseChange bool) {
 // requeue schedules a sync for the first run of the sync loop after d.
 func (w *worker) requeue(d time.Duration) {
 	k := w.kubelet
-	k.process.Cancel(w.requeued)
 	due := k.now().Add(d).Sub(k.base)
 	late := (syncTick - due%syncTick) % syncTick
-	w.requeued = k.process.At(d+late, 0, k.kinds.requeue, 0, w)
+	w.requeueAt(k.now().Add(d + late))
+}
+
+func (w *worker) requeueAt(due moment) {
+	k := w.kubelet
+	k.process.Cancel(w.requeued)
+	w.due, w.requeued = due, k.process.At(due.Sub(k.now()), 0, k.kinds.requeue, 0, w)
 }
 
 func requeueDue(_ uint64, ref any) {

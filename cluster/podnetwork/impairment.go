@@ -63,6 +63,11 @@ func (n *Network) Degrade(name string, a, b []End, d network.Direction, effect n
 func (n *Network) impair(x *Impairment) *Impairment {
 	x.network, x.pipes = n, map[string]*network.Pipe{}
 	n.impairments = append(n.impairments, x)
+	for _, h := range n.hosts {
+		if h.Runtime != nil {
+			h.Runtime.DisturbProbes()
+		}
+	}
 	return x
 }
 

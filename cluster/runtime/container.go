@@ -44,6 +44,10 @@ type container struct {
 	slot         *slot    // of its program, nil without one
 	program      Program
 	server       *Server // see serving
+	onDisturbed  func()  // see Handle.OnDisturbed
+	// limited and limitMilli are the last result of cpuLimit, with the resources that it was for.
+	limited    *corev1.ResourceRequirements
+	limitMilli int64
 }
 
 // Container describes a container to create.
@@ -220,6 +224,7 @@ func (n *container) exit(now sim.Wall, exitCode int32, reason string) {
 	if n.State == Exited {
 		return
 	}
+	n.disturb()
 	n.State, n.FinishedAt, n.ExitCode, n.Reason = Exited, now, exitCode, reason
 	n.ended = n.runtime.shims.Monotonic()
 	n.runtime.shims.Cancel(n.timer)

@@ -33,6 +33,7 @@ func (f *Fault) Met(o Occasion) int64 { return f.met[o] }
 // Inject puts a fault in place.
 func (r *Runtime) Inject(f *Fault) (lift func()) {
 	r.faults = append(r.faults, f)
+	r.DisturbProbes()
 	return func() {
 		r.faults = slices.DeleteFunc(r.faults, func(other *Fault) bool { return other == f })
 	}

@@ -14,3 +14,22 @@ func (h Handle) Undisturbed(probe Probe) bool {
 	n := h.container
 	return n != nil && n.program == nil && n.server == nil && len(n.runtime.faults) == 0 && n.listens() && !n.image.fails(probe)
 }
+
+// OnDisturbed calls f once, when Undisturbed may become false or DisturbProbes is called. It replaces the function of an earlier call.
+func (h Handle) OnDisturbed(f func()) { h.container.onDisturbed = f }
+
+func (n *container) disturb() {
+	if f := n.onDisturbed; f != nil {
+		n.onDisturbed = nil
+		f()
+	}
+}
+
+// DisturbProbes must be called when the results of ProbeTripTo may change.
+func (r *Runtime) DisturbProbes() {
+	for _, p := range r.sortedPods() {
+		for _, c := range p.containers {
+			c.disturb()
+		}
+	}
+}

@@ -10,6 +10,7 @@ type ProbeTrip func(connectOnly bool, after func(d time.Duration, next func()), 
 // OnProbeTrip sets the function that ProbeTripTo calls.
 func (r *Runtime) OnProbeTrip(trip func(ip string, timeout time.Duration) ProbeTrip) {
 	r.probeTrip = trip
+	r.DisturbProbes()
 }
 
 // ProbeTripTo returns the trip of a probe to a pod's address, or nil if no fault of the network affects it.

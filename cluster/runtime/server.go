@@ -108,6 +108,7 @@ func (s *Server) AssumesCPU() bool {
 // serving returns the container's Server. Containers that get no requests need none.
 func (n *container) serving() *Server {
 	if n.server == nil {
+		n.disturb()
 		n.server = &Server{runtime: n.runtime, container: n, pod: n.runtime.pods[n.uid]}
 	}
 	return n.server

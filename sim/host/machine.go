@@ -34,6 +34,9 @@ type Observer interface {
 	MachineUp(m *Machine)
 }
 
+// SpeedObserver is an Observer that is also notified by SetSpeed.
+type SpeedObserver interface{ SpeedChanged() }
+
 // Machine is a simulated computer.
 type Machine struct {
 	simulation *sim.Simulation
@@ -224,6 +227,11 @@ func (m *Machine) SetSpeed(permille int) {
 		panic(fmt.Sprintf("host: machine %s cannot run at %d permille", m.config.Name, permille))
 	}
 	m.cpu.setSpeed(int64(permille))
+	for _, o := range m.observers {
+		if o, ok := o.(SpeedObserver); ok {
+			o.SpeedChanged()
+		}
+	}
 }
 
 // Speed returns the speed of the machine's cores in thousandths of the normal one.
