@@ -63,7 +63,7 @@ func (s *Server) answer(r *api.Request) ([]api.Object, error) {
 
 func (s *Server) podMetrics(r *api.Request, selector labels.Selector) (items []api.Object) {
 	for _, pod := range s.Cluster.Pods(r.Namespace, selector) {
-		usages := s.storage.usages(api.KeyOf(pod))
+		usages := s.storage.usages(pod.Spec.NodeName, api.KeyOf(pod))
 		if r.Name != "" && r.Name != pod.Name || len(usages) == 0 {
 			continue
 		}
@@ -75,7 +75,7 @@ func (s *Server) podMetrics(r *api.Request, selector labels.Selector) (items []a
 				earliest = u
 			}
 			m.Containers = append(m.Containers, metricsv1beta1.ContainerMetrics{
-				Name: s.storage.pod(api.KeyOf(pod))[i].last.Name, Usage: u.resources(),
+				Name: s.storage.pod(pod.Spec.NodeName, api.KeyOf(pod))[i].last.Name, Usage: u.resources(),
 			})
 		}
 		m.Timestamp, m.Window = timeOf(earliest.at), metav1.Duration{Duration: earliest.window}
@@ -87,7 +87,7 @@ func (s *Server) podMetrics(r *api.Request, selector labels.Selector) (items []a
 func (s *Server) nodeMetrics(r *api.Request, selector labels.Selector) (items []api.Object) {
 	used := map[string]usage{}
 	for _, pod := range s.Cluster.Pods("", labels.Everything()) {
-		for _, u := range s.storage.usages(api.KeyOf(pod)) {
+		for _, u := range s.storage.usages(pod.Spec.NodeName, api.KeyOf(pod)) {
 			sum := used[pod.Spec.NodeName]
 			sum.cpuNanos, sum.memoryBytes = sum.cpuNanos+u.cpuNanos, sum.memoryBytes+u.memoryBytes
 			sum.at, sum.window = max(sum.at, u.at), u.window

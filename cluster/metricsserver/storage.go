@@ -1,6 +1,7 @@
 package metricsserver
 
 import (
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -15,7 +16,7 @@ type storage struct {
 	nodes   map[string]*answer     // by name
 	shown   []*answer              // in the order of the scrape
 	scraped []*answer              // will be shown when all nodes have answered
-	pods    map[string][]container // what is shown by namespace/name, or nil if nobody has asked since the last scrape
+	pods    map[string][]container // what is shown by namespace/name, or nil if nobody has needed it since the last scrape
 }
 
 // answer has the containers of a node. Those of a pod follow each other.
@@ -68,8 +69,17 @@ func (s *storage) show() {
 	s.pods = nil
 }
 
-// pod returns what is shown of a pod's containers.
-func (s *storage) pod(key string) []container {
+// pod returns what is shown of a pod's containers. They are usually on its node, but may be those of an earlier pod with the same name.
+func (s *storage) pod(node, key string) []container {
+	if n := s.nodes[node]; n != nil {
+		if from := slices.IndexFunc(n.shown, func(c container) bool { return c.last.Pod == key }); from >= 0 {
+			to := from
+			for to < len(n.shown) && n.shown[to].last.Pod == key {
+				to++
+			}
+			return n.shown[from:to:to]
+		}
+	}
 	if s.pods == nil {
 		s.pods = map[string][]container{}
 		for _, n := range s.shown {
@@ -130,8 +140,8 @@ func (c *container) usage() usage {
 }
 
 // usages returns what the containers of a pod used; nil unless all have metrics.
-func (s *storage) usages(key string) []usage {
-	containers := s.pod(key)
+func (s *storage) usages(node, key string) []usage {
+	containers := s.pod(node, key)
 	all := make([]usage, len(containers))
 	for i := range containers {
 		if !containers[i].complete {

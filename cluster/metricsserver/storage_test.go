@@ -37,7 +37,7 @@ func TestMetricsNeedTwoSamples(t *testing.T) {
 			s.show()
 		}
 		got := "none"
-		if all := s.usages("default/web"); len(all) > 0 {
+		if all := s.usages("another", "default/web"); len(all) > 0 {
 			got = fmt.Sprintf("%dm in %v", all[0].cpuNanos/1_000_000, all[0].window)
 		}
 		if got != c.want {
@@ -69,7 +69,7 @@ func TestPodsComeAndGo(t *testing.T) {
 	scrape(map[string][]runtime.Stats{"a": {sample("n/1", "y", 110, 7), sample("n/1", "x", 120, 12)}, "b": {sample("n/4", "x", 120, 8)}})
 	for pod, want := range map[string]string{"n/0": "[]", "n/1": "[500 1000]", "n/3": "[]", "n/4": "[]"} {
 		used := []int64{}
-		for _, u := range s.usages(pod) {
+		for _, u := range s.usages("a", pod) {
 			used = append(used, u.cpuNanos/1_000_000)
 		}
 		if got := fmt.Sprint(used); got != want {

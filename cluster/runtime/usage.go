@@ -127,7 +127,10 @@ func (n *container) cpuLimit() int64 {
 	if n.Resources == nil {
 		return 0
 	}
-	return n.Resources.Limits.Cpu().MilliValue()
+	if n.limited != n.Resources {
+		n.limited, n.limitMilli = n.Resources, n.Resources.Limits.Cpu().MilliValue()
+	}
+	return n.limitMilli
 }
 
 // ageAt returns how long the container will have been running, or ran until it exited.

@@ -69,24 +69,22 @@ func (t *Tracker) containersAhead(pod *corev1.Pod, a *ahead) {
 			return
 		}
 		image, began := t.cluster.Image(c.Image), t.time(status.State.Running.StartedAt.Time)
-		name := fmt.Sprintf("container %s of pod %s", c.Name, api.KeyOf(pod))
 		if e, ok := foreseen(c, image); ok {
-			a.note(began.Add(e.after+time.Second), "%s %s", name, e.why)
+			a.note(began.Add(e.after+time.Second), "container %s of pod %s %s", c.Name, api.KeyOf(pod), e.why)
 		}
 		if settles := image.Settles(); settles > 0 {
-			a.note(began.Add(settles+reaction), "%s uses more and less until %v after its start, as its image describes", name, settles)
+			a.note(began.Add(settles+reaction), "container %s of pod %s uses more and less until %v after its start, as its image describes", c.Name, api.KeyOf(pod), settles)
 		}
 	})
 }
 
 // podAhead looks at what the API says of a pod's end.
 func (t *Tracker) podAhead(pod *corev1.Pod, a *ahead) {
-	name := api.KeyOf(pod)
 	if pod.DeletionTimestamp != nil { // It lies in the future until the grace period is over.
-		a.note(t.time(pod.DeletionTimestamp.Time).Add(reaction), "the grace period of pod %s ends", name)
+		a.note(t.time(pod.DeletionTimestamp.Time).Add(reaction), "the grace period of pod %s ends", api.KeyOf(pod))
 	}
 	if limit := pod.Spec.ActiveDeadlineSeconds; limit != nil && !t.isOfImport(pod) {
-		a.note(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", name)
+		a.note(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", api.KeyOf(pod))
 	}
 	node, ok := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
 	if !ok || !t.up(pod.Spec.NodeName) { // A dead node is not ready, which is waited for anyway.
@@ -94,7 +92,7 @@ func (t *Tracker) podAhead(pod *corev1.Pod, a *ahead) {
 	}
 	if stay, leaves := tainteviction.LeavesAfter(node.(*corev1.Node), pod); leaves {
 		since := max(t.tainted[pod.Spec.NodeName], t.time(pod.Status.StartTime.Time))
-		a.note(since.Add(stay+reaction), "pod %s tolerates the taints of node %s only for %v", name, pod.Spec.NodeName, stay)
+		a.note(since.Add(stay+reaction), "pod %s tolerates the taints of node %s only for %v", api.KeyOf(pod), pod.Spec.NodeName, stay)
 	}
 }
 

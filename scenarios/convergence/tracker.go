@@ -88,8 +88,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		k := objectKey{change.Resource, change.Key}
-		_, was := t.unsettled[k]
-		if was || change.Resource.ReadyWhen != "" || change.New != nil && change.New.GetDeletionTimestamp() != nil {
+		if change.Resource.ReadyWhen != "" || change.New != nil && change.New.GetDeletionTimestamp() != nil || t.isUnsettled(k) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
@@ -119,7 +118,7 @@ func (t *Tracker) follow(change *cluster.Change) {
 		if old, _ := change.Old.(*corev1.Pod); api.IsPodTerminal(new) && old != nil && !api.IsPodTerminal(old) {
 			t.followFailure(new)
 		}
-		if !t.ready[new.UID] && api.IsPodReady(new) {
+		if api.IsPodReady(new) && !t.ready[new.UID] {
 			t.ready[new.UID], t.progress = true, t.simulation.Now()
 		}
 	}
@@ -128,12 +127,15 @@ func (t *Tracker) follow(change *cluster.Change) {
 	}
 }
 
+func (t *Tracker) isUnsettled(k objectKey) bool {
+	_, is := t.unsettled[k]
+	return is
+}
+
 func (t *Tracker) note(k objectKey, o api.Object) {
-	_, was := t.unsettled[k]
-	switch is := o != nil && !t.Desired(o); {
-	case is && !was:
+	if o != nil && !t.Desired(o) {
 		t.unsettled[k] = struct{}{}
-	case was && !is:
+	} else {
 		delete(t.unsettled, k)
 	}
 }

@@ -2,6 +2,7 @@ package expectations
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -177,7 +178,7 @@ func (j *Judge) Commit(revision int64, changes []Change) {
 			continue
 		}
 		if !described {
-			j.cause, described = fmt.Sprintf("revision %d changed %s %s", revision, changes[i].Resource.Kind, changes[i].Key), true
+			j.cause, described = "revision "+strconv.FormatInt(revision, 10)+" changed "+changes[i].Resource.Kind+" "+changes[i].Key, true
 		}
 		touched = store.appendTouched(touched, changes[i])
 	}

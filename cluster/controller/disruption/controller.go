@@ -91,7 +91,8 @@ func (c *Controller) enqueueBudget(pod *corev1.Pod) {
 	}
 	var matching []api.Object
 	for _, o := range c.budgets.List(pod.Namespace, nil) {
-		if api.Selector(o.(*policyv1.PodDisruptionBudget).Spec.Selector).Matches(labels.Set(pod.Labels)) {
+		s := o.(*policyv1.PodDisruptionBudget).Spec.Selector
+		if s != nil && api.MatchesSet(s.MatchLabels, pod.Labels) && (len(s.MatchExpressions) == 0 || api.Selector(s).Matches(labels.Set(pod.Labels))) {
 			matching = append(matching, o)
 		}
 	}

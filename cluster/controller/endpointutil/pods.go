@@ -15,7 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 )
 
-// bySelector is the name of the index of Services by a value that their selector asks for.
+// bySelector is the name of the index of Services with a selector. It has each under its namespace, and under namespace/value for a value
+// that the selector asks for.
 const bySelector = "endpointutil.selector"
 
 // IndexServices prepares an informer for AffectedServices.
@@ -26,9 +27,9 @@ func IndexServices(services *client.Informer) {
 		case selector == nil: // It selects nothing; its endpoints are somebody else's.
 			return nil
 		case len(selector) == 0:
-			return []string{""}
+			return []string{o.GetNamespace(), o.GetNamespace() + "/"}
 		}
-		return []string{selector[slices.Min(slices.Collect(maps.Keys(selector)))]} //sim:unordered finds the minimum
+		return []string{o.GetNamespace(), o.GetNamespace() + "/" + selector[slices.Min(slices.Collect(maps.Keys(selector)))]} //sim:unordered finds the minimum
 	})
 }
 
@@ -58,10 +59,13 @@ func AffectedServices(services *client.Informer, old, cur *corev1.Pod) []string 
 
 // selecting returns the Services whose selector matches. Only those are considered that ask for a value in one of the sets of labels.
 func selecting(services *client.Informer, namespace string, match func(selector map[string]string) bool, sets ...map[string]string) []string {
+	if services.CountByIndex(bySelector, namespace) == 0 {
+		return nil
+	}
 	var keys []string
 	consider := func(value string) {
-		for _, o := range services.ByIndex(bySelector, value) {
-			if o.GetNamespace() == namespace && match(o.(*corev1.Service).Spec.Selector) {
+		for _, o := range services.ByIndex(bySelector, namespace+"/"+value) {
+			if match(o.(*corev1.Service).Spec.Selector) {
 				keys = append(keys, api.KeyOf(o))
 			}
 		}
