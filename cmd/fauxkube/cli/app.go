@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
@@ -15,22 +14,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// gcPercent trades memory for time, unless GOGC says otherwise. Ten thousand pods on a thousand nodes take a fifth less
-// processor time than at Go's default of 100, and a third more memory (1.3 GiB).
-const gcPercent = 400
-
 // Main runs the command that the program's arguments name, and returns the exit status. It sets up the garbage collector and
 // handles signals, so call it once, from the program's main function.
 func Main(options ...Option) int {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-	}
+	collector.Start()
 	a := newApp(os.Stdin, os.Stdout, os.Stderr)
 	for _, o := range options {
 		if err := o.apply(); err != nil {

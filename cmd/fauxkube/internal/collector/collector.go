@@ -1,0 +1,58 @@
+// Package collector adapts Go's garbage collector to the size of a simulation. It changes only host time and memory, never a run.
+//
+// A small heap may grow to five times its live size between two collections, which makes short runs fast. A large heap gets less
+// room, because there memory is what limits users. On Linux the heap also gets huge pages: a simulation follows pointers all over
+// it, and with small pages much of its time goes into translating addresses.
+package collector
+
+import (
+	"os"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+)
+
+const (
+	// The room for garbage, in percent of the live heap, is between these two.
+	mostPercent, leastPercent = 400, 60
+	// roomBytes is the room for garbage of a heap that is neither small nor large.
+	roomBytes = 256 << 20
+	// busyBytes is more than a command allocates that simulates nothing.
+	busyBytes = 32 << 20
+)
+
+// Start has the collector adjusted after each collection, unless GOGC is set. Call it once.
+func Start() {
+	c := &collector{adjusts: os.Getenv("GOGC") == ""}
+	if c.adjusts {
+		debug.SetGCPercent(mostPercent)
+	}
+	c.await()
+}
+
+type collector struct{ adjusts, advised bool }
+
+// await has collected called after the next collection, which finds that nothing refers to the marker.
+func (c *collector) await() { runtime.AddCleanup(new(*byte), (*collector).collected, c) }
+
+func (c *collector) collected() {
+	if !c.advised && read("/gc/heap/allocs:bytes") >= busyBytes {
+		c.advised = true
+		preferHugePages()
+	}
+	if c.adjusts {
+		debug.SetGCPercent(percentFor(read("/gc/heap/live:bytes")))
+	}
+	c.await()
+}
+
+// percentFor returns the value of GOGC for a live heap.
+func percentFor(liveBytes uint64) int {
+	return int(min(max(100*roomBytes/max(liveBytes, 1), leastPercent), mostPercent))
+}
+
+func read(name string) uint64 {
+	sample := []metrics.Sample{{Name: name}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
