@@ -46,7 +46,7 @@ func (k *kwok) remove(node string) { delete(k.managed, node) }
 
 // object is the Node that an operator creates for KWOK. Its labels and annotations are those of the recordings.
 func (p NodePool) object(name, zone string) *corev1.Node {
-	labels := p.labels()
+	labels, capacity := p.labels(), p.FullCapacity()
 	for k, v := range map[string]string{ //sim:unordered builds another map
 		"kubernetes.io/arch": "amd64", "kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "type": "kwok",
 		corev1.LabelTopologyRegion: p.region(), corev1.LabelTopologyZone: zone,
@@ -58,6 +58,6 @@ func (p NodePool) object(name, zone string) *corev1.Node {
 			"kwok.x-k8s.io/node": "fake", "node.alpha.kubernetes.io/ttl": "0",
 		}},
 		Spec:   corev1.NodeSpec{Taints: p.Taints},
-		Status: corev1.NodeStatus{Capacity: p.FullCapacity(), Allocatable: p.FullCapacity()},
+		Status: corev1.NodeStatus{Capacity: capacity, Allocatable: capacity},
 	}
 }

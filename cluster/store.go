@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/btree"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
+	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/cluster/watchcheck"
 	"github.com/fauxkube/fauxkube/sim"
@@ -36,42 +36,49 @@ type Store struct {
 	committedAt sim.Time
 }
 
-// objects are those of one kind: by key, and in order of keys. Both lead to one place, so that the change of an object
-// that exists, as most are, leaves the order alone.
+// objects are those of one kind, by key.
 type objects struct {
-	places  map[string]*place
-	order   btree.Map[string, *place]
+	keyed.Sorted[api.Object]
 	indexes []*labelIndex
 }
 
-type place struct{ object api.Object }
-
 // set returns what was there before, nil if nothing was.
 func (o *objects) set(key string, object api.Object) (old api.Object) {
-	p := o.places[key]
-	if p == nil {
-		if o.places == nil {
-			o.places = map[string]*place{}
-		}
-		p = &place{}
-		o.places[key] = p
-		o.order.Set(key, p)
+	place, ok := o.Find(key)
+	if ok {
+		at := o.Value(place)
+		old, *at = *at, object
+	} else {
+		place = o.Insert(key, object)
 	}
-	old, p.object = p.object, object
 	for _, index := range o.indexes {
-		index.move(key, p, old, object)
+		index.move(key, place, old, object)
 	}
 	return old
 }
 
-func (o *objects) remove(key string) {
-	if p := o.places[key]; p != nil {
+// remove returns what was there, nil if nothing was.
+func (o *objects) remove(key string) (old api.Object) {
+	if place, ok := o.Find(key); ok {
+		old = *o.Value(place)
 		for _, index := range o.indexes {
-			index.move(key, p, p.object, nil)
+			index.move(key, place, old, nil)
 		}
+		o.Delete(place)
 	}
-	delete(o.places, key)
-	o.order.Delete(key)
+	return old
+}
+
+// withPrefix visits the objects whose keys have a prefix, in order, until visit returns false.
+func (o *objects) withPrefix(prefix string, visit func(key string, object api.Object) bool) {
+	o.among(o, prefix, visit)
+}
+
+// among is withPrefix for some of the objects.
+func (o *objects) among(some sortedKeys, prefix string, visit func(key string, object api.Object) bool) {
+	some.Ascend(prefix, func(key string, place keyed.Place) bool {
+		return strings.HasPrefix(key, prefix) && visit(key, *o.Value(place))
+	})
 }
 
 // Commit is one revision of the store.
@@ -124,17 +131,13 @@ func (s *Store) takeOver(b *Backup, now sim.Time) Commit {
 		if r == nil {
 			continue
 		}
-		change := Change{Resource: r, Key: key, New: object}
-		if p := before.At(r).places[key]; p != nil {
-			change.Old = p.object
-			before.At(r).remove(key)
-		}
+		change := Change{Resource: r, Key: key, Old: before.At(r).remove(key), New: object}
 		s.kinds.At(r).set(key, object)
 		commit.Changes = append(commit.Changes, change)
 	}
 	for _, r := range s.resources.Resources() {
-		before.At(r).order.Scan(func(key string, p *place) bool {
-			commit.Changes = append(commit.Changes, Change{Resource: r, Key: key, Old: p.object})
+		before.At(r).withPrefix("", func(key string, o api.Object) bool {
+			commit.Changes = append(commit.Changes, Change{Resource: r, Key: key, Old: o})
 			return true
 		})
 	}
@@ -224,37 +227,25 @@ func (s *Store) Resources() []*api.Resource {
 
 // Get returns an object by its key, namespace/name or name. It is shared: do not change it.
 func (s *Store) Get(r *api.Resource, key string) (api.Object, bool) {
-	p := s.kinds.At(r.Stored()).places[key]
-	if p == nil {
-		return nil, false
-	}
-	return p.object, true
+	return s.kinds.At(r.Stored()).Get(key)
 }
 
 // List returns the objects of a namespace ("" is all) that the selector matches (nil is all), sorted by key.
 func (s *Store) List(r *api.Resource, namespace string, selector labels.Selector) []api.Object {
 	r = r.Stored()
 	var found []api.Object
-	take := func(_ string, p *place) bool {
-		o := p.object
-		if namespace != "" && o.GetNamespace() != namespace {
-			return false
-		}
+	all := s.kinds.At(r)
+	all.among(all.candidates(selector), api.Key(namespace, ""), func(_ string, o api.Object) bool {
 		if selector == nil || selector.Empty() || selector.Matches(labels.Set(o.GetLabels())) {
 			found = append(found, o)
 		}
 		return true
-	}
-	if candidates := s.kinds.At(r).candidates(selector); namespace == "" {
-		candidates.Scan(take)
-	} else {
-		candidates.Ascend(namespace+"/", take)
-	}
+	})
 	return found
 }
 
 // Count counts the objects of a kind.
-func (s *Store) Count(r *api.Resource) int { return len(s.kinds.At(r.Stored()).places) }
+func (s *Store) Count(r *api.Resource) int { return s.kinds.At(r.Stored()).Len() }
 
 // Revision is the newest committed revision.
 func (s *Store) Revision() int64 { return s.canonical.Revision() }

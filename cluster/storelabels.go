@@ -5,23 +5,30 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 )
 
 // labelIndex has the objects of a kind by the value of one label. It is made by the first list that selects by that label.
 type labelIndex struct {
 	label   string
-	byValue map[string]*btree.Map[string, *place]
+	byValue map[string]*btree.Map[string, keyed.Place]
 }
 
 // maxLabelIndexes limits the indexes of a kind, since each slows down its commits.
 const maxLabelIndexes = 8
 
+// sortedKeys are keys of objects, with their places.
+type sortedKeys interface {
+	Len() int
+	Ascend(from string, visit func(string, keyed.Place) bool)
+}
+
 // candidates returns objects among which are all that a selector matches.
-func (o *objects) candidates(selector labels.Selector) *btree.Map[string, *place] {
+func (o *objects) candidates(selector labels.Selector) sortedKeys {
 	if selector == nil {
-		return &o.order
+		return o
 	}
-	best := &o.order
+	var best sortedKeys = o
 	requirements, _ := selector.Requirements()
 	for i := range requirements {
 		label := requirements[i].Key()
@@ -35,7 +42,7 @@ func (o *objects) candidates(selector labels.Selector) *btree.Map[string, *place
 		}
 		having := index.byValue[value]
 		if having == nil {
-			return new(btree.Map[string, *place])
+			return new(btree.Map[string, keyed.Place])
 		}
 		if having.Len() < best.Len() {
 			best = having
@@ -54,17 +61,16 @@ func (o *objects) indexOf(label string) *labelIndex {
 	if len(o.indexes) == maxLabelIndexes {
 		return nil
 	}
-	index := &labelIndex{label, map[string]*btree.Map[string, *place]{}}
-	o.order.Scan(func(key string, p *place) bool {
-		index.move(key, p, nil, p.object)
-		return true
-	})
+	index := &labelIndex{label, map[string]*btree.Map[string, keyed.Place]{}}
+	for place, object := range o.All() {
+		index.move(o.Key(place), place, nil, object)
+	}
 	o.indexes = append(o.indexes, index)
 	return index
 }
 
 // move follows the change of an object. old is nil if it was created, and now if it was deleted.
-func (x *labelIndex) move(key string, p *place, old, now api.Object) {
+func (x *labelIndex) move(key string, p keyed.Place, old, now api.Object) {
 	from, had := x.valueOf(old)
 	to, has := x.valueOf(now)
 	if had == has && from == to {
@@ -77,7 +83,7 @@ func (x *labelIndex) move(key string, p *place, old, now api.Object) {
 	}
 	if has {
 		if x.byValue[to] == nil {
-			x.byValue[to] = new(btree.Map[string, *place])
+			x.byValue[to] = new(btree.Map[string, keyed.Place])
 		}
 		x.byValue[to].Set(key, p)
 	}

@@ -47,9 +47,7 @@ func (c *Cluster) served(r *api.Resource, key string) []api.Object {
 type committed struct{ *Store }
 
 func (s committed) InNamespace(r *api.Resource, namespace string, f func(api.Object) bool) {
-	s.kinds.At(r).order.Ascend(namespace+"/", func(_ string, p *place) bool {
-		return p.object.GetNamespace() == namespace && f(p.object)
-	})
+	s.kinds.At(r).withPrefix(namespace+"/", func(_ string, o api.Object) bool { return f(o) })
 }
 
 // checkAnew has the checks begin with what is there.
@@ -75,7 +73,7 @@ func (c *Cluster) following(r *api.Resource) (all []invariants.Follower) {
 
 // watchTheWatches has every watch of the cluster checked, and what the store's members agree on.
 func (c *Cluster) watchTheWatches() {
-	c.store.watchChecker = watchcheck.NewChecker(c.store.resources, c.store.each, c.found)
+	c.store.watchChecker = watchcheck.NewChecker(c.store.resources, c.store.eachUnordered, c.found)
 	c.store.resources.OnAdd(c.store.watchChecker.Add)
 	c.store.canonical.OnViolation(c.found)
 	client.Observe(c.simulation, informers{c})
@@ -101,10 +99,17 @@ func (c *Cluster) Watched() []watchcheck.Stats {
 
 // each visits the objects of a kind.
 func (s *Store) each(r *api.Resource, f func(api.Object)) {
-	s.kinds.At(r).order.Scan(func(_ string, p *place) bool {
-		f(p.object)
+	s.kinds.At(r).withPrefix("", func(_ string, o api.Object) bool {
+		f(o)
 		return true
 	})
+}
+
+// eachUnordered is each for those to whom the order does not matter.
+func (s *Store) eachUnordered(r *api.Resource, f func(api.Object)) {
+	for _, o := range s.kinds.At(r).All() {
+		f(o)
+	}
 }
 
 // informers has the watch checker look at informers, and the checks at what clients do not know.

@@ -29,6 +29,11 @@ func Shared[T any](a, b []T) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
+// SharedMap reports that two maps are the very same one.
+func SharedMap[M ~map[K]V, K comparable, V any](a, b M) bool {
+	return *(*unsafe.Pointer)(unsafe.Pointer(&a)) == *(*unsafe.Pointer)(unsafe.Pointer(&b))
+}
+
 // SameBits reports whether two values have identical memory, pointers included, as an unchanged shallow copy has. Then they
 // are deeply equal. Values with different memory may be equal too.
 func SameBits[T any](a, b *T) bool {

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -42,6 +44,16 @@ func SplitKey(key string) (namespace, name string) {
 
 // Meta returns the object's metadata. It is the object's own: change it only on an object that nobody else has yet.
 func Meta(obj Object) *metav1.ObjectMeta {
+	switch o := obj.(type) { // The most frequent kinds need no call.
+	case *corev1.Pod:
+		return &o.ObjectMeta
+	case *coordinationv1.Lease:
+		return &o.ObjectMeta
+	case *corev1.Node:
+		return &o.ObjectMeta
+	case *corev1.Event:
+		return &o.ObjectMeta
+	}
 	return obj.(metav1.ObjectMetaAccessor).GetObjectMeta().(*metav1.ObjectMeta)
 }
 

@@ -78,6 +78,8 @@ type PatchBody struct {
 	Data      []byte
 	Apply     func(old Object) (Object, error)
 	SizeBytes int
+	// ApplyCopies promises that Apply returns a new shallow copy each time, which the API server then need not copy again.
+	ApplyCopies bool
 	// Force makes a server-side apply take over the fields of other managers.
 	Force bool
 }
@@ -149,6 +151,8 @@ type Response struct {
 	Stored bool
 	// Created says that a server-side apply has created the object.
 	Created bool
+	// ObjectBytes is SizeOf(Object) if the server knows it, or 0.
+	ObjectBytes int
 }
 
 // List is the answer to a list request.

@@ -21,9 +21,13 @@ func SizeOf(obj Object) int {
 	if !ok {
 		return 0
 	}
-	n := s.Size()
+	return SizeInEnvelope(ResourceOf(obj), s.Size())
+}
+
+// SizeInEnvelope is SizeOf for an object whose own encoding has n bytes. r may be nil.
+func SizeInEnvelope(r *Resource, n int) int {
 	overhead := storageOverhead + varintLen(uint64(n))
-	if r := ResourceOf(obj); r != nil {
+	if r != nil {
 		overhead += len(r.Group) + len(r.Version) + len(r.Kind)
 		if r.Group != "" {
 			overhead++ // the slash of apiVersion
@@ -59,7 +63,9 @@ func SizeOfResponse(r *Response) int {
 	if r == nil {
 		return n
 	}
-	if r.Object != nil {
+	if r.ObjectBytes > 0 {
+		n += r.ObjectBytes
+	} else if r.Object != nil {
 		n += SizeOf(r.Object)
 	}
 	for _, w := range r.Warnings {

@@ -125,9 +125,9 @@ func (s *session) page(r *mvcc.RangeResponse) {
 		s.beginCheck() // Start now, so that the checker's history includes changes made before the watch begins.
 	}
 	for _, kv := range r.KVs {
-		if obj := storage.ObjectOf(kv); obj != nil {
-			size := kv.Value.SizeBytes()
-			s.items = append(s.items, watchcache.Item{Key: kv.Key, Object: obj, Size: size})
+		if stored, ok := kv.Value.(*storage.Stored); ok {
+			size := stored.SizeBytes()
+			s.items = append(s.items, watchcache.Item{Key: kv.Key, Object: stored.At(kv.ModRevision), Size: size, Stored: stored})
 			s.bytes += int64(size)
 		}
 	}
@@ -324,7 +324,7 @@ func (c *cacher) apply(r *watch.Response, now int64) {
 	for i := range r.Events {
 		kv := r.Events[i].KV
 		if stored, ok := kv.Value.(*storage.Stored); ok {
-			c.cache.Apply(kv.Key, stored.At(kv.ModRevision), stored.SizeBytes(), uint64(kv.ModRevision), now)
+			c.cache.Change(watchcache.Item{Key: kv.Key, Object: stored.At(kv.ModRevision), Size: stored.SizeBytes(), Stored: stored}, uint64(kv.ModRevision), now)
 		} else if r.Events[i].Type == mvcc.Delete {
 			c.cache.Apply(kv.Key, nil, 0, uint64(kv.ModRevision), now)
 		}

@@ -3,7 +3,6 @@ package apiserver
 import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/watchcache"
 )
 
 // Get and Each implement registry.Lookup: admission reads the server's caches, as upstream's plugins read informers.
@@ -30,12 +29,7 @@ func (s *Server) Each(r *api.Resource, namespace string, visit func(api.Object) 
 	if !s.serves(r) || cacher == nil || cacher.cache.Len() == 0 {
 		return
 	}
-	list := cacher.cache.List(watchcache.Query{Prefix: e.Prefix(namespace), Selector: &watchcache.Selector{}})
-	for _, obj := range list.Items {
-		if !visit(e.Present(obj)) {
-			return
-		}
-	}
+	cacher.cache.Each(e.Prefix(namespace), func(obj api.Object) bool { return visit(e.Present(obj)) })
 }
 
 var _ registry.Lookup = (*Server)(nil)

@@ -63,7 +63,8 @@ func (o *operation) start() {
 func (o *operation) find() {
 	var room [128]byte
 	key := o.entry.AppendKey(room[:0], o.request.Namespace, o.request.Name)
-	if o.write.Key, o.write.Cached = o.server.cacherOf(o.entry).cache.Find(key); o.write.Cached == nil {
+	cached := o.server.cacherOf(o.entry).cache.Item(key)
+	if o.write.Key, o.write.Cached, o.write.Earlier = cached.Key, cached.Object, cached.Stored; cached.Object == nil {
 		o.write.Key = string(key)
 	}
 }
@@ -142,6 +143,7 @@ func (o *operation) decideNow() {
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
 		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent, Bounded: o.request.Bounded,
 		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Bugs: s.bugs.registry,
+		Labels: &s.labels,
 	}
 	out, err := o.decide(&o.context, o.old)
 	if err != nil {

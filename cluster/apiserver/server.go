@@ -50,6 +50,7 @@ type Server struct {
 	deadlines    fifo // request timeouts of calls
 	queued       fifo // timeouts of calls and watches that wait for seats
 	watchCounts  watchCounts
+	labels       registry.BoundLabels
 	freeWrites   []*writeCall
 	// uids and suffixes generate random UIDs and name suffixes for the registry.
 	uids     func() types.UID

@@ -78,6 +78,7 @@ func (c *call) written(o *operation, obj api.Object, err error) {
 		if stored := o.write.Size(); stored > 0 && len(r.Warnings) == 0 {
 			r.Stored = c.entry.ShowsAsStored() && !o.request.DryRun
 			size = answerOverheadBytes + stored
+			r.ObjectBytes = o.write.SizeOf(r.Object)
 		}
 	}
 	c.answer(r, size, nil)

@@ -58,7 +58,7 @@ func (i *Informer) Resource() *api.Resource { return i.resource }
 func (i *Informer) OnEvent(h Handler) {
 	r := &handler{Handler: h, informer: i}
 	i.handlers = append(i.handlers, r)
-	if h.Add != nil && len(i.store.items) > 0 { // An empty store is not worth an order.
+	if h.Add != nil && i.store.items.Len() > 0 { // An empty store is not worth an order.
 		for _, o := range i.store.all().objects() {
 			h.Add(o)
 		}
@@ -69,19 +69,16 @@ func (i *Informer) OnEvent(h Handler) {
 }
 
 // AddIndex files objects under the values that fn returns for them. Adding a name twice keeps the first function.
+// fn must depend on nothing but the object: it may be called late, or never.
 func (i *Informer) AddIndex(name string, fn func(o api.Object) []string) {
-	if i.store.index(name) == nil {
+	if i.store.index(name) < 0 {
 		i.store.addIndex(name, fn)
 	}
 }
 
 // ByIndex returns the objects filed under a value of an index, sorted by key. It panics without such an index.
 func (i *Informer) ByIndex(name, value string) []api.Object {
-	x := i.store.index(name)
-	if x == nil {
-		panic(fmt.Sprintf("client: informer of %s has no index %q", i.resource, name))
-	}
-	bucket := x.buckets[value]
+	bucket := i.bucket(name, value)
 	if bucket == nil {
 		return nil
 	}
@@ -90,15 +87,19 @@ func (i *Informer) ByIndex(name, value string) []api.Object {
 
 // CountByIndex is the number of objects filed under a value of an index.
 func (i *Informer) CountByIndex(name, value string) int {
-	x := i.store.index(name)
-	if x == nil {
-		panic(fmt.Sprintf("client: informer of %s has no index %q", i.resource, name))
-	}
-	bucket := x.buckets[value]
+	bucket := i.bucket(name, value)
 	if bucket == nil {
 		return 0
 	}
 	return bucket.len()
+}
+
+func (i *Informer) bucket(name, value string) *sortedItems {
+	x := i.store.index(name)
+	if x < 0 {
+		panic(fmt.Sprintf("client: informer of %s has no index %q", i.resource, name))
+	}
+	return i.store.bucket(x, value)
 }
 
 // Get returns the object of that name, as far as the informer knows.
@@ -112,7 +113,7 @@ func (i *Informer) List(namespace string, selector labels.Selector) []api.Object
 }
 
 // Len is the number of objects known.
-func (i *Informer) Len() int { return len(i.store.items) }
+func (i *Informer) Len() int { return i.store.items.Len() }
 
 // Synced reports whether the initial state has arrived and every handler has seen it.
 func (i *Informer) Synced() bool { return i.synced.IsSet() }
@@ -128,7 +129,8 @@ func (i *Informer) ResourceVersion() string { return i.reflector.resourceVersion
 // handler is called: that happens when the watch brings the write, or an older one, which then takes the place of this one for a
 // moment. An object that the watch has deleted meanwhile stays deleted.
 func (i *Informer) Put(o api.Object) {
-	if k := keyOf(o); i.store.items[k] != nil {
+	k := keyOf(o)
+	if _, known := i.store.find(k); known {
 		i.store.put(k, o)
 	}
 }
@@ -181,7 +183,7 @@ func (i *Informer) replace(objects []api.Object) {
 }
 
 func (i *Informer) dropMissing(objects []api.Object) {
-	if len(i.store.items) == 0 {
+	if i.store.items.Len() == 0 {
 		return
 	}
 	listed := make(map[key]struct{}, len(objects))
@@ -189,9 +191,9 @@ func (i *Informer) dropMissing(objects []api.Object) {
 		listed[keyOf(o)] = struct{}{}
 	}
 	var missing []key
-	for k := range i.store.items { //sim:unordered sorted below
-		if _, still := listed[k]; !still {
-			missing = append(missing, k)
+	for _, it := range i.store.items.All() {
+		if _, still := listed[it.key]; !still {
+			missing = append(missing, it.key)
 		}
 	}
 	slices.SortFunc(missing, compareKeys)

@@ -24,7 +24,7 @@ func (f *Informers) For(r *api.Resource, o Options) *Informer {
 	what := describe(r, o)
 	i := f.byWhat[what]
 	if i == nil {
-		i = &Informer{resource: r, options: o, store: newStore()}
+		i = &Informer{resource: r, options: o}
 		i.reflector.init(f.client, i, what)
 		f.byWhat[what] = i
 		f.informers = append(f.informers, i)

@@ -14,6 +14,9 @@ type labelIndex struct {
 
 // refile moves an item from the value that old has to the value that new has. Either may be nil.
 func (x *labelIndex) refile(it *item, old, new api.Object) {
+	if old != nil && new != nil && api.SharedMap(api.Meta(old).Labels, api.Meta(new).Labels) {
+		return
+	}
 	was, had := x.valueOf(old)
 	is, has := x.valueOf(new)
 	if had == has && was == is {
@@ -86,7 +89,7 @@ func (s *store) labelled(label string) *labelIndex {
 	}
 	x := &labelIndex{label: label, buckets: map[string]*sortedItems{}}
 	s.labels = append(s.labels, x)
-	for _, it := range s.items { //sim:unordered buckets sort what is put into them
+	for _, it := range s.items.All() {
 		x.refile(it, nil, it.object)
 	}
 	return x

@@ -73,7 +73,7 @@ func (c *Client) failed(r *api.Request, err error) {
 
 // objects yields what the informer knows, in any order.
 func (i *Informer) objects(yield func(api.Object) bool) {
-	for _, it := range i.store.items { //sim:unordered for observers, who sum up
+	for _, it := range i.store.items.All() {
 		if !yield(it.object) {
 			return
 		}

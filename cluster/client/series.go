@@ -6,12 +6,13 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/content"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -26,9 +27,8 @@ const (
 // seriesKey makes events isomorphic: everything but the note and the time. The references hold the resource version,
 // so an object that changes in between starts a new event.
 type seriesKey struct {
-	eventType, action, reason string
-	controller, instance      string
-	regarding, related        corev1.ObjectReference
+	regarding types.UID
+	rest      uint64 // a hash
 }
 
 // seriesCache knows the events of the last minutes. Unlike the core/v1 sink it sends events side by side: only the
@@ -57,14 +57,14 @@ func newSeriesCache(c *Client, p *host.Process, draws *sim.Stream) *seriesCache 
 }
 
 func keyOfSeries(e *eventsv1.Event) seriesKey {
-	k := seriesKey{
-		eventType: e.Type, action: e.Action, reason: e.Reason,
-		controller: e.ReportingController, instance: e.ReportingInstance, regarding: e.Regarding,
-	}
+	h := content.Mix(content.Hash(&e.Regarding), 0)
 	if e.Related != nil {
-		k.related = *e.Related
+		h = content.Mix(h, content.Hash(e.Related))
 	}
-	return k
+	for _, text := range [...]string{e.Type, e.Action, e.Reason, e.ReportingController, e.ReportingInstance} {
+		h = content.Text(h, text)
+	}
+	return seriesKey{e.Regarding.UID, h}
 }
 
 // record takes an event, which the caller must not use again.
@@ -140,8 +140,11 @@ func (s *seriesCache) send(e *eventsv1.Event, done func(recorded *eventsv1.Event
 }
 
 func (s *seriesCache) create(e *eventsv1.Event, done func(*eventsv1.Event, bool)) {
-	fresh := api.Shallow(e)
-	fresh.ResourceVersion = ""
+	fresh := e
+	if e.ResourceVersion != "" {
+		fresh = api.Shallow(e)
+		fresh.ResourceVersion = ""
+	}
 	s.client.Start(&api.Request{
 		Verb: api.VerbCreate, Resource: api.EventsV1, Namespace: e.Namespace, Name: e.Name, Object: fresh,
 	}, func(response *api.Response, err error) { judge(e, response, err, done) })

@@ -1,17 +1,24 @@
 package client
 
 import (
-	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/btree"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 )
 
 // key names an object in one informer. As a pair it needs no string to be built for a look-up.
 type key struct{ namespace, name string }
 
+func (k key) hash() uint64 { return keyed.Hash(k.namespace, k.name) }
+
 func compareKeys(a, b key) int {
-	return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+	if a.namespace != b.namespace {
+		return strings.Compare(a.namespace, b.namespace)
+	}
+	return strings.Compare(a.name, b.name)
 }
 
 // sliceLimit is the size beyond which a sorted set moves from a slice to a tree: at it, inserting moves 2 KiB on

@@ -1,18 +1,19 @@
 package client
 
 import (
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 )
 
 // store holds an informer's objects by key and by the values of its indices.
 type store struct {
-	items   map[key]*item
-	ordered *sortedItems // of all items; made by the first call that needs the order
+	items   keyed.Table[key, *item]
+	ordered *sortedItems // of all items; nil while nobody needs the order
+	upkeep  keyed.Upkeep // of ordered
 	indices []*index
 	labels  []*labelIndex // of the labels that selectors have asked for
 }
@@ -28,61 +29,82 @@ type item struct {
 type index struct {
 	name    string
 	values  func(api.Object) []string
-	buckets map[string]*sortedItems
+	buckets map[string]*sortedItems // nil while nobody reads the index
+	upkeep  keyed.Upkeep
 }
-
-func newStore() store { return store{items: map[key]*item{}} }
 
 func keyOf(o api.Object) key {
 	m := api.Meta(o)
 	return key{m.Namespace, m.Name}
 }
 
+func (s *store) find(k key) (keyed.Place, bool) { return s.items.Find(k.hash(), k) }
+
 func (s *store) get(k key) (api.Object, bool) {
-	it := s.items[k]
-	if it == nil {
+	place, ok := s.find(k)
+	if !ok {
 		return nil, false
 	}
-	return it.object, true
+	return (*s.items.Value(place)).object, true
 }
 
 // put stores o and returns what it replaces, nil if it is new.
-func (s *store) put(k key, o api.Object) api.Object {
-	it := s.items[k]
-	if it == nil {
+func (s *store) put(k key, o api.Object) (old api.Object) {
+	var it *item
+	hash := k.hash()
+	if place, ok := s.items.Find(hash, k); ok {
+		it = *s.items.Value(place)
+		old, it.object = it.object, o
+	} else {
 		it = &item{key: k, object: o}
-		s.items[k] = it
-		if s.ordered != nil {
+		s.items.Insert(hash, k, it)
+		if s.keepsOrder() {
 			s.ordered.insert(it)
 		}
-		s.file(it)
-		s.refileLabels(it, nil, o)
-		return nil
 	}
-	old := it.object
-	it.object = o
-	s.file(it)
+	for i, x := range s.indices {
+		if x.isKept() {
+			x.file(it, i, x.values(o))
+		}
+	}
 	s.refileLabels(it, old, o)
 	return old
 }
 
 // remove forgets an object and returns it, nil if it was not there.
 func (s *store) remove(k key) api.Object {
-	it := s.items[k]
-	if it == nil {
+	place, ok := s.find(k)
+	if !ok {
 		return nil
 	}
-	delete(s.items, k)
-	if s.ordered != nil {
+	it := *s.items.Value(place)
+	s.items.Delete(place)
+	if s.keepsOrder() {
 		s.ordered.remove(it)
 	}
 	for i, x := range s.indices {
-		if i < len(it.values) {
-			x.refile(it, it.values[i], nil)
+		if x.isKept() {
+			x.file(it, i, nil)
 		}
 	}
 	s.refileLabels(it, it.object, nil)
 	return it.object
+}
+
+// keepsOrder is called for each change of the order, and reports whether it is still kept.
+func (s *store) keepsOrder() bool {
+	if s.ordered != nil && !s.upkeep.Change() {
+		s.ordered = nil
+	}
+	return s.ordered != nil
+}
+
+// isKept is called for each change, and reports whether the index is still kept.
+func (x *index) isKept() bool {
+	if x.buckets != nil && !x.upkeep.Change() {
+		x.buckets = nil
+	}
+	return x.buckets != nil
 }
 
 func (s *store) refileLabels(it *item, old, new api.Object) {
@@ -91,19 +113,20 @@ func (s *store) refileLabels(it *item, old, new api.Object) {
 	}
 }
 
-// file brings the item's index entries up to date.
-func (s *store) file(it *item) {
-	for i, x := range s.indices {
-		if i == len(it.values) {
-			it.values = append(it.values, nil)
-		}
-		values := x.values(it.object)
-		if slices.Equal(values, it.values[i]) {
-			continue
-		}
-		x.refile(it, it.values[i], values)
-		it.values[i] = values
+// file moves an item to other values of the index, which is the i-th of its store.
+func (x *index) file(it *item, i int, values []string) {
+	var old []string
+	if i < len(it.values) {
+		old = it.values[i]
 	}
+	if slices.Equal(old, values) {
+		return
+	}
+	x.refile(it, old, values)
+	if missing := i + 1 - len(it.values); missing > 0 {
+		it.values = append(it.values, make([][]string, missing)...)
+	}
+	it.values[i] = values
 }
 
 func (x *index) refile(it *item, old, new []string) {
@@ -132,26 +155,37 @@ func (x *index) refile(it *item, old, new []string) {
 
 // addIndex files all present and future items under the values of fn.
 func (s *store) addIndex(name string, fn func(api.Object) []string) {
-	x := &index{name: name, values: fn, buckets: map[string]*sortedItems{}}
-	s.indices = append(s.indices, x)
-	for _, it := range s.items { //sim:unordered buckets sort what is put into them
-		s.file(it)
-	}
+	s.indices = append(s.indices, &index{name: name, values: fn})
 }
 
-func (s *store) index(name string) *index {
-	for _, x := range s.indices {
-		if x.name == name {
-			return x
+// index returns the number of an index, or -1.
+func (s *store) index(name string) int {
+	return slices.IndexFunc(s.indices, func(x *index) bool { return x.name == name })
+}
+
+// bucket returns the items under a value of the i-th index, or nil.
+func (s *store) bucket(i int, value string) *sortedItems {
+	x := s.indices[i]
+	if x.upkeep.Read(s.items.Len()); x.buckets == nil {
+		x.buckets = map[string]*sortedItems{}
+		for _, it := range s.items.All() {
+			if i < len(it.values) {
+				it.values[i] = nil
+			}
+			x.file(it, i, x.values(it.object))
 		}
 	}
-	return nil
+	return x.buckets[value]
 }
 
-// all returns the order of all items, making it on first use.
+// all returns the order of all items.
 func (s *store) all() *sortedItems {
-	if s.ordered == nil {
-		items := slices.SortedFunc(maps.Values(s.items), func(a, b *item) int { return compareKeys(a.key, b.key) })
+	if s.upkeep.Read(s.items.Len()); s.ordered == nil {
+		items := make([]*item, 0, s.items.Len())
+		for _, it := range s.items.All() {
+			items = append(items, it)
+		}
+		slices.SortFunc(items, func(a, b *item) int { return compareKeys(a.key, b.key) })
 		s.ordered = &sortedItems{few: items}
 		if len(items) > sliceLimit {
 			s.ordered.grow()

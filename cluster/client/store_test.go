@@ -55,7 +55,7 @@ var selectors = []string{"app=x", "app=x,tier=1", "tier in (1)", "tier in (1,2),
 
 func TestStoreEqualsItsDumbTwin(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		s := newStore()
+		var s store
 		var twin dumbStore
 		lateIndex := rapid.IntRange(0, 60).Draw(rt, "indexAfter")
 		nodes := []string{"", "n1", "n2", "n3"}
@@ -64,7 +64,14 @@ func TestStoreEqualsItsDumbTwin(t *testing.T) {
 				s.addIndex("node", byNode)
 			}
 			k := key{rapid.SampledFrom([]string{"a", "b", "ab"}).Draw(rt, "ns"), fmt.Sprint(rapid.IntRange(0, 12).Draw(rt, "name"))}
-			switch rapid.IntRange(0, 5).Draw(rt, "op") {
+			switch rapid.IntRange(0, 6).Draw(rt, "op") {
+			case 6: // So many changes without a read that the order and the index are dropped.
+				for range 60 {
+					s.remove(k)
+					s.put(k, pod(k.namespace, k.name, "n1", "x"))
+				}
+				s.remove(k)
+				twin.remove(k)
 			case 0, 1, 2:
 				p := pod(k.namespace, k.name, rapid.SampledFrom(nodes).Draw(rt, "node"), rapid.SampledFrom([]string{"x", "y"}).Draw(rt, "app"))
 				if tier := rapid.SampledFrom([]string{"", "1", "2"}).Draw(rt, "tier"); tier != "" {
@@ -85,10 +92,10 @@ func TestStoreEqualsItsDumbTwin(t *testing.T) {
 				same(rt, s.list(k.namespace, selector), twin.where(func(p *corev1.Pod) bool { return p.Namespace == k.namespace && selected(p) }))
 				same(rt, s.list("", nil), twin.where(func(*corev1.Pod) bool { return true }))
 			case 5:
-				if x := s.index("node"); x != nil {
+				if x := s.index("node"); x >= 0 {
 					node := rapid.SampledFrom(nodes[1:]).Draw(rt, "which")
 					var got []api.Object
-					if bucket := x.buckets[node]; bucket != nil {
+					if bucket := s.bucket(x, node); bucket != nil {
 						got = bucket.objects()
 					}
 					same(rt, got, twin.where(func(p *corev1.Pod) bool { return p.Spec.NodeName == node }))
@@ -132,7 +139,7 @@ func TestSortedItemsStayInOrderWhenTheyGrowIntoATree(t *testing.T) {
 }
 
 func BenchmarkStoreUpdateOf10000Indexed(b *testing.B) {
-	s := newStore()
+	var s store
 	s.addIndex("node", byNode)
 	pods := make([]*corev1.Pod, 10_000)
 	for i := range pods {

@@ -73,7 +73,7 @@ func (w *Owned) Updated(before, after api.Object) {
 	if old.ResourceVersion == cur.ResourceVersion {
 		return
 	}
-	labelsChanged := !maps.Equal(old.Labels, cur.Labels)
+	labelsChanged := !api.SharedMap(old.Labels, cur.Labels) && !maps.Equal(old.Labels, cur.Labels)
 	if w.Expected != nil && cur.DeletionTimestamp != nil {
 		w.Deleted(after)
 		if labelsChanged {

@@ -20,9 +20,11 @@ const (
 	PodsByController = "podController"
 	// PodsByClaim finds pods by the PersistentVolumeClaims that their volumes use.
 	PodsByClaim = "claim"
+	// orphansByNamespace finds the pods without a controller. Each sync asks for them, and this index costs nothing for other pods.
+	orphansByNamespace = "orphan"
 )
 
-// AddPodIndices adds both indices to the pod informer; adding them again changes nothing.
+// AddPodIndices adds the indices by node and by controller to the pod informer; adding them again changes nothing.
 func AddPodIndices(pods *client.Informer) {
 	pods.AddIndex(PodsByNode, func(o api.Object) []string {
 		if node := o.(*corev1.Pod).Spec.NodeName; node != "" {
@@ -33,6 +35,12 @@ func AddPodIndices(pods *client.Informer) {
 	pods.AddIndex(PodsByController, func(o api.Object) []string {
 		pod := o.(*corev1.Pod)
 		return []string{controllerIndexKey(pod.Namespace, api.ControllerOf(&pod.ObjectMeta))}
+	})
+	pods.AddIndex(orphansByNamespace, func(o api.Object) []string {
+		if m := api.Meta(o); api.ControllerOf(m) == nil {
+			return []string{m.Namespace}
+		}
+		return nil
 	})
 }
 
@@ -76,7 +84,7 @@ func PodsOf(pods *client.Informer, owner *metav1.ObjectMeta, kind string, orphan
 
 // HasOrphans reports whether a namespace has pods without a controller.
 func HasOrphans(pods *client.Informer, namespace string) bool {
-	return pods.CountByIndex(PodsByController, controllerIndexKey(namespace, nil)) > 0
+	return pods.CountByIndex(orphansByNamespace, namespace) > 0
 }
 
 // PodsOn returns the pods assigned to a node.

@@ -21,7 +21,7 @@ func checkStatuses(c *Checker, broken report) {
 		switch {
 		case new == nil:
 			delete(written, old.UID)
-		case old != nil && !c.byComponent() && !api.Equal(&old.Status, &new.Status):
+		case old != nil && !c.byComponent() && (old.Status.Phase != new.Status.Phase || !api.Equal(&old.Status, &new.Status)):
 			written[new.UID] = true
 		}
 	})

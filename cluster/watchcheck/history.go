@@ -1,6 +1,7 @@
 package watchcheck
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/fauxkube/fauxkube/sim"
@@ -123,7 +124,7 @@ func (h *History) Begins() int64 { return h.begins }
 // Len is the number of changes that are kept.
 func (h *History) Len() int { return len(h.changes) }
 
-// Kept are the changes that are kept.
+// Kept are the changes that are kept. The slice is valid until the next call of Forget.
 func (h *History) Kept() []Change { return h.changes }
 
 // Forget drops the changes before a revision.
@@ -134,12 +135,19 @@ func (h *History) Forget(before int64) {
 	}
 	h.begins = max(h.begins, h.changes[n-1].Revision+1)
 	h.dropped += n
-	kept := len(h.changes) - n
-	h.changes = append(make([]Change, 0, 2*kept), h.changes[n:]...)
+	h.changes = dropFront(h.changes, n)
 	if h.stateful {
 		h.began = h.states[n-1]
-		h.states = append(make([]uint64, 0, 2*kept), h.states[n:]...)
+		h.states = dropFront(h.states, n)
 	}
+}
+
+// dropFront removes the first n elements. It keeps the memory unless most of it would stay unused.
+func dropFront[T any](all []T, n int) []T {
+	if room := max(2*(len(all)-n), leastKept); cap(all) > 8*room {
+		return append(make([]T, 0, room), all[n:]...)
+	}
+	return slices.Delete(all, 0, n)
 }
 
 // end is the place behind the last change.

@@ -93,6 +93,9 @@ func (s *Startup) Commit(c *cluster.Commit) {
 
 // recordPull follows a pod's image pulls, which are sequential.
 func (s *Startup) recordPull(e *corev1.Event, now sim.Time) {
+	if e.Reason != "Pulling" && e.Reason != "Pulled" {
+		return
+	}
 	p := s.starting[e.InvolvedObject.UID]
 	switch {
 	case p == nil:

@@ -28,7 +28,23 @@ func Map[M ~map[K]V, K ~string, V any]() struct{} {
 	return struct{}{}
 }
 
-var _ = Map[map[string]string]()
+// Labels and annotations are the most frequent maps.
+var _ = func() struct{} {
+	readers[reflect.TypeFor[map[string]string]()] = func(*compiler) reader { return readTexts }
+	return struct{}{}
+}()
+
+func readTexts(_ uint64, at unsafe.Pointer) uint64 {
+	m := *(*map[string]string)(at)
+	if len(m) == 0 {
+		return 0
+	}
+	var sum uint64
+	for key, value := range m { //sim:unordered a sum
+		sum += final(Text(Text(second, key), value))
+	}
+	return Mix(sum, uint64(len(m)))
+}
 
 // wrap converts a reader that returns only the hash of a value, 0 if the value is not set.
 func wrap(tag uint64, read reader) reader {

@@ -3,6 +3,8 @@ package registry
 import (
 	"fmt"
 	"maps"
+	"reflect"
+	"unsafe"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 
@@ -12,7 +14,7 @@ import (
 )
 
 // topologyLabels are the node labels that are copied to its pods (admission plugin PodTopologyLabels).
-var topologyLabels = []string{corev1.LabelTopologyZone, corev1.LabelTopologyRegion}
+var topologyLabels = [...]string{corev1.LabelTopologyZone, corev1.LabelTopologyRegion}
 
 // Bind assigns the stored pod old to a node. The response contains no object.
 func Bind(ctx *Context, old api.Object, binding *corev1.Binding) (Outcome, error) {
@@ -29,9 +31,10 @@ func Bind(ctx *Context, old api.Object, binding *corev1.Binding) (Outcome, error
 	if len(binding.Annotations) > 0 {
 		pod.Annotations = merged(pod.Annotations, binding.Annotations)
 	}
-	if labels := bindingLabels(ctx, binding); len(labels) > 0 {
-		pod.Labels = merged(pod.Labels, labels)
+	if len(binding.Labels) > 0 {
+		pod.Labels = merged(pod.Labels, binding.Labels)
 	}
+	pod.Labels = withTopology(ctx, pod.Labels, binding.Target.Name)
 	pod.Status.Conditions, _ = api.WithPodCondition(pod.Status.Conditions,
 		corev1.PodCondition{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}, ctx.time())
 	return Outcome{Action: Write, Object: pod, Bare: true}, nil
@@ -55,11 +58,6 @@ func mayBind(pod *corev1.Pod, binding *corev1.Binding) error {
 	return nil
 }
 
-// bindingLabels returns the labels to add to the pod: those of the binding and the node's topology labels.
-func bindingLabels(ctx *Context, binding *corev1.Binding) map[string]string {
-	return withTopology(ctx, binding.Labels, binding.Target.Name)
-}
-
 // podTopology adds the topology labels to a pod that is created with a node name. Other pods get them when they are
 // bound.
 func podTopology(ctx *Context, req *attributes) error {
@@ -75,12 +73,53 @@ func withTopology(ctx *Context, labels map[string]string, name string) map[strin
 	if node == nil {
 		return labels
 	}
-	for _, key := range topologyLabels {
-		if v, ok := node.Labels[key]; ok {
-			labels = api.With(labels, key, v)
+	key := labelsOnNode{labels: reflect.ValueOf(labels).UnsafePointer()}
+	for i, label := range topologyLabels {
+		key.values[i], key.has[i] = node.Labels[label]
+	}
+	if shared, ok := ctx.Labels.get(key); ok {
+		return shared
+	}
+	for i, label := range topologyLabels {
+		if key.has[i] {
+			labels = api.With(labels, label, key.values[i])
 		}
 	}
+	ctx.Labels.set(key, labels)
 	return labels
+}
+
+// BoundLabels remembers the labels that pods got on their nodes. The pods of one template share a map of labels, and with this those in one zone
+// still do when they are bound. The zero value is ready for use.
+type BoundLabels struct {
+	known map[labelsOnNode]map[string]string
+}
+
+// labelsOnNode is a map of labels, which is never modified, and a node's topologyLabels.
+type labelsOnNode struct {
+	labels unsafe.Pointer
+	values [len(topologyLabels)]string
+	has    [len(topologyLabels)]bool
+}
+
+// mostBoundLabels is the number of maps at which BoundLabels starts over.
+const mostBoundLabels = 4096
+
+func (b *BoundLabels) get(key labelsOnNode) (labels map[string]string, ok bool) {
+	if b != nil {
+		labels, ok = b.known[key]
+	}
+	return labels, ok
+}
+
+func (b *BoundLabels) set(key labelsOnNode, labels map[string]string) {
+	if b == nil {
+		return
+	}
+	if b.known == nil || len(b.known) == mostBoundLabels {
+		b.known = map[labelsOnNode]map[string]string{}
+	}
+	b.known[key] = labels
 }
 
 func merged(a, b map[string]string) map[string]string {

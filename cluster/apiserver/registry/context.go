@@ -42,6 +42,8 @@ type Context struct {
 	PodSecurity *PodSecurity
 	// Gates overrides the defaults of feature gates.
 	Gates map[string]bool
+	// Labels lets bound pods share their labels. It may be nil.
+	Labels *BoundLabels
 	// Warnings are returned to the client with the response.
 	Warnings []string
 	// Audit holds annotations for the audit log.

@@ -33,6 +33,9 @@ func (e *Entry) Patch(ctx *Context, subresource string, old api.Object, body *ap
 	if err != nil {
 		return Outcome{}, err
 	}
+	if body.Apply != nil && body.ApplyCopies && !e.deep {
+		return e.replaceByCopy(ctx, subresource, old, obj, updateManagers)
+	}
 	return e.replace(ctx, subresource, old, obj, managersAfter(body))
 }
 

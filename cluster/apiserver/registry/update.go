@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
+	appsv1 "k8s.io/api/apps/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -25,13 +26,18 @@ func (e *Entry) Update(ctx *Context, subresource string, old, obj api.Object) (O
 }
 
 func (e *Entry) replace(ctx *Context, subresource string, old, obj api.Object, how managers) (Outcome, error) {
-	if err := e.checkSubresource(subresource); err != nil {
-		return Outcome{}, err
-	}
 	if subresource == "status" {
 		obj = api.ShallowCopy(obj) // Its spec will be replaced by the stored one.
 	} else {
 		obj = e.copy(obj)
+	}
+	return e.replaceByCopy(ctx, subresource, old, obj, how)
+}
+
+// replaceByCopy is replace for an object that it may change.
+func (e *Entry) replaceByCopy(ctx *Context, subresource string, old, obj api.Object, how managers) (Outcome, error) {
+	if err := e.checkSubresource(subresource); err != nil {
+		return Outcome{}, err
 	}
 	old = e.Present(old)
 	if err := e.checkPreconditions(api.Meta(obj), api.Meta(old)); err != nil {
@@ -191,6 +197,9 @@ func (e *Entry) outcomeOf(obj, old api.Object, req *attributes) Outcome {
 // unchanged compares the encoded objects. Status updates, which are the most frequent, cannot change the spec, so it is
 // not compared. Neither are the times in managedFields.
 func unchanged(subresource string, obj, old api.Object) bool {
+	if plainlyDiffers(obj, old) {
+		return false
+	}
 	if entries := old.GetManagedFields(); len(entries) > 0 && ownership.EqualExceptTimes(obj.GetManagedFields(), entries) {
 		obj = api.ShallowCopy(obj)
 		obj.SetManagedFields(entries)
@@ -205,10 +214,28 @@ func unchanged(subresource string, obj, old api.Object) bool {
 			return api.Equal(&o.Status, &was.Status) && api.Equal(&o.ObjectMeta, &was.ObjectMeta)
 		}
 	}
-	if o, ok := obj.(*coordinationv1.Lease); ok && renewed(o, old.(*coordinationv1.Lease)) {
-		return false
-	}
 	return api.EqualObjects(obj, old)
+}
+
+// plainlyDiffers looks at what most updates of a kind change, which is much faster than encoding the objects.
+func plainlyDiffers(obj, old api.Object) bool {
+	switch o := obj.(type) {
+	case *coordinationv1.Lease:
+		return renewed(o, old.(*coordinationv1.Lease))
+	case *corev1.Pod:
+		was := old.(*corev1.Pod)
+		return o.Status.Phase != was.Status.Phase || len(o.Status.Conditions) != len(was.Status.Conditions)
+	case *corev1.Node:
+		was := old.(*corev1.Node)
+		return len(o.Spec.Taints) != len(was.Spec.Taints) || o.Spec.PodCIDR != was.Spec.PodCIDR || len(o.Status.Conditions) != len(was.Status.Conditions)
+	case *appsv1.ReplicaSet:
+		is, was := &o.Status, &old.(*appsv1.ReplicaSet).Status
+		return is.Replicas != was.Replicas || is.ReadyReplicas != was.ReadyReplicas || is.AvailableReplicas != was.AvailableReplicas
+	case *appsv1.Deployment:
+		is, was := &o.Status, &old.(*appsv1.Deployment).Status
+		return is.Replicas != was.Replicas || is.ReadyReplicas != was.ReadyReplicas || is.AvailableReplicas != was.AvailableReplicas
+	}
+	return false
 }
 
 // renewed reports whether a lease's renewTime has changed in its encoded precision, as in almost every update of a

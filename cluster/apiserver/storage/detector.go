@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/sim/content"
 )
 
 // Detector detects modifications of stored objects, which are shared and must not change. It verifies the hash of each
@@ -15,13 +14,6 @@ type Detector struct {
 	// Found is called for each modified object. If it is nil, the detector panics; the code that ran just before is the
 	// likely culprit.
 	Found func(error)
-}
-
-func (d *Detector) watch(s *Stored) {
-	if d == nil {
-		return
-	}
-	d.stored = append(d.stored, s)
 }
 
 func (d *Detector) check(s *Stored) {
@@ -50,5 +42,5 @@ func (d *Detector) Verify() {
 func hashOf(obj api.Object) uint64 {
 	c := api.ShallowCopy(obj)
 	api.Meta(c).ResourceVersion = ""
-	return content.Hash(c)
+	return measure(c, nil).hash
 }

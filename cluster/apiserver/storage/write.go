@@ -59,6 +59,8 @@ type Write struct {
 	Decider Decider
 	// Cached is the object in the cache, or nil. It saves a read.
 	Cached api.Object
+	// Earlier is an earlier version of the object, or nil. What the two share is not hashed and measured again.
+	Earlier *Stored
 	// Create means that the key should not exist. The first decision is made without an object, and if the key exists,
 	// the write fails with ErrKeyExists.
 	Create bool
@@ -187,7 +189,7 @@ func (w *Write) lease(then func(id int64)) {
 }
 
 func (w *Write) put(lease int64) {
-	w.stored = NewStored(w.decision.Object, w.Store.detector)
+	w.stored = newStored(w.decision.Object, w.Earlier, w.Store.detector)
 	t := &txn{put: mvcc.PutRequest{Key: w.Key, Value: w.stored, Lease: lease}}
 	t.success[0].Put = &t.put
 	w.submit(t, w.putDone)
@@ -215,7 +217,16 @@ func (w *Write) Size() int {
 	if w.stored == nil {
 		return 0
 	}
-	return w.stored.size
+	return w.stored.SizeBytes()
+}
+
+// SizeOf returns api.SizeOf of the object that the write has stored, with its resource version. It is 0 for any other object, and if it is not
+// known.
+func (w *Write) SizeOf(obj api.Object) int {
+	if w.stored == nil || w.stored.object != obj {
+		return 0
+	}
+	return w.stored.sizeWithVersion(obj)
 }
 
 func (w *Write) putDone(r *mvcc.TxnResponse, err error) {

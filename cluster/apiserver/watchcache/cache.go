@@ -2,12 +2,16 @@ package watchcache
 
 import (
 	"fmt"
+	"iter"
 	"strings"
+	"unsafe"
 
 	"github.com/tidwall/btree"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
+	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 )
 
 // Config configures a cache.
@@ -23,9 +27,8 @@ type Config struct {
 // Cache is the watch cache of one resource in one API server. It is not ready before the first call of Replace.
 type Cache struct {
 	config  Config
-	entries map[string]*entry
-	order   btree.Map[string, *entry]
-	index   map[string]*btree.Map[string, *entry]
+	entries keyed.Sorted[entry]
+	index   index
 	bytes   int64
 
 	history      history
@@ -39,10 +42,10 @@ type Cache struct {
 	bugs       Bugs
 }
 
-// entry holds a current object. Its address does not change while the key exists.
+// entry holds a current object.
 type entry struct {
-	key    string
 	object api.Object
+	stored *storage.Stored
 	size   int
 }
 
@@ -51,39 +54,56 @@ type Item struct {
 	Key    string
 	Object api.Object
 	Size   int
+	// Stored is the value in etcd. It may be nil.
+	Stored *storage.Stored
 }
 
 // New returns an empty cache.
 func New(c Config) *Cache {
-	return &Cache{config: c, entries: map[string]*entry{}, history: newHistory(), watchers: newWatchers()}
+	return &Cache{config: c, history: newHistory(), watchers: newWatchers()}
 }
 
 // Revision returns the etcd revision up to which the cache has all changes, or 0 before the first Replace.
 func (c *Cache) Revision() uint64 { return c.revision }
 
 // Len returns the number of objects.
-func (c *Cache) Len() int { return len(c.entries) }
+func (c *Cache) Len() int { return c.entries.Len() }
 
 // Bytes returns the total size of all objects.
 func (c *Cache) Bytes() int64 { return c.bytes }
 
 // Get returns the object with this key.
 func (c *Cache) Get(key string) (api.Object, bool) {
-	e := c.entries[key]
-	if e == nil {
-		return nil, false
-	}
-	return e.object, true
+	e, ok := c.entries.Get(key)
+	return e.object, ok
 }
 
 // Find is like Get for a key in a byte slice. It also returns the key as a string. The object is nil if the key does
 // not exist.
 func (c *Cache) Find(key []byte) (string, api.Object) {
-	e := c.entries[string(key)]
-	if e == nil {
-		return "", nil
+	it := c.Item(key)
+	return it.Key, it.Object
+}
+
+// Item is like Find, and returns all that the cache knows about the key.
+func (c *Cache) Item(key []byte) Item {
+	place, ok := c.entries.Find(unsafe.String(unsafe.SliceData(key), len(key)))
+	if !ok {
+		return Item{}
 	}
-	return e.key, e.object
+	return c.item(place)
+}
+
+func (c *Cache) item(place keyed.Place) Item {
+	e := c.entries.Value(place)
+	return Item{Key: c.entries.Key(place), Object: e.object, Size: e.size, Stored: e.stored}
+}
+
+// Each visits the objects whose keys have a prefix, in order, until visit returns false.
+func (c *Cache) Each(prefix string, visit func(api.Object) bool) {
+	c.entries.Ascend(prefix, func(key string, place keyed.Place) bool {
+		return strings.HasPrefix(key, prefix) && visit(c.entries.Value(place).object)
+	})
 }
 
 // Replace replaces the content of the cache with a list and clears the history. All watchers must have ended before.
@@ -91,10 +111,9 @@ func (c *Cache) Replace(items []Item, revision uint64) {
 	if n := c.watchers.count; n > 0 && !c.bugs.SurvivesRefill {
 		panic(fmt.Sprintf("watchcache: %s replaced under %d watchers", c.config.Resource, n))
 	}
-	c.entries = make(map[string]*entry, len(items))
-	c.order, c.index, c.bytes = btree.Map[string, *entry]{}, nil, 0
+	c.entries, c.index, c.bytes = keyed.Sorted[entry]{}, index{}, 0
 	for _, it := range items {
-		c.insert(&entry{key: it.Key, object: it.Object, size: it.Size})
+		c.insert(it)
 	}
 	c.history.clear()
 	c.revision, c.listRevision, c.exactFloor = revision, revision, revision
@@ -104,19 +123,32 @@ func (c *Cache) Replace(items []Item, revision uint64) {
 // Apply applies a change; a nil object means a deletion. Changes must be in order of revision. As upstream, the cache
 // does not detect it if etcd violates its guarantees and repeats an older change.
 func (c *Cache) Apply(key string, object api.Object, size int, revision uint64, now int64) {
-	e := c.entries[key]
+	c.Change(Item{Key: key, Object: object, Size: size}, revision, now)
+}
+
+// Change is Apply for an Item.
+func (c *Cache) Change(it Item, revision uint64, now int64) {
+	place, exists := c.entries.Find(it.Key)
 	c.revision = max(c.revision, revision)
-	if e == nil && object == nil {
+	ch := change{key: it.Key, object: it.Object, revision: revision, at: now, size: int32(it.Size)}
+	switch {
+	case !exists && it.Object == nil:
 		return // The deleted object was not in the latest list.
-	}
-	ch := change{key: key, object: object, revision: revision, at: now, size: int32(size)}
-	if e != nil {
+	case !exists:
+		c.insert(it)
+	case it.Object == nil:
+		e := c.entries.Value(place)
+		ch.previous, ch.size = e.object, int32(e.size)
+		c.bytes -= int64(e.size)
+		c.refile(place, e.object, nil)
+		c.entries.Delete(place)
+	default:
+		e := c.entries.Value(place)
 		ch.previous = e.object
-		if object == nil {
-			ch.size = int32(e.size)
-		}
+		c.bytes += int64(it.Size - e.size)
+		c.refile(place, e.object, it.Object)
+		*e = entry{it.Object, it.Stored, it.Size}
 	}
-	c.store(e, key, object, size)
 	kept := c.history.append(ch)
 	if c.history.forgot {
 		c.exactFloor = max(c.exactFloor, c.history.slot(c.history.start).revision)
@@ -139,60 +171,9 @@ func (c *Cache) Compact(revision uint64) {
 	}
 }
 
-func (c *Cache) store(e *entry, key string, object api.Object, size int) {
-	switch {
-	case object == nil:
-		c.remove(e)
-	case e == nil:
-		c.insert(&entry{key: key, object: object, size: size})
-	default:
-		c.bytes += int64(size - e.size)
-		if c.config.Index != "" {
-			if from, to := c.config.IndexValue(e.object), c.config.IndexValue(object); from != to {
-				c.unindex(from, key)
-				c.indexed(to).Set(key, e)
-			}
-		}
-		e.object, e.size = object, size
-	}
-}
-
-func (c *Cache) insert(e *entry) {
-	c.entries[e.key] = e
-	c.order.Set(e.key, e)
-	c.bytes += int64(e.size)
-	if c.config.Index != "" {
-		c.indexed(c.config.IndexValue(e.object)).Set(e.key, e)
-	}
-}
-
-func (c *Cache) remove(e *entry) {
-	delete(c.entries, e.key)
-	c.order.Delete(e.key)
-	c.bytes -= int64(e.size)
-	if c.config.Index != "" {
-		c.unindex(c.config.IndexValue(e.object), e.key)
-	}
-}
-
-func (c *Cache) indexed(value string) *btree.Map[string, *entry] {
-	if c.index == nil {
-		c.index = map[string]*btree.Map[string, *entry]{}
-	}
-	m := c.index[value]
-	if m == nil {
-		m = &btree.Map[string, *entry]{}
-		c.index[value] = m
-	}
-	return m
-}
-
-func (c *Cache) unindex(value, key string) {
-	m := c.index[value]
-	m.Delete(key)
-	if m.Len() == 0 {
-		delete(c.index, value)
-	}
+func (c *Cache) insert(it Item) {
+	c.bytes += int64(it.Size)
+	c.refile(c.entries.Insert(it.Key, entry{it.Object, it.Stored, it.Size}), nil, it.Object)
 }
 
 // Query describes a list request.
@@ -217,18 +198,18 @@ type Result struct {
 func (c *Cache) List(q Query) Result { return collect(q, c.candidates(q)) }
 
 // candidates returns the entries to filter: a single key, those with the selected index value, or a range of keys.
-func (c *Cache) candidates(q Query) func(yield func(*entry) bool) {
+func (c *Cache) candidates(q Query) iter.Seq[Item] {
 	if q.Key != "" {
-		return func(yield func(*entry) bool) {
-			if e := c.entries[q.Key]; e != nil {
-				yield(e)
+		return func(yield func(Item) bool) {
+			if place, ok := c.entries.Find(q.Key); ok {
+				yield(c.item(place))
 			}
 		}
 	}
 	if value, ok := q.Selector.requires(c.config.Index); ok && c.config.Index != "" && q.From == "" {
-		return ascend(c.index[value], q)
+		return c.ascend(c.indexed(value).Ascend, q)
 	}
-	return ascend(&c.order, q)
+	return c.ascend(c.entries.Ascend, q)
 }
 
 // CanServeExact reports whether ListExact works for a revision that the cache has already reached.
@@ -241,41 +222,37 @@ func (c *Cache) ListExact(q Query, revision uint64) Result {
 	}
 	first := c.history.after(revision)
 	if first == c.history.end {
-		return collect(q, ascend(&c.order, q))
+		return collect(q, c.ascend(c.entries.Ascend, q))
 	}
 	// Undo newer changes: a changed key had the state before its first change after the revision.
 	was := map[string]api.Object{}
 	for i := c.history.end - 1; i >= first; i-- {
 		was[c.history.slot(i).key] = c.history.slot(i).previous
 	}
-	var past btree.Map[string, *entry]
-	c.order.Scan(func(key string, e *entry) bool {
-		if _, changed := was[key]; !changed {
-			past.Load(key, e)
-		}
-		return true
-	})
-	for key, object := range was { //sim:unordered the result is an ordered map
-		if object != nil {
-			past.Set(key, &entry{key: key, object: object, size: api.SizeOf(object)})
+	var past btree.Map[string, Item]
+	for it := range c.ascend(c.entries.Ascend, q) {
+		if _, changed := was[it.Key]; !changed {
+			past.Load(it.Key, it)
 		}
 	}
-	return collect(q, ascend(&past, q))
+	for key, object := range was { //sim:unordered the result is an ordered map
+		if object != nil && key >= q.From && strings.HasPrefix(key, q.Prefix) {
+			past.Set(key, Item{Key: key, Object: object, Size: api.SizeOf(object)})
+		}
+	}
+	return collect(q, func(yield func(Item) bool) { past.Scan(func(_ string, it Item) bool { return yield(it) }) })
 }
 
-// ascend iterates over the query's range in key order.
-func ascend(m *btree.Map[string, *entry], q Query) func(yield func(*entry) bool) {
-	return func(yield func(*entry) bool) {
-		if m == nil {
-			return
-		}
-		m.Ascend(max(q.Prefix, q.From), func(key string, e *entry) bool {
-			return strings.HasPrefix(key, q.Prefix) && yield(e)
+// ascend iterates over the query's range in key order. from visits the keys of a sorted set, starting at one.
+func (c *Cache) ascend(from func(string, func(string, keyed.Place) bool), q Query) iter.Seq[Item] {
+	return func(yield func(Item) bool) {
+		from(max(q.Prefix, q.From), func(key string, place keyed.Place) bool {
+			return strings.HasPrefix(key, q.Prefix) && yield(c.item(place))
 		})
 	}
 }
 
-func collect(q Query, entries func(yield func(*entry) bool)) Result {
+func collect(q Query, entries iter.Seq[Item]) Result {
 	var r Result
 	for e := range entries {
 		r.Seen++
@@ -286,10 +263,10 @@ func collect(q Query, entries func(yield func(*entry) bool)) Result {
 			if !q.Selector.Plain() {
 				return r
 			}
-		case q.Selector.Matches(e.object):
-			r.Items = append(r.Items, e.object)
-			r.Bytes += int64(e.size)
-			r.LastKey = e.key
+		case q.Selector.Matches(e.Object):
+			r.Items = append(r.Items, e.Object)
+			r.Bytes += int64(e.Size)
+			r.LastKey = e.Key
 		}
 	}
 	return r

@@ -135,7 +135,7 @@ func TestDeliveredObjectsAreShared(t *testing.T) {
 func TestWatchListEndsWithItsBookmark(t *testing.T) {
 	c := newPodCache()
 	a, b := pod("demo", "a", "n1", "a", 3), pod("demo", "b", "n2", "a", 5)
-	c.Replace([]Item{{key(a), a, 1}, {key(b), b, 1}}, 9)
+	c.Replace([]Item{{Key: key(a), Object: a, Size: 1}, {Key: key(b), Object: b, Size: 1}}, 9)
 	w, err := c.Watch(Start{Selector: &Selector{plain: true}, Prefix: prefix, InitialEvents: true, Bookmarks: true,
 		BookmarkAfter: 7, Sink: &sink{}}, 0)
 	if err != nil {
@@ -273,6 +273,30 @@ func BenchmarkApply(b *testing.B) {
 		out = watchers[n%1000].Take(64, 1<<20, out[:0]).Events
 		for _, w := range watchers[1000:] {
 			out = w.Take(64, 1<<20, out[:0]).Events
+		}
+	}
+}
+
+func TestListsByNodeAreRightAfterTheIndexWasDropped(t *testing.T) {
+	c := newPodCache()
+	c.Replace(nil, 1)
+	revision := uint64(1)
+	for _, changes := range []int{5, 20, 500, 5} {
+		for range changes {
+			revision++
+			p := pod("ns", fmt.Sprint(revision%13), fmt.Sprint(revision%3), "web", revision)
+			if revision%7 == 0 {
+				c.Apply(key(p), nil, 0, revision, 0)
+			} else {
+				c.Apply(key(p), p, 1, revision, 0)
+			}
+		}
+		if changes > 100 && c.index.byValue != nil {
+			t.Errorf("the index is kept after %d changes without a read", changes)
+		}
+		want := slices.DeleteFunc(c.List(Query{Prefix: prefix, Selector: &Selector{}}).Items, func(o api.Object) bool { return nodeName(o) != "1" })
+		if got := c.List(Query{Prefix: prefix, Selector: selector(t, "", "", "spec.nodeName=1")}).Items; !slices.Equal(got, want) {
+			t.Errorf("at revision %d: %d pods, want %d", revision, len(got), len(want))
 		}
 	}
 }

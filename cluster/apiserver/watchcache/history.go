@@ -35,27 +35,35 @@ func (e *change) deleted() api.Object {
 	return e.gone
 }
 
-// history is a ring buffer of changes. The indices start and end only grow; change i is in slot i modulo the capacity.
+// history stands for upstream's ring buffer of changes. The indices start and end only grow. Memory is taken in blocks as it is needed.
 type history struct {
-	ring       []change
+	// blocks begins with the block of start.
+	blocks     []*[blockChanges]change
+	capacity   int
 	start, end int
 	// forgot is true if changes have been dropped since the last list.
 	forgot bool
 }
 
-func newHistory() history { return history{ring: make([]change, minCapacity)} }
+const blockChanges = 32
 
-func (h *history) slot(i int) *change { return &h.ring[i%len(h.ring)] }
-func (h *history) len() int           { return h.end - h.start }
-func (h *history) full() bool         { return h.len() == len(h.ring) }
+func newHistory() history { return history{capacity: minCapacity} }
+
+func (h *history) len() int   { return h.end - h.start }
+func (h *history) full() bool { return h.len() == h.capacity }
+
+func (h *history) slot(i int) *change {
+	return &h.blocks[i/blockChanges-h.start/blockChanges][i%blockChanges]
+}
 
 // append adds a change and returns its slot. The pointer is valid until the next call.
 func (h *history) append(e change) *change {
 	h.resize(e.at)
 	if h.full() {
-		*h.slot(h.start) = change{}
-		h.start++
-		h.forgot = true
+		h.dropOldest()
+	}
+	if h.end/blockChanges-h.start/blockChanges == len(h.blocks) {
+		h.blocks = append(h.blocks, new([blockChanges]change))
 	}
 	s := h.slot(h.end)
 	*s = e
@@ -63,38 +71,38 @@ func (h *history) append(e change) *change {
 	return s
 }
 
+// dropOldest drops a change. A block that has become empty is used again if the next change needs one.
+func (h *history) dropOldest() {
+	*h.slot(h.start) = change{}
+	h.start++
+	h.forgot = true
+	if h.start%blockChanges != 0 {
+		return
+	}
+	empty := h.blocks[0]
+	h.blocks[0], h.blocks = nil, h.blocks[1:]
+	if len(h.blocks)*blockChanges <= h.capacity {
+		h.blocks = append(h.blocks, empty)
+	}
+}
+
 // resize doubles a full buffer if its oldest change is newer than keepFor, and halves it if three quarters of the
 // changes are older.
 func (h *history) resize(now int64) {
-	if !h.full() {
-		return
-	}
-	capacity := len(h.ring)
 	switch {
+	case !h.full():
 	case now-h.slot(h.start).at < int64(keepFor):
-		capacity = min(capacity*2, maxCapacity)
-	case now-h.slot(h.end-capacity/4).at > int64(keepFor):
-		capacity = max(capacity/2, minCapacity)
+		h.capacity = min(h.capacity*2, maxCapacity)
+	case now-h.slot(h.end-h.capacity/4).at > int64(keepFor):
+		h.capacity = max(h.capacity/2, minCapacity)
+		for h.len() > h.capacity {
+			h.dropOldest()
+		}
 	}
-	if capacity == len(h.ring) {
-		return
-	}
-	if capacity < len(h.ring) {
-		h.start = h.end - capacity
-		h.forgot = true
-	}
-	ring := make([]change, capacity)
-	for i := h.start; i < h.end; i++ {
-		ring[i%capacity] = *h.slot(i)
-	}
-	h.ring = ring
 }
 
 // clear removes all changes, because a list has replaced the objects.
-func (h *history) clear() {
-	clear(h.ring)
-	h.start, h.forgot = h.end, false
-}
+func (h *history) clear() { h.blocks, h.start, h.forgot = nil, h.end, false }
 
 // after returns the index of the first change after revision.
 func (h *history) after(revision uint64) int {

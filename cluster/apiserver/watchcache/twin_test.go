@@ -237,7 +237,7 @@ func relist(c *Cache, tw *twin, all []*watched, revision uint64) {
 	c.EndAll()
 	var items []Item
 	for k, p := range tw.at(revision) { //sim:unordered Replace orders them
-		items = append(items, Item{k, p, 7})
+		items = append(items, Item{Key: k, Object: p, Size: 7})
 	}
 	c.Replace(items, revision)
 	tw.listed = revision

@@ -121,8 +121,8 @@ func (w *Watcher) startFromState(prefix string) {
 	w.after = w.cache.revision
 	q := Query{Prefix: prefix, Selector: w.selector}
 	for e := range w.cache.candidates(q) {
-		if w.selector.Matches(e.object) {
-			w.queue = append(w.queue, pending{api.WatchEvent{Type: watch.Added, Object: e.object}, int32(e.size), true})
+		if w.selector.Matches(e.Object) {
+			w.queue = append(w.queue, pending{api.WatchEvent{Type: watch.Added, Object: e.Object}, int32(e.Size), true})
 		}
 	}
 	w.state = len(w.queue)
@@ -149,7 +149,7 @@ func (w *Watcher) startFromHistory(revision uint64) error {
 
 // bufferSize returns the total size of upstream's two channels: about one second's worth of changes, within limits.
 func (c *Cache) bufferSize(usesIndex bool) int {
-	size := (len(c.history.ring) + int(keepFor/time.Second) - 1) / int(keepFor/time.Second)
+	size := (c.history.capacity + int(keepFor/time.Second) - 1) / int(keepFor/time.Second)
 	limit := bufferPlain
 	switch {
 	case usesIndex:

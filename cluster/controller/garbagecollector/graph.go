@@ -42,6 +42,13 @@ type node struct {
 	beingDeleted, deletingDependents bool
 }
 
+func (n *node) addDependent(dependent *node) {
+	if n.dependents == nil {
+		n.dependents = map[types.UID]*node{}
+	}
+	n.dependents[dependent.identity.UID] = dependent
+}
+
 // sortedDependents lists the dependents in order of uid.
 func (n *node) sortedDependents() []*node {
 	out := make([]*node, 0, len(n.dependents))
@@ -83,7 +90,7 @@ func (g *graph) observed(r *api.Resource, old, cur *metav1.ObjectMeta) {
 	n := g.nodes[cur.UID]
 	if n == nil {
 		n = &node{
-			identity: identityOf(r, cur), owners: cur.OwnerReferences, dependents: make(map[types.UID]*node),
+			identity: identityOf(r, cur), owners: cur.OwnerReferences,
 			beingDeleted: cur.DeletionTimestamp != nil, deletingDependents: waitsForDependents(cur),
 		}
 		g.nodes[cur.UID] = n
@@ -147,13 +154,13 @@ func (g *graph) link(n *node, owners []metav1.OwnerReference) {
 		ref := &owners[i]
 		owner := g.nodes[ref.UID]
 		if owner == nil {
-			owner = &node{identity: referred(ref, n.identity.Namespace), dependents: make(map[types.UID]*node), virtual: true}
+			owner = &node{identity: referred(ref, n.identity.Namespace), virtual: true}
 			g.nodes[ref.UID] = owner
-			owner.dependents[n.identity.UID] = n
+			owner.addDependent(n)
 			g.attempt(owner)
 			continue
 		}
-		owner.dependents[n.identity.UID] = n
+		owner.addDependent(n)
 		if !suspicious {
 			suspicious = g.isSuspicious(n, owner, ref)
 		}

@@ -18,7 +18,7 @@
 // which the garbage collector then frees. It also removes tombstones before r from the index. As in etcd v3.6, a
 // tombstone at exactly r remains, because a watch may start at r.
 //
-// A [Snapshot] copies one pointer per key and shares everything else. The sorted order of keys is copied on write. A
+// A [Snapshot] copies one pointer per key and shares everything else. A
 // compaction also affects the records of snapshots, so a store and its snapshots share the revision below which no
 // reads are possible.
 //

@@ -65,7 +65,7 @@ func Import(all []Revision, revision, compactRevision int64) (*Snapshot, error) 
 	for _, key := range slices.Sorted(maps.Keys(last)) {
 		newest = append(newest, last[key])
 	}
-	s.keys = freezeAll(newest)
+	s.keys = newest
 	return s, nil
 }
 

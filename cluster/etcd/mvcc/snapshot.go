@@ -34,11 +34,11 @@ func Restore(from *Snapshot, leases Leases) *Store {
 	if leases == nil {
 		return s
 	}
-	from.keys.each(func(r *Record) {
+	for _, r := range from.keys {
 		if r.Lease != 0 {
 			leases.Attach(r.Lease, r.Key)
 		}
-	})
+	}
 	return s
 }
 
@@ -47,10 +47,10 @@ func Restore(from *Snapshot, leases Leases) *Store {
 func (s *Snapshot) Clone() *Snapshot {
 	floor := max(s.compactRevision, *s.floor) // The copies also lack the records that have been compacted.
 	copied := make(map[*Record]*Record, len(s.log.records))
-	newest := make([]*Record, 0, s.keys.len())
+	newest := make([]*Record, 0, len(s.keys))
 	s.keys.each(func(r *Record) { newest = append(newest, cloneList(r, copied)) })
 	c := &Snapshot{
-		keys: freezeAll(newest), revision: s.revision, compactRevision: s.compactRevision, floor: &floor, sizeBytes: s.sizeBytes,
+		keys: newest, revision: s.revision, compactRevision: s.compactRevision, floor: &floor, sizeBytes: s.sizeBytes,
 	}
 	c.log.records = make([]*Record, len(s.log.records))
 	for i, r := range s.log.records {

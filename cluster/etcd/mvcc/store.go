@@ -36,7 +36,7 @@ type Store struct {
 // New returns an empty keyspace. leases may be nil if there are no leases.
 func New(leases Leases) *Store {
 	floor := int64(-1)
-	return &Store{keys: newIndex(), revision: 1, compactRevision: -1, floor: &floor, leases: leases}
+	return &Store{revision: 1, compactRevision: -1, floor: &floor, leases: leases}
 }
 
 // Revision returns the revision of the last write.

@@ -12,8 +12,8 @@ import (
 type pool struct {
 	prefix netip.Prefix
 	next   netip.Addr
-	used   map[netip.Addr]bool
-	free   []netip.Addr // released addresses, sorted
+	used   map[netip.Addr]bool // matters only for the addresses after next
+	free   []netip.Addr        // released addresses, sorted
 }
 
 func newPool(cidr string) (*pool, error) {
@@ -39,7 +39,6 @@ func (p *pool) get(draw Draw) string {
 	for {
 		p.next = p.next.Next()
 		if !p.used[p.next] {
-			p.used[p.next] = true
 			return p.next.String()
 		}
 	}

@@ -312,7 +312,10 @@ func hostIPs(n *corev1.Node) []string {
 	var all []netip.Addr
 	for _, t := range []corev1.NodeAddressType{corev1.NodeInternalIP, corev1.NodeExternalIP} {
 		for _, a := range n.Status.Addresses {
-			if ip, err := netip.ParseAddr(a.Address); err == nil && a.Type == t {
+			if a.Type != t {
+				continue
+			}
+			if ip, err := netip.ParseAddr(a.Address); err == nil {
 				all = append(all, ip)
 			}
 		}

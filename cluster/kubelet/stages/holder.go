@@ -152,21 +152,18 @@ func (h *holder) owner(node string) []metav1.OwnerReference {
 }
 
 func (h *holder) renew(l *held, lease *coordinationv1.Lease, now metav1.MicroTime, interval time.Duration, finished func()) {
-	next := &struct {
-		lease coordinationv1.Lease
-		now   metav1.MicroTime
-	}{*lease, now} // The lease and its renewal time are in a single allocation.
-	s := &next.lease.Spec
+	next := api.Shallow(lease)
+	s := &next.Spec
 	taken := s.HolderIdentity == nil || *s.HolderIdentity != h.identity
 	if taken {
 		transitions := api.Deref(s.LeaseTransitions, 0) + 1
 		s.HolderIdentity, s.LeaseDurationSeconds, s.LeaseTransitions = &h.identity, &h.seconds, &transitions
 	}
-	s.RenewTime = &next.now
-	if len(next.lease.OwnerReferences) == 0 {
-		next.lease.OwnerReferences = h.owner(l.node)
+	s.RenewTime = &now
+	if len(next.OwnerReferences) == 0 {
+		next.OwnerReferences = h.owner(l.node)
 	}
-	r := &api.Request{Verb: api.VerbUpdate, Resource: api.Leases, Namespace: corev1.NamespaceNodeLease, Name: l.node, Object: &next.lease}
+	r := &api.Request{Verb: api.VerbUpdate, Resource: api.Leases, Namespace: corev1.NamespaceNodeLease, Name: l.node, Object: next}
 	h.controller.client.Start(r, func(_ *api.Response, err error) {
 		if err != nil {
 			h.again(l, 1, interval)

@@ -4,6 +4,9 @@ package stages
 // merged. Elements that exist only in own follow those of the patch, unless they preceded an element that exists in
 // both.
 func mergeList[T any](own, patch []T, same func(a, b *T) bool, merge func(old, patched T) T) []T {
+	if len(own) == 0 {
+		return patch
+	}
 	index := func(list []T, v *T) int {
 		for i := range list {
 			if same(&list[i], v) {

@@ -18,7 +18,7 @@ import (
 func (r *Renderer) Compute(p *CompiledPatch, obj api.Object) (*api.PatchBody, error) {
 	if p.typed != nil && !r.general {
 		if apply, size, ok := p.typed(r, obj); ok {
-			return &api.PatchBody{Type: p.Type, Apply: apply, SizeBytes: size}, nil
+			return &api.PatchBody{Type: p.Type, Apply: apply, ApplyCopies: true, SizeBytes: size}, nil
 		}
 	}
 	data, err := r.execute(p.template, obj)

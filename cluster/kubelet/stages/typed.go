@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// typedTemplate is the Go implementation of a known template. It returns the change as a function, and the length of
-// the JSON that the template renders. ok is false if it does not support the object.
+// typedTemplate is the Go implementation of a known template. It returns the change as a function that makes a copy, and
+// the length of the JSON that the template renders. ok is false if it does not support the object.
 type typedTemplate func(r *Renderer, obj api.Object) (apply func(api.Object) (api.Object, error), size int, ok bool)
 
 // typedTemplates contains the implementations of the templates of KWOK's "fast" stages, by a hash of their text. Tests
@@ -53,7 +53,7 @@ func podReady(r *Renderer, obj api.Object) (func(api.Object) (api.Object, error)
 		s.Phase, s.StartTime = corev1.PodRunning, &started
 		return p, nil
 	}
-	return apply, len(w.b), true
+	return apply, w.bytes, true
 }
 
 func runningStatuses(containers []corev1.Container, started metav1.Time) []corev1.ContainerStatus {
@@ -69,9 +69,12 @@ var readyConditions = [...]corev1.PodConditionType{corev1.PodInitialized, corev1
 
 // mergePodConditions sets the template's conditions like a strategic merge patch.
 func mergePodConditions(old []corev1.PodCondition, at metav1.Time) []corev1.PodCondition {
-	patch := make([]corev1.PodCondition, len(readyConditions))
+	patch := make([]corev1.PodCondition, len(readyConditions), len(readyConditions)+1)
 	for i, t := range readyConditions {
 		patch[i] = corev1.PodCondition{Type: t, Status: corev1.ConditionTrue, LastTransitionTime: at}
+	}
+	if len(old) == 1 && old[0].Type == corev1.PodScheduled { // The usual case: there is nothing to merge.
+		return append(patch, old[0])
 	}
 	return mergeList(old, patch,
 		func(a, b *corev1.PodCondition) bool { return a.Type == b.Type },
@@ -117,7 +120,7 @@ func podEnds(phase corev1.PodPhase, exitCode int32, reason string) typedTemplate
 			p.Status.Phase = phase
 			return p, nil
 		}
-		return apply, len(w.b), true
+		return apply, w.bytes, true
 	}
 }
 
@@ -158,7 +161,7 @@ func nodeHeartbeat(r *Renderer, obj api.Object) (func(api.Object) (api.Object, e
 		}
 		return n, nil
 	}
-	return apply, len(w.b), true
+	return apply, w.bytes, true
 }
 
 func mergeNodeConditions(old []corev1.NodeCondition, seen, since metav1.Time) []corev1.NodeCondition {

@@ -45,7 +45,7 @@ func nodeInitialize(r *Renderer, obj api.Object) (func(api.Object) (api.Object, 
 		s.Phase = corev1.NodeRunning
 		return n, nil
 	}
-	return apply, len(w.b), true
+	return apply, w.bytes, true
 }
 
 func isFresh(node *corev1.Node) bool {
@@ -54,8 +54,11 @@ func isFresh(node *corev1.Node) bool {
 		len(s.Capacity) > 0 && len(s.Allocatable) > 0
 }
 
-// mergeResources returns a copy of own with the resources of patch.
+// mergeResources returns own with the resources of patch. It modifies neither.
 func mergeResources(own, patch corev1.ResourceList) corev1.ResourceList {
+	if api.SharedMap(own, patch) {
+		return own
+	}
 	out := make(corev1.ResourceList, len(patch))
 	maps.Copy(out, own)
 	maps.Copy(out, patch)
@@ -63,7 +66,6 @@ func mergeResources(own, patch corev1.ResourceList) corev1.ResourceList {
 }
 
 func (w *writer) initialize(node *corev1.Node, ip string, port int) {
-	w.b = make([]byte, 0, 2048)
 	w.raw(`{"status":{"addresses":[{`)
 	w.member("address", ip)
 	w.raw(`,"type":"InternalIP"}],"allocatable":{`)

@@ -2,6 +2,7 @@ package stages
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,9 +10,9 @@ import (
 
 const second = time.Second
 
-// writer writes the JSON that known templates render, in order to determine its length.
+// writer counts the bytes of the JSON that known templates render.
 type writer struct {
-	b     []byte
+	bytes int
 	stamp string // the result of Now
 }
 
@@ -36,32 +37,21 @@ func plainContainers(containers []corev1.Container) bool {
 
 // raw appends text and replaces each ~ by the timestamp.
 func (w *writer) raw(text string) {
-	for i := 0; i < len(text); i++ {
-		if text[i] == '~' {
-			w.b = append(w.b, w.stamp...)
-		} else {
-			w.b = append(w.b, text[i])
-		}
-	}
+	w.bytes += len(text) + strings.Count(text, "~")*(len(w.stamp)-1)
 }
 
 // member appends a key with a string value that needs no escaping.
 func (w *writer) member(key, value string) {
-	w.b = append(w.b, '"')
-	w.b = append(w.b, key...)
-	w.b = append(w.b, `":"`...)
-	w.b = append(w.b, value...)
-	w.b = append(w.b, '"')
+	w.bytes += len(key) + len(value) + len(`"":""`)
 }
 
 func (w *writer) comma(i int) {
 	if i > 0 {
-		w.b = append(w.b, ',')
+		w.bytes++
 	}
 }
 
 func (w *writer) podReady(containers []corev1.Container, hostIPs, podIPs []string) {
-	w.b = make([]byte, 0, 1024)
 	w.raw(`{"status":{"conditions":[`)
 	for i, t := range readyConditions {
 		w.comma(i)
@@ -102,7 +92,6 @@ func (w *writer) addresses(key string, ips []string) {
 }
 
 func (w *writer) podEnds(containers []corev1.Container, exitCode int32, reason, phase string) {
-	w.b = make([]byte, 0, 512)
 	w.raw(`{"status":{"containerStatuses":[`)
 	for i := range containers {
 		w.comma(i)
@@ -111,14 +100,13 @@ func (w *writer) podEnds(containers []corev1.Container, exitCode int32, reason, 
 		w.raw(`,`)
 		w.member("name", containers[i].Name)
 		w.raw(`,"ready":false,"restartCount":0,"started":false,"state":{"terminated":{"exitCode":`)
-		w.b = strconv.AppendInt(w.b, int64(exitCode), 10)
+		w.raw(strconv.Itoa(int(exitCode)))
 		w.raw(`,"finishedAt":"~","reason":"` + reason + `","startedAt":"~"}}}`)
 	}
 	w.raw(`],"phase":"` + phase + `"}}`)
 }
 
 func (w *writer) heartbeat(node *corev1.Node, port int) {
-	w.b = make([]byte, 0, 1280)
 	w.raw(`{"status":{"addresses":[`)
 	for i, a := range node.Status.Addresses {
 		w.comma(i)
@@ -158,6 +146,6 @@ func (w *writer) endpoint(port int) {
 		return
 	}
 	w.raw(`,"daemonEndpoints":{"kubeletEndpoint":{"Port":`)
-	w.b = strconv.AppendInt(w.b, int64(port), 10)
+	w.raw(strconv.Itoa(port))
 	w.raw(`}}`)
 }

@@ -28,7 +28,7 @@ var below = map[string][]string{
 }
 
 // shared are the packages of the cluster that every component may import.
-var shared = []string{"cluster/addons", "cluster/api", "cluster/client", "cluster/metrics", "cluster/settings"}
+var shared = []string{"cluster/addons", "cluster/api", "cluster/client", "cluster/internal/keyed", "cluster/metrics", "cluster/settings"}
 
 type component struct {
 	root string
@@ -38,6 +38,7 @@ type component struct {
 // components lists the folders of the cluster, with the other folders that each may import in addition to the shared ones.
 var components = []component{
 	{"cluster/api", nil},
+	{"cluster/internal/keyed", nil},
 	{"cluster/metrics", nil},
 	{"cluster/settings", nil},
 	{"cluster/client", nil},

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"unsafe"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -15,36 +19,62 @@ import (
 // and Leases, which are renewed all the time, are left out.
 func (r *Result) Outcome(report *reports.Report) uint64 {
 	h := sim.HashString("outcome")
+	var e encoder
 	for _, resource := range r.Stored {
 		if resource == api.Leases {
 			continue
 		}
+		prefix := resource.String() + " "
 		for _, o := range r.Cluster.Store().List(resource, "", nil) {
-			h = sim.Mix(h, sim.HashString(resource.String()+" "+string(content(o))))
+			h = sim.Mix(h, e.hash(prefix, o))
 		}
 	}
 	return sim.Mix(h, sim.HashString(string(releasedVerdicts(report))))
 }
 
-// content is an object's encoding in the store without what only tells it from others of its kind.
-func content(o api.Object) []byte {
-	bare := api.ShallowCopy(o)
+// encoder hashes objects. It uses the same memory for each.
+type encoder struct {
+	pod    corev1.Pod
+	event  corev1.Event
+	owners []metav1.OwnerReference
+	data   []byte
+}
+
+// hash covers a prefix and an object's encoding in the store, without what only tells it from others of its kind.
+func (e *encoder) hash(prefix string, o api.Object) uint64 {
+	bare := e.copy(o)
 	meta := api.Meta(bare)
 	meta.UID, meta.ResourceVersion = "", ""
-	meta.OwnerReferences = slices.Clone(meta.OwnerReferences)
-	for i := range meta.OwnerReferences {
-		meta.OwnerReferences[i].UID = ""
+	e.owners = append(e.owners[:0], meta.OwnerReferences...)
+	for i := range e.owners {
+		e.owners[i].UID = ""
 	}
+	meta.OwnerReferences = e.owners
 	message, ok := bare.(api.Message)
 	if !ok {
 		panic(fmt.Sprintf("verdict: %T has no encoding", bare))
 	}
-	data := make([]byte, message.Size())
-	n, err := message.MarshalToSizedBuffer(data)
+	size := len(prefix) + message.Size()
+	e.data = slices.Grow(e.data[:0], size)[:size]
+	n, err := message.MarshalToSizedBuffer(e.data[len(prefix):])
 	if err != nil {
 		panic(fmt.Sprintf("verdict: %T cannot be encoded: %v", bare, err))
 	}
-	return data[len(data)-n:]
+	text := e.data[size-n-len(prefix):]
+	copy(text, prefix)
+	return sim.HashString(unsafe.String(unsafe.SliceData(text), len(text)))
+}
+
+func (e *encoder) copy(o api.Object) api.Object {
+	switch o := o.(type) {
+	case *corev1.Pod:
+		e.pod = *o
+		return &e.pod
+	case *corev1.Event:
+		e.event = *o
+		return &e.event
+	}
+	return api.ShallowCopy(o)
 }
 
 // pairs lists a map as alternating names and values, sorted.
