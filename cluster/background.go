@@ -30,6 +30,11 @@ func (c *Cluster) startBackground(p *host.Process) {
 
 func backgroundDue(_ uint64, ref any) {
 	b := ref.(*background)
+	if p := b.process; p.Steady() {
+		since := p.Monotonic()
+		p.AtSteadyEnd(func() { p.At(backgroundPeriod-p.Monotonic().Sub(since)%backgroundPeriod, 0, b.due, 0, b) })
+		return
+	}
 	b.process.Spend(b.op, int64(len(b.cluster.nodes)))
 	b.process.At(backgroundPeriod, 0, b.due, 0, b)
 }

@@ -49,6 +49,7 @@ type Cluster struct {
 	existingIPs map[string]bool
 	kwoks       []*kwok
 	workstation *workstation
+	steady      *steadiness // nil unless heartbeats are skipped
 
 	fleet      *fleet.Fleet
 	autoscaler autoscaler.Autoscaler

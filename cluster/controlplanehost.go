@@ -14,7 +14,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
-	"github.com/fauxkube/fauxkube/sim/disk"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -37,7 +36,11 @@ func newControlPlaneHost(c *Cluster, i int) *controlPlaneHost {
 	plane := c.topology.ControlPlane
 	config := host.Config{
 		Name: c.machineName(fmt.Sprintf("cp-%d", i)), Zone: plane.zone(i), Region: plane.Region, Cores: plane.Cores,
-		Disk: disk.Config{SyncLatency: c.topology.fsyncLatency()},
+		Disk: c.topology.Disk,
+	}
+	config.Disk.Name = ""
+	if latency := c.topology.fsyncLatency(); latency != nil {
+		config.Disk.SyncLatency = latency
 	}
 	if i < len(plane.Hosts) {
 		e := c.topology.Existing.node(plane.Hosts[i])

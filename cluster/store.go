@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
@@ -31,6 +32,7 @@ type Store struct {
 	// watchChecker receives each change first.
 	watchChecker *watchcheck.Checker
 	checks       *invariants.Checker
+	heartbeats   *client.Heartbeats
 	// unwatched is for how long watchChecker has skipped watches, up to the commit at committedAt.
 	unwatched   time.Duration
 	committedAt sim.Time
@@ -99,7 +101,7 @@ type Change struct {
 }
 
 func newStore(s *sim.Simulation) *Store {
-	store := &Store{canonical: etcd.NewCanonical(s), log: s.Log(), resources: api.TableOf(s)}
+	store := &Store{canonical: etcd.NewCanonical(s), log: s.Log(), resources: api.TableOf(s), heartbeats: client.HeartbeatsOf(s.World())}
 	store.canonical.Subscribe(store.commit)
 	return store
 }
@@ -141,6 +143,7 @@ func (s *Store) takeOver(b *Backup, now sim.Time) Commit {
 			return true
 		})
 	}
+	s.heartbeats.Reset()
 	s.checked = b.Revision()
 	s.unwatched, s.committedAt = s.unwatchedUntil(now), now
 	s.watchChecker.Reset(b.Revision())
@@ -159,6 +162,12 @@ func (s *Store) commit(c etcd.Commit) {
 		change, ok := s.apply(&c.Events[i])
 		if !ok {
 			continue
+		}
+		if change.Resource == api.Leases {
+			if change.Old != nil {
+				change.Old = s.heartbeats.Renewed(change.Old)
+			}
+			s.heartbeats.Committed(change.Old, change.New)
 		}
 		s.watchChecker.Change(change.Resource, change.Old, change.New)
 		s.checks.Change(change.Resource, change.Old, change.New)
@@ -227,7 +236,8 @@ func (s *Store) Resources() []*api.Resource {
 
 // Get returns an object by its key, namespace/name or name. It is shared: do not change it.
 func (s *Store) Get(r *api.Resource, key string) (api.Object, bool) {
-	return s.kinds.At(r.Stored()).Get(key)
+	o, ok := s.kinds.At(r.Stored()).Get(key)
+	return s.heartbeats.Renewed(o), ok
 }
 
 // List returns the objects of a namespace ("" is all) that the selector matches (nil is all), sorted by key.
@@ -237,7 +247,7 @@ func (s *Store) List(r *api.Resource, namespace string, selector labels.Selector
 	all := s.kinds.At(r)
 	all.among(all.candidates(selector), api.Key(namespace, ""), func(_ string, o api.Object) bool {
 		if selector == nil || selector.Empty() || selector.Matches(labels.Set(o.GetLabels())) {
-			found = append(found, o)
+			found = append(found, s.heartbeats.Renewed(o))
 		}
 		return true
 	})

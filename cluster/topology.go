@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/extender"
+	"github.com/fauxkube/fauxkube/sim/disk"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -71,6 +72,8 @@ type Topology struct {
 	// Costs replaces rows of the cost table.
 	Costs   map[string]host.Cost
 	Network network.Config
+	// Disk configures the disks of the control plane, except for their names. A row etcd.fsync in Costs replaces its SyncLatency.
+	Disk disk.Config
 	// Restore is the state that the store begins with; nil is an empty one.
 	Restore *Backup
 	// Existing is a running cluster whose state the simulation begins with. Each of its nodes must be among the Names of a pool. It

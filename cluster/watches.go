@@ -16,7 +16,8 @@ import (
 // keepPromises has everything checked that Kubernetes promises beyond its watches.
 func (c *Cluster) keepPromises() {
 	c.store.checks = invariants.New(invariants.Config{
-		Resources: c.store.resources, Store: committed{c.store}, Found: c.found, Served: c.served, Incarnation: c.incarnationOf, Following: c.following, Unfiltered: c.topology.Scheduler != nil && !c.topology.Scheduler.Filters(),
+		Resources: c.store.resources, Store: committed{c.store}, Found: c.found, Served: c.served, Incarnation: c.incarnationOf, Following: c.following,
+		SkippedRenewal: c.store.heartbeats.SkippedAt, Unfiltered: c.topology.Scheduler != nil && !c.topology.Scheduler.Filters(),
 		ControllerManager: c.topology.ControllerManager, Scheduler: c.topology.schedulerSettings(),
 	})
 }
@@ -127,6 +128,9 @@ func (c *Cluster) auditStart(pod types.UID, key string, kubelet *host.Process) {
 func (o informers) Refused(r *api.Request, err error) { o.cluster.store.checks.Refused(r, err) }
 
 func (o informers) Informer(p *host.Process, i *client.Informer) client.InformerObserver {
+	if i.Resource() == api.Leases && needsHeartbeats(p) {
+		p.DisturbUntil() // For the rest of the run.
+	}
 	options := i.Options()
 	entry := registry.For(i.Resource())
 	selector, err := apiserver.Select(entry, options.Namespace, "", options.LabelSelector, options.FieldSelector)

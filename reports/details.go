@@ -25,6 +25,9 @@ func (p *printer) details(r *Report) {
 	}
 	s := r.Store
 	p.printf("\nstore: revision %d, %d keys, %d leader changes, %d fsyncs\n", s.Revision, s.Keys, s.LeaderChanges, s.Fsyncs)
+	if s.SteadySeconds > 0 {
+		p.printf("heartbeats: left out for %.0f s, with %d requests; counts and CPU times lack them, unless you give --all-heartbeats\n", s.SteadySeconds, s.SkippedRequests)
+	}
 	p.printf("%s events a second\noutcome: %s\n", thousands(r.Host.EventsPerSecond), r.Outcome)
 }
 

@@ -294,6 +294,10 @@ type Store struct {
 	Bytes         int64 `json:"bytes"`
 	LeaderChanges int64 `json:"leaderChanges"`
 	Fsyncs        int64 `json:"fsyncs"`
+	// SteadySeconds is for how long heartbeats were left out, and SkippedRequests how many requests for Leases that were. Revisions, fsyncs,
+	// requests and CPU times lack them.
+	SteadySeconds   float64 `json:"steadySeconds,omitempty"`
+	SkippedRequests int64   `json:"skippedRequests,omitempty"`
 }
 
 // StoreLoad describes what the clients of etcd observed, and which faults occurred.

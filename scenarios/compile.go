@@ -38,7 +38,9 @@ type plan struct {
 	countedSince []string
 	// countsRequests says that an expression reads a metric for which every request must be simulated.
 	countsRequests bool
-	applications   []*requests.Application
+	// readsHeartbeats says that an expression would notice if heartbeats were left out.
+	readsHeartbeats bool
+	applications    []*requests.Application
 	// resources are those that the cluster will serve, with what the manifests define.
 	resources *api.Table
 	// customReads are the custom ones among them that expressions read.
@@ -234,6 +236,7 @@ func (p *plan) compileExpression(text string) (*expressions.Program, error) {
 		return nil, err
 	}
 	p.noteCustomReads(program)
+	p.readsHeartbeats = p.readsHeartbeats || readsHeartbeats(program)
 	for _, id := range program.Steps {
 		if p.byID[id] == nil {
 			return nil, fmt.Errorf("since(%q): no step is called that", id)

@@ -42,6 +42,7 @@ func (r *run) report() *reports.Report {
 		Trials:       r.judge.Trials(),
 	}
 	r.reportCapacity(report)
+	r.reportSkipping(report)
 	if r.store == nil {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
 	}

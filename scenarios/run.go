@@ -150,6 +150,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	if p.scenario.Spec.Store != nil {
 		r.store = newStoreLoad(r)
 	}
+	r.skipHeartbeats()
 	r.startTraffic()
 	if err := r.observe(); err != nil {
 		r.simulation.Close()

@@ -35,6 +35,11 @@
 // instant. There is no generator state, so adding a component or removing a fault does not change anybody else's random
 // numbers.
 //
+// # Steady periods
+//
+// The owner of a simulation may declare it Steady, so that programs leave out periodic work whose result is known. Every
+// fault calls Disturb before it takes effect, which ends the period and lets the programs resume that work.
+//
 // # Digest, trace, comparison
 //
 // Every step is added to the Digest: its time, its process, and its number. The number represents the event's content:

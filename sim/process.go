@@ -49,7 +49,10 @@ func (p *Process) Wall() Wall { return p.clock.Wall() + Wall(p.skew) }
 
 // SkewWall lets this incarnation of the process see a wall clock that is d ahead of the machine's, or behind if d is
 // negative. Several skews add up.
-func (p *Process) SkewWall(d time.Duration) { p.skew += d }
+func (p *Process) SkewWall(d time.Duration) {
+	p.Disturb()
+	p.skew += d
+}
 
 // Monotonic reads the machine's monotonic clock.
 func (p *Process) Monotonic() Monotonic { return p.clock.Monotonic() }
@@ -111,6 +114,7 @@ func (p *Process) Kill() {
 	if !p.alive || p == p.simulation.world {
 		return
 	}
+	p.Disturb()
 	p.alive, p.paused = false, false
 	p.dropOverdue()
 	p.killTasks()
@@ -139,6 +143,7 @@ func (p *Process) Start() {
 // Pause stops the process, as SIGSTOP does. Its events wait until it resumes.
 func (p *Process) Pause() {
 	if p.alive {
+		p.Disturb()
 		p.paused = true
 	}
 }
@@ -148,6 +153,7 @@ func (p *Process) Resume() {
 	if !p.paused {
 		return
 	}
+	p.Disturb()
 	p.paused = false
 	overdue := p.overdue
 	p.overdue = nil

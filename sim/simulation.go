@@ -111,6 +111,7 @@ type Simulation struct {
 	hunt       *Stream
 	watchdog   watchdog
 	probe      probe
+	steady     steadiness
 }
 
 // New returns an empty simulation at Time 0. Call Close to release it.

@@ -72,16 +72,20 @@ func (c *Clock) Wall() Wall {
 }
 
 // SetOffset sets the wall clock d ahead of the true time, or behind it if d is negative. Drift adds to the offset.
-func (c *Clock) SetOffset(d time.Duration) { c.offset = d }
+func (c *Clock) SetOffset(d time.Duration) { c.Step(d - c.offset) }
 
 // Step moves the wall clock by d at once, as ntpd or chrony may do.
-func (c *Clock) Step(d time.Duration) { c.offset += d }
+func (c *Clock) Step(d time.Duration) {
+	c.simulation.Disturb()
+	c.offset += d
+}
 
 // Offset returns the total adjustment of the wall clock.
 func (c *Clock) Offset() time.Duration { return c.offset }
 
 // SetDrift makes both clocks run fast by partsPerMillion from now on. Timers that are already armed do not move.
 func (c *Clock) SetDrift(partsPerMillion int64) {
+	c.simulation.Disturb()
 	c.baseMonotonic, c.baseTime = c.Monotonic(), c.simulation.now
 	c.driftPPM = partsPerMillion
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
+	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 )
 
@@ -26,6 +27,16 @@ type endpointReconciler struct {
 	server *Server
 	write  storage.Write
 	ips    []string
+	// last is the previous run that was not left out in a steady period. found are the objects that this run found as it wants them.
+	last  *endpointReconciler
+	found []api.Object
+}
+
+// isCurrent reports whether the run had nothing to change, and the objects are still the same.
+func (r *endpointReconciler) isCurrent() bool {
+	const objects = 2
+	return r != nil && len(r.found) == objects &&
+		!slices.ContainsFunc(r.found, func(o api.Object) bool { return r.server.Get(api.ResourceOf(o), "default", "kubernetes") != o })
 }
 
 func startEndpoints(s *Server) {
@@ -40,7 +51,13 @@ func (r *endpointReconciler) run() {
 	s := r.server
 	// Schedule the next run with a new reconciler, because a slow store may keep this one busy for longer than a
 	// period.
-	s.process.At(endpointsPeriod, 0, s.kinds.endpoints, 0, &endpointReconciler{server: s})
+	next := &endpointReconciler{server: s}
+	s.process.At(endpointsPeriod, 0, s.kinds.endpoints, 0, next)
+	if r.last.isCurrent() && etcd.KeepKey(s.process, leasePrefix+s.config.AdvertiseIP) {
+		next.last = r.last
+		return
+	}
+	next.last, r.last = r, nil
 	r.write = storage.Write{Store: s.store, Key: leasePrefix + s.config.AdvertiseIP, Decider: r}
 	s.store.Get(r.write.Key, func(obj api.Object, _ int64, err error) {
 		if err != nil {
@@ -120,6 +137,7 @@ func (r *endpointReconciler) reconcile(resource *api.Resource, want api.Object) 
 	request := &api.Request{Verb: api.VerbCreate, Resource: resource, Namespace: "default", Object: want}
 	switch {
 	case have != nil && sameEndpoints(have, want):
+		r.found = append(r.found, have)
 		return
 	case have != nil:
 		request.Verb, request.Name = api.VerbUpdate, "kubernetes"

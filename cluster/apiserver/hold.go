@@ -9,6 +9,7 @@ import (
 // Reads that accept any cached state return old objects then, and watches are silent. Consistent reads wait for the cache in
 // vain, and read from the store after that. A restart ends it, because a new server fills its caches anew.
 func (s *Server) HoldCaches() (release func()) {
+	s.process.Disturb()
 	s.holds++
 	incarnation := s.process.Incarnation()
 	return func() {

@@ -230,6 +230,18 @@ func (w *watching) Pending() {
 	}
 }
 
+// SkipsBookmark reports whether a periodic bookmark is left out. In a steady period, a client can resume from an older revision just as
+// well, if the resource has not changed and no server has restarted since.
+func (w *watching) SkipsBookmark(changed bool) bool {
+	p := w.server.process
+	if !p.Steady() {
+		return false
+	}
+	w.stream.NoteSent(0)
+	const bookmarked = 2 * time.Minute // By then every watch has had a bookmark after the last disturbance.
+	return !changed && p.Undisturbed() > bookmarked
+}
+
 // Ended implements watchcache.Sink: the cache is being refilled.
 func (w *watching) Ended() {
 	refilled.Reach(w.server.process)

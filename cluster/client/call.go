@@ -39,6 +39,7 @@ type call struct {
 	cause    sim.Cause
 
 	response *api.Response // while it is being decoded
+	skipped  bool          // whether the request was left out in a steady period
 }
 
 // Do sends a request and parks the task until it is answered. Errors are *apierrors.StatusError, one of the network's,
@@ -114,6 +115,9 @@ func (s *call) granted() {
 	s.client.process.Because(s.cause)
 	if s.attempts == 0 {
 		s.deadline = now.Add(s.client.config.Timeout)
+		if s.client.process.Steady() && s.skip() {
+			return
+		}
 		s.log()
 	}
 
@@ -193,6 +197,9 @@ func retryDue(_ uint64, ref any) {
 }
 
 func (s *call) finish(response *api.Response, err error) {
+	if !s.skipped {
+		response = s.conclude(response, err)
+	}
 	s.logOutcome(response, err)
 	s.client.metrics.finished(s.request.Verb, s.client.process.Monotonic().Sub(s.started))
 	if warn := s.client.config.Warn; warn != nil && response != nil {

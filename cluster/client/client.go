@@ -44,6 +44,10 @@ type Client struct {
 	metrics *clientMetrics
 	faults  *faults
 	free    []*call
+
+	incarnation uint32
+	heartbeats  *Heartbeats
+	pulse       pulse
 }
 
 // kinds are the client's events.
@@ -77,6 +81,8 @@ func New(p *host.Process, c Config) *Client {
 		},
 		metrics: newClientMetrics(p, c),
 		faults:  faultsOf(p),
+
+		incarnation: p.Incarnation(), heartbeats: HeartbeatsOf(p.Process),
 	}
 }
 

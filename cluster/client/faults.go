@@ -41,9 +41,9 @@ func faultsOf(p *host.Process) *faults {
 func OnWrite(p *host.Process, f func(r *api.Request)) (remove func()) {
 	on, listener := faultsOf(p), &f
 	on.written = append(on.written, listener)
-	return func() {
+	return disturbing(p, func() {
 		on.written = slices.DeleteFunc(slices.Clone(on.written), func(l *func(*api.Request)) bool { return l == listener })
-	}
+	})
 }
 
 // wrote tells of a write that has succeeded. It reports whether that has ended the process.
@@ -76,14 +76,14 @@ func (f *WatchFault) Changes() int64 { return f.changes }
 func HoldWatches(p *host.Process, f *WatchFault) (lift func()) {
 	on := faultsOf(p)
 	on.watches = append(on.watches, f)
-	return func() {
+	return disturbing(p, func() {
 		on.watches = slices.DeleteFunc(slices.Clone(on.watches), func(other *WatchFault) bool { return other == f })
 		on.each(nil, func(r *reflector) {
 			if w := r.stream; w != nil && w.held != nil && w.held.fault == f {
 				w.release(w.held)
 			}
 		})
-	}
+	})
 }
 
 // Unseen lists the resources about whose changes a running process has not been told, because a fault holds them back for at least the given
@@ -137,6 +137,7 @@ func (f *faults) each(resources []*api.Resource, fn func(r *reflector)) {
 	if !f.process.IsUp() {
 		return
 	}
+	f.process.Disturb()
 	f.process.After(0, func() {
 		for _, r := range slices.Clone(f.reflectors) {
 			if r.state != stateStopped && isAmong(r.informer.resource, resources) {

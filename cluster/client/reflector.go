@@ -80,6 +80,9 @@ func (r *reflector) start() {
 	r.bugs = plantedIn(r.client.process)
 	r.faults = faultsOf(r.client.process)
 	r.faults.started(r)
+	if h := r.client.heartbeats; r.informer.resource == api.Leases {
+		h.watchers = append(h.watchers, r)
+	}
 	r.listAndWatch()
 }
 
@@ -237,6 +240,7 @@ func (r *reflector) afterBackoff(next func()) {
 
 // after does next when d has passed, unless the reflector is stopped meanwhile.
 func (r *reflector) after(d time.Duration, next func()) {
+	r.client.process.Disturb()
 	r.next = next
 	r.timer = r.client.process.At(d, 0, r.delay, 0, r)
 }

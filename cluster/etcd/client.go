@@ -56,6 +56,7 @@ func NewClient(p *host.Process, n *network.Network, endpoints []network.Address)
 	for _, a := range endpoints {
 		c.ends = append(c.ends, &endpoint{conn: n.DialWith(p, a, network.EtcdClient())})
 	}
+	clientsOf(p)[p] = c
 	return c
 }
 

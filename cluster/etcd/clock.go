@@ -12,19 +12,20 @@ import (
 // electionClock determines when a member campaigns and sends heartbeats. raft's election timeout uses a global random
 // source, so it is never allowed to expire. Instead, every member except the leader has a deadline with jitter from the
 // simulation's random stream. It is drawn again for each term and role, and extended by each message from the leader.
-// Ticks that raft would have counted in the meantime are added before it needs them, so that an idle follower needs no
-// timer for ticks.
+// Only the leader ticks.
 type electionClock struct {
 	heartbeat time.Duration
 	ticks     int
 	timeout   time.Duration
-	// contact is when the last message from the leader arrived. lastTick is the time up to which raft has counted
-	// ticks.
+	// contact is when the last message from the leader arrived. lastTick is the time of a tick; a follower's ticks
+	// would follow it at regular intervals.
 	contact, lastTick sim.Monotonic
 	// elected is when the current leader became known.
 	elected sim.Monotonic
 	timer   sim.Timer
 	ticking bool
+	// unsent counts the heartbeats that raft has produced for past ticks.
+	unsent int
 }
 
 // Purposes of a member's random stream.
@@ -70,7 +71,6 @@ func electionDue(_ uint64, ref any) {
 	}
 	c.drawAnew(m)
 	c.arm(m, c.timeout)
-	c.catchUp(m)
 	if err := m.node.Campaign(); err != nil && err != raft.ErrProposalDropped {
 		panic("etcd: campaigning: " + err.Error())
 	}
@@ -87,35 +87,27 @@ func (c *electionClock) heard(m *Member, message *raftpb.Message) {
 	}
 }
 
-// catchUp adds the ticks since the last call, for members without a timer for ticks.
-func (c *electionClock) catchUp(m *Member) {
-	if c.ticking {
-		return
-	}
-	due := int(m.process.Monotonic().Sub(c.lastTick) / c.heartbeat)
-	if due <= 0 {
-		return
-	}
-	c.lastTick = c.lastTick.Add(time.Duration(due) * c.heartbeat)
-	for range min(due, 2*c.ticks) { // More ticks have no effect, because raft only checks whether an election timeout has passed.
-		m.tickRaft()
-	}
-}
+// transferContext marks a request for a vote that a follower must not ignore, although it has a leader (raft.go: campaignTransfer).
+const transferContext = "CampaignTransfer"
 
-// tickRaft advances raft's clock by one tick. Nothing else may do so. If a member that is not the leader ticks, raft
-// compares the elapsed time with its own random timeout, so only a leader may tick. The decision uses raft's own state,
-// because m.role may be outdated while the disk is busy.
-func (m *Member) tickRaft() {
-	if m.node.BasicStatus().RaftState == raft.StateLeader {
-		m.node.Tick()
-	} else {
-		m.node.TickQuiesced()
+// admitVote makes raft consider a request for a vote if the leader has been silent for an election timeout. raft would know that from
+// its ticks, but a member that is not the leader must not tick: raft would then campaign after its own random timeout. The decision uses
+// raft's own state, because m.role may be outdated while the disk is busy.
+func (c *electionClock) admitVote(m *Member, message *raftpb.Message) *raftpb.Message {
+	if message.Type != raftpb.MsgVote && message.Type != raftpb.MsgPreVote || m.node.BasicStatus().RaftState != raft.StateFollower {
+		return message
 	}
+	if m.process.Monotonic().Sub(c.lastTick)/c.heartbeat-c.contact.Sub(c.lastTick)/c.heartbeat < time.Duration(c.ticks) {
+		return message
+	}
+	forced := *message
+	forced.Context = []byte(transferContext)
+	return &forced
 }
 
 // startTicking starts a leader's heartbeats.
 func (c *electionClock) startTicking(m *Member) {
-	c.ticking = true
+	c.ticking, c.lastTick = true, m.process.Monotonic()
 	m.process.Cancel(c.timer)
 	c.timer = m.process.At(c.heartbeat, 0, m.kinds.tick, 0, m)
 }
@@ -133,7 +125,10 @@ func tick(_ uint64, ref any) {
 		return
 	}
 	c.timer = m.process.At(c.heartbeat, 0, m.kinds.tick, 0, m)
-	m.tickRaft()
+	c.lastTick = m.process.Monotonic()
+	if m.node.BasicStatus().RaftState == raft.StateLeader {
+		m.node.Tick()
+	}
 	m.run()
 }
 

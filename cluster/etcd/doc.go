@@ -31,6 +31,7 @@
 //	read        linearizable reads
 //	peers       raft's messages on the network
 //	quiet       acknowledgements that can be omitted
+//	steady      heartbeats that can be omitted
 //	recover     start from existing data; bootstrap: start with an empty disk
 //	snapshot    snapshots: on disk, and for followers that are too far behind
 //	membership  membership changes

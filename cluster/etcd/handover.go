@@ -75,6 +75,7 @@ func (m *Member) moveLeader(r *MoveLeaderRequest, call *network.ServerCall) {
 // Shutdown stops the member gracefully, as after SIGTERM. A leader first transfers the leadership to the voting member
 // with the longest connection. done, which may be nil, is called before the process ends.
 func (m *Member) Shutdown(done func()) {
+	m.process.Disturb()
 	leave := func(bool) {
 		m.stopped = true
 		if done != nil {

@@ -263,6 +263,7 @@ func (m *Member) learnRole(rd *raft.Ready) {
 	if rd.SoftState == nil {
 		return
 	}
+	m.process.Disturb()
 	before, leaderBefore := m.role, m.leader
 	m.role, m.leader = rd.RaftState, rd.Lead
 	if before != m.role {
@@ -313,6 +314,7 @@ func (m *Member) fail(err error) {
 	if m.stopped {
 		return
 	}
+	m.process.Disturb()
 	m.stopped, m.failure = true, err
 	if m.config.Exit != nil {
 		m.config.Exit(err)

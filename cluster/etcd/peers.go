@@ -90,6 +90,7 @@ func (m *Member) connectedFor(id uint64) time.Duration {
 
 // send sends raft's messages. Of several acknowledgements, it sends only the last one.
 func (m *Member) send(messages []raftpb.Message) {
+	m.clock.dropReplayed(messages)
 	acknowledged := false
 	for i := len(messages) - 1; i >= 0; i-- {
 		if messages[i].Type == raftpb.MsgAppResp {
@@ -230,8 +231,7 @@ func (m *Member) receive(sender Peer, message *raftpb.Message, commit bool) {
 	if p := m.peers[message.From]; p != nil {
 		p.quiet.hears(message, commit)
 	}
-	m.clock.catchUp(m)
-	if err := m.step(message); err != nil {
+	if err := m.step(m.clock.admitVote(m, message)); err != nil {
 		m.fail(err)
 		return
 	}

@@ -92,6 +92,7 @@ func (s clientService) ServeCall(c *network.ServerCall) {
 }
 
 func (m *Member) serveMaintenance(c *network.ServerCall) {
+	m.process.Disturb()
 	switch r := c.Payload().(type) {
 	case *MemberAddRequest, *MemberRemoveRequest, *MemberPromoteRequest:
 		m.changeMembers(c)

@@ -27,8 +27,12 @@ type session struct {
 	watcher *watch.Watcher
 	// progressEvery is the interval between progress notifications.
 	progressEvery time.Duration
-	reason        error
-	over          bool
+	// steady means that progress is the timer for the next one in a steady period. progressAt is the time of the last one.
+	steady     bool
+	progress   sim.Timer
+	progressAt sim.Monotonic
+	reason     error
+	over       bool
 }
 
 // progressRequest is a client's request for a progress notification.
@@ -117,6 +121,10 @@ func (s *session) armProgress() {
 func progressDue(_ uint64, ref any) {
 	s := ref.(*session)
 	if s.over || s.member.stopped {
+		return
+	}
+	if s.member.process.Steady() {
+		s.steadyProgress()
 		return
 	}
 	s.member.hub.ProgressTick(s.watcher)

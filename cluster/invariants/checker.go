@@ -33,6 +33,8 @@ type Config struct {
 	Incarnation func(node string) uint32
 	// Following returns the API servers that work and take their caches of a resource for up to date.
 	Following func(r *api.Resource) []Follower
+	// SkippedRenewal returns when the last renewal after a version of a Lease was left out in a steady period, or 0. It may be nil.
+	SkippedRenewal func(api.Object) sim.Time
 	// Unfiltered means that the scheduler's configuration may disable plugins that check whether a pod can run on a
 	// node.
 	Unfiltered bool
@@ -65,9 +67,10 @@ func (v *Violation) Message() string { return fmt.Sprintf("broken: %s: %s", v.Ch
 
 // Checker checks all invariants after every commit in etcd.
 type Checker struct {
-	config Config
-	now    sim.Time
-	author *api.Author // of the current commit; nil if unknown
+	config  Config
+	now     sim.Time
+	author  *api.Author // of the current commit; nil if unknown
+	renewer api.Author  // of the last call of Renewed
 	// handlers contains the functions to call for changes of built-in resources, by resource ID. custom contains those
 	// for all other resources.
 	handlers [][]func(old, new api.Object)
@@ -108,7 +111,7 @@ func New(c Config) *Checker {
 
 func (c *Checker) reset() {
 	c.handlers, c.custom = make([][]func(old, new api.Object), len(api.Resources())), nil
-	c.writes, c.lost = writeTimes{keep: max(maxMarks, int(2*c.patience()/markEvery))}, map[string]sim.Time{}
+	c.writes, c.lost = writeTimes{skipped: c.config.SkippedRenewal, keep: max(maxMarks, int(2*c.patience()/markEvery))}, map[string]sim.Time{}
 	c.managers = leadership{late: lateAfter(&c.config.ControllerManager.LeaderElection), held: c.managers.held, deposed: map[string]sim.Time{}}
 	c.schedulers = leadership{late: lateAfter(&c.config.Scheduler.LeaderElection), held: c.schedulers.held, deposed: map[string]sim.Time{}}
 	c.rollouts, c.deadlines, c.refusals, c.starts = nil, nil, nil, nil
@@ -146,7 +149,20 @@ func (c *Checker) Commit(revision int64, now sim.Time, author any) {
 	c.now = now
 	c.author, _ = author.(*api.Author)
 	c.writes.note(revision, now)
-	if now.Sub(c.sampled) >= sampleEvery {
+	c.advance()
+}
+
+// Renewed handles a renewal of a Lease that was left out in a steady period, and so has no revision of its own.
+func (c *Checker) Renewed(now sim.Time, by *api.User, old, new api.Object) {
+	c.renewer = api.Author{User: by, Verb: api.VerbUpdate}
+	c.now, c.author = now, &c.renewer
+	c.advance()
+	c.Change(api.Leases, old, new)
+}
+
+// advance does what is due by now.
+func (c *Checker) advance() {
+	if c.now.Sub(c.sampled) >= sampleEvery {
 		c.sample()
 	}
 	if len(c.deadlines) > 0 {
@@ -183,6 +199,9 @@ func (c *Checker) ClockOff() (end func()) {
 	c.clocksOff++
 	return func() { c.clocksOff-- }
 }
+
+// ClocksOff reports whether a fault has set any clock wrong.
+func (c *Checker) ClocksOff() bool { return c.clocksOff > 0 }
 
 // Refused records that the API server refused a write because the object is invalid.
 func (c *Checker) Refused(r *api.Request, err error) {

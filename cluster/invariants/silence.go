@@ -25,9 +25,15 @@ func checkSilence(c *Checker, broken report) {
 	latest, setBack := map[string]time.Time{}, map[string]sim.Time{}
 	renewed, resumed := map[string]sim.Time{}, map[string]sim.Time{}
 	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter))
-	on(c, api.Leases, func(_, new *coordinationv1.Lease) {
+	on(c, api.Leases, func(old, new *coordinationv1.Lease) {
 		if new == nil || new.Namespace != corev1.NamespaceNodeLease || new.Spec.RenewTime == nil {
 			return
+		}
+		if old != nil && c.writes.skippedAfter(old) > renewed[new.Name] {
+			renewed[new.Name] = c.writes.skippedAfter(old)
+			if at := old.Spec.RenewTime.Time; at.After(latest[new.Name]) {
+				latest[new.Name] = at
+			}
 		}
 		if last, was := renewed[new.Name]; was && c.now.Sub(last) > surelySeen {
 			resumed[new.Name] = c.now

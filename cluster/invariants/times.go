@@ -18,6 +18,8 @@ type writeTimes struct {
 	marks []writeTime
 	// keep is the maximum number of marks; 0 means maxMarks.
 	keep int
+	// skipped is Config.SkippedRenewal.
+	skipped func(api.Object) sim.Time
 }
 
 type writeTime struct {
@@ -42,8 +44,19 @@ func (w *writeTimes) note(revision int64, now sim.Time) {
 	w.marks = append(w.marks, writeTime{revision, now})
 }
 
+// skippedAfter returns when the last renewal after a version of a Lease was left out, or 0.
+func (w *writeTimes) skippedAfter(o api.Object) sim.Time {
+	if w.skipped == nil {
+		return 0
+	}
+	return w.skipped(o)
+}
+
 // writtenAfter reports whether an object was certainly written after a time. It returns false if the time is unknown.
 func (w *writeTimes) writtenAfter(o api.Object, t sim.Time) bool {
+	if at := w.skippedAfter(o); at > 0 {
+		return at > t
+	}
 	revision := int64(api.ParseRV(api.Meta(o).ResourceVersion))
 	i := sort.Search(len(w.marks), func(i int) bool { return w.marks[i].revision > revision }) - 1
 	return i >= 0 && w.marks[i].at > t

@@ -27,12 +27,14 @@ type leaseKeeper struct {
 	holder  string
 	tries   int
 	backoff time.Duration
+	beat    *client.Heartbeat
 	answer  func(*api.Response, error) // the method value renewed, allocated once
 }
 
 func (l *leaseKeeper) start(k *Kubelet) {
 	*l = leaseKeeper{kubelet: k, seconds: int32(k.settings.NodeLease / time.Second), holder: k.config.NodeName}
 	l.answer = l.renewed
+	l.beat = client.HeartbeatsOf(k.process.Process).Of(corev1.NamespaceNodeLease, l.holder)
 	l.sync()
 }
 
@@ -42,6 +44,10 @@ func leaseDue(_ uint64, ref any) { ref.(*Kubelet).lease.sync() }
 func (l *leaseKeeper) sync() {
 	l.tries = 0
 	if l.latest != nil {
+		if took, ok := l.beat.Repeat(l.kubelet.process.Wall()); ok {
+			l.restAfter(took)
+			return
+		}
 		l.renew()
 		return
 	}
@@ -50,9 +56,11 @@ func (l *leaseKeeper) sync() {
 }
 
 // rest schedules the next renewal.
-func (l *leaseKeeper) rest() {
+func (l *leaseKeeper) rest() { l.restAfter(0) }
+
+func (l *leaseKeeper) restAfter(answer time.Duration) {
 	k := l.kubelet
-	k.process.At(k.jittered(purposeHeartbeat, k.settings.LeaseRenewal(), heartbeatJitterPart), 0, k.kinds.lease, 0, k)
+	k.process.At(answer+k.jittered(purposeHeartbeat, k.settings.LeaseRenewal(), heartbeatJitterPart), 0, k.kinds.lease, 0, k)
 }
 
 // renewal is a request and its body in a single allocation. It does not include the renewal time, because etcd retains

@@ -47,9 +47,10 @@ type nodeKeeper struct {
 	checking    bool
 	cordoned    bool
 	known       bool // whether the informer has seen the node
-	fastDone    bool
-	fastSince   moment
-	tries       int
+	// fastWaits means that the fast checks pause until the node or the runtime changes.
+	fastWaits bool
+	fastSince moment
+	tries     int
 }
 
 // prepare computes the data that never changes. Admission needs it before the node is registered.
@@ -212,6 +213,7 @@ func (k *Kubelet) runtimeChanged() {
 		n.runtimeSeen = max(n.runtimeSeen, k.lastTick(runtimePeriod))
 	}
 	n.planCheck()
+	n.resumeFast()
 }
 
 // imagesChanged is called after an image has been pulled.
@@ -225,15 +227,23 @@ func (n *nodeKeeper) imagesChanged() {
 func (n *nodeKeeper) fast() {
 	k := n.kubelet
 	if k.now().Sub(n.fastSince) >= fastStatusLimit {
-		n.fastDone = true
 		return
 	}
 	o, ok := k.informers.node.Get("", k.config.NodeName)
 	if ok && n.fastStep(o.(*corev1.Node)) {
-		n.fastDone = true
 		return
 	}
-	k.process.After(fastStatusPeriod, n.fast)
+	if n.fastWaits = !ok || !n.network && k.runtime.Up(); !n.fastWaits {
+		k.process.After(fastStatusPeriod, n.fast)
+	}
+}
+
+// resumeFast schedules the next of the fast checks, if they pause.
+func (n *nodeKeeper) resumeFast() {
+	if k := n.kubelet; n.fastWaits {
+		n.fastWaits = false
+		k.process.After(fastStatusPeriod-k.now().Sub(n.fastSince)%fastStatusPeriod, n.fast)
+	}
 }
 
 func (n *nodeKeeper) fastStep(node *corev1.Node) bool {
@@ -388,6 +398,7 @@ func ownedByKubelet(t corev1.NodeConditionType) bool {
 // nodeSeen is called for every version of the node.
 func (k *Kubelet) nodeSeen(node *corev1.Node) {
 	n := &k.node
+	n.resumeFast()
 	if !n.known {
 		n.known = true
 		k.mirrorAll()

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"sync"
 )
@@ -51,6 +52,12 @@ func readVersion() (version string, exact bool) {
 	return version, exact
 }
 
+// The go command writes a build ID, which contains a hash of the whole program, near the start of the file.
+const (
+	buildID   = `(Go build ID: "|Go\x00\x00)[\w-]{20}(/[\w-]{20}){3}`
+	headBytes = 32 << 10
+)
+
 // checksum returns a random text if the program cannot be read, so that the build is equal to no other.
 func checksum() string {
 	path, err := os.Executable()
@@ -63,6 +70,9 @@ func checksum() string {
 	}
 	defer file.Close()
 	sum := crc32.NewIEEE()
+	if head, err := io.ReadAll(io.TeeReader(io.LimitReader(file, headBytes), sum)); err == nil && regexp.MustCompile(buildID).Match(head) {
+		return fmt.Sprintf("%08x", sum.Sum32())
+	}
 	if _, err := io.Copy(sum, file); err != nil {
 		return rand.Text()
 	}

@@ -72,7 +72,7 @@ func (t *Tracker) stopped(c *component) cause {
 			working++
 		}
 	}
-	silent := t.simulation.Now().Sub(t.renewed[c.lease])
+	silent := t.simulation.Now().Sub(max(t.renewed[c.lease], t.cluster.SkippedRenewal(c.lease)))
 	switch {
 	case working < c.needed:
 		return causef("NotRunning", "%d of %d processes were running", working, len(c.processes))

@@ -55,6 +55,8 @@ type Spec struct {
 	StartTime  Timestamp `json:"startTime,omitempty" jsonschema_description:"wall time at virtual time 0, RFC 3339"`
 	Seeds      Seeds     `json:"seeds,omitempty" jsonschema_description:"a number, a range 1-20, or a list 1-3,7: all must hold"`
 	Mode       string    `json:"mode,omitempty" jsonschema:"enum=benchmark,enum=hunt" jsonschema_description:"the same as the flag --mode: in mode hunt, simultaneous events happen in random order, and some work is late"`
+	// AllHeartbeats is the same as the flag --all-heartbeats.
+	AllHeartbeats bool `json:"allHeartbeats,omitempty" jsonschema_description:"simulate every renewal of a Lease and every heartbeat of etcd, also while the cluster is healthy and idle"`
 	// Rare are rare events that are switched on.
 	Rare []string `json:"rare,omitempty" jsonschema_description:"things that components may do and hardly ever do, switched on in this run; fauxkube list rare has them all"`
 	// Bugs are known bugs that are planted.

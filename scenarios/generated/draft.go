@@ -76,6 +76,7 @@ func Draw(t *rapid.T) Case {
 	if d.rarely() {
 		d.spec.Mode = pick(d, sim.Benchmark.String(), sim.Hunt.String())
 	}
+	d.spec.AllHeartbeats = d.rarely()
 	if !d.store && d.rarely() {
 		d.spec.Rare = []string{pick(d, rare.Events()...).Name}
 	}

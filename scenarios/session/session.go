@@ -37,6 +37,7 @@ type Session struct {
 
 // Open connects clients to a run's cluster, through a process on the operator's workstation. The run must have come to its steps.
 func Open(run *scenarios.Execution) (*Session, error) {
+	run.Simulation().DisturbUntil() // Clients may watch Leases or read metrics, so no heartbeat is left out from now on.
 	c := run.Cluster()
 	if c.Kubectl() == nil {
 		return nil, errors.New("this scenario runs the store alone: there is no API server to ask")

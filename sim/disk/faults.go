@@ -17,8 +17,20 @@ type faults struct {
 	stalledUntil sim.Time
 }
 
+// newFault returns the faults in order to change them, which is a disturbance.
+func (d *Disk) newFault() *faults {
+	d.simulation.Disturb()
+	return &d.faults
+}
+
+// Healthy reports whether no fault can make a write or a sync slow, fail or lose data.
+func (d *Disk) Healthy() bool {
+	f := &d.faults
+	return f.slow == nil && !f.full && f.failing == 0 && f.damaging == 0 && !f.lying && f.stalledUntil <= d.simulation.Now() && d.config.CapacityBytes == 0
+}
+
 // SlowSync adds a sample of extra to the latency of every sync from now on; nil ends the fault.
-func (d *Disk) SlowSync(extra sim.Distribution) { d.faults.slow = extra }
+func (d *Disk) SlowSync(extra sim.Distribution) { d.newFault().slow = extra }
 
 // Stall stops the disk for the given time or until Unstall. Current and queued requests continue afterwards.
 // Overlapping stalls end with the last one.
@@ -29,7 +41,7 @@ func (d *Disk) Stall(span time.Duration) {
 	if until <= from {
 		return
 	}
-	d.faults.stalledUntil = until
+	d.newFault().stalledUntil = until
 	d.postpone(until.Sub(from))
 	d.busyUntil = max(d.busyUntil, now).Add(until.Sub(from))
 }
@@ -47,25 +59,28 @@ func (d *Disk) Unstall() {
 }
 
 // SetFull makes every write that would grow a file fail with ErrNoSpace, regardless of the capacity.
-func (d *Disk) SetFull(full bool) { d.faults.full = full }
+func (d *Disk) SetFull(full bool) { d.newFault().full = full }
 
 // SetCapacity changes the limit on the total size of all files; 0 means no limit.
-func (d *Disk) SetCapacity(bytes int64) { d.config.CapacityBytes = bytes }
+func (d *Disk) SetCapacity(bytes int64) {
+	d.simulation.Disturb()
+	d.config.CapacityBytes = bytes
+}
 
 // FailSync makes syncs requested from now on fail with ErrIO. Their data is not written by later syncs either.
 func (d *Disk) FailSync(failing bool) {
-	d.faults.failing = 0
+	d.newFault().failing = 0
 	if failing {
 		d.faults.failing = million
 	}
 }
 
 // FailSomeSyncs is like FailSync for a random part of the syncs, in millionths.
-func (d *Disk) FailSomeSyncs(partsPerMillion uint32) { d.faults.failing = partsPerMillion }
+func (d *Disk) FailSomeSyncs(partsPerMillion uint32) { d.newFault().failing = partsPerMillion }
 
 // DamageWrites makes a random part of the writes from now on, in millionths, store wrong data. Their checksums fail when
 // they are read.
-func (d *Disk) DamageWrites(partsPerMillion uint32) { d.faults.damaging = partsPerMillion }
+func (d *Disk) DamageWrites(partsPerMillion uint32) { d.newFault().damaging = partsPerMillion }
 
 const million = 1_000_000
 
@@ -76,7 +91,7 @@ func (d *Disk) happens(p sim.Purpose, partsPerMillion uint32) bool {
 
 // LoseSync makes syncs requested from now on succeed without making data durable, like a disk that ignores flushes of
 // its volatile cache. The next sync after the fault ends makes that data durable too.
-func (d *Disk) LoseSync(lying bool) { d.faults.lying = lying }
+func (d *Disk) LoseSync(lying bool) { d.newFault().lying = lying }
 
 // TearNext makes the next crash interrupt each file's first unsynced write, possibly within a sector, as a disk without
 // power-loss protection may do. Later writes are lost.

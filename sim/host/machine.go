@@ -141,6 +141,7 @@ func (m *Machine) Crash() {
 	if !m.up {
 		return
 	}
+	m.simulation.Disturb()
 	m.up, m.paused, m.stopping = false, false, nil
 	m.log("lost power")
 	m.cpu.clear()
@@ -226,6 +227,7 @@ func (m *Machine) SetSpeed(permille int) {
 	if permille <= 0 {
 		panic(fmt.Sprintf("host: machine %s cannot run at %d permille", m.config.Name, permille))
 	}
+	m.simulation.Disturb()
 	m.cpu.setSpeed(int64(permille))
 	for _, o := range m.observers {
 		if o, ok := o.(SpeedObserver); ok {

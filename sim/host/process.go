@@ -93,6 +93,7 @@ func (p *Process) crash() {
 	if !p.IsUp() {
 		return
 	}
+	p.Disturb()
 	p.machine.cpu.drop(p)
 	p.machine.log(p.program + " was killed")
 	for _, o := range p.machine.observers {

@@ -96,6 +96,6 @@ func (p *path) overflows(now sim.Time, size int64) bool {
 	if c.QueueBytes == 0 {
 		return false
 	}
-	waiting := max(p.busyUntil.Sub(now), 0).Nanoseconds() * 1000 / p.picosPerByte
+	waiting := max(p.busyUntil.Sub(now), 0).Nanoseconds() * 1000 / max(p.picosPerByte, 1)
 	return p.isTooLarge(size) || waiting+size > c.QueueBytes
 }

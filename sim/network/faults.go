@@ -69,6 +69,7 @@ func (n *Network) Degrade(a, b Selector, d Direction, effect PathConfig) FaultID
 }
 
 func (n *Network) inject(f *fault) FaultID {
+	n.simulation.Disturb()
 	f.id = FaultID(len(n.injected) + 1)
 	n.faults, n.injected = append(n.faults, f), append(n.injected, f)
 	n.refreshAll()
@@ -102,6 +103,7 @@ func (n *Network) HealAll() {
 // SetPath overrides the network's configuration for the paths from one set of machines to another, in that direction
 // only. If several settings cover a path, the latest applies.
 func (n *Network) SetPath(from, to Selector, c PathConfig) {
+	n.simulation.Disturb()
 	n.settings = append(n.settings, pathSetting{from: from, to: to, config: c})
 	n.refreshAll()
 }
@@ -111,6 +113,8 @@ func (n *Network) SetPath(from, to Selector, c PathConfig) {
 func (n *Network) Clog(a, b Selector, d Direction, span time.Duration) {
 	f := &fault{a: a, b: b, direction: d}
 	until := n.simulation.Now().Add(span)
+	n.simulation.Disturb()
+	n.cloggedUntil = max(n.cloggedUntil, until)
 	for _, p := range n.paths {
 		if f.covers(p) {
 			p.cloggedUntil = max(p.cloggedUntil, until)
@@ -122,6 +126,7 @@ func (n *Network) Clog(a, b Selector, d Direction, span time.Duration) {
 
 // Corrupt makes every connection between a and b fail once, as a damaged segment does: both sides see a reset.
 func (n *Network) Corrupt(a, b Selector) {
+	n.simulation.Disturb()
 	f := &fault{a: a, b: b}
 	for _, p := range n.paths {
 		if !f.covers(p) {
@@ -194,7 +199,7 @@ func (n *Network) fillIn(p *path) {
 
 // setRate computes how long bytes take.
 func (p *path) setRate() {
-	p.picosPerByte = max(1_000_000_000_000/p.config.BytesPerSecond, 1)
+	p.picosPerByte = 1_000_000_000_000 / p.config.BytesPerSecond
 	p.burst = time.Duration(p.config.BurstBytes * 1_000_000_000 / p.config.BytesPerSecond)
 }
 

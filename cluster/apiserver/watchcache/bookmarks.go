@@ -63,7 +63,9 @@ func (c *Cache) Bookmark(now int64) {
 			if w.ended {
 				continue
 			}
-			w.bookmark(c.revision)
+			if !w.skipsBookmark() {
+				w.bookmark(c.revision)
+			}
 			c.bookmarks.schedule(w, now)
 		}
 	}
@@ -80,6 +82,18 @@ func (w *Watcher) bookmark(revision uint64) {
 		w.queueBookmark(revision)
 		w.queued(was)
 	}
+}
+
+// idleSink is a Sink that may leave out a bookmark if the resource has not changed since the last one.
+type idleSink interface{ SkipsBookmark(changed bool) bool }
+
+func (w *Watcher) skipsBookmark() bool {
+	s, ok := w.sink.(idleSink)
+	if ok && w.anyBookmark && w.annotated && s.SkipsBookmark(w.cache.changed > max(w.after, w.bookmarked)) {
+		return true
+	}
+	w.bookmarked = w.cache.revision
+	return false
 }
 
 // queueBookmark queues a bookmark. The first one of a WatchList has the annotation that marks the end of the initial

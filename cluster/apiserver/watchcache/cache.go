@@ -33,6 +33,7 @@ type Cache struct {
 
 	history      history
 	revision     uint64 // the latest known revision
+	changed      uint64 // of the last change
 	listRevision uint64 // of the last Replace
 	exactFloor   uint64 // the oldest revision for which ListExact works
 
@@ -149,6 +150,7 @@ func (c *Cache) Change(it Item, revision uint64, now int64) {
 		c.refile(place, e.object, it.Object)
 		*e = entry{it.Object, it.Stored, it.Size}
 	}
+	c.changed = revision
 	kept := c.history.append(ch)
 	if c.history.forgot {
 		c.exactFloor = max(c.exactFloor, c.history.slot(c.history.start).revision)

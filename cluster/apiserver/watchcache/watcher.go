@@ -69,8 +69,9 @@ type Watcher struct {
 	bookmarks     bool
 	deadline      int64
 	bookmarkAfter uint64
-	annotated     bool // whether the bookmark that ends the initial events has been queued, or is not needed
-	anyBookmark   bool // whether a bookmark at or after bookmarkAfter has been queued
+	bookmarked    uint64 // the revision when the last periodic bookmark was due
+	annotated     bool   // whether the bookmark that ends the initial events has been queued, or is not needed
+	anyBookmark   bool   // whether a bookmark at or after bookmarkAfter has been queued
 }
 
 // pending is a queued event.

@@ -27,6 +27,7 @@ type Controller struct {
 	draws    *sim.Stream
 
 	nodes, leases, pods *client.Informer
+	heartbeats          *client.Heartbeats
 
 	nodeQueue *client.WorkQueue[string]
 	podQueue  *client.WorkQueue[types.NamespacedName]
@@ -69,6 +70,7 @@ func (c *Controller) Start(env *controller.Env) {
 	c.retry = make(map[string]bool)
 	c.states, c.queues = make(map[string]zoneState), make(map[string]*taintQueue)
 	c.leases = env.Informers.For(api.Leases, client.Options{})
+	c.heartbeats = client.HeartbeatsOf(env.Process.Process)
 	c.pods = env.Informers.For(api.Pods, client.Options{})
 	c.nodes = env.Informers.For(api.Nodes, client.Options{})
 	controller.AddPodIndices(c.pods)
@@ -126,7 +128,7 @@ func (c *Controller) now() clock {
 // lease is the node's Lease as the informer knows it, or nil.
 func (c *Controller) lease(node string) *coordinationv1.Lease {
 	if o, ok := c.leases.Get(corev1.NamespaceNodeLease, node); ok && !c.ignoresLeases {
-		return o.(*coordinationv1.Lease)
+		return c.heartbeats.Renewed(o).(*coordinationv1.Lease)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -26,6 +27,29 @@ type health struct {
 	lease *coordinationv1.Lease
 	// probe is when the node gave its last sign of life.
 	probe sim.Monotonic
+	// beat is set if the last look found the node ready and its Lease renewed. repeated, if not 0, is a later renewal than that in lease.
+	beat     *client.Heartbeat
+	repeated sim.Wall
+}
+
+// isStillWell is a short form of look for a steady period. It returns false if look is needed.
+func (s *Settings) isStillWell(h *health, node *corev1.Node, now sim.Monotonic) bool {
+	if h == nil {
+		return false
+	}
+	if h.beat != nil && h.node == node {
+		if at, ok := h.beat.Repeated(); ok && at >= h.repeated && now.Sub(h.probe) <= s.MonitorGracePeriod {
+			if at != h.repeated {
+				h.repeated, h.probe = at, now
+			}
+			return true
+		}
+	}
+	if h.repeated != 0 {
+		h.lease = client.RenewedAt(h.lease, h.repeated)
+	}
+	h.beat, h.repeated = nil, 0
+	return false
 }
 
 // verdict is the outcome of looking at a node.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -38,14 +39,32 @@ func (c *Controller) monitor(t *sim.Task) {
 	for i, node := range nodes {
 		at := c.placeOf(i, node)
 		old := c.healthAt(i, node.Name)
-		if v := c.settings.look(old, node, c.lease(node.Name), now); c.needsRequests(node, &v) {
+		if c.settings.isStillWell(old, node, now.monotonic) {
+			p.count(at, &verdict{known: true, current: corev1.ConditionTrue})
+			continue
+		}
+		lease := c.lease(node.Name)
+		if v := c.settings.look(old, node, lease, now); c.needsRequests(node, &v) {
 			p.busy = append(p.busy, node)
 		} else {
+			c.followRepeats(&v, lease)
 			p.recordHealth(node, at, old, &v)
 		}
 	}
 	p.handleBusy(t)
 	c.handleDisruption(t, p.zones, nodes)
+}
+
+// followRepeats lets the next passes of a steady period check a ready node with isStillWell.
+func (c *Controller) followRepeats(v *verdict, lease *coordinationv1.Lease) {
+	h := &v.health
+	if !c.env.Process.Steady() || v.current != corev1.ConditionTrue || lease == nil || h.lease == nil {
+		return
+	}
+	beat := c.heartbeats.Of(lease.Namespace, lease.Name)
+	if at, ok := beat.Repeated(); ok && h.lease.Spec.RenewTime.Time.Equal(at.Time().Truncate(time.Microsecond)) {
+		h.beat, h.repeated = beat, at
+	}
 }
 
 // announce records new and deleted nodes.

@@ -38,6 +38,7 @@ type changes struct {
 	instanceTypes        string
 	costTable            string
 	settings             []string
+	allHeartbeats        bool
 }
 
 // words are the flags that say the same.
@@ -45,6 +46,9 @@ func (l changes) words() []string {
 	var words []string
 	if l.cluster != "" {
 		words = append(words, "--cluster", l.cluster)
+	}
+	if l.allHeartbeats {
+		words = append(words, "--all-heartbeats")
 	}
 	if l.skipUnknownKinds {
 		words = append(words, "--skip-unknown-kinds")
@@ -76,6 +80,7 @@ func (l changes) words() []string {
 // addSettings adds the flags --cluster, --set, --instance-types and --cost-table, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	l.addCluster(flags)
+	flags.BoolVar(&l.allHeartbeats, "all-heartbeats", false, "simulate every heartbeat, also while the cluster is healthy and idle; see help heartbeats")
 	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
 	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
 	flags.StringVar(&l.costTable, "cost-table", "", "`FILE` of fauxkube calibrate, in place of the built-in cost table")
@@ -87,6 +92,7 @@ func (l changes) apply(s *scenarios.Scenario) error {
 		s.Spec.Cluster.ControlPlane.External = true
 	}
 	s.Spec.Cluster.CSIDrivers = append(s.Spec.Cluster.CSIDrivers, l.csiDrivers...)
+	s.Spec.AllHeartbeats = s.Spec.AllHeartbeats || l.allHeartbeats
 	var problems []error
 	if l.instanceTypes != "" {
 		problems = append(problems, s.UseInstanceTypes(l.instanceTypes))

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"unsafe"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -50,6 +52,7 @@ func (e *encoder) hash(prefix string, o api.Object) uint64 {
 		e.owners[i].UID = ""
 	}
 	meta.OwnerReferences = e.owners
+	dropReferencedVersions(bare)
 	message, ok := bare.(api.Message)
 	if !ok {
 		panic(fmt.Sprintf("verdict: %T has no encoding", bare))
@@ -75,6 +78,28 @@ func (e *encoder) copy(o api.Object) api.Object {
 		return &e.event
 	}
 	return api.ShallowCopy(o)
+}
+
+// dropReferencedVersions removes the resource versions from the references in a shallow copy of an object.
+func dropReferencedVersions(o api.Object) {
+	without := func(r *corev1.ObjectReference) *corev1.ObjectReference {
+		if r != nil {
+			r = api.Ptr(*r)
+			r.ResourceVersion = ""
+		}
+		return r
+	}
+	switch o := o.(type) {
+	case *corev1.Event:
+		o.InvolvedObject.ResourceVersion, o.Related = "", without(o.Related)
+	case *corev1.PersistentVolume:
+		o.Spec.ClaimRef = without(o.Spec.ClaimRef)
+	case *batchv1.CronJob:
+		o.Status.Active = slices.Clone(o.Status.Active)
+		for i := range o.Status.Active {
+			o.Status.Active[i].ResourceVersion = ""
+		}
+	}
 }
 
 // pairs lists a map as alternating names and values, sorted.

@@ -1,0 +1,249 @@
+package client
+
+import (
+	"maps"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// Heartbeats stands in for the API servers and the store while the simulation is steady. It answers renewals of Leases, and reads of
+// candidates for leader, after the time that the client's last real one took. A renewal that is left out makes no revision. Readers get
+// it from Renewed, for as long as the store has the version that it is based on.
+type Heartbeats struct {
+	leases map[key]*Heartbeat
+	// watchers are the informers of Leases, which would receive every renewal.
+	watchers []*reflector
+	// repeating are the entries for which Repeat works.
+	repeating []*Heartbeat
+	// Skipped is called for each request that is left out; renewed is nil for a read. Repeated is called for each successful Repeat. Both
+	// must only observe, and return the true time.
+	Skipped  func(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) sim.Time
+	Repeated func() sim.Time
+}
+
+// Heartbeat is what is known of one Lease.
+type Heartbeat struct {
+	// committed is the version in the store, or nil. skipped is the last renewal that was left out, or nil.
+	committed, skipped *coordinationv1.Lease
+	// repeated, if not 0, is a later time of renewal than that in skipped. at is the true time of the last of them.
+	repeated sim.Wall
+	at       sim.Time
+	// by is the client that may repeat its renewal, or nil. took is how long its requests take.
+	by         *Client
+	took       time.Duration
+	heartbeats *Heartbeats
+}
+
+// slowAnswer is the duration of a request that counts as a disturbance. In a healthy cluster a renewal takes a few milliseconds.
+const slowAnswer = 250 * time.Millisecond
+
+// pulse is a client's last request for a Lease that was really made and succeeded.
+type pulse struct {
+	at   sim.Monotonic
+	took time.Duration
+}
+
+// HeartbeatsOf returns those of a process's simulation.
+func HeartbeatsOf(p *sim.Process) *Heartbeats {
+	return p.Attach("cluster/client.heartbeats", func() any { return &Heartbeats{leases: map[key]*Heartbeat{}} }).(*Heartbeats)
+}
+
+// Of returns the entry of a Lease, which need not exist.
+func (h *Heartbeats) Of(namespace, name string) *Heartbeat {
+	k := key{namespace, name}
+	b := h.leases[k]
+	if b == nil {
+		b = &Heartbeat{heartbeats: h}
+		h.leases[k] = b
+	}
+	return b
+}
+
+// Committed records a change in the store. new is nil if the Lease was deleted.
+func (h *Heartbeats) Committed(old, new api.Object) {
+	if lease, exists := new.(*coordinationv1.Lease); exists {
+		b := h.Of(lease.Namespace, lease.Name)
+		b.committed, b.by = lease, nil
+	} else if b := h.leases[keyOf(old)]; b != nil {
+		*b = Heartbeat{heartbeats: h}
+	}
+}
+
+// Reset forgets everything, because the store was restored from a backup.
+func (h *Heartbeats) Reset() {
+	for _, b := range h.leases { //sim:unordered each is cleared
+		*b = Heartbeat{heartbeats: h}
+	}
+}
+
+// Renewed returns a version of the Lease with the last renewal that was left out after it, if there is one.
+func (b *Heartbeat) Renewed(l *coordinationv1.Lease) *coordinationv1.Lease {
+	switch {
+	case !b.follows(l):
+		return l
+	case b.repeated != 0:
+		return RenewedAt(b.skipped, b.repeated)
+	}
+	return b.skipped
+}
+
+// follows reports whether a renewal was left out after a version of the Lease.
+func (b *Heartbeat) follows(l *coordinationv1.Lease) bool {
+	return b != nil && b.skipped != nil && b.skipped.ResourceVersion == l.ResourceVersion && b.skipped.UID == l.UID
+}
+
+// Renewed is Heartbeat.Renewed for a Lease, and returns other objects as they are.
+func (h *Heartbeats) Renewed(o api.Object) api.Object {
+	if l, ok := o.(*coordinationv1.Lease); ok {
+		return h.leases[keyOf(l)].Renewed(l)
+	}
+	return o
+}
+
+// Repeat renews the Lease as its last renewal did, which was left out in the present steady period. It is much cheaper than a request.
+// It returns how long the request would take, or false if the caller must make it.
+func (b *Heartbeat) Repeat(now sim.Wall) (time.Duration, bool) {
+	if b.by == nil {
+		return 0, false
+	}
+	b.repeated, b.at = now, b.heartbeats.Repeated()
+	return b.took, true
+}
+
+// Repeated returns the time of the last renewal if that was one by Repeat, in the present steady period.
+func (b *Heartbeat) Repeated() (sim.Wall, bool) { return b.repeated, b.by != nil && b.repeated != 0 }
+
+// RenewedAt returns a copy of a Lease with another time of renewal.
+func RenewedAt(l *coordinationv1.Lease, at sim.Wall) *coordinationv1.Lease {
+	l = api.Shallow(l)
+	l.Spec.RenewTime = &metav1.MicroTime{Time: at.Time().Truncate(time.Microsecond)}
+	return l
+}
+
+// SkippedAt returns the true time of the last renewal that was left out after a version of a Lease, or 0.
+func (h *Heartbeats) SkippedAt(o api.Object) sim.Time {
+	if l, ok := o.(*coordinationv1.Lease); ok {
+		if b := h.leases[keyOf(l)]; b.follows(l) {
+			return b.at
+		}
+	}
+	return 0
+}
+
+// End is called at the end of a steady period. It tells the connections when they would have received something last.
+// served is called with the API server that would have handled the last renewal of each Lease.
+func (h *Heartbeats) End(now sim.Time, served func(server *host.Process, ago time.Duration)) {
+	var last sim.Time
+	for _, b := range h.repeating {
+		if last = max(last, b.at); b.by != nil {
+			b.by.conn.NoteReceived(now.Sub(b.at))
+			if server := b.by.conn.Server(); server != nil {
+				served(server, now.Sub(b.at))
+			}
+			b.by = nil
+		}
+	}
+	clear(h.repeating)
+	h.repeating = h.repeating[:0]
+	ago := now.Sub(last)
+	live := h.watchers[:0]
+	for _, r := range h.watchers {
+		if p := r.client.process; r.state != stateStopped && p.IsUp() && p.Incarnation() == r.client.incarnation {
+			r.client.conn.NoteReceived(ago)
+			live = append(live, r)
+		}
+	}
+	clear(h.watchers[len(live):])
+	h.watchers = live
+}
+
+// IsRenewal reports whether two versions of a Lease differ in nothing but the time of renewal.
+func IsRenewal(old, new *coordinationv1.Lease) bool {
+	a, b := &old.Spec, &new.Spec
+	return a.RenewTime != nil && b.RenewTime != nil && same(a.HolderIdentity, b.HolderIdentity) && same(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
+		same(a.LeaseTransitions, b.LeaseTransitions) && a.AcquireTime.Equal(b.AcquireTime) && same(a.Strategy, b.Strategy) &&
+		same(a.PreferredHolder, b.PreferredHolder) && len(old.OwnerReferences) == len(new.OwnerReferences) && len(old.Finalizers)+len(new.Finalizers) == 0 &&
+		maps.Equal(old.Labels, new.Labels) && maps.Equal(old.Annotations, new.Annotations)
+}
+
+func same[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
+
+// isHeartbeat reports whether a request is of a kind that components repeat periodically.
+func isHeartbeat(r *api.Request) bool {
+	return r.Resource == api.Leases && !r.DryRun && (r.Verb == api.VerbUpdate || r.Verb == api.VerbGet && r.User != nil && r.User.Candidate != "")
+}
+
+// skip answers a heartbeat without sending it, if the client has made one since the last disturbance.
+func (s *call) skip() bool {
+	c, r := s.client, s.request
+	if !isHeartbeat(r) || c.pulse.at == 0 || c.process.Monotonic().Sub(c.pulse.at) >= c.process.Undisturbed() || !c.conn.Connected() {
+		return false
+	}
+	b := c.heartbeats.leases[key{r.Namespace, r.Name}]
+	if b == nil || b.committed == nil {
+		return false
+	}
+	old := b.Renewed(b.committed)
+	renewed, writes := r.Object.(*coordinationv1.Lease)
+	if writes {
+		if renewed.ResourceVersion != old.ResourceVersion || !IsRenewal(old, renewed) {
+			return false
+		}
+		if b.by == nil {
+			c.heartbeats.repeating = append(c.heartbeats.repeating, b)
+		}
+		b.skipped, b.repeated, b.by, b.took = renewed, 0, c, c.pulse.took
+	}
+	if now := c.heartbeats.Skipped(old, renewed, r.User, c.conn.Server()); writes {
+		b.at = now
+	}
+	c.conn.NoteReceived(0)
+	c.metrics.answered(r.Verb, 1, nil)
+	s.response, s.skipped = &api.Response{Object: b.Renewed(b.committed)}, true
+	c.process.At(c.pulse.took, 0, c.kinds.delivered, 0, s)
+	return true
+}
+
+// conclude draws conclusions from a request that was really made, and returns its response with the renewals that were left out.
+func (s *call) conclude(response *api.Response, err error) *api.Response {
+	c, r := s.client, s.request
+	sent := s.deadline.Add(-c.config.Timeout)
+	took := c.process.Monotonic().Sub(sent)
+	switch {
+	case took > slowAnswer, err != nil && (!IsStatus(err) || mayHaveHappened(err) || apierrors.IsTooManyRequests(err)):
+		c.process.Disturb()
+	case err == nil && isHeartbeat(r):
+		c.pulse = pulse{sent, took}
+	}
+	if err != nil || r.Resource != api.Leases || r.Verb.Writes() {
+		return response
+	}
+	shown := *response
+	if shown.Object != nil {
+		shown.Object = c.heartbeats.Renewed(shown.Object)
+	}
+	if shown.List != nil {
+		shown.List = api.Ptr(*shown.List)
+		shown.List.Items = make([]api.Object, len(response.List.Items))
+		for i, o := range response.List.Items {
+			shown.List.Items[i] = c.heartbeats.Renewed(o)
+		}
+	}
+	return &shown
+}
+
+// disturbing returns a function that calls lift and ends a disturbance, which begins now.
+func disturbing(p *host.Process, lift func()) func() {
+	end := p.DisturbUntil()
+	return func() {
+		lift()
+		end()
+	}
+}

@@ -1,0 +1,196 @@
+package cluster
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/etcd"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+const (
+	// calmPeriod is how long nothing must have been disturbed before a steady period begins. Every node renews its Lease in this time.
+	calmPeriod = 12 * time.Second
+	// steadyCheck is the interval between two checks of the control plane.
+	steadyCheck = 3 * time.Second
+	// A steady period begins only if less than 1/busyPart of each host's cores is used. It ends if the work that is not left out takes
+	// half as much.
+	busyPart = 2
+)
+
+// Skipping says what steady periods have left out.
+type Skipping struct {
+	// Time is the total duration of the periods.
+	Time time.Duration
+	// Requests counts the renewals and reads of Leases.
+	Requests int64
+}
+
+// steadiness begins steady periods, in which a healthy and idle cluster leaves out its periodic traffic.
+type steadiness struct {
+	cluster *Cluster
+	// tolerant reports whether steady periods may go on while objects change.
+	tolerant func() bool
+	etcd     *etcd.Steady
+	// used is the CPU time of each host at the last check.
+	used  []time.Duration
+	began sim.Time
+	total Skipping
+}
+
+// SkipHeartbeats lets the cluster leave out periodic traffic while it is healthy and no object changes: renewals of Leases, etcd's
+// heartbeats and progress notifications, and background work. All timers go on, and any fault, change or slow request brings the traffic
+// back, so failures are noticed at the same times as without this. Metrics of the API servers and of etcd, revisions and CPU times lack
+// what was left out, and Store.OnCommit does not report it. Kubelets also leave out the probes and periodic syncs of idle pods.
+//
+// While tolerant returns true, changes of objects do not end a steady period; their latencies are then slightly too low. Call
+// SkipHeartbeats before the first step of the simulation. To get every heartbeat for a time, use Simulation.DisturbUntil.
+func (c *Cluster) SkipHeartbeats(tolerant func() bool) {
+	kubelet.SkipIdleWork(c.simulation)
+	if c.topology.ControlPlane.StoreOnly || c.topology.APIServer.CompactionInterval != apiserver.DefaultSettings().CompactionInterval {
+		return // The other intervals would make the store's size, or the age of progress notifications, matter.
+	}
+	s := &steadiness{cluster: c, tolerant: tolerant, used: make([]time.Duration, len(c.hosts))}
+	c.steady, c.store.heartbeats.Skipped = s, s.skipped
+	c.store.heartbeats.Repeated = func() sim.Time { return s.count(true) }
+	c.store.OnCommit(s.commit)
+	c.simulation.World().After(steadyCheck, s.check)
+}
+
+// Skipping returns what has been left out so far; see SkipHeartbeats.
+func (c *Cluster) Skipping() Skipping {
+	if c.steady == nil {
+		return Skipping{}
+	}
+	total := c.steady.total
+	if c.simulation.Steady() {
+		total.Time += c.simulation.Now().Sub(c.steady.began)
+	}
+	return total
+}
+
+// SkippedRenewal returns when the last renewal of a Lease was left out, or 0 if it was made. key is namespace/name.
+func (c *Cluster) SkippedRenewal(key string) sim.Time {
+	lease, _ := c.store.Get(api.Leases, key)
+	return c.store.heartbeats.SkippedAt(lease)
+}
+
+func (s *steadiness) check() {
+	simulation := s.cluster.simulation
+	simulation.World().After(steadyCheck, s.check)
+	switch {
+	case s.isBusy():
+		simulation.Disturb()
+	case simulation.Steady(), simulation.Undisturbed() < calmPeriod:
+	case !s.cluster.network.Healthy() || s.cluster.store.checks.ClocksOff() || slices.ContainsFunc(s.cluster.hosts, (*controlPlaneHost).isAiling):
+		simulation.Disturb() // The calm period begins when the fault ends.
+	default:
+		s.begin()
+	}
+}
+
+// isBusy reports whether a host has used too much of its cores since the last check.
+func (s *steadiness) isBusy() (busy bool) {
+	part := time.Duration(busyPart)
+	if s.cluster.simulation.Steady() {
+		part *= 2
+	}
+	for i, h := range s.cluster.hosts {
+		var used time.Duration
+		for _, p := range h.machine.Processes() {
+			used += p.CPU()
+		}
+		busy = busy || (used-s.used[i])*part > steadyCheck*time.Duration(h.machine.Cores())
+		s.used[i] = used
+	}
+	return busy
+}
+
+// isAiling reports whether a fault affects the host.
+func (h *controlPlaneHost) isAiling() bool {
+	const fullSpeed = 1000
+	m := h.machine
+	if v := h.apiServer; v != nil && (v.running() == nil || !v.running().Ready() || v.running().HoldsCaches() || etcd.HasFailedEndpoint(v.process)) {
+		return true
+	}
+	return !m.Up() || m.Speed() != fullSpeed || !m.Disk().Healthy() ||
+		slices.ContainsFunc(m.Processes(), func(p *host.Process) bool { return !p.IsUp() || p.Paused() })
+}
+
+func (s *steadiness) begin() {
+	c := s.cluster
+	if s.etcd = etcd.NewSteady(c.EtcdMembers(), registry.For(api.Leases).KeyPrefix); s.etcd == nil {
+		return
+	}
+	s.began = c.simulation.Now()
+	c.simulation.BeginSteady()
+	s.etcd.Begin()
+	c.simulation.World().AtSteadyEnd(func() {
+		now := c.simulation.Now()
+		s.total.Time += now.Sub(s.began)
+		c.store.heartbeats.End(now, etcd.NoteAnswer)
+	})
+}
+
+// skipped tells the store and the checks of a request that was left out.
+func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) sim.Time {
+	etcd.NoteAnswer(server, 0)
+	now := s.count(renewed != nil)
+	if renewed != nil {
+		s.cluster.store.checks.Renewed(now, by, old, renewed)
+	}
+	return now
+}
+
+func (s *steadiness) count(write bool) sim.Time {
+	s.total.Requests++
+	s.etcd.NoteRequest(write)
+	if f := s.cluster.topology.OnResponse; f != nil {
+		f(http.StatusOK)
+	}
+	return s.cluster.simulation.Now()
+}
+
+// commit ends a steady period if an object has changed by more than a heartbeat. A new Lease always does, because it adds to the load.
+func (s *steadiness) commit(c Commit) {
+	for i := range c.Changes {
+		if change := &c.Changes[i]; !isHeartbeat(change) && (change.Resource == api.Leases || !s.tolerant()) {
+			s.cluster.simulation.Disturb()
+		}
+	}
+}
+
+func isHeartbeat(c *Change) bool {
+	switch old := c.Old.(type) {
+	case *coordinationv1.Lease:
+		renewed, ok := c.New.(*coordinationv1.Lease)
+		return ok && client.IsRenewal(old, renewed)
+	case *corev1.Node:
+		reported, ok := c.New.(*corev1.Node)
+		return ok && slices.EqualFunc(old.Status.Conditions, reported.Status.Conditions, func(a, b corev1.NodeCondition) bool { return a.Status == b.Status }) &&
+			!lastHeartbeat(old).Equal(lastHeartbeat(reported))
+	}
+	return false
+}
+
+func lastHeartbeat(n *corev1.Node) time.Time {
+	if c := api.NodeCondition(n, corev1.NodeReady); c != nil {
+		return c.LastHeartbeatTime.Time
+	}
+	return time.Time{}
+}
+
+// needsHeartbeats reports whether a process that watches Leases must receive every renewal. The node controller and KWOK don't.
+func needsHeartbeats(p *host.Process) bool {
+	return p.Program() != "kube-controller-manager" && p.Program() != "kwok"
+}

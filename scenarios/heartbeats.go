@@ -1,0 +1,42 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// skipHeartbeats lets the cluster leave out its periodic traffic, unless the scenario could notice that. A planted bug may need that
+// traffic to show. Nobody measures the latencies of the boot or of a hunt, so changes of objects do not bring the traffic back there.
+func (r *run) skipHeartbeats() {
+	spec := &r.plan.scenario.Spec
+	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool { return m.Objective != "" || countsHeartbeats(m.Metric) })
+	if !spec.AllHeartbeats && !r.plan.readsHeartbeats && !measured && len(r.options.Bugs) == 0 {
+		r.cluster.SkipHeartbeats(func() bool { return !r.started || r.simulation.Mode() == sim.Hunt })
+	}
+}
+
+// readsHeartbeats reports whether an expression reads Leases or a metric that heartbeats change.
+func readsHeartbeats(p *expressions.Program) bool {
+	for _, call := range p.Metrics {
+		if countsHeartbeats(call.Name) {
+			return true
+		}
+	}
+	return slices.Contains(p.Reads, api.Leases)
+}
+
+func countsHeartbeats(metric string) bool {
+	return slices.ContainsFunc([]string{"apiserver_", "etcd_", "rest_client_", "store_"}, func(prefix string) bool { return strings.HasPrefix(metric, prefix) })
+}
+
+// reportSkipping adds what was left out.
+func (r *run) reportSkipping(report *reports.Report) {
+	skipping := r.cluster.Skipping()
+	report.Store.SteadySeconds, report.Store.SkippedRequests = skipping.Time.Seconds(), skipping.Requests
+}

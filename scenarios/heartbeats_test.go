@@ -1,0 +1,109 @@
+package scenarios_test
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/failpoints"
+)
+
+const idleSteps = "  steps: [{name: end, at: 5m, wait: 'true'}]\n"
+
+func runHeartbeats(t *testing.T, spec string, o scenarios.Options) *reports.Report {
+	t.Helper()
+	report, err := scenarios.Run(context.Background(), decode(t, spec), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
+	for _, c := range []struct {
+		name, spec string
+		skips      bool
+	}{
+		{"idle", "", true},
+		{"switched off", "  allHeartbeats: true\n", false},
+		{"an expectation reads Leases", "  expect: [{always: \"list('Lease', 'kube-system').size() < 9\"}]\n", false},
+		{"an expectation reads a metric of the API server", "  expect: [{always: \"metric('apiserver_request_total') > 0.0\"}]\n", false},
+		{"the control plane is busy", "  cluster: {costs: {etcd.background: {fixed: 250ms}}}\n", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			store := runHeartbeats(t, c.spec+idleSteps, scenarios.Options{}).Store
+			if skips := store.SteadySeconds > 0; skips != c.skips || skips && (store.SteadySeconds < 300 || store.SkippedRequests < 300) {
+				t.Errorf("%d requests were left out in %v s", store.SkippedRequests, store.SteadySeconds)
+			}
+		})
+	}
+}
+
+func TestLeasesShowRenewalsThatWereLeftOut(t *testing.T) {
+	run, err := scenarios.Start(decode(t, idleSteps), scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer run.Close()
+	if err := run.RunUntil(context.Background(), scenarios.At(4*time.Minute)); err != nil || !run.Simulation().Steady() {
+		t.Fatalf("the cluster is not steady: %v", err)
+	}
+	c := run.Cluster()
+	leases := c.Store().List(api.Leases, "", nil)
+	stored := len(leases)
+	c.Operator().Go("get", func(task *sim.Task) {
+		for _, o := range leases[:stored] {
+			if lease, err := client.Get[*coordinationv1.Lease](task, c.Kubectl(), api.Leases, o.GetNamespace(), o.GetName()); err == nil {
+				leases = append(leases, lease)
+			}
+		}
+	})
+	if err := run.RunUntil(context.Background(), scenarios.At(4*time.Minute+time.Second)); err != nil || stored == 0 || len(leases) != 2*stored {
+		t.Fatalf("%d of %d Leases were read: %v", len(leases)-stored, stored, err)
+	}
+	for _, lease := range api.Items[*coordinationv1.Lease](leases) {
+		if age := c.Operator().Wall().Time().Sub(lease.Spec.RenewTime.Time); age > 12*time.Second {
+			t.Errorf("%s was renewed %v ago", lease.Name, age)
+		}
+	}
+}
+
+// Options.Bugs would bring all heartbeats back, so the bug is planted in another way.
+func TestChecksKnowRenewalsThatWereLeftOut(t *testing.T) {
+	plant := func(s *sim.Simulation) { failpoints.Plant(s, "nodelifecycle/ignores-leases") }
+	report := runHeartbeats(t, idleSteps, scenarios.Options{Started: plant})
+	if f := report.Findings(); report.Store.SteadySeconds < 15 || len(f) == 0 || f[0].Source != reports.SourcePromise {
+		t.Errorf("after %v s without heartbeats, the findings are %v", report.Store.SteadySeconds, f)
+	}
+}
+
+// With real latencies the two runs differ by the jitter of single heartbeats, so this compares means.
+func TestFailuresAreNoticedAsLateWithoutHeartbeats(t *testing.T) {
+	const (
+		seeds = 8
+		spec  = `  allHeartbeats: %t
+  steps:
+  - {name: crash, at: 100s, nodes: {crash: [node-0]}}
+  - {name: noticed, wait: "!ready(get('Node', 'node-0'))"}
+`
+	)
+	mean := func(all bool) (seconds float64) {
+		for seed := range uint64(seeds) {
+			timeline := runHeartbeats(t, fmt.Sprintf(spec, all), scenarios.Options{Seed: seed, Duration: 3 * time.Minute}).Timeline
+			seconds += (*timeline[len(timeline)-1].Ended - 100) / seeds
+		}
+		return seconds
+	}
+	if all, fewer := mean(true), mean(false); math.Abs(all-fewer) > 2.5 || fewer < 40 {
+		t.Errorf("a crash is noticed after %.1f s with all heartbeats, and after %.1f s without", all, fewer)
+	}
+}
