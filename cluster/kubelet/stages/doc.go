@@ -19,7 +19,7 @@
 // in Go (typed.go). Templates that differ in any way use the general implementation.
 //
 // Templates have KWOK's functions, including sprig's. Time and random numbers come from the simulation, and the keys and values of a
-// map are sorted (sprig.go). Functions that read the machine or the network, or generate keys, are rejected with an error.
+// map are sorted (package templates). Functions that read the machine or the network, or generate keys, are rejected with an error.
 //
 // Stages for other resources, CEL expressions and apply steps are rejected with an error.
 //

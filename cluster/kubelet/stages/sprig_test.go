@@ -1,13 +1,14 @@
 package stages
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api/templates"
 )
 
 // countingEnv has a fixed time, and draws 0, 1, 2 and so on.
@@ -50,23 +51,9 @@ func TestSprigUsesTheSimulationsTimeAndRandomNumbers(t *testing.T) {
 }
 
 func TestFunctionsThatCannotRepeatAreRefusedByName(t *testing.T) {
-	for _, name := range unrepeatable {
+	for _, name := range templates.Unrepeatable {
 		if _, err := parseTemplate("{{ if false }}{{ " + name + " }}{{ end }}"); err == nil || !strings.Contains(err.Error(), "the function "+name+" ") {
 			t.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
-// A new version of sprig must not bring a function unnoticed whose name suggests time, randomness or the machine.
-func TestNoSuspectFunctionIsSprigsOwn(t *testing.T) {
-	replaced := timeFunctions(nil, nil)
-	for name, f := range randomFunctions(nil) {
-		replaced[name] = f
-	}
-	suspect := regexp.MustCompile(`(?i)rand|^gen|env|host|now|uuid|^date$|zone|todate`)
-	for name := range sprigFunctions(nil) {
-		if suspect.MatchString(name) && replaced[name] == nil {
-			t.Errorf("%s is sprig's own", name)
 		}
 	}
 }

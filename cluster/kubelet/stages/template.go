@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/templates"
 )
 
 // template is a parsed template. A Renderer provides its functions.
@@ -21,9 +22,9 @@ func parseTemplate(source string) (*template, error) {
 		return &template{parsed: t}, nil
 	}
 	// Find out whether the template is valid in KWOK: it is if it parses with the functions that are left out here.
-	for _, name := range unrepeatable {
+	for _, name := range templates.Unrepeatable {
 		others := functions(nil)
-		for _, other := range unrepeatable {
+		for _, other := range templates.Unrepeatable {
 			others[other] = func() string { return "" }
 		}
 		_, errAll := text.New("_").Funcs(others).Parse(source)

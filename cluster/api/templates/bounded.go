@@ -1,0 +1,170 @@
+package templates
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+	text "text/template"
+	"text/template/parse"
+)
+
+// The limits of one rendering are Fauxkube's own. The API server accepts requests of at most 3 MiB.
+const (
+	maxBytes = 4 << 20
+	maxTurns = 200_000 // of all loops and calls of templates together
+)
+
+// ErrTooLarge is wrapped by the error of a template that is beyond a limit.
+var ErrTooLarge = errors.New("beyond Fauxkube's limit for a template")
+
+// Source is the text of a template, with the name that errors give.
+type Source struct{ Name, Text string }
+
+// Bounded is a template whose rendering ends with an error before it takes long or uses much memory. It is for one thread.
+type Bounded struct {
+	parsed *text.Template
+	turns  int
+}
+
+// The names of the functions that Parse inserts into templates.
+const (
+	turnFunction = "_turn"
+	sizeFunction = "_size"
+)
+
+// Parse parses a template, and libraries that define templates for it. functions must include those of Sprig. Keys that are missing
+// in the data are errors unless allowMissing is true.
+func Parse(functions text.FuncMap, allowMissing bool, source Source, libraries ...Source) (*Bounded, error) {
+	b := &Bounded{parsed: text.New(source.Name).Option("missingkey=error")}
+	if allowMissing {
+		b.parsed.Option("missingkey=zero")
+	}
+	b.parsed.Funcs(functions).Funcs(limited(functions)).Funcs(text.FuncMap{turnFunction: b.turn, sizeFunction: checkSize})
+	if _, err := b.parsed.Parse(source.Text); err != nil {
+		return nil, err
+	}
+	for _, l := range libraries {
+		if _, err := b.parsed.New(l.Name).Parse(l.Text); err != nil {
+			return nil, err
+		}
+	}
+	for _, t := range b.parsed.Templates() {
+		if t.Tree != nil {
+			insertChecks(t.Root, true)
+		}
+	}
+	return b, nil
+}
+
+// Render executes the template.
+func (b *Bounded) Render(data any) ([]byte, error) {
+	b.turns = 0
+	var out boundedBuffer
+	err := b.parsed.Execute(&out, data)
+	return out.text.Bytes(), err
+}
+
+func (b *Bounded) turn() (string, error) {
+	if b.turns++; b.turns > maxTurns {
+		return "", fmt.Errorf("more than %d turns of loops are %w", maxTurns, ErrTooLarge)
+	}
+	return "", nil
+}
+
+// checkSize returns a value that is assigned to a variable, where it could double with each turn of a loop.
+func checkSize(v any) (any, error) {
+	if r := reflect.ValueOf(v); (r.Kind() == reflect.String || r.Kind() == reflect.Slice) && r.Len() > maxBytes {
+		return nil, fmt.Errorf("a value of length %d is %w", r.Len(), ErrTooLarge)
+	}
+	return v, nil
+}
+
+// insertChecks makes the loops in a list count their turns, and its assignments check their values. counted says that the list itself is a turn.
+func insertChecks(list *parse.ListNode, counted bool) {
+	if list == nil {
+		return
+	}
+	call := func(name string, at parse.Pos) *parse.CommandNode {
+		return &parse.CommandNode{NodeType: parse.NodeCommand, Pos: at, Args: []parse.Node{parse.NewIdentifier(name).SetPos(at)}}
+	}
+	for _, n := range list.Nodes {
+		switch n := n.(type) {
+		case *parse.ActionNode:
+			if n.Pipe.IsAssign {
+				n.Pipe.Cmds = append(n.Pipe.Cmds, call(sizeFunction, n.Pos))
+			}
+		case *parse.IfNode:
+			insertChecks(n.List, false)
+			insertChecks(n.ElseList, false)
+		case *parse.WithNode:
+			insertChecks(n.List, false)
+			insertChecks(n.ElseList, false)
+		case *parse.RangeNode:
+			insertChecks(n.List, true)
+			insertChecks(n.ElseList, false)
+		}
+	}
+	if counted {
+		pipe := &parse.PipeNode{NodeType: parse.NodePipe, Pos: list.Pos, Cmds: []*parse.CommandNode{call(turnFunction, list.Pos)}}
+		list.Nodes = append([]parse.Node{&parse.ActionNode{NodeType: parse.NodeAction, Pos: list.Pos, Pipe: pipe}}, list.Nodes...)
+	}
+}
+
+type boundedBuffer struct{ text bytes.Buffer }
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	if b.text.Len()+len(p) > maxBytes {
+		return 0, fmt.Errorf("a result of more than %d bytes is %w", maxBytes, ErrTooLarge)
+	}
+	return b.text.Write(p)
+}
+
+// limited returns those of sprig's functions whose result grows with a number. They panic, which is an error of the template.
+func limited(sprig text.FuncMap) text.FuncMap {
+	check := func(size float64, most int) {
+		if size > float64(most) {
+			panic(fmt.Errorf("a value of length %.0f is %w", size, ErrTooLarge))
+		}
+	}
+	count := func(first, last, step int) {
+		for _, n := range []int{first, last, step} {
+			check(math.Abs(float64(n)), 1<<53) // Sprig's loops must not overflow.
+		}
+		check(math.Abs(float64(last-first))/max(math.Abs(float64(step)), 1), maxTurns)
+	}
+	indent := func(name string) func(int, string) string {
+		return func(n int, s string) string {
+			check(float64(n)*float64(strings.Count(s, "\n")+1), maxBytes)
+			return sprig[name].(func(int, string) string)(n, s)
+		}
+	}
+	return text.FuncMap{
+		"indent": indent("indent"), "nindent": indent("nindent"),
+		"repeat": func(n int, s string) string {
+			check(float64(n)*float64(len(s)), maxBytes)
+			return strings.Repeat(s, n)
+		},
+		"until": func(n int) []int {
+			count(0, n, 1)
+			return sprig["until"].(func(int) []int)(n)
+		},
+		"untilStep": func(first, limit, step int) []int {
+			count(first, limit, step)
+			return sprig["untilStep"].(func(int, int, int) []int)(first, limit, step)
+		},
+		"seq": func(n ...int) string {
+			switch len(n) {
+			case 1:
+				count(1, n[0], 1)
+			case 2:
+				count(n[0], n[1], 1)
+			case 3:
+				count(n[0], n[2], n[1])
+			}
+			return sprig["seq"].(func(...int) string)(n...)
+		},
+	}
+}
