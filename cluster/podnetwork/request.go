@@ -23,6 +23,8 @@ type Request struct {
 	TimeoutOnceConnected bool
 	// KeepAlive lets Do reuse the connections of earlier requests with the same client and destination.
 	KeepAlive bool
+	// ConnectOnly ends the request when the server has accepted the connection, as `nc -z` does.
+	ConnectOnly bool
 }
 
 // Caller is the client of a Call. Its methods run in events of the host's Process.
@@ -195,6 +197,8 @@ func (c *Call) receive() {
 	switch n := c.connection; {
 	case c.stage == synSent:
 		c.accept()
+	case c.stage == synAcknowledged && c.request.ConnectOnly:
+		c.end(nil)
 	case c.stage == synAcknowledged:
 		if c.request.TimeoutOnceConnected {
 			c.timer = c.host.process.At(c.request.Timeout, 0, c.host.segment, expires, c)
