@@ -57,6 +57,7 @@ func useScalabilityCluster(s *scenarios.Scenario, nodes int, stages string) erro
 	}
 	pool, simulated := format.DefaultPool, "kubelets"
 	pool.Count, pool.Capacity = nodes, map[string]string{"cpu": "2", "memory": "8Gi"}
+	pool.Labels = map[string]string{"node-role.kubernetes.io/worker": ""} // kube-burner's workloads select it.
 	if stages != "" {
 		path, err := filepath.Abs(stages)
 		if err != nil {

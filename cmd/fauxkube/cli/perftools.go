@@ -33,7 +33,7 @@ type perfTool interface {
 
 // perfTools returns all tools. A file that none of them recognizes is scheduler_perf's.
 func perfTools() []perfTool {
-	return []perfTool{}
+	return []perfTool{&burnerTool{}}
 }
 
 // toolFlags are the flags of perf that go with every perfTool.

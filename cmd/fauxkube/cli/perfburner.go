@@ -1,0 +1,50 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
+)
+
+// burnerTool runs kube-burner's configurations.
+type burnerTool struct {
+	options     kubeburner.Options
+	environment []string
+}
+
+func (*burnerTool) name() string { return "kube-burner" }
+
+func (b *burnerTool) addFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&b.options.UserData, "user-data", "", "kube-burner: `FILE` with variables for the configuration")
+	flags.StringArrayVar(&b.environment, "env", nil, "kube-burner: a variable for templates, as `NAME=VALUE`, or NAME to pass on your own")
+	flags.BoolVar(&b.options.AllowMissing, "allow-missing", false, "kube-burner: let the configuration use variables that are not set")
+	flags.StringArrayVar(&b.options.Overrides, "override", nil, "kube-burner: replace a `FIELD=VALUE` of the configuration, e.g. jobs.0.qps=50")
+	flags.DurationVar(&b.options.Timeout, "timeout", kubeburner.DefaultTimeout, "kube-burner: fail after this `DURATION` of simulated time")
+}
+
+func (*burnerTool) recognizes(text []byte) bool { return kubeburner.Recognizes(text) }
+
+func (b *burnerTool) load(path string, _ int) ([]*benchmark.Benchmark, error) {
+	options := b.options
+	options.Environment = map[string]string{}
+	for _, variable := range b.environment {
+		name, value, ok := strings.Cut(variable, "=")
+		if !ok {
+			value, ok = os.LookupEnv(name)
+		}
+		if !ok || name == "" {
+			return nil, fmt.Errorf("--env %s: want NAME=VALUE, or the name of a variable that is set", name)
+		}
+		options.Environment[name] = value
+	}
+	loaded, err := kubeburner.Load(path, options)
+	if err != nil {
+		return nil, err
+	}
+	return []*benchmark.Benchmark{loaded}, nil
+}
