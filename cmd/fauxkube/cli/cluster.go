@@ -31,6 +31,8 @@ func refuseCluster(c *cobra.Command, err error) error {
 	switch c.Name() {
 	case "explain":
 		why = "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"
+	case "calibrate":
+		why = "it reads scrapes of metrics"
 	case "replay":
 		why = "a recording contains its cluster"
 	case "import":

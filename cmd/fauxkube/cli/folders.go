@@ -109,7 +109,7 @@ func (l *listing) addFile(path string, hidden bool) error {
 	switch {
 	case err != nil && runnable:
 		return err
-	case !saysScenario.Match(data) && !looksLikeScenario(data):
+	case saysCostTable.Match(data), !saysScenario.Match(data) && !looksLikeScenario(data):
 		if runnable && !hidden {
 			l.others = append(l.others, path)
 		}
@@ -127,6 +127,9 @@ func leftOut(folder string) bool {
 
 // saysScenario tells scenarios from the manifests beside them, also where the YAML is broken.
 var saysScenario = regexp.MustCompile(`(?m)^(apiVersion:\s*["']?fauxkube\.dev/|kind:\s*["']?Scenario\b)`)
+
+// saysCostTable matches the files of calibrate, which have the apiVersion of scenarios.
+var saysCostTable = regexp.MustCompile(`(?m)^kind:\s*["']?` + format.CostTableKind + `\b`)
 
 // looksLikeScenario recognises scenarios that saysScenario misses: those in another layout or encoding, and those that have steps or
 // expectations but lack apiVersion or kind. Loading the latter reports the mistake.

@@ -144,7 +144,9 @@ func (a *app) taken(flag, path string) error {
 	if a.command == nil { // A test calls the verb.
 		return nil
 	}
-	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && a.command.Name()+flag != "fit--output" && a.command.Name()+flag != "tune--output" { // A new scenario may have its natural name, and fit and tune check their own files.
+	// A new scenario may have its natural name, and some commands replace only files that they have written.
+	checksItsFile := flag == "--output" && slices.Contains([]string{"fit", "tune", "calibrate"}, a.command.Name())
+	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && !checksItsFile {
 		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
 	}
 	if slices.ContainsFunc(a.command.Flags().Args(), func(argument string) bool { return sameFile(path, argument) }) {

@@ -69,6 +69,9 @@ func (m *Monitor) look() {
 		m.lookAtCores(len(m.hosts)+i, machine)
 	}
 	m.throttles.Each(func(t client.Throttle) {
+		if t.Process == m.cluster.Operator() { // The rate of a scenario's own requests is what it asks for.
+			return
+		}
 		k := key{resource: reports.RateLimit, component: t.Process.Program(), machine: t.Process.Machine().Name()}
 		if account, ok := strings.CutPrefix(t.User, "system:serviceaccount:kube-system:"); ok && account != k.component {
 			k.part = account

@@ -1,0 +1,106 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const calibrateLong = `Fit the cost table to your own control plane. Each FILE is what one process answered to /metrics: an API server, a
+scheduler, a controller manager or etcd. Two scrapes of any one of them suffice, if there was load in between; more tell
+rows apart and show how good the fit is. The time of a scrape is the Unix time in the file's name, or else when the file
+was modified.
+
+Exit status: 0 the table is written; 2 bad files, a restart between scrapes, or nothing could be fitted.`
+
+// maxScrapes is a day of scrapes of twelve processes, one a minute.
+const maxScrapes = 20_000
+
+func (a *app) calibrateCommand() *cobra.Command {
+	var output string
+	var o calibrate.Options
+	c := &cobra.Command{
+		Use:   "calibrate FILE... -o TABLE",
+		Short: "Fit the cost table to scrapes of a real control plane's metrics",
+		Long:  calibrateLong,
+		Example: `  kubectl get --raw /metrics > apiserver-$(date +%s).txt      before, during and after some load
+  fauxkube calibrate apiserver-*.txt --name prod -o prod-costs.yaml
+  fauxkube run -f app.yaml --cost-table prod-costs.yaml`,
+		RunE: func(_ *cobra.Command, args []string) error { return a.calibrate(args, output, o) },
+	}
+	c.Flags().StringVarP(&output, "output", "o", "", "write the table to `FILE`, or - for standard output; without it, the fit is only shown")
+	c.Flags().StringVar(&o.Name, "name", "calibrated", "`NAME` by which reports call the table")
+	c.Flags().IntVar(&o.Nodes, "nodes", 0, "`NUMBER` of nodes in the cluster, if the scrapes do not have it")
+	return c
+}
+
+// calibrate is the verb.
+func (a *app) calibrate(files []string, path string, o calibrate.Options) error {
+	if err := format.CheckCostTableName(o.Name); err != nil {
+		return fmt.Errorf("--name: %w", err)
+	}
+	if o.Nodes < 0 || o.Nodes > format.MaxNodes {
+		return fmt.Errorf("--nodes %d: want a number from 1 to %d", o.Nodes, format.MaxNodes)
+	}
+	if old, err := os.Stat(path); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(path) {
+		if data, _ := format.ReadFile(path); !bytes.HasPrefix(data, []byte(calibrate.FirstLine)) {
+			return fmt.Errorf("--output: %s exists, and calibrate has not written it: name another file", path)
+		}
+	}
+	table, err := a.create("--output", path)
+	if err != nil {
+		return err
+	}
+	defer table.discard()
+	scrapes, err := a.readScrapes(files)
+	if err != nil {
+		return err
+	}
+	result, err := calibrate.Calibrate(scrapes, o)
+	if err != nil {
+		return err
+	}
+	if err := table.fill(func(w io.Writer) error { _, err := w.Write(result.File()); return err }); err != nil {
+		return err
+	}
+	last := "No file was written: -o FILE does that."
+	if table != nil {
+		last = fmt.Sprintf("Wrote the table %s to %s.", o.Name, table.path)
+	}
+	_, err = fmt.Fprintf(a.out, "%s\n\n%s\n", strings.Join(result.Lines(min(a.out.width(), 120)), "\n"), last)
+	return err
+}
+
+func (a *app) readScrapes(files []string) (scrapes []*calibrate.Scrape, _ error) {
+	if len(files) == 0 {
+		return nil, errors.New("calibrate requires FILES with scrapes of /metrics; see `fauxkube calibrate --help`")
+	}
+	if len(files) > maxScrapes {
+		return nil, fmt.Errorf("%d files: want at most %d", len(files), maxScrapes)
+	}
+	for _, file := range files {
+		if a.ctx.Err() != nil {
+			return nil, errInterrupted
+		}
+		data, err := format.ReadReports(file)
+		info, statErr := os.Stat(file)
+		if err := cmp.Or(err, statErr); err != nil {
+			return nil, err
+		}
+		s, err := calibrate.Parse(file, data, info.ModTime())
+		if err != nil {
+			return nil, err
+		}
+		scrapes = append(scrapes, s)
+	}
+	return scrapes, nil
+}

@@ -1,0 +1,10 @@
+// Package calibrate fits the cost table to scrapes of a real control plane's /metrics.
+//
+// Between two scrapes of a process, its counters say how much work it did, and how much time that took. The built-in table predicts
+// that time from the same counters. Rows are scaled in groups, by the factors that bring predictions and measurements closest. A group
+// gets a factor of its own only if the intervals differ enough to tell it from the others. Scaling keeps the proportions within a
+// group, about which the metrics say nothing.
+//
+// scrape.go reads files, and history.go orders them. components.go says which series stand for which rows, and solve.go finds the
+// factors. fsync.go is about the one row that is read from a histogram. calibrate.go puts these together.
+package calibrate
