@@ -6,7 +6,9 @@ metadata: {name: nodes-65k, labels: {suite: speed}}
 spec:
   cluster:
     controlPlane: {cpu: 256}
-    controllerManager: {extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000, node-cidr-mask-size: 26}}
+    controllerManager:
+      # KWOK's four workers for leases need about a minute for one round of all nodes.
+      extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000, node-cidr-mask-size: 26, node-monitor-grace-period: 5m, node-startup-grace-period: 10m}
     scheduler: {extraArgs: {kube-api-qps: 5000, kube-api-burst: 5000}}
     nodePools:
     - {name: first, count: 100, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
