@@ -245,6 +245,9 @@ func (s *Store) List(r *api.Resource, namespace string, selector labels.Selector
 	r = r.Stored()
 	var found []api.Object
 	all := s.kinds.At(r)
+	if namespace == "" && selector == nil && all.Len() > 0 {
+		found = make([]api.Object, 0, all.Len())
+	}
 	all.among(all.candidates(selector), api.Key(namespace, ""), func(_ string, o api.Object) bool {
 		if selector == nil || selector.Empty() || selector.Matches(labels.Set(o.GetLabels())) {
 			found = append(found, s.heartbeats.Renewed(o))

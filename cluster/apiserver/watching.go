@@ -291,7 +291,7 @@ func (w *watching) pump() {
 		t = w.watcher.Take(1, maxBatchBytes, one.events[:0])
 		w.batch = &one.batch
 	} else {
-		t = w.watcher.Take(maxBatchEvents, maxBatchBytes, nil)
+		t = w.watcher.Take(maxBatchEvents, maxBatchBytes, make([]api.WatchEvent, 0, min(w.watcher.Len(), maxBatchEvents)))
 		w.batch = &api.WatchBatch{}
 	}
 	w.check.Tell(t.Events)

@@ -26,6 +26,8 @@ type Owned struct {
 	// MinReadySeconds, if set, returns how long an owner's pods must be ready to be available. The owner is queued again when
 	// that time is over.
 	MinReadySeconds func(owner api.Object) int32
+
+	lastKey string // of the owner that was queued last
 }
 
 // Lister finds the objects of a kind, as a *client.Informer does.
@@ -58,7 +60,7 @@ func (w *Owned) Added(o api.Object) {
 		w.queueAdopters(o)
 	default:
 		if owner := w.Owner(o); owner != nil {
-			key := api.KeyOf(owner)
+			key := w.keyOf(owner)
 			if w.Expected != nil {
 				w.Expected.CreationObserved(key)
 			}
@@ -102,11 +104,20 @@ func (w *Owned) Deleted(o api.Object) {
 	if owner == nil {
 		return
 	}
-	key := api.KeyOf(owner)
+	key := w.keyOf(owner)
 	if w.Expected != nil {
 		w.Expected.DeletionObserved(key, api.KeyOf(o))
 	}
 	w.enqueue(key)
+}
+
+// keyOf is api.KeyOf. The objects of one owner tend to change one after the other, and then need no new string.
+func (w *Owned) keyOf(owner api.Object) string {
+	m := api.Meta(owner)
+	if namespace, name := api.SplitKey(w.lastKey); name != m.Name || namespace != m.Namespace {
+		w.lastKey = api.KeyOf(owner)
+	}
+	return w.lastKey
 }
 
 func (w *Owned) enqueue(key string) {
@@ -120,7 +131,7 @@ func (w *Owned) enqueue(key string) {
 func (w *Owned) queueOwner(o api.Object) api.Object {
 	owner := w.Owner(o)
 	if owner != nil {
-		w.enqueue(api.KeyOf(owner))
+		w.enqueue(w.keyOf(owner))
 	}
 	return owner
 }
@@ -132,7 +143,7 @@ func (w *Owned) queueWhenAvailable(owner, before, after api.Object) {
 	}
 	seconds := w.MinReadySeconds(owner)
 	if seconds > 0 && !api.IsPodReady(before.(*corev1.Pod)) && api.IsPodReady(after.(*corev1.Pod)) {
-		w.Queue.AddAfter(api.KeyOf(owner), time.Duration(seconds)*time.Second)
+		w.Queue.AddAfter(w.keyOf(owner), time.Duration(seconds)*time.Second)
 	}
 }
 
@@ -144,7 +155,7 @@ func (w *Owned) queueAdopters(o api.Object) {
 	}
 	for _, owner := range w.Owners.List(o.GetNamespace(), nil) {
 		if selector := api.Selector(api.PodSelector(owner)); !selector.Empty() && selector.Matches(labels.Set(set)) {
-			w.enqueue(api.KeyOf(owner))
+			w.enqueue(w.keyOf(owner))
 		}
 	}
 }

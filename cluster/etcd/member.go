@@ -42,6 +42,8 @@ type Member struct {
 
 	// Consensus.
 	node    *raft.RawNode
+	outbox  outbox
+	spare   *spareMessages
 	storage *logStorage
 	log     *wal.Log
 	term    uint64
@@ -96,7 +98,7 @@ func StartMember(p *host.Process, c MemberConfig) *Member {
 	m := &Member{
 		config: c, process: p, incarnation: p.Incarnation(), kinds: registerKinds(p), methods: methodsOf(c.Network), ops: opsOf(p),
 		metrics: newMemberMetrics(c.Metrics), draws: p.Stream("etcd/" + c.Name), canonical: c.Canonical, bugs: plantedIn(p),
-		id: memberID(c.Name), peers: map[uint64]*peer{},
+		id: memberID(c.Name), peers: map[uint64]*peer{}, spare: spareMessagesOf(p),
 	}
 	m.onSaved = m.saved
 	m.listen()
@@ -148,7 +150,7 @@ func (m *Member) run() {
 		if !m.node.HasReady() {
 			return
 		}
-		m.handle(m.node.Ready())
+		m.handle(m.outbox.ready(m.node))
 	}
 }
 

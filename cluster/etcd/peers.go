@@ -107,7 +107,7 @@ func (m *Member) send(messages []raftpb.Message) {
 		switch {
 		case p == nil:
 		case message.Type == raftpb.MsgSnap:
-			m.sendSnapshot(p, message)
+			m.sendSnapshot(p, *message)
 		case message.Type == raftpb.MsgApp && len(message.Entries) > 1:
 			m.sendAppend(p, message)
 		default:
@@ -132,7 +132,7 @@ func (m *Member) sendTo(p *peer, message *raftpb.Message, size int) {
 	if p.quiet.tells(message) {
 		method = m.methods.commit
 	}
-	if !p.conn.Send(method, (*peerMessage)(message), size) {
+	if !p.conn.Send(method, m.spare.copy(message), size) {
 		p.quiet = quiet{}
 		m.node.ReportUnreachable(p.ID)
 	}
@@ -164,10 +164,10 @@ func (m *Member) sendAppend(p *peer, message *raftpb.Message) {
 }
 
 // sendSnapshot sends a snapshot to a follower that needs entries that the log no longer contains.
-func (m *Member) sendSnapshot(p *peer, message *raftpb.Message) {
+func (m *Member) sendSnapshot(p *peer, message raftpb.Message) {
 	sentSnapshot.Reach(m.process)
 	size := imageOf(message.Snapshot).sizeBytes()
-	p.bulk.Call(m.methods.snapshot, message, size, snapshotTimeout, func(_ any, err error) {
+	p.bulk.Call(m.methods.snapshot, &message, size, snapshotTimeout, func(_ any, err error) {
 		if m.stopped {
 			return
 		}
@@ -186,7 +186,9 @@ type peerService struct{ member *Member }
 // ServeMessage handles a raft message.
 func (s peerService) ServeMessage(message network.Message) {
 	if m := s.member; m.Serving() {
-		m.receive(message.Header.(Peer), (*raftpb.Message)(message.Payload.(*peerMessage)), message.Method == m.methods.commit)
+		received := message.Payload.(*peerMessage)
+		m.receive(message.Header.(Peer), (*raftpb.Message)(received), message.Method == m.methods.commit)
+		m.spare.add(received)
 	}
 }
 

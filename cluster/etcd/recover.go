@@ -144,7 +144,7 @@ func (m *Member) newNode() {
 	if err != nil {
 		panic(fmt.Sprintf("etcd: %s: %v", m.config.Name, err))
 	}
-	m.node = node
+	m.node, m.outbox = node, newOutbox(node)
 }
 
 // restore replaces the member's data by an image.

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -25,12 +26,12 @@ type player struct {
 	stages     Lifecycle
 	queue      *queue[*play]
 	// waiting contains the latest job for each object until a worker starts it.
-	waiting map[string]*job[*play]
+	waiting map[types.NamespacedName]*job[*play]
 }
 
 // play is the application of a stage to a version of an object.
 type play struct {
-	key     string
+	key     types.NamespacedName
 	object  api.Object
 	stage   *Compiled
 	step    int // the index of the next step
@@ -38,15 +39,20 @@ type play struct {
 	latest  api.Object // the object after the last patch
 }
 
+func keyOf(obj api.Object) types.NamespacedName {
+	m := api.Meta(obj)
+	return types.NamespacedName{Namespace: m.Namespace, Name: m.Name}
+}
+
 func newPlayer(k *Controller, r *api.Resource, stages Lifecycle, name string, workers int) *player {
-	p := &player{controller: k, resource: r, stages: stages, waiting: map[string]*job[*play]{}}
+	p := &player{controller: k, resource: r, stages: stages, waiting: map[types.NamespacedName]*job[*play]{}}
 	p.queue = newQueue(k.process, name, workers, p.take)
 	return p
 }
 
 // consider selects the stage for a version of an object and queues it. It replaces a job that is still waiting.
 func (p *player) consider(obj api.Object) {
-	key := api.KeyOf(obj)
+	key := keyOf(obj)
 	if j := p.waiting[key]; j != nil && j.item.object.GetResourceVersion() == obj.GetResourceVersion() {
 		return
 	}
@@ -71,7 +77,7 @@ func (p *player) enqueue(item *play, weight int, d time.Duration) {
 
 // forget cancels the job of a deleted object.
 func (p *player) forget(obj api.Object) {
-	key := api.KeyOf(obj)
+	key := keyOf(obj)
 	if j := p.waiting[key]; j != nil {
 		p.queue.cancel(j)
 		delete(p.waiting, key)

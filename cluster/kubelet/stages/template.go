@@ -43,6 +43,7 @@ type Renderer struct {
 	buf   bytes.Buffer
 	// general disables the Go implementations of known templates. Tests use it to compare both.
 	general bool
+	last    readyStatus
 }
 
 // NewRenderer returns a renderer whose functions use env.

@@ -3,6 +3,7 @@ package stages
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -46,14 +47,40 @@ func podReady(r *Renderer, obj api.Object) (func(api.Object) (api.Object, error)
 	apply := func(old api.Object) (api.Object, error) {
 		p := api.Shallow(old.(*corev1.Pod))
 		s := &p.Status
-		s.Conditions = mergePodConditions(s.Conditions, started)
-		s.ContainerStatuses = runningStatuses(pod.Spec.Containers, started)
+		s.Conditions = r.last.conditionsAfter(s.Conditions, started)
+		s.ContainerStatuses = r.last.running(pod.Spec.Containers, started)
 		s.InitContainerStatuses = nil
 		mergeAddresses(s, hostIPs, podIPs)
 		s.Phase, s.StartTime = corev1.PodRunning, &started
 		return p, nil
 	}
 	return apply, w.bytes, true
+}
+
+// readyStatus has parts of the status of the pod that became ready last. Pods that start in the same second mostly get equal ones, and share them.
+type readyStatus struct {
+	before, conditions []corev1.PodCondition
+	at                 metav1.Time
+	containers         []corev1.ContainerStatus
+}
+
+func (l *readyStatus) conditionsAfter(old []corev1.PodCondition, at metav1.Time) []corev1.PodCondition {
+	if l.conditions == nil || l.at != at || !slices.Equal(l.before, old) {
+		l.before, l.at, l.conditions = old, at, slices.Clip(mergePodConditions(old, at))
+	}
+	return l.conditions
+}
+
+func (l *readyStatus) running(containers []corev1.Container, started metav1.Time) []corev1.ContainerStatus {
+	same := len(l.containers) == len(containers)
+	for i := 0; same && i < len(containers); i++ {
+		s := &l.containers[i]
+		same = s.Name == containers[i].Name && s.Image == containers[i].Image && s.State.Running.StartedAt == started
+	}
+	if !same {
+		l.containers = runningStatuses(containers, started)
+	}
+	return l.containers
 }
 
 func runningStatuses(containers []corev1.Container, started metav1.Time) []corev1.ContainerStatus {

@@ -15,8 +15,9 @@ import (
 const (
 	// The room for garbage, in percent of the live heap, is between these two.
 	mostPercent, leastPercent = 400, 60
-	// roomBytes is the room for garbage of a heap that is neither small nor large.
-	roomBytes = 256 << 20
+	// modestBytes is the size to which a heap may grow that is neither small nor large. Marking a MiB takes about 2 ms, so below this size
+	// the memory is worth less than the time.
+	modestBytes = 704 << 20
 	// busyBytes is more than a command allocates that simulates nothing.
 	busyBytes = 32 << 20
 )
@@ -48,7 +49,7 @@ func (c *collector) collected() {
 
 // percentFor returns the value of GOGC for a live heap.
 func percentFor(liveBytes uint64) int {
-	return int(min(max(100*roomBytes/max(liveBytes, 1), leastPercent), mostPercent))
+	return int(min(max(100*modestBytes/max(liveBytes, 1), 100+leastPercent), 100+mostPercent)) - 100
 }
 
 func read(name string) uint64 {
