@@ -40,6 +40,7 @@ type Cluster struct {
 	beside      []*host.Machine
 	failures    memberFailures
 	nodes       map[string]*Node
+	kubeProxies int          // of workers
 	cloud       *cloud.Cloud // nil unless the cluster runs in one
 	pods        *podnetwork.Network
 	podHosts    map[string]*podnetwork.Host // by node

@@ -58,8 +58,10 @@ func (n *Node) start(c *Cluster, p NodePool) {
 	n.kubelet = kubelet.Spawn(n.machine, config)
 	settings := p.KubeProxy
 	c.joinPods(n.kubelet, ip, n.Proxy)
+	c.kubeProxies++
+	leftOut := c.topology.MaxKubeProxies > 0 && c.kubeProxies > c.topology.MaxKubeProxies
 	n.machine.Spawn("kube-proxy", func(p *host.Process) {
-		if c.topology.Existing != nil && !c.topology.Traffic.Enabled {
+		if leftOut || c.topology.Existing != nil && !c.topology.Traffic.Enabled {
 			return // Nothing would use its rules, and each kube-proxy keeps all Services and EndpointSlices.
 		}
 		n.proxy = kubeproxy.Start(p, kubeproxy.Config{NodeName: n.Name, Network: c.network, Server: apiAddress, Metrics: c.metrics, Settings: settings})
@@ -78,7 +80,7 @@ func (n *Node) Kubelet() *host.Process {
 	return n.kubelet.Process
 }
 
-// Proxy is the node's running kube-proxy; nil with KWOK, and in an existing cluster without traffic.
+// Proxy is the node's running kube-proxy; nil with KWOK, beyond Topology.MaxKubeProxies, and in an existing cluster without traffic.
 func (n *Node) Proxy() *kubeproxy.Proxy { return n.proxy }
 
 // Zone is the node's availability zone.

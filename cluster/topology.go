@@ -79,6 +79,9 @@ type Topology struct {
 	// Existing is a running cluster whose state the simulation begins with. Each of its nodes must be among the Names of a pool. It
 	// excludes Restore.
 	Existing *Existing
+	// MaxKubeProxies, if not 0, is the number of workers that run kube-proxy: those that are added first. The pods of the others cannot reach
+	// Services. Each kube-proxy keeps all Services and EndpointSlices, which takes too much memory with thousands of both.
+	MaxKubeProxies int
 	// DetectMutations hashes every stored object and checks it again: for tests.
 	DetectMutations bool
 	// Audit is called for each completed write request.

@@ -76,6 +76,7 @@ func (b benchmarkStep) perform(r *run, t *sim.Task, s *step) (string, error) {
 		r.benchmark = &benchmark.Run{Cluster: r.cluster}
 		r.driver = b.of.Start(r.benchmark)
 	}
+	defer r.simulation.DisturbUntil()() // Benchmarks measure the latency of requests, so none for a Lease may be left out.
 	output, err := r.driver.Step(t, b.index)
 	if err != nil && !errors.Is(err, benchmark.ErrFatal) {
 		s.failure, s.err = err.Error(), err

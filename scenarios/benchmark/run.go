@@ -41,6 +41,9 @@ type Bound struct {
 	limit          float64
 }
 
+// String returns the bound as reports show it.
+func (b Bound) String() string { return b.text }
+
 // Lower and Higher are the bounds of measurements without a threshold. They tell a baseline which direction is better.
 var (
 	Lower  = Bound{text: reports.LowerIsBetter}
@@ -86,9 +89,15 @@ func (r *Run) Note(n reports.Note) {
 	}
 }
 
-// AddTo adds the measures and notes to a report.
+// AddTo adds the measures and notes to a report. Measures with a threshold come first.
 func (r *Run) AddTo(report *reports.Report) {
-	report.Measures = append(report.Measures, r.measures...)
+	for _, withThreshold := range []bool{true, false} {
+		for _, m := range r.measures {
+			if withThreshold == (m.Bound != Lower.text && m.Bound != Higher.text) {
+				report.Measures = append(report.Measures, m)
+			}
+		}
+	}
 	for _, n := range r.notes {
 		report.AddNote(n)
 	}

@@ -39,9 +39,16 @@ func (a *app) perfCommand() *cobra.Command {
 	f := &perfFlags{}
 	c := &cobra.Command{
 		Use:   "perf CONFIG...",
-		Short: "Run kube-scheduler's scheduler_perf benchmark cases",
-		Long: `Run benchmark cases in the form of kube-scheduler's own scheduler_perf: performance-config.yaml files and the templates
-beside them, as they are (test/integration/scheduler_perf of kubernetes/kubernetes). CONFIG is such a file, or its folder.
+		Short: "Run benchmarks of ClusterLoader2, kube-burner and scheduler_perf",
+		Long: `Run the configuration of another tool as it is. Its content says which tool it is for.
+
+ClusterLoader2 and kube-burner: CONFIG is a test or a suite of ClusterLoader2, a configuration of kube-burner, or a folder with a
+config.yaml. Each test runs on a cluster of its own, with the checks, reports and baselines of any scenario. The cluster is like those
+of SIG Scalability's jobs unless --cluster names another. Measurements of what is simulated are compared with their thresholds, and
+--report-dir writes them in the tool's own formats. All others are listed as not measured. ClusterLoader2's templates get the
+variables of --testoverrides and those of the environment that begin with CL2_.
+
+scheduler_perf: CONFIG is a performance-config.yaml (test/integration/scheduler_perf of kubernetes/kubernetes), or its folder.
 Workloads run one after the other, each on a control plane of its own with nodes that have no kubelets, as upstream's.
 
 Two throughputs are given, never mixed: simulated pods per second are of the virtual clock, by the cost model, and repeat with the seed;
@@ -51,14 +58,16 @@ own machines: they are compared with the host's figure as information, and fail 
 Everything is read and checked before anything runs. Workloads that need a Go hook, as those of dynamic resource allocation, are refused by
 name; --skip-refused leaves them out.
 
-Exit status: 0 all workloads ran; 1 one did not come to its end; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
-		Example: `  fauxkube perf misc/performance-config.yaml --label short
+Exit status: 0 everything ran and held; 1 something did not; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
+		Example: `  fauxkube perf clusterloader2/testing/load/config.yaml --nodes 100 --report-dir results
+  fauxkube perf clusterloader2/testing/density --testoverrides mine.yaml --baseline main.json
+  fauxkube perf misc/performance-config.yaml --label short
   fauxkube perf misc affinity topology_spreading --label performance --json items.json
   fauxkube perf misc --test SchedulingBasic --workload 5000Nodes_10000Pods
   fauxkube perf misc --list`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("perf requires at least one performance-config.yaml, or its folder; see `fauxkube perf --help`")
+				return errors.New("perf requires at least one configuration, or its folder; see `fauxkube perf --help`")
 			}
 			return nil
 		},
@@ -68,7 +77,7 @@ Exit status: 0 all workloads ran; 1 one did not come to its end; 2 bad files or 
 		panic(err)
 	}
 	flags := c.Flags()
-	f.addTools(c)
+	f.addTools(c, a.perfTools())
 	f.own(flags, schedulerPerf, func() {
 		flags.StringSliceVar(&f.tests, "test", nil, "only test cases of these `NAMES`; * stands for anything")
 		flags.StringSliceVar(&f.workloads, "workload", nil, "only workloads of these `NAMES`; * stands for anything")

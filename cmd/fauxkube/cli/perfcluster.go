@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -15,8 +16,23 @@ import (
 // defaultPerfNodes is the size of SIG Scalability's smallest regular job.
 const defaultPerfNodes = 100
 
-// codePerfCluster is the code of the note that describes perf's default cluster.
-const codePerfCluster reports.Code = "perf-cluster"
+// defaultKubeProxies keeps the 8000 Services of the load test with 5000 nodes within the memory of a laptop.
+const defaultKubeProxies = 100
+
+// Codes of the notes about perf's cluster.
+const (
+	codePerfCluster reports.Code = "perf-cluster"
+	codeKubeProxies reports.Code = "kube-proxies-left-out"
+)
+
+func (f *toolFlags) limitKubeProxies(t *cluster.Topology) { t.MaxKubeProxies = int(f.kubeProxies) }
+
+func (f *toolFlags) noteKubeProxies(s *scenarios.Scenario, nodes int) {
+	if nodes > int(f.kubeProxies) && f.stages == "" {
+		s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeKubeProxies, Message: fmt.Sprintf(
+			"at most %d of %d nodes run kube-proxy, so the API server lacks the load of the others' watches; --kube-proxies sets the number", f.kubeProxies, nodes)})
+	}
+}
 
 // scalabilitySettings are those of SIG Scalability's jobs (kubernetes/kops, tests/e2e/scenarios/scalability/run-test.sh).
 var scalabilitySettings = []string{
@@ -73,8 +89,8 @@ func useScalabilityCluster(s *scenarios.Scenario, nodes int, stages string) erro
 		}
 	}
 	s.AddNote(reports.Note{Kind: reports.Assumed, Code: codePerfCluster, Message: fmt.Sprintf(
-		"the cluster is like SIG Scalability's: %d nodes of 2 cores and 8Gi with %s, one control-plane host of %d cores, "+
-			"and 500 requests a second for the scheduler and each controller unless --set changes that", nodes, simulated, c.ControlPlane.CPU)})
+		"cluster like SIG Scalability's, except for --set: %d nodes (2 cores, 8Gi, %s), one control-plane host (%d cores), "+
+			"500 requests a second for scheduler and controllers", nodes, simulated, c.ControlPlane.CPU)})
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // perfTool is a load generator whose configurations perf runs as scenarios. Its value holds the flags that only it has.
@@ -32,8 +33,8 @@ type perfTool interface {
 }
 
 // perfTools returns all tools. A file that none of them recognizes is scheduler_perf's.
-func perfTools() []perfTool {
-	return []perfTool{&burnerTool{}}
+func (a *app) perfTools() []perfTool {
+	return []perfTool{&clusterLoader{app: a}, &burnerTool{}}
 }
 
 // toolFlags are the flags of perf that go with every perfTool.
@@ -41,6 +42,7 @@ type toolFlags struct {
 	runFlags
 	stages, reportDir, baseline string
 	threshold                   share
+	kubeProxies                 count
 
 	tools []perfTool
 	// owners has the name of the tool for each flag that goes with only one, and anyTool for those that go with all but scheduler_perf.
@@ -64,9 +66,9 @@ func (f *toolFlags) own(flags *pflag.FlagSet, owner string, add func()) {
 	})
 }
 
-func (f *toolFlags) addTools(c *cobra.Command) {
+func (f *toolFlags) addTools(c *cobra.Command, tools []perfTool) {
 	flags := c.Flags()
-	f.tools, f.threshold, f.owners = perfTools(), baseline.DefaultThreshold, map[string]string{}
+	f.tools, f.threshold, f.owners = tools, baseline.DefaultThreshold, map[string]string{}
 	f.results.add(flags)
 	flags.Lookup("json").Usage = "write the report as JSON to `FILE`; for scheduler_perf, the figures as DataItems for perf-dash"
 	flags.Lookup("junit").Usage = "write JUnit XML to `FILE`"
@@ -74,6 +76,8 @@ func (f *toolFlags) addTools(c *cobra.Command) {
 	f.own(flags, anyTool, func() {
 		flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes (default %d)", defaultPerfNodes))
 		flags.StringVar(&f.stages, "stages", "", "`FILE` with KWOK Stages that simulate the nodes in place of kubelets")
+		f.kubeProxies = defaultKubeProxies
+		flags.Var(&f.kubeProxies, "kube-proxies", "`NUMBER` of nodes that run kube-proxy; each needs memory for all Services")
 		f.addSettings(flags)
 		flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them")
 		flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web")
@@ -194,7 +198,7 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 				folder = filepath.Join(folder, "seed-"+uintText(seed))
 			}
 			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
-			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.limitKubeProxies}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
 					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles()))
@@ -215,12 +219,14 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 	if err != nil {
 		return nil, err
 	}
+	f.noteKubeProxies(cluster, nodes)
 	for _, path := range configs {
 		all, err := tool.load(path, nodes)
 		if err != nil {
 			return nil, err
 		}
 		for _, b := range all {
+			b.Inputs = sim.Mix(b.Inputs, uint64(min(int(f.kubeProxies), nodes))) // The scenario has no field for it.
 			s := scenarios.UseBenchmark(cluster, b)
 			if err := scenarios.Check(s); err != nil {
 				return nil, err
@@ -234,7 +240,7 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 // toolWords returns the flags on which a run depends.
 func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
 	a.command.Flags().Visit(func(flag *pflag.Flag) {
-		if f.owners[flag.Name] != tool.name() && flag.Name != "nodes" && flag.Name != "stages" {
+		if f.owners[flag.Name] != tool.name() && !slices.Contains([]string{"nodes", "stages", "kube-proxies"}, flag.Name) {
 			return
 		}
 		given := []string{flag.Value.String()}
