@@ -43,6 +43,8 @@ const (
 type plane struct {
 	programs, folder string
 	client           *kubernetes.Clientset
+	// store is the URL of etcd.
+	store string
 	// readerConfig is a kubeconfig for readerName, who may do everything. auditLog has a line of JSON for each request of that user.
 	readerConfig, auditLog string
 	processes              []*exec.Cmd
@@ -88,10 +90,8 @@ func realPlane(t *testing.T) *plane {
 
 func (p *plane) path(name string) string { return filepath.Join(p.folder, name) }
 
-func (p *plane) start() (err error) {
-	if p.folder, err = os.MkdirTemp("", "realplane"); err != nil {
-		return err
-	}
+// startServer starts etcd and the API server, with further arguments for each, and waits until they are ready.
+func (p *plane) startServer(etcd, server []string) error {
 	ports, err := freePorts(3)
 	if err != nil {
 		return err
@@ -99,20 +99,30 @@ func (p *plane) start() (err error) {
 	if err := p.writeFiles(ports[0]); err != nil {
 		return err
 	}
-	store, peer := "http://127.0.0.1:"+ports[1], "http://127.0.0.1:"+ports[2]
+	p.store = "http://127.0.0.1:" + ports[1]
+	peer := "http://127.0.0.1:" + ports[2]
 	err = errors.Join(
-		p.launch("etcd", "--data-dir", p.path("store"), "--unsafe-no-fsync", "--listen-client-urls", store, "--advertise-client-urls", store,
-			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", "default="+peer),
+		p.launch("etcd", append(etcd, "--data-dir", p.path("store"), "--listen-client-urls", p.store, "--advertise-client-urls", p.store,
+			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", "default="+peer)...),
 		// A loopback address cannot be the endpoint of the Service kubernetes, so there is no reconciler.
-		p.launch("kube-apiserver", "--etcd-servers", store, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port", ports[0],
+		p.launch("kube-apiserver", append(server, "--etcd-servers", p.store, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port", ports[0],
 			"--endpoint-reconciler-type=none", "--cert-dir", p.path("certs"), "--token-auth-file", p.path("tokens.csv"), "--authorization-mode=RBAC",
-			"--service-cluster-ip-range=10.96.0.0/16", "--service-account-issuer=https://kubernetes.default.svc", "--enable-priority-and-fairness=false",
-			"--service-account-key-file", p.path("accounts.key"), "--service-account-signing-key-file", p.path("accounts.key"),
-			"--audit-policy-file", p.path("audit.yaml"), "--audit-log-path", p.auditLog))
+			"--service-cluster-ip-range=10.96.0.0/16", "--service-account-issuer=https://kubernetes.default.svc",
+			"--service-account-key-file", p.path("accounts.key"), "--service-account-signing-key-file", p.path("accounts.key"))...))
 	if err != nil {
 		return err
 	}
-	if err := p.poll("the API server is ready", p.connect); err != nil {
+	return p.poll("the API server is ready", p.connect)
+}
+
+func (p *plane) start() (err error) {
+	if p.folder, err = os.MkdirTemp("", "realplane"); err != nil {
+		return err
+	}
+	p.auditLog = p.path("audit.log")
+	err = p.startServer([]string{"--unsafe-no-fsync"},
+		[]string{"--enable-priority-and-fairness=false", "--audit-policy-file", p.path("audit.yaml"), "--audit-log-path", p.auditLog})
+	if err != nil {
 		return err
 	}
 	common := []string{"--kubeconfig", p.path("admin"), "--secure-port=0", "--leader-elect=false", "--kube-api-qps=2000", "--kube-api-burst=2000"}
@@ -151,11 +161,13 @@ func (p *plane) writeFiles(port string) error {
   clusters: [{name: real, cluster: {server: "https://127.0.0.1:%s", certificate-authority: %q}}], users: [{name: real, user: {token: %q}}]}`,
 			port, p.path("certs/apiserver.crt"), token)
 	}
-	admin, reader := rand.Text(), rand.Text()
-	p.readerConfig, p.auditLog = p.path(readerName), p.path("audit.log")
+	admin, reader, scheduler, manager := rand.Text(), rand.Text(), rand.Text(), rand.Text()
+	p.readerConfig = p.path(readerName)
 	return errors.Join(
 		write("accounts.key", string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)}))),
-		write("tokens.csv", fmt.Sprintf("%s,admin,1,system:masters\n%s,%s,2,system:masters\n", admin, reader, readerName)),
+		write("tokens.csv", fmt.Sprintf("%s,admin,1,system:masters\n%s,%s,2,system:masters\n%s,system:kube-scheduler,3\n%s,system:kube-controller-manager,4\n",
+			admin, reader, readerName, scheduler, manager)),
+		write("kube-scheduler", "---\n"+kubeconfig(scheduler)), write("kube-controller-manager", "---\n"+kubeconfig(manager)),
 		write("audit.yaml", "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata, users: ["+readerName+"]}]\n"),
 		write("admin", "---\n"+kubeconfig(admin)), write(readerName, "---\n"+kubeconfig(reader)))
 }
