@@ -16,22 +16,28 @@ import (
 // idle nodes for 30 s): API server 6.6 to 7.3 s and 9.8 to 12 s, etcd 1.2 to 1.6 and 3.9, controller manager 1.2 to 1.5
 // and 1.7 to 1.9, scheduler 3.0 to 4.2 and .1 to .2. Timings at default client rates do not depend on these rows: they
 // follow from token buckets, workers and periods.
+//
+// Where a row says "fitted", it comes from the loads in cmd/fauxkube/internal/realplane/accuracy (`make refit`), which ran on another
+// machine, and was scaled to the first one. So were the costs per byte. docs/latency.md has the method and the errors.
 var costTable = map[string]host.Cost{
-	"apiserver.decode":       {Fixed: 260 * time.Microsecond, PerUnit: 20, Source: "measured: HTTP/2, authentication, routing, decoding"},
-	"apiserver.admission":    {Fixed: 680 * time.Microsecond, PerUnit: 30, Source: "measured: admission, strategy, validation, storage encoding"},
-	"apiserver.encode":       {Fixed: 600 * time.Microsecond, PerUnit: 10, Source: "measured: encoding, and what ends a request before its answer is complete: audit, fairness, metrics; its share of both by the recordings, where a quiet server's watch is faster"},
-	"apiserver.list":         {PerUnit: 2 * time.Microsecond, Source: "measured: per object looked at"},
-	"apiserver.cache.decode": {Fixed: 100 * time.Microsecond, PerUnit: 10, Source: "measured: per change, decoding and dispatch"},
-	"apiserver.watch.encode": {PerUnit: 10, Source: "measured: per byte, once for all watchers"},
-	"apiserver.watch.send":   {PerUnit: 30 * time.Microsecond, Source: "measured: per event and watcher"},
-	"apiserver.watch.start":  {Fixed: 200 * time.Microsecond, Source: "measured"},
+	"apiserver.decode":        {Fixed: 260 * time.Microsecond, PerUnit: 10, Source: "measured: HTTP/2, authentication, routing, decoding"},
+	"apiserver.admission":     {Fixed: 680 * time.Microsecond, PerUnit: 15, Source: "measured: admission, strategy, validation, storage encoding"},
+	"apiserver.encode":        {Fixed: 600 * time.Microsecond, PerUnit: 6, Source: "measured: encoding, and what ends a request before its answer is complete: audit, fairness, metrics; its share of both by the recordings, where a quiet server's watch is faster"},
+	"apiserver.list":          {PerUnit: 200 * time.Nanosecond, Source: "fitted with apiserver.list.selector, its share assumed: per object in the range of keys"},
+	"apiserver.list.selector": {PerUnit: 700 * time.Nanosecond, Source: "fitted: per object tested against a selector"},
+	"apiserver.list.item":     {PerUnit: 15 * time.Microsecond, Source: "fitted on pods: per object returned: copy, conversion, compression"},
+	"apiserver.cache.decode":  {Fixed: 100 * time.Microsecond, PerUnit: 5, Source: "measured: per change, decoding and dispatch"},
+	"apiserver.watch.encode":  {PerUnit: 10, Source: "measured: per byte, once for all watchers"},
+	"apiserver.watch.send":    {PerUnit: 30 * time.Microsecond, Source: "measured: per event and watcher"},
+	"apiserver.gc":            {Fixed: 150 * time.Millisecond, Source: "fitted: per garbage collection, one in about 1000 requests"},
+	"apiserver.watch.start":   {Fixed: 200 * time.Microsecond, Source: "measured"},
 
-	"etcd.request": {Fixed: 150 * time.Microsecond, Source: "measured: gRPC, decoding, answer; per request at the member that serves it"},
+	"etcd.request": {Fixed: 150 * time.Microsecond, PerUnit: 8 * time.Microsecond, Source: "measured: gRPC, decoding, answer; per request at the member that serves it; fitted: per KiB"},
 	"etcd.apply":   {PerUnit: 100 * time.Microsecond, Source: "measured: raft, log, tree, backend; per entry and member"},
 	"etcd.watch":   {PerUnit: 50 * time.Microsecond, Source: "measured: per event and watcher"},
 	"etcd.range":   {PerUnit: time.Microsecond, Source: "measured: per key read"},
 
-	"client.encode": {Fixed: 150 * time.Microsecond, PerUnit: 20, Source: "measured: encoding of a request, HTTP/2 frame"},
+	"client.encode": {Fixed: 150 * time.Microsecond, PerUnit: 4, Source: "measured: encoding of a request, HTTP/2 frame"},
 	"client.decode": {Fixed: 150 * time.Microsecond, PerUnit: 20, Source: "measured: decoding of an answer"},
 	// What an informer does for a change was measured as a whole, 280 microseconds. It is divided so that as many writes of a
 	// Deployment's status conflict as in the recordings (39): the earlier the store knows of a change, the fewer do.
@@ -45,16 +51,26 @@ var costTable = map[string]host.Cost{
 	"kube-controller-manager.background": {Fixed: 500 * time.Microsecond, PerUnit: 2300 * time.Nanosecond, Source: "measured"},
 	"kube-scheduler.background":          {Fixed: 300 * time.Microsecond, PerUnit: 200 * time.Nanosecond, Source: "measured"},
 
-	"scheduler.cycle":   {Fixed: 500 * time.Microsecond, Source: "measured: algorithm p50 2.5 ms on 1000 nodes, less the rows below"},
-	"scheduler.filter":  {PerUnit: 2500 * time.Nanosecond, Source: "measured: per node through the Filter plugins"},
-	"scheduler.score":   {PerUnit: 1600 * time.Nanosecond, Source: "measured: per node through the Score plugins"},
-	"scheduler.plugin":  {PerUnit: 1600 * time.Nanosecond, Source: "assumed cost: per node through a Score plugin that declares none, taken for as dear as all the default ones"},
-	"scheduler.preempt": {PerUnit: 50 * time.Microsecond, Source: "assumed: a dry run filters a node several times"},
-	"scheduler.bind":    {Fixed: 200 * time.Microsecond, Source: "measured"},
-	"scheduler.event":   {Fixed: 10 * time.Microsecond, Source: "assumed: cache and queue of one informer event"},
+	"scheduler.cycle":          {Fixed: 85 * time.Microsecond, Source: "fitted: per attempt"},
+	"scheduler.gc":             {Fixed: 28 * time.Millisecond, Source: "fitted: per garbage collection, one in 40 attempts"},
+	"scheduler.filter":         {PerUnit: 1305 * time.Nanosecond, Source: "fitted: per node through the Filter plugins that every pod needs"},
+	"scheduler.filter.plugin":  {PerUnit: 265 * time.Nanosecond, Source: "fitted: per node and further Filter plugin"},
+	"scheduler.score":          {PerUnit: 1265 * time.Nanosecond, Source: "fitted: per node through the Score plugins that every pod needs"},
+	"scheduler.score.plugin":   {PerUnit: 270 * time.Nanosecond, Source: "fitted: per node and further Score plugin of kube-scheduler"},
+	"scheduler.selector":       {PerUnit: 110 * time.Nanosecond, Source: "fitted: per label selector tested on a pod"},
+	"scheduler.spread.node":    {PerUnit: 735 * time.Nanosecond, Source: "fitted: per node and topology spread constraint"},
+	"scheduler.spread.pod":     {PerUnit: 100 * time.Nanosecond, Source: "fitted: per pod and constraint"},
+	"scheduler.affinity.node":  {PerUnit: 155 * time.Nanosecond, Source: "fitted: per node examined for inter-pod affinity"},
+	"scheduler.affinity.term":  {PerUnit: 355 * time.Nanosecond, Source: "fitted: per term compared with a pod"},
+	"scheduler.affinity.merge": {PerUnit: 670 * time.Nanosecond, Source: "fitted: per node with a match"},
+	"scheduler.plugin":         {PerUnit: 1600 * time.Nanosecond, Source: "assumed cost: per node through a Score plugin that declares none, taken for about as dear as all the default ones"},
+	"scheduler.preempt":        {PerUnit: 8335 * time.Nanosecond, Source: "fitted: per node in a dry run of preemption"},
+	"scheduler.preempt.pod":    {PerUnit: 2855 * time.Nanosecond, Source: "fitted: per pod of lower priority on that node"},
+	"scheduler.bind":           {Fixed: 30 * time.Microsecond, Source: "assumed: per binding, beside its requests"},
+	"scheduler.event":          {Fixed: 10 * time.Microsecond, Source: "assumed: cache and queue of one informer event"},
 
 	// Policies, per node scored: what our own code takes on openb's nodes when they are half full (measured on one core: FGD
-	// .75 microseconds, the others .02 to .05), and a seventh of scheduler.score, which stands for seven plugins, for the framework.
+	// .75 microseconds, the others .02 to .05), and .23 for the framework, about a plugin's share of scheduler.score.
 	"scheduler.policy.bestfit":       {PerUnit: 270 * time.Nanosecond, Source: policySource},
 	"scheduler.policy.dotprod":       {PerUnit: 260 * time.Nanosecond, Source: policySource},
 	"scheduler.policy.fgd":           {PerUnit: 980 * time.Nanosecond, Source: policySource},
@@ -133,6 +149,35 @@ const kcmSync = 150 * time.Microsecond
 // By default it is disk.CloudSSD.
 const fsyncRow = "etcd.fsync"
 
+// partsOf lists the rows that charge a part of another row's work separately.
+var partsOf = map[string][]string{
+	"apiserver.list":    {"apiserver.list.selector", "apiserver.list.item"},
+	"apiserver.decode":  {"apiserver.gc"},
+	"scheduler.filter":  {"scheduler.filter.plugin"},
+	"scheduler.score":   {"scheduler.score.plugin"},
+	"scheduler.preempt": {"scheduler.preempt.pod"},
+	"scheduler.cycle": {
+		"scheduler.gc", "scheduler.selector", "scheduler.spread.node", "scheduler.spread.pod",
+		"scheduler.affinity.node", "scheduler.affinity.term", "scheduler.affinity.merge",
+	},
+}
+
+// withFreeParts makes the parts of a row free if the overrides make the row free and do not name them.
+func withFreeParts(overrides map[string]host.Cost) map[string]host.Cost {
+	all := maps.Clone(overrides)
+	for whole, parts := range partsOf { //sim:unordered no row is a part of two
+		if c, named := overrides[whole]; !named || c.Fixed != 0 || c.PerUnit != 0 || c.Dist != nil {
+			continue
+		}
+		for _, part := range parts {
+			if _, named := overrides[part]; !named {
+				all[part] = host.Cost{Source: "free like " + whole}
+			}
+		}
+	}
+	return all
+}
+
 // checkCosts refuses rows that nothing is charged to.
 func checkCosts(overrides map[string]host.Cost) error {
 	for _, name := range slices.Sorted(maps.Keys(overrides)) {
@@ -151,11 +196,12 @@ func (c *Cluster) registerCosts() error {
 	for _, name := range slices.Sorted(maps.Keys(costTable)) {
 		table.Register(name, costTable[name])
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.topology.Costs)) {
+	overrides := withFreeParts(c.topology.Costs)
+	for _, name := range slices.Sorted(maps.Keys(overrides)) {
 		if name == fsyncRow {
 			continue
 		}
-		if err := table.Override(name, c.topology.Costs[name]); err != nil {
+		if err := table.Override(name, overrides[name]); err != nil {
 			return fmt.Errorf("cluster: cost %s: %w", name, err)
 		}
 	}

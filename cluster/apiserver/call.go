@@ -186,6 +186,7 @@ func (c *call) answer(r *api.Response, size int, err error) {
 	}
 	c.response, c.size = r, size
 	s := c.server
+	s.allocate(c.request.Resource, size)
 	s.process.Charge(s.ops.encode, int64(size), 0, s.kinds.encoded, 0, c)
 }
 

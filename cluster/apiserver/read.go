@@ -74,7 +74,14 @@ func (c *call) list() {
 		}
 		lc := &listCall{call: c, list: r.list, size: r.bytes}
 		s := c.server
-		s.process.Charge(s.ops.list, r.seen, 0, s.kinds.listed, 0, lc)
+		items := func() { s.process.Charge(s.ops.listItem, int64(len(r.list.Items)), 0, s.kinds.listed, 0, lc) }
+		s.process.ChargeFunc(s.ops.list, r.seen, func() {
+			if l.selector.Plain() {
+				items()
+			} else {
+				s.process.ChargeFunc(s.ops.listSelector, r.seen, items)
+			}
+		})
 	}
 	l.start()
 }

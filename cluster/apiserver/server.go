@@ -40,6 +40,7 @@ type Server struct {
 	allocations allocations
 	holds       int // calls of HoldCaches that have not been released
 	ops         ops
+	garbage     int // see allocate
 	kinds       kinds
 	draws       *sim.Stream
 	metrics     serverMetrics

@@ -38,6 +38,8 @@ type Config struct {
 	Tie runtime.Tie
 	// PercentageOfNodesToScore limits the nodes to score; 0 adapts it to the size of the cluster.
 	PercentageOfNodesToScore int32
+	// Parallelism is the number of workers that examine nodes; 0 means 16. It changes how long a decision takes, not its result.
+	Parallelism int
 	// InitialBackoff and MaxBackoff configure the back-off of unschedulable pods; 0 means 1 s and 10 s.
 	InitialBackoff, MaxBackoff time.Duration
 	// WithoutHints disables the feature gate SchedulerQueueingHints: every event for which a plugin has registered
@@ -86,13 +88,14 @@ var user = api.NewUser("system:kube-scheduler", "system:authenticated")
 
 const userAgent = "kube-scheduler/" + api.KubernetesVersion
 
-// Operations whose CPU time the scheduler charges. The cluster's cost table defines their costs.
+// Operations whose CPU time the scheduler charges. The cluster's cost table defines their costs. charge.go has those of plugins.
 const (
-	opCycle   = "scheduler.cycle"   // per attempt: pop, snapshot, PreFilter, PreScore, assume
+	opCycle   = "scheduler.cycle"   // per attempt: pop, snapshot, assume, and what plugins do once per pod
 	opFilter  = "scheduler.filter"  // per node examined by the Filter plugins
 	opScore   = "scheduler.score"   // per node scored by the Score plugins of the default profile
 	opPlugin  = "scheduler.plugin"  // per node scored by any other Score plugin that does not declare its cost
 	opPreempt = "scheduler.preempt" // per node examined in a preemption dry run
 	opBind    = "scheduler.bind"    // per binding cycle
+	opGC      = "scheduler.gc"      // per garbage collection
 	opEvent   = "scheduler.event"   // per informer event
 )

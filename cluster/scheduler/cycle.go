@@ -12,7 +12,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/content"
-	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
 
@@ -120,26 +119,6 @@ func (a *attempt) compute() (*framework.Status, *framework.NominatingInfo, runti
 		a.explain(s.scoredSlots(), status)
 	}
 	return status, nominate, found.Work
-}
-
-// charge spends the CPU time of the computation, for one extension point after another.
-func (a *attempt) charge(t *sim.Task, w runtime.Work) {
-	s, profile := a.s, a.fw.ProfileName()
-	s.process.Compute(t, s.ops.cycle, 1)
-	for _, part := range []struct {
-		ops   []host.Op
-		nodes int
-		point string
-	}{{[]host.Op{s.ops.filter}, w.Filtered, "Filter"}, {s.ops.score[profile], w.Scored, "Score"}, {[]host.Op{s.ops.preempt}, a.cycle.DryRuns, "PostFilter"}} {
-		if part.nodes == 0 {
-			continue
-		}
-		began := s.process.Monotonic()
-		for _, op := range part.ops {
-			s.process.Compute(t, op, int64(part.nodes))
-		}
-		s.metrics.ExtensionPoint(part.point, framework.Success, profile, time.Duration(s.process.Monotonic()-began))
-	}
 }
 
 // postFilter runs PostFilter, which may preempt other pods, and returns the reason why no node is feasible.

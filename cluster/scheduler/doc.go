@@ -9,7 +9,7 @@
 //	filter, score, select a node      framework/runtime, plugins
 //	  or: try preemption              plugins/defaultpreemption
 //	  or, for a pod of a PodGroup: schedule all of its pods (podgroup.go)
-//	spend the CPU time                cost table: per cycle, per node filtered, per node scored
+//	spend the CPU time                charge.go: the nodes, pods and terms that upstream visits
 //	assume, reserve, permit           the pod now counts as running on its node
 //
 // The decision is based on a snapshot taken when the pod was popped. As in a real scheduler, the cluster may change

@@ -45,6 +45,8 @@ type Scheduler struct {
 	// decided is the event kind that records decisions in the digest.
 	decided sim.Kind
 	ops     ops
+	// attempts counts the decisions of this incarnation.
+	attempts int
 
 	// startedAt is the wall clock's time when the monotonic clock was 0.
 	startedAt framework.Time
@@ -54,12 +56,6 @@ type Scheduler struct {
 	// Planted bugs. boundTo is the node of the last binding.
 	bugs    bugs
 	boundTo string
-}
-
-type ops struct {
-	cycle, filter, preempt, bind, event host.Op
-	// score contains the operations to charge for scoring a node, by profile.
-	score map[string][]host.Op
 }
 
 // purposeDraw is for random numbers that upstream gets from math/rand.
@@ -81,7 +77,7 @@ func Start(p *host.Process, c Config) *Scheduler {
 		eventKind: p.Kind("scheduler.event", func(uint64, any) {}),
 		decided:   p.Kind("scheduler.decided", nil),
 		extenders: &extender.Poster{Process: p, Network: c.Network},
-		ops:       ops{p.Op(opCycle), p.Op(opFilter), p.Op(opPreempt), p.Op(opBind), p.Op(opEvent), map[string][]host.Op{}},
+		ops:       newOps(p),
 	}
 	s.bugs, s.slowBinding = plantedIn(p), slowBinding.In(p, "")
 	s.startedAt = framework.Time(p.Wall()) - framework.Time(p.Monotonic())

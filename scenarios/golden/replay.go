@@ -18,8 +18,20 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/disk"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
+
+// withoutStalls is the default disk without its one flush in a million that takes over a second. Whether a replay meets one
+// changes with every shift in timing, and no recording is compared with it.
+type withoutStalls struct{ sim.Distribution }
+
+func (d withoutStalls) Sample(u uint64) time.Duration {
+	if took := d.Distribution.Sample(u); took < time.Second {
+		return took
+	}
+	return time.Millisecond
+}
 
 // Replay carries out a recording's steps on a simulated cluster like the recording's: everything on one machine of two
 // cores, one API server, one member of the store, KWOK for the kubelets, nothing else in the cluster.
@@ -42,6 +54,7 @@ func Replay(recording *Transcript, config sim.Config) (*Transcript, error) {
 			APIServers: 1, EtcdMembers: 1, Cores: 2, Region: "r1", Headless: true,
 		},
 		WithoutStorage: true, ControllerManager: &managers, Audit: r.audit,
+		Costs: map[string]host.Cost{"etcd.fsync": {Dist: withoutStalls{disk.CloudSSD()}}},
 	})
 	if err != nil {
 		return nil, err

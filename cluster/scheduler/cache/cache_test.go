@@ -243,6 +243,15 @@ func (s *system) check(t *rapid.T) {
 	if s.snapshot.Known() != len(s.twin.nodes) || len(s.snapshot.WithAffinity) != affinity {
 		t.Fatalf("%d nodes known, %d with affinity; twin %d, %d", s.snapshot.Known(), len(s.snapshot.WithAffinity), len(s.twin.nodes), affinity)
 	}
+	kept := slices.Clone(s.snapshot.WithAffinity)
+	if s.snapshot.RebuildAffinityLists(); !slices.Equal(kept, s.snapshot.WithAffinity) {
+		t.Fatal("the nodes with affinity are not in the snapshot's order")
+	}
+	var onNodes int64
+	s.snapshot.EachNode(func(n *framework.NodeInfo) { onNodes += int64(len(n.Pods)) })
+	if counted := s.snapshot.Census().Pods; counted != onNodes {
+		t.Fatalf("the census has %d pods, the nodes %d", counted, onNodes)
+	}
 	if _, pods, assumed := s.cache.Counts(); pods != len(s.twin.pods) || assumed != len(s.twin.assumed) {
 		t.Fatalf("%d pods, %d assumed; twin %d, %d", pods, assumed, len(s.twin.pods), len(s.twin.assumed))
 	}

@@ -13,7 +13,7 @@ import (
 // AddNode adds a node.
 func (c *Cache) AddNode(object *corev1.Node) {
 	n := c.node(object.Name)
-	c.tree.add(object)
+	c.tree.add(n, object)
 	c.setNode(n, object)
 }
 
@@ -23,9 +23,9 @@ func (c *Cache) UpdateNode(before, after *corev1.Node) {
 	n, known := c.nodes[after.Name]
 	if !known {
 		n = c.node(after.Name)
-		c.tree.add(after)
+		c.tree.add(n, after)
 	}
-	c.tree.update(before, after)
+	c.tree.update(n, before, after)
 	c.setNode(n, after)
 }
 

@@ -4,7 +4,7 @@ import "github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 
 // UpdateSnapshot updates a snapshot to the current state of the cache.
 func (c *Cache) UpdateSnapshot(s *framework.Snapshot) {
-	nodesChanged, affinityChanged := false, false
+	nodesChanged := false
 	for n := c.newest; n != nil && n.info.Generation > s.Generation; n = n.older {
 		if n.info.Node == nil {
 			continue
@@ -15,8 +15,9 @@ func (c *Cache) UpdateSnapshot(s *framework.Snapshot) {
 		c.evict(s, n)
 		copied, isNew, affinity := s.Store(&n.info)
 		n.summarise(copied)
-		nodesChanged = nodesChanged || isNew
-		affinityChanged = affinityChanged || affinity
+		if nodesChanged = nodesChanged || isNew; affinity && !nodesChanged {
+			s.UpdateAffinityLists(copied)
+		}
 	}
 	if c.newest != nil {
 		s.Generation = c.newest.info.Generation
@@ -27,8 +28,6 @@ func (c *Cache) UpdateSnapshot(s *framework.Snapshot) {
 	}
 	if nodesChanged {
 		c.listNodes(s)
-	}
-	if nodesChanged || affinityChanged {
 		s.RebuildAffinityLists()
 	}
 }
@@ -52,5 +51,5 @@ func (c *Cache) dropDeleted(s *framework.Snapshot) {
 
 func (c *Cache) listNodes(s *framework.Snapshot) {
 	s.Order = s.Order[:0]
-	c.tree.each(func(name string) { s.Order = append(s.Order, c.nodes[name].info.Slot) })
+	c.tree.each(func(n *node) { s.Order = append(s.Order, n.info.Slot) })
 }

@@ -16,7 +16,7 @@ type nodeTree struct {
 
 type zone struct {
 	key   string
-	nodes []string
+	nodes []*node
 }
 
 func newNodeTree() nodeTree {
@@ -26,7 +26,7 @@ func newNodeTree() nodeTree {
 func (t *nodeTree) len() int { return len(t.zoneOf) }
 
 // add appends a node to its zone, unless it is already there.
-func (t *nodeTree) add(n *corev1.Node) {
+func (t *nodeTree) add(entry *node, n *corev1.Node) {
 	key := topology.GetZoneKey(n)
 	if old := t.zoneOf[n.Name]; old != nil {
 		if old.key == key {
@@ -40,7 +40,7 @@ func (t *nodeTree) add(n *corev1.Node) {
 		t.byName[key] = z
 		t.zones = append(t.zones, z)
 	}
-	z.nodes = append(z.nodes, n.Name)
+	z.nodes = append(z.nodes, entry)
 	t.zoneOf[n.Name] = z
 }
 
@@ -51,7 +51,7 @@ func (t *nodeTree) remove(n *corev1.Node) {
 }
 
 func (t *nodeTree) drop(z *zone, name string) {
-	z.nodes = slices.DeleteFunc(z.nodes, func(n string) bool { return n == name })
+	z.nodes = slices.DeleteFunc(z.nodes, func(n *node) bool { return n.name == name })
 	delete(t.zoneOf, name)
 	if len(z.nodes) == 0 {
 		delete(t.byName, z.key)
@@ -60,14 +60,14 @@ func (t *nodeTree) drop(z *zone, name string) {
 }
 
 // update moves a node to the end of its new zone if its zone has changed.
-func (t *nodeTree) update(before, after *corev1.Node) {
+func (t *nodeTree) update(entry *node, before, after *corev1.Node) {
 	if topology.GetZoneKey(before) != topology.GetZoneKey(after) {
-		t.add(after)
+		t.add(entry, after)
 	}
 }
 
 // each visits the nodes in round-robin order: the first node of every zone, then the second, and so on.
-func (t *nodeTree) each(visit func(name string)) {
+func (t *nodeTree) each(visit func(*node)) {
 	for round, left := 0, t.len(); left > 0; round++ {
 		for _, z := range t.zones {
 			if round < len(z.nodes) {

@@ -11,8 +11,7 @@
 // Every field is either supported, ignored because it has no effect here, or rejected with an error that names it:
 //
 //   - supported: profiles, plugins, weights, arguments, percentageOfNodesToScore, back-offs, client limits, leader
-//     election, and extenders
-//   - ignored: parallelism (the cost model has no parallel workers, and decisions are those of a single one),
-//     debugging, kubeconfig, content types, and the TLS settings of extenders
+//     election, extenders, and parallelism (for the time of a decision; its result is that of a single worker)
+//   - ignored: debugging, kubeconfig, content types, and the TLS settings of extenders
 //   - rejected: delayCacheUntilActive, placements of pod groups, and the feature gates listed in gates.go
 package config

@@ -167,6 +167,7 @@ func (c *Configuration) Apply(s *scheduler.Config) {
 	s.PodGroups, s.GangScheduling = c.groups, c.gangs
 	s.Extenders = f.Extenders
 	s.PercentageOfNodesToScore = *f.PercentageOfNodesToScore
+	s.Parallelism = int(*f.Parallelism)
 	s.InitialBackoff = time.Duration(*f.PodInitialBackoffSeconds) * time.Second
 	s.MaxBackoff = time.Duration(*f.PodMaxBackoffSeconds) * time.Second
 	if c.tie != nil {

@@ -20,6 +20,7 @@ type Cycle struct {
 	// DryRuns is the number of nodes examined by PostFilter plugins, for which CPU time is charged.
 	DryRuns int
 
+	efforts     []Effort
 	state       []any
 	publish     []func()
 	holds       int
@@ -77,6 +78,9 @@ func NewCycle(pod *PodInfo, snapshot *Snapshot) *Cycle { return &Cycle{Pod: pod,
 
 // Write stores a plugin's state for its later extension points.
 func (c *Cycle) Write(key StateKey, state any) {
+	if c.state == nil {
+		c.state = make([]any, 0, 16)
+	}
 	for len(c.state) <= int(key) {
 		c.state = append(c.state, nil)
 	}
@@ -94,6 +98,7 @@ func (c *Cycle) Read(key StateKey) any {
 // Clone returns a copy for a dry run.
 func (c *Cycle) Clone() *Cycle {
 	copied := *c
+	copied.efforts = nil
 	copied.state = make([]any, len(c.state))
 	for i, state := range c.state {
 		if cloner, ok := state.(Cloner); ok {

@@ -3,6 +3,7 @@ package framework
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,6 +26,7 @@ type PodInfo struct {
 	ParseError error
 
 	priority int32
+	cohort   string // see cohortKey
 }
 
 // NewPodInfo computes a pod's info.
@@ -39,6 +41,9 @@ func (s *Symbols) NewPodInfo(pod *corev1.Pod) *PodInfo {
 func (s *Symbols) With(info *PodInfo, pod *corev1.Pod) *PodInfo {
 	next := *info
 	next.Pod, next.priority = pod, Priority(pod)
+	if (info.Pod.DeletionTimestamp == nil) != (pod.DeletionTimestamp == nil) || !maps.Equal(info.Pod.Labels, pod.Labels) {
+		next.cohort = ""
+	}
 	if !sameRequests(info.Pod, pod) {
 		next.Request = s.RequestOf(pod)
 	}

@@ -27,7 +27,11 @@ type Snapshot struct {
 	WithRequiredAntiAffinity []*NodeInfo
 
 	slots   map[string]int32
-	changes changeLog
+	changes changeLog[int32]
+	pods    podIndex
+	// place is the index in Order by slot, as of RebuildAffinityLists.
+	place        []int32
+	nodesVersion int64
 }
 
 // NewSnapshot returns the snapshot of an empty cluster.
@@ -68,6 +72,10 @@ func (s *Snapshot) Store(n *NodeInfo) (stored *NodeInfo, isNew, affinityChanged 
 	}
 	affinityChanged = (len(existing.PodsWithAffinity) > 0) != (len(n.PodsWithAffinity) > 0) ||
 		(len(existing.PodsWithRequiredAntiAffinity) > 0) != (len(n.PodsWithRequiredAntiAffinity) > 0)
+	if isNew || existing.ObjectVersion != n.ObjectVersion {
+		s.nodesVersion++
+	}
+	s.pods.replace(n.Slot, existing.Pods, n.Pods)
 	n.CopyTo(existing)
 	s.fillColumns(existing)
 	s.changes.add(n.Slot)
@@ -76,6 +84,10 @@ func (s *Snapshot) Store(n *NodeInfo) (stored *NodeInfo, isNew, affinityChanged 
 
 // Drop removes a deleted node.
 func (s *Snapshot) Drop(n *NodeInfo) {
+	if stored := s.Nodes[n.Slot]; stored != nil {
+		s.pods.replace(n.Slot, stored.Pods, nil)
+	}
+	s.nodesVersion++
 	delete(s.slots, n.Node.Name)
 	s.Nodes[n.Slot] = nil
 	s.changes.add(n.Slot)
@@ -103,6 +115,7 @@ func (s *Snapshot) grow(slots, columns int) {
 	}
 	more := slots - len(s.Nodes)
 	s.Nodes = append(s.Nodes, make([]*NodeInfo, more)...)
+	s.place = append(s.place, make([]int32, more)...)
 	zeros := make([]int64, more)
 	for column := range s.Allocatable {
 		s.Allocatable[column] = append(s.Allocatable[column], zeros...)
@@ -117,7 +130,8 @@ func (s *Snapshot) grow(slots, columns int) {
 func (s *Snapshot) RebuildAffinityLists() {
 	s.WithAffinity = s.WithAffinity[:0]
 	s.WithRequiredAntiAffinity = s.WithRequiredAntiAffinity[:0]
-	for _, slot := range s.Order {
+	for i, slot := range s.Order {
+		s.place[slot] = int32(i)
 		n := s.Nodes[slot]
 		if len(n.PodsWithAffinity) > 0 {
 			s.WithAffinity = append(s.WithAffinity, n)
@@ -128,39 +142,58 @@ func (s *Snapshot) RebuildAffinityLists() {
 	}
 }
 
+// UpdateAffinityLists is like RebuildAffinityLists if only the pods of this node have changed since.
+func (s *Snapshot) UpdateAffinityLists(n *NodeInfo) {
+	update := func(list []*NodeInfo, belongs bool) []*NodeInfo {
+		i, there := slices.BinarySearchFunc(list, s.place[n.Slot], func(other *NodeInfo, place int32) int { return int(s.place[other.Slot] - place) })
+		switch {
+		case belongs && !there:
+			return slices.Insert(list, i, n)
+		case !belongs && there:
+			return slices.Delete(list, i, i+1)
+		}
+		return list
+	}
+	s.WithAffinity = update(s.WithAffinity, len(n.PodsWithAffinity) > 0)
+	s.WithRequiredAntiAffinity = update(s.WithRequiredAntiAffinity, len(n.PodsWithRequiredAntiAffinity) > 0)
+}
+
+// NodesVersion increases when a node is added or removed, or its ObjectVersion changes.
+func (s *Snapshot) NodesVersion() int64 { return s.nodesVersion }
+
 // Changes visits the slots that have changed since a position in the change log, and returns the current position. It
 // returns false if position is 0 or too old; any slot may then have changed.
 func (s *Snapshot) Changes(position uint64, visit func(slot int32)) (uint64, bool) {
-	return s.changes.since(position, visit)
+	slots, next, complete := s.changes.since(position)
+	for _, slot := range slots {
+		visit(slot)
+	}
+	return next, complete
 }
 
-// changeLog records which slots have changed, oldest first.
-type changeLog struct {
-	slots   []int32
-	dropped uint64 // the number of removed entries, plus one
+// changeLog records changes, oldest first.
+type changeLog[T any] struct {
+	entries []T
+	dropped uint64 // the number of removed entries
 }
 
 // changeLogLimit is the maximum number of entries.
 const changeLogLimit = 1 << 16
 
-func (l *changeLog) add(slot int32) {
-	if l.dropped == 0 {
-		l.dropped = 1
-	}
-	if len(l.slots) == changeLogLimit {
-		l.slots = slices.Delete(l.slots, 0, changeLogLimit/2)
+func (l *changeLog[T]) add(entry T) {
+	if len(l.entries) == changeLogLimit {
+		l.entries = slices.Delete(l.entries, 0, changeLogLimit/2)
 		l.dropped += changeLogLimit / 2
 	}
-	l.slots = append(l.slots, slot)
+	l.entries = append(l.entries, entry)
 }
 
-func (l *changeLog) since(position uint64, visit func(slot int32)) (uint64, bool) {
-	end := l.dropped + uint64(len(l.slots))
-	if position == 0 || position < l.dropped || position > end {
-		return max(end, 1), false
+// since returns the entries from a position on, and the position after them. The first entry has position 1.
+func (l *changeLog[T]) since(position uint64) (entries []T, end uint64, complete bool) {
+	first := l.dropped + 1
+	end = first + uint64(len(l.entries))
+	if position < first || position > end {
+		return nil, end, false
 	}
-	for _, slot := range l.slots[position-l.dropped:] {
-		visit(slot)
-	}
-	return end, true
+	return l.entries[position-first:], end, true
 }

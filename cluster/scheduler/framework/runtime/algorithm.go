@@ -166,6 +166,9 @@ func (a *Algorithm) filter(f *Framework, c *framework.Cycle, d *framework.Diagno
 	}
 	enough := a.enough(f, len(slots))
 	f.startFilters(c, len(slots), &a.run)
+	defer func(before int) {
+		c.Spend(framework.StageFilter, framework.StepFilterPlugin, int64(work.Filtered-before)*a.run.optional)
+	}(work.Filtered)
 	next := a.Start % len(slots)
 	for range slots {
 		slot := slots[next]

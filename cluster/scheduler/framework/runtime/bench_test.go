@@ -15,12 +15,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 )
 
-// benchmark measures scheduling cycles (snapshot, filter, score, assume) in a cluster of equal nodes in three zones,
-// which already run a number of pods. After 20 new pods per node on average, the new pods are removed.
-func benchmark(b *testing.B, nodes, filled int, pod func(i int) *corev1.Pod) {
-	fakes, symbols := testcluster.NewFakes(), framework.NewSymbols()
-	fw := newFramework(fakes, symbols)
-	c, snapshot := cache.New(symbols), framework.NewSnapshot()
+// equalNodes returns a cache with equal nodes in three zones.
+func equalNodes(symbols *framework.Symbols, nodes int) *cache.Cache {
+	c := cache.New(symbols)
 	for i := range nodes {
 		name := fmt.Sprintf("node-%05d", i)
 		n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
@@ -30,6 +27,15 @@ func benchmark(b *testing.B, nodes, filled int, pod func(i int) *corev1.Pod) {
 		n.Status.Allocatable = api.Quantities("cpu", "4", "memory", "32Gi", "pods", "110")
 		c.AddNode(n)
 	}
+	return c
+}
+
+// benchmark measures scheduling cycles (snapshot, filter, score, assume) in a cluster of equal nodes in three zones,
+// which already run a number of pods. After 20 new pods per node on average, the new pods are removed.
+func benchmark(b *testing.B, nodes, filled int, pod func(i int) *corev1.Pod) {
+	fakes, symbols := testcluster.NewFakes(), framework.NewSymbols()
+	fw := newFramework(fakes, symbols)
+	c, snapshot := equalNodes(symbols, nodes), framework.NewSnapshot()
 	for i := range filled * nodes {
 		p := pod(-1 - i)
 		p.Spec.NodeName = fmt.Sprintf("node-%05d", i%nodes)
@@ -118,11 +124,30 @@ func antiAffinityPod(i int) *corev1.Pod {
 	return p
 }
 
+// workloadPod belongs to one of many workloads of 300 pods, five of which arrive at a time. It has the constraints that the pods of
+// a Deployment get by default.
+func workloadPod(i int) *corev1.Pod {
+	p := plainPod(i)
+	p.Labels = map[string]string{"app": fmt.Sprint("app", i/1500, "-", i%5)}
+	own := workloadSelectors[p.Labels["app"]]
+	if own == nil {
+		own = &metav1.LabelSelector{MatchLabels: p.Labels}
+		workloadSelectors[p.Labels["app"]] = own
+	}
+	p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
+		{MaxSkew: 3, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.ScheduleAnyway, LabelSelector: own},
+		{MaxSkew: 5, TopologyKey: corev1.LabelTopologyZone, WhenUnsatisfiable: corev1.ScheduleAnyway, LabelSelector: own},
+	}
+	return p
+}
+
+var workloadSelectors = map[string]*metav1.LabelSelector{}
+
 // kinds contains the pods to schedule.
 var kinds = []struct {
 	name string
 	pod  func(int) *corev1.Pod
-}{{"plain", plainPod}, {"service", servicePod}, {"spread", spreadPod}, {"affinity", affinityPod}, {"anti-affinity", antiAffinityPod}}
+}{{"plain", plainPod}, {"service", servicePod}, {"workloads", workloadPod}, {"spread", spreadPod}, {"affinity", affinityPod}, {"anti-affinity", antiAffinityPod}}
 
 // BenchmarkSchedule measures the time of a decision for several cluster sizes. It is proportional to the number of
 // nodes examined: half of 500, a tenth of 5000 and a twentieth of 15,000.

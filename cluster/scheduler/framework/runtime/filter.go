@@ -64,21 +64,27 @@ type filterRun struct {
 	class  *class[*framework.Status]
 	// nominated is true if any node has nominated pods, so that each node must be checked for them.
 	nominated bool
+	// optional is the number of filters to run that not every pod needs.
+	optional int64
 }
 
 // classPays is the minimum number of nodes for which looking up cached results is worthwhile.
 const classPays = 8
 
 func (f *Framework) startFilters(c *framework.Cycle, nodes int, run *filterRun) {
-	run.f, run.c, run.class = f, c, nil
+	run.f, run.c, run.class, run.optional = f, c, nil, 0
 	run.left, run.object = run.left[:0], run.object[:0]
 	for i, p := range f.filters {
 		switch {
 		case c.SkipFilter.Has(p.id):
+			continue
 		case i < f.objects:
 			run.object = append(run.object, p)
 		default:
 			run.left = append(run.left, p)
+		}
+		if isOptionalFilter(p.plugin.Name()) {
+			run.optional++
 		}
 	}
 	run.nominated = f.handle.Nominator != nil && f.handle.Nominator.HasNominated()

@@ -175,6 +175,16 @@ func (f *Framework) CostRows(own, undeclared string) []string {
 	return rows
 }
 
+// isOptionalFilter reports whether a Filter plugin costs more than a node's share of the filters that run for every pod.
+func isOptionalFilter(name string) bool {
+	return name != names.NodeUnschedulable && name != names.NodeName && name != names.TaintToleration && name != names.NodeResourcesFit
+}
+
+// isOptionalScorer reports whether a Score plugin is one of kube-scheduler's that a plain pod skips.
+func isOptionalScorer(name string) bool {
+	return name == names.NodeAffinity || name == names.VolumeBinding || name == names.PodTopologySpread || name == names.InterPodAffinity
+}
+
 // ProfileName returns the schedulerName.
 func (f *Framework) ProfileName() string { return f.config.SchedulerName }
 

@@ -46,6 +46,9 @@ func (f *Framework) Score(c *framework.Cycle, slots []int32, into *Scores) *fram
 		used = oneMore(used)
 		part := &used[len(used)-1]
 		part.Name, part.Weight = p.plugin.Name(), p.weight
+		if isOptionalScorer(part.Name) {
+			c.Spend(framework.StageScore, framework.StepScorePlugin, int64(len(slots)))
+		}
 		part.Scores = zeroed(part.Scores, len(slots))
 		if status := f.scorePart(c, p, slots, part.Scores); !status.IsSuccess() {
 			return status

@@ -59,6 +59,7 @@ func (p *DefaultPreemption) enough(nodes int) int {
 func (p *DefaultPreemption) tryNode(c *framework.Cycle, slot int32, b *budgets) (candidate, *framework.Status) {
 	d := dryRun{runner: p.handle.Runner, cycle: c.Clone(), node: c.Snapshot.Nodes[slot].Clone(), now: p.handle.Now()}
 	victims, violations, status := d.selectVictims(b)
+	c.Spend(framework.StagePostFilter, framework.StepPreemptPod, d.removed)
 	if status.IsSuccess() && len(victims) == 0 {
 		status = framework.AsStatus(fmt.Errorf("expected at least one victim pod on node %q", d.node.Name()))
 	}

@@ -15,6 +15,8 @@ type dryRun struct {
 	cycle  *framework.Cycle
 	node   *framework.NodeInfo
 	now    time.Time
+	// removed is the number of pods of lower priority.
+	removed int64
 }
 
 // selectVictims selects the pods to delete so that the pod fits. It removes all pods of lower priority, and then adds
@@ -26,6 +28,7 @@ func (d *dryRun) selectVictims(b *budgets) (victims []*framework.PodInfo, violat
 			lower = append(lower, p)
 		}
 	}
+	d.removed = int64(len(lower))
 	for _, p := range lower {
 		if status := d.remove(p); !status.IsSuccess() {
 			return nil, 0, status

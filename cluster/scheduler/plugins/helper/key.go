@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 )
 
 // AppendString appends a string with its length, so that the encoding is unambiguous.
@@ -62,6 +63,20 @@ func appendRequirements(key []byte, requirements []corev1.NodeSelectorRequiremen
 		key = AppendString(key, r.Key)
 		key = AppendString(key, string(r.Operator))
 		key = AppendStrings(key, r.Values)
+	}
+	return key
+}
+
+// AppendSelector appends a label selector. One that matches nothing differs from one that matches everything.
+func AppendSelector(key []byte, s labels.Selector) []byte {
+	requirements, selectable := s.Requirements()
+	if !selectable {
+		return append(key, 0)
+	}
+	key = binary.AppendUvarint(key, uint64(len(requirements))+1)
+	for i := range requirements {
+		r := &requirements[i]
+		key = AppendStrings(AppendString(AppendString(key, r.Key()), string(r.Operator())), r.ValuesUnsorted())
 	}
 	return key
 }

@@ -10,9 +10,10 @@ import (
 // filterState is the plugin's state during an attempt. The tally is shared; changes made by a dry run are stored
 // separately.
 type filterState struct {
-	in      *incoming
-	tally   *tally
-	changes []contribution
+	in       *incoming
+	snapshot *framework.Snapshot
+	tally    *tally
+	changes  []contribution
 	// affinityKeys and antiKeys contain the topology keys of the pod's own terms.
 	affinityKeys, antiKeys []int32
 	// first is true if the pod matches its own affinity terms, so that it can be the first pod of its group.
@@ -38,16 +39,17 @@ func (p *InterPodAffinity) PreFilter(c *framework.Cycle) (*framework.PreFilterRe
 	}
 	in := p.incoming(pod)
 	in.requiredAffinity, in.requiredAnti = p.resolveAll(pod.RequiredAffinity), p.resolveAll(pod.RequiredAntiAffinity)
-	t := find(p.filterTallies, c, in, contributeRequired)
+	t := p.find(&p.filterTallies, c.Snapshot, in, in.matchRequired)
+	in.spendRequired(c, t)
 	if t.entries[existingAnti] == 0 && own == 0 {
 		return nil, skip
 	}
-	c.Write(p.filterState, newFilterState(in, t))
+	c.Write(p.filterState, newFilterState(c.Snapshot, in, t))
 	return nil, nil
 }
 
-func newFilterState(in *incoming, t *tally) *filterState {
-	s := &filterState{in: in, tally: t, first: framework.MatchesAll(in.requiredAffinity, in.pod.Pod)}
+func newFilterState(snapshot *framework.Snapshot, in *incoming, t *tally) *filterState {
+	s := &filterState{snapshot: snapshot, in: in, tally: t, first: framework.MatchesAll(in.requiredAffinity, in.pod.Pod)}
 	for i := range in.requiredAffinity {
 		s.affinityKeys = append(s.affinityKeys, t.key(in.requiredAffinity[i].TopologyKey))
 	}
@@ -57,18 +59,26 @@ func newFilterState(in *incoming, t *tally) *filterState {
 	return s
 }
 
-// contributeRequired counts a node's pods with respect to required terms.
-func contributeRequired(t *tally, node *framework.NodeInfo) {
-	for _, existing := range node.PodsWithRequiredAntiAffinity {
-		t.in.keptAwayBy(existing, func(key string) { t.add(node, key, existingAnti, 1) })
+// spendRequired records the work of upstream's getExistingAntiAffinityCounts and getIncomingAffinityAntiAffinityCounts.
+func (in *incoming) spendRequired(c *framework.Cycle, t *tally) {
+	const stage = framework.StagePreFilter
+	c.Spend(stage, framework.StepAffinityNode, int64(len(c.Snapshot.WithRequiredAntiAffinity)))
+	spendExisting(c, stage, func(n framework.Census) int64 { return n.RequiredAntiAffinity })
+	own := slices.Concat(in.requiredAffinity, in.requiredAnti)
+	if len(own) > 0 {
+		c.Spend(stage, framework.StepAffinityNode, int64(c.Snapshot.Len()))
 	}
-	if len(t.in.requiredAffinity)+len(t.in.requiredAnti) == 0 {
-		return
+	for i := range own {
+		spendTerm(c, stage, &own[i])
 	}
-	for _, existing := range node.Pods {
-		t.in.wants(existing, func(key string) { t.add(node, key, affinity, 1) })
-		t.in.avoids(existing, func(key string) { t.add(node, key, antiAffinity, 1) })
-	}
+	c.Spend(stage, framework.StepAffinityMerge, t.matchingNodes)
+}
+
+// matchRequired is the matcher for required terms.
+func (in *incoming) matchRequired(existing *framework.PodInfo, visit func(key string, k kind, amount int64)) {
+	in.keptAwayBy(existing, func(key string) { visit(key, existingAnti, 1) })
+	in.wants(existing, func(key string) { visit(key, affinity, 1) })
+	in.avoids(existing, func(key string) { visit(key, antiAffinity, 1) })
 }
 
 // keptAwayBy visits the topology keys of the existing pod's required anti-affinity terms that match the new pod.
@@ -116,22 +126,22 @@ func (p *InterPodAffinity) change(c *framework.Cycle, other *framework.PodInfo, 
 	if s == nil {
 		return
 	}
-	note := func(k kind) func(key string) {
-		return func(name string) {
-			key := s.tally.key(name)
-			if domain := s.tally.domainOf(key, node); domain >= 0 {
-				s.changes = append(s.changes, contribution{key: key, domain: domain, kind: k, amount: sign})
-			}
+	s.in.matchRequired(other, func(name string, k kind, _ int64) {
+		key := s.tally.key(name)
+		if domain := s.domainOf(key, node); domain >= 0 {
+			s.changes = append(s.changes, contribution{key: key, domain: domain, kind: k, amount: sign})
 		}
-	}
-	s.in.keptAwayBy(other, note(existingAnti))
-	s.in.wants(other, note(affinity))
-	s.in.avoids(other, note(antiAffinity))
+	})
+}
+
+// domainOf returns the node's domain for a topology key, or -1.
+func (s *filterState) domainOf(key int32, node *framework.NodeInfo) int32 {
+	return s.tally.keys[key].domainOf(s.snapshot, node.Slot)
 }
 
 // sum returns the count for a domain, including the changes made by a dry run.
 func (s *filterState) sum(key, domain int32, k kind) int64 {
-	sum := s.tally.keys[key].sums[domain][k]
+	sum := s.tally.keys[key].sum(domain, k)
 	for _, c := range s.changes {
 		if c.kind == k && c.key == key && c.domain == domain {
 			sum += c.amount
@@ -170,7 +180,7 @@ func (p *InterPodAffinity) Filter(c *framework.Cycle, node *framework.NodeInfo) 
 func (s *filterState) nearWanted(node *framework.NodeInfo) bool {
 	present := true
 	for _, key := range s.affinityKeys {
-		domain := s.tally.domainOf(key, node)
+		domain := s.domainOf(key, node)
 		if domain < 0 {
 			return false
 		}
@@ -181,7 +191,7 @@ func (s *filterState) nearWanted(node *framework.NodeInfo) bool {
 
 func (s *filterState) nearUnwanted(node *framework.NodeInfo) bool {
 	for _, key := range s.antiKeys {
-		if domain := s.tally.domainOf(key, node); domain >= 0 && s.sum(key, domain, antiAffinity) > 0 {
+		if domain := s.domainOf(key, node); domain >= 0 && s.sum(key, domain, antiAffinity) > 0 {
 			return true
 		}
 	}
@@ -193,7 +203,7 @@ func (s *filterState) keptAway(node *framework.NodeInfo) bool {
 		return false
 	}
 	for key := range s.tally.keys {
-		if domain := s.tally.domainOf(int32(key), node); domain >= 0 && s.sum(int32(key), domain, existingAnti) > 0 {
+		if domain := s.domainOf(int32(key), node); domain >= 0 && s.sum(int32(key), domain, existingAnti) > 0 {
 			return true
 		}
 	}

@@ -25,8 +25,9 @@ type InterPodAffinity struct {
 	ignoreOthers  bool
 	filterState   framework.StateKey
 	scoreState    framework.StateKey
-	filterTallies map[string]*tally
-	scoreTallies  map[string]*tally
+	filterTallies helper.Recent[tally]
+	scoreTallies  helper.Recent[tally]
+	topologies    topologies
 }
 
 var (
@@ -40,8 +41,7 @@ var (
 func New(h *framework.Handle, args Args) *InterPodAffinity {
 	p := &InterPodAffinity{
 		listers: h.Listers, hardWeight: 1, ignoreOthers: args.IgnorePreferredTermsOfExistingPods,
-		filterState: h.NewStateKey(), scoreState: h.NewStateKey(),
-		filterTallies: map[string]*tally{}, scoreTallies: map[string]*tally{},
+		filterState: h.NewStateKey(), scoreState: h.NewStateKey(), topologies: topologies{},
 	}
 	if args.HardPodAffinityWeight != nil {
 		p.hardWeight = int64(*args.HardPodAffinityWeight)
@@ -131,15 +131,6 @@ func appendWeighted(key []byte, terms []framework.WeightedAffinityTerm) []byte {
 func appendTerm(key []byte, t *framework.AffinityTerm) []byte {
 	key = helper.AppendString(key, t.TopologyKey)
 	key = helper.AppendStrings(key, t.Namespaces)
-	key = appendSelector(key, t.NamespaceSelector)
-	return appendSelector(key, t.Selector)
-}
-
-// appendSelector distinguishes a selector that matches nothing from one that matches everything. Both have the empty
-// string as their text.
-func appendSelector(key []byte, s labels.Selector) []byte {
-	if _, selectable := s.Requirements(); !selectable {
-		return append(key, 0)
-	}
-	return helper.AppendString(append(key, 1), s.String())
+	key = helper.AppendSelector(key, t.NamespaceSelector)
+	return helper.AppendSelector(key, t.Selector)
 }

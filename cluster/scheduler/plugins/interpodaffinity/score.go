@@ -2,6 +2,10 @@ package interpodaffinity
 
 import (
 	"math"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 )
@@ -18,7 +22,10 @@ func (p *InterPodAffinity) PreScore(c *framework.Cycle, _ []int32) *framework.St
 	}
 	in := p.incoming(pod)
 	in.preferredAffinity, in.preferredAnti = p.resolveWeighted(pod.PreferredAffinity), p.resolveWeighted(pod.PreferredAntiAffinity)
-	t := find(p.scoreTallies, c, in, p.contributePreferred)
+	t := p.find(&p.scoreTallies, c.Snapshot, in, func(existing *framework.PodInfo, visit func(string, kind, int64)) {
+		p.matchPreferred(in, existing, visit)
+	})
+	p.spendPreferred(c, in, t)
 	if t.entries[score] == 0 {
 		return skip
 	}
@@ -26,57 +33,58 @@ func (p *InterPodAffinity) PreScore(c *framework.Cycle, _ []int32) *framework.St
 	return nil
 }
 
-// contributePreferred counts a node's pods with respect to preferred terms, and to the required affinity terms of
-// existing pods. If the new pod has no preferred terms, only pods with affinity terms matter.
-func (p *InterPodAffinity) contributePreferred(t *tally, node *framework.NodeInfo) {
-	pods := node.PodsWithAffinity
-	if len(t.in.preferredAffinity)+len(t.in.preferredAnti) > 0 {
-		pods = node.Pods
+// spendPreferred records the work of upstream's PreScore. If the new pod has no preferred terms, it visits only pods with terms.
+func (p *InterPodAffinity) spendPreferred(c *framework.Cycle, in *incoming, t *tally) {
+	const stage = framework.StagePreScore
+	own, nodes := slices.Concat(in.preferredAffinity, in.preferredAnti), c.Snapshot.Len()
+	if len(own) == 0 {
+		nodes = len(c.Snapshot.WithAffinity)
 	}
-	for _, existing := range pods {
-		for i := range t.in.preferredAffinity {
-			t.prefer(node, &t.in.preferredAffinity[i].AffinityTerm, matches(&t.in.preferredAffinity[i], existing), int64(t.in.preferredAffinity[i].Weight))
-		}
-		for i := range t.in.preferredAnti {
-			t.prefer(node, &t.in.preferredAnti[i].AffinityTerm, matches(&t.in.preferredAnti[i], existing), -int64(t.in.preferredAnti[i].Weight))
-		}
-		if p.hardWeight > 0 {
-			for i := range existing.RequiredAffinity {
-				term := &existing.RequiredAffinity[i]
-				t.prefer(node, term, term.Matches(t.in.pod.Pod, t.in.namespaceLabels), p.hardWeight)
+	c.Spend(stage, framework.StepAffinityNode, int64(nodes))
+	for i := range own {
+		spendTerm(c, stage, &own[i].AffinityTerm)
+	}
+	spendExisting(c, stage, func(n framework.Census) int64 { return n.Preferred + min(p.hardWeight, 1)*n.RequiredAffinity })
+	c.Spend(stage, framework.StepAffinityMerge, t.matchingNodes)
+}
+
+// matchPreferred matches the preferred terms of both pods, and the required affinity terms of the existing one.
+func (p *InterPodAffinity) matchPreferred(in *incoming, existing *framework.PodInfo, visit func(key string, k kind, amount int64)) {
+	weigh := func(terms []framework.WeightedAffinityTerm, pod *corev1.Pod, namespace labels.Set, sign int64) {
+		for i := range terms {
+			if terms[i].Matches(pod, namespace) {
+				visit(terms[i].TopologyKey, score, sign*int64(terms[i].Weight))
 			}
 		}
-		for i := range existing.PreferredAffinity {
-			term := &existing.PreferredAffinity[i]
-			t.prefer(node, &term.AffinityTerm, term.Matches(t.in.pod.Pod, t.in.namespaceLabels), int64(term.Weight))
-		}
-		for i := range existing.PreferredAntiAffinity {
-			term := &existing.PreferredAntiAffinity[i]
-			t.prefer(node, &term.AffinityTerm, term.Matches(t.in.pod.Pod, t.in.namespaceLabels), -int64(term.Weight))
-		}
 	}
-}
-
-func matches(own *framework.WeightedAffinityTerm, existing *framework.PodInfo) bool {
-	return own.Matches(existing.Pod, nil)
-}
-
-func (t *tally) prefer(node *framework.NodeInfo, term *framework.AffinityTerm, matches bool, weight int64) {
-	if matches {
-		t.add(node, term.TopologyKey, score, weight)
+	weigh(in.preferredAffinity, existing.Pod, nil, 1)
+	weigh(in.preferredAnti, existing.Pod, nil, -1)
+	weigh(existing.PreferredAffinity, in.pod.Pod, in.namespaceLabels, 1)
+	weigh(existing.PreferredAntiAffinity, in.pod.Pod, in.namespaceLabels, -1)
+	for i := range existing.RequiredAffinity {
+		if term := &existing.RequiredAffinity[i]; p.hardWeight > 0 && term.Matches(in.pod.Pod, in.namespaceLabels) {
+			visit(term.TopologyKey, score, p.hardWeight)
+		}
 	}
 }
 
 // Score returns the sum of the weights for the node's domains. It can be negative before NormalizeScore.
 func (p *InterPodAffinity) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
+	var sum [1]int64
+	p.ScoreSlots(c, []int32{node.Slot}, sum[:])
+	return sum[0], nil
+}
+
+// ScoreSlots implements framework.ColumnScorer.
+func (p *InterPodAffinity) ScoreSlots(c *framework.Cycle, slots []int32, scores []int64) {
 	t := framework.StateOf[scoreState](c, p.scoreState).tally
-	var sum int64
+	clear(scores)
 	for key := range t.keys {
-		if domain := t.domainOf(int32(key), node); domain >= 0 {
-			sum += t.keys[key].sums[domain][score]
+		k := &t.keys[key]
+		for i, slot := range slots {
+			scores[i] += k.sum(k.domainOf(c.Snapshot, slot), score)
 		}
 	}
-	return sum, nil
 }
 
 // NormalizeScore maps the scores linearly to 0 to 100. If all are equal, they become 0.

@@ -2,20 +2,21 @@ package interpodaffinity
 
 import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 )
 
 // tally counts matching pods per topology domain, for a set of similar pods.
 type tally struct {
-	follower framework.Follower
-	in       *incoming
-	// contribute counts the pods of a node.
-	contribute func(t *tally, node *framework.NodeInfo)
-	keys       []topologyKey
-	byName     map[string]int32
-	nodes      [][]contribution // by slot
-	// entries contains the number of contributions of each kind, which shows whether any pod matched.
+	follower framework.PodFollower
+	version  int64 // the snapshot's NodesVersion
+	all      topologies
+	keys     []keySums
+	// entries contains the number of matches of each kind, which shows whether any pod matched.
 	entries [kinds]int64
-	adding  int32 // the slot for which contribute is running
+	// matches contains the number of matches by slot, and matchingNodes the number of nodes that have any.
+	matches       []int32
+	matchingNodes int64
+	terms         []match // a buffer
 }
 
 // kind is a type of contribution.
@@ -29,110 +30,113 @@ const (
 	kinds
 )
 
-// topologyKey is a topology key with its domains.
-type topologyKey struct {
-	name    string
-	domains map[string]int32 // by label value
-	sums    []sums           // by domain
-	nodes   []nodeDomain     // by slot
+// keySums contains the sums for a topology key.
+type keySums struct {
+	*topology
+	sums []sums // by domain; it ends before domains that were unknown when the last pod was counted
 }
 
 type sums [kinds]int64
 
-// nodeDomain is the domain of a node, for a version of the node object.
-type nodeDomain struct {
-	version int64
-	domain  int32 // -1 if the node does not have the label
+// match is what a pod adds to its domain for a term.
+type match struct {
+	key    int32
+	kind   kind
+	amount int64
 }
 
+// contribution is a match in a domain.
 type contribution struct {
 	key, domain int32
 	kind        kind
 	amount      int64
 }
 
-// tallyLimit is the maximum number of tallies. When it is reached, all are discarded.
-const tallyLimit = 128
+// matcher visits the terms that match between an existing pod and the new one.
+type matcher func(existing *framework.PodInfo, visit func(key string, k kind, amount int64))
 
 // find returns the tally for a pod, updated to the current snapshot.
-func find(tallies map[string]*tally, c *framework.Cycle, in *incoming, contribute func(*tally, *framework.NodeInfo)) *tally {
-	key := string(in.key())
-	t := tallies[key]
-	if t == nil {
-		if len(tallies) >= tallyLimit {
-			clear(tallies)
-		}
-		t = &tally{in: in, contribute: contribute, byName: map[string]int32{}}
-		tallies[key] = t
+func (p *InterPodAffinity) find(tallies *helper.Recent[tally], s *framework.Snapshot, in *incoming, matcher matcher) *tally {
+	t, found := tallies.Find(in.key())
+	examine := func(c *framework.Cohort) bool {
+		t.terms = t.terms[:0]
+		matcher(c.Example, func(key string, k kind, amount int64) { t.terms = append(t.terms, match{t.key(key), k, amount}) })
+		return len(t.terms) > 0
 	}
-	t.follower.Follow(c.Snapshot, func(slot int32) { t.recount(c.Snapshot, slot) })
+	add := func(slot, pods int32) { t.add(s, slot, pods) }
+	limit := -1 // Following is worthwhile if that is less work than counting anew.
+	if found && t.version == s.NodesVersion() {
+		limit = s.Cohorts() + int(t.matchingNodes) + len(s.Nodes)/32
+	}
+	if t.follower.Follow(s, limit, func(c *framework.Cohort, slot, pods int32) {
+		if examine(c) {
+			add(slot, pods)
+		}
+	}) {
+		return t
+	}
+	*t = tally{follower: t.follower, version: s.NodesVersion(), all: p.topologies, matches: helper.Zeroed(t.matches, len(s.Nodes))}
+	s.EachCohort(func(c *framework.Cohort) {
+		if examine(c) {
+			c.Each(add)
+		}
+	})
 	return t
 }
 
-// recount replaces the contributions of a node.
-func (t *tally) recount(s *framework.Snapshot, slot int32) {
-	for int(slot) >= len(t.nodes) {
-		t.nodes = append(t.nodes, nil)
+// add counts the matches in t.terms for a number of pods on a node. A node without a term's label does not count for it.
+func (t *tally) add(s *framework.Snapshot, slot, pods int32) {
+	before := t.matches[slot]
+	for _, m := range t.terms {
+		k := &t.keys[m.key]
+		domain := k.domainOf(s, slot)
+		if domain < 0 {
+			continue
+		}
+		if more := len(k.domains) - len(k.sums); int(domain) >= len(k.sums) {
+			k.sums = append(k.sums, make([]sums, more)...)
+		}
+		k.sums[domain][m.kind] += int64(pods) * m.amount
+		t.entries[m.kind] += int64(pods)
+		t.matches[slot] += pods
 	}
-	for _, c := range t.nodes[slot] {
-		t.count(c, -1)
-	}
-	t.nodes[slot] = t.nodes[slot][:0]
-	if node := s.Nodes[slot]; node != nil && len(node.Pods) > 0 {
-		t.adding = slot
-		t.contribute(t, node)
-	}
+	t.matchingNodes += int64(min(t.matches[slot], 1) - min(before, 1))
 }
 
-func (t *tally) count(c contribution, sign int64) {
-	t.keys[c.key].sums[c.domain][c.kind] += sign * c.amount
-	t.entries[c.kind] += sign
-}
-
-// add adds an amount to the domain of the current node. It does nothing if the node does not have the label.
-func (t *tally) add(node *framework.NodeInfo, key string, k kind, amount int64) {
-	at := t.key(key)
-	domain := t.domainOf(at, node)
-	if domain < 0 {
-		return
-	}
-	c := contribution{key: at, domain: domain, kind: k, amount: amount}
-	t.nodes[t.adding] = append(t.nodes[t.adding], c)
-	t.count(c, 1)
-}
-
+// key returns the index of a topology key in t.keys.
 func (t *tally) key(name string) int32 {
-	at, ok := t.byName[name]
-	if !ok {
-		at = int32(len(t.keys))
-		t.byName[name] = at
-		t.keys = append(t.keys, topologyKey{name: name, domains: map[string]int32{}})
-	}
-	return at
-}
-
-// domainOf returns the node's domain for a topology key, or -1.
-func (t *tally) domainOf(key int32, node *framework.NodeInfo) int32 {
-	k := &t.keys[key]
-	for int(node.Slot) >= len(k.nodes) {
-		k.nodes = append(k.nodes, nodeDomain{})
-	}
-	known := &k.nodes[node.Slot]
-	if known.version != node.ObjectVersion {
-		known.version, known.domain = node.ObjectVersion, -1
-		if value, ok := node.Node.Labels[k.name]; ok {
-			known.domain = k.domain(value)
+	for i := range t.keys {
+		if t.keys[i].name == name {
+			return int32(i)
 		}
 	}
-	return known.domain
+	t.keys = append(t.keys, keySums{topology: t.all.find(name)})
+	return int32(len(t.keys) - 1)
 }
 
-func (k *topologyKey) domain(value string) int32 {
-	d, ok := k.domains[value]
-	if !ok {
-		d = int32(len(k.sums))
-		k.domains[value] = d
-		k.sums = append(k.sums, sums{})
+func (k *keySums) sum(domain int32, of kind) int64 {
+	if domain < 0 || int(domain) >= len(k.sums) {
+		return 0
 	}
-	return d
+	return k.sums[domain][of]
+}
+
+// spendTerm records that upstream compares a term of the new pod with all pods, and tests its selector on those in its namespaces.
+func spendTerm(c *framework.Cycle, stage framework.Stage, term *framework.AffinityTerm) {
+	all := c.Snapshot.Census().Pods
+	c.Spend(stage, framework.StepAffinityTerm, all)
+	if term.NamespaceSelector.Empty() {
+		c.Spend(stage, framework.StepSelector, all)
+		return
+	}
+	for _, namespace := range term.Namespaces {
+		c.Spend(stage, framework.StepSelector, c.Snapshot.CensusOf(namespace).Pods)
+	}
+}
+
+// spendExisting records that upstream compares terms of existing pods with the new pod. The terms are taken to select in their pods'
+// namespaces.
+func spendExisting(c *framework.Cycle, stage framework.Stage, terms func(framework.Census) int64) {
+	c.Spend(stage, framework.StepAffinityTerm, terms(c.Snapshot.Census()))
+	c.Spend(stage, framework.StepSelector, terms(c.Snapshot.CensusOf(c.Pod.Pod.Namespace)))
 }

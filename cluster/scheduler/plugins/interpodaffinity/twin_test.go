@@ -180,15 +180,22 @@ func TestTallyAnswersLikeLookingAtEveryPod(t *testing.T) {
 		for i := range nodes {
 			c.AddNode(testcluster.Node(t, fmt.Sprintf("n%d", i)))
 		}
+		var first *corev1.Pod
+		var pods []*corev1.Pod
 		for i := range rapid.IntRange(1, 15).Draw(t, "pods") {
 			c.UpdateSnapshot(snapshot)
 			pod := testcluster.Pod(t, fmt.Sprintf("p%d", i))
+			if i == 0 {
+				first = pod
+			}
+			compare(t, fakes, plugin, snapshot, symbols.NewPodInfo(first)) // Its tallies follow all changes.
 			compare(t, fakes, plugin, snapshot, symbols.NewPodInfo(pod))
 			bound := api.Shallow(pod)
 			bound.Spec.NodeName = fmt.Sprintf("n%d", testcluster.Pick(t, "on", []int{0, 1, 2, 3, 4, 5})%nodes)
 			if err := c.AddPod(bound); err != nil {
 				t.Fatal(err)
 			}
+			pods = testcluster.Change(t, c, append(pods, bound))
 		}
 	})
 }

@@ -9,7 +9,8 @@
 //
 // # Counting
 //
-// For each pod, upstream counts the matching pods on all nodes. Here, pods with equal constraints and node affinity
-// share a tally (tally.go). It contains the matching pods per node and domain and the minimum over all domains, and is
-// updated only for nodes that have changed. Tests compare it with an implementation that counts from scratch.
+// For each pod, upstream counts the matching pods on all nodes, and that work is charged. Here, pods with equal topology keys and node
+// affinity share a layout (layout.go), which has the domain of each node. Those that also have equal selectors share a tally
+// (tally.go) of the matching pods per node and domain. It starts from the snapshot's cohorts that match, and then follows the pods
+// that come and go. Tests compare it with an implementation that counts from scratch.
 package podtopologyspread

@@ -12,6 +12,7 @@ import (
 type filterState struct {
 	tally       *tally
 	constraints []constraint
+	lowest      []lowest // by constraint
 	changes     []change // by constraint
 }
 
@@ -39,7 +40,16 @@ func (p *PodTopologySpread) PreFilter(c *framework.Cycle) (*framework.PreFilterR
 	if len(constraints) == 0 {
 		return nil, skip
 	}
-	c.Write(p.filterState, &filterState{tally: p.tally(c, constraints, true), constraints: constraints})
+	_, t := p.tally(c, constraints, true)
+	s := &filterState{tally: t, constraints: constraints, lowest: make([]lowest, len(constraints))}
+	for i := range t.parts {
+		part := &t.parts[i]
+		s.lowest[i] = part.lowest()
+		// Upstream's calPreFilterState counts on all nodes.
+		c.Spend(framework.StagePreFilter, framework.StepSpreadNode, int64(c.Snapshot.Len()))
+		spend(c, framework.StagePreFilter, constraints[i].selector, part.pods)
+	}
+	c.Write(p.filterState, s)
 	return nil, nil
 }
 
@@ -52,8 +62,7 @@ func (p *PodTopologySpread) Filter(c *framework.Cycle, node *framework.NodeInfo)
 func (p *PodTopologySpread) FilterSlot(c *framework.Cycle, slot int32) *framework.Status {
 	s := framework.StateOf[filterState](c, p.filterState)
 	for i := range s.constraints {
-		part := &s.tally.parts[i]
-		domain := part.nodes[slot].domain
+		domain := s.tally.parts[i].places[slot].domain
 		if domain < 0 {
 			return errMissingLabel
 		}
@@ -68,22 +77,25 @@ func (p *PodTopologySpread) FilterSlot(c *framework.Cycle, slot int32) *framewor
 // minDomains domains, the minimum is 0.
 func (s *filterState) skew(i int, domain int32) int64 {
 	part, c := &s.tally.parts[i], &s.constraints[i]
-	sum, changed, now := part.values[domain].sum, int32(-1), int32(0)
+	sum, smallest := part.sums[domain], s.lowest[i].first
 	if len(s.changes) > 0 && s.changes[i].delta != 0 {
-		changed = s.changes[i].domain
-		now = part.values[changed].sum + s.changes[i].delta
-		if changed == domain {
-			sum = now
+		changed := s.changes[i]
+		before := part.sums[changed.domain]
+		if before == smallest {
+			smallest = s.lowest[i].second
+		}
+		smallest = min(smallest, before+changed.delta)
+		if changed.domain == domain {
+			sum += changed.delta
 		}
 	}
-	smallest := int64(part.min(changed, now))
 	if part.counted < c.minDomains {
 		smallest = 0
 	}
 	if c.matchesItself {
 		sum++
 	}
-	return int64(sum) - smallest
+	return int64(sum) - int64(smallest)
 }
 
 // AddPod implements framework.PreFilterExtensions.
@@ -107,7 +119,7 @@ func (p *PodTopologySpread) change(c *framework.Cycle, other *framework.PodInfo,
 		s.changes = make([]change, len(s.constraints))
 	}
 	for i := range s.constraints {
-		counted := &s.tally.parts[i].nodes[node.Slot]
+		counted := s.tally.parts[i].places[node.Slot]
 		if counted.counts && s.constraints[i].selector.Matches(labels.Set(other.Pod.Labels)) {
 			s.changes[i].domain = counted.domain
 			s.changes[i].delta += delta

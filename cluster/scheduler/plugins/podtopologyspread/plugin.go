@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
@@ -31,7 +31,14 @@ type PodTopologySpread struct {
 	system      bool
 	filterState framework.StateKey
 	scoreState  framework.StateKey
-	tallies     map[string]*tally
+	layouts     helper.Recent[layout]
+	tallies     helper.Recent[tally]
+	versions    int64 // the highest version of a layout
+	selectors   selectors
+	// key, seen and sums are buffers.
+	key  []byte
+	seen []bool
+	sums []float64
 }
 
 var (
@@ -45,7 +52,7 @@ var (
 func New(h *framework.Handle, args Args) *PodTopologySpread {
 	p := &PodTopologySpread{
 		listers: h.Listers, defaults: systemDefaults, system: true,
-		filterState: h.NewStateKey(), scoreState: h.NewStateKey(), tallies: map[string]*tally{},
+		filterState: h.NewStateKey(), scoreState: h.NewStateKey(), selectors: selectors{},
 	}
 	if args.ListDefaulting {
 		p.defaults, p.system = args.DefaultConstraints, false
@@ -70,13 +77,13 @@ type constraint struct {
 // default ones.
 func (p *PodTopologySpread) constraints(pod *corev1.Pod, kind corev1.UnsatisfiableConstraintAction) ([]constraint, error) {
 	if len(pod.Spec.TopologySpreadConstraints) > 0 {
-		return parse(pod.Spec.TopologySpreadConstraints, pod, kind)
+		return p.parse(pod.Spec.TopologySpreadConstraints, pod, kind)
 	}
-	defaults, err := parse(p.defaults, pod, kind)
+	defaults, err := p.parse(p.defaults, pod, kind)
 	if err != nil || len(defaults) == 0 {
 		return nil, err
 	}
-	selector := defaultSelector(p.listers, pod)
+	selector := defaultSelector(p.listers, p.selectors, pod)
 	if selector.Empty() {
 		return nil, nil
 	}
@@ -87,14 +94,14 @@ func (p *PodTopologySpread) constraints(pod *corev1.Pod, kind corev1.Unsatisfiab
 	return defaults, nil
 }
 
-func parse(list []corev1.TopologySpreadConstraint, pod *corev1.Pod, kind corev1.UnsatisfiableConstraintAction) ([]constraint, error) {
+func (p *PodTopologySpread) parse(list []corev1.TopologySpreadConstraint, pod *corev1.Pod, kind corev1.UnsatisfiableConstraintAction) ([]constraint, error) {
 	var parsed []constraint
 	for i := range list {
 		c := &list[i]
 		if c.WhenUnsatisfiable != kind {
 			continue
 		}
-		selector, err := metav1.LabelSelectorAsSelector(c.LabelSelector)
+		selector, err := p.selectors.parse(c.LabelSelector)
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 )
 
 // scoreState is the plugin's state for scoring during an attempt.
@@ -13,8 +14,8 @@ type scoreState struct {
 	tally       *tally
 	constraints []constraint
 	weights     []float64
-	requireAll  bool // whether nodes without the labels of all constraints get a score of 0
-	bare        bool // whether the nodes to score have no pods; see framework.NodeInfo.Bare
+	ignored     []bool // by slot: the nodes that get a score of 0 because they lack a label; nil if none do
+	bare        bool   // whether the nodes to score have no pods; see framework.NodeInfo.Bare
 }
 
 // PreScore skips Score for pods without ScheduleAnyway constraints.
@@ -27,37 +28,47 @@ func (p *PodTopologySpread) PreScore(c *framework.Cycle, feasible []int32) *fram
 		return skip
 	}
 	requireAll := len(c.Pod.Pod.Spec.TopologySpreadConstraints) > 0 || !p.system
-	s := &scoreState{
-		tally: p.tally(c, constraints, requireAll), constraints: constraints, requireAll: requireAll, bare: c.Bare != nil,
-		weights: make([]float64, len(constraints)),
+	l, t := p.tally(c, constraints, requireAll)
+	s := &scoreState{tally: t, constraints: constraints, bare: c.Bare != nil, weights: make([]float64, len(constraints))}
+	if requireAll {
+		s.ignored = l.lacksKey
 	}
 	for i := range constraints {
-		s.weights[i] = normalizingWeight(s.size(i, feasible))
+		s.weights[i] = normalizingWeight(p.size(c, s, i, feasible))
 	}
 	c.Write(p.scoreState, s)
 	return nil
 }
 
 // ignores reports whether a node is excluded from scoring.
-func (s *scoreState) ignores(slot int32) bool { return s.requireAll && s.tally.lacksKey(slot) }
+func (s *scoreState) ignores(slot int32) bool { return s.ignored != nil && s.ignored[slot] }
 
 // size returns the number of domains that contain feasible nodes. For hostnames, this is the number of nodes.
-func (s *scoreState) size(i int, feasible []int32) int {
-	part := &s.tally.parts[i]
-	hosts := s.constraints[i].topologyKey == corev1.LabelHostname
-	seen := make([]bool, len(part.values)+1) // The additional element is for nodes without the label.
-	n := 0
-	for _, slot := range feasible {
-		if s.ignores(slot) {
-			continue
+//
+// It also records upstream's work for the constraint. Its PreScore visits all nodes, and counts pods in these domains. For hostnames,
+// its Score counts the pods of the feasible nodes instead.
+func (p *PodTopologySpread) size(c *framework.Cycle, s *scoreState, i int, feasible []int32) (n int) {
+	part, selector := &s.tally.parts[i], s.constraints[i].selector
+	c.Spend(framework.StagePreScore, framework.StepSpreadNode, int64(c.Snapshot.Len()))
+	if part.hosts {
+		var pods int64
+		for _, slot := range feasible {
+			if !s.ignores(slot) {
+				n++
+				pods += c.Snapshot.PodCount[slot]
+			}
 		}
-		if hosts {
-			n++
-		} else if d := part.nodes[slot].domain + 1; !seen[d] {
-			seen[d] = true
+		spend(c, framework.StageScore, selector, pods)
+		return n
+	}
+	p.seen = helper.Zeroed(p.seen, len(part.members)+1) // The additional element is for nodes without the label.
+	for _, slot := range feasible {
+		if d := part.places[slot].domain + 1; !p.seen[d] && !s.ignores(slot) {
+			p.seen[d] = true
 			n++
 		}
 	}
+	spend(c, framework.StagePreScore, selector, part.pods*int64(min(int32(n), part.counted))/int64(max(part.counted, 1)))
 	return n
 }
 
@@ -66,38 +77,38 @@ func normalizingWeight(domains int) float64 { return math.Log(float64(domains + 
 
 // Score returns the weighted sum of the matching pods in the node's domains. Before NormalizeScore, lower is better.
 func (p *PodTopologySpread) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
-	return framework.StateOf[scoreState](c, p.scoreState).score(node.Slot), nil
+	var score [1]int64
+	p.ScoreSlots(c, []int32{node.Slot}, score[:])
+	return score[0], nil
 }
 
 // ScoreSlots implements framework.ColumnScorer.
 func (p *PodTopologySpread) ScoreSlots(c *framework.Cycle, slots []int32, scores []int64) {
 	s := framework.StateOf[scoreState](c, p.scoreState)
-	for i, slot := range slots {
-		scores[i] = s.score(slot)
-	}
-}
-
-func (s *scoreState) score(slot int32) int64 {
-	if s.ignores(slot) {
-		return 0
-	}
-	var score float64
+	p.sums = helper.Zeroed(p.sums, len(slots))
+	sums := p.sums
 	for i := range s.constraints {
-		part := &s.tally.parts[i]
-		node := &part.nodes[slot]
-		if node.domain < 0 {
-			continue
-		}
-		matching := node.matching
-		if s.constraints[i].topologyKey != corev1.LabelHostname {
-			matching = part.values[node.domain].sum
-		} else if s.bare {
-			matching = 0
-		}
 		// Adding maxSkew-1 reduces the relative influence of differences that the constraint allows.
-		score += float64(float64(matching)*s.weights[i]) + float64(s.constraints[i].maxSkew-1)
+		part, weight, allowed := &s.tally.parts[i], s.weights[i], float64(s.constraints[i].maxSkew-1)
+		places, byDomain, bySlot, hosts := part.places, part.sums, part.matching, part.hosts
+		for n, slot := range slots {
+			var matching int32
+			switch domain := places[slot].domain; {
+			case domain < 0:
+				continue
+			case !hosts:
+				matching = byDomain[domain]
+			case !s.bare:
+				matching = bySlot[slot]
+			}
+			sums[n] += float64(float64(matching)*weight) + allowed
+		}
 	}
-	return int64(math.Round(score))
+	for n, slot := range slots {
+		if scores[n] = 0; !s.ignores(slot) {
+			scores[n] = int64(math.Round(sums[n]))
+		}
+	}
 }
 
 // NormalizeScore inverts the scores, so that the lowest becomes the best. Nodes that are excluded from scoring get 0.

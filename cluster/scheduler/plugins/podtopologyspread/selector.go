@@ -11,10 +11,10 @@ import (
 
 // defaultSelector returns a selector for the pods that belong together with the given pod. It combines the selectors of
 // its Services and of the controller that owns it. The selector is empty if there are none.
-func defaultSelector(l framework.Listers, pod *corev1.Pod) labels.Selector {
+func defaultSelector(l framework.Listers, known selectors, pod *corev1.Pod) labels.Selector {
 	set := labels.Set{}
 	for _, service := range l.Services(pod.Namespace) {
-		if service.Spec.Selector != nil && labels.Set(service.Spec.Selector).AsSelectorPreValidated().Matches(labels.Set(pod.Labels)) {
+		if service.Spec.Selector != nil && labels.ValidatedSetSelector(service.Spec.Selector).Matches(labels.Set(pod.Labels)) {
 			set = labels.Merge(set, service.Spec.Selector)
 		}
 	}
@@ -29,22 +29,44 @@ func defaultSelector(l framework.Listers, pod *corev1.Pod) labels.Selector {
 		}
 	case appsv1.SchemeGroupVersion.String() + "/ReplicaSet":
 		if rs := l.ReplicaSet(pod.Namespace, owner.Name); rs != nil {
-			return withSelector(set, rs.Spec.Selector)
+			return known.with(set, rs.Spec.Selector)
 		}
 	case appsv1.SchemeGroupVersion.String() + "/StatefulSet":
 		if ss := l.StatefulSet(pod.Namespace, owner.Name); ss != nil {
-			return withSelector(set, ss.Spec.Selector)
+			return known.with(set, ss.Spec.Selector)
 		}
 	}
 	return set.AsSelector()
 }
 
-func withSelector(set labels.Set, own *metav1.LabelSelector) labels.Selector {
+func (s selectors) with(set labels.Set, own *metav1.LabelSelector) labels.Selector {
 	selector := set.AsSelector()
-	if parsed, err := metav1.LabelSelectorAsSelector(own); err == nil {
+	if parsed, err := s.parse(own); err == nil {
 		if requirements, selectable := parsed.Requirements(); selectable {
 			selector = selector.Add(requirements...)
 		}
 	}
 	return selector
+}
+
+// selectors caches parsed selectors, because parsing validates them with regular expressions. Objects are immutable, and the pods of
+// a template share its selectors.
+type selectors map[*metav1.LabelSelector]labels.Selector
+
+// selectorLimit is the number of selectors at which all are discarded.
+const selectorLimit = 1024
+
+func (s selectors) parse(selector *metav1.LabelSelector) (labels.Selector, error) {
+	if parsed := s[selector]; parsed != nil {
+		return parsed, nil
+	}
+	parsed, err := metav1.LabelSelectorAsSelector(selector)
+	if err != nil {
+		return nil, err
+	}
+	if len(s) >= selectorLimit {
+		clear(s)
+	}
+	s[selector] = parsed
+	return parsed, nil
 }

@@ -1,274 +1,127 @@
 package podtopologyspread
 
 import (
-	"encoding/binary"
-
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 )
 
-// tally counts the matching pods per node and domain, with one part per constraint, for a set of similar pods.
+// tally counts the pods that the selectors of a set of similar pods match, with one part per constraint.
 type tally struct {
-	follower  framework.Follower
-	namespace string
-	// allKeys means that only nodes with the labels of all constraints count. This is not the case for the system
-	// defaults, so that nodes without a zone are still spread by host.
-	allKeys  bool
-	affinity nodeaffinity.RequiredNodeAffinity
-	pod      *corev1.Pod // the first of the similar pods, for its tolerations
+	follower framework.PodFollower
+	version  int64 // of the layout
 	parts    []part
 }
 
 // part is the part of a tally for one constraint.
 type part struct {
-	constraint constraint
-	domains    map[string]int32 // by label value
-	values     []domain
-	nodes      []nodeCount // by slot
-	// matching contains the number of domains by their sum. It is used to find the minimum.
-	matching map[int32]int32
-	smallest int32
-	counted  int32 // the number of domains with at least one node that counts
+	*topology
+	matching []int32 // by slot
+	sums     []int32 // by domain: the matching pods on nodes that count
+	total    int
+	// bySum contains the number of domains by their sum, except for the sum 0. It is used to find the minimum.
+	bySum map[int32]int32
 }
 
-// domain is a topology domain.
-type domain struct {
-	sum   int32 // the number of matching pods on nodes that count
-	nodes int32 // the number of nodes that count
-}
-
-// nodeCount is a node's contribution.
-type nodeCount struct {
-	version  int64 // the version of the node object; 0 means that there is no node
-	domain   int32 // -1 if the node does not have the label
-	counts   bool
-	matching int32
-}
-
-// tallyLimit is the maximum number of tallies. When it is reached, all are discarded.
-const tallyLimit = 128
-
-// tally returns the tally for a pod's constraints, updated to the current snapshot.
-func (p *PodTopologySpread) tally(c *framework.Cycle, constraints []constraint, allKeys bool) *tally {
-	key := tallyKey(c.Pod.Pod, constraints, allKeys)
-	t := p.tallies[string(key)]
-	if t == nil {
-		if len(p.tallies) >= tallyLimit {
-			clear(p.tallies)
-		}
-		t = newTally(c.Pod.Pod, constraints, allKeys)
-		p.tallies[string(key)] = t
-	}
-	t.follower.Follow(c.Snapshot, func(slot int32) { t.recount(c.Snapshot, slot) })
-	return t
-}
-
-// tallyKey returns everything that a tally depends on, except for the nodes.
-func tallyKey(pod *corev1.Pod, constraints []constraint, allKeys bool) []byte {
-	key := helper.AppendString(make([]byte, 0, 512), pod.Namespace)
-	honorNodes, honorTaints := false, false
+// tally returns the layout and the tally for a pod's constraints, updated to the current snapshot.
+func (p *PodTopologySpread) tally(c *framework.Cycle, constraints []constraint, allKeys bool) (*layout, *tally) {
+	namespace := c.Pod.Pod.Namespace
+	p.key = layoutKey(p.key[:0], c.Pod.Pod, constraints, allKeys)
+	l := p.layout(c, p.key, constraints, allKeys)
+	p.key = helper.AppendString(append(p.key, 0), namespace)
 	for i := range constraints {
-		one := &constraints[i]
-		key = helper.AppendString(key, one.topologyKey)
-		key = helper.AppendString(key, one.selector.String())
-		key = append(key, bit(one.honorNodes)<<1|bit(one.honorTaints))
-		honorNodes, honorTaints = honorNodes || one.honorNodes, honorTaints || one.honorTaints
+		p.key = helper.AppendSelector(p.key, constraints[i].selector)
 	}
-	key = append(key, bit(allKeys))
-	if honorTaints {
-		key = helper.AppendTolerations(key, pod.Spec.Tolerations)
-	}
-	if !honorNodes {
-		return key
-	}
-	key = helper.AppendMap(key, pod.Spec.NodeSelector)
-	if a := pod.Spec.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
-		terms := a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms
-		key = binary.AppendUvarint(key, uint64(len(terms))+1)
-		for i := range terms {
-			key = helper.AppendTerm(key, &terms[i])
-		}
-	}
-	return key
-}
-
-func bit(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-func newTally(pod *corev1.Pod, constraints []constraint, allKeys bool) *tally {
-	t := &tally{
-		namespace: pod.Namespace, allKeys: allKeys, pod: pod,
-		affinity: nodeaffinity.GetRequiredNodeAffinity(pod),
-		parts:    make([]part, len(constraints)),
-	}
-	for i := range constraints {
-		t.parts[i] = part{constraint: constraints[i], domains: map[string]int32{}, matching: map[int32]int32{}}
-	}
-	return t
-}
-
-// recount replaces the contribution of a node.
-func (t *tally) recount(s *framework.Snapshot, slot int32) {
-	node := s.Nodes[slot]
-	for i := range t.parts {
-		p := &t.parts[i]
-		for int(slot) >= len(p.nodes) {
-			p.nodes = append(p.nodes, nodeCount{domain: -1})
-		}
-		was, is := p.nodes[slot], nodeCount{domain: -1}
-		if node != nil {
-			if is = was; was.version != node.ObjectVersion {
-				is = p.place(t, node)
+	t, found := p.tallies.Find(p.key)
+	follow := func(cohort *framework.Cohort, slot, pods int32) {
+		for i := range constraints {
+			if counts(cohort, constraints[i].selector, namespace) {
+				t.parts[i].add(slot, pods)
 			}
-			is.matching = countMatching(node.Pods, p.constraint.selector, t.namespace)
 		}
-		p.remove(was)
-		p.add(is)
-		p.nodes[slot] = is
 	}
+	limit := -1 // Following is worthwhile if that is less work than counting anew.
+	if found && t.version == l.version {
+		limit = 8 + t.parts[0].total/2 + len(l.nodes)/256
+	}
+	if !t.follower.Follow(c.Snapshot, limit, follow) {
+		t.recount(c.Snapshot, l, constraints, namespace)
+	}
+	return l, t
 }
 
-// lacksKey reports whether a node lacks the label of any constraint.
-func (t *tally) lacksKey(slot int32) bool {
+func (t *tally) recount(s *framework.Snapshot, l *layout, constraints []constraint, namespace string) {
+	t.version = l.version
+	if len(t.parts) != len(constraints) {
+		t.parts = make([]part, len(constraints))
+	}
 	for i := range t.parts {
-		if t.parts[i].nodes[slot].domain < 0 {
-			return true
+		p, topology, selector := &t.parts[i], &l.topologies[i], constraints[i].selector
+		*p = part{
+			topology: topology, bySum: map[int32]int32{},
+			matching: helper.Zeroed(p.matching, len(topology.places)), sums: helper.Zeroed(p.sums, len(topology.members)),
 		}
+		s.EachCandidate(namespace, selector, func(cohort *framework.Cohort) {
+			if counts(cohort, selector, namespace) {
+				cohort.Each(p.add)
+			}
+		})
 	}
-	return false
 }
 
-// place returns the node's domain and whether the node counts.
-func (p *part) place(t *tally, node *framework.NodeInfo) nodeCount {
-	n := nodeCount{version: node.ObjectVersion, domain: -1}
-	if value, ok := node.Node.Labels[p.constraint.topologyKey]; ok {
-		n.domain = p.domain(value)
-	}
-	n.counts = (!t.allKeys || t.hasKeys(node.Node.Labels)) && includes(&p.constraint, t.pod, t.affinity, node.Node)
-	return n
+// counts reports whether pods are in a namespace, match the selector, and are not terminating.
+func counts(c *framework.Cohort, selector labels.Selector, namespace string) bool {
+	pod := c.Example.Pod
+	return pod.DeletionTimestamp == nil && pod.Namespace == namespace && !selector.Empty() && selector.Matches(labels.Set(pod.Labels))
 }
 
-func (t *tally) hasKeys(nodeLabels map[string]string) bool {
-	for i := range t.parts {
-		if _, ok := nodeLabels[t.parts[i].constraint.topologyKey]; !ok {
-			return false
-		}
-	}
-	return true
-}
-
-// includes reports whether a constraint counts a node. By default, it counts only nodes that match the pod's node
-// affinity.
-func includes(c *constraint, pod *corev1.Pod, affinity nodeaffinity.RequiredNodeAffinity, node *corev1.Node) bool {
-	if c.honorNodes {
-		if match, _ := affinity.Match(node); !match {
-			return false
-		}
-	}
-	return !c.honorTaints || helper.FindUntolerated(node.Spec.Taints, pod.Spec.Tolerations) == nil
-}
-
-func (p *part) domain(value string) int32 {
-	d, ok := p.domains[value]
-	if !ok {
-		d = int32(len(p.values))
-		p.domains[value] = d
-		p.values = append(p.values, domain{})
-	}
-	return d
-}
-
-// countMatching counts the pods in a namespace that match the selector, except for terminating ones.
-func countMatching(pods []*framework.PodInfo, selector labels.Selector, namespace string) int32 {
-	if selector.Empty() {
-		return 0
-	}
-	var n int32
-	for _, p := range pods {
-		if p.Pod.DeletionTimestamp == nil && p.Pod.Namespace == namespace && selector.Matches(labels.Set(p.Pod.Labels)) {
-			n++
-		}
-	}
-	return n
-}
-
-func (p *part) add(n nodeCount) {
-	if !n.counts || n.domain < 0 {
+func (p *part) add(slot, pods int32) {
+	p.matching[slot] += pods
+	p.total += int(pods)
+	at := p.places[slot]
+	if !at.counts {
 		return
 	}
-	d := &p.values[n.domain]
-	p.leave(d)
-	d.nodes++
-	d.sum += n.matching
-	p.enter(d)
-}
-
-func (p *part) remove(n nodeCount) {
-	if !n.counts || n.domain < 0 {
-		return
+	sum := &p.sums[at.domain]
+	if *sum != 0 {
+		if p.bySum[*sum]--; p.bySum[*sum] == 0 {
+			delete(p.bySum, *sum)
+		}
 	}
-	d := &p.values[n.domain]
-	p.leave(d)
-	d.nodes--
-	d.sum -= n.matching
-	p.enter(d)
-}
-
-// leave removes a domain from the counts before its sum changes. enter adds it again.
-func (p *part) leave(d *domain) {
-	if d.nodes == 0 {
-		return
+	if *sum += pods; *sum != 0 {
+		p.bySum[*sum]++
 	}
-	p.counted--
-	if p.matching[d.sum]--; p.matching[d.sum] == 0 {
-		delete(p.matching, d.sum)
-	}
-}
-
-func (p *part) enter(d *domain) {
-	if d.nodes == 0 {
-		return
-	}
-	p.counted++
-	p.matching[d.sum]++
-	if p.counted == 1 || d.sum < p.smallest {
-		p.smallest = d.sum
-	}
-}
-
-// min returns the minimum sum over all domains, using now instead of the sum of the domain changed. Without domains it
-// returns noDomains.
-func (p *part) min(changed int32, now int32) int32 {
-	if p.counted == 0 {
-		return noDomains
-	}
-	for p.matching[p.smallest] == 0 {
-		p.smallest++
-	}
-	if changed < 0 || p.values[changed].nodes == 0 {
-		return p.smallest
-	}
-	own := p.values[changed].sum
-	if own != p.smallest || p.matching[own] > 1 {
-		return min(p.smallest, now)
-	}
-	if p.counted == 1 {
-		return now
-	}
-	others := own + 1
-	for p.matching[others] == 0 {
-		others++
-	}
-	return min(others, now)
 }
 
 // noDomains is upstream's minimum if there are no domains.
 const noDomains = 1<<31 - 1
+
+// lowest contains the sums of the two domains with the fewest matching pods. They may be equal.
+type lowest struct{ first, second int32 }
+
+func (p *part) lowest() lowest {
+	l, empty := lowest{noDomains, noDomains}, p.counted
+	include := func(sum, domains int32) {
+		for range min(domains, 2) {
+			l.first, l.second = min(l.first, sum), min(l.second, max(l.first, sum))
+		}
+	}
+	for sum, domains := range p.bySum { //sim:unordered finds minima
+		include(sum, domains)
+		empty -= domains
+	}
+	include(0, empty)
+	return l
+}
+
+// spend records what upstream's countPodsMatchSelector does for a number of pods: it passes each, and tests the selector on those in
+// the namespace that are not terminating. Their share is taken to be the same on all nodes.
+func spend(c *framework.Cycle, stage framework.Stage, selector labels.Selector, pods int64) {
+	if pods == 0 || selector.Empty() {
+		return
+	}
+	own := c.Snapshot.CensusOf(c.Pod.Pod.Namespace)
+	c.Spend(stage, framework.StepSpreadPod, pods)
+	c.Spend(stage, framework.StepSelector, pods*(own.Pods-own.Terminating)/max(c.Snapshot.Census().Pods, 1))
+}

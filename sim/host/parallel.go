@@ -1,0 +1,65 @@
+package host
+
+import (
+	"time"
+
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Bill adds an operation to the statistics and returns its CPU time, which the caller must pass to ComputeParallel.
+func (p *Process) Bill(op Op, units int64) time.Duration { return p.bill(op, units) }
+
+const (
+	// timeSlice is how long a thread keeps a core that others wait for: Linux's base_slice_ns on two cores (kernel/sched/fair.c).
+	timeSlice = 1500 * time.Microsecond
+	// maxWait is how many times its own length a slice waits at most. On two saturated cores, kube-scheduler got 0.7 to 0.9 of a core
+	// however many requests waited in the API server. Of 1, 1.5, 2 and 3, this value comes closest.
+	maxWait = 2
+	// maxSlices bounds the events of one computation.
+	maxSlices = 64
+)
+
+// ComputeParallel parks the task until billed CPU time is spent: parallel in equal shares by a number of workers, as far as the
+// machine has cores for them, and serial by one of them.
+//
+// Linux shares cores among threads, and not among the requests that wait in another process. So the work gives way to other work
+// after each time slice, but its wait is bounded. As with Continue, the cores are charged at the end of the queue.
+func (p *Process) ComputeParallel(t *sim.Task, serial, parallel time.Duration, workers int) {
+	m := p.machine
+	threads := time.Duration(max(min(workers, m.Cores()), 1))
+	c := m.world.takeComputation()
+	for left := min((serial+parallel/threads)/timeSlice+1, maxSlices); left > 0; left-- {
+		share, own := parallel/left/threads, serial/left
+		if left == 1 {
+			own += parallel % threads
+		}
+		parallel, serial = parallel-share*threads, serial-own
+		if p.Process.Alive() {
+			p.AtTime(p.slice(share, own, threads), 0, m.world.computedKind, 0, c)
+		}
+		t.Wait(sim.Forever, c)
+		c.Clear()
+	}
+	m.world.computations = append(m.world.computations, c)
+}
+
+// slice queues a share for each thread, and further work of its own for one of them. It returns when all are done.
+func (p *Process) slice(share, own, threads time.Duration) sim.Time {
+	c := &p.machine.cpu
+	took := c.duration(share + own)
+	earliest := c.simulation.Now().Add(took)
+	end, cost := earliest, share+own
+	for ; threads > 0 && cost > 0; threads, cost = threads-1, share {
+		w := work{process: p, cost: cost, silent: true}
+		p.work(&w)
+		end = max(end, w.end)
+	}
+	return min(end, earliest.Add(maxWait*took))
+}
+
+// CollectGarbage spends an operation on all cores beside the process's other work, which is slower meanwhile.
+func (p *Process) CollectGarbage(op Op) {
+	if !p.IsFree(op) {
+		p.Go("garbage collection", func(t *sim.Task) { p.ComputeParallel(t, 0, p.bill(op, 1), p.machine.Cores()) })
+	}
+}
