@@ -27,7 +27,7 @@ FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
 
-.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle real-plane clean
+.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle real-plane accuracy refit measure clean
 
 # bin/fauxkube.
 build:
@@ -104,6 +104,21 @@ REAL_PLANE ?= $(CURDIR)/bin/tools/real-plane/bin
 real-plane:
 	test -x $(REAL_PLANE)/kube-apiserver || micromamba create -y -p $(dir $(REAL_PLANE)) -c conda-forge kubernetes-server=1.34 etcd
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane
+
+# Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md. It fails if they are too far apart.
+ACCURACY_TEST = GOGC=400 $(GO) test -count 1 -v -vet=off -tags long,$(TAGS) ./cmd/fauxkube/internal/realplane/accuracy
+accuracy:
+	$(ACCURACY_TEST) -run '^TestAccuracy$$' -compare $(ACCURACY)
+
+# The rows of the cost table that fit the measurements for fitting.
+refit:
+	$(ACCURACY_TEST) -run '^TestRefit$$' -rounds 3
+
+# Adds measurements of the programs that `make real-plane` installs. It needs an idle machine for seven minutes. On another machine than
+# before, delete the old measurements first.
+measure:
+	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane \
+	  -run '^TestMeasure$$' -recordings accuracy/testdata
 
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.
 golden:

@@ -105,18 +105,29 @@ func (p *timedPlane) Begin(bound func(name string)) error {
 	if err := p.poll("scheduler and controllers run", p.running); err != nil {
 		return err
 	}
-	w, err := p.client.CoreV1().Pods("").Watch(p.ctx, metav1.ListOptions{ResourceVersion: "0", LabelSelector: accuracy.Measured.String(), FieldSelector: "spec.nodeName!="})
-	if err != nil {
-		return err
-	}
-	go func() {
+	go p.watchBindings(bound)
+	return p.poll("the programs are quiet", p.quiet)
+}
+
+// watchBindings watches until the test ends. It resumes a watch that the API server has closed because it fell behind.
+func (p *timedPlane) watchBindings(bound func(name string)) {
+	options := metav1.ListOptions{ResourceVersion: "0", LabelSelector: accuracy.Measured.String(), FieldSelector: "spec.nodeName!="}
+	for p.ctx.Err() == nil {
+		w, err := p.client.CoreV1().Pods("").Watch(p.ctx, options)
+		if err != nil {
+			return // The load does not end, and Wait says so.
+		}
 		for event := range w.ResultChan() {
-			if pod, ok := event.Object.(*corev1.Pod); ok && event.Type == watch.Added {
+			pod, ok := event.Object.(*corev1.Pod)
+			if !ok {
+				w.Stop()
+				return
+			}
+			if options.ResourceVersion = pod.ResourceVersion; event.Type == watch.Added {
 				p.due <- func() { bound(pod.Name) }
 			}
 		}
-	}()
-	return p.poll("the programs are quiet", p.quiet)
+	}
 }
 
 // running fails until the scheduler leads and the controllers have their service accounts.

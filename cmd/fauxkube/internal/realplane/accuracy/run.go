@@ -216,7 +216,9 @@ func (s *session) measure(prefix string, l Load) Result {
 				s.finished(name(i))
 			}
 		})
-		s.wait(func() bool { return len(latencies) >= l.Count })
+		if s.wait(func() bool { return len(latencies) >= l.Count }); s.err != nil {
+			s.err = fmt.Errorf("%s, after %d of %d: %w", prefix, len(latencies), l.Count, s.err)
+		}
 	})
 	if s.err == nil && len(latencies) != l.Count {
 		s.err = fmt.Errorf("%s: %d latencies, want %d", l.Name, len(latencies), l.Count)
