@@ -1,3 +1,5 @@
+//go:build unix
+
 package cluster_test
 
 import (
@@ -5,6 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,7 +21,7 @@ import (
 )
 
 // BenchmarkCommitAndWatchEvent shows how the cost of a change grows with the cluster. Each node has one pod, and pods are annotated in scattered
-// order. commit_ns is the host time of one such change, from the request to the handlers of the scheduler and all controllers, with all checks. It
+// order. commit_ns is the processor time of one such change, from the request to the handlers of the scheduler and all controllers, with all checks. It
 // includes the renewals of leases in that time. Then an informer for each node and 20 for all pods are added: event_ns is what they add, for each
 // event that they receive. Collections are left out, because whether one falls into the measurement is chance.
 func BenchmarkCommitAndWatchEvent(b *testing.B) {
@@ -85,11 +88,11 @@ func (g *growth) createPods() {
 	runUntil(g.b, g.simulation, time.Hour, func() bool { return *running == g.nodes })
 }
 
-// annotate returns the host time that the changes took.
+// annotate returns the processor time that the changes took.
 func (g *growth) annotate() time.Duration {
 	runtime.GC()
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
-	began := time.Now()
+	began := g.processorTime()
 	g.send(annotations, func(i int) *api.Request {
 		g.changes++
 		value := map[string]string{"change": strconv.Itoa(g.changes)}
@@ -101,7 +104,15 @@ func (g *growth) annotate() time.Duration {
 			},
 		}}
 	})
-	return time.Since(began)
+	return g.processorTime() - began
+}
+
+func (g *growth) processorTime() time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		g.b.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 // watch starts the informers, and returns the count of the changes that they receive.
