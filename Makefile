@@ -27,7 +27,7 @@ FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
 
-.PHONY: build test tools race lint api api-append bench golden mutants fuzz check-long oracle real-plane accuracy refit measure clean
+.PHONY: build test tools race lint api api-append bench bench-go golden mutants fuzz check-long oracle real-plane accuracy refit measure clean
 
 # bin/fauxkube.
 build:
@@ -83,8 +83,12 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# The speeds that cmd/fauxkube/docs/speed.md names, on one core.
-bench:
+# The table of cmd/fauxkube/docs/speed.md, or only its ROWS. The release 8ec1a8b is built from the git history, unless RELEASE_PROGRAM is a build of it.
+bench: build
+	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
+
+# Go's benchmarks of single parts, on one core.
+bench-go:
 	$(GO) test -run '^$$' -bench . -benchtime 2s -benchmem -cpu 1 -timeout 30m ./...
 
 # Upstream's own code beside ours, in modules of their own so that nothing else depends on them: our scheduler and
