@@ -7,16 +7,20 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -24,6 +28,8 @@ import (
 type original struct {
 	objects []api.Object
 	at      time.Time
+	// lean twins leave out idle work, and all that availability does not depend on.
+	lean bool
 }
 
 func newOriginal(t *testing.T) *original {
@@ -89,9 +95,12 @@ type twin struct {
 func (o *original) start(t *testing.T, e *cluster.Existing) *twin {
 	planes := []string{"cp-0", "cp-1", "cp-2"}
 	w := &twin{patient: newPatient(t, cluster.Topology{
-		Existing: e, ControlPlane: cluster.ControlPlane{Headless: true, Hosts: planes},
+		Existing: e, AvailabilityOnly: o.lean, ControlPlane: cluster.ControlPlane{Headless: true, Hosts: planes},
 		NodePools: []cluster.NodePool{{Name: "web", Count: 3, Names: []string{"web-0", "web-1", "web-2"}}, {Name: "cp", Count: 3, Names: planes}},
 	}, sim.Config{Seed: 2, Start: o.at, NoWatchdog: true})}
+	if o.lean {
+		kubelet.SkipIdleWork(w.s)
+	}
 	followed := []*api.Resource{api.Pods, api.ReplicaSets, api.Deployments, api.StatefulSets, api.VolumeAttachments, api.PersistentVolumes}
 	w.c.Store().OnCommit(func(c cluster.Commit) {
 		for _, change := range c.Changes {
@@ -131,7 +140,7 @@ func TestExisting(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *original){
 		"left alone": existingStaysStill, "foreign addresses": existingGetsAddresses, "volumes": existingVolumesMove, "broken": existingStaysBroken,
 		"control plane": existingHostsControlPlane, "copy of a node": existingNodeIsCopied, "usage": existingUsageApplies,
-		"no zones": existingWithoutZones, "budget with an empty selector": existingBudgetSelectsAll,
+		"no zones": existingWithoutZones, "budget with an empty selector": existingBudgetSelectsAll, "lean": existingLeanTwinReacts,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, o) })
 	}
@@ -244,6 +253,42 @@ func existingNodeIsCopied(t *testing.T, o *original) {
 }
 
 // A container that uses more than its node has is killed, which shows that it got the measurement.
+func existingLeanTwinReacts(t *testing.T, o *original) {
+	o = &original{objects: o.objects, at: o.at, lean: true}
+	w := o.start(t, o.prepare(t, nil))
+	w.do(func(t *sim.Task) error {
+		_, err := client.Create(t, w.c.Kubectl(), api.HorizontalPodAutoscalers, &autoscalingv2.HorizontalPodAutoscaler{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web"},
+			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{
+				ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}, MinReplicas: api.Ptr(int32(4)), MaxReplicas: 5,
+				Metrics: []autoscalingv2.MetricSpec{{Type: autoscalingv2.ResourceMetricSourceType, Resource: &autoscalingv2.ResourceMetricSource{
+					Name: corev1.ResourceMemory, Target: autoscalingv2.MetricTarget{Type: autoscalingv2.AverageValueMetricType, AverageValue: api.Ptr(resource.MustParse("1Ki"))},
+				}}},
+			},
+		})
+		return err
+	})
+	if w.run(3 * time.Minute); w.available("web") != 5 {
+		t.Errorf("the autoscaler has scaled to %d pods, want 5", w.available("web"))
+	}
+	w.do(func(task *sim.Task) error {
+		r, err := w.c.Kubectl().Do(task, &api.Request{Verb: api.VerbList, Resource: api.PodMetrics, Namespace: "default"})
+		if err == nil && len(r.List.Items) != 5 {
+			t.Errorf("%d pods have metrics, want those of the autoscaler", len(r.List.Items))
+		}
+		return err
+	})
+	for _, n := range w.c.Nodes() {
+		n.Kubelet().Runtime.Inject(&runtime.Fault{Probes: true, Change: func(i *runtime.Image) { i.FailLiveness = true }})
+	}
+	w.run(45 * time.Second)
+	for _, pod := range api.Items[*corev1.Pod](w.c.Store().List(api.Pods, "default", nil)) {
+		if probed := pod.Name != "db-0"; probed != (pod.Status.ContainerStatuses[0].RestartCount > 0) {
+			t.Errorf("liveness probes fail, and %s has %d restarts", pod.Name, pod.Status.ContainerStatuses[0].RestartCount)
+		}
+	}
+}
+
 func existingUsageApplies(t *testing.T, o *original) {
 	name := deployment("db", 1).Spec.Template.Spec.Containers[0].Name
 	w := o.start(t, o.prepare(t, map[string]corev1.ResourceList{"default/db-0/" + name: api.Quantities("memory", "16350Mi")}))

@@ -6,6 +6,7 @@ import (
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
@@ -64,6 +65,9 @@ type measured Cluster
 
 // Scrape implements metricsserver.Cluster.
 func (m *measured) Scrape(from *host.Machine, visit func(node string, r *runtime.Runtime)) (nodes, silent int) {
+	if m.topology.AvailabilityOnly {
+		m.findAutoscaled()
+	}
 	ask := func(n *kubelet.Node) {
 		nodes++
 		if !n.Machine.Up() || n.Machine.Paused() || !n.Process.IsUp() || n.Process.Paused() || !m.network.Connected(from, n.Machine) {
@@ -83,6 +87,23 @@ func (m *measured) Scrape(from *host.Machine, visit func(node string, r *runtime
 		}
 	}
 	return nodes, silent
+}
+
+// findAutoscaled finds the pods whose usage a HorizontalPodAutoscaler may ask for. If the selector of its target is not known, as that of a
+// custom kind, these are all pods of its namespace.
+func (m *measured) findAutoscaled() {
+	m.autoscaled = make(map[types.UID]bool, len(m.autoscaled))
+	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](m.store.List(api.HorizontalPodAutoscalers, "", nil)) {
+		selector, target := labels.Everything(), h.Spec.ScaleTargetRef
+		for _, r := range []*api.Resource{api.Deployments, api.StatefulSets, api.ReplicaSets} {
+			if o, exists := m.store.Get(r, api.Key(h.Namespace, target.Name)); exists && r.Kind == target.Kind && r.APIVersion() == target.APIVersion {
+				selector = api.Selector(api.PodSelector(o))
+			}
+		}
+		for _, pod := range m.store.List(api.Pods, h.Namespace, selector) {
+			m.autoscaled[pod.GetUID()] = true
+		}
+	}
 }
 
 // Pods implements metricsserver.Cluster.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
@@ -52,6 +53,9 @@ func (n *Node) start(c *Cluster, p NodePool) {
 	}
 	if e := c.topology.Existing; e != nil {
 		config.Usage = e.cluster.Usage
+	}
+	if c.topology.AvailabilityOnly {
+		config.KeepsExistingFiles, config.Runtime.Sampled = true, func(pod types.UID) bool { return c.autoscaled[pod] }
 	}
 	n.resemble(&config, instance)
 	c.addInstance(instance)

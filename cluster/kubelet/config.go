@@ -45,6 +45,8 @@ type Config struct {
 	// Existing is set if the node ran before the simulation began. Like is the existing node whose software and limits it has. Capacity
 	// then gets no defaults.
 	Existing, Like *existing.Node
+	// KeepsExistingFiles says that the ConfigMaps, Secrets and tokens in the volumes of existing pods are not read again, nor are their pull secrets.
+	KeepsExistingFiles bool
 	// Usage is what the containers of an existing cluster use.
 	Usage existing.Usage
 

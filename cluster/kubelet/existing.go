@@ -81,7 +81,7 @@ func (k *Kubelet) resume(pod *corev1.Pod) {
 	delete(k.inherited, pod.UID)
 	k.machine.setAllocation(pod)
 	w := k.newWorker(pod)
-	w.pod = pod
+	w.pod, w.keepsFiles = pod, k.config.KeepsExistingFiles
 	w.volumes = volumes{mounted: true, attempts: make(map[string]*mountAttempt, len(pod.Spec.Volumes))}
 	for i := range pod.Spec.Volumes {
 		name := pod.Spec.Volumes[i].Name

@@ -54,7 +54,7 @@ func fixedField(items []corev1.DownwardAPIVolumeFile) bool {
 // pod within the sync frequency and its jitter.
 func (w *worker) remount() {
 	for i := range w.pod.Spec.Volumes {
-		if v := &w.pod.Spec.Volumes[i]; changes(v) {
+		if v := &w.pod.Spec.Volumes[i]; !w.keepsFiles && changes(v) {
 			w.refresh(v)
 		}
 	}

@@ -65,9 +65,9 @@ func (c *objectCache) check(namespace string, refs []reference, done func(messag
 }
 
 // checkPullSecrets reports pull secrets of a pod that don't exist. Its images are pulled all the same.
-func (c *objectCache) checkPullSecrets(pod *corev1.Pod) {
+func (c *objectCache) checkPullSecrets(w *worker) {
 	var missing []string
-	named := pullSecrets(pod)
+	pod, named := w.pod, w.pullSecrets()
 	left := len(named)
 	for _, secret := range named {
 		c.get(pod.Namespace, secret, func(_ api.Object, err error) {
@@ -82,9 +82,9 @@ func (c *objectCache) checkPullSecrets(pod *corev1.Pod) {
 	}
 }
 
-func pullSecrets(pod *corev1.Pod) (named []reference) {
-	for _, secret := range pod.Spec.ImagePullSecrets {
-		if secret.Name != "" {
+func (w *worker) pullSecrets() (named []reference) {
+	for _, secret := range w.pod.Spec.ImagePullSecrets {
+		if secret.Name != "" && !w.keepsFiles {
 			named = append(named, reference{resource: api.Secrets, name: secret.Name})
 		}
 	}

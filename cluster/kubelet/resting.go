@@ -153,12 +153,12 @@ func (w *worker) settledReads() (watches []*watchedObject, settled bool) {
 		_, err := o.now()
 		return err == nil || ref.optional
 	}
-	refs := pullSecrets(w.pod)
+	refs := w.pullSecrets()
 	for i := range w.pod.Spec.Volumes {
 		v := &w.pod.Spec.Volumes[i]
 		if a := w.volumes.attempts[v.Name]; a != nil && (a.disk != "" || a.delay > 0) {
 			return nil, false
-		} else if a != nil && changes(v) {
+		} else if a != nil && !w.keepsFiles && changes(v) {
 			refs = append(refs, slices.DeleteFunc(needs(v), func(r reference) bool { return r.name == rootCertificates })...)
 		}
 	}

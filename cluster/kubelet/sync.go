@@ -130,7 +130,7 @@ type round struct {
 func (w *worker) act() {
 	k := w.kubelet
 	pod := w.pod
-	k.objects.checkPullSecrets(pod)
+	k.objects.checkPullSecrets(w)
 	if k.bugs.restartsNever {
 		pod = asAlways(pod)
 	}

@@ -51,7 +51,7 @@ func (w *worker) syncUnchanged() {
 	if w.reads {
 		w.remount()
 		w.kubelet.disks.expand(w)
-		w.kubelet.objects.checkPullSecrets(w.pod)
+		w.kubelet.objects.checkPullSecrets(w)
 	}
 	w.done(nil, false)
 }

@@ -64,10 +64,11 @@ type worker struct {
 	objectChanges uint64           // objectCache.changes when the last sync began
 	refreshing    int              // counts the volumes whose files are being updated
 
-	reasons  map[string]podstatus.Reason // why containers could not be started
-	volumes  volumes
-	killing  *killing
-	released bool // whether volumes and records have been cleaned up
+	reasons    map[string]podstatus.Reason // why containers could not be started
+	volumes    volumes
+	keepsFiles bool // see Config.KeepsExistingFiles
+	killing    *killing
+	released   bool // whether volumes and records have been cleaned up
 }
 
 // update notifies a pod's worker of a change. The first update creates the worker.

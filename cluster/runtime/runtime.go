@@ -39,6 +39,8 @@ type Config struct {
 	Hosted []string
 	// Demand is the work that pods share; nil means none.
 	Demand Demand
+	// Sampled, if set, selects the pods that AppendStats returns.
+	Sampled func(pod types.UID) bool
 }
 
 const (

@@ -48,6 +48,9 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 	}
 	wall, now := r.shims.Wall(), r.shims.Monotonic()
 	for _, p := range r.sortedPods() {
+		if sampled := r.config.Sampled; sampled != nil && !sampled(p.uid) {
+			continue
+		}
 		for _, c := range p.containers {
 			if c.State != Running {
 				continue

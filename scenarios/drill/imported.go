@@ -63,7 +63,7 @@ func runImported(ctx context.Context, s *scenarios.Scenario, o Options) (*Result
 // survey does the first run, in which nothing is tried, and plans the trials.
 func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDrill, error) {
 	d := &clusterDrill{drill: newDrill(s, o), pools: map[string]scenarios.TwinPool{}}
-	d.topology = withoutStandbys
+	d.topology = forTrials
 	twin, err := scenarios.TwinOf(s)
 	if err != nil || twin == nil {
 		return nil, cmp.Or(err, errors.New("the scenario has no imported cluster"))
@@ -101,6 +101,12 @@ func survey(ctx context.Context, s *scenarios.Scenario, o Options) (*clusterDril
 
 // isExternal reports whether the control plane runs on none of the nodes.
 func isExternal(c cluster.ControlPlane) bool { return c.Headless && len(c.Hosts) == 0 }
+
+// forTrials leaves out the work that no trial depends on. The first run does so too, since all runs must be the same up to their trial.
+func forTrials(t *cluster.Topology) {
+	t.AvailabilityOnly = true
+	withoutStandbys(t)
+}
 
 // withoutStandbys gives an external control plane one host, unless the scenario sizes it. No trial touches it, and its replicas would
 // take much of the time of each run.
