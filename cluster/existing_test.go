@@ -279,7 +279,7 @@ func existingLeanTwinReacts(t *testing.T, o *original) {
 		return err
 	})
 	for _, n := range w.c.Nodes() {
-		n.Kubelet().Runtime.Inject(&runtime.Fault{Probes: true, Change: func(i *runtime.Image) { i.FailLiveness = true }})
+		w.c.Kubelet(n.Name).Runtime.Inject(&runtime.Fault{Probes: true, Change: func(i *runtime.Image) { i.FailLiveness = true }})
 	}
 	w.run(45 * time.Second)
 	for _, pod := range api.Items[*corev1.Pod](w.c.Store().List(api.Pods, "default", nil)) {

@@ -12,12 +12,13 @@ import (
 )
 
 // skipHeartbeats lets the cluster leave out its periodic traffic, unless the scenario could notice that. A planted bug may need that
-// traffic to show. Nobody measures the latencies of the boot or of a hunt, so changes of objects do not bring the traffic back there.
+// traffic to show. Nobody measures the latencies of the boot, a hunt or a cluster's drill, so changes of objects do not bring the traffic back there.
 func (r *run) skipHeartbeats() {
 	spec := &r.plan.scenario.Spec
 	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool { return m.Objective != "" || countsHeartbeats(m.Metric) })
 	if !spec.AllHeartbeats && !r.plan.readsHeartbeats && !measured && len(r.options.Bugs) == 0 {
-		r.cluster.SkipHeartbeats(func() bool { return !r.started || r.simulation.Mode() == sim.Hunt })
+		unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
+		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured })
 	}
 }
 

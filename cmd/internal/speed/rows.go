@@ -38,15 +38,15 @@ const gigabyte = 1_000_000_000
 var rows = []row{
 	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml"), goal: goal{speedup: 5}},
 	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), goal: goal{speedup: 10}, repeats: 4},
-	{name: "pods-30k", work: holds("run", inputs+"pods-30k.yaml"), goal: goal{speedup: 3, memoryShare: 0.5}},
-	{name: "pods-150k", work: holds("run", inputs+"pods-150k.yaml"), goal: goal{speedup: 4, memoryShare: 0.5}},
+	{name: "pods-30k", work: holds("run", "--allow-files", ".", inputs+"pods-30k.yaml"), goal: goal{speedup: 3, memoryShare: 0.5}},
+	{name: "pods-150k", work: holds("run", "--allow-files", ".", inputs+"pods-150k.yaml"), goal: goal{speedup: 4, memoryShare: 0.5}},
 	{name: "hunt", work: hunt, goal: goal{speedup: 3}},
 	{
 		name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), smaller: holds("run", "-f", inputs+"services-100.yaml"),
 		goal: goal{growth: 4}, repeats: 2,
 	},
 	{name: "drill", work: drill, goal: goal{elapsed: 10 * time.Minute}, alone: true},
-	{name: "nodes-65k", work: holds("run", inputs+"nodes-65k.yaml"), goal: goal{peakBytes: 16 * gigabyte}, alone: true, onRequest: true},
+	{name: "nodes-65k", work: holds("run", "--allow-files", ".", inputs+"nodes-65k.yaml"), goal: goal{peakBytes: 16 * gigabyte}, alone: true, onRequest: true},
 }
 
 // choose returns the rows with these names, or the usual ones if there are no names.
