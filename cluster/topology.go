@@ -53,7 +53,7 @@ type Topology struct {
 	// Autoscaler adds and removes nodes of the pools that have Scaling, once Boot.Await has succeeded. It implies a cloud.
 	Autoscaler *Autoscaler
 	// AvailabilityOnly is for runs of which only the states of pods and nodes are looked at, and not latencies, files or usage. Kubelets then
-	// don't update the mounted files of existing pods or check their pull secrets, and metrics-server scrapes only the pods of autoscalers.
+	// don't update the mounted files of existing pods or sync them before something changes, and metrics-server scrapes only the pods of autoscalers.
 	AvailabilityOnly bool
 	// WithoutStorage leaves out the CSI driver and its default StorageClass.
 	WithoutStorage bool

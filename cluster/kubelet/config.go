@@ -46,6 +46,7 @@ type Config struct {
 	// then gets no defaults.
 	Existing, Like *existing.Node
 	// KeepsExistingFiles says that the ConfigMaps, Secrets and tokens in the volumes of existing pods are not read again, nor are their pull secrets.
+	// Those that are ready also keep their status as the real kubelet wrote it, until something changes for them.
 	KeepsExistingFiles bool
 	// Usage is what the containers of an existing cluster use.
 	Usage existing.Usage

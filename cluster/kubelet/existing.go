@@ -99,6 +99,11 @@ func (k *Kubelet) resume(pod *corev1.Pod) {
 		k.statuses.compare(pod.UID)
 	}
 	w.requeue(time.Duration(k.draws.Int63n(purposeWorker, int64(k.settings.SyncFrequency))))
+	if w.keepsFiles && !k.machine.stuck[pod.UID] && pod.ResourceVersion == was.ResourceVersion && api.IsPodReady(was) {
+		w.synced = w.inputs()
+		w.didNothing()
+		w.restIfIdle()
+	}
 }
 
 // resume starts the probes of a running pod, all of which have succeeded so far.
