@@ -78,6 +78,7 @@ func TestMistakesHaveTheLineOfTheTemplate(t *testing.T) {
 		{"not started", measure("Method: PodStartupLatency\n    Params: {action: gather}"), "config.yaml", 9, "", "no earlier step starts"},
 		{"function", "- name: {{DivideInt 1 0}}", "config.yaml", 6, "", "division by zero"},
 		{"long list", "{{Loop 1000000000}}", "config.yaml", 6, "", "in all"},
+		{"long loop", "{{range 1000000000}}{{end}}", "config.yaml", 6, "", "turns of loops"},
 		{"syntax", "- name: a\n\tphases: []", "config.yaml", 7, "", "tab"},
 		{"recursion", "- module: {path: /loop.yaml}", "loop.yaml", 2, "steps[0]", "nested at most"},
 	} {

@@ -11,6 +11,7 @@ import (
 	"text/template"
 	"text/template/parse"
 
+	bounded "github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -27,7 +28,7 @@ type templates struct {
 }
 
 type parsedTemplate struct {
-	*template.Template
+	*bounded.Bounded
 	// lines has the line of each piece of literal text, by the address of its first byte.
 	lines map[*byte]int
 }
@@ -49,7 +50,7 @@ func (ts *templates) render(path string, layers ...variables) (*document, error)
 	}
 	ts.elements = 0
 	w := &lineWriter{document: document{file: file}, starts: t.lines, line: 1}
-	if err := t.Execute(w, all); err != nil {
+	if err := t.RenderTo(w, all); err != nil {
 		return nil, templateError(file, err)
 	}
 	w.lines = append(w.lines, w.line)
@@ -64,17 +65,18 @@ func (ts *templates) parse(file string) (*parsedTemplate, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &parsedTemplate{lines: map[*byte]int{}}
-	if t.Template, err = template.New("").Funcs(ts.functions()).Parse(string(text)); err != nil {
+	parsed, err := template.New("").Funcs(ts.functions()).Parse(string(text))
+	if err != nil {
 		return nil, templateError(file, err)
 	}
+	t := &parsedTemplate{bounded.Bound(parsed), map[*byte]int{}}
 	var breaks []int
 	for at, b := range text {
 		if b == '\n' {
 			breaks = append(breaks, at)
 		}
 	}
-	for _, defined := range t.Templates() {
+	for _, defined := range parsed.Templates() {
 		t.findText(defined.Root, breaks)
 	}
 	if ts.parsed == nil {

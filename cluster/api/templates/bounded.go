@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"reflect"
 	"strings"
@@ -42,7 +43,7 @@ func Parse(functions text.FuncMap, allowMissing bool, source Source, libraries .
 	if allowMissing {
 		b.parsed.Option("missingkey=zero")
 	}
-	b.parsed.Funcs(functions).Funcs(limited(functions)).Funcs(text.FuncMap{turnFunction: b.turn, sizeFunction: checkSize})
+	b.parsed.Funcs(functions).Funcs(limited(functions))
 	if _, err := b.parsed.Parse(source.Text); err != nil {
 		return nil, err
 	}
@@ -51,20 +52,32 @@ func Parse(functions text.FuncMap, allowMissing bool, source Source, libraries .
 			return nil, err
 		}
 	}
-	for _, t := range b.parsed.Templates() {
+	return Bound(b.parsed), nil
+}
+
+// Bound limits the loops and variables of a parsed template, which it changes.
+func Bound(parsed *text.Template) *Bounded {
+	b := &Bounded{parsed: parsed}
+	parsed.Funcs(text.FuncMap{turnFunction: b.turn, sizeFunction: checkSize})
+	for _, t := range parsed.Templates() {
 		if t.Tree != nil {
 			insertChecks(t.Root, true)
 		}
 	}
-	return b, nil
+	return b
 }
 
 // Render executes the template.
 func (b *Bounded) Render(data any) ([]byte, error) {
-	b.turns = 0
 	var out boundedBuffer
-	err := b.parsed.Execute(&out, data)
+	err := b.RenderTo(&out, data)
 	return out.text.Bytes(), err
+}
+
+// RenderTo is Render for a writer that limits the size of the result itself.
+func (b *Bounded) RenderTo(w io.Writer, data any) error {
+	b.turns = 0
+	return b.parsed.Execute(w, data)
 }
 
 func (b *Bounded) turn() (string, error) {
