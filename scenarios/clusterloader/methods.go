@@ -82,7 +82,7 @@ var methods = map[string]method{
 		reads: selectors + "threshold perc50Threshold perc90Threshold perc99Threshold schedulerName mapEventsByOrder",
 	},
 	"JobLifecycleLatency":  {new: instance[jobLifecycle], actions: startGather, reads: selectors + "timeout"},
-	"SchedulingThroughput": {new: instance[schedulingThroughput], actions: startGather, reads: selectors + "measurmentInterval threshold enableViolations"},
+	"SchedulingThroughput": {new: instance[schedulingThroughput], actions: startGather, reads: selectors + "measurmentInterval threshold enableViolations"}, //nolint:misspell // See params.
 	"ServiceCreationLatency": {
 		new: instance[serviceCreation], actions: "start waitForReady waitForDeletion gather", reads: selectors + "waitTimeout checkIngress",
 	},
@@ -216,6 +216,11 @@ func (l *loader) addCall(at place, m *measurementCall, identifier string, given 
 	}
 	for part := range strings.FieldsSeq(how.parts) {
 		l.note(benchmark.NotMeasured(m.Method+" "+part, how.why))
+	}
+	if overrides, ok := given["overrides"].(variables); ok && m.Method == "SLOMeasurement" { // They are for single parts of it.
+		own, _ := overrides["SchedulingThroughputPrometheus"].(variables)
+		given = maps.Clone(given)
+		maps.Copy(given, own)
 	}
 	at = at.field("params")
 	if err := l.decodeParams(at, c, &how, given); err != nil {
