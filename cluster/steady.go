@@ -57,12 +57,13 @@ type steadiness struct {
 // SkipHeartbeats before the first step of the simulation. To get every heartbeat for a time, use Simulation.DisturbUntil.
 func (c *Cluster) SkipHeartbeats(tolerant func() bool) {
 	kubelet.SkipIdleWork(c.simulation)
-	if c.topology.ControlPlane.StoreOnly || c.topology.APIServer.CompactionInterval != apiserver.DefaultSettings().CompactionInterval {
-		return // The other intervals would make the store's size, or the age of progress notifications, matter.
+	// Another interval of compactions would make the store's size, or the age of progress notifications, matter.
+	if t := &c.topology; t.ControlPlane.StoreOnly || t.APIServer.CompactionInterval != apiserver.DefaultSettings().CompactionInterval || t.hasLongTail() {
+		return
 	}
 	s := &steadiness{cluster: c, tolerant: tolerant, used: make([]time.Duration, len(c.hosts))}
 	c.steady, c.store.heartbeats.Skipped = s, s.skipped
-	c.store.heartbeats.Repeated = func() sim.Time { return s.count(true) }
+	c.store.heartbeats.Repeated, c.store.heartbeats.Now = func() { s.count(true) }, c.simulation.Now
 	c.store.OnCommit(s.commit)
 	c.simulation.World().After(steadyCheck, s.check)
 }
@@ -89,7 +90,7 @@ func (s *steadiness) check() {
 	simulation := s.cluster.simulation
 	simulation.World().After(steadyCheck, s.check)
 	switch {
-	case s.isBusy():
+	case s.isBusy(), s.mayFillStore():
 		simulation.Disturb()
 	case simulation.Steady(), simulation.Undisturbed() < calmPeriod:
 	case !s.cluster.network.Healthy() || s.cluster.store.checks.ClocksOff() || slices.ContainsFunc(s.cluster.hosts, (*controlPlaneHost).isAiling):
@@ -114,6 +115,38 @@ func (s *steadiness) isBusy() (busy bool) {
 		s.used[i] = used
 	}
 	return busy
+}
+
+// mayFillStore reports whether heartbeats could bring the store near its quota. It keeps the renewals of two intervals of compactions.
+func (s *steadiness) mayFillStore() bool {
+	const (
+		renewals     = 60      // of a node in ten minutes
+		others       = 20      // The leaders and API servers renew as often as about 12 nodes.
+		renewalBytes = 2 << 10 // several times the real size
+	)
+	c := s.cluster
+	history := int64(c.store.Count(api.Leases)+others) * renewals * renewalBytes
+	return slices.ContainsFunc(c.EtcdMembers(), func(m *etcd.Member) bool {
+		return m != nil && m.Serving() && m.Store().SizeBytes()+history > c.topology.Etcd.WithDefaults().QuotaBytes/2
+	})
+}
+
+// hasLongTail reports whether a latency that the topology sets is sometimes so long that a heartbeat would be slow. Each heartbeat is a chance to
+// meet such a delay, so none may be left out.
+func (t *Topology) hasLongTail() bool {
+	const samples, long = 20_000, 100 * time.Millisecond
+	all := []sim.Distribution{t.Disk.SyncLatency, t.Network.Loopback, t.Network.SameZone, t.Network.BetweenZones, t.Network.BetweenRegions}
+	for _, cost := range t.Costs { //sim:unordered any of them decides
+		all = append(all, cost.Dist)
+	}
+	for _, d := range all {
+		for i := uint64(0); d != nil && i < samples; i++ {
+			if d.Sample(sim.Mix(i, 0)) > long {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // isAiling reports whether a fault affects the host.
@@ -143,22 +176,20 @@ func (s *steadiness) begin() {
 }
 
 // skipped tells the store and the checks of a request that was left out.
-func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) sim.Time {
+func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) {
 	etcd.NoteAnswer(server, 0)
-	now := s.count(renewed != nil)
+	s.count(renewed != nil)
 	if renewed != nil {
-		s.cluster.store.checks.Renewed(now, by, old, renewed)
+		s.cluster.store.checks.Renewed(s.cluster.simulation.Now(), by, old, renewed)
 	}
-	return now
 }
 
-func (s *steadiness) count(write bool) sim.Time {
+func (s *steadiness) count(write bool) {
 	s.total.Requests++
 	s.etcd.NoteRequest(write)
 	if f := s.cluster.topology.OnResponse; f != nil {
 		f(http.StatusOK)
 	}
-	return s.cluster.simulation.Now()
 }
 
 // commit ends a steady period if an object has changed by more than a heartbeat. A new Lease always does, because it adds to the load.

@@ -126,6 +126,10 @@ func (c *figureList) measurements() {
 	}{{"revision", s.Revision}, {"keys", s.Keys}, {"bytes", s.Bytes}, {"leader changes", s.LeaderChanges}, {"fsyncs", s.Fsyncs}} {
 		c.row("store", figure.name, "", nil, float64(figure.value), "")
 	}
+	if s.SteadySeconds > 0 {
+		c.row("heartbeats", "left out for", "", nil, s.SteadySeconds, "s")
+		c.row("heartbeats", "requests left out", "", nil, float64(s.SkippedRequests), "")
+	}
 }
 
 // history writes the least value of each interval, and the greatest one if that differs.

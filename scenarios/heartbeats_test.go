@@ -37,6 +37,8 @@ func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
 		{"switched off", "  allHeartbeats: true\n", false},
 		{"an expectation reads Leases", "  expect: [{always: \"list('Lease', 'kube-system').size() < 9\"}]\n", false},
 		{"an expectation reads a metric of the API server", "  expect: [{always: \"metric('apiserver_request_total') > 0.0\"}]\n", false},
+		{"renewals could fill the store", "  cluster: {etcd: {local: {extraArgs: {quota-backend-bytes: 5000000}}}}\n", false},
+		{"some flushes take long", "  cluster: {costs: {etcd.fsync: {p50: 1ms, p99: 50ms}}}\n", false},
 		{"the control plane is busy", "  cluster: {costs: {etcd.background: {fixed: 250ms}}}\n", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -23,9 +23,10 @@ type Heartbeats struct {
 	// repeating are the entries for which Repeat works.
 	repeating []*Heartbeat
 	// Skipped is called for each request that is left out; renewed is nil for a read. Repeated is called for each successful Repeat. Both
-	// must only observe, and return the true time.
-	Skipped  func(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) sim.Time
-	Repeated func() sim.Time
+	// must only observe. Now returns the true time.
+	Skipped  func(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process)
+	Repeated func()
+	Now      func() sim.Time
 }
 
 // Heartbeat is what is known of one Lease.
@@ -113,7 +114,8 @@ func (b *Heartbeat) Repeat(now sim.Wall) (time.Duration, bool) {
 	if b.by == nil {
 		return 0, false
 	}
-	b.repeated, b.at = now, b.heartbeats.Repeated()
+	b.repeated, b.at = now, b.heartbeats.Now()
+	b.heartbeats.Repeated()
 	return b.took, true
 }
 
@@ -167,13 +169,13 @@ func (h *Heartbeats) End(now sim.Time, served func(server *host.Process, ago tim
 // IsRenewal reports whether two versions of a Lease differ in nothing but the time of renewal.
 func IsRenewal(old, new *coordinationv1.Lease) bool {
 	a, b := &old.Spec, &new.Spec
-	return a.RenewTime != nil && b.RenewTime != nil && same(a.HolderIdentity, b.HolderIdentity) && same(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
-		same(a.LeaseTransitions, b.LeaseTransitions) && a.AcquireTime.Equal(b.AcquireTime) && same(a.Strategy, b.Strategy) &&
-		same(a.PreferredHolder, b.PreferredHolder) && len(old.OwnerReferences) == len(new.OwnerReferences) && len(old.Finalizers)+len(new.Finalizers) == 0 &&
+	return a.RenewTime != nil && b.RenewTime != nil && equalValues(a.HolderIdentity, b.HolderIdentity) && equalValues(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
+		equalValues(a.LeaseTransitions, b.LeaseTransitions) && a.AcquireTime.Equal(b.AcquireTime) && equalValues(a.Strategy, b.Strategy) &&
+		equalValues(a.PreferredHolder, b.PreferredHolder) && len(old.OwnerReferences) == len(new.OwnerReferences) && len(old.Finalizers)+len(new.Finalizers) == 0 &&
 		maps.Equal(old.Labels, new.Labels) && maps.Equal(old.Annotations, new.Annotations)
 }
 
-func same[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
+func equalValues[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
 // isHeartbeat reports whether a request is of a kind that components repeat periodically.
 func isHeartbeat(r *api.Request) bool {
@@ -199,11 +201,9 @@ func (s *call) skip() bool {
 		if b.by == nil {
 			c.heartbeats.repeating = append(c.heartbeats.repeating, b)
 		}
-		b.skipped, b.repeated, b.by, b.took = renewed, 0, c, c.pulse.took
+		b.skipped, b.repeated, b.at, b.by, b.took = renewed, 0, c.heartbeats.Now(), c, c.pulse.took
 	}
-	if now := c.heartbeats.Skipped(old, renewed, r.User, c.conn.Server()); writes {
-		b.at = now
-	}
+	c.heartbeats.Skipped(old, renewed, r.User, c.conn.Server())
 	c.conn.NoteReceived(0)
 	c.metrics.answered(r.Verb, 1, nil)
 	s.response, s.skipped = &api.Response{Object: b.Renewed(b.committed)}, true

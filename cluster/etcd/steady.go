@@ -31,7 +31,7 @@ func NewSteady(members []*Member, written string) *Steady {
 	s := &Steady{written: written}
 	for _, m := range members {
 		if m == nil || !m.Serving() || m.leader == 0 || m.leader != members[0].leader || len(m.cluster.members) != len(members) ||
-			m.cluster.members[m.id].Learner || m.alarms.raised(AlarmNoSpace) || m.full(int(m.config.QuotaBytes/2)) {
+			m.cluster.members[m.id].Learner || m.alarms.raised(AlarmNoSpace) {
 			return nil
 		}
 		if m.IsLeader() {

@@ -45,7 +45,19 @@ func TestOutcomesAreEqualWithAndWithoutHeartbeats(t *testing.T) {
 		if a, b := codes(all), codes(fewer); !slices.Equal(a, b) {
 			t.Fatalf("the findings are %v with all heartbeats and %v without, after %v of idling, seed %d:\n%s", a, b, idle, c.Seed, c.Source)
 		}
-		if all.Outcome != fewer.Outcome && !dependsOnStoredData.MatchString(c.Source) {
+		if dependsOnStoredData.MatchString(c.Source) {
+			return
+		}
+		for _, check := range fewer.Checks { // Pauses are sampled at commits, which can be 2 s apart.
+			share := 1.0
+			if i := slices.IndexFunc(all.Checks, func(c reports.CheckCoverage) bool { return c.Guarantee == check.Guarantee }); i >= 0 {
+				share = all.Checks[i].JudgedShare
+			}
+			if lost := (share - check.JudgedShare) * all.SimulatedSeconds; lost > 10 {
+				t.Fatalf("%s judges %.0f s less without heartbeats, after %v of idling, seed %d:\n%s", check.Guarantee, lost, idle, c.Seed, c.Source)
+			}
+		}
+		if all.Outcome != fewer.Outcome {
 			t.Fatalf("the outcomes differ after %v of idling, seed %d; with all heartbeats and without:\n%s\n%s", idle, c.Seed, firstDifference(allEvents, fewerEvents), c.Source)
 		}
 	})

@@ -60,7 +60,7 @@ func (t *Trial) WithoutBug(bug string) *Trial {
 	if err != nil {
 		panic(err) // It has run.
 	}
-	s.Source = nil
+	s.Source, s.Spec.AllHeartbeats = nil, true // A run with a planted bug has all heartbeats.
 	s.Spec.Bugs = slices.DeleteFunc(slices.Clone(s.Spec.Bugs), func(b string) bool { return b == bug })
 	other := *t
 	other.Scenario = string(format.Encode(s))

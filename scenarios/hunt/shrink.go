@@ -144,7 +144,7 @@ func shrink(ctx context.Context, r Runner, trial Trial, want *Finding, whole boo
 	s := &shrinker{ctx: ctx, runner: r, want: want, best: t, scenario: scenario, most: mostRuns, passed: map[string]bool{}, whole: whole}
 	if scenario.Spec.Bugs != nil { // Perhaps the planted bugs have nothing to do with it.
 		without := *scenario
-		without.Spec.Bugs, without.Source = nil, nil
+		without.Spec.Bugs, without.Spec.AllHeartbeats, without.Source = nil, true, nil
 		if _, err := s.try([]string{string(format.Encode(&without))}); err != nil {
 			return nil, err
 		}
@@ -225,7 +225,7 @@ func (s *shrinker) failsAnyway(t *Trial) (bool, error) {
 	scenario := t.mustDecode()
 	spec := &scenario.Spec
 	if len(spec.Bugs) > 0 {
-		spec.Bugs = nil
+		spec.Bugs, spec.AllHeartbeats = nil, spec.AllHeartbeats || spec.Bugs != nil
 	} else {
 		for i := len(spec.Steps) - 1; i >= 0; i-- {
 			if i < len(spec.Steps) && slices.Contains(t.added, spec.Steps[i].Name) {
