@@ -278,6 +278,8 @@ func (m *controlledPods) gather(t *sim.Task, syncTimeout time.Duration) error {
 		return fmt.Errorf("%d of the %s timed out: %s", len(problems), m.resource.Name, strings.Join(problems[:min(len(problems), shownErrors)], "; "))
 	case running != len(listed):
 		return fmt.Errorf("%d of %d %s are running with all pods", running, len(listed), m.resource.Name)
+	case len(m.checks) == 0:
+		return notMeasured("it has selected no " + m.resource.Name)
 	}
 	return nil
 }

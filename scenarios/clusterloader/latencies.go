@@ -139,8 +139,13 @@ func (m *podStartup) execute(t *sim.Task, d *driver, c *call) error {
 			failure = errors.Join(failure, d.judgeLatency(c, class.label+"pod_startup_seconds", l, limits))
 		}
 	}
-	if _, n := wholeStartup.over(m.all); n == 0 {
-		return notMeasured("none of its pods has started")
+	switch _, n := wholeStartup.over(m.all); {
+	case len(m.all) == 0:
+		return notMeasured("it has seen no pod")
+	case n == 0:
+		return fmt.Errorf("none of its %d pods has started", len(m.all))
+	case n < len(m.all):
+		d.run.Note(benchmark.NotMeasured(c.title()+" of some pods", fmt.Sprintf("%d of its %d pods have not started", len(m.all)-n, len(m.all))))
 	}
 	return failure
 }

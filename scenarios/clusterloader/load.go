@@ -143,6 +143,8 @@ type loader struct {
 	// started has the measurements that earlier steps have begun.
 	started map[instanceKey]bool
 	modules int
+	// startThresholds has the thresholds that each measurement was started with.
+	startThresholds map[instanceKey]map[string]place
 }
 
 func (l *loader) load(o Options) error {

@@ -34,6 +34,8 @@ type method struct {
 	unordered bool
 	// reads are the parameters that have an effect. Those that end with ! are required, by start if there are actions.
 	reads string
+	// limitsAtStart says that the thresholds of start count. Otherwise those of gather do.
+	limitsAtStart bool
 	// check finds what else is wrong with a call.
 	check func(l *loader, c *call) error
 	// parts are what ClusterLoader2 also measures with this method and Fauxkube does not, and why is the reason.
@@ -78,7 +80,7 @@ var methods = map[string]method{
 	},
 
 	"PodStartupLatency": {
-		new: instance[podStartup], actions: startGather,
+		new: instance[podStartup], actions: startGather, limitsAtStart: true,
 		reads: selectors + "threshold perc50Threshold perc90Threshold perc99Threshold schedulerName mapEventsByOrder",
 	},
 	"JobLifecycleLatency":  {new: instance[jobLifecycle], actions: startGather, reads: selectors + "timeout"},
@@ -87,7 +89,7 @@ var methods = map[string]method{
 		new: instance[serviceCreation], actions: "start waitForReady waitForDeletion gather", reads: selectors + "waitTimeout checkIngress",
 	},
 	"APIAvailability": {
-		new: instance[apiAvailability], actions: "start pause unpause gather", reads: "pollFrequency! threshold",
+		new: instance[apiAvailability], actions: "start pause unpause gather", reads: "pollFrequency! threshold", limitsAtStart: true,
 		parts: "hostMetrics", why: notProvided,
 	},
 
@@ -96,7 +98,7 @@ var methods = map[string]method{
 		reads: "enableViolations useSimpleLatencyQuery summaryName allowedSlowCalls customThresholds singleResourceThreshold",
 		parts: "WATCHLIST", why: "the simulated API server has no metric of how long the first list of a watch takes",
 	},
-	"NetworkProgrammingLatency":      {new: instance[networkProgramming], actions: startGather, reads: "enableViolations threshold!"},
+	"NetworkProgrammingLatency":      {new: instance[networkProgramming], actions: startGather, reads: "enableViolations threshold!", limitsAtStart: true},
 	"SchedulingThroughputPrometheus": {new: instance[bindingRate], actions: startGather, reads: "enableViolations threshold"},
 	"SchedulingMetrics":              {new: instance[schedulingMetrics], actions: "start reset gather", unordered: true},
 	"PrometheusSchedulingMetrics":    {new: instance[schedulingMetrics], actions: startGather},
@@ -234,6 +236,7 @@ func (l *loader) addCall(at place, m *measurementCall, identifier string, given 
 		return at.field("action").errorf("%s: no earlier step starts %s", c.Action, c.title())
 	}
 	l.started[c.instanceKey] = true
+	l.noteMisplacedThresholds(at, c, &how, given)
 	for name := range strings.FieldsSeq(how.reads) {
 		if name, required := strings.CutSuffix(name, "!"); required && given[name] == nil && (begins || how.actions == "") {
 			return at.errorf("%s needs the parameter %s", m.Method, name)
@@ -245,6 +248,33 @@ func (l *loader) addCall(at place, m *measurementCall, identifier string, given 
 		}
 	}
 	return nil
+}
+
+// noteMisplacedThresholds names the thresholds that are given only to the action that does not read them.
+func (l *loader) noteMisplacedThresholds(at place, c *call, how *method, given variables) {
+	own := map[string]place{}
+	for name := range strings.FieldsSeq(strings.ReplaceAll(how.reads, "!", "")) {
+		if strings.Contains(strings.ToLower(name), "threshold") && given[name] != nil {
+			own[name] = at.field(name)
+		}
+	}
+	switch c.Action {
+	case "start":
+		if l.startThresholds == nil {
+			l.startThresholds = map[instanceKey]map[string]place{}
+		}
+		l.startThresholds[c.instanceKey] = own
+	case "gather":
+		unread, read := l.startThresholds[c.instanceKey], own
+		if how.limitsAtStart {
+			unread, read = read, unread
+		}
+		for _, name := range slices.Sorted(maps.Keys(unread)) {
+			if _, counts := read[name]; !counts {
+				l.ignore(unread[name])
+			}
+		}
+	}
 }
 
 // minInterval is the shortest time between two looks of a measurement.

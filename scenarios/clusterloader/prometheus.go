@@ -1,11 +1,13 @@
 package clusterloader
 
 import (
+	"errors"
 	"math"
 	"slices"
 	"sort"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
@@ -149,8 +151,10 @@ func (m *networkProgramming) execute(_ *sim.Task, d *driver, c *call) error {
 	}
 	look()
 	l := m.worst(d.now() - m.began + ruleInterval)
-	if l.Perc99 == 0 {
-		return notMeasured("no kube-proxy has programmed a change of endpoints")
+	if l.Perc99 == 0 && slices.ContainsFunc(d.run.Cluster.Nodes(), func(n *cluster.Node) bool { return n.Machine() != nil }) {
+		return errors.New("no kube-proxy has programmed a change of endpoints, so the query has no samples")
+	} else if l.Perc99 == 0 {
+		return notMeasured("the nodes have no kube-proxy")
 	}
 	d.summary("NetworkProgrammingLatency", perfData{"v1", []dataItem{l.item(map[string]string{"Metric": "NetworkProgrammingLatency"})}})
 	bound := benchmark.Lower
@@ -167,12 +171,15 @@ type bindingRate struct {
 }
 
 func (m *bindingRate) execute(_ *sim.Task, d *driver, c *call) error {
-	if c.Action == "gather" {
-		d.summary("SchedulingThroughputPrometheus", map[string]float64{"max": m.most})
-		return d.judgeRate(c, m.most, api.Deref(c.EnableViolations, false))
-	}
 	bindings := func() int64 {
 		return d.run.Cluster.Metrics().Sum("apiserver_request_total", "subresource", "binding", "verb", "POST", "resource", "pods", "code", "201")
+	}
+	if c.Action == "gather" {
+		if bindings() == 0 {
+			return errors.New("no pod has been bound, so the query has no samples")
+		}
+		d.summary("SchedulingThroughputPrometheus", map[string]float64{"max": m.most})
+		return d.judgeRate(c, m.most, api.Deref(c.EnableViolations, false))
 	}
 	if m.stop != nil {
 		m.stop()

@@ -212,6 +212,8 @@ func TestWhatDoesNotHoldFails(t *testing.T) {
 		want                        reports.Code
 	}{
 		{"PodStartupLatency", "threshold: 100ms", "", "", outOfBounds},
+		{"PodStartupLatency", "namespace: '', labelSelector: group=test", "", ", CPU: 99", stepFailed},
+		{"NetworkProgrammingLatency", "threshold: 30s", "", "", stepFailed},
 		{"SchedulingThroughput", "labelSelector: group=test", "threshold: 10", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", "enableViolations: true, singleResourceThreshold: 1ms", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", `enableViolations: true, customThresholds: "[{verb: PUT, resource: leases, scope: resource, threshold: 1ms}]"`, "", outOfBounds},
@@ -263,6 +265,17 @@ func TestWhatIsNotMeasuredNeverPasses(t *testing.T) {
 	}
 	if got, want := o.junit(t), []string{"passed", "skipped", "passed", "passed", "skipped", "skipped"}; !slices.Equal(got, want) {
 		t.Errorf("junit.xml has %v, want %v", got, want)
+	}
+}
+
+func TestThresholdsOfTheWrongActionAreNamed(t *testing.T) {
+	notes := func(start, gather string) int {
+		return len(run(t, sequence+measureStep("PodStartupLatency", "action: start"+start)+phaseStep(1, deployments("Replicas: 1"))+
+			measureStep("Sleep", "duration: 10s")+measureStep("PodStartupLatency", "action: gather"+gather)).AllNotes())
+	}
+	const threshold = ", threshold: 1m"
+	if both, late := notes(threshold, threshold), notes("", threshold); late != both+1 {
+		t.Errorf("%d notes with a threshold for both actions, and %d with one for gather only", both, late)
 	}
 }
 

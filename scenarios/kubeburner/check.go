@@ -163,6 +163,8 @@ func (c *checker) measurements(field string, all []measurementConfig) {
 		field := fmt.Sprint(field, ".measurements.", i)
 		c.want(m.Name != "", field+".name", "want a name such as podLatency")
 		kind := measurementKinds[m.Name]
+		c.want(kind != nil || m.Name == "" || len(m.LatencyThresholds) == 0 || slices.Contains(otherMeasurements, m.Name), field+".name",
+			"kube-burner has no such measurement, so nothing would check its thresholds; want a name such as podLatency")
 		for k, limit := range m.LatencyThresholds {
 			if field := fmt.Sprint(field, ".thresholds.", k); kind != nil {
 				oneOf(c, field+".conditionType", limit.ConditionType, kind.limited...)

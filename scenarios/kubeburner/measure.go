@@ -54,6 +54,9 @@ var measurementKinds = map[string]*measurementKind{
 	},
 }
 
+// otherMeasurements are those of kube-burner that are not simulated (pkg/measurements/factory.go).
+var otherMeasurements = []string{"dataVolumeLatency", "netpolLatency", "pprof", "vmiLatency", "vmimLatency", "volumeSnapshotLatency"}
+
 // meter observes objects through the informers of its measurement.
 type meter interface {
 	// stop calls measurement.add for each object that has reached its last condition, and returns the number of the others.
@@ -147,6 +150,8 @@ func (m *measurement) finish(t *sim.Task) {
 				d.omit(condition+" in "+subject, "it has a threshold, but no value", true)
 			} else if len(limits) > 0 && unfinished > 0 {
 				d.fail("the threshold for %s cannot be checked: %s saw none of %d %s finish", condition, m.Name, unfinished, m.kind.objects)
+			} else if len(limits) > 0 && m.job.failed > 0 {
+				d.fail("the threshold for %s cannot be checked: %s saw no new %s, and %d requests failed", condition, m.Name, m.kind.objects, m.job.failed)
 			}
 			continue
 		}
