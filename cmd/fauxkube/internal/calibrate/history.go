@@ -26,6 +26,9 @@ func intervalsOf(scrapes []*Scrape) (all []interval, err error) {
 	// Instances are told apart by the time at which they started.
 	latest, open := map[float64]*Scrape{}, map[float64]*Scrape{}
 	for _, s := range scrapes {
+		if !s.has(startTime) && slices.ContainsFunc(scrapes, func(other *Scrape) bool { return other.has(startTime) }) {
+			return nil, &format.Error{File: s.file, Field: startTime, What: "other scrapes of " + s.component.name + " have this metric: the file may be truncated"}
+		}
 		started := s.sum(metric(startTime))
 		if first := scrapes[0]; started != first.sum(metric(startTime)) && first.has(startTime) && started > float64(first.at.UnixMilli())/1000 {
 			return nil, &format.Error{File: s.file, Field: startTime, What: fmt.Sprintf(
