@@ -14,10 +14,11 @@ func scaledObject(spec string) string {
 		" triggers: [{type: redis, name: jobs, metadata: {listName: l, listLength: '10', activationListLength: '2'}}]}}"
 }
 
+// withScaledObject waits for the first writes of the Deployment's status, with which KEDA's first update of the scale would conflict.
 func withScaledObject(spec string) string {
 	return oneNode + `  steps:
   - kubectl: create deployment w --image=w --replicas=2
-  - {kubectl: apply -f -, manifest: "` + scaledObject(spec) + `"}
+  - {at: 500ms, kubectl: apply -f -, manifest: "` + scaledObject(spec) + `"}
 `
 }
 

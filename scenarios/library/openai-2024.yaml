@@ -27,7 +27,7 @@ spec:
     apiServer: {extraArgs: {max-requests-inflight: "200", max-mutating-requests-inflight: "50"}}
     dns: {nodeLocalCache: true}
     costs:
-      apiserver.list: {perUnit: 100ms}
+      apiserver.list: {perUnit: 115ms}
     images:
       "ai/chat:*": {startup: 1s}
       "ai/model:*": {startup: 1s}

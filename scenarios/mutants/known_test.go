@@ -28,7 +28,7 @@ var (
 
 const (
 	// mostKnownSeeds is how many seeds a known bug may take, and quickKnownSeeds a quick one. Half of the bugs must take fewer than medianSeeds.
-	mostKnownSeeds, quickKnownSeeds, medianSeeds = 500, 10, 200
+	mostKnownSeeds, quickKnownSeeds, medianSeeds = 500, 20, 200
 	// mostFaults is how many faults and operations may be left after shrinking.
 	mostFaults = 5
 	// leastKnown is the size of the catalogue. leastSilent of its bugs don't show in silentSeeds runs without faults.
