@@ -114,7 +114,7 @@ func holds(args ...string) work {
 var huntRuns = regexp.MustCompile(`(?m)^held .* in (\d+) runs$`)
 
 func hunt(program, folder string) (usage, error) {
-	u, output, err := execute(0, program, "hunt", inputs+"hunt.yaml", "--seeds", "20", "--jobs", "1", "--out", folder)
+	u, output, err := execute(0, program, "hunt", inputs+"hunt.yaml", "--seeds", "20", "--jobs", "1", "--ignore", "stale-endpoints", "--out", folder)
 	if err != nil {
 		return usage{}, err
 	}
