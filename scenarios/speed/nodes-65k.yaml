@@ -4,6 +4,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: nodes-65k, labels: {suite: speed}}
 spec:
+  timeout: 2h # The simulated scheduler binds about 17 pods a second here.
   cluster:
     controlPlane: {cpu: 256}
     controllerManager:

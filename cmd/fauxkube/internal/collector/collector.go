@@ -1,8 +1,7 @@
 // Package collector adapts Go's garbage collector to the size of a simulation. It changes only host time and memory, never a run.
 //
 // A small heap may grow to five times its live size between two collections, which makes short runs fast. A large heap gets less
-// room, because there memory is what limits users. On Linux the heap also gets huge pages: a simulation follows pointers all over
-// it, and with small pages much of its time goes into translating addresses.
+// room, because there memory is what limits users.
 package collector
 
 import (
@@ -18,8 +17,6 @@ const (
 	// modestBytes is the size to which a heap may grow that is neither small nor large. Marking a MiB takes about 2 ms, so below this size
 	// the memory is worth less than the time.
 	modestBytes = 704 << 20
-	// busyBytes is more than a command allocates that simulates nothing.
-	busyBytes = 32 << 20
 )
 
 // Start has the collector adjusted after each collection, unless GOGC is set. Call it once.
@@ -31,16 +28,12 @@ func Start() {
 	c.await()
 }
 
-type collector struct{ adjusts, advised bool }
+type collector struct{ adjusts bool }
 
 // await has collected called after the next collection, which finds that nothing refers to the marker.
 func (c *collector) await() { runtime.AddCleanup(new(*byte), (*collector).collected, c) }
 
 func (c *collector) collected() {
-	if !c.advised && read("/gc/heap/allocs:bytes") >= busyBytes {
-		c.advised = true
-		preferHugePages()
-	}
 	if c.adjusts {
 		debug.SetGCPercent(percentFor(read("/gc/heap/live:bytes")))
 	}
