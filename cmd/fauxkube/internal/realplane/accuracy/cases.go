@@ -106,6 +106,16 @@ var Fitting = []Cluster{
 	{Name: "fit-full-12", Nodes: 150, PodsPerNode: 12, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 1800 - warmUpPods}}, Loads: []Load{
 		{Name: "preemption, 30/s", Kind: Preemptor, Count: 120, PerSecond: 30},
 	}},
+	{Name: "fit-full-4", Nodes: 300, PodsPerNode: 4, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 1200 - warmUpPods}}, Loads: []Load{
+		{Name: "preemption, 55/s", Kind: Preemptor, Count: 165, PerSecond: 55},
+		{Name: "preemption, 4 clients", Kind: Preemptor, Count: 250, Clients: 4},
+	}},
+	{Name: "fit-rates", Nodes: 800, QPS: unlimited, Loads: []Load{
+		{Name: "plain, 20/s", Kind: Plain, Count: 60, PerSecond: 20},
+		{Name: "plain, 90/s", Kind: Plain, Count: 360, PerSecond: 90},
+		{Name: "plain, 130/s", Kind: Plain, Count: 520, PerSecond: 130},
+		{Name: "plain, 24 clients", Kind: Plain, Count: 1200, Clients: 24},
+	}},
 }
 
 // Validation are the clusters by which the cost table is judged. The list was fixed before anything was measured.
@@ -135,5 +145,15 @@ var Validation = []Cluster{
 	{Name: "400 full nodes, client rates 200", Nodes: 400, PodsPerNode: 5, QPS: 200, Residents: []Load{{Kind: Plain, Count: 2000 - warmUpPods}}, Loads: []Load{
 		{Name: "ConfigMaps of 30 kB, 8 clients", Kind: ConfigMaps, Count: 1500, Clients: 8, Bytes: 30_000},
 		{Name: "preemption, 40/s", Kind: Preemptor, Count: 200, PerSecond: 40},
+	}},
+	{Name: "2000 nodes, 2000 pods", Nodes: 2000, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 2000}}, Loads: []Load{
+		{Name: "soft spread, 25/s", Kind: SoftSpread, Count: 125, PerSecond: 25},
+		{Name: "node affinity, 300/s", Kind: NodeAffinity, Count: 600, PerSecond: 300},
+		{Name: "host spread, 3 clients", Kind: HostSpread, Count: 400, Clients: 3, App: "cache"},
+		{Name: "ConfigMaps of 5 kB, 6 clients", Kind: ConfigMaps, Count: 1500, Clients: 6, Bytes: 5000},
+	}},
+	{Name: "200 full nodes", Nodes: 200, PodsPerNode: 6, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 1200 - warmUpPods}}, Loads: []Load{
+		{Name: "preemption, 20/s", Kind: Preemptor, Count: 100, PerSecond: 20},
+		{Name: "preemption, 200/s", Kind: Preemptor, Count: 200, PerSecond: 200},
 	}},
 }
