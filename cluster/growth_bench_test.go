@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -31,17 +32,17 @@ func BenchmarkCommitAndWatchEvent(b *testing.B) {
 			s, c := bootedScale(b, nodes, fastStages(b), &memoryPeak{})
 			g := &growth{b: b, simulation: s, cluster: c, nodes: nodes}
 			g.createPods()
-			alone := g.annotate()
+			alone := g.median()
 			events := g.watch()
-			watched := g.annotate()
+			watched := g.median()
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(float64(alone)/annotations, "commit_ns")
-			b.ReportMetric(float64(watched-alone)/float64(*events), "event_ns")
+			b.ReportMetric(float64(watched-alone)*rounds/float64(*events), "event_ns")
 		})
 	}
 }
 
-const annotations, wholeWatchers = 15_000, 20
+const annotations, wholeWatchers, rounds = 15_000, 20, 5
 
 type growth struct {
 	b          *testing.B
@@ -86,6 +87,16 @@ func (g *growth) createPods() {
 		}}
 	})
 	runUntil(g.b, g.simulation, time.Hour, func() bool { return *running == g.nodes })
+}
+
+// median returns the median of the times of several rounds of changes.
+func (g *growth) median() time.Duration {
+	var times [rounds]time.Duration
+	for i := range times {
+		times[i] = g.annotate()
+	}
+	slices.Sort(times[:])
+	return times[rounds/2]
 }
 
 // annotate returns the processor time that the changes took.

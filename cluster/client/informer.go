@@ -191,9 +191,10 @@ func (i *Informer) dropMissing(objects []api.Object) {
 		listed[keyOf(o)] = struct{}{}
 	}
 	var missing []key
-	for _, it := range i.store.items.All() {
-		if _, still := listed[it.key]; !still {
-			missing = append(missing, it.key)
+	for place := range i.store.items.All() {
+		k := i.store.items.Key(place)
+		if _, still := listed[k]; !still {
+			missing = append(missing, k)
 		}
 	}
 	slices.SortFunc(missing, compareKeys)

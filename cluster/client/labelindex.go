@@ -89,8 +89,8 @@ func (s *store) labelled(label string) *labelIndex {
 	}
 	x := &labelIndex{label: label, buckets: map[string]*sortedItems{}}
 	s.labels = append(s.labels, x)
-	for _, it := range s.items.All() {
-		x.refile(it, nil, it.object)
+	for place, e := range s.items.All() {
+		x.refile(s.item(place), nil, e.object)
 	}
 	return x
 }

@@ -73,8 +73,8 @@ func (c *Client) failed(r *api.Request, err error) {
 
 // objects yields what the informer knows, in any order.
 func (i *Informer) objects(yield func(api.Object) bool) {
-	for _, it := range i.store.items.All() {
-		if !yield(it.object) {
+	for _, e := range i.store.items.All() {
+		if !yield(e.object) {
 			return
 		}
 	}

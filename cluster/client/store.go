@@ -11,14 +11,20 @@ import (
 
 // store holds an informer's objects by key and by the values of its indices.
 type store struct {
-	items   keyed.Table[key, *item]
+	items   keyed.Table[key, stored]
 	ordered *sortedItems // of all items; nil while nobody needs the order
 	upkeep  keyed.Upkeep // of ordered
 	indices []*index
 	labels  []*labelIndex // of the labels that selectors have asked for
 }
 
-// item is one object's place. An update replaces its object and leaves the item where it is in every order.
+// stored is an object in the table. With its key it fills one cache line, and an update reads no other.
+type stored struct {
+	object api.Object
+	item   *item // nil until an order or an index needs it
+}
+
+// item is one object's place in orders and indices. An update replaces its object and leaves the item where it is in every order.
 type item struct {
 	key    key
 	object api.Object
@@ -45,29 +51,38 @@ func (s *store) get(k key) (api.Object, bool) {
 	if !ok {
 		return nil, false
 	}
-	return (*s.items.Value(place)).object, true
+	return s.items.Value(place).object, true
+}
+
+// item returns the item of the object at a place.
+func (s *store) item(place keyed.Place) *item {
+	e := s.items.Value(place)
+	if e.item == nil {
+		e.item = &item{key: s.items.Key(place), object: e.object}
+	}
+	return e.item
 }
 
 // put stores o and returns what it replaces, nil if it is new.
 func (s *store) put(k key, o api.Object) (old api.Object) {
-	var it *item
 	hash := k.hash()
-	if place, ok := s.items.Find(hash, k); ok {
-		it = *s.items.Value(place)
-		old, it.object = it.object, o
-	} else {
-		it = &item{key: k, object: o}
-		s.items.Insert(hash, k, it)
-		if s.keepsOrder() {
-			s.ordered.insert(it)
+	place, ok := s.items.Find(hash, k)
+	if ok {
+		e := s.items.Value(place)
+		if old, e.object = e.object, o; e.item != nil {
+			e.item.object = o
 		}
+	} else if place = s.items.Insert(hash, k, stored{object: o}); s.keepsOrder() {
+		s.ordered.insert(s.item(place))
 	}
 	for i, x := range s.indices {
 		if x.isKept() {
-			x.file(it, i, x.values(o))
+			x.file(s.item(place), i, x.values(o))
 		}
 	}
-	s.refileLabels(it, old, o)
+	for _, x := range s.labels {
+		x.refile(s.item(place), old, o)
+	}
 	return old
 }
 
@@ -77,7 +92,7 @@ func (s *store) remove(k key) api.Object {
 	if !ok {
 		return nil
 	}
-	it := *s.items.Value(place)
+	old, it := s.items.Value(place).object, s.items.Value(place).item // It has an item if any order or index is kept.
 	s.items.Delete(place)
 	if s.keepsOrder() {
 		s.ordered.remove(it)
@@ -87,8 +102,10 @@ func (s *store) remove(k key) api.Object {
 			x.file(it, i, nil)
 		}
 	}
-	s.refileLabels(it, it.object, nil)
-	return it.object
+	for _, x := range s.labels {
+		x.refile(it, old, nil)
+	}
+	return old
 }
 
 // keepsOrder is called for each change of the order, and reports whether it is still kept.
@@ -105,12 +122,6 @@ func (x *index) isKept() bool {
 		x.buckets = nil
 	}
 	return x.buckets != nil
-}
-
-func (s *store) refileLabels(it *item, old, new api.Object) {
-	for _, x := range s.labels {
-		x.refile(it, old, new)
-	}
 }
 
 // file moves an item to other values of the index, which is the i-th of its store.
@@ -168,7 +179,8 @@ func (s *store) bucket(i int, value string) *sortedItems {
 	x := s.indices[i]
 	if x.upkeep.Read(s.items.Len()); x.buckets == nil {
 		x.buckets = map[string]*sortedItems{}
-		for _, it := range s.items.All() {
+		for place := range s.items.All() {
+			it := s.item(place)
 			if i < len(it.values) {
 				it.values[i] = nil
 			}
@@ -182,8 +194,8 @@ func (s *store) bucket(i int, value string) *sortedItems {
 func (s *store) all() *sortedItems {
 	if s.upkeep.Read(s.items.Len()); s.ordered == nil {
 		items := make([]*item, 0, s.items.Len())
-		for _, it := range s.items.All() {
-			items = append(items, it)
+		for place := range s.items.All() {
+			items = append(items, s.item(place))
 		}
 		slices.SortFunc(items, func(a, b *item) int { return compareKeys(a.key, b.key) })
 		s.ordered = &sortedItems{few: items}
