@@ -111,7 +111,8 @@ func excess(ds *appsv1.DaemonSet, running []*corev1.Pod, hash string, now time.T
 // strays are pods for nodes that don't exist: nothing schedules them, and pod garbage collection looks only at pods on nodes.
 func (s *pass) strays(pods map[string][]*corev1.Pod) []*corev1.Pod {
 	var strays []*corev1.Pod
-	for _, node := range s.lostNodes() {
+	unscheduled := slices.DeleteFunc(slices.Clone(s.pods), func(pod *corev1.Pod) bool { return pod.Spec.NodeName != "" })
+	for _, node := range s.lostNodes(unscheduled) {
 		for _, pod := range pods[node] {
 			if pod.Spec.NodeName == "" {
 				strays = append(strays, pod)
@@ -122,9 +123,9 @@ func (s *pass) strays(pods map[string][]*corev1.Pod) []*corev1.Pod {
 }
 
 // lostNodes are the nodes that pods are on or for and that don't exist any more.
-func (s *pass) lostNodes() []string {
+func (s *pass) lostNodes(pods []*corev1.Pod) []string {
 	var lost []string
-	for _, pod := range s.pods {
+	for _, pod := range pods {
 		node := api.TargetNode(pod)
 		if _, exists := s.nodeInformer.Get("", node); !exists && node != "" && !slices.Contains(lost, node) {
 			lost = append(lost, node)

@@ -72,6 +72,9 @@ func (s *pass) roll() error {
 	if err != nil {
 		return err
 	}
+	if !slices.ContainsFunc(s.pods, func(pod *corev1.Pod) bool { return !isUpdated(s.ds, pod, s.hash) }) {
+		return nil
+	}
 	places, wanted := s.places(pods)
 	if !slices.ContainsFunc(places, func(p place) bool { return p.old != nil }) {
 		return nil
@@ -97,7 +100,7 @@ func (s *pass) places(pods map[string][]*corev1.Pod) (places []place, wanted int
 			places = append(places, p)
 		}
 	}
-	for _, node := range s.lostNodes() {
+	for _, node := range s.lostNodes(s.pods) {
 		p := newPlace(s.ds, node, pods[node], s.hash)
 		p.lost = true
 		places = append(places, p)

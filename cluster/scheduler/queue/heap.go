@@ -7,6 +7,8 @@ import "github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 type heap struct {
 	items []*item
 	less  func(a, b *framework.QueuedPodInfo) bool
+	// ordered is false until somebody asks for the first item. A scheduler that does not lead never does.
+	ordered bool
 }
 
 func (h *heap) len() int { return len(h.items) }
@@ -15,13 +17,19 @@ func (h *heap) peek() *item {
 	if len(h.items) == 0 {
 		return nil
 	}
+	if !h.ordered {
+		h.ordered = true
+		for at := len(h.items)/2 - 1; at >= 0; at-- {
+			h.down(at)
+		}
+	}
 	return h.items[0]
 }
 
 func (h *heap) push(i *item) {
 	i.index = len(h.items)
 	h.items = append(h.items, i)
-	h.up(i.index)
+	h.fix(i)
 }
 
 func (h *heap) remove(i *item) {
@@ -36,7 +44,7 @@ func (h *heap) remove(i *item) {
 
 // fix restores the order after an item has changed.
 func (h *heap) fix(i *item) {
-	if !h.down(i.index) {
+	if h.ordered && !h.down(i.index) {
 		h.up(i.index)
 	}
 }

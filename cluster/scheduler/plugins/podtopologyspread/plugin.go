@@ -35,6 +35,7 @@ type PodTopologySpread struct {
 	tallies     helper.Recent[tally]
 	versions    int64 // the highest version of a layout
 	selectors   selectors
+	services    helper.Recent[serviceIndex] // by namespace
 	// key, seen and sums are buffers.
 	key  []byte
 	seen []bool
@@ -83,7 +84,7 @@ func (p *PodTopologySpread) constraints(pod *corev1.Pod, kind corev1.Unsatisfiab
 	if err != nil || len(defaults) == 0 {
 		return nil, err
 	}
-	selector := defaultSelector(p.listers, p.selectors, pod)
+	selector := p.defaultSelector(pod)
 	if selector.Empty() {
 		return nil, nil
 	}

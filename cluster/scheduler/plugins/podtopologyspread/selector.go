@@ -1,23 +1,21 @@
 package podtopologyspread
 
 import (
+	"maps"
+	"slices"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-
-	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 )
 
 // defaultSelector returns a selector for the pods that belong together with the given pod. It combines the selectors of
 // its Services and of the controller that owns it. The selector is empty if there are none.
-func defaultSelector(l framework.Listers, known selectors, pod *corev1.Pod) labels.Selector {
-	set := labels.Set{}
-	for _, service := range l.Services(pod.Namespace) {
-		if service.Spec.Selector != nil && labels.ValidatedSetSelector(service.Spec.Selector).Matches(labels.Set(pod.Labels)) {
-			set = labels.Merge(set, service.Spec.Selector)
-		}
-	}
+func (p *PodTopologySpread) defaultSelector(pod *corev1.Pod) labels.Selector {
+	l, known := p.listers, p.selectors
+	index, _ := p.services.Find([]byte(pod.Namespace))
+	set := index.selectorsOf(l.Services(pod.Namespace), pod.Labels)
 	owner := metav1.GetControllerOfNoCopy(pod)
 	if owner == nil {
 		return set.AsSelector()
@@ -37,6 +35,37 @@ func defaultSelector(l framework.Listers, known selectors, pod *corev1.Pod) labe
 		}
 	}
 	return set.AsSelector()
+}
+
+// serviceIndex files the selectors of a namespace's Services under one of their labels.
+type serviceIndex struct {
+	services []*corev1.Service
+	byLabel  map[[2]string][]labels.ValidatedSetSelector
+}
+
+// selectorsOf merges the selectors that match a pod's labels. They cannot contradict each other.
+func (x *serviceIndex) selectorsOf(services []*corev1.Service, pod labels.Set) labels.Set {
+	if !slices.Equal(x.services, services) {
+		x.services, x.byLabel = append(x.services[:0], services...), map[[2]string][]labels.ValidatedSetSelector{}
+		for _, service := range services {
+			for key, value := range service.Spec.Selector { //sim:unordered a matching pod has each of the labels, so any one will do
+				x.byLabel[[2]string{key, value}] = append(x.byLabel[[2]string{key, value}], service.Spec.Selector)
+				break
+			}
+		}
+	}
+	set := labels.Set{}
+	if len(x.byLabel) == 0 {
+		return set
+	}
+	for key, value := range pod { //sim:unordered fills a set
+		for _, selector := range x.byLabel[[2]string{key, value}] {
+			if selector.Matches(pod) {
+				maps.Copy(set, selector)
+			}
+		}
+	}
+	return set
 }
 
 func (s selectors) with(set labels.Set, own *metav1.LabelSelector) labels.Selector {

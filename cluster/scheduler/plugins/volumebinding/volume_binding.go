@@ -2,6 +2,7 @@ package volumebinding
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -107,10 +108,15 @@ func (p *VolumeBinding) PreFilter(c *framework.Cycle) (*framework.PreFilterResul
 	}
 	for _, pvc := range s.waiting {
 		class := claims.Class(pvc)
-		s.candidates[class] = p.assumed.ofClass(class)
+		s.candidates[class] = slices.DeleteFunc(p.assumed.ofClass(class), s.belongsToOthers)
 	}
 	c.Write(p.key, s)
 	return nil, nil
+}
+
+// belongsToOthers reports whether a volume refers to a claim other than the waiting ones. Most do, and Filter need not see them.
+func (s *state) belongsToOthers(pv *corev1.PersistentVolume) bool {
+	return pv.Spec.ClaimRef != nil && !slices.ContainsFunc(s.waiting, func(pvc *corev1.PersistentVolumeClaim) bool { return claims.IsReserved(pv, pvc) })
 }
 
 // illegal returns the reason why a pod's claims prevent it from running on any node, or "".
