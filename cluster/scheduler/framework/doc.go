@@ -28,6 +28,10 @@
 //     tolerations or selectors. The runtime caches it for each such class of pods until the node object changes.
 //   - ColumnFilter, ColumnScorer: the result is computed from the snapshot's columns (one slice per resource, indexed
 //     by the node's slot) without accessing the NodeInfo.
+//   - LocalFilter, LocalScorer: the result depends on the NodeInfo and on no other node. The runtime caches it for each
+//     class of pods until the node or its pods change.
+//   - SieveFilter, PartitionScorer: the result depends on other nodes too. The plugin says which of many nodes pass, and
+//     which get equal scores, so that only one of those is scored.
 //
 // Property tests check for each plugin that all variants return the same results.
 //

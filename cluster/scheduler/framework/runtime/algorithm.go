@@ -32,7 +32,10 @@ type Algorithm struct {
 	hint     string
 	feasible []int32
 	statuses framework.NodeStatuses
+	sifted   window // the nodes whose statuses are still missing
 	scores   Scores
+	cells    cells
+	inCells  bool // whether the scores are still those of the cells
 }
 
 // Result is the result of a successful attempt.
@@ -62,7 +65,7 @@ type Attempt struct {
 // Schedule selects a node for the cycle's pod. The diagnosis is valid until the next attempt.
 func (a *Algorithm) Schedule(f *Framework, c *framework.Cycle) (attempt Attempt) {
 	a.statuses.Reset(len(c.Snapshot.Nodes))
-	a.hint = ""
+	a.hint, a.sifted, a.inCells = "", window{}, false
 	a.forgetScores()
 	if c.Snapshot.Len() == 0 {
 		attempt.Err = ErrNoNodesAvailable
@@ -77,7 +80,7 @@ func (a *Algorithm) Schedule(f *Framework, c *framework.Cycle) (attempt Attempt)
 		attempt.Diagnosis = d
 	default:
 		attempt.Result, attempt.Err = a.selectNode(f, c, &attempt.Work)
-		attempt.Result.EvaluatedNodes = len(a.feasible) + a.statuses.Len()
+		attempt.Result.EvaluatedNodes = a.evaluated()
 		attempt.Result.FeasibleNodes = len(a.feasible)
 		attempt.Result.Hint = a.hint
 	}
@@ -90,10 +93,22 @@ func (a *Algorithm) forgetScores() {
 }
 
 // Scores returns the scores of the last attempt. They are empty if there was at most one feasible node.
-func (a *Algorithm) Scores() *Scores { return &a.scores }
+func (a *Algorithm) Scores() *Scores {
+	if a.inCells {
+		a.inCells = false
+		a.cells.expand(&a.scores)
+	}
+	return &a.scores
+}
 
-// Statuses returns the reasons why nodes were rejected in the last attempt.
-func (a *Algorithm) Statuses() *framework.NodeStatuses { return &a.statuses }
+// Statuses returns the reasons why nodes were rejected in the last attempt. Call it before the attempt's cycle or snapshot changes.
+func (a *Algorithm) Statuses() *framework.NodeStatuses {
+	a.explainSifted()
+	return &a.statuses
+}
+
+// evaluated returns the number of nodes that were found feasible or were rejected.
+func (a *Algorithm) evaluated() int { return len(a.feasible) + a.statuses.Len() + a.sifted.rejected }
 
 // findNodes sets a.feasible. It first tries only the nominated or hinted node, and then filters all nodes that
 // PreFilter allows.
@@ -135,7 +150,7 @@ func (a *Algorithm) findNodes(f *Framework, c *framework.Cycle, d *framework.Dia
 			"node(s) didn't satisfy plugin(s) ["+strings.Join(names, " ")+"]"))
 	}
 	err := a.filter(f, c, d, slots, work)
-	a.Start = (a.Start + len(a.feasible) + a.statuses.Len()) % c.Snapshot.Len()
+	a.Start = (a.Start + a.evaluated()) % c.Snapshot.Len()
 	if err != nil {
 		return err
 	}
@@ -169,6 +184,9 @@ func (a *Algorithm) filter(f *Framework, c *framework.Cycle, d *framework.Diagno
 	defer func(before int) {
 		c.Spend(framework.StageFilter, framework.StepFilterPlugin, int64(work.Filtered-before)*a.run.optional)
 	}(work.Filtered)
+	if a.sift(slots, enough, work) {
+		return nil
+	}
 	next := a.Start % len(slots)
 	for range slots {
 		slot := slots[next]
@@ -244,7 +262,7 @@ func (a *Algorithm) selectNode(f *Framework, c *framework.Cycle, work *Work) (Re
 	var others *order
 	if len(a.feasible) > 1 {
 		work.Scored = len(a.feasible)
-		if status := f.Score(c, a.feasible, &a.scores); !status.IsSuccess() {
+		if status := a.score(f, c); !status.IsSuccess() {
 			return Result{}, status.AsError()
 		}
 		if len(f.config.Extenders) > 0 {
@@ -252,7 +270,7 @@ func (a *Algorithm) selectNode(f *Framework, c *framework.Cycle, work *Work) (Re
 		}
 		winner = a.best(f, c)
 		if others = unkept; c.Signature != "" {
-			others = newOrder(c, a.feasible, a.scores.Total, a.Tie).without(winner)
+			others = newOrder(c, a.feasible, a.Scores().Total, a.Tie).without(winner)
 		}
 	}
 	slot := a.feasible[winner]
@@ -263,10 +281,27 @@ func (a *Algorithm) selectNode(f *Framework, c *framework.Cycle, work *Work) (Re
 	return Result{Slot: slot, Node: node}, nil
 }
 
+// score is like Framework.Score, but scores only one node of each cell if it can.
+func (a *Algorithm) score(f *Framework, c *framework.Cycle) *framework.Status {
+	a.scores.Slots = a.feasible
+	if status := f.preScore(c, a.feasible); status != nil {
+		return status
+	}
+	if !a.cells.divide(f, c, a.feasible) {
+		return f.sum(c, a.feasible, len(a.feasible), nil, &a.scores)
+	}
+	status := f.sum(c, a.cells.first, len(a.feasible), a.cells.known, &a.cells.scores)
+	a.inCells = status == nil
+	return status
+}
+
 // best returns the index of the selected node. As upstream, ties among nodes that an extender scored are broken at
 // random.
 func (a *Algorithm) best(f *Framework, c *framework.Cycle) int {
-	winner := a.Tie.best(a.scores.Total, func(i int) string { return c.Snapshot.Nodes[a.feasible[i]].Name() }, f.handle.Draw)
+	if a.inCells && a.Tie == TieUpstream {
+		return a.cells.best()
+	}
+	winner := a.Tie.best(a.Scores().Total, func(i int) string { return c.Snapshot.Nodes[a.feasible[i]].Name() }, f.handle.Draw)
 	if a.Tie != TieUpstream || len(a.scores.extended) == 0 {
 		return winner
 	}

@@ -66,6 +66,9 @@ type filterRun struct {
 	nominated bool
 	// optional is the number of filters to run that not every pod needs.
 	optional int64
+	// key is a buffer. It begins with the class of the pod for the object filters.
+	key       []byte
+	objectKey int
 }
 
 // classPays is the minimum number of nodes for which looking up cached results is worthwhile.
@@ -88,15 +91,14 @@ func (f *Framework) startFilters(c *framework.Cycle, nodes int, run *filterRun) 
 		}
 	}
 	run.nominated = f.handle.Nominator != nil && f.handle.Nominator.HasNominated()
+	run.key, run.objectKey = run.key[:0], 0
 	if f.plain || nodes < classPays || len(run.object) == 0 {
 		return
 	}
-	key := make([]byte, 0, 256)
 	for _, p := range run.object {
-		key = append(key, byte(p.id))
-		key = p.object.AppendFilterClass(key, c.Pod.Pod)
+		run.key = p.object.AppendFilterClass(append(run.key, byte(p.id)), c.Pod.Pod)
 	}
-	run.class = f.verdicts.find(key, len(c.Snapshot.Nodes))
+	run.class, run.objectKey = f.verdicts.find(run.key, len(c.Snapshot.Nodes)), len(run.key)
 }
 
 // slot runs the filters for a node of the snapshot.
@@ -108,18 +110,24 @@ func (r *filterRun) slot(slot int32) *framework.Status {
 		return status
 	}
 	for i := range r.left {
-		p := &r.left[i]
-		var status *framework.Status
-		if p.column != nil {
-			status = p.column.FilterSlot(r.c, slot)
-		} else {
-			status = p.plugin.Filter(r.c, r.c.Snapshot.Nodes[slot])
-		}
-		if !status.IsSuccess() {
-			return verdict(p.plugin, status)
+		if status := r.ask(&r.left[i], slot); status != nil {
+			return status
 		}
 	}
 	return nil
+}
+
+func (r *filterRun) ask(p *filter, slot int32) *framework.Status {
+	var status *framework.Status
+	if p.column != nil {
+		status = p.column.FilterSlot(r.c, slot)
+	} else {
+		status = p.plugin.Filter(r.c, r.c.Snapshot.Nodes[slot])
+	}
+	if status.IsSuccess() {
+		return nil
+	}
+	return verdict(p.plugin, status)
 }
 
 func (r *filterRun) objects(slot int32) *framework.Status {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
@@ -58,9 +59,13 @@ type Framework struct {
 
 	verdicts classes[*framework.Status]
 	raw      classes[int64]
-	signer   signer
-	batch    *batch // nil if batching is disabled
-	plain    bool   // evaluate each node separately, for comparison in tests
+	// fitnesses and ratings contain the results of local filters and scorers, by class of pods.
+	fitnesses helper.Recent[untilChanged[fitness]]
+	ratings   helper.Recent[ratings]
+
+	signer signer
+	batch  *batch // nil if batching is disabled
+	plain  bool   // evaluate each node separately, for comparison in tests
 }
 
 type preFilter struct {
@@ -74,6 +79,8 @@ type filter struct {
 	plugin framework.FilterPlugin
 	object framework.ObjectFilter // nil if the answer depends on more than the node object
 	column framework.ColumnFilter // nil if it needs the NodeInfo
+	local  framework.LocalFilter  // nil if the answer depends on more than the NodeInfo
+	sieve  framework.SieveFilter
 }
 
 type preScore struct {
@@ -87,6 +94,8 @@ type scorer struct {
 	weight    int64
 	object    framework.ObjectScorer
 	column    framework.ColumnScorer
+	local     framework.LocalScorer
+	partition framework.PartitionScorer
 	normalize framework.ScoreNormalizer
 }
 

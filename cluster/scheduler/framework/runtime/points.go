@@ -59,7 +59,9 @@ func (f *Framework) addFilter(e Enabled) bool {
 	if ok {
 		object, _ := e.Plugin.(framework.ObjectFilter)
 		column, _ := e.Plugin.(framework.ColumnFilter)
-		f.filters = append(f.filters, filter{f.id(e), p, object, column})
+		local, _ := e.Plugin.(framework.LocalFilter)
+		sieve, _ := e.Plugin.(framework.SieveFilter)
+		f.filters = append(f.filters, filter{f.id(e), p, object, column, local, sieve})
 	}
 	return ok
 }
@@ -78,6 +80,8 @@ func (f *Framework) addScore(e Enabled) bool {
 		s := scorer{id: f.id(e), plugin: p, weight: max(e.Weight, 1)}
 		s.object, _ = e.Plugin.(framework.ObjectScorer)
 		s.column, _ = e.Plugin.(framework.ColumnScorer)
+		s.local, _ = e.Plugin.(framework.LocalScorer)
+		s.partition, _ = e.Plugin.(framework.PartitionScorer)
 		s.normalize, _ = e.Plugin.(framework.ScoreNormalizer)
 		f.scorers = append(f.scorers, s)
 	}

@@ -28,8 +28,13 @@ type PluginScores struct {
 // Score runs PreScore, Score and NormalizeScore for the feasible nodes. It reuses the memory of into.
 func (f *Framework) Score(c *framework.Cycle, slots []int32, into *Scores) *framework.Status {
 	into.Slots = slots
-	into.Total = zeroed(into.Total, len(slots))
-	used := into.Plugin[:0]
+	if status := f.preScore(c, slots); status != nil {
+		return status
+	}
+	return f.sum(c, slots, len(slots), nil, into)
+}
+
+func (f *Framework) preScore(c *framework.Cycle, slots []int32) *framework.Status {
 	for _, p := range f.preScores {
 		s := p.plugin.PreScore(c, slots)
 		if s.IsSkip() {
@@ -38,6 +43,14 @@ func (f *Framework) Score(c *framework.Cycle, slots []int32, into *Scores) *fram
 			return framework.AsStatus(fmt.Errorf("running PreScore plugin %q: %w", p.plugin.Name(), s.AsError()))
 		}
 	}
+	return nil
+}
+
+// sum scores nodes that stand for a number of feasible ones. If known is not nil, it has their raw scores from local scorers, and
+// final ones count as 0.
+func (f *Framework) sum(c *framework.Cycle, slots []int32, feasible int, known *ratings, into *Scores) *framework.Status {
+	into.Total = zeroed(into.Total, len(slots))
+	used := into.Plugin[:0]
 	for i := range f.scorers {
 		p := &f.scorers[i]
 		if c.SkipScore.Has(p.id) {
@@ -47,10 +60,15 @@ func (f *Framework) Score(c *framework.Cycle, slots []int32, into *Scores) *fram
 		part := &used[len(used)-1]
 		part.Name, part.Weight = p.plugin.Name(), p.weight
 		if isOptionalScorer(part.Name) {
-			c.Spend(framework.StageScore, framework.StepScorePlugin, int64(len(slots)))
+			c.Spend(framework.StageScore, framework.StepScorePlugin, int64(feasible))
 		}
 		part.Scores = zeroed(part.Scores, len(slots))
-		if status := f.scorePart(c, p, slots, part.Scores); !status.IsSuccess() {
+		if known != nil && p.local != nil {
+			known.read(i, slots, part.Scores)
+		} else if status := f.rawScores(c, p, slots, part.Scores); !status.IsSuccess() {
+			return framework.AsStatus(fmt.Errorf("running Score plugins: %w", fmt.Errorf("plugin %q failed with: %w", p.plugin.Name(), status.AsError())))
+		}
+		if status := normalize(c, p, slots, part.Scores); !status.IsSuccess() {
 			return status
 		}
 		for n, score := range part.Scores {
@@ -78,11 +96,8 @@ func zeroed(scores []int64, n int) []int64 {
 	return scores
 }
 
-// scorePart computes the normalised scores of a plugin.
-func (f *Framework) scorePart(c *framework.Cycle, p *scorer, slots []int32, scores []int64) *framework.Status {
-	if status := f.rawScores(c, p, slots, scores); !status.IsSuccess() {
-		return framework.AsStatus(fmt.Errorf("running Score plugins: %w", fmt.Errorf("plugin %q failed with: %w", p.plugin.Name(), status.AsError())))
-	}
+// normalize turns the raw scores of a plugin into valid ones.
+func normalize(c *framework.Cycle, p *scorer, slots []int32, scores []int64) *framework.Status {
 	if p.normalize != nil {
 		if status := p.normalize.NormalizeScore(c, slots, scores); !status.IsSuccess() {
 			return framework.AsStatus(fmt.Errorf("running Normalize on Score plugins: %w", fmt.Errorf("plugin %q failed with: %w", p.plugin.Name(), status.AsError())))

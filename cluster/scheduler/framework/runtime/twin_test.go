@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -29,6 +31,8 @@ type machine struct {
 	nodes     map[string]*corev1.Node
 	pods      map[string]*corev1.Pod
 	serial    int
+	// templates are the pods to choose from. Without them, each pod is drawn anew.
+	templates []*corev1.Pod
 }
 
 func newFramework(fakes *testcluster.Fakes, symbols *framework.Symbols) *runtime.Framework {
@@ -101,22 +105,34 @@ func (m *machine) node(t *rapid.T, number int) {
 	m.nodes[name] = node
 }
 
+func (m *machine) pod(t *rapid.T, name string) *corev1.Pod {
+	if len(m.templates) == 0 {
+		return testcluster.Pod(t, name)
+	}
+	pod := api.Shallow(testcluster.Pick(t, "template", m.templates))
+	pod.Name, pod.UID = name, types.UID(name)
+	return pod
+}
+
 func (m *machine) schedule(t *rapid.T) {
 	m.serial++
-	pod := testcluster.Pod(t, fmt.Sprintf("p%d", m.serial))
+	pod := m.pod(t, fmt.Sprintf("p%d", m.serial))
 	m.fakes.Pods[pod.Namespace+"/"+pod.Name] = pod
 	m.nominate(t)
 	m.cache.UpdateSnapshot(m.snapshot)
 	info := m.symbols.NewPodInfo(pod)
 
-	twin := runtime.Algorithm{Start: m.algorithm.Start}
+	twin := runtime.Algorithm{Start: m.algorithm.Start, Tie: m.algorithm.Tie}
 	plain := newFramework(m.fakes, m.symbols)
 	plain.SetPlain()
-	want := twin.Schedule(plain, framework.NewCycle(info, m.snapshot))
-	got := m.algorithm.Schedule(m.fw, framework.NewCycle(info, m.snapshot))
+	wantCycle, gotCycle := framework.NewCycle(info, m.snapshot), framework.NewCycle(info, m.snapshot)
+	want, got := twin.Schedule(plain, wantCycle), m.algorithm.Schedule(m.fw, gotCycle)
 
 	if fmt.Sprint(got.Err) != fmt.Sprint(want.Err) || got.Result != want.Result || got.Work != want.Work {
 		t.Fatalf("attempt %+v, twin %+v", got, want)
+	}
+	if !slices.Equal(gotCycle.Efforts(), wantCycle.Efforts()) {
+		t.Fatalf("efforts %v, twin %v", gotCycle.Efforts(), wantCycle.Efforts())
 	}
 	if a, b := m.explain(&m.algorithm), m.explain(&twin); a != b {
 		t.Fatalf("refusals and scores differ:\n%s\ntwin:\n%s", a, b)
@@ -147,19 +163,19 @@ func (m *machine) nominate(t *rapid.T) {
 
 // explain formats the rejections and scores by node name.
 func (m *machine) explain(a *runtime.Algorithm) string {
-	text := ""
+	var text []byte
 	a.Statuses().Each(func(slot int32, s *framework.Status) {
-		text += m.snapshot.Nodes[slot].Name() + ": " + s.String() + " by " + s.Plugin() + "\n"
+		text = append(text, m.snapshot.Nodes[slot].Name()+": "+s.String()+" by "+s.Plugin()+"\n"...)
 	})
 	scores := a.Scores()
-	for _, part := range scores.Plugin {
-		text += part.Name + ":"
+	for _, part := range append([]runtime.PluginScores{{Name: "total", Scores: scores.Total}}, scores.Plugin...) {
+		text = append(text, part.Name+":"...)
 		for i, slot := range scores.Slots {
-			text += fmt.Sprintf(" %s=%d", m.snapshot.Nodes[slot].Name(), part.Scores[i])
+			text = strconv.AppendInt(append(text, " "+m.snapshot.Nodes[slot].Name()+"="...), part.Scores[i], 10)
 		}
-		text += "\n"
+		text = append(text, '\n')
 	}
-	return text
+	return string(text)
 }
 
 func TestFastFormsAnswerLikeThePlainTwin(t *testing.T) {
@@ -169,6 +185,32 @@ func TestFastFormsAnswerLikeThePlainTwin(t *testing.T) {
 			m.node(t, number)
 		}
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
+			m.act(t)
+		}
+	})
+}
+
+// Results are reused only among pods that are alike, and the search ends early only with more than 100 nodes.
+func TestReplicasOnManyNodesAreScheduledLikeByThePlainTwin(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMachine()
+		m.algorithm.Tie = testcluster.Pick(t, "tie", []runtime.Tie{runtime.TieUpstream, runtime.TieUpstream, runtime.TieRandom, runtime.TieName})
+		var pools []*corev1.Node
+		for range rapid.IntRange(1, 8).Draw(t, "pools") {
+			pools = append(pools, testcluster.Node(t, "pool"))
+		}
+		for number := range testcluster.Pick(t, "nodes", []int{14, 30, 230}) {
+			node := pools[number%len(pools)].DeepCopy()
+			if node.Name = fmt.Sprintf("n%d", number); node.Labels[corev1.LabelHostname] != "" {
+				node.Labels[corev1.LabelHostname] = node.Name
+			}
+			m.cache.AddNode(node)
+			m.nodes[node.Name] = node
+		}
+		for range rapid.IntRange(1, 4).Draw(t, "templates") {
+			m.templates = append(m.templates, testcluster.Pod(t, "template"))
+		}
+		for range 50 {
 			m.act(t)
 		}
 	})

@@ -3,6 +3,7 @@
 package imagelocality
 
 import (
+	"encoding/binary"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -64,6 +65,20 @@ func (p *ImageLocality) ScoreSlots(c *framework.Cycle, slots []int32, scores []i
 	for i, slot := range slots {
 		scores[i] = score(c, w.images, c.Snapshot.Nodes[slot])
 	}
+}
+
+// AppendLocalScoreClass implements framework.LocalScorer.
+func (p *ImageLocality) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
+	images := framework.StateOf[wanted](c, p.state).images
+	if key = binary.AppendUvarint(key, uint64(len(images))); len(images) == 0 {
+		return key
+	}
+	for _, id := range images {
+		key = binary.AppendUvarint(key, uint64(id))
+	}
+	spec := &c.Pod.Pod.Spec
+	key = binary.AppendUvarint(key, uint64(len(spec.InitContainers)+len(spec.Containers)))
+	return binary.AppendUvarint(key, uint64(c.Snapshot.Len()))
 }
 
 func score(c *framework.Cycle, images []framework.ImageID, node *framework.NodeInfo) int64 {

@@ -2,6 +2,7 @@ package interpodaffinity
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
@@ -136,12 +137,12 @@ func (p *InterPodAffinity) change(c *framework.Cycle, other *framework.PodInfo, 
 
 // domainOf returns the node's domain for a topology key, or -1.
 func (s *filterState) domainOf(key int32, node *framework.NodeInfo) int32 {
-	return s.tally.keys[key].domainOf(s.snapshot, node.Slot)
+	return s.tally.keys[key].domainsOf(s.snapshot)[node.Slot]
 }
 
 // sum returns the count for a domain, including the changes made by a dry run.
 func (s *filterState) sum(key, domain int32, k kind) int64 {
-	sum := s.tally.keys[key].sum(domain, k)
+	sum := s.tally.keys[key].sums[k].at(domain)
 	for _, c := range s.changes {
 		if c.kind == k && c.key == key && c.domain == domain {
 			sum += c.amount
@@ -173,6 +174,43 @@ func (p *InterPodAffinity) Filter(c *framework.Cycle, node *framework.NodeInfo) 
 		return errExisting
 	}
 	return nil
+}
+
+// Sift implements framework.SieveFilter. It is not called in dry runs.
+func (p *InterPodAffinity) Sift(c *framework.Cycle, slots []int32) []int32 {
+	s := framework.StateOf[filterState](c, p.filterState)
+	least := int64(1)
+	if s.first && s.matchesNowhere() {
+		least = 0
+	}
+	for _, key := range s.affinityKeys {
+		slots = s.keep(slots, key, affinity, least, math.MaxInt64)
+	}
+	for _, key := range s.antiKeys {
+		slots = s.keep(slots, key, antiAffinity, 0, 0)
+	}
+	if s.tally.entries[existingAnti] > 0 {
+		for key := range s.tally.keys {
+			slots = s.keep(slots, int32(key), existingAnti, 0, 0)
+		}
+	}
+	return slots
+}
+
+// keep removes the nodes whose domains have a sum outside of a range. Nodes without the label are removed only for affinity.
+func (s *filterState) keep(slots []int32, key int32, k kind, least, most int64) []int32 {
+	domains, sums, kept := s.tally.keys[key].domainsOf(s.snapshot), s.tally.keys[key].sums[k], 0
+	for _, slot := range slots {
+		domain := domains[slot]
+		if domain < 0 && k == affinity {
+			continue
+		}
+		slots[kept] = slot
+		if uint64(sums.at(domain)-least) <= uint64(most-least) {
+			kept++
+		}
+	}
+	return slots[:kept]
 }
 
 // nearWanted reports whether each term's domain contains a pod that matches all terms. If no pod in the cluster matches

@@ -80,9 +80,21 @@ func (p *InterPodAffinity) ScoreSlots(c *framework.Cycle, slots []int32, scores 
 	t := framework.StateOf[scoreState](c, p.scoreState).tally
 	clear(scores)
 	for key := range t.keys {
-		k := &t.keys[key]
+		domains, sums := t.keys[key].domainsOf(c.Snapshot), t.keys[key].sums[score]
 		for i, slot := range slots {
-			scores[i] += k.sum(k.domainOf(c.Snapshot, slot), score)
+			scores[i] += sums.at(domains[slot])
+		}
+	}
+}
+
+// Partition implements framework.PartitionScorer. The digit is the raw score.
+func (p *InterPodAffinity) Partition(c *framework.Cycle, slots []int32, into *framework.Partition) {
+	t := framework.StateOf[scoreState](c, p.scoreState).tally
+	keys, step := into.Keys[:len(slots)], into.Digit(uint64(2*t.entries[score]*t.largest+1))
+	for key := range t.keys {
+		domains, sums := t.keys[key].domainsOf(c.Snapshot), t.keys[key].sums[score]
+		for i, slot := range slots {
+			keys[i] += step * uint64(sums.at(domains[slot]))
 		}
 	}
 }

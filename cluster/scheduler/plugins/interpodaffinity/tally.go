@@ -13,6 +13,7 @@ type tally struct {
 	keys     []keySums
 	// entries contains the number of matches of each kind, which shows whether any pod matched.
 	entries [kinds]int64
+	largest int64 // no match has a larger absolute amount
 	// matches contains the number of matches by slot, and matchingNodes the number of nodes that have any.
 	matches       []int32
 	matchingNodes int64
@@ -33,10 +34,19 @@ const (
 // keySums contains the sums for a topology key.
 type keySums struct {
 	*topology
-	sums []sums // by domain; it ends before domains that were unknown when the last pod was counted
+	sums [kinds]sums
 }
 
-type sums [kinds]int64
+// sums contains a sum for each domain. It ends before domains that were unknown when the last pod was counted.
+type sums []int64
+
+// at returns the sum of a domain, or 0 for -1.
+func (s sums) at(domain int32) int64 {
+	if uint(domain) >= uint(len(s)) {
+		return 0
+	}
+	return s[domain]
+}
 
 // match is what a pod adds to its domain for a term.
 type match struct {
@@ -89,14 +99,15 @@ func (t *tally) add(s *framework.Snapshot, slot, pods int32) {
 	before := t.matches[slot]
 	for _, m := range t.terms {
 		k := &t.keys[m.key]
-		domain := k.domainOf(s, slot)
+		domain := k.domainsOf(s)[slot]
 		if domain < 0 {
 			continue
 		}
-		if more := len(k.domains) - len(k.sums); int(domain) >= len(k.sums) {
-			k.sums = append(k.sums, make([]sums, more)...)
+		if more := len(k.domains) - len(k.sums[m.kind]); int(domain) >= len(k.sums[m.kind]) {
+			k.sums[m.kind] = append(k.sums[m.kind], make(sums, more)...)
 		}
-		k.sums[domain][m.kind] += int64(pods) * m.amount
+		k.sums[m.kind][domain] += int64(pods) * m.amount
+		t.largest = max(t.largest, m.amount, -m.amount)
 		t.entries[m.kind] += int64(pods)
 		t.matches[slot] += pods
 	}
@@ -112,13 +123,6 @@ func (t *tally) key(name string) int32 {
 	}
 	t.keys = append(t.keys, keySums{topology: t.all.find(name)})
 	return int32(len(t.keys) - 1)
-}
-
-func (k *keySums) sum(domain int32, of kind) int64 {
-	if domain < 0 || int(domain) >= len(k.sums) {
-		return 0
-	}
-	return k.sums[domain][of]
 }
 
 // spendTerm records that upstream compares a term of the new pod with all pods, and tests its selector on those in its namespaces.

@@ -9,13 +9,11 @@ type topologies map[string]*topology
 type topology struct {
 	name    string
 	domains map[string]int32 // by label value
-	nodes   []nodeDomain     // by slot
-}
-
-// nodeDomain is the domain of a node, for a version of the node object.
-type nodeDomain struct {
-	version int64
-	domain  int32 // -1 if the node does not have the label
+	// bySlot contains the domain of each node, or -1 if it does not have the label, and versions the version of its object.
+	bySlot       []int32
+	versions     []int64
+	follower     framework.Follower
+	nodesVersion int64
 }
 
 func (all topologies) find(name string) *topology {
@@ -25,25 +23,30 @@ func (all topologies) find(name string) *topology {
 	return all[name]
 }
 
-// domainOf returns the domain of the node in a slot, or -1.
-func (t *topology) domainOf(s *framework.Snapshot, slot int32) int32 {
-	if int(slot) < len(t.nodes) && t.nodes[slot].version == s.ObjectVersion[slot] {
-		return t.nodes[slot].domain
+// domainsOf returns the domain of each node, or -1, by slot.
+func (t *topology) domainsOf(s *framework.Snapshot) []int32 {
+	if t.nodesVersion != s.NodesVersion() {
+		t.update(s)
 	}
-	return t.lookUp(s, slot)
+	return t.bySlot
 }
 
-func (t *topology) lookUp(s *framework.Snapshot, slot int32) int32 {
-	if more := len(s.Nodes) - len(t.nodes); more > 0 {
-		t.nodes = append(t.nodes, make([]nodeDomain, more)...)
+func (t *topology) update(s *framework.Snapshot) {
+	t.nodesVersion = s.NodesVersion()
+	if more := len(s.Nodes) - len(t.bySlot); more > 0 {
+		t.bySlot, t.versions = append(t.bySlot, make([]int32, more)...), append(t.versions, make([]int64, more)...)
 	}
-	domain := int32(-1)
-	if value, ok := s.Nodes[slot].Node.Labels[t.name]; ok {
-		if domain, ok = t.domains[value]; !ok {
-			domain = int32(len(t.domains))
-			t.domains[value] = domain
+	t.follower.Follow(s, func(slot int32) {
+		if s.Nodes[slot] == nil || t.versions[slot] == s.ObjectVersion[slot] {
+			return
 		}
-	}
-	t.nodes[slot] = nodeDomain{s.ObjectVersion[slot], domain}
-	return domain
+		domain := int32(-1)
+		if value, ok := s.Nodes[slot].Node.Labels[t.name]; ok {
+			if domain, ok = t.domains[value]; !ok {
+				domain = int32(len(t.domains))
+				t.domains[value] = domain
+			}
+		}
+		t.bySlot[slot], t.versions[slot] = domain, s.ObjectVersion[slot]
+	})
 }

@@ -3,6 +3,7 @@
 package nodeaffinity
 
 import (
+	"encoding/binary"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -189,6 +190,11 @@ func (p *NodeAffinity) AppendScoreClass(key []byte, pod *corev1.Pod) []byte {
 		key = helper.AppendTerm(key, &term.Preference)
 	}
 	return key
+}
+
+// AppendLocalScoreClass implements framework.LocalScorer.
+func (p *NodeAffinity) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
+	return p.AppendScoreClass(binary.AppendUvarint(key, uint64(len(preferred(c.Pod.Pod)))), c.Pod.Pod)
 }
 
 // NormalizeScore scales the scores so that the highest becomes 100.

@@ -2,6 +2,8 @@
 package nodeports
 
 import (
+	"encoding/binary"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
@@ -33,6 +35,15 @@ func (NodePorts) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework
 		return errPortTaken
 	}
 	return nil
+}
+
+// AppendLocalFilterClass implements framework.LocalFilter.
+func (NodePorts) AppendLocalFilterClass(key []byte, c *framework.Cycle) []byte {
+	key = binary.AppendUvarint(key, uint64(len(c.Pod.Ports)))
+	for _, port := range c.Pod.Ports {
+		key = binary.AppendVarint(helper.AppendString(helper.AppendString(key, port.IP), string(port.Protocol)), int64(port.Port))
+	}
+	return key
 }
 
 // EventsToRegister registers new nodes and the deletion of pods.

@@ -1,6 +1,7 @@
 package noderesources
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 
@@ -140,6 +141,15 @@ type podColumn struct {
 	column  int
 	weight  int64
 	request int64
+}
+
+// appendTo appends what the state has from the pod.
+func (s *scoreState) appendTo(key []byte) []byte {
+	key = binary.AppendUvarint(key, uint64(len(s.columns)))
+	for _, c := range s.columns {
+		key = binary.AppendVarint(binary.AppendUvarint(key, uint64(c.column)), c.request)
+	}
+	return key
 }
 
 func (s *allocationScorer) prepare(requests framework.Vector) *scoreState {

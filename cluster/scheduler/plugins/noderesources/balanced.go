@@ -76,6 +76,11 @@ func (b *Balanced) ScoreSlots(c *framework.Cycle, slots []int32, scores []int64)
 	}
 }
 
+// AppendLocalScoreClass implements framework.LocalScorer.
+func (b *Balanced) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
+	return framework.StateOf[scoreState](c, b.state).appendTo(key)
+}
+
 // improvement maps the difference of two values between 50 and 100 to the same range.
 func improvement(with, without int64) int64 {
 	const half = framework.MaxNodeScore / 2

@@ -1,6 +1,7 @@
 package noderesources
 
 import (
+	"encoding/binary"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -108,6 +109,16 @@ func (f *Fit) FilterSlot(c *framework.Cycle, slot int32) *framework.Status {
 	return f.Filter(c, s.Nodes[slot])
 }
 
+// AppendLocalFilterClass implements framework.LocalFilter.
+func (f *Fit) AppendLocalFilterClass(key []byte, c *framework.Cycle) []byte {
+	demands := framework.StateOf[fitState](c, f.demands).demands
+	key = binary.AppendUvarint(key, uint64(len(demands)))
+	for _, d := range demands {
+		key = binary.AppendVarint(binary.AppendUvarint(key, uint64(d.Column)), d.Amount)
+	}
+	return key
+}
+
 // lack describes the resources that a node does not have enough of.
 type lack struct {
 	pods    bool
@@ -191,6 +202,11 @@ func (f *Fit) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *frame
 // ScoreSlots implements framework.ColumnScorer.
 func (f *Fit) ScoreSlots(c *framework.Cycle, slots []int32, scores []int64) {
 	f.scorer.scoreSlots(framework.StateOf[scoreState](c, f.scores), c.Snapshot, slots, scores)
+}
+
+// AppendLocalScoreClass implements framework.LocalScorer.
+func (f *Fit) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
+	return framework.StateOf[scoreState](c, f.scores).appendTo(key)
 }
 
 // EventsToRegister registers new nodes, changes of nodes, and pods that release resources.

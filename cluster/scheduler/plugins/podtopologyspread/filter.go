@@ -73,6 +73,27 @@ func (p *PodTopologySpread) FilterSlot(c *framework.Cycle, slot int32) *framewor
 	return nil
 }
 
+// Sift implements framework.SieveFilter. It is not called in dry runs.
+func (p *PodTopologySpread) Sift(c *framework.Cycle, slots []int32) []int32 {
+	s := framework.StateOf[filterState](c, p.filterState)
+	for i := range s.constraints {
+		part, one := &s.tally.parts[i], &s.constraints[i]
+		most := int64(one.maxSkew) - int64(bit(one.matchesItself))
+		if part.counted >= one.minDomains {
+			most += int64(s.lowest[i].first)
+		}
+		places, sums, kept := part.places, part.sums, 0
+		for _, slot := range slots {
+			if domain := places[slot].domain; domain >= 0 {
+				slots[kept] = slot
+				kept += int(bit(int64(sums[domain]) <= most))
+			}
+		}
+		slots = slots[:kept]
+	}
+	return slots
+}
+
 // skew returns the difference between the domain with the new pod and the smallest domain. If there are fewer than
 // minDomains domains, the minimum is 0.
 func (s *filterState) skew(i int, domain int32) int64 {

@@ -22,6 +22,9 @@ type layout struct {
 	topologies []topology  // by constraint
 	nodes      []nodeState // by slot
 	lacksKey   []bool      // by slot: whether the node lacks the label of any constraint
+	// kinds is equal for slots whose nodes differ at most in the value of their hostname, as far as the constraints go.
+	kinds   []int32
+	kindIDs map[string]int32
 	// version changes whenever a node gets another place. No two layouts have the same.
 	version int64
 }
@@ -39,6 +42,7 @@ type topology struct {
 	places  []place          // by slot
 	counted int32            // the number of domains with at least one node that counts
 	pods    int64            // the number of all pods on nodes that count
+	lacking int32            // the number of nodes without the label
 }
 
 type place struct {
@@ -52,7 +56,7 @@ func (p *PodTopologySpread) layout(c *framework.Cycle, key []byte, constraints [
 	if !found {
 		*l = layout{
 			constraints: constraints, allKeys: allKeys, pod: c.Pod.Pod, affinity: nodeaffinity.GetRequiredNodeAffinity(c.Pod.Pod),
-			topologies: make([]topology, len(constraints)),
+			topologies: make([]topology, len(constraints)), kindIDs: map[string]int32{},
 		}
 		for i := range constraints {
 			l.topologies[i] = topology{hosts: constraints[i].topologyKey == corev1.LabelHostname, domains: map[string]int32{}}
@@ -104,7 +108,7 @@ func bit(b bool) byte {
 
 func (l *layout) grow(slots int) (grown bool) {
 	for len(l.nodes) < slots {
-		l.nodes, l.lacksKey, grown = append(l.nodes, nodeState{}), append(l.lacksKey, true), true
+		l.nodes, l.lacksKey, l.kinds, grown = append(l.nodes, nodeState{}), append(l.lacksKey, true), append(l.kinds, 0), true
 		for i := range l.topologies {
 			l.topologies[i].places = append(l.topologies[i].places, place{domain: -1})
 		}
@@ -130,9 +134,30 @@ func (l *layout) update(slot int32, node *framework.NodeInfo) (moved bool) {
 		}
 		t.count(before, -1, was.pods)
 		t.count(after, 1, is.pods)
+		t.lacking += int32(bit(is.version != 0 && after.domain < 0)) - int32(bit(was.version != 0 && before.domain < 0))
 		t.places[slot], moved = after, moved || before != after
 	}
+	if was.version != is.version {
+		l.kinds[slot] = l.kind(slot)
+	}
 	return moved
+}
+
+func (l *layout) kind(slot int32) int32 {
+	key := make([]byte, 0, 32)
+	for i := range l.topologies {
+		domain := l.topologies[i].places[slot].domain
+		if l.topologies[i].hosts {
+			domain = min(domain, 0)
+		}
+		key = binary.AppendVarint(key, int64(domain))
+	}
+	kind, known := l.kindIDs[string(key)]
+	if !known {
+		kind = int32(len(l.kindIDs))
+		l.kindIDs[string(key)] = kind
+	}
+	return kind
 }
 
 func (l *layout) place(i int, slot int32, node *framework.NodeInfo) place {

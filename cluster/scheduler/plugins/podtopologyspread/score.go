@@ -2,6 +2,7 @@ package podtopologyspread
 
 import (
 	"math"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -11,6 +12,7 @@ import (
 
 // scoreState is the plugin's state for scoring during an attempt.
 type scoreState struct {
+	layout      *layout
 	tally       *tally
 	constraints []constraint
 	weights     []float64
@@ -29,7 +31,7 @@ func (p *PodTopologySpread) PreScore(c *framework.Cycle, feasible []int32) *fram
 	}
 	requireAll := len(c.Pod.Pod.Spec.TopologySpreadConstraints) > 0 || !p.system
 	l, t := p.tally(c, constraints, requireAll)
-	s := &scoreState{tally: t, constraints: constraints, bare: c.Bare != nil, weights: make([]float64, len(constraints))}
+	s := &scoreState{layout: l, tally: t, constraints: constraints, bare: c.Bare != nil, weights: make([]float64, len(constraints))}
 	if requireAll {
 		s.ignored = l.lacksKey
 	}
@@ -51,25 +53,39 @@ func (p *PodTopologySpread) size(c *framework.Cycle, s *scoreState, i int, feasi
 	part, selector := &s.tally.parts[i], s.constraints[i].selector
 	c.Spend(framework.StagePreScore, framework.StepSpreadNode, int64(c.Snapshot.Len()))
 	if part.hosts {
-		var pods int64
-		for _, slot := range feasible {
-			if !s.ignores(slot) {
-				n++
-				pods += c.Snapshot.PodCount[slot]
-			}
-		}
+		n, pods := s.hosts(c.Snapshot.PodCount, feasible)
 		spend(c, framework.StageScore, selector, pods)
 		return n
 	}
 	p.seen = helper.Zeroed(p.seen, len(part.members)+1) // The additional element is for nodes without the label.
+	possible := len(part.members) + int(bit(s.ignored == nil && part.lacking > 0))
 	for _, slot := range feasible {
 		if d := part.places[slot].domain + 1; !p.seen[d] && !s.ignores(slot) {
 			p.seen[d] = true
-			n++
+			if n++; n == possible {
+				break
+			}
 		}
 	}
 	spend(c, framework.StagePreScore, selector, part.pods*int64(min(int32(n), part.counted))/int64(max(part.counted, 1)))
 	return n
+}
+
+// hosts counts the feasible nodes that are not ignored, and their pods.
+func (s *scoreState) hosts(podCount []int64, feasible []int32) (n int, pods int64) {
+	if s.ignored == nil || !slices.ContainsFunc(s.layout.topologies, func(t topology) bool { return t.lacking > 0 }) {
+		for _, slot := range feasible {
+			pods += podCount[slot]
+		}
+		return len(feasible), pods
+	}
+	for _, slot := range feasible {
+		if !s.ignored[slot] {
+			n++
+			pods += podCount[slot]
+		}
+	}
+	return n, pods
 }
 
 // normalizingWeight returns a weight that increases with the number of domains, because small domains have low counts.
@@ -108,6 +124,27 @@ func (p *PodTopologySpread) ScoreSlots(c *framework.Cycle, slots []int32, scores
 		if scores[n] = 0; !s.ignores(slot) {
 			scores[n] = int64(math.Round(sums[n]))
 		}
+	}
+}
+
+// Partition implements framework.PartitionScorer. A score depends on the node's domains, and for hostnames on its matching pods.
+func (p *PodTopologySpread) Partition(c *framework.Cycle, slots []int32, into *framework.Partition) {
+	s := framework.StateOf[scoreState](c, p.scoreState)
+	addDigit(into, slots, s.layout.kinds, len(s.layout.kindIDs))
+	for i := range s.tally.parts {
+		if part := &s.tally.parts[i]; part.hosts {
+			addDigit(into, slots, part.matching, part.total+1)
+		}
+	}
+}
+
+func addDigit(p *framework.Partition, slots, bySlot []int32, width int) {
+	if width == 1 {
+		return
+	}
+	keys, step := p.Keys[:len(slots)], p.Digit(uint64(width))
+	for i, slot := range slots {
+		keys[i] += step * uint64(bySlot[slot])
 	}
 }
 

@@ -35,6 +35,11 @@ func (TaintToleration) AppendScoreClass(key []byte, pod *corev1.Pod) []byte {
 	return helper.AppendTolerations(key, pod.Spec.Tolerations)
 }
 
+// AppendLocalScoreClass implements framework.LocalScorer.
+func (p TaintToleration) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
+	return p.AppendScoreClass(key, c.Pod.Pod)
+}
+
 // Score returns the number of PreferNoSchedule taints that the pod does not tolerate.
 func (TaintToleration) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
 	var untolerated int64
