@@ -1,6 +1,7 @@
 package host
 
 import (
+	"math/bits"
 	"time"
 
 	"github.com/fauxkube/fauxkube/sim"
@@ -17,7 +18,7 @@ func (p *Process) Charge(op Op, units int64, lane sim.Lane, k sim.Kind, num uint
 		return
 	}
 	w := work{process: p, cost: p.bill(op, units), lane: lane, kind: k, num: num, ref: ref}
-	p.work(&w)
+	p.submitWaking(&w)
 }
 
 // Spend is like Charge, but fires no event on completion.
@@ -26,7 +27,7 @@ func (p *Process) Spend(op Op, units int64) {
 		return
 	}
 	if w := (work{process: p, cost: p.bill(op, units), silent: true}); w.cost > 0 {
-		p.work(&w)
+		p.submitWaking(&w)
 	}
 }
 
@@ -60,20 +61,34 @@ func (p *Process) IsFree(op Op) bool {
 	return c.Fixed == 0 && c.PerUnit == 0 && c.Dist == nil
 }
 
+// longestWork bounds the cost of an operation's units, so that times do not overflow.
+const longestWork = 24 * time.Hour
+
+func times(units int64, each time.Duration) time.Duration {
+	if high, low := bits.Mul64(uint64(max(units, 0)), uint64(each)); high > 0 || low > uint64(longestWork) {
+		return longestWork
+	}
+	return time.Duration(units) * each
+}
+
 // bill samples the cost of an operation and adds it to the statistics.
 func (p *Process) bill(op Op, units int64) time.Duration {
 	row := &p.machine.world.costs.rows[op]
-	cost := row.cost.Fixed + time.Duration(units)*row.cost.PerUnit
+	cost := row.cost.Fixed + times(units, row.cost.PerUnit)
 	if row.cost.Dist != nil {
 		cost += p.draws.Duration(purposeCost, row.cost.Dist)
 	}
 	cost = max(cost, 0)
+	p.account(row, units, cost)
+	return cost
+}
+
+func (p *Process) account(row *costRow, units int64, cost time.Duration) {
 	row.count++
 	row.units += units
 	row.cpu += cost
 	p.charged += cost
 	p.machine.cpu.charged += cost
-	return cost
 }
 
 // ChargeFunc is like Charge, but calls a function on completion. It allocates.

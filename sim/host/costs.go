@@ -12,7 +12,7 @@ import (
 // Op identifies an operation in the simulation's cost table.
 type Op uint16
 
-// Cost is the CPU time of an operation: Fixed + units x PerUnit + a sample of Dist.
+// Cost is the CPU time of an operation: Fixed + units x PerUnit + a sample of Dist. The units take at most a day.
 type Cost struct {
 	Fixed, PerUnit time.Duration
 	// Dist is sampled from a random stream of the process; nil adds nothing.

@@ -62,6 +62,7 @@ func (c *cpu) submit(w *work) {
 	w.start = max(now, free)
 	w.end = w.start.Add(c.duration(w.cost))
 	c.freeAt[core], c.planned = w.end, c.planned+w.end.Sub(w.start)
+	w.process.awake.note(w.end)
 	if !w.silent {
 		w.timer = w.process.AtTime(w.end, w.lane, w.kind, w.num, w.ref)
 	}

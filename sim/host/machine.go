@@ -52,6 +52,9 @@ type Machine struct {
 	boot       sim.Timer
 	inhibitor  Inhibitor
 	stopping   *shutdown // nil unless the machine is shutting down
+
+	chargesWakeUps bool
+	wake           Op
 }
 
 // NewMachine returns a running machine without processes. It panics if the name is already in use.

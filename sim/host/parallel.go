@@ -12,9 +12,9 @@ func (p *Process) Bill(op Op, units int64) time.Duration { return p.bill(op, uni
 const (
 	// timeSlice is how long a thread keeps a core that others wait for: Linux's base_slice_ns on two cores (kernel/sched/fair.c).
 	timeSlice = 1500 * time.Microsecond
-	// maxWait is how many times its own length a slice waits at most. On two saturated cores, kube-scheduler got 0.7 to 0.9 of a core
-	// however many requests waited in the API server. Of 1, 1.5, 2 and 3, this value comes closest.
-	maxWait = 2
+	// maxWait is how many times its own length a slice waits at most. On two saturated cores, kube-scheduler kept a part of a core
+	// however many requests waited in the API server. Values from 4 to 10 fit about equally well, and better than 2.
+	maxWait = 6
 	// maxSlices bounds the events of one computation.
 	maxSlices = 64
 )

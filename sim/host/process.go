@@ -19,6 +19,8 @@ type Process struct {
 	// shelved is the unfinished work of a paused process.
 	shelved []work
 	restart sim.Timer
+	// awake is nil unless the machine charges wake-ups.
+	awake *wakefulness
 }
 
 func newProcess(m *Machine, program string, start func(p *Process)) *Process {
