@@ -46,7 +46,11 @@ func newControlPlaneHost(c *Cluster, i int) *controlPlaneHost {
 		e := c.topology.Existing.node(plane.Hosts[i])
 		config.Name, config.Zone, config.Region = e.Object.Name, cmp.Or(e.Zone(), config.Zone), cmp.Or(e.Region(), config.Region)
 	}
-	return &controlPlaneHost{cluster: c, index: i, machine: host.NewMachine(c.simulation, config)}
+	machine := host.NewMachine(c.simulation, config)
+	if c.topology.Costs[wakeRow].Fixed > 0 {
+		machine.ChargeWakeUps(host.Costs(c.simulation).Op(wakeRow))
+	}
+	return &controlPlaneHost{cluster: c, index: i, machine: machine}
 }
 
 func (h *controlPlaneHost) ip() string {

@@ -24,13 +24,15 @@ var costTable = map[string]host.Cost{
 	"apiserver.admission":     {Fixed: 680 * time.Microsecond, PerUnit: 15, Source: "measured: admission, strategy, validation, storage encoding"},
 	"apiserver.encode":        {Fixed: 600 * time.Microsecond, PerUnit: 6, Source: "measured: encoding, and what ends a request before its answer is complete: audit, fairness, metrics; its share of both by the recordings, where a quiet server's watch is faster"},
 	"apiserver.list":          {PerUnit: 200 * time.Nanosecond, Source: "fitted with apiserver.list.selector, its share assumed: per object in the range of keys"},
-	"apiserver.list.selector": {PerUnit: 700 * time.Nanosecond, Source: "fitted: per object tested against a selector"},
-	"apiserver.list.item":     {PerUnit: 15 * time.Microsecond, Source: "fitted on pods: per object returned: copy, conversion, compression"},
+	"apiserver.list.selector": {PerUnit: 800 * time.Nanosecond, Source: "fitted: per object tested against a selector"},
+	"apiserver.list.item":     {PerUnit: 25 * time.Microsecond, Source: "fitted on pods: per object returned: copy, conversion, compression"},
 	"apiserver.cache.decode":  {Fixed: 100 * time.Microsecond, PerUnit: 5, Source: "measured: per change, decoding and dispatch"},
 	"apiserver.watch.encode":  {PerUnit: 10, Source: "measured: per byte, once for all watchers"},
 	"apiserver.watch.send":    {PerUnit: 30 * time.Microsecond, Source: "measured: per event and watcher"},
 	"apiserver.gc":            {Fixed: 150 * time.Millisecond, Source: "fitted: per garbage collection, one in about 1000 requests"},
 	"apiserver.watch.start":   {Fixed: 200 * time.Microsecond, Source: "measured"},
+
+	wakeRow: {Source: "measured as a part of the other rows: waking an idle process of a control-plane host; only its fixed cost counts"},
 
 	"etcd.request": {Fixed: 150 * time.Microsecond, PerUnit: 8 * time.Microsecond, Source: "measured: gRPC, decoding, answer; per request at the member that serves it; fitted: per KiB"},
 	"etcd.apply":   {PerUnit: 100 * time.Microsecond, Source: "measured: raft, log, tree, backend; per entry and member"},
@@ -51,23 +53,27 @@ var costTable = map[string]host.Cost{
 	"kube-controller-manager.background": {Fixed: 500 * time.Microsecond, PerUnit: 2300 * time.Nanosecond, Source: "measured"},
 	"kube-scheduler.background":          {Fixed: 300 * time.Microsecond, PerUnit: 200 * time.Nanosecond, Source: "measured"},
 
-	"scheduler.cycle":          {Fixed: 85 * time.Microsecond, Source: "fitted: per attempt"},
-	"scheduler.gc":             {Fixed: 28 * time.Millisecond, Source: "fitted: per garbage collection, one in 40 attempts"},
-	"scheduler.filter":         {PerUnit: 1305 * time.Nanosecond, Source: "fitted: per node through the Filter plugins that every pod needs"},
-	"scheduler.filter.plugin":  {PerUnit: 265 * time.Nanosecond, Source: "fitted: per node and further Filter plugin"},
-	"scheduler.score":          {PerUnit: 1265 * time.Nanosecond, Source: "fitted: per node through the Score plugins that every pod needs"},
-	"scheduler.score.plugin":   {PerUnit: 270 * time.Nanosecond, Source: "fitted: per node and further Score plugin of kube-scheduler"},
-	"scheduler.selector":       {PerUnit: 110 * time.Nanosecond, Source: "fitted: per label selector tested on a pod"},
-	"scheduler.spread.node":    {PerUnit: 735 * time.Nanosecond, Source: "fitted: per node and topology spread constraint"},
-	"scheduler.spread.pod":     {PerUnit: 100 * time.Nanosecond, Source: "fitted: per pod and constraint"},
-	"scheduler.affinity.node":  {PerUnit: 155 * time.Nanosecond, Source: "fitted: per node examined for inter-pod affinity"},
-	"scheduler.affinity.term":  {PerUnit: 355 * time.Nanosecond, Source: "fitted: per term compared with a pod"},
-	"scheduler.affinity.merge": {PerUnit: 670 * time.Nanosecond, Source: "fitted: per node with a match"},
-	"scheduler.plugin":         {PerUnit: 1600 * time.Nanosecond, Source: "assumed cost: per node through a Score plugin that declares none, taken for about as dear as all the default ones"},
-	"scheduler.preempt":        {PerUnit: 8335 * time.Nanosecond, Source: "fitted: per node in a dry run of preemption"},
-	"scheduler.preempt.pod":    {PerUnit: 2855 * time.Nanosecond, Source: "fitted: per pod of lower priority on that node"},
-	"scheduler.bind":           {Fixed: 30 * time.Microsecond, Source: "assumed: per binding, beside its requests"},
-	"scheduler.event":          {Fixed: 10 * time.Microsecond, Source: "assumed: cache and queue of one informer event"},
+	"scheduler.cycle":            {Fixed: 85 * time.Microsecond, Source: "fitted: per attempt"},
+	"scheduler.gc":               {Fixed: 13 * time.Millisecond, Source: "fitted: per garbage collection, one in 40 attempts"},
+	"scheduler.filter":           {PerUnit: 630 * time.Nanosecond, Source: "fitted: per node through the Filter plugins that every pod needs"},
+	"scheduler.filter.plugin":    {PerUnit: 410 * time.Nanosecond, Source: "fitted: per node and further Filter plugin"},
+	"scheduler.score":            {PerUnit: 660 * time.Nanosecond, Source: "fitted: per node through the Score plugins that every pod needs"},
+	"scheduler.score.plugin":     {PerUnit: 710 * time.Nanosecond, Source: "fitted: per node and further Score plugin of kube-scheduler"},
+	"scheduler.selector":         {PerUnit: 265 * time.Nanosecond, Source: "fitted: per label selector tested on a pod"},
+	"scheduler.spread.node":      {PerUnit: 705 * time.Nanosecond, Source: "fitted: per node and topology spread constraint"},
+	"scheduler.spread.pod":       {PerUnit: 145 * time.Nanosecond, Source: "fitted: per pod and constraint"},
+	"scheduler.affinity.node":    {PerUnit: 310 * time.Nanosecond, Source: "fitted: per node examined for inter-pod affinity"},
+	"scheduler.affinity.term":    {PerUnit: 400 * time.Nanosecond, Source: "fitted: per term compared with a pod"},
+	"scheduler.affinity.merge":   {PerUnit: 665 * time.Nanosecond, Source: "fitted: per node with a match"},
+	"scheduler.plugin":           {PerUnit: 1600 * time.Nanosecond, Source: "assumed cost: per node through a Score plugin that declares none, taken for about as dear as all the default ones"},
+	"scheduler.preempt":          {PerUnit: 9725 * time.Nanosecond, Source: "fitted: per node in a dry run of preemption"},
+	"scheduler.preempt.pod":      {PerUnit: 2965 * time.Nanosecond, Source: "fitted: per pod of lower priority on that node"},
+	"scheduler.preempt.plugin":   {PerUnit: 1685 * time.Nanosecond, Source: "fitted: per test of that node and further Filter plugin"},
+	"scheduler.preempt.spread":   {PerUnit: 20 * time.Nanosecond, Source: "fitted: per domain of a topology spread constraint in a copy of the plugin's state"},
+	"scheduler.preempt.affinity": {PerUnit: 35 * time.Nanosecond, Source: "fitted: per domain with a match in a copy of the state of inter-pod affinity"},
+	"scheduler.filter.nominated": {PerUnit: 18710 * time.Nanosecond, Source: "fitted: per test of a node with nominated pods: its copy and the second pass"},
+	"scheduler.bind":             {Fixed: 30 * time.Microsecond, Source: "assumed: per binding, beside its requests"},
+	"scheduler.event":            {Fixed: 10 * time.Microsecond, Source: "assumed: cache and queue of one informer event"},
 
 	// Policies, per node scored: what our own code takes on openb's nodes when they are half full (measured on one core: FGD
 	// .75 microseconds, the others .02 to .05), and .23 for the framework, about a plugin's share of scheduler.score.
@@ -145,6 +151,9 @@ const policySource = "measured: this code on openb's nodes, and a default plugin
 // kcmSync is what one pass of a controller costs beside its requests and what it looks through.
 const kcmSync = 150 * time.Microsecond
 
+// wakeRow is for machines on which a request costs much more CPU time at a low load than at a high one, as it does on many virtual ones.
+const wakeRow = "host.wake"
+
 // fsyncRow is the one row that is a wait and no CPU time: how long a flush of a control-plane machine's disk takes.
 // By default it is disk.CloudSSD.
 const fsyncRow = "etcd.fsync"
@@ -153,9 +162,9 @@ const fsyncRow = "etcd.fsync"
 var partsOf = map[string][]string{
 	"apiserver.list":    {"apiserver.list.selector", "apiserver.list.item"},
 	"apiserver.decode":  {"apiserver.gc"},
-	"scheduler.filter":  {"scheduler.filter.plugin"},
+	"scheduler.filter":  {"scheduler.filter.plugin", "scheduler.filter.nominated"},
 	"scheduler.score":   {"scheduler.score.plugin"},
-	"scheduler.preempt": {"scheduler.preempt.pod"},
+	"scheduler.preempt": {"scheduler.preempt.pod", "scheduler.preempt.plugin", "scheduler.preempt.spread", "scheduler.preempt.affinity"},
 	"scheduler.cycle": {
 		"scheduler.gc", "scheduler.selector", "scheduler.spread.node", "scheduler.spread.pod",
 		"scheduler.affinity.node", "scheduler.affinity.term", "scheduler.affinity.merge",

@@ -10,20 +10,55 @@ import (
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-// steps contains the row of the cost table for each step, and whether upstream takes it outside of its parallelizer.
+// serialShare is the percentage of some work that does not get shorter with more workers.
+type serialShare int64
+
+const (
+	// inWorkers is for loops that upstream runs entirely in its parallelizer, and that only read.
+	inWorkers serialShare = 0
+	// aroundWorkers is for a node's way through the framework. Its workers are started and awaited several times, allocate their results
+	// and share counters. It was fitted on two cores, where a half came closer than a quarter.
+	aroundWorkers serialShare = 50
+	// outsideWorkers is for what upstream does after its parallelizer has returned.
+	outsideWorkers serialShare = 100
+)
+
+// split divides CPU time into its serial and its parallel part.
+func (s serialShare) split(cpu time.Duration) (serial, parallel time.Duration) {
+	serial = cpu * time.Duration(s) / 100
+	return serial, cpu - serial
+}
+
+// steps contains the row of the cost table for each step.
 var steps = [...]struct {
 	row    string
-	serial bool
+	serial serialShare
 }{
-	framework.StepFilterPlugin:  {row: "scheduler.filter.plugin"},
-	framework.StepScorePlugin:   {row: "scheduler.score.plugin"},
-	framework.StepSelector:      {row: "scheduler.selector"},
-	framework.StepSpreadNode:    {row: "scheduler.spread.node"},
-	framework.StepSpreadPod:     {row: "scheduler.spread.pod"},
-	framework.StepAffinityNode:  {row: "scheduler.affinity.node"},
-	framework.StepAffinityTerm:  {row: "scheduler.affinity.term"},
-	framework.StepAffinityMerge: {row: "scheduler.affinity.merge", serial: true},
-	framework.StepPreemptPod:    {row: "scheduler.preempt.pod"},
+	framework.StepFilterPlugin:  {"scheduler.filter.plugin", aroundWorkers},
+	framework.StepScorePlugin:   {"scheduler.score.plugin", aroundWorkers},
+	framework.StepSelector:      {"scheduler.selector", inWorkers},
+	framework.StepSpreadNode:    {"scheduler.spread.node", inWorkers},
+	framework.StepSpreadPod:     {"scheduler.spread.pod", inWorkers},
+	framework.StepAffinityNode:  {"scheduler.affinity.node", inWorkers},
+	framework.StepAffinityTerm:  {"scheduler.affinity.term", inWorkers},
+	framework.StepAffinityMerge: {"scheduler.affinity.merge", outsideWorkers},
+	framework.StepPreemptPod:    {"scheduler.preempt.pod", aroundWorkers},
+	framework.StepPreemptPlugin: {"scheduler.preempt.plugin", aroundWorkers},
+	framework.StepNominated:     {"scheduler.filter.nominated", aroundWorkers},
+	framework.StepSpreadCopy:    {"scheduler.preempt.spread", aroundWorkers},
+	framework.StepAffinityCopy:  {"scheduler.preempt.affinity", aroundWorkers},
+}
+
+// Elapsed returns how long the CPU time of a row of the cost table takes in a decision, on idle cores and with the default parallelism.
+func Elapsed(row string, cpu time.Duration, cores int) time.Duration {
+	share := aroundWorkers
+	for _, step := range steps {
+		if step.row == row {
+			share = step.serial
+		}
+	}
+	serial, parallel := share.split(cpu)
+	return serial + parallel/time.Duration(min(max(cores, 1), defaultParallelism))
 }
 
 // stageNames are the values of the label extension_point.
@@ -34,10 +69,6 @@ var stageNames = [...]string{
 
 // defaultParallelism is the number of upstream's workers (framework/parallelize/parallelism.go).
 const defaultParallelism = 16
-
-// serialShare is the part of the workers' CPU time that does not get shorter with more of them, as a divisor: starting and awaiting
-// them, allocating their results, and contention. It was fitted on two cores, where a half came closer than a quarter.
-const serialShare = 2
 
 // attemptsPerCollection is how many attempts fill the scheduler's heap. With 100 to 3000 nodes, go_gc_duration_seconds_count rose by
 // one every 13 to 86 attempts.
@@ -73,20 +104,18 @@ func (a *attempt) charge(t *sim.Task, w runtime.Work) {
 		runs             bool
 		serial, parallel time.Duration
 	}
-	bill := func(stage framework.Stage, op host.Op, units int64, serial bool) {
+	bill := func(stage framework.Stage, op host.Op, units int64, share serialShare) {
 		if units == 0 {
 			return
 		}
-		if stages[stage].runs = true; serial {
-			stages[stage].serial += p.Bill(op, units)
-		} else {
-			stages[stage].parallel += p.Bill(op, units)
-		}
+		serial, parallel := share.split(p.Bill(op, units))
+		total := &stages[stage]
+		total.runs, total.serial, total.parallel = true, total.serial+serial, total.parallel+parallel
 	}
-	bill(framework.StageFilter, s.ops.filter, int64(w.Filtered), false)
-	bill(framework.StagePostFilter, s.ops.preempt, int64(a.cycle.DryRuns), false)
+	bill(framework.StageFilter, s.ops.filter, int64(w.Filtered), aroundWorkers)
+	bill(framework.StagePostFilter, s.ops.preempt, int64(a.cycle.DryRuns), aroundWorkers)
 	for _, op := range s.ops.score[profile] {
-		bill(framework.StageScore, op, int64(w.Scored), false)
+		bill(framework.StageScore, op, int64(w.Scored), aroundWorkers)
 	}
 	for _, e := range a.cycle.Efforts() {
 		bill(e.Stage, s.ops.steps[e.Step], e.Count, steps[e.Step].serial)
@@ -98,8 +127,7 @@ func (a *attempt) charge(t *sim.Task, w runtime.Work) {
 		}
 		began := p.Monotonic()
 		if stage.serial+stage.parallel > 0 {
-			shared := stage.parallel / serialShare
-			p.ComputeParallel(t, stage.serial+shared, stage.parallel-shared, cmp.Or(s.config.Parallelism, defaultParallelism))
+			p.ComputeParallel(t, stage.serial, stage.parallel, cmp.Or(s.config.Parallelism, defaultParallelism))
 		}
 		s.metrics.ExtensionPoint(stageNames[i], framework.Success, profile, time.Duration(p.Monotonic()-began))
 	}

@@ -19,6 +19,8 @@ type Cycle struct {
 
 	// DryRuns is the number of nodes examined by PostFilter plugins, for which CPU time is charged.
 	DryRuns int
+	// FurtherFilters is the number of Filter plugins that run for this pod and not for every pod.
+	FurtherFilters int64
 
 	efforts     []Effort
 	state       []any

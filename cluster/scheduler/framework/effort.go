@@ -32,6 +32,13 @@ const (
 	StepAffinityMerge
 	// StepPreemptPod is a pod that a dry run of preemption takes off a node and tries to put back.
 	StepPreemptPod
+	// StepPreemptPlugin is a test, in a dry run, by a Filter plugin other than the four that run for every pod.
+	StepPreemptPlugin
+	// StepNominated is a node that is copied and filtered once more because it has nominated pods.
+	StepNominated
+	// StepSpreadCopy and StepAffinityCopy are a topology domain in a copy of the plugin's state.
+	StepSpreadCopy
+	StepAffinityCopy
 )
 
 // Effort is a number of steps in a stage.
@@ -57,6 +64,25 @@ func (c *Cycle) Spend(stage Stage, step Step, count int64) {
 		c.efforts = make([]Effort, 0, 8)
 	}
 	c.efforts = append(c.efforts, Effort{stage, step, count})
+}
+
+// CostlyState is implemented by state whose counterpart in kube-scheduler grows with the cluster.
+type CostlyState interface {
+	// CopyEffort returns the steps that kube-scheduler takes to copy the state.
+	CopyEffort() (Step, int64)
+}
+
+// SpendCopies records the steps for a number of copies of all plugins' state.
+func (c *Cycle) SpendCopies(stage Stage, copies int64) {
+	if copies == 0 {
+		return
+	}
+	for _, state := range c.state {
+		if costly, ok := state.(CostlyState); ok {
+			step, count := costly.CopyEffort()
+			c.Spend(stage, step, copies*count)
+		}
+	}
 }
 
 // Efforts returns what was spent.

@@ -181,9 +181,7 @@ func (a *Algorithm) filter(f *Framework, c *framework.Cycle, d *framework.Diagno
 	}
 	enough := a.enough(f, len(slots))
 	f.startFilters(c, len(slots), &a.run)
-	defer func(before int) {
-		c.Spend(framework.StageFilter, framework.StepFilterPlugin, int64(work.Filtered-before)*a.run.optional)
-	}(work.Filtered)
+	defer func(before int) { a.run.spend(int64(work.Filtered - before)) }(work.Filtered)
 	if a.sift(slots, enough, work) {
 		return nil
 	}

@@ -69,13 +69,15 @@ type filterRun struct {
 	// key is a buffer. It begins with the class of the pod for the object filters.
 	key       []byte
 	objectKey int
+	// copies is the number of filtered nodes that have nominated pods.
+	copies int64
 }
 
 // classPays is the minimum number of nodes for which looking up cached results is worthwhile.
 const classPays = 8
 
 func (f *Framework) startFilters(c *framework.Cycle, nodes int, run *filterRun) {
-	run.f, run.c, run.class, run.optional = f, c, nil, 0
+	run.f, run.c, run.class, run.optional, run.copies = f, c, nil, 0, 0
 	run.left, run.object = run.left[:0], run.object[:0]
 	for i, p := range f.filters {
 		switch {
@@ -101,9 +103,21 @@ func (f *Framework) startFilters(c *framework.Cycle, nodes int, run *filterRun) 
 	run.class, run.objectKey = f.verdicts.find(run.key, len(c.Snapshot.Nodes)), len(run.key)
 }
 
+// spend records upstream's steps for a number of filtered nodes.
+func (r *filterRun) spend(nodes int64) {
+	r.c.FurtherFilters = r.optional
+	r.c.Spend(framework.StageFilter, framework.StepFilterPlugin, nodes*r.optional)
+	r.c.Spend(framework.StageFilter, framework.StepNominated, r.copies)
+	r.c.SpendCopies(framework.StageFilter, r.copies)
+}
+
 // slot runs the filters for a node of the snapshot.
 func (r *filterRun) slot(slot int32) *framework.Status {
-	if r.f.plain || r.nominated && len(r.f.handle.Nominator.NominatedPods(r.c.Snapshot.Nodes[slot].Name())) > 0 {
+	nominated := r.nominated && len(r.f.handle.Nominator.NominatedPods(r.c.Snapshot.Nodes[slot].Name())) > 0
+	if nominated {
+		r.copies++
+	}
+	if nominated || r.f.plain {
 		return r.f.FilterWithNominated(r.c, r.c.Snapshot.Nodes[slot])
 	}
 	if status := r.objects(slot); status != nil {

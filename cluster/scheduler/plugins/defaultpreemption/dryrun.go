@@ -27,11 +27,12 @@ func (p *DefaultPreemption) findCandidates(c *framework.Cycle, statuses *framewo
 	enough := p.enough(len(full))
 	var gentle, violating []candidate
 	var failed []error
+	var copies int64
 	offset := p.handle.Draw(len(full))
 	for i := range full {
 		slot := full[(offset+i)%len(full)]
 		c.DryRuns++
-		one, status := p.tryNode(c, slot, budgets)
+		one, status := p.tryNode(c, slot, budgets, &copies)
 		switch {
 		case status.IsSuccess() && one.violations == 0:
 			gentle = append(gentle, one)
@@ -47,6 +48,7 @@ func (p *DefaultPreemption) findCandidates(c *framework.Cycle, statuses *framewo
 			break
 		}
 	}
+	c.SpendCopies(framework.StagePostFilter, copies)
 	return append(gentle, violating...), refused, errors.Join(failed...)
 }
 
@@ -55,11 +57,17 @@ func (p *DefaultPreemption) enough(nodes int) int {
 	return min(max(nodes*p.args.MinCandidateNodesPercentage/100, p.args.MinCandidateNodesAbsolute), nodes)
 }
 
-// tryNode selects victims on a copy of the node.
-func (p *DefaultPreemption) tryNode(c *framework.Cycle, slot int32, b *budgets) (candidate, *framework.Status) {
+// tryNode selects victims on a copy of the node. It adds the number of times that upstream copies the plugins' state to copies.
+func (p *DefaultPreemption) tryNode(c *framework.Cycle, slot int32, b *budgets, copies *int64) (candidate, *framework.Status) {
 	d := dryRun{runner: p.handle.Runner, cycle: c.Clone(), node: c.Snapshot.Nodes[slot].Clone(), now: p.handle.Now()}
 	victims, violations, status := d.selectVictims(b)
 	c.Spend(framework.StagePostFilter, framework.StepPreemptPod, d.removed)
+	c.Spend(framework.StagePostFilter, framework.StepPreemptPlugin, d.tests*c.FurtherFilters)
+	*copies++
+	if n := p.handle.Nominator; n != nil && len(n.NominatedPods(d.node.Name())) > 0 {
+		c.Spend(framework.StagePostFilter, framework.StepNominated, d.tests)
+		*copies += d.tests
+	}
 	if status.IsSuccess() && len(victims) == 0 {
 		status = framework.AsStatus(fmt.Errorf("expected at least one victim pod on node %q", d.node.Name()))
 	}

@@ -15,8 +15,8 @@ type dryRun struct {
 	cycle  *framework.Cycle
 	node   *framework.NodeInfo
 	now    time.Time
-	// removed is the number of pods of lower priority.
-	removed int64
+	// removed is the number of pods of lower priority, and tests the number of times that the node was filtered.
+	removed, tests int64
 }
 
 // selectVictims selects the pods to delete so that the pod fits. It removes all pods of lower priority, and then adds
@@ -73,7 +73,10 @@ func (d *dryRun) reprieve(pods, victims []*framework.PodInfo) ([]*framework.PodI
 	return victims, nil
 }
 
-func (d *dryRun) fits() *framework.Status { return d.runner.FilterWithNominated(d.cycle, d.node) }
+func (d *dryRun) fits() *framework.Status {
+	d.tests++
+	return d.runner.FilterWithNominated(d.cycle, d.node)
+}
 
 func (d *dryRun) remove(p *framework.PodInfo) *framework.Status {
 	if _, err := d.node.RemovePod(p.Pod); err != nil {

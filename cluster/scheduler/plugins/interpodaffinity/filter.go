@@ -28,6 +28,19 @@ func (s *filterState) CloneState() any {
 	return &clone
 }
 
+// CopyEffort implements framework.CostlyState. Upstream has a count for each kind of term and domain with a match.
+func (s *filterState) CopyEffort() (framework.Step, int64) {
+	var counts int64
+	for _, key := range s.tally.keys {
+		for _, domain := range key.sums {
+			for _, sum := range domain[:score] {
+				counts += min(sum, 1)
+			}
+		}
+	}
+	return framework.StepAffinityCopy, counts
+}
+
 // PreFilter skips Filter if the pod has no required terms and no existing pod's anti-affinity concerns it.
 func (p *InterPodAffinity) PreFilter(c *framework.Cycle) (*framework.PreFilterResult, *framework.Status) {
 	pod := c.Pod

@@ -31,6 +31,15 @@ func (s *filterState) CloneState() any {
 	return &clone
 }
 
+// CopyEffort implements framework.CostlyState. Upstream has a count for each domain of each constraint.
+func (s *filterState) CopyEffort() (framework.Step, int64) {
+	var domains int64
+	for i := range s.tally.parts {
+		domains += int64(s.tally.parts[i].counted)
+	}
+	return framework.StepSpreadCopy, domains
+}
+
 // PreFilter skips Filter for pods without DoNotSchedule constraints.
 func (p *PodTopologySpread) PreFilter(c *framework.Cycle) (*framework.PreFilterResult, *framework.Status) {
 	constraints, err := p.constraints(c.Pod.Pod, corev1.DoNotSchedule)

@@ -37,11 +37,14 @@ type timedPlane struct {
 	// ports are those of scheduler and controller manager.
 	ports   map[string]string
 	scraped int
+	probe   probe
 }
 
 func newTimedPlane(ctx context.Context, p *plane, c accuracy.Cluster) *timedPlane {
 	return &timedPlane{plane: p, ctx: ctx, cluster: c, began: time.Now(), due: make(chan func(), 1<<14), ports: map[string]string{}}
 }
+
+func (*timedPlane) Prepare(accuracy.Load) {}
 
 func (p *timedPlane) Now() time.Duration { return time.Since(p.began) }
 
@@ -106,6 +109,7 @@ func (p *timedPlane) Begin(bound func(name string)) error {
 		return err
 	}
 	go p.watchBindings(bound)
+	go p.probe.run(p.ctx)
 	return p.poll("the programs are quiet", p.quiet)
 }
 
@@ -238,5 +242,7 @@ func (p *timedPlane) Counters() (accuracy.Counters, error) {
 	if p.scraped%2 == 1 {
 		c.CPU = p.cpu()
 	}
-	return c, nil
+	c.Seconds[accuracy.Probe], c.Calls[accuracy.Probe] = time.Duration(p.probe.nanos.Load()).Seconds(), float64(p.probe.calls.Load())
+	c.Seconds[accuracy.Stolen], err = stolenSeconds()
+	return c, err
 }

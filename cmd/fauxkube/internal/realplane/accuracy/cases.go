@@ -34,6 +34,8 @@ type Load struct {
 	App, Namespace string
 	// Bytes is the size of a ConfigMap's data.
 	Bytes int
+	// Urgent gives pods of any kind the priority of a Preemptor.
+	Urgent bool
 }
 
 // Cluster is a control plane with its loads. What a load creates is still there for the next one.
@@ -110,6 +112,13 @@ var Fitting = []Cluster{
 		{Name: "preemption, 55/s", Kind: Preemptor, Count: 165, PerSecond: 55},
 		{Name: "preemption, 4 clients", Kind: Preemptor, Count: 250, Clients: 4},
 	}},
+	{Name: "fit-full-rules", Nodes: 500, PodsPerNode: 3, QPS: unlimited, Residents: []Load{
+		{Kind: RequiredAnti, Count: 500 - warmUpPods, App: "db"}, {Kind: Plain, Count: 500}, {Kind: Plain, Count: 500},
+	}, Loads: []Load{
+		{Name: "preemption with zone spread, 20/s", Kind: Spread, Count: 60, PerSecond: 20, App: "api", Urgent: true},
+		{Name: "preemption with host spread, 20/s", Kind: HostSpread, Count: 60, PerSecond: 20, App: "cache", Urgent: true},
+		{Name: "preemption with anti-affinity, 12/s", Kind: RequiredAnti, Count: 48, PerSecond: 12, App: "db", Urgent: true},
+	}},
 	{Name: "fit-rates", Nodes: 800, QPS: unlimited, Loads: []Load{
 		{Name: "plain, 20/s", Kind: Plain, Count: 60, PerSecond: 20},
 		{Name: "plain, 90/s", Kind: Plain, Count: 360, PerSecond: 90},
@@ -155,5 +164,10 @@ var Validation = []Cluster{
 	{Name: "200 full nodes", Nodes: 200, PodsPerNode: 6, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 1200 - warmUpPods}}, Loads: []Load{
 		{Name: "preemption, 20/s", Kind: Preemptor, Count: 100, PerSecond: 20},
 		{Name: "preemption, 200/s", Kind: Preemptor, Count: 200, PerSecond: 200},
+	}},
+	{Name: "900 full nodes", Nodes: 900, PodsPerNode: 2, QPS: unlimited, Residents: []Load{
+		{Kind: RequiredAnti, Count: 900 - warmUpPods, App: "db"}, {Kind: Plain, Count: 900},
+	}, Loads: []Load{
+		{Name: "preemption with anti-affinity, 10/s", Kind: RequiredAnti, Count: 60, PerSecond: 10, App: "db", Urgent: true},
 	}},
 }

@@ -47,20 +47,24 @@ func (c Case) name() string { return c.Simulated.Cluster + ": " + c.Simulated.Lo
 func Cases(c Cluster, simulated []Result, recordings []Recording) ([]Case, error) {
 	var cases []Case
 	for i, l := range c.Loads {
-		one := Case{Load: l, Simulated: simulated[i]}
-		for _, recording := range recordings {
-			for _, r := range recording.Results {
-				if r.Cluster == c.Name && r.Load == l.Name {
-					one.Real = append(one.Real, r)
-				}
-			}
-		}
+		one := Case{Load: l, Real: realRuns(c, l, recordings), Simulated: simulated[i]}
 		if len(one.Real) == 0 {
 			return nil, fmt.Errorf("%s was not measured: run make measure", one.name())
 		}
 		cases = append(cases, one)
 	}
 	return cases, nil
+}
+
+func realRuns(c Cluster, l Load, recordings []Recording) (runs []Result) {
+	for _, recording := range recordings {
+		for _, r := range recording.Results {
+			if r.Cluster == c.Name && r.Load == l.Name {
+				runs = append(runs, r)
+			}
+		}
+	}
+	return runs
 }
 
 // decision is the mean time of a scheduling decision in milliseconds, or 0.

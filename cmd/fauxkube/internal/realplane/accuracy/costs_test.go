@@ -13,7 +13,7 @@ func decide(t *testing.T, kind Kind, cores int, costs map[string]host.Cost) floa
 	const nodes = 300
 	results, err := Simulate(Cluster{
 		Nodes: nodes, QPS: unlimited, Residents: []Load{{Kind: kind, Count: 3 * nodes}}, Loads: []Load{{Kind: kind, Count: 20, PerSecond: 10}},
-	}, cores, time.Microsecond, costs)
+	}, Machine{Cores: cores, Costs: costs})
 	check(t, err)
 	return decision(results[0])
 }
@@ -42,9 +42,37 @@ func TestFreeRowsMakeTheirPartsFree(t *testing.T) {
 	}
 }
 
+// Of 100 nodes with room for two pods, 60 have a pod with required anti-affinity. The first preemptor tries all nodes. The plugins'
+// state is copied for each, and once more for its nominated node.
+func TestDryRunsOfPreemptionCostByPlugin(t *testing.T) {
+	const nodes, apart, copies = 100, 60, 101
+	for kind, want := range map[Kind]map[string]float64{
+		Plain:        {},
+		Spread:       {"scheduler.preempt.plugin": 3 * nodes, "scheduler.preempt.spread": 3 * copies},
+		HostSpread:   {"scheduler.preempt.plugin": 3 * nodes, "scheduler.preempt.spread": nodes * copies},
+		RequiredAnti: {"scheduler.preempt.plugin": 3 * nodes, "scheduler.preempt.affinity": 2 * apart * copies},
+	} {
+		app := "api"
+		if kind == RequiredAnti {
+			app = "db"
+		}
+		results, err := Simulate(Cluster{
+			Nodes: nodes, PodsPerNode: 2, QPS: unlimited, Loads: []Load{{Kind: kind, Count: 1, App: app, Urgent: true}},
+			Residents: []Load{{Kind: RequiredAnti, Count: apart, App: "db"}, {Kind: Plain, Count: 2*nodes - apart - warmUpPods}},
+		}, Machine{Cores: 2})
+		check(t, err)
+		for _, row := range []string{"scheduler.preempt.plugin", "scheduler.preempt.spread", "scheduler.preempt.affinity"} {
+			// The victim may be one of the pods with anti-affinity. The last copy then has two counts less.
+			if got := results[0].Units[row]; got != want[row] && (kind != RequiredAnti || got != want[row]-2) {
+				t.Errorf("%s: %v units of %s, want %v", kind, got, row, want[row])
+			}
+		}
+	}
+}
+
 func TestListsCostByObjectsTestedAndReturned(t *testing.T) {
 	lists := []Load{{Kind: ListByApp, Count: 1, App: "none"}, {Kind: ListByApp, Count: 1, App: "none", Namespace: "data"}, {Kind: List, Count: 1}}
-	results, err := Simulate(Cluster{Nodes: 10, Residents: []Load{{Kind: Plain, Count: 100}}, Loads: lists}, 2, time.Microsecond, nil)
+	results, err := Simulate(Cluster{Nodes: 10, Residents: []Load{{Kind: Plain, Count: 100}}, Loads: lists}, Machine{Cores: 2})
 	check(t, err)
 	for i, want := range [][2]float64{{100 + warmUpPods, 0}, {0, 0}, {0, 100 + warmUpPods}} {
 		if got := [2]float64{results[i].Units["apiserver.list.selector"], results[i].Units["apiserver.list.item"]}; got != want {

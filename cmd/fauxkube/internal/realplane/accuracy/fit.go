@@ -14,16 +14,15 @@ import (
 var programs = map[string]string{"apiserver": "kube-apiserver", "etcd": "etcd", "client": "client"}
 
 // Refit returns the factors with which the simulated programs use as much CPU time as the real ones, given the cases as simulated
-// with f. It looks at loads that send as fast as they can, because a real program that often sleeps also spends CPU time on waking
-// up, which delays nobody.
+// with f. It looks at the loads of pods.
 func (f Factors) Refit(cases []Case) Factors {
 	next := maps.Clone(f)
 	for group, program := range programs {
 		cpu := func(r Result) float64 { return r.CPU[program] }
 		var ratios []float64
 		for _, c := range cases {
-			if c.Load.PerSecond == 0 && c.Load.schedules() {
-				ratios = append(ratios, c.real(cpu)/cpu(c.Simulated))
+			if c.Load.schedules() {
+				ratios = append(ratios, c.real(cpu)/c.real(slowdown)/cpu(c.Simulated))
 			}
 		}
 		next[group] = math.Round(100*f[group]*median(ratios)) / 100

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -20,10 +19,14 @@ var (
 	unscaled = flag.Bool("unscaled", false, "TestAccuracy uses the default cost table without the factors of the measured machine")
 )
 
-func simulateAll(t *testing.T, clusters []Cluster, recordings []Recording, loopback time.Duration, costs map[string]host.Cost) (all []Case) {
+func simulateAll(t *testing.T, clusters []Cluster, recordings []Recording, costs map[string]host.Cost) (all []Case) {
 	t.Helper()
 	for _, c := range clusters {
-		results, err := Simulate(c, recordings[0].Cores, loopback, costs)
+		m := Machine{Cores: recordings[0].Cores, Costs: costs}
+		if !*unscaled {
+			m.Speeds = Speeds(c, recordings)
+		}
+		results, err := Simulate(c, m)
 		check(t, err)
 		cases, err := Cases(c, results, recordings)
 		check(t, err)
@@ -36,11 +39,11 @@ func TestAccuracy(t *testing.T) {
 	if !*compare {
 		t.Skip("compares only for make accuracy")
 	}
-	factors, loopback := MeasuredMachine, MeasuredLoopback
+	factors := MeasuredMachine
 	if *unscaled {
-		factors, loopback = nil, 20*time.Microsecond
+		factors = nil
 	}
-	cases := simulateAll(t, Validation, read(t, "validation"), loopback, factors.Costs(read(t, "fitting")))
+	cases := simulateAll(t, Validation, read(t, "validation"), factors.Costs(read(t, "fitting")))
 	fmt.Println(Table(cases))
 	for _, missed := range Judge(os.Stdout, cases) {
 		t.Error(missed)
@@ -57,7 +60,7 @@ func TestRefit(t *testing.T) {
 	for range *rounds {
 		costs := factors.Costs(recordings)
 		maps.Copy(costs, steps)
-		cases := simulateAll(t, Fitting, recordings, MeasuredLoopback, costs)
+		cases := simulateAll(t, Fitting, recordings, costs)
 		fmt.Println(Table(cases))
 		Judge(os.Stdout, cases)
 		factors = factors.Refit(cases)

@@ -17,13 +17,37 @@ type Factors map[string]float64
 // MeasuredMachine are the factors of the machine in testdata. They come from the clusters in Fitting alone (`make refit`).
 // That of the scheduler is the ratio of its fitted rows to those of the default table, with which TestCalibrationThousandNodes in
 // package cluster gets the CPU time that was recorded on the default table's machine.
-var MeasuredMachine = Factors{"apiserver": 1.15, "etcd": 2.26, "client": 1.25, "scheduler": 1.8}
+var MeasuredMachine = Factors{"apiserver": 1.05, "etcd": 1.25, "client": .6, "scheduler": 2.2}
 
-// MeasuredLoopback is how long a message takes to another program on that machine, a virtual one, until that program is awake. Of
-// 20, 150 and 300 microseconds, it gave the smallest errors in Fitting.
-const MeasuredLoopback = 300 * time.Microsecond
+// measuredWake is the row host.wake of that machine, a virtual one. Of 300, 500 and 600 microseconds, it gave the smallest errors in Fitting.
+const measuredWake = 500 * time.Microsecond
 
-// Costs returns the cost table of the machine of the recordings, which must be those for fitting.
+// Loopback is how long a message takes to another program on the same machine.
+const Loopback = 20 * time.Microsecond
+
+// usualProbe is how long the probe takes on the machine for which the factors hold.
+const usualProbe = 200 * time.Microsecond
+
+// slowdown returns how much longer than usual the probe took beside a real load.
+func slowdown(r Result) float64 { return r.Seconds[Probe] / r.Calls[Probe] / usualProbe.Seconds() }
+
+// speed returns the speed of the machine during a real load, by the probe and the time that the hypervisor took. It does not
+// depend on what the load itself took.
+func speed(r Result) float64 { return (1 - r.Seconds[Stolen]/r.Window) / slowdown(r) }
+
+// Speeds returns the median speed of the machine during each load of a cluster.
+func Speeds(c Cluster, recordings []Recording) map[string]float64 {
+	speeds := map[string]float64{}
+	for _, l := range c.Loads {
+		if one := (Case{Real: realRuns(c, l, recordings)}); len(one.Real) > 0 {
+			speeds[l.Name] = one.real(speed)
+		}
+	}
+	return speeds
+}
+
+// Costs returns the cost table of the machine of the recordings, which must be those for fitting. Without factors, only its disk differs
+// from the default table.
 func (f Factors) Costs(fitting []Recording) map[string]host.Cost {
 	costs := cluster.DefaultCosts()
 	for name, cost := range costs {
@@ -34,6 +58,9 @@ func (f Factors) Costs(fitting []Recording) map[string]host.Cost {
 			cost.Fixed, cost.PerUnit = times(cost.Fixed, factor), times(cost.PerUnit, factor)
 		}
 		costs[name] = cost
+	}
+	if f != nil {
+		costs["host.wake"] = host.Cost{Fixed: measuredWake}
 	}
 	var p50, p99 []float64
 	for _, r := range fitting {

@@ -74,7 +74,8 @@ func (l Load) pod(name string) *corev1.Pod {
 		pod.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{apart},
 		}}
-	case Preemptor:
+	}
+	if l.Kind == Preemptor || l.Urgent {
 		pod.Spec.PriorityClassName = urgent
 	}
 	return pod

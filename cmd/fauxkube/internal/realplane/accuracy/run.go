@@ -25,6 +25,8 @@ type Plane interface {
 	// Begin is called when the residents exist. It returns when scheduler and controllers run. From then on, bound gets the name
 	// of each Measured pod that a watch shows on a node.
 	Begin(bound func(name string)) error
+	// Prepare is called before each load.
+	Prepare(l Load)
 	// Counters returns the totals so far.
 	Counters() (Counters, error)
 }
@@ -33,7 +35,7 @@ type Plane interface {
 type Counters struct {
 	// CPU is in seconds, by program. The load's own client is "client".
 	CPU map[string]float64 `json:"cpu"`
-	// Seconds and Calls are the sums and counts of the scheduler's histograms, by extension point or Algorithm.
+	// Seconds and Calls are the sums and counts of the scheduler's histograms, by extension point, and what the keys below name.
 	Seconds map[string]float64 `json:"seconds,omitempty"`
 	Calls   map[string]float64 `json:"calls,omitempty"`
 	// Charges and Units are by row of the cost table. Only the simulation has them.
@@ -41,8 +43,15 @@ type Counters struct {
 	Units   map[string]float64 `json:"-"`
 }
 
-// Algorithm is the key of scheduler_scheduling_algorithm_duration_seconds in Counters.
-const Algorithm = "Algorithm"
+// Keys of Counters.Seconds and Counters.Calls.
+const (
+	// Algorithm is scheduler_scheduling_algorithm_duration_seconds.
+	Algorithm = "Algorithm"
+	// Probe is a fixed computation that a real plane repeats beside the load.
+	Probe = "Probe"
+	// Stolen is the time for which the hypervisor kept each core from running.
+	Stolen = "Stolen"
+)
 
 // Points are the extension points that Counters has.
 var Points = []string{"PreFilter", "Filter", "PostFilter", "PreScore", "Score"}
@@ -194,6 +203,7 @@ func (s *session) count(r *Result, work func()) {
 // measure runs a load. The names of its objects begin with prefix.
 func (s *session) measure(prefix string, l Load) Result {
 	result := Result{Cluster: s.cluster.Name, Load: l.Name}
+	s.plane.Prepare(l)
 	var began, ended time.Duration
 	var latencies []time.Duration
 	sentAt := map[string]time.Duration{}

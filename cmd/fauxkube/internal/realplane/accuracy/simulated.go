@@ -1,6 +1,7 @@
 package accuracy
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -24,10 +25,20 @@ type simulated struct {
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
 	client     *client.Client
+	speeds     map[string]float64
 }
 
-// Simulate runs a cluster on a number of cores, with a latency between the programs, and with rows that replace those of the cost table.
-func Simulate(c Cluster, cores int, loopback time.Duration, costs map[string]host.Cost) ([]Result, error) {
+// Machine is what a cluster is simulated on.
+type Machine struct {
+	Cores int
+	// Costs replace rows of the cost table.
+	Costs map[string]host.Cost
+	// Speeds contains the speed of the cores by the name of a load. It is 1 for other loads.
+	Speeds map[string]float64
+}
+
+// Simulate runs a cluster.
+func Simulate(c Cluster, m Machine) ([]Result, error) {
 	server, controllers, schedulers := apiserver.DefaultSettings(), manager.DefaultSettings(), scheduler.DefaultSettings()
 	server.DisableAdmissionPlugins, controllers.Controllers = []string{"TaintNodesByCondition"}, Controllers
 	if c.QPS > 0 {
@@ -38,12 +49,12 @@ func Simulate(c Cluster, cores int, loopback time.Duration, costs map[string]hos
 	if err != nil {
 		return nil, err
 	}
-	p := &simulated{simulation: sim.New(sim.Config{Seed: 1})}
+	p := &simulated{simulation: sim.New(sim.Config{Seed: 1}), speeds: m.Speeds}
 	defer p.simulation.Close()
 	p.cluster, err = cluster.New(p.simulation, cluster.Topology{
-		ControlPlane: cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Cores: cores, Headless: true}, WithoutStorage: true,
-		APIServer: &server, ControllerManager: &controllers, Scheduler: configuration, Costs: costs,
-		Network: network.Config{Loopback: sim.Fixed(loopback)},
+		ControlPlane: cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Cores: m.Cores, Headless: true}, WithoutStorage: true,
+		APIServer: &server, ControllerManager: &controllers, Scheduler: configuration, Costs: m.Costs,
+		Network: network.Config{Loopback: sim.Fixed(Loopback)},
 	})
 	if err != nil {
 		return nil, err
@@ -56,6 +67,10 @@ func Simulate(c Cluster, cores int, loopback time.Duration, costs map[string]hos
 }
 
 func (p *simulated) run(d time.Duration) error { return p.simulation.Run(p.simulation.Now().Add(d)) }
+
+func (p *simulated) Prepare(l Load) {
+	p.cluster.ControlPlane()[0].SetSpeed(int(1000 * cmp.Or(p.speeds[l.Name], 1)))
+}
 
 func (p *simulated) Now() time.Duration { return time.Duration(p.simulation.Now()) }
 
