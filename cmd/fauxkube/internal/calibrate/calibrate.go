@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	simulated "github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -244,14 +245,14 @@ func (f *fitter) explain(c *component, intervals []interval, s solution, measure
 	}
 }
 
-// noteCores says on what the scheduler's rows depend. parallel is the time that they explain with work on all cores.
-func (f *fitter) noteCores(intervals []interval, parallel float64) {
+// noteCores says on what the scheduler's rows depend. elapsed is the time that they explain by filtering and scoring.
+func (f *fitter) noteCores(intervals []interval, elapsed float64) {
 	cores, used := intervals[0].to.sum(metric(goCores)), 0.0
 	f.Notes = append(f.Notes, fmt.Sprintf("kube-scheduler had %.0f cores: its decisions take the measured time with controlPlane.cpu: %.0f", cores, cores))
 	for _, i := range intervals {
 		used += cpuTime(i)
 	}
-	if charged := parallel * min(cores, schedulerWorkers); used > 0 && charged > used {
+	if charged := elapsed / simulated.Elapsed("scheduler.filter", time.Second, int(min(cores, schedulerWorkers))).Seconds(); used > 0 && charged > used {
 		f.Notes = append(f.Notes, fmt.Sprintf("the table charges kube-scheduler %.3g s of CPU time for decisions, and it used only %.3g s in all: "+
 			"it waited for a busy machine or did not use all cores, so simulated hosts will be busier than the real one", charged, used))
 	}

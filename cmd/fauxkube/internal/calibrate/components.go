@@ -4,9 +4,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/prometheus/common/model"
 
+	simulated "github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -150,7 +152,7 @@ const attemptsPerCollection, requestsPerCollection = 40, 1000
 const schedulerWorkers = 16
 
 // The scheduler is fitted to the time of its decisions. Its CPU time would include the pods that plugins examine, which no metric counts.
-// That work is done in three extension points, whose time is left out.
+// Most of that work is done in three extension points, whose time is left out.
 var scheduler = &component{
 	name: "kube-scheduler", markers: []string{"scheduler_pending_pods", "scheduler_schedule_attempts_total"},
 	measured: []string{algorithmSeconds, pointSeconds}, leastWork: .05,
@@ -165,9 +167,12 @@ var scheduler = &component{
 			filtered, filters := w.evaluated("Filter", nil)
 			scored, _ := w.evaluated("Score", nil)
 			_, scores := w.evaluated("Score", []string{"PodTopologySpread", "InterPodAffinity"})
-			seconds := w.units(filtered, "scheduler.filter") + w.units(max(filters-always*filtered, 0), "scheduler.filter.plugin") +
-				w.units(scored, "scheduler.score") + w.units(scores, "scheduler.score.plugin") + w.each(w.of(attempts)/attemptsPerCollection, "scheduler.gc")
-			return seconds / min(max(w.to.sum(metric(goCores)), 1), schedulerWorkers)
+			_, spread := w.evaluated("Score", []string{"PodTopologySpread"})
+			counted := spread * w.podsPerNode() // The default constraint for hosts counts the pods of each node in Score.
+			collections := w.each(w.of(attempts)/attemptsPerCollection, "scheduler.gc") / max(w.to.sum(metric(goCores)), 1)
+			return collections + w.elapsed(filtered, "scheduler.filter") + w.elapsed(max(filters-always*filtered, 0), "scheduler.filter.plugin") +
+				w.elapsed(scored, "scheduler.score") + w.elapsed(scores, "scheduler.score.plugin") +
+				w.elapsed(counted, "scheduler.spread.pod") + w.elapsed(counted/2, "scheduler.selector") // Half are taken to be in the namespace.
 		},
 	}, {
 		name: "attempts", fixed: []string{"scheduler.cycle", "scheduler.bind", "scheduler.event"}, needs: []string{attempts},
@@ -175,6 +180,21 @@ var scheduler = &component{
 			return w.each(w.of(attempts), "scheduler.cycle")
 		},
 	}},
+}
+
+// elapsed returns how long the simulated scheduler's workers take for units of a row, on as many cores as the real one had.
+func (w work) elapsed(count float64, row string) float64 {
+	cores := min(w.to.sum(metric(goCores)), schedulerWorkers)
+	return w.units(count, row) * simulated.Elapsed(row, time.Second, int(cores)).Seconds()
+}
+
+// podsPerNode returns the mean number of pods on a node by the scheduler's cache, or 0.
+func (w work) podsPerNode() float64 {
+	pods := metric(nodeCounts[0]).with("type", "pods")
+	if w.nodes == 0 {
+		return 0
+	}
+	return (w.from.sum(pods) + w.to.sum(pods)) / 2 / w.nodes
 }
 
 // evaluated returns how many nodes went through an extension point, which is the count of its busiest plugin, and the sum over its plugins.

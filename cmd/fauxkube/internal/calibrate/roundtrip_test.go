@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	clusterapi "github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
@@ -64,6 +65,7 @@ func exposition(c *cluster.Cluster) map[string]string {
 
 	line(&scheduler, "scheduler_pending_pods", 0)
 	line(&scheduler, goCores, 16)
+	line(&scheduler, `scheduler_cache_size{type="pods"}`, float64(c.Store().Count(clusterapi.Pods)))
 	line(&scheduler, evaluations+`{extension_point="Filter",plugin="NodeName"}`, float64(rows["scheduler.filter"].Units))
 	line(&scheduler, evaluations+`{extension_point="Score",plugin="ImageLocality"}`, float64(rows["scheduler.score"].Units))
 	line(&scheduler, evaluations+`{extension_point="Score",plugin="PodTopologySpread"}`, float64(rows["scheduler.score.plugin"].Units))
@@ -77,7 +79,14 @@ func exposition(c *cluster.Cluster) map[string]string {
 	return map[string]string{"apiserver": api.String(), "etcd": store.String(), "scheduler": scheduler.String()}
 }
 
+// With few nodes, the fixed costs of an attempt are most of a decision. With many, the work of the scheduler's workers is.
 func TestAKnownTableIsFoundAgain(t *testing.T) {
+	for _, nodes := range []string{"10", "300"} {
+		t.Run(nodes+" nodes", func(t *testing.T) { findAgain(t, strings.Replace(bursts, "count: 10", "count: "+nodes, 1)) })
+	}
+}
+
+func findAgain(t *testing.T, scenario string) {
 	factors := map[string]float64{"apiserver": 2, "kube-apiserver": .5, "etcd": 3, "scheduler": 1.5}
 	known := map[string]host.Cost{}
 	for name, row := range cluster.DefaultCosts() {
@@ -87,7 +96,7 @@ func TestAKnownTableIsFoundAgain(t *testing.T) {
 		}
 	}
 	known[fsyncRow] = host.Cost{Dist: sim.LogNormal(3*time.Millisecond, 14*time.Millisecond)}
-	s, err := scenarios.Decode("bursts.yaml", []byte(bursts))
+	s, err := scenarios.Decode("bursts.yaml", []byte(scenario))
 	if err != nil {
 		t.Fatal(err)
 	}
