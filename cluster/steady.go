@@ -3,6 +3,7 @@ package cluster
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -14,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -58,7 +60,8 @@ type steadiness struct {
 func (c *Cluster) SkipHeartbeats(tolerant func() bool) {
 	kubelet.SkipIdleWork(c.simulation)
 	// Another interval of compactions would make the store's size, or the age of progress notifications, matter.
-	if t := &c.topology; t.ControlPlane.StoreOnly || t.APIServer.CompactionInterval != apiserver.DefaultSettings().CompactionInterval || t.hasLongTail() {
+	if t := &c.topology; t.ControlPlane.StoreOnly || t.APIServer.CompactionInterval != apiserver.DefaultSettings().CompactionInterval ||
+		t.hasOwnTimeouts() || t.hasLongTail() || t.hasSlowDisk() {
 		return
 	}
 	s := &steadiness{cluster: c, tolerant: tolerant, used: make([]time.Duration, len(c.hosts))}
@@ -131,22 +134,49 @@ func (s *steadiness) mayFillStore() bool {
 	})
 }
 
+// hasOwnTimeouts reports whether etcd or the election of a leader has other times than the default ones, for which it is known which
+// delays a heartbeat survives.
+func (t *Topology) hasOwnTimeouts() bool {
+	store, usualStore, usual := t.Etcd.WithDefaults(), etcd.Settings{}.WithDefaults(), settings.DefaultLeaderElection()
+	return store.ElectionTimeout != usualStore.ElectionTimeout || store.HeartbeatInterval != usualStore.HeartbeatInterval ||
+		t.ControllerManager.LeaderElection != usual || t.Scheduler != nil && t.Scheduler.Settings().LeaderElection != usual
+}
+
 // hasLongTail reports whether a latency that the topology sets is sometimes so long that a heartbeat would be slow. Each heartbeat is a chance to
 // meet such a delay, so none may be left out.
 func (t *Topology) hasLongTail() bool {
 	const samples, long = 20_000, 100 * time.Millisecond
 	all := []sim.Distribution{t.Disk.SyncLatency, t.Network.Loopback, t.Network.SameZone, t.Network.BetweenZones, t.Network.BetweenRegions}
-	for _, cost := range t.Costs { //sim:unordered any of them decides
-		all = append(all, cost.Dist)
-	}
-	for _, d := range all {
+	exceeds := func(d sim.Distribution, limit time.Duration) bool {
 		for i := uint64(0); d != nil && i < samples; i++ {
-			if d.Sample(sim.Mix(i, 0)) > long {
+			if d.Sample(sim.Mix(i, 0)) > limit {
 				return true
 			}
 		}
+		return false
 	}
-	return false
+	for name, cost := range t.Costs { //sim:unordered any of them decides
+		// Garbage collections are long in the built-in table too, and no heartbeat waits for a whole one.
+		if rest := long - cost.Fixed - cost.PerUnit; exceeds(cost.Dist, rest) || rest < 0 && !strings.HasSuffix(name, ".gc") {
+			return true
+		}
+	}
+	return slices.ContainsFunc(all, func(d sim.Distribution) bool { return exceeds(d, long) })
+}
+
+// hasSlowDisk reports whether a tenth of the flushes take so long that heartbeats alone may saturate the store's disk.
+func (t *Topology) hasSlowDisk() bool {
+	const samples, long = 1000, 10 * time.Millisecond
+	latency, slow := t.fsyncLatency(), 0
+	if latency == nil {
+		latency = t.Disk.SyncLatency
+	}
+	for i := uint64(0); latency != nil && i < samples; i++ {
+		if latency.Sample(sim.Mix(i, 0)) >= long {
+			slow++
+		}
+	}
+	return slow >= samples/10
 }
 
 // isAiling reports whether a fault affects the host.

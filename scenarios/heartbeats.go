@@ -22,14 +22,14 @@ func (r *run) skipHeartbeats() {
 	}
 }
 
-// readsHeartbeats reports whether an expression reads Leases or a metric that heartbeats change.
+// readsHeartbeats reports whether an expression may read Leases or a metric that heartbeats change.
 func readsHeartbeats(p *expressions.Program) bool {
 	for _, call := range p.Metrics {
 		if countsHeartbeats(call.Name) {
 			return true
 		}
 	}
-	return slices.Contains(p.Reads, api.Leases)
+	return p.ComputesMetricName || slices.Contains(p.Reads, api.Leases)
 }
 
 func countsHeartbeats(metric string) bool {

@@ -37,9 +37,14 @@ func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
 		{"switched off", "  allHeartbeats: true\n", false},
 		{"an expectation reads Leases", "  expect: [{always: \"list('Lease', 'kube-system').size() < 9\"}]\n", false},
 		{"an expectation reads a metric of the API server", "  expect: [{always: \"metric('apiserver_request_total') > 0.0\"}]\n", false},
+		{"an expectation computes the name of a metric", "  expect: [{always: \"['apiserver_request_total'].all(m, metric(m) > 0.0)\"}]\n", false},
+		{"etcd has a short election timeout", "  cluster: {etcd: {local: {extraArgs: {heartbeat-interval: 10, election-timeout: 50}}}}\n", false},
+		{"a leader has a short deadline", "  cluster: {scheduler: {extraArgs: {leader-elect-renew-deadline: 3s}}}\n", false},
+		{"every write takes long", "  cluster: {costs: {apiserver.admission: {fixed: 110ms}}}\n", false},
+		{"heartbeats could saturate the disk", "  cluster: {costs: {etcd.fsync: {p50: 12ms, p99: 20ms}}}\n", false},
 		{"renewals could fill the store", "  cluster: {etcd: {local: {extraArgs: {quota-backend-bytes: 5000000}}}}\n", false},
 		{"some flushes take long", "  cluster: {costs: {etcd.fsync: {p50: 1ms, p99: 50ms}}}\n", false},
-		{"the control plane is busy", "  cluster: {costs: {etcd.background: {fixed: 250ms}}}\n", false},
+		{"the control plane is busy", "  cluster: {costs: {etcd.background: {fixed: 90ms}, kube-apiserver.background: {fixed: 90ms}, kube-scheduler.background: {fixed: 90ms}}}\n", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			store := runHeartbeats(t, c.spec+idleSteps, scenarios.Options{}).Store
@@ -80,6 +85,25 @@ func TestLeasesShowRenewalsThatWereLeftOut(t *testing.T) {
 }
 
 // Options.Bugs would bring all heartbeats back, so the bug is planted in another way.
+func TestAPatchOfALeaseKeepsRenewalsThatWereLeftOut(t *testing.T) {
+	run, err := scenarios.Start(decode(t, `  steps:
+  - {at: 3m, kubectl: annotate lease -n kube-node-lease node-0 a=b}
+  - {at: 4m, wait: "true"}`), scenarios.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = run.Close() }) // There is no trace to fail.
+	if err := run.RunUntil(t.Context(), scenarios.At(3*time.Minute+100*time.Millisecond)); err != nil {
+		t.Fatal(err)
+	}
+	c := run.Cluster()
+	o, _ := c.Store().Get(api.Leases, "kube-node-lease/node-0")
+	lease := o.(*coordinationv1.Lease)
+	if age := c.Operator().Wall().Time().Sub(lease.Spec.RenewTime.Time); age > 12*time.Second || lease.Annotations["a"] != "b" {
+		t.Errorf("it was renewed %v ago, and has the annotations %v", age, lease.Annotations)
+	}
+}
+
 func TestChecksKnowRenewalsThatWereLeftOut(t *testing.T) {
 	plant := func(s *sim.Simulation) { failpoints.Plant(s, "nodelifecycle/ignores-leases") }
 	report := runHeartbeats(t, idleSteps, scenarios.Options{Started: plant})

@@ -71,6 +71,11 @@ func (h *Heartbeats) Of(namespace, name string) *Heartbeat {
 func (h *Heartbeats) Committed(old, new api.Object) {
 	if lease, exists := new.(*coordinationv1.Lease); exists {
 		b := h.Of(lease.Namespace, lease.Name)
+		if was := b.committed; was != nil && was.UID == lease.UID && b.follows(was) && was.Spec.RenewTime.Equal(lease.Spec.RenewTime) {
+			kept := api.Shallow(lease) // Somebody has changed something else.
+			kept.Spec.RenewTime = b.Renewed(was).Spec.RenewTime
+			b.skipped, b.repeated = kept, 0
+		}
 		b.committed, b.by = lease, nil
 	} else if b := h.leases[keyOf(old)]; b != nil {
 		*b = Heartbeat{heartbeats: h}

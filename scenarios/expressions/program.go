@@ -63,6 +63,8 @@ type Program struct {
 	Requests []RequestsCall
 	// Metrics are the calls of metric with a literal name.
 	Metrics []MetricCall
+	// ComputesMetricName reports whether there is another call of metric, which may read any metric.
+	ComputesMetricName bool
 	// Labels are selectors for the labels that the expression compares with literals.
 	Labels []string
 	// Found records the results of get and list in all evaluations.

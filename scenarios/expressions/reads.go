@@ -115,6 +115,7 @@ func (p *Program) noteMetric(args []ast.Expr) {
 		texts = append(texts, text)
 	}
 	if len(texts) == 0 {
+		p.ComputesMetricName = true
 		return
 	}
 	call := MetricCall{Name: texts[0]}
