@@ -172,6 +172,42 @@ func TestCountingAgreesWithEvaluatingFromScratch(t *testing.T) {
 	})
 }
 
+// CEL's all is false if one element is, even if others fail. filter fails if any element does.
+func TestAFilterThatFailsForOneObjectFailsAll(t *testing.T) {
+	store := &podStore{pods: map[string]api.Object{}}
+	store.set("a/x", "web", corev1.PodFailed)
+	store.set("a/y", "", corev1.PodRunning)
+	for text, fails := range map[string]bool{
+		`list('Pod').filter(p, p.metadata.labels['app'] == 'web').all(p, false)`: true,
+		`list('Pod').all(p, p.metadata.labels['app'] != 'web')`:                  false,
+	} {
+		w := newWorld(t)
+		w.judge = New(w.sim, store)
+		w.expect(format.Expectation{Always: text})
+		watch := w.judge.trials[0].watch
+		if value, err := watch.program.Eval(watch.view); value || (err != nil) != fails {
+			t.Errorf("%s is %v, %v", text, value, err)
+		}
+	}
+}
+
+func TestObjectsThatAViewHidesAreNotCounted(t *testing.T) {
+	w, store := newWorld(t), &podStore{pods: map[string]api.Object{}}
+	w.judge = New(w.sim, store)
+	w.expect(format.Expectation{Always: `list('Pod').size() == 0`})
+	watch := w.judge.trials[0].watch
+	watch.counting.Hides = func(_ *api.Resource, key string) bool { return key == "a/hidden" }
+	for _, key := range []string{"", "a/hidden", "a/shown"} {
+		if key != "" {
+			store.set(key, "web", corev1.PodRunning)
+			watch.counting.Changed(api.Pods, key)
+		}
+		if empty, err := watch.program.Eval(watch.view); err != nil || empty != (key != "a/shown") {
+			t.Errorf("after %q, the list is empty: %v, %v", key, empty, err)
+		}
+	}
+}
+
 func TestACommitCostsWhatItChanges(t *testing.T) {
 	for _, text := range []string{
 		`list('Pod').all(p, p.status.phase != 'Failed')`, `list('Pod', 'a').filter(p, p.status.phase == 'Pending').size() < 500`,
