@@ -115,7 +115,16 @@ func (d *decoder) validateCostTable(t *CostTable, n *yaml.Node, path string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Rows)) {
 		if row := t.Rows[name]; row.P99 < row.P50 {
 			d.fail(orNode(child(child(n, "rows"), name), n), join(path, "rows."+name), "p99 %v is below p50 %v", row.P99, row.P50)
+		} else if row.PerUnit != 0 && (name == "etcd.fsync" || name == "host.wake") {
+			d.fail(orNode(child(child(n, "rows"), name), n), join(path, "rows."+name+".perUnit"), "this operation has no units")
 		}
+	}
+	seen := map[string]bool{}
+	for rows, i := orNode(child(n, "rows"), &yaml.Node{}).Content, 0; i < len(rows); i += 2 {
+		if seen[rows[i].Value] {
+			d.fail(rows[i], join(path, "rows."+rows[i].Value), "duplicate row")
+		}
+		seen[rows[i].Value] = true
 	}
 }
 
