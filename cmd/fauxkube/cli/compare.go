@@ -38,7 +38,7 @@ type compareFlags struct {
 
 // sometimes are the flags that only some kinds of comparison take.
 var sometimes = []string{"trace", "pods", "arrivals", "load", "process", "whole-cluster", "nodes",
-	"cluster", "place", "today", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready"}
+	"cluster", "place", "today", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready", "all-heartbeats"}
 
 func (a *app) compareCommand() *cobra.Command {
 	f := &compareFlags{}
