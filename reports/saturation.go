@@ -57,10 +57,13 @@ type CPUUser struct {
 // notes, because they explain findings and latencies.
 const CodeSaturated Code = "saturated"
 
-// SaturationNotes returns a note for each resource that ran out. It describes the first entry for that resource, and names the others.
+// SaturationNotes returns a note for each resource that ran out. It describes the first entry for that resource, and names the others. A client's
+// own rate limit during the boot explains nothing that follows, so it gets no note.
 func SaturationNotes(all []Saturation) (notes []Note) {
 	for _, resource := range Resources() {
-		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool { return s.Resource != resource })
+		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool {
+			return s.Resource != resource || resource == RateLimit && s.From < 0 && s.To < 2
+		})
 		if len(same) == 0 {
 			continue
 		}
@@ -76,7 +79,7 @@ func SaturationNotes(all []Saturation) (notes []Note) {
 			}
 		}
 		if resource == CPU && same[0].SlowedBy == 0 {
-			text += "; --set controlPlane.cpu=auto, or a number, changes the cores"
+			text += fmt.Sprintf("; --set controlPlane.cpu=%.0f doubles the cores, and auto sizes them by the nodes", 2*same[0].Limit)
 		}
 		notes = append(notes, Note{Kind: Remark, Code: CodeSaturated, Subject: string(resource), Message: text})
 	}
