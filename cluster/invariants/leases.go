@@ -23,7 +23,8 @@ func checkLeases(c *Checker, broken report) {
 			return
 		}
 		lasts := time.Duration(api.Deref(old.Spec.LeaseDurationSeconds, 0)) * time.Second
-		if c.writes.writtenAfter(old, c.now.Add(lasts/10-lasts)) {
+		// Candidates compare times of renewal in whole seconds, so they can miss those of the last second.
+		if c.writes.writtenAfter(old, c.now.Add(max(lasts/10, time.Second)-lasts)) {
 			broken(new, "%s acquired it from %s, which had renewed it less than %v before", is, was, lasts)
 		}
 	})
