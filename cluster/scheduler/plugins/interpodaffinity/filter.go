@@ -32,8 +32,8 @@ func (s *filterState) CloneState() any {
 func (s *filterState) CopyEffort() (framework.Step, int64) {
 	var counts int64
 	for _, key := range s.tally.keys {
-		for _, domain := range key.sums {
-			for _, sum := range domain[:score] {
+		for _, sums := range key.sums[:score] {
+			for _, sum := range sums {
 				counts += min(sum, 1)
 			}
 		}
