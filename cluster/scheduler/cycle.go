@@ -147,6 +147,7 @@ func (a *attempt) assume() *framework.Status {
 	entry.PodInfo = s.symbols.With(a.pod.PodInfo, assumed)
 	a.pod = &entry
 	a.cycle.Pod = entry.PodInfo
+	s.cache.Expect(a.result.Slot)
 	if err := s.cache.AssumePod(entry.PodInfo); err != nil {
 		return framework.AsStatus(err)
 	}

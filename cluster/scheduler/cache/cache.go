@@ -21,18 +21,20 @@ type Cache struct {
 	pods    map[types.UID]podState
 	assumed map[types.UID]struct{}
 	nodes   map[string]*node
-	newest  *node // head of the list of nodes, which is sorted by descending generation
+	bySlot  []*node // nil for free slots
+	newest  *node   // head of the list of nodes, which is sorted by descending generation
 	tree    nodeTree
 	images  map[string]*image
 
 	generation int64
 	freeSlots  []int32
-	usedSlots  int32
+	// expected is the slot at which a node is looked for first.
+	expected int32
 }
 
 type podState struct {
 	info *framework.PodInfo
-	node string
+	node *node // it stays in the cache as long as it has pods
 }
 
 // node is a cached node. It is an element of the list sorted by generation.
@@ -58,6 +60,9 @@ func New(symbols *framework.Symbols) *Cache {
 // Counts returns the values of the metric scheduler_cache_size.
 func (c *Cache) Counts() (nodes, pods, assumed int) { return len(c.nodes), len(c.pods), len(c.assumed) }
 
+// Expect tells the cache the slot of the node that it will be asked for next, which saves a search by name. It changes no result.
+func (c *Cache) Expect(slot int32) { c.expected = slot }
+
 // AssumePod adds a pod to the node chosen for it, before the pod is bound.
 func (c *Cache) AssumePod(info *framework.PodInfo) error {
 	pod := info.Pod
@@ -76,8 +81,8 @@ func (c *Cache) ForgetPod(pod *corev1.Pod) error {
 	if !known {
 		return nil
 	}
-	if state.node != pod.Spec.NodeName {
-		return fmt.Errorf("pod %v(%v/%v) was assumed on %v but assigned to %v", pod.UID, pod.Namespace, pod.Name, pod.Spec.NodeName, state.node)
+	if state.node.name != pod.Spec.NodeName {
+		return fmt.Errorf("pod %v(%v/%v) was assumed on %v but assigned to %v", pod.UID, pod.Namespace, pod.Name, pod.Spec.NodeName, state.node.name)
 	}
 	if !c.IsAssumed(pod) {
 		return fmt.Errorf("pod %v(%v/%v) wasn't assumed so cannot be forgotten", pod.UID, pod.Namespace, pod.Name)
@@ -132,7 +137,7 @@ func (c *Cache) UpdatePod(before, pod *corev1.Pod) error {
 	if c.IsAssumed(before) {
 		return fmt.Errorf("assumed pod %v(%v/%v) should not be updated", before.UID, pod.Namespace, pod.Name)
 	}
-	if state.node != pod.Spec.NodeName {
+	if state.node.name != pod.Spec.NodeName {
 		return ErrMoved
 	}
 	c.removePod(state)
@@ -156,22 +161,19 @@ func (c *Cache) RemovePod(pod *corev1.Pod) error {
 }
 
 func (c *Cache) addPod(info *framework.PodInfo) {
-	name := info.Pod.Spec.NodeName
-	n := c.node(name)
+	n := c.node(info.Pod.Spec.NodeName)
 	n.info.AddPod(info)
 	c.touch(n)
-	c.pods[info.Pod.UID] = podState{info: info, node: name}
+	c.pods[info.Pod.UID] = podState{info: info, node: n}
 }
 
 func (c *Cache) removePod(state podState) {
-	n := c.nodes[state.node]
-	if n == nil {
-		panic(fmt.Sprintf("scheduler cache: pod %s/%s is on node %s, which is not in the cache", state.info.Pod.Namespace, state.info.Pod.Name, state.node))
-	}
+	n := state.node
 	if !n.info.RemovePodInfo(state.info) {
-		panic(fmt.Sprintf("scheduler cache: pod %s/%s is not among those of node %s", state.info.Pod.Namespace, state.info.Pod.Name, state.node))
+		panic(fmt.Sprintf("scheduler cache: pod %s/%s is not among those of node %s", state.info.Pod.Namespace, state.info.Pod.Name, n.name))
 	}
 	delete(c.pods, state.info.Pod.UID)
 	delete(c.assumed, state.info.Pod.UID)
+	c.Expect(n.info.Slot) // An update adds the pod again.
 	c.touchOrDrop(n)
 }

@@ -78,12 +78,17 @@ func sameForScheduling(a, b *corev1.Node) bool {
 
 // node returns the entry for a name. It creates the entry and assigns a slot if necessary.
 func (c *Cache) node(name string) *node {
+	if uint(c.expected) < uint(len(c.bySlot)) {
+		if n := c.bySlot[c.expected]; n != nil && n.name == name {
+			return n
+		}
+	}
 	if n := c.nodes[name]; n != nil {
 		return n
 	}
 	n := &node{name: name}
 	n.info.Slot = c.takeSlot()
-	c.nodes[name] = n
+	c.nodes[name], c.bySlot[n.info.Slot] = n, n
 	c.touch(n)
 	return n
 }
@@ -94,8 +99,8 @@ func (c *Cache) takeSlot() int32 {
 		c.freeSlots = c.freeSlots[:last]
 		return slot
 	}
-	c.usedSlots++
-	return c.usedSlots - 1
+	c.bySlot = append(c.bySlot, nil)
+	return int32(len(c.bySlot) - 1)
 }
 
 func (c *Cache) nextGeneration() int64 {
@@ -124,6 +129,7 @@ func (c *Cache) touchOrDrop(n *node) {
 	}
 	c.unlink(n)
 	delete(c.nodes, n.name)
+	c.bySlot[n.info.Slot] = nil
 	c.freeSlots = append(c.freeSlots, n.info.Slot)
 }
 

@@ -9,10 +9,9 @@ func (c *Cache) UpdateSnapshot(s *framework.Snapshot) {
 		if n.info.Node == nil {
 			continue
 		}
-		if existing := s.Node(n.name); existing != nil && existing.Slot != n.info.Slot {
-			s.Drop(existing) // The node was deleted and created again since the last snapshot.
+		if slot := int(n.info.Slot); slot >= len(s.Nodes) || s.Nodes[slot] == nil || s.Nodes[slot].Node != n.info.Node {
+			c.evict(s, n)
 		}
-		c.evict(s, n)
 		copied, isNew, affinity := s.Store(&n.info)
 		n.summarise(copied)
 		if nodesChanged = nodesChanged || isNew; affinity && !nodesChanged {
@@ -32,8 +31,11 @@ func (c *Cache) UpdateSnapshot(s *framework.Snapshot) {
 	}
 }
 
-// evict removes a deleted node from the snapshot if a new node has reused its slot.
+// evict removes a deleted node from the snapshot if a new node has reused its name or its slot.
 func (c *Cache) evict(s *framework.Snapshot, n *node) {
+	if existing := s.Node(n.name); existing != nil && existing.Slot != n.info.Slot {
+		s.Drop(existing)
+	}
 	if int(n.info.Slot) < len(s.Nodes) {
 		if previous := s.Nodes[n.info.Slot]; previous != nil && previous.Node.Name != n.name {
 			s.Drop(previous)

@@ -27,6 +27,7 @@ type Snapshot struct {
 	WithRequiredAntiAffinity []*NodeInfo
 
 	slots   map[string]int32
+	names   []string // by slot
 	changes changeLog[int32]
 	pods    podIndex
 	// place is the index in Order by slot, as of RebuildAffinityLists.
@@ -51,6 +52,9 @@ func (s *Snapshot) Node(name string) *NodeInfo {
 	return nil
 }
 
+// Name returns the name of the node in a slot. Unlike NodeInfo.Name, it does not read the node.
+func (s *Snapshot) Name(slot int32) string { return s.names[slot] }
+
 // EachNode visits all nodes in slot order.
 func (s *Snapshot) EachNode(visit func(n *NodeInfo)) {
 	for _, n := range s.Nodes {
@@ -68,7 +72,7 @@ func (s *Snapshot) Store(n *NodeInfo) (stored *NodeInfo, isNew, affinityChanged 
 	if existing == nil {
 		existing, isNew = &NodeInfo{}, true
 		s.Nodes[n.Slot] = existing
-		s.slots[n.Node.Name] = n.Slot
+		s.slots[n.Node.Name], s.names[n.Slot] = n.Slot, n.Node.Name
 	}
 	affinityChanged = (len(existing.PodsWithAffinity) > 0) != (len(n.PodsWithAffinity) > 0) ||
 		(len(existing.PodsWithRequiredAntiAffinity) > 0) != (len(n.PodsWithRequiredAntiAffinity) > 0)
@@ -115,6 +119,7 @@ func (s *Snapshot) grow(slots, columns int) {
 	}
 	more := slots - len(s.Nodes)
 	s.Nodes = append(s.Nodes, make([]*NodeInfo, more)...)
+	s.names = append(s.names, make([]string, more)...)
 	s.place = append(s.place, make([]int32, more)...)
 	zeros := make([]int64, more)
 	for column := range s.Allocatable {

@@ -272,7 +272,7 @@ func (a *Algorithm) selectNode(f *Framework, c *framework.Cycle, work *Work) (Re
 		}
 	}
 	slot := a.feasible[winner]
-	node := c.Snapshot.Nodes[slot].Name()
+	node := c.Snapshot.Name(slot)
 	if f.batch != nil {
 		f.batch.store(c, a.hint, node, others)
 	}
@@ -299,7 +299,7 @@ func (a *Algorithm) best(f *Framework, c *framework.Cycle) int {
 	if a.inCells && a.Tie == TieUpstream {
 		return a.cells.best()
 	}
-	winner := a.Tie.best(a.Scores().Total, func(i int) string { return c.Snapshot.Nodes[a.feasible[i]].Name() }, f.handle.Draw)
+	winner := a.Tie.best(a.Scores().Total, func(i int) string { return c.Snapshot.Name(a.feasible[i]) }, f.handle.Draw)
 	if a.Tie != TieUpstream || len(a.scores.extended) == 0 {
 		return winner
 	}

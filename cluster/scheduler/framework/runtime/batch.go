@@ -117,7 +117,7 @@ var unkept = &order{}
 func newOrder(c *framework.Cycle, slots []int32, totals []int64, tie Tie) *order {
 	o := &order{tie: tie, names: make([]string, len(slots)), totals: append([]int64(nil), totals...)}
 	for i, slot := range slots {
-		o.names[i] = c.Snapshot.Nodes[slot].Name()
+		o.names[i] = c.Snapshot.Name(slot)
 	}
 	return o
 }

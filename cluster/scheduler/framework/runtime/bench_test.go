@@ -88,6 +88,7 @@ func benchmark(b *testing.B, cluster func(*framework.Symbols, int) *cache.Cache,
 		}
 		bound := api.Shallow(info.Pod)
 		bound.Spec.NodeName = attempt.Result.Node
+		c.Expect(attempt.Result.Slot)
 		if err := c.AssumePod(symbols.With(info, bound)); err != nil {
 			b.Fatal(err)
 		}
