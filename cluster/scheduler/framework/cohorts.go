@@ -1,6 +1,7 @@
 package framework
 
 import (
+	"cmp"
 	"encoding/binary"
 	"maps"
 	"slices"
@@ -94,7 +95,13 @@ type podIndex struct {
 	namespaces map[string]*namespaceIndex
 	changes    changeLog[podChange]
 	pending    []difference
+	// reaching are the cohorts with terms that can match pods of other namespaces.
+	reaching cohortSet
+	// priorities counts the pods of each priority, the lowest first.
+	priorities []priorityCount
 }
+
+type priorityCount struct{ priority, pods int32 }
 
 type difference struct {
 	pod  *PodInfo
@@ -125,6 +132,7 @@ func (x *podIndex) replace(slot int32, before, after []*PodInfo) {
 }
 
 func (x *podIndex) note(p *PodInfo, pods int32) {
+	x.countPriority(p.priority, pods)
 	key := p.cohortKey()
 	for i := range x.pending {
 		if x.pending[i].pod.cohort == key {
@@ -133,6 +141,27 @@ func (x *podIndex) note(p *PodInfo, pods int32) {
 		}
 	}
 	x.pending = append(x.pending, difference{p, pods})
+}
+
+func (x *podIndex) countPriority(priority, pods int32) {
+	i, found := slices.BinarySearchFunc(x.priorities, priority, func(c priorityCount, p int32) int { return cmp.Compare(c.priority, p) })
+	if !found {
+		x.priorities = slices.Insert(x.priorities, i, priorityCount{priority: priority})
+	}
+	if x.priorities[i].pods += pods; x.priorities[i].pods == 0 {
+		x.priorities = slices.Delete(x.priorities, i, i+1)
+	}
+}
+
+// reachesOut reports whether a term of the pod can match a pod of another namespace.
+func (p *PodInfo) reachesOut() bool {
+	reaches := func(t AffinityTerm) bool {
+		_, selects := t.NamespaceSelector.Requirements()
+		return selects || slices.ContainsFunc(t.Namespaces, func(name string) bool { return name != p.Pod.Namespace })
+	}
+	prefers := func(t WeightedAffinityTerm) bool { return reaches(t.AffinityTerm) }
+	return slices.ContainsFunc(p.RequiredAffinity, reaches) || slices.ContainsFunc(p.RequiredAntiAffinity, reaches) ||
+		slices.ContainsFunc(p.PreferredAffinity, prefers) || slices.ContainsFunc(p.PreferredAntiAffinity, prefers)
 }
 
 func (x *podIndex) add(slot int32, p *PodInfo, pods int32) {
@@ -154,7 +183,7 @@ func (x *podIndex) add(slot int32, p *PodInfo, pods int32) {
 
 func (x *podIndex) enter(p *PodInfo) *Cohort {
 	if x.cohorts == nil {
-		x.cohorts, x.namespaces = map[string]*Cohort{}, map[string]*namespaceIndex{}
+		x.cohorts, x.namespaces, x.reaching = map[string]*Cohort{}, map[string]*namespaceIndex{}, cohortSet{}
 	}
 	c := &Cohort{Example: p, key: p.cohort, slots: map[int32]int32{}}
 	x.cohorts[c.key] = c
@@ -164,6 +193,9 @@ func (x *podIndex) enter(p *PodInfo) *Cohort {
 		x.namespaces[p.Pod.Namespace] = ns
 	}
 	ns.all[c] = struct{}{}
+	if p.reachesOut() {
+		x.reaching[c] = struct{}{}
+	}
 	for key, value := range p.Pod.Labels { //sim:unordered fills sets
 		l := label{key, value}
 		if ns.byLabel[l] == nil {
@@ -179,6 +211,7 @@ func (x *podIndex) leave(c *Cohort) {
 	ns := x.namespaces[pod.Namespace]
 	delete(x.cohorts, c.key)
 	delete(ns.all, c)
+	delete(x.reaching, c)
 	for key, value := range pod.Labels { //sim:unordered empties sets
 		l := label{key, value}
 		if delete(ns.byLabel[l], c); len(ns.byLabel[l]) == 0 {
@@ -209,6 +242,26 @@ func (s *Snapshot) EachCohort(visit func(*Cohort)) {
 	for _, c := range s.pods.cohorts { //sim:unordered callers only add up
 		visit(c)
 	}
+}
+
+// EachConcerning is like EachCohort, but may leave out cohorts that the pod's affinity terms cannot match, and whose own terms cannot
+// match the pod.
+func (s *Snapshot) EachConcerning(p *PodInfo, visit func(*Cohort)) {
+	if p.reachesOut() {
+		s.EachCohort(visit)
+		return
+	}
+	s.EachCandidate(p.Pod.Namespace, labels.Everything(), visit)
+	for c := range s.pods.reaching { //sim:unordered callers only add up
+		if c.Example.Pod.Namespace != p.Pod.Namespace {
+			visit(c)
+		}
+	}
+}
+
+// HasPodBelow reports whether any node has a pod with a lower priority.
+func (s *Snapshot) HasPodBelow(priority int32) bool {
+	return len(s.pods.priorities) > 0 && s.pods.priorities[0].priority < priority
 }
 
 // EachCandidate is like EachCohort for a namespace, but leaves out most cohorts that the selector does not match.

@@ -9,29 +9,35 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 )
 
-// budgets contains the PodDisruptionBudgets with parsed selectors.
-type budgets struct{ all []budget }
+// budgets contains the PodDisruptionBudgets with parsed selectors. They are listed when first needed: most attempts find no victims.
+type budgets struct {
+	list func() []*policyv1.PodDisruptionBudget // nil once it has been called
+	all  []budget
+}
 
 type budget struct {
 	pdb      *policyv1.PodDisruptionBudget
 	selector labels.Selector
 }
 
-func newBudgets(pdbs []*policyv1.PodDisruptionBudget) *budgets {
-	b := &budgets{}
-	for _, pdb := range pdbs {
+func (b *budgets) load() {
+	if b.list == nil {
+		return
+	}
+	for _, pdb := range b.list() {
 		selector, err := metav1.LabelSelectorAsSelector(pdb.Spec.Selector)
 		if err != nil || selector.Empty() {
 			continue // An invalid selector selects no pods.
 		}
 		b.all = append(b.all, budget{pdb, selector})
 	}
-	return b
+	b.list = nil
 }
 
 // split separates the pods whose removal would violate a budget from the others. Pods count against the budgets in the
 // given order.
 func (b *budgets) split(pods []*framework.PodInfo) (guarded, free []*framework.PodInfo) {
+	b.load()
 	allowed := make([]int32, len(b.all))
 	for i := range b.all {
 		allowed[i] = b.all[i].pdb.Status.DisruptionsAllowed

@@ -23,7 +23,7 @@ func (p *DefaultPreemption) findCandidates(c *framework.Cycle, statuses *framewo
 	if len(full) == 0 {
 		return nil, refused, nil
 	}
-	budgets := newBudgets(p.handle.Listers.PodDisruptionBudgets())
+	budgets := &budgets{list: p.handle.Listers.PodDisruptionBudgets}
 	enough := p.enough(len(full))
 	var gentle, violating []candidate
 	var failed []error
@@ -59,7 +59,7 @@ func (p *DefaultPreemption) enough(nodes int) int {
 
 // tryNode selects victims on a copy of the node. It adds the number of times that upstream copies the plugins' state to copies.
 func (p *DefaultPreemption) tryNode(c *framework.Cycle, slot int32, b *budgets, copies *int64) (candidate, *framework.Status) {
-	d := dryRun{runner: p.handle.Runner, cycle: c.Clone(), node: c.Snapshot.Nodes[slot].Clone(), now: p.handle.Now()}
+	d := dryRun{runner: p.handle.Runner, cycle: c, node: c.Snapshot.Nodes[slot], now: p.handle.Now()}
 	victims, violations, status := d.selectVictims(b)
 	c.Spend(framework.StagePostFilter, framework.StepPreemptPod, d.removed)
 	c.Spend(framework.StagePostFilter, framework.StepPreemptPlugin, d.tests*c.FurtherFilters)

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 )
 
-// dryRun is a copy of a node on which pods can be removed and added.
+// dryRun is a node on which pods can be removed and added. selectVictims copies it and the cycle before it changes them.
 type dryRun struct {
 	runner framework.Runner
 	cycle  *framework.Cycle
@@ -22,20 +22,23 @@ type dryRun struct {
 // selectVictims selects the pods to delete so that the pod fits. It removes all pods of lower priority, and then adds
 // back as many as possible: first those protected by budgets, and in each group the most important ones first.
 func (d *dryRun) selectVictims(b *budgets) (victims []*framework.PodInfo, violations int, status *framework.Status) {
+	if !d.cycle.Snapshot.HasPodBelow(d.cycle.Pod.Priority()) {
+		return nil, 0, errNoVictims
+	}
 	var lower []*framework.PodInfo
 	for _, p := range d.node.Pods {
 		if p.Priority() < d.cycle.Pod.Priority() {
 			lower = append(lower, p)
 		}
 	}
-	d.removed = int64(len(lower))
+	if len(lower) == 0 {
+		return nil, 0, errNoVictims
+	}
+	d.cycle, d.node, d.removed = d.cycle.Clone(), d.node.Clone(), int64(len(lower))
 	for _, p := range lower {
 		if status := d.remove(p); !status.IsSuccess() {
 			return nil, 0, status
 		}
-	}
-	if len(lower) == 0 {
-		return nil, 0, errNoVictims
 	}
 	if status := d.fits(); !status.IsSuccess() {
 		return nil, 0, status

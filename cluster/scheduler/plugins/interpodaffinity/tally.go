@@ -86,7 +86,7 @@ func (p *InterPodAffinity) find(tallies *helper.Recent[tally], s *framework.Snap
 		return t
 	}
 	*t = tally{follower: t.follower, version: s.NodesVersion(), all: p.topologies, matches: helper.Zeroed(t.matches, len(s.Nodes))}
-	s.EachCohort(func(c *framework.Cohort) {
+	s.EachConcerning(in.pod, func(c *framework.Cohort) {
 		if examine(c) {
 			c.Each(add)
 		}
