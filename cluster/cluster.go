@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -32,8 +30,7 @@ type Cluster struct {
 	store      *Store
 	metrics    *metrics.Registry
 	catalogue  *runtime.Catalogue
-	// autoscaled are the pods that metrics-server scrapes with Topology.AvailabilityOnly.
-	autoscaled map[types.UID]bool
+	autoscaled autoscaledPods
 	loads      *load.Loads
 	keda       *keda.Operator
 	disks      []*volume.Disks // by CSI driver

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -89,10 +91,45 @@ func (m *measured) Scrape(from *host.Machine, visit func(node string, r *runtime
 	return nodes, silent
 }
 
+// autoscaledPods are the pods that metrics-server scrapes with Topology.AvailabilityOnly.
+type autoscaledPods struct {
+	// byNode has sorted UIDs. It is nil after a change that may affect it.
+	byNode  map[string][]types.UID
+	follows bool
+}
+
+// commit forgets the pods if others may be autoscaled now. The selectors of workloads are immutable.
+func (a *autoscaledPods) commit(c Commit) {
+	for i := range c.Changes {
+		change := &c.Changes[i]
+		if r := change.Resource; r != api.Pods && r != api.HorizontalPodAutoscalers && r != api.Deployments && r != api.StatefulSets && r != api.ReplicaSets {
+			continue
+		}
+		same := change.Old != nil && change.New != nil && change.Old.GetUID() == change.New.GetUID()
+		switch old := change.Old.(type) {
+		case *corev1.Pod:
+			same = same && old.Spec.NodeName == change.New.(*corev1.Pod).Spec.NodeName && maps.Equal(old.Labels, change.New.GetLabels())
+		case *autoscalingv2.HorizontalPodAutoscaler:
+			same = same && old.Spec.ScaleTargetRef == change.New.(*autoscalingv2.HorizontalPodAutoscaler).Spec.ScaleTargetRef
+		}
+		if !same {
+			a.byNode = nil
+		}
+	}
+}
+
 // findAutoscaled finds the pods whose usage a HorizontalPodAutoscaler may ask for. If the selector of its target is not known, as that of a
 // custom kind, these are all pods of its namespace.
 func (m *measured) findAutoscaled() {
-	m.autoscaled = make(map[types.UID]bool, len(m.autoscaled))
+	a := &m.autoscaled
+	if !a.follows {
+		a.follows = true
+		m.store.OnCommit(a.commit)
+	}
+	if a.byNode != nil {
+		return
+	}
+	a.byNode = map[string][]types.UID{}
 	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](m.store.List(api.HorizontalPodAutoscalers, "", nil)) {
 		selector, target := labels.Everything(), h.Spec.ScaleTargetRef
 		for _, r := range []*api.Resource{api.Deployments, api.StatefulSets, api.ReplicaSets} {
@@ -100,8 +137,11 @@ func (m *measured) findAutoscaled() {
 				selector = api.Selector(api.PodSelector(o))
 			}
 		}
-		for _, pod := range m.store.List(api.Pods, h.Namespace, selector) {
-			m.autoscaled[pod.GetUID()] = true
+		for _, pod := range m.Pods(h.Namespace, selector) {
+			uids := a.byNode[pod.Spec.NodeName]
+			if i, found := slices.BinarySearch(uids, pod.UID); !found {
+				a.byNode[pod.Spec.NodeName] = slices.Insert(uids, i, pod.UID)
+			}
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (n *Node) start(c *Cluster, p NodePool) {
 		config.Usage = e.cluster.Usage
 	}
 	if c.topology.AvailabilityOnly {
-		config.KeepsExistingFiles, config.Runtime.Sampled = true, func(pod types.UID) bool { return c.autoscaled[pod] }
+		config.KeepsExistingFiles, config.Runtime.Sampled = true, func() []types.UID { return c.autoscaled.byNode[n.Name] }
 	}
 	n.resemble(&config, instance)
 	c.addInstance(instance)

@@ -83,9 +83,11 @@ func (k *Kubelet) resume(pod *corev1.Pod) {
 	w := k.newWorker(pod)
 	w.pod, w.keepsFiles = pod, k.config.KeepsExistingFiles
 	w.volumes = volumes{mounted: true, attempts: make(map[string]*mountAttempt, len(pod.Spec.Volumes))}
-	for i := range pod.Spec.Volumes {
+	attempts, disks := make([]mountAttempt, len(pod.Spec.Volumes)), k.config.Existing.Disks[pod.UID]
+	for i := range attempts {
 		name := pod.Spec.Volumes[i].Name
-		w.volumes.attempts[name] = &mountAttempt{done: true, disk: k.config.Existing.Disks[pod.UID][name]}
+		attempts[i] = mountAttempt{done: true, disk: disks[name]}
+		w.volumes.attempts[name] = &attempts[i]
 	}
 	if !k.machine.stuck[pod.UID] {
 		k.statuses.entries[pod.UID] = &statusEntry{uid: pod.UID, namespace: pod.Namespace, name: pod.Name, status: was.Status, version: 1, sent: 1, to: was.UID}

@@ -218,7 +218,7 @@ func (k *Kubelet) runtimeChanged() {
 
 // imagesChanged is called after an image has been pulled.
 func (n *nodeKeeper) imagesChanged() {
-	n.images, n.dirty = imageList(n.kubelet.runtime.Images()), true
+	n.images, n.dirty = imageList(n.kubelet.runtime.Images(), n.kubelet.runtime.Catalogue()), true
 	n.kubelet.loadChanged()
 }
 

@@ -221,8 +221,8 @@ func nodeStatusChanged(a, b *corev1.NodeStatus) bool {
 		return false
 	}
 	x, y := *a, *b
-	x.Conditions, y.Conditions = nil, nil
-	return !equality.Semantic.DeepEqual(&x, &y)
+	x.Conditions, y.Conditions, x.Images, y.Images = nil, nil, nil, nil
+	return !slices.EqualFunc(a.Images, b.Images, sameImage) || !equality.Semantic.DeepEqual(&x, &y)
 }
 
 // sharesRest is a fast check whether two statuses are equal except for their conditions. It returns true if they share
@@ -230,8 +230,12 @@ func nodeStatusChanged(a, b *corev1.NodeStatus) bool {
 func sharesRest(a, b *corev1.NodeStatus) bool {
 	return sameMap(a.Capacity, b.Capacity) && sameMap(a.Allocatable, b.Allocatable) &&
 		a.Phase == b.Phase && slices.Equal(a.Addresses, b.Addresses) && a.DaemonEndpoints == b.DaemonEndpoints && a.NodeInfo == b.NodeInfo &&
-		len(a.Images)+len(b.Images)+len(a.VolumesInUse)+len(b.VolumesInUse)+len(a.VolumesAttached)+len(b.VolumesAttached) == 0 &&
+		slices.EqualFunc(a.Images, b.Images, sameImage) && len(a.VolumesInUse)+len(b.VolumesInUse)+len(a.VolumesAttached)+len(b.VolumesAttached) == 0 &&
 		a.Config == b.Config && a.Features == b.Features && slices.Equal(a.RuntimeHandlers, b.RuntimeHandlers) && slices.Equal(a.DeclaredFeatures, b.DeclaredFeatures)
+}
+
+func sameImage(a, b corev1.ContainerImage) bool {
+	return a.SizeBytes == b.SizeBytes && slices.Equal(a.Names, b.Names)
 }
 
 func sameMap(a, b corev1.ResourceList) bool {
@@ -239,13 +243,13 @@ func sameMap(a, b corev1.ResourceList) bool {
 }
 
 // imageList returns the images for the node's status.
-func imageList(images []runtime.ImageStatus) []corev1.ContainerImage {
+func imageList(images []runtime.ImageStatus, c *runtime.Catalogue) []corev1.ContainerImage {
 	if len(images) > maxImages {
 		images = images[:maxImages]
 	}
 	out := make([]corev1.ContainerImage, len(images))
 	for i, image := range images {
-		out[i] = corev1.ContainerImage{Names: []string{runtime.Reference(image.Name), image.Name}, SizeBytes: image.Bytes}
+		out[i] = corev1.ContainerImage{Names: []string{c.Reference(image.Name), image.Name}, SizeBytes: image.Bytes}
 	}
 	if len(out) == 0 {
 		return nil

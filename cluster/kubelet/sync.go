@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apiresource "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/component-helpers/resource"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -224,6 +225,9 @@ func memoryLimit(pod *corev1.Pod) int64 {
 	if r := pod.Spec.Resources; r != nil && !r.Limits.Memory().IsZero() {
 		return r.Limits.Memory().Value()
 	}
+	if spec := &pod.Spec; len(spec.InitContainers)+len(spec.Overhead) == 0 && spec.Resources == nil { // PodLimits builds several maps.
+		return sumOfMemoryLimits(spec.Containers)
+	}
 	limited := true
 	all := resource.PodLimits(pod, resource.PodResourcesOptions{ContainerFn: func(limits corev1.ResourceList, _ resource.ContainerType) {
 		limited = limited && !limits.Memory().IsZero()
@@ -232,6 +236,19 @@ func memoryLimit(pod *corev1.Pod) int64 {
 		return 0
 	}
 	return all.Memory().Value()
+}
+
+// sumOfMemoryLimits returns 0 if a container has no limit.
+func sumOfMemoryLimits(containers []corev1.Container) int64 {
+	var sum apiresource.Quantity
+	for i := range containers {
+		limit := containers[i].Resources.Limits[corev1.ResourceMemory]
+		if limit.IsZero() {
+			return 0
+		}
+		sum.Add(limit)
+	}
+	return sum.Value()
 }
 
 // purgeInits deletes the records of init containers in the previous sandbox, because they must run again.

@@ -52,7 +52,8 @@ func (r *Runtime) Adopt(s Sandbox, was *PodStatus, specs []Container) {
 	r.takeDevices(p, s.Devices)
 	for i := range specs {
 		r.AdoptImage(specs[i].Image, 0)
-		n := r.record(p, specs[i])
+		r.ids++ // It has an ID already.
+		n := r.record(p, specs[i], was.Containers[i].ID)
 		n.ContainerStatus = was.Containers[i]
 		n.SpecHash, n.Resources = specs[i].SpecHash, specs[i].Resources
 		if n.State == Running {

@@ -112,17 +112,17 @@ func (r *Runtime) CreateContainer(caller *host.Process, spec Container, done fun
 			c.end(fmt.Errorf("rpc error: code = NotFound desc = failed to resolve image %q: not found", spec.Image))
 			return
 		}
-		n := r.record(p, spec)
+		n := r.record(p, spec, r.identifier("container", spec.Pod, spec.Name))
 		c.answer(func() { done(n.ID, nil) })
 	})
 }
 
-func (r *Runtime) record(p *pod, spec Container) *container {
+func (r *Runtime) record(p *pod, spec Container, id string) *container {
 	image := r.measuredImage(r.lookup(spec.Image, Creating), &spec)
 	n := &container{runtime: r, uid: spec.Pod, image: image, toCompletion: spec.ToCompletion, oomScoreAdj: spec.OOMScoreAdj, written: spec.Written, ports: spec.Ports, ContainerStatus: ContainerStatus{
-		ID: r.identifier("container", spec.Pod, spec.Name), Name: spec.Name, Sandbox: spec.Sandbox,
+		ID: id, Name: spec.Name, Sandbox: spec.Sandbox,
 		RestartCount: spec.RestartCount, SpecHash: spec.SpecHash, State: Created, CreatedAt: r.daemon.Wall(),
-		Image: spec.Image, ImageRef: Reference(spec.Image), Resources: spec.Resources,
+		Image: spec.Image, ImageRef: r.config.Catalogue.Reference(spec.Image), Resources: spec.Resources,
 	}}
 	if n.startError = image.StartError; tooLittleMemory(memoryLimit(spec.Resources)) {
 		n.startError = memoryTooLow

@@ -132,6 +132,8 @@ func orDefault(d, def time.Duration) time.Duration {
 type Catalogue struct {
 	images map[string]*Image
 	used   map[string]*Use
+	// references has the results of Reference, which hashes the name.
+	references map[string]string
 	// applications is nil in runs without traffic.
 	applications Applications
 }
@@ -160,11 +162,21 @@ type Use struct {
 
 // NewCatalogue returns a catalogue with the given images by name. A name without a tag applies to all tags.
 func NewCatalogue(images map[string]Image) *Catalogue {
-	c := &Catalogue{images: make(map[string]*Image, len(images)), used: map[string]*Use{}}
+	c := &Catalogue{images: make(map[string]*Image, len(images)), used: map[string]*Use{}, references: map[string]string{}}
 	for name, image := range images { //sim:unordered builds another map
 		c.images[Plain(name)] = &image
 	}
 	return c
+}
+
+// Reference is the function Reference with a memory.
+func (c *Catalogue) Reference(name string) string {
+	reference, known := c.references[name]
+	if !known {
+		reference = Reference(name)
+		c.references[name] = reference
+	}
+	return reference
 }
 
 var defaultImage = &Image{}

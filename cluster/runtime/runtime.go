@@ -39,8 +39,8 @@ type Config struct {
 	Hosted []string
 	// Demand is the work that pods share; nil means none.
 	Demand Demand
-	// Sampled, if set, selects the pods that AppendStats returns.
-	Sampled func(pod types.UID) bool
+	// Sampled, if set, returns the only pods that AppendStats looks at, sorted.
+	Sampled func() []types.UID
 }
 
 const (

@@ -47,10 +47,7 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 		return all
 	}
 	wall, now := r.shims.Wall(), r.shims.Monotonic()
-	for _, p := range r.sortedPods() {
-		if sampled := r.config.Sampled; sampled != nil && !sampled(p.uid) {
-			continue
-		}
+	for _, p := range r.sampledPods() {
 		for _, c := range p.containers {
 			if c.State != Running {
 				continue
@@ -64,6 +61,18 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 		}
 	}
 	return all
+}
+
+func (r *Runtime) sampledPods() (pods []*pod) {
+	if r.config.Sampled == nil {
+		return r.sortedPods()
+	}
+	for _, uid := range r.config.Sampled() {
+		if p := r.pods[uid]; p != nil {
+			pods = append(pods, p)
+		}
+	}
+	return pods
 }
 
 // takeSamples takes the samples that are due at an age.
