@@ -75,6 +75,7 @@ func Build(d *dump.Dump) (*Model, error) {
 	b.indexWorkloads()
 	b.tryReplacements()
 	b.writeNotes()
+	b.shareParts()
 	for _, r := range api.Resources() {
 		b.Objects = append(b.Objects, all[api.Object](b, r)...)
 	}

@@ -17,6 +17,7 @@
 //	images.go                           how long containers take to start
 //	broken.go, status.go                what did not work; statuses count the pods of the model
 //	replacements.go, notes.go           whether new pods would be admitted; the notes
+//	sharing.go                          pods of one controller share what they have in common
 //
 // change.go takes pods off their nodes, and pools.go recognises the node pools. What machines know, such as addresses of pods and
 // attached disks, is the job of cluster.NewExisting.

@@ -160,3 +160,26 @@ func BenchmarkBuild(b *testing.B) {
 		build(b, d)
 	}
 }
+
+func TestPodsOfAControllerShareOnlyWhatIsEqual(t *testing.T) {
+	d := generate(t, 9, 60)
+	var agents []string
+	for i, o := range d.Objects {
+		if pod, ok := o.(*corev1.Pod); ok && pod.OwnerReferences[0].Kind == "DaemonSet" {
+			pod = pod.DeepCopy()
+			pod.Spec.Containers[0].Args = []string{pod.Name}
+			d.Objects[i], agents = pod, append(agents, pod.Name)
+		}
+	}
+	environments := map[*corev1.EnvVar]bool{}
+	owners := map[string]bool{}
+	for _, pod := range build(t, d).Pods {
+		if c := &pod.Spec.Containers[0]; slices.Contains(agents, pod.Name) {
+			equal(t, "argument", c.Args[0], pod.Name)
+			environments[&c.Env[0]], owners[pod.OwnerReferences[0].Name] = true, true
+		}
+	}
+	if len(owners) == 0 || len(environments) != len(owners) {
+		t.Errorf("%d pods of %d DaemonSets have %d environments", len(agents), len(owners), len(environments))
+	}
+}
