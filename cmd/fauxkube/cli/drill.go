@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -165,11 +166,14 @@ func (a *app) drillSources(f *drillFlags) (sources []source, err error) {
 		return nil, fmt.Errorf("%s has nodes but no workloads: add -f MANIFEST, or use the file of `fauxkube import`", f.cluster)
 	case !imported && f.surge > 0:
 		return nil, errors.New("--surge requires --cluster with a cluster that has workloads: only then are pools upgraded")
-	case imported && f.hasManifests():
-		before, err := a.clusterSource(&f.runFlags, 0)
-		return append(sources, before...), err
+	case !imported:
+		return sources, nil
 	}
-	return sources, nil
+	if collector.ExpectBatch(); !f.hasManifests() {
+		return sources, nil
+	}
+	before, err := a.clusterSource(&f.runFlags, 0)
+	return append(sources, before...), err
 }
 
 // readAccepted reads the file of --accept. It returns nil if there is none.

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 )
 
 const (
@@ -17,7 +18,14 @@ const (
 	// modestBytes is the size to which a heap may grow that is neither small nor large. Marking a MiB takes about 2 ms, so below this size
 	// the memory is worth less than the time.
 	modestBytes = 704 << 20
+	// batchBytes takes the place of modestBytes after ExpectBatch.
+	batchBytes = 2560 << 20
 )
+
+var inBatch atomic.Bool
+
+// ExpectBatch says that many runs follow that share a large input. Each collection marks that input again, so the heap gets more room.
+func ExpectBatch() { inBatch.Store(true) }
 
 // Start has the collector adjusted after each collection, unless GOGC is set. Call it once.
 func Start() {
@@ -34,15 +42,19 @@ type collector struct{ adjusts bool }
 func (c *collector) await() { runtime.AddCleanup(new(*byte), (*collector).collected, c) }
 
 func (c *collector) collected() {
+	modest := uint64(modestBytes)
+	if inBatch.Load() {
+		modest = batchBytes
+	}
 	if c.adjusts {
-		debug.SetGCPercent(percentFor(read("/gc/heap/live:bytes")))
+		debug.SetGCPercent(percentFor(read("/gc/heap/live:bytes"), modest))
 	}
 	c.await()
 }
 
 // percentFor returns the value of GOGC for a live heap.
-func percentFor(liveBytes uint64) int {
-	return int(min(max(100*modestBytes/max(liveBytes, 1), 100+leastPercent), 100+mostPercent)) - 100
+func percentFor(liveBytes, modest uint64) int {
+	return int(min(max(100*modest/max(liveBytes, 1), 100+leastPercent), 100+mostPercent)) - 100
 }
 
 func read(name string) uint64 {
