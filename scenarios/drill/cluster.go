@@ -17,6 +17,8 @@ type Cluster struct {
 	Trials []Trial `json:"trials"`
 	// Covered is the number of trials that the result stands for: those that were run, and their equivalents.
 	Covered int `json:"covered"`
+	// OfAllShards is the number of trials that all shards run together. It is 0 if the drill is not split.
+	OfAllShards int `json:"ofAllShards,omitempty"`
 	// LeftOut is the number of trials that were not run because of Options.MaxTrials or Options.StopAtFailure.
 	LeftOut int `json:"leftOut,omitempty"`
 	// SinglePoints are the nodes and zones, the worst first, and then the pools.

@@ -197,6 +197,9 @@ func (d *clusterDrill) try(ctx context.Context, before *clusterDrill) error {
 	progress(0)
 	o := d.options.Batch
 	o.Jobs = cmp.Or(o.Jobs, 1)
+	if o.Shard.Of > 1 {
+		d.result.Cluster.OfAllShards = len(jobs)
+	}
 	results, done, counted := make([]*clusterResult, len(jobs)), 0, 0
 	notes, err := batch.Run(ctx, o, jobs, func(ctx context.Context, t clusterTrial) (clusterResult, error) { return t.run(ctx) },
 		func(i int, r clusterResult, err error) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // dumped builds the text of a dump.
@@ -265,4 +266,11 @@ spec: {template: {spec: {restartPolicy: Never, ` + podSpec("1500m", "priorityCla
 	checkFindings(t, r, "deployment/web harmed-by-change ", "deployment/idle harmed-by-change ")
 	checkShown(t, r, "makes 2 of 2 workloads worse", "deployment/web: applying the change preempts 1 pod, and 0 of 1 serve", "deployment/idle: the change leaves it without a ready pod",
 		`- {workload: "deployment/idle", harm: down, reason: WHY}`)
+}
+
+func TestAShardKnowsTheTrialsOfAllShards(t *testing.T) {
+	o := Options{Batch: batch.Options{Shard: batch.Shard{Number: 1, Of: 2}}}
+	if r := twoZones().deployment("web", podSpec("100m", ""), "a", "b").drill(t, "", o, ZoneLoss); r.Trials != 1 || r.Cluster.OfAllShards != 2 {
+		t.Errorf("got %d of %d trials, want 1 of 2", r.Trials, r.Cluster.OfAllShards)
+	}
 }

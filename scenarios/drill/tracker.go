@@ -144,8 +144,8 @@ func hasMoved(old, pod *corev1.Pod) bool {
 
 // machinesChanged counts again after machines have lost power, which the API does not show yet.
 func (t *tracker) machinesChanged() {
-	for i := range t.standings {
-		for _, pod := range t.podsOf(i) {
+	for _, pod := range api.Items[*corev1.Pod](t.cluster.Store().List(api.Pods, "", nil)) {
+		if !isUp(t.cluster, pod.Spec.NodeName) {
 			t.update(pod, true)
 		}
 	}

@@ -92,9 +92,18 @@ func TestADrillMustGetThroughItsTrials(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := completeTrials(text); got != c.want || (err == nil) != (c.want > 0) {
+		if got, _, err := completeTrials(text); got != c.want || (err == nil) != (c.want > 0) {
 			t.Errorf("%s: got %d, %v", text, got, err)
 		}
+	}
+}
+
+func TestAShardSaysHowManyTrialsTheClusterHas(t *testing.T) {
+	u := usage{cpu: time.Second}
+	var err error
+	u.runs, u.planned, err = completeTrials([]byte(`{"trials": 52, "cluster": {"ofAllShards": 520}}`))
+	if want := "1.00 s for 52 of the cluster's 520 trials"; err != nil || u.String() != want {
+		t.Errorf("got %q, %v, want %q", &u, err, want)
 	}
 }
 

@@ -23,6 +23,8 @@ type usage struct {
 	peakBytes int64
 	// runs is the number of simulations if the program decides it, as a hunt does. Speeds are then compared for one run.
 	runs int
+	// planned is the number of simulations of which runs is a share, or 0.
+	planned int
 	// smaller is the processor time of row.smaller.
 	smaller time.Duration
 }
@@ -126,7 +128,7 @@ func hunt(program, folder string) (usage, error) {
 	return u, err
 }
 
-// drill drills a synthetic cluster of 500 nodes. Some of its workloads have weaknesses, so the status is 1.
+// drill runs every tenth trial on a synthetic cluster of 500 nodes. Some of its workloads have weaknesses, so the status is 1.
 func drill(program, folder string) (usage, error) {
 	cluster, written := filepath.Join(folder, "cluster.json.gz"), filepath.Join(folder, "drill.json")
 	var data bytes.Buffer
@@ -135,7 +137,7 @@ func drill(program, folder string) (usage, error) {
 	if err := errors.Join(generate.Run(), os.WriteFile(cluster, data.Bytes(), 0o600)); err != nil {
 		return usage{}, err
 	}
-	u, _, err := execute(1, program, "drill", "--cluster", cluster, "--jobs", "2", "--json", written)
+	u, _, err := execute(1, program, "drill", "--cluster", cluster, "--jobs", "2", "--shard", "1/10", "--json", written)
 	if err != nil {
 		return usage{}, err
 	}
@@ -143,29 +145,31 @@ func drill(program, folder string) (usage, error) {
 	if err != nil {
 		return usage{}, err
 	}
-	u.runs, err = completeTrials(text)
+	u.runs, u.planned, err = completeTrials(text)
 	return u, err
 }
 
 // leastTrials keeps the drill from being fast only because its nodes are equivalent.
 const leastTrials = 50
 
-// completeTrials returns the number of trials in the result of a drill, or an error if the drill did not get through all of them.
-func completeTrials(text []byte) (int, error) {
+// completeTrials returns the number of trials in the result of a shard and that of all shards, or an error if the shard did not get
+// through its trials.
+func completeTrials(text []byte) (trials, planned int, err error) {
 	var drilled struct {
 		Trials   int
 		Findings []reports.Finding
+		Cluster  struct{ OfAllShards int }
 	}
 	if err := json.Unmarshal(text, &drilled); err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	for _, f := range drilled.Findings {
 		if f.Source == reports.SourcePromise || f.Source == reports.SourceRun {
-			return 0, fmt.Errorf("the drill has a finding that is not about a workload: %s", f.Message)
+			return 0, 0, fmt.Errorf("the drill has a finding that is not about a workload: %s", f.Message)
 		}
 	}
 	if drilled.Trials < leastTrials {
-		return 0, fmt.Errorf("the drill had %d trials, want at least %d", drilled.Trials, leastTrials)
+		return 0, 0, fmt.Errorf("the drill had %d trials, want at least %d", drilled.Trials, leastTrials)
 	}
-	return drilled.Trials, nil
+	return drilled.Trials, drilled.Cluster.OfAllShards, nil
 }

@@ -79,7 +79,9 @@ func (u *usage) String() string {
 	if u.smaller > 0 {
 		text = fmt.Sprintf("%.2f and %s", u.smaller.Seconds(), text)
 	}
-	if u.runs > 0 {
+	if u.planned > 0 {
+		text += fmt.Sprintf(" for %d of the cluster's %d trials", u.runs, u.planned)
+	} else if u.runs > 0 {
 		text += fmt.Sprintf(" for %d runs", u.runs)
 	}
 	if u.peakBytes > 0 {
