@@ -144,6 +144,15 @@ func (m *serverMetrics) requestsOf(k requestKey) *metrics.Counter {
 	return c
 }
 
+// listed records how long a WatchList took to send its initial events. name is that of the only object that it selects, or empty.
+func (m *serverMetrics) listed(r *api.Request, name string, took time.Duration) {
+	scope := scopeOf(r)
+	if name != "" {
+		scope = "resource"
+	}
+	m.registry.Histogram("apiserver_watch_list_duration_seconds", "resource", r.Resource.Name, "group", r.Resource.Group, "scope", scope).Observe(took)
+}
+
 func (m *serverMetrics) reject(level, schema, reason string) {
 	k := rejectKey{level, schema, reason}
 	c := m.rejected[k]

@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -40,6 +41,8 @@ type watching struct {
 	queueSlot   int
 	begun       bool
 	closed      bool
+	listing     bool  // a WatchList has not yet sent the end of its initial events
+	arrived     int64 // when the request came
 	deadline    int64 // when the watch ends
 	end         sim.Timer
 	selector    *watchcache.Selector
@@ -69,7 +72,7 @@ const (
 
 func (w *watching) arrive() {
 	s, r := w.server, w.request
-	w.entry = s.entryOf(r.Resource)
+	w.entry, w.arrived, w.listing = s.entryOf(r.Resource), s.now(), r.SendInitialEvents
 	if !s.serves(r.Resource) {
 		w.stream.Close(errNotServed(r))
 		return
@@ -355,9 +358,14 @@ func (w *watching) send() {
 		return
 	}
 	w.busy = false
+	listed := w.listing && slices.ContainsFunc(w.batch.Events, api.IsInitialEventsEnd)
 	if !w.stream.Send(w.batch, w.batchBytes) {
 		w.blocked = true
 		return
+	}
+	if listed {
+		w.listing = false
+		w.server.metrics.listed(w.request, w.selector.Name, time.Duration(w.server.now()-w.arrived))
 	}
 	w.batch = nil
 	w.pump()

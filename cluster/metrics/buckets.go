@@ -35,6 +35,7 @@ var layouts = map[string]*layout{
 	// staging/src/k8s.io/apiserver/pkg/endpoints/metrics/metrics.go
 	"apiserver_request_duration_seconds":     seconds([]float64{.005, .025, .05, .1, .2, .4, .6, .8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60}),
 	"apiserver_request_sli_duration_seconds": seconds([]float64{.05, .1, .2, .4, .6, .8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60}),
+	"apiserver_watch_list_duration_seconds":  seconds([]float64{.05, .1, .2, .4, .6, .8, 1, 2, 4, 6, 8, 10, 15, 20, 30, 45, 60}),
 	"apiserver_watch_events_sizes":           counts(exponential(1024, 2, 8)),
 	// staging/src/k8s.io/apiserver/pkg/storage/etcd3/metrics/metrics.go
 	"etcd_request_duration_seconds": seconds([]float64{.005, .025, .05, .1, .2, .4, .6, .8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60}),

@@ -62,11 +62,18 @@ type callResult struct {
 	count, slow int64
 }
 
+// watchList is ClusterLoader2's verb for the initial events of a watch. Only the simple query has their latency, and none counts as slow.
+const watchList = "WATCHLIST"
+
 func (d *driver) scrapeCalls() map[apiCall]buckets {
-	return scrape(d, "apiserver_request_sli_duration_seconds", func(s *metrics.Series) (apiCall, bool) {
+	all := scrape(d, "apiserver_request_sli_duration_seconds", func(s *metrics.Series) (apiCall, bool) {
 		a := apiCall{s.Label("verb"), s.Label("resource"), s.Label("subresource"), s.Label("scope")}
 		return a, a.Verb != "WATCH" && !slices.Contains([]string{"log", "exec", "portforward", "attach", "proxy"}, a.Subresource)
 	})
+	maps.Copy(all, scrape(d, "apiserver_watch_list_duration_seconds", func(s *metrics.Series) (apiCall, bool) {
+		return apiCall{Verb: watchList, Resource: s.Label("resource"), Scope: s.Label("scope")}, true
+	}))
+	return all
 }
 
 func (m *apiResponsiveness) execute(_ *sim.Task, d *driver, c *call) error {
@@ -117,7 +124,12 @@ func (m *apiResponsiveness) results(d *driver, c *call) (all []callResult) {
 			fast = 5
 		}
 		r := callResult{a, b.latency(), b.count(), b.count() - b.upTo(fast)}
-		if !c.UseSimpleLatencyQuery {
+		if a.Verb == watchList {
+			r.slow = 0
+		}
+		if !c.UseSimpleLatencyQuery && a.Verb == watchList {
+			r.latency = latency{}
+		} else if !c.UseSimpleLatencyQuery {
 			r.latency = m.rules[a].worst(max(d.now()-m.began-5*time.Minute, time.Minute))
 		}
 		all = append(all, r)

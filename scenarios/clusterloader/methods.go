@@ -96,7 +96,6 @@ var methods = map[string]method{
 	"APIResponsivenessPrometheus": {
 		new: instance[apiResponsiveness], actions: startGather, check: checkThresholds,
 		reads: "enableViolations useSimpleLatencyQuery summaryName allowedSlowCalls customThresholds singleResourceThreshold",
-		parts: "WATCHLIST", why: "the simulated API server has no metric of how long the first list of a watch takes",
 	},
 	"NetworkProgrammingLatency":      {new: instance[networkProgramming], actions: startGather, reads: "enableViolations threshold!", limitsAtStart: true},
 	"SchedulingThroughputPrometheus": {new: instance[bindingRate], actions: startGather, reads: "enableViolations threshold"},

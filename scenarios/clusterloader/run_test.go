@@ -217,6 +217,8 @@ func TestWhatDoesNotHoldFails(t *testing.T) {
 		{"SchedulingThroughput", "labelSelector: group=test", "threshold: 10", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", "enableViolations: true, singleResourceThreshold: 1ms", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", `enableViolations: true, customThresholds: "[{verb: PUT, resource: leases, scope: resource, threshold: 1ms}]"`, "", outOfBounds},
+		{"APIResponsivenessPrometheus", "", `enableViolations: true, useSimpleLatencyQuery: true, ` + // The kubelet watches the pod's kube-root-ca.crt.
+			`customThresholds: "[{verb: WATCHLIST, resource: configmaps, scope: resource, threshold: 1ms}]"`, "", outOfBounds},
 		{"SLOMeasurement", "", "overrides: {SchedulingThroughputPrometheus: {enableViolations: true, threshold: 10}}", "", outOfBounds},
 		{wait, "apiVersion: apps/v1, kind: Deployment, operationTimeout: 1m", "", ", CPU: 99", stepFailed},
 	} {

@@ -54,6 +54,7 @@ var catalogue = []Metric{
 	series("apiserver_terminated_watchers_total", "apiserver", "watches ended because the client was too slow"),
 	series("apiserver_watch_cache_consistent_read_total", "apiserver fallback", "consistent reads from the watch cache"),
 	series("apiserver_watch_cache_initializations_total", "apiserver", "times that a watch cache was filled"),
+	series("apiserver_watch_list_duration_seconds", "apiserver group resource scope", "how long watches took to send their initial objects (percentile)"),
 
 	series("etcd_debugging_mvcc_watcher_total", "member", "watches on the store"),
 	series("etcd_disk_backend_commit_duration_seconds", "member", "how long commits to the database file took (percentile)"),
