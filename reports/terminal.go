@@ -119,7 +119,10 @@ func (r *Report) extent() string {
 
 // body lists the findings, or what succeeded and when.
 func (r *Report) body(room int, s Screen) []string {
-	if !r.Held() {
+	if all := r.Findings(); len(all) == 1 && all[0].Code == CodeNotChecked && !s.Verbose { // What was measured is still the result.
+		lines := r.failure("  ", room, s.text())
+		return append(lines, r.success(max(room-len(lines), leastBody), s.text())...)
+	} else if len(all) > 0 {
 		return r.failure("  ", room, s.text())
 	}
 	if s.Verbose {
@@ -144,8 +147,9 @@ func (r *Report) success(room, width int) []string {
 		rows = append(rows, []string{" ", when, e.Title()})
 	}
 	for i := range r.Measures {
-		m := &r.Measures[i]
-		rows = append(rows, []string{" ", figure(m.Value), m.Metric + ", " + m.Bound})
+		if m := &r.Measures[i]; m.Verdict == Held {
+			rows = append(rows, []string{" ", figure(m.Value), m.Metric + ", " + m.Bound})
+		}
 	}
 	if len(rows) == 0 {
 		for i := range r.Timeline {
@@ -176,7 +180,7 @@ func (r *Report) failure(indent string, room, width int) []string {
 		if f.Source == SourceObject {
 			objects++
 		}
-		if room < everything && f.Undecided && f.Source != SourceRun && f.Source != SourceObject && !all[0].Undecided {
+		if room < everything && f.Undecided && f.Source != SourceRun && f.Source != SourceObject && f.Code != CodeNotChecked && !all[0].Undecided {
 			undecided[f.Source]++
 			continue
 		}

@@ -73,7 +73,7 @@ func (b benchmarkStep) disturbs() bool { return b.of.Steps[b.index].Changes }
 
 func (b benchmarkStep) perform(r *run, t *sim.Task, s *step) (string, error) {
 	if r.driver == nil {
-		r.benchmark = &benchmark.Run{Cluster: r.cluster}
+		r.benchmark = &benchmark.Run{Benchmark: b.of, Cluster: r.cluster}
 		r.driver = b.of.Start(r.benchmark)
 	}
 	defer r.simulation.DisturbUntil()() // Benchmarks measure the latency of requests, so none for a Lease may be left out.

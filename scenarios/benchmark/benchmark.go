@@ -28,6 +28,8 @@ type Benchmark struct {
 	Images map[string]format.Image
 	// Notes are added to every report. What is known not to be measured belongs here: see NotMeasured.
 	Notes []reports.Note
+	// Unchecked are the checks that are known not to be made; see Run.NotChecked. Accepted are those that the user can do without.
+	Unchecked, Accepted []Check
 	// Start returns the driver of one run. It is called when the cluster has booted, before the first step.
 	Start func(*Run) Driver
 }

@@ -12,11 +12,13 @@ import (
 
 // Run is a driver's view of a run: the cluster, and where its results go. Tasks are started with Cluster.Operator().Go.
 type Run struct {
-	Cluster *cluster.Cluster
+	Benchmark *Benchmark
+	Cluster   *cluster.Cluster
 
-	measures []reports.Measure
-	notes    []reports.Note
-	uses     map[string]int
+	measures  []reports.Measure
+	notes     []reports.Note
+	unchecked []Check
+	uses      map[string]int
 }
 
 // NewClient returns an administrator's client with a rate limit of its own. It has no limit if qps is 0.
@@ -91,6 +93,7 @@ func (r *Run) Note(n reports.Note) {
 
 // AddTo adds the measures and notes to a report. Measures with a threshold come first.
 func (r *Run) AddTo(report *reports.Report) {
+	r.reportUnchecked(report)
 	for _, withThreshold := range []bool{true, false} {
 		for _, m := range r.measures {
 			if withThreshold == (m.Bound != Lower.text && m.Bound != Higher.text) {

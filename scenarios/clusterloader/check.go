@@ -159,6 +159,7 @@ func (l *loader) describeImages(o api.Object) {
 			l.images[c.Image] = format.Image{RunFor: format.Duration(max(d, time.Nanosecond))}
 		} else if strings.Contains(c.Image, "perf-tests") {
 			l.note(benchmark.NotMeasured("load of "+c.Image, "the program is not simulated, so all measurements lack the requests that it would send"))
+			l.notChecked(checkPrograms)
 		}
 	}
 }

@@ -19,5 +19,6 @@
 //
 // methods.go has the table of all methods. Those that read Prometheus upstream evaluate the same queries on the components' histograms
 // (prometheus.go), so their percentiles have the resolution of the buckets, as upstream's do. Methods that need something that is not
-// simulated are reported as not measured. So is a measurement without a single sample, which passes upstream.
+// simulated are reported as not measured. So is a measurement without a single sample, which passes upstream. If such a method could
+// fail the test upstream (unchecked.go), the run is not decided.
 package clusterloader

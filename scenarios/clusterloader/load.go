@@ -140,6 +140,8 @@ type loader struct {
 	totals limits.Totals
 	notes  []reports.Note
 	images map[string]format.Image
+	// unchecked are the checks that the test asks for and that are not simulated.
+	unchecked []benchmark.Check
 	// started has the measurements that earlier steps have begun.
 	started map[instanceKey]bool
 	modules int
@@ -296,7 +298,7 @@ func (l *loader) note(n reports.Note) {
 
 func (l *loader) benchmark() *benchmark.Benchmark {
 	t := l.test
-	b := &benchmark.Benchmark{Name: cmp.Or(t.Name, "clusterloader2"), File: t.ConfigPath, Images: l.images}
+	b := &benchmark.Benchmark{Name: cmp.Or(t.Name, "clusterloader2"), File: t.ConfigPath, Images: l.images, Unchecked: l.unchecked}
 	b.Start = func(r *benchmark.Run) benchmark.Driver { return newDriver(t, r) }
 	if t.Identifier != "" {
 		b.Name += "-" + t.Identifier

@@ -106,7 +106,7 @@ var methods = map[string]method{
 		parts: "DnsLookupLatency", why: noProbes,
 	},
 	"TestMetrics": {
-		new: instance[schedulingMetrics], actions: startGather, reads: anyOther,
+		new: instance[schedulingMetrics], actions: startGather + " pauseSystemPodMetrics unpauseSystemPodMetrics", reads: anyOther,
 		parts: "EtcdMetrics MetricsForE2E ResourceUsageSummary profiles SystemPodMetrics ClusterOOMsTracker", why: "of this bundle, only SchedulingMetrics is computed",
 	},
 
@@ -211,19 +211,10 @@ func (l *loader) checkMeasurement(at place, m *measurementCall) error {
 func (l *loader) addCall(at place, m *measurementCall, identifier string, given variables) error {
 	c, how := &call{instanceKey: instanceKey{m.Method, identifier}}, methods[m.Method]
 	m.calls = append(m.calls, c)
-	if how.new == nil {
-		l.note(benchmark.NotMeasured(c.title(), how.why))
+	if l.noteOmissions(c, &how, given); how.new == nil {
 		return nil
 	}
-	for part := range strings.FieldsSeq(how.parts) {
-		l.note(benchmark.NotMeasured(m.Method+" "+part, how.why))
-	}
-	if overrides, ok := given["overrides"].(variables); ok && m.Method == "SLOMeasurement" { // They are for single parts of it.
-		own, _ := overrides["SchedulingThroughputPrometheus"].(variables)
-		given = maps.Clone(given)
-		maps.Copy(given, own)
-	}
-	at = at.field("params")
+	at, given = at.field("params"), paramsOfPart(m.Method, "SchedulingThroughputPrometheus", given)
 	if err := l.decodeParams(at, c, &how, given); err != nil {
 		return err
 	}

@@ -151,14 +151,18 @@ func (m *networkProgramming) execute(_ *sim.Task, d *driver, c *call) error {
 	}
 	look()
 	l := m.worst(d.now() - m.began + ruleInterval)
+	enforced := api.Deref(m.settings.EnableViolations, false) && api.Deref(c.EnableViolations, false)
 	if l.Perc99 == 0 && slices.ContainsFunc(d.run.Cluster.Nodes(), func(n *cluster.Node) bool { return n.Machine() != nil }) {
 		return errors.New("no kube-proxy has programmed a change of endpoints, so the query has no samples")
 	} else if l.Perc99 == 0 {
+		if enforced {
+			d.run.NotChecked(benchmark.Check(c.method))
+		}
 		return notMeasured("the nodes have no kube-proxy")
 	}
 	d.summary("NetworkProgrammingLatency", perfData{"v1", []dataItem{l.item(map[string]string{"Metric": "NetworkProgrammingLatency"})}})
 	bound := benchmark.Lower
-	if api.Deref(m.settings.EnableViolations, false) && api.Deref(c.EnableViolations, false) {
+	if enforced {
 		bound = benchmark.Within(*m.settings.latencyThreshold)
 	}
 	return d.judge(c, "latency_seconds p99", l.Perc99.Seconds(), bound)
@@ -205,8 +209,10 @@ func (m *schedulingMetrics) execute(_ *sim.Task, d *driver, c *call) error {
 		d.scrapeSum("scheduler_pod_scheduling_sli_duration_seconds"), d.scrapeSum("scheduler_scheduling_algorithm_duration_seconds"),
 		scrape(d, "scheduler_framework_extension_point_duration_seconds", func(s *metrics.Series) (string, bool) { return s.Label("extension_point"), true }),
 	}
-	if c.Action != "gather" {
+	if c.Action == "start" || c.Action == "reset" {
 		*m = now
+	}
+	if c.Action != "gather" {
 		return nil
 	}
 	result := struct {

@@ -133,6 +133,9 @@ func (d *driver) Files() []benchmark.File {
 	if d.results.steps < len(d.Steps) {
 		overall.failures = []string{fmt.Sprintf("the run ended after %d of %d steps", d.results.steps, len(d.Steps))}
 	}
+	if err := d.run.Undecided(); err != nil {
+		overall.failures = append(overall.failures, err.Error())
+	}
 	cases := slices.Concat(d.results.cases, d.results.skipped)
 	for i := range cases {
 		cases[i].name, overall.failures = name+": "+cases[i].name, append(overall.failures, cases[i].failures...)

@@ -270,6 +270,36 @@ func TestWhatIsNotMeasuredNeverPasses(t *testing.T) {
 	}
 }
 
+func TestChecksThatAreNotSimulatedAreKnown(t *testing.T) {
+	const restarts = "systemPodMetricsEnabled: true, enableRestartCountCheck: true"
+	for _, c := range []struct{ method, params, want string }{
+		{"Exec", "", "[Exec]"},
+		{"CPUProfile", "", "[]"},
+		{"GenericPrometheusQuery", "", "[]"},
+		{"GenericPrometheusQuery", "enableViolations: true", "[GenericPrometheusQuery]"},
+		{"DnsLookupLatency", "threshold: 0s", "[]"},
+		{"SLOMeasurement", "overrides: {DnsLookupLatency: {threshold: 5s}}", "[DnsLookupLatency]"},
+		{"TestMetrics", restarts + ", systemPodsFailureEnabled: false", "[]"},
+		{"TestMetrics", restarts + ", clusterOOMsTrackerEnabled: 'true'", "[SystemPodMetrics ClusterOOMsTracker]"},
+		{"TestMetrics", "resourceConstraints: limits.yaml", "[ResourceUsageSummary]"},
+	} {
+		all, err := load(t, Options{Nodes: 3}, sequence+measureStep(c.method, "action: start")+measureStep(c.method, "action: gather, "+c.params))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(all[0].Unchecked); got != c.want {
+			t.Errorf("%s with %q: got %s, want %s", c.method, c.params, got, c.want)
+		}
+	}
+}
+
+func TestACheckThatIsNotSimulatedLeavesTheRunUndecided(t *testing.T) {
+	o := run(t, sequence+measureStep("TestMetrics", "action: start")+measureStep("TestMetrics", "action: pauseSystemPodMetrics")+measureStep("RestartApiserver", ""))
+	if o.Verdict() != reports.NotSeen || !slices.Equal(o.codes(), []reports.Code{reports.CodeNotChecked}) || o.junit(t)[0] != "failed" {
+		t.Errorf("got %v and %v", o.Findings(), o.junit(t))
+	}
+}
+
 func TestThresholdsOfTheWrongActionAreNamed(t *testing.T) {
 	notes := func(start, gather string) int {
 		return len(run(t, sequence+measureStep("PodStartupLatency", "action: start"+start)+phaseStep(1, deployments("Replicas: 1"))+

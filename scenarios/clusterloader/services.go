@@ -65,12 +65,18 @@ func (m *serviceCreation) execute(t *sim.Task, d *driver, c *call) error {
 	}
 	switch {
 	case m.node == nil:
+		if c.Action == "waitForReady" || c.Action == "waitForDeletion" {
+			d.run.NotChecked(benchmark.Check(c.method))
+		}
 		return notMeasured("no node has a kube-proxy")
 	case c.Action == "start" && m.running():
 		return nil
 	case c.Action == "start":
 		return m.begin(t, d, c)
 	case c.Action == "waitForReady":
+		if m.settings.CheckIngress {
+			d.run.NotChecked(checkIngresses)
+		}
 		return m.await(t, d, reachable, "reachable")
 	case c.Action == "waitForDeletion":
 		return m.await(t, d, deleted, "deleted")

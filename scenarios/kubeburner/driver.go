@@ -92,6 +92,9 @@ func (d *driver) Step(t *sim.Task, i int) (output string, err error) {
 	for _, n := range d.notes[noted:] {
 		d.run.Note(n)
 	}
+	for _, c := range d.unchecked {
+		d.run.NotChecked(c)
+	}
 	problems := slices.Clone(d.failures[failed:])
 	if d.fatal != nil {
 		return output, fmt.Errorf("%s: %w", summarize(append(problems, d.fatal)), benchmark.ErrFatal)

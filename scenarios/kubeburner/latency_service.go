@@ -52,7 +52,7 @@ func startServiceMeter(t *sim.Task, m *measurement) meter {
 	d := m.job.d
 	s := &serviceMeter{measurement: m, changed: map[string]*sim.Signal{}}
 	if s.startChecker(t); s.host == nil {
-		d.omit(serviceLatency, "it needs a running pod on a node with a kubelet and kube-proxy", len(m.LatencyThresholds) > 0)
+		d.omit(serviceLatency, "it needs a running pod on a node with a kubelet and kube-proxy", m.checks()...)
 		s.deleteChecker(t)
 		return nil
 	}

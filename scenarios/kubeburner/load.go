@@ -77,7 +77,7 @@ func Load(file string, o Options) (*benchmark.Benchmark, error) {
 	in.loading = false
 	return &benchmark.Benchmark{
 		Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), File: file, Inputs: in.hash(),
-		Steps: p.steps(), Notes: p.notes, Timeout: in.Timeout + time.Hour, // The driver ends the run, with kube-burner's results.
+		Steps: p.steps(), Notes: p.notes, Unchecked: p.unchecked, Timeout: in.Timeout + time.Hour, // The driver ends the run, with kube-burner's results.
 		Start: func(r *benchmark.Run) benchmark.Driver { return newDriver(r, in, p) },
 	}, nil
 }
@@ -187,17 +187,17 @@ const (
 func (p *plan) listOmissions() {
 	for _, e := range p.Endpoints {
 		for _, name := range e.Metrics {
-			p.omit("metrics profile "+name, "Prometheus is not queried", false)
+			p.omit("metrics profile "+name, "Prometheus is not queried")
 		}
 		for _, name := range e.Alerts {
-			p.omit("alert profile "+name, "Prometheus is not queried, so that no alert was checked", true)
+			p.omit("alert profile "+name, "Prometheus is not queried, so that no alert was checked", "alerts")
 		}
 		switch kind := e.Indexer.Type; kind {
 		case "":
 		case "local":
 			p.note(codeIgnored, "local indexer", "the local indexer's folder and tarball are ignored: its files are written to --report-dir")
 		default:
-			p.omit(kind+" indexer", "nothing is sent to it; --report-dir gets the files of the local indexer", false)
+			p.omit(kind+" indexer", "nothing is sent to it; --report-dir gets the files of the local indexer")
 		}
 	}
 	if p.Global.Timeout > 0 {
@@ -206,26 +206,32 @@ func (p *plan) listOmissions() {
 	for _, j := range p.jobs {
 		for _, m := range p.measurementsOf(j.jobConfig) {
 			if measurementKinds[m.Name] == nil {
-				p.omit(m.Name, "the simulated measurements are "+strings.Join(slices.Sorted(maps.Keys(measurementKinds)), ", "), len(m.LatencyThresholds) > 0)
+				p.omit(m.Name, "the simulated measurements are "+strings.Join(slices.Sorted(maps.Keys(measurementKinds)), ", "), m.checks()...)
 			}
 		}
 		if j.Type == kubevirtJob {
-			p.omit("job "+j.Name, "it is not run, because KubeVirt is not simulated", true)
+			p.omit("job "+j.Name, "it is not run, because KubeVirt is not simulated", "kubevirt")
 		}
 		for _, h := range j.Hooks {
-			p.omit("hook "+h.When+" of job "+j.Name, "commands are not run", true)
+			p.omit("hook "+h.When+" of job "+j.Name, "commands are not run", "hooks")
 		}
 		if j.Incremental != nil && j.Incremental.HealthCheckScript != "" {
-			p.omit("healthCheckScript of job "+j.Name, "commands are not run", true)
+			p.omit("healthCheckScript of job "+j.Name, "commands are not run", "healthCheckScript")
 		}
 	}
 }
 
-// omit lists something as not measured. decides says that it could have failed the benchmark.
-func (p *plan) omit(name, why string, decides bool) {
-	if decides && !slices.Contains(p.unchecked, name) {
-		p.unchecked = append(p.unchecked, name)
+// checks returns the check that is missing if a measurement is not made.
+func (m *measurementConfig) checks() []benchmark.Check {
+	if len(m.LatencyThresholds) == 0 {
+		return nil
 	}
+	return []benchmark.Check{benchmark.Check(m.Name)}
+}
+
+// omit lists something as not measured, with the checks by which it could have failed the benchmark.
+func (p *plan) omit(name, why string, checks ...benchmark.Check) {
+	p.unchecked = append(p.unchecked, checks...)
 	if !slices.Contains(p.omitted, name) {
 		p.omitted, p.notes = append(p.omitted, name), append(p.notes, benchmark.NotMeasured(name, why))
 	}

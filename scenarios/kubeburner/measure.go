@@ -101,7 +101,7 @@ func (d *driver) startMeasuring(t *sim.Task, j *job, title string, meta metadata
 				ms.all = append(ms.all, m)
 			}
 		default:
-			d.omit(c.Name+" of job "+title, fmt.Sprintf("kube-burner skips it in jobs of type %s", j.Type), false)
+			d.omit(c.Name+" of job "+title, fmt.Sprintf("kube-burner skips it in jobs of type %s", j.Type))
 		}
 	}
 	d.measuring = ms
@@ -140,14 +140,14 @@ func (m *measurement) finish(t *sim.Task) {
 		d.remark(codeLeftOut, subject, "%s covers %d %s and leaves out %d that it did not see finish, as kube-burner does", subject, len(m.documents), m.kind.objects, unfinished)
 	}
 	if len(m.documents) == 0 {
-		d.omit(subject, fmt.Sprintf("it saw %d new %s, and none of them finish", unfinished, m.kind.objects), false)
+		d.omit(subject, fmt.Sprintf("it saw %d new %s, and none of them finish", unfinished, m.kind.objects))
 	}
 	var all []any
 	for _, condition := range slices.Backward(m.kind.conditions) { // The last condition matters most.
 		limits := slices.DeleteFunc(slices.Clone(m.LatencyThresholds), func(l threshold) bool { return quantileOf(l) != condition })
 		if len(m.latencies[condition]) == 0 {
 			if len(limits) > 0 && len(m.documents) > 0 {
-				d.omit(condition+" in "+subject, "it has a threshold, but no value", true)
+				d.omit(condition+" in "+subject, "it has a threshold, but no value", m.checks()...)
 			} else if len(limits) > 0 && unfinished > 0 {
 				d.fail("the threshold for %s cannot be checked: %s saw none of %d %s finish", condition, m.Name, unfinished, m.kind.objects)
 			} else if len(limits) > 0 && m.job.failed > 0 {

@@ -92,4 +92,6 @@ jobs:
 	want(t, "in the report", fmt.Sprint(subjects), listed)
 	want(t, "in the summary", fmt.Sprint(o.documents("jobSummary")[0]["notMeasured"]), listed)
 	want(t, "passed", o.passed(), false)
+	want(t, "verdict", o.Verdict(), reports.NotSeen)
+	want(t, "checks", o.Findings()[0].Reason, "alerts,hooks,kubevirt")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 )
 
@@ -33,8 +34,9 @@ type plan struct {
 	table  *api.Table
 	totals limits.Totals
 	notes  []reports.Note
-	// omitted names what is not measured or run, and unchecked those of them that could have failed the benchmark.
-	omitted, unchecked []string
+	// omitted names what is not measured or run, and unchecked has the checks that are missing for that reason.
+	omitted   []string
+	unchecked []benchmark.Check
 }
 
 // object is one document of a template in a job of type create, or an entry of objects in another job.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
@@ -122,8 +121,8 @@ func (d *driver) problems() []error {
 	case !d.finished:
 		all = append(all, errors.New("the run ended before the benchmark"))
 	}
-	if len(d.unchecked) > 0 {
-		all = append(all, fmt.Errorf("not checked: %s", strings.Join(d.unchecked, ", ")))
+	if err := d.run.Undecided(); err != nil {
+		all = append(all, err)
 	}
 	return all
 }

@@ -45,8 +45,9 @@ func (a *app) perfCommand() *cobra.Command {
 ClusterLoader2 and kube-burner: CONFIG is a test or a suite of ClusterLoader2, a configuration of kube-burner, or a folder with a
 config.yaml. Each test runs on a cluster of its own, with the checks, reports and baselines of any scenario. The cluster is like those
 of SIG Scalability's jobs unless --cluster names another. Measurements of what is simulated are compared with their thresholds, and
---report-dir writes them in the tool's own formats. All others are listed as not measured. ClusterLoader2's templates get the
-variables of --testoverrides and those of the environment that begin with CL2_.
+--report-dir writes them in the tool's own formats. All others are listed as not measured. If one of those could fail the tool, such as
+an alert or a command, the run is not decided, unless --accept-unchecked names it. ClusterLoader2's templates get the variables of
+--testoverrides and those of the environment that begin with CL2_.
 
 scheduler_perf: CONFIG is a performance-config.yaml (test/integration/scheduler_perf of kubernetes/kubernetes), or its folder.
 Workloads run one after the other, each on a control plane of its own with nodes that have no kubelets, as upstream's.
@@ -58,7 +59,7 @@ own machines: they are compared with the host's figure as information, and fail 
 Everything is read and checked before anything runs. Workloads that need a Go hook, as those of dynamic resource allocation, are refused by
 name; --skip-refused leaves them out.
 
-Exit status: 0 everything ran and held; 1 something did not; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
+Exit status: 0 everything ran and held; 1 something did not, or was not checked; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube perf clusterloader2/testing/load/config.yaml --nodes 100 --report-dir results
   fauxkube perf clusterloader2/testing/density --testoverrides mine.yaml --baseline main.json
   fauxkube perf misc/performance-config.yaml --label short

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -23,9 +25,43 @@ const defaultKubeProxies = 100
 const (
 	codePerfCluster reports.Code = "perf-cluster"
 	codeKubeProxies reports.Code = "kube-proxies-left-out"
+	codeStages      reports.Code = "stages-left-out"
 )
 
-func (f *toolFlags) limitKubeProxies(t *cluster.Topology) { t.MaxKubeProxies = int(f.kubeProxies) }
+// changeTopology applies the flags for which scenarios have no field.
+func (f *toolFlags) changeTopology(t *cluster.Topology) {
+	if t.MaxKubeProxies = int(f.kubeProxies); f.keptStages != nil {
+		t.NodePools = slices.Clone(t.NodePools)
+		t.NodePools[0].Stages = f.keptStages // With --stages, there is one pool.
+	}
+}
+
+// leaveOutStages sets keptStages.
+func (f *toolFlags) leaveOutStages(s *scenarios.Scenario) error {
+	if len(f.skipStages) == 0 {
+		return nil
+	}
+	if f.stages == "" {
+		return errors.New("--skip-stages goes with --stages")
+	}
+	data, err := format.ReadFile(f.stages)
+	if err != nil {
+		return err
+	}
+	set, err := stages.Load(data)
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.stages, err)
+	}
+	for _, name := range f.skipStages {
+		if !slices.ContainsFunc(slices.Concat(set.Pods, set.Nodes), func(c *stages.Compiled) bool { return c.Name == name }) {
+			return fmt.Errorf("--skip-stages: %s has no Stage called %q", f.stages, name)
+		}
+	}
+	skipped := func(c *stages.Compiled) bool { return slices.Contains(f.skipStages, c.Name) }
+	f.keptStages = &stages.Set{Pods: slices.DeleteFunc(set.Pods, skipped), Nodes: slices.DeleteFunc(set.Nodes, skipped)}
+	s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeStages, Message: "Stages that were left out: " + strings.Join(f.skipStages, ", ")})
+	return nil
+}
 
 func (f *toolFlags) noteKubeProxies(s *scenarios.Scenario, nodes int) {
 	if nodes > int(f.kubeProxies) && f.stages == "" {

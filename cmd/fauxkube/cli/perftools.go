@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -43,6 +44,9 @@ type toolFlags struct {
 	stages, reportDir, baseline string
 	threshold                   share
 	kubeProxies                 count
+	skipStages, acceptUnchecked []string
+	// keptStages are those of --stages without those of --skip-stages. It is nil without that flag.
+	keptStages *stages.Set
 
 	tools []perfTool
 	// owners has the name of the tool for each flag that goes with only one, and anyTool for those that go with all but scheduler_perf.
@@ -76,11 +80,13 @@ func (f *toolFlags) addTools(c *cobra.Command, tools []perfTool) {
 	f.own(flags, anyTool, func() {
 		flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes (default %d)", defaultPerfNodes))
 		flags.StringVar(&f.stages, "stages", "", "`FILE` with KWOK Stages that simulate the nodes in place of kubelets")
+		flags.StringSliceVar(&f.skipStages, "skip-stages", nil, "`NAMES` of Stages in that file to leave out, e.g. pod-complete")
 		f.kubeProxies = defaultKubeProxies
 		flags.Var(&f.kubeProxies, "kube-proxies", "`NUMBER` of nodes that run kube-proxy; each needs memory for all Services")
 		f.addSettings(flags)
 		flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them")
 		flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web")
+		flags.StringSliceVar(&f.acceptUnchecked, "accept-unchecked", nil, "`CHECKS` of the tool that are not simulated and that the run may hold without, e.g. alerts,hooks; or all")
 		flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 1-5")
 		flags.StringVar(&f.reportDir, "report-dir", "", "write the results into `FOLDER`, in the tool's own formats")
 		flags.StringVar(&f.baseline, "baseline", "", "`FILE` with the reports of earlier runs, to compare these with")
@@ -198,7 +204,7 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 				folder = filepath.Join(folder, "seed-"+uintText(seed))
 			}
 			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
-			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.limitKubeProxies}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.changeTopology}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
 					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles()))
@@ -220,6 +226,9 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 		return nil, err
 	}
 	f.noteKubeProxies(cluster, nodes)
+	if err := f.leaveOutStages(cluster); err != nil {
+		return nil, err
+	}
 	for _, path := range configs {
 		all, err := tool.load(path, nodes)
 		if err != nil {
@@ -227,6 +236,12 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 		}
 		for _, b := range all {
 			b.Inputs = sim.Mix(b.Inputs, uint64(min(int(f.kubeProxies), nodes))) // The scenario has no field for it.
+			for _, name := range f.skipStages {
+				b.Inputs = sim.Mix(b.Inputs, sim.HashString(name))
+			}
+			for _, name := range f.acceptUnchecked {
+				b.Accepted = append(b.Accepted, benchmark.Check(name))
+			}
 			s := scenarios.UseBenchmark(cluster, b)
 			if err := scenarios.Check(s); err != nil {
 				return nil, err
@@ -240,7 +255,7 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 // toolWords returns the flags on which a run depends.
 func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
 	a.command.Flags().Visit(func(flag *pflag.Flag) {
-		if f.owners[flag.Name] != tool.name() && !slices.Contains([]string{"nodes", "stages", "kube-proxies"}, flag.Name) {
+		if f.owners[flag.Name] != tool.name() && !slices.Contains([]string{"nodes", "stages", "skip-stages", "kube-proxies", "accept-unchecked"}, flag.Name) {
 			return
 		}
 		given := []string{flag.Value.String()}
