@@ -202,7 +202,10 @@ type schedulingMetrics struct {
 	points           map[string]buckets
 }
 
-var extensionPoints = []string{"PreFilter", "Filter", "PostFilter", "PreScore", "Score", "PreBind", "Bind", "PostBind", "Reserve", "Unreserve", "Permit"}
+// extensionPoints are those of ClusterLoader2's that the simulated scheduler times, and untimedPoints are the others.
+var extensionPoints = []string{"PreFilter", "Filter", "PostFilter", "PreScore", "Score"}
+
+const untimedPoints = "the scheduler has no histograms for Reserve, Unreserve, Permit, PreBind, Bind and PostBind"
 
 func (m *schedulingMetrics) execute(_ *sim.Task, d *driver, c *call) error {
 	now := schedulingMetrics{
@@ -225,6 +228,8 @@ func (m *schedulingMetrics) execute(_ *sim.Task, d *driver, c *call) error {
 	for _, point := range extensionPoints {
 		result.Points[point] = now.points[point].since(m.points[point]).latency()
 	}
+	d.run.Note(benchmark.NotMeasured("SchedulingMetrics of binding", untimedPoints))
+	d.results.skipped = append(d.results.skipped, testCase{name: c.identifier + " of binding", skipped: notMeasured(untimedPoints).Error()})
 	if c.method == "PrometheusSchedulingMetrics" {
 		d.summary(c.identifier+"_"+c.method, result)
 	} else {

@@ -189,6 +189,9 @@ func TestMeasurementsOfAHealthyCluster(t *testing.T) {
 	if text := o.file("APIResponsivenessPrometheus_t_"); !strings.Contains(text, `"Count": "10",`+"\n"+`        "Resource": "pods",`) {
 		t.Errorf("the ten pods are not counted:\n%s", text)
 	}
+	if text := o.file("SchedulingMetrics_"); !strings.Contains(text, `"Filter"`) || strings.Contains(text, `"Bind"`) || len(o.NotMeasured()) != 2 {
+		t.Errorf("want Filter, and notes for Bind and single hosts; got %v and\n%s", o.NotMeasured(), text)
+	}
 	if again := run(t, config, "service.yaml", service); again.Digest != o.Digest || again.file("PodStartupLatency_") != o.file("PodStartupLatency_") {
 		t.Error("two runs differ")
 	}
