@@ -87,18 +87,25 @@ func (m *controlledPods) execute(t *sim.Task, d *driver, c *call) error {
 	return m.gather(t, api.Deref(c.SyncTimeout, time.Minute))
 }
 
-const byController = "controller"
+// Indexes of pods. A check counts them there, and looks at them only when their number is right.
+const byController, readyByController, inactiveByController = "controller", "controller of ready", "controller of inactive"
 
 func (m *controlledPods) begin(t *sim.Task, d *driver, c call) error {
 	m.d, m.settings, m.resource = d, &c, d.kinds.ForKind(c.APIVersion, c.Kind)
 	m.checks, m.open, m.replicaSets = map[string]*check{}, d.newGroup(), map[types.UID][]types.UID{}
 	m.pods = d.shared.For(api.Pods, client.Options{})
-	m.pods.AddIndex(byController, func(o api.Object) []string {
-		if owner := api.ControllerOf(api.Meta(o)); owner != nil {
-			return []string{string(owner.UID)}
-		}
-		return nil
-	})
+	index := func(name string, has func(podState) bool) {
+		m.pods.AddIndex(name, func(o api.Object) []string {
+			pod := o.(*corev1.Pod)
+			if owner := api.ControllerOf(&pod.ObjectMeta); owner != nil && has(stateOf(pod)) {
+				return []string{string(owner.UID)}
+			}
+			return nil
+		})
+	}
+	index(byController, func(podState) bool { return true })
+	index(readyByController, func(s podState) bool { return s == podReady })
+	index(inactiveByController, func(s podState) bool { return s == podInactive })
 	switch m.resource {
 	case api.Deployments:
 		file := func(o api.Object) {
@@ -167,29 +174,44 @@ func (m *controlledPods) podsOf(c *check) (all []api.Object) {
 }
 
 func (m *controlledPods) satisfied(c *check) bool {
-	want, margin, have := m.desired(c), m.settings.CountErrorMargin, 0
-	for _, owner := range m.owners(c) {
-		have += m.pods.CountByIndex(byController, string(owner))
+	want, margin := m.desired(c), m.settings.CountErrorMargin
+	count := func(index string) (n int) {
+		for _, owner := range m.owners(c) {
+			n += m.pods.CountByIndex(index, string(owner))
+		}
+		return n
 	}
-	if have < want-margin {
+	updated, inactive := count(readyByController), count(inactiveByController)
+	if updated < want-margin || count(byController)-inactive > want {
 		return false
 	}
-	pods := m.podsOf(c)
-	counts := countPods(pods)
-	running := counts[podReady]
-	if running < want-margin || have-counts[podInactive] > want {
-		return false
-	}
-	updated := running
 	if api.Deref(m.settings.CheckIfPodsAreUpdated, true) {
-		template := api.PodSpecOf(c.workload)
-		for _, o := range pods {
-			if pod := o.(*corev1.Pod); stateOf(pod) == podReady && !equality.Semantic.DeepDerivative(template, &pod.Spec) {
-				updated--
-			}
+		for _, owner := range m.owners(c) {
+			updated -= m.countOutdated(owner, api.PodSpecOf(c.workload))
 		}
 	}
-	return updated == want || margin > 0 && updated >= want-margin && counts[podInactive] <= margin
+	return updated == want || margin > 0 && updated >= want-margin && inactive <= margin
+}
+
+// countOutdated counts the ready pods of an owner that differ from a template. The pods of a Deployment's ReplicaSet all come from one
+// template, so that one of them stands for all whose spec has never changed.
+func (m *controlledPods) countOutdated(owner types.UID, template *corev1.PodSpec) (n int) {
+	var known, originalsMatch bool
+	for _, o := range m.pods.ByIndex(readyByController, string(owner)) {
+		pod := o.(*corev1.Pod)
+		original := m.resource == api.Deployments && pod.Generation == 1
+		matches := originalsMatch
+		if !original || !known {
+			matches = equality.Semantic.DeepDerivative(template, &pod.Spec)
+		}
+		if original {
+			known, originalsMatch = true, matches
+		}
+		if !matches {
+			n++
+		}
+	}
+	return n
 }
 
 // desired returns how many pods a workload should have.

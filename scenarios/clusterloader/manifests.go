@@ -41,7 +41,42 @@ func (ts *templates) manifests(kinds *api.Table, o *object, global variables, na
 	if err != nil {
 		return nil, err
 	}
-	err = doc.each(func(kind metav1.TypeMeta, data []byte) error {
+	decoded, err := ts.decodeOnce(kinds, doc)
+	for _, m := range decoded {
+		m.object = m.object.DeepCopyObject().(api.Object)
+		meta := api.Meta(m.object)
+		if meta.Name = name; meta.Namespace == "" || !m.resource.Namespaced {
+			meta.Namespace = namespace
+		}
+		all = append(all, m)
+	}
+	return all, err
+}
+
+// Limits on the texts whose manifests are kept. A namespace of SIG Scalability's load test has about 1000 texts with 1 MiB in all.
+const (
+	maxDecodedText  = 32 << 10
+	maxDecodedBytes = 16 << 20
+)
+
+// decodeOnce keeps what it has decoded, because templates mostly give the same text in each namespace. Callers must not change the result.
+func (ts *templates) decodeOnce(kinds *api.Table, doc *document) (all []manifest, err error) {
+	if all, known := ts.decoded[string(doc.text)]; known {
+		return all, nil
+	}
+	all, err = doc.manifests(kinds)
+	custom := slices.ContainsFunc(all, func(m manifest) bool { return m.resource.Custom }) // Its definition may change.
+	if err == nil && !custom && len(doc.text) <= maxDecodedText {
+		if ts.decodedBytes += len(doc.text); ts.decoded == nil || ts.decodedBytes > maxDecodedBytes {
+			ts.decoded, ts.decodedBytes = map[string][]manifest{}, len(doc.text)
+		}
+		ts.decoded[string(doc.text)] = all
+	}
+	return all, err
+}
+
+func (d *document) manifests(kinds *api.Table) (all []manifest, err error) {
+	err = d.each(func(kind metav1.TypeMeta, data []byte) error {
 		m := manifest{resource: kinds.ForKind(kind.APIVersion, kind.Kind), json: data}
 		switch {
 		case m.resource == nil:
@@ -53,10 +88,6 @@ func (ts *templates) manifests(kinds *api.Table, o *object, global variables, na
 			return err
 		}
 		m.tagSleepers()
-		meta := api.Meta(m.object)
-		if meta.Name = name; meta.Namespace == "" || !m.resource.Namespaced {
-			meta.Namespace = namespace
-		}
 		all = append(all, m)
 		return nil
 	})

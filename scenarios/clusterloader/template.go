@@ -23,6 +23,9 @@ type templates struct {
 	random func(n int64) int64
 
 	parsed map[string]*parsedTemplate
+	// decoded has the manifests of small texts that object templates gave, and decodedBytes the size of these texts.
+	decoded      map[string][]manifest
+	decodedBytes int
 	// elements counts what the functions have produced for the file that is being rendered.
 	elements int
 }
