@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	text "text/template"
 	"text/template/parse"
@@ -87,7 +88,7 @@ func (b *Bounded) turn() (string, error) {
 	return "", nil
 }
 
-// checkSize returns a value that is assigned to a variable, where it could double with each turn of a loop.
+// checkSize returns a value that is given to a variable or a template, where it could double with each turn of a loop.
 func checkSize(v any) (any, error) {
 	if r := reflect.ValueOf(v); (r.Kind() == reflect.String || r.Kind() == reflect.Slice) && r.Len() > maxBytes {
 		return nil, fmt.Errorf("a value of length %d is %w", r.Len(), ErrTooLarge)
@@ -106,7 +107,11 @@ func insertChecks(list *parse.ListNode, counted bool) {
 	for _, n := range list.Nodes {
 		switch n := n.(type) {
 		case *parse.ActionNode:
-			if n.Pipe.IsAssign {
+			if len(n.Pipe.Decl) > 0 {
+				n.Pipe.Cmds = append(n.Pipe.Cmds, call(sizeFunction, n.Pos))
+			}
+		case *parse.TemplateNode:
+			if n.Pipe != nil {
 				n.Pipe.Cmds = append(n.Pipe.Cmds, call(sizeFunction, n.Pos))
 			}
 		case *parse.IfNode:
@@ -135,7 +140,26 @@ func (b *boundedBuffer) Write(p []byte) (int, error) {
 	return b.text.Write(p)
 }
 
-// limited returns those of sprig's functions whose result grows with a number. They panic, which is an error of the template.
+// contains reports whether a value is a dictionary or has it as a part. It also returns true once it has visited left values.
+func contains(value any, d map[string]any, left *int) bool {
+	if *left--; *left < 0 {
+		return true
+	}
+	switch v := value.(type) {
+	case []any:
+		return slices.ContainsFunc(v, func(part any) bool { return contains(part, d, left) })
+	case map[string]any:
+		for _, part := range v { //sim:unordered any order gives the same answer
+			if contains(part, d, left) {
+				return true
+			}
+		}
+		return reflect.ValueOf(v).Pointer() == reflect.ValueOf(d).Pointer()
+	}
+	return false
+}
+
+// limited returns those of sprig's functions whose result can be much larger than their arguments. They panic, which is an error of the template.
 func limited(sprig text.FuncMap) text.FuncMap {
 	check := func(size float64, most int) {
 		if size > float64(most) {
@@ -159,6 +183,17 @@ func limited(sprig text.FuncMap) text.FuncMap {
 		"repeat": func(n int, s string) string {
 			check(float64(n)*float64(len(s)), maxBytes)
 			return strings.Repeat(s, n)
+		},
+		"replace": func(old, replacement, s string) string {
+			check(float64(strings.Count(s, old))*float64(len(replacement)), maxBytes)
+			return strings.ReplaceAll(s, old, replacement)
+		},
+		"set": func(d map[string]any, key string, value any) map[string]any {
+			if left := maxTurns; contains(value, d, &left) {
+				panic(fmt.Errorf("a dictionary that contains itself, or more than %d values, is %w", maxTurns, ErrTooLarge))
+			}
+			d[key] = value
+			return d
 		},
 		"until": func(n int) []int {
 			count(0, n, 1)

@@ -25,6 +25,8 @@ func TestTemplatesThatWouldNotEndAreStopped(t *testing.T) {
 		`{{ until 1000000000 }}`, `{{ untilStep 0 -1000000000 -1 }}`, `{{ seq 1 1000000000 }}`, `{{ repeat 1000000000 "ab" }}`,
 		`{{ untilStep 9223372036854775806 9223372036854775807 5 }}`, `{{ nindent 1000000000 "a" }}`, `{{ range 1000000000 }}{{ end }}`,
 		`{{ $s := "a" }}{{ range 60 }}{{ $s = print $s $s }}{{ end }}`, `{{ range 100 }}{{ repeat 100000 "a" }}{{ end }}`,
+		`{{ define "d" }}{{ template "d" (cat . .) }}{{ end }}{{ template "d" "a" }}`, `{{ repeat 1000000 "a" | replace "a" (repeat 1000000 "b") }}`,
+		`{{ $d := dict }}{{ set $d "a" (list $d) }}`,
 		`{{ define "a" }}{{ if lt (len .) 60 }}{{ template "a" print . "x" }}{{ template "a" print . "x" }}{{ end }}{{ end }}{{ template "a" "" }}`,
 	} {
 		b, err := Parse(Sprig(Env{}), false, Source{"t", source})
