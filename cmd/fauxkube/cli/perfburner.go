@@ -3,16 +3,20 @@ package cli
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
 )
 
 // burnerTool runs kube-burner's configurations.
 type burnerTool struct {
+	app         *app
 	options     kubeburner.Options
 	environment []string
 }
@@ -41,6 +45,18 @@ func (b *burnerTool) load(path string, _ int) ([]*benchmark.Benchmark, error) {
 			return nil, fmt.Errorf("--env %s: want NAME=VALUE, or the name of a variable that is set", name)
 		}
 		options.Environment[name] = value
+	}
+	confined := scenarios.Remember(&scenarios.Scenario{File: path, Folders: b.app.folders}, map[string][]byte{}).Read
+	options.Read = func(file string) ([]byte, error) {
+		if file == path || file == options.UserData { // The user has named these, so they may be anywhere.
+			return format.ReadFile(file)
+		}
+		whole, err := filepath.Abs(file)
+		if err != nil {
+			return nil, err
+		}
+		data, err := confined(whole)
+		return format.Text(data), err
 	}
 	loaded, err := kubeburner.Load(path, options)
 	if err != nil {

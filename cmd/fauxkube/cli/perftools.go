@@ -35,7 +35,7 @@ type perfTool interface {
 
 // perfTools returns all tools. A file that none of them recognizes is scheduler_perf's.
 func (a *app) perfTools() []perfTool {
-	return []perfTool{&clusterLoader{app: a}, &burnerTool{}}
+	return []perfTool{&clusterLoader{app: a}, &burnerTool{app: a}}
 }
 
 // toolFlags are the flags of perf that go with every perfTool.
