@@ -12,7 +12,7 @@ import (
 // measurement's name.
 const CodeNotMeasured Code = "not-measured"
 
-// CodeNotChecked is the code of an undecided finding: a benchmark has checks that could fail it on a real cluster and that were not made.
+// CodeNotChecked is the code of an undecided finding: a benchmark has checks that could fail it and that were not made.
 // Its reason lists them, with commas. If the user accepts them, a note has this code.
 const CodeNotChecked Code = "not-checked"
 

@@ -48,10 +48,10 @@ func (r *Run) Undecided() error {
 func (r *Run) reportUnchecked(report *reports.Report) {
 	open, accepted := r.notChecked()
 	if list := strings.Join(open, ","); list != "" {
-		const name = "checks that are not simulated"
+		const name = "checks that were not made"
 		report.Measures = append(report.Measures, reports.Measure{
 			ID: name, Metric: name, Bound: "none", Verdict: reports.NotSeen,
-			Message: fmt.Sprintf("%v. On a real cluster, that could fail the benchmark; --accept-unchecked %s accepts that", r.Undecided(), list),
+			Message: fmt.Sprintf("%v. The benchmark's verdict depends on that; to go without, add --accept-unchecked %s", r.Undecided(), list),
 			Problem: &reports.Problem{Code: reports.CodeNotChecked, Reason: reports.Reason(list)},
 		})
 	}

@@ -27,6 +27,8 @@ func (a apiCall) String() string {
 	return fmt.Sprintf("%s %s (scope %s)", a.Verb, strings.TrimSuffix(a.Resource+"/"+a.Subresource, "/"), a.Scope)
 }
 
+func byName(a, b apiCall) int { return cmp.Compare(a.String(), b.String()) }
+
 // checkThresholds reads the parameter customThresholds, which is YAML in a string.
 func checkThresholds(l *loader, c *call) error {
 	var entries []struct {
@@ -96,6 +98,11 @@ func (m *apiResponsiveness) execute(_ *sim.Task, d *driver, c *call) error {
 	if len(results) == 0 {
 		return notMeasured("no request was answered in its time")
 	}
+	for _, a := range slices.SortedFunc(maps.Keys(c.thresholds), byName) {
+		if !slices.ContainsFunc(results, func(r callResult) bool { return r.apiCall == a }) {
+			d.run.Note(benchmark.NotMeasured(c.title()+" of "+a.String(), "it is in customThresholds, and no such request was made"))
+		}
+	}
 	return d.judgeCalls(c, results)
 }
 
@@ -112,7 +119,7 @@ func (m *apiResponsiveness) look(d *driver) {
 func (m *apiResponsiveness) results(d *driver, c *call) (all []callResult) {
 	m.look(d)
 	now := d.scrapeCalls()
-	for _, a := range slices.SortedFunc(maps.Keys(now), func(a, b apiCall) int { return cmp.Compare(a.String(), b.String()) }) {
+	for _, a := range slices.SortedFunc(maps.Keys(now), byName) {
 		b := now[a].since(m.first[a])
 		if b.count() == 0 {
 			continue

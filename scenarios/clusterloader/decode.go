@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 	sigsyaml "sigs.k8s.io/yaml"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -98,6 +99,9 @@ func (d *decoder) document(doc *document, into any) error {
 	var value any
 	if err := json.Unmarshal(data, &value); err != nil {
 		return doc.syntaxError(err)
+	}
+	if all, err := api.Documents(doc.text); err == nil && len(all) > 1 {
+		d.ignored = append(d.ignored, &format.Error{File: doc.file, What: "only the first YAML document is read, as by ClusterLoader2"})
 	}
 	return d.decode(place{in: doc}, value, reflect.ValueOf(into).Elem())
 }

@@ -141,6 +141,7 @@ func (m *podStartup) execute(t *sim.Task, d *driver, c *call) error {
 	}
 	switch _, n := wholeStartup.over(m.all); {
 	case len(m.all) == 0:
+		d.run.NotChecked(benchmark.Check(c.method)) // It always has a threshold.
 		return notMeasured("it has seen no pod")
 	case n == 0:
 		return fmt.Errorf("none of its %d pods has started", len(m.all))

@@ -265,11 +265,20 @@ func TestWhatIsNotMeasuredNeverPasses(t *testing.T) {
 		names = append(names, n.Subject)
 	}
 	slices.Sort(names)
-	if want := []string{"CPUProfile", "PodStartupLatency", "SchedulingThroughput"}; !slices.Equal(names, want) || len(o.Measures) > 0 {
+	if want := []string{"CPUProfile", "PodStartupLatency", "SchedulingThroughput"}; !slices.Equal(names, want) || len(o.Measures) != 1 || o.Verdict() != reports.NotSeen {
 		t.Errorf("got %v and the measures %v, want %v", names, o.Measures, want)
 	}
-	if got, want := o.junit(t), []string{"passed", "skipped", "passed", "passed", "skipped", "skipped"}; !slices.Equal(got, want) {
+	if got, want := o.junit(t), []string{"failed", "skipped", "passed", "passed", "skipped", "skipped"}; !slices.Equal(got, want) {
 		t.Errorf("junit.xml has %v, want %v", got, want)
+	}
+}
+
+func TestWhatSelectsNothingIsNamed(t *testing.T) {
+	const calls = "APIResponsivenessPrometheus"
+	o := run(t, sequence+measureStep(calls, "action: start")+measureStep("WaitForFinishedJobs", "action: start")+measureStep("WaitForFinishedJobs", "action: gather")+
+		measureStep(calls, `action: gather, customThresholds: "[{verb: PUT, resource: pdos, scope: resource, threshold: 1s}]"`)+"---\nname: second\n")
+	if len(o.NotMeasured()) != 2 || !slices.ContainsFunc(o.AllNotes(), func(n reports.Note) bool { return n.Code == codeIgnored }) {
+		t.Errorf("want notes on the Jobs, the threshold and the second document, got %v", o.AllNotes())
 	}
 }
 

@@ -151,15 +151,19 @@ func (m *finishedJobs) execute(t *sim.Task, d *driver, c *call) error {
 	if err != nil {
 		return err
 	}
+	selected := len(open)
 	open, timeout := slices.Clone(open), api.Deref(c.Timeout, 10*time.Minute)
 	allDone := func() bool {
 		open = slices.DeleteFunc(open, func(o api.Object) bool { return m.finished[api.KeyOf(o)] })
 		return len(open) == 0
 	}
-	if d.poll(t, time.Second, timeout, allDone) || allDone() {
-		return nil
+	switch {
+	case !d.poll(t, time.Second, timeout, allDone) && !allDone():
+		return fmt.Errorf("%d Jobs have not finished within %v, such as %s", len(open), timeout, api.KeyOf(open[0]))
+	case selected+len(m.finished) == 0:
+		return notMeasured("it has selected no Jobs")
 	}
-	return fmt.Errorf("%d Jobs have not finished within %v, such as %s", len(open), timeout, api.KeyOf(open[0]))
+	return nil
 }
 
 // genericObjects is WaitForGenericK8sObjects.

@@ -152,6 +152,8 @@ func (m *measurement) finish(t *sim.Task) {
 				d.fail("the threshold for %s cannot be checked: %s saw none of %d %s finish", condition, m.Name, unfinished, m.kind.objects)
 			} else if len(limits) > 0 && m.job.failed > 0 {
 				d.fail("the threshold for %s cannot be checked: %s saw no new %s, and %d requests failed", condition, m.Name, m.kind.objects, m.job.failed)
+			} else if len(limits) > 0 {
+				d.omit(subject, "it has a threshold, but no value", m.checks()...)
 			}
 			continue
 		}

@@ -65,6 +65,13 @@ jobs:
 	want(t, "passed without pulls", run(t, fmt.Sprintf(config, true)).held().passed(), true)
 }
 
+func TestAThresholdWithoutObjectsIsNotChecked(t *testing.T) {
+	o := run(t, `jobs: [{name: a, namespace: a, objects: [{objectTemplate: map}],
+  measurements: [{name: podLatency, thresholds: [{conditionType: Ready, metric: Max, threshold: 1h}]}]}]`)
+	want(t, "verdict", o.Verdict(), reports.NotSeen)
+	want(t, "passed", o.passed(), false)
+}
+
 func TestAggregatedJobsShareTheirResults(t *testing.T) {
 	o := run(t, `
 global: {measurements: [{name: podLatency}]}
