@@ -220,8 +220,6 @@ func TestWhatDoesNotHoldFails(t *testing.T) {
 		{"SchedulingThroughput", "labelSelector: group=test", "threshold: 10", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", "enableViolations: true, singleResourceThreshold: 1ms", "", outOfBounds},
 		{"APIResponsivenessPrometheus", "", `enableViolations: true, customThresholds: "[{verb: PUT, resource: leases, scope: resource, threshold: 1ms}]"`, "", outOfBounds},
-		{"APIResponsivenessPrometheus", "", `enableViolations: true, useSimpleLatencyQuery: true, ` + // The kubelet watches the pod's kube-root-ca.crt.
-			`customThresholds: "[{verb: WATCHLIST, resource: configmaps, scope: resource, threshold: 1ms}]"`, "", outOfBounds},
 		{"SLOMeasurement", "", "overrides: {SchedulingThroughputPrometheus: {enableViolations: true, threshold: 10}}", "", outOfBounds},
 		{wait, "apiVersion: apps/v1, kind: Deployment, operationTimeout: 1m", "", ", CPU: 99", stepFailed},
 	} {
@@ -233,6 +231,16 @@ func TestWhatDoesNotHoldFails(t *testing.T) {
 		if failedPods := o.file(wait); c.method == wait && !strings.Contains(failedPods, "PendingNotScheduled") {
 			t.Errorf("the file of failed pods is %q", failedPods)
 		}
+	}
+}
+
+func TestTheInitialEventsOfWatchesHaveThresholds(t *testing.T) {
+	const calls = "APIResponsivenessPrometheus"
+	o := run(t, sequence+measureStep(calls, "action: start")+measureStep("WaitForRunningPods", "desiredPodCount: 0, fieldSelector: metadata.name=none")+
+		measureStep(calls, "action: gather, enableViolations: true, useSimpleLatencyQuery: true, "+
+			`customThresholds: "[{verb: WATCHLIST, resource: pods, scope: resource, threshold: 1ms}]"`))
+	if !slices.Equal(o.codes(), []reports.Code{reports.CodeMeasureOutOfBounds}) {
+		t.Errorf("got %v and %v", o.Findings(), o.NotMeasured())
 	}
 }
 
