@@ -144,6 +144,9 @@ func (l *loader) checkObject(o *object, namespaces []string, replicas int) (err 
 // pauseImage describes registry.k8s.io/pause, which has about 300 KiB, runs until it is stopped, even in a Job, and then exits at once.
 var pauseImage = format.Image{Size: 300 << 10, RunFor: -1, Termination: format.Duration(time.Millisecond)}
 
+// sleepBytes is an estimate for perf-tests' image sleep, which is a small Go program on distroless/static (util-images/sleep).
+const sleepBytes = 3 << 20
+
 // describeImages finds the images that nodes must have and how long sleeping containers run, and notes the programs that would put load on the cluster.
 func (l *loader) describeImages(o api.Object) {
 	spec := api.PodSpecOf(o)
@@ -156,7 +159,7 @@ func (l *loader) describeImages(o api.Object) {
 			l.note(reports.Note{Kind: reports.Assumed, Code: codePreloaded, Subject: c.Image, Message: "every node is assumed to have the image " + c.Image + ", which is never pulled"})
 		}
 		if d, sleeps := sleepOf(&c); sleeps {
-			l.images[c.Image] = format.Image{RunFor: format.Duration(max(d, time.Nanosecond))}
+			l.images[c.Image] = format.Image{Size: sleepBytes, RunFor: format.Duration(max(d, time.Nanosecond)), Termination: pauseImage.Termination}
 		} else if strings.Contains(c.Image, "perf-tests") {
 			l.note(benchmark.NotMeasured("load of "+c.Image, "the program is not simulated, so all measurements lack the requests that it would send"))
 			l.notChecked(checkPrograms)

@@ -219,13 +219,14 @@ func (l *loader) addCall(at place, m *measurementCall, identifier string, given 
 		return err
 	}
 	begins := c.Action == "start" || c.Action == "reset"
+	pauses := c.Action == "pause" || c.Action == "unpause" // They do nothing to a measurement that is not running.
 	switch actions := strings.Fields(how.actions); {
 	case len(actions) > 0 && !slices.Contains(actions, c.Action):
 		return at.field("action").errorf("%q: want one of %s", c.Action, strings.Join(actions, ", "))
-	case len(actions) > 0 && !begins && !how.unordered && !l.started[c.instanceKey]:
+	case len(actions) > 0 && !begins && !pauses && !how.unordered && !l.started[c.instanceKey]:
 		return at.field("action").errorf("%s: no earlier step starts %s", c.Action, c.title())
 	}
-	l.started[c.instanceKey] = true
+	l.started[c.instanceKey] = l.started[c.instanceKey] || !pauses
 	l.noteMisplacedThresholds(at, c, &how, given)
 	for name := range strings.FieldsSeq(how.reads) {
 		if name, required := strings.CutSuffix(name, "!"); required && given[name] == nil && (begins || how.actions == "") {

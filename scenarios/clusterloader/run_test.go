@@ -314,7 +314,8 @@ func TestChecksThatAreNotSimulatedAreKnown(t *testing.T) {
 }
 
 func TestACheckThatIsNotSimulatedLeavesTheRunUndecided(t *testing.T) {
-	o := run(t, sequence+measureStep("TestMetrics", "action: start")+measureStep("TestMetrics", "action: pauseSystemPodMetrics")+measureStep("RestartApiserver", ""))
+	o := run(t, sequence+measureStep("TestMetrics", "action: start")+measureStep("TestMetrics", "action: pauseSystemPodMetrics")+
+		measureStep("APIAvailability", "action: pause")+measureStep("RestartApiserver", ""))
 	if o.Verdict() != reports.NotSeen || !slices.Equal(o.codes(), []reports.Code{reports.CodeNotChecked}) || o.junit(t)[0] != "failed" {
 		t.Errorf("got %v and %v", o.Findings(), o.junit(t))
 	}
