@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -29,6 +30,17 @@ func (b *burnerTool) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&b.options.AllowMissing, "allow-missing", false, "kube-burner: let the configuration use variables that are not set")
 	flags.StringArrayVar(&b.options.Overrides, "override", nil, "kube-burner: replace a `FIELD=VALUE` of the configuration, e.g. jobs.0.qps=50")
 	flags.DurationVar(&b.options.Timeout, "timeout", kubeburner.DefaultTimeout, "kube-burner: fail after this `DURATION` of simulated time")
+}
+
+// credential matches an override of where and as whom kube-burner connects to a server, which has no effect here.
+var credential = regexp.MustCompile(`^metricsEndpoints\.[^=]*\b(token|username|password|endpoint|esServers)\b[^=]*=`)
+
+// withoutSecrets returns the value of a flag as reports may repeat it. Variables often hold passwords, so only their names are shown.
+func withoutSecrets(flag, value string) (_ string, shown bool) {
+	if flag == "env" {
+		value, _, _ = strings.Cut(value, "=")
+	}
+	return value, flag != "override" || !credential.MatchString(value)
 }
 
 func (*burnerTool) recognizes(text []byte) bool { return kubeburner.Recognizes(text) }

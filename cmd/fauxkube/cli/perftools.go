@@ -263,7 +263,9 @@ func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
 			given = several.GetSlice()
 		}
 		for _, value := range given {
-			words = append(words, "--"+flag.Name+"="+value)
+			if value, shown := withoutSecrets(flag.Name, value); shown {
+				words = append(words, "--"+flag.Name+"="+value)
+			}
 		}
 	})
 	return slices.Concat(words, a.folderFlags(), f.changes.words())
