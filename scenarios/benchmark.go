@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
@@ -42,12 +43,13 @@ func CountNodes(s *Scenario) (n int, err error) {
 	return n, nil
 }
 
-// BenchmarkFiles returns the results of a run of UseBenchmark's scenario in the formats of the benchmark's tool.
-func (e *Execution) BenchmarkFiles() []benchmark.File {
+// BenchmarkFiles returns the results of a run of UseBenchmark's scenario in the formats of the benchmark's tool. report is that of
+// the run.
+func (e *Execution) BenchmarkFiles(report *reports.Report) []benchmark.File {
 	if e.driver == nil {
 		return nil
 	}
-	return e.driver.Files()
+	return e.driver.Files(report.Findings())
 }
 
 // benchmarkStep is a step of a benchmark. Files cannot name this kind.

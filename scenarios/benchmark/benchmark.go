@@ -50,7 +50,8 @@ type Driver interface {
 	// Step carries out Benchmark.Steps[i]. An error fails the step and the run. Later steps still run, unless the error wraps ErrFatal.
 	Step(t *sim.Task, i int) (output string, err error)
 	// Files returns the results in the tool's own formats. It is called after the run, even if not all steps have ended.
-	Files() []File
+	// If the run has findings, they must not say that the benchmark has passed.
+	Files(findings []reports.Finding) []File
 }
 
 // ErrFatal marks the error of a step after which the benchmark cannot continue.

@@ -36,22 +36,13 @@ func (r *Run) notChecked() (open, accepted []string) {
 	return open, accepted
 }
 
-// Undecided returns an error if a check was not made and the user has not accepted that. The tool's own files must then not say that the
-// benchmark has passed.
-func (r *Run) Undecided() error {
-	if open, _ := r.notChecked(); len(open) > 0 {
-		return fmt.Errorf("not checked: %s", strings.Join(open, ", "))
-	}
-	return nil
-}
-
 func (r *Run) reportUnchecked(report *reports.Report) {
 	open, accepted := r.notChecked()
 	if list := strings.Join(open, ","); list != "" {
 		const name = "checks that were not made"
 		report.Measures = append(report.Measures, reports.Measure{
 			ID: name, Metric: name, Bound: "none", Verdict: reports.NotSeen,
-			Message: fmt.Sprintf("%v. The benchmark's verdict depends on that; to go without, add --accept-unchecked %s", r.Undecided(), list),
+			Message: fmt.Sprintf("not checked: %s. The benchmark's verdict depends on that; to go without, add --accept-unchecked %s", strings.Join(open, ", "), list),
 			Problem: &reports.Problem{Code: reports.CodeNotChecked, Reason: reports.Reason(list)},
 		})
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 )
@@ -127,18 +128,20 @@ type junitResult struct {
 }
 
 // Files implements benchmark.Driver.
-func (d *driver) Files() []benchmark.File {
+func (d *driver) Files(findings []reports.Finding) []benchmark.File {
 	name := cmp.Or(d.Identifier, d.Name)
 	overall := testCase{name: fmt.Sprintf("%s overall (%s)", name, d.ConfigPath), took: d.now() - d.results.began}
 	if d.results.steps < len(d.Steps) {
 		overall.failures = []string{fmt.Sprintf("the run ended after %d of %d steps", d.results.steps, len(d.Steps))}
 	}
-	if err := d.run.Undecided(); err != nil {
-		overall.failures = append(overall.failures, err.Error())
-	}
 	cases := slices.Concat(d.results.cases, d.results.skipped)
 	for i := range cases {
 		cases[i].name, overall.failures = name+": "+cases[i].name, append(overall.failures, cases[i].failures...)
+	}
+	if len(overall.failures) == 0 {
+		for _, f := range findings {
+			overall.failures = append(overall.failures, f.String())
+		}
 	}
 	suite := junitSuite{Name: "ClusterLoaderV2", Tests: len(cases) + 1, Time: overall.took.Seconds()}
 	for _, c := range append([]testCase{overall}, cases...) {

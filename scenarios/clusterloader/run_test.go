@@ -47,7 +47,7 @@ func run(t *testing.T, config string, more ...string) *outcome {
 	if o.Report, err = e.Finish(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	o.files = e.BenchmarkFiles()
+	o.files = e.BenchmarkFiles(o.Report)
 	return o
 }
 
@@ -215,6 +215,7 @@ func TestWhatDoesNotHoldFails(t *testing.T) {
 		want                        reports.Code
 	}{
 		{"PodStartupLatency", "threshold: 100ms", "", "", outOfBounds},
+		{"PodStartupLatency", "perc90Threshold: 100ms", "", "", outOfBounds},
 		{"PodStartupLatency", "namespace: '', labelSelector: group=test", "", ", CPU: 99", stepFailed},
 		{"NetworkProgrammingLatency", "threshold: 30s", "", "", stepFailed},
 		{"SchedulingThroughput", "labelSelector: group=test", "threshold: 10", "", outOfBounds},
@@ -255,6 +256,27 @@ func TestTheWaitLastsUntilPodsAreReplacedAndGone(t *testing.T) {
 		phaseStep(0, deployments(""))+gather+pods(0))
 	if !o.Held() {
 		t.Error(o.Findings())
+	}
+}
+
+func TestPodsOfAnOldTemplateDoNotEndTheWait(t *testing.T) {
+	const wait = "WaitForControlledPodsRunning"
+	const paused = "apiVersion: apps/v1\nkind: Deployment\nspec:\n  paused: {{.Paused}}\n  replicas: 2\n  selector: {matchLabels: {a: b}}\n" +
+		"  template:\n    metadata: {labels: {a: b}}\n    spec:\n      containers:\n      - name: a\n        image: app-{{.Paused}}-1\n"
+	step := func(value string) string {
+		return phaseStep(1, "{basename: web, objectTemplatePath: paused.yaml, templateFillMap: {Paused: "+value+"}}") + measureStep(wait, "action: gather")
+	}
+	o := run(t, sequence+measureStep(wait, "action: start, apiVersion: apps/v1, kind: Deployment, operationTimeout: 30s")+step("false")+step("true"), "paused.yaml", paused)
+	if want := []string{"failed", "passed", "passed", "passed", "passed", "failed"}; !slices.Equal(o.junit(t), want) {
+		t.Errorf("got %v with %v, want %v", o.junit(t), o.Findings(), want)
+	}
+}
+
+func TestFindingsOutsideOfTheStepsFailJUnit(t *testing.T) {
+	o := run(t, "namespace: {deleteNamespaceTimeout: 10s}\n"+sequence+phaseStep(1, "{basename: c, objectTemplatePath: kept.yaml}"),
+		"kept.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {finalizers: [example.com/kept]}\n")
+	if !slices.Equal(o.junit(t), []string{"failed", "passed"}) {
+		t.Errorf("got %v with %v", o.junit(t), o.Findings())
 	}
 }
 

@@ -133,7 +133,7 @@ func runLoaded(t *testing.T, b *benchmark.Benchmark, nodes int, seed uint64) *ou
 	if o.Report, err = e.Finish(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	o.files = e.BenchmarkFiles()
+	o.files = e.BenchmarkFiles(o.Report)
 	return o
 }
 

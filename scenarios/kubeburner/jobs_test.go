@@ -109,7 +109,8 @@ jobs:
 
 func TestTemplatesCanComputeKindsThatTheyDefine(t *testing.T) {
 	o := run(t, `{jobs: [{name: a, namespace: n, jobIterations: 2, gc: true, objects: [{objectTemplate: definition}, {objectTemplate: thing}]}]}`)
-	want(t, "passed", o.passed(), true)
+	want(t, "passed although nothing handles the objects", o.passed(), false)
+	want(t, "the first finding", o.Findings()[0].Code, reports.CodeInactive)
 	want(t, "things", keys(slices.DeleteFunc(o.writes, func(w write) bool { return !w.Resource.Custom || w.Old != nil })), "n-0/t n-1/t")
 }
 

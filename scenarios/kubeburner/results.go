@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 )
 
@@ -113,7 +114,7 @@ func (r *results) index(name string, documents []any) {
 }
 
 // problems returns why the benchmark has not passed. As for kube-burner, they are the same for all jobs.
-func (d *driver) problems() []error {
+func (d *driver) problems(findings []reports.Finding) []error {
 	all := slices.Concat(d.failures, d.results.exceeded)
 	switch {
 	case d.fatal != nil:
@@ -121,21 +122,23 @@ func (d *driver) problems() []error {
 	case !d.finished:
 		all = append(all, errors.New("the run ended before the benchmark"))
 	}
-	if err := d.run.Undecided(); err != nil {
-		all = append(all, err)
+	if len(all) == 0 { // Otherwise the findings would repeat them.
+		for _, f := range findings {
+			all = append(all, errors.New(f.String()))
+		}
 	}
 	return all
 }
 
 // Files implements benchmark.Driver.
-func (d *driver) Files() (files []benchmark.File) {
+func (d *driver) Files(findings []reports.Finding) (files []benchmark.File) {
 	all := map[string][]any{}
 	maps.Copy(all, d.results.documents)
 	for _, s := range d.results.summaries {
 		if s.End.IsZero() {
 			s.End = d.run.Now()
 		}
-		problems := d.problems()
+		problems := d.problems(findings)
 		s.UUID, s.Elapsed, s.NotMeasured = d.uuid, s.End.Sub(s.Start).Round(time.Second).Seconds(), d.omitted
 		s.Version, s.Nodes, s.Simulator = d.metadata.Version, d.metadata.Nodes, d.metadata.Simulator
 		if s.Passed, s.Errors = len(problems) == 0, summarize(problems); !s.Config.SkipIndexing {

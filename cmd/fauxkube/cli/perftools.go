@@ -155,6 +155,7 @@ func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, con
 	}
 	if err != nil {
 		runs := nothingRan(configs, err)
+		runs[0].Repeat = layout.Command(slices.Concat([]string{"fauxkube", "perf"}, configs, a.toolWords(&f.toolFlags, tool))...) // Without secrets.
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	warnings := a.seedWarning(f.seeds)
@@ -207,7 +208,7 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.changeTopology}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
-					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles()))
+					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles(report)))
 				}
 				return report, err
 			}})
