@@ -95,12 +95,16 @@ func (m *apiResponsiveness) execute(_ *sim.Task, d *driver, c *call) error {
 		}))
 	}
 	d.summary(cmp.Or(c.SummaryName, c.method), data)
+	results = slices.DeleteFunc(results, func(r callResult) bool { return r.Perc99 == 0 }) // The query's time has none of these requests.
 	if len(results) == 0 {
+		if api.Deref(c.EnableViolations, false) {
+			d.run.NotChecked(benchmark.Check(c.method))
+		}
 		return notMeasured("no request was answered in its time")
 	}
 	for _, a := range slices.SortedFunc(maps.Keys(c.thresholds), byName) {
 		if !slices.ContainsFunc(results, func(r callResult) bool { return r.apiCall == a }) {
-			d.run.Note(benchmark.NotMeasured(c.title()+" of "+a.String(), "it is in customThresholds, and no such request was made"))
+			d.run.Note(benchmark.NotMeasured(c.title()+" of "+a.String(), "it is in customThresholds, and the query has no such request"))
 		}
 	}
 	return d.judgeCalls(c, results)

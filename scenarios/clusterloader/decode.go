@@ -103,6 +103,9 @@ func (d *decoder) document(doc *document, into any) error {
 	if all, err := api.Documents(doc.text); err == nil && len(all) > 1 {
 		d.ignored = append(d.ignored, &format.Error{File: doc.file, What: "only the first YAML document is read, as by ClusterLoader2"})
 	}
+	if _, err := sigsyaml.YAMLToJSONStrict(doc.text); err != nil {
+		d.ignored = append(d.ignored, &format.Error{File: doc.file, What: "a key is given twice, and only its last value is read, as by ClusterLoader2"})
+	}
 	return d.decode(place{in: doc}, value, reflect.ValueOf(into).Elem())
 }
 

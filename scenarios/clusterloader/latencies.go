@@ -101,6 +101,8 @@ type podStartup struct {
 	timelines
 	stateless, stateful []*timeline
 	settings            *call
+	// early counts the pods that ran before the measurement saw them. Their latency is 0, as upstream.
+	early int
 }
 
 var (
@@ -139,12 +141,17 @@ func (m *podStartup) execute(t *sim.Task, d *driver, c *call) error {
 			failure = errors.Join(failure, d.judgeLatency(c, class.label+"pod_startup_seconds", l, limits))
 		}
 	}
+	if m.early > 0 {
+		d.run.Note(benchmark.NotMeasured(c.title()+" of earlier pods", fmt.Sprintf("%d of its %d pods ran before it began, and count as 0 s", m.early, len(m.all))))
+	}
 	switch _, n := wholeStartup.over(m.all); {
 	case len(m.all) == 0:
 		d.run.NotChecked(benchmark.Check(c.method)) // It always has a threshold.
 		return notMeasured("it has seen no pod")
 	case n == 0:
 		return fmt.Errorf("none of its %d pods has started", len(m.all))
+	case n == m.early:
+		d.run.NotChecked(benchmark.Check(c.method))
 	case n < len(m.all):
 		d.run.Note(benchmark.NotMeasured(c.title()+" of some pods", fmt.Sprintf("%d of its %d pods have not started", len(m.all)-n, len(m.all))))
 	}
@@ -157,6 +164,9 @@ func (m *podStartup) see(pod *corev1.Pod, now time.Duration) {
 		m.stateful = append(m.stateful, l)
 	} else if isNew {
 		m.stateless = append(m.stateless, l)
+	}
+	if isNew && pod.Status.Phase == corev1.PodRunning {
+		m.early++
 	}
 	l.reach(created, now)
 	if pod.Spec.NodeName != "" {

@@ -312,6 +312,17 @@ func TestWhatSelectsNothingIsNamed(t *testing.T) {
 	}
 }
 
+func TestLatenciesWithoutSamplesDoNotHold(t *testing.T) {
+	const calls, startup = "APIResponsivenessPrometheus", "PodStartupLatency"
+	o := run(t, sequence+measureStep(calls, "action: start")+phaseStep(1, deployments("Replicas: 1"))+measureStep("Sleep", "duration: 3m")+
+		measureStep(startup, "action: start, labelSelector: group=test")+measureStep(startup, "action: gather")+
+		measureStep(calls, `action: gather, enableViolations: true, customThresholds: "[{verb: POST, resource: pods, scope: resource, threshold: 1ms}]"`))
+	judged := slices.ContainsFunc(o.Measures, func(m reports.Measure) bool { return strings.Contains(m.Metric, "POST pods") })
+	if o.Verdict() != reports.NotSeen || len(o.NotMeasured()) != 2 || judged {
+		t.Errorf("got %v, %v and %+v", o.Findings(), o.NotMeasured(), o.Measures)
+	}
+}
+
 func TestChecksThatAreNotSimulatedAreKnown(t *testing.T) {
 	const restarts = "systemPodMetricsEnabled: true, enableRestartCountCheck: true"
 	for _, c := range []struct{ method, params, want string }{
