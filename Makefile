@@ -118,7 +118,7 @@ accuracy:
 refit:
 	$(ACCURACY_TEST) -run '^TestRefit$$' -rounds 3
 
-# Adds measurements of the programs that `make real-plane` installs. It needs an idle machine for seven minutes. On another machine than
+# Adds measurements of the programs that `make real-plane` installs. It needs an idle machine for ten minutes. On another machine than
 # before, delete the old measurements first.
 measure:
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane \

@@ -127,7 +127,7 @@ var Fitting = []Cluster{
 	}},
 }
 
-// Validation are the clusters by which the cost table is judged. The list was fixed before anything was measured.
+// Validation are the clusters by which the cost table is judged. Each load was fixed before it was measured.
 var Validation = []Cluster{
 	{Name: "1000 nodes, 3000 pods", Nodes: 1000, QPS: unlimited, Residents: []Load{{Kind: Plain, Count: 3000}}, Loads: []Load{
 		{Name: "plain, 100/s", Kind: Plain, Count: 500, PerSecond: 100},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -122,11 +123,42 @@ func Judge(w io.Writer, cases []Case) (missed []string) {
 			f.name, 100*median(errors), worst, pairs-len(swapped), pairs)
 		all = append(all, errors...)
 	}
-	_, _ = fmt.Fprintf(w, "all %d figures: median error %.1f %%\n", len(all), 100*median(all))
+	_, _ = fmt.Fprintf(w, "simulation against all real runs: %s\n", summary(cases))
 	if !(median(all) < maxMedianError) {
 		missed = append(missed, fmt.Sprintf("the median error is %.1f %%", 100*median(all)))
 	}
 	return missed
+}
+
+// Repeats prints how each real run would do in the place of the simulation, against the other runs. A model cannot be expected to come
+// closer to a measurement than its repetition does.
+func Repeats(w io.Writer, cases []Case) {
+	runs := len(slices.MinFunc(cases, func(a, b Case) int { return len(a.Real) - len(b.Real) }).Real)
+	for run := 0; run < runs && runs > 1; run++ {
+		var others []Case
+		for _, c := range cases {
+			others = append(others, Case{Load: c.Load, Simulated: c.Real[run], Real: slices.Delete(slices.Clone(c.Real), run, run+1)})
+		}
+		_, _ = fmt.Fprintf(w, "real run %d against the other runs: %s\n", run+1, summary(others))
+	}
+}
+
+// summary says how far cases are from the three parts of the goal.
+func summary(cases []Case) string {
+	var errors []float64
+	far, pairs, swapped := 0, 0, 0
+	for _, f := range figures {
+		for _, c := range cases {
+			ratio := f.of(c.Simulated) / c.real(f.of)
+			if errors = append(errors, math.Abs(ratio-1)); !(max(ratio, 1/ratio) <= maxFactor) {
+				far++
+			}
+		}
+		n, wrong := rank(cases, f.of)
+		pairs, swapped = pairs+n, swapped+len(wrong)
+	}
+	return fmt.Sprintf("median error %.1f %%, %d of %d figures off by more than a factor of %d, %d of %d pairs in the wrong order",
+		100*median(errors), far, len(errors), maxFactor, swapped, pairs)
 }
 
 // rank returns the number of pairs of cases whose real figures are not a tie, and those of them that the simulation orders differently.

@@ -48,6 +48,7 @@ func TestAccuracy(t *testing.T) {
 	for _, missed := range Judge(os.Stdout, cases) {
 		t.Error(missed)
 	}
+	Repeats(os.Stdout, cases)
 }
 
 // TestRefit prints what belongs into MeasuredMachine and cluster/costs.go.
