@@ -33,6 +33,7 @@ type Snapshot struct {
 	// place is the index in Order by slot, as of RebuildAffinityLists.
 	place        []int32
 	nodesVersion int64
+	orderVersion int64
 }
 
 // NewSnapshot returns the snapshot of an empty cluster.
@@ -131,8 +132,9 @@ func (s *Snapshot) grow(slots, columns int) {
 	}
 }
 
-// RebuildAffinityLists recomputes the affinity lists.
+// RebuildAffinityLists recomputes the affinity lists. It must be called when Order has changed.
 func (s *Snapshot) RebuildAffinityLists() {
+	s.orderVersion++
 	s.WithAffinity = s.WithAffinity[:0]
 	s.WithRequiredAntiAffinity = s.WithRequiredAntiAffinity[:0]
 	for i, slot := range s.Order {
@@ -162,6 +164,12 @@ func (s *Snapshot) UpdateAffinityLists(n *NodeInfo) {
 	s.WithAffinity = update(s.WithAffinity, len(n.PodsWithAffinity) > 0)
 	s.WithRequiredAntiAffinity = update(s.WithRequiredAntiAffinity, len(n.PodsWithRequiredAntiAffinity) > 0)
 }
+
+// Place returns the index of a slot in Order.
+func (s *Snapshot) Place(slot int32) int { return int(s.place[slot]) }
+
+// OrderVersion increases when Order changes.
+func (s *Snapshot) OrderVersion() int64 { return s.orderVersion }
 
 // NodesVersion increases when a node is added or removed, or its ObjectVersion changes.
 func (s *Snapshot) NodesVersion() int64 { return s.nodesVersion }

@@ -58,7 +58,7 @@ func (x *cells) divide(f *Framework, c *framework.Cycle, slots []int32) bool {
 	x.slots, x.of = slots, slices.Grow(x.of[:0], len(slots))[:len(slots)]
 	x.used, x.first, x.unrated, x.buffer = x.used[:0], x.first[:0], x.unrated[:0], x.buffer[:0]
 	for i := x.join(0, step); i < len(slots); i = x.join(i+1, step) {
-		if x.known.nodes.answers[slots[i]].row == 0 {
+		if x.known.nodes[slots[i]].row == 0 {
 			x.unrated, x.buffer = append(x.unrated, int32(i)), append(x.buffer, slots[i])
 		} else if !x.put(i, step) {
 			return false
@@ -73,7 +73,10 @@ func (x *cells) divide(f *Framework, c *framework.Cycle, slots []int32) bool {
 // join is put for the usual nodes from an index on: those whose cell exists and is at the first place tried. It returns the index of the
 // first other node. It calls nothing, so that its variables stay in registers.
 func (x *cells) join(from int, step uint64) int {
-	slots, ratings := x.slots, x.known.nodes.answers
+	if step == 1 && len(x.known.rows) == 1 && from > 0 {
+		return x.continueRun(from)
+	}
+	slots, ratings := x.slots, x.known.nodes
 	of, digits := x.of[:len(slots)], x.partition.Keys[:len(slots)]
 	for i := uint(from); i < uint(len(slots)); i++ {
 		r := ratings[slots[i]]
@@ -90,9 +93,24 @@ func (x *cells) join(from int, step uint64) int {
 	return len(slots)
 }
 
+// continueRun is join if there is only one cell.
+func (x *cells) continueRun(from int) int {
+	ratings, at := x.known.nodes, x.of[from-1]
+	before, rest, of := ratings[x.slots[from-1]], x.slots[from:], x.of[from:]
+	if before.row == 0 {
+		return from
+	}
+	n, highest := 0, x.table[at].highest
+	for of = of[:len(rest)]; n < len(rest) && ratings[rest[n]].row == before.row; n++ {
+		of[n], highest = at, max(highest, ratings[rest[n]].sum)
+	}
+	x.table[at].highest = highest
+	return from + n
+}
+
 // put puts the node with an index into its cell. It returns false if that would be one cell too many.
 func (x *cells) put(i int, step uint64) bool {
-	r := x.known.nodes.answers[x.slots[i]]
+	r := x.known.nodes[x.slots[i]]
 	key := x.partition.Keys[i] + step*uint64(r.row)
 	at := placeOf(key)
 	for x.table[at].number != 0 && x.table[at].key != key {
@@ -114,7 +132,7 @@ func (x *cells) cellOf(i int) int32 { return x.table[x.of[i]].number - 1 }
 
 // best returns the index of the feasible node that TieUpstream selects. Within one level of the heap, that can only be the first maximum.
 func (x *cells) best() int {
-	totals, ratings, winner := x.scores.Total, x.known.nodes.answers, -1
+	totals, ratings, winner := x.scores.Total, x.known.nodes, -1
 	var highest int64
 	for n, total := range totals {
 		highest = max(highest, total+int64(x.table[x.used[n]].highest))
@@ -138,7 +156,7 @@ func (x *cells) best() int {
 func (x *cells) expand(into *Scores) {
 	into.Total, into.Plugin = zeroed(into.Total, len(x.of)), into.Plugin[:0]
 	for i := range x.of {
-		into.Total[i] = x.scores.Total[x.cellOf(i)] + int64(x.known.nodes.answers[x.slots[i]].sum)
+		into.Total[i] = x.scores.Total[x.cellOf(i)] + int64(x.known.nodes[x.slots[i]].sum)
 	}
 	final := x.known.finalNames
 	for p, part := range x.scores.Plugin {

@@ -1,7 +1,5 @@
 package runtime
 
-import "github.com/fauxkube/fauxkube/cluster/scheduler/framework"
-
 // classes caches results that depend only on a pod's class and a node object, by class and slot. A result is valid
 // until the node's ObjectVersion changes.
 type classes[T any] struct {
@@ -33,27 +31,4 @@ func (c *classes[T]) find(key []byte, slots int) *class[T] {
 		found.versions = append(found.versions, make([]int64, more)...)
 	}
 	return found
-}
-
-// untilChanged contains a result for each node, for one class of pods. The zero value of T means that there is none. Like a class, it is
-// filled only from the second pod on.
-type untilChanged[T any] struct {
-	answers  []T
-	snapshot *framework.Snapshot
-	follower framework.Follower
-}
-
-func (u *untilChanged[T]) forget() { u.snapshot = nil }
-
-// update removes the results for nodes that have changed in any way, and returns the others by slot.
-func (u *untilChanged[T]) update(s *framework.Snapshot) []T {
-	if u.snapshot != s {
-		u.snapshot, u.follower = s, framework.Follower{}
-	}
-	if more := len(s.Nodes) - len(u.answers); more > 0 {
-		u.answers = append(u.answers, make([]T, more)...)
-	}
-	var none T
-	u.follower.Follow(s, func(slot int32) { u.answers[slot] = none })
-	return u.answers
 }

@@ -60,7 +60,7 @@ type Framework struct {
 	verdicts classes[*framework.Status]
 	raw      classes[int64]
 	// fitnesses and ratings contain the results of local filters and scorers, by class of pods.
-	fitnesses helper.Recent[untilChanged[fitness]]
+	fitnesses helper.Recent[fitnesses]
 	ratings   helper.Recent[ratings]
 
 	signer signer

@@ -11,7 +11,9 @@ import (
 // ratings contains the scores of the local scorers for a class of pods. Those of a scorer without NormalizeScore are final. The others
 // are raw, and nodes with equal raw scores share a row.
 type ratings struct {
-	nodes untilChanged[rating]
+	nodes    []rating // by slot
+	snapshot *framework.Snapshot
+	follower framework.Follower
 	// final and raw contain indices in Framework.scorers.
 	final, raw []int
 	finalNames []string
@@ -49,20 +51,21 @@ func (r *rater) find(f *Framework, c *framework.Cycle) *ratings {
 	}
 	known, found := f.ratings.Find(r.key)
 	if !found {
-		known.rows = nil
+		known.snapshot = nil
 		return nil
 	}
-	if known.rows == nil || len(known.rows) > rowLimit {
+	if known.snapshot != c.Snapshot || len(known.rows) > rowLimit {
 		known.reset(f, c)
 	}
-	if more := len(known.nodes.update(c.Snapshot))*len(known.final) - len(known.finals); more > 0 {
-		known.finals = append(known.finals, make([]uint8, more)...)
+	if more := len(c.Snapshot.Nodes) - len(known.nodes); more > 0 {
+		known.nodes, known.finals = append(known.nodes, make([]rating, more)...), append(known.finals, make([]uint8, more*len(known.final))...)
 	}
+	known.follower.Follow(c.Snapshot, func(slot int32) { known.nodes[slot] = rating{} })
 	return known
 }
 
 func (k *ratings) reset(f *Framework, c *framework.Cycle) {
-	k.nodes.forget()
+	k.snapshot, k.nodes, k.finals = c.Snapshot, k.nodes[:0], k.finals[:0]
 	k.final, k.finalNames, k.raw, k.rows, k.columns = nil, nil, nil, map[string]int32{}, make([][]int64, len(f.scorers))
 	for i := range f.scorers {
 		switch p := &f.scorers[i]; {
@@ -98,7 +101,7 @@ func (r *rater) rate(f *Framework, c *framework.Cycle, known *ratings, slots []i
 		if n == 0 || slices.ContainsFunc(known.raw, func(i int) bool { return r.scores[i][n] != r.scores[i][n-1] }) {
 			row = r.row(known, n)
 		}
-		known.nodes.answers[slot] = rating{row, int32(sum)}
+		known.nodes[slot] = rating{row, int32(sum)}
 	}
 	return true
 }
@@ -124,7 +127,7 @@ func (r *rater) row(known *ratings, n int) int32 {
 func (k *ratings) read(scorer int, slots []int32, scores []int64) {
 	if column := k.columns[scorer]; column != nil {
 		for i, slot := range slots {
-			scores[i] = column[k.nodes.answers[slot].row-1]
+			scores[i] = column[k.nodes[slot].row-1]
 		}
 	}
 }

@@ -210,9 +210,25 @@ func (p *InterPodAffinity) Sift(c *framework.Cycle, slots []int32) []int32 {
 	return slots
 }
 
+// fewDomains is the number of domains below which keep judges each once. Zones are fewer, and hosts more.
+const fewDomains = 16
+
 // keep removes the nodes whose domains have a sum outside of a range. Nodes without the label are removed only for affinity.
 func (s *filterState) keep(slots []int32, key int32, k kind, least, most int64) []int32 {
 	domains, sums, kept := s.tally.keys[key].domainsOf(s.snapshot), s.tally.keys[key].sums[k], 0
+	if n := len(s.tally.keys[key].domains); n < fewDomains {
+		var passes [fewDomains]uint8 // by domain + 1
+		for d := range int32(n + 1) {
+			if sum := sums.at(d - 1); sum >= least && sum <= most && (d > 0 || k != affinity) {
+				passes[d] = 1
+			}
+		}
+		for _, slot := range slots {
+			slots[kept] = slot
+			kept += int(passes[domains[slot]+1])
+		}
+		return slots[:kept]
+	}
 	for _, slot := range slots {
 		domain := domains[slot]
 		if domain < 0 && k == affinity {
