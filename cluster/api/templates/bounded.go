@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"reflect"
-	"slices"
-	"strings"
 	text "text/template"
 	"text/template/parse"
 )
@@ -44,7 +41,7 @@ func Parse(functions text.FuncMap, allowMissing bool, source Source, libraries .
 	if allowMissing {
 		b.parsed.Option("missingkey=zero")
 	}
-	b.parsed.Funcs(functions).Funcs(limited(functions))
+	b.parsed.Funcs(functions).Funcs(limited(functions)).Funcs(limitedMerges(functions)).Funcs(limitedReplacements(functions))
 	if _, err := b.parsed.Parse(source.Text); err != nil {
 		return nil, err
 	}
@@ -138,81 +135,4 @@ func (b *boundedBuffer) Write(p []byte) (int, error) {
 		return 0, fmt.Errorf("a result of more than %d bytes is %w", maxBytes, ErrTooLarge)
 	}
 	return b.text.Write(p)
-}
-
-// contains reports whether a value is a dictionary or has it as a part. It also returns true once it has visited left values.
-func contains(value any, d map[string]any, left *int) bool {
-	if *left--; *left < 0 {
-		return true
-	}
-	switch v := value.(type) {
-	case []any:
-		return slices.ContainsFunc(v, func(part any) bool { return contains(part, d, left) })
-	case map[string]any:
-		for _, part := range v { //sim:unordered any order gives the same answer
-			if contains(part, d, left) {
-				return true
-			}
-		}
-		return reflect.ValueOf(v).Pointer() == reflect.ValueOf(d).Pointer()
-	}
-	return false
-}
-
-// limited returns those of sprig's functions whose result can be much larger than their arguments. They panic, which is an error of the template.
-func limited(sprig text.FuncMap) text.FuncMap {
-	check := func(size float64, most int) {
-		if size > float64(most) {
-			panic(fmt.Errorf("a value of length %.0f is %w", size, ErrTooLarge))
-		}
-	}
-	count := func(first, last, step int) {
-		for _, n := range []int{first, last, step} {
-			check(math.Abs(float64(n)), 1<<53) // Sprig's loops must not overflow.
-		}
-		check(math.Abs(float64(last-first))/max(math.Abs(float64(step)), 1), maxTurns)
-	}
-	indent := func(name string) func(int, string) string {
-		return func(n int, s string) string {
-			check(float64(n)*float64(strings.Count(s, "\n")+1), maxBytes)
-			return sprig[name].(func(int, string) string)(n, s)
-		}
-	}
-	return text.FuncMap{
-		"indent": indent("indent"), "nindent": indent("nindent"),
-		"repeat": func(n int, s string) string {
-			check(float64(n)*float64(len(s)), maxBytes)
-			return strings.Repeat(s, n)
-		},
-		"replace": func(old, replacement, s string) string {
-			check(float64(strings.Count(s, old))*float64(len(replacement)), maxBytes)
-			return strings.ReplaceAll(s, old, replacement)
-		},
-		"set": func(d map[string]any, key string, value any) map[string]any {
-			if left := maxTurns; contains(value, d, &left) {
-				panic(fmt.Errorf("a dictionary that contains itself, or more than %d values, is %w", maxTurns, ErrTooLarge))
-			}
-			d[key] = value
-			return d
-		},
-		"until": func(n int) []int {
-			count(0, n, 1)
-			return sprig["until"].(func(int) []int)(n)
-		},
-		"untilStep": func(first, limit, step int) []int {
-			count(first, limit, step)
-			return sprig["untilStep"].(func(int, int, int) []int)(first, limit, step)
-		},
-		"seq": func(n ...int) string {
-			switch len(n) {
-			case 1:
-				count(1, n[0], 1)
-			case 2:
-				count(n[0], n[1], 1)
-			case 3:
-				count(n[0], n[2], n[1])
-			}
-			return sprig["seq"].(func(...int) string)(n...)
-		},
-	}
 }
