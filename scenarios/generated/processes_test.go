@@ -51,6 +51,9 @@ func TestGeneratedScenariosRepeatInTwoProcesses(t *testing.T) {
 	if len(results[0]) != repeatedCases || len(results[1]) != repeatedCases {
 		t.Fatalf("%d and %d results, want %d", len(results[0]), len(results[1]), repeatedCases)
 	}
+	if different := len(slices.Compact(slices.Sorted(slices.Values(results[0])))); different < repeatedCases*9/10 {
+		t.Errorf("only %d runs differ from each other", different)
+	}
 	for i, first := range results[0] {
 		if first != results[1][i] {
 			t.Errorf("example %d: %s in one process, %s in the other", i, first, results[1][i])
