@@ -4,7 +4,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: nodes-65k, labels: {suite: speed}}
 spec:
-  timeout: 2h # The simulated scheduler binds about 17 pods a second here.
+  timeout: 2h # The run takes about 25 simulated minutes.
   cluster:
     controlPlane: {cpu: 256}
     controllerManager:
