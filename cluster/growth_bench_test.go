@@ -23,26 +23,30 @@ import (
 
 // BenchmarkCommitAndWatchEvent shows how the cost of a change grows with the cluster. Each node has one pod, and pods are annotated in scattered
 // order. commit_ns is the processor time of one such change, from the request to the handlers of the scheduler and all controllers, with all checks. It
-// includes the renewals of leases in that time. Then an informer for each node and 20 for all pods are added: event_ns is what they add, for each
-// event that they receive. Collections are left out, because whether one falls into the measurement is chance.
+// includes the renewals of leases in that time. A second cluster also has an informer for each node and 20 for all pods: event_ns is what they add,
+// for each event that they receive. The clusters take turns, because the speed of a machine drifts by more than that difference.
+// Collections are left out, because whether one falls into the measurement is chance.
 func BenchmarkCommitAndWatchEvent(b *testing.B) {
 	for _, nodes := range []int{500, 15_000} {
 		b.Run(fmt.Sprint(nodes, "nodes"), func(b *testing.B) {
 			defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
-			s, c := bootedScale(b, nodes, fastStages(b), &memoryPeak{})
-			g := &growth{b: b, simulation: s, cluster: c, nodes: nodes}
-			g.createPods()
-			alone := g.median()
-			events := g.watch()
-			watched := g.median()
+			alone, watched := newGrowth(b, nodes), newGrowth(b, nodes)
+			events := watched.watch()
+			debug.SetGCPercent(-1)
+			var commits, added [rounds]time.Duration
+			for i := range rounds {
+				runtime.GC()
+				commits[i] = alone.annotate()
+				added[i] = watched.annotate() - commits[i]
+			}
 			b.ReportMetric(0, "ns/op")
-			b.ReportMetric(float64(alone)/annotations, "commit_ns")
-			b.ReportMetric(float64(watched-alone)*rounds/float64(*events), "event_ns")
+			b.ReportMetric(median(commits[:])/annotations, "commit_ns")
+			b.ReportMetric(median(added[:])*rounds/float64(*events), "event_ns")
 		})
 	}
 }
 
-const annotations, wholeWatchers, rounds = 15_000, 20, 5
+const annotations, wholeWatchers, rounds = 15_000, 20, 7
 
 type growth struct {
 	b          *testing.B
@@ -50,6 +54,13 @@ type growth struct {
 	cluster    *cluster.Cluster
 	nodes      int
 	changes    int
+}
+
+func newGrowth(b *testing.B, nodes int) *growth {
+	s, c := bootedScale(b, nodes, fastStages(b), &memoryPeak{})
+	g := &growth{b: b, simulation: s, cluster: c, nodes: nodes}
+	g.createPods()
+	return g
 }
 
 // send makes requests, 100 at a time, and returns when all are answered.
@@ -89,20 +100,13 @@ func (g *growth) createPods() {
 	runUntil(g.b, g.simulation, time.Hour, func() bool { return *running == g.nodes })
 }
 
-// median returns the median of the times of several rounds of changes.
-func (g *growth) median() time.Duration {
-	var times [rounds]time.Duration
-	for i := range times {
-		times[i] = g.annotate()
-	}
-	slices.Sort(times[:])
-	return times[rounds/2]
+func median(times []time.Duration) float64 {
+	slices.Sort(times)
+	return float64(times[len(times)/2])
 }
 
 // annotate returns the processor time that the changes took.
 func (g *growth) annotate() time.Duration {
-	runtime.GC()
-	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	began := g.processorTime()
 	g.send(annotations, func(i int) *api.Request {
 		g.changes++

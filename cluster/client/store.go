@@ -54,6 +54,22 @@ func (s *store) get(k key) (api.Object, bool) {
 	return s.items.Value(place).object, true
 }
 
+// warmBatch is about the number of cache misses that a core can wait for at once. A store of fewer than warmFrom objects has few.
+const warmBatch, warmFrom = 16, 256
+
+// warm prepares for the first warmBatch of some events.
+func (s *store) warm(events []api.WatchEvent) {
+	if len(events) < 2 || s.items.Len() < warmFrom {
+		return
+	}
+	var hashes [warmBatch]uint64
+	events = events[:min(len(events), warmBatch)]
+	for i := range events {
+		hashes[i] = keyOf(events[i].Object).hash()
+	}
+	s.items.Warm(hashes[:len(events)])
+}
+
 // item returns the item of the object at a place.
 func (s *store) item(place keyed.Place) *item {
 	e := s.items.Value(place)

@@ -143,6 +143,9 @@ func (w *watching) handle(batch *api.WatchBatch) {
 		if w.abandoned { // A handler has stopped us.
 			return
 		}
+		if n%warmBatch == 0 && w.initial == nil {
+			w.reflector.informer.store.warm(batch.Events[n:])
+		}
 		w.received++
 		e := &batch.Events[n]
 		if w.initial != nil {

@@ -70,7 +70,9 @@ type part struct {
 	*History
 	kind     *kind
 	selector *watchcache.Selector // nil is everything
-	watches  []*Watch
+	// only is the value of the kind's field, if the selector requires that and nothing else. It saves reading the selector.
+	only    string
+	watches []*Watch
 	// forgetAt is the number of changes at which those that no watch needs are dropped.
 	forgetAt int
 }
@@ -214,6 +216,9 @@ func (p *part) note(revision int64, old, new api.Object) {
 }
 
 func (p *part) sees(o api.Object) bool {
+	if o != nil && p.only != "" {
+		return p.kind.value(o) == p.only
+	}
 	return o != nil && (p.selector == nil || p.selector.Matches(o))
 }
 
@@ -274,6 +279,9 @@ func (c *Checker) part(r *api.Resource, selector *watchcache.Selector) *part {
 	k.parts[text] = p
 	if value, ok := selector.Value(k.field); ok && k.field != "" {
 		k.byValue[value] = append(k.byValue[value], p)
+		if selector.OnlyField(k.field) {
+			p.only = value
+		}
 	} else if selector.Name != "" {
 		k.byName[selector.Name] = append(k.byName[selector.Name], p)
 	} else {

@@ -106,6 +106,12 @@ func (s *Selector) requires(field string) (string, bool) {
 // Value returns the value that the selector requires for a field, if any.
 func (s *Selector) Value(field string) (string, bool) { return s.requires(field) }
 
+// OnlyField reports whether the selector requires a value for a field, and nothing else.
+func (s *Selector) OnlyField(field string) bool {
+	_, required := s.requires(field)
+	return required && len(s.fields) == 1 && s.labels == nil && s.Namespace == "" && s.Name == ""
+}
+
 // String returns a description for messages.
 func (s *Selector) String() string {
 	var b strings.Builder

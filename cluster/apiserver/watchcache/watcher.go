@@ -54,6 +54,7 @@ type Watcher struct {
 	selector   *Selector
 	scope      scope
 	byIndex    bool
+	onlyIndex  bool // whether the selector requires nothing else
 	indexValue string
 	sink       Sink
 
@@ -92,6 +93,7 @@ func (c *Cache) Watch(s Start, now int64) (*Watcher, error) {
 	}
 	if c.config.Index != "" {
 		w.indexValue, w.byIndex = s.Selector.requires(c.config.Index)
+		w.onlyIndex = s.Selector.OnlyField(c.config.Index)
 	}
 	if s.InitialEvents || s.Revision == 0 {
 		w.startFromState(s.Prefix)
@@ -206,11 +208,18 @@ func (w *Watcher) queued(was int) {
 	}
 }
 
+// selects does not read the selector of a kubelet's watch, which is rarely in the processor's cache.
+func (w *Watcher) selects(o api.Object) bool {
+	if o != nil && w.onlyIndex {
+		return w.cache.config.IndexValue(o) == w.indexValue
+	}
+	return o != nil && w.selector.Matches(o)
+}
+
 // convert queues the change as an event for this watcher. It returns false if the watcher selects neither the old nor
 // the new object.
 func (w *Watcher) convert(e *change) bool {
-	now := e.object != nil && w.selector.Matches(e.object)
-	before := e.previous != nil && w.selector.Matches(e.previous)
+	now, before := w.selects(e.object), w.selects(e.previous)
 	p := pending{size: e.size, encode: !e.encoded}
 	switch {
 	case now && before:

@@ -16,6 +16,7 @@ type Table[K comparable, V any] struct {
 	slots   []uint64
 	entries []entry[K, V]
 	free    []Place
+	warmed  uint32 // only keeps the compiler from removing the reads of Warm
 }
 
 // Place is where a table keeps a key, until the key is deleted.
@@ -51,6 +52,23 @@ func (t *Table[K, V]) Find(hash uint64, key K) (Place, bool) {
 		}
 	}
 	return 0, false
+}
+
+// Warm reads the memory that Find will need for some hashes, which it overwrites. The processor waits for these reads together, and for
+// those of Find one after another.
+func (t *Table[K, V]) Warm(hashes []uint64) {
+	if len(t.entries) == 0 {
+		return
+	}
+	mask := uint32(len(t.slots) - 1)
+	for i, hash := range hashes {
+		hashes[i] = t.slots[tagOf(hash)&mask]
+	}
+	var sum uint32
+	for _, slot := range hashes {
+		sum += t.entries[Place(slot)].tag
+	}
+	t.warmed = sum
 }
 
 // Insert adds a key that the table does not have.
