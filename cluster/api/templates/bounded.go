@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	text "text/template"
 	"text/template/parse"
 )
@@ -22,7 +23,8 @@ var ErrTooLarge = errors.New("beyond Fauxkube's limit for a template")
 // Source is the text of a template, with the name that errors give.
 type Source struct{ Name, Text string }
 
-// Bounded is a template whose rendering ends with an error before it takes long or uses much memory. It is for one thread.
+// Bounded is a template whose rendering ends with an error at the common mistakes that would take long or use much memory.
+// It is for one thread.
 type Bounded struct {
 	parsed *text.Template
 	turns  int
@@ -85,12 +87,22 @@ func (b *Bounded) turn() (string, error) {
 	return "", nil
 }
 
-// checkSize returns a value that is given to a variable or a template, where it could double with each turn of a loop.
+// checkSize returns a value that is given to a variable, a template or with, where it could double with each turn of a loop.
 func checkSize(v any) (any, error) {
 	if r := reflect.ValueOf(v); (r.Kind() == reflect.String || r.Kind() == reflect.Slice) && r.Len() > maxBytes {
 		return nil, fmt.Errorf("a value of length %d is %w", r.Len(), ErrTooLarge)
 	}
+	if left := maxBytes; countLists(v, &left) {
+		return nil, fmt.Errorf("lists in lists with more than %d values are %w", maxBytes, ErrTooLarge)
+	}
 	return v, nil
+}
+
+// countLists subtracts the lengths of a list and of the lists in it from left. It stops and returns true when that is negative.
+func countLists(v any, left *int) bool {
+	list, _ := v.([]any)
+	*left -= len(list)
+	return *left < 0 || slices.ContainsFunc(list, func(part any) bool { return countLists(part, left) })
 }
 
 // insertChecks makes the loops in a list count their turns, and its assignments check their values. counted says that the list itself is a turn.
@@ -115,6 +127,7 @@ func insertChecks(list *parse.ListNode, counted bool) {
 			insertChecks(n.List, false)
 			insertChecks(n.ElseList, false)
 		case *parse.WithNode:
+			n.Pipe.Cmds = append(n.Pipe.Cmds, call(sizeFunction, n.Pos))
 			insertChecks(n.List, false)
 			insertChecks(n.ElseList, false)
 		case *parse.RangeNode:

@@ -28,6 +28,7 @@ func TestTemplatesThatWouldNotEndAreStopped(t *testing.T) {
 		`{{ define "d" }}{{ template "d" (cat . .) }}{{ end }}{{ template "d" "a" }}`, `{{ repeat 1000000 "a" | replace "a" (repeat 1000000 "b") }}`,
 		`{{ $d := dict }}{{ merge $d (dict "a" $d) }}`, `{{ $d := dict }}{{ mustMergeOverwrite $d (dict "a" (list $d)) }}`,
 		`{{ regexReplaceAll "a" (repeat 100000 "a") (repeat 100000 "b") }}`, `{{ mustRegexReplaceAll ".+" (repeat 100000 "a") (repeat 100000 "$0") }}`,
+		`{{ $l := list 1 }}{{ range 40 }}{{ $l = list $l $l }}{{ end }}{{ $l }}`, `{{ with repeat 1000000 "a" }}{{ with cat . . . . . }}{{ end }}{{ end }}`,
 		`{{ $d := dict }}{{ set $d "a" (list $d) }}`,
 		`{{ define "a" }}{{ if lt (len .) 60 }}{{ template "a" print . "x" }}{{ template "a" print . "x" }}{{ end }}{{ end }}{{ template "a" "" }}`,
 	} {
