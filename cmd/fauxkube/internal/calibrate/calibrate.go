@@ -248,7 +248,8 @@ func (f *fitter) explain(c *component, intervals []interval, s solution, measure
 // noteCores says on what the scheduler's rows depend. elapsed is the time that they explain by filtering and scoring.
 func (f *fitter) noteCores(intervals []interval, elapsed float64) {
 	cores, used := intervals[0].to.sum(metric(goCores)), 0.0
-	f.Notes = append(f.Notes, fmt.Sprintf("kube-scheduler had %.0f cores: its decisions take the measured time with controlPlane.cpu: %.0f", cores, cores))
+	f.Notes = append(f.Notes, fmt.Sprintf("kube-scheduler had %.0f cores, and its rows hold for controlPlane.cpu: %.0f. If those cores were busy, "+
+		"simulated decisions are too slow: the measured times include waiting, and the simulation waits again", cores, cores))
 	for _, i := range intervals {
 		used += cpuTime(i)
 	}
