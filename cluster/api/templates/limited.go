@@ -122,7 +122,7 @@ func limitedReplacements(sprig text.FuncMap) text.FuncMap {
 				return "", err
 			}
 			matches := len(compiled.FindAllStringIndex(s, -1))
-			check(float64(matches)*float64(len(replacement))+float64(len(s))*float64(strings.Count(replacement, "$")), maxBytes)
+			check(float64(matches*len(replacement)+len(s)*strings.Count(replacement, "$")), maxBytes)
 			return sprig[name].(func(string, string, string) (string, error))(pattern, s, replacement)
 		}
 	}
