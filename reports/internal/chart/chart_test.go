@@ -1,0 +1,75 @@
+package chart
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func TestRoundValues(t *testing.T) {
+	for want, a := range map[string]Axis{
+		"[0 20 40 60 80 100]":       {To: 100},
+		"[86 88 90 92 94]":          {From: 86, To: 95.6},
+		"[-0.2 -0.1 0 0.1 0.2]":     {From: -.25, To: .25},
+		"[0.01 0.1 1 10]":           LogAround(.01, 20, ""),
+		"[120000 120001 120002]":    {From: 119999.5, To: 120002.6, Ticks: []Tick{{120000, "120000"}, {120001, "120001"}, {120002, "120002"}}},
+		"[]":                        {From: 3, To: 3},
+		"[0 10000 20000 30000]":     {To: 32000},
+		"[0 2e-06 4e-06 6e-06]":     {To: 7e-6},
+		"[0 0.2 0.4 0.6 0.8 1]":     FromZero(0, ""),
+		"[10000.2 10000.4 10000.6]": {From: 10000.05, To: 10000.7},
+	} {
+		labels := []string{}
+		for _, tick := range a.ticks() {
+			labels = append(labels, tick.Label)
+		}
+		if got := fmt.Sprint(labels); got != want {
+			t.Errorf("%+v: %s, want %s", a, got, want)
+		}
+	}
+}
+
+func TestLabelsStayInsideAndApart(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		a := Axis{To: 100}
+		for at := 0.0; at <= 100; at += rapid.Float64Range(1, 60).Draw(t, "step") {
+			a.Ticks = append(a.Ticks, Tick{at, strings.Repeat("8", rapid.IntRange(1, 12).Draw(t, "letters"))})
+		}
+		for _, plot := range []float64{narrowPlot, widePlot, 1200} {
+			end := -1e-9
+			for _, l := range a.labels() {
+				if l.wideOnly && plot < widePlot {
+					continue
+				}
+				left, right := l.extent(plot)
+				if left < end || right > plot+1e-9 {
+					t.Fatalf("in %g pixels, %+v is from %g to %g, after one that ends at %g", plot, l, left, right, end)
+				}
+				end = right
+			}
+		}
+	})
+}
+
+func TestGapsBreakACurveAndTextIsEscaped(t *testing.T) {
+	const name = `<b>"`
+	c := Lines{Caption: name, X: Axis{To: 6, Title: name}, Y: FromZero(2, ""), Levels: []Rule{{At: 1, Name: name, Tip: name}}, Series: []Series{{Name: name}}}
+	for x, y := range []float64{1, 2, math.NaN(), 1, math.Inf(1), 1, 2} {
+		c.Series[0].Points = append(c.Series[0].Points, Point{X: float64(x), Y: y, Low: y, High: y, Tip: name})
+	}
+	rows := Rows{Caption: name, X: c.X, Rows: []Row{{Name: name, Note: name, Tip: name, Dots: []Dot{{Tip: name}}}}}
+	lines := string(c.HTML())
+	for part, want := range map[string]int{"<polyline": 2, "plot-bar": 1, "<circle": 6} {
+		if got := strings.Count(lines, part); got != want {
+			t.Errorf("%d of %s, want %d", got, part, want)
+		}
+	}
+	for _, part := range []string{"<b>", "NaN", "Inf", "%!"} {
+		if all := lines + string(rows.HTML()); strings.Contains(all, part) {
+			t.Errorf("%s in %s", part, all)
+		}
+	}
+}
