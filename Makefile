@@ -68,8 +68,8 @@ lint: api
 	if [ $$count -gt $(MAX_PACKAGES) ]; then echo "cmd/fauxkube imports $$count packages, at most $(MAX_PACKAGES) are allowed"; exit 1; fi
 	$(GO) vet -tags long,$(TAGS) ./...
 	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint ./...
-	$(GO) tool staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
-	@mkdir -p bin/tools
+	$(GO) build -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
+	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
 	GO=$(GO) .ci/lint-new $(SKIPPED)
 
 # Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
@@ -97,7 +97,7 @@ bench-go:
 # tables of kubectl get, and our controllers and kube-controller-manager's on 100 random cases, six for each kind.
 oracle: tools
 	cd cluster/etcd/oracle && $(GO) vet . && $(TEST) -count 1 . -rapid.seed=$(SEED)
-	cd cluster/oracle && $(GO) vet ./... && $(TEST) -count 1 ./scheduler -rapid.checks=300 && $(TEST) -count 1 ./validation ./printers ./schemas ./configs
+	cd cluster/oracle && $(GO) vet ./... && $(TEST) -count 1 ./scheduler -rapid.checks=300 && $(TEST) -count 1 ./validation ./printers ./schemas ./configs ./versions
 	cd cluster/oracle && $(TEST) -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(TEST) -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(TEST) -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)

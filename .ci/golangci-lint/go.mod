@@ -1,9 +1,12 @@
-// golangci-lint has a module of its own, so that its dependencies do not change the versions of the product's.
+// golangci-lint and staticcheck have a module of their own, so that their dependencies do not change the versions of the product's.
 module github.com/fauxkube/fauxkube/ci/golangci-lint
 
 go 1.26.0
 
-tool github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+tool (
+	github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	honnef.co/go/tools/cmd/staticcheck
+)
 
 require (
 	4d63.com/gocheckcompilerdirectives v1.4.0 // indirect
