@@ -19,7 +19,7 @@ func (Chaos) Field() string { return "chaos" }
 
 // Description implements format.Action.
 func (Chaos) Description() string {
-	return "a Chaos Mesh document, or one of ours in the same shape; the step is done when the fault is in place"
+	return "Inject a fault, written in the format of Chaos Mesh. The step ends as soon as the fault is in place."
 }
 
 // Validate implements format.Action. Package fault validates the document when the step is prepared.

@@ -23,12 +23,12 @@ import (
 // Demand is a step that says how much work there is. The ready pods of a selector share it, so that each has less when there are more
 // of them. It stays until another step says otherwise about the same pods or metrics.
 type Demand struct {
-	Namespace string                                       `json:"namespace,omitempty" jsonschema_description:"default unless given"`
-	Pods      string                                       `json:"pods,omitempty" jsonschema_description:"label selector of the pods that share cpu and metrics: app=shop"`
-	CPU       format.Course[format.Cores]                  `json:"cpu,omitempty" jsonschema_description:"what all pods use together, in their first container: an amount, or amounts by the time since the step, as in {0s: 500m, 10m: 3}"`
-	Object    string                                       `json:"object,omitempty" jsonschema_description:"in place of pods: kind and name of the object that the metrics describe, Ingress/shop"`
-	Labels    map[string]string                            `json:"labels,omitempty" jsonschema_description:"of external metrics, which are those without pods and object"`
-	Metrics   map[string]format.Course[format.Thousandths] `json:"metrics,omitempty" jsonschema_description:"custom or external metrics by name, for autoscalers: numbers, or numbers by the time since the step"`
+	Namespace string                                       `json:"namespace,omitempty" jsonschema_description:"The namespace of the pods, the object or the external metrics. Default: default."`
+	Pods      string                                       `json:"pods,omitempty" jsonschema_description:"A label selector, such as app=shop. The ready pods that match share cpu and metrics equally."`
+	CPU       format.Course[format.Cores]                  `json:"cpu,omitempty" jsonschema_description:"The CPU that these pods use together, in their first container. It is an amount, or amounts by the time since the step began, as in {0s: 500m, 10m: 3}."`
+	Object    string                                       `json:"object,omitempty" jsonschema_description:"Instead of pods: the object that the metrics describe, such as Ingress/shop."`
+	Labels    map[string]string                            `json:"labels,omitempty" jsonschema_description:"The labels of external metrics. Metrics are external if neither pods nor object is given."`
+	Metrics   map[string]format.Course[format.Thousandths] `json:"metrics,omitempty" jsonschema_description:"Custom or external metrics for autoscalers, keyed by name. Each is a number, or numbers by the time since the step began."`
 }
 
 // Field implements format.Action.
@@ -36,7 +36,7 @@ func (Demand) Field() string { return "load" }
 
 // Description implements format.Action.
 func (Demand) Description() string {
-	return "work that the ready pods of an application share, and metrics that autoscalers read"
+	return "Set the CPU use of an application's pods, and metrics that autoscalers read."
 }
 
 // Validate implements format.Action.

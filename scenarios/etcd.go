@@ -11,16 +11,16 @@ import (
 
 // Etcd is a step that saves a backup of the store, or restores one. Exactly one of snapshotSave and restore is given.
 type Etcd struct {
-	SnapshotSave string `json:"snapshotSave,omitempty" jsonschema_description:"file that the state of the store is written to; relative to the folder of the scenario's file, and below the folder in which the program runs"`
-	Restore      string `json:"restore,omitempty" jsonschema_description:"file that a new store begins with: the control plane stops, every member starts with the backup in place of what it had, the control plane starts again"`
-	BumpRevision int    `json:"bumpRevision,omitempty" jsonschema:"minimum=1,maximum=1000000000000000" jsonschema_description:"with restore: how much higher than the backup's the new store's revision is, its history compacted; e.g. 1000000000, so that nobody takes old revisions for new ones"`
+	SnapshotSave string `json:"snapshotSave,omitempty" jsonschema_description:"Save a snapshot of etcd to this file. The path is relative to the scenario's folder, and must be below the current folder."`
+	Restore      string `json:"restore,omitempty" jsonschema_description:"Restore etcd from this snapshot: stop the control plane, replace the data of every member, and start the control plane again."`
+	BumpRevision int    `json:"bumpRevision,omitempty" jsonschema:"minimum=1,maximum=1000000000000000" jsonschema_description:"With restore: add this number, such as 1000000000, to the revision and compact the history, so that clients do not mistake old revisions for new ones."`
 }
 
 // Field implements format.Action.
 func (Etcd) Field() string { return "etcd" }
 
 // Description implements format.Action.
-func (Etcd) Description() string { return "a backup of the store, or the return to one" }
+func (Etcd) Description() string { return "Save or restore a snapshot of etcd." }
 
 // ActsOnStore implements format.StoreAction.
 func (Etcd) ActsOnStore() {}

@@ -26,7 +26,7 @@ func (Kubectl) Field() string { return "kubectl" }
 
 // Description implements format.Action.
 func (Kubectl) Description() string {
-	return "arguments of kubectl, or a list of them: one step that runs them in order"
+	return "Run a kubectl command, written without the word kubectl. A list of commands runs in order."
 }
 
 // Validate implements format.Action.

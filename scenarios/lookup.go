@@ -21,18 +21,18 @@ import (
 
 // Lookup is a step in which a pod looks up a name, as with nslookup. It fails if there are no records, or not the wanted ones.
 type Lookup struct {
-	Name      string `json:"name" jsonschema_description:"the pod's search list applies unless it ends with a dot; an address means its PTR record"`
-	Type      string `json:"type,omitempty" jsonschema:"enum=A,enum=AAAA,enum=SRV,enum=PTR" jsonschema_description:"A unless given"`
-	From      string `json:"from" jsonschema_description:"label selector; the first running pod asks"`
-	Namespace string `json:"namespace,omitempty" jsonschema_description:"of that pod; default unless given"`
-	Want      string `json:"want,omitempty" jsonschema_description:"the values of the records, sorted and separated by spaces, with * for any part of one; none if there must be no record"`
+	Name      string `json:"name" jsonschema_description:"The name to look up. The pod's search list applies unless the name ends with a dot. For an address, its PTR record is looked up."`
+	Type      string `json:"type,omitempty" jsonschema:"enum=A,enum=AAAA,enum=SRV,enum=PTR" jsonschema_description:"The type of record. Default: A."`
+	From      string `json:"from" jsonschema_description:"A label selector. The first running pod that matches does the lookup."`
+	Namespace string `json:"namespace,omitempty" jsonschema_description:"The namespace of that pod. Default: default."`
+	Want      string `json:"want,omitempty" jsonschema_description:"The expected values of the records, sorted and separated by spaces. * matches any part of a value. Write none if there must be no record."`
 }
 
 // Field implements format.Action.
 func (Lookup) Field() string { return "lookup" }
 
 // Description implements format.Action.
-func (Lookup) Description() string { return "a pod looks up a name in the cluster's DNS" }
+func (Lookup) Description() string { return "Let a pod look up a name in the cluster's DNS." }
 
 // Validate implements format.Action.
 func (l Lookup) Validate(report func(field, format string, args ...any)) {

@@ -20,25 +20,25 @@ import (
 
 // Nodes is a step that adds nodes, or does something to existing machines. Exactly one field is given.
 type Nodes struct {
-	Add       *format.NodePool `json:"add,omitempty" jsonschema_description:"a pool of new nodes"`
-	Delete    []string         `json:"delete,omitempty" jsonschema_description:"nodes to remove, with machine and Node object; glob patterns"`
-	Terminate []string         `json:"terminate,omitempty" jsonschema_description:"machines that the cloud takes away; its controllers delete their Node objects; glob patterns"`
-	Crash     []string         `json:"crash,omitempty" jsonschema_description:"machines that lose power; glob patterns, control-plane hosts only by those that begin with cp-"`
-	Boot      []string         `json:"boot,omitempty" jsonschema_description:"crashed machines to boot"`
-	Reboot    []string         `json:"reboot,omitempty" jsonschema_description:"crash, and boot 30s later; the step ends when the kubelet has reported the new boot and the node is Ready"`
-	Pause     []string         `json:"pause,omitempty" jsonschema_description:"machines to pause, like a suspended VM"`
-	Resume    []string         `json:"resume,omitempty" jsonschema_description:"paused machines to resume"`
-	Interrupt []string         `json:"interrupt,omitempty" jsonschema_description:"spot instances that are given notice, and reclaimed two minutes later; glob patterns"`
-	StockOut  []string         `json:"stockOut,omitempty" jsonschema_description:"autoscaled pools of which the cloud can launch no more machines, as POOL or POOL/ZONE; glob patterns"`
-	Restock   []string         `json:"restock,omitempty" jsonschema_description:"pools whose stock-out ends"`
-	Upgrade   *PoolUpgrade     `json:"upgrade,omitempty" jsonschema_description:"a pool whose nodes are replaced one by one: add a node, drain the old one, remove it"`
+	Add       *format.NodePool `json:"add,omitempty" jsonschema_description:"Add a pool of new nodes."`
+	Delete    []string         `json:"delete,omitempty" jsonschema_description:"Remove these machines and their Node objects. All lists of nodes in this step take glob patterns."`
+	Terminate []string         `json:"terminate,omitempty" jsonschema_description:"The cloud removes these machines, and its controllers then delete their Node objects."`
+	Crash     []string         `json:"crash,omitempty" jsonschema_description:"Cut the power of these machines. Only patterns that begin with cp- match control-plane hosts."`
+	Boot      []string         `json:"boot,omitempty" jsonschema_description:"Start these machines again after a crash."`
+	Reboot    []string         `json:"reboot,omitempty" jsonschema_description:"Cut the power of these machines, and start them 30s later. The step ends when their kubelets have reported the new boot and the nodes are Ready."`
+	Pause     []string         `json:"pause,omitempty" jsonschema_description:"Freeze these machines, like suspended virtual machines."`
+	Resume    []string         `json:"resume,omitempty" jsonschema_description:"Let these paused machines continue."`
+	Interrupt []string         `json:"interrupt,omitempty" jsonschema_description:"Give notice to these spot instances. The cloud reclaims them two minutes later."`
+	StockOut  []string         `json:"stockOut,omitempty" jsonschema_description:"Make launches fail in these autoscaled pools. Each entry is POOL or POOL/ZONE, and can be a glob pattern."`
+	Restock   []string         `json:"restock,omitempty" jsonschema_description:"Let launches succeed again in these pools."`
+	Upgrade   *PoolUpgrade     `json:"upgrade,omitempty" jsonschema_description:"Replace the nodes of a pool one by one: add a new node, drain an old one, and remove it."`
 }
 
 // Field implements format.Action.
 func (Nodes) Field() string { return "nodes" }
 
 // Description implements format.Action.
-func (Nodes) Description() string { return "what happens to machines" }
+func (Nodes) Description() string { return "Add, remove, stop or start machines." }
 
 // AddedNodes implements format.NodeAdder.
 func (n Nodes) AddedNodes() *format.NodePool { return n.Add }

@@ -17,7 +17,7 @@ func (ReplacePods) Field() string { return "replacePods" }
 
 // Description implements format.Action.
 func (ReplacePods) Description() string {
-	return "a glob pattern for namespaces; the pods of their ReplicaSets and StatefulSets are evicted one by one"
+	return "Evict the pods of ReplicaSets and StatefulSets one by one, in the namespaces that match this glob pattern."
 }
 
 // Validate implements format.Action.

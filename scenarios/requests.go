@@ -25,39 +25,39 @@ import (
 // Requests is a step that sends requests to a URL. With a count, the step is done when the last one has been answered or has failed.
 // Otherwise, it is done at once, and requests are sent until the time is over or the run ends.
 type Requests struct {
-	URL       string          `json:"url" jsonschema_description:"such as http://web.shop:80/; from outside of the cluster, the host is a node, or a Service with a load balancer as name.namespace"`
-	From      string          `json:"from,omitempty" jsonschema_description:"label selector of the pods that send, in turn; from outside of the cluster unless given"`
-	Namespace string          `json:"namespace,omitempty" jsonschema_description:"of those pods; default unless given"`
-	Every     format.Duration `json:"every,omitempty" jsonschema_description:"time between two requests; 100ms unless rate, trace or users is given"`
-	Timeout   format.Duration `json:"timeout,omitempty" jsonschema_description:"how long each attempt may take, with looking up the name; 5s unless given"`
-	For       format.Duration `json:"for,omitempty" jsonschema_description:"how long requests are sent; until the run ends unless given"`
-	Count     int             `json:"count,omitempty" jsonschema:"minimum=1,maximum=100000000" jsonschema_description:"how many are sent at most"`
+	URL       string          `json:"url" jsonschema_description:"The URL to call, such as http://web.shop:80/. From outside the cluster, the host is a node, a Service of type LoadBalancer as NAME.NAMESPACE, or a host of an Ingress."`
+	From      string          `json:"from,omitempty" jsonschema_description:"A label selector for the pods that take turns sending. Default: clients outside the cluster."`
+	Namespace string          `json:"namespace,omitempty" jsonschema_description:"The namespace of those pods. Default: default."`
+	Every     format.Duration `json:"every,omitempty" jsonschema_description:"A fixed time between two requests. Default: 100ms, unless rate, trace or users is given."`
+	Timeout   format.Duration `json:"timeout,omitempty" jsonschema_description:"The time limit of each attempt, including the DNS lookup. Default: 5s."`
+	For       format.Duration `json:"for,omitempty" jsonschema_description:"How long requests are sent. Default: until the run ends."`
+	Count     int             `json:"count,omitempty" jsonschema:"minimum=1,maximum=100000000" jsonschema_description:"Stop after this number of requests."`
 
-	Rate   format.Course[format.Thousandths] `json:"rate,omitempty" jsonschema_description:"requests a second, at random times; or rates by the time since the step began, between which it changes evenly, as in {0s: 100, 8h: 5k}"`
-	Trace  *RateTrace                        `json:"trace,omitempty" jsonschema_description:"rates from a file, in place of rate"`
-	Period format.Duration                   `json:"period,omitempty" jsonschema_description:"after which the rates repeat, such as 24h"`
-	Bursts *Bursts                           `json:"bursts,omitempty" jsonschema_description:"times with a multiple of the rate"`
-	Users  int                               `json:"users,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"a closed loop: each user waits for the answer, thinks, and sends the next request"`
-	Think  format.Duration                   `json:"think,omitempty" jsonschema_description:"the mean pause of a user; 1s unless given"`
+	Rate   format.Course[format.Thousandths] `json:"rate,omitempty" jsonschema_description:"The mean number of requests per second, sent at random times. It can change linearly between times since the step began, as in {0s: 100, 8h: 5k}."`
+	Trace  *RateTrace                        `json:"trace,omitempty" jsonschema_description:"Instead of rate: read the rates from a file."`
+	Period format.Duration                   `json:"period,omitempty" jsonschema_description:"The time after which the rates repeat, such as 24h."`
+	Bursts *Bursts                           `json:"bursts,omitempty" jsonschema_description:"Multiply the rate for short periods that begin at random."`
+	Users  int                               `json:"users,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"The number of users in a closed loop. Each sends a request, waits for the answer, pauses, and sends the next."`
+	Think  format.Duration                   `json:"think,omitempty" jsonschema_description:"With users: the mean pause between an answer and the next request. Default: 1s."`
 
-	Retries   int             `json:"retries,omitempty" jsonschema:"minimum=0,maximum=10" jsonschema_description:"how often a failed request is repeated"`
-	Backoff   format.Duration `json:"backoff,omitempty" jsonschema_description:"the wait before a retry is random up to this, which doubles each time; none unless given"`
-	KeepAlive format.Duration `json:"keepAlive,omitempty" jsonschema_description:"how long a connection is reused; unless given, each request looks up the name and connects"`
-	Exact     bool            `json:"exact,omitempty" jsonschema_description:"simulate every request, even while nothing changes"`
+	Retries   int             `json:"retries,omitempty" jsonschema:"minimum=0,maximum=10" jsonschema_description:"How many times a failed request is retried."`
+	Backoff   format.Duration `json:"backoff,omitempty" jsonschema_description:"The longest wait before the first retry. The wait is random, and this limit doubles with each retry. Default: no wait."`
+	KeepAlive format.Duration `json:"keepAlive,omitempty" jsonschema_description:"How long a connection is reused. By default, each request looks up the name and connects."`
+	Exact     bool            `json:"exact,omitempty" jsonschema_description:"Simulate every request, instead of estimating calm periods from samples."`
 }
 
 // RateTrace names a file with rates of requests.
 type RateTrace struct {
-	File  string  `json:"file" jsonschema_description:"CSV with the columns seconds,rate, or of Azure Functions 2019, or of Alibaba's microservice call rates"`
-	Name  string  `json:"name,omitempty" jsonschema_description:"the HashFunction, HashApp or msname whose rows count; all unless given"`
-	Scale float64 `json:"scale,omitempty" jsonschema:"minimum=0.000001,maximum=1000000000" jsonschema_description:"multiplies the rates"`
+	File  string  `json:"file" jsonschema_description:"A CSV file with the columns seconds,rate, or in the format of Azure Functions 2019 or of Alibaba's microservice call rates."`
+	Name  string  `json:"name,omitempty" jsonschema_description:"Use only the rows with this HashFunction, HashApp or msname. Default: all rows."`
+	Scale float64 `json:"scale,omitempty" jsonschema:"minimum=0.000001,maximum=1000000000" jsonschema_description:"Multiply the rates by this factor."`
 }
 
 // Bursts multiply a rate of requests at random times.
 type Bursts struct {
-	Factor float64         `json:"factor" jsonschema:"minimum=1,maximum=1000"`
-	For    format.Duration `json:"for" jsonschema_description:"how long each lasts"`
-	Every  format.Duration `json:"every" jsonschema_description:"the mean time from the beginning of one to that of the next"`
+	Factor float64         `json:"factor" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"The factor by which the rate is multiplied during a burst."`
+	For    format.Duration `json:"for" jsonschema_description:"How long each burst lasts."`
+	Every  format.Duration `json:"every" jsonschema_description:"The mean time between the beginnings of two bursts."`
 }
 
 // sendsRequests reports whether a step sends requests. Only such scenarios have CoreDNS.
@@ -80,7 +80,7 @@ func (Requests) Field() string { return "requests" }
 
 // Description implements format.Action.
 func (Requests) Description() string {
-	return "requests to a Service, from pods or from outside; expectations read requests('step')"
+	return "Send requests from pods or from outside the cluster. Expectations read the results with requests('STEP')."
 }
 
 // Validate implements format.Action.

@@ -17,8 +17,8 @@ import (
 // PoolUpgrade replaces the nodes of a pool by new ones, which are called surge-1, surge-2 and so on. If disruption budgets block it,
 // it deletes their pods, and fails after the last node.
 type PoolUpgrade struct {
-	Pool  string `json:"pool" jsonschema_description:"the name of the pool"`
-	Surge int    `json:"surge,omitempty" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"how many nodes are added and replaced at a time; 1 by default"`
+	Pool  string `json:"pool" jsonschema_description:"The name of the pool."`
+	Surge int    `json:"surge,omitempty" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"The number of nodes that are replaced at a time. Default: 1."`
 }
 
 // poolUpgrade is the operation of a PoolUpgrade.

@@ -17,7 +17,7 @@ type Wait string
 func (Wait) Field() string { return "wait" }
 
 // Description implements format.Action.
-func (Wait) Description() string { return "CEL; the step ends when the expression is true" }
+func (Wait) Description() string { return "Wait until this CEL expression is true." }
 
 // Validate implements format.Action.
 func (w Wait) Validate(report func(field, format string, args ...any)) {

@@ -22,12 +22,12 @@ import (
 // Workload is a step that has objects arrive, each a copy of a template, and leave again. The step is done when the last has been
 // created; departures go on.
 type Workload struct {
-	Duration format.Duration     `json:"duration,omitempty" jsonschema_description:"how long objects arrive"`
-	Count    int                 `json:"count,omitempty" jsonschema:"minimum=1,maximum=10000000" jsonschema_description:"how many arrive at most; without duration, how many arrive"`
-	Arrival  format.Arrival      `json:"arrival" jsonschema_description:"when they arrive; exactly one process"`
-	Lifetime *format.Amounts     `json:"lifetime,omitempty" jsonschema_description:"durations after which an object is deleted: a pod since it runs, others since they were created; for ever unless given"`
-	Sizes    format.WorkloadSize `json:"sizes,omitempty" jsonschema_description:"what is drawn for each in place of what the manifest says"`
-	Manifest string              `json:"manifest" jsonschema_description:"the template, inline YAML of one document; names get a number appended"`
+	Duration format.Duration     `json:"duration,omitempty" jsonschema_description:"How long objects keep arriving."`
+	Count    int                 `json:"count,omitempty" jsonschema:"minimum=1,maximum=10000000" jsonschema_description:"Stop after this number of objects. At least one of count and duration is required."`
+	Arrival  format.Arrival      `json:"arrival" jsonschema_description:"When the objects arrive. Give exactly one of its fields."`
+	Lifetime *format.Amounts     `json:"lifetime,omitempty" jsonschema_description:"How long an object lives before it is deleted. For a pod it counts from when it runs, otherwise from the creation. Default: objects are not deleted."`
+	Sizes    format.WorkloadSize `json:"sizes,omitempty" jsonschema_description:"Random values that replace those in the manifest, drawn for each object."`
+	Manifest string              `json:"manifest" jsonschema_description:"The template of the objects, as one YAML document. A number is appended to each name."`
 
 	Line         int `json:"-"`
 	ManifestLine int `json:"-"`
@@ -38,7 +38,7 @@ func (Workload) Field() string { return "workload" }
 
 // Description implements format.Action.
 func (Workload) Description() string {
-	return "objects that arrive one by one, and leave; the step is done when the last has been created"
+	return "Create and delete objects at random times. The step ends when the last one has been created."
 }
 
 // Validate implements format.Action. A workload must end, and exactly one process says when objects arrive.

@@ -2,38 +2,38 @@ package format
 
 // Application describes how the program in some containers handles requests.
 type Application struct {
-	Image     string `json:"image,omitempty" jsonschema_description:"the containers' image; without a tag, or with :*, it means every tag"`
-	Pods      string `json:"pods,omitempty" jsonschema_description:"label selector of the pods, in place of image or in addition to it"`
-	Namespace string `json:"namespace,omitempty" jsonschema_description:"of the pods; all unless given"`
-	Container string `json:"container,omitempty" jsonschema_description:"its name; those with the image, or else the first, unless given"`
+	Image     string `json:"image,omitempty" jsonschema_description:"Select containers by image. A name without a tag, or with the tag *, applies to all tags."`
+	Pods      string `json:"pods,omitempty" jsonschema_description:"Select pods by a label selector, instead of or in addition to image."`
+	Namespace string `json:"namespace,omitempty" jsonschema_description:"Select only pods in this namespace. Default: all namespaces."`
+	Container string `json:"container,omitempty" jsonschema_description:"Select the container with this name. Default: the containers with the image, or without image the first one."`
 
-	CPUTime     *Amounts `json:"cpuTime,omitempty" jsonschema_description:"CPU time of a request, such as 5ms or a distribution; limits throttle it, and autoscalers see it"`
-	ServiceTime *Amounts `json:"serviceTime,omitempty" jsonschema_description:"how long a request keeps its worker apart from CPU time and calls"`
-	Concurrency int      `json:"concurrency,omitempty" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"workers of each container; 200 unless given"`
-	Queue       *int     `json:"queue,omitempty" jsonschema:"minimum=0,maximum=1000000" jsonschema_description:"requests that can wait for a worker, beyond which they get 503; 4096 unless given"`
-	Memory      Quantity `json:"memory,omitempty" jsonschema_description:"what each request needs until it is answered"`
-	Leak        Quantity `json:"leak,omitempty" jsonschema_description:"memory that each request leaves behind"`
-	ErrorRate   float64  `json:"errorRate,omitempty" jsonschema:"minimum=0,maximum=1" jsonschema_description:"the part of requests that get 500"`
+	CPUTime     *Amounts `json:"cpuTime,omitempty" jsonschema_description:"The CPU time of each request, such as 5ms or a distribution. CPU limits throttle it, and autoscalers see it."`
+	ServiceTime *Amounts `json:"serviceTime,omitempty" jsonschema_description:"How long each request occupies a worker in addition to its CPU time and its calls."`
+	Concurrency int      `json:"concurrency,omitempty" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"The number of workers in each container. A worker handles one request at a time. Default: 200."`
+	Queue       *int     `json:"queue,omitempty" jsonschema:"minimum=0,maximum=1000000" jsonschema_description:"The number of requests that can wait for a worker. Further requests get 503. Default: 4096."`
+	Memory      Quantity `json:"memory,omitempty" jsonschema_description:"The memory that each request holds until it is answered."`
+	Leak        Quantity `json:"leak,omitempty" jsonschema_description:"The memory that each request allocates and never frees."`
+	ErrorRate   float64  `json:"errorRate,omitempty" jsonschema:"minimum=0,maximum=1" jsonschema_description:"The fraction of requests that get 500."`
 
-	Files map[string][]string `json:"files,omitempty" jsonschema_description:"what each request does to files, for IOChaos, as in {/data/log: [write, fsync]}"`
-	Calls []Call              `json:"calls,omitempty" jsonschema_description:"requests that it sends for each of its own, one after the other"`
+	Files map[string][]string `json:"files,omitempty" jsonschema_description:"The file operations of each request, which IOChaos can affect, as in {/data/log: [write, fsync]}."`
+	Calls []Call              `json:"calls,omitempty" jsonschema_description:"The requests that the application sends, one after another, to answer each of its own."`
 
-	ReadyAfter    Duration `json:"readyAfter,omitempty" jsonschema_description:"connections and probes are refused until so long after the container's start"`
-	OnSigterm     string   `json:"onSigterm,omitempty" jsonschema:"enum=drain,enum=exit,enum=ignore" jsonschema_description:"drain, unless given: stops listening, finishes its requests and exits; exit: resets them; ignore: serves until SIGKILL"`
-	ShutdownDelay Duration `json:"shutdownDelay,omitempty" jsonschema_description:"how long it goes on serving after SIGTERM"`
+	ReadyAfter    Duration `json:"readyAfter,omitempty" jsonschema_description:"Connections and probes are refused for this long after a container has started."`
+	OnSigterm     string   `json:"onSigterm,omitempty" jsonschema:"enum=drain,enum=exit,enum=ignore" jsonschema_description:"What the application does after SIGTERM and shutdownDelay. drain stops listening, finishes its requests and exits. exit resets them. ignore serves until SIGKILL. Default: drain."`
+	ShutdownDelay Duration `json:"shutdownDelay,omitempty" jsonschema_description:"How long the application continues to serve after SIGTERM."`
 
 	Line int `json:"-"`
 }
 
 // Call is a request that an application sends.
 type Call struct {
-	URL         string    `json:"url" jsonschema_description:"such as http://cart.shop:80/"`
-	Timeout     Duration  `json:"timeout,omitempty" jsonschema_description:"of each attempt, with looking up the name; 5s unless given"`
-	Retries     int       `json:"retries,omitempty" jsonschema:"minimum=0,maximum=10" jsonschema_description:"how often a failed call is repeated"`
-	Backoff     Duration  `json:"backoff,omitempty" jsonschema_description:"the wait before a retry is random up to this, which doubles each time; none unless given"`
-	KeepAlive   *Duration `json:"keepAlive,omitempty" jsonschema_description:"how long a connection is reused; 1m unless given; with 0s, each call looks up the name and connects"`
-	Probability float64   `json:"probability,omitempty" jsonschema:"minimum=0.000001,maximum=1" jsonschema_description:"that a request makes the call; 1 unless given"`
-	Optional    bool      `json:"optional,omitempty" jsonschema_description:"the request succeeds even if the call fails"`
+	URL         string    `json:"url" jsonschema_description:"The URL to call, such as http://cart.shop:80/."`
+	Timeout     Duration  `json:"timeout,omitempty" jsonschema_description:"The time limit of each attempt, including the DNS lookup. Default: 5s."`
+	Retries     int       `json:"retries,omitempty" jsonschema:"minimum=0,maximum=10" jsonschema_description:"How many times a failed call is retried."`
+	Backoff     Duration  `json:"backoff,omitempty" jsonschema_description:"The longest wait before the first retry. The wait is random, and this limit doubles with each retry. Default: no wait."`
+	KeepAlive   *Duration `json:"keepAlive,omitempty" jsonschema_description:"How long a connection is reused. With 0s, each call looks up the name and connects. Default: 1m."`
+	Probability float64   `json:"probability,omitempty" jsonschema:"minimum=0.000001,maximum=1" jsonschema_description:"The probability that a request makes this call. Default: 1."`
+	Optional    bool      `json:"optional,omitempty" jsonschema_description:"The request succeeds even if this call fails."`
 
 	Line int `json:"-"`
 }

@@ -10,13 +10,13 @@ import (
 
 // Autoscaling lets the cluster's autoscaler add and remove nodes of a pool.
 type Autoscaling struct {
-	Min              int     `json:"min,omitempty" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"no node is removed if the pool has only this many"`
-	Max              int     `json:"max" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"largest number of nodes, in all zones together"`
-	ProvisioningTime Latency `json:"provisioningTime,omitempty" jsonschema_description:"from the launch of a machine until its kubelet starts; p50 1m and p99 2m unless given"`
-	Spot             bool    `json:"spot,omitempty" jsonschema_description:"the machines are spot instances, which the cloud can reclaim with two minutes of notice"`
+	Min              int     `json:"min,omitempty" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"The autoscaler does not shrink the pool below this number of nodes."`
+	Max              int     `json:"max" jsonschema:"minimum=1,maximum=200000" jsonschema_description:"The largest number of nodes, in all zones together."`
+	ProvisioningTime Latency `json:"provisioningTime,omitempty" jsonschema_description:"The time from the launch of a machine until its kubelet starts. Default: {p50: 1m, p99: 2m}."`
+	Spot             bool    `json:"spot,omitempty" jsonschema_description:"The machines are spot instances, which the cloud can reclaim with two minutes of notice."`
 
-	MeanLifetime       Duration `json:"meanLifetime,omitempty" jsonschema_description:"with spot: mean time until an instance is interrupted; without it, only steps interrupt instances"`
-	TerminationHandler bool     `json:"terminationHandler,omitempty" jsonschema_description:"with spot: drain a node during its notice, as Karpenter always does"`
+	MeanLifetime       Duration `json:"meanLifetime,omitempty" jsonschema_description:"With spot: the mean time until an instance is interrupted. Without this field, only steps interrupt instances."`
+	TerminationHandler bool     `json:"terminationHandler,omitempty" jsonschema_description:"With spot: drain a node when it gets its notice. Karpenter always does."`
 }
 
 func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {

@@ -18,10 +18,10 @@ const CostTableKind = "CostTable"
 
 // CostTable is a cost table with a name, as fauxkube calibrate writes it. Rows that it lacks are those of the built-in table.
 type CostTable struct {
-	File string                  `json:"file,omitempty" jsonschema_description:"a file of fauxkube calibrate, which has the other fields"`
-	Name string                  `json:"name,omitempty" jsonschema_description:"what reports call the table"`
-	Base string                  `json:"base,omitempty" jsonschema_description:"the fingerprint of the built-in table for which the rows were fitted"`
-	Rows map[string]CostOverride `json:"rows,omitempty" jsonschema_description:"rows that differ from the built-in table"`
+	File string                  `json:"file,omitempty" jsonschema_description:"A file that fauxkube calibrate has written. Use it instead of the other fields."`
+	Name string                  `json:"name,omitempty" jsonschema_description:"The name of the table in reports."`
+	Base string                  `json:"base,omitempty" jsonschema_description:"The fingerprint of the built-in table from which the rows were fitted."`
+	Rows map[string]CostOverride `json:"rows,omitempty" jsonschema_description:"The rows that differ from the built-in table, keyed by name."`
 
 	// Source is the file that the table was read from, if that is not the scenario's. RowLine has the line of each row in it.
 	Source  string         `json:"-"`

@@ -10,20 +10,20 @@ import (
 
 // Expectation is a CEL condition that the run must meet. Exactly one of always, eventually, finally and never is given.
 type Expectation struct {
-	Name       string   `json:"name,omitempty" jsonschema_description:"what is expected, in words"`
-	Always     string   `json:"always,omitempty" jsonschema_description:"holds at every commit between from and until"`
-	Never      string   `json:"never,omitempty" jsonschema_description:"holds at no commit between from and until"`
-	Eventually string   `json:"eventually,omitempty" jsonschema_description:"holds within the time after the step, and then for stable; if it is true already when the time begins, it must be so when the time ends"`
-	Finally    string   `json:"finally,omitempty" jsonschema_description:"holds when the run ends; for sums and rates over the whole run"`
-	From       After    `json:"from,omitempty" jsonschema_description:"step at whose end it begins; the start of the run unless given"`
-	Until      After    `json:"until,omitempty" jsonschema_description:"step at whose beginning it ends; the end of the run unless given"`
-	After      After    `json:"after,omitempty" jsonschema_description:"step from whose end within counts"`
-	Within     Duration `json:"within,omitempty" jsonschema_description:"until when eventually must hold; the end of the run unless given"`
-	Stable     Duration `json:"stable,omitempty" jsonschema_description:"how long it must keep holding"`
-	AllowEmpty bool     `json:"allowEmpty,omitempty" jsonschema_description:"it is meant that get and list may find nothing for the whole run; without it such an expectation fails, since a misspelt name or label looks the same"`
-	View       string   `json:"view,omitempty" jsonschema_description:"an API server, e.g. apiserver-0, whose cache is read in place of the store"`
+	Name       string   `json:"name,omitempty" jsonschema_description:"What is expected, in your own words. Reports and baselines identify the expectation by it."`
+	Always     string   `json:"always,omitempty" jsonschema_description:"An expression that must be true all the time between from and until."`
+	Never      string   `json:"never,omitempty" jsonschema_description:"An expression that must be false all the time between from and until."`
+	Eventually string   `json:"eventually,omitempty" jsonschema_description:"An expression that must become true by the deadline that after and within set. If it is already true at the start, it must also be true at the deadline."`
+	Finally    string   `json:"finally,omitempty" jsonschema_description:"An expression that must be true when the run ends. Use it for totals and rates."`
+	From       After    `json:"from,omitempty" jsonschema_description:"With always and never: start checking when this step ends. Default: the start of the run."`
+	Until      After    `json:"until,omitempty" jsonschema_description:"With always and never: stop checking when this step begins. Default: the end of the run."`
+	After      After    `json:"after,omitempty" jsonschema_description:"With eventually: start checking when this step ends. Default: the start of the run."`
+	Within     Duration `json:"within,omitempty" jsonschema_description:"With eventually: the time that the expression has to become true. Default: until the end of the run."`
+	Stable     Duration `json:"stable,omitempty" jsonschema_description:"With eventually: how long the expression must then stay true."`
+	AllowEmpty bool     `json:"allowEmpty,omitempty" jsonschema_description:"Let the expectation hold even if get and list never find an object. By default it fails then, because the usual cause is a misspelt name or label."`
+	View       string   `json:"view,omitempty" jsonschema_description:"Read the watch cache of this API server, such as apiserver-0, instead of etcd."`
 
-	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"judge it only outside of disturbances and their recovery time, without the requests, Events and failed pods of that time; {} takes the defaults"`
+	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"Do not check the expectation during the faults and operations that a hunt adds, or during the recovery from them. Requests, Events and failed pods of that time do not count. Write {} for the defaults."`
 
 	ID   string `json:"-"`
 	Line int    `json:"-"`
@@ -32,9 +32,9 @@ type Expectation struct {
 // OutsideFaults limits an expectation or a step to the time without disturbances. These are the steps with Disturbance, such as the
 // faults and operations that a hunt adds, and those in Steps.
 type OutsideFaults struct {
-	Recovery    *Duration `json:"recovery,omitempty" jsonschema_description:"how long after the end of a disturbance nothing is judged; 2m unless given"`
-	Steps       []string  `json:"steps,omitempty" jsonschema_description:"names of steps that are left out too; the scenario's other faults and operations count"`
-	StopAtFirst bool      `json:"stopAtFirst,omitempty" jsonschema_description:"always, never and eventually: stop judging at the first disturbance in the window, because its effect lasts"`
+	Recovery    *Duration `json:"recovery,omitempty" jsonschema_description:"How long checking stays suspended after a fault or operation has ended. Default: 2m."`
+	Steps       []string  `json:"steps,omitempty" jsonschema_description:"Steps of the scenario that also suspend checking. Its other steps do not."`
+	StopAtFirst bool      `json:"stopAtFirst,omitempty" jsonschema_description:"With always, never and eventually: do not resume checking after the first suspension. Use it if a fault has lasting effects."`
 }
 
 // DefaultRecovery covers the 50 s after which the loss of a node shows, the election of new leaders, and the start of pods.
@@ -50,13 +50,13 @@ func (o *OutsideFaults) RecoveryTime() time.Duration {
 
 // Measure is a limit on the value that a metric has at the end of the run.
 type Measure struct {
-	Objective  string            `json:"objective,omitempty" jsonschema_description:"in place of a metric: an objective of Kubernetes itself, as SIG Scalability defines it, with its bound: api-call-latency, pod-startup-latency or network-programming-latency"`
-	Metric     string            `json:"metric,omitempty" jsonschema_description:"a metric's name; fauxkube list metrics has them all. unavailability_seconds is the replicas that workloads had available, still ask for and miss, times the seconds for which they do; its labels are kind, namespace and workload"`
-	Labels     map[string]string `json:"labels,omitempty" jsonschema_description:"labels that its series must have"`
-	Percentile float64           `json:"percentile,omitempty" jsonschema:"minimum=0,maximum=100" jsonschema_description:"of a histogram: 50, 90, 99"`
-	Fault      string            `json:"fault,omitempty" jsonschema_description:"step that convergence_seconds counts from"`
-	Max        Bound             `json:"max,omitempty" jsonschema_description:"a duration or a number"`
-	Min        Bound             `json:"min,omitempty" jsonschema_description:"a duration or a number"`
+	Objective  string            `json:"objective,omitempty" jsonschema_description:"Instead of metric: a service level objective of SIG Scalability, with its usual limit. One of api-call-latency, pod-startup-latency and network-programming-latency."`
+	Metric     string            `json:"metric,omitempty" jsonschema_description:"The name of a metric. See fauxkube list metrics."`
+	Labels     map[string]string `json:"labels,omitempty" jsonschema_description:"Use only the series of the metric that have these labels."`
+	Percentile float64           `json:"percentile,omitempty" jsonschema:"minimum=0,maximum=100" jsonschema_description:"For a histogram: the percentile to limit, such as 99."`
+	Fault      string            `json:"fault,omitempty" jsonschema_description:"With the metric convergence_seconds: the step from whose end the time is measured. It need not be a fault."`
+	Max        Bound             `json:"max,omitempty" jsonschema_description:"The highest value that is allowed: a duration or a number."`
+	Min        Bound             `json:"min,omitempty" jsonschema_description:"The lowest value that is allowed: a duration or a number."`
 
 	ID   string `json:"-"`
 	Line int    `json:"-"`

@@ -27,9 +27,9 @@ const maxRepeated = 10_000
 
 // Choice selects nodes by name, by pool, and by the labels that their pools define. A node must meet all given criteria.
 type Choice struct {
-	Names  Commands `json:"names,omitempty" jsonschema_description:"glob patterns; control-plane hosts only by those that begin with cp-"`
-	Pool   string   `json:"pool,omitempty" jsonschema_description:"nodes of this pool"`
-	Labels string   `json:"labels,omitempty" jsonschema_description:"label selector over the labels that pools give to their nodes, e.g. topology.kubernetes.io/zone=a"`
+	Names  Commands `json:"names,omitempty" jsonschema_description:"Glob patterns for the names of nodes. Only patterns that begin with cp- match control-plane hosts."`
+	Pool   string   `json:"pool,omitempty" jsonschema_description:"Select the nodes of this pool."`
+	Labels string   `json:"labels,omitempty" jsonschema_description:"A label selector for the labels that pools give their nodes, such as topology.kubernetes.io/zone=a."`
 }
 
 // choiceFields is a Choice without the short form, so that decoding does not recurse.

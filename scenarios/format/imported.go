@@ -15,15 +15,15 @@ import (
 
 // ImportedPool changes node pools of the cluster in spec.cluster.from. Zero fields change nothing.
 type ImportedPool struct {
-	Name         string            `json:"name" jsonschema_description:"the name of a pool that was recognised, or a pattern such as *; later entries take precedence"`
-	Count        *int              `json:"count,omitempty" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"removes or adds nodes, evenly over the zones; the pods of removed nodes are placed afresh"`
-	InstanceType string            `json:"instanceType,omitempty" jsonschema_description:"replaces the nodes with ones of this type; a type that is not known requires capacity"`
-	Capacity     map[string]string `json:"capacity,omitempty" jsonschema_description:"replaces the nodes with ones that have these resources; as much as before is reserved for the system"`
-	Price        float64           `json:"price,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"dollars an hour for a node"`
-	Autoscaling  *Autoscaling      `json:"autoscaling,omitempty" jsonschema_description:"lets the autoscaler add and remove nodes"`
+	Name         string            `json:"name" jsonschema_description:"The name of a pool in the dump, or a pattern such as *. Later entries take precedence."`
+	Count        *int              `json:"count,omitempty" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"The new number of nodes. Nodes are added or removed evenly over the zones, and the pods of removed nodes are scheduled again."`
+	InstanceType string            `json:"instanceType,omitempty" jsonschema_description:"Replace the nodes with nodes of this type. An unknown type also requires capacity."`
+	Capacity     map[string]string `json:"capacity,omitempty" jsonschema_description:"Replace the nodes with nodes that have these resources. The amount that is reserved for the system stays the same."`
+	Price        float64           `json:"price,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"The price of one node, in dollars per hour."`
+	Autoscaling  *Autoscaling      `json:"autoscaling,omitempty" jsonschema_description:"Let the autoscaler add and remove nodes."`
 
-	KubeletConfiguration   Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"fields of KubeletConfiguration, kubelet.config.k8s.io/v1beta1, or a file with one"`
-	KubeProxyConfiguration Configuration `json:"kubeProxyConfiguration,omitempty" jsonschema_description:"fields of KubeProxyConfiguration, kubeproxy.config.k8s.io/v1alpha1, or a file with one"`
+	KubeletConfiguration   Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"Fields of a KubeletConfiguration (kubelet.config.k8s.io/v1beta1), or the name of a file with one."`
+	KubeProxyConfiguration Configuration `json:"kubeProxyConfiguration,omitempty" jsonschema_description:"Fields of a KubeProxyConfiguration (kubeproxy.config.k8s.io/v1alpha1), or the name of a file with one."`
 
 	Line int `json:"-"`
 }

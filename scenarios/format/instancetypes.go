@@ -9,9 +9,9 @@ import (
 
 // InstanceTypes are the machines that Karpenter's NodePools can launch.
 type InstanceTypes struct {
-	File  string         `json:"file,omitempty" jsonschema_description:"a file that has the other fields"`
-	Zones []string       `json:"zones,omitempty" jsonschema_description:"where machines can be launched; unless given, in the zones that a NodePool lists, or else in those of the cluster"`
-	Types []InstanceType `json:"types,omitempty" jsonschema_description:"replaces the built-in table, which has common types of Amazon EC2"`
+	File  string         `json:"file,omitempty" jsonschema_description:"A file with the fields zones and types. Use it instead of writing them here."`
+	Zones []string       `json:"zones,omitempty" jsonschema_description:"The zones in which machines can be launched. Default: those that a NodePool lists, or else those of the cluster."`
+	Types []InstanceType `json:"types,omitempty" jsonschema_description:"The available types. Default: a built-in table of common types of Amazon EC2."`
 
 	// Source is the file that the table was read from, if that is not the scenario's.
 	Source string `json:"-"`
@@ -20,12 +20,12 @@ type InstanceTypes struct {
 
 // InstanceType is a type of machine.
 type InstanceType struct {
-	Name      string            `json:"name" jsonschema_description:"the value of the label node.kubernetes.io/instance-type"`
-	Capacity  map[string]string `json:"capacity" jsonschema_description:"resources of the Node: cpu and memory, and optionally pods, ephemeral-storage and extended ones"`
-	Reserved  map[string]string `json:"reserved,omitempty" jsonschema_description:"cpu, memory and ephemeral-storage that the kubelet keeps back from pods"`
-	Labels    map[string]string `json:"labels,omitempty" jsonschema_description:"labels that NodePools and pods can select; kubernetes.io/arch is amd64 unless given"`
-	Price     float64           `json:"price,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"dollars an hour on demand; without it, the type is not offered on demand"`
-	SpotPrice float64           `json:"spotPrice,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"dollars an hour as a spot instance; without it, the type is not offered as one"`
+	Name      string            `json:"name" jsonschema_description:"The name of the type, which nodes have as the label node.kubernetes.io/instance-type."`
+	Capacity  map[string]string `json:"capacity" jsonschema_description:"The resources of a node: cpu and memory, and optionally pods, ephemeral-storage and extended resources."`
+	Reserved  map[string]string `json:"reserved,omitempty" jsonschema_description:"The cpu, memory and ephemeral-storage that are not available to pods."`
+	Labels    map[string]string `json:"labels,omitempty" jsonschema_description:"Labels that NodePools and pods can select. The default of kubernetes.io/arch is amd64."`
+	Price     float64           `json:"price,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"The on-demand price, in dollars per hour. Without it, the type is not offered on demand."`
+	SpotPrice float64           `json:"spotPrice,omitempty" jsonschema:"minimum=0,maximum=100000" jsonschema_description:"The spot price, in dollars per hour. Without it, the type is not offered as a spot instance."`
 
 	Line int `json:"-"`
 }

@@ -15,10 +15,10 @@ const (
 
 // Scenario is one file: a cluster, what happens to it, and what must hold.
 type Scenario struct {
-	APIVersion string   `json:"apiVersion" jsonschema_description:"fauxkube.dev/v1alpha1"`
-	Kind       string   `json:"kind" jsonschema_description:"Scenario"`
-	Metadata   Metadata `json:"metadata"`
-	Spec       Spec     `json:"spec"`
+	APIVersion string   `json:"apiVersion" jsonschema_description:"Always fauxkube.dev/v1alpha1."`
+	Kind       string   `json:"kind" jsonschema_description:"Always Scenario."`
+	Metadata   Metadata `json:"metadata" jsonschema_description:"The name of the scenario, with optional labels and annotations."`
+	Spec       Spec     `json:"spec" jsonschema_description:"The cluster, the steps, and what must hold."`
 
 	// File is where the scenario was read from, for messages and relative paths.
 	File string `json:"-"`
@@ -44,190 +44,190 @@ type Scenario struct {
 
 // Metadata names a scenario.
 type Metadata struct {
-	Name        string            `json:"name" jsonschema_description:"a DNS label; by it the scenario is found and reported"`
-	Labels      map[string]string `json:"labels,omitempty" jsonschema_description:"free labels, e.g. suite: smoke"`
-	Annotations map[string]string `json:"annotations,omitempty" jsonschema_description:"free text; description is shown by list"`
+	Name        string            `json:"name" jsonschema_description:"The name of the scenario in reports and baselines. It must be a DNS label."`
+	Labels      map[string]string `json:"labels,omitempty" jsonschema_description:"Labels of your choice, such as suite: smoke."`
+	Annotations map[string]string `json:"annotations,omitempty" jsonschema_description:"Any text. fauxkube list shows the annotation description."`
 }
 
 // Spec is what a scenario does.
 type Spec struct {
-	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"the version imitated: v1.36"`
-	StartTime  Timestamp `json:"startTime,omitempty" jsonschema_description:"wall time at virtual time 0, RFC 3339"`
-	Seeds      Seeds     `json:"seeds,omitempty" jsonschema_description:"a number, a range 1-20, or a list 1-3,7: all must hold"`
-	Mode       string    `json:"mode,omitempty" jsonschema:"enum=benchmark,enum=hunt" jsonschema_description:"the same as the flag --mode: in mode hunt, simultaneous events happen in random order, and some work is late"`
+	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"The version of Kubernetes that is simulated. Only v1.36 is supported."`
+	StartTime  Timestamp `json:"startTime,omitempty" jsonschema_description:"The date and time at which the simulation begins, in RFC 3339 format."`
+	Seeds      Seeds     `json:"seeds,omitempty" jsonschema_description:"The seeds to run: a number, a range such as 1-20, or a list such as 1-3,7. The scenario must hold with each."`
+	Mode       string    `json:"mode,omitempty" jsonschema:"enum=benchmark,enum=hunt" jsonschema_description:"The same as --mode. With benchmark, simultaneous events run in a fixed order. With hunt, they run in random order and some are delayed, which exposes races. Default: benchmark."`
 	// AllHeartbeats is the same as the flag --all-heartbeats.
-	AllHeartbeats bool `json:"allHeartbeats,omitempty" jsonschema_description:"simulate every renewal of a Lease and every heartbeat of etcd, also while the cluster is healthy and idle"`
+	AllHeartbeats bool `json:"allHeartbeats,omitempty" jsonschema_description:"Simulate every renewal of a Lease and every heartbeat of etcd, even while the cluster is healthy and idle."`
 	// Rare are rare events that are switched on.
-	Rare []string `json:"rare,omitempty" jsonschema_description:"things that components may do and hardly ever do, switched on in this run; fauxkube list rare has them all"`
+	Rare []string `json:"rare,omitempty" jsonschema_description:"Rare but legal behaviours of components to turn on, such as losing a response. See fauxkube list rare."`
 	// Bugs are known bugs that are planted.
-	Bugs    []string    `json:"bugs,omitempty" jsonschema_description:"known bugs of Kubernetes and etcd that are brought back, to see what finds them; fauxkube list bugs has them all"`
-	Timeout Duration    `json:"timeout,omitempty" jsonschema_description:"simulated time after which the run has failed; 30m unless given"`
-	Cluster ClusterSpec `json:"cluster,omitempty" jsonschema_description:"the cluster; three control-plane hosts and three nodes unless given"`
+	Bugs    []string    `json:"bugs,omitempty" jsonschema_description:"Known bugs of Kubernetes and etcd to put into the simulated components. See fauxkube list bugs."`
+	Timeout Duration    `json:"timeout,omitempty" jsonschema_description:"The longest simulated time that the run may take. Steps and expectations that are unfinished then fail. Default: 30m."`
+	Cluster ClusterSpec `json:"cluster,omitempty" jsonschema_description:"The cluster to simulate. Default: three control-plane hosts and three nodes."`
 	// AcceptInactive is the same as the flag --accept-inactive.
-	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"kinds such as NetworkPolicy whose objects may be there although no component of the simulation handles them; any others fail the run"`
+	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"Kinds, such as NetworkPolicy, whose objects are allowed although no simulated component acts on them. Such objects of other kinds fail the run."`
 	// AssumeAddOns is what the flag -f sets.
-	AssumeAddOns bool `json:"assumeAddOns,omitempty" jsonschema_description:"as with -f, the cluster is assumed to have an ingress controller, cert-manager and other usual add-ons: the backends of Ingresses and routes are checked at the end, and the Secrets that add-ons would write are created"`
+	AssumeAddOns bool `json:"assumeAddOns,omitempty" jsonschema_description:"Assume that the cluster has an ingress controller, cert-manager and other usual add-ons, as -f does. The Secrets that they would write are created, and the backends of Ingresses and routes are checked at the end."`
 	// AcceptUnready is the same as the flag --accept-unready.
-	AcceptUnready []string      `json:"acceptUnready,omitempty" jsonschema_description:"objects that may be unready when the run ends, with all that they control: KIND/NAMESPACE/NAME with wildcards, such as deployment/default/web or pod/default/job-*; any others fail the run"`
-	Store         *Store        `json:"store,omitempty" jsonschema_description:"work for the store alone: nothing else of Kubernetes runs"`
-	Steps         []Step        `json:"steps,omitempty" jsonschema_description:"what happens, each step at its time"`
-	Expect        []Expectation `json:"expect,omitempty" jsonschema_description:"what must hold, in CEL"`
-	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"bounds on metrics"`
-	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"what fauxkube hunt leaves out; ordinary runs are not affected"`
+	AcceptUnready []string      `json:"acceptUnready,omitempty" jsonschema_description:"Objects that may be unready when the run ends, together with the objects that they control. The form is KIND/NAMESPACE/NAME with wildcards, such as pod/default/job-*."`
+	Store         *Store        `json:"store,omitempty" jsonschema_description:"Simulate only etcd, with clients that read, write and watch. No other part of Kubernetes runs."`
+	Steps         []Step        `json:"steps,omitempty" jsonschema_description:"What happens during the run."`
+	Expect        []Expectation `json:"expect,omitempty" jsonschema_description:"Conditions that must hold, written in CEL."`
+	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"Limits on metrics, which are checked when the run ends."`
+	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
 }
 
 // Hunt says what a hunt leaves out. The hunt reports it.
 type Hunt struct {
-	Ignore        []string `json:"ignore,omitempty" jsonschema_description:"names of expectations and steps that may fail when there are additional faults and operations"`
-	AcceptUnready []string `json:"acceptUnready,omitempty" jsonschema_description:"like spec.acceptUnready, in hunts only"`
-	Without       []string `json:"without,omitempty" jsonschema_description:"kinds of faults and operations that are not drawn, such as roll-out or node crash"`
+	Ignore        []string `json:"ignore,omitempty" jsonschema_description:"Names of expectations and steps that may fail in a hunt, and of known bugs of v1.36 to accept."`
+	AcceptUnready []string `json:"acceptUnready,omitempty" jsonschema_description:"Like spec.acceptUnready, but only for hunts."`
+	Without       []string `json:"without,omitempty" jsonschema_description:"Kinds of faults and operations that the hunt must not add, such as roll-out or node crash."`
 }
 
 // ClusterSpec describes the machines and what runs on them.
 type ClusterSpec struct {
-	From          string         `json:"from,omitempty" jsonschema_description:"a file of fauxkube import or another dump of a real cluster, which the simulation begins with; or a scenario, whose cluster is taken. nodePools adds pools"`
-	PlaceAfresh   bool           `json:"placeAfresh,omitempty" jsonschema_description:"with from: the pods are created and scheduled anew, and must become ready as before"`
-	ImportedPools []ImportedPool `json:"importedPools,omitempty" jsonschema_description:"with from: changes to the node pools of the dump"`
+	From          string         `json:"from,omitempty" jsonschema_description:"A dump of a real cluster to begin with, such as a file of fauxkube import, or another scenario whose cluster is used. nodePools then adds pools."`
+	PlaceAfresh   bool           `json:"placeAfresh,omitempty" jsonschema_description:"With from: create and schedule all pods again instead of keeping them on their nodes. As many must become ready as in the dump."`
+	ImportedPools []ImportedPool `json:"importedPools,omitempty" jsonschema_description:"With from: changes to the node pools of the dump."`
 
-	ControlPlane ControlPlane `json:"controlPlane,omitempty"`
+	ControlPlane ControlPlane `json:"controlPlane,omitempty" jsonschema_description:"The number, size and zones of the control plane's hosts."`
 	// The next five and ClusterConfiguration are what kubeadm's ClusterConfiguration has.
-	APIServer            ComponentArguments `json:"apiServer,omitempty"`
-	ControllerManager    ComponentArguments `json:"controllerManager,omitempty"`
-	Scheduler            Scheduler          `json:"scheduler,omitempty"`
-	Etcd                 EtcdArguments      `json:"etcd,omitempty"`
-	DNS                  DNS                `json:"dns,omitempty"`
-	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"a configuration file of kubeadm or kind; what is written here takes precedence"`
+	APIServer            ComponentArguments `json:"apiServer,omitempty" jsonschema_description:"Settings of kube-apiserver."`
+	ControllerManager    ComponentArguments `json:"controllerManager,omitempty" jsonschema_description:"Settings of kube-controller-manager."`
+	Scheduler            Scheduler          `json:"scheduler,omitempty" jsonschema_description:"Settings of kube-scheduler."`
+	Etcd                 EtcdArguments      `json:"etcd,omitempty" jsonschema_description:"Settings of etcd."`
+	DNS                  DNS                `json:"dns,omitempty" jsonschema_description:"Settings of the cluster's DNS."`
+	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"A configuration file of kubeadm or kind. The other fields of the scenario take precedence over it."`
 
-	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"what adds and removes nodes of the pools that have autoscaling; none only bills them; karpenter unless given if a step applies a NodePool"`
-	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty"`
-	Karpenter         Configuration      `json:"karpenter,omitempty" jsonschema_description:"fields of a NodePool's spec, such as disruption and limits, and Karpenter's arguments"`
-	InstanceTypes     *InstanceTypes     `json:"instanceTypes,omitempty" jsonschema_description:"the machines that Karpenter's NodePools can launch"`
+	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=none" jsonschema_description:"The node autoscaler for pools that have autoscaling. With none, the pools keep their size and their cost is still reported. Default: karpenter if a step applies a NodePool."`
+	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty" jsonschema_description:"Settings of the cluster autoscaler."`
+	Karpenter         Configuration      `json:"karpenter,omitempty" jsonschema_description:"Settings of Karpenter: its arguments, and fields of a NodePool's spec such as disruption and limits."`
+	InstanceTypes     *InstanceTypes     `json:"instanceTypes,omitempty" jsonschema_description:"The types of machines that Karpenter's NodePools can launch."`
 
-	Clients    map[string]ClientRate   `json:"clients,omitempty" jsonschema_description:"short for kube-api-qps and kube-api-burst in the extraArgs of kube-controller-manager and kube-scheduler, and for kubeAPIQPS and kubeAPIBurst of every kubelet; what is written there goes before it"`
-	NodePools  []NodePool              `json:"nodePools,omitempty"`
-	CSIDrivers []string                `json:"csiDrivers,omitempty" jsonschema_description:"names of further CSI drivers that your StorageClasses name, such as ebs.csi.aws.com"`
-	Images     map[string]Image        `json:"images,omitempty" jsonschema_description:"by image reference; without a tag, or with :*, it means every tag"`
-	Costs      map[string]CostOverride `json:"costs,omitempty" jsonschema_description:"rows of the cost table that differ"`
-	CostTable  *CostTable              `json:"costTable,omitempty" jsonschema_description:"a table of fauxkube calibrate in place of the built-in one; costs take precedence"`
-	Network    Network                 `json:"network,omitempty"`
-	Ingress    *Ingress                `json:"ingress,omitempty" jsonschema_description:"installs a controller for Ingresses and the Gateway API; {} for the defaults"`
+	Clients    map[string]ClientRate   `json:"clients,omitempty" jsonschema_description:"Rate limits of API clients, keyed by kube-controller-manager, kube-scheduler or kubelet. A limit in extraArgs or kubeletConfiguration takes precedence."`
+	NodePools  []NodePool              `json:"nodePools,omitempty" jsonschema_description:"The worker nodes, in groups of identical ones. Default: a pool named node with three nodes in the zones a, b and c."`
+	CSIDrivers []string                `json:"csiDrivers,omitempty" jsonschema_description:"Additional CSI drivers that your StorageClasses need, such as ebs.csi.aws.com."`
+	Images     map[string]Image        `json:"images,omitempty" jsonschema_description:"How containers behave, keyed by image. A name without a tag, or with the tag *, applies to all tags."`
+	Costs      map[string]CostOverride `json:"costs,omitempty" jsonschema_description:"Replacements for rows of the cost table, keyed by the name of the row, such as etcd.fsync."`
+	CostTable  *CostTable              `json:"costTable,omitempty" jsonschema_description:"A cost table from fauxkube calibrate to use instead of the built-in one. Rows in costs take precedence."`
+	Network    Network                 `json:"network,omitempty" jsonschema_description:"Latencies between machines, health checks of load balancers, and hosts outside the cluster."`
+	Ingress    *Ingress                `json:"ingress,omitempty" jsonschema_description:"Install a controller for Ingresses and the Gateway API. Write {} for the defaults."`
 
-	Applications []Application `json:"applications,omitempty" jsonschema_description:"how programs handle requests, by image or label; the first that selects a container applies"`
+	Applications []Application `json:"applications,omitempty" jsonschema_description:"How containers handle requests. A container uses the first entry that selects it."`
 }
 
 // ComponentArguments configure a component of the control plane as kubeadm does.
 type ComponentArguments struct {
-	ExtraArgs Arguments `json:"extraArgs,omitempty"`
+	ExtraArgs Arguments `json:"extraArgs,omitempty" jsonschema_description:"The component's command-line arguments without the leading dashes, as in kubeadm. See fauxkube list settings."`
 }
 
 // EtcdArguments configure the store's members as kubeadm does.
 type EtcdArguments struct {
-	Local ComponentArguments `json:"local,omitempty"`
+	Local ComponentArguments `json:"local,omitempty" jsonschema_description:"Settings of the etcd members on the control-plane hosts, as in kubeadm."`
 }
 
 // DNS configures the cluster's DNS server as kubeadm does.
 type DNS struct {
-	Disabled       bool `json:"disabled,omitempty" jsonschema_description:"CoreDNS is left out of a cluster whose steps send requests; others have none"`
-	NodeLocalCache bool `json:"nodeLocalCache,omitempty" jsonschema_description:"installs NodeLocal DNSCache together with CoreDNS"`
+	Disabled       bool `json:"disabled,omitempty" jsonschema_description:"Do not install CoreDNS. By default, it is installed if a step sends requests or looks up a name."`
+	NodeLocalCache bool `json:"nodeLocalCache,omitempty" jsonschema_description:"Install NodeLocal DNSCache in addition to CoreDNS."`
 }
 
 // ClientRate limits how often a component calls the API.
 type ClientRate struct {
-	QPS   float64 `json:"qps" jsonschema:"minimum=0.001,maximum=1000000" jsonschema_description:"requests a second"`
-	Burst int     `json:"burst" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"requests at once"`
+	QPS   float64 `json:"qps" jsonschema:"minimum=0.001,maximum=1000000" jsonschema_description:"The sustained number of requests per second."`
+	Burst int     `json:"burst" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"The number of requests that can be sent at once."`
 }
 
 // ControlPlane sizes the control plane.
 type ControlPlane struct {
-	APIServers int      `json:"apiservers,omitempty" jsonschema:"minimum=1,maximum=9" jsonschema_description:"API servers, each on a control-plane host; 2 unless given"`
-	Etcd       int      `json:"etcd,omitempty" jsonschema:"minimum=1,maximum=5" jsonschema_description:"members of the store: 1, 3 or 5; 3 unless given"`
-	Zones      []string `json:"zones,omitempty" jsonschema_description:"zones over which the hosts are spread; those of the node pools unless given"`
-	CPU        int      `json:"cpu,omitempty" auto:"true" jsonschema:"minimum=1,maximum=1024" jsonschema_description:"cores of each control-plane host, or auto: from 2 to 32 by the number of nodes; 4 unless given"`
+	APIServers int      `json:"apiservers,omitempty" jsonschema:"minimum=1,maximum=9" jsonschema_description:"The number of API servers. Each runs on a control-plane host of its own. Default: 2."`
+	Etcd       int      `json:"etcd,omitempty" jsonschema:"minimum=1,maximum=5" jsonschema_description:"The number of etcd members: 1, 3 or 5. Default: 3."`
+	Zones      []string `json:"zones,omitempty" jsonschema_description:"The zones over which the hosts are spread. Default: those of the node pools."`
+	CPU        int      `json:"cpu,omitempty" auto:"true" jsonschema:"minimum=1,maximum=1024" jsonschema_description:"The number of cores of each host. With auto, it is 2 to 32, depending on the number of nodes. Default: 4."`
 	// External is the flag --external-control-plane.
-	External    bool         `json:"external,omitempty" jsonschema_description:"the control plane is run by somebody else, as on EKS, GKE and AKS: its hosts are no nodes, and their zones no topology domains"`
-	PodSecurity *PodSecurity `json:"podSecurity,omitempty" jsonschema_description:"kube-apiserver's PodSecurityConfiguration"`
+	External    bool         `json:"external,omitempty" jsonschema_description:"Simulate a managed control plane, as on EKS, GKE and AKS. Its hosts are not Nodes, and their zones do not count for topology spreading."`
+	PodSecurity *PodSecurity `json:"podSecurity,omitempty" jsonschema_description:"The API server's PodSecurityConfiguration."`
 	// KubeletConfiguration is that of the hosts' own kubelets.
-	KubeletConfiguration Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"fields of KubeletConfiguration, kubelet.config.k8s.io/v1beta1, or a file with one"`
+	KubeletConfiguration Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"Settings of the hosts' kubelets: fields of a KubeletConfiguration (kubelet.config.k8s.io/v1beta1), or the name of a file with one."`
 }
 
 // PodSecurity is kube-apiserver's PodSecurityConfiguration, in its own words.
 type PodSecurity struct {
-	Defaults   PodSecurityDefaults   `json:"defaults,omitempty" jsonschema_description:"levels for namespaces without pod-security.kubernetes.io labels; privileged unless given"`
-	Exemptions PodSecurityExemptions `json:"exemptions,omitempty" jsonschema_description:"pods that are not looked at"`
+	Defaults   PodSecurityDefaults   `json:"defaults,omitempty" jsonschema_description:"The levels for namespaces without pod-security.kubernetes.io labels. Default: privileged."`
+	Exemptions PodSecurityExemptions `json:"exemptions,omitempty" jsonschema_description:"Pods that are not checked."`
 }
 
 // PodSecurityDefaults are levels, each with the version of Kubernetes whose rules it means.
 type PodSecurityDefaults struct {
-	Enforce        string `json:"enforce,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted"`
-	EnforceVersion string `json:"enforce-version,omitempty" jsonschema_description:"latest, or v1.x"`
-	Audit          string `json:"audit,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted"`
-	AuditVersion   string `json:"audit-version,omitempty" jsonschema_description:"latest, or v1.x"`
-	Warn           string `json:"warn,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted"`
-	WarnVersion    string `json:"warn-version,omitempty" jsonschema_description:"latest, or v1.x"`
+	Enforce        string `json:"enforce,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level that a pod must meet to be admitted."`
+	EnforceVersion string `json:"enforce-version,omitempty" jsonschema_description:"The version of the rules for enforce: latest, or one such as v1.36."`
+	Audit          string `json:"audit,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level whose violations Kubernetes records in its audit log. Pods are still admitted."`
+	AuditVersion   string `json:"audit-version,omitempty" jsonschema_description:"The version of the rules for audit: latest, or one such as v1.36."`
+	Warn           string `json:"warn,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level whose violations cause a warning. Pods are still admitted."`
+	WarnVersion    string `json:"warn-version,omitempty" jsonschema_description:"The version of the rules for warn: latest, or one such as v1.36."`
 }
 
 // PodSecurityExemptions name what the plugin leaves alone.
 type PodSecurityExemptions struct {
-	Usernames      []string `json:"usernames,omitempty"`
-	RuntimeClasses []string `json:"runtimeClasses,omitempty"`
-	Namespaces     []string `json:"namespaces,omitempty"`
+	Usernames      []string `json:"usernames,omitempty" jsonschema_description:"Users whose requests are not checked."`
+	RuntimeClasses []string `json:"runtimeClasses,omitempty" jsonschema_description:"RuntimeClasses whose pods are not checked."`
+	Namespaces     []string `json:"namespaces,omitempty" jsonschema_description:"Namespaces whose pods are not checked."`
 }
 
 // Scheduler configures kube-scheduler. Config and Policy exclude each other.
 type Scheduler struct {
-	Config       string          `json:"config,omitempty" jsonschema_description:"a file with a KubeSchedulerConfiguration, kubescheduler.config.k8s.io/v1"`
-	Policy       string          `json:"policy,omitempty" jsonschema:"enum=bestfit,enum=default,enum=dotprod,enum=fgd,enum=firstfit,enum=gpuclustering,enum=gpupacking,enum=random" jsonschema_description:"an alternative algorithm that knows single GPUs, whole and shared; default is kube-scheduler's own scores with such GPUs; in place of config"`
-	Workload     string          `json:"workload,omitempty" jsonschema_description:"with policy fgd: a list of pods in the form of the openb traces, whose requests nodes are kept fit for; learned from the pods that come unless given"`
-	Ties         string          `json:"ties,omitempty" jsonschema:"enum=upstream,enum=random,enum=name" jsonschema_description:"who wins among nodes of equal score: the one that kube-scheduler's heap leaves, one that is drawn, or the first by name; by name with a policy, otherwise upstream"`
-	FeatureGates map[string]bool `json:"featureGates,omitempty" jsonschema_description:"feature gates of the scheduler that are not at their default"`
-	Extenders    []Extender      `json:"extenders,omitempty" jsonschema_description:"services that the configuration's extenders may name by URL"`
-	ExtraArgs    Arguments       `json:"extraArgs,omitempty"`
+	Config       string          `json:"config,omitempty" jsonschema_description:"A file with a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1). It cannot be combined with policy."`
+	Policy       string          `json:"policy,omitempty" jsonschema:"enum=bestfit,enum=default,enum=dotprod,enum=fgd,enum=firstfit,enum=gpuclustering,enum=gpupacking,enum=random" jsonschema_description:"A scheduling algorithm that assigns individual GPUs and shares of them. The policy named default does so with kube-scheduler's own scores."`
+	Workload     string          `json:"workload,omitempty" jsonschema_description:"With the policy fgd: a list of typical pods, in the format of the openb traces. The policy tries to leave room for such pods. Default: it learns them from the pods that arrive."`
+	Ties         string          `json:"ties,omitempty" jsonschema:"enum=upstream,enum=random,enum=name" jsonschema_description:"How to choose among nodes with equal scores: as kube-scheduler does (upstream), at random, or the first by name. Default: name with a policy, otherwise upstream."`
+	FeatureGates map[string]bool `json:"featureGates,omitempty" jsonschema_description:"Feature gates to turn on or off. They apply to both the scheduler and the API server."`
+	Extenders    []Extender      `json:"extenders,omitempty" jsonschema_description:"Simulated scheduler extenders, which the file in config can refer to by URL."`
+	ExtraArgs    Arguments       `json:"extraArgs,omitempty" jsonschema_description:"The scheduler's command-line arguments without the leading dashes, as in kubeadm. See fauxkube list settings."`
 }
 
 // Extender is a scheduler extender that goes by the labels of nodes.
 type Extender struct {
-	URL          string   `json:"url" jsonschema_description:"the urlPrefix by which the scheduler's configuration calls it; its host names a machine that is added, e.g. http://extender:8888/scheduler. It answers filter, prioritize, preempt and bind below that."`
-	Latency      Duration `json:"latency,omitempty" jsonschema_description:"how long it thinks about a request"`
-	Nodes        string   `json:"nodes,omitempty" jsonschema_description:"label selector: the nodes that fit; all unless given"`
-	Message      string   `json:"message,omitempty" jsonschema_description:"why other nodes don't fit"`
-	Unresolvable bool     `json:"unresolvable,omitempty" jsonschema_description:"preemption would not help on the other nodes"`
-	ScoreLabel   string   `json:"scoreLabel,omitempty" jsonschema_description:"label whose value, 0 to 10, is a node's score"`
+	URL          string   `json:"url" jsonschema_description:"The urlPrefix of the extender in the scheduler's configuration, such as http://extender:8888/scheduler. A machine with that host name is added, and answers filter, prioritize, preempt and bind."`
+	Latency      Duration `json:"latency,omitempty" jsonschema_description:"How long the extender takes to answer a request."`
+	Nodes        string   `json:"nodes,omitempty" jsonschema_description:"A label selector for the nodes that pass the extender's filter. Default: all nodes."`
+	Message      string   `json:"message,omitempty" jsonschema_description:"The reason that the extender gives for rejecting the other nodes."`
+	Unresolvable bool     `json:"unresolvable,omitempty" jsonschema_description:"Report that preemption would not help on the rejected nodes."`
+	ScoreLabel   string   `json:"scoreLabel,omitempty" jsonschema_description:"The node label whose value, from 0 to 10, is the node's score."`
 }
 
 // Store is work for a store alone. Every answer and every event is checked.
 type Store struct {
-	Duration          Duration `json:"duration,omitempty" jsonschema_description:"how long the clients work at least; until the last fault has been lifted in any case"`
-	Clients           int      `json:"clients,omitempty" jsonschema:"minimum=1,maximum=100" jsonschema_description:"machines that ask; 4 unless given, and one that is slow"`
-	RequestsPerSecond int      `json:"requestsPerSecond,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"of all clients together; 20 unless given"`
-	Keys              int      `json:"keys,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"that they share; 8 unless given"`
-	ValueSize         Quantity `json:"valueSize,omitempty" jsonschema_description:"256 bytes unless given, at most 1Mi"`
-	Watchers          int      `json:"watchers,omitempty" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"watches of each client; 2 unless given"`
-	SnapshotEntries   int      `json:"snapshotEntries,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"entries of the log from one snapshot of a member to the next; 10000 unless given"`
+	Duration          Duration `json:"duration,omitempty" jsonschema_description:"How long the clients work. They always continue until the last fault has ended."`
+	Clients           int      `json:"clients,omitempty" jsonschema:"minimum=1,maximum=100" jsonschema_description:"The number of client machines, in addition to one slow client. Default: 4."`
+	RequestsPerSecond int      `json:"requestsPerSecond,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"The request rate of all clients together. Default: 20."`
+	Keys              int      `json:"keys,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"The number of keys that the clients share. Default: 8."`
+	ValueSize         Quantity `json:"valueSize,omitempty" jsonschema_description:"The size of each value, at most 1Mi. Default: 256 bytes."`
+	Watchers          int      `json:"watchers,omitempty" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"The number of watches of each client. Default: 2."`
+	SnapshotEntries   int      `json:"snapshotEntries,omitempty" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"The number of log entries between two snapshots of a member. Default: 10000."`
 }
 
 // NodePool is a number of equal nodes.
 type NodePool struct {
-	Name     string            `json:"name" jsonschema_description:"prefix of the nodes' names, and their label pool"`
-	Count    int               `json:"count" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"how many nodes"`
-	Zones    []string          `json:"zones,omitempty" jsonschema_description:"zones over which the nodes are spread in turn"`
-	Region   string            `json:"region,omitempty"`
-	Capacity map[string]string `json:"capacity,omitempty" jsonschema_description:"resources of each node as quantities: cpu, memory, pods, ephemeral-storage, or extended ones"`
-	Labels   map[string]string `json:"labels,omitempty"`
-	Taints   []Taint           `json:"taints,omitempty"`
-	Devices  []Devices         `json:"devices,omitempty" jsonschema_description:"devices of each node that pods get through ResourceClaims"`
-	Kubelet  Kubelet           `json:"kubelet,omitempty" jsonschema_description:"real, or {stages: FILE} with KWOK Stage documents in place of the pod workers"`
+	Name     string            `json:"name" jsonschema_description:"The name of the pool. Its nodes are called NAME-0, NAME-1 and so on, and have the label pool=NAME."`
+	Count    int               `json:"count" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"The number of nodes."`
+	Zones    []string          `json:"zones,omitempty" jsonschema_description:"The zones over which the nodes are spread in turn. Default: a."`
+	Region   string            `json:"region,omitempty" jsonschema_description:"The region of the nodes. Default: region-1."`
+	Capacity map[string]string `json:"capacity,omitempty" jsonschema_description:"The resources of each node, including extended ones. Default: cpu 4, memory 16Gi, pods 110, ephemeral-storage 100Gi."`
+	Labels   map[string]string `json:"labels,omitempty" jsonschema_description:"Additional labels of each node."`
+	Taints   []Taint           `json:"taints,omitempty" jsonschema_description:"The taints of each node."`
+	Devices  []Devices         `json:"devices,omitempty" jsonschema_description:"Devices of each node, which pods get through ResourceClaims."`
+	Kubelet  Kubelet           `json:"kubelet,omitempty" jsonschema_description:"What runs the pods: real for the simulated kubelet, or {stages: FILE} for KWOK's Stages. Default: real."`
 
-	Autoscaling *Autoscaling `json:"autoscaling,omitempty" jsonschema_description:"lets spec.cluster.autoscaler add and remove nodes; count is the number at the start"`
+	Autoscaling *Autoscaling `json:"autoscaling,omitempty" jsonschema_description:"Let spec.cluster.autoscaler add and remove nodes. count is then the initial number."`
 
-	KubeletConfiguration   Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"fields of KubeletConfiguration, kubelet.config.k8s.io/v1beta1, or a file with one"`
-	KubeProxyConfiguration Configuration `json:"kubeProxyConfiguration,omitempty" jsonschema_description:"fields of KubeProxyConfiguration, kubeproxy.config.k8s.io/v1alpha1, or a file with one"`
+	KubeletConfiguration   Configuration `json:"kubeletConfiguration,omitempty" jsonschema_description:"Fields of a KubeletConfiguration (kubelet.config.k8s.io/v1beta1), or the name of a file with one."`
+	KubeProxyConfiguration Configuration `json:"kubeProxyConfiguration,omitempty" jsonschema_description:"Fields of a KubeProxyConfiguration (kubeproxy.config.k8s.io/v1alpha1), or the name of a file with one."`
 }
 
 // Taint is a node taint.
 type Taint struct {
-	Key    string `json:"key"`
-	Value  string `json:"value,omitempty"`
-	Effect string `json:"effect" jsonschema:"enum=NoSchedule,enum=PreferNoSchedule,enum=NoExecute"`
+	Key    string `json:"key" jsonschema_description:"The key of the taint."`
+	Value  string `json:"value,omitempty" jsonschema_description:"The value of the taint."`
+	Effect string `json:"effect" jsonschema:"enum=NoSchedule,enum=PreferNoSchedule,enum=NoExecute" jsonschema_description:"What happens to pods that do not tolerate the taint."`
 }
 
 // Kubelet selects what simulates the kubelet. Stages is a file with KWOK stages; without it, nodes run a real kubelet.
@@ -237,60 +237,60 @@ type Kubelet struct {
 
 // Image overrides what an image is and does; zero fields keep the defaults.
 type Image struct {
-	Size          Quantity          `json:"size,omitempty" jsonschema_description:"100Mi unless given"`
-	Startup       Duration          `json:"startup,omitempty" jsonschema_description:"from start to running; 1s unless given"`
-	Termination   Duration          `json:"termination,omitempty" jsonschema_description:"from SIGTERM to exit; 1s unless given"`
-	IgnoreSigterm bool              `json:"ignoreSigterm,omitempty"`
-	ReadyAfter    Duration          `json:"readyAfter,omitempty" jsonschema_description:"probes fail until so long after the start"`
-	RunFor        Duration          `json:"runFor,omitempty" jsonschema_description:"exits by itself after so long"`
-	ExitCode      int               `json:"exitCode,omitempty" jsonschema:"minimum=0,maximum=255" jsonschema_description:"of that exit"`
-	FailProbes    []string          `json:"failProbes,omitempty" jsonschema_description:"probes that never succeed: startup, readiness, liveness"`
-	Writes        map[string]string `json:"writes,omitempty" jsonschema_description:"lines that each start appends to files, by path; $HOSTNAME is the pod's name; persistent volumes keep them"`
-	Usage         Usage             `json:"usage,omitempty" jsonschema_description:"what each container uses: an amount, or amounts by the time since its start, as in {0s: 100Mi, 10m: 2Gi}"`
-	PullError     string            `json:"pullError,omitempty" jsonschema_description:"the pull fails with this message"`
-	PostStart     Hook              `json:"postStart,omitempty" jsonschema_description:"what the containers' postStart hooks do"`
-	PreStop       Hook              `json:"preStop,omitempty" jsonschema_description:"what the containers' preStop hooks do"`
-	Lists         *Lists            `json:"lists,omitempty" jsonschema_description:"each container lists a resource again and again, which loads the API servers"`
+	Size          Quantity          `json:"size,omitempty" jsonschema_description:"The size of the image, which determines how long a pull takes. Default: 100Mi."`
+	Startup       Duration          `json:"startup,omitempty" jsonschema_description:"How long it takes to start a container. Default: 1s."`
+	Termination   Duration          `json:"termination,omitempty" jsonschema_description:"How long a container takes to exit after SIGTERM. Default: 1s."`
+	IgnoreSigterm bool              `json:"ignoreSigterm,omitempty" jsonschema_description:"Containers ignore SIGTERM, and run until they are killed at the end of the grace period."`
+	ReadyAfter    Duration          `json:"readyAfter,omitempty" jsonschema_description:"All probes fail for this long after a container has started."`
+	RunFor        Duration          `json:"runFor,omitempty" jsonschema_description:"Containers exit by themselves after this time. Default: 1s for init containers and in pods with restartPolicy Never or OnFailure; others run until they are stopped."`
+	ExitCode      int               `json:"exitCode,omitempty" jsonschema:"minimum=0,maximum=255" jsonschema_description:"The exit code of a container that exits by itself. Default: 0."`
+	FailProbes    []string          `json:"failProbes,omitempty" jsonschema_description:"The probes that always fail: any of startup, readiness and liveness."`
+	Writes        map[string]string `json:"writes,omitempty" jsonschema_description:"A line that a container appends to a file at each start, keyed by the file's path. $HOSTNAME stands for the pod's name."`
+	Usage         Usage             `json:"usage,omitempty" jsonschema_description:"The resources that each container uses. Each is an amount, or amounts by the time since the container's start, as in {0s: 100Mi, 10m: 2Gi}."`
+	PullError     string            `json:"pullError,omitempty" jsonschema_description:"Every pull of the image fails with this message."`
+	PostStart     Hook              `json:"postStart,omitempty" jsonschema_description:"How the containers' postStart hooks behave."`
+	PreStop       Hook              `json:"preStop,omitempty" jsonschema_description:"How the containers' preStop hooks behave."`
+	Lists         *Lists            `json:"lists,omitempty" jsonschema_description:"Make each container list a resource repeatedly, which puts load on the API servers."`
 }
 
 // Hook is what a lifecycle hook does that runs a command or sends a request.
 type Hook struct {
-	Takes    Duration `json:"takes,omitempty" jsonschema_description:"0s unless given, or what a sleep in the command says"`
-	ExitCode int      `json:"exitCode,omitempty" jsonschema:"minimum=0,maximum=255" jsonschema_description:"of the command; others than 0 make the hook fail"`
+	Takes    Duration `json:"takes,omitempty" jsonschema_description:"How long the hook runs. Default: the time of a sleep in its command, otherwise 0s."`
+	ExitCode int      `json:"exitCode,omitempty" jsonschema:"minimum=0,maximum=255" jsonschema_description:"The exit code of the hook's command. Any code other than 0 fails the hook."`
 }
 
 // Usage is what a container uses.
 type Usage struct {
-	CPU           Course[Cores]               `json:"cpu,omitempty" jsonschema_description:"1m unless given; each amount applies until the next"`
-	Memory        Course[Quantity]            `json:"memory,omitempty" jsonschema_description:"4Mi unless given; changes evenly from one amount to the next"`
-	WritableLayer Course[Quantity]            `json:"writableLayer,omitempty" jsonschema_description:"files that the container writes outside of volumes; changes evenly"`
-	Logs          Course[Quantity]            `json:"logs,omitempty" jsonschema_description:"changes evenly"`
-	Files         Course[Quantity]            `json:"files,omitempty" jsonschema_description:"number of files outside of volumes; changes evenly"`
-	Volumes       map[string]Course[Quantity] `json:"volumes,omitempty" jsonschema_description:"what the container writes to emptyDir volumes, by mount path; changes evenly"`
-	Processes     Course[Quantity]            `json:"processes,omitempty" jsonschema_description:"1 unless given; changes evenly"`
+	CPU           Course[Cores]               `json:"cpu,omitempty" jsonschema_description:"The CPU in use. Each amount applies until the next. Default: 1m."`
+	Memory        Course[Quantity]            `json:"memory,omitempty" jsonschema_description:"The memory in use. It changes linearly between the amounts. Default: 4Mi."`
+	WritableLayer Course[Quantity]            `json:"writableLayer,omitempty" jsonschema_description:"The size of the files that the container has written outside volumes. It changes linearly between the amounts."`
+	Logs          Course[Quantity]            `json:"logs,omitempty" jsonschema_description:"The size of the container's logs. It changes linearly between the amounts."`
+	Files         Course[Quantity]            `json:"files,omitempty" jsonschema_description:"The number of files outside volumes. It changes linearly between the amounts."`
+	Volumes       map[string]Course[Quantity] `json:"volumes,omitempty" jsonschema_description:"The size of what the container has written to emptyDir volumes, keyed by mount path. It changes linearly between the amounts."`
+	Processes     Course[Quantity]            `json:"processes,omitempty" jsonschema_description:"The number of processes. It changes linearly between the amounts. Default: 1."`
 }
 
 // CostOverride replaces a row of the cost table. Fixed, or p50 and p99 of a log-normal; perUnit where work has a size.
 type CostOverride struct {
-	Fixed   Duration `json:"fixed,omitempty"`
-	PerUnit Duration `json:"perUnit,omitempty"`
-	P50     Duration `json:"p50,omitempty"`
-	P99     Duration `json:"p99,omitempty"`
+	Fixed   Duration `json:"fixed,omitempty" jsonschema_description:"A constant time for each operation."`
+	PerUnit Duration `json:"perUnit,omitempty" jsonschema_description:"An additional time for each unit of work, such as a node or a byte."`
+	P50     Duration `json:"p50,omitempty" jsonschema_description:"The median of a random time for each operation, which has a log-normal distribution."`
+	P99     Duration `json:"p99,omitempty" jsonschema_description:"The 99th percentile of that random time. It requires p50."`
 }
 
 // Network overrides the paths' latencies.
 type Network struct {
-	SameZone    Latency `json:"sameZone,omitempty" jsonschema_description:"one way, between hosts of a zone"`
-	CrossZone   Latency `json:"crossZone,omitempty" jsonschema_description:"one way, between zones of a region"`
-	CrossRegion Latency `json:"crossRegion,omitempty" jsonschema_description:"one way, between regions"`
+	SameZone    Latency `json:"sameZone,omitempty" jsonschema_description:"The one-way latency between machines in the same zone."`
+	CrossZone   Latency `json:"crossZone,omitempty" jsonschema_description:"The one-way latency between zones of a region."`
+	CrossRegion Latency `json:"crossRegion,omitempty" jsonschema_description:"The one-way latency between regions."`
 
-	PolicyDelay   Duration       `json:"policyDelay,omitempty" jsonschema_description:"until a node enforces a change of NetworkPolicies or pods; 500ms unless given"`
-	HealthCheck   HealthCheck    `json:"healthCheck,omitempty" jsonschema_description:"how load balancers check their nodes"`
-	ExternalHosts []ExternalHost `json:"externalHosts,omitempty" jsonschema_description:"servers outside of the cluster that pods can look up and call"`
+	PolicyDelay   Duration       `json:"policyDelay,omitempty" jsonschema_description:"How long a node takes to enforce a change of NetworkPolicies or pods. Default: 500ms."`
+	HealthCheck   HealthCheck    `json:"healthCheck,omitempty" jsonschema_description:"How load balancers check the health of nodes."`
+	ExternalHosts []ExternalHost `json:"externalHosts,omitempty" jsonschema_description:"Servers outside the cluster that pods can look up and call."`
 }
 
 // Latency is a log-normal's median and 99th percentile.
 type Latency struct {
-	P50 Duration `json:"p50"`
-	P99 Duration `json:"p99"`
+	P50 Duration `json:"p50" jsonschema_description:"The median of a log-normal distribution."`
+	P99 Duration `json:"p99" jsonschema_description:"The 99th percentile of that distribution."`
 }

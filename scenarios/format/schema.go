@@ -116,7 +116,7 @@ func (Seeds) JSONSchema() *jsonschema.Schema {
 
 // JSONSchema says how a step is referred to.
 func (After) JSONSchema() *jsonschema.Schema {
-	return textSchema("a step's name, with +duration where wanted", "ready+15s")
+	return textSchema("a step's name, optionally followed by + and a delay", "ready+15s")
 }
 
 // JSONSchema says how commands are written.
@@ -128,7 +128,7 @@ func (Commands) JSONSchema() *jsonschema.Schema {
 // JSONSchema says what a kubelet may be.
 func (Kubelet) JSONSchema() *jsonschema.Schema {
 	stages := &jsonschema.Schema{Type: "object", Properties: jsonschema.NewProperties(), Required: []string{"stages"}, AdditionalProperties: jsonschema.FalseSchema}
-	stages.Properties.Set("stages", &jsonschema.Schema{Type: "string"})
+	stages.Properties.Set("stages", textSchema("A file with KWOK's Stages."))
 	return either(&jsonschema.Schema{Const: "real"}, stages)
 }
 
@@ -136,8 +136,8 @@ func (Kubelet) JSONSchema() *jsonschema.Schema {
 func (Arguments) JSONSchema() *jsonschema.Schema {
 	value := either(&jsonschema.Schema{Type: "string"}, &jsonschema.Schema{Type: "number", Minimum: "-1e15", Maximum: "1e15"}, &jsonschema.Schema{Type: "boolean"})
 	argument := &jsonschema.Schema{Type: "object", Properties: jsonschema.NewProperties(), Required: []string{"name", "value"}, AdditionalProperties: jsonschema.FalseSchema}
-	argument.Properties.Set("name", &jsonschema.Schema{Type: "string"})
-	argument.Properties.Set("value", value)
+	argument.Properties.Set("name", textSchema("The name of the argument, without the leading dashes."))
+	argument.Properties.Set("value", &jsonschema.Schema{OneOf: value.OneOf, Description: "The value of the argument."})
 	s := either(&jsonschema.Schema{Type: "object", AdditionalProperties: value}, &jsonschema.Schema{Type: "array", Items: argument})
 	s.Description = "command-line arguments without their dashes, as in kubeadm's ClusterConfiguration: a mapping, or a list of {name, value}"
 	return s

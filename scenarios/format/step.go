@@ -2,23 +2,23 @@ package format
 
 // Step is one thing that happens: at a time, an action. Or it is a repetition, with ForEach and Steps.
 type Step struct {
-	Name  string   `json:"name,omitempty" jsonschema_description:"refers to the step elsewhere, and is its ID"`
-	At    Duration `json:"at,omitempty" jsonschema_description:"virtual time since step time 0, when the API answers and the initial nodes are Ready; 0s unless at or after is given for the first, after the step before it otherwise"`
-	After After    `json:"after,omitempty" jsonschema_description:"a step's name, with +duration where wanted: begins when that step is done"`
+	Name  string   `json:"name,omitempty" jsonschema_description:"The name by which other steps, expectations and reports refer to the step."`
+	At    Duration `json:"at,omitempty" jsonschema_description:"Begin at this time. Time 0 is when the API server answers and the initial nodes are Ready. Without at and after, a step begins when the previous one ends."`
+	After After    `json:"after,omitempty" jsonschema_description:"Begin when the named step ends. A delay can be added, as in ready+15s."`
 	// Do is what the step does. A file names it by its kind, as in kubectl: get pods.
 	Do       Action   `json:"-"`
-	Manifest string   `json:"manifest,omitempty" jsonschema_description:"what apply -f - and create -f - read, inline YAML of one or more documents"`
-	Within   Duration `json:"within,omitempty" jsonschema_description:"how long a wait, kubectl, a reboot or an upgrade may take; the run fails after it"`
+	Manifest string   `json:"manifest,omitempty" jsonschema_description:"With kubectl: the YAML documents that -f - reads."`
+	Within   Duration `json:"within,omitempty" jsonschema_description:"The time limit of a wait, a kubectl command, a reboot or an upgrade. The step fails if it takes longer. Default: only spec.timeout applies."`
 
-	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"the run goes on if the step fails, and says so in a note"`
-	Retry   bool `json:"retry,omitempty" jsonschema_description:"kubectl only: a command is repeated while the control plane does not answer or a Deployment is past its progress deadline, until the time of within is up"`
+	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"Continue if the step fails, and report that in a note."`
+	Retry   bool `json:"retry,omitempty" jsonschema_description:"With kubectl: repeat the command while the control plane does not answer or a Deployment is past its progress deadline, up to the limit of within."`
 
-	Disturbance   bool           `json:"disturbance,omitempty" jsonschema_description:"expectations and steps with outsideFaults are not judged during this step, its faults and their recovery time; hunts set it on the steps that they add"`
-	Undoes        string         `json:"undoes,omitempty" jsonschema_description:"name of an earlier step that this one reverses, as uncordon does with drain; for outsideFaults, that step lasts until this one is over"`
-	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"the step may fail if it overlaps a disturbance or its recovery time, and its requests count only outside of these; {} takes the defaults"`
+	Disturbance   bool           `json:"disturbance,omitempty" jsonschema_description:"Suspend the checks that have outsideFaults during this step, its faults and the recovery from them. Hunts set this on the steps that they add."`
+	Undoes        string         `json:"undoes,omitempty" jsonschema_description:"The name of an earlier step that this one reverses, as uncordon reverses drain. For outsideFaults, the earlier step lasts until this one ends."`
+	OutsideFaults *OutsideFaults `json:"outsideFaults,omitempty" jsonschema_description:"Allow the step to fail if it overlaps a fault or operation that a hunt adds, or the recovery from one. Its requests of that time do not count. Write {} for the defaults."`
 
-	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"nodes for which steps are repeated, one node after another: a name, a glob pattern, a list of them, or a mapping"`
-	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"with forEach: what happens to each node, in order. $node stands for its name; the steps' names end with it, as in drain node-0, and the name of the repetition means all of them."`
+	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"Repeat steps for each of these nodes, one node after another. It is a name, a glob pattern, a list of those, or a mapping."`
+	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"With forEach: the steps to repeat. $node stands for the node's name, which is also appended to their names, as in drain node-0. The name of the outer step refers to all of them."`
 
 	// HasAt distinguishes at: 0s from a step without at.
 	HasAt bool `json:"-"`
@@ -69,19 +69,19 @@ type Commands []string
 
 // Chaos is a fault document; Spec is checked by the fault's kind.
 type Chaos struct {
-	APIVersion string        `json:"apiVersion,omitempty" jsonschema_description:"chaos-mesh.org/v1alpha1 or fauxkube.dev/v1alpha1"`
-	Kind       string        `json:"kind,omitempty" jsonschema_description:"PodChaos, NetworkChaos, NodeChaos, ControlPlaneChaos, EtcdChaos, ..."`
-	Metadata   ChaosMetadata `json:"metadata,omitempty"`
-	Spec       Raw           `json:"spec,omitempty"`
-	File       string        `json:"file,omitempty" jsonschema_description:"instead of the other fields: a file with one or more chaos documents, all of which are injected, in order"`
+	APIVersion string        `json:"apiVersion,omitempty" jsonschema_description:"chaos-mesh.org/v1alpha1 for the kinds of Chaos Mesh, and fauxkube.dev/v1alpha1 for the others. It can be left out."`
+	Kind       string        `json:"kind,omitempty" jsonschema_description:"The kind of fault, such as PodChaos, NetworkChaos or NodeChaos. See fauxkube help faults."`
+	Metadata   ChaosMetadata `json:"metadata,omitempty" jsonschema_description:"The name and namespace of the fault."`
+	Spec       Raw           `json:"spec,omitempty" jsonschema_description:"The action, the targets and the duration of the fault. The fields depend on the kind."`
+	File       string        `json:"file,omitempty" jsonschema_description:"Instead of the other fields: a file with one or more faults, which are all injected in order."`
 
 	Line int `json:"-"`
 }
 
 // ChaosMetadata names a fault; the namespace is where its selectors look by default.
 type ChaosMetadata struct {
-	Name        string            `json:"name,omitempty"`
-	Namespace   string            `json:"namespace,omitempty"`
-	Labels      map[string]string `json:"labels,omitempty"`
-	Annotations map[string]string `json:"annotations,omitempty"`
+	Name        string            `json:"name,omitempty" jsonschema_description:"The name of the fault."`
+	Namespace   string            `json:"namespace,omitempty" jsonschema_description:"The namespace in which selectors look for pods, unless they name others. Default: default."`
+	Labels      map[string]string `json:"labels,omitempty" jsonschema_description:"Labels, as on any Kubernetes object."`
+	Annotations map[string]string `json:"annotations,omitempty" jsonschema_description:"Annotations, as on any Kubernetes object."`
 }
