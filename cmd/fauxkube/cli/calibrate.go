@@ -15,12 +15,12 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-const calibrateLong = `Fit the cost table to your own control plane. Each FILE is what one process answered to /metrics: an API server, a
-scheduler, a controller manager or etcd. Two scrapes of any one of them suffice, if there was load in between; more tell
-rows apart and show how good the fit is. The time of a scrape is the Unix time in the file's name, or else when the file
-was modified.
+const calibrateLong = `Fit the table of CPU costs to your own control plane. Each FILE is one scrape of /metrics from an API server, a
+scheduler, a controller manager or etcd. Two scrapes of one component are enough if there was load between them. More
+scrapes give a finer fit, and show how good it is. The time of a scrape is the Unix time in the file's name, or else the
+time when the file was modified.
 
-Exit status: 0 the table is written; 2 bad files, a restart between scrapes, or nothing could be fitted.`
+Exit status: 0 the table was written; 2 bad files, a restart between scrapes, or nothing could be fitted.`
 
 // maxScrapes is a day of scrapes of twelve processes, one a minute.
 const maxScrapes = 20_000
@@ -38,8 +38,8 @@ func (a *app) calibrateCommand() *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error { return a.calibrate(args, output, o) },
 	}
 	c.Flags().StringVarP(&output, "output", "o", "", "write the table to `FILE`, or - for standard output; without it, the fit is only shown")
-	c.Flags().StringVar(&o.Name, "name", "calibrated", "`NAME` by which reports call the table")
-	c.Flags().IntVar(&o.Nodes, "nodes", 0, "`NUMBER` of nodes in the cluster, if the scrapes do not have it")
+	c.Flags().StringVar(&o.Name, "name", "calibrated", "`NAME` of the table in reports")
+	c.Flags().IntVar(&o.Nodes, "nodes", 0, "`NUMBER` of nodes in the cluster, if the scrapes do not say")
 	return c
 }
 

@@ -20,15 +20,16 @@ func (a *app) clockCommand() *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "clock",
-		Short: "Look at the clock of a cluster that serve runs; stop it, or let it run ahead",
-		Long: `Print the time in the cluster that fauxkube serve runs. The flags stop the clock, change its speed, or let it run ahead at once.
-Time since the steps began is what leads to the past: kubectl --server $URL/at/1m10s get pods
+		Short: "Show, stop or advance the clock of a running fauxkube serve",
+		Long: `Print the time in the cluster that fauxkube serve runs. The flags stop the clock, change its speed, or make it jump
+ahead. Times count from the start of the first step. Use such a time to look at the past:
+  kubectl --server $URL/at/1m10s get pods
 
---until settled gives up when nothing has changed for 90 seconds, or after an hour. The exit status is then 1.`,
-		Example: `  fauxkube clock --speed 0          stop it: time goes on only while a request is answered
-  fauxkube clock --for 30s          run ahead by 30 seconds
-  fauxkube clock --until 20m        run ahead until 20 minutes after the steps began
-  fauxkube clock --until settled    run ahead until everything is as it should be`,
+--until settled gives up if nothing has changed for 90 seconds, or after an hour. The exit status is then 1.`,
+		Example: `  fauxkube clock --speed 0          stop the clock; time passes only to answer requests
+  fauxkube clock --for 30s          jump ahead by 30 seconds
+  fauxkube clock --until 20m        jump to 20 minutes after the first step began
+  fauxkube clock --until settled    jump ahead until all objects are in their desired state`,
 		Args: exactly(0, "no arguments"),
 		RunE: func(c *cobra.Command, _ []string) error {
 			values := url.Values{}
@@ -41,10 +42,10 @@ Time since the steps began is what leads to the past: kubectl --server $URL/at/1
 		},
 	}
 	flags := c.Flags()
-	flags.StringVar(&changes.speed, "speed", "", "`SPEED` from now on: as serve's")
-	flags.StringVar(&changes.ahead, "for", "", "`DURATION` to run ahead by")
-	flags.StringVar(&changes.until, "until", "", "run ahead until a `TIME` since the steps began, or until settled")
-	flags.StringVar(&changes.kubeconfig, "kubeconfig", "", "`FILE` that serve has written (default: $KUBECONFIG, or where serve writes it)")
+	flags.StringVar(&changes.speed, "speed", "", "new `SPEED` of the clock: a multiple of real time, or max")
+	flags.StringVar(&changes.ahead, "for", "", "jump ahead by this `DURATION`")
+	flags.StringVar(&changes.until, "until", "", "jump ahead to this `TIME`; with settled, until all objects are in their desired state")
+	flags.StringVar(&changes.kubeconfig, "kubeconfig", "", "kubeconfig `FILE` that serve has written (default: $KUBECONFIG, or serve's default)")
 	c.MarkFlagsMutuallyExclusive("for", "until")
 	return c
 }

@@ -82,7 +82,7 @@ func (p *pathFlag) Set(text string) error {
 
 // addCluster adds the flag --cluster. addSettings and addManifests include it.
 func (l *changes) addCluster(flags *pflag.FlagSet) {
-	flags.Var((*pathFlag)(&l.cluster), "cluster", "`FILE` or folder with the cluster to begin with: what import or kubectl wrote, or a scenario's cluster section; see help twin")
+	flags.Var((*pathFlag)(&l.cluster), "cluster", "start from the cluster in this `FILE` or folder: the output of import or kubectl, or a scenario's cluster section; see help twin")
 }
 
 // readCluster reads what --cluster names, once for the whole command. It returns nil if path is empty. The caller must not change the

@@ -46,10 +46,12 @@ func (a *app) envtestCommand() *cobra.Command {
 	var f changes
 	c := &cobra.Command{
 		Use:   "envtest",
-		Short: "Run the tests of an operator, which use controller-runtime's envtest, against simulated API servers",
-		Long: `Print the setting by which envtest finds its programs. Each test environment then is a simulated cluster, which starts in a fraction of
-a second. As with envtest's own programs, only the API server runs: there are no controllers, no garbage collection and no nodes.
-With --controllers, there are, and with --cluster too, each environment begins as that cluster.`,
+		Short: "Run an operator's envtest suites against simulated API servers",
+		Long: `Print a shell command that makes controller-runtime's envtest start Fauxkube instead of etcd and kube-apiserver. Each
+test environment is then a simulated cluster, which starts in a fraction of a second.
+
+As with envtest's own programs, only the API server runs: there are no controllers, no garbage collection and no nodes.
+--controllers adds them. With --cluster as well, each environment starts as a copy of that cluster.`,
 		Example: `  eval "$(fauxkube envtest)" && go test ./...`,
 		Args:    exactly(0, "no arguments"),
 		RunE: func(*cobra.Command, []string) error {
@@ -65,7 +67,7 @@ With --controllers, there are, and with --cluster too, each environment begins a
 			return err
 		},
 	}
-	c.Flags().BoolVar(&controllers, "controllers", false, "run controllers, the scheduler and three nodes as well")
+	c.Flags().BoolVar(&controllers, "controllers", false, "also run the controllers, the scheduler and three nodes")
 	f.addCluster(c.Flags())
 	return c
 }

@@ -27,14 +27,14 @@ import (
 func (a *app) etcdCommand() *cobra.Command {
 	snapshot := &cobra.Command{
 		Use:   "snapshot",
-		Short: "Save the store of a run to a file, look at the file, begin with it",
+		Short: "Save, check and restore snapshots of the simulated etcd",
 		Args:  unknownCommand,
 		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	snapshot.AddCommand(a.snapshotSaveCommand(), a.snapshotStatusCommand(), a.snapshotRestoreCommand())
 	c := &cobra.Command{
 		Use:   "etcd",
-		Short: "Backups of the store",
+		Short: "Work with backups of the simulated etcd",
 		Args:  unknownCommand,
 		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -55,13 +55,14 @@ func (a *app) snapshotSaveCommand() *cobra.Command {
 	f := &snapshotFlags{}
 	c := &cobra.Command{
 		Use:   "save SCENARIO -o FILE",
-		Short: "Run a scenario and save its store to a file",
-		Long: `Run a scenario until --at, or until its last step is done, and save the state of its store to a file: every key with
-its history since the last compaction, and the leases. The objects in it are encoded as a real API server stores them.
-That includes the values of Secrets, so only the owner can read the file.
+		Short: "Run a scenario and save a snapshot of etcd",
+		Long: `Run a scenario until --at, or until its last step has ended, and save the state of etcd to a file: every key with its
+history since the last compaction, and the leases. Objects are encoded as a real API server stores them. That includes
+the values of Secrets, so only you can read the file.
 
-The run ends with the snapshot; what the scenario expects is not asked. Exit status: 0 saved; 1 the run ended before;
-2 bad files or flags; 3 a bug of Fauxkube.`,
+The run ends with the snapshot, and the scenario's expectations are not checked.
+
+Exit status: 0 the snapshot was saved; 1 the run ended before that; 2 bad files or flags; 3 a bug of Fauxkube.`,
 		Example: `  fauxkube etcd snapshot save quickstart -o store.db --at 2m
   fauxkube etcd snapshot status store.db
   fauxkube etcd snapshot restore store.db quickstart`,
@@ -70,9 +71,9 @@ The run ends with the snapshot; what the scenario expects is not asked. Exit sta
 		RunE:              func(c *cobra.Command, args []string) error { return a.saveSnapshot(c.Context(), f, firstOf(args)) },
 	}
 	flags := c.Flags()
-	flags.StringVarP(&f.output, "output", "o", "", "`FILE` to write")
-	flags.Var(&f.at, "at", "simulated `TIME` of the snapshot, since the steps began (default: when the last step is done)")
-	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED`, in place of the scenario's first")
+	flags.StringVarP(&f.output, "output", "o", "", "write the snapshot to `FILE`")
+	flags.Var(&f.at, "at", "simulated `TIME` of the snapshot, since the first step began (default: when the last step has ended)")
+	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED` to use instead of the scenario's first")
 	flags.Var(&f.mode, "mode", modeUsage)
 	f.addCluster(flags)
 	if err := c.MarkFlagRequired("output"); err != nil {
@@ -155,10 +156,9 @@ func (a *app) notSaved(ctx context.Context, r *reports.Report) error {
 func (a *app) snapshotStatusCommand() *cobra.Command {
 	asJSON := false
 	c := &cobra.Command{
-		Use:   "status FILE",
-		Short: "Check a file with a backup of the store and say what is in it",
-		Long: `Check a file with a backup of the store and say what is in it. A file that is cut short, or has one wrong bit, is
-refused.`,
+		Use:     "status FILE",
+		Short:   "Check a snapshot and print a summary of it",
+		Long:    `Check a snapshot of etcd and print a summary of it. A truncated or corrupted file is refused.`,
 		Example: "  fauxkube etcd snapshot status store.db",
 		Args:    exactly(1, "a FILE"),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -169,7 +169,7 @@ refused.`,
 			return a.showSnapshot(args[0], data, b, asJSON)
 		},
 	}
-	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	c.Flags().BoolVar(&asJSON, "json", false, "print the summary as JSON")
 	return c
 }
 
@@ -248,12 +248,12 @@ func (a *app) snapshotRestoreCommand() *cobra.Command {
 	f := &runFlags{}
 	c := &cobra.Command{
 		Use:   "restore FILE (SCENARIO | -f MANIFEST...)",
-		Short: "Run a scenario on a new cluster that begins with a saved store",
-		Long: `Run a scenario on a new cluster whose store begins with the state in a file: the same as run SCENARIO --restore FILE.
-Members, terms and positions in the log are new; keys, revisions, history and leases are those of the file. The run's
-clock starts when the snapshot was taken, unless the scenario has a startTime.
+		Short: "Run a scenario on a new cluster that starts from a snapshot",
+		Long: `Run a scenario on a new cluster whose etcd starts from a snapshot. This is the same as run SCENARIO --restore FILE. The
+keys, revisions, history and leases come from the file; the members, terms and log positions are new. The clock starts
+at the time of the snapshot, unless the scenario has a startTime.
 
-Nodes in the file that the scenario's nodePools do not bring have lost their machines, and the cluster will notice.`,
+A Node in the snapshot that is not in the scenario's nodePools has no machine, so the cluster treats it as lost.`,
 		Example: "  fauxkube etcd snapshot restore store.db quickstart",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {

@@ -15,18 +15,18 @@ func (a *app) explainCommand() *cobra.Command {
 	var file string
 	c := &cobra.Command{
 		Use:   "explain POD --report FILE",
-		Short: "Say why the scheduler put a pod where it did, or nowhere",
-		Long: `Say why the scheduler put a pod where it did, or nowhere: for each attempt the scores of the nodes that were compared, plugin
-by plugin, and every plugin's refusals of the others.
+		Short: "Explain why the scheduler chose a pod's node, or found none",
+		Long: `Explain why the scheduler chose a pod's node, or found none. For each attempt, print the score that each plugin gave the
+feasible nodes, and which plugins rejected the other nodes.
 
-The report is one that run wrote with --json and with --explain for the pod. POD is namespace/name, a name in the namespace
-default, or a pattern as web-*.`,
+First write a report with run --json FILE --explain POD. POD is NAMESPACE/NAME, a name in the namespace default, or a
+pattern such as web-*.`,
 		Example: `  fauxkube run quickstart --explain 'shop/web-*' --json report.json
   fauxkube explain 'shop/web-*' --report report.json`,
 		Args: exactly(1, "the name of a POD"),
 		RunE: func(_ *cobra.Command, args []string) error { return a.explainPod(args[0], file) },
 	}
-	c.Flags().StringVar(&file, "report", "", "`FILE` that run wrote with --json")
+	c.Flags().StringVar(&file, "report", "", "report `FILE` that run --json has written")
 	return c
 }
 

@@ -45,13 +45,14 @@ func (a *app) fitCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "fit --cluster FILE [KIND/NAMESPACE/NAME] [-f MANIFEST]",
 		Short: "Find out how many more replicas fit into your cluster, or how few nodes it needs",
-		Long: `With a workload: add replicas to the twin of your cluster until one does not fit. Print their number, their nodes, and
-what stops the next one. Nothing is preempted, and autoscalers are off. With -f, -k or --chart, the manifests are applied
-first; the workload need not be named if they have only one. The count begins at today's replicas, whatever they want.
+		Long: `With a workload: add replicas to a simulated copy of your cluster until one does not fit. Print how many fit, on which
+nodes, and what stops the next one. Preemption and autoscalers are off. With -f, -k or --chart, the manifests are
+applied first, and you need not name the workload if they have only one. The result is always the number of replicas in
+addition to today's, even if the manifests ask for another number.
 
-Without a workload: search for the cheapest number and type of nodes for each pool that carry today's pods, and that are
-no worse than today's when a node or a zone is lost. Print them, and what they save. The answer is confirmed by a drill,
-but it is not a proven optimum.
+Without a workload: search for the cheapest number and type of nodes for each pool. The nodes must run today's pods, and
+survive the loss of a node or a zone as well as today's nodes do. Print them, and what they save. A drill confirms the
+answer, but it is not a proven optimum.
 
 Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, or today's cluster could not be drilled;
 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
@@ -72,12 +73,12 @@ Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, 
 	flags.Lookup("nodes").Hidden = true // The cluster's file says which nodes there are.
 	flags.Lookup("instance-types").Usage = "`FILE` with instance types and their prices, in place of the built-in ones of EC2; see help autoscaling"
 	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
-	flags.Var(&f.atLeast, "at-least", "fail unless this `NUMBER` of replicas fit beyond today's, and all that the manifests want")
-	flags.Var(&f.limit, "limit", fmt.Sprintf("stop counting at this `NUMBER` of further replicas (default %d, or --at-least if that is more)", fit.DefaultLimit))
-	flags.StringVarP(&f.output, "output", "o", "", "write the nodes that were found to `FILE`, which --cluster takes")
+	flags.Var(&f.atLeast, "at-least", "fail unless this `NUMBER` of additional replicas fit, and all replicas that the manifests ask for")
+	flags.Var(&f.limit, "limit", fmt.Sprintf("stop counting at this `NUMBER` of additional replicas (default %d, or --at-least if that is more)", fit.DefaultLimit))
+	flags.StringVarP(&f.output, "output", "o", "", "write the nodes that were found to `FILE`, for use with --cluster")
 	flags.BoolVar(&f.keepTypes, "keep-types", false, "change only the numbers of nodes, not their types")
 	flags.Var(&f.tries, "tries", "`NUMBER` of candidates to simulate (default 6 to 40, fewer for a larger cluster)")
-	flags.VarP(&f.jobs, "jobs", "j", "`NUMBER` of runs side by side (default: one for each processor)")
+	flags.VarP(&f.jobs, "jobs", "j", "`NUMBER` of parallel runs (default: one for each processor)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "list all nodes, or all candidates")
 	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
 	f.summary.add(flags)

@@ -126,7 +126,7 @@ func (m *mode) Set(text string) error {
 	return errors.New("want benchmark or hunt")
 }
 
-const modeUsage = "`MODE`: benchmark keeps the order of one instant's events, hunt draws it and delays some"
+const modeUsage = "`MODE` of timing: benchmark runs simultaneous events in a fixed order; hunt shuffles them and adds random delays, to expose races"
 
 // count is a flag that takes a whole number of at least one.
 type count int

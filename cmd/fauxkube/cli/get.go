@@ -24,20 +24,20 @@ type lookFlags struct {
 }
 
 // momentsLong explains scenarios.MomentHelp with an example each.
-const momentsLong = `Moments:
-  1m10s             a time since the steps began
-  rollout           the end of a step; rollout+5s is later, and "before rollout" its beginning
-  failure           the first expectation that fails; an expectation's name means its own failure
-  "revision 1234"   when the store has come to a revision
-  'CONDITION'       when an expression in CEL, as scenarios have them, becomes true
+const momentsLong = `--at takes one of these moments:
+  1m10s             this time after the first step began
+  rollout           the end of this step; rollout+5s is five seconds later, and "before rollout" is its beginning
+  failure           when the first expectation fails; the name of an expectation selects its own failure
+  "revision 1234"   when etcd reaches this revision
+  'CONDITION'       when this CEL expression becomes true; see help expectations
   end               the end of the run`
 
 func (a *app) getCommand() *cobra.Command {
 	return a.lookCommand(&cobra.Command{
 		Use:   "get TYPE[,TYPE...] [NAME...] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
-		Short: "Look at a run's objects at any moment, as with kubectl get",
-		Long: `Run a scenario, or your manifests, up to a moment, and print objects as kubectl get does. Without --at it is the end of the
-run.
+		Short: "Print a run's objects at any moment, like kubectl get",
+		Long: `Run a scenario, or your manifests, up to a moment, and print objects as kubectl get does. The default moment is the
+end of the run.
 
 ` + momentsLong,
 		Example: `  fauxkube get pods -n shop -o wide --in quickstart --at 1m10s
@@ -50,9 +50,9 @@ run.
 func (a *app) describeCommand() *cobra.Command {
 	return a.lookCommand(&cobra.Command{
 		Use:   "describe TYPE [NAME | NAME-PREFIX] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
-		Short: "Describe a run's objects at any moment, as with kubectl describe",
-		Long: `Run a scenario, or your manifests, up to a moment, and print what kubectl describe says about objects, with their events.
-Without --at it is the end of the run.
+		Short: "Describe a run's objects at any moment, like kubectl describe",
+		Long: `Run a scenario, or your manifests, up to a moment, and describe objects and their Events as kubectl describe does.
+The default moment is the end of the run.
 
 ` + momentsLong,
 		Example: `  fauxkube describe pod web -n shop --in quickstart --at 1m10s
@@ -65,10 +65,10 @@ func (a *app) lookCommand(c *cobra.Command) *cobra.Command {
 	f := &lookFlags{}
 	flags := c.Flags()
 	command := kubectl.Looking(c.Name(), flags)
-	flags.StringVar(&f.scenario, "in", "", "`SCENARIO` to run: one of the library (see list), a file, or - for standard input")
-	flags.StringVar(&f.at, "at", "end", "`MOMENT` to look at")
-	flags.StringVar(&f.view, "view", "", "look at what the cache of an API `SERVER` holds, e.g. apiserver-1, in place of the store")
-	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's first")
+	flags.StringVar(&f.scenario, "in", "", "`SCENARIO` to run: a name from fauxkube list, a file, or - for standard input")
+	flags.StringVar(&f.at, "at", "end", "`MOMENT` of the run to show: a time, a step, failure or end, among others")
+	flags.StringVar(&f.view, "view", "", "show the watch cache of this API `SERVER`, such as apiserver-1, instead of etcd")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` to use instead of the scenario's first")
 	flags.Var(&f.mode, "mode", modeUsage)
 	f.addManifests(flags)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())

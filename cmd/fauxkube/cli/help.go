@@ -17,7 +17,7 @@ import (
 const helpLong = `Print the help of a command, or a page of the manual. Without an argument, list the commands and the topics.
 
 If a name is both a command and a topic, the command's help is followed by the page. "fauxkube NAME --help" prints
-only the former, and "fauxkube help NAME.md" only the latter.`
+only the command's help, and "fauxkube help NAME.md" only the page.`
 
 // helpCommand replaces cobra's own, which knows only commands.
 func (a *app) helpCommand() *cobra.Command {

@@ -28,11 +28,12 @@ func (a *app) importCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "import -o FILE",
 		Short: "Read your cluster into a file for --cluster",
-		Long: `Read the objects of a live cluster into a file, from which --cluster starts a twin. It sends only get and list requests,
-one at a time. Where a kind is forbidden it goes on, and says what is missing; only nodes are required.
+		Long: `Read the objects of a live cluster into a file. With --cluster FILE, other commands then simulate a copy of that
+cluster. import sends only get and list requests, one at a time. If it is not allowed to list a kind, it continues and
+reports what is missing. Only nodes are required.
 
-The values of Secrets, ConfigMaps, environment variables, commands and arguments become keyed hashes. The key is not stored.
-Names stay, unless you give --anonymize.
+The values of Secrets, ConfigMaps, environment variables, commands and arguments are replaced with keyed hashes. The key
+is not stored. Names are kept, unless you give --anonymize.
 
 Exit status: 0 the file was written; 2 it was not; 130 interrupted.`,
 		Example: `  fauxkube import -o cluster.json.gz                         the current context of your kubeconfig

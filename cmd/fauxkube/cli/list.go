@@ -20,8 +20,8 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "List the scenarios that ship with Fauxkube",
-		Long: `List the scenarios that ship with Fauxkube, with what each shows. They run by name from anywhere; show prints
-one, as a beginning for your own.`,
+		Long: `List the scenarios that ship with Fauxkube, and what each shows. You can run them by name from any folder. fauxkube show
+NAME prints one, as a starting point for your own.`,
 		Example: "  fauxkube list\n  fauxkube show quickstart > mine.yaml",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
@@ -40,13 +40,12 @@ func (a *app) listSettingsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "settings",
 		Short: "List the settings of Kubernetes' components that can be changed",
-		Long: `List the settings of Kubernetes' components that can be changed, with their defaults. They have the names of
+		Long: `List the settings of Kubernetes' components that can be changed, with their defaults. They have the same names as in
 Kubernetes' own command-line arguments and configuration files.
 
-On the command line, --set COMPONENT.NAME=VALUE changes one. In a scenario, spec.cluster has apiServer,
-controllerManager, scheduler and etcd.local, each with extraArgs as in kubeadm's ClusterConfiguration, or names a file
-with one (clusterConfiguration: kubeadm.yaml). A node pool has kubeletConfiguration and kubeProxyConfiguration: fields, or
-the name of a file.`,
+On the command line, change one with --set COMPONENT.NAME=VALUE. In a scenario, use extraArgs under apiServer,
+controllerManager, scheduler or etcd.local in spec.cluster, and kubeletConfiguration or kubeProxyConfiguration in a node
+pool. See help settings.`,
 		Example: "  fauxkube list settings | grep node\n  fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
@@ -64,9 +63,9 @@ the name of a file.`,
 func (a *app) listMetricsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "metrics",
-		Short: "List the metrics that scenarios can bound and read",
-		Long: `List the metrics that a scenario can bound under measure, with their labels and what they say. Those without a star
-can also be read in expressions: metric('apiserver_request_total', 'verb=LIST').`,
+		Short: "List the metrics that scenarios can limit and read",
+		Long: `List the metrics that a scenario can limit in spec.measure, with their labels and meanings. Expressions can also read
+those without a star, as in metric('apiserver_request_total', 'verb=LIST'). See help measures.`,
 		Example: "  fauxkube list metrics | grep scheduler",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
@@ -86,9 +85,9 @@ can also be read in expressions: metric('apiserver_request_total', 'verb=LIST').
 func (a *app) listBugsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "bugs",
-		Short: "List the bugs of Kubernetes and etcd that can be brought back",
-		Long: `List the bugs of Kubernetes and etcd that can be brought back, with the number of their issue where they were reported.
-hunt --plant BUG shows how one is found. In a scenario, spec.bugs names them.`,
+		Short: "List the bugs of Kubernetes and etcd that can be planted",
+		Long: `List the bugs that can be planted in the simulated Kubernetes and etcd, with their upstream issues if they have any.
+Plant one with hunt --plant BUG to see it found, or with spec.bugs in a scenario.`,
 		Example: "  fauxkube list bugs | grep scheduler\n  fauxkube hunt quickstart --plant replicaset/creates-twice",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
@@ -104,9 +103,9 @@ hunt --plant BUG shows how one is found. In a scenario, spec.bugs names them.`,
 func (a *app) listRareCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "rare",
-		Short: "List what components may do and hardly ever do",
-		Long: `List what components may do and hardly ever do. In a scenario, spec.rare names what is to happen often. A hunt draws some of it for
-each seed.`,
+		Short: "List rare behaviours of components that a scenario can turn on",
+		Long: `List behaviours that are legal but rare in real components, such as losing a response. Those that a scenario names in
+spec.rare happen often. A hunt turns on a random selection for each seed.`,
 		Example: "  fauxkube list rare",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {

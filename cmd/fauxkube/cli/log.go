@@ -26,17 +26,17 @@ func (a *app) logCommand() *cobra.Command {
 	f := &logFlags{}
 	c := &cobra.Command{
 		Use:   "log (SCENARIO | -f MANIFEST...)",
-		Short: "Run a scenario and say what happened in it, or why",
-		Long: `Run a scenario and say what happened in it: who asked the API for what and what that changed, where pods were scheduled,
-what kubelets did, elections, steps, faults, and machines that crashed and booted. Nothing is judged: see run.
+		Short: "Run a scenario and print what happened in it, or why",
+		Long: `Run a scenario and print what happened in it: API requests and what they changed, scheduling decisions, actions of
+kubelets, elections, steps, faults, and machines that crashed or booted. To get a verdict, use run instead.
 
---why OBJECT explains the last time that an object was created, assigned to a node or deleted (up to --to): what led to
-it, step by step, from the beginning.
+--why OBJECT finds the last time that the object was created, assigned to a node or deleted, and prints the chain of
+causes that led to it. With --to, it finds the last such change before that time.
 
-Times count from when the steps began. What came before, such as the cluster's start, has negative ones: --from=-1m.
-A scenario runs with the first of its seeds unless --seed says otherwise.
+Times count from the start of the first step. Earlier events, such as the start of the cluster, have negative times: use
+--from=-1m to see them. A scenario runs with its first seed unless you give --seed.
 
-For each single event of the simulator itself, which is of use if Fauxkube has a bug, see trace.`,
+To debug Fauxkube itself, use trace, which shows every event of the simulator.`,
 		Example: `  fauxkube log quickstart --object 'pod/shop/web-*'
   fauxkube log quickstart --component 'kubelet@*' --from 30s --to 2m
   fauxkube log quickstart --why 'pod/shop/web-*' --to 2m30s
@@ -46,12 +46,12 @@ For each single event of the simulator itself, which is of use if Fauxkube has a
 	}
 	f.addSource(c)
 	flags := c.Flags()
-	flags.BoolVar(&f.all, "all", false, "also show what goes on all the time: reads, heartbeats, renewed leases, raft's replication")
-	flags.StringArrayVar(&f.objects, "object", nil, "show what is about an `OBJECT`: kind/name or kind/namespace/name, with * and ?; may be given again")
-	flags.StringArrayVar(&f.components, "component", nil, "show what a `COMPONENT` did, e.g. kubelet@web-1 or etcd*; may be given again")
-	flags.DurationVar(&f.from, "from", 0, "`TIME` at which the log begins")
-	flags.DurationVar(&f.to, "to", 0, "`TIME` at which the log ends")
-	flags.StringVar(&f.why, "why", "", "explain the last change of an `OBJECT`, given as for --object")
+	flags.BoolVar(&f.all, "all", false, "also show routine work: reads, heartbeats, renewals of Leases, and raft's replication")
+	flags.StringArrayVar(&f.objects, "object", nil, "show only entries about this `OBJECT`: KIND/NAME or KIND/NAMESPACE/NAME, with the wildcards * and ?; can be repeated")
+	flags.StringArrayVar(&f.components, "component", nil, "show only what this `COMPONENT` did, such as kubelet@web-1 or etcd*; can be repeated")
+	flags.DurationVar(&f.from, "from", 0, "show only entries from this simulated `TIME` on")
+	flags.DurationVar(&f.to, "to", 0, "show only entries up to this simulated `TIME`")
+	flags.StringVar(&f.why, "why", "", "explain the last change of this `OBJECT`, written as for --object")
 	flags.StringVar(&f.perfetto, "perfetto", "", "write the log to `FILE` for https://ui.perfetto.dev, with a track for each component and pod")
 	c.MarkFlagsMutuallyExclusive("why", "perfetto")
 	return c

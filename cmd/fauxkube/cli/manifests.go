@@ -33,11 +33,11 @@ type manifestFlags struct {
 }
 
 func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
-	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; may be given again")
-	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the folders in a folder of -f")
-	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; may be given again")
+	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; can be repeated")
+	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the subfolders of a folder given with -f")
+	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; can be repeated")
 	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install; needs helm on the PATH")
-	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; may be given again")
+	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; can be repeated")
 	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
 }
 

@@ -40,24 +40,25 @@ func (a *app) perfCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "perf CONFIG...",
 		Short: "Run benchmarks of ClusterLoader2, kube-burner and scheduler_perf",
-		Long: `Run the configuration of another tool as it is. Its content says which tool it is for.
+		Long: `Run a configuration of ClusterLoader2, kube-burner or scheduler_perf unchanged. The tool is recognised by the content of
+the file. Everything is read and checked before anything runs.
 
-ClusterLoader2 and kube-burner: CONFIG is a test or a suite of ClusterLoader2, a configuration of kube-burner, or a folder with a
-config.yaml. Each test runs on a cluster of its own, with the checks, reports and baselines of any scenario. The cluster is like those
-of SIG Scalability's jobs unless --cluster names another. Measurements of what is simulated are compared with their thresholds, and
---report-dir writes them in the tool's own formats. All others are listed as not measured. If one of those could fail the tool, such as
-an alert or a command, the run is not decided, unless --accept-unchecked names it. ClusterLoader2's templates get the variables of
---testoverrides and those of the environment that begin with CL2_.
+ClusterLoader2 and kube-burner: CONFIG is a test or a suite of ClusterLoader2, a configuration of kube-burner, or a
+folder with a config.yaml. Each test runs on its own cluster, with the same checks, reports and baselines as a scenario.
+The cluster resembles those of SIG Scalability's jobs, unless you give --cluster. ClusterLoader2's templates get the
+variables of --testoverrides, and the environment variables that begin with CL2_.
 
-scheduler_perf: CONFIG is a performance-config.yaml (test/integration/scheduler_perf of kubernetes/kubernetes), or its folder.
-Workloads run one after the other, each on a control plane of its own with nodes that have no kubelets, as upstream's.
+Measurements are compared with their thresholds, and --report-dir writes them in the tool's own formats. Those that
+cannot be simulated are listed as not measured. If one of them could make the real tool fail, such as an alert, the
+verdict is "not decided" unless --accept-unchecked names it.
 
-Two throughputs are given, never mixed: simulated pods per second are of the virtual clock, by the cost model, and repeat with the seed;
-host pods per second are what this simulator takes on this machine. Upstream's thresholds were made for host throughput on its
-own machines: they are compared with the host's figure as information, and fail nothing.
+scheduler_perf: CONFIG is a performance-config.yaml from test/integration/scheduler_perf in kubernetes/kubernetes, or
+its folder. Workloads run one after another, each on its own control plane. As upstream, the nodes have no kubelets.
+Workloads that need Go code, such as those for dynamic resource allocation, are refused; --skip-refused skips them.
 
-Everything is read and checked before anything runs. Workloads that need a Go hook, as those of dynamic resource allocation, are refused by
-name; --skip-refused leaves them out.
+Each workload gets two throughputs. Simulated pods per second follow from the cost model, and repeat with the seed. Host
+pods per second are the speed of the simulator on your machine. Upstream's thresholds are shown next to the host figure,
+for information only.
 
 Exit status: 0 everything ran and held; 1 something did not, or was not checked; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube perf clusterloader2/testing/load/config.yaml --nodes 100 --report-dir results
@@ -80,17 +81,17 @@ Exit status: 0 everything ran and held; 1 something did not, or was not checked;
 	flags := c.Flags()
 	f.addTools(c, a.perfTools())
 	f.own(flags, schedulerPerf, func() {
-		flags.StringSliceVar(&f.tests, "test", nil, "only test cases of these `NAMES`; * stands for anything")
-		flags.StringSliceVar(&f.workloads, "workload", nil, "only workloads of these `NAMES`; * stands for anything")
-		flags.StringSliceVar(&f.labels, "label", nil, "only workloads with these `LABELS`; -label: without it")
-		flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs the folder, where thresholds differ by it (default: the folder's name)")
-		flags.BoolVar(&f.list, "list", false, "name the workloads with their labels, run nothing")
-		flags.BoolVar(&f.skip, "skip-refused", false, "leave out workloads that cannot be run here, and say why")
+		flags.StringSliceVar(&f.tests, "test", nil, "run only the test cases with these `NAMES`; * is a wildcard")
+		flags.StringSliceVar(&f.workloads, "workload", nil, "run only the workloads with these `NAMES`; * is a wildcard")
+		flags.StringSliceVar(&f.labels, "label", nil, "run only the workloads with these `LABELS`; a leading - excludes a label")
+		flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs this folder, which selects the thresholds (default: the folder's name)")
+		flags.BoolVar(&f.list, "list", false, "list the workloads and their labels instead of running them")
+		flags.BoolVar(&f.skip, "skip-refused", false, "skip the workloads that Fauxkube cannot run, and say why")
 	})
-	flags.Var(&f.seed, "seed", "`SEED` of every run")
+	flags.Var(&f.seed, "seed", "`SEED` of all runs")
 	flags.Var(&f.batch.shard, "shard", shardUsage)
 	f.batch.addJournal(flags)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress")
+	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not show progress")
 	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	return c

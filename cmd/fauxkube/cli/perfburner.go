@@ -26,9 +26,9 @@ func (*burnerTool) name() string { return "kube-burner" }
 
 func (b *burnerTool) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&b.options.UserData, "user-data", "", "kube-burner: `FILE` with variables for the configuration")
-	flags.StringArrayVar(&b.environment, "env", nil, "kube-burner: a variable for templates, as `NAME=VALUE`, or NAME to pass on your own")
+	flags.StringArrayVar(&b.environment, "env", nil, "kube-burner: set a variable for templates, as `NAME=VALUE`; NAME alone copies it from your environment")
 	flags.BoolVar(&b.options.AllowMissing, "allow-missing", false, "kube-burner: let the configuration use variables that are not set")
-	flags.StringArrayVar(&b.options.Overrides, "override", nil, "kube-burner: replace a `FIELD=VALUE` of the configuration, e.g. jobs.0.qps=50")
+	flags.StringArrayVar(&b.options.Overrides, "override", nil, "kube-burner: override a field of the configuration, as `FIELD=VALUE`, such as jobs.0.qps=50")
 	flags.DurationVar(&b.options.Timeout, "timeout", kubeburner.DefaultTimeout, "kube-burner: fail after this `DURATION` of simulated time")
 }
 

@@ -18,7 +18,7 @@ type clusterLoader struct {
 func (*clusterLoader) name() string { return "ClusterLoader2" }
 
 func (c *clusterLoader) addFlags(flags *pflag.FlagSet) {
-	flags.StringArrayVar(&c.overrides, "testoverrides", nil, "`FILE` with variables for ClusterLoader2's templates; may be given again")
+	flags.StringArrayVar(&c.overrides, "testoverrides", nil, "`FILE` with variables for ClusterLoader2's templates; can be repeated")
 }
 
 func (*clusterLoader) recognizes(text []byte) bool { return clusterloader.Recognizes(text) }

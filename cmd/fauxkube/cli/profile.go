@@ -15,8 +15,8 @@ type profiles struct {
 }
 
 func (p *profiles) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&p.cpu, "cpuprofile", "", "write a CPU profile of this process to `FILE`")
-	f.StringVar(&p.memory, "memprofile", "", "write a heap profile of this process to `FILE` at the end")
+	f.StringVar(&p.cpu, "cpuprofile", "", "write a CPU profile of Fauxkube itself to `FILE`")
+	f.StringVar(&p.memory, "memprofile", "", "write a heap profile of Fauxkube itself to `FILE` before exiting")
 	for _, name := range []string{"cpuprofile", "memprofile"} {
 		if err := f.MarkHidden(name); err != nil {
 			panic(err)

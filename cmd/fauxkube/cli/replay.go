@@ -20,14 +20,13 @@ func (a *app) replayCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "replay SESSION",
 		Short: "Repeat a session that serve --record has written, without its clients",
-		Long: `Repeat what clients have done to a cluster, at the same virtual times, and compare the digest. With --scenario, what they have changed
-is also written as a scenario: a kubectl command for each request.
+		Long: `Send the recorded requests again at the same simulated times, and check that the digest is the same. With --scenario,
+also write the session as a scenario, with a kubectl step for each request that changed something.
 
-A recording of another build of Fauxkube is replayed by time: the requests are sent at the same virtual times, but the cluster may
-behave differently, so the digest is not compared.
+If another build of Fauxkube made the recording, the cluster may behave differently, so the digest is not compared.
 
-Exit status: 0 the session was replayed; 1 a guarantee was broken in it; 2 bad files or flags; 3 a recording of this build did not
-repeat, which is a bug of Fauxkube.`,
+Exit status: 0 the session was replayed; 1 a guarantee was violated in it; 2 bad files or flags; 3 a recording of this
+build did not repeat, which is a bug of Fauxkube.`,
 		Example: `  fauxkube serve --record session.jsonl
   fauxkube replay session.jsonl --scenario - > session.yaml`,
 		Args: exactly(1, "a SESSION"),

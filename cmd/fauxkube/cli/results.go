@@ -23,10 +23,10 @@ type resultFlags struct {
 }
 
 func (f *resultFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&f.json, "json", "", "write the report as JSON to `FILE`, a list if there are several")
-	flags.StringVar(&f.junit, "junit", "", "write JUnit XML to `FILE`, a case per expectation")
+	flags.StringVar(&f.json, "json", "", "write the report as JSON to `FILE`; several runs give a list")
+	flags.StringVar(&f.junit, "junit", "", "write JUnit XML to `FILE`, with a test case for each expectation")
 	flags.StringVar(&f.markdown, "markdown", "", "write a Markdown summary to `FILE`")
-	flags.StringVar(&f.html, "html", "", "write the report with its timeline, in one self-contained page, to `FILE`")
+	flags.StringVar(&f.html, "html", "", "write the report to `FILE` as a self-contained HTML page")
 	flags.StringVar(&f.csv, "csv", "", "write all values as CSV to `FILE`, one in each row")
 	flags.StringVar(&f.findings, "findings", "", findingsUsage)
 }

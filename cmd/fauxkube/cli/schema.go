@@ -10,7 +10,7 @@ func (a *app) schemaCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "schema",
 		Short: "Print the JSON Schema of scenario files",
-		Long: `Print the JSON Schema of scenario files, for editors: completion and checks while you type.
+		Long: `Print the JSON Schema of scenario files, which editors use to complete and check them as you type.
 
 With the YAML language server, put this at the top of a scenario:
   # yaml-language-server: $schema=scenario.schema.json`,

@@ -44,20 +44,21 @@ func (a *app) serveCommand() *cobra.Command {
 	f := &serveFlags{speed: speed{Rate: 1}}
 	c := &cobra.Command{
 		Use:   "serve [SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER]",
-		Short: "Give kubectl and other clients a cluster to talk to",
-		Long: `Start a cluster and serve its API to kubectl, k9s, client-go and other clients on this machine, until an interrupt.
+		Short: "Serve a simulated cluster to kubectl and other clients",
+		Long: `Start a cluster and serve its API to kubectl, k9s, client-go and other clients on this machine, until you interrupt it.
 
-The cluster is empty, or what is left at the end of a scenario, or of applying your manifests. From then on its clock runs with
---speed:
+The cluster starts empty, in the state at the end of a scenario, or with your manifests applied. --speed says how fast
+its clock runs from then on:
   1     as fast as real time
-  60    a minute in a second; any other number from 0 works too
+  60    a minute in a second; other numbers work too
   0     the clock stands still between requests
-  max   real time, but it jumps ahead while somebody waits: for an answer, or in a watch for what the cluster is busy with
+  max   like 1, but it jumps ahead while a client waits for a response, or watches while the cluster is busy
 
 The server listens on the loopback interface only, and requires the token in the kubeconfig.
 
-The findings and notes of the scenario are printed before clients connect, and new ones at the end.
-Exit status: 0 after an interrupt; 1 if a guarantee was broken; 2 bad files or flags; 3 a bug of Fauxkube.`,
+The scenario's findings and notes are printed before clients connect, and any new ones at the end.
+
+Exit status: 0 after an interrupt; 1 a guarantee was violated; 2 bad files or flags; 3 a bug of Fauxkube.`,
 		Example: `  fauxkube serve
   fauxkube serve quickstart
   fauxkube serve -f app.yaml --nodes 10 --speed max`,
@@ -68,11 +69,11 @@ Exit status: 0 after an interrupt; 1 if a guarantee was broken; 2 bad files or f
 	f.addManifests(flags)
 	flags.Lookup("nodes").Usage = fmt.Sprintf("`NUMBER` of nodes, unless there is a scenario (default %d)", defaultNodes)
 	f.addNamespace(flags)
-	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's first")
-	flags.Var(&f.speed, "speed", "`SPEED` of the clock: a number, or max")
-	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "`FILE` to write for clients (default: fauxkube/kubeconfig in your cache folder)")
-	flags.StringVar(&f.record, "record", "", "write what clients do to `FILE`, for replay; it contains their Secrets")
-	flags.Uint16Var(&f.port, "port", 0, "`PORT` to listen at (default: any that is free)")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` to use instead of the scenario's first")
+	flags.Var(&f.speed, "speed", "`SPEED` of the clock: a multiple of real time, or max")
+	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "write the kubeconfig for clients to `FILE` (default: fauxkube/kubeconfig in your cache folder)")
+	flags.StringVar(&f.record, "record", "", "record the clients' requests in `FILE`, for replay; it contains their Secrets")
+	flags.Uint16Var(&f.port, "port", 0, "`PORT` to listen on (default: any free port)")
 	return c
 }
 

@@ -80,10 +80,10 @@ func (l changes) words() []string {
 // addSettings adds the flags --cluster, --set, --instance-types and --cost-table, which every command has that runs a scenario.
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	l.addCluster(flags)
-	flags.BoolVar(&l.allHeartbeats, "all-heartbeats", false, "simulate every heartbeat, also while the cluster is healthy and idle; see help heartbeats")
-	flags.StringArrayVar(&l.settings, "set", nil, "`COMPONENT.NAME=VALUE`: a setting of Kubernetes' components, in place of the scenario's; may be given again; see list settings")
+	flags.BoolVar(&l.allHeartbeats, "all-heartbeats", false, "simulate every heartbeat, even while the cluster is healthy and idle; see help heartbeats")
+	flags.StringArrayVar(&l.settings, "set", nil, "change a setting of Kubernetes, as `COMPONENT.NAME=VALUE`; overrides the scenario; can be repeated; see list settings")
 	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
-	flags.StringVar(&l.costTable, "cost-table", "", "`FILE` of fauxkube calibrate, in place of the built-in cost table")
+	flags.StringVar(&l.costTable, "cost-table", "", "use the cost table in `FILE`, as calibrate writes it, instead of the built-in one")
 }
 
 // apply changes the scenario's cluster.

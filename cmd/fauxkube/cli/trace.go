@@ -22,21 +22,22 @@ func (a *app) traceCommand() *cobra.Command {
 	form, path := "text", ""
 	c := &cobra.Command{
 		Use:   "trace FILE",
-		Short: "Convert a trace to text, or for ui.perfetto.dev",
-		Long: `Convert a trace, as run --trace wrote it or a crash left it, to text or to JSON for https://ui.perfetto.dev.
+		Short: "Convert a trace of the simulator to text or to Perfetto's format",
+		Long: `Convert a trace to text, or to JSON for https://ui.perfetto.dev. run --trace writes a trace, and so does a crash of
+Fauxkube. If FILE is -, the trace is read from standard input.
 
-Text is a line a record: virtual time, step, process (with its incarnation after a restart), event, and the step that
-caused it. FILE - is standard input.
+The text has one line for each event of the simulator: its virtual time, its number, the process (with a counter after
+restarts), what happened, and the number of the event that caused it.
 
-A trace is for whoever looks for a bug of Fauxkube. What happened in the cluster, and why, is what log says in words.`,
+Traces are for debugging Fauxkube itself. To see what happened in the cluster and why, use log.`,
 		Example: `  fauxkube run quickstart --trace quickstart.trace
   fauxkube trace quickstart.trace | less
   fauxkube trace quickstart.trace --format perfetto -o quickstart.json`,
 		Args: exactly(1, "a trace FILE"),
 		RunE: func(_ *cobra.Command, args []string) error { return a.convert(args[0], form, path) },
 	}
-	c.Flags().Var(newChoice(&form, "text", "perfetto"), "format", "`FORMAT`: text or perfetto")
-	c.Flags().StringVarP(&path, "output", "o", "", "write to `FILE` in place of standard output")
+	c.Flags().Var(newChoice(&form, "text", "perfetto"), "format", "output `FORMAT`: text or perfetto")
+	c.Flags().StringVarP(&path, "output", "o", "", "write to `FILE` instead of standard output")
 	completeChoices(c, "format", "text", "perfetto")
 	return c
 }

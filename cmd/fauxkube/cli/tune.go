@@ -32,11 +32,11 @@ func (a *app) tuneCommand() *cobra.Command {
 		Short: "Search for a better configuration of the scheduler",
 		Long: `Search scoring strategies, resource weights and plugin weights of kube-scheduler for the best value of a metric, on
 the nodes and pods of your cluster or on a scenario. The winner is then compared with today's configuration on seeds
-that the search has not seen. Only if it is better there, and keeps the constraints, is its KubeSchedulerConfiguration
-written.
+that the search has not seen. Its KubeSchedulerConfiguration is written only if it is also better on those seeds and
+meets the constraints.
 
-A constraint is METRIC<=LIMIT or METRIC>=LIMIT. The limit is a number, today, today+N or today+N%. A configuration that
-leaves more pods without a node than today's, or of which a run fails, never wins. On an imported cluster, the
+A constraint is METRIC<=LIMIT or METRIC>=LIMIT. The limit is a number, today, today+N or today+N%. A configuration never
+wins if it fails a run or leaves more pods without a node than today's. On an imported cluster, the
 constraints single_node_workloads<=today and single_zone_workloads<=today apply unless you give others for these
 metrics. See fauxkube help tune.
 
@@ -51,12 +51,12 @@ configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interru
 	}
 	flags := c.Flags()
 	f.twin.add(c)
-	flags.StringVar(&f.options.Minimize, "minimize", "", "`METRIC` to make as low as possible (default: the one that decides in compare)")
+	flags.StringVar(&f.options.Minimize, "minimize", "", "`METRIC` to make as low as possible (default: the one that compare ranks by)")
 	flags.StringVar(&f.options.Maximize, "maximize", "", "`METRIC` to make as high as possible")
-	flags.StringArrayVar(&f.options.Require, "require", nil, "`CONSTRAINT` that the result must keep, such as 'unplaced<=0'; may be given again")
+	flags.StringArrayVar(&f.options.Require, "require", nil, "`CONSTRAINT` that the result must meet, such as 'unplaced<=0'; can be repeated")
 	flags.IntVar(&f.options.Budget, "budget", tune.DefaultBudget, "largest `NUMBER` of runs")
 	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED` of the search, and the first seed of its runs (default 1)")
-	flags.Var(&f.jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
+	flags.Var(&f.jobs, "jobs", "`NUMBER` of parallel runs (default: one for each processor)")
 	flags.StringVarP(&f.output, "output", "o", "", "write the confirmed KubeSchedulerConfiguration to `FILE`, or - for standard output")
 	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
 	f.summary.add(flags)

@@ -35,10 +35,10 @@ func (a *app) verifyCommand() *cobra.Command {
 	f := &verifyFlags{}
 	c := &cobra.Command{
 		Use:   "verify (SCENARIO | --cluster FILE)",
-		Short: "Prove that a scenario repeats: two processes in lock-step",
-		Long: `Run a scenario in two processes at once, with different numbers of processors, and compare them step by step. Equal
-digests end with status 0, whether or not the scenario's expectations hold. Otherwise both sides of the first step that
-differs are shown, with the steps before it on which both agreed, and the status is 3: it is a bug of Fauxkube.`,
+		Short: "Check that a scenario repeats exactly, by running it in two processes",
+		Long: `Run a scenario in two processes at once, with different values of GOMAXPROCS, and compare them event by event. If they
+are equal, the exit status is 0, whether or not the scenario's expectations hold. Otherwise the first difference is
+shown with the events before it, and the status is 3, because that is a bug of Fauxkube.`,
 		Example: `  fauxkube verify quickstart
   fauxkube verify my-scenario.yaml --seeds 1-20 --gomaxprocs 1,8`,
 		Args:              f.scenarioOrCluster,
@@ -46,10 +46,10 @@ differs are shown, with the steps before it on which both agreed, and the status
 		RunE:              func(c *cobra.Command, args []string) error { return a.verify(c.Context(), f, firstOf(args)) },
 	}
 	flags := c.Flags()
-	flags.Var(&f.seeds, "seeds", "`SET` of seeds, in place of the scenario's")
-	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's")
+	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 1-20")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` to use instead of the scenario's")
 	flags.Var(&f.mode, "mode", modeUsage)
-	flags.IntSliceVar(&f.gomaxprocs, "gomaxprocs", []int{1, 2}, "`A,B`: processors of the first and the second process")
+	flags.IntSliceVar(&f.gomaxprocs, "gomaxprocs", []int{1, 2}, "GOMAXPROCS of the two processes, as `A,B`")
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	f.addSettings(flags)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
