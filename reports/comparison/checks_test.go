@@ -23,18 +23,18 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	leading, others := d.findings("shop")
-	if want := `Only dear passes every check of the scenario. cheap has the best median of all in cost, but fails "few are lost" on 6 of 6 seeds.`; leading[0] != want {
-		t.Errorf("it says\n%s, want\n%s", leading[0], want)
+	lines := d.conclusions("shop", "").lines
+	if want := `Only dear passes every check of the scenario. cheap has the best median of all in cost, but fails "few are lost" on 6 of 6 seeds.`; lines[2] != want {
+		t.Errorf("it says\n%s, want\n%s", lines[2], want)
 	}
 	var page strings.Builder
 	if err := d.WriteHTML(&page); err != nil {
 		t.Fatal(err)
 	}
-	all := strings.Join(append(leading, others...), "\n") + page.String()
-	for _, want := range []string{`middle cannot win: it fails "few are lost" on 1 of 6 seeds.`, "middle against dear in cost does not count", `class="conclusion failing"`} {
+	all := strings.Join(lines, "\n") + page.String()
+	for _, want := range []string{`middle cannot win: it fails "few are lost" on 1 of 6 seeds.`, "cheap against dear in cost does not count", `class="conclusion failing"`} {
 		if !strings.Contains(all, want) {
-			t.Errorf("no %q in %q and %q", want, leading, others)
+			t.Errorf("no %q in %q", want, lines)
 		}
 	}
 }

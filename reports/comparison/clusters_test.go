@@ -45,12 +45,12 @@ func manyMetrics(seeds int) *Document {
 // The conclusion is based on the metric that the scenario selects. The other metrics show the costs.
 func TestScenarioSaysWhatDecides(t *testing.T) {
 	d := manyMetrics(6)
-	leading, others := d.findings("small")
+	leading := d.conclusions("small", "").lines[1:]
 	if want := "pack is best in cost: better than spread, by 4.00 $ an hour (50 %)."; leading[0] != want {
 		t.Errorf("it says\n%s, want\n%s", leading[0], want)
 	}
 	want := "pack against spread elsewhere (medians): better in nodes (5 against 8); worse in imbalance (15.0 against 5.0 points of deviation); in 3 other metrics they are about equal, or the data can't tell."
-	if len(leading) != 3 || leading[2] != want || len(others) != 0 {
+	if len(leading) != 3 || leading[2] != want {
 		t.Errorf("it says\n%s\nwant\n%s", strings.Join(leading, "\n"), want)
 	}
 	d.Scenarios[0].Decides = ""
@@ -86,7 +86,7 @@ func TestChartsOfWholeClusters(t *testing.T) {
 	if err := d.WriteHTML(&b); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"At a glance: pack against spread", ">-50 %<", `stroke="` + betterColor + `"`, `stroke="` + worseColor + `"`, "Nodes, by seconds: medians"} {
+	for _, want := range []string{"pack against spread in every metric", ">-50 %<", "plot-middle plot-c0\" cx=\"74.92%", "plot-middle plot-c1\" cx=\"0.00%", "Nodes, by seconds: medians"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the page has no %q", want)
 		}

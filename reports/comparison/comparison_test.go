@@ -7,11 +7,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"html"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -304,7 +304,7 @@ func TestHTML(t *testing.T) {
 	if found := regexp.MustCompile(`(?i)https?:|src=|href=|url\(|@import|<script|<b>`).FindString(text); found != "" {
 		t.Errorf("the page holds %q", found)
 	}
-	drawings := regexp.MustCompile(`(?s)<svg.*?</svg>`).FindAllString(text, -1)
+	drawings := regexp.MustCompile(`(?s)<figure.*?</figure>`).FindAllString(text, -1)
 	if len(drawings) != 4 {
 		t.Errorf("%d drawings, want those of medians, differences and two curves", len(drawings))
 	}
@@ -331,25 +331,32 @@ func TestHTML(t *testing.T) {
 	}
 }
 
-func TestScales(t *testing.T) {
-	s := scale{0, 100, 10, 20}
-	if s.at(50) != 15 || (scale{3, 3, 10, 20}).at(3) != 15 {
-		t.Error("values are not where they should be")
-	}
+func TestEachCandidateIsFirstComparedWithTheBaseline(t *testing.T) {
+	named := made(10, "twin", "good", "bad")
+	named.Baseline = "bad"
 	for _, test := range []struct {
-		from, to float64
-		want     string
-	}{{0, 100, "[0 20 40 60 80 100]"}, {86, 95.6, "[86 88 90 92 94]"}, {-.3, .3, "[-0.2 0 0.2]"}} {
-		var ticks []string
-		for _, tick := range (scale{test.from, test.to, 0, 1}).ticks(5) {
-			ticks = append(ticks, number(tick))
+		d    *Document
+		want []string
+	}{
+		{made(10, "bad", "good", "twin"), []string{"good is better than bad in fill: 2.11 points more.", "twin is better than bad in fill: 2.11 points more."}},
+		{made(10, "bad", "good", "default"), []string{"good does not differ from default in fill.", "bad is worse than default in fill: 2.11 points less."}},
+		{named, []string{"twin is better than bad in fill: 2.11 points more.", "good is better than bad in fill: 2.11 points more."}},
+		{made(2, "bad", "good"), []string{"good against bad in fill: 2.03 points more, but with 2 seeds the data can't tell."}},
+	} {
+		var terminal, markdown, page bytes.Buffer
+		if err := errors.Join(test.d.WriteTerminal(&terminal, 118, false), test.d.WriteMarkdown(&markdown), test.d.WriteHTML(&page)); err != nil {
+			t.Fatal(err)
 		}
-		if got := fmt.Sprint(ticks); got != test.want {
-			t.Errorf("ticks from %v to %v: %s, want %s", test.from, test.to, got, test.want)
+		_, body, _ := strings.Cut(html.UnescapeString(page.String()), "<body>")
+		for _, output := range []string{test.d.Brief(), terminal.String(), markdown.String(), body} {
+			rest := output
+			for _, sentence := range append(test.want, test.d.conclusion("small")) {
+				var found bool
+				if _, rest, found = strings.Cut(rest, sentence); !found {
+					t.Fatalf("%q is missing or too early in\n%s", sentence, output)
+				}
+			}
 		}
-	}
-	if got := spread([]float64{10, 11, 50, 99, 100}, 10, 100); !slices.Equal(got, []float64{10, 20, 50, 90, 100}) {
-		t.Errorf("labels at %v", got)
 	}
 }
 
@@ -377,7 +384,7 @@ func TestBounds(t *testing.T) {
 		t.Errorf("%d verdicts, %d without the bound", len(d.Verdicts), len(without.Verdicts))
 	}
 	want := "No scheduler could exceed 95.00 % of the cluster at 50 % arrived (most, median): good reaches 94.9 % of that."
-	if lines := d.conclusions("small", "").lines; lines[0] != without.conclusion("small") || lines[1] != want {
+	if lines := d.conclusions("small", "").lines; lines[1] != without.conclusion("small") || lines[2] != want {
 		t.Errorf("%q", lines)
 	}
 	var terminal, page bytes.Buffer
@@ -391,7 +398,7 @@ func TestBounds(t *testing.T) {
 
 func TestBrief(t *testing.T) {
 	d := made(10, "good", "bad")
-	if got, want := d.Brief(), "good is best in fill: better than bad, by 2.11 points.\noutcome "+d.Outcome; got != want {
+	if got, want := d.Brief(), "bad is worse than good in fill: 2.11 points less.\ngood is best in fill: better than bad, by 2.11 points.\noutcome "+d.Outcome; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

@@ -31,6 +31,9 @@ type Header struct {
 	// Reference is the entry of Schedulers that stands for an imported cluster as it was, or "". It is shown beside the others, and does not
 	// take part in verdicts.
 	Reference string `json:"reference,omitempty"`
+	// Baseline is the entry of Schedulers that the others are compared with first. If it is empty, that is the default scheduler, or
+	// else the first entry.
+	Baseline string `json:"baseline,omitempty"`
 	// HostCost describes what the host's CPU time per decision includes.
 	HostCost string `json:"host_cost"`
 	// Details describes the schedulers.

@@ -6,30 +6,32 @@ import (
 	"io"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 //go:embed page.html
 var pageText string
 
-var page = template.Must(template.New("page").Funcs(template.FuncMap{"style": func() template.CSS { return layout.Style }}).Parse(pageText))
+var page = template.Must(template.New("page").Funcs(template.FuncMap{"style": func() template.CSS { return layout.Style + chart.Style }}).Parse(pageText))
 
 // pageData is the data for the HTML template.
 type pageData struct {
-	Title, Heading, Ties, Partial string
-	Scenarios                     []scenarioData
-	Notes                         []sectionData
+	Title, Heading, Partial string
+	Scenarios               []scenarioData
+	Notes                   []sectionData
 }
 
 type scenarioData struct {
 	Name, Conclusion string
 	// Failing means that the scheduler with the best median cannot win, or that none can.
-	Failing bool
-	// Leading contains the sentences about the first two schedulers, Others those about the others.
-	Leading, Others []string
-	Saturated       []string
-	Charts          []template.HTML
-	Tables          []sectionData
+	Failing   bool
+	Standings []standing
+	// Remarks stand before the charts, and Evidence after them.
+	Remarks, Evidence []string
+	Saturated         []string
+	Charts, Overviews []template.HTML
+	Tables            []sectionData
 }
 
 // sectionData is a section whose table cells are marked as text or numbers.
@@ -47,17 +49,17 @@ type cell struct {
 
 // WriteHTML writes the comparison as a self-contained HTML page with verdicts, charts and tables.
 func (d *Document) WriteHTML(w io.Writer) error {
-	data := pageData{Heading: d.heading(), Ties: d.tieRule(), Partial: d.Partial, Title: d.Subject}
+	data := pageData{Heading: d.heading(), Partial: d.Partial, Title: d.Subject}
 	for _, s := range d.Scenarios {
-		leading, others := d.findings(s.Name)
 		data.Scenarios = append(data.Scenarios, scenarioData{
-			Name: s.Name, Conclusion: leading[0], Failing: d.exclusionsDecide(s.Name), Leading: leading[1:], Others: others, Charts: d.charts(s.Name),
+			Name: s.Name, Conclusion: d.conclusion(s.Name), Failing: d.exclusionsDecide(s.Name), Standings: d.standings(s.Name),
+			Remarks: d.remarks(s.Name), Evidence: d.evidence(s.Name), Charts: d.charts(s.Name), Overviews: d.overviews(s.Name),
 			Saturated: d.saturationSection(s.Name, "").lines,
 			Tables:    tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),
 		})
 	}
 	if len(d.Scenarios) == 1 {
-		data.Title = data.Scenarios[0].Conclusion
+		data.Title = d.answer(d.Scenarios[0].Name)[0]
 	}
 	data.Notes = tables(d.method(), d.host())
 	return page.Execute(w, data)
@@ -93,10 +95,7 @@ func (d *Document) charts(scenario string) []template.HTML {
 	}
 	charts := []template.HTML{d.intervalChart(scenario, d.listed(scenario))}
 	if len(order) > 1 {
-		charts = append(charts, d.differenceChart(scenario, order))
-	}
-	if len(order) > 1 && len(d.judged()) > glanceFrom {
-		charts = append(charts, d.glanceChart(scenario, order[0], order[1]))
+		charts = append(charts, d.differenceChart(scenario))
 	}
 	for i := range d.Metrics {
 		if m := &d.Metrics[i]; m.Chart {
@@ -106,9 +105,17 @@ func (d *Document) charts(scenario string) []template.HTML {
 	return charts
 }
 
-// colors can be distinguished by colour-blind readers (Okabe and Ito 2008).
-var colors = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#8c6d31"}
+// overviews returns a chart of all metrics for each candidate, if there are many metrics.
+func (d *Document) overviews(scenario string) (charts []template.HTML) {
+	if len(d.judged()) <= glanceFrom {
+		return nil
+	}
+	for _, s := range d.challengers(scenario) {
+		charts = append(charts, d.glanceChart(scenario, s, d.baseline(scenario)))
+	}
+	return charts
+}
 
-func (d *Document) color(scheduler string) string {
-	return colors[slices.Index(d.Schedulers, scheduler)%len(colors)]
+func (d *Document) color(scheduler string) chart.Color {
+	return chart.Nth(slices.Index(d.Schedulers, scheduler))
 }

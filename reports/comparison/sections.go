@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,8 @@ import (
 type section struct {
 	title string
 	lines []string
+	// bold is the number of lines at the beginning that are emphasised.
+	bold int
 	// commands are the indices of the lines that must not be wrapped.
 	commands []int
 	// header and rows form a table. The first column contains names, the others numbers or single words.
@@ -61,47 +64,50 @@ func (d *Document) noun() string {
 	return "scheduler"
 }
 
-// conclusions contains the verdicts for the first scheduler: first compared with the second, including other metrics,
-// and then with the others.
+// conclusions says how each candidate does against the baseline and which is best, and then gives the evidence.
 func (d *Document) conclusions(scenario, suffix string) section {
-	leading, others := d.findings(scenario)
-	return section{title: "Verdict" + suffix, lines: append(leading, others...)}
+	answer := d.answer(scenario)
+	return section{title: "Verdict" + suffix, lines: slices.Concat(answer, d.remarks(scenario), d.evidence(scenario)), bold: max(len(answer)-1, 1)}
 }
 
-// findings returns the sentences about the first two schedulers, and those about the others.
-func (d *Document) findings(scenario string) (leading, others []string) {
-	leading = append([]string{d.conclusion(scenario)}, d.againstReference(scenario)...)
-	order := d.Ranked(scenario)
-	leading = append(leading, d.warnings(scenario)...)
-	if len(order) > 0 {
-		leading = append(leading, d.reach(scenario, order[0])...)
+// remarks returns the sentences that belong beside the conclusion.
+func (d *Document) remarks(scenario string) []string {
+	lines := append(d.againstReference(scenario), d.warnings(scenario)...)
+	if order := d.Ranked(scenario); len(order) > 0 {
+		lines = append(lines, d.reach(scenario, order[0])...)
 	}
+	return lines
+}
+
+// mostElsewhere is the number of candidates whose other metrics are told. With more, these sentences would be too long.
+const mostElsewhere = 2
+
+// evidence returns the verdicts of each candidate against the baseline, including other metrics, and then those between the best ones.
+func (d *Document) evidence(scenario string) (lines []string) {
+	order, baseline, challengers := d.Ranked(scenario), d.baseline(scenario), d.challengers(scenario)
 	if len(order) < 2 {
-		return leading, nil
+		return nil
 	}
 	told := append([]*Metric{d.first(scenario)}, d.judgedCurves(scenario)...)
-	for _, m := range told {
-		leading = append(leading, d.pair(scenario, m.Name, order[0], order[1]).Sentence)
-	}
-	if elsewhere := d.elsewhere(scenario, order[0], order[1], told); elsewhere != "" {
-		leading = append(leading, elsewhere)
-	}
-	for _, other := range order[2:] {
-		others = append(others, d.pair(scenario, told[0].Name, order[0], other).Sentence)
-		if elsewhere := d.elsewhere(scenario, order[0], other, told); elsewhere != "" && len(order) == 3 {
-			others = append(others, elsewhere) // With more schedulers, these sentences would be too long.
+	tell := func(a, b string, metrics []*Metric, elsewhere bool) {
+		for _, m := range metrics {
+			lines = append(lines, d.pair(scenario, m.Name, a, b).Sentence)
+		}
+		if elsewhere {
+			lines = append(lines, d.elsewhere(scenario, a, b, metrics))
 		}
 	}
-	for i := 2; i < len(order) && d.Compared != ""; i++ { // The cheapest autoscaler is often only there for reference.
-		others = append(others, d.pair(scenario, told[0].Name, order[i-1], order[i]).Sentence)
-		if elsewhere := d.elsewhere(scenario, order[i-1], order[i], told); elsewhere != "" && len(order) == 3 {
-			others = append(others, elsewhere)
+	tell(challengers[0], baseline, told, true)
+	for _, s := range challengers[1:] {
+		tell(s, baseline, told[:1], len(challengers) <= mostElsewhere)
+	}
+	for i := 1; i < len(order) && (i == 1 || d.Compared != ""); i++ { // The cheapest autoscaler is often only there for reference.
+		if order[i-1] != baseline && order[i] != baseline {
+			tell(order[i-1], order[i], told[:1], len(challengers) <= mostElsewhere)
 		}
 	}
-	if caution := d.caution(scenario, order[0]); caution != "" {
-		others = append(others, caution)
-	}
-	return leading, others
+	lines = append(lines, cmp.Or(d.caution(scenario, baseline), d.caution(scenario, order[0])))
+	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 
 // pair returns the verdict for two schedulers from the point of view of a.
@@ -237,23 +243,23 @@ func (d *Document) assumesCost(scheduler string) bool {
 	return slices.ContainsFunc(d.Details, func(x Detail) bool { return x.Name == scheduler && x.AssumedCost })
 }
 
-// differences contains the differences between the first scheduler and each other one, for all metrics with verdicts.
+// differences contains the differences between each candidate and the baseline, for all metrics with verdicts.
 func (d *Document) differences(scenario, suffix string) section {
 	order := d.Ranked(scenario)
 	if len(order) < 2 {
 		return section{}
 	}
-	leader := order[0]
+	baseline := d.baseline(scenario)
 	s := section{
-		title:  fmt.Sprintf("%s minus each other on the same seed: median, 95 %% interval, signed-rank test%s", leader, suffix),
-		header: []string{"metric", "against", "difference", "interval", "ahead", "p", "corrected", "effect", "verdict"},
+		title:  fmt.Sprintf("Each minus %s on the same seed: median, 95 %% interval, signed-rank test%s", baseline, suffix),
+		header: []string{"metric", "candidate", "difference", "interval", "ahead", "p", "corrected", "effect", "verdict"},
 	}
 	for i := range d.Metrics {
 		m := &d.Metrics[i]
-		for _, other := range order[1:] {
-			if v := d.pair(scenario, m.Name, leader, other); v.Pairs > 0 {
+		for _, other := range d.challengers(scenario) {
+			if v := d.pair(scenario, m.Name, other, baseline); v.Pairs > 0 {
 				s.rows = append(s.rows, []string{
-					m.Title + m.point(), v.B, m.signed(v.Difference), fmt.Sprintf("[%s, %s]", m.signed(v.Low), m.signed(v.High)),
+					m.Title + m.point(), v.A, m.signed(v.Difference), fmt.Sprintf("[%s, %s]", m.signed(v.Low), m.signed(v.High)),
 					fmt.Sprintf("%d of %d", v.Ahead, v.Pairs), probability(v.P), probability(v.Corrected), fmt.Sprintf("%.2f", v.Effect), v.word(),
 				})
 			}

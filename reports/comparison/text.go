@@ -16,7 +16,7 @@ func (d *Document) WriteTerminal(w io.Writer, width int, color bool) error {
 	var b strings.Builder
 	b.WriteString(wrap(d.heading(), "", width))
 	b.WriteString(wrap(d.tieRule(), "", width))
-	for i, s := range d.sections() {
+	for _, s := range d.sections() {
 		table := aligned(s.header, s.rows)
 		if line, _, _ := strings.Cut(table, "\n"); len(s.narrow) > 0 && utf8.RuneCountInString(line) > width {
 			table, s.title = aligned(s.header, s.narrow), s.narrowTitle
@@ -27,7 +27,7 @@ func (d *Document) WriteTerminal(w io.Writer, width int, color bool) error {
 			if slices.Contains(s.commands, j) {
 				text = "  " + layout.Printable(line) + "\n"
 			}
-			if color && i == 0 && j == 0 {
+			if color && j < s.bold {
 				text = "\x1b[1m" + strings.TrimSuffix(text, "\n") + "\x1b[0m\n"
 			}
 			b.WriteString(text)
@@ -96,7 +96,7 @@ func aligned(header []string, rows [][]string) string {
 func nameColumns(header []string) []bool {
 	words := make([]bool, len(header))
 	for i, title := range header {
-		words[i] = i == 0 || title == "against" || title == "verdict"
+		words[i] = i == 0 || title == "candidate" || title == "verdict"
 	}
 	return words
 }
@@ -105,10 +105,10 @@ func nameColumns(header []string) []bool {
 func (d *Document) WriteMarkdown(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s.\n", layout.Markdown(d.heading()), layout.Markdown(d.tieRule()))
-	for i, s := range d.sections() {
+	for _, s := range d.sections() {
 		fmt.Fprintf(&b, "\n## %s\n\n", layout.Markdown(s.title))
 		for j, line := range s.lines {
-			if i == 0 && j == 0 {
+			if j < s.bold {
 				fmt.Fprintf(&b, "**%s**\n\n", layout.Markdown(line))
 			} else {
 				fmt.Fprintf(&b, "- %s\n", layout.Markdown(line))
@@ -151,8 +151,8 @@ func markdownRow(b *strings.Builder, cells []string, names []bool) {
 	b.WriteString("|\n")
 }
 
-// Brief returns a one-line conclusion for each scenario, followed by a line for each scheduler that cannot win, for what never acted,
-// and for each note. It also works for incomplete comparisons.
+// Brief returns a line for each candidate against the baseline and a conclusion for each scenario, followed by a line for each scheduler
+// that cannot win, for what never acted, and for each note. It also works for incomplete comparisons.
 func (d *Document) Brief() string {
 	var lines []string
 	if d.Partial != "" {
@@ -164,7 +164,7 @@ func (d *Document) Brief() string {
 			prefix = s.Name + ": "
 		}
 		if d.Partial == "" {
-			texts = slices.Concat([]string{d.conclusion(s.Name)}, d.againstReference(s.Name), texts)
+			texts = slices.Concat(d.answer(s.Name), d.againstReference(s.Name), texts)
 		}
 		texts = append(d.saturationSection(s.Name, "").lines, texts...)
 		for _, note := range d.noteLines(s.Name, "") {

@@ -207,7 +207,7 @@ func (s *Clusters) header() comparison.Header {
 	for _, r := range s.schedulers {
 		about := r.about
 		if r.name == s.today() && (s.onTwins() || s.options.Today != "") {
-			about = "today's scheduler; " + about
+			about, h.Baseline = "today's scheduler; "+about, r.name
 		}
 		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: about, Hash: r.hash, AssumedCost: r.assumed})
 	}

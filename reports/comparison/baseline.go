@@ -1,0 +1,97 @@
+package comparison
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// defaultScheduler is the name of kube-scheduler with its default configuration.
+const defaultScheduler = "default"
+
+// wantedBaselines returns the candidates in the order in which they are tried as the baseline.
+func (d *Document) wantedBaselines() []string {
+	all := d.candidates()
+	return slices.DeleteFunc(append([]string{d.Baseline, defaultScheduler}, all...), func(s string) bool { return !slices.Contains(all, s) })
+}
+
+// baseline returns the candidate that the others are compared with: Header.Baseline, else the default scheduler, else the first that
+// was named. It skips those without a value in the deciding metric, and returns "" if there is no other.
+func (d *Document) baseline(scenario string) string {
+	measured := d.Ranked(scenario)
+	for _, s := range d.wantedBaselines() {
+		if slices.Contains(measured, s) {
+			return s
+		}
+	}
+	return ""
+}
+
+// challengers returns the measured candidates other than the baseline, by rank.
+func (d *Document) challengers(scenario string) []string {
+	baseline := d.baseline(scenario)
+	return slices.DeleteFunc(d.Ranked(scenario), func(s string) bool { return s == baseline })
+}
+
+// standing says how a candidate does against the baseline.
+type standing struct {
+	Text string
+	// Class is the style of the sentence in a page.
+	Class string
+}
+
+// standings returns a sentence for each candidate other than the baseline.
+func (d *Document) standings(scenario string) (all []standing) {
+	baseline, m := d.baseline(scenario), d.first(scenario)
+	if baseline == "" {
+		return nil
+	}
+	for _, s := range d.challengers(scenario) {
+		all = append(all, d.standingOf(scenario, s, baseline))
+	}
+	measured := d.Ranked(scenario)
+	for _, s := range d.candidates() {
+		if slices.Contains(measured, s) {
+			continue
+		}
+		text := fmt.Sprintf("%s cannot be compared with %s: not all of its runs have measured %s.", s, baseline, m.Title)
+		all = append(all, standing{text, "failing"})
+	}
+	return all
+}
+
+func (d *Document) standingOf(scenario, candidate, baseline string) standing {
+	m := d.first(scenario)
+	v := d.pair(scenario, m.Name, candidate, baseline)
+	amount := layout.OneLine(m.amount(v.Difference))
+	if v.MedianB != 0 && m.Difference != "points" {
+		amount += " (" + percent(100*math.Abs(v.Difference/v.MedianB)) + ")"
+	}
+	if v.Decision == Equal {
+		amount = "no difference"
+	}
+	own, theirs := d.whyExcluded(scenario, candidate), d.whyExcluded(scenario, baseline)
+	switch word := v.word(); {
+	case own != "":
+		return standing{fmt.Sprintf("%s cannot win, because it %s. Against %s in %s: %s.", candidate, own, baseline, m.Title, amount), "failing"}
+	case theirs != "":
+		return standing{fmt.Sprintf("%s can win and %s cannot, because it %s. Against it in %s: %s.", candidate, baseline, theirs, m.Title, amount), "better"}
+	case word == "better":
+		return standing{fmt.Sprintf("%s is better than %s in %s: %s.", candidate, baseline, m.Title, amount), "better"}
+	case word == "worse":
+		return standing{fmt.Sprintf("%s is worse than %s in %s: %s.", candidate, baseline, m.Title, amount), "failing"}
+	case v.Decision == Equal:
+		return standing{fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title), "level"}
+	}
+	return standing{fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, layout.Count(v.Pairs, "seed")), "level"}
+}
+
+// answer returns the standings, followed by the conclusion about all candidates.
+func (d *Document) answer(scenario string) (lines []string) {
+	for _, s := range d.standings(scenario) {
+		lines = append(lines, s.Text)
+	}
+	return append(lines, d.conclusion(scenario))
+}
