@@ -81,7 +81,7 @@ func (l changes) words() []string {
 func (l *changes) addSettings(flags *pflag.FlagSet) {
 	l.addCluster(flags)
 	flags.BoolVar(&l.allHeartbeats, "all-heartbeats", false, "simulate every heartbeat, even while the cluster is healthy and idle; see help heartbeats")
-	flags.StringArrayVar(&l.settings, "set", nil, "change a setting of Kubernetes, as `COMPONENT.NAME=VALUE`; overrides the scenario; can be repeated; see list settings")
+	flags.StringArrayVar(&l.settings, "set", nil, "override the scenario with `NAME=VALUE`: a setting of Kubernetes (see list settings), or nodes, replicas, rate or spec.PATH (see help sweep); can be repeated")
 	flags.StringVar(&l.instanceTypes, "instance-types", "", "`FILE` with the instance types that Karpenter's NodePools can launch; see help autoscaling")
 	flags.StringVar(&l.costTable, "cost-table", "", "use the cost table in `FILE`, as calibrate writes it, instead of the built-in one")
 }
@@ -101,7 +101,7 @@ func (l changes) apply(s *scenarios.Scenario) error {
 		problems = append(problems, s.UseCostTable(l.costTable))
 	}
 	for _, setting := range l.settings {
-		problems = append(problems, s.Set(setting))
+		problems = append(problems, scenarios.Set(s, setting))
 	}
 	return errors.Join(problems...)
 }

@@ -1,0 +1,63 @@
+package format
+
+import (
+	"bytes"
+	"reflect"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Change lets a function edit the YAML of the scenario's spec, and validates the result as Decode does. The scenario keeps the parts
+// that have not changed, with their lines in the file. After an error, it is as it was.
+func (s *Scenario) Change(kinds []Action, change func(spec *yaml.Node) error) error {
+	spec := NodeOf(s.Spec)
+	if err := change(spec); err != nil {
+		return err
+	}
+	// Only the parser gives values their tags, by which true differs from "true".
+	var document yaml.Node
+	whole := NodeOf(Scenario{APIVersion: APIVersion, Kind: Kind, Metadata: s.Metadata})
+	whole.Content = append(whole.Content, textNode("spec"), spec)
+	if err := yaml.Unmarshal(text(whole), &document); err != nil {
+		return SyntaxError(s.File, 0, err)
+	}
+	setLines(&document, 0)
+	if steps := child(child(document.Content[0], "spec"), "steps"); steps != nil && len(steps.Content) == len(s.Spec.Steps) {
+		for i, step := range steps.Content {
+			setLines(step, s.Spec.Steps[i].Line)
+		}
+	}
+	changed, err := decodeOne(s.File, document.Content[0], kinds)
+	if err != nil {
+		return err
+	}
+	c := &changed.Spec
+	if isWrittenAlike(c.Cluster, s.Spec.Cluster) {
+		c.Cluster = s.Spec.Cluster
+	}
+	keepUnchanged(c.Steps, s.Spec.Steps)
+	keepUnchanged(c.Expect, s.Spec.Expect)
+	keepUnchanged(c.Measure, s.Spec.Measure)
+	c.setIDs()
+	s.Spec = *c
+	return nil
+}
+
+func setLines(n *yaml.Node, line int) {
+	n.Line = line
+	for _, part := range n.Content {
+		setLines(part, line)
+	}
+}
+
+func isWrittenAlike[T any](a, b T) bool {
+	return bytes.Equal(text(nodeOf(reflect.ValueOf(a))), text(nodeOf(reflect.ValueOf(b))))
+}
+
+func keepUnchanged[T any](changed, old []T) {
+	for i := range min(len(changed), len(old)) {
+		if isWrittenAlike(changed[i], old[i]) {
+			changed[i] = old[i]
+		}
+	}
+}
