@@ -146,6 +146,10 @@ func (f *Finding) name() string {
 	if f.Source == SourceStep {
 		return "step " + f.Object
 	}
+	if f.title == "" && derivedID.MatchString(f.Object) && len(f.Details) > 0 { // It was read from a file, which has no titles.
+		_, expression, _ := strings.Cut(f.Details[0], ": ")
+		return expression
+	}
 	return cmp.Or(f.title, f.Object)
 }
 

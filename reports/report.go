@@ -372,6 +372,11 @@ type Host struct {
 	EventsPerSecond float64 `json:"eventsPerSecond"`
 	// Speed is the ratio of simulated time to real time.
 	Speed float64 `json:"simulatedPerHostSecond"`
+	// Time (RFC 3339) and Build say when and by which program the report was written to a file. Commit is that of the files under test,
+	// if the environment names it. Older reports lack all three.
+	Time   string `json:"time,omitempty"`
+	Build  string `json:"build,omitempty"`
+	Commit string `json:"commit,omitempty"`
 }
 
 // Workers says how many worker nodes the cluster had, and how that changed. noun is what one of them is called.

@@ -272,7 +272,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
 	t := valuesOf(pairs)
 	s.reportMissing(t.lost, edited)
-	s.noteUnknown(t, s.compareFigures(pairs))
+	s.noteUnknown(t, s.compareFigures(pairs), pairs)
 	for _, v := range t.all {
 		if slices.Equal(v.before, v.after) {
 			s.Equal = append(s.Equal, v.Name)
@@ -284,7 +284,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	for _, c := range s.Changes {
 		if c.Regression {
 			c.Since = c.since(pairs, threshold)
-			c.sinceTitle = titlesOf(pairs[0].after).of(c.Since)
+			c.sinceTitle = titlesAfter(pairs).of(c.Since)
 		}
 	}
 	slices.SortStableFunc(s.Changes, func(a, b *Change) int { return cmp.Compare(b.rank(), a.rank()) })
@@ -295,9 +295,10 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 }
 
 // noteUnknown names what could not be compared. lacking are the tables of figures that the baseline lacks.
-func (s *Scenario) noteUnknown(t *table, lacking []string) {
+func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
+	titles := titlesAfter(pairs)
 	for i := range t.added {
-		lacking = appendNew(lacking, cmp.Or(t.added[i].total, t.added[i].shownName()))
+		lacking = appendNew(lacking, titles.in(cmp.Or(t.added[i].total, t.added[i].shownName())))
 	}
 	if len(lacking) > 0 {
 		s.note(reports.Skipped, codeFiguresNotCompared, "not compared, because the baseline lacks them: "+nameList(lacking))

@@ -2,6 +2,7 @@
 //
 //	Metrics    what can become worse about a run, as a flat list
 //	Compare    compares scenario by scenario, on the seeds that both sides have
+//	Curves     the metrics of several groups of runs, for sweeps and trends; Curve.Shifts finds where one has changed
 //	Result     what changed, what is worse, and what could not be compared; it can be written for terminals and as Markdown
 //
 // # When a metric is worse

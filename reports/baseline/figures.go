@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -54,7 +55,7 @@ func (s *Scenario) compareFigures(pairs []pair) (lacking []string) {
 				for i < min(len(was), len(is)) && sameFigure(was[i], is[i]) {
 					i++
 				}
-				name := strings.TrimSpace(id.table + ": " + titles.of(id.name) + " " + id.labels)
+				name := strings.TrimSpace(titles.in(id.table + ": " + id.name + " " + id.labels))
 				s.figures = append(s.figures, figureChange{name, p.after.Seed, figureText(was[i:]), figureText(is[i:])})
 			}
 		}
@@ -86,7 +87,7 @@ func appendNew(list []string, s string) []string {
 	return append(list, s)
 }
 
-// stepTitles maps the IDs of unnamed steps to what they do.
+// stepTitles maps the IDs of unnamed steps to what they do, and those of unnamed expectations to their expressions.
 type stepTitles map[string]string
 
 func titlesOf(runs ...*reports.Report) stepTitles {
@@ -97,9 +98,29 @@ func titlesOf(runs ...*reports.Report) stepTitles {
 				titles[s.ID] = `"` + layout.OneLine(s.Title()) + `"`
 			}
 		}
+		for i := range r.Expectations {
+			if e := &r.Expectations[i]; e.Title() != e.ID {
+				titles[e.ID] = `"` + e.Title() + `"`
+			}
+		}
 	}
 	return titles
 }
+
+// titlesAfter returns the titles of all later runs.
+func titlesAfter(pairs []pair) stepTitles {
+	var runs []*reports.Report
+	for _, p := range pairs {
+		runs = append(runs, p.after)
+	}
+	return titlesOf(runs...)
+}
+
+// derivedID matches the IDs of steps and expectations without a name.
+var derivedID = regexp.MustCompile(`\b(step|expect)-[0-9a-f]{8}(-\d+)?\b`)
+
+// in replaces the IDs in a text that stand for a title.
+func (t stepTitles) in(text string) string { return derivedID.ReplaceAllStringFunc(text, t.of) }
 
 // of returns how a step is shown to users.
 func (t stepTitles) of(id string) string {

@@ -64,6 +64,7 @@ func (r *Result) Tally() *reports.Tally {
 		t.Findings, t.Notes = append(t.Findings, s.findings...), append(t.Notes, s.notes...)
 		for _, c := range s.worse() {
 			f, seeds := finding(codeRegression, s.Name+": "+c.Name, s.Name+": "+c.sentence()), s.Seeds
+			f.Object = s.Name + ": " + c.shownName()
 			f.Value = &reports.Value{Seen: literal(c.After), Operator: "<=", Bound: literal(c.bound)}
 			if c.Better == Higher {
 				f.Value.Operator = ">="

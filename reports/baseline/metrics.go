@@ -48,6 +48,8 @@ type Metric struct {
 	title string
 	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
 	declared bool
+	// main is true for the few metrics that sweeps and trends always draw.
+	main bool
 }
 
 // shownName returns the name for users.
@@ -79,11 +81,16 @@ func Metrics(r *reports.Report) []Metric {
 	})
 }
 
+// bootStep is the ID of the step in which the cluster starts.
+const bootStep = "boot"
+
+func convergenceName(step string) string { return fmt.Sprintf("convergence_seconds{fault=%q}", step) }
+
 func convergence(r *reports.Report) (all []Metric) {
 	titles, disturbing := titlesOf(r), disturbingSteps(r)
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		m := Metric{Name: fmt.Sprintf("convergence_seconds{fault=%q}", s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
+		m := Metric{Name: convergenceName(s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
 		if s.Convergence != nil {
 			m.Value = *s.Convergence
 		} else if seconds, found := untilNextStep(s, disturbing); found {
@@ -92,6 +99,7 @@ func convergence(r *reports.Report) (all []Metric) {
 		if s.Unnamed {
 			m.title = "convergence after " + titles.of(s.ID)
 		}
+		m.main = slices.Contains(disturbing, s) && s.ID != bootStep
 		all = append(all, m)
 	}
 	return all
@@ -137,7 +145,7 @@ func unavailability(r *reports.Report) []Metric {
 		return nil
 	}
 	_, nanos := t.Sum()
-	return []Metric{{Name: t.Name, Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower, total: t.Name, least: minConvergence}}
+	return []Metric{{Name: t.Name, Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower, total: t.Name, least: minConvergence, main: true}}
 }
 
 func starts(r *reports.Report) (all []Metric) {
@@ -156,6 +164,15 @@ const podStartup = "pod_startup"
 
 var isPart = regexp.MustCompile(`^(create_to|schedule_to|run_to|scheduler)_`)
 
+// mainLatencies has the titles of the latencies that sweeps and trends always draw.
+var mainLatencies = map[string]string{
+	podStartup: "start-up time of pods",
+	"scheduler_pod_scheduling_sli_duration_seconds": "scheduling time of pods",
+	"apiserver_request_sli_duration_seconds":        "latency of API calls",
+	"store_client_write_seconds":                    "latency of writes to etcd",
+	"store_client_read_seconds":                     "latency of reads from etcd",
+}
+
 // isFailure matches the latencies of what has failed.
 var isFailure = regexp.MustCompile(`result=(unschedulable|error)`)
 
@@ -164,6 +181,7 @@ func latencies(r *reports.Report) (all []Metric) {
 		l := &r.Latencies[i]
 		name := reports.LatencyName(l.Name, l.Labels)
 		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), optional: isFailure.MatchString(name)}
+		_, m.main = mainLatencies[name]
 		m.Name, m.Value = name+" p50", l.P50/1000
 		all = append(all, m)
 		m.Name, m.Value = name+" p99", l.P99/1000

@@ -17,13 +17,16 @@ func traffic(r *reports.Report) (all []Metric) {
 			all = append(all, m)
 		}
 		lost := t.Failed + t.Unsent
-		add("share of lost requests", Metric{Value: 100 * float64(lost) / float64(max(lost+t.Succeeded, 1)), Unit: unitPercent})
+		add("share of lost requests", Metric{Value: 100 * float64(lost) / float64(max(lost+t.Succeeded, 1)), Unit: unitPercent, main: true})
 		add("retries", Metric{Value: float64(t.Retries), Unit: unitRequests, least: minShare * float64(t.Sent)})
 		if t.Succeeded == 0 {
 			continue
 		}
 		latency := func(statistic string, seconds float64, steady bool) {
-			add(statistic+" latency", Metric{Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true, steady: steady})
+			add(statistic+" latency", Metric{
+				Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true, steady: steady,
+				main: statistic == "p50" || statistic == "p99",
+			})
 		}
 		latency("mean", t.Mean, t.Succeeded >= minSteady)
 		latency("p50", t.P50, t.Succeeded >= minSteady)
@@ -61,7 +64,7 @@ func autoscaling(r *reports.Report) []Metric {
 		return nil
 	}
 	return []Metric{
-		{Name: "cost of nodes", Value: a.CostDollars, Unit: "$", Better: Lower, declared: true},
+		{Name: "cost of nodes", Value: a.CostDollars, Unit: "$", Better: Lower, declared: true, main: true},
 		{Name: "node hours", Value: a.NodeHours, Unit: "h", Better: Lower, declared: true},
 		{Name: "unavailability with the autoscaler", Value: a.UnavailabilitySeconds, Unit: unitSeconds, Better: Lower, total: reports.Unavailability, least: minConvergence, declared: true},
 		count("peak of nodes", int64(a.PeakNodes)), count("nodes launched", a.Launched), count("nodes interrupted", a.Interrupted),
@@ -76,7 +79,7 @@ func storeLoad(r *reports.Report) []Metric {
 	}
 	lost := l.Failed + l.Refused
 	return []Metric{
-		{Name: "share of lost requests to etcd", Value: 100 * float64(lost) / float64(max(lost+l.Answered, 1)), Unit: unitPercent, Better: Lower, least: 100 * minErrors, declared: true},
+		{Name: "share of lost requests to etcd", Value: 100 * float64(lost) / float64(max(lost+l.Answered, 1)), Unit: unitPercent, Better: Lower, least: 100 * minErrors, declared: true, main: true},
 		count("elections of etcd", int64(len(l.Elections))), count("expired leases of etcd", l.Expiries),
 	}
 }

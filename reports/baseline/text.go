@@ -104,18 +104,18 @@ func (c *Change) text() string {
 }
 
 // amount formats a value with its unit.
-func (c *Change) amount(value float64) string {
+func (m *Metric) amount(value float64) string {
 	switch {
 	case math.IsInf(value, 0):
 		return "never"
-	case c.Unit == unitSeconds && value != 0 && math.Abs(value) < 1:
+	case m.Unit == unitSeconds && value != 0 && math.Abs(value) < 1:
 		return fmt.Sprintf("%.3g ms", 1000*value)
-	case c.Unit == unitRequests:
-		return fmt.Sprintf("%.0f %s", value, c.Unit)
-	case c.Unit == "":
+	case m.Unit == unitRequests:
+		return fmt.Sprintf("%.0f %s", value, m.Unit)
+	case m.Unit == "":
 		return fmt.Sprintf("%.4g", value)
 	}
-	return fmt.Sprintf("%.4g %s", value, c.Unit)
+	return fmt.Sprintf("%.4g %s", value, m.Unit)
 }
 
 // percent formats a share.

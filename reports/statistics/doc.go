@@ -2,6 +2,8 @@
 //
 //	Median, Mean, Deviation   describe a sample
 //	Interval                  the confidence interval of the median, by bootstrapping
+//	MedianInterval            the same from ranks, which is much faster
+//	RankSum                   the Mann-Whitney test, for samples that are not paired
 //	SignedRank                Wilcoxon's signed-rank test, exact for up to 100 pairs
 //	ChanceBeyond              whether it is chance that some values exceed all others
 //	ChanceOfHeads             whether it is chance that more pairs are worse than better

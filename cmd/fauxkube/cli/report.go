@@ -16,11 +16,11 @@ import (
 func (a *app) reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "report",
-		Short: "Compare the reports of runs",
+		Short: "Compare the reports of runs, or follow them over time",
 		Args:  unknownCommand,
 		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(a.reportDiffCommand())
+	c.AddCommand(a.reportDiffCommand(), a.reportTrendCommand())
 	return c
 }
 

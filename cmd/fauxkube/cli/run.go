@@ -37,6 +37,7 @@ type runFlags struct {
 	metrics string
 	explain []string
 	restore string
+	vary    []string
 	quiet   bool
 	verbose bool
 }
@@ -60,7 +61,10 @@ hooks. Both can be combined with -f, and every flag that goes with -f goes with 
 are applied over its objects. Alone, it leaves the cluster alone for ten minutes. See help twin.
 
 --set asks what a setting of Kubernetes changes, e.g. --set controllerManager.node-monitor-grace-period=20s. The command
-list settings shows them all.
+list settings shows them all. It also takes nodes, replicas, rate, and any field of the scenario by its path.
+
+--vary runs the scenario with each of several values of one such name, e.g. --vary nodes=100,500,1000. It gives curves of
+latency and convergence, and the value at which each expectation and measure breaks. See help sweep.
 
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
 nobody acts in this simulation, such as an operator's custom object, unless --accept-inactive names its kind.
@@ -73,15 +77,22 @@ Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube run quickstart
   fauxkube run quickstart --seeds 1-20 --quiet
   fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s
+  fauxkube run scale-up --vary nodes=1,2,10 --html sweep.html
   fauxkube run -f app.yaml --nodes 10
   fauxkube run -f app.yaml --cluster cluster.json.gz
   fauxkube run -k overlays/production -n shop
   fauxkube run --chart charts/shop --values production.yaml -n shop
   fauxkube run my-scenario.yaml --seed 7 --json report.json --trace run.trace`,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.run(c.Context(), f, args) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(f.vary) > 0 {
+				return a.sweep(c.Context(), f, args)
+			}
+			return a.run(c.Context(), f, args)
+		},
 	}
 	f.add(c)
+	c.Flags().StringArrayVar(&f.vary, "vary", nil, varyUsage)
 	c.Flags().StringVar(&f.restore, "restore", "", "`FILE` with a saved store that the cluster begins with; see etcd snapshot")
 	return c
 }
@@ -93,7 +104,7 @@ func (f *runFlags) add(c *cobra.Command) {
 	flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 7, 1-20 or 1-3,7, in place of the scenario's")
 	f.results.add(flags)
 	f.batch.add(flags)
-	flags.Lookup("jobs").Usage = "`NUMBER` of runs side by side (default 1)"
+	flags.Lookup("jobs").Usage = "`NUMBER` of runs side by side (default: 1, and the processors with --vary)"
 	flags.StringVar(&f.trace, "trace", "", "write every step to `FILE`; see trace")
 	flags.StringVar(&f.metrics, "openmetrics", "", "write every metric, each 15 s of simulated time, to `FILE`, for promtool tsdb create-blocks-from openmetrics")
 	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about a `POD`: namespace/name, or a pattern as web-*; may be given again")

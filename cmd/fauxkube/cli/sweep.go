@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/sweep"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name of --set, e.g. nodes=100,500,1000; see help sweep"
+
+// maxSweepRuns limits a sweep, all of whose reports are in memory at once.
+const maxSweepRuns = 10_000
+
+// sweepRuns is a sweep that is ready to run. jobs has the runs of one value after those of another.
+type sweepRuns struct {
+	plan  sweep.Plan
+	seeds []uint64
+	jobs  []job
+}
+
+// sweep is run with --vary.
+func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
+	files, err := f.results.create(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
+	s, err := a.prepareSweep(f, args)
+	var runs [][]*reports.Report
+	var notes []reports.Note
+	if err == nil {
+		runs, notes, err = a.executeSweep(ctx, f, s)
+	}
+	if runs == nil {
+		none := nothingRan(append(args, f.inputs()...), err)
+		return errors.Join(err, files.write(a.summarize(none, nil), none, nil))
+	}
+	d := sweep.New(s.plan, s.seeds, runs, append(a.seedWarning(f.seeds), notes...))
+	summary := a.newSummary()
+	summary.Notes, summary.Tallies = d.Notes, d.Subjects()
+	written := errors.Join(files.findings.fill(summary.WriteJSON), files.junit.fill(summary.WriteJUnit), files.json.fill(d.WriteJSON),
+		files.markdown.fill(d.WriteMarkdown), files.html.fill(d.WriteHTML), files.csv.fill(func(w io.Writer) error { return s.writeCSV(w, runs) }))
+	if err := errors.Join(err, f.batch.saved(written), d.WriteTerminal(a.out, a.layout(f.quiet, f.verbose))); err != nil {
+		return err
+	}
+	if err = verdictError(summary); err != nil && ctx.Err() != nil {
+		return errInterrupted
+	}
+	return err
+}
+
+// prepareSweep loads and checks the scenario with every value before anything runs.
+func (a *app) prepareSweep(f *runFlags, args []string) (*sweepRuns, error) {
+	plan, err := f.sweepPlan()
+	if err != nil {
+		return nil, err
+	}
+	rewind, err := a.keepInput(slices.Contains(args, "-") || slices.Contains(f.manifests, "-"))
+	if err != nil {
+		return nil, err
+	}
+	s := &sweepRuns{plan: plan}
+	for i := range plan.Values {
+		rewind()
+		one := *f
+		one.settings = append(slices.Clone(f.settings), plan.Setting(i))
+		sources, err := a.runSources(&one, args)
+		if err != nil {
+			if refused := new(format.Error); errors.As(err, &refused) && slices.Contains([]string{"--set " + plan.Name, "--set " + plan.Setting(i)}, refused.Field) {
+				refused.Field = "--vary " + plan.Setting(i)
+			}
+			return nil, err
+		}
+		if len(sources) > 1 {
+			return nil, fmt.Errorf("--vary takes one scenario, and %s has %d", args[0], len(sources))
+		}
+		if i == 0 {
+			s.seeds = sweepSeeds(sources[0], f.seeds)
+		}
+		if runs := len(s.seeds) * len(plan.Values); runs > maxSweepRuns {
+			return nil, fmt.Errorf("--vary: %d values with %d seeds are %d runs: want at most %d", len(plan.Values), len(s.seeds), runs, maxSweepRuns)
+		}
+		one.seeds = s.seeds
+		jobs, err := one.jobs(sources)
+		if err != nil {
+			return nil, err
+		}
+		s.jobs = append(s.jobs, jobs...)
+	}
+	return s, nil
+}
+
+// sweepPlan reads --vary, and refuses the flags that contradict it.
+func (f *runFlags) sweepPlan() (sweep.Plan, error) {
+	plan, err := sweep.Parse(f.vary[0])
+	switch {
+	case len(f.vary) > 1:
+		err = errors.New("can be given only once: a sweep has one axis, and --set fixes anything else")
+	case err != nil:
+	case f.trace != "" || f.metrics != "" || len(f.explain) > 0:
+		err = errors.New("--trace, --openmetrics and --explain are for one run: use --set with one of the values")
+	case f.batch.shard.Of > 1:
+		err = errors.New("--shard requires --part FILE, because a part of the runs gives no curves; see `fauxkube help shards`")
+	case plan.Name == "nodes" && f.nodes > 0:
+		err = errors.New("--nodes is given as well: give one of them")
+	case slices.ContainsFunc(f.settings, func(s string) bool { return strings.HasPrefix(s, plan.Name+"=") }):
+		err = fmt.Errorf("--set has %s as well: give one of them", plan.Name)
+	}
+	if err != nil {
+		return plan, fmt.Errorf("--vary: %w", err)
+	}
+	return plan, nil
+}
+
+// keepInput reads standard input if it is needed. After each call of rewind, it can be read again.
+func (a *app) keepInput(needed bool) (rewind func(), err error) {
+	if !needed {
+		return func() {}, nil
+	}
+	data, err := format.ReadAll("standard input", a.in)
+	return func() { a.in = bytes.NewReader(data) }, err
+}
+
+// sweepSeeds returns the seeds that the command line asks for, else those of the scenario, else enough for intervals.
+func sweepSeeds(s source, asked seeds) (all []uint64) {
+	if len(asked) > 0 || len(s.scenario.Spec.Seeds) > 0 {
+		return seedsOf(s, asked)
+	}
+	for seed := range uint64(statistics.LeastForInterval) {
+		all = append(all, seed+1)
+	}
+	return all
+}
+
+// executeSweep returns a report for each value and seed, also for runs that broke down or never began. It returns nil if none began.
+func (a *app) executeSweep(ctx context.Context, f *runFlags, s *sweepRuns) (runs [][]*reports.Report, notes []reports.Note, err error) {
+	ended := make([]*reports.Report, len(s.jobs))
+	var broken []error
+	bar := a.newProgressBar(len(s.jobs), len(s.jobs), f.quiet)
+	notes, err = a.executeAll(ctx, f.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {
+		bar.step()
+		ended[i], broken = r, append(broken, err)
+		return nil
+	})
+	bar.stop()
+	if errors.Is(err, context.Cause(ctx)) {
+		err = nil // The reports say so.
+	}
+	if err != nil && len(ran(ended)) == 0 {
+		return nil, nil, err
+	}
+	for i, r := range ended {
+		if r == nil {
+			ended[i] = didNotRun(s.jobs[i:i+1], cmp.Or(context.Cause(ctx), errAborted))[0]
+		}
+	}
+	return slices.Collect(slices.Chunk(ended, len(s.seeds))), notes, errors.Join(append(broken, err)...)
+}
+
+// writeCSV writes all values of all runs. The column scenario has the value of the sweep too.
+func (s *sweepRuns) writeCSV(w io.Writer, runs [][]*reports.Report) error {
+	var all []*reports.Report
+	for i, ofValue := range runs {
+		for _, r := range ofValue {
+			named := *r
+			named.Scenario.Name += " " + s.plan.Setting(i)
+			all = append(all, &named)
+		}
+	}
+	return reports.WriteCSV(w, all)
+}

@@ -1,0 +1,111 @@
+package baseline
+
+import (
+	"math"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports/statistics"
+)
+
+// Shift is a point at which a curve has left its level.
+type Shift struct {
+	// At is the index of the point, and Since that of the first point of the level that it has left.
+	At, Since int
+	// Before and After are medians over the seeds that were compared. If only some seeds are far worse, Some lists them.
+	Before, After Amount
+	Some          []uint64
+	Worse         bool
+	// FewSeeds says that there are too few seeds to exclude chance.
+	FewSeeds bool
+}
+
+// Shifts returns the points at which the curve has changed by more than the threshold and by more than chance explains. Each point is
+// compared with the first one of the current level, and not with its neighbour, so that many small changes add up to a shift.
+func (c *Curve) Shifts(threshold float64) (all []Shift) {
+	level := -1
+	for i, p := range c.Points {
+		if p == nil {
+			continue
+		}
+		if level < 0 {
+			level = i
+			continue
+		}
+		change := c.compare(c.Points[level], p, threshold)
+		switch {
+		case change != nil && change.Clear:
+			all = append(all, Shift{
+				At: i, Since: level, Before: Amount(change.Before), After: Amount(change.After), Some: change.Some,
+				Worse: change.Regression, FewSeeds: change.Seeds < minSeeds,
+			})
+			level = i
+		case c.Points[level].AtLeast && !p.AtLeast: // A lower bound would hide every later worsening.
+			level = i
+		}
+	}
+	return all
+}
+
+// compare pairs the samples by seed, as Compare does, if at least half of each point's seeds are common. It returns nil if lower bounds
+// leave the direction open.
+func (c *Curve) compare(before, after *Point, threshold float64) *Change {
+	earlier := map[uint64]Sample{}
+	for _, s := range before.Samples {
+		earlier[s.Seed] = s
+	}
+	t, common := &table{index: map[string]*values{}}, 0
+	for _, s := range after.Samples {
+		e, found := earlier[s.Seed]
+		if !found {
+			continue
+		}
+		common++
+		if e.AtLeast || s.AtLeast {
+			t.addBounds(c.metricOf(e), c.metricOf(s), s.Seed)
+		} else {
+			t.add(c.metric, s.Seed, float64(e.Value), float64(s.Value))
+		}
+	}
+	switch {
+	case 2*common < min(len(before.Samples), len(after.Samples)):
+		return c.compareUnpaired(before, after, threshold)
+	case len(t.all) == 0:
+		return nil
+	}
+	v := t.all[0]
+	v.changed = len(v.seeds)
+	return v.change(threshold)
+}
+
+func (c *Curve) metricOf(s Sample) Metric {
+	m := c.metric
+	m.Value, m.atLeast = float64(s.Value), s.AtLeast
+	return m
+}
+
+// compareUnpaired compares samples of different seeds. If they are too few for the test, their ranges must not overlap.
+func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change {
+	if before.Median == after.Median {
+		return nil
+	}
+	x, y := before.values(), after.values()
+	change := &Change{Metric: c.metric, Before: float64(before.Median), After: float64(after.Median), Seeds: min(len(x), len(y))}
+	change.Difference = change.After - change.Before
+	if change.Difference > 0 && before.AtLeast || change.Difference < 0 && after.AtLeast {
+		return nil
+	}
+	beyondChance := slices.Min(y) > slices.Max(x) || slices.Max(y) < slices.Min(x)
+	if change.Seeds >= minSeeds {
+		beyondChance = statistics.RankSum(x, y) <= significance
+	}
+	v := &values{Metric: c.metric, before: x[:change.Seeds], after: y[:change.Seeds]}
+	change.Clear = beyondChance && math.Abs(change.Difference) > v.limit(change.Before, threshold)
+	change.Regression = change.Clear && change.isWorse(change.Difference)
+	return change
+}
+
+// Optional reports whether a run may lack the metric although nothing has changed about what is measured.
+func (c *Curve) Optional() bool { return c.metric.optional || c.metric.grows }
+
+// MinSeeds is the number of seeds from which a change can be told from chance.
+const MinSeeds = minSeeds

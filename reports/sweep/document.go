@@ -1,0 +1,153 @@
+package sweep
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/statistics"
+)
+
+// Version is the version of the Document format.
+const Version = "fauxkube.dev/sweep/v1"
+
+// Codes of a sweep's own finding and note.
+const (
+	CodeVariesNothing reports.Code = "varies-nothing"
+	CodeFewSeeds      reports.Code = "few-seeds"
+)
+
+// Document is the result of a sweep. All lists about values are in the order of Values.
+type Document struct {
+	Version  string          `json:"version"`
+	Verdict  reports.Verdict `json:"verdict"`
+	Scenario string          `json:"scenario"`
+	// Name, Values and Numbers are those of the Plan.
+	Name    string    `json:"name"`
+	Values  []string  `json:"values"`
+	Numbers []float64 `json:"numbers,omitempty"`
+	Seeds   []uint64  `json:"seeds"`
+	// VariesNothing says that all values gave the same metrics and verdicts.
+	VariesNothing bool `json:"variesNothing,omitempty"`
+	// Whole is about the verdicts of whole runs. Checks has each expectation and measure, and whatever else has failed.
+	Whole  *Check            `json:"whole"`
+	Checks []*Check          `json:"checks"`
+	Curves []*baseline.Curve `json:"curves"`
+	// Notes are about the sweep. Tallies has the findings and notes of the runs, for each value.
+	Notes   []reports.Note   `json:"notes,omitempty"`
+	Tallies []*reports.Tally `json:"subjects"`
+}
+
+// New evaluates the runs of each value of a plan. Every value must have at least one report. notes are those of the command.
+func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note) *Document {
+	first := runs[0][0].Scenario
+	d := &Document{Version: Version, Scenario: first.Name, Name: p.Name, Values: p.Values, Numbers: p.Numbers, Seeds: seeds, Notes: slices.Clone(notes)}
+	groups := make([][]*baseline.Curve, len(runs))
+	for i, ofValue := range runs {
+		t := &reports.Tally{Name: first.Name + ", " + p.Setting(i), File: first.File, Findings: []*reports.Tallied{}}
+		for _, r := range ofValue {
+			t.AddRun(r)
+		}
+		d.Tallies, groups[i] = append(d.Tallies, t), baseline.Curves(ofValue)
+	}
+	alignUnnamed(groups, runs)
+	d.Curves = baseline.Join(groups)
+	d.judge(runs)
+	d.VariesNothing = d.isFlat(runs)
+	if len(seeds) < statistics.LeastForInterval {
+		text := fmt.Sprintf("with %s, intervals are only the range of the runs: a 95 %% interval takes %d seeds", layout.Count(len(seeds), "seed"), statistics.LeastForInterval)
+		d.Notes = append(d.Notes, reports.Note{Kind: reports.Remark, Code: CodeFewSeeds, Message: text})
+	}
+	d.Verdict = (&reports.Summary{Tallies: d.Subjects()}).Verdict()
+	return d
+}
+
+// Subjects returns Tallies, and the sweep's own finding if it has one, for the command's summary.
+func (d *Document) Subjects() []*reports.Tally {
+	if !d.VariesNothing {
+		return d.Tallies
+	}
+	f := reports.Finding{Source: reports.SourceRun, Code: CodeVariesNothing, Subject: d.Name, Object: d.Name, Message: d.flatText(), Undecided: true}
+	return append(slices.Clone(d.Tallies), &reports.Tally{Name: d.Scenario + ", " + d.Name, Findings: []*reports.Tallied{{Finding: f}}})
+}
+
+func (d *Document) flatText() string {
+	return fmt.Sprintf("%s changes nothing in this scenario: all values give the same figures and verdicts, so it has not been tested.", d.Name)
+}
+
+// isFlat reports whether all runs are complete, and all values have the same metrics and verdicts with each seed.
+func (d *Document) isFlat(runs [][]*reports.Report) bool {
+	if slices.ContainsFunc(slices.Concat(runs...), func(r *reports.Report) bool { return r.Partial != "" }) {
+		return false
+	}
+	for _, c := range d.Curves {
+		if slices.Contains(c.Points, nil) || slices.ContainsFunc(c.Points, func(p *baseline.Point) bool { return !slices.Equal(p.Samples, c.Points[0].Samples) }) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(d.Checks, func(c *Check) bool {
+		first := c.Results[0]
+		return slices.ContainsFunc(c.Results, func(r *Result) bool {
+			return !slices.Equal(r.Failed, first.Failed) || !slices.Equal(r.Undecided, first.Undecided)
+		})
+	})
+}
+
+// alignUnnamed gives metrics the same name at all values if their step or expectation has no name and contains the value. Its ID is a
+// hash of its content then.
+func alignUnnamed(groups [][]*baseline.Curve, runs [][]*reports.Report) {
+	var known []part
+	for i, group := range groups {
+		parts := partsOf(runs[i])
+		if len(parts) != len(known) { // A repetition for each node has grown, or this is the first value with a complete run.
+			known = parts
+			continue
+		}
+		for j, p := range parts {
+			first := known[j]
+			if p.id == first.id || !p.unnamed || !first.unnamed {
+				continue
+			}
+			for _, c := range group {
+				c.Name = strings.ReplaceAll(c.Name, p.id, first.id)
+			}
+			for _, c := range groups[0] {
+				if mark := " (with the first value)"; strings.Contains(c.Name, first.id) && !strings.HasSuffix(c.Title, mark) {
+					c.Title += mark
+				}
+			}
+		}
+	}
+}
+
+// part is a step or an expectation.
+type part struct {
+	id      string
+	unnamed bool
+}
+
+func partsOf(runs []*reports.Report) (all []part) {
+	i := slices.IndexFunc(runs, func(r *reports.Report) bool { return r.Partial == "" })
+	if i < 0 {
+		return nil
+	}
+	for _, s := range runs[i].Timeline {
+		all = append(all, part{s.ID, s.Unnamed})
+	}
+	for _, e := range runs[i].Expectations {
+		all = append(all, part{e.ID, e.Title() != e.ID})
+	}
+	return all
+}
+
+// WriteJSON writes the document as indented JSON.
+func (d *Document) WriteJSON(w io.Writer) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(d)
+}

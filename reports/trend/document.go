@@ -1,0 +1,253 @@
+package trend
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+)
+
+// Version is the version of the Document format.
+const Version = "fauxkube.dev/trend/v1"
+
+// Document is the course of all scenarios of a Collection.
+type Document struct {
+	Version string `json:"version"`
+	// Verdict is Failed if the last report of some scenario has a run that did not hold, or a figure that has become worse. It is NotSeen
+	// if a file is unusable, if the last report lacks a scenario or a figure, or if no scenario has two reports.
+	Verdict   reports.Verdict `json:"verdict"`
+	Order     Order           `json:"order"`
+	Threshold float64         `json:"threshold"`
+	Reports   []Report        `json:"reports"`
+	LeftOut   []LeftOut       `json:"leftOut"`
+	Scenarios []*Scenario     `json:"scenarios"`
+
+	// withoutTime is the number of reports because of which the order is not ByTime.
+	withoutTime int
+}
+
+// Report is a file with reports. Time, Commit and Build are those of reports.Host.
+type Report struct {
+	File   string    `json:"file"`
+	Time   time.Time `json:"time,omitzero"`
+	Commit string    `json:"commit,omitempty"`
+	Build  string    `json:"build,omitempty"`
+}
+
+// LeftOut is a file that is not drawn.
+type LeftOut struct {
+	File string `json:"file"`
+	Why  string `json:"why"`
+	// Unusable says that the file may have been meant as a report.
+	Unusable bool `json:"unusable,omitempty"`
+}
+
+// Scenario is the course of one scenario. Each of its curves has a point for each entry.
+type Scenario struct {
+	Name    string            `json:"name"`
+	Entries []*Entry          `json:"entries"`
+	Curves  []*baseline.Curve `json:"curves"`
+	// SinceFirst has the figures that are worse in the last entry than in the first one that has them.
+	SinceFirst []Shift `json:"worseThanAtFirst,omitempty"`
+}
+
+// Entry is a scenario in one file.
+type Entry struct {
+	// Report is an index in Document.Reports.
+	Report int `json:"report"`
+	Runs   int `json:"runs"`
+	// Failed are the seeds that did not hold.
+	Failed []uint64 `json:"failed,omitempty"`
+	Events []Event  `json:"events,omitempty"`
+	// Shifts has the worse ones first.
+	Shifts []Shift `json:"shifts,omitempty"`
+}
+
+// Shift says that a figure has changed.
+type Shift struct {
+	// Metric is the name of the curve. Since is the index of the entry that it was compared with.
+	Metric string          `json:"metric"`
+	Since  int             `json:"since"`
+	Before baseline.Amount `json:"before"`
+	After  baseline.Amount `json:"after"`
+	// Direction is worse, better, or changed if the metric has no better direction.
+	Direction Direction `json:"direction"`
+	// Seeds lists those that Before and After describe, if that is only some. FewSeeds says that the shift may be chance.
+	Seeds    []uint64 `json:"seeds,omitempty"`
+	FewSeeds bool     `json:"fewSeeds,omitempty"`
+
+	curve *baseline.Curve
+}
+
+// Direction says whether a shift is for the better.
+type Direction string
+
+// Values of Direction.
+const (
+	Worse   Direction = "worse"
+	Better  Direction = "better"
+	Changed Direction = "changed"
+)
+
+// Document evaluates the collection. threshold is the share by which a figure must change, such as 0.1.
+func (c *Collection) Document(order Order, threshold float64) *Document {
+	d := &Document{Version: Version, Order: c.sort(order), Threshold: threshold, Reports: []Report{}, LeftOut: append([]LeftOut{}, c.leftOut...), Scenarios: []*Scenario{}}
+	if d.Order != order {
+		d.withoutTime = c.withoutTime()
+	}
+	nameOf := c.names()
+	var names []string
+	for _, f := range c.files {
+		d.Reports = append(d.Reports, f.Report)
+		for _, g := range f.groups {
+			if name := nameOf(g); !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	for _, name := range names {
+		d.Scenarios = append(d.Scenarios, c.scenario(name, nameOf, threshold))
+	}
+	d.Verdict = d.verdict()
+	return d
+}
+
+// scenario follows one scenario through the files. A file that lacks it gets an entry only if it has one of its companions: the
+// scenarios that shared the last file with it. Other files are those of other tests.
+func (c *Collection) scenario(name string, nameOf func(*group) string, threshold float64) *Scenario {
+	s := &Scenario{Name: name}
+	var curves [][]*baseline.Curve
+	var last *file
+	var known *group
+	var knownBuild string
+	for i, f := range c.files {
+		e := &Entry{Report: i}
+		at := slices.IndexFunc(f.groups, func(g *group) bool { return nameOf(g) == name })
+		if at < 0 {
+			if last != nil && shareScenario(last, f, nameOf) {
+				e.Events = []Event{{CodeMissing, "the scenario is not in this report"}}
+				s.Entries, curves = append(s.Entries, e), append(curves, nil)
+			}
+			continue
+		}
+		g := f.groups[at]
+		e.Runs, e.Failed, e.Events = len(g.seeds), g.failed, g.failures()
+		if g.scenario.Hash != "" {
+			if known != nil {
+				e.Events = slices.Concat(e.Events, g.changesSince(known), buildChange(knownBuild, f.Build))
+			}
+			known, knownBuild = g, f.Build
+		}
+		s.Entries, curves, last = append(s.Entries, e), append(curves, g.curves), f
+	}
+	s.Curves = baseline.Join(curves)
+	s.findShifts(threshold)
+	return s
+}
+
+func shareScenario(a, b *file, nameOf func(*group) string) bool {
+	return slices.ContainsFunc(a.groups, func(x *group) bool {
+		return slices.ContainsFunc(b.groups, func(y *group) bool { return nameOf(x) == nameOf(y) })
+	})
+}
+
+func (s *Scenario) findShifts(threshold float64) {
+	for _, c := range s.Curves {
+		for _, found := range c.Shifts(threshold) {
+			s.Entries[found.At].Shifts = append(s.Entries[found.At].Shifts, newShift(c, found))
+		}
+		ends := *c
+		first, last := slices.IndexFunc(c.Points, func(p *baseline.Point) bool { return p != nil }), len(c.Points)-1
+		ends.Points = make([]*baseline.Point, len(c.Points))
+		ends.Points[first], ends.Points[last] = c.Points[first], c.Points[last]
+		if found := ends.Shifts(threshold); len(found) > 0 && found[0].Worse {
+			s.SinceFirst = append(s.SinceFirst, newShift(c, found[0]))
+		}
+		for _, p := range c.Points {
+			if p != nil {
+				p.Samples = nil // The reports have them.
+			}
+		}
+	}
+	order := func(a, b Shift) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.size(), a.size())) }
+	for _, e := range s.Entries {
+		slices.SortStableFunc(e.Shifts, order)
+	}
+	slices.SortStableFunc(s.SinceFirst, order)
+}
+
+func newShift(c *baseline.Curve, found baseline.Shift) Shift {
+	shift := Shift{Metric: c.Name, Since: found.Since, Before: found.Before, After: found.After, Direction: Better, Seeds: found.Some, FewSeeds: found.FewSeeds, curve: c}
+	if found.Worse {
+		shift.Direction = Worse
+	} else if c.Better == baseline.Neither {
+		shift.Direction = Changed
+	}
+	return shift
+}
+
+// rank puts worse before better, and main figures before others.
+func (s *Shift) rank() int {
+	rank := 2 * slices.Index([]Direction{Worse, Better, Changed}, s.Direction)
+	if !s.curve.Main {
+		rank++
+	}
+	return rank
+}
+
+// size returns the change as a share of the earlier value. It is not finite if one of the values is, or if the earlier one is zero.
+func (s *Shift) size() float64 { return math.Abs(float64((s.After - s.Before) / s.Before)) }
+
+func (e *Entry) isWorse() bool {
+	return slices.ContainsFunc(e.Shifts, func(s Shift) bool { return s.Direction == Worse })
+}
+
+func (e *Entry) isBad() bool { return len(e.Failed) > 0 || e.isWorse() }
+
+func (e *Entry) has(codes ...reports.Code) bool {
+	return slices.ContainsFunc(e.Events, func(event Event) bool { return slices.Contains(codes, event.Code) })
+}
+
+func (s *Scenario) last() *Entry { return s.Entries[len(s.Entries)-1] }
+
+func (d *Document) unusable() (files []string) {
+	for _, l := range d.LeftOut {
+		if l.Unusable {
+			files = append(files, fmt.Sprintf("%s: %s", l.File, l.Why))
+		}
+	}
+	return files
+}
+
+func (d *Document) hasCourse() bool {
+	return slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return len(s.Entries) > 1 })
+}
+
+func (d *Document) verdict() reports.Verdict {
+	switch {
+	case slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.last().isBad() }):
+		return reports.Failed
+	case len(d.unusable()) > 0, !d.hasCourse(), slices.ContainsFunc(d.Scenarios, (*Scenario).hasJustLost):
+		return reports.NotSeen
+	}
+	return reports.Held
+}
+
+// hasJustLost reports whether the last entry is the first that lacks the scenario or some of its figures.
+func (s *Scenario) hasJustLost() bool {
+	n := len(s.Entries)
+	return s.last().has(CodeFiguresGone) || s.last().has(CodeMissing) && !s.Entries[n-2].has(CodeMissing)
+}
+
+// WriteJSON writes the document as indented JSON.
+func (d *Document) WriteJSON(w io.Writer) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(d)
+}

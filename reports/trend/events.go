@@ -1,0 +1,119 @@
+package trend
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Event is something about a report other than a shift of a figure.
+type Event struct {
+	Code    reports.Code `json:"code"`
+	Message string       `json:"message"`
+}
+
+// Codes of events.
+const (
+	CodeFailed        reports.Code = "runs-failed"
+	CodeMissing       reports.Code = "scenario-missing"
+	CodeOtherInputs   reports.Code = "other-inputs" // the scenario, a file that it reads, or the mode
+	CodeOtherSettings reports.Code = "other-settings"
+	CodeOtherCosts    reports.Code = "other-cost-table"
+	CodeOtherSeeds    reports.Code = "other-seeds"
+	CodeOtherBuild    reports.Code = "other-build"
+	CodeFiguresGone   reports.Code = "figures-gone"
+)
+
+func (g *group) failures() []Event {
+	if len(g.failed) == 0 {
+		return nil
+	}
+	return []Event{{CodeFailed, fmt.Sprintf("%d of %s did not hold; %s", len(g.failed), layout.Count(len(g.seeds), "run"), g.finding)}}
+}
+
+// changesSince returns what differs from an earlier group, except for figures that both have.
+func (g *group) changesSince(before *group) (all []Event) {
+	add := func(code reports.Code, format string, args ...any) {
+		all = append(all, Event{code, fmt.Sprintf(format, args...)})
+	}
+	changedSettings := settingChanges(before.settings, g.settings)
+	if len(changedSettings) > 0 {
+		add(CodeOtherSettings, "other settings: %s", strings.Join(changedSettings, "; "))
+	}
+	was, is := before.scenario, g.scenario
+	edited := was.Hash != is.Hash // Older reports have no other hash. This one also covers comments.
+	if was.Inputs != "" && is.Inputs != "" {
+		edited = was.Inputs != is.Inputs
+	}
+	switch {
+	case before.mode != g.mode:
+		add(CodeOtherInputs, "the mode is %s, and was %s", g.mode, before.mode)
+	case edited && len(changedSettings) > 0:
+		add(CodeOtherInputs, "the scenario and its files may have changed too")
+	case edited:
+		add(CodeOtherInputs, "the scenario, a file that it reads, or a flag has changed")
+	}
+	if !g.costs.Same(before.costs) {
+		add(CodeOtherCosts, "another cost table, which alone changes latencies and CPU times: it is %s, and was %s", g.costs, before.costs)
+	}
+	if !slices.Equal(before.seeds, g.seeds) {
+		add(CodeOtherSeeds, "other seeds: %s", layout.Numbers(g.seeds))
+	}
+	if gone := g.lacks(before); len(gone) > 0 {
+		add(CodeFiguresGone, "no longer measured: %s", abridge(gone))
+	}
+	return all
+}
+
+// settingChanges describes each setting whose value differs.
+func settingChanges(before, after []reports.Setting) (all []string) {
+	valueIn := func(list []reports.Setting, s reports.Setting) string {
+		i := slices.IndexFunc(list, func(o reports.Setting) bool {
+			return o.Component == s.Component && o.Pool == s.Pool && o.Name == s.Name
+		})
+		if i < 0 {
+			return s.Default
+		}
+		return list[i].Value
+	}
+	for _, s := range slices.Concat(after, before) {
+		was, is := valueIn(before, s), valueIn(after, s)
+		if text := fmt.Sprintf("%s %s is %s, and was %s", s.Component, s.Name, is, was); was != is && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+// lacks returns the titles of the figures that only an earlier group has.
+func (g *group) lacks(before *group) (titles []string) {
+	for _, c := range before.curves {
+		if !c.Optional() && !slices.ContainsFunc(g.curves, func(own *baseline.Curve) bool { return own.Name == c.Name }) {
+			titles = append(titles, c.Title)
+		}
+	}
+	return titles
+}
+
+func buildChange(was, is string) []Event {
+	if was == is {
+		return nil
+	}
+	const unknown = "not recorded"
+	return []Event{{CodeOtherBuild, fmt.Sprintf("another build of Fauxkube: it is %s, and was %s", cmp.Or(is, unknown), cmp.Or(was, unknown))}}
+}
+
+// shownNames is the length of a list of names in a sentence.
+const shownNames = 5
+
+func abridge(names []string) string {
+	if more := len(names) - shownNames; more > 0 {
+		return fmt.Sprintf("%s, and %d more", strings.Join(names[:shownNames], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}

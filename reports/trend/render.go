@@ -1,0 +1,330 @@
+package trend
+
+import (
+	"fmt"
+	"html/template"
+	"io"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
+	"github.com/fauxkube/fauxkube/reports/internal/sheet"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// WriteTerminal writes the answer, what has happened in each scenario, and its main figures.
+func (d *Document) WriteTerminal(w io.Writer, s reports.Screen) error {
+	return d.sheet().WriteTerminal(w, s)
+}
+
+// WriteMarkdown writes the same as WriteTerminal.
+func (d *Document) WriteMarkdown(w io.Writer) error { return d.sheet().WriteMarkdown(w) }
+
+// WriteHTML writes a self-contained page with charts.
+func (d *Document) WriteHTML(w io.Writer) error { return d.sheet().WriteHTML(w) }
+
+func (d *Document) sheet() *sheet.Sheet {
+	s := &sheet.Sheet{Heading: d.heading()}
+	s.Answer, s.Verdict = d.answer()
+	lead := d.lead()
+	for _, text := range d.unusable() {
+		lead = append(lead, sheet.Line{Text: "not drawn: " + text, Verdict: reports.NotSeen})
+	}
+	s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: lead}}
+	// The scenario that has had trouble most recently comes first.
+	for _, scenario := range slices.SortedStableFunc(slices.Values(d.Scenarios), func(a, b *Scenario) int { return b.lastTrouble() - a.lastTrouble() }) {
+		s.Sections = append(s.Sections, d.sections(scenario)...)
+	}
+	s.Sections = append(s.Sections, sheet.Section{Title: "Notes", Lines: d.notes()}, d.reportTable())
+	return s
+}
+
+func (d *Document) heading() string {
+	text := layout.Count(len(d.Scenarios), "scenario") + " in " + layout.Count(len(d.Reports), "report")
+	if len(d.Reports) > 1 {
+		text += ", from " + d.title(0) + " to " + d.title(len(d.Reports)-1)
+	}
+	return text
+}
+
+// commitLength is how much of a commit's hash is shown.
+const commitLength = 8
+
+const timeLayout = "2006-01-02 15:04"
+
+// title names a report by its number, its file, and what is known of its commit and time.
+func (d *Document) title(report int) string {
+	r := &d.Reports[report]
+	parts := []string{r.File}
+	if commit := []rune(r.Commit); len(commit) > 0 {
+		parts = append(parts, "commit "+string(commit[:min(len(commit), commitLength)]))
+	}
+	if !r.Time.IsZero() {
+		parts = append(parts, r.Time.Format(timeLayout))
+	}
+	return fmt.Sprintf("%d (%s)", report+1, strings.Join(parts, ", "))
+}
+
+// lastTrouble returns the index of the last report in which a run failed or a figure became worse, or -1.
+func (s *Scenario) lastTrouble() int {
+	for _, e := range slices.Backward(s.Entries) {
+		if e.isBad() {
+			return e.Report
+		}
+	}
+	return -1
+}
+
+// answer returns the headline and its colour.
+func (d *Document) answer() (text string, color reports.Verdict) {
+	var bad, lost []string
+	stillWorse := 0
+	for _, s := range d.Scenarios {
+		stillWorse += len(s.SinceFirst)
+		if s.last().isBad() {
+			bad = append(bad, s.Name)
+		} else if s.hasJustLost() {
+			lost = append(lost, s.Name)
+		}
+	}
+	switch unusable := len(d.unusable()); {
+	case len(bad) > 0:
+		return "The last report of " + abridge(bad) + " " + d.trouble() + ".", d.Verdict
+	case len(lost) > 0:
+		return "The last report lacks some or all figures of " + abridge(lost) + ".", d.Verdict
+	case unusable > 0:
+		return fmt.Sprintf("The trend is incomplete: %s cannot be used.", layout.Count(unusable, "file")), d.Verdict
+	case !d.hasCourse():
+		return "There is no trend yet: no scenario has two reports.", d.Verdict
+	case stillWorse > 0:
+		return fmt.Sprintf("The last report is worse than the first in %s, but brings nothing new.", layout.Count(stillWorse, "figure")), reports.NotSeen
+	case d.lastTrouble() >= 0:
+		return fmt.Sprintf("The last report is no worse than the first. Report %d of %d was the last with a failed run or a worse figure.", d.lastTrouble()+1, len(d.Reports)), ""
+	}
+	return fmt.Sprintf("No run has failed, and no figure has become worse by more than %s.", d.threshold()), d.Verdict
+}
+
+func (d *Document) lastTrouble() int {
+	latest := -1
+	for _, s := range d.Scenarios {
+		latest = max(latest, s.lastTrouble())
+	}
+	return latest
+}
+
+// lead returns what the answer is about: the trouble of the last reports, else what is still worse than at first, else the latest trouble.
+func (d *Document) lead() []sheet.Line {
+	var now, still, earlier []sheet.Line
+	for _, s := range d.Scenarios {
+		for _, e := range s.Entries {
+			isNow := e == s.last() && (e.isBad() || s.hasJustLost())
+			if !isNow && (!e.isBad() || e.Report != d.lastTrouble()) {
+				continue
+			}
+			line := d.entryLine(s, e, shiftsInLead)
+			if line.Text = s.Name + ", " + line.Text; isNow {
+				now = append(now, line)
+			} else {
+				earlier = append(earlier, line)
+			}
+		}
+		if len(s.SinceFirst) > 0 {
+			still = append(still, sheet.Line{Text: s.Name + ", in its last report", Verdict: reports.NotSeen, Details: s.sentences(s.SinceFirst, shiftsInList)})
+		}
+	}
+	switch {
+	case len(now) > 0:
+		return now
+	case len(still) > 0:
+		return still
+	}
+	return earlier
+}
+
+// trouble continues a sentence about the last reports.
+func (d *Document) trouble() string {
+	var clauses []string
+	if slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return len(s.last().Failed) > 0 }) {
+		clauses = append(clauses, "has runs that did not hold")
+	}
+	if slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.last().isWorse() }) {
+		clauses = append(clauses, "is worse than before")
+	}
+	return strings.Join(clauses, ", and ")
+}
+
+func (d *Document) threshold() string { return chart.Number(100*d.Threshold) + " %" }
+
+// How many shifts of an entry are told in the answer, and in the list of a scenario.
+const shiftsInLead, shiftsInList = 2, 4
+
+// entryLine tells the first shifts and all events of an entry.
+func (d *Document) entryLine(s *Scenario, e *Entry, shifts int) sheet.Line {
+	line := sheet.Line{Text: "report " + d.title(e.Report)}
+	if e.isBad() {
+		line.Verdict = reports.Failed
+	}
+	line.Details = s.sentences(e.Shifts, shifts)
+	for _, event := range e.Events {
+		line.Details = append(line.Details, event.Message)
+	}
+	return line
+}
+
+// sentences tells the first shifts, and counts the others.
+func (s *Scenario) sentences(shifts []Shift, most int) (all []string) {
+	for i := range shifts[:min(len(shifts), most)] {
+		all = append(all, s.sentence(&shifts[i]))
+	}
+	if more := len(shifts) - most; more > 0 {
+		all = append(all, "and "+layout.Count(more, "more figure"))
+	}
+	return all
+}
+
+func (s *Scenario) sentence(shift *Shift) string {
+	c := shift.curve
+	text := fmt.Sprintf("%s: %s is %s, and was %s in report %d", shift.Direction, c.Title, c.Format(shift.After), c.Format(shift.Before), s.Entries[shift.Since].Report+1)
+	switch size := shift.size(); {
+	case math.IsInf(size, 0) || math.IsNaN(size) || shift.After == 0:
+	case size >= 2:
+		text += fmt.Sprintf(" (%.1f times)", shift.After/shift.Before)
+	default:
+		text += fmt.Sprintf(" (%+.0f %%)", math.Copysign(100*size, float64(shift.After-shift.Before)))
+	}
+	if shift.Seeds != nil {
+		text += ", with the seeds " + layout.Numbers(shift.Seeds)
+	}
+	return text
+}
+
+func (d *Document) sections(s *Scenario) []sheet.Section {
+	history := sheet.Section{Title: s.Name + ": what has changed, the newest first"}
+	all := sheet.Section{Title: s.Name + ": all changed figures", Shown: sheet.Folded}
+	shifted := map[*baseline.Curve]bool{}
+	var edited []string
+	for _, e := range slices.Backward(s.Entries) {
+		if len(e.Shifts) == 0 && len(e.Events) == 1 && e.has(CodeOtherInputs) {
+			edited = append(edited, fmt.Sprint(e.Report+1))
+		} else if len(e.Shifts)+len(e.Events) > 0 {
+			history.Lines = append(history.Lines, d.entryLine(s, e, shiftsInList))
+		}
+		if len(e.Shifts) > shiftsInList {
+			all.Lines = append(all.Lines, d.entryLine(s, e, len(e.Shifts)))
+		}
+		for _, shift := range e.Shifts {
+			shifted[shift.curve] = true
+		}
+	}
+	if len(edited) > 0 {
+		history.Lines = append(history.Lines, sheet.Line{Text: "other inputs, but no figure is marked: report " + strings.Join(edited, ", ")})
+	}
+	if len(history.Lines) == 0 {
+		history.Lines = sheet.Lines("nothing, in " + layout.Count(len(s.Entries), "report"))
+	}
+	all.Charts = d.charts(s, func(c *baseline.Curve) bool { return shifted[c] && !sheet.IsShown(c) })
+	return []sheet.Section{{Title: s.Name, Shown: sheet.InPage, Charts: d.charts(s, sheet.IsShown)}, history, s.figureTable(), all}
+}
+
+// sparkLength is the number of reports that a table draws.
+const sparkLength = 20
+
+func (s *Scenario) figureTable() sheet.Section {
+	table := sheet.Section{Shown: sheet.AsText}
+	for _, c := range sheet.InText(s.Curves) {
+		if table.Table == nil {
+			table.Table = [][]sheet.Cell{sheet.Cells("figure", "course", "last")}
+		}
+		levels, spark, highest := []rune("▁▂▃▄▅▆▇█"), "", sheet.Highest(c)
+		for _, p := range c.Points[max(len(c.Points)-sparkLength, 0):] {
+			switch {
+			case p == nil:
+				spark += "·"
+			case p.Median.Never():
+				spark += "∞"
+			case p.Median <= 0:
+				spark += string(levels[0])
+			default:
+				spark += string(levels[int(math.Round(float64(p.Median)/highest*float64(len(levels)-1)))])
+			}
+		}
+		table.Table = append(table.Table, sheet.Cells(c.Title, spark, c.Median(c.Points[len(c.Points)-1])))
+	}
+	return table
+}
+
+// charts draws the selected curves. Those with the most recent shift come first.
+func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []template.HTML {
+	x := chart.Around(float64(s.Entries[0].Report+1), float64(s.last().Report+1), "report")
+	var places []sheet.Place
+	for _, e := range s.Entries {
+		at := float64(e.Report + 1)
+		places = append(places, sheet.Place{At: at, Label: "report " + d.title(e.Report), Failed: len(e.Failed) > 0})
+		x.Ticks = append(x.Ticks, chart.Tick{At: at, Label: chart.Number(at)})
+	}
+	var charts []*chart.Lines
+	latest := map[*chart.Lines]int{}
+	for _, family := range sheet.Families(s.Curves, selected) {
+		c := family.Chart(x, places)
+		for i, e := range s.Entries {
+			j := slices.IndexFunc(e.Shifts, func(shift Shift) bool { return slices.Contains(family, shift.curve) })
+			if j >= 0 {
+				color := map[Direction]chart.Color{Worse: chart.Bad, Better: chart.Good, Changed: chart.Mild}[e.Shifts[j].Direction]
+				c.Marks, latest[c] = append(c.Marks, chart.Rule{At: places[i].At, Color: color, Name: string(e.Shifts[j].Direction), Tip: s.sentence(&e.Shifts[j])}), i
+			} else if e.has(CodeOtherCosts) {
+				c.Marks = append(c.Marks, chart.Rule{At: places[i].At, Color: chart.Faint, Name: "another cost table", Tip: places[i].Label})
+			}
+		}
+		charts = append(charts, c)
+	}
+	slices.SortStableFunc(charts, func(a, b *chart.Lines) int { return latest[b] - latest[a] })
+	all := make([]template.HTML, len(charts))
+	for i, c := range charts {
+		all[i] = c.HTML()
+	}
+	return all
+}
+
+func (d *Document) notes() []sheet.Line {
+	order := "Reports are in the order in which they were written. Times are UTC."
+	if d.Order == ByName {
+		order = "Reports are in the order of their files' names."
+	}
+	if d.withoutTime > 0 {
+		order += fmt.Sprintf(" %d of them do not say when they were written.", d.withoutTime)
+	}
+	notes := []string{order, fmt.Sprintf("Figures are medians over the seeds. One is marked if it differs from the report of its last mark, or else from "+
+		"the first report, by more than %s and by more than chance explains.", d.threshold())}
+	if slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
+		notes = append(notes, fmt.Sprintf("Some reports have fewer than %d seeds. Their marks may be chance, and most times are marked only if they change by a second or more.", baseline.MinSeeds))
+	}
+	var skipped []string
+	for _, l := range d.LeftOut {
+		if !l.Unusable {
+			skipped = append(skipped, l.File+" ("+l.Why+")")
+		}
+	}
+	if len(skipped) > 0 {
+		notes = append(notes, "Skipped: "+abridge(skipped)+".")
+	}
+	return sheet.Lines(notes...)
+}
+
+func (s *Scenario) hasFewSeeds() bool {
+	return slices.ContainsFunc(s.Entries, func(e *Entry) bool { return e.Runs > 0 && e.Runs < baseline.MinSeeds })
+}
+
+func (d *Document) reportTable() sheet.Section {
+	s := sheet.Section{Title: "All reports", Shown: sheet.Folded, Table: [][]sheet.Cell{sheet.Cells("file", "report", "written", "commit")}}
+	for i, r := range d.Reports {
+		written := ""
+		if !r.Time.IsZero() {
+			written = r.Time.Format(timeLayout)
+		}
+		s.Table = append(s.Table, sheet.Cells(r.File, fmt.Sprint(i+1), written, r.Commit))
+	}
+	return s
+}

@@ -1,0 +1,98 @@
+package trend
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// runs returns eight runs of each of the scenarios shop and bank, after a change to those of shop.
+func runs(change func(*reports.Report)) (all []*reports.Report) {
+	for _, name := range []string{"shop", "bank"} {
+		for seed := range uint64(8) {
+			r := &reports.Report{
+				Scenario: reports.Scenario{Name: name, Hash: "1", Inputs: "1"}, Seed: seed, Mode: "benchmark", CostTable: &reports.CostTable{Fingerprint: "1"},
+				Latencies: []reports.Latency{{Name: "pod_startup", P50: 1000, P99: 2000 + float64(seed)}},
+			}
+			if name == "shop" && change != nil {
+				change(r)
+			}
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+func slow(r *reports.Report) { r.Latencies[0].P99 *= 2 }
+
+func TestWhatIsNewInTheLastReport(t *testing.T) {
+	for _, test := range []struct {
+		last    []*reports.Report
+		verdict reports.Verdict
+		want    string
+	}{
+		{runs(nil), reports.Held, "no figure has become worse by more than 10 %"},
+		{runs(slow), reports.Failed, "worse: start-up time of pods p99 is 4.007 s, and was 2.003 s in report 1"},
+		{runs(func(r *reports.Report) { r.Latencies[0].P99 /= 2 }), reports.Held, "better: start-up time of pods p99"},
+		{runs(func(r *reports.Report) { slow(r); r.CostTable.Fingerprint = "2" }), reports.Failed, "another cost table"},
+		{runs(func(r *reports.Report) { r.Scenario.Inputs = "2" }), reports.Held, "other inputs, but no figure is marked: report 3"},
+		{runs(func(r *reports.Report) { r.Seed += 8; slow(r) }), reports.Failed, "other seeds: 8 9"},
+		{runs(func(r *reports.Report) { r.Add(reports.Finding{Object: "<b>pod", Message: "is stuck"}) }), reports.Failed, "8 of 8 runs did not hold"},
+		{runs(func(r *reports.Report) { r.Latencies = nil }), reports.NotSeen, "no longer measured: start-up time of pods p"},
+		{runs(nil)[8:], reports.NotSeen, "the scenario is not in this report"},
+		{[]*reports.Report{{Partial: "nothing ran: a bad file"}}, reports.NotSeen, "10.json: nothing ran: a bad file"},
+	} {
+		var c Collection
+		c.Add("10.json", test.last)
+		c.Add("8.json", runs(nil))
+		c.Add("9.json", runs(nil))
+		d := c.Document(ByTime, .1)
+		var terminal, markdown, page, data bytes.Buffer
+		if err := errors.Join(d.WriteTerminal(&terminal, reports.Screen{Width: 200}), d.WriteMarkdown(&markdown), d.WriteHTML(&page), d.WriteJSON(&data)); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{terminal.String(), strings.ReplaceAll(markdown.String(), `\`, ""), page.String()} {
+			if d.Verdict != test.verdict || !strings.Contains(text, test.want) {
+				t.Errorf("%s, want %s and %q in\n%s", d.Verdict, test.verdict, test.want, text)
+			}
+		}
+		if strings.Contains(page.String(), "<b>pod") {
+			t.Error("the name of an object is markup")
+		}
+	}
+}
+
+func TestAnOldWorseningStaysInTheAnswer(t *testing.T) {
+	var c Collection
+	c.Add("1.json", runs(nil))
+	c.Add("2.json", runs(slow))
+	c.Add("3.json", runs(slow))
+	d := c.Document(ByName, .1)
+	if text, color := d.answer(); d.Verdict != reports.Held || color == reports.Held || !strings.Contains(text, "worse than the first in 1 figure") {
+		t.Errorf("%s, shown as %s: %s", d.Verdict, color, text)
+	}
+}
+
+func TestOrder(t *testing.T) {
+	for _, test := range []struct {
+		order Order
+		times []string
+		want  string
+	}{
+		{ByTime, []string{"2026-01-03T00:00:00Z", "2026-01-02T00:00:00Z"}, "time 10.json"},
+		{ByName, []string{"2026-01-03T00:00:00Z", "2026-01-02T00:00:00Z"}, "name 9.json"},
+		{ByTime, []string{"2026-01-03T00:00:00Z", ""}, "name 9.json"},
+	} {
+		var c Collection
+		for i, at := range test.times {
+			c.Add(fmt.Sprintf("%d.json", 9+i), runs(func(r *reports.Report) { r.Host.Time = at }))
+		}
+		if d := c.Document(test.order, .1); fmt.Sprintf("%s %s", d.Order, d.Reports[0].File) != test.want {
+			t.Errorf("%+v: by %s, %+v", test, d.Order, d.Reports)
+		}
+	}
+}
