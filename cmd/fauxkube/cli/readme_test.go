@@ -122,6 +122,9 @@ func TestDocumentedCommandsExist(t *testing.T) {
 				t.Errorf("%s says %q, and there is no such command", path, "fauxkube "+line[1])
 				continue
 			}
+			if below, _, err := command.Find(strings.SplitN(rest, " ", 2)[:1]); err == nil {
+				command = below
+			}
 			command.InitDefaultHelpFlag()
 			for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(rest, -1) {
 				if command.Flags().Lookup(flag[1]) == nil {
