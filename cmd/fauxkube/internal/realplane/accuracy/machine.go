@@ -28,8 +28,14 @@ const Loopback = 20 * time.Microsecond
 // usualProbe is how long the probe takes on the machine for which the factors hold.
 const usualProbe = 200 * time.Microsecond
 
-// slowdown returns how much longer than usual the probe took beside a real load.
-func slowdown(r Result) float64 { return r.Seconds[Probe] / r.Calls[Probe] / usualProbe.Seconds() }
+// sensitivity is the power of the probe's time with which the programs' CPU time grows. It is the slope of a regression of the
+// logarithms over the repetitions of each load in Fitting.
+const sensitivity = 1.5
+
+// slowdown returns how much longer than usual the programs' work took during a real load, by the probe.
+func slowdown(r Result) float64 {
+	return math.Pow(r.Seconds[Probe]/r.Calls[Probe]/usualProbe.Seconds(), sensitivity)
+}
 
 // speed returns the speed of the machine during a real load, by the probe and the time that the hypervisor took. It does not
 // depend on what the load itself took.
