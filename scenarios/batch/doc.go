@@ -5,6 +5,8 @@
 //   - A Pool runs jobs side by side. Its jobs run on threads, or in Workers, which are processes that may die.
 //   - A List is a Pool for jobs that are known in advance. It runs one Shard of them, and skips those that a Journal has.
 //     Run does that in one call.
+//   - A Split spreads a command over machines. Each shard runs its jobs and writes their results as a Part. The merge is the same command
+//     once more, with the results taken from the parts, so that one piece of code sums up a whole run and a merged one.
 //   - Build identifies the program, because results of different builds must not be mixed.
 //
 // The package runs beside simulations and never in one. It is therefore allowed to use goroutines and the host's clock. Each

@@ -162,9 +162,13 @@ func (s *Stored) moveAside() error {
 
 // fileError reports an error of the system with the path only once.
 func fileError(path, verb string, err error) error {
+	return fmt.Errorf("%s cannot be %s: %w", path, verb, withoutPath(err))
+}
+
+func withoutPath(err error) error {
 	var ofPath *fs.PathError
 	if errors.As(err, &ofPath) {
-		err = ofPath.Err
+		return ofPath.Err
 	}
-	return fmt.Errorf("%s cannot be %s: %w", path, verb, err)
+	return err
 }

@@ -22,6 +22,10 @@ type Options struct {
 	// Begin, if not nil, is called before the first job with the number of results in the journal, and with the journal that was moved
 	// out of the way, or nil.
 	Begin func(resumed int, replaced *Stored)
+	// Split, if not nil, takes the place of Shard and Journal. A shard puts the results into its part, and calls neither Begin nor done. A
+	// merge calls done for all jobs, in their order. Name tells the batch from others of the same Split.
+	Split *Split
+	Name  string
 }
 
 // The codes of the notes of Run.
@@ -35,6 +39,9 @@ const (
 // not run here, and why.
 func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Context, J) (R, error), done func(int, R, error) error) (notes []reports.Note, err error) {
 	list := List[J, R]{Pool: Pool[J, R]{Size: o.Jobs, Do: do}, Jobs: jobs, Shard: o.Shard}
+	if o.Split != nil {
+		return nil, runSplit(ctx, o, list, done)
+	}
 	part := len(list.Part())
 	if part == 0 && len(jobs) > 0 {
 		return nil, fmt.Errorf("--shard %s has nothing to run: there are more shards than the %s", o.Shard, layout.Count(len(jobs), "run"))

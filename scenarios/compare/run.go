@@ -22,6 +22,8 @@ type RunOptions struct {
 	// Journal is a file in which finished runs are kept, so that the same comparison resumes after an interrupt or an error. It is removed
 	// when all runs are done and Save has succeeded.
 	Journal string
+	// Split, if not nil, takes the place of Shard and Journal. If it is a shard, Run returns no document.
+	Split *batch.Split
 	// Repeat returns the command that repeats a run.
 	Repeat func(Cell) string
 	// ThreadClock returns the processor time of the calling thread. Without it, runs that do not measure their own time have none.
@@ -46,7 +48,7 @@ type Start struct {
 const CodeRunError reports.Code = "run-error"
 
 // Run runs a comparison. An error of a run, such as a *batch.Bug, and the end of ctx stop it. It then returns the error together with
-// a partial document, in which the error is a finding of its run. The document is nil only if the journal cannot be opened.
+// a partial document, in which the error is a finding of its run. The document is nil if the journal or the parts cannot be used.
 func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, error) {
 	header := s.Header()
 	header.Binary = batch.Build()
@@ -54,6 +56,7 @@ func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, er
 	start := Start{Runs: len(Shard(o.Shard).Part(cells))}
 	began, journalComplete := false, false
 	b := batch.Options{Jobs: o.Jobs, Shard: o.Shard, Journal: o.Journal, Head: journalHead(header), Complete: func() { journalComplete = true }}
+	b.Split, b.Name = o.Split, "the comparison"
 	b.Begin = func(resumed int, replaced *batch.Stored) {
 		began, start.Resumed, start.Replaced = true, resumed, replaced
 		if o.Begin != nil {

@@ -50,7 +50,17 @@ type Options struct {
 
 // Run carries out a drill with a scenario of scenarios.FromManifests or scenarios.FromCluster. All runs have the options' seed, so that they are the same
 // up to the trial. A panic or a livelock is returned as a *batch.Bug. If an error ends the trials, Run also returns the result so far.
+// If Batch.Split is a shard, there is no result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
+	o.Batch.Name = "the drill of " + s.Metadata.Name
+	result, err := runAny(ctx, s, o)
+	if o.Batch.Split.Sharding() {
+		return nil, err
+	}
+	return result, err
+}
+
+func runAny(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
 	if twin, err := scenarios.TwinOf(s); err != nil {
 		return nil, err
 	} else if twin != nil && twin.HasWorkloads {
@@ -65,7 +75,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	}
 	if d.result.NotReady == nil {
 		err = d.try(ctx, slices.DeleteFunc(trials, func(t trial) bool { return d.skips(t.kind) }))
-		d.judge()
+		if !o.Batch.Split.Sharding() {
+			d.judge()
+		}
 	}
 	return d.finish(), err
 }

@@ -39,7 +39,7 @@ func runImported(ctx context.Context, s *scenarios.Scenario, o Options) (*Result
 	var before *clusterDrill
 	if o.Before != nil {
 		if o.Batch.Shard.Of > 1 {
-			return nil, errors.New("the drill of a change cannot be split into shards, because each trial is compared with all trials without the change")
+			return nil, errors.New("the drill of a change cannot be split into shards with verdicts of their own, because each trial is compared with all trials without the change: add --part FILE, and merge the parts")
 		}
 		var err error
 		if before, err = survey(ctx, o.Before, Options{Seed: o.Seed, Repeat: o.Repeat, Started: o.Started, Skip: o.Skip, Surge: o.Surge}); err != nil {
@@ -54,8 +54,9 @@ func runImported(ctx context.Context, s *scenarios.Scenario, o Options) (*Result
 		return nil, err
 	}
 	if d.result.NotReady == nil {
-		err = d.try(ctx, before)
-		d.conclude()
+		if err = d.try(ctx, before); !o.Batch.Split.Sharding() {
+			d.conclude()
+		}
 	}
 	return d.finish(), err
 }

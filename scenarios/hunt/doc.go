@@ -24,6 +24,11 @@
 // A Budget says how many machines the scenario must do without at a time. Some plans go beyond it: what they break is reported, but
 // is no failure. The parts of such a plan that fit the budget are then tried by themselves.
 //
+// # Shards
+//
+// With Options.Split, a shard tries its seeds and what follows from each seed alone. Whether a plan is varied depends on all seeds before
+// it, so the merge runs the variations: at most three for each rare state. It also shrinks and explains.
+//
 // # Concurrency
 //
 // Only [Parallel] runs trials side by side, through package batch. Which trials run, and what is found, does not depend on that.

@@ -32,12 +32,12 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	if !g.application {
 		return nil
 	}
-	if !o.Hunt.mine(1) {
+	if o.options.Split == nil && !o.Hunt.mine(1) {
 		o.Notes = append(o.Notes, skipped("drill-in-other-shard", "", "not tried: the trials of a drill, which shard 1/%d does", o.options.Shards))
 		return nil
 	}
 	o.options.Progress(Drilling, o)
-	options := drill.Options{Seed: o.Survey.Seed, Repeat: o.options.Commands.Drill, Batch: batch.Options{Jobs: 1}, Skip: func(kind drill.TrialKind) bool {
+	options := drill.Options{Seed: o.Survey.Seed, Repeat: o.options.Commands.Drill, Batch: batch.Options{Jobs: 1, Split: o.options.Split}, Skip: func(kind drill.TrialKind) bool {
 		return g.excludes(drillKinds[kind].name) || kind == drill.LeaderLoss && g.sparesHosts()
 	}}
 	if p, ok := o.options.Runner.(Parallel); ok {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -30,6 +31,8 @@ type Hunt struct {
 	seen    map[string]bool
 	// journal is that of Run, or nil.
 	journal *batch.Journal[record]
+	// parts has the results of Options.Split, or is nil.
+	parts *batch.Results[*Result]
 	// recorded are the results of earlier hunts that this one has not asked for so far.
 	recorded map[id]*Result
 
@@ -87,11 +90,15 @@ func (w *Waits) add(ms float64, seed uint64) {
 	if ms == 0 {
 		return // There was no pod.
 	}
-	w.Sum, w.Runs = w.Sum+ms, w.Runs+1
-	if ms > w.Worst {
+	w.Sum, w.Runs = w.Sum+addend(ms), w.Runs+1
+	if ms > w.Worst || ms == w.Worst && seed < w.WorstSeed {
 		w.Worst, w.WorstSeed = ms, seed
 	}
 }
+
+// addend rounds a number to about a millionth, in binary. Sums of such numbers below 2^33 are exact, so they do not depend on the order in
+// which trials end.
+func addend(x float64) float64 { return math.Ldexp(math.Round(math.Ldexp(x, 20)), -20) }
 
 // New begins a hunt.
 func New(g *Ground, o Options) *Hunt {
@@ -173,7 +180,7 @@ func (h *Hunt) seedAt(n int) (uint64, bool) {
 
 // mine reports whether a seed belongs to this shard.
 func (h *Hunt) mine(seed uint64) bool {
-	return batch.Shard{Number: int(h.options.Shard), Of: int(h.options.Shards)}.Has(seed)
+	return batch.Shard{Number: int(h.options.Shard), Of: int(h.options.Shards)}.Has(seed) && h.options.Split.Shard().Has(seed)
 }
 
 // trial returns a trial, which depends on nothing but the scenario, the budget and the id.
@@ -244,7 +251,7 @@ func (h *Hunt) Done(t *Trial, r *Result) {
 
 // varyNew has those trials varied that reached something which no seed before them has.
 func (h *Hunt) varyNew() {
-	for {
+	for !h.options.Split.Sharding() { // A shard does not know what the seeds of the others have reached.
 		seed, ok := h.seedAt(h.turn)
 		if !ok {
 			return
@@ -273,7 +280,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	if !t.id.original() {
 		h.Varied++
 	}
-	h.Simulated += r.Simulated - r.Boot
+	h.Simulated += addend(r.Simulated - r.Boot)
 	for _, m := range r.Marks {
 		h.marks[m]++
 	}
@@ -350,7 +357,7 @@ func (h *Hunt) measure(t *Trial, r *Result) {
 			continue
 		}
 		k.Settled++
-		k.Sum += seconds
+		k.Sum += addend(seconds)
 		if seconds > k.Worst || seconds == k.Worst && t.Seed > k.WorstSeed {
 			k.Worst, k.WorstSeed = seconds, t.Seed
 		}

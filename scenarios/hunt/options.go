@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -28,6 +29,9 @@ type Options struct {
 
 	// Runner runs the trials. The default is Here.
 	Runner Runner
+	// Split, if not nil, takes the place of Shard and Shards, and must have begun. The outcome of a shard has no findings, and its Folder
+	// gets only the imported cluster. That of the merge is the outcome of the whole hunt.
+	Split *batch.Split
 	// For, if not 0, is the time on the host after which no new seed is begun.
 	For time.Duration
 	// FailFast ends the trials at the first finding that fails the hunt.

@@ -41,7 +41,7 @@ func (o *Outcome) Page() *page.Hunt {
 func (o *Outcome) addFigures(p *page.Hunt) {
 	h := o.Hunt
 	simulated := strings.TrimSuffix(seconds(h.Simulated).Round(time.Minute).String(), "0s")
-	p.Summary = fmt.Sprintf("%s in %v, %s simulated", count(h.Tried-o.Resumed, "run"), o.Took.Round(100*time.Millisecond), simulated)
+	p.Summary = fmt.Sprintf("%s in %v, %s simulated", count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
 	if o.Resumed > 0 {
 		p.Summary = count(o.Resumed, "earlier run") + " and " + p.Summary
 	}

@@ -27,7 +27,7 @@ func pausedChecks(report *reports.Report) map[reports.Guarantee]float64 {
 
 func (h *Hunt) countPauses(r *Result) {
 	for check, share := range r.Paused { //sim:unordered each check has a sum of its own
-		h.paused[check] += share * (r.Simulated - r.Boot)
+		h.paused[check] += addend(share * (r.Simulated - r.Boot))
 	}
 }
 

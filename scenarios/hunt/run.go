@@ -35,6 +35,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Outcome, error
 	if ctx.Err() != nil {
 		out.err = context.Cause(ctx)
 	}
+	if o.Split.Sharding() {
+		return out, out.err
+	}
 	return out, errors.Join(out.err, out.writePage())
 }
 
@@ -60,8 +63,11 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 	if err = o.drill(ctx, bare); err == nil {
 		err = o.try(ctx)
 	}
+	if o.options.Split.Sharding() {
+		return errors.Join(err, o.Hunt.Err)
+	}
 	o.collect()
-	if err == nil && o.Hunt.Tried == 0 {
+	if err == nil && o.Hunt.Err == nil && o.Hunt.Tried == 0 {
 		return o.whyNoTrials()
 	}
 	o.options.Progress(Tried, o)
@@ -98,7 +104,10 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 // resume begins the hunt with the results in the folder's journal.
 func (o *Outcome) resume(g *Ground) (err error) {
 	h := New(g, o.options)
-	if o.folder != nil {
+	if err := h.openParts(g); err != nil {
+		return err
+	}
+	if o.folder != nil && !o.options.Split.Sharding() {
 		if h.journal, err = o.folder.openJournal(g.Identity(o.options), o.options.Fresh); err != nil {
 			return err
 		}
@@ -117,16 +126,18 @@ func (o *Outcome) resume(g *Ground) (err error) {
 func (o *Outcome) try(ctx context.Context) error {
 	now := time.Now //sim:allow clock the time limit of a hunt is on the host, and no trial depends on it
 	h, began := o.Hunt, now()
-	return o.options.Runner.Run(ctx, func() *Trial {
+	next := func() *Trial {
 		switch {
 		case h.Err != nil, o.options.FailFast && h.Failed():
 			return nil
-		case o.options.For > 0 && now().Sub(began) > o.options.For:
+		case h.options.For > 0 && now().Sub(began) > h.options.For:
 			return h.FollowUp()
 		}
 		return h.Next()
-	}, func(t *Trial, r *Result) {
+	}
+	return o.options.Runner.Run(ctx, func() *Trial { return h.notInParts(ctx, next) }, func(t *Trial, r *Result) {
 		h.Done(t, r)
+		h.addToPart(t, r)
 		o.Took = now().Sub(began)
 		o.options.Progress(Trying, o)
 	})

@@ -57,6 +57,11 @@ type app struct {
 	folders []string
 	// cluster is what --cluster names, once it has been read.
 	cluster *scenarios.Scenario
+	// words are those of the command line, after the program's name.
+	words []string
+	// split is nil unless the command is a shard with --part, or the merge. splitTaken says that executeAll has used it.
+	split      *batch.Split
+	splitTaken bool
 }
 
 func newApp(in io.Reader, out, err *os.File) *app {
@@ -97,7 +102,7 @@ func (a *app) main(args []string) int {
 			cancel(errOutputClosed)
 		}
 	}
-	a.ctx, a.in = ctx, interruptible{ctx, a.in}
+	a.ctx, a.in, a.words = ctx, interruptible{ctx, a.in}, args
 	root := a.rootCommand()
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)

@@ -50,7 +50,7 @@ func addShard(flags *pflag.FlagSet, jobs *count, shard *batch.Shard) {
 	flags.Var(shard, "shard", shardUsage)
 }
 
-const shardUsage = "`I/N`: do only the I-th of N parts of the runs, for several machines"
+const shardUsage = "`I/N`: do only the I-th of N parts of the runs, for several machines; see help shards"
 
 // stringFlag is a flag that a release has declared with the type string.
 type stringFlag struct{ pflag.Value }

@@ -91,7 +91,7 @@ func (a *app) compareCommand() *cobra.Command {
 	completeChoices(c, "ties", slices.Compact(ties)...)
 	completeChoices(c, "scheduler", known...)
 	completeChoices(c, "process", compare.Processes()...)
-	return c
+	return a.shardable(c)
 }
 
 const compareExample = `  fauxkube compare
@@ -103,7 +103,7 @@ const compareExample = `  fauxkube compare
   fauxkube compare openb --trace traces --arrivals
   fauxkube compare openb --trace traces --scheduler fgd,bestfit --seeds 42-51
   fauxkube compare openb --trace traces --whole-cluster --scheduler fgd --seed 42
-  fauxkube compare openb --trace traces --shard 1/2 --json part1.json`
+  fauxkube compare openb --trace traces --shard 1/2 --part 1.part`
 
 // compareLong is the help, with what the table of kinds says.
 func compareLong() string {
@@ -128,7 +128,7 @@ With --autoscaler, node autoscalers and their settings are compared instead, by 
 requests. They are cluster-autoscaler, karpenter and none. The scenarios need node pools with autoscaling.
 
 With --json, finished runs are kept in FILE.runs until all are done: a comparison that was stopped resumes when the same
-command is given again. --shard splits one over several machines; merge puts the parts together.
+command is given again. --shard with --part splits one over several machines; merge puts the parts together.
 
 A candidate cannot win if one of its runs fails, or if it gains by leaving more pods without a node than another.
 
@@ -168,14 +168,32 @@ func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error
 	if err != nil {
 		return outputs.abort(err)
 	}
+	if err := a.beginSplit(nil, comparisonInputs(subject.Header())...); err != nil {
+		return outputs.abort(err)
+	}
+	if a.split.Sharding() {
+		_, err := compare.Run(ctx, subject, compare.RunOptions{Jobs: int(f.jobs), Split: a.split, ThreadClock: hostClock})
+		return err
+	}
 	return a.compareOn(ctx, f, subject, outputs)
+}
+
+// comparisonInputs returns what a comparison has read.
+func comparisonInputs(h comparison.Header) (inputs []batch.Input) {
+	for _, s := range h.Scenarios {
+		inputs = append(inputs, batch.Input{Name: "scenario " + s.Name, Hash: s.Hash + " " + s.CostTable})
+	}
+	for _, d := range h.Details {
+		inputs = append(inputs, batch.Input{Name: "the configuration of " + d.Name, Hash: d.Hash})
+	}
+	return append(inputs, batch.Input{Name: "the list of candidates", Hash: fmt.Sprintf("%q", h.Schedulers)})
 }
 
 // compareOn runs what has not been run, and renders all of it.
 func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Subject, outputs *comparisonOutputs) error {
 	var bar *progressBar
 	var failure error
-	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
+	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Split: a.split, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
 	if outputs.json.replaces() {
 		o.Journal = f.files.json + ".runs"
 	}
@@ -239,7 +257,7 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 		}
 	}
 	if f.shard.Of > 0 && f.files.json == "" {
-		return nil, errors.New("--shard requires --json FILE: the parts are merged from their files")
+		return nil, errors.New("--shard requires --json FILE or --part FILE: the shards are merged from their files")
 	}
 	if len(f.seeds) == 0 {
 		if err := f.seeds.Set(kind.Seeds); err != nil {

@@ -66,11 +66,15 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "show all workloads and all advice, with --cluster")
 	f.summary.add(c.Flags())
 	f.batch.add(c.Flags())
-	return c
+	return a.shardable(c)
 }
 
 // drill is the verb. The findings are written whatever happens.
 func (a *app) drill(ctx context.Context, f *drillFlags) error {
+	if a.split.Sharding() {
+		_, _, err := a.runDrill(ctx, f)
+		return err
+	}
 	files, err := f.summary.create(a)
 	if err != nil {
 		return err
@@ -114,6 +118,9 @@ func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Resul
 	if err != nil {
 		return "", nil, err
 	}
+	if err := a.beginSplit(jobsOf(sources)); err != nil {
+		return "", nil, err
+	}
 	first := newJob(sources[0], scenarios.Options{Seed: seedsOf(sources[0], f.seeds)[0]})
 	o := drill.Options{
 		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(), Accept: accepted, Surge: int(f.surge),
@@ -129,14 +136,14 @@ func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Resul
 		words = append(words, "--accept", f.accept)
 	}
 	o.Repeat, o.Batch.Jobs = layout.Command(words...), cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
-	if len(sources) > 1 {
+	if o.Batch.Split = a.split; len(sources) > 1 {
 		o.Before = sources[1].scenario
 	}
 	var bar *progressBar
 	defer func() { bar.stop() }()
 	o.Progress = func(done, of int) {
 		if done == 0 {
-			bar = a.newProgressBar(of, of, false)
+			bar = a.newProgressBar(of, of, a.split != nil)
 		} else {
 			bar.step()
 		}

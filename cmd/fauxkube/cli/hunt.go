@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -64,7 +65,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 		Example: `  fauxkube hunt quickstart
   fauxkube hunt -f app.yaml --nodes 6 --for 30m
   fauxkube hunt quickstart --plant replicaset/creates-twice
-  fauxkube hunt my-scenario.yaml --seeds 5000 --shard 2/8 --budget nodes=2`,
+  fauxkube hunt my-scenario.yaml --seeds 5000 --budget nodes=2 --shard 2/8 --part 2.part`,
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(c *cobra.Command, args []string) error { return a.hunt(c.Context(), f, args) },
 	}
@@ -86,7 +87,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written as they ran")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
-	return c
+	return a.shardable(c)
 }
 
 // options turns the flags into those of a hunt.
@@ -123,6 +124,9 @@ func (f *huntFlags) options() (hunt.Options, error) {
 
 // hunt is the verb. It writes the files of its flags however the hunts end.
 func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
+	if a.split.Sharding() {
+		return a.huntShard(ctx, f, args)
+	}
 	files, err := f.summary.create(a)
 	if err != nil {
 		return err
@@ -145,6 +149,15 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 	return errors.Join(err, files.write(summary), json.fill(summary.WriteJSON))
 }
 
+// huntShard runs a shard of the hunts. Its folder only passes an imported cluster to the workers.
+func (a *app) huntShard(ctx context.Context, f *huntFlags, args []string) (err error) {
+	if f.out, err = os.MkdirTemp("", "fauxkube-hunt-"); err != nil {
+		return err
+	}
+	err = a.huntAll(ctx, f, args, a.newSummary())
+	return errors.Join(err, os.RemoveAll(f.out))
+}
+
 // huntAll hunts in each scenario, and adds the outcomes to a summary.
 func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary *reports.Summary) error {
 	o, err := f.options()
@@ -159,6 +172,9 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	if err := checkHuntNames(sources, o.Folder); err != nil {
 		return err
 	}
+	if err := a.beginSplit(jobsOf(sources)); err != nil {
+		return err
+	}
 	if f.html != "" && len(sources) > 1 {
 		return errors.New("--html takes the page of one scenario; --out gets a page for each")
 	}
@@ -169,10 +185,17 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	defer html.discard()
 	workers := &huntWorkers{Args: []string{huntWorkerVerb}}
 	defer workers.Close()
-	o.Runner = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}
+	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {
 		printer := &huntPrinter{app: a, line: a.newProgressLine(false)}
 		o.Origin, o.Commands, o.Progress = s.origin(o.Folder), f.commands(s), printer.progress
+		if a.split.Sharding() {
+			o.Progress = nil
+			if _, err := hunt.Run(ctx, s.scenario, o); err != nil {
+				return err
+			}
+			continue
+		}
 		outcome, err := hunt.Run(ctx, s.scenario, o)
 		summary.Tallies = append(summary.Tallies, outcome.Tally())
 		standalone := outcome.Page() // It has no links, because it is passed on without the other files.

@@ -2,43 +2,181 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-func (a *app) mergeCommand() *cobra.Command {
-	files := &comparisonFiles{}
-	c := &cobra.Command{
-		Use:   "merge FILE...",
-		Short: "Put the parts of a comparison together",
-		Long: `Put together what compare --shard wrote: the JSON of every part. The result is that of the whole comparison on one
-machine, to the byte, but for host times. Parts of different comparisons, builds or traces are refused.
+// mergeFlag is a flag that changes no run, but only what is made of the runs. merge passes it on to the command of the parts.
+type mergeFlag struct {
+	name, short string
+	isSwitch    bool
+	usage       string
+}
 
-Exit status: 0 merged, even if some candidates fail; 1 in some scenario no candidate passes, or nothing could be compared;
-2 bad files, or runs that are in none of them.`,
-		Example: `  fauxkube merge part1.json part2.json --json result.json --html report.html`,
-		RunE:    func(_ *cobra.Command, args []string) error { return a.merge(files, args) },
+var mergeFlags = []mergeFlag{
+	{name: "json", usage: "write the command's JSON to `FILE`"},
+	{name: "junit", usage: "write JUnit XML to `FILE`"},
+	{name: "findings", usage: findingsUsage},
+	{name: "html", usage: "write the command's self-contained page to `FILE`"},
+	{name: "markdown", usage: "write a Markdown summary to `FILE` (run, test, compare)"},
+	{name: "csv", usage: "write all values as CSV to `FILE` (run, test)"},
+	{name: "baseline", usage: "`FILE` with the reports of earlier runs, to compare these with (test)"},
+	{name: "threshold", usage: "worsening in `PERCENT` from which on a metric fails the comparison with --baseline (test)"},
+	{name: "out", usage: "`FOLDER` for what is found (hunt; default fauxkube-hunt)"},
+	{name: "stories", usage: "`NUMBER` of findings to shrink and explain (hunt; default 10)"},
+	{name: "fresh", isSwitch: true, usage: "forget what an earlier hunt in --out has tried (hunt)"},
+	{name: "quiet", short: "q", isSwitch: true, usage: "print less (run, test, compare)"},
+	{name: "verbose", short: "v", isSwitch: true, usage: "print more (run, test, drill)"},
+}
+
+func isMergeFlag(name string) bool {
+	return slices.ContainsFunc(mergeFlags, func(f mergeFlag) bool { return f.name == name })
+}
+
+func (a *app) mergeCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "merge PART...",
+		Short: "Make one verdict of the shards of a test, run, hunt, drill or comparison",
+		Long: `Put together the parts that run, test, hunt, drill or compare wrote with --shard I/N --part FILE. merge prints, writes and
+exits as the whole command would have on one machine, except for host times. It takes that command's flags for outputs.
+
+Run it in a folder with the same files as the shards had, such as the same checkout: a part has the command line, but only
+hashes of the inputs. A part that is missing, doubled, truncated, or of other flags, inputs or another build is an error.
+The findings of a hunt are grouped across all shards, and shrunk here. See help shards.
+
+merge also takes the files of compare --shard I/N --json FILE. It needs no other file for those.
+
+Exit status: that of the whole command; 2 if the parts do not make a whole.`,
+		Example: `  fauxkube test scenarios/... --seeds 1-100 --shard 1/2 --part 1.part
+  fauxkube test scenarios/... --seeds 1-100 --shard 2/2 --part 2.part
+  fauxkube merge 1.part 2.part --junit junit.xml --html report.html`,
+		RunE: a.merge,
 	}
-	files.addFlags(c)
+	for _, f := range mergeFlags {
+		if f.isSwitch {
+			c.Flags().BoolP(f.name, f.short, false, f.usage)
+		} else {
+			c.Flags().StringP(f.name, f.short, "", f.usage)
+		}
+	}
+	c.Flags().Var(new(count), "jobs", "`NUMBER` of runs side by side, while the findings of a hunt are shrunk (default: the processors)")
 	return c
 }
 
 // merge is the verb.
-func (a *app) merge(files *comparisonFiles, args []string) error {
-	outputs, err := files.create(a)
+func (a *app) merge(c *cobra.Command, files []string) error {
+	line, err := a.commandLine(c)
+	if err != nil {
+		return err
+	}
+	parts, others, problems := readParts(files)
+	switch {
+	case len(files) == 0:
+		return a.abortMerge(line.outputs, errors.New("merge requires the FILES that the shards wrote; see `fauxkube merge --help`"))
+	case len(others) == len(files):
+		return a.mergeComparison(line.outputs, others)
+	case len(parts) == 0:
+		return a.abortMerge(line.outputs, errors.Join(slices.DeleteFunc(problems, func(err error) bool { return errors.Is(err, batch.ErrNoPart) })...))
+	}
+	for _, word := range line.outputs { // The command of the parts does not know that they are read.
+		name := flagName(word)
+		if path := c.Flags().Lookup(name).Value.String(); slices.ContainsFunc(files, func(file string) bool { return sameFile(path, file) }) {
+			return fmt.Errorf("--%s: %s is read: name another file", name, path)
+		}
+	}
+	return a.mergeParts(c.Context(), parts, append(line.outputs, only(line.local, "jobs")...), problems...)
+}
+
+// readParts returns the parts among files, the files that are something else, and an error for each file that is no part.
+func readParts(files []string) (parts []*batch.Part, others []mergedFile, problems []error) {
+	for _, file := range files {
+		var p *batch.Part
+		data, err := format.ReadReports(file)
+		if err == nil {
+			p, err = batch.ReadPart(file, bytes.NewReader(data))
+		}
+		if err == nil {
+			parts = append(parts, p)
+			continue
+		}
+		if problems = append(problems, err); errors.Is(err, batch.ErrNoPart) {
+			others = append(others, mergedFile{file, data})
+		}
+	}
+	return parts, others, problems
+}
+
+// mergeParts runs the command of at least one part with the results of all, and with flags of merge. problems are the reasons why further
+// parts are missing.
+func (a *app) mergeParts(ctx context.Context, parts []*batch.Part, flags []string, problems ...error) error {
+	split, shared, problem := batch.NewMerge(parts, errors.Join(problems...))
+	if !a.isShared(shared) {
+		at := slices.IndexFunc(parts, func(p *batch.Part) bool { return slices.Equal(p.Command, shared) })
+		return a.abortMerge(flags, errors.Join(problem, fmt.Errorf("%s has a command that this build cannot merge: %s", parts[at], layout.Command(shared...))))
+	}
+	if problem == nil && !slices.Contains(flags, "--quiet=true") {
+		fmt.Fprintf(a.err, "merging %s of: fauxkube %s\n", layout.Count(len(parts), "shard"), layout.Command(shared...))
+	}
+	err := a.runSplit(ctx, split, shared, flags)
+	if status(err) == statusBadInput && problem == nil && !split.Matched() {
+		err = errors.Join(err, errors.New("merge reads the inputs of the shards again, from the current folder; see `fauxkube help shards`"))
+	}
+	return errors.Join(problem, err)
+}
+
+// isShared reports whether a shard could have recorded a command line. A part must not name files for the merge to write.
+func (a *app) isShared(words []string) bool {
+	c := a.splitCommand(words[0])
+	if c == nil {
+		return false
+	}
+	line, err := sortWords(c, words)
+	return err == nil && len(line.outputs)+len(line.local) == 0 && c.ParseFlags(words[1:]) == nil && a.checkShardable(c) == nil
+}
+
+// abortMerge writes an error to the files of --findings and --junit among flags, and returns it.
+func (a *app) abortMerge(flags []string, problem error) error {
+	var f summaryFlags
+	own := &cobra.Command{}
+	f.add(own.Flags())
+	if err := own.ParseFlags(only(flags, "findings", "junit")); err != nil {
+		return errors.Join(problem, err)
+	}
+	files, err := f.create(a)
+	if err != nil {
+		return errors.Join(problem, err)
+	}
+	defer files.discard()
+	return errors.Join(problem, files.write(aborted(a.newSummary(), problem)))
+}
+
+// mergeComparison merges the JSON files of the shards of a comparison.
+func (a *app) mergeComparison(flags []string, files []mergedFile) error {
+	d, problem := mergeDocuments(files)
+	var f comparisonFiles
+	own := &cobra.Command{}
+	f.addFlags(own)
+	if err := own.ParseFlags(flags); err != nil {
+		return a.abortMerge(flags, cmp.Or(problem, fmt.Errorf("%w for the JSON of comparisons", err)))
+	}
+	outputs, err := f.create(a)
 	if err != nil {
 		return err
 	}
 	defer outputs.discard()
-	d, err := mergeFiles(args)
-	if err != nil {
-		return outputs.abort(err)
+	if problem != nil {
+		return outputs.abort(problem)
 	}
 	if err := errors.Join(outputs.write(d, nil), a.presentComparison(d, false)); err != nil {
 		return err
@@ -46,17 +184,20 @@ func (a *app) merge(files *comparisonFiles, args []string) error {
 	return verdictError(outputs.summary)
 }
 
-func mergeFiles(files []string) (*comparison.Document, error) {
-	if len(files) == 0 {
-		return nil, errors.New("merge requires the FILES that compare --shard wrote; see `fauxkube merge --help`")
-	}
+// mergedFile is the content of an argument of merge, which may be a pipe that can be read only once.
+type mergedFile struct {
+	name string
+	data []byte
+}
+
+func mergeDocuments(files []mergedFile) (*comparison.Document, error) {
 	var parts []compare.Part
 	for _, file := range files {
-		d, err := readComparison(file)
+		d, err := comparison.Decode(bytes.NewReader(file.data))
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s: %w", file.name, reason(err))
 		}
-		parts = append(parts, compare.Part{File: file, Document: d})
+		parts = append(parts, compare.Part{File: file.name, Document: d})
 	}
 	return compare.Merge(parts)
 }

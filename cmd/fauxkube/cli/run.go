@@ -94,7 +94,7 @@ Fauxkube; 130 interrupted.`,
 	f.add(c)
 	c.Flags().StringArrayVar(&f.vary, "vary", nil, varyUsage)
 	c.Flags().StringVar(&f.restore, "restore", "", "`FILE` with a saved store that the cluster begins with; see etcd snapshot")
-	return c
+	return a.shardable(c)
 }
 
 // add adds the flags that run shares with etcd snapshot restore.
@@ -167,6 +167,9 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	if err != nil {
 		runs := nothingRan(append(args, f.inputs()...), err)
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
+	}
+	if a.split.Sharding() {
+		return a.executeShard(ctx, f.batch.options(), jobs)
 	}
 	if traceFile != nil {
 		jobs[0].options.Trace = traceFile

@@ -68,11 +68,8 @@ func (s *suite) execute(ctx context.Context) error {
 	s.began = time.Now()
 	ctx, s.cancel = context.WithCancelCause(ctx)
 	defer s.cancel(nil)
-	if s.flags.timeout > 0 {
-		var stop context.CancelFunc
-		ctx, stop = context.WithTimeoutCause(ctx, time.Duration(s.flags.timeout), errOutOfTime)
-		defer stop()
-	}
+	ctx, stop := s.flags.limit(ctx)
+	defer stop()
 	notes, err := s.app.executeAll(ctx, s.flags.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {
 		s.done(ctx, i, r, err)
 		return nil
@@ -186,7 +183,13 @@ func (s *suite) conclude() {
 			held++
 		}
 	}
-	fmt.Fprintf(s.app.out, "%d of %d scenarios held, %s in %s\n", held, len(s.groups), layout.Count(s.ended, "run"), time.Since(s.began).Round(10*time.Millisecond))
+	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
+	if shards := s.app.split.Merged(); shards > 0 {
+		extent = layout.Count(shards, "shard")
+	} else if s.size < len(s.jobs) {
+		extent += ", of shard " + s.flags.batch.shard.String() + " only"
+	}
+	fmt.Fprintf(s.app.out, "%d of %d scenarios held, %s in %s\n", held, len(s.groups), layout.Count(s.ended, "run"), extent)
 }
 
 func (g *suiteGroup) held() bool {

@@ -36,6 +36,9 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 	}
 	defer files.discard()
 	s, err := a.prepareSweep(f, args)
+	if err == nil && a.split.Sharding() {
+		return a.executeShard(ctx, f.batch.options(), s.jobs)
+	}
 	var runs [][]*reports.Report
 	var notes []reports.Note
 	if err == nil {

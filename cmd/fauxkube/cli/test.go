@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -73,11 +74,14 @@ Fauxkube; 130 interrupted.`,
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that the first failing seed found")
 	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
-	return c
+	return a.shardable(c)
 }
 
 // test is the verb: find, prepare, run, render.
 func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
+	if a.split.Sharding() {
+		return a.testShard(ctx, f, args)
+	}
 	files, err := f.results.create(a)
 	if err != nil {
 		return err
@@ -122,6 +126,28 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		verdict = errInterrupted
 	}
 	return cmp.Or(err, verdict)
+}
+
+// testShard runs a shard of a suite. One that runs out of time has failed, and writes no part.
+func (a *app) testShard(ctx context.Context, f *testFlags, args []string) error {
+	s, err := a.prepareSuite(f, args)
+	if err != nil {
+		return err
+	}
+	ctx, stop := f.limit(ctx)
+	defer stop()
+	if err = a.executeShard(ctx, f.batch.options(), s.jobs); errors.Is(err, errOutOfTime) {
+		return errors.Join(fmt.Errorf("no part was written: %w", err), errFailed)
+	}
+	return err
+}
+
+// limit applies --timeout.
+func (f *testFlags) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	if f.timeout == 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeoutCause(ctx, time.Duration(f.timeout), errOutOfTime)
 }
 
 // readBaseline reads the reports of earlier runs, if there are to be any.

@@ -1,0 +1,186 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+)
+
+// splitCommand returns a new command that takes --part, or nil if a verb does not.
+func (a *app) splitCommand(verb string) *cobra.Command {
+	switch verb {
+	case "run":
+		return a.runCommand()
+	case "test":
+		return a.testCommand()
+	case "hunt":
+		return a.huntCommand()
+	case "drill":
+		return a.drillCommand()
+	case "compare":
+		return a.compareCommand()
+	}
+	return nil
+}
+
+// shardable adds --part to a command that has --shard. The command must pass app.split on to its batches, and in a shard end after them.
+func (a *app) shardable(c *cobra.Command) *cobra.Command {
+	var part string
+	c.Flags().StringVar(&part, "part", "", "with --shard: write the shard's results to `FILE` and give no verdict; merge gives that of all shards; see help shards")
+	whole := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if !c.Flags().Changed("part") {
+			return whole(c, args)
+		}
+		return a.shard(c, part)
+	}
+	return c
+}
+
+// checkShardable refuses the flags of a command that make no sense if its runs are on several machines.
+func (a *app) checkShardable(c *cobra.Command) error {
+	flags := c.Flags()
+	switch {
+	case flags.Changed("fail-fast"):
+		return errors.New("--fail-fast does not work across shards: a shard is merged only if it has done all its runs")
+	case c.Name() == "run" && (flags.Changed("trace") || flags.Changed("openmetrics")):
+		return errors.New("--trace and --openmetrics record one run, which cannot be split into shards")
+	}
+	return nil
+}
+
+// shardLine checks the flags of a shard.
+func (a *app) shardLine(c *cobra.Command, path string) (line commandLine, shard batch.Shard, err error) {
+	if line, err = a.commandLine(c); err != nil {
+		return line, shard, err
+	}
+	shard, err = batch.ParseShard(c.Flags().Lookup("shard").Value.String())
+	switch {
+	case path == "":
+		err = errors.New("--part requires the name of a file")
+	case err != nil:
+		err = errors.New("--part goes with --shard I/N")
+	case shard.Of > batch.MaxShards:
+		err = fmt.Errorf("--shard: at most %d shards can be merged", batch.MaxShards)
+	case len(line.outputs) > 0:
+		err = fmt.Errorf("--%s does not go with --part, because a shard has no verdict: give it to fauxkube merge", flagName(line.outputs[0]))
+	default:
+		err = a.checkShardable(c)
+	}
+	return line, shard, err
+}
+
+// shard runs a shard of a command, and writes its part if it is complete.
+func (a *app) shard(c *cobra.Command, path string) error {
+	line, shard, err := a.shardLine(c, path)
+	if err != nil {
+		return err
+	}
+	file, err := a.create("--part", path)
+	if err != nil {
+		return err
+	}
+	defer func() { file.discard() }()
+	journal := ""
+	if file.replaces() {
+		journal = path + ".runs"
+		file.discard() // A killed shard must leave nothing in the way of its next attempt, which may have the same process ID.
+	}
+	if c.Flags().Changed("journal") {
+		journal = c.Flags().Lookup("journal").Value.String()
+	}
+	split := batch.NewShard(line.shared, shard, journal)
+	progress := a.newProgressLine(false)
+	split.Progress = func(runs int) {
+		progress.draw(func() string { return fmt.Sprintf("shard %s: %s", shard, layout.Count(runs, "run")) })
+	}
+	err = a.runSplit(c.Context(), split, line.shared, only(line.local, "jobs", "timeout"))
+	progress.clear()
+	if a.command = c; c.Context().Err() != nil {
+		err = errInterrupted
+	}
+	if err == nil && file.replaces() {
+		file, err = a.create("--part", path)
+	}
+	if err == nil {
+		err = file.fill(split.Part().Write)
+	}
+	if a.printNotes(split.JournalNotes()); err == nil {
+		a.concludeShard(split.Part(), file.path)
+	}
+	return errors.Join(err, split.End(err == nil))
+}
+
+func (a *app) concludeShard(p *batch.Part, path string) {
+	runs, withError := p.Runs()
+	if withError > 0 {
+		a.printNotes([]reports.Note{{Kind: reports.Remark, Code: batch.CodeShard, Message: layout.Count(withError, "run") + " ended with an error, which the merge repeats and reports"}})
+	}
+	fmt.Fprintf(a.out, "shard %s: %s written to %s\nno verdict: give the parts of all shards to fauxkube merge\n", p.Shard, layout.Count(runs, "run"), path)
+}
+
+// runSplit runs a shared command line as a shard or as the merge, with further flags.
+func (a *app) runSplit(ctx context.Context, split *batch.Split, shared, flags []string) error {
+	c := a.splitCommand(shared[0])
+	for _, word := range flags {
+		if c.Flags().Lookup(flagName(word)) == nil {
+			return fmt.Errorf("the parts are of %s, which has no flag --%s", c.Name(), flagName(word))
+		}
+	}
+	if err := c.ParseFlags(slices.Concat(flags, shared[1:])); err != nil {
+		return err
+	}
+	if err := errors.Join(c.ValidateArgs(c.Flags().Args()), c.ValidateFlagGroups()); err != nil {
+		return err
+	}
+	c.SetContext(ctx)
+	a.command, a.split = c, split
+	return c.RunE(c, c.Flags().Args())
+}
+
+// splitInputs returns the inputs of a split command with some jobs. There is one hash for a scenario together with its files: that of
+// a file alone could be used to guess a Secret.
+func splitInputs(jobs []job) (inputs []batch.Input) {
+	for i, j := range jobs {
+		if i > 0 && jobs[i-1].scenario == j.scenario {
+			continue
+		}
+		name := "scenario " + j.scenario.Metadata.Name
+		if j.isOfManifests() {
+			name = j.origin("")
+		}
+		j.options.Repeat = "" // It has the folders of --allow-files.
+		inputs = append(inputs, batch.Input{Name: name, Hash: inputsOf([]job{j})})
+	}
+	return inputs
+}
+
+// beginSplit is batch.Split.Begin for the inputs of jobs, and for others. Every command that can be split calls it when it has read all
+// its inputs, and before it simulates anything.
+func (a *app) beginSplit(jobs []job, others ...batch.Input) error {
+	if a.split == nil {
+		return nil
+	}
+	return a.split.Begin(append(splitInputs(jobs), others...))
+}
+
+// jobsOf returns a job without options for each source.
+func jobsOf(sources []source) (jobs []job) {
+	for _, s := range sources {
+		jobs = append(jobs, job{source: s})
+	}
+	return jobs
+}
+
+// executeShard runs the jobs of a shard into its part.
+func (a *app) executeShard(ctx context.Context, o batch.Options, jobs []job) error {
+	_, err := a.executeAll(ctx, o, jobs, nil)
+	return err
+}

@@ -1,0 +1,100 @@
+//go:build long
+
+package cli
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestHuntInShardsWithOneKilled(t *testing.T) {
+	args := strings.Fields("hunt small.yaml --seeds 200 --plant " + rareBug)
+	outputs := strings.Fields("--out out/found --stories 2 --findings out/findings --junit out/junit --html out/html")
+	whole := outputsOf(t, slices.Concat(args, outputs)...)
+	if whole["status"] != "1" || !strings.Contains(whole["stdout"], "shrunk to") || !strings.Contains(whole["stdout"], "vary earlier plans") {
+		t.Fatalf("the hunt should vary plans, and find and shrink the bug:\n%s", whole["stdout"])
+	}
+	t.Log(whole["stdout"])
+
+	folder, third := checkout(t), shardArgs(args, 3, 4, "part")
+	part := filepath.Join(folder, "part")
+	killAfter(t, folder, third, 20)
+	if _, err := os.Stat(part); err == nil {
+		t.Fatal("the killed shard has written a part")
+	}
+	parts := []string{runShard(t, args, 1, 4), runShard(t, args, 2, 4), runShard(t, args, 4, 4)}
+	output, err := commandIn(checkout(t), append([]string{"merge"}, parts...)...).CombinedOutput()
+	if exitStatus(err) != "2" || !bytes.Contains(output, []byte("shard 3/4 is missing")) {
+		t.Fatalf("without the killed shard: %v\n%s", err, output)
+	}
+	if output, err := commandIn(folder, third...).CombinedOutput(); err != nil || !bytes.Contains(output, []byte("resumed")) {
+		t.Fatalf("the second attempt: %v\n%s", err, output)
+	}
+	if !bytes.Equal(contentOf(t, part), contentOf(t, runShard(t, args, 3, 4))) {
+		t.Error("the part of the killed shard differs from that of an undisturbed one")
+	}
+	requireSameOutputs(t, whole, outputsOf(t, slices.Concat([]string{"merge", part}, parts, outputs)...))
+}
+
+const rareBug = "replicaset/creates-twice"
+
+// killAfter kills a shard when its journal has some runs.
+func killAfter(t *testing.T, folder string, args []string, runs int) {
+	t.Helper()
+	command := commandIn(folder, args...)
+	command.Env = append(command.Env, "TMPDIR="+t.TempDir())
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- command.Wait() }()
+	for {
+		select {
+		case err := <-ended:
+			t.Fatalf("the shard has ended before it was killed: %v", err)
+		case <-time.After(5 * time.Millisecond):
+		}
+		if journal, _ := os.ReadFile(filepath.Join(folder, "part.runs")); bytes.Count(journal, []byte("\n")) > runs {
+			break
+		}
+	}
+	if err := command.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	<-ended
+}
+
+func contentOf(t *testing.T, path string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// A step of the scenario prints the Secret, and the pods of the manifests use it.
+func TestPartsHaveNoSecrets(t *testing.T) {
+	for _, command := range []string{"test secret.yaml", "hunt secret.yaml --seeds 2", "compare secret.yaml --seeds 1", "drill -f web.yaml --nodes 2 --external-control-plane"} {
+		plain, err := gzip.NewReader(bytes.NewReader(contentOf(t, runShard(t, strings.Fields(command), 1, 1))))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := io.ReadAll(plain)
+		if err != nil || !bytes.Contains(text, []byte(`"results":{"1`)) {
+			t.Fatalf("%s: the part has no results: %v\n%s", command, err, text)
+		}
+		for _, value := range []string{"canary-in-the-mine", "Y2FuYXJ5LWluLXRoZS1taW5l"} {
+			if bytes.Contains(text, []byte(value)) {
+				t.Errorf("%s: the part contains %s", command, value)
+			}
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+)
+
+// key names a trial in a part. That of a seed's own plan is the seed.
+func (i id) key() string {
+	if i.original() {
+		return strconv.FormatUint(i.Seed, 10)
+	}
+	return fmt.Sprintf("%d/%d/%d/%d", i.Seed, i.Variation, i.Part, i.Alone)
+}
+
+// openParts opens the results of Options.Split. If time limits the hunt, the merge takes the seeds that the shards had time for.
+func (h *Hunt) openParts(g *Ground) (err error) {
+	o := &h.options
+	if o.Split == nil {
+		return nil
+	}
+	h.parts, err = batch.Open[*Result](o.Split, "the hunt in "+g.scenario.Metadata.Name, g.Identity(*o))
+	if err != nil || o.Split.Sharding() || o.For == 0 {
+		return err
+	}
+	o.Seeds, o.For = nil, 0
+	for _, key := range h.parts.Keys() {
+		if seed, err := strconv.ParseUint(key, 10, 64); err == nil {
+			o.Seeds = append(o.Seeds, seed)
+		}
+	}
+	if slices.Sort(o.Seeds); len(o.Seeds) == 0 {
+		return errors.New("no shard has tried anything: --for is too short")
+	}
+	return nil
+}
+
+// notInParts returns the first trial of next that has to run, or nil. It counts those before it, whose results are known.
+func (h *Hunt) notInParts(ctx context.Context, next func() *Trial) *Trial {
+	for t := next(); t != nil && ctx.Err() == nil; t = next() {
+		r, found, err := h.parts.Get(t.id.key())
+		if err != nil {
+			h.Err = err
+			return nil
+		}
+		if !found {
+			return t
+		}
+		h.Done(t, r)
+	}
+	return nil
+}
+
+// extent says what the trials took: the host's time, or a number of shards.
+func (o *Outcome) extent() string {
+	if shards := o.options.Split.Merged(); shards > 0 {
+		return count(shards, "shard")
+	}
+	return o.Took.Round(100 * time.Millisecond).String()
+}
+
+// addToPart keeps the result of a shard's trial. It leaves out the host's time, so that a shard always gives the same part.
+func (h *Hunt) addToPart(t *Trial, r *Result) {
+	if h.Err == nil {
+		kept := *r
+		kept.Host = 0
+		h.Err = h.parts.Put(t.id.key(), &kept)
+	}
+}
