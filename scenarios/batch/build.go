@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"hash/crc32"
@@ -17,39 +18,58 @@ func Version() string {
 	return version
 }
 
-// Build returns a text that is equal only for programs that were built from the same source. It is Version if that names the source
-// exactly. Otherwise it also contains a checksum of the program's file.
+// Build returns a text that is equal only for programs that were built from the same source. If that is a commit without changes, it is
+// its tag or its abbreviated hash, on every platform and however the program was installed. Otherwise it is Version with a checksum of
+// the program's file.
 func Build() string { return build() }
 
 var build = sync.OnceValue(func() string {
-	version, exact := readVersion()
-	if exact {
-		return version
+	version, source := readVersion()
+	if source != "" {
+		return source
 	}
 	return version + ", checksum " + checksum()
 })
 
-func readVersion() (version string, exact bool) {
+func readVersion() (version, source string) {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return "of an unknown build", false
+		return "of an unknown build", ""
 	}
-	version, exact = info.Main.Version, info.Main.Sum != ""
+	return describeBuild(info)
+}
+
+// pseudoVersion matches the version that the go command gives to a commit without a tag. It ends with the abbreviated hash.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})(\+\w+)?$`)
+
+// describeBuild returns the version for people, and a name of the source, which is empty if the source is not known exactly.
+func describeBuild(info *debug.BuildInfo) (version, source string) {
+	version, source = info.Main.Version, info.Main.Version
+	var commit string
 	if version == "" || version == "(devel)" {
-		version = "development build"
+		version, source = "development build", ""
+	} else if m := pseudoVersion.FindStringSubmatch(version); m != nil {
+		commit, source = m[1], "" // The rest depends on which tags the clone has.
 	}
+	exact, changes := info.Main.Sum != "", ""
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":
-			version, exact = version+", commit "+s.Value, true
+			commit, exact = s.Value, true
 		case s.Key == "vcs.modified" && s.Value == "true":
-			version, exact = version+" with changes", false
+			changes = " with changes"
 		}
+	}
+	if commit != "" {
+		version, source = version+", commit "+commit, cmp.Or(source, fmt.Sprintf("commit %.12s", commit))
 	}
 	for _, dependency := range info.Deps {
 		exact = exact && (dependency.Replace == nil || dependency.Replace.Sum != "") // A folder can change without a commit.
 	}
-	return version, exact
+	if !exact || changes != "" {
+		source = ""
+	}
+	return version + changes, source
 }
 
 // The go command writes a build ID, which contains a hash of the whole program, near the start of the file.
