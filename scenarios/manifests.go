@@ -60,12 +60,23 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed, Anonymized: from.anonymized}
 		}
 	}
-	return manifests.Scenario(files, manifests.Options(o), manifests.Runner{
+	return manifests.Scenario(files, manifests.Options(o), manifestRunner(cluster))
+}
+
+// Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of
+// containing their objects. The last one does what that of FromManifests does. If the manifests have workloads that can be restarted,
+// one before it also restarts them, and expects that they keep a replica. Charts, clusters and standard input are refused.
+func Starters(files []string, o ManifestOptions, folder string) ([]*Scenario, error) {
+	return manifests.Starters(files, manifests.Options(o), manifestRunner(nil), folder)
+}
+
+func manifestRunner(cluster *manifests.Cluster) manifests.Runner {
+	return manifests.Runner{
 		Kubectl:    func(lines ...string) format.Action { return Kubectl{lines} },
 		Wait:       func(expression string) format.Action { return Wait(expression) },
 		Metrics:    externalMetrics,
 		UseCluster: UseCluster,
 		Cluster:    cluster,
 		Ending:     quietPeriod + settleLimit,
-	})
+	}
 }

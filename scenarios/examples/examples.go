@@ -3,18 +3,26 @@ package examples
 
 import (
 	"compress/gzip"
-	_ "embed"
+	"embed"
 	"io"
-	"strings"
+	"io/fs"
 )
 
-//go:embed cluster.json.gz
-var cluster string
+//go:embed cluster.json.gz *.yaml
+var files embed.FS
+
+// Files returns the files of this folder, other than Go code.
+func Files() fs.FS { return files }
 
 // WriteCluster writes an example of the file that `fauxkube import` writes, uncompressed. The cluster is synthetic. It resembles one of
 // Amazon EKS with 12 nodes, and some of its workloads have common weaknesses.
 func WriteCluster(w io.Writer) error {
-	reader, err := gzip.NewReader(strings.NewReader(cluster))
+	file, err := files.Open("cluster.json.gz")
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	reader, err := gzip.NewReader(file)
 	if err != nil {
 		return err
 	}

@@ -73,7 +73,7 @@ func (p *pathFlag) Set(text string) error {
 	switch {
 	case text == "":
 		return errors.New("want a file or a folder")
-	case *p != "":
+	case *p != "" && string(*p) != text: // Cobra sets each flag twice when it completes a command line.
 		return errors.New("can be given only once: put several files into one folder")
 	}
 	*p = pathFlag(text)

@@ -114,11 +114,12 @@ func TestDocumentedScenariosHold(t *testing.T) {
 // Every command and flag that the documentation names exists.
 func TestDocumentedCommandsExist(t *testing.T) {
 	root := newApp(nil, os.Stdout, os.Stderr).rootCommand()
+	root.InitDefaultCompletionCmd()
 	for path, text := range documents(t) {
 		for _, line := range regexp.MustCompile("(?m)(?:^(?:\\$ )?(?:go run \\./cmd/)?|\\| |`|- run: \\S+/bin/|with: )fauxkube ([^`\n]*)").FindAllStringSubmatch(text, -1) {
 			verb, rest, _ := strings.Cut(line[1], " ")
 			command, _, err := root.Find([]string{verb})
-			if verb != "help" && (err != nil || command == root) {
+			if verb != "help" && verb != "--version" && (err != nil || command == root) {
 				t.Errorf("%s says %q, and there is no such command", path, "fauxkube "+line[1])
 				continue
 			}

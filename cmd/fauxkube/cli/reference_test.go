@@ -156,6 +156,8 @@ func TestReferenceOfFlags(t *testing.T) {
 			m, user := meaning{f.Name, spelling + usage}, command
 			if c == root && root.PersistentFlags().Lookup(f.Name) != nil {
 				user = "all"
+			} else if c == root {
+				user = "none"
 			}
 			users[m] = append(users[m], user)
 			rows[m] = fmt.Sprintf("| `%s` | %s | %s |\n", spelling, strings.Join(users[m], ", "), tableCell(usage))

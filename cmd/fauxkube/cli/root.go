@@ -22,6 +22,7 @@ func (a *app) rootCommand() *cobra.Command {
 		Example: `  fauxkube run quickstart                 a cluster from YAML to Running, a crash, a roll-out
   fauxkube run -f app.yaml --nodes 10     your manifests on ten nodes
   fauxkube hunt -f app.yaml               find faults that break them, and the smallest example
+  fauxkube init -f app.yaml               write a first scenario for them
   fauxkube test scenarios/...             every scenario of a folder, for CI
   fauxkube verify quickstart              the same digest twice, in two processes`,
 		Args:          unknownCommand,
@@ -47,6 +48,9 @@ func (a *app) rootCommand() *cobra.Command {
 		"`FOLDER` that scenarios may read and write below, beside their own and the current one; may be given again")
 	root.AddCommand(a.runCommand(), a.importCommand(), a.drillCommand(), a.fitCommand(), a.huntCommand(), a.huntWorkerCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
 		a.getCommand(), a.describeCommand(), a.listCommand(), a.showCommand(), a.schemaCommand(), a.serveCommand(), a.clockCommand(), a.replayCommand(), a.envtestCommand(), a.versionCommand(), a.compareCommand(), a.tuneCommand(), a.mergeCommand(), a.explainCommand(), a.etcdCommand(), a.perfCommand(), a.calibrateCommand(), a.reportCommand())
+	root.AddCommand(a.initCommand())
+	a.addVersionFlag(root)
+	a.addCompletions(root)
 	return root
 }
 

@@ -61,17 +61,23 @@ type Runner struct {
 
 // Scenario returns a scenario that applies the manifests and expects everything in them to become ready.
 func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
+	s, _, err := build(files, o, run)
+	return s, err
+}
+
+// build also returns the objects of the scenario.
+func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, error) {
 	if o.Nodes > format.MaxNodes {
-		return nil, fmt.Errorf("%d nodes: want at most %d, which is Fauxkube's limit", o.Nodes, format.MaxNodes)
+		return nil, nil, fmt.Errorf("%d nodes: want at most %d, which is Fauxkube's limit", o.Nodes, format.MaxNodes)
 	}
 	if o.Nodes > 0 && o.Cluster != nil {
-		return nil, errors.New("both a number of nodes and a cluster are given: want one of them")
+		return nil, nil, errors.New("both a number of nodes and a cluster are given: want one of them")
 	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
 	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
 	in, err := readInputs(s, files, o, run.Cluster)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if o.Cluster != nil {
 		run.UseCluster(s, o.Cluster)
@@ -88,10 +94,10 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	addNamespaces(s, in, o, run)
 	activateScaledObjects(s, in.all(), run)
 	if err := in.prepareCluster(s, run); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := in.install(s, o, run); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	steps, notes := programSecrets(in.all(), within, run)
 	in.addSecretSteps(s, steps)
@@ -103,7 +109,7 @@ func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
-	return s, nil
+	return s, in, nil
 }
 
 // addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.

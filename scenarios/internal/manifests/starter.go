@@ -1,0 +1,137 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// rolloutTime is how long the workloads of a starter may take to roll out: the default of a Deployment's progressDeadlineSeconds.
+const rolloutTime = 10 * time.Minute
+
+// Starters is documented in package scenarios.
+func Starters(files []string, o Options, run Runner, folder string) ([]*format.Scenario, error) {
+	if o.Chart != "" || o.Cluster != nil || slices.Contains(files, "-") {
+		return nil, errors.New("a scenario can only name manifests that are in files: save them in one")
+	}
+	o.Inline = false
+	s, in, err := build(files, o, run)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := applyLines(files, o, folder)
+	if err != nil {
+		return nil, err
+	}
+	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
+	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "definitions" })
+	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
+	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...)}
+	if definitions, _ := splitDefinitions(in.plain); len(definitions) > 0 { // As with the real kubectl, custom objects need a second attempt.
+		steps = slices.Insert(steps, at,
+			format.Step{Name: "definitions", Do: run.Kubectl(lines...), MayFail: true},
+			format.Step{Name: "established", Do: run.Kubectl("wait --for=condition=Established crd --all --timeout=60s")})
+	}
+	s.Spec.Steps = steps
+	if restarting := withRestart(s, in.plain, run); restarting != nil {
+		return []*format.Scenario{restarting, s}, nil
+	}
+	return []*format.Scenario{s}, nil
+}
+
+// applyLines returns the commands with which a scenario in a folder applies the manifests.
+func applyLines(files []string, o Options, folder string) (lines []string, err error) {
+	if folder, err = filepath.Abs(folder); err != nil {
+		return nil, err
+	}
+	paths := slices.Concat(files, o.Kustomizations)
+	for i, given := range paths {
+		path, err := filepath.Abs(given)
+		if err != nil {
+			return nil, err
+		}
+		if i < len(files) && (path == folder || o.Recursive && isBelow(folder, path)) {
+			return nil, fmt.Errorf("the scenario would be among the manifests of %s, and be applied with them: save it in another folder", given)
+		}
+		if path, err = filepath.Rel(folder, path); err != nil {
+			return nil, err
+		}
+		paths[i] = filepath.ToSlash(path)
+	}
+	if len(files) > 0 {
+		if lines = []string{applyLine(paths[:len(files)], o.Namespace)}; o.Recursive {
+			lines[0] += " -R"
+		}
+	}
+	for _, path := range paths[len(files):] {
+		lines = append(lines, applyLine(nil, o.Namespace)+" -k "+layout.Command(path))
+	}
+	return lines, nil
+}
+
+func isBelow(path, folder string) bool {
+	relative, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(relative)
+}
+
+// withRestart returns a copy of a scenario that also restarts the workloads, or nil if there are none.
+func withRestart(s *format.Scenario, objects []kubectl.Manifest, run Runner) *format.Scenario {
+	restarting := *s
+	spec := &restarting.Spec
+	spec.Expect = slices.Clone(spec.Expect)
+	var restarts, waits []string
+	for _, m := range objects {
+		o, kind := m.Object(), m.Resource().Kind
+		target := fmt.Sprintf("%s/%s -n %s", strings.ToLower(kind), o.GetName(), o.GetNamespace())
+		rolls, keepsReplica := rollsOut(o)
+		if !rolls || startsNoPods(o) || tolerates(spec.AcceptUnready, o) || slices.Contains(waits, "rollout status "+target) {
+			continue
+		}
+		restarts, waits = append(restarts, "rollout restart "+target), append(waits, "rollout status "+target)
+		if keepsReplica {
+			spec.Expect = append(spec.Expect, format.Expectation{
+				Name: kind + " " + api.KeyOf(o) + " stays available", From: format.After{Step: "ready"},
+				Always: fmt.Sprintf("get('%s', '%s').status.availableReplicas >= 1", kind, api.KeyOf(o)),
+			})
+		}
+	}
+	if len(restarts) == 0 {
+		return nil
+	}
+	spec.Steps = append(slices.Clone(spec.Steps),
+		format.Step{Name: "ready", Do: run.Kubectl(waits...), Within: format.Duration(rolloutTime)},
+		format.Step{
+			Name: "restart", After: format.After{Step: "ready", Pause: format.Duration(2 * readyStable)},
+			Do: run.Kubectl(append(restarts, waits...)...), Within: format.Duration(rolloutTime),
+		})
+	spec.Timeout += format.Duration(2*readyStable + rolloutTime)
+	return &restarting
+}
+
+// rollsOut reports whether kubectl rollout restart replaces the pods of an object, and whether its strategy keeps one available meanwhile.
+func rollsOut(o api.Object) (rolls, keepsReplica bool) {
+	switch o := o.(type) {
+	case *appsv1.Deployment:
+		strategy := cmp.Or(o.Spec.Strategy.RollingUpdate, &appsv1.RollingUpdateDeployment{})
+		replicas := int(api.Deref(o.Spec.Replicas, 1))
+		unavailable, err := intstr.GetScaledValueFromIntOrPercent(intstr.ValueOrDefault(strategy.MaxUnavailable, intstr.FromString("25%")), replicas, false)
+		return !o.Spec.Paused, o.Spec.Strategy.Type != appsv1.RecreateDeploymentStrategyType && err == nil && unavailable < replicas
+	case *appsv1.StatefulSet:
+		return o.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType, api.Deref(o.Spec.Replicas, 1) > 1
+	case *appsv1.DaemonSet:
+		return o.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType, false
+	}
+	return false, false
+}
