@@ -33,6 +33,24 @@ TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -time
 build:
 	$(GO) build -o bin/ ./cmd/fauxkube
 
+.PHONY: dist installed workflows
+
+# The files of a release in dist/, from the commit that is checked out. TARGETS chooses platforms, as in TARGETS="linux/amd64 darwin/arm64".
+dist:
+	GO=$(GO) $(GO) run -C cmd/internal/dist . -out '$(CURDIR)/dist' $(TARGETS)
+
+# The commit that is checked out, as users get it: the README's commands from an archive and after go install, and the recipe for a plugin.
+installed:
+	$(GO) test -C cmd/internal/dist -count 1 -v -tags long,$(TAGS) -timeout 1h .
+
+# The workflows and the script of the action. Unless WORKFLOW_TOOLS is a folder with actionlint and shellcheck, micromamba installs them
+# from conda-forge.
+WORKFLOW_TOOLS ?= $(CURDIR)/bin/tools/workflows/bin
+workflows:
+	test -x $(WORKFLOW_TOOLS)/actionlint || micromamba create -y -p $(dir $(WORKFLOW_TOOLS)) -c conda-forge actionlint shellcheck
+	$(WORKFLOW_TOOLS)/actionlint -shellcheck $(WORKFLOW_TOOLS)/shellcheck
+	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh
+
 # What CI runs: the rules, every test, the race detector, and the comparisons with upstream's own code.
 # It ends with a list of everything that was skipped.
 test: tools
@@ -41,6 +59,7 @@ test: tools
 	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
 	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
 	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
+	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
 	$(MAKE) race
 	$(MAKE) oracle
 	@if [ -s $(SKIPPED) ]; then echo "Skipped on this machine:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
@@ -150,6 +169,7 @@ check-long:
 	cd cluster/oracle && $(GO) test -count 1 -tags long ./kubectl -timeout 1h
 	cd cluster/oracle && $(GO) test -count 1 ./scheduler -rapid.checks=10000 -speed -timeout 2h
 	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=300 -timeout 3h
+	$(MAKE) installed workflows
 
 clean:
-	rm -rf bin
+	rm -rf bin dist

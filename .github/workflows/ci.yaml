@@ -14,8 +14,11 @@ jobs:
       with: {go-version-file: go.mod}
     - run: .ci/run
     # The library's scenarios show up in the run's summary.
-    - run: bin/fauxkube test scenarios/library --junit junit.xml --timeout 10m
+    - uses: ./.github/actions/fauxkube
+      with:
+        program: bin/fauxkube
+        baseline-branch: "" # Each commit is another build, whose figures may differ.
+        args: |
+          scenarios/library
+          --timeout=10m
     - run: bin/fauxkube verify quickstart --seeds 1-3
-    - uses: actions/upload-artifact@v4
-      if: always()
-      with: {name: junit, path: junit.xml, if-no-files-found: ignore}

@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# The steps of action.yml: prepare, build or run. cmd/fauxkube/cli/action_test.go tests them.
+set -euo pipefail
+
+source=$(cd "$(dirname "$0")/../../.." && pwd)
+
+# Messages do not quote inputs, because the runner would obey a workflow command in one.
+refuse() {
+	echo "::error title=Fauxkube::$1"
+	exit 2
+}
+
+# fingerprint prints a hash of the program, or of the source that it will be built from.
+fingerprint() {
+	if [[ -n $INPUT_PROGRAM ]]; then
+		git hash-object --stdin <"$INPUT_PROGRAM"
+	else
+		(cd "$source" && find go.mod go.sum cluster cmd reports scenarios sim workloads -type f -print0 | LC_ALL=C sort -z | xargs -0 cat) | git hash-object --stdin
+	fi
+}
+
+# prepare checks the inputs, and writes the paths and cache keys of the other steps.
+prepare() {
+	[[ $INPUT_COMMAND == test || $INPUT_COMMAND == drill ]] || refuse "command: want test or drill"
+	[[ $INPUT_NAME =~ ^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$ ]] || refuse "name: want at most 100 letters, digits, dots, dashes and underscores"
+	[[ -z $INPUT_PROGRAM || -f $INPUT_PROGRAM && -x $INPUT_PROGRAM && $INPUT_PROGRAM == */* && $INPUT_PROGRAM != *$'\n'* ]] ||
+		refuse "program: want the path of an executable file, such as ./fauxkube"
+
+	local mode=none folder=$RUNNER_TEMP/fauxkube-$INPUT_NAME build
+	if [[ $INPUT_COMMAND == test && -n $INPUT_BASELINE_BRANCH ]]; then
+		mode=compare
+		# Other events, such as pull_request_target, have the branch's name although they test other code.
+		if [[ $GITHUB_REF == "refs/heads/$INPUT_BASELINE_BRANCH" && $GITHUB_EVENT_NAME =~ ^(push|schedule|workflow_dispatch)$ ]]; then
+			mode="write"
+		fi
+	fi
+	build=$RUNNER_OS-$RUNNER_ARCH-$(fingerprint)
+	rm -rf "$folder"
+	mkdir -p "$folder/results"
+	# The figures of another build differ, so each build has baselines of its own.
+	cat >>"$GITHUB_OUTPUT" <<-END
+		mode=$mode
+		source=$source
+		program=${INPUT_PROGRAM:-$RUNNER_TEMP/fauxkube/fauxkube}
+		program-key=fauxkube-program-$build
+		results=$folder/results
+		baseline=$folder/baseline.json
+		baseline-key=fauxkube-baseline-$INPUT_NAME-$build-
+	END
+}
+
+build() {
+	GOWORK=off go build -C "$source" -trimpath -buildvcs=false -tags kustomize_disable_go_plugin_support -o "$PROGRAM" ./cmd/fauxkube
+}
+
+# run exits with the status of the command. Only a command that succeeds writes the baseline.
+run() {
+	local line args=("$INPUT_COMMAND" --html "$RESULTS/report.html" --json "$RESULTS/report.json" --junit "$RESULTS/junit.xml")
+	if [[ $BASELINE_MODE == compare && -f $BASELINE ]]; then
+		args+=(--baseline "$BASELINE" ${INPUT_THRESHOLD:+"--threshold=$INPUT_THRESHOLD"})
+	elif [[ $BASELINE_MODE == compare ]]; then
+		line="Not compared with a baseline: the baseline branch has not written one with this version of Fauxkube, or it has expired."
+		echo "::warning title=Fauxkube::$line"
+		printf '**%s**\n\n' "$line" >>"$GITHUB_STEP_SUMMARY"
+	fi
+	while read -r line; do
+		[[ ! $line =~ ^--(html|json|junit|baseline|threshold)(=|$) ]] || refuse "args: the action sets --${BASH_REMATCH[1]} itself"
+		[[ ! $line =~ ^--?[a-z-]+[[:space:]] ]] || refuse "args: want one argument on each line, such as --seeds=1-10 or --file=app.yaml"
+		[[ -z $line ]] || args+=("$line")
+	done <<<"${INPUT_ARGS//$'\r'/}"
+
+	"$PROGRAM" "${args[@]}"
+	if [[ $BASELINE_MODE == write ]]; then
+		cp "$RESULTS/report.json" "$BASELINE"
+	fi
+}
+
+case ${1:-} in
+prepare) prepare ;;
+build) build ;;
+run) run ;;
+*) refuse "want the step prepare, build or run" ;;
+esac

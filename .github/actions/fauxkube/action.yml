@@ -1,0 +1,88 @@
+# The manual of this action is cmd/fauxkube/docs/action.md. Inputs reach the script only as environment variables.
+name: Fauxkube
+description: Run fauxkube test or fauxkube drill, compare with the baseline of the default branch, and upload the page.
+inputs:
+  command:
+    description: test or drill.
+    default: test
+  args:
+    description: The arguments of the command, one on each line. No shell reads them.
+    required: true
+  name:
+    description: Names the artifact and the baseline. Each use of the action in a repository needs a name of its own.
+    default: fauxkube
+  baseline-branch:
+    description: The branch whose tests write the baseline. If it is empty, there is no baseline.
+    default: ${{ github.event.repository.default_branch }}
+  threshold:
+    description: How much worse than the baseline a metric may be, such as 25%.
+    default: ""
+  program:
+    description: The path of a fauxkube program. If it is empty, the action builds the program from its own commit.
+    default: ""
+outputs:
+  results:
+    description: The folder with report.html, report.json and junit.xml.
+    value: ${{ steps.prepare.outputs.results }}
+runs:
+  using: composite
+  steps:
+  - id: prepare
+    shell: bash
+    run: bash "$GITHUB_ACTION_PATH/action.sh" prepare
+    env:
+      INPUT_COMMAND: ${{ inputs.command }}
+      INPUT_NAME: ${{ inputs.name }}
+      INPUT_BASELINE_BRANCH: ${{ inputs.baseline-branch }}
+      INPUT_PROGRAM: ${{ inputs.program }}
+
+  - id: built
+    if: inputs.program == ''
+    uses: actions/cache/restore@v4
+    with:
+      path: ${{ steps.prepare.outputs.program }}
+      key: ${{ steps.prepare.outputs.program-key }}
+  - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
+    uses: actions/setup-go@v5
+    with:
+      go-version-file: ${{ steps.prepare.outputs.source }}/go.mod
+      cache: false
+  - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
+    shell: bash
+    run: bash "$GITHUB_ACTION_PATH/action.sh" build
+    env:
+      PROGRAM: ${{ steps.prepare.outputs.program }}
+  - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
+    uses: actions/cache/save@v4
+    with:
+      path: ${{ steps.prepare.outputs.program }}
+      key: ${{ steps.prepare.outputs.program-key }}
+
+  - if: steps.prepare.outputs.mode == 'compare'
+    uses: actions/cache/restore@v4
+    with:
+      path: ${{ steps.prepare.outputs.baseline }}
+      key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}
+      restore-keys: ${{ steps.prepare.outputs.baseline-key }}
+  - shell: bash
+    run: bash "$GITHUB_ACTION_PATH/action.sh" run
+    env:
+      INPUT_COMMAND: ${{ inputs.command }}
+      INPUT_ARGS: ${{ inputs.args }}
+      INPUT_THRESHOLD: ${{ inputs.threshold }}
+      PROGRAM: ${{ steps.prepare.outputs.program }}
+      RESULTS: ${{ steps.prepare.outputs.results }}
+      BASELINE: ${{ steps.prepare.outputs.baseline }}
+      BASELINE_MODE: ${{ steps.prepare.outputs.mode }}
+  - if: steps.prepare.outputs.mode == 'write'
+    uses: actions/cache/save@v4
+    with:
+      path: ${{ steps.prepare.outputs.baseline }}
+      key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}
+
+  - if: always() && steps.prepare.outcome == 'success'
+    uses: actions/upload-artifact@v4
+    with:
+      name: ${{ inputs.name }}
+      path: ${{ steps.prepare.outputs.results }}
+      overwrite: true
