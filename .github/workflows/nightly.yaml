@@ -20,12 +20,29 @@ jobs:
       env: {SHARD: "${{ matrix.shard }}"}
       run: |
         first=$((GITHUB_RUN_NUMBER * 100 + 10000))
-        bin/fauxkube hunt scenarios/library --seeds "$first-$((first + 99))" --shard "$SHARD/4" --stories 3 \
-          --ignore stale-endpoints --ignore leaked-replicaset --out found --junit junit.xml
+        bin/fauxkube hunt scenarios/library --seeds "$first-$((first + 99))" --ignore stale-endpoints --ignore leaked-replicaset \
+          --shard "$SHARD/4" --part "$SHARD.part"
+    - uses: actions/upload-artifact@v4
+      with: {name: "part-${{ matrix.shard }}", path: "*.part", overwrite: true}
+
+  verdict:
+    needs: hunt
+    if: ${{ !cancelled() }} # The merge names a shard that is missing.
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    steps:
+    - uses: actions/checkout@v4
+    - uses: actions/setup-go@v5
+      with: {go-version-file: go.mod}
+    - run: make
+    - uses: actions/download-artifact@v4
+      with: {pattern: "part-*", path: parts, merge-multiple: true}
+    - run: bin/fauxkube merge parts/*.part --stories 3 --out found --junit junit.xml
     - uses: actions/upload-artifact@v4
       if: always()
       with:
-        name: hunt-${{ matrix.shard }}
+        name: hunt
+        overwrite: true
         path: |
           found
           junit.xml
