@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
@@ -26,6 +27,10 @@ func read(s *Scenario, path string) ([]byte, error) {
 		return s.Read(path)
 	}
 	own := filepath.Dir(s.File)
+	return inputs.Read(inputs.Key{Kind: inputs.Named, From: own, Name: path}, func() ([]byte, error) { return readConfined(s, own, path) })
+}
+
+func readConfined(s *Scenario, own, path string) ([]byte, error) {
 	var first error
 	for _, folder := range append([]string{own, "."}, s.Folders...) { // A link may lead out of one folder and stay in another.
 		data, err := readBelow(folder, own, path)
@@ -103,6 +108,9 @@ func Remember(s *Scenario, files map[string][]byte) *Scenario {
 // checkWrite refuses a file that a scenario must not write. What only shows when the file is written, such as a symbolic
 // link that leads away, is refused then.
 func checkWrite(s *Scenario, path string) error {
+	if inputs.Recording() {
+		return fmt.Errorf("%s would be written in a pod and lost with it: run this scenario without --on", path)
+	}
 	root, _, err := openTarget(s, path)
 	if err != nil {
 		return err

@@ -9,6 +9,8 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/fauxkube/fauxkube/internal/inputs"
 )
 
 // MaxFileBytes is the size limit for scenarios, manifests and configuration files. The largest published manifest bundles
@@ -20,6 +22,10 @@ const MaxReportBytes = 512 << 20
 
 // ReadFile reads a text file of at most MaxFileBytes, and decodes it with Text. Errors are *Error.
 func ReadFile(file string) ([]byte, error) {
+	return inputs.Read(inputs.Key{Kind: inputs.Text, Name: file}, func() ([]byte, error) { return readFile(file) })
+}
+
+func readFile(file string) ([]byte, error) {
 	opened, err := os.Open(file)
 	if err != nil {
 		return nil, fileError(file, err)

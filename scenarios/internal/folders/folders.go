@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -48,6 +49,10 @@ func List(read Read, path string) (names []string, isFolder bool) {
 
 // Disk is a Read without confinement, for paths that the user has typed.
 func Disk(path string) ([]byte, error) {
+	return inputs.Read(inputs.Key{Kind: inputs.Disk, Name: path}, func() ([]byte, error) { return disk(path) })
+}
+
+func disk(path string) ([]byte, error) {
 	if link, ok := Linked(path); ok {
 		return LinkAnswer(relativeTarget(link))
 	}

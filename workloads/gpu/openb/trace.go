@@ -1,6 +1,7 @@
 package openb
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
+	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
 	"github.com/fauxkube/fauxkube/workloads/internal/sheet"
 )
@@ -103,7 +105,7 @@ func (r *row) number(column string, most int64) int64 {
 
 // readCSV calls add for each line of a file. The required columns can be in any order, and there can be others.
 func (t *Trace) readCSV(file string, columns []string, add func(*row)) error {
-	f, err := os.Open(file)
+	data, err := inputs.Read(inputs.Key{Kind: inputs.Disk, Name: file}, func() ([]byte, error) { return readTable(file) })
 	if err != nil {
 		var cause *os.PathError
 		if errors.As(err, &cause) {
@@ -111,8 +113,23 @@ func (t *Trace) readCSV(file string, columns []string, add func(*row)) error {
 		}
 		return fmt.Errorf("%s cannot be read: %w", file, err)
 	}
-	defer f.Close()
-	return t.readLines(file, f, columns, add)
+	return t.readLines(file, bytes.NewReader(data), columns, add)
+}
+
+// maxTableBytes limits a file of a trace, since a pipe may never end. The published ones have less than 1 MB.
+const maxTableBytes = 256 << 20
+
+func readTable(file string) ([]byte, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	data, err := io.ReadAll(io.LimitReader(f, maxTableBytes+1))
+	if len(data) > maxTableBytes {
+		return nil, fmt.Errorf("it is larger than %d MiB", maxTableBytes>>20)
+	}
+	return data, err
 }
 
 // readLines is like readCSV for an open file.
