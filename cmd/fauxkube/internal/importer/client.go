@@ -48,8 +48,14 @@ type discovered struct {
 	err       error
 }
 
-// Connect loads a kubeconfig, and sends no request. Empty arguments select the file and the context that kubectl would.
-func Connect(kubeconfig, contextName string) (*Cluster, error) {
+// Context is a context of a kubeconfig. Namespace is empty if it names none.
+type Context struct {
+	Name, Namespace string
+	Config          *rest.Config
+}
+
+// LoadContext loads a kubeconfig. Empty arguments select the file and the context that kubectl would.
+func LoadContext(kubeconfig, contextName string) (*Context, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath, rules.MigrationRules, rules.WarnIfAllMissing = kubeconfig, nil, false
 	file, err := rules.Load()
@@ -69,16 +75,24 @@ func Connect(kubeconfig, contextName string) (*Cluster, error) {
 		}
 		return nil, fmt.Errorf("%s has no context %q: give --context with one of %s", files, contextName, known)
 	}
-	loaded := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules)
-	c := &Cluster{Context: contextName, namespace: file.Contexts[contextName].Namespace, resources: map[schema.GroupVersion]discovered{}}
-	config, err := loaded.ClientConfig()
-	if err == nil {
-		config.QPS, config.Burst, config.Timeout, config.UserAgent = requestsPerSecond, burst, requestTimeout, "fauxkube-import"
-		config.NegotiatedSerializer, config.WarningHandler = api.Codecs.WithoutConversion(), rest.NoWarnings{}
-		c.client, err = rest.UnversionedRESTClientFor(config)
-	}
+	config, err := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules).ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("the context %q cannot be used: %w", contextName, err)
+	}
+	return &Context{contextName, file.Contexts[contextName].Namespace, config}, nil
+}
+
+// Connect calls LoadContext, and sends no request.
+func Connect(kubeconfig, contextName string) (*Cluster, error) {
+	loaded, err := LoadContext(kubeconfig, contextName)
+	if err != nil {
+		return nil, err
+	}
+	c, config := &Cluster{Context: loaded.Name, namespace: loaded.Namespace, resources: map[schema.GroupVersion]discovered{}}, loaded.Config
+	config.QPS, config.Burst, config.Timeout, config.UserAgent = requestsPerSecond, burst, requestTimeout, "fauxkube-import"
+	config.NegotiatedSerializer, config.WarningHandler = api.Codecs.WithoutConversion(), rest.NoWarnings{}
+	if c.client, err = rest.UnversionedRESTClientFor(config); err != nil {
+		return nil, fmt.Errorf("the context %q cannot be used: %w", loaded.Name, err)
 	}
 	return c, nil
 }
