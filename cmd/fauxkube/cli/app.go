@@ -62,6 +62,8 @@ type app struct {
 	// split is nil unless the command is a shard with --part, or the merge. splitTaken says that executeAll has used it.
 	split      *batch.Split
 	splitTaken bool
+	// loadedAll, if it is not nil, is called when a split command has read its inputs. --on kubernetes runs the shards there.
+	loadedAll func() error
 }
 
 func newApp(in io.Reader, out, err *os.File) *app {

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -231,17 +232,23 @@ func (s *snapshotStatus) write(a *app) error {
 
 // readSnapshot reads a file with a backup and checks it.
 func readSnapshot(path string) ([]byte, *cluster.Backup, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s cannot be read: %w", path, reason(err))
+	var b *cluster.Backup
+	data, err := inputs.Read(inputs.Key{Kind: inputs.Disk, Name: path}, func() ([]byte, error) {
+		file, err := os.Open(path)
+		if err != nil {
+			return nil, fmt.Errorf("%s cannot be read: %w", path, reason(err))
+		}
+		defer func() { _ = file.Close() }()
+		var data bytes.Buffer
+		if b, err = cluster.ReadBackup(io.TeeReader(file, &data)); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, reason(err))
+		}
+		return data.Bytes(), nil
+	})
+	if err == nil && b == nil { // It was shipped.
+		b, err = cluster.ReadBackup(bytes.NewReader(data))
 	}
-	defer file.Close()
-	var data bytes.Buffer
-	b, err := cluster.ReadBackup(io.TeeReader(file, &data))
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, reason(err))
-	}
-	return data.Bytes(), b, nil
+	return data, b, err
 }
 
 func (a *app) snapshotRestoreCommand() *cobra.Command {

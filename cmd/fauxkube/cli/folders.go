@@ -26,7 +26,7 @@ func (a *app) loadAll(arguments []string, l changes) ([]source, []reports.Note, 
 	var found listing
 	var problems []error
 	for _, argument := range arguments {
-		problems = append(problems, found.add(argument))
+		problems = append(problems, found.addShipped(argument))
 	}
 	var sources []source
 	for _, file := range found.scenarios {

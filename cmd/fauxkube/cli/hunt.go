@@ -183,7 +183,12 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 		return err
 	}
 	defer html.discard()
-	workers := &huntWorkers{Args: []string{huntWorkerVerb}}
+	workerArgs, remove, err := shareInputs()
+	if err != nil {
+		return err
+	}
+	defer remove()
+	workers := &huntWorkers{Args: append([]string{huntWorkerVerb}, workerArgs...)}
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {

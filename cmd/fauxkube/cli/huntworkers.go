@@ -17,8 +17,11 @@ type huntWorkers = batch.Workers[*hunt.Trial, *hunt.Result]
 
 func (a *app) huntWorkerCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: huntWorkerVerb, Hidden: true, Args: exactly(0, "nothing after it"),
-		RunE: func(c *cobra.Command, _ []string) error {
+		Use: huntWorkerVerb, Hidden: true, Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := readSharedInputs(args); err != nil {
+				return err
+			}
 			return batch.Work(c.Context(), a.in, a.data, func(ctx context.Context, t *hunt.Trial) (*hunt.Result, error) {
 				began := time.Now()
 				r := t.Run(ctx)

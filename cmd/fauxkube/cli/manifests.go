@@ -206,7 +206,7 @@ const (
 
 // renderChart prints helm's warnings, which stay out of reports because they can quote values.
 func (a *app) renderChart(f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
-	result, err := helm.Render(a.ctx, helm.Release{
+	result, err := renderShipped(a.ctx, helm.Release{
 		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
 		KubeVersion: api.KubernetesVersion, APIVersions: apiVersions,
 	})

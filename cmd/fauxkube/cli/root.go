@@ -46,7 +46,7 @@ func (a *app) rootCommand() *cobra.Command {
 	a.profile.addFlags(root.PersistentFlags())
 	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
 		"`FOLDER` that scenarios may read and write below, beside their own and the current one; may be given again")
-	root.AddCommand(a.runCommand(), a.importCommand(), a.drillCommand(), a.fitCommand(), a.huntCommand(), a.huntWorkerCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
+	root.AddCommand(a.runCommand(), a.importCommand(), a.drillCommand(), a.fitCommand(), a.huntCommand(), a.huntWorkerCommand(), a.podCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
 		a.getCommand(), a.describeCommand(), a.listCommand(), a.showCommand(), a.schemaCommand(), a.serveCommand(), a.clockCommand(), a.replayCommand(), a.envtestCommand(), a.versionCommand(), a.compareCommand(), a.tuneCommand(), a.mergeCommand(), a.explainCommand(), a.etcdCommand(), a.perfCommand(), a.calibrateCommand(), a.reportCommand())
 	root.AddCommand(a.initCommand())
 	a.addVersionFlag(root)

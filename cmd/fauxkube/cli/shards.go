@@ -41,7 +41,7 @@ func (a *app) shardable(c *cobra.Command) *cobra.Command {
 		}
 		return a.shard(c, part)
 	}
-	return c
+	return a.onKubernetes(c)
 }
 
 // checkShardable refuses the flags of a command that make no sense if its runs are on several machines.
@@ -168,7 +168,13 @@ func (a *app) beginSplit(jobs []job, others ...batch.Input) error {
 	if a.split == nil {
 		return nil
 	}
-	return a.split.Begin(append(splitInputs(jobs), others...))
+	all := append(splitInputs(jobs), others...)
+	if a.loadedAll != nil {
+		if err := a.loadedAll(); err != nil {
+			return err
+		}
+	}
+	return a.split.Begin(all)
 }
 
 // jobsOf returns a job without options for each source.

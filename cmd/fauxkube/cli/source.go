@@ -169,7 +169,7 @@ func (a *app) read(argument string) ([]*scenarios.Scenario, error) {
 		s, err := library.Load(argument)
 		return []*scenarios.Scenario{s}, err
 	}
-	if _, err := os.Stat(argument); err == nil {
+	if _, err := os.Stat(argument); err == nil || isShipped(argument) {
 		return scenarios.Load(argument)
 	}
 	return nil, fmt.Errorf("%s is neither a scenario of the library nor a file; `fauxkube list` shows the library: %s",

@@ -4,6 +4,8 @@
 // FAUXKUBE_REAL_PLANE names. Without that variable they are skipped. `make real-plane` installs the programs of v1.34 and runs the
 // tests. There are no kubelets: the tests create Ready nodes, mark bound pods as running, and remove deleted pods.
 //
+// The tests of --on kubernetes have a stand-in for the kubelet that runs the command of each pod as a local process.
+//
 // TestMeasure (`make measure`) times the loads of package accuracy, each cluster on a control plane of its own.
 //
 // # Ties

@@ -37,6 +37,7 @@ func (p *plane) actAsKubelets(ctx context.Context) error {
 		pods := p.client.CoreV1().Pods(pod.Namespace)
 		ready := pod.Annotations[unreadyAnnotation] == ""
 		switch {
+		case pod.Namespace == jobNamespace: // A processKubelet has these.
 		case pod.DeletionTimestamp != nil:
 			_ = pods.Delete(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: new(int64), Preconditions: metav1.NewUIDPreconditions(string(pod.UID))})
 		case pod.Status.Phase != corev1.PodRunning || isReady(pod) != ready:

@@ -1,0 +1,282 @@
+package kubejob
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Progress counts the shards of a Job, and the runs that have ended in them.
+type Progress struct{ Shards, Done, Running, Failed, Runs int }
+
+func (p Progress) String() string {
+	text := fmt.Sprintf("%d of %s done, %d running", p.Done, layout.Count(p.Shards, "shard"), p.Running)
+	if waiting := p.Shards - p.Done - p.Running - p.Failed; waiting > 0 {
+		text += fmt.Sprintf(", %d waiting", waiting)
+	}
+	if p.Failed > 0 {
+		text += fmt.Sprintf(", %d failed", p.Failed)
+	}
+	return text + "; " + layout.Count(p.Runs, "run")
+}
+
+// Outcome is how a Job has ended.
+type Outcome struct {
+	// Done are the shards that have delivered their results. Shards count from 1.
+	Done []int
+	// Failure says why the others have not. It is nil if there are none.
+	Failure error
+}
+
+// Wait returns when the Job has ended, or when none of its pods has run for the time stalled. After an error the Job may go on.
+func (j *Job) Wait(ctx context.Context, stalled time.Duration, show func(Progress)) (Outcome, error) {
+	w := &watcher{job: j, told: map[string]bool{}, failures: map[int]failure{}}
+	var last Progress
+	alive := time.Now()
+	for pause := firstPause; ; pause = min(pause+pause/4, lastPause) {
+		s, err := w.look(ctx)
+		if err != nil {
+			return Outcome{}, err
+		}
+		if s.Running > 0 || s.Done != last.Done {
+			alive = time.Now()
+		}
+		last = s.Progress
+		show(s.Progress)
+		switch {
+		case s.Done+s.Failed == s.Shards || s.ended != "":
+			return w.outcome(s, s.ended), nil
+		case s.Running == 0 && s.hopeless != "":
+			return w.outcome(s, s.hopeless), nil
+		case time.Since(alive) > stalled:
+			why := cmp.Or(strings.Join(slices.Sorted(maps.Values(s.obstacles)), "; "), "the cluster gives no reason")
+			return w.outcome(s, fmt.Sprintf("no pod has run for %v (--start-timeout): %s", stalled, why)), nil
+		}
+		if err := sleep(ctx, pause); err != nil {
+			return Outcome{}, err
+		}
+	}
+}
+
+// watcher remembers what it has seen, since failed pods may be deleted at any time.
+type watcher struct {
+	job *Job
+	// told has the keys of what the user has been told.
+	told map[string]bool
+	// failures has the latest failure of each shard.
+	failures map[int]failure
+}
+
+type failure struct {
+	created time.Time
+	why     string
+	// badInput is true if the program has refused its arguments or inputs.
+	badInput bool
+}
+
+// state is a Job at one moment.
+type state struct {
+	Progress
+	done, failed []int
+	// began is true if a pod has got as far as its first run.
+	began bool
+	// obstacles has a message for each reason why pods do not run. hopeless is one that cannot pass, and ended says why the Job has failed.
+	obstacles       map[string]string
+	hopeless, ended string
+}
+
+func (w *watcher) look(ctx context.Context) (*state, error) {
+	c, uid := w.job.client, w.job.object.UID
+	var job batchv1.Job
+	err := c.do(ctx, request{method: http.MethodGet, resource: jobs, name: w.job.Name()}, &job)
+	if apierrors.IsNotFound(err) || err == nil && (job.UID != uid || job.DeletionTimestamp != nil) {
+		return nil, fmt.Errorf("the Job %s was %w", w.job.Name(), ErrDeleted)
+	} else if err != nil {
+		return nil, err
+	}
+	var list corev1.PodList
+	if err := c.do(ctx, request{method: http.MethodGet, resource: pods, query: map[string]string{"labelSelector": batchv1.ControllerUidLabel + "=" + string(uid)}}, &list); err != nil {
+		return nil, err
+	}
+	s := w.read(&job, list.Items)
+	var counts corev1.Secret
+	if err := c.do(ctx, request{method: http.MethodGet, resource: secrets, name: progressName(w.job.prefix())}, &counts); err != nil && !apierrors.IsNotFound(err) {
+		return nil, err
+	}
+	for _, text := range counts.Data {
+		runs, _ := strconv.Atoi(string(text)) // It is only shown.
+		s.Runs, s.began = s.Runs+runs, true
+	}
+	if int(job.Status.Active) < min(int(*cmp.Or(job.Spec.Parallelism, new(int32(1)))), s.Shards-s.Done-s.Failed) { // A quota or a policy may refuse the pods.
+		var list corev1.EventList
+		if err := c.do(ctx, request{method: http.MethodGet, resource: events, query: map[string]string{"fieldSelector": "reason=FailedCreate,involvedObject.uid=" + string(uid)}}, &list); err != nil {
+			return nil, err
+		}
+		if len(list.Items) > 0 {
+			latest := slices.MaxFunc(list.Items, func(a, b corev1.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp.Time) })
+			s.obstacles[latest.Reason] = "pods cannot be created: " + latest.Message
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(s.obstacles)) {
+		if reason != terminating { // That is usual for a moment.
+			w.tell(reason, s.obstacles[reason])
+		}
+	}
+	return s, nil
+}
+
+// ErrDeleted is in the error of Wait if somebody else has deleted the Job.
+var ErrDeleted = errors.New("deleted before its results were collected")
+
+const terminating = "Terminating"
+
+func (w *watcher) tell(key, message string) {
+	if !w.told[key] {
+		w.told[key] = true
+		w.job.client.notify("%s", message)
+	}
+}
+
+func (w *watcher) read(job *batchv1.Job, all []corev1.Pod) *state {
+	n := w.job.Shards()
+	s := &state{done: shardsIn(job.Status.CompletedIndexes, n), failed: shardsIn(*cmp.Or(job.Status.FailedIndexes, new("")), n), obstacles: map[string]string{}}
+	s.Progress = Progress{Shards: n, Done: len(s.done), Failed: len(s.failed)}
+	for _, c := range job.Status.Conditions {
+		if c.Status == corev1.ConditionTrue && c.Type == batchv1.JobFailed {
+			s.ended = fmt.Sprintf("the Job has failed: %s: %s", c.Reason, c.Message)
+		}
+	}
+	if job.Spec.Suspend != nil && *job.Spec.Suspend {
+		s.obstacles[string(batchv1.JobSuspended)] = "the Job is suspended"
+	}
+	for i := range all {
+		pod := &all[i]
+		index, err := strconv.Atoi(pod.Annotations[batchv1.JobCompletionIndexAnnotation])
+		switch shard := index + 1; {
+		case err != nil || slices.Contains(s.done, shard):
+		case pod.Status.Phase == corev1.PodFailed:
+			f := failureOf(pod)
+			if !f.created.Before(w.failures[shard].created) {
+				w.failures[shard] = f
+			}
+			w.tell(f.why, fmt.Sprintf("a pod of shard %d %s", shard, f.why))
+		case pod.DeletionTimestamp != nil:
+			s.obstacles[terminating] = fmt.Sprintf("the pod %s on %s is being deleted, and is replaced only when it has ended", pod.Name, pod.Spec.NodeName)
+		case pod.Status.Phase == corev1.PodPending:
+			s.notePending(pod)
+		case !slices.Contains(s.failed, shard): // A pod that has succeeded runs until the Job has counted it.
+			s.Running++
+		}
+	}
+	return s
+}
+
+func (s *state) notePending(pod *corev1.Pod) {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			s.obstacles[c.Reason] = fmt.Sprintf("pods are not scheduled: %s: %s", c.Reason, c.Message)
+		}
+	}
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		waiting := c.State.Waiting
+		if waiting == nil || slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, waiting.Reason) {
+			continue
+		}
+		s.obstacles[waiting.Reason] = fmt.Sprintf("%s does not start: %s: %s", c.Image, waiting.Reason, waiting.Message)
+		if waiting.Reason == "InvalidImageName" {
+			s.hopeless = s.obstacles[waiting.Reason]
+		}
+	}
+}
+
+// failureOf says why a pod has failed, in words that are equal for pods with the same cause.
+func failureOf(pod *corev1.Pod) failure {
+	f := failure{created: pod.CreationTimestamp.Time, why: "was lost"}
+	var end *corev1.ContainerStateTerminated
+	for _, c := range pod.Status.ContainerStatuses {
+		if c.Name == containerName {
+			end = c.State.Terminated
+		}
+	}
+	disrupted := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
+	})
+	switch {
+	case disrupted >= 0:
+		f.why = "was stopped by the cluster: " + pod.Status.Conditions[disrupted].Reason
+	case pod.Status.Reason != "":
+		f.why = fmt.Sprintf("was stopped by its node: %s: %s", pod.Status.Reason, pod.Status.Message)
+	case end != nil && end.Reason == "OOMKilled":
+		f.why = "was OOMKilled: give it more --memory, or fewer --jobs"
+	case pod.DeletionTimestamp != nil:
+		f.why = "was deleted"
+	case end != nil && end.ExitCode > 128: // The log does not say why.
+		f.why = fmt.Sprintf("ended with status %d, after a signal", end.ExitCode)
+	case end != nil:
+		f.why, f.badInput = fmt.Sprintf("ended with status %d", end.ExitCode), end.ExitCode == 2
+		if end.Reason != "Error" && end.Reason != "" {
+			f.why += ", " + end.Reason
+		}
+		if lines := strings.Split(strings.TrimSpace(end.Message), "\n"); lines[0] != "" { // The message is the end of the log.
+			f.why += ": " + strings.Join(lines[max(0, len(lines)-3):], " ")
+		}
+	}
+	return f
+}
+
+// outcome groups the shards that are not done by cause. stopped says why those have no result that have not failed.
+func (w *watcher) outcome(s *state, stopped string) Outcome {
+	var causes []string
+	shards, badInput := map[string][]uint64{}, false
+	for shard := 1; shard <= s.Shards; shard++ {
+		why := stopped
+		if slices.Contains(s.done, shard) {
+			continue
+		} else if slices.Contains(s.failed, shard) {
+			why, badInput = "the last pod "+cmp.Or(w.failures[shard].why, "was deleted before its cause was read"), badInput || w.failures[shard].badInput
+		}
+		if shards[why] == nil {
+			causes = append(causes, why)
+		}
+		shards[why] = append(shards[why], uint64(shard))
+	}
+	o := Outcome{Done: s.done}
+	for _, why := range causes {
+		noun := "shards"
+		if len(shards[why]) == 1 {
+			noun = "shard"
+		}
+		o.Failure = errors.Join(o.Failure, fmt.Errorf("%s %s: %s", noun, layout.Numbers(shards[why]), why))
+	}
+	if job := w.job.object; badInput && s.Done == 0 && !s.began { // An older release does not know PodVerb, and cannot say so itself.
+		o.Failure = errors.Join(o.Failure, fmt.Errorf("the image %s must have the build of this program, which is %s",
+			job.Spec.Template.Spec.Containers[0].Image, job.Annotations[buildAnnotation]))
+	}
+	return o
+}
+
+// shardsIn turns the indexes in the status of a Job, such as 0,3-5, into shards from 1 to n.
+func shardsIn(indexes string, n int) (shards []int) {
+	for interval := range strings.SplitSeq(indexes, ",") {
+		from, to, _ := strings.Cut(interval, "-")
+		first, errFirst := strconv.Atoi(from)
+		last, errLast := strconv.Atoi(cmp.Or(to, from))
+		for i := first; errFirst == nil && errLast == nil && i <= min(last, n-1); i++ {
+			shards = append(shards, i+1)
+		}
+	}
+	return shards
+}
