@@ -34,9 +34,11 @@ func (p *printer) details(r *Report) {
 func (p *printer) timeline(r *Report) {
 	var rows [][]string
 	for _, s := range r.Timeline {
-		rows = append(rows, []string{
-			string(s.Verdict), at(s.Started), at(s.Ended), at(s.Convergence), s.ID, cmp.Or(s.Error, s.What),
-		})
+		name, text := s.ID, cmp.Or(s.Error, s.What)
+		if s.Unnamed {
+			name, text = "", strings.TrimSuffix(s.What+": "+s.Error, ": ")
+		}
+		rows = append(rows, []string{string(s.Verdict), at(s.Started), at(s.Ended), at(s.Convergence), name, text})
 	}
 	p.table("Steps", []string{"", "began", "ended", "converged after", "step", ""}, rows)
 }

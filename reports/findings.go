@@ -182,11 +182,12 @@ func (r *Report) Held() bool { return len(r.Findings()) == 0 }
 // plainReport is a Report without its methods.
 type plainReport Report
 
-// encodedReport is the JSON format of a Report. It also contains the verdict, all findings and all notes.
+// encodedReport is the JSON format of a Report. It also contains the verdict, the answer, all findings and all notes.
 type encodedReport struct {
 	Version string  `json:"version"`
 	Verdict Verdict `json:"verdict"`
 	*plainReport
+	Answer   Answer    `json:"answer"`
 	Findings []Finding `json:"findings"`
 	AllNotes []Note    `json:"allNotes,omitempty"`
 	Host     Host      `json:"host"` // The last field, because it differs between runs.
@@ -198,7 +199,7 @@ func (r *Report) MarshalJSON() ([]byte, error) {
 	if all == nil {
 		all = []Finding{}
 	}
-	return json.Marshal(encodedReport{r.Version, r.Verdict(), (*plainReport)(r), all, r.AllNotes(), r.Host})
+	return json.Marshal(encodedReport{r.Version, r.Verdict(), (*plainReport)(r), r.Answer(), all, r.AllNotes(), r.Host})
 }
 
 // UnmarshalJSON reads the output of MarshalJSON. It derives the findings of rows again.

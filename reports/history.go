@@ -17,6 +17,12 @@ const (
 	LineErrors    = "API errors"
 )
 
+// The lines that only nodes and zones have, beside LineNodes.
+const (
+	LinePods     = "pods ready"
+	LineCordoned = "nodes cordoned"
+)
+
 // The lines of Report.TrafficHistory. Lost and unsent requests are counts in the interval in which they were due.
 const (
 	LineRate    = "requests a second"
@@ -37,6 +43,49 @@ type Line struct {
 	Name string  `json:"name"`
 	Low  Numbers `json:"low"`
 	High Numbers `json:"high"`
+}
+
+// Part is a workload, a node or a zone. Its lines have the intervals of Report.History.
+type Part struct {
+	Kind PartKind `json:"kind"`
+	// Name begins with the kind of object: deployment shop/web, node a-1, zone a.
+	Name  string `json:"name"`
+	Lines []Line `json:"lines"`
+}
+
+// PartKind says what a Part is.
+type PartKind string
+
+// Values of PartKind.
+const (
+	PartWorkload PartKind = "workload"
+	PartZone     PartKind = "zone"
+	PartNode     PartKind = "node"
+)
+
+// HistoryOf returns the history of the part with a name, or nil.
+func (r *Report) HistoryOf(part string) *History {
+	for i := range r.Parts {
+		if r.Parts[i].Name == part && r.History != nil {
+			return &History{From: r.History.From, Width: r.History.Width, Lines: r.Parts[i].Lines}
+		}
+	}
+	return nil
+}
+
+// Distribution describes a latency by its quantiles.
+type Distribution struct {
+	// Name and Labels are those of a Latency. For the successful requests of a step, Step is set instead.
+	Name   string `json:"name,omitempty"`
+	Labels string `json:"labels,omitempty"`
+	Step   string `json:"step,omitempty"`
+	// Micros has a value in simulated microseconds for each of Quantiles.
+	Micros Numbers `json:"microseconds"`
+}
+
+// Quantiles returns the shares at which a Distribution has its values. They are part of the format.
+func Quantiles() []float64 {
+	return []float64{.001, .01, .05, .1, .2, .3, .4, .5, .6, .7, .8, .9, .95, .99, .999, 1}
 }
 
 // Line returns a line by name, or nil.

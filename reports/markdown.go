@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -26,6 +27,9 @@ func WriteMarkdown(w io.Writer, runs []*Report) error {
 		for _, text := range g.saturation() {
 			fmt.Fprintf(&b, "⚠️ %s: %s\n\n", layout.Markdown(g.name), layout.Markdown(text))
 		}
+	}
+	for _, g := range all {
+		b.WriteString(g.markdownAnswer())
 	}
 	b.WriteString("| | scenario | seeds | failing seeds | simulated |\n|---|---|---|---|---|\n")
 	for _, g := range all {
@@ -59,6 +63,20 @@ func WriteMarkdown(w io.Writer, runs []*Report) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// markdownAnswer is a paragraph with the question, and the answer of the first failing run. It is empty if the findings say the same.
+func (g *group) markdownAnswer() string {
+	i := slices.IndexFunc(g.runs, func(r *Report) bool { return !r.Held() })
+	if i < 0 {
+		return ""
+	}
+	a := g.runs[i].Answer()
+	if a.plain {
+		return ""
+	}
+	heading := strings.TrimSpace(fmt.Sprintf("**%s**, seed %d: %s", layout.Markdown(g.name), g.runs[i].Seed, layout.Markdown(a.Question)))
+	return fmt.Sprintf("%s\n\n- Result: %s\n- Cause: %s\n\n", heading, layout.Markdown(a.Text), layout.Markdown(a.Cause))
 }
 
 // fenced returns a code block that contains text. The fence is longer than any in the text.

@@ -78,6 +78,12 @@ type Report struct {
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
 	// History is nil where only a store ran.
 	History *History `json:"history,omitempty"`
+	// Parts break History down by workload, node and zone. It has only those that changed, and of many those that changed most.
+	Parts []Part `json:"parts,omitempty"`
+	// PartsLeftOut is the number of further workloads, nodes and zones that changed.
+	PartsLeftOut int `json:"partsLeftOut,omitempty"`
+	// Distributions has an entry for each of Latencies and of Traffic. Reports of older versions lack it.
+	Distributions []Distribution `json:"distributions,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.
 	Starts []Stage `json:"starts,omitempty"`
 	// Events summarises the Events that exist at the end of the run, warnings first.
@@ -86,6 +92,8 @@ type Report struct {
 	Objects []Object `json:"objects,omitempty"`
 	// Unready describes the objects that were not in their desired state when an expectation failed, by its ID.
 	Unready map[string][]string `json:"unready,omitempty"`
+	// Explanations are about the first findings.
+	Explanations []Explanation `json:"explanations,omitempty"`
 	// Trials say how each expectation went over time.
 	Trials []Trial `json:"trials,omitempty"`
 	// Causes led to the first failed expectation, the oldest first. Finding them takes another run, so that only pages have them.
@@ -110,6 +118,8 @@ type Scenario struct {
 	Hash string `json:"hash"`
 	// Inputs is a hash of the scenario, the files that it reads and the flags that change it. Older reports lack it.
 	Inputs string `json:"inputs,omitempty"`
+	// Description is the annotation of that name: the question that the scenario asks.
+	Description string `json:"description,omitempty"`
 }
 
 // Cluster describes the simulated cluster.
@@ -172,6 +182,8 @@ type Step struct {
 	Tolerated string `json:"tolerated,omitempty"`
 	// Problem is nil if the verdict is Held, and in reports of older versions.
 	Problem *Problem `json:"problem,omitempty"`
+	// Reading is what a step that has failed was waiting for, if it was waiting.
+	Reading *Reading `json:"reading,omitempty"`
 }
 
 // Expectation is the result of an expectation.
@@ -191,6 +203,8 @@ type Expectation struct {
 	JudgedShare *float64 `json:"judgedShare,omitempty"`
 	// Problem is nil if the verdict is Held, and in reports of older versions.
 	Problem *Problem `json:"problem,omitempty"`
+	// Reading is set if the expression had the wrong value, and for a finally that held and is a comparison.
+	Reading *Reading `json:"reading,omitempty"`
 }
 
 // derivedID matches the IDs of expectations without a name.

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -40,7 +41,7 @@ func (p *printer) group(g *group, failing int) {
 	name := layout.Cut(layout.OneLine(g.name), names)
 	line := fmt.Sprintf("%s  %s  %s simulated in %s", name+strings.Repeat(" ", names-layout.Width(name)), seeds, seconds(simulated), seconds(g.hostSeconds()))
 	p.printf("%s  %s\n", p.screen.colored(word, verdict), layout.Cut(line, width-6))
-	lines := append(saturationLines(g.saturation(), "      ", p.screen), g.trafficLines("      ", p.screen)...)
+	lines := slices.Concat(saturationLines(g.saturation(), "      ", p.screen), g.answerLines("      ", p.screen), g.trafficLines("      ", p.screen))
 	lines = append(lines, notMeasuredLines(g.notes(isNotMeasured, false), "      ", width, p.screen.Verbose)...)
 	if failing == 0 || p.screen.Verbose {
 		lines = append(lines, g.noteLines(width, p.screen.Verbose)...)
@@ -51,6 +52,19 @@ func (p *printer) group(g *group, failing int) {
 	for _, line := range lines {
 		p.printf("%s\n", line)
 	}
+}
+
+// answerLines has the question, and the answer of the first failing run.
+func (g *group) answerLines(indent string, s Screen) []string {
+	i := slices.IndexFunc(g.runs, func(r *Report) bool { return !r.Held() })
+	if i < 0 {
+		return nil
+	}
+	answer := g.runs[i].Answer()
+	if len(g.runs) > 1 {
+		answer.Text = fmt.Sprintf("with seed %d, %s", g.runs[i].Seed, answer.Text)
+	}
+	return append(g.runs[i].questionLines(indent, s), answer.Lines(indent, s)...)
 }
 
 // shownNotes is the maximum number of notes to print without Verbose.

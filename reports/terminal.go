@@ -16,7 +16,7 @@ type Screen struct {
 	Width int // in columns
 	// Color enables colours, which are only used for verdicts.
 	Color bool
-	// Verbose adds all measurements. Without it, a report has at most 20 lines.
+	// Verbose adds all measurements. Without it, a report has at most 20 lines, or 23 with a question or an answer.
 	Verbose bool
 	// Quiet omits everything that succeeded.
 	Quiet bool
@@ -28,7 +28,10 @@ func (s Screen) text() int { return min(s.Width, 120) }
 // maxLines is the maximum length of a report without Verbose.
 const maxLines = 20
 
-// WriteTerminal writes the report for a terminal: the verdict, the reasons, and the command for repeating the run.
+// answerLines are the further lines that question and answer may take. With the prompt, that fills a screen of 24 lines.
+const answerLines = 3
+
+// WriteTerminal writes the report for a terminal: the verdict, the answer, the findings, and the command for repeating the run.
 func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	p := &printer{w: w, screen: s}
 	if s.Quiet && r.Held() {
@@ -40,20 +43,17 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	}
 	verdict := r.Verdict()
 	p.printf("%s  %s\n", s.colored(string(verdict), verdict), r.headline(s.text()-len(verdict)-2))
-	lines := maxLines - 3 // One line for the headline and two empty lines.
-	if saturation := saturationLines(r.Saturated(), "  ", s); len(saturation) > 0 {
-		p.lines(saturation)
-		lines -= len(saturation) + 1
-	}
+	lines := maxLines - 3 - p.opening(r) // One line for the headline and two empty lines.
+	crowded := len(r.Saturation) > 0 || !r.Held() && lines < maxLines-3
 	notes := shownNotes
 	for r.Held() && notes < lines && len(r.foot(s, notes+1, shortNote)) <= lines-leastBody {
 		notes++ // What was assumed or skipped matters more than a list of what held.
 	}
-	for notes > 1 && len(r.Saturation) > 0 && len(r.foot(s, notes, shortNote)) > lines-firstBlock-2 {
+	for notes > 1 && crowded && len(r.foot(s, notes, shortNote)) > lines-firstBlock-2 {
 		notes--
 	}
 	room := lines - len(r.foot(s, notes, shortNote))
-	if len(r.Saturation) > 0 {
+	if crowded {
 		room = max(room, firstBlock+2) // The first finding is shown even if the report gets too long.
 	}
 	if s.Verbose {
@@ -73,6 +73,24 @@ func (r *Report) WriteTerminal(w io.Writer, s Screen) error {
 	}
 	p.lines(r.foot(s, notes, noteLength))
 	return p.err
+}
+
+// opening prints the question, what was saturated, and the answer. It returns how many of maxLines that has taken.
+func (p *printer) opening(r *Report) (taken int) {
+	question, answer := r.questionLines("", p.screen), r.Answer()
+	for _, line := range question {
+		p.printf("%s\n", line)
+	}
+	if saturation := saturationLines(r.Saturated(), "  ", p.screen); len(saturation) > 0 {
+		p.lines(saturation)
+		taken = len(saturation) + 1
+	}
+	extra := len(question)
+	if lines := answer.Lines("  ", p.screen); len(lines) > 0 {
+		p.lines(lines)
+		extra += len(lines) + 1
+	}
+	return taken + max(extra-answerLines, 0)
 }
 
 // Without Verbose, a note is limited to between shortNote and longNote lines.
@@ -140,6 +158,8 @@ func (r *Report) success(room, width int) []string {
 		when := e.Kind
 		if e.Kind == "eventually" {
 			when = at(e.At)
+		} else if e.Reading != nil && e.Reading.Number != nil {
+			when = e.Reading.Value
 		}
 		if e.Message != "" {
 			notes[len(rows)] = e.Message
@@ -153,7 +173,12 @@ func (r *Report) success(room, width int) []string {
 	}
 	if len(rows) == 0 {
 		for i := range r.Timeline {
-			rows = append(rows, []string{" ", at(r.Timeline[i].Ended), r.Timeline[i].ID + ": " + r.Timeline[i].What})
+			s := &r.Timeline[i]
+			text := s.What
+			if !s.Unnamed {
+				text = s.ID + ": " + text
+			}
+			rows = append(rows, []string{" ", at(s.Ended), text})
 		}
 	}
 	var blocks [][]string

@@ -45,6 +45,8 @@ type Loss struct {
 	// After names the last step that disturbed the cluster before First, if one did while the requests were sent.
 	After   string `json:"after,omitempty"`
 	Example string `json:"example"`
+	// Pod is namespace/name of the pod at which Example was lost, if it was lost at one.
+	Pod string `json:"pod,omitempty"`
 }
 
 // Application is what all containers of an application did.
@@ -64,7 +66,7 @@ type Application struct {
 
 // String sums the requests up in a sentence.
 func (t *Traffic) String() string {
-	text := fmt.Sprintf("%s lost %s of %s requests", t.Step, grouped(t.Failed), grouped(t.Sent))
+	text := fmt.Sprintf("%s lost %s of %s requests", t.Step, layout.Grouped(t.Failed), layout.Grouped(t.Sent))
 	if t.Aggregated > 0 {
 		text += fmt.Sprintf(" (%d %% aggregated)", max(100*t.Aggregated/max(t.Sent, 1), 1))
 	}
@@ -75,14 +77,14 @@ func (t *Traffic) String() string {
 				count, causes = count+l.Count, append(causes, l.Cause)
 			}
 		}
-		part := grouped(count) + " of them"
+		part := layout.Grouped(count) + " of them"
 		if count == t.Failed {
 			part = "all"
 		}
 		text += fmt.Sprintf(", %s %s (%s)", part, t.Losses[0].When, strings.Join(causes, ", "))
 	}
 	if t.Unsent > 0 {
-		text += fmt.Sprintf("; %s were not sent since no client ran", grouped(t.Unsent))
+		text += fmt.Sprintf("; %s were not sent since no client ran", layout.Grouped(t.Unsent))
 	}
 	if t.Succeeded > 0 {
 		text += fmt.Sprintf("; p50 %sms, p99 %sms", ms(t.P50*1000), ms(t.P99*1000))
@@ -102,6 +104,13 @@ func (r *Report) NoteTraffic(format string, args ...any) {
 // SuccessRate is rounded down, so that 100 % means that no request was lost or not sent.
 func (t *Traffic) SuccessRate() string {
 	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Succeeded+t.Failed+t.Unsent, 1))/1000)
+}
+
+// namedTraffic returns an entry of Traffic with a name for a step that has none.
+func (r *Report) namedTraffic(i int) *Traffic {
+	t := r.Traffic[i]
+	t.Step = r.NameSteps(t.Step)
+	return &t
 }
 
 // shownTraffic is the number of steps with requests that a terminal shows without Verbose.
@@ -148,7 +157,7 @@ func (g *group) traffic() (sentences []string) {
 	var all []*trafficOverSeeds
 	for _, r := range g.runs {
 		for i := range r.Traffic {
-			t := &r.Traffic[i]
+			t := r.namedTraffic(i)
 			j := slices.IndexFunc(all, func(o *trafficOverSeeds) bool { return o.sum.Step == t.Step })
 			if j < 0 {
 				all = append(all, &trafficOverSeeds{sum: *t, runs: 1, fewest: t.Failed, most: t.Failed, worst: r.Seed})
@@ -163,7 +172,7 @@ func (g *group) traffic() (sentences []string) {
 			text = "in " + layout.Count(o.runs, "run") + ", " + text
 		}
 		if o.fewest < o.most {
-			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", grouped(o.fewest), grouped(o.most), o.worst)
+			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", layout.Grouped(o.fewest), layout.Grouped(o.most), o.worst)
 		}
 		sentences = append(sentences, text)
 	}
@@ -179,26 +188,18 @@ func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {
 	}
 }
 
-// grouped writes a number with commas between thousands.
-func grouped(n int64) string {
-	if n < 1000 {
-		return strconv.FormatInt(n, 10)
-	}
-	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
-}
-
 func (p *printer) traffic(r *Report) {
 	var steps, applications [][]string
 	losses := []string{"Lost requests"}
 	number := func(n int64) string { return strconv.FormatInt(n, 10) }
 	for i := range r.Traffic {
-		t := &r.Traffic[i]
+		t := r.namedTraffic(i)
 		steps = append(steps, []string{
 			t.Step, number(t.Sent), number(t.Failed), t.SuccessRate(), number(t.Retries),
 			ms(t.P50 * 1000), ms(t.P90 * 1000), ms(t.P99 * 1000), ms(t.P999 * 1000),
 		})
 		for _, l := range t.Losses {
-			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", t.Step, grouped(l.Count), l.When, l.Cause, seconds(l.First), seconds(l.Last))
+			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", t.Step, layout.Grouped(l.Count), l.When, l.Cause, seconds(l.First), seconds(l.Last))
 			if l.After != "" {
 				text += ", after step " + l.After
 			}

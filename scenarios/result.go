@@ -27,13 +27,12 @@ func (r *run) report() *reports.Report {
 	s, end := r.plan.scenario, r.result()
 	report := &reports.Report{
 		Version:  reports.Version,
-		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash())},
+		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash()), Description: s.Metadata.Annotations["description"]},
 		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.options.repeat(r.plan.scenario),
 		SimulatedSeconds: r.simulation.Now().Duration().Seconds(), Steps: r.simulation.Steps(),
 		Cluster:      r.clusterFigures(),
 		Timeline:     r.timeline(),
 		Expectations: r.judge.Finish(r.ending),
-		Latencies:    end.Latencies(),
 		Requests:     end.Requests(),
 		Store:        end.StoreFigures(),
 		Costs:        end.Costs(),
@@ -41,6 +40,7 @@ func (r *run) report() *reports.Report {
 		Decisions:    r.explained(),
 		Trials:       r.judge.Trials(),
 	}
+	report.Latencies, report.Distributions = end.Latencies()
 	r.reportCapacity(report)
 	r.reportSkipping(report)
 	if r.store == nil {
@@ -73,6 +73,7 @@ func (r *run) report() *reports.Report {
 	if r.store == nil {
 		report.Events, report.Objects = end.Events(), r.exhibits.Objects(report.Findings())
 		report.Unready = r.exhibits.Unready
+		r.reportCauses(report)
 	}
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))

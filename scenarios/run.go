@@ -242,6 +242,9 @@ func (r *run) commit(c cluster.Commit) {
 	r.startup.Commit(&c)
 	r.missing.Commit(&c)
 	r.countRefusals(&c)
+	if r.traffic != nil {
+		r.exhibits.NoteRemovals(&c)
+	}
 	for _, l := range r.loads {
 		l.Commit(&c)
 	}

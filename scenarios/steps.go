@@ -69,12 +69,12 @@ func (r *run) perform(t *sim.Task, s *step) {
 	if err != nil {
 		s.failure, s.err = err.Error(), err
 		s.ended, s.hasEnded = r.simulation.Now(), true
-		r.exhibits.AddStep(s.ID, s.touched)
+		r.exhibits.AddStep(s.ID, r.endOf(s), s.touched)
 		r.fail("step %s failed", s.title())
 		return
 	}
 	r.stepEnds(s)
-	r.exhibits.AddStep(s.ID, s.touched)
+	r.exhibits.AddStep(s.ID, r.endOf(s), s.touched)
 	s.done.Set()
 }
 
@@ -84,6 +84,14 @@ func (s *step) title() string {
 		return s.operation.String()
 	}
 	return s.Name
+}
+
+// endOf returns the value of --at for the end of a step. The ID of a step without a name would mean nothing to a reader.
+func (r *run) endOf(s *step) string {
+	if s.Name == "" {
+		return r.since(s.ended).String()
+	}
+	return s.ID
 }
 
 // awaitTurn sleeps until the step's time, or until its predecessor has ended and the pause is over.
@@ -205,6 +213,9 @@ func (r *run) row(s *step) reports.Step {
 		if pending := s.progress.Pending(); pending != "" {
 			row.Error += "; " + pending
 		}
+	}
+	if row.Verdict == reports.Failed {
+		row.Reading = r.reading(s, &row)
 	}
 	return row
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/dns"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -50,6 +51,11 @@ func (r *run) reportTraffic(report *reports.Report) {
 		if s.Succeeded > 0 {
 			l := c.Answered()
 			t.Mean, t.P50, t.P90, t.P99, t.P999 = l.Mean.Seconds(), l.P50.Seconds(), l.P90.Seconds(), l.P99.Seconds(), l.P999.Seconds()
+			d := reports.Distribution{Step: c.step}
+			for _, q := range reports.Quantiles() {
+				d.Micros = append(d.Micros, c.AnsweredWithin(q).Microseconds())
+			}
+			report.Distributions = append(report.Distributions, d)
 		}
 		if at, ended := c.Ended(); ended {
 			t.Ended = r.seconds(at)
@@ -58,6 +64,7 @@ func (r *run) reportTraffic(report *reports.Report) {
 			t.Losses = append(t.Losses, reports.Loss{
 				Cause: l.Cause, Moment: string(l.Moment), When: l.Moment.Phrase(), Count: l.Count,
 				First: *r.seconds(l.First), Last: *r.seconds(l.Last), After: r.lastDisturbance(c.Began(), l.First), Example: l.Example.Error(),
+				Pod: podOf(l.Example),
 			})
 		}
 		report.Traffic = append(report.Traffic, t)
@@ -69,6 +76,14 @@ func (r *run) reportTraffic(report *reports.Report) {
 			Abandoned: int64(a.Abandoned), Retries: int64(a.Retries), CPU: a.CPUNanos / 1e9, Throttled: a.ThrottledNanos / 1e9,
 		})
 	}
+}
+
+// podOf returns the pod at which a request was lost, or "".
+func podOf(err error) string {
+	if f, ok := errors.AsType[*runtime.Failure](err); ok {
+		return f.Pod
+	}
+	return ""
 }
 
 // lastDisturbance names the last step that disturbed the cluster between two times; "" if there is none.

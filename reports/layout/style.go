@@ -9,3 +9,8 @@ import (
 //
 //go:embed style.css
 var Style template.CSS
+
+// AnswerStyle is for the top of a page that has a verdict: the badge, the question, the answer and its cause.
+//
+//go:embed answer.css
+var AnswerStyle template.CSS

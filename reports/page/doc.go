@@ -1,5 +1,5 @@
 // Package page writes the report of a run, or of a suite, as one self-contained HTML page.
 //
-// The first screen answers what failed, when and why: the verdict, the objectives with their bounds, one timeline, where the time of a
-// pod's start went, and the command that repeats the run. Everything else is below, in sections that can be closed.
+// The first screen answers what failed, by how much, and why: the scenario's question, the answer with value and bound, the cause, the
+// objectives, and one timeline. Revisions, expressions and everything else are below, in sections that can be closed.
 package page

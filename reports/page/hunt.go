@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	_ "embed"
 	"html/template"
 	"io"
@@ -14,14 +15,15 @@ import (
 var huntText string
 
 var huntPage = template.Must(template.New("hunt").Funcs(template.FuncMap{
-	"style": func() template.CSS { return layout.Style },
+	"style": func() template.CSS { return layout.Style + layout.AnswerStyle },
 	"clock": layout.Clock,
 	"share": func(value, most float64) float64 { return 100 * value / max(most, 1e-9) },
 }).Parse(huntText))
 
 // Hunt is what a hunt has found and measured.
 type Hunt struct {
-	Scenario string
+	// Question is the scenario's description.
+	Scenario, Question string
 	// Summary is a sentence about how much was tried, and Budget what must be survived.
 	Summary, Budget string
 	// Repeat is the command that hunts again, and Again the one for a single SEED.
@@ -42,6 +44,8 @@ type Hunt struct {
 // HuntFinding is something that broke. Beyond says how the faults exceed the budget; "" if they do not.
 type HuntFinding struct {
 	Title, Beyond, Count string
+	// Answer has the value and the bound, and Cause says why it broke. Both may be empty.
+	Answer, Cause string
 	// Filtered says that the user has filtered or accepted the finding.
 	Filtered bool
 	// Story and File are relative to the page; "" if the finding was not explained.
@@ -83,8 +87,8 @@ type HuntMark struct {
 // ChartStyle is the CSS for the timelines of the findings.
 func (*Hunt) ChartStyle() template.CSS { return story.ChartStyle }
 
-// broke is the first finding that fails the hunt, or nil.
-func (h *Hunt) broke() *HuntFinding {
+// Broke is the first finding that fails the hunt, or nil.
+func (h *Hunt) Broke() *HuntFinding {
 	for i := range h.Findings {
 		if h.Findings[i].Beyond == "" && !h.Findings[i].Filtered {
 			return &h.Findings[i]
@@ -94,14 +98,14 @@ func (h *Hunt) broke() *HuntFinding {
 }
 
 // Failed reports whether something broke within the budget, or the hunt shows nothing.
-func (h *Hunt) Failed() bool { return h.broke() != nil || h.Idle != "" }
+func (h *Hunt) Failed() bool { return h.Broke() != nil || h.Idle != "" }
 
 // Headline is the result in a sentence.
 func (h *Hunt) Headline() string {
-	broke := h.broke()
+	broke := h.Broke()
 	switch {
 	case broke != nil:
-		return broke.Title
+		return cmp.Or(broke.Answer, broke.Title)
 	case h.Idle != "":
 		return h.Idle
 	case len(h.Findings) > 0:
@@ -112,7 +116,7 @@ func (h *Hunt) Headline() string {
 
 // Note is what the hunt does not show although something broke.
 func (h *Hunt) Note() string {
-	if h.broke() == nil {
+	if h.Broke() == nil {
 		return "" // It is the headline.
 	}
 	return h.Idle

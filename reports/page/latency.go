@@ -1,26 +1,118 @@
 package page
 
 import (
+	"cmp"
+	"fmt"
+	"html/template"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// interval is a latency on a logarithmic axis from 0.01 ms to 1000 s, in percent.
-type interval struct {
-	*reports.Latency
-	P50At, P99At, MaxAt float64
+// latency is a latency of one run.
+type latency struct {
+	// key is equal for the same latency in runs with other seeds.
+	key      string
+	Title    string
+	Count    int64
+	P50, P99 float64 // in seconds
+	// quantiles are in ascending order.
+	quantiles []quantile
+	// main says that users feel this latency, and not only components.
+	main bool
 }
 
-const minMs, decades = .01, 8
+type quantile struct{ share, seconds float64 }
 
-func intervals(latencies []reports.Latency) (all []interval) {
-	at := func(ms float64) float64 {
-		return min(max(100*(math.Log10(max(ms, minMs))-math.Log10(minMs))/decades, 0), 100)
+// mainLatencies are the titles of the latencies that most readers ask about.
+var mainLatencies = map[string]string{
+	"pod_startup": "Start of a pod", "create_to_schedule": "Wait for a node", "apiserver_request_sli_duration_seconds": "API requests",
+}
+
+// latencies returns those of the requests, and then the others.
+func latencies(r *reports.Report) (all []latency) {
+	// Reports of older versions have no distribution, but some percentiles.
+	quantiles := func(of reports.Distribution, percentiles ...quantile) []quantile {
+		i := slices.IndexFunc(r.Distributions, func(d reports.Distribution) bool {
+			return d.Name == of.Name && d.Labels == of.Labels && d.Step == of.Step
+		})
+		if i < 0 || len(r.Distributions[i].Micros) != len(reports.Quantiles()) {
+			return percentiles
+		}
+		var all []quantile
+		for j, share := range reports.Quantiles() {
+			all = append(all, quantile{share, float64(r.Distributions[i].Micros[j]) / 1e6})
+		}
+		return all
 	}
-	for i := range latencies {
-		l := &latencies[i]
-		all = append(all, interval{l, at(l.P50), at(l.P99), at(l.Max)})
+	for i := range r.Traffic {
+		if t := &r.Traffic[i]; t.Succeeded > 0 {
+			l := latency{key: "step " + t.Step, Title: "Successful requests of " + r.NameSteps(t.Step), Count: t.Succeeded, P50: t.P50, P99: t.P99, main: true}
+			l.quantiles = quantiles(reports.Distribution{Step: t.Step}, quantile{.5, t.P50}, quantile{.9, t.P90}, quantile{.99, t.P99}, quantile{.999, t.P999})
+			all = append(all, l)
+		}
+	}
+	for _, m := range r.Latencies {
+		l := latency{key: strings.TrimSpace(m.Name + " " + m.Labels), Count: m.Count, P50: m.P50 / 1000, P99: m.P99 / 1000}
+		l.Title, l.main = mainLatencies[m.Name]
+		l.Title = cmp.Or(l.Title, l.key)
+		l.quantiles = quantiles(reports.Distribution{Name: m.Name, Labels: m.Labels}, quantile{.5, l.P50}, quantile{.9, m.P90 / 1000}, quantile{.99, l.P99}, quantile{1, m.Max / 1000})
+		all = append(all, l)
 	}
 	return all
+}
+
+// maxCurves is how many other seeds a plot shows.
+const maxCurves = 20
+
+// plots draws the latencies of a run, each with those of the other runs.
+func plots(r *reports.Report, runs []*reports.Report) (main, others []template.HTML) {
+	ofSeeds := map[string][]latency{}
+	for _, other := range runs[:min(len(runs), maxCurves)] {
+		if other != r {
+			for _, l := range latencies(other) {
+				ofSeeds[l.key] = append(ofSeeds[l.key], l)
+			}
+		}
+	}
+	for _, l := range latencies(r) {
+		if p := l.plot(ofSeeds[l.key]); l.main {
+			main = append(main, p)
+		} else {
+			others = append(others, p)
+		}
+	}
+	return main, others
+}
+
+// plot draws the cumulative distribution. A long tail gets a logarithmic axis.
+func (l *latency) plot(others []latency) template.HTML {
+	c := chart.Lines{
+		Caption: fmt.Sprintf("%s (%s): p50 %s, p99 %s", l.Title, layout.Grouped(l.Count), layout.Seconds(l.P50), layout.Seconds(l.P99)),
+		Y:       chart.Axis{To: 1, Ticks: []chart.Tick{{At: 0, Label: "0"}, {At: .5, Label: "50 %"}, {At: 1, Label: "100 %"}}},
+	}
+	least, most := math.Inf(1), 0.0
+	for i, each := range append(others, *l) {
+		s := chart.Series{Color: chart.Faint, Name: "other seeds"}
+		if i == len(others) {
+			s = chart.Series{}
+		}
+		for _, q := range each.quantiles {
+			point := chart.Point{X: q.seconds, Y: q.share, Low: q.share, High: q.share}
+			if i == len(others) && (q.share == .5 || q.share == .99) {
+				point.Tip = layout.Percent(q.share) + " within " + layout.Seconds(q.seconds)
+			}
+			s.Points, least, most = append(s.Points, point), min(least, q.seconds), max(most, q.seconds)
+		}
+		c.Series = append(c.Series, s)
+	}
+	if c.X = chart.FromZero(most, "simulated time"); l.P50 > 0 && most > 10*l.P50 {
+		c.X = chart.LogAround(max(least, l.P50/100), most, "simulated time, logarithmic")
+	}
+	c.X.Format = func(seconds float64) string { return layout.Seconds(seconds) }
+	return c.HTML()
 }

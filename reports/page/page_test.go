@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,8 +48,8 @@ func TestFirstScreen(t *testing.T) {
 	first, _, _ := strings.Cut(text, "<details")
 	for _, want := range []string{
 		"always three: was false at 20s</h1>", "below 3 for 10s", "shop &lt;&amp;&gt;, seed 7", "fauxkube run shop --seed 7",
-		`class="bar fault" x="25%" y="3" width="50%"`,
-		`x1="50%" x2="50%" y1="0" y2="100%"/><line class="cursor"`, // 20 s of 40
+		`class="bar fault" style="left:25%;width:50%"`,
+		`class="when" style="left:50%"`, // 20 s of 40
 		"M0 4.0H500.0V35.3H750.0V4.0H1000",
 		"2 to 3", `style="width:75%"`,
 	} {
@@ -64,7 +66,7 @@ func TestSuites(t *testing.T) {
 	other := failing()
 	other.Scenario.Name, other.Expectations = "other", nil
 	text := written(t, other, held, failing())
-	for _, want := range []string{"1 of 2 scenarios failed, in 3 runs</h1>", "1 of 2</td>", "with seeds 7", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
+	for _, want := range []string{"1 of 2 scenarios failed, in 3 runs</h1>", "1 of 2</td>", "with seed 7", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -86,7 +88,7 @@ func TestBaseline(t *testing.T) {
 	if err := Write(&b, run(15), baseline.Compare(run(10), run(15), baseline.DefaultThreshold)); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Baseline: 1 regression", "pod_startup p95 is 50 % worse", "change from baseline</th>", "<td>50 % more, was 10 s</td>",
+	for _, want := range []string{"Baseline: 1 regression", "pod_startup p95 is 50 % worse", "change from baseline: 50 % more, was 10 s<",
 		`<span class="badge worse">worse</span>`, `<h1 class="worse">everything held, but it has become worse</h1>`} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the page lacks %q", want)
@@ -95,7 +97,7 @@ func TestBaseline(t *testing.T) {
 	if strings.Contains(b.String(), `badge held`) {
 		t.Error("a run is called held beside a regression")
 	}
-	if strings.Contains(written(t, run(15)...), "baseline") {
+	if _, body, _ := strings.Cut(written(t, run(15)...), "<body>"); strings.Contains(body, "baseline") {
 		t.Error("a page without a baseline speaks of one")
 	}
 }
@@ -126,7 +128,7 @@ func TestLastingFaults(t *testing.T) {
 	r := failing()
 	r.Timeline[1].FaultEnded, r.Timeline[1].FaultLasts, r.Planted = nil, true, []string{"kind/name: it is wrong"}
 	text := written(t, r)
-	for _, want := range []string{`class="bar fault" x="25%" y="3" width="75%"`, "</h1>\n<p><b>This bug was planted:</b> kind/name: it is wrong</p>"} {
+	for _, want := range []string{`class="bar fault" style="left:25%;width:75%"`, "</h1>\n<p><b>This bug was planted:</b> kind/name: it is wrong</p>"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -141,18 +143,19 @@ func TestRunsThatFailAtOnce(t *testing.T) {
 	r.Add(reports.Finding{Source: reports.SourcePromise, Object: "pod default/web", Message: "broken"})
 	r.History = &reports.History{From: -2, Width: 1.5, Lines: []reports.Line{{Name: reports.LineNodes, Low: reports.Numbers{0, 0}, High: reports.Numbers{0, 3}}}}
 	text := written(t, r)
-	if !strings.Contains(text, ">failed at 0.031s<") || strings.Contains(text, "nodes ready") {
+	if !strings.Contains(text, ">failed at 31ms<") || strings.Contains(text, "nodes ready") {
 		t.Errorf("the page has a chart of nothing, or another time:\n%s", text[strings.Index(text, "<body>"):])
 	}
 }
 
-// A failure without a chain of causes is explained by its values and by what was not ready, in a suite's summary too.
+// A failure without a chain of causes is explained by what was not ready, in a suite's summary too. That is not called its cause.
 func TestFirstScreenSaysWhy(t *testing.T) {
 	r := failing()
 	r.Expectations[0].Sides, r.Unready = []string{"replicas is 2"}, map[string][]string{"always three": {"pod web: no room"}}
 	r.History.Lines[0].High = reports.Numbers{9, 9, 9, 9}
-	first, _, _ := strings.Cut(written(t, r, r), "<details")
-	for _, want := range []string{"replicas is 2", "<li>pod web: no room", "Why: pod web: no room", "<span>2 to 3<"} {
+	first, _, _ := strings.Cut(written(t, r, &reports.Report{}), "<details")
+	const known = "not established; at that time, pod web: no room"
+	for _, want := range []string{`class="cause open"><b>Why</b> <span>` + known, "Why: " + known, "<span>2 to 3<"} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q", want)
 		}
@@ -167,7 +170,7 @@ func TestFaultsAfterManyStepsAreShaded(t *testing.T) {
 		r.Timeline = append(r.Timeline, reports.Step{Verdict: reports.Held, Started: seconds(1)})
 	}
 	r.Timeline = append(r.Timeline, outage)
-	if !strings.Contains(written(t, r), `class="shade" x="25%"`) {
+	if !strings.Contains(written(t, r), `class="shade" style="left:25%`) {
 		t.Error("the fault is not drawn")
 	}
 }
@@ -180,11 +183,78 @@ func TestRequestsOverTime(t *testing.T) {
 	r.TrafficHistory = &reports.History{Width: 4, Lines: []reports.Line{{Name: reports.LineLost, Low: lost, High: lost}}}
 	first, _, _ := strings.Cut(written(t, r), "<details")
 	for _, want := range []string{
-		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" x="10%" y="3" width="20%"`,
-		"requests lost<span>0 to 7 in 4s", "M0 98.0H200.0V4.0H300.0V98.0H1000",
+		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
+		"requests lost</b><span>0 to 7 in 4s", "M0 98.0H200.0V4.0H300.0V98.0H1000",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q", want)
 		}
+	}
+}
+
+// Question, answer and cause come first, in that order, and expressions and revisions only after the first screen.
+func TestAnswerComesFirst(t *testing.T) {
+	r := failing()
+	r.Scenario.Description = "Do we survive?"
+	e := &r.Expectations[0]
+	e.Text, e.Message = "replicas >= 3", "was false at revision 17"
+	e.Reading = &reports.Reading{Subject: "web", Seen: "2 were available", Wanted: "3 were wanted", Value: "2", Bound: "at least 3"}
+	r.Explanations = []reports.Explanation{{Source: reports.SourceExpectation, Object: e.ID, Text: "a node was down", Established: true, Focus: "node b"}}
+	r.Parts = []reports.Part{{Name: "node a"}, {Name: "node b"}}
+	_, body, _ := strings.Cut(written(t, r), "<body>")
+	first, rest, _ := strings.Cut(body, "<details")
+	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="cause">.*a node was down.*>at least 3<.*<option selected="">node b<`
+	if !regexp.MustCompile(order).MatchString(first) {
+		t.Errorf("the first screen is %s", first)
+	}
+	for _, detail := range []string{"revision 17", "replicas &gt;= 3"} {
+		if strings.Contains(first, detail) || !strings.Contains(rest, detail) {
+			t.Errorf("%q is not below the first screen", detail)
+		}
+	}
+}
+
+func TestIdleTimeIsLeftOut(t *testing.T) {
+	r := failing()
+	r.SimulatedSeconds = 3602
+	a := newAxis(r)
+	if len(a.Cuts) != 1 || a.Idle < 3500 || a.at(30) < 60 || a.at(3600) != 100 {
+		t.Errorf("30 s of an hour end at %v %%: %+v", a.at(30), a)
+	}
+	rate := slices.Repeat(reports.Numbers{5}, 60)
+	r.TrafficHistory = &reports.History{Width: 60, Lines: []reports.Line{{Name: reports.LineRate, Low: rate, High: rate}}}
+	if a := newAxis(r); len(a.Cuts) > 0 {
+		t.Errorf("time with requests is left out: %+v", a.Cuts)
+	}
+}
+
+func TestSpreadOverSeeds(t *testing.T) {
+	var runs []*reports.Report
+	for seed, value := range []float64{4, 6, 12} {
+		m := reports.Measure{Metric: "start", Value: &value, Bound: "at most 10s", Verdict: reports.Held}
+		if value > 10 {
+			m.Verdict = reports.Failed
+		}
+		runs = append(runs, &reports.Report{Seed: uint64(seed), Measures: []reports.Measure{m}})
+	}
+	text := written(t, runs...)
+	for _, want := range []string{
+		"1 of 3 seeds did not hold", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
+		`class="dot" style="left:25%" title="seed 1: 6 s"`, `class="dot failed" style="left:100%"`,
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
+func TestStepsAreNotShownByHashes(t *testing.T) {
+	const id = "step-0123abcd"
+	r := failing()
+	r.Timeline[1].ID, r.Timeline[1].Unnamed = id, true
+	r.Traffic, r.Objects = []reports.Traffic{{Step: id, Sent: 2, Succeeded: 1, Failed: 1}}, []reports.Object{{Step: id}}
+	r.Causes = []reports.Cause{{Text: "step " + id + " begins: node web-0 crashes"}}
+	if text := written(t, r, r); strings.Contains(text, id) {
+		t.Errorf("the page has the hash: %s", text[strings.Index(text, id)-100:][:200])
 	}
 }

@@ -19,12 +19,11 @@ type span struct {
 }
 
 // newTrials draws the expectations on the axis of the timeline, those that failed first.
-func newTrials(r *reports.Report) (all []trial) {
-	a := axisOf(r)
+func newTrials(r *reports.Report, a *axis) (all []trial) {
 	for i := range r.Trials {
 		t := &r.Trials[i]
 		j := slices.IndexFunc(r.Expectations, func(e reports.Expectation) bool { return e.ID == t.ID })
-		if j < 0 {
+		if j < 0 || r.Expectations[j].Kind == "finally" { // That is only looked at once.
 			continue
 		}
 		e := &r.Expectations[j]
@@ -37,8 +36,8 @@ func newTrials(r *reports.Report) (all []trial) {
 					state = "awaited"
 				}
 			}
-			x := a.at(s.From)
-			drawn.Spans = append(drawn.Spans, span{x, max(a.at(s.To)-x, minWidth), state})
+			x, width := a.between(s.From, s.To)
+			drawn.Spans = append(drawn.Spans, span{x, width, state})
 		}
 		all = append(all, drawn)
 	}

@@ -21,7 +21,7 @@ var ChartStyle template.CSS
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"clock":      layout.Clock,
-	"style":      func() template.CSS { return layout.Style },
+	"style":      func() template.CSS { return layout.Style + layout.AnswerStyle },
 	"chartStyle": func() template.CSS { return ChartStyle },
 	"sign": func(line string) string {
 		switch {
@@ -41,18 +41,17 @@ type pageData struct {
 	Bands         []band
 	Ticks         []tick
 	Points        []point
-	Height        int
 	Broke         float64
 }
 
 // band is a step or a fault in the timeline. X and Width are in percent.
 type band struct {
 	X, Width float64
-	Y        int
 	Text     string
 	Fault    bool
-	// Left puts the text before the band, where there is more room.
-	Left bool
+	// Indent is the room before the text. If Left is true, the text ends before the band, and Indent is the room after it.
+	Indent float64
+	Left   bool
 }
 
 type tick struct {
@@ -66,11 +65,11 @@ type point struct {
 	Text            string
 }
 
-const (
-	bandHeight = 22
-	// leastWidth makes what takes no time visible, in percent.
-	leastWidth = .4
-)
+// leastWidth makes what takes no time visible, in percent.
+const leastWidth = .5
+
+// longestLabel is the width at which the text of a band is shortened. The table has all of it.
+const longestLabel = 100
 
 // WriteHTML writes the story as a self-contained page.
 func (s *Story) WriteHTML(w io.Writer) error { return page.Execute(w, s.draw()) }
@@ -87,23 +86,24 @@ func (s *Story) draw() pageData {
 	for i := range s.Timeline {
 		end = max(end, s.Timeline[i].At, min(s.Timeline[i].Until, s.At))
 	}
-	end = max(end, time.Second)
+	end = max(end, time.Millisecond)
 	x := func(d time.Duration) float64 { return 100 * float64(min(max(d, 0), end)) / float64(end) }
 	data := pageData{Story: s, Inevitability: s.inevitability(), Broke: x(s.At)}
 	for i := range s.Timeline {
 		e := &s.Timeline[i]
-		b := band{X: x(e.At), Y: i * bandHeight, Text: e.Text, Fault: e.Fault}
+		b := band{X: min(x(e.At), 100-leastWidth), Text: layout.Cut(e.Text, longestLabel), Fault: e.Fault}
 		until := max(e.Until, e.At)
 		if e.Lasts {
 			until = end
 		}
 		b.Width = max(x(until)-b.X, leastWidth)
-		b.Left = b.X > 50
+		if b.Left, b.Indent = b.X > 50, b.X; b.Left {
+			b.Indent = 100 - b.X
+		}
 		data.Bands = append(data.Bands, b)
 	}
-	data.Height = len(data.Bands)*bandHeight + bandHeight
 	step := layout.TickStep(end)
-	for t := time.Duration(0); t <= end; t += step {
+	for t := time.Duration(0); t <= end*9/10; t += step {
 		data.Ticks = append(data.Ticks, tick{x(t), layout.ShortClock(t)})
 	}
 	for _, c := range s.Chances {

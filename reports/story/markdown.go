@@ -23,6 +23,12 @@ func (s *Story) WriteMarkdown(to io.Writer) error {
 	for _, bug := range s.Planted {
 		w.line("**This bug was planted:** %s\n", layout.Markdown(bug))
 	}
+	if s.Answer != "" {
+		w.line("**Result:** %s\n", layout.Markdown(s.Answer))
+	}
+	if s.Cause != "" {
+		w.line("**Cause:** %s\n", layout.Markdown(s.Cause))
+	}
 	if s.Message != "" {
 		w.line("%s\n", layout.Markdown(strings.TrimPrefix(s.Object+": ", ": ")+s.Message))
 	}

@@ -11,6 +11,8 @@ import (
 type Story struct {
 	// Title is what broke, and Message what was seen. Object is the object concerned, if there is one.
 	Title, Message, Object string
+	// Answer has the value and the bound, if something was compared. Cause says in a sentence why it broke, or after what.
+	Answer, Cause string
 	// Planted names the bugs that were planted, each with what it does.
 	Planted []string
 	// Saturated says what the control plane ran out of before it broke.

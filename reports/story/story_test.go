@@ -29,7 +29,7 @@ func TestForms(t *testing.T) {
 	}{
 		{"text", func(w io.Writer) error { return s.WriteText(w, 80) }, []string{"a pod is <never> lost", "node web-1 crashed (until 1m00.000s)", "+  phase: Failed"}},
 		{"markdown", s.WriteMarkdown, []string{"## a pod is &lt;never&gt; lost", `kubectl apply -f - \| a`, "```diff\n status:", "kind: Scenario"}},
-		{"html", s.WriteHTML, []string{"<h1>a pod is &lt;never&gt; lost</h1>", `class="added">&#43;  phase: Failed`, "kind: Scenario"}},
+		{"html", s.WriteHTML, []string{">a pod is &lt;never&gt; lost</h1>", `class="added">&#43;  phase: Failed`, "kind: Scenario"}},
 	} {
 		var b strings.Builder
 		if err := form.write(&b); err != nil {
@@ -84,7 +84,7 @@ func TestPages(t *testing.T) {
 		return b.String()
 	}
 	const chart = "Share of runs that failed"
-	if text := page(); !strings.Contains(text, chart) || !strings.Contains(text, `width="85.7`) { // 60 s of 70
+	if text := page(); !strings.Contains(text, chart) || !strings.Contains(text, `width:85.7`) { // 60 s of 70
 		t.Errorf("the chart is missing, or the fault ends early:\n%s", text)
 	}
 	s.Chances = s.Chances[:1]

@@ -75,6 +75,12 @@ func (s *Story) WriteText(to io.Writer, width int) error {
 	for _, bug := range s.Planted {
 		wrap("this bug was planted: "+bug, "  ", "  ")
 	}
+	if s.Answer != "" {
+		wrap(s.Answer, "  result: ", "          ")
+	}
+	if s.Cause != "" {
+		wrap(s.Cause, "  cause:  ", "          ")
+	}
 	if s.Message != "" {
 		wrap(strings.TrimPrefix(s.Object+": ", ": ")+s.Message, "  ", "  ")
 	}

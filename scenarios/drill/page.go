@@ -32,7 +32,7 @@ const (
 func (r *Result) WriteHTML(w io.Writer) error {
 	t, err := template.New("drill").Funcs(template.FuncMap{
 		"count": layout.Count, "harm": Harm.words,
-		"style":  func() template.CSS { return layout.Style + pageStyle },
+		"style":  func() template.CSS { return layout.Style + layout.AnswerStyle + pageStyle },
 		"script": func() template.JS { return pageScript },
 	}).Parse(pageText)
 	if err != nil {
@@ -46,6 +46,7 @@ type page struct {
 	Name, Repeat string
 	// State is held, failed or incomplete.
 	State, Headline string
+	Answer          reports.Answer
 	Facts           []string
 	Compared        bool
 	Saturated       []string
@@ -85,7 +86,7 @@ func (f *folded) add(e entry) {
 }
 
 func newPage(r *Result) *page {
-	p := &page{Name: r.name, Repeat: r.repeat, result: r, trials: map[trialID]int{}}
+	p := &page{Name: r.name, Repeat: r.repeat, Answer: r.answer(), result: r, trials: map[trialID]int{}}
 	if c := r.Cluster; c != nil {
 		p.Compared, p.Map = c.Compared, newClusterMap(c)
 		for i, t := range c.Trials {

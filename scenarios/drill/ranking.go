@@ -48,7 +48,7 @@ func (r *Result) clusterLines(screen reports.Screen) []string {
 		lines = append(lines, layout.Wrap(sentence, "", "  ", screen.Width)...)
 	}
 	table, shown := r.ranking(screen)
-	lines = slices.Concat(lines, table, r.otherFindings(screen))
+	lines = slices.Concat(lines, r.answer().Lines("  ", screen), table, r.otherFindings(screen))
 	for _, s := range sections() {
 		var texts []string
 		for _, n := range r.Notes {

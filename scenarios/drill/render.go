@@ -50,7 +50,7 @@ func (r *Result) lines(screen reports.Screen) []string {
 	if r.Trials == 1 {
 		heading = fmt.Sprintf("1 trial on %d nodes", r.Nodes)
 	}
-	lines := []string{heading, ""}
+	lines := slices.Concat([]string{heading}, r.answer().Lines("  ", screen), []string{""})
 	if r.Trials == 0 {
 		lines = []string{"Nothing was tried."}
 	} else {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -69,6 +70,7 @@ func (t *trial) endBreach() {
 			open = ", which had not ended"
 		}
 	}
+	t.noteWorst(b)
 	worst := b.worst.String()
 	if worst == "" {
 		worst = map[kind]string{always: "it was false", never: "it was true"}[t.kind]
@@ -78,4 +80,21 @@ func (t *trial) endBreach() {
 		spells = fmt.Sprintf("%d spells", b.spells)
 	}
 	t.result.Message = fmt.Sprintf("%s; %s for %v in %s%s", t.result.Message, worst, b.total.Round(time.Millisecond), spells, open)
+}
+
+// noteWorst replaces the reading of the first violation by that of the worst, and adds how long the violations lasted.
+func (t *trial) noteWorst(b *breach) {
+	r := b.worst.Reading(t.result.Reading)
+	switch first := layout.Moment(*t.result.At); {
+	case b.total < time.Millisecond:
+		r.When = "at " + first
+	case b.violated:
+		r.When = "at " + first + ", for at least " + layout.Moment(b.total.Seconds())
+	default:
+		r.When = "at " + first + ", for " + layout.Moment(b.total.Seconds())
+	}
+	if b.spells > 1 {
+		r.When += " in " + layout.Count(b.spells, "spell")
+	}
+	t.result.Reading = r
 }

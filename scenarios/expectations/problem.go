@@ -1,10 +1,14 @@
 package expectations
 
 import (
+	"cmp"
+	"strconv"
+
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -29,6 +33,30 @@ func (t *trial) failure(code reports.Code) *reports.Problem {
 		p.Reason = "NotFound"
 	}
 	return p
+}
+
+// reading says in words what the expression sees now that it has failed. It is nil if the expression has no value.
+func (t *trial) reading(code reports.Code) *reports.Reading {
+	if code != reports.CodeExpectationViolated && code != reports.CodeExpectationOverdue {
+		return nil
+	}
+	r := t.watch.reading(t.kind != never, t.lastProblem)
+	now := t.judge.simulation.Now()
+	switch t.kind {
+	case eventually:
+		r.When = "after a wait of " + layout.Moment(now.Sub(t.openedAt).Seconds())
+	case always, never:
+		r.When = "at " + layout.Moment(*t.judge.seconds(now))
+	}
+	return r
+}
+
+// reading describes an expression that does not have the value want. absent is what it has not found, or "".
+func (w *watch) reading(want bool, absent string) *reports.Reading {
+	if r := w.program.Read(w.view, want); r != nil {
+		return r
+	}
+	return &reports.Reading{Seen: cmp.Or(absent, "the condition was "+strconv.FormatBool(!want))}
 }
 
 // longestList is the length above which a list's elements are not named in a finding.

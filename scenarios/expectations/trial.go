@@ -173,7 +173,7 @@ func (t *trial) violated(what string, absent *expressions.AbsentError) {
 
 // fail is a verdict with the time and the values that show it.
 func (t *trial) fail(code reports.Code, message string, args ...any) {
-	t.result.Problem = t.failure(code)
+	t.result.Problem, t.result.Reading = t.failure(code), t.reading(code)
 	t.result.At = t.judge.seconds(t.judge.simulation.Now())
 	t.result.Sides = t.watch.program.Explain(t.watch.view)
 	t.brokenBy, t.brokenAt = t.spans.broken, t.spans.brokenAt
@@ -236,7 +236,7 @@ func (t *trial) finish(e Ending) {
 		t.finishEventually(e)
 	case t.kind == finally && !e.Broken:
 		if t.look(); !t.decided {
-			t.result.At = t.judge.seconds(t.judge.simulation.Now())
+			t.result.At, t.result.Reading = t.judge.seconds(t.judge.simulation.Now()), t.watch.program.Met(t.watch.view)
 			t.decide(reports.Held, "")
 		}
 	case t.spec.Until.Step == "" && !e.Broken:
@@ -247,6 +247,9 @@ func (t *trial) finish(e Ending) {
 	held := t.result.Verdict == reports.Held
 	t.rejectVacuous()
 	t.finishOutside(held)
+	if held && t.result.Verdict != reports.Held {
+		t.result.Reading = nil // The values are not why it has not held.
+	}
 }
 
 func (e Ending) why() string {

@@ -65,3 +65,11 @@ func (w *Wait) Problem() ([]reports.Ref, *reports.Value) {
 	}
 	return w.watch.objects(), w.watch.program.Unmet(w.watch.view, true)
 }
+
+// Reading says in words what a wait that has not ended sees. It is nil if the expression cannot be evaluated.
+func (w *Wait) Reading() *reports.Reading {
+	if w.Err != nil {
+		return nil
+	}
+	return w.watch.reading(true, w.Absent)
+}

@@ -13,7 +13,10 @@ import (
 )
 
 // Worst records how far the comparisons in an expression were violated at worst.
-type Worst struct{ comparisons []*comparison }
+type Worst struct {
+	program     *Program
+	comparisons []*comparison
+}
 
 // comparison is a comparison of numbers, with the operator that should hold between subject and bound.
 type comparison struct {
@@ -23,6 +26,7 @@ type comparison struct {
 	gap            float64
 	// atWorst holds both values at the largest violation. It is empty if there was none.
 	atWorst [2]string
+	worst   compared
 }
 
 // operand is a literal or an expression.
@@ -33,7 +37,7 @@ type operand struct {
 
 // Worst returns a recorder for an expression whose value should always be want.
 func (p *Program) Worst(want bool) *Worst {
-	w := &Worst{}
+	w := &Worst{program: p}
 	p.compare(w, p.checked.NativeRep().Expr(), want)
 	return w
 }
@@ -78,7 +82,7 @@ func (p *Program) addComparison(w *Worst, operator string, args []ast.Expr) {
 	if subject.Kind() == ast.LiteralKind {
 		subject, bound, operator = bound, subject, mirrored[operator]
 	}
-	c := &comparison{operator: operator, gap: math.Inf(-1)}
+	c := &comparison{operator: operator, gap: math.Inf(-1), worst: compared{subject: subject, operator: operator}}
 	var ok [2]bool
 	c.subject, ok[0] = p.operand(subject)
 	c.bound, ok[1] = p.operand(bound)
@@ -144,6 +148,7 @@ func (w *Worst) Note(v View) {
 		}
 		if gap, violated := missing(c.operator, left, right); violated && gap > c.gap {
 			c.gap, c.atWorst = gap, [2]string{render(subject), render(bound)}
+			c.worst.seen, c.worst.bound = subject, bound
 		}
 	}
 }

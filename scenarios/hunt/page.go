@@ -19,6 +19,9 @@ func (o *Outcome) Page() *page.Hunt {
 		budget = *o.options.Budget
 	}
 	p := &page.Hunt{Scenario: o.Scenario, Summary: "no trials", Budget: budget.String(), Repeat: o.options.Commands.Hunt, Again: o.options.Commands.seed("SEED")}
+	if o.Survey != nil {
+		p.Question = o.Survey.Scenario.Description
+	}
 	if o.err != nil {
 		p.Idle = "the hunt did not finish: " + o.err.Error()
 	} else if o.Idle != nil {
@@ -71,7 +74,7 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 	case f.group != nil:
 		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
 	case o.Hunt != nil:
-		row.Count = "found by the drill"
+		row.Count, row.Cause = "found by the drill", strings.Join(f.Details, "; ")
 	}
 	if small := f.Shrunk; small != nil && !small.Unsure {
 		row.Size = small.Size()
@@ -83,6 +86,7 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 		}
 	}
 	if f.Story != nil {
+		row.Answer, row.Cause = f.Story.Answer, f.Story.Cause
 		row.Story, row.File = filepath.Base(f.Path)+".html", filepath.Base(f.Path)+".yaml"
 	}
 	return row

@@ -34,7 +34,7 @@ func (r *Result) redact(scenario string) {
 
 func redactStory(s *story.Story, hide func(string) string) {
 	scenario := s.Scenario
-	redact(hide, &s.Title, &s.Message, &s.Object, &s.Scenario)
+	redact(hide, &s.Title, &s.Answer, &s.Cause, &s.Message, &s.Object, &s.Scenario)
 	for _, events := range [][]story.Event{s.Timeline, s.Causes} {
 		for i := range events {
 			redact(hide, &events[i].Text)

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
@@ -61,6 +62,10 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 		causes.wrong = stillWrong(report, f)
 	}
 	told.Causes = causes.tell(told.Timeline)
+	for i := range told.Causes {
+		told.Causes[i].Text = report.NameSteps(told.Causes[i].Text)
+	}
+	told.Answer, told.Cause = answer(report, t, f, told.Timeline)
 	from := lastStep(report, told.At)
 	before, err := textsAt(ctx, s, t.Seed, from, objects)
 	if err != nil {
@@ -76,9 +81,45 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	return told, err
 }
 
+// answer returns the value and the bound of a finding, if it has them, and its cause.
+func answer(report *reports.Report, t *Trial, f *Finding, timeline []story.Event) (text, cause string) {
+	all := report.Findings()
+	if i := slices.IndexFunc(all, func(other reports.Finding) bool { return other.Key() == f.reported().Key() }); i >= 0 {
+		if report.ReadingOf(&all[i]) != nil {
+			text = report.AnswerTo(&all[i]).Text
+		}
+		if why := report.ExplanationOf(&all[i]); why.Established {
+			cause = why.Text + "; "
+		}
+	}
+	const named = 3
+	var disturbances []string
+	for _, e := range timeline {
+		if t.disturbs(&e) {
+			disturbances = append(disturbances, fmt.Sprintf("“%s” at %s", layout.Cut(layout.OneLine(e.Text), longestDisturbance), layout.Moment(e.At.Seconds())))
+		}
+	}
+	switch {
+	case len(disturbances) == 0 && len(report.Planted) > 0:
+		return text, cause + "it broke without any fault, in a run with a planted bug"
+	case len(disturbances) == 0:
+		return text, cause + "it broke without any fault or added operation"
+	}
+	if more := len(disturbances) - named; more > 0 {
+		disturbances = append(disturbances[:named], fmt.Sprintf("%d more", more))
+	}
+	return text, cause + "it broke after " + strings.Join(disturbances, " and ")
+}
+
+// longestDisturbance is the width at which a cause shortens the description of a fault.
+const longestDisturbance = 90
+
+// disturbs reports whether an event is a fault, or an operation that the hunt has added.
+func (t *Trial) disturbs(e *story.Event) bool { return e.Fault || slices.Contains(t.added, e.Step) }
+
 // firstDisturbance is when the first fault or operation began, 0 if there was none.
 func firstDisturbance(t *Trial, timeline []story.Event) time.Duration {
-	if i := slices.IndexFunc(timeline, func(e story.Event) bool { return e.Fault || slices.Contains(t.added, e.Step) }); i >= 0 {
+	if i := slices.IndexFunc(timeline, func(e story.Event) bool { return t.disturbs(&e) }); i >= 0 {
 		return timeline[i].At
 	}
 	return 0

@@ -33,6 +33,9 @@ type History struct {
 	now   [lineCount]int64
 	low   [lineCount][]int64
 	high  [lineCount][]int64
+	// parts are in the order in which they first changed.
+	parts []*part
+	byKey map[objectKey]*part
 }
 
 const (
@@ -42,7 +45,7 @@ const (
 
 // NewHistory returns a History that starts now.
 func NewHistory(now sim.Time) *History {
-	h := &History{begin: now, width: firstWidth}
+	h := &History{begin: now, width: firstWidth, byKey: map[objectKey]*part{}}
 	for i := range h.low {
 		h.low[i], h.high[i] = []int64{0}, []int64{0}
 	}
@@ -54,6 +57,7 @@ func (h *History) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		before, after := numbersOf(change.Old), numbersOf(change.New)
+		h.commitParts(c.At, change, &before, &after)
 		if before == after {
 			continue
 		}
@@ -134,6 +138,9 @@ func (h *History) halve() {
 			low[i/2], high[i/2] = min(low[i], low[next]), most
 		}
 		h.low[l], h.high[l] = low[:(len(low)+1)/2], high[:(len(high)+1)/2]
+	}
+	for _, p := range h.parts {
+		p.halve()
 	}
 	h.last, h.width = h.last/2, h.width*2
 }

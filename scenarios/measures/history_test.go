@@ -1,9 +1,11 @@
 package measures
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"pgregory.net/rapid"
@@ -69,6 +71,26 @@ func TestHistoryKeepsExtremes(t *testing.T) {
 		}
 		if sum != answered {
 			t.Fatalf("%d requests, want %d", sum, answered)
+		}
+	})
+}
+
+// With one workload, its lines are those of the whole cluster, however often intervals were merged.
+func TestPartsAgreeWithTheWhole(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		h, now := NewHistory(0), sim.Time(0)
+		var old api.Object
+		for range rapid.IntRange(1, 60).Draw(t, "changes") {
+			now += sim.Time(rapid.Int64Range(1, int64(rapid.SampledFrom([]time.Duration{time.Second, time.Hour}).Draw(t, "scale"))).Draw(t, "pause"))
+			d := &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Replicas: new(rapid.Int32Range(1, 5).Draw(t, "wanted"))}}
+			d.Status.AvailableReplicas = rapid.Int32Range(0, 5).Draw(t, "available")
+			h.Commit(&cluster.Commit{At: now, Changes: []cluster.Change{{Resource: api.Deployments, Key: "a/b", Old: old, New: d}}})
+			old = d
+		}
+		whole := h.Report(now+sim.Time(time.Minute), 0)
+		parts, _ := h.Parts(0, nil)
+		if len(parts) != 1 || parts[0].Name != "deployment a/b" || !reflect.DeepEqual(parts[0].Lines, whole.Lines[:2]) {
+			t.Fatalf("the parts are %+v, and the whole is %+v", parts, whole.Lines[:2])
 		}
 	})
 }

@@ -120,6 +120,11 @@ func (c *Client) Stats() *Stats { return c.tallies[0].snapshot() }
 // Answered returns the latencies of the successful requests, of which there must be some.
 func (c *Client) Answered() Latencies { return c.tallies[0].latencies.summary(1) }
 
+// AnsweredWithin returns the time within which a share of the successful requests was answered.
+func (c *Client) AnsweredWithin(share float64) time.Duration {
+	return c.tallies[0].latencies.quantile(share)
+}
+
 // Began returns when the client began to send.
 func (c *Client) Began() sim.Time { return c.began }
 

@@ -168,6 +168,12 @@ func (p *huntPrinter) findings(all []page.HuntFinding) {
 			f.Title += " (filtered or accepted)"
 		}
 		p.wrap(f.Title, fmt.Sprintf("%2d. ", i+1), "    ")
+		if f.Answer != "" {
+			p.wrap(f.Answer, "    result: ", "            ")
+		}
+		if f.Cause != "" {
+			p.wrap(f.Cause, "    cause:  ", "            ")
+		}
 		if f.Size != "" {
 			f.Count += "; shrunk to " + f.Size
 		}

@@ -1,5 +1,5 @@
 // Package explain collects what helps a reader to understand a report: the objects that steps and findings are about, as they were at
-// the time, and the commands that show them again.
+// the time, the commands that show them again, and the causes of findings.
 package explain
 
 import (
@@ -28,6 +28,8 @@ const (
 	// maxStepObjects is how many objects of steps a report has, and maxObjects how many of findings.
 	maxStepObjects = 24
 	maxObjects     = 6
+	// maxCandidates is how many objects of steps are kept until it is known to which of them something happens.
+	maxCandidates = 200
 	// maxLines is how many lines of an object are kept, and maxRows how many objects of a list.
 	maxLines = 250
 	maxRows  = 10
@@ -43,7 +45,19 @@ type Exhibits struct {
 	// Unready is the value of reports.Report.Unready.
 	Unready map[string][]string
 
-	ofSteps, ofFindings []reports.Object
+	ofSteps    []stepObject
+	ofFindings []reports.Object
+	// atFailure has the suspects at the time at which an expectation failed, by its ID.
+	atFailure map[string][]suspect
+	// workloadOfRemoved has the names of workloads by the keys of pods.
+	workloadOfRemoved map[string]string
+}
+
+// stepObject is an object at the end of a step. at is the value of --at for that moment.
+type stepObject struct {
+	namedObject
+	step, at string
+	time     time.Time
 }
 
 // namedObject is an object with its resource.
@@ -69,11 +83,28 @@ func (e *Exhibits) existing(objects []reports.Ref, limit int) (all []namedObject
 	return all
 }
 
-// AddStep keeps the objects that a step has acted on or waited for, as kubectl get prints them.
-func (e *Exhibits) AddStep(id string, objects []reports.Ref) {
-	for _, o := range e.existing(objects, maxStepObjects-len(e.ofSteps)) {
-		e.ofSteps = append(e.ofSteps, reports.Object{Name: o.String(), Step: id, Text: e.table(o.resource, []api.Object{o.object}), Look: e.look(o, id)})
+// AddStep keeps the objects that a step has acted on or waited for. at is the value of --at for now.
+func (e *Exhibits) AddStep(id, at string, objects []reports.Ref) {
+	for _, o := range e.existing(objects, maxCandidates-len(e.ofSteps)) {
+		e.ofSteps = append(e.ofSteps, stepObject{o, id, at, e.Now()})
 	}
+}
+
+// stepObjects returns the objects of steps as kubectl get printed them then. It leaves out those that nothing has happened to: they have
+// no state of their own, like a ConfigMap or a Role, and are still as they were after the first step that had to do with them.
+func (e *Exhibits) stepObjects() (all []reports.Object) {
+	first := map[string]string{}
+	for _, o := range e.ofSteps {
+		name := o.String()
+		if _, known := first[name]; !known {
+			first[name] = o.object.GetResourceVersion()
+		}
+		now, exists := e.Store.Get(o.resource, api.KeyOf(o.object))
+		if len(all) < maxStepObjects && (o.resource.ReadyWhen != "" || !exists || now.GetResourceVersion() != first[name]) {
+			all = append(all, reports.Object{Name: name, Step: o.step, Text: table(o.resource, []api.Object{o.object}, o.time), Look: e.look(o.namedObject, o.at)})
+		}
+	}
+	return all
 }
 
 // AddFailure keeps what the expression of a failed expectation has read.
@@ -101,7 +132,7 @@ func (e *Exhibits) AddFailure(expectation string, reads []expressions.Lookup) {
 		if len(objects) == 0 {
 			continue
 		}
-		row.Text = e.table(call.Resource, objects[:min(len(objects), maxRows)])
+		row.Text = table(call.Resource, objects[:min(len(objects), maxRows)], e.Now())
 		if more := len(objects) - maxRows; more > 0 {
 			row.Text += fmt.Sprintf("... and %d more\n", more)
 		}
@@ -121,9 +152,10 @@ func (e *Exhibits) AddUnready(expectation string, tracker *convergence.Tracker) 
 		return
 	}
 	if e.Unready == nil {
-		e.Unready = map[string][]string{}
+		e.Unready, e.atFailure = map[string][]string{}, map[string][]suspect{}
 	}
 	findings := tracker.Diagnose(convergence.NewTolerated(e.Store, nil), false)
+	e.atFailure[expectation] = e.suspects(findings)
 	for _, f := range findings[:min(len(findings), maxObjects)] {
 		e.Unready[expectation] = append(e.Unready[expectation], f.String())
 	}
@@ -143,7 +175,7 @@ func (e *Exhibits) Objects(findings []reports.Finding) []reports.Object {
 			}
 		}
 	}
-	return append(all, e.ofSteps...)
+	return append(all, e.stepObjects()...)
 }
 
 // asYAML begins with the status, which findings are about, and leaves out what repeats the rest.
@@ -163,9 +195,9 @@ func asYAML(o api.Object) string {
 	return strings.Join(lines[:min(len(lines), maxLines)], "")
 }
 
-func (e *Exhibits) table(resource *api.Resource, objects []api.Object) string {
+func table(resource *api.Resource, objects []api.Object, now time.Time) string {
 	var text strings.Builder
-	if err := (&show.Table{}).Write(&text, resource, objects, e.Now()); err != nil {
+	if err := (&show.Table{}).Write(&text, resource, objects, now); err != nil {
 		panic(fmt.Sprintf("explain: a table of %s cannot be written: %v", resource.Name, err))
 	}
 	return text.String()

@@ -12,13 +12,17 @@ import (
 )
 
 // Latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
-func (r *Result) Latencies() []reports.Latency {
-	var rows []reports.Latency
+func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Distribution) {
 	add := func(name, labels string, h *metrics.Histogram) {
 		if h.Count() > 0 {
 			rows = append(rows, reports.Latency{
 				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Max()),
 			})
+			d := reports.Distribution{Name: name, Labels: labels}
+			for _, q := range reports.Quantiles() {
+				d.Micros = append(d.Micros, time.Duration(h.Quantile(q)).Microseconds())
+			}
+			distributions = append(distributions, d)
 		}
 	}
 	for _, name := range measures.StartupNames {
@@ -31,7 +35,7 @@ func (r *Result) Latencies() []reports.Latency {
 		}
 		add(l.Name, l.Labels(), r.Cluster.Metrics().Merged(l.Name, pairs...))
 	}
-	return rows
+	return rows, distributions
 }
 
 // ComponentLatency is a latency that a component measures. Only the series that have the label's value count, if there is a label.

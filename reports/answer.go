@@ -1,0 +1,266 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Answer is what the first screen says about a run. It is for people: programs use the findings.
+type Answer struct {
+	// Question is the scenario's description.
+	Question string `json:"question,omitempty"`
+	// Text is the result, with value and bound if something was compared. When says at which time or for how long.
+	Text string `json:"text"`
+	When string `json:"when,omitempty"`
+	// Cause is a sentence. Unless Established is true, it says that the run does not show the cause, and what is known instead.
+	Cause       string `json:"cause,omitempty"`
+	Established bool   `json:"established,omitempty"`
+	// Check names the expectation or the step, if Text does not.
+	Check string `json:"check,omitempty"`
+	// Focus is the name of the Part that the cause or the result is about.
+	Focus string `json:"focus,omitempty"`
+
+	// plain is true if the finding itself says all this.
+	plain bool
+}
+
+// Reading is what an expression saw and what it had to see, in words.
+type Reading struct {
+	// Seen and Wanted are clauses: "91.3 % of the requests succeeded", "at least 99.9 % were wanted". Both may be empty.
+	Seen   string `json:"seen,omitempty"`
+	Wanted string `json:"wanted,omitempty"`
+	// Value and Bound are for tables: "91.3 %", "at least 99.9 %". Number and Limit are the same as numbers, with durations in seconds.
+	Value  string   `json:"value,omitempty"`
+	Bound  string   `json:"bound,omitempty"`
+	Number *float64 `json:"number,omitempty"`
+	Limit  *float64 `json:"limit,omitempty"`
+	// When says at which time or for how long the expression had the wrong value.
+	When string `json:"when,omitempty"`
+	// Operand is the part of the expression that has the value.
+	Operand string `json:"operand,omitempty"`
+	// Subject is the object, the metric or the step with requests that was read. Without it, Seen needs the expectation's name to make sense.
+	Subject string `json:"subject,omitempty"`
+	Topic   Topic  `json:"topic,omitempty"`
+	// Key is the cause or moment of lost requests that the expression counts, and Since the step from which on it counts them.
+	Key   string `json:"key,omitempty"`
+	Since string `json:"since,omitempty"`
+}
+
+// Topic says what kind of shortfall a Reading shows, and thereby where its cause can be found. It is empty for all others.
+type Topic string
+
+// Values of Topic.
+const (
+	TopicUnready Topic = "unready" // an object is not ready, or has too few ready replicas
+	TopicLost    Topic = "lost"    // too many requests were lost
+	TopicSlow    Topic = "slow"    // requests were answered too late
+)
+
+// Explanation says why there is a finding, as far as the run shows it.
+type Explanation struct {
+	// Source and Object are those of the finding.
+	Source Source `json:"source"`
+	Object string `json:"object"`
+	// Text is the cause if Established is true. Otherwise it only describes circumstances.
+	Text        string `json:"text,omitempty"`
+	Established bool   `json:"established,omitempty"`
+	// After names the last step that acted on the objects in Text, with its time.
+	After string `json:"after,omitempty"`
+	// Focus is the name of a Part.
+	Focus string `json:"focus,omitempty"`
+}
+
+// Answer returns the answer to the scenario's question.
+func (r *Report) Answer() Answer {
+	if lead := r.Lead(); lead != nil {
+		return r.AnswerTo(lead)
+	}
+	text := fmt.Sprintf("everything held: %s, %s, and all built-in checks", layout.Count(len(r.Expectations), "expectation"), layout.Count(len(r.Measures), "measure"))
+	if n := len(r.NotMeasured()); n > 0 {
+		text += fmt.Sprintf("; %d not measured", n)
+	}
+	return Answer{Question: r.Scenario.Description, Text: text, plain: true}
+}
+
+// Lead returns the finding that Answer is about, or nil if there is none. What the scenario asks for comes before the objects that
+// explain it, and a workload before its pods.
+func (r *Report) Lead() *Finding {
+	all := r.Findings()
+	if len(all) == 0 {
+		return nil
+	}
+	i := slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && f.Source != SourceObject })
+	if i < 0 && all[0].Code == CodeNotReady {
+		i = slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && r.ExplanationOf(&f).Established })
+	}
+	return &all[max(i, 0)]
+}
+
+// ExplanationOf returns the explanation of a finding. It is empty if there is none.
+func (r *Report) ExplanationOf(f *Finding) Explanation {
+	if i := slices.IndexFunc(r.Explanations, func(e Explanation) bool { return e.Source == f.Source && e.Object == f.Object }); i >= 0 {
+		return r.Explanations[i]
+	}
+	return Explanation{}
+}
+
+// ReadingOf returns the reading of a finding's step, expectation or measure, or nil if it has none.
+func (r *Report) ReadingOf(f *Finding) *Reading {
+	switch f.Source {
+	case SourceStep:
+		if i := slices.IndexFunc(r.Timeline, func(s Step) bool { return s.ID == f.Subject }); i >= 0 {
+			return r.Timeline[i].Reading
+		}
+	case SourceExpectation:
+		if i := slices.IndexFunc(r.Expectations, func(e Expectation) bool { return e.ID == f.Subject }); i >= 0 {
+			return r.Expectations[i].Reading
+		}
+	case SourceMeasure:
+		if i := slices.IndexFunc(r.Measures, func(m Measure) bool { return m.ID == f.Subject }); i >= 0 {
+			return r.Measures[i].Reading()
+		}
+	}
+	return nil
+}
+
+// longestName is the width at which an answer shortens a name, which may be a whole expression.
+const longestName = 80
+
+// AnswerTo returns the answer for one of the run's findings.
+func (r *Report) AnswerTo(f *Finding) Answer {
+	why := r.ExplanationOf(f)
+	a := Answer{Question: r.Scenario.Description, Text: f.String(), Cause: why.Text, Established: why.Established, Focus: why.Focus}
+	if why.After != "" {
+		a.Cause += ", after " + why.After
+	}
+	if unready := r.Unready[f.Object]; len(r.Explanations) == 0 && len(unready) > 0 { // The report is of an older version.
+		a.Cause = "at that time, " + unready[0]
+	}
+	reading, name := r.ReadingOf(f), layout.Shorten(layout.OneLine(f.name()), longestName)
+	switch {
+	case f.Undecided || reading == nil:
+		a.plain = a.Cause == ""
+	case reading.Subject != "":
+		a.Text, a.When = reading.String(), reading.When
+		if f.Source != SourceMeasure {
+			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.title, f.Object)), longestName))
+		}
+	default:
+		a.Text, a.When = name+": "+reading.String(), reading.When
+	}
+	if !a.plain && !a.Established {
+		a.Cause = "not established; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
+	}
+	a.Text, a.Cause = r.NameSteps(a.Text), r.NameSteps(a.Cause)
+	return a
+}
+
+// String returns what was seen and what was wanted.
+func (r *Reading) String() string {
+	if r.Wanted == "" {
+		return r.Seen
+	}
+	return r.Seen + "; " + r.Wanted
+}
+
+// Reading returns the measure's value and bound in words, or nil if nothing was measured.
+func (m *Measure) Reading() *Reading {
+	if m.Value == nil {
+		return nil
+	}
+	var limits []float64
+	write := layout.Number
+	for word := range strings.FieldsSeq(m.Bound) {
+		if number, err := strconv.ParseFloat(word, 64); err == nil {
+			limits = append(limits, number)
+		} else if d, err := time.ParseDuration(word); err == nil {
+			limits, write = append(limits, d.Seconds()), layout.Seconds
+		}
+	}
+	r := &Reading{Subject: m.Metric, Value: write(*m.Value, limits...), Bound: m.Bound, Number: m.Value}
+	if len(limits) == 1 {
+		r.Limit = &limits[0]
+	}
+	r.Seen, r.Wanted = m.Title()+" was "+r.Value, m.Bound+" was wanted"
+	return r
+}
+
+// metricTitles puts the metrics into words that most scenarios have a measure of.
+var metricTitles = []struct {
+	metric *regexp.Regexp
+	title  string
+}{
+	{regexp.MustCompile(`^convergence_seconds\{fault="(.*)"\}$`), "the time to converge after step $1"},
+	{regexp.MustCompile(`^pod_startup (p[\d.]+)$`), "the $1 of a pod's start"},
+	{regexp.MustCompile(`^scheduler_pod_scheduling_sli_duration_seconds (p[\d.]+)$`), "the $1 of the time to schedule a pod"},
+}
+
+// Title returns what is measured: in words if it is a common metric, and otherwise its name.
+func (m *Measure) Title() string {
+	for _, t := range metricTitles {
+		if t.metric.MatchString(m.Metric) {
+			return t.metric.ReplaceAllString(m.Metric, t.title)
+		}
+	}
+	return m.Metric
+}
+
+// StepTitle returns the title of the step with an ID, or the ID if there is no such step.
+func (r *Report) StepTitle(id string) string {
+	if i := slices.IndexFunc(r.Timeline, func(s Step) bool { return s.ID == id }); i >= 0 {
+		return r.Timeline[i].Title()
+	}
+	return id
+}
+
+// NameSteps replaces the IDs of steps without a name, which are hashes, by what the steps do.
+func (r *Report) NameSteps(text string) string {
+	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
+		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
+			text = strings.ReplaceAll(text, "step "+s.ID+" begins: ", "a step begins: ")
+			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")
+		}
+	}
+	return text
+}
+
+// answerHeight limits the lines of each sentence of an answer without Verbose.
+const answerHeight = 4
+
+// Lines returns the result and its cause for a terminal, or nothing if there is no result or the first finding says the same.
+func (a Answer) Lines(indent string, s Screen) []string {
+	if a.plain || a.Text == "" {
+		return nil
+	}
+	height := answerHeight
+	if s.Verbose {
+		height = everything
+	}
+	text := a.Text
+	if a.When != "" {
+		text += " (" + a.When + ")"
+	}
+	hanging := indent + strings.Repeat(" ", len("result: "))
+	return slices.Concat(
+		layout.Limit(layout.Wrap(text, indent+"result: ", hanging, s.text()), height, s.text()),
+		layout.Limit(layout.Wrap(a.Cause, indent+"cause:  ", hanging, s.text()), height, s.text()))
+}
+
+// questionLines returns the scenario's description for a terminal.
+func (r *Report) questionLines(indent string, s Screen) []string {
+	if strings.TrimSpace(r.Scenario.Description) == "" {
+		return nil
+	}
+	lines := layout.Wrap(r.Scenario.Description, indent, indent, s.text())
+	if s.Verbose {
+		return lines
+	}
+	return layout.Limit(lines, 2, s.text())
+}

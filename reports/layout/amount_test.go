@@ -1,0 +1,25 @@
+package layout
+
+import "testing"
+
+func TestAmountsStayOnTheirSideOfABound(t *testing.T) {
+	for _, c := range []struct{ got, want string }{
+		{Percent(.91345, .999), "91.3 %"},
+		{Percent(.99896, .999), "99.896 %"},
+		{Percent(.999, .999), "99.9 %"},
+		{Percent(.999996), "99.9996 %"},
+		{Percent(1), "100 %"},
+		{Number(12345.6), "12346"},
+		{Number(-.0012345), "-0.00123"},
+		{Seconds(.4123), "412 ms"},
+		{Seconds(5.0004, 5), "5.0004 s"},
+		{Seconds(306.4), "5m6s"},
+		{Seconds(300.2, 300), "5m0.2s"},
+		{Grouped(-123456), "-123,456"},
+		{Moment(110.4), "1m50s"},
+	} {
+		if c.got != c.want {
+			t.Errorf("got %s, want %s", c.got, c.want)
+		}
+	}
+}

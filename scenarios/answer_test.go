@@ -1,0 +1,107 @@
+package scenarios_test
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// Each kind of failure has an answer with value and bound. A cause is called established only where the run has recorded the link.
+func TestAnswers(t *testing.T) {
+	const (
+		web   = "get('Deployment', 'default/web')"
+		up    = "{name: up, kubectl: create deployment web --image=shop/web:1 --replicas=2}, {name: ready, kubectl: rollout status deploy/web}"
+		stuck = "{name: cordon, kubectl: [cordon n-0, cordon n-1]}, {name: other, kubectl: create deployment other --image=shop/web:1}"
+		other = "get('Deployment', 'default/other')"
+	)
+	finally := func(expression string) string {
+		return `steps: [` + up + `]
+  expect: [{name: e, finally: "` + expression + `"}]`
+	}
+	for name, c := range map[string]struct{ spec, text, cause string }{
+		"a node is down": {
+			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one, duration: 70s}}}]
+  expect: [{name: e, always: "` + web + `.status.availableReplicas >= 2", from: ready}]`,
+			`^1 replica of deployment default/web was available; at least 2 were wanted$`, `^pod default/web-\S+ was on node n-\d, which was down, after step crash`,
+		},
+		"the worst value": {
+			`steps: [` + up + `, {kubectl: scale deploy/web --replicas=5}, {kubectl: rollout status deploy/web}]
+  expect: [{name: e, never: "` + web + `.status.availableReplicas > 2"}]`,
+			`^5 replicas .* were available at worst; at most 2 were wanted$`, `^not established`,
+		},
+		"a deadline": {
+			`steps: [` + stuck + `]
+  expect: [{name: e, eventually: "ready(` + other + `)", after: other, within: 10s}]`,
+			`^0 replicas of deployment default/other were available; 1 was wanted$`, `^pod default/other-\S+: cannot be scheduled`,
+		},
+		"a roll-out times out": {
+			`steps: [` + stuck + `, {kubectl: rollout status deploy/other, within: 10s}]`, `^0 replicas of .* 1 was wanted$`, `^pod .* cannot be scheduled`,
+		},
+		"an unready workload": {`steps: [` + stuck + `]
+  timeout: 20s`, `^deployment default/other: 0 of 1 replicas`, `^pod .* cannot be scheduled`},
+		"the pod of another workload is no cause": {
+			`steps: [` + up + `, ` + stuck + `, {wait: "` + web + `.status.availableReplicas == 3", within: 10s}]`,
+			`^2 replicas .* 3 were wanted$`, `^not established; at that time, pod default/other`,
+		},
+		"an unready pod does not explain another field": {
+			`steps: [` + stuck + `, {wait: "` + other + `.spec.replicas == 3", within: 10s}]`,
+			`^spec.replicas of deployment default/other was 1; 3 was wanted$`, `^not established`,
+		},
+		"a measure": {
+			`steps: [` + up + `]
+  measure: [{metric: pod_startup, percentile: 99, max: 1s}]`,
+			`^the p99 of a pod's start was [\d.]+ s; at most 1s was wanted$`, `^the longest stage .* images`,
+		},
+		"lost requests": {
+			`steps: [` + up + `, {kubectl: create service clusterip none --tcp=80}, {name: r, requests: {url: "http://none.default/", from: app=web, count: 4, every: 1s}}]
+  expect: [{name: e, finally: "0.999 <= requests('r').successRate"}]`,
+			`^0 % of the requests succeeded; at least 99.9 % were wanted$`, `^from .* 4 requests were lost while no pod was ready`,
+		},
+		"a count":      {finally("size(list('Pod', 'default', 'app=web')) < 2"), `^e: 2 pods matched; fewer than 2 were wanted$`, `^not established`},
+		"all elements": {finally("list('Pod', 'default').all(p, p.spec.nodeName == 'x')"), `^e: 2 pods did not meet the condition; none was wanted$`, `^not established`},
+		"alternatives": {finally(web + ".metadata.name == 'a' || " + web + ".spec.replicas == 7"), `was “web”; “a” was wanted, or else another condition$`, `^not established`},
+		"no object":    {finally("get('Pod', 'default/x').spec.nodeName == 'a'"), `^e: .*default/x`, `^not established`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := run(t, small+"\n  "+c.spec, scenarios.Options{})
+			stored, err := reports.Parse(r.JSON())
+			if err != nil {
+				t.Fatal(err)
+			}
+			a := stored.Answer()
+			if !regexp.MustCompile(c.text).MatchString(a.Text) || !regexp.MustCompile(c.cause).MatchString(a.Cause) || a != r.Answer() {
+				t.Errorf("the answer is %+v, want %s and %s", a, c.text, c.cause)
+			}
+		})
+	}
+}
+
+// Only workloads and nodes to which something has happened have a history, and a ConfigMap that was only created is not shown.
+func TestReportsLeaveOutWhatDidNotChange(t *testing.T) {
+	r := run(t, small+`
+  steps:
+  - {kubectl: create configmap idle}
+  - {kubectl: cordon n-0}
+  - {kubectl: uncordon n-0}
+  - {name: changed, kubectl: [create configmap changed]}
+  - {kubectl: label configmap changed a=b}
+`, scenarios.Options{})
+	var names []string
+	for _, p := range r.Parts {
+		if p.Kind != reports.PartZone {
+			names = append(names, p.Name)
+		}
+	}
+	if cordons := r.HistoryOf("node n-0").Line(reports.LineCordoned); !slices.Equal(names, []string{"node n-0"}) || slices.Max(cordons.High) != 1 {
+		t.Errorf("the parts are %+v", r.Parts)
+	}
+	has := func(name string) bool {
+		return slices.ContainsFunc(r.Objects, func(o reports.Object) bool { return o.Name == name })
+	}
+	if has("configmap/default/idle") || !has("configmap/default/changed") {
+		t.Errorf("the objects are %+v", r.Objects)
+	}
+}

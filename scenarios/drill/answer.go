@@ -1,0 +1,55 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// answer says what the gravest failure of a workload is, and why it happened. Its text is empty if no workload fails.
+func (r *Result) answer() (a reports.Answer) {
+	if r.NotReady != nil {
+		return r.NotReady.Answer()
+	}
+	byName := map[string]*Workload{}
+	for _, w := range r.Workloads {
+		byName[w.Name] = w
+	}
+	var gravest Harm
+	for _, f := range r.Findings {
+		w := byName[f.Subject]
+		if f.Excuse != "" || !isOutcome(f) || w == nil {
+			continue
+		}
+		i := slices.IndexFunc(w.Outcomes, func(o Outcome) bool { return reports.Reason(trialKinds[o.Trial]) == f.Reason })
+		if i < 0 {
+			continue
+		}
+		if harm := slices.MaxFunc(harmsOf(w.Outcomes[i], w.Replicas), compareHarms); a.Text == "" || compareHarms(harm, gravest) > 0 {
+			a, gravest = w.answer(f, &w.Outcomes[i]), harm
+		}
+	}
+	return a
+}
+
+func (w *Workload) answer(f *reports.Tallied, o *Outcome) reports.Answer {
+	a := reports.Answer{Text: w.Name + " " + f.Message, Cause: o.Reason, Established: o.Reason != ""}
+	switch f.Code {
+	case CodeNotRecovered:
+		a.Text += fmt.Sprintf(": %d of %s served at worst", o.Lowest, layout.Count(w.Replicas, "replica"))
+	case CodeAllReplicasLost:
+		a.Text += "; recovery: " + o.Recovery(w.Replicas)
+	}
+	switch {
+	case a.Established && o.podsFail:
+		a.Cause = "one of its pods: " + a.Cause
+	case a.Established:
+	case len(w.Advice) > 0:
+		a.Cause = "not established; the first advice is about " + w.Advice[0].Field + ": " + w.Advice[0].Reason
+	default:
+		a.Cause = "not established; no pod reports a reason"
+	}
+	return a
+}

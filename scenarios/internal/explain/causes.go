@@ -1,0 +1,264 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Act is a time at which a step has disturbed the cluster.
+type Act struct {
+	Step *reports.Step
+	// At is in seconds since the steps began.
+	At      float64
+	Objects []reports.Ref
+}
+
+// String names the step and the time. A fault also says what it does.
+func (a *Act) String() string {
+	what := layout.Shorten(layout.OneLine(a.Step.What), longestStep)
+	switch {
+	case a.Step.Unnamed:
+		return fmt.Sprintf("“%s” at %s", what, layout.Moment(a.At))
+	case a.Step.Fault:
+		return fmt.Sprintf("step %s (%s) at %s", a.Step.ID, what, layout.Moment(a.At))
+	}
+	return fmt.Sprintf("step %s at %s", a.Step.ID, layout.Moment(a.At))
+}
+
+// longestStep is the width at which what a step does is shortened.
+const longestStep = 60
+
+// maxExplained is how many findings about objects are explained, and how many others.
+const maxExplained = 6
+
+// inquiry looks for the causes of a run's findings. It calls a cause established only if the simulation has recorded the link: a
+// workload lacks replicas because of the state of its own pods, and a request carries the situation in which it was lost. What merely
+// happened before a failure, or at the same time, is reported as such.
+type inquiry struct {
+	*Exhibits
+	report   *reports.Report
+	findings []reports.Finding
+	acts     []Act
+	// atEnd are the suspects at the end of the run.
+	atEnd []suspect
+}
+
+// Explain returns the explanations of the first findings. acts are in the order of time.
+func (e *Exhibits) Explain(report *reports.Report, acts []Act) (all []reports.Explanation) {
+	q := &inquiry{Exhibits: e, report: report, findings: report.Findings(), acts: acts}
+	q.atEnd = e.suspects(q.findings)
+	explained := map[bool]int{}
+	for i := range q.findings {
+		f := &q.findings[i]
+		isObject := f.Source == reports.SourceObject
+		if f.Undecided || explained[isObject] == maxExplained {
+			continue
+		}
+		if x := q.explain(f); x != (reports.Explanation{}) {
+			x.Source, x.Object = f.Source, f.Object
+			all = append(all, x)
+			explained[isObject]++
+		}
+	}
+	return all
+}
+
+func (q *inquiry) explain(f *reports.Finding) reports.Explanation {
+	reading := q.report.ReadingOf(f)
+	switch {
+	case f.Source == reports.SourcePromise:
+		return q.guarantee(f)
+	case f.Source == reports.SourceObject && f.Code == reports.CodeNotReady:
+		x, _ := q.bySuspects(f, slices.DeleteFunc(slices.Clone(q.atEnd), func(s suspect) bool { return slices.Contains(f.Objects, s.owners[0]) }))
+		return x
+	case f.Source == reports.SourceMeasure && reading != nil:
+		return q.measure(f, reading)
+	case f.Source == reports.SourceMeasure:
+		return known(q.otherFinding())
+	case reading == nil && f.Reason == reports.ReasonTimedOut:
+		return q.condition(f, &reports.Reading{})
+	case reading == nil:
+		return reports.Explanation{} // The message has the error.
+	case reading.Topic == reports.TopicLost:
+		return q.lostRequests(f, reading)
+	case reading.Topic == reports.TopicSlow:
+		return q.slowRequests(reading)
+	}
+	return q.condition(f, reading)
+}
+
+// known returns an explanation that only lists circumstances. It leaves out empty ones.
+func known(facts ...string) reports.Explanation {
+	return reports.Explanation{Text: strings.Join(slices.DeleteFunc(facts, func(fact string) bool { return fact == "" }), "; ")}
+}
+
+// guarantee says what is known about a violated guarantee. The page has the chain of events that led to it.
+func (q *inquiry) guarantee(f *reports.Finding) reports.Explanation {
+	planted := ""
+	if len(q.report.Planted) > 0 {
+		planted = "this bug was planted: " + strings.Join(q.report.Planted, ", ")
+	}
+	return known(cmp.Or(planted, q.lastAct(f)))
+}
+
+// condition explains an expectation or a wait that is about objects.
+func (q *inquiry) condition(f *reports.Finding, reading *reports.Reading) reports.Explanation {
+	suspects := q.atEnd // A step that fails ends the run.
+	if f.Source == reports.SourceExpectation {
+		suspects = q.atFailure[f.Subject]
+	}
+	// Of several objects that an expression reads, only the one in the reading is known to fall short.
+	about := *f
+	if i := slices.IndexFunc(f.Objects, func(o reports.Ref) bool { return nameOf(o) == reading.Subject }); i >= 0 {
+		about.Objects = f.Objects[i : i+1]
+	}
+	x, related := q.bySuspects(&about, suspects)
+	if x.Established && reading.Topic == reports.TopicUnready {
+		x.Focus = cmp.Or(q.part(reading.Subject), x.Focus)
+		return x
+	}
+	if i := slices.IndexFunc(suspects, func(s suspect) bool { return s.hasReason() }); related == nil && i >= 0 {
+		related = &suspects[i]
+	}
+	state := ""
+	if related != nil {
+		state = "at that time, " + related.state(0)
+	}
+	x = known(cmp.Or(state, q.otherFinding(), q.saturation()), q.lastAct(f))
+	x.Focus = q.part(reading.Subject)
+	return x
+}
+
+// bySuspects explains why the objects of a finding are not ready. It also returns the suspect that belongs to them, or nil.
+func (q *inquiry) bySuspects(f *reports.Finding, suspects []suspect) (reports.Explanation, *suspect) {
+	var own []suspect
+	for _, s := range suspects {
+		if s.belongsTo(f.Objects) && (s.hasReason() || s.owners[0].Kind == api.Pods.Kind) {
+			own = append(own, s)
+		}
+	}
+	if len(own) == 0 {
+		return reports.Explanation{}, nil
+	}
+	first := &own[max(slices.IndexFunc(own, func(s suspect) bool { return s.hasReason() }), 0)]
+	if !first.hasReason() {
+		return reports.Explanation{}, first
+	}
+	alike := 0
+	for _, s := range own {
+		if s.reason == first.reason && s.owners[0].Kind == first.owners[0].Kind {
+			alike++
+		}
+	}
+	x := reports.Explanation{Text: first.state(alike - 1), Established: true, Focus: q.part(nameOf(first.owners[len(first.owners)-1]))}
+	if a := q.actOn(first, f); a != nil {
+		x.After = a.String()
+	}
+	return x, first
+}
+
+// before returns the acts up to the time of a finding.
+func (q *inquiry) before(f *reports.Finding) []Act {
+	if i := slices.IndexFunc(q.acts, func(a Act) bool { return f.At != nil && a.At > *f.At }); i >= 0 {
+		return q.acts[:i]
+	}
+	return q.acts
+}
+
+// actOn returns the last act on a suspect, its owners or its node, or nil. The first step of a run, which sets things up, does not count.
+func (q *inquiry) actOn(s *suspect, f *reports.Finding) *Act {
+	node := reports.Ref{Kind: api.Nodes.Kind, Name: s.node}
+	for i, a := range slices.Backward(q.before(f)) {
+		hit := slices.Contains(a.Objects, node) || s.reason != reasonNodeDown && s.reason != reasonNodeNotReady && s.belongsTo(a.Objects)
+		if hit && (i > 0 || a.Step.Fault) {
+			return &a
+		}
+	}
+	return nil
+}
+
+// lastAct names the last act before a finding, or returns "".
+func (q *inquiry) lastAct(f *reports.Finding) string {
+	acts := q.before(f)
+	if len(acts) == 0 {
+		return ""
+	}
+	return "it came after " + acts[len(acts)-1].String()
+}
+
+// otherFinding returns the first finding about an object at the end of the run, or "".
+func (q *inquiry) otherFinding() string {
+	for i := range q.findings {
+		if f := &q.findings[i]; f.Source == reports.SourceObject && !f.Undecided {
+			return "at the end, " + firstSentence(f.String())
+		}
+	}
+	return ""
+}
+
+// saturation names the first resource that the control plane ran out of, or returns "".
+func (q *inquiry) saturation() string {
+	if len(q.report.Saturated()) == 0 {
+		return ""
+	}
+	return "the control plane was saturated"
+}
+
+// part returns a name if the report has a part with it, and otherwise "".
+func (q *inquiry) part(name string) string {
+	if q.report.HistoryOf(name) == nil {
+		return ""
+	}
+	return name
+}
+
+// Concerned returns the names of the parts that a report should have because findings are about them.
+func (e *Exhibits) Concerned(report *reports.Report) (names []string) {
+	findings := report.Findings()
+	for _, f := range findings[:min(len(findings), maxExplained)] {
+		for _, o := range f.Objects[:min(len(f.Objects), maxObjects)] {
+			names = append(names, nameOf(o))
+		}
+	}
+	for i := range report.Traffic {
+		for _, l := range report.Traffic[i].Losses {
+			names = append(names, e.workloadOf(l.Pod))
+		}
+	}
+	return names
+}
+
+// workloadOf returns the name of the workload that a pod belongs to, or "" if it has none.
+func (e *Exhibits) workloadOf(key string) string {
+	pod, exists := e.Store.Get(api.Pods, key)
+	if !exists {
+		return e.workloadOfRemoved[key]
+	}
+	return e.workload(pod)
+}
+
+// NoteRemovals remembers the workloads of the pods that a commit removes, because requests may have been lost at them.
+func (e *Exhibits) NoteRemovals(c *cluster.Commit) {
+	for i := range c.Changes {
+		if change := &c.Changes[i]; change.Resource == api.Pods && change.New == nil && change.Old != nil {
+			if e.workloadOfRemoved == nil {
+				e.workloadOfRemoved = map[string]string{}
+			}
+			e.workloadOfRemoved[change.Key] = e.workload(change.Old)
+		}
+	}
+}
+
+func (e *Exhibits) workload(pod api.Object) string {
+	if owners := e.owners(pod); len(owners) > 1 {
+		return nameOf(owners[len(owners)-1])
+	}
+	return ""
+}
