@@ -27,7 +27,7 @@ FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
 
-.PHONY: build test tools race lint api api-append bench bench-go golden mutants fuzz check-long oracle real-plane accuracy refit measure clean
+.PHONY: build test tools race lint api api-append bench bench-go golden mutants fuzz check-long check-pages oracle real-plane accuracy refit measure clean
 
 # bin/fauxkube.
 build:
@@ -163,13 +163,20 @@ fuzz:
 
 # What takes too long for every change: many seeds, every second of a story, 200 x 2 equal runs. Tests behind the
 # build tag "long".
-check-long:
+check-long: check-pages
 	$(GO) test -count 1 -tags long,$(TAGS) -timeout 4h ./...
 	cd cluster/etcd/oracle && $(GO) test -count 1 -tags long . -timeout 1h
 	cd cluster/oracle && $(GO) test -count 1 -tags long ./kubectl -timeout 1h
 	cd cluster/oracle && $(GO) test -count 1 ./scheduler -rapid.checks=10000 -speed -timeout 2h
 	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=300 -timeout 3h
 	$(MAKE) installed workflows
+
+# Each kind of page in a real browser, wide and narrow, light and dark. The pages and their screenshots stay in bin/pages. Unless Chromium
+# or Chrome is on the PATH, or CHROMIUM names it, Debian's package is installed.
+CHROMIUM ?= $(shell command -v chromium || command -v chromium-browser || command -v google-chrome)
+check-pages: build
+	@test -n "$(CHROMIUM)" || { sudo=$$(test "$$(id -u)" = 0 || echo sudo); $$sudo apt-get update && $$sudo apt-get install -y chromium; }
+	cd cmd/fauxkube/internal/browser && $(GO) vet -tags long . && $(GO) test -count 1 -tags long -timeout 30m . -browser '$(or $(CHROMIUM),chromium)' -keep $(CURDIR)/bin/pages
 
 clean:
 	rm -rf bin dist

@@ -1,0 +1,138 @@
+//go:build long
+
+package browser
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+var (
+	programPath = flag.String("program", "../../../../bin/fauxkube", "the `PROGRAM` that writes the pages")
+	keep        = flag.String("keep", "", "a `FOLDER` for the pages and their screenshots")
+)
+
+// command is a command line of the program, with its exit status. In it, PAGE stands for the page's file.
+type command struct {
+	status int
+	line   string
+}
+
+// pages has each kind of page. The commands run in a copy of testdata.
+var pages = []struct {
+	name     string
+	commands []command
+	// written is a pattern for the page's file if no command names it.
+	written string
+	// first are patterns for the text of the first screen.
+	first []string
+}{
+	{name: "run", commands: []command{{1, "run sale.yaml --html PAGE"}}, first: []string{
+		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `Why .*overloaded.* deployment default/api`,
+	}},
+	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`everything held`}},
+	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`0 replicas of .* 2 were wanted`, `Why .*Insufficient cpu`}},
+	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
+	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 seeds did not hold`, `was wanted`, `Why`}},
+	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`2 of 3 scenarios failed`, `wanted .*Why: `}},
+	{name: "baseline", commands: []command{
+		{0, "run scale-up --seeds 1-2 --json before.json"},
+		{1, "test scale-up --seeds 1-2 --baseline before.json --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --html PAGE"},
+	}, first: []string{`regression`}},
+	{name: "hunt", commands: []command{{1, "hunt fragile.yaml --seeds 6 --jobs 1 --stories 1 --out hunt"}}, written: "hunt/fragile.html", first: []string{`were wanted`, `Why .*it broke after`}},
+	{name: "story", commands: []command{{1, "hunt fragile.yaml --seeds 2 --jobs 1 --stories 1 --plant replicaset/creates-twice --out story"}}, written: "story/fragile-1-*.html", first: []string{
+		`a ReplicaSet never creates`, `This bug was planted`,
+	}},
+	{name: "drill", commands: []command{{1, "drill -f spread.yaml --html PAGE"}}, first: []string{`fails for 1 of 2 workloads`, `does not recover.* 2 of 3 replicas`, `Why .*anti-affinity`}},
+	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{`fails for \d+ of \d+ workloads`, `Why`}},
+	{name: "comparison", commands: []command{{0, "compare packing --scheduler default,most-allocated --seeds 1-6 --html PAGE"}}, first: []string{`most-allocated`}},
+	{name: "sweep", commands: []command{{1, "run scale-up --vary nodes=1,2,10 --seeds 1-2 --html PAGE"}}, first: []string{`breaks at nodes=1`}},
+	{name: "trend", commands: []command{
+		{0, "run scale-up --seeds 1-2 --json stored/1.json"},
+		{0, "run scale-up --seeds 1-2 --json stored/2.json"},
+		{1, "run scale-up --seeds 1-2 --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --json stored/3.json"},
+		{1, "report trend stored --order name --html PAGE"},
+	}, first: []string{`scale-up`}},
+	{name: "perf", commands: []command{{1, "perf perf --nodes 3 --html PAGE"}}, first: []string{`p99 was [\d.]+ m?s; at most 100ms was wanted`}},
+}
+
+func absolute(t *testing.T, path string) string {
+	t.Helper()
+	path, err := filepath.Abs(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// write runs commands in a new folder, and returns the page that they have written.
+func write(t *testing.T, commands []command, written string) string {
+	t.Helper()
+	folder := t.TempDir()
+	if err := os.CopyFS(folder, os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	copyFile(t, "../../../../scenarios/examples/cluster.json.gz", filepath.Join(folder, "cluster.json.gz"))
+	if err := os.Mkdir(filepath.Join(folder, "stored"), 0o750); err != nil {
+		t.Fatal(err)
+	}
+	if written == "" {
+		written = "page.html"
+	}
+	for _, c := range commands {
+		process := exec.CommandContext(t.Context(), absolute(t, *programPath), strings.Fields(strings.Replace(c.line, "PAGE", written, 1))...)
+		process.Dir, process.Env = folder, append(os.Environ(), "GITHUB_STEP_SUMMARY=")
+		output, err := process.CombinedOutput()
+		if process.ProcessState == nil || process.ProcessState.ExitCode() != c.status {
+			t.Fatalf("%s: %v, want status %d:\n%s", c.line, err, c.status, output)
+		}
+	}
+	files, err := filepath.Glob(filepath.Join(folder, written))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("want one file %s, got %v, %v", written, files, err)
+	}
+	return files[0]
+}
+
+func copyFile(t *testing.T, from, to string) {
+	t.Helper()
+	data, err := os.ReadFile(from)
+	if err == nil {
+		err = os.WriteFile(to, data, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Each page has its answer on the first screen and no error in the console, all its text can be read, and the keyboard works.
+func TestPages(t *testing.T) {
+	if *keep != "" {
+		if err := os.MkdirAll(*keep, 0o750); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b := newTab(t)
+	for _, p := range pages {
+		t.Run(p.name, func(t *testing.T) {
+			file := write(t, p.commands, p.written)
+			if *keep != "" {
+				copyFile(t, file, filepath.Join(*keep, p.name+".html"))
+			}
+			for _, s := range screens {
+				pictures := ""
+				if *keep != "" {
+					pictures = filepath.Join(*keep, p.name+"-"+s.String())
+				}
+				if problems := b.check(t, file, s, p.first, pictures); len(problems) > 0 {
+					const shown = 8
+					t.Errorf("%v has %d problems:\n%s", s, len(problems), strings.Join(problems[:min(len(problems), shown)], "\n"))
+				}
+			}
+		})
+	}
+}
