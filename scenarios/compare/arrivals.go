@@ -67,8 +67,8 @@ func Processes() []string { return []string{"poisson", "bursty", "diurnal"} }
 // made is the row of Kinds for synthetic traces, and what compare does without arguments.
 var made = Kind{
 	Name: "synthetic",
-	About: "pods of a made-up trace with the statistics of openb's, which is built in: they come and go, keep the cluster's GPUs at a " +
-		"load of so many percent, and wait where they do not fit. Without arguments, this is what is compared on.",
+	About: "GPU pods from a built-in synthetic trace with the statistics of openb. They arrive and leave, keep the GPUs at the " +
+		"percentage of --load, and wait if they do not fit. This is the default.",
 	Flags:   []string{"load", "process", "nodes"},
 	Default: Options{Schedulers: []string{"bestfit", "dotprod", "fgd", "firstfit", "gpupacking", "random"}, Loads: []string{"95"}, Nodes: 300},
 	Seeds:   "1-10",

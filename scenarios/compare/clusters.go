@@ -28,9 +28,9 @@ var clusterFlags = []string{"cluster", "place", "set", "instance-types", "cost-t
 
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{
-	About: "whole simulated clusters: scenarios of the library or files, each run with the scheduler in place of the one that it names. " +
-		"Measured are requests on nodes, waits, preemptions, cost and power of the nodes in use, and the simulated latency of scheduling. " +
-		"Which metric decides is the scenario's to say (annotation compare: METRIC), or --metric's.",
+	About: "full simulated clusters: scenarios from the library or from files, in which each candidate replaces the scheduler. " +
+		"The metrics cover requests on nodes, waiting times, preemptions, cost and power of the nodes in use, and scheduling latency. " +
+		"The candidates are ranked by --metric, or else by the scenario's annotation compare: METRIC.",
 	Flags:   append([]string{"today"}, clusterFlags...),
 	Default: Options{Schedulers: []string{"default", "most-allocated"}},
 	Seeds:   "1-10",

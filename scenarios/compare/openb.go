@@ -27,12 +27,12 @@ const Bound = "upperbound"
 // published is the row of Kinds.
 var published = Kind{
 	Name: "openb",
-	About: "the protocol of \"Beware of Fragmentation\" (USENIX ATC 2023) on traces of a cluster with 6212 GPUs: pods arrive one " +
-		"by one until they have asked for 1.3 times the GPUs, what fits nowhere fails, nothing departs. The traces are those of " +
-		"github.com/hkust-adsl/kubernetes-scheduler-simulator, folder data/csv; --trace is where they are. " +
-		"With --arrivals pods come when they came, stay as long as they stayed, and wait where they do not fit; or --load has as many " +
-		"of them come as keep that percentage of the GPUs busy. With --whole-cluster the protocol's pods go through API, store, scheduler and " +
-		"kubelets, one after the other (half a minute of processor time a run), and are to go where they go without.",
+	About: "the protocol of \"Beware of Fragmentation\" (USENIX ATC 2023) on traces of a cluster with 6212 GPUs. Pods arrive one " +
+		"by one until they have asked for 1.3 times the GPUs. A pod that does not fit fails, and no pod leaves. --trace names the folder " +
+		"data/csv of github.com/hkust-adsl/kubernetes-scheduler-simulator. " +
+		"With --arrivals, pods arrive and leave at their recorded times, and wait if they do not fit; --load instead sends enough " +
+		"pods to keep that percentage of the GPUs busy. With --whole-cluster, the pods go through API server, etcd, scheduler and " +
+		"kubelets, which takes half a minute of processor time for each run. They must land on the same nodes as without it.",
 	Flags:   []string{"trace", "pods", "arrivals", "load", "process", "whole-cluster"},
 	Default: Options{Schedulers: policies.Names(), Pods: []string{"openb_pod_list_default.csv"}},
 	Seeds:   "42-51",

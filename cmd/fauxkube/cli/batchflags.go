@@ -46,11 +46,11 @@ func (f *batchFlags) saved(err error) error {
 
 // addShard adds the flags that spread a command's runs over processors and machines.
 func addShard(flags *pflag.FlagSet, jobs *count, shard *batch.Shard) {
-	flags.Var(jobs, "jobs", "`NUMBER` of runs side by side (default: the processors)")
+	flags.Var(jobs, "jobs", "`NUMBER` of parallel runs (default: one for each processor)")
 	flags.Var(shard, "shard", shardUsage)
 }
 
-const shardUsage = "`I/N`: do only the I-th of N parts of the runs, for several machines; see help shards"
+const shardUsage = "do only shard `I/N` of the runs, such as 2/8, to use several machines; see help shards"
 
 // stringFlag is a flag that a release has declared with the type string.
 type stringFlag struct{ pflag.Value }

@@ -67,20 +67,20 @@ func (a *app) compareCommand() *cobra.Command {
 	flags := c.Flags()
 	flags.StringSliceVar(&f.options.Schedulers, "scheduler", nil, "`SCHEDULERS` to compare: names, or files with a KubeSchedulerConfiguration; FILE#PROFILE chooses a profile")
 	flags.StringArrayVar(&f.autoscalers, "autoscaler", nil, "node `AUTOSCALER` to compare, as [LABEL=]NAME[:SETTING=VALUE,...]; repeat the flag")
-	flags.Var(&f.seeds, "seeds", "`N`: the seeds 1 to N; or a set of them, e.g. 42-51 or 1-3,7")
-	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`: a single one")
-	flags.StringVar(&f.options.Ties, "ties", "", "`RULE` for nodes of equal score: upstream, random or name")
-	flags.StringVar(&f.options.Decides, "metric", "", "`METRIC` that decides who leads")
-	flags.StringVar(&f.options.Trace, "trace", "", "`FOLDER` with traces")
-	flags.StringSliceVar(&f.options.Pods, "pods", nil, "`FILES` of the folder that list pods, each a scenario")
-	flags.BoolVar(&f.options.Arrivals, "arrivals", false, "pods of a trace come and go, and wait where they do not fit")
-	flags.StringSliceVar(&f.options.Loads, "load", nil, "`PERCENT` of the GPUs that arriving pods ask for, or "+compare.Recorded+" times, or x400: those 400 times as fast; several make several scenarios")
+	flags.Var(&f.seeds, "seeds", "run the seeds 1 to `N`, or a set such as 42-51 or 1-3,7")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "run only this `SEED`")
+	flags.StringVar(&f.options.Ties, "ties", "", "`RULE` for choosing among nodes with equal scores: upstream, random or name")
+	flags.StringVar(&f.options.Decides, "metric", "", "`METRIC` by which the candidates are ranked")
+	flags.StringVar(&f.options.Trace, "trace", "", "`FOLDER` with the CSV files of the openb traces")
+	flags.StringSliceVar(&f.options.Pods, "pods", nil, "`FILES` in the folder of --trace that list pods; each is compared separately")
+	flags.BoolVar(&f.options.Arrivals, "arrivals", false, "let the pods of a trace arrive and leave over time, and wait if they do not fit")
+	flags.StringSliceVar(&f.options.Loads, "load", nil, "`LOADS` to compare on: a percentage of all GPUs, "+compare.Recorded+" for the times in the trace, or x400 for those times 400 times as fast")
 	flags.StringVar(&f.options.Process, "process", "", "`PROCESS` by which the pods of a load arrive: "+strings.Join(compare.Processes(), ", "))
-	flags.BoolVar(&f.options.WholeCluster, "whole-cluster", false, "a trace's pods go through a whole simulated cluster, one after the other")
-	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes of a made-up cluster")
+	flags.BoolVar(&f.options.WholeCluster, "whole-cluster", false, "send the pods of a trace through a full simulated cluster, one after another")
+	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes in the synthetic cluster")
 	f.twin.add(c)
 	addShard(flags, &f.jobs, &f.shard)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "no progress bar, and only the verdict and the notes")
+	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the verdict and the notes, without a progress bar")
 	f.files.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
@@ -108,21 +108,22 @@ const compareExample = `  fauxkube compare
 // compareLong is the help, with what the table of kinds says.
 func compareLong() string {
 	var b strings.Builder
-	b.WriteString(`Compare schedulers: every scheduler with every seed, side by side on all cores, paired by seed. The verdict says which
-is better, by how much, or that the data can't tell; tables, intervals and tests follow.
+	b.WriteString(`Run every scheduler with every seed, in parallel, and compare the results seed by seed. The verdict says which scheduler
+is better and by how much, or that the data shows no difference. Tables, confidence intervals and tests follow.
 
-What they are compared on:
+The argument says what to compare them on:
 `)
 	for _, k := range compare.Kinds {
 		name := k.Name
 		if name == "" {
 			name = "SCENARIO..."
 		}
-		fmt.Fprintf(&b, "\n%s\n%s\n  schedulers: %s\n  ties: %s; seeds unless given: %s\n", name, indented(k.About), strings.Join(k.Known(), ", "), strings.Join(k.Ties, ", "), k.Seeds)
+		fmt.Fprintf(&b, "\n%s\n%s\n  schedulers: %s\n  ties: %s; default seeds: %s\n", name, indented(k.About), strings.Join(k.Known(), ", "), strings.Join(k.Ties, ", "), k.Seeds)
 	}
 	b.WriteString(`
-With --cluster and no scenario, the pods of that cluster are placed afresh on its nodes, or with --place one-by-one
-evicted in turn. The cluster as it was imported is shown beside the candidates. A scenario runs on that cluster.
+With --cluster and no scenario, each scheduler places all pods of that cluster again. With --place one-by-one, the pods
+are evicted in turn instead. The cluster as it was imported is shown next to the candidates. If you also give a
+scenario, it runs on that cluster.
 
 With --autoscaler, node autoscalers and their settings are compared instead, by cost, churn, unavailability and lost
 requests. They are cluster-autoscaler, karpenter and none. The scenarios need node pools with autoscaling.

@@ -21,7 +21,7 @@ func (f *twinFlags) add(c *cobra.Command) {
 	f.addSettings(flags)
 	flags.StringVar(&f.today, "today", "", "`SCHEDULER` that the cluster has today: a name, or a file with a KubeSchedulerConfiguration (default: default)")
 	flags.Var(newChoice(&f.place, placements...), "place", "`HOW` the pods of --cluster are placed: afresh (the default for schedulers without a scenario), or one-by-one")
-	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KINDS` whose objects may exist although nothing simulates them")
+	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS`, although no simulated component acts on them")
 	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECTS` that need not become ready, such as deployment/shop/web")
 	completeChoices(c, "place", placements...)
 }

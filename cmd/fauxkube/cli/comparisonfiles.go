@@ -21,7 +21,7 @@ type comparisonFiles struct {
 func (f *comparisonFiles) addFlags(c *cobra.Command) {
 	c.Flags().StringVar(&f.json, "json", "", "write every value of every run, and the verdicts, as JSON to `FILE`")
 	c.Flags().StringVar(&f.markdown, "markdown", "", "write the report as Markdown to `FILE`")
-	c.Flags().StringVar(&f.html, "html", "", "write the report with charts, in one self-contained page, to `FILE`")
+	c.Flags().StringVar(&f.html, "html", "", "write the report to `FILE` as a self-contained HTML page with charts")
 	f.summary.add(c.Flags())
 }
 

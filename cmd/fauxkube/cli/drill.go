@@ -35,11 +35,11 @@ func (a *app) drillCommand() *cobra.Command {
 		Use:   "drill (-f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
 		Short: "Find out what your manifests or your cluster survive: lost nodes, upgrades, roll-outs",
 		Long: `Apply manifests to a simulated cluster of --nodes nodes. When everything is ready, try the loss of each node that runs
-the application, of each zone and of the store's leader, a drain of each node, and a roll-out of each workload. Each trial
-is a run of its own from the same start.
+the application, of each zone and of etcd's leader, a drain of each node, and a roll-out of each workload. Each trial
+is a separate run from the same start.
 
 The table shows the worst trial of each kind: the lowest number of replicas that could serve at a time, and when all
-could again. Below it is what to change, with the field and the reason. A workload that --accept-unready names is tried and
+could serve again. Below it are the fields to change, with the reasons. A workload that --accept-unready names is tried and
 shown, but fails the drill only if it blocks a drain.
 
 With --cluster, the workloads of that cluster are tried where they run: each node, zone and pool is lost, each pool is
@@ -60,7 +60,7 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 	f.addNamespace(c.Flags())
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
 	c.Flags().StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
-	c.Flags().StringVar(&f.html, "html", "", "write the result, with a map of the nodes of --cluster, in one self-contained page, to `FILE`")
+	c.Flags().StringVar(&f.html, "html", "", "write the result to `FILE` as a self-contained HTML page; with --cluster, it has a map of the nodes")
 	c.Flags().StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, which are shown but do not fail the drill")
 	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
 	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "show all workloads and all advice, with --cluster")

@@ -43,23 +43,26 @@ func (a *app) huntCommand() *cobra.Command {
 	f := &huntFlags{}
 	c := &cobra.Command{
 		Use:   "hunt (SCENARIO... | -f MANIFEST... | -k FOLDER | --chart FOLDER)",
-		Short: "Find faults that break a scenario or your manifests, and the smallest scenario that shows it",
-		Long: `Run a scenario, or your manifests, again and again. Each seed draws its own faults (crashes, partitions, slow disks, lost
-leaders) and operations (roll-outs, drains, scaling). Then all faults end, and everything must become as desired and stay so.
+		Short: "Find faults that break a scenario or your manifests, and shrink each failure",
+		Long: `Run a scenario, or your manifests, many times. Each seed adds a random plan of faults (crashes, partitions, slow disks,
+lost leaders) and operations (roll-outs, drains, scaling). After all faults have ended, every object must reach its
+desired state and stay there.
 
-What breaks is grouped, made as small as possible, and explained. For each finding, --out gets a scenario that fails on its own
+Failures are grouped, shrunk and explained. For each finding, the folder of --out gets a scenario that reproduces it
 (.yaml), and the story of what led to it (.md, .html).
 
-The budget says what must be survived: by default the loss of one node, and of a minority of the control plane's hosts, at a time. One
-plan in ten goes beyond it. What that breaks is reported, but is no failure. Late watches, stale caches and restarts of schedulers
-and controller managers are always drawn, unless the scenario's spec.hunt.without names them.
+The budget says how many simultaneous failures must be survived: by default one node, and a minority of the control
+plane's hosts. One plan in ten exceeds the budget. What such a plan breaks is reported, but does not fail the hunt. Late
+watches, stale caches and restarts of schedulers and controller managers are always allowed, unless the scenario
+excludes them in spec.hunt.without.
 
 With -f, the hunt begins with the trials of fauxkube drill, and at least half of its faults hit nodes, pods and volumes.
 
-There are more runs than seeds. A plan that reaches a rare state first is tried again with other timings, and one that fails beyond the
-budget is tried again in parts that fit it. An operation that fails is tried again without faults, and must then finish.
+There are more runs than seeds. A plan that is the first to reach a rare state is tried again with other timings. A plan
+that exceeds the budget and fails is tried again in parts that are within the budget. An operation that fails is tried
+again without faults, and must then succeed.
 
-An interrupted hunt goes on where it was when the same command is given again; --fresh begins anew.
+To resume an interrupted hunt, run the same command again. --fresh starts over.
 
 Exit status: 0 nothing broke within the budget; 1 something did, or the scenario fails without any fault; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube hunt quickstart
@@ -73,18 +76,18 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	f.addManifests(flags)
 	f.addNamespace(flags)
 	flags.Var((*seedCount)(&f.seeds), "seeds", fmt.Sprintf("`NUMBER` of seeds, or a set such as 5,7-9 (default %d)", defaultHuntSeeds))
-	flags.Var(&f.lasts, "for", "host `TIME` to hunt for, in place of a number of seeds")
+	flags.Var(&f.lasts, "for", "hunt for this much real `TIME` instead of a number of seeds")
 	addShard(flags, &f.jobs, &f.shard)
 	flags.Lookup("shard").Value = stringFlag{&f.shard}
 	f.summary.add(flags)
 	flags.StringVar(&f.json, "json", "", "write the same as --findings to `FILE`, or - for standard output")
-	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for what is found")
+	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for the scenarios and stories of the findings")
 	flags.StringVar(&f.html, "html", "", "also write the page of the hunt to `FILE`")
-	flags.StringVar(&f.budget, "budget", "", "what must be survived at a time: `nodes=N,hosts=N,zones=N`")
-	flags.StringSliceVar(&f.bugs, "plant", nil, "`BUG`s of Kubernetes to bring back, to see them found; see list bugs")
+	flags.StringVar(&f.budget, "budget", "", "how many simultaneous failures must be survived, as `nodes=N,hosts=N,zones=N`; hosts are those of the control plane")
+	flags.StringSliceVar(&f.bugs, "plant", nil, "known `BUGS` of Kubernetes or etcd to put into the simulation; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash")
-	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; may be given again")
-	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written as they ran")
+	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; can be repeated")
+	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written without shrinking")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
 	return a.shardable(c)

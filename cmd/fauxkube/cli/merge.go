@@ -31,9 +31,9 @@ var mergeFlags = []mergeFlag{
 	{name: "html", usage: "write the command's self-contained page to `FILE`"},
 	{name: "markdown", usage: "write a Markdown summary to `FILE` (run, test, compare)"},
 	{name: "csv", usage: "write all values as CSV to `FILE` (run, test)"},
-	{name: "baseline", usage: "`FILE` with the reports of earlier runs, to compare these with (test)"},
-	{name: "threshold", usage: "worsening in `PERCENT` from which on a metric fails the comparison with --baseline (test)"},
-	{name: "out", usage: "`FOLDER` for what is found (hunt; default fauxkube-hunt)"},
+	{name: "baseline", usage: "compare with the earlier reports in `FILE`, and fail if something is worse (test)"},
+	{name: "threshold", usage: "with --baseline: fail if a metric is worse by more than this `PERCENT` (test)"},
+	{name: "out", usage: "`FOLDER` for the scenarios and stories of the findings (hunt; default fauxkube-hunt)"},
 	{name: "stories", usage: "`NUMBER` of findings to shrink and explain (hunt; default 10)"},
 	{name: "fresh", isSwitch: true, usage: "forget what an earlier hunt in --out has tried (hunt)"},
 	{name: "quiet", short: "q", isSwitch: true, usage: "print less (run, test, compare)"},
@@ -47,17 +47,17 @@ func isMergeFlag(name string) bool {
 func (a *app) mergeCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "merge PART...",
-		Short: "Make one verdict of the shards of a test, run, hunt, drill or comparison",
-		Long: `Put together the parts that run, test, hunt, drill or compare wrote with --shard I/N --part FILE. merge prints, writes and
-exits as the whole command would have on one machine, except for host times. It takes that command's flags for outputs.
+		Short: "Combine the shards of a test, run, hunt, drill or comparison into one result",
+		Long: `Combine the parts that run, test, hunt, drill or compare wrote with --shard I/N --part FILE. merge prints, writes and
+exits as the whole command would have on one machine, except for host times. It takes that command's output flags.
 
-Run it in a folder with the same files as the shards had, such as the same checkout: a part has the command line, but only
-hashes of the inputs. A part that is missing, doubled, truncated, or of other flags, inputs or another build is an error.
-The findings of a hunt are grouped across all shards, and shrunk here. See help shards.
+Run it in a folder with the same files as the shards had, such as the same checkout, because a part contains only hashes
+of the inputs. It is an error if a part is missing, given twice or truncated, or comes from other flags, other inputs or
+another build. The findings of a hunt are grouped across all shards, and then shrunk. See help shards.
 
 merge also takes the files of compare --shard I/N --json FILE. It needs no other file for those.
 
-Exit status: that of the whole command; 2 if the parts do not make a whole.`,
+Exit status: that of the whole command; 2 if the parts are incomplete or do not belong together.`,
 		Example: `  fauxkube test scenarios/... --seeds 1-100 --shard 1/2 --part 1.part
   fauxkube test scenarios/... --seeds 1-100 --shard 2/2 --part 2.part
   fauxkube merge 1.part 2.part --junit junit.xml --html report.html`,
@@ -70,7 +70,7 @@ Exit status: that of the whole command; 2 if the parts do not make a whole.`,
 			c.Flags().StringP(f.name, f.short, "", f.usage)
 		}
 	}
-	c.Flags().Var(new(count), "jobs", "`NUMBER` of runs side by side, while the findings of a hunt are shrunk (default: the processors)")
+	c.Flags().Var(new(count), "jobs", "`NUMBER` of parallel runs while the findings of a hunt are shrunk (default: one for each processor)")
 	return c
 }
 

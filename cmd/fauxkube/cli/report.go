@@ -28,10 +28,10 @@ func (a *app) reportDiffCommand() *cobra.Command {
 	threshold, verbose, markdown := share(baseline.DefaultThreshold), false, ""
 	c := &cobra.Command{
 		Use:   "diff BASELINE REPORT",
-		Short: "Say what has become worse since earlier runs",
+		Short: "Show what has become worse since earlier runs",
 		Long: `Compare the reports that run --json or test --json wrote with earlier ones, scenario by scenario, on the seeds that both have.
-A metric is worse if it has changed by more than the threshold, and by more than chance explains. Each regression comes with
-the metric, by how much, and since which step.
+A metric is worse if it has changed by more than the threshold, and by more than chance explains. For each regression, the
+output says which metric changed, by how much, and from which step on.
 
 Exit status: 0 nothing is worse; 1 something is, or nothing could be compared; 2 bad files or flags.`,
 		Example: `  fauxkube report diff main.json branch.json
@@ -90,7 +90,7 @@ func readReports(path string) ([]*reports.Report, error) {
 }
 
 func addThreshold(c *cobra.Command, threshold *share) {
-	c.Flags().Var(threshold, "threshold", "worsening in `PERCENT` from which on a metric fails the comparison")
+	c.Flags().Var(threshold, "threshold", "fail if a metric is worse by more than this `PERCENT`")
 }
 
 // share is a flag that takes a percentage.

@@ -47,30 +47,30 @@ func (a *app) runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
 		Short: "Run a scenario, or your manifests on a default cluster",
-		Long: `Run a scenario: the name of one of the library (see list), a file, or - for standard input. All its seeds run, one
-after the other, unless --seed or --seeds says otherwise.
+		Long: `Run a scenario. SCENARIO is a file, a name from fauxkube list, or - for standard input. It runs with each of its seeds
+in turn, unless you give --seed or --seeds.
 
-With -f no scenario is needed: the manifests are applied to a cluster of --nodes nodes, and the run ends when everything
-in them is ready, or cannot become so, with what is not and why. They may come from a running cluster, as in
-kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-namespaces -f -
+With -f, no scenario is needed. The manifests are applied to a cluster of --nodes nodes. The run holds if everything in
+them becomes ready, and otherwise says why not. The manifests can come from a running cluster:
+  kubectl get deployments,services,configmaps -A -o yaml | fauxkube run --create-namespaces -f -
 
 -k builds a kustomization as kubectl does. --chart renders a Helm chart with the helm on your PATH, and installs it with its
-hooks. Both can be combined with -f, and every flag that goes with -f goes with them. Nothing is downloaded.
+hooks. Both can be combined with -f, and take the same flags as -f. Nothing is downloaded.
 
---cluster begins with your own cluster, as import or kubectl has saved it: its nodes replace those of a scenario, and manifests
-are applied over its objects. Alone, it leaves the cluster alone for ten minutes. See help twin.
+--cluster starts from your own cluster, as import or kubectl has saved it. Its nodes replace those of a scenario, and
+manifests are applied over its objects. Without a scenario or manifests, ten minutes pass without any step. See help twin.
 
---set asks what a setting of Kubernetes changes, e.g. --set controllerManager.node-monitor-grace-period=20s. The command
-list settings shows them all. It also takes nodes, replicas, rate, and any field of the scenario by its path.
+--set changes a setting of Kubernetes, as in --set controllerManager.node-monitor-grace-period=20s. fauxkube list
+settings shows them all. It also takes nodes, replicas, rate, and any field of the scenario by its path.
 
 --vary runs the scenario with each of several values of one such name, e.g. --vary nodes=100,500,1000. It gives curves of
 latency and convergence, and the value at which each expectation and measure breaks. See help sweep.
 
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
-nobody acts in this simulation, such as an operator's custom object, unless --accept-inactive names its kind.
+no simulated component acts, such as an operator's custom object, unless --accept-inactive names its kind.
 
-The report goes to standard output. Its last line is the digest over everything that happened: equal digests, equal
-runs. An interrupt stops between two steps and prints the report so far, marked as partial.
+The report goes to standard output. Its last line is the digest, a hash of everything that happened. Runs with equal
+digests are identical. An interrupt stops the run and prints the report so far, marked as partial.
 
 Exit status: 0 everything held; 1 something did not hold, or never became ready; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,
@@ -93,7 +93,7 @@ Fauxkube; 130 interrupted.`,
 	}
 	f.add(c)
 	c.Flags().StringArrayVar(&f.vary, "vary", nil, varyUsage)
-	c.Flags().StringVar(&f.restore, "restore", "", "`FILE` with a saved store that the cluster begins with; see etcd snapshot")
+	c.Flags().StringVar(&f.restore, "restore", "", "start from the snapshot of etcd in `FILE`; see etcd snapshot")
 	return a.shardable(c)
 }
 
@@ -101,13 +101,13 @@ Fauxkube; 130 interrupted.`,
 func (f *runFlags) add(c *cobra.Command) {
 	f.addSource(c)
 	flags := c.Flags()
-	flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 7, 1-20 or 1-3,7, in place of the scenario's")
+	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 7, 1-20 or 1-3,7")
 	f.results.add(flags)
 	f.batch.add(flags)
-	flags.Lookup("jobs").Usage = "`NUMBER` of runs side by side (default: 1, and the processors with --vary)"
-	flags.StringVar(&f.trace, "trace", "", "write every step to `FILE`; see trace")
-	flags.StringVar(&f.metrics, "openmetrics", "", "write every metric, each 15 s of simulated time, to `FILE`, for promtool tsdb create-blocks-from openmetrics")
-	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about a `POD`: namespace/name, or a pattern as web-*; may be given again")
+	flags.Lookup("jobs").Usage = "`NUMBER` of parallel runs (default: 1; with --vary, one for each processor)"
+	flags.StringVar(&f.trace, "trace", "", "write every event of the simulator to `FILE`; see trace")
+	flags.StringVar(&f.metrics, "openmetrics", "", "write all metrics to `FILE` every 15 simulated seconds, for import into Prometheus; see help reports")
+	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about this `POD`: NAMESPACE/NAME, or a pattern such as web-*; can be repeated")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only what did not hold, and the digest")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
 	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
@@ -121,7 +121,7 @@ func (f *runFlags) addSource(c *cobra.Command) {
 	flags := c.Flags()
 	f.addManifests(flags)
 	f.addNamespace(flags)
-	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED`, in place of the scenario's")
+	flags.Var((*oneSeed)(&f.seeds), "seed", "`SEED` to use instead of the scenario's")
 	flags.Var(&f.duration, "duration", "simulated `TIME` after which the run ends")
 	flags.Var(&f.mode, "mode", modeUsage)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
@@ -137,11 +137,11 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 	f.addOrigins(flags)
 	flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes, with -f (default %d)", defaultNodes))
 	flags.BoolVar(&f.createNamespaces, "create-namespaces", false, "create the namespaces that no manifest creates, with -f")
-	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "the control plane's hosts are no nodes, as on EKS, GKE and AKS")
-	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAME`s of the CSI drivers that your StorageClasses want, e.g. ebs.csi.aws.com")
-	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that are not served, and list them")
-	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "`KIND`s whose objects may be there although no simulated component handles them, and are not checked, e.g. NetworkPolicy,Ingress")
-	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECT`s that may be unready when the run ends, e.g. deployment/default/web,pod/default/job-*")
+	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "simulate a managed control plane, whose hosts are not Nodes, as on EKS, GKE and AKS")
+	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAMES` of the CSI drivers that your StorageClasses need, such as ebs.csi.aws.com")
+	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that the simulated API server does not know, and list them")
+	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS` without simulating or checking them, such as NetworkPolicy,Ingress")
+	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECTS` that may be unready when the run ends, such as deployment/default/web,pod/default/job-*")
 	f.addSettings(flags)
 }
 

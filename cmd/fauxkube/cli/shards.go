@@ -33,7 +33,7 @@ func (a *app) splitCommand(verb string) *cobra.Command {
 // shardable adds --part to a command that has --shard. The command must pass app.split on to its batches, and in a shard end after them.
 func (a *app) shardable(c *cobra.Command) *cobra.Command {
 	var part string
-	c.Flags().StringVar(&part, "part", "", "with --shard: write the shard's results to `FILE` and give no verdict; merge gives that of all shards; see help shards")
+	c.Flags().StringVar(&part, "part", "", "with --shard: write the shard's results to `FILE` for merge, instead of giving a verdict; see help shards")
 	whole := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !c.Flags().Changed("part") {

@@ -21,7 +21,7 @@ func (f *summaryFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.junit, "junit", "", "write findings and notes to `FILE`, as JUnit XML")
 }
 
-const findingsUsage = "write findings and notes to `FILE`, as JSON that is the same for all commands"
+const findingsUsage = "write findings and notes to `FILE`, in a JSON format that all commands share"
 
 // summaryFiles are the files of summaryFlags.
 type summaryFiles struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name of --set, e.g. nodes=100,500,1000; see help sweep"
+const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name that --set takes, such as nodes=100,500,1000; see help sweep"
 
 // maxSweepRuns limits a sweep, all of whose reports are in memory at once.
 const maxSweepRuns = 10_000

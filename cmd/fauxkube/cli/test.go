@@ -38,17 +38,17 @@ func (a *app) testCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "test PATH...",
 		Short: "Run suites of scenarios, for CI",
-		Long: `Run every scenario with every one of its seeds, spread over the processors. A PATH is a scenario file, a folder with
-scenarios in it (folder and folder/... mean the same), or the name of a scenario of the library.
+		Long: `Run scenarios with all their seeds, on all processors. A PATH is a scenario file, a folder with scenarios (FOLDER and
+FOLDER/... mean the same), or the name of a scenario in the library.
 
-A line a scenario says how it went; for a failing one follow what did not hold and the command that repeats it. All
-files are read before anything runs: a mistake in one of them ends the command with status 2. A note names the files of a
-folder that are neither run nor read by a scenario.
+Each scenario gets one line with its result. A failure is followed by what did not hold, and the command that repeats
+it. All files are read before anything runs, and a mistake in any of them ends the command with status 2. A note names
+the files in a folder that are neither run nor read by a scenario.
 
-On GitHub Actions the step summary is written without being asked for, unless --markdown names another file.
+On GitHub Actions, the step summary is written automatically, unless --markdown names another file.
 
-With --baseline, the runs are compared with earlier ones, whose reports --json has written. What has become worse fails the
-command, with the metric, by how much, and since which step. See report diff.
+With --baseline, the runs are compared with earlier reports that --json has written. If a metric has become worse, the
+command fails, and says by how much and from which step on. See help baselines.
 
 Exit status: 0 everything held; 1 something did not hold, or did not end in time; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,
@@ -60,13 +60,13 @@ Fauxkube; 130 interrupted.`,
 		RunE:              func(c *cobra.Command, args []string) error { return a.test(c.Context(), f, args) },
 	}
 	flags := c.Flags()
-	flags.StringVar(&f.run, "run", "", "only scenarios whose names match the regular `EXPRESSION`")
+	flags.StringVar(&f.run, "run", "", "run only the scenarios whose names match this regular `EXPRESSION`")
 	f.batch.add(flags)
-	flags.Var(&f.seeds, "seeds", "`SET` of seeds, e.g. 1-20 or 1-3,7, in place of the scenarios' own")
+	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenarios' own, such as 1-20 or 1-3,7")
 	flags.Var(&f.mode, "mode", modeUsage)
-	flags.Var(&f.timeout, "timeout", "host `TIME` for all runs together; what has not ended by then has failed")
+	flags.Var(&f.timeout, "timeout", "limit of real `TIME` for all runs together; runs that are unfinished then fail")
 	flags.BoolVar(&f.failFast, "fail-fast", false, "stop at the first failure")
-	flags.StringVar(&f.baseline, "baseline", "", "`FILE` with the reports of earlier runs, to compare these with")
+	flags.StringVar(&f.baseline, "baseline", "", "compare with the earlier reports in `FILE`, and fail if something is worse")
 	addThreshold(c, &f.threshold)
 	f.addSettings(flags)
 	f.results.add(flags)

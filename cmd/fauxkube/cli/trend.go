@@ -38,7 +38,7 @@ func (a *app) reportTrendCommand() *cobra.Command {
 scenario through them. A figure is marked where it has changed by more than the threshold, and by more than chance explains.
 Failed runs, other inputs, other cost tables and files that cannot be read are listed too. See help trend.
 
-Exit status: 0 the last report brings nothing worse; 1 it has a failed run or a worse figure, something is missing from it, a
+Exit status: 0 nothing is worse in the last report; 1 it has a failed run or a worse figure, something is missing from it, a
 file cannot be read, or there is nothing to compare yet; 2 bad flags, or no report.`,
 		Example: `  fauxkube report trend reports --html trend.html
   fauxkube report trend reports --order name --threshold 25%`,
@@ -50,7 +50,7 @@ file cannot be read, or there is nothing to compare yet; 2 bad flags, or no repo
 	}
 	flags, orders := c.Flags(), []string{string(trend.ByTime), string(trend.ByName)}
 	flags.Var(&f.threshold, "threshold", "mark a figure if it changes by more than this `PERCENT`")
-	flags.Var(newChoice(&f.order, orders...), "order", "put the reports in this `ORDER`: time, at which they were written, or name, of their files")
+	flags.Var(newChoice(&f.order, orders...), "order", "`ORDER` of the reports: time sorts by when they were written, and name by their file names")
 	flags.StringVar(&f.results.html, "html", "", "write a self-contained page with charts to `FILE`")
 	flags.StringVar(&f.results.json, "json", "", "write all curves and marks as JSON to `FILE`")
 	flags.StringVar(&f.results.markdown, "markdown", "", "write the result as Markdown to `FILE`")
