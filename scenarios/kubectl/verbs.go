@@ -88,16 +88,16 @@ func rolloutFlags(f *pflag.FlagSet, o *options) {
 }
 
 func lookFlags(f *pflag.FlagSet, o *options) {
-	f.StringVarP(&o.selector, "selector", "l", "", "`LABELS` that the objects have, e.g. app=web,tier!=cache")
-	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "objects of all namespaces")
+	f.StringVarP(&o.selector, "selector", "l", "", "show only objects with these `LABELS`, such as app=web,tier!=cache")
+	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "show objects of all namespaces")
 }
 
 func getFlags(f *pflag.FlagSet, o *options) {
 	lookFlags(f, o)
-	f.StringVar(&o.fieldSelector, "field-selector", "", "`FIELDS` that the objects have, e.g. status.phase=Running")
+	f.StringVar(&o.fieldSelector, "field-selector", "", "show only objects with these `FIELDS`, such as status.phase=Running")
 	f.StringVarP(&o.output, "output", "o", "", "`FORMAT`: wide, yaml, json, name, jsonpath={...} or custom-columns=HEADER:PATH,...")
 	f.BoolVar(&o.showLabels, "show-labels", false, "print all labels in a last column")
-	f.StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "`LABEL`s that get a column each")
+	f.StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "add a column for each of these `LABELS`")
 	f.BoolVar(&o.showManagedFields, "show-managed-fields", false, "keep managedFields in yaml and json")
 	f.BoolVar(&o.noHeaders, "no-headers", false, "leave out the headings")
 	f.StringVar(&o.sortBy, "sort-by", "", "`PATH` of the field by which objects are sorted, e.g. .metadata.creationTimestamp")
@@ -106,7 +106,7 @@ func getFlags(f *pflag.FlagSet, o *options) {
 
 func describeFlags(f *pflag.FlagSet, o *options) {
 	lookFlags(f, o)
-	f.BoolVar(&o.showEvents, "show-events", true, "print the events of each object; by default only where there is one")
+	f.BoolVar(&o.showEvents, "show-events", true, "print each object's Events; without this flag, they are printed only for a single object")
 	o.eventsAsked = func() bool { return f.Changed("show-events") }
 }
 

@@ -44,8 +44,8 @@ func (a *app) initCommand() *cobra.Command {
 		Use:   "init (-f MANIFEST... | -k FOLDER | --examples)",
 		Short: "Write a first scenario for your manifests, or the examples of the manual",
 		Long: `Write a scenario that applies your manifests, waits until they are ready, and restarts
-each workload. It names your files, so it tests them as they change. It is run first,
-and is written only if it holds.
+each workload. It refers to your files, so it tests their current content. init runs
+the scenario first, and writes it only if it holds.
 
 ` + schemaFile + ` is written beside it. Editors with the YAML language server
 use that file to complete and check the scenario. No file is overwritten.
@@ -78,7 +78,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 		flags.AddFlag(ofRun.Lookup(name))
 		c.MarkFlagsMutuallyExclusive("examples", name)
 	}
-	flags.Lookup("file").Usage = "`MANIFEST` to apply: a file or a folder; may be given again"
+	flags.Lookup("file").Usage = "`MANIFEST` to apply: a file or a folder; can be repeated"
 	return c
 }
 

@@ -33,18 +33,18 @@ func newKubeFlags(c *cobra.Command) *kubeFlags {
 	// The default for the start leaves a node autoscaler the 15 minutes of its --max-node-provision-time.
 	f := &kubeFlags{cpu: newAmount("1", "10m", "1024"), memory: newAmount("2Gi", "64Mi", "16Ti"), startTimeout: duration(15 * time.Minute)}
 	flags := c.Flags()
-	flags.Var(newChoice(&f.on, "kubernetes"), "on", "`kubernetes`: run the shards as a Job on a real cluster, and merge them here; see help kubernetes")
+	flags.Var(newChoice(&f.on, "kubernetes"), "on", "with the value `kubernetes`: run the shards as a Job on a real cluster, and merge them here; see help kubernetes")
 	flags.Var(&f.shards, "shards", "with --on: `NUMBER` of shards, each a pod")
 	flags.StringVar(&f.image, "image", "", "with --on: container `IMAGE` with this build of fauxkube")
 	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "with --on: kubeconfig `FILE` (default: $KUBECONFIG, or ~/.kube/config)")
 	flags.StringVar(&f.context, "context", "", "with --on: `NAME` of the context in the kubeconfig (default: its current one)")
 	flags.StringVar(&f.namespace, "job-namespace", "", "with --on: `NAMESPACE` of the Job (default: that of the context)")
-	flags.Var(&f.cpu, "cpu", "with --on: `CORES` that each pod requests and is limited to; --jobs follows it")
-	flags.Var(&f.memory, "memory", "with --on: `BYTES` that each pod requests and is limited to")
+	flags.Var(&f.cpu, "cpu", "with --on: `CORES` that each pod requests and is limited to; also the default of --jobs")
+	flags.Var(&f.memory, "memory", "with --on: `MEMORY` that each pod requests and is limited to")
 	flags.Var(&f.parallelism, "parallelism", "with --on: `NUMBER` of pods at a time (default: all)")
 	flags.StringVar(&f.template, "pod-template", "", "with --on: `FILE` with a patch for the pods, such as tolerations or imagePullSecrets")
-	flags.Var(&f.startTimeout, "start-timeout", "with --on: give up when no pod has run for this host `TIME`")
-	flags.StringVar(&f.attach, "attach", "", "with --on: wait for the `JOB` of this command, and use the files as they were shipped")
+	flags.Var(&f.startTimeout, "start-timeout", "with --on: give up when no pod has run for this much real `TIME`")
+	flags.StringVar(&f.attach, "attach", "", "with --on: wait for this existing `JOB`, and use the files that were shipped with it")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "with --on: print the objects instead of creating them")
 	completeChoices(c, "on", "kubernetes")
 	return f

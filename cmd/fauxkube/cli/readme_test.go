@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -203,6 +204,64 @@ func anchors(text string) []string {
 // Commands in the documentation print what it shows, but for words with digits, such as times, digests and names of pods. A line "..." stands
 // for any number of lines. With UPDATE_SCRIPTS=1 the samples are brought up to date.
 func TestDocumentedOutputIsPrinted(t *testing.T) {
+	terminal := newTerminal(t, repository)
+	for path, text := range documents(t) {
+		if path == tutorial {
+			continue
+		}
+		page := &sampledPage{path: path, text: text}
+		for _, block := range blocks(text, "console") {
+			for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
+				if line, shown := command(sample); shown != "" && (slowSamples || !strings.HasPrefix(line, slowSample)) {
+					output, _ := terminal.run(line) // The sample may show a failure.
+					page.compare(t, line, shown, output)
+				}
+			}
+		}
+		page.save(t)
+	}
+}
+
+const tutorial = "cmd/fauxkube/docs/tutorial.md"
+
+// The tutorial works from an empty folder. A block of YAML that begins with the name of a file in a comment is saved under that name.
+// A command fails if and only if it ends with the comment "# fails". The steps from the fifth on take many seconds, and are run
+// only if slowSamples is true.
+func TestDocumentedTutorialWorks(t *testing.T) {
+	terminal := newTerminal(t, t.TempDir())
+	page := &sampledPage{path: tutorial, text: string(read(t, filepath.Join(repository, tutorial)))}
+	steps := page.text
+	if !slowSamples {
+		steps, _, _ = strings.Cut(steps, "\n## 5.")
+	}
+	for _, block := range regexp.MustCompile("(?ms)^```(?:console\n(.*?)|yaml\n(# (\\S+)\n.*?))^```").FindAllStringSubmatch(steps, -1) {
+		if content, name := block[2], block[3]; name != "" {
+			path := filepath.Join(terminal.folder, name)
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for _, sample := range strings.Split("\n"+block[1], "\n$ ")[1:] {
+			line, shown := command(sample)
+			output, err := terminal.run(line)
+			if (err != nil) != strings.HasSuffix(line, "# fails") {
+				t.Errorf("`%s` ends with the error %v, and prints:\n%s", line, err, output)
+			}
+			if shown != "" {
+				page.compare(t, line, shown, output)
+			}
+		}
+	}
+	page.save(t)
+}
+
+// A sampleTerminal runs lines of a shell in a folder, with the test's program as fauxkube.
+type sampleTerminal struct {
+	shell, programs, folder string
+}
+
+func newTerminal(t *testing.T, folder string) *sampleTerminal {
+	t.Helper()
 	shell, err := exec.LookPath("sh")
 	if err != nil {
 		t.Skip(err)
@@ -215,32 +274,41 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 	if err := os.Symlink(self, filepath.Join(programs, "fauxkube")); err != nil {
 		t.Skip(err)
 	}
-	for path, text := range documents(t) {
-		updated := text
-		for _, block := range blocks(text, "console") {
-			for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
-				line, shown := command(sample)
-				if shown = strings.TrimRight(shown, "\n"); shown == "" || !slowSamples && strings.HasPrefix(line, slowSample) {
-					continue
-				}
-				c := exec.Command(shell, "-c", strings.ReplaceAll(line, "go run ./cmd/fauxkube", "fauxkube"))
-				c.Dir, c.Env = repository, append(os.Environ(), "PATH="+programs+":"+os.Getenv("PATH"), "GITHUB_STEP_SUMMARY=")
-				output, _ := c.CombinedOutput() // The sample may show a failure.
-				if shellError.Match(output) {
-					t.Errorf("%s: the shell cannot run `%s`: %s", path, line, output)
-					continue
-				}
-				printed, same := samples(shown, string(bytes.TrimRight(output, "\n")))
-				if !same {
-					t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", path, line, shown, output)
-				}
-				updated = strings.Replace(updated, line+"\n"+shown, line+"\n"+printed, 1)
-			}
-		}
-		if os.Getenv("UPDATE_SCRIPTS") != "" && updated != text {
-			if err := os.WriteFile(filepath.Join(repository, path), []byte(updated), 0o644); err != nil {
-				t.Fatal(err)
-			}
+	return &sampleTerminal{shell, programs, folder}
+}
+
+func (s *sampleTerminal) run(line string) (output string, err error) {
+	c := exec.Command(s.shell, "-c", line)
+	c.Dir, c.Env = s.folder, append(os.Environ(), "PATH="+s.programs+":"+os.Getenv("PATH"), "GITHUB_STEP_SUMMARY=")
+	printed, err := c.CombinedOutput()
+	return string(bytes.TrimRight(printed, "\n")), err
+}
+
+// A sampledPage is a document whose samples are being brought up to date.
+type sampledPage struct {
+	path, text string
+	changed    bool
+}
+
+// compare checks what the page shows for a command, and replaces it with what was printed.
+func (p *sampledPage) compare(t *testing.T, line, shown, output string) {
+	t.Helper()
+	if shellError.MatchString(output) {
+		t.Errorf("%s: the shell cannot run `%s`: %s", p.path, line, output)
+		return
+	}
+	printed, same := samples(shown, output)
+	if !same {
+		t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", p.path, line, shown, output)
+	}
+	p.text, p.changed = strings.Replace(p.text, line+"\n"+shown, line+"\n"+printed, 1), p.changed || printed != shown
+}
+
+func (p *sampledPage) save(t *testing.T) {
+	t.Helper()
+	if os.Getenv("UPDATE_SCRIPTS") != "" && p.changed {
+		if err := os.WriteFile(filepath.Join(repository, p.path), []byte(p.text), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
 }
@@ -260,7 +328,7 @@ func command(sample string) (line, shown string) {
 		next, rest, _ := strings.Cut(shown, "\n")
 		line, shown = line+"\n"+next, rest
 	}
-	return line, shown
+	return line, strings.TrimRight(shown, "\n")
 }
 
 // samples returns the lines of output that a document shows, and whether it is right. If not, it returns the whole output.

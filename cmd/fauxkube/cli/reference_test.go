@@ -85,7 +85,7 @@ func (r *fieldReference) describe(section *fieldSection, object *jsonschema.Sche
 // scalarTypes names the definitions whose JSON type would say too little.
 var scalarTypes = map[string]string{
 	"Duration": "duration", "Timestamp": "timestamp", "Quantity": "quantity", "Bound": "duration or number", "After": "step",
-	"Arguments": "map, or list of mapping", "Course": "quantity, or map from time to quantity",
+	"Arguments": "map, or list of mapping", "Course": "series",
 }
 
 // typeOf names the type of the value at a path, and describes the fields that it has.

@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock: store, API servers, scheduler,
-controllers, kubelets, over machines, disks and a network that can fail. One seed decides everything, so that a run can
-be repeated to the byte.
+const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock: etcd, API servers, scheduler,
+controllers and kubelets, on machines, disks and a network that can fail. One seed decides everything, so every run can
+be repeated exactly. To get started, see fauxkube help tutorial.
 
 Exit status: 0 everything held; 1 something did not hold or never became ready; 2 bad files or flags;
 3 a bug of Fauxkube; 130 interrupted.`
@@ -19,12 +19,12 @@ func (a *app) rootCommand() *cobra.Command {
 		Use:   "fauxkube",
 		Short: "A deterministic simulator of Kubernetes",
 		Long:  rootLong,
-		Example: `  fauxkube run quickstart                 a cluster from YAML to Running, a crash, a roll-out
-  fauxkube run -f app.yaml --nodes 10     your manifests on ten nodes
-  fauxkube hunt -f app.yaml               find faults that break them, and the smallest example
+		Example: `  fauxkube run quickstart                 an example: deploy, lose a node, roll out
+  fauxkube run -f app.yaml --nodes 10     check that your manifests become ready on ten nodes
+  fauxkube hunt -f app.yaml               find faults that break them
   fauxkube init -f app.yaml               write a first scenario for them
-  fauxkube test scenarios/...             every scenario of a folder, for CI
-  fauxkube verify quickstart              the same digest twice, in two processes`,
+  fauxkube test scenarios/...             run every scenario in a folder, for CI
+  fauxkube verify quickstart              check that a run repeats exactly`,
 		Args:          unknownCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		SilenceUsage:  true,
@@ -45,7 +45,7 @@ func (a *app) rootCommand() *cobra.Command {
 	})
 	a.profile.addFlags(root.PersistentFlags())
 	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
-		"`FOLDER` that scenarios may read and write below, beside their own and the current one; may be given again")
+		"let scenarios read and write files below `FOLDER`, in addition to their own folder and the current one; can be repeated")
 	root.AddCommand(a.runCommand(), a.importCommand(), a.drillCommand(), a.fitCommand(), a.huntCommand(), a.huntWorkerCommand(), a.podCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
 		a.getCommand(), a.describeCommand(), a.listCommand(), a.showCommand(), a.schemaCommand(), a.serveCommand(), a.clockCommand(), a.replayCommand(), a.envtestCommand(), a.versionCommand(), a.compareCommand(), a.tuneCommand(), a.mergeCommand(), a.explainCommand(), a.etcdCommand(), a.perfCommand(), a.calibrateCommand(), a.reportCommand())
 	root.AddCommand(a.initCommand())

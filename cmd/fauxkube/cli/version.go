@@ -14,7 +14,7 @@ import (
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print the version, and the versions of what it reads and writes",
+		Short: "Print the version, and the versions of the file formats",
 		Args:  exactly(0, "nothing after it"),
 		RunE:  func(*cobra.Command, []string) error { return a.printVersion() },
 	}
