@@ -76,7 +76,10 @@ func (a *app) prepareSweep(f *runFlags, args []string) (*sweepRuns, error) {
 	for i := range plan.Values {
 		rewind()
 		one := *f
-		one.settings = append(slices.Clone(f.settings), plan.Setting(i))
+		// Manifests have a flag of their own for the nodes, which the command that repeats a run always has.
+		if plan.Name != "nodes" || !f.hasManifests() || f.cluster != "" || one.nodes.Set(plan.Values[i]) != nil {
+			one.settings = append(slices.Clone(f.settings), plan.Setting(i))
+		}
 		sources, err := a.runSources(&one, args)
 		if err != nil {
 			if refused := new(format.Error); errors.As(err, &refused) && slices.Contains([]string{"--set " + plan.Name, "--set " + plan.Setting(i)}, refused.Field) {
