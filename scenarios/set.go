@@ -17,6 +17,10 @@ import (
 // codeSet is the code of a note that says what Set has changed, where the name alone does not say it.
 const codeSet reports.Code = "set"
 
+// CodeSetInFiles is the code of a note that says that Set has made the scenario read changed copies of files. The encoded scenario lacks
+// that change.
+const CodeSetInFiles reports.Code = "set-in-files"
+
 // Set changes a scenario as the flag --set does. text is NAME=VALUE, with one of these names:
 //
 //	nodes                      the nodes that the cluster begins with; several pools keep their proportions
@@ -83,6 +87,10 @@ func setReplicas(s *Scenario, spec *yaml.Node, workload, value string) error {
 	if len(changed) == 0 {
 		return nil
 	}
+	s.AddNote(reports.Note{
+		Kind: reports.Remark, Code: CodeSetInFiles, Subject: workload,
+		Message: "the replicas are set in a copy of " + strings.Join(slices.Sorted(maps.Keys(changed)), ", "),
+	})
 	before := *s
 	s.Read = func(path string) ([]byte, error) {
 		if data, ok := changed[path]; ok {

@@ -121,7 +121,25 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 	if errors.Is(err, batch.ErrAbandoned) {
 		return nil, errInterrupted
 	}
+	if err == nil {
+		err = a.refuseCopies(sources)
+	}
 	return sources, a.adviseSkipping(err)
+}
+
+// refuseCopies refuses --set replicas for a workload in a file if the command makes further scenarios, which would read the original.
+func (a *app) refuseCopies(sources []source) error {
+	if a.command == nil || !slices.Contains([]string{"hunt", "drill"}, a.command.Name()) {
+		return nil
+	}
+	for _, s := range sources {
+		for _, n := range s.scenario.AllNotes() {
+			if n.Code == scenarios.CodeSetInFiles {
+				return fmt.Errorf("--set: %s, which %s cannot pass on to its runs: change the file itself", n.Message, a.command.Name())
+			}
+		}
+	}
+	return nil
 }
 
 func (a *app) loadOne(argument string, l changes) ([]source, error) {
