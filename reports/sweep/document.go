@@ -27,6 +27,8 @@ type Document struct {
 	Version  string          `json:"version"`
 	Verdict  reports.Verdict `json:"verdict"`
 	Scenario string          `json:"scenario"`
+	// Question is the description of the scenario.
+	Question string `json:"question,omitempty"`
 	// Name, Values and Numbers are those of the Plan.
 	Name    string    `json:"name"`
 	Values  []string  `json:"values"`
@@ -47,6 +49,7 @@ type Document struct {
 func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note) *Document {
 	first := runs[0][0].Scenario
 	d := &Document{Version: Version, Scenario: first.Name, Name: p.Name, Values: p.Values, Numbers: p.Numbers, Seeds: seeds, Notes: slices.Clone(notes)}
+	d.Question = first.Description
 	groups := make([][]*baseline.Curve, len(runs))
 	for i, ofValue := range runs {
 		t := &reports.Tally{Name: first.Name + ", " + p.Setting(i), File: first.File, Findings: []*reports.Tallied{}}

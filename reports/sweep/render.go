@@ -31,6 +31,7 @@ func (d *Document) sheet() *sheet.Sheet {
 		Heading: fmt.Sprintf("%s with %s=%s; %s each", d.Scenario, d.Name, strings.Join(d.Values, ", "), layout.Count(len(d.Seeds), "seed")),
 		Answer:  d.Scenario + " " + d.course(d.Whole) + ".", Verdict: d.Verdict,
 	}
+	s.Question = d.Question
 	if d.VariesNothing {
 		s.Answer = d.flatText()
 	}
@@ -82,8 +83,12 @@ func (d *Document) brokenLines() (lines []sheet.Line) {
 }
 
 // tell says what a run has seen, and why.
-func tell(prefix string, _ *reports.Report, f *reports.Finding) []string {
-	return []string{prefix + f.String()}
+func tell(prefix string, r *reports.Report, f *reports.Finding) []string {
+	a := r.AnswerTo(f)
+	if a.Cause == "" {
+		return []string{prefix + a.Text}
+	}
+	return []string{prefix + a.Text, "cause: " + a.Cause}
 }
 
 func (d *Document) checkTable() sheet.Section {

@@ -1,7 +1,6 @@
 package trend
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -32,7 +31,7 @@ type group struct {
 	settings []reports.Setting
 	costs    *reports.CostTable
 	seeds    []uint64
-	// failed are the seeds that did not hold, and finding is the first finding of the first.
+	// failed are the seeds that did not hold, and finding says what the first of them saw.
 	failed  []uint64
 	finding string
 	curves  []*baseline.Curve
@@ -72,8 +71,14 @@ func newGroup(runs []*reports.Report) *group {
 	g := &group{scenario: first.Scenario, mode: first.Mode, settings: first.Cluster.Settings, costs: first.CostTable, curves: baseline.Curves(runs)}
 	for _, r := range runs {
 		g.seeds = append(g.seeds, r.Seed)
-		if findings := r.Findings(); len(findings) > 0 {
-			g.failed, g.finding = append(g.failed, r.Seed), cmp.Or(g.finding, fmt.Sprintf("seed %d: %s", r.Seed, findings[0]))
+		if r.Held() {
+			continue
+		}
+		if g.failed = append(g.failed, r.Seed); g.finding == "" {
+			a := r.Answer()
+			if g.finding = fmt.Sprintf("seed %d: %s", r.Seed, a.Text); a.Established {
+				g.finding += "; cause: " + a.Cause
+			}
 		}
 	}
 	slices.Sort(g.seeds)

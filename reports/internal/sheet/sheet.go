@@ -17,6 +17,8 @@ import (
 type Sheet struct {
 	// Heading says what was done, and Answer what came of it.
 	Heading, Answer string
+	// Question stands before the answer, except in a quiet terminal. It may be empty.
+	Question string
 	// Verdict gives the answer its colour. It may be empty.
 	Verdict  reports.Verdict
 	Sections []Section
@@ -99,6 +101,9 @@ const widestText = 120
 func (s *Sheet) WriteTerminal(w io.Writer, screen reports.Screen) error {
 	width := min(screen.Width, widestText)
 	lines := layout.Wrap(s.Heading, "", "  ", width)
+	if s.Question != "" && !screen.Quiet {
+		lines = append(lines, layout.Wrap(s.Question, "", "  ", width)...)
+	}
 	for _, line := range layout.Wrap(s.Answer, "", "  ", width) {
 		if screen.Color {
 			line = "\x1b[1m" + line + "\x1b[0m"
@@ -144,6 +149,9 @@ func texts(table [][]Cell) [][]string {
 func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n\n%s\n", layout.Markdown(s.Answer), layout.Markdown(s.Heading))
+	if s.Question != "" {
+		fmt.Fprintf(&b, "\n> %s\n", layout.Markdown(s.Question))
+	}
 	for i := range s.Sections {
 		part := &s.Sections[i]
 		if !part.hasText() || part.Shown == InPage || part.Shown == Folded {
