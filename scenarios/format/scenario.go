@@ -46,7 +46,7 @@ type Scenario struct {
 type Metadata struct {
 	Name        string            `json:"name" jsonschema_description:"The name of the scenario in reports and baselines. It must be a DNS label."`
 	Labels      map[string]string `json:"labels,omitempty" jsonschema_description:"Labels of your choice, such as suite: smoke."`
-	Annotations map[string]string `json:"annotations,omitempty" jsonschema_description:"Any text. fauxkube list shows the annotation description."`
+	Annotations map[string]string `json:"annotations,omitempty" jsonschema_description:"Any text. The annotation description is the question that the scenario answers; reports and fauxkube list show it."`
 }
 
 // Spec is what a scenario does.
