@@ -16,7 +16,7 @@ spec:
   steps:
   - {name: up, kubectl: create deployment web --image=web:5 --replicas=5}
   - {name: db, kubectl: apply -f db.json}
-  - {name: ready, wait: "get('Deployment', 'default/web').status.replicas == 5 && 0.5 < 50", within: 5m}
+  - {name: ready, wait: "get('Deployment', 'default/web').status.replicas == 5 && 0.5 < 50.0", within: 5m}
   - {name: load, requests: {url: "http://web.default/", rate: 60}}
   - name: jobs
     workload:
@@ -48,7 +48,7 @@ func TestSet(t *testing.T) {
 		{setting: "spec.steps.redy.within=7m", wantError: `no element "redy"`},
 		{setting: "spec.steps.ready.within=", wantError: "want a value"},
 		{setting: "spec.cluster.controlPlane.etcd=2", wantError: "want 1, 3 or 5"},
-		{setting: "size:5=8", want: "replicas == 8 && 0.5 < 50\n    within: 5m"},
+		{setting: "size:5=8", want: "replicas == 8 && 0.5 < 50.0\n    within: 5m"},
 		{setting: "size:77=8", wantError: `the word "77"`},
 		{setting: "node=3", wantError: "nodes, replicas, rate"},
 	} {

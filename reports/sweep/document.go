@@ -29,7 +29,7 @@ type Document struct {
 	Scenario string          `json:"scenario"`
 	// Question is the description of the scenario.
 	Question string `json:"question,omitempty"`
-	// Name, Values and Numbers are those of the Plan.
+	// Name, Values and Numbers are those of the Plan. Of LABEL:TEXT, Name has only the label.
 	Name    string    `json:"name"`
 	Values  []string  `json:"values"`
 	Numbers []float64 `json:"numbers,omitempty"`
@@ -48,7 +48,7 @@ type Document struct {
 // New evaluates the runs of each value of a plan. Every value must have at least one report. notes are those of the command.
 func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note) *Document {
 	first := runs[0][0].Scenario
-	d := &Document{Version: Version, Scenario: first.Name, Name: p.Name, Values: p.Values, Numbers: p.Numbers, Seeds: seeds, Notes: slices.Clone(notes)}
+	d := &Document{Version: Version, Scenario: first.Name, Name: p.label(), Values: p.Values, Numbers: p.Numbers, Seeds: seeds, Notes: slices.Clone(notes)}
 	d.Question = first.Description
 	groups := make([][]*baseline.Curve, len(runs))
 	for i, ofValue := range runs {

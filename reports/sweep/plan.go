@@ -92,3 +92,11 @@ func asQuantity(text string) (float64, bool) {
 
 // Setting returns NAME=VALUE for the i-th value.
 func (p *Plan) Setting(i int) string { return p.Name + "=" + p.Values[i] }
+
+// label returns the name for readers.
+func (p *Plan) label() string {
+	if label, _, _ := strings.Cut(p.Name, ":"); label != "" && !strings.Contains(label, ".") {
+		return label
+	}
+	return p.Name
+}
