@@ -18,7 +18,7 @@ func host(pairs []pair) string {
 	switch {
 	case len(changes) == 0:
 		return ""
-	case len(changes) < minSeeds:
+	case len(changes) < MinSeeds:
 		return fmt.Sprintf("host time: %s, too few to compare it", layout.Count(len(changes), "run"))
 	}
 	low, high := statistics.Interval(changes)

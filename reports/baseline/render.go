@@ -45,12 +45,12 @@ func (r *Result) remarks() []string {
 	return all
 }
 
-var fewSeedsText = fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", minSeeds)
+var fewSeedsText = fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", MinSeeds)
 
 // fewSeeds reports whether a regression may be chance.
 func (r *Result) fewSeeds() bool {
 	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool {
-		return len(s.Seeds) < minSeeds && slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.Regression })
+		return len(s.Seeds) < MinSeeds && slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.Regression })
 	})
 }
 

@@ -36,7 +36,7 @@ func (c *Curve) Shifts(threshold float64) (all []Shift) {
 		case change != nil && change.Clear:
 			all = append(all, Shift{
 				At: i, Since: level, Before: Amount(change.Before), After: Amount(change.After), Some: change.Some,
-				Worse: change.Regression, FewSeeds: change.Seeds < minSeeds,
+				Worse: change.Regression, FewSeeds: change.Seeds < MinSeeds,
 			})
 			level = i
 		case c.Points[level].AtLeast && !p.AtLeast: // A lower bound would hide every later worsening.
@@ -95,7 +95,7 @@ func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change
 		return nil
 	}
 	beyondChance := slices.Min(y) > slices.Max(x) || slices.Max(y) < slices.Min(x)
-	if change.Seeds >= minSeeds {
+	if change.Seeds >= MinSeeds {
 		beyondChance = statistics.RankSum(x, y) <= significance
 	}
 	v := &values{Metric: c.metric, before: x[:change.Seeds], after: y[:change.Seeds]}
@@ -106,6 +106,3 @@ func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change
 
 // Optional reports whether a run may lack the metric although nothing has changed about what is measured.
 func (c *Curve) Optional() bool { return c.metric.optional || c.metric.grows }
-
-// MinSeeds is the number of seeds from which a change can be told from chance.
-const MinSeeds = minSeeds

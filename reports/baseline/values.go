@@ -120,8 +120,8 @@ func scaleToBaseline(before, after, longer float64) float64 {
 // significance is the probability with which chance alone makes a metric worse. It is lower than usual, because about 50 metrics are compared.
 const significance = .001
 
-// minSeeds is the smallest sample for the signed-rank test. Up to 10 seeds cannot reach significance, so all must agree.
-const minSeeds = 8
+// MinSeeds is the smallest sample for the signed-rank test. Up to 10 seeds cannot reach significance, so all must agree.
+const MinSeeds = 8
 
 // byChance reports whether differences on enough seeds may be chance.
 func byChance(differences []float64) bool {
@@ -140,7 +140,7 @@ func (v *values) change(threshold float64) *Change {
 	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
 		c.bound = c.Before + math.Copysign(limit, c.Difference)
 		c.Low, c.High = statistics.Interval(differences)
-		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < minSeeds || !byChance(differences))
+		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < MinSeeds || !byChance(differences))
 		c.Regression = c.Clear && c.isWorse(c.Difference)
 		c.doubtful = !c.Clear && c.isWorse(c.Difference)
 	}
@@ -174,13 +174,13 @@ func (v *values) isSuccessRate() bool {
 func (v *values) limit(before, threshold float64) float64 {
 	if v.isSuccessRate() {
 		least := minErrors
-		if len(v.before) < minSeeds {
+		if len(v.before) < MinSeeds {
 			least = minShare
 		}
 		return max(least, threshold*(1-math.Abs(before)))
 	}
 	limit := v.least
-	if len(v.before) < minSeeds && v.Unit == unitSeconds && !v.grows && !v.steady {
+	if len(v.before) < MinSeeds && v.Unit == unitSeconds && !v.grows && !v.steady {
 		limit = minWithFewSeeds
 	}
 	if !math.IsInf(before, 0) {

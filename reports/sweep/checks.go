@@ -155,9 +155,9 @@ func (d *Document) valuesWith(c *Check, v reports.Verdict) (values []string) {
 	return values
 }
 
-// telling returns the index of the value that shows best why a check does not hold: the first one next to a value at which it holds,
+// valueToExplain returns the index of the value that shows best why a check does not hold: the first one next to a value at which it holds,
 // else the first at which it fails, else the first at which it is undecided. It returns -1 if the check always holds.
-func (d *Document) telling(c *Check) int {
+func (d *Document) valueToExplain(c *Check) int {
 	if len(c.Breaks) > 0 {
 		return slices.Index(d.Values, c.Breaks[0].Fails)
 	}
@@ -169,8 +169,8 @@ func (d *Document) telling(c *Check) int {
 	return -1
 }
 
-// course continues a sentence about a check with the values at which it holds and fails.
-func (d *Document) course(c *Check) string {
+// describeRange says at which values a check holds and fails, such as "holds up to nodes=500, and breaks at 1000".
+func (d *Document) describeRange(c *Check) string {
 	held, failed, undecided := d.valuesWith(c, reports.Held), d.valuesWith(c, reports.Failed), d.valuesWith(c, reports.NotSeen)
 	if len(c.Breaks) == 1 && len(undecided) == 0 {
 		b := c.Breaks[0]

@@ -105,9 +105,10 @@ func (d *Document) isFlat(runs [][]*reports.Report) bool {
 // hash of its content then.
 func alignUnnamed(groups [][]*baseline.Curve, runs [][]*reports.Report) {
 	var known []part
+	aligned := map[string]bool{} // the names of metrics
 	for i, group := range groups {
 		parts := partsOf(runs[i])
-		if len(parts) != len(known) { // A repetition for each node has grown, or this is the first value with a complete run.
+		if len(parts) != len(known) { // Positions cannot be matched, as when forEach has more nodes, or earlier values have no complete run.
 			known = parts
 			continue
 		}
@@ -117,13 +118,15 @@ func alignUnnamed(groups [][]*baseline.Curve, runs [][]*reports.Report) {
 				continue
 			}
 			for _, c := range group {
-				c.Name = strings.ReplaceAll(c.Name, p.id, first.id)
-			}
-			for _, c := range groups[0] {
-				if mark := " (with the first value)"; strings.Contains(c.Name, first.id) && !strings.HasSuffix(c.Title, mark) {
-					c.Title += mark
+				if name := strings.ReplaceAll(c.Name, p.id, first.id); name != c.Name {
+					c.Name, aligned[name] = name, true
 				}
 			}
+		}
+	}
+	for _, c := range slices.Concat(groups...) {
+		if aligned[c.Name] {
+			c.Title += " (with the first value)"
 		}
 	}
 }

@@ -29,7 +29,7 @@ func (d *Document) WriteHTML(w io.Writer) error { return d.sheet().WriteHTML(w) 
 func (d *Document) sheet() *sheet.Sheet {
 	s := &sheet.Sheet{
 		Heading: fmt.Sprintf("%s with %s=%s; %s each", d.Scenario, d.Name, strings.Join(d.Values, ", "), layout.Count(len(d.Seeds), "seed")),
-		Answer:  d.Scenario + " " + d.course(d.Whole) + ".", Verdict: d.Verdict,
+		Answer:  d.Scenario + " " + d.describeRange(d.Whole) + ".", Verdict: d.Verdict,
 	}
 	s.Question = d.Question
 	if d.VariesNothing {
@@ -60,19 +60,19 @@ const method = "Figures are medians over the seeds, with their 95 % intervals. A
 
 // brokenLines explains each check that does not always hold. Those that break where the whole run does come first.
 func (d *Document) brokenLines() (lines []sheet.Line) {
-	first := d.telling(d.Whole)
+	first := max(d.valueToExplain(d.Whole), 0)
 	rank := func(c *Check) int {
 		return slices.Index([]reports.Verdict{reports.Failed, reports.NotSeen, reports.Held}, c.Results[first].Verdict)
 	}
-	broken := slices.DeleteFunc(slices.Clone(d.Checks), func(c *Check) bool { return d.telling(c) < 0 })
+	broken := slices.DeleteFunc(slices.Clone(d.Checks), func(c *Check) bool { return d.valueToExplain(c) < 0 })
 	slices.SortStableFunc(broken, func(a, b *Check) int { return rank(a) - rank(b) })
 	repeated := ""
 	for _, c := range broken {
-		i := d.telling(c)
+		i := d.valueToExplain(c)
 		r := c.Results[i]
-		line := sheet.Line{Text: c.Title + ": " + d.course(c), Verdict: r.Verdict}
+		line := sheet.Line{Text: c.Title + ": " + d.describeRange(c), Verdict: r.Verdict}
 		if r.Finding != nil {
-			line.Details = tell(fmt.Sprintf("at %s=%s it %s; seed %d: ", d.Name, d.Values[i], d.seeds(r), r.run.Seed), r.run, r.Finding)
+			line.Details = resultAndCause(fmt.Sprintf("at %s=%s it %s; seed %d: ", d.Name, d.Values[i], d.seeds(r), r.run.Seed), r.run, r.Finding)
 		}
 		if r.Repeat != repeated {
 			line.Command, repeated = r.Repeat, r.Repeat
@@ -82,8 +82,8 @@ func (d *Document) brokenLines() (lines []sheet.Line) {
 	return lines
 }
 
-// tell says what a run has seen, and why.
-func tell(prefix string, r *reports.Report, f *reports.Finding) []string {
+// resultAndCause says what a run has seen, and why.
+func resultAndCause(prefix string, r *reports.Report, f *reports.Finding) []string {
 	a := r.AnswerTo(f)
 	if a.Cause == "" {
 		return []string{prefix + a.Text}
@@ -106,7 +106,7 @@ func (d *Document) checkTable() sheet.Section {
 func (d *Document) heldChecks() sheet.Section {
 	s := sheet.Section{Title: "What holds at every value", Shown: sheet.AsText}
 	for _, c := range d.Checks {
-		if d.telling(c) < 0 {
+		if d.valueToExplain(c) < 0 {
 			s.Lines = append(s.Lines, sheet.Line{Text: c.Title})
 		}
 	}
@@ -185,7 +185,7 @@ func (d *Document) noteLines() (saturation, others []sheet.Line) {
 		others = append(others, sheet.Line{Text: n.Message})
 	}
 	for _, k := range keys {
-		i := max(slices.Index(values[k], d.Values[max(d.telling(d.Whole), 0)]), 0)
+		i := max(slices.Index(values[k], d.Values[max(d.valueToExplain(d.Whole), 0)]), 0)
 		line := sheet.Line{Text: texts[k][i]}
 		if len(slices.Compact(slices.Clone(texts[k]))) > 1 {
 			line.Text = fmt.Sprintf("at %s=%s: %s; similarly at %s",

@@ -104,10 +104,11 @@ const (
 	ByName Order = "name" // of the files, with numbers in ascending order: 9.json is before 10.json
 )
 
-// sort puts the files in order. It uses their names if that is wanted, or if some lack a time, and returns the order that it has used.
+// sort puts the files in order. With ByTime, those without a time come first, by name, because older releases wrote them. It returns
+// ByName if only names decide.
 func (c *Collection) sort(wanted Order) Order {
 	slices.SortStableFunc(c.files, func(a, b *file) int { return strings.Compare(padded(a.File), padded(b.File)) })
-	if wanted == ByName || c.withoutTime() > 0 {
+	if wanted == ByName || c.withoutTime() == len(c.files) {
 		return ByName
 	}
 	slices.SortStableFunc(c.files, func(a, b *file) int { return a.Time.Compare(b.Time) })

@@ -20,7 +20,7 @@ const Version = "fauxkube.dev/trend/v1"
 type Document struct {
 	Version string `json:"version"`
 	// Verdict is Failed if the last report of some scenario has a run that did not hold, or a figure that has become worse. It is NotSeen
-	// if a file is unusable, if the last report lacks a scenario or a figure, or if no scenario has two reports.
+	// if a file is unusable, if the last report lacks a scenario or a figure, or if none of its scenarios is in an earlier report.
 	Verdict   reports.Verdict `json:"verdict"`
 	Order     Order           `json:"order"`
 	Threshold float64         `json:"threshold"`
@@ -28,7 +28,7 @@ type Document struct {
 	LeftOut   []LeftOut       `json:"leftOut"`
 	Scenarios []*Scenario     `json:"scenarios"`
 
-	// withoutTime is the number of reports because of which the order is not ByTime.
+	// withoutTime is the number of reports that lack a time, if ByTime was wanted.
 	withoutTime int
 }
 
@@ -98,7 +98,7 @@ const (
 // Document evaluates the collection. threshold is the share by which a figure must change, such as 0.1.
 func (c *Collection) Document(order Order, threshold float64) *Document {
 	d := &Document{Version: Version, Order: c.sort(order), Threshold: threshold, Reports: []Report{}, LeftOut: append([]LeftOut{}, c.leftOut...), Scenarios: []*Scenario{}}
-	if d.Order != order {
+	if order == ByTime {
 		d.withoutTime = c.withoutTime()
 	}
 	nameOf := c.names()
@@ -225,15 +225,18 @@ func (d *Document) unusable() (files []string) {
 	return files
 }
 
-func (d *Document) hasCourse() bool {
-	return slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return len(s.Entries) > 1 })
+// comparesLastReport reports whether a scenario of the last report is also in an earlier one.
+func (d *Document) comparesLastReport() bool {
+	return slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool {
+		return len(s.Entries) > 1 && s.last().Report == len(d.Reports)-1 && s.last().Runs > 0
+	})
 }
 
 func (d *Document) verdict() reports.Verdict {
 	switch {
 	case slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.last().isBad() }):
 		return reports.Failed
-	case len(d.unusable()) > 0, !d.hasCourse(), slices.ContainsFunc(d.Scenarios, (*Scenario).hasJustLost):
+	case len(d.unusable()) > 0, !d.comparesLastReport(), slices.ContainsFunc(d.Scenarios, (*Scenario).hasJustLost):
 		return reports.NotSeen
 	}
 	return reports.Held

@@ -97,8 +97,8 @@ func (d *Document) answer() (text string, color reports.Verdict) {
 		return "The last report lacks some or all figures of " + abridge(lost) + ".", d.Verdict
 	case unusable > 0:
 		return fmt.Sprintf("The trend is incomplete: %s cannot be used.", layout.Count(unusable, "file")), d.Verdict
-	case !d.hasCourse():
-		return "There is no trend yet: no scenario has two reports.", d.Verdict
+	case !d.comparesLastReport():
+		return "There is no trend yet for the last report: none of its scenarios is in an earlier one.", d.Verdict
 	case stillWorse > 0:
 		return fmt.Sprintf("The last report is worse than the first in %s, but brings nothing new.", layout.Count(stillWorse, "figure")), reports.NotSeen
 	case d.lastTrouble() >= 0:
@@ -294,7 +294,7 @@ func (d *Document) notes() []sheet.Line {
 		order = "Reports are in the order of their files' names."
 	}
 	if d.withoutTime > 0 {
-		order += fmt.Sprintf(" %d of them do not say when they were written.", d.withoutTime)
+		order += fmt.Sprintf(" Those that do not say when they were written (%d) come first, by name.", d.withoutTime)
 	}
 	notes := []string{order, fmt.Sprintf("Figures are medians over the seeds. One is marked if it differs from the report of its last mark, or else from "+
 		"the first report, by more than %s and by more than chance explains.", d.threshold())}

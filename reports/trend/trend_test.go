@@ -43,6 +43,7 @@ func TestWhatIsNewInTheLastReport(t *testing.T) {
 		{runs(func(r *reports.Report) { r.Seed += 8; slow(r) }), reports.Failed, "other seeds: 8 9"},
 		{runs(func(r *reports.Report) { r.Add(reports.Finding{Object: "<b>pod", Message: "is stuck"}) }), reports.Failed, "8 of 8 runs did not hold"},
 		{runs(func(r *reports.Report) { r.Latencies = nil }), reports.NotSeen, "no longer measured: start-up time of pods p"},
+		{runs(func(r *reports.Report) { r.Scenario.Name = "renamed" })[:8], reports.NotSeen, "none of its scenarios is in an earlier one"},
 		{runs(nil)[8:], reports.NotSeen, "the scenario is not in this report"},
 		{[]*reports.Report{{Partial: "nothing ran: a bad file"}}, reports.NotSeen, "10.json: nothing ran: a bad file"},
 	} {
@@ -85,7 +86,8 @@ func TestOrder(t *testing.T) {
 	}{
 		{ByTime, []string{"2026-01-03T00:00:00Z", "2026-01-02T00:00:00Z"}, "time 10.json"},
 		{ByName, []string{"2026-01-03T00:00:00Z", "2026-01-02T00:00:00Z"}, "name 9.json"},
-		{ByTime, []string{"2026-01-03T00:00:00Z", ""}, "name 9.json"},
+		{ByTime, []string{"2026-01-03T00:00:00Z", ""}, "time 10.json"},
+		{ByTime, []string{"", ""}, "name 9.json"},
 	} {
 		var c Collection
 		for i, at := range test.times {
