@@ -72,6 +72,9 @@ func TestEveryPageIsIndexed(t *testing.T) {
 		if row := fmt.Sprintf("| [%s](cmd/fauxkube/docs/%[1]s.md) | %s |\n", p.topic, p.title); !strings.Contains(readme, row) {
 			t.Errorf("README.md lacks this row in its table of the manual:\n%s", row)
 		}
+		if rows := strings.Count(readme, "\n| ["+p.topic+"]("); rows > 1 {
+			t.Errorf("README.md has %d rows for %s", rows, p.topic)
+		}
 	}
 }
 
