@@ -5,6 +5,7 @@ package cli
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json"
 	"io"
 	"os"
 	"path/filepath"
@@ -12,16 +13,22 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
+// The bug shows with few seeds, and only after a fault.
 func TestHuntInShardsWithOneKilled(t *testing.T) {
-	args := strings.Fields("hunt small.yaml --seeds 200 --plant " + rareBug)
+	args := strings.Fields("hunt small.yaml --seeds 200 --plant replicaset/stops-waiting")
 	outputs := strings.Fields("--out out/found --stories 2 --findings out/findings --junit out/junit --html out/html")
 	whole := outputsOf(t, slices.Concat(args, outputs)...)
 	if whole["status"] != "1" || !strings.Contains(whole["stdout"], "shrunk to") || !strings.Contains(whole["stdout"], "vary earlier plans") {
 		t.Fatalf("the hunt should vary plans, and find and shrink the bug:\n%s", whole["stdout"])
 	}
 	t.Log(whole["stdout"])
+	if shardsWithFindings(t, whole["out/findings"], 4) < 2 {
+		t.Error("no finding has to be grouped across shards")
+	}
 
 	folder, third := checkout(t), shardArgs(args, 3, 4, "part")
 	part := filepath.Join(folder, "part")
@@ -43,7 +50,19 @@ func TestHuntInShardsWithOneKilled(t *testing.T) {
 	requireSameOutputs(t, whole, outputsOf(t, slices.Concat([]string{"merge", part}, parts, outputs)...))
 }
 
-const rareBug = "replicaset/creates-twice"
+// shardsWithFindings counts the shards that have a seed of the first finding.
+func shardsWithFindings(t *testing.T, findings string, of uint64) int {
+	t.Helper()
+	var summary reports.Summary
+	if err := json.Unmarshal([]byte(findings), &summary); err != nil {
+		t.Fatal(err)
+	}
+	shards := map[uint64]bool{}
+	for _, seed := range summary.Tallies[0].Findings[0].Seeds {
+		shards[seed%of] = true
+	}
+	return len(shards)
+}
 
 // killAfter kills a shard when its journal has some runs.
 func killAfter(t *testing.T, folder string, args []string, runs int) {
