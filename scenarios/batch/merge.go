@@ -28,12 +28,15 @@ func NewMerge(parts []*Part, unreadable error) (s *Split, command []string, err 
 			problems = append(problems, fmt.Errorf("shard %s is there twice: in %s and in %s", p.Shard, other.name, p.name))
 		default:
 			own[p.Shard.Number] = p
-			if p.Build != Build() {
-				problems = append(problems, fmt.Errorf("%s is of another build: %s, and this is %s", p, p.Build, Build()))
-			}
 		}
 	}
-	err = errors.Join(append(problems, missing(own, model.Shard.Of))...)
+	builds := blame(parts, func(p *Part) string {
+		if p.Build == Build() {
+			return ""
+		}
+		return fmt.Sprintf("is of another build: %s, and this is %s", p.Build, Build())
+	})
+	err = errors.Join(append(problems, builds, missing(own, model.Shard.Of))...)
 	return &Split{parts: parts, problem: err}, model.Command, err
 }
 
@@ -89,11 +92,27 @@ func missing(parts map[int]*Part, of int) error {
 
 // checkInputs names the parts whose inputs are not those of this machine.
 func checkInputs(parts []*Part, here []Input) error {
-	var problems []error
-	for _, p := range parts {
-		if !slices.Equal(p.Inputs, here) {
-			problems = append(problems, fmt.Errorf("%s has other inputs than this folder: %s", p, firstDifference(p.Inputs, here)))
+	return blame(parts, func(p *Part) string {
+		if slices.Equal(p.Inputs, here) {
+			return ""
 		}
+		return "has other inputs than this folder: " + firstDifference(p.Inputs, here)
+	})
+}
+
+// blame names each part for which fault returns a text. If all have the same one, it is said once.
+func blame(parts []*Part, fault func(*Part) string) error {
+	var problems []error
+	counts := map[string]int{}
+	for _, p := range parts {
+		text := fault(p)
+		if text == "" {
+			continue
+		}
+		if counts[text]++; counts[text] == len(parts) && len(parts) > 1 {
+			return errors.New("every part " + text)
+		}
+		problems = append(problems, fmt.Errorf("%s %s", p, text))
 	}
 	return errors.Join(problems...)
 }
