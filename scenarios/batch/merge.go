@@ -21,11 +21,11 @@ func NewMerge(parts []*Part, unreadable error) (s *Split, command []string, err 
 	for _, p := range parts {
 		switch other := own[p.Shard.Number]; {
 		case !slices.Equal(p.Command, model.Command):
-			problems = append(problems, fmt.Errorf("%s is of another command than %s: %s", p, model, difference(p.Command, model.Command)))
+			problems = append(problems, fmt.Errorf("%s was written by a different command than %s: %s", p, model, difference(p.Command, model.Command)))
 		case p.Shard.Of != model.Shard.Of:
-			problems = append(problems, fmt.Errorf("%s is of another number of shards than %s", p, model))
+			problems = append(problems, fmt.Errorf("%s has a different number of shards than %s", p, model))
 		case other != nil:
-			problems = append(problems, fmt.Errorf("shard %s is there twice: in %s and in %s", p.Shard, other.name, p.name))
+			problems = append(problems, fmt.Errorf("shard %s is given twice: in %s and in %s", p.Shard, other.name, p.name))
 		default:
 			own[p.Shard.Number] = p
 		}
@@ -34,7 +34,7 @@ func NewMerge(parts []*Part, unreadable error) (s *Split, command []string, err 
 		if p.Build == Build() {
 			return ""
 		}
-		return fmt.Sprintf("is of another build: %s, and this is %s", p.Build, Build())
+		return fmt.Sprintf("was written by a different build: %s, and this is %s", p.Build, Build())
 	})
 	err = errors.Join(append(problems, builds, missing(own, model.Shard.Of))...)
 	return &Split{parts: parts, problem: err}, model.Command, err
@@ -96,7 +96,7 @@ func checkInputs(parts []*Part, here []Input) error {
 		if slices.Equal(p.Inputs, here) {
 			return ""
 		}
-		return "has other inputs than this folder: " + firstDifference(p.Inputs, here)
+		return "had different inputs than this folder has: " + firstDifference(p.Inputs, here)
 	})
 }
 

@@ -146,7 +146,7 @@ func (r *Results[R]) join() error {
 	for _, p := range r.split.parts {
 		b := p.Batches[r.name]
 		if b == nil || b.Plan != r.batch.Plan {
-			problems = append(problems, fmt.Errorf("%s has planned other runs for %s than this machine, although the inputs are the same", p, r.name))
+			problems = append(problems, fmt.Errorf("%s has planned different runs for %s than this machine, although the inputs are the same", p, r.name))
 			continue
 		}
 		maps.Copy(r.batch.Results, b.Results)

@@ -46,6 +46,22 @@ func (f *folder) create(fresh bool) error {
 	return nil
 }
 
+// CheckFolder returns the error that Run would return because of Options.Folder. If the folder is new, it is removed again.
+func CheckFolder(s *scenarios.Scenario, o Options) error {
+	f := &folder{path: o.Folder, scenario: s.Metadata.Name, origin: o.Origin}
+	if _, err := os.Lstat(f.path); err != nil {
+		defer func() { _ = os.Remove(f.path) }() // An empty folder does no harm.
+	}
+	if err := f.create(o.Fresh); err != nil {
+		return err
+	}
+	probe, err := os.CreateTemp(f.path, ".probe-")
+	if err != nil {
+		return fmt.Errorf("%s cannot be written: %w", f.path, reason(err))
+	}
+	return errors.Join(probe.Close(), os.Remove(probe.Name()))
+}
+
 // subject is batch.Head.Subject of the journal.
 func (f *folder) subject() string { return f.scenario + " from " + f.origin }
 

@@ -146,7 +146,7 @@ func (o *Outcome) collect() {
 		o.Findings = append(o.Findings, f)
 	}
 	o.sortFindings()
-	o.Notes = append(o.Notes, o.Hunt.notes()...)
+	o.Notes = slices.Concat(o.Notes, o.Hunt.notes(), o.timeNotes())
 }
 
 func (o *Outcome) sortFindings() {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -39,6 +40,20 @@ func (h *Hunt) openParts(g *Ground) (err error) {
 		return errors.New("no shard has tried anything: --for is too short")
 	}
 	return nil
+}
+
+// timeNotes says for how many seeds the shards of a merged hunt had time, if time limits it.
+func (o *Outcome) timeNotes() []reports.Note {
+	seeds, counts := o.Hunt.options.Seeds, make([]int, o.options.Split.Merged())
+	if len(counts) == 0 || o.options.For == 0 {
+		return nil
+	}
+	for _, seed := range seeds {
+		counts[(seed-1)%uint64(len(counts))]++
+	}
+	least := slices.Min(counts)
+	return []reports.Note{{Kind: reports.Remark, Code: "seeds-of-shards", Message: fmt.Sprintf("the shards had time for %s: at most %d each, and shard %d/%d for %d",
+		count(len(seeds), "seed"), slices.Max(counts), slices.Index(counts, least)+1, len(counts), least)}}
 }
 
 // notInParts returns the first trial of next that has to run, or nil. It counts those before it, whose results are known.

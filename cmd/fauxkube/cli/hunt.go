@@ -175,9 +175,6 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 	if err := checkHuntNames(sources, o.Folder); err != nil {
 		return err
 	}
-	if err := a.beginSplit(jobsOf(sources)); err != nil {
-		return err
-	}
 	if f.html != "" && len(sources) > 1 {
 		return errors.New("--html takes the page of one scenario; --out gets a page for each")
 	}
@@ -186,6 +183,9 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 		return err
 	}
 	defer html.discard()
+	if err := a.beginHunts(sources, o); err != nil {
+		return err
+	}
 	workerArgs, remove, err := shareInputs()
 	if err != nil {
 		return err
@@ -215,6 +215,20 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 		}
 	}
 	return nil
+}
+
+// beginHunts is beginSplit for hunts. It checks --out first, because beginSplit may wait for the shards all night.
+func (a *app) beginHunts(sources []source, o hunt.Options) error {
+	if a.split == nil {
+		return nil
+	}
+	for _, s := range sources {
+		o.Origin = s.origin(o.Folder)
+		if err := hunt.CheckFolder(s.scenario, o); err != nil {
+			return err
+		}
+	}
+	return a.beginSplit(jobsOf(sources))
 }
 
 func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary) ([]source, error) {

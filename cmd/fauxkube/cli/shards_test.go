@@ -15,6 +15,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 	"github.com/rogpeppe/go-internal/txtar"
+	"github.com/spf13/pflag"
 )
 
 // checkout returns a new folder with the inputs of the tests of shards.
@@ -111,6 +112,28 @@ func withoutHostTimes(name, text string) []byte {
 		return []byte(strings.ReplaceAll(text, " ", "\n"))
 	}
 	return []byte(hostTimes.ReplaceAllString(text, "HOST"))
+}
+
+// sharedFlags are the flags that a part records, and that the merge takes from it. None may name a file to write.
+var sharedFlags = strings.Fields(`accept accept-inactive accept-unready all-heartbeats arrivals autoscaler budget chart cluster cost-table
+	create-namespaces csi-drivers duration explain external-control-plane file for ignore instance-types kustomize load metric mode namespace
+	nodes only place plant pods process recursive release restore run scheduler seed seeds set skip-unknown-kinds surge ties today trace values
+	vary whole-cluster`)
+
+func TestEachFlagOfASplitCommandHasASide(t *testing.T) {
+	a := newApp(nil, os.Stdout, os.Stderr)
+	refused := []string{"fail-fast", "openmetrics"} // See checkShardable.
+	for _, c := range a.rootCommand().Commands() {
+		if takesPart := c.Flags().Lookup("part") != nil; takesPart != (a.splitCommand(c.Name()) != nil) {
+			t.Errorf("splitCommand does not agree with the flags of %s", c.Name())
+		} else if takesPart {
+			c.Flags().VisitAll(func(f *pflag.Flag) {
+				if !isMergeFlag(f.Name) && !slices.Contains(slices.Concat(localFlags, sharedFlags, refused), f.Name) {
+					t.Errorf("%s --%s: add it to mergeFlags if it is about outputs, to localFlags, or to sharedFlags", c.Name(), f.Name)
+				}
+			})
+		}
+	}
 }
 
 // Each shard and the merge have a folder of their own, as the machines of a CI have.
