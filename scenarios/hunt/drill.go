@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -51,6 +52,7 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		return err
 	}
 	o.Drilled = result.Trials
+	o.noteOutages(result)
 	for _, n := range result.Notes { // Tally drops those that the run without faults has too.
 		n.Message = "the drill: " + n.Message
 		o.Notes = append(o.Notes, n)
@@ -63,6 +65,34 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		}
 	}
 	return err
+}
+
+// noteOutages records the workloads whose only replica was away in a trial of the drill. That is no finding if it comes back.
+func (o *Outcome) noteOutages(result *drill.Result) {
+	var longest *drill.Outcome
+	name, down := "", 0
+	for _, w := range result.Workloads {
+		wasDown := false
+		for i := range w.Outcomes {
+			if t := &w.Outcomes[i]; w.Replicas == 1 && t.Lowest == 0 && t.Recovered && !t.Unavoidable {
+				if wasDown = true; longest == nil || t.RecoverySeconds > longest.RecoverySeconds {
+					longest, name = t, w.Name
+				}
+			}
+		}
+		if wasDown {
+			down++
+		}
+	}
+	if longest == nil {
+		return
+	}
+	o.Outage = fmt.Sprintf("%s was down for %v in the drill", name, seconds(longest.RecoverySeconds).Round(time.Second))
+	message := fmt.Sprintf("%s (%s), which is no failure because it has only one replica", o.Outage, longest.Trial)
+	if down > 1 {
+		message += "; the same happened to " + count(down-1, "other workload")
+	}
+	o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: "down-in-drill", Subject: name, Message: message})
 }
 
 // foundByDrill applies the hunt's budget and filters to a finding of the drill.

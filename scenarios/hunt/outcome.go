@@ -26,6 +26,8 @@ type Outcome struct {
 	Earlier *Earlier
 	// Drilled is the number of the drill's trials; see Options.Application.
 	Drilled int
+	// Outage says which workload with a single replica was down the longest in these trials, or is empty. That fails no hunt.
+	Outage string
 
 	// Findings are all findings. Those that fail the hunt come first.
 	Findings []*Found
@@ -123,6 +125,8 @@ func (o *Outcome) String() string {
 		text += ", and the hunt did not finish: " + o.err.Error()
 	} else if o.Idle != nil {
 		text += ", but " + o.Idle.Error()
+	} else if o.Outage != "" && by[""] == 0 {
+		text += ", but " + o.Outage
 	}
 	return text
 }

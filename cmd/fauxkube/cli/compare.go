@@ -182,7 +182,7 @@ func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error
 // comparisonInputs returns what a comparison has read.
 func comparisonInputs(h comparison.Header) (inputs []batch.Input) {
 	for _, s := range h.Scenarios {
-		inputs = append(inputs, batch.Input{Name: "scenario " + s.Name, Hash: s.Hash + " " + s.CostTable})
+		inputs = append(inputs, batch.Input{Name: "scenario " + s.Name + withItsFiles, Hash: s.Hash + " " + s.CostTable})
 	}
 	for _, d := range h.Details {
 		inputs = append(inputs, batch.Input{Name: "the configuration of " + d.Name, Hash: d.Hash})

@@ -100,9 +100,9 @@ func (p *huntPrinter) figures(o *hunt.Outcome) {
 	}
 	varied := ""
 	if o.Hunt.Varied > 0 {
-		varied = fmt.Sprintf("; %d runs vary earlier plans", o.Hunt.Varied)
+		varied = fmt.Sprintf("; %d runs follow up on earlier seeds", o.Hunt.Varied)
 	}
-	fmt.Fprintf(out, "\n%d of %d rare states were reached%s\n", len(o.Hunt.Marks()), len(all.Marks), varied)
+	fmt.Fprintf(out, "\ncoverage: the runs reached %d of %d rare states of the cluster%s\n", len(o.Hunt.Marks()), len(all.Marks), varied)
 }
 
 // outcome prints the first story, the findings, the notes and the verdict. A hunt that has not finished gets no verdict.

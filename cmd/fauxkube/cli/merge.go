@@ -130,7 +130,7 @@ func (a *app) mergeParts(ctx context.Context, parts []*batch.Part, flags []strin
 	}
 	err := a.runSplit(ctx, split, shared, flags)
 	if status(err) == statusBadInput && problem == nil && !split.Matched() {
-		err = errors.Join(err, errors.New("merge reads the inputs of the shards again, from the current folder; see `fauxkube help shards`"))
+		err = errors.Join(errors.New("merge reads the inputs of the shards again, from the current folder; see `fauxkube help shards`"), err)
 	}
 	return errors.Join(problem, err)
 }

@@ -145,6 +145,9 @@ func (a *app) runSplit(ctx context.Context, split *batch.Split, shared, flags []
 	return c.RunE(c, c.Flags().Args())
 }
 
+// withItsFiles follows the name of a scenario as an input.
+const withItsFiles = " (or a file that it reads)"
+
 // splitInputs returns the inputs of a split command with some jobs. There is one hash for a scenario together with its files: that of
 // a file alone could be used to guess a Secret.
 func splitInputs(jobs []job) (inputs []batch.Input) {
@@ -152,7 +155,7 @@ func splitInputs(jobs []job) (inputs []batch.Input) {
 		if i > 0 && jobs[i-1].scenario == j.scenario {
 			continue
 		}
-		name := "scenario " + j.scenario.Metadata.Name
+		name := "scenario " + j.scenario.Metadata.Name + withItsFiles
 		if j.isOfManifests() {
 			name = j.origin("")
 		}
