@@ -19,7 +19,7 @@ import (
 // addCompletions registers the values of flags that mean the same in all commands, for a command and those below it.
 func (a *app) addCompletions(c *cobra.Command) {
 	for name, complete := range map[string]cobra.CompletionFunc{
-		"set": completeSettings, "plant": completeBugs, "at": a.completeMoments, "metric": a.completeMetrics,
+		"set": completeSettings, "vary": completeSettings, "plant": completeBugs, "at": a.completeMoments, "metric": a.completeMetrics,
 	} {
 		if _, has := c.GetFlagCompletionFunc(name); !has && c.Flags().Lookup(name) != nil {
 			if err := c.RegisterFlagCompletionFunc(name, complete); err != nil {
@@ -55,7 +55,11 @@ func offer(typed string, all []cobra.Completion) ([]cobra.Completion, cobra.Shel
 // completeSettings offers the components, then the settings of one, and then its default value.
 func completeSettings(_ *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	name, _, hasValue := strings.Cut(typed, "=")
-	all := []cobra.Completion{"autoscaler=\tthe node autoscaler", "controlPlane.cpu=\tthe cores of each control-plane host"}
+	all := []cobra.Completion{
+		"autoscaler=\tthe node autoscaler", "controlPlane.cpu=\tthe cores of each control-plane host",
+		"nodes=\tthe nodes that the cluster begins with", "replicas=\tthe replicas of the only workload",
+		"rate=\trequests or arrivals in a second", "spec.\tany field of the scenario",
+	}
 	if hasValue {
 		all = []cobra.Completion{"autoscaler=cluster-autoscaler", "autoscaler=karpenter", "autoscaler=none", "controlPlane.cpu=auto"}
 	}
