@@ -15,7 +15,7 @@ fingerprint() {
 	if [[ -n $INPUT_PROGRAM ]]; then
 		git hash-object --stdin <"$INPUT_PROGRAM"
 	else
-		(cd "$source" && find go.mod go.sum cluster cmd reports scenarios sim workloads -type f -print0 | LC_ALL=C sort -z | xargs -0 cat) | git hash-object --stdin
+		(cd "$source" && find . -name .git -prune -o -type f -print0 | LC_ALL=C sort -z | xargs -0 cat) | git hash-object --stdin
 	fi
 }
 
@@ -65,11 +65,14 @@ run() {
 	fi
 	while read -r line; do
 		[[ ! $line =~ ^--(html|json|junit|baseline|threshold)(=|$) ]] || refuse "args: the action sets --${BASH_REMATCH[1]} itself"
-		[[ ! $line =~ ^--?[a-z-]+[[:space:]] ]] || refuse "args: want one argument on each line, such as --seeds=1-10 or --file=app.yaml"
+		[[ ! $line =~ ^--(shard|part)(=|$) ]] || refuse "args: a shard has no verdict about all runs; see fauxkube help shards"
+		[[ ! $line =~ ^--?[a-z-]+[[:space:]] && ! $line =~ [[:space:]]--?[a-z] || -e $line ]] ||
+			refuse "args: want one argument on each line, such as --seeds=1-10 or --file=app.yaml"
 		[[ -z $line ]] || args+=("$line")
 	done <<<"${INPUT_ARGS//$'\r'/}"
 
 	"$PROGRAM" "${args[@]}"
+	[[ -s $RESULTS/report.json ]] || refuse "args: the command has run nothing, as with --help or --dry-run"
 	if [[ $BASELINE_MODE == write ]]; then
 		cp "$RESULTS/report.json" "$BASELINE"
 	fi

@@ -163,6 +163,9 @@ func TestActionRefusesBadInputs(t *testing.T) {
 		"name: want at most":                   {"name": "my suite"},
 		"args: the action sets --json itself":  {"args": "quickstart\n--json=mine.json"},
 		"args: want one argument on each line": {"args": "quickstart\n--seeds 1-3"},
+		"on each line, such as":                {"args": "quickstart --seeds=1-3"},
+		"a shard has no verdict":               {"args": "quickstart\n--shard=1/4"},
+		"the command has run nothing":          {"args": "--help"},
 	} {
 		r.run("push", "refs/heads/main", inputs).want(t, message, 2, 0, message)
 	}
