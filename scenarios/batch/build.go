@@ -64,7 +64,8 @@ func describeBuild(info *debug.BuildInfo) (version, source string) {
 		version, source = version+", commit "+commit, cmp.Or(source, fmt.Sprintf("commit %.12s", commit))
 	}
 	for _, dependency := range info.Deps {
-		exact = exact && (dependency.Replace == nil || dependency.Replace.Sum != "") // A folder can change without a commit.
+		// A folder, named by replace or go.work, can change without a commit.
+		exact = exact && dependency.Version != "(devel)" && (dependency.Replace == nil || dependency.Replace.Sum != "")
 	}
 	if !exact || changes != "" {
 		source = ""

@@ -31,6 +31,7 @@ func TestBuildsOfOneCommitHaveOneName(t *testing.T) {
 		{"a clone at a tag", cloned("v1.2.3", "false"), "v1.2.3, commit " + hash, "v1.2.3"},
 		{"changes", cloned(pseudo+"+dirty", "true"), pseudo + "+dirty, commit " + hash + " with changes", ""},
 		{"a dependency in a folder", cloned("v1.2.3", "false", &debug.Module{Replace: &debug.Module{Path: "../x"}}), "v1.2.3, commit " + hash, ""},
+		{"a dependency in a workspace", cloned("v1.2.3", "false", &debug.Module{Version: "(devel)"}), "v1.2.3, commit " + hash, ""},
 		{"no version control", &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}}, "development build", ""},
 	} {
 		if version, source := describeBuild(c.info); version != c.version || source != c.source {
