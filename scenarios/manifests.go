@@ -65,7 +65,8 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 
 // Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of
 // containing their objects. The last one does what that of FromManifests does. If the manifests have workloads that can be restarted,
-// one before it also restarts them, and expects that they keep a replica. Charts, clusters and standard input are refused.
+// one before it also restarts them, and expects that they keep a replica; its notes name those that need not.
+// Charts, clusters and standard input are refused.
 func Starters(files []string, o ManifestOptions, folder string) ([]*Scenario, error) {
 	return manifests.Starters(files, manifests.Options(o), manifestRunner(nil), folder)
 }

@@ -96,7 +96,7 @@ func (a *app) writeStarter(ctx context.Context, f *initFlags) error {
 		case err != nil:
 			return err
 		case report.Held():
-			return a.saveStarter(f, text, report, earlier)
+			return a.saveStarter(f, text, report, starterNotes(s, report, earlier))
 		case i == len(starters)-1:
 			return a.refuseStarter(f, report)
 		}
@@ -190,18 +190,22 @@ func (f *initFlags) runWords() []string {
 	return append(words, f.words()...)
 }
 
-// saveStarter writes the scenario and the schema. restart is the report of the scenario with a restart if that did not hold.
-func (a *app) saveStarter(f *initFlags, text []byte, held, restart *reports.Report) error {
+// starterNotes returns what a scenario assumes and leaves out. restart is the report of the scenario with a restart if that did not hold.
+func starterNotes(s *scenarios.Scenario, held, restart *reports.Report) []reports.Note {
+	notes := slices.DeleteFunc(held.AllNotes(), func(n reports.Note) bool { // The user has not written these expectations.
+		return n.Kind == reports.Remark && slices.ContainsFunc(held.Expectations, func(e reports.Expectation) bool { return e.ID == n.Subject })
+	})
+	if restart != nil {
+		message := fmt.Sprintf("the scenario does not restart the workloads, because that did not hold with seed %d: %s", restart.Seed, restart.Findings()[0].Message)
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRestartLeftOut, Message: message})
+	}
+	return append(notes, s.AllNotes()...)
+}
+
+// saveStarter writes the scenario and the schema.
+func (a *app) saveStarter(f *initFlags, text []byte, held *reports.Report, notes []reports.Note) error {
 	if err := writeNew(f.output, text); err != nil {
 		return err
-	}
-	notes := held.AllNotes()
-	if restart != nil {
-		message := fmt.Sprintf("the scenario does not restart the workloads, because that did not hold with seed %d", restart.Seed)
-		if findings := restart.Findings(); len(findings) > 0 {
-			message += ": " + findings[0].Message
-		}
-		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRestartLeftOut, Message: message})
 	}
 	fmt.Fprintf(a.out, "wrote %s, which holds with %s\n", f.output, layout.Count(len(held.Expectations), "expectation"))
 	schema := filepath.Join(filepath.Dir(f.output), schemaFile)

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -20,6 +21,8 @@ import (
 
 // rolloutTime is how long the workloads of a starter may take to roll out: the default of a Deployment's progressDeadlineSeconds.
 const rolloutTime = 10 * time.Minute
+
+const codeAvailabilityNotExpected reports.Code = "availability-not-expected"
 
 // Starters is documented in package scenarios.
 func Starters(files []string, o Options, run Runner, folder string) ([]*format.Scenario, error) {
@@ -35,6 +38,12 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	if err != nil {
 		return nil, err
 	}
+	first, err := filepath.Abs(slices.Concat(files, o.Kustomizations)[0])
+	if err != nil {
+		return nil, err
+	}
+	s.Metadata.Name = NameOf(first)                     // A folder's first file is often called deployment.yaml.
+	s.Notes = nil                                       // They are about how run -f applies the objects.
 	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
 	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "definitions" })
 	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
@@ -63,7 +72,7 @@ func applyLines(files []string, o Options, folder string) (lines []string, err e
 			return nil, err
 		}
 		if i < len(files) && (path == folder || o.Recursive && isBelow(folder, path)) {
-			return nil, fmt.Errorf("the scenario would be among the manifests of %s, and be applied with them: save it in another folder", given)
+			return nil, fmt.Errorf("the scenario would be among the manifests of %s, and be applied with them: -o FILE must be outside of that folder", given)
 		}
 		if path, err = filepath.Rel(folder, path); err != nil {
 			return nil, err
@@ -104,6 +113,11 @@ func withRestart(s *format.Scenario, objects []kubectl.Manifest, run Runner) *fo
 			spec.Expect = append(spec.Expect, format.Expectation{
 				Name: kind + " " + api.KeyOf(o) + " stays available", From: format.After{Step: "ready"},
 				Always: fmt.Sprintf("get('%s', '%s').status.availableReplicas >= 1", kind, api.KeyOf(o)),
+			})
+		} else {
+			restarting.AddNote(reports.Note{
+				Kind: reports.Skipped, Code: codeAvailabilityNotExpected, Subject: identity(m), Objects: refs(m.Resource(), o.GetNamespace(), o.GetName()),
+				Message: fmt.Sprintf("%s is not expected to stay available: with its update strategy and replicas, a restart may stop all its pods", identity(m)),
 			})
 		}
 	}
