@@ -89,22 +89,22 @@ func TestRegressions(t *testing.T) {
 		{"a client in a longer run", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[0].Count, r.SimulatedSeconds = 1300, 130 }), nil},
 		{"a client with few requests", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[1].Count = 10 }), nil},
 		{"a roll-out that never ends", runs(8, nil), runs(8, func(r *reports.Report) { r.Timeline[0].Convergence = nil }), []string{
-			`shop: convergence_seconds{fault="rollout"} is worse than in the baseline: never, was 20.35 s (8 seeds), since step rollout`,
+			`shop: convergence after rollout is worse than in the baseline: never, was 20.35 s (8 seeds), since step rollout`,
 		}},
 		{"what takes longer since its step", runs(8, expected(40, 83)), runs(8, expected(40, 133)), []string{
-			"shop: time until: it is up is 116 % worse than in the baseline: 93 s, was 43 s (8 seeds, from 116 % to 116 %)",
+			"shop: time until: it is up is 116 % worse than in the baseline: 93 s, was 43 s (8 seeds)",
 		}},
 		{"what takes longer since the steps began", runs(8, expected(0, 10)), runs(8, expected(0, 20)), []string{
-			"shop: time until: it is up is 100 % worse than in the baseline: 20 s, was 10 s (8 seeds, from 100 % to 100 %)",
+			"shop: time until: it is up is 100 % worse than in the baseline: 20 s, was 10 s (8 seeds)",
 		}},
 		{"what takes as long since a later step", runs(8, expected(40, 83)), runs(8, expected(90, 133)), nil},
 		{"a later time is not worse by itself", runs(8, nil), runs(8, func(r *reports.Report) { *r.Expectations[0].At = 50 }), nil},
 		{"a part of a shorter start", runs(8, pods(10, 4)), runs(8, pods(8, 6)), nil},
 		{"a part of a start that takes as long", runs(8, pods(10, 4)), runs(8, pods(10, 6)), []string{
-			"shop: schedule_to_run p50 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds, from 50 % to 50 %)",
+			"shop: schedule_to_run p50 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
 		}},
 		{"a throughput", runs(8, bounded("at least 10", 50)), runs(8, bounded("at least 10", 30)), []string{
-			"shop: throughput is 40 % worse than in the baseline: 30, was 50 (8 seeds, from 40 % to 40 %)",
+			"shop: throughput is 40 % worse than in the baseline: 30, was 50 (8 seeds)",
 		}},
 		{"a success rate", runs(8, bounded("at least 0.9", .999)), runs(8, bounded("at least 0.9", .91)), []string{
 			"shop: throughput is worse than in the baseline: 0.91, was 0.999 (8 seeds)",
@@ -295,7 +295,7 @@ func TestLostMetrics(t *testing.T) {
 		{"a latency", false, func(r *reports.Report) { r.Latencies = nil }, true, "shop no longer has what the baseline measured: scheduling p50, scheduling p99"},
 		{"a latency, though the scenario has changed", true, func(r *reports.Report) { r.Latencies = nil }, true, "no longer has what the baseline measured: scheduling p50"},
 		{"a measure of a scenario that has changed", true, func(r *reports.Report) { r.Measures = nil }, true, "no longer in the scenario, and not compared: throughput"},
-		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true, `not compared: convergence_seconds{fault="rollout"}`},
+		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true, `not compared: convergence after rollout`},
 		{"with one seed only", false, with(func(r *reports.Report) { r.Latencies = nil }, 3), false, "nothing is worse in 8 runs; 10 figures changed"},
 		{"failed attempts", false, func(r *reports.Report) { r.Latencies = r.Latencies[:1] }, false, "nothing is worse in 8 runs; 5 figures changed"},
 	} {
@@ -340,7 +340,7 @@ func TestDoubtsAreMentioned(t *testing.T) {
 		{"all seeds but one", spread, func(r *reports.Report) {
 			spread(r)
 			with(func(r *reports.Report) { *r.Timeline[0].Convergence += 60 }, 1, 2, 3, 4, 5, 6, 7)(r)
-		}, `worse with most seeds, which may be chance: convergence_seconds{fault="rollout"} is 67 % worse than in the baseline: 150 s, was 90 s (8 seeds`},
+		}, `worse with most seeds, which may be chance: convergence after rollout is 67 % worse than in the baseline: 150 s, was 90 s (8 seeds`},
 	} {
 		result := Compare(runs(8, x.before), runs(8, x.after), DefaultThreshold)
 		if text := strings.Join(result.Lines(), "\n"); result.Regressed() || !strings.Contains(text, x.want) {

@@ -221,11 +221,11 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 		case !b.Held():
 			failed = append(failed, r.Seed)
 			if f := newFailure(b, r); f != nil {
-				worse, further = append(worse, r.Seed), cmp.Or(further, f.String())
+				worse, further = append(worse, r.Seed), cmp.Or(further, describe(r.AnswerTo(f)))
 			}
 		case !r.Held():
 			if broke = append(broke, r.Seed); len(broke) == 1 {
-				finding = r.Findings()[0].String()
+				finding = describe(r.Answer())
 			}
 		default:
 			pairs = append(pairs, pair{b, r})
@@ -258,6 +258,18 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
 		s.problem(codeNotComparable, added, "was not compared: the baseline lacks "+seedList(added))
 	}
 	return pairs
+}
+
+// describe returns the result of a run that failed, with its cause if that is known.
+func describe(a reports.Answer) string {
+	text := a.Text
+	if a.Check != "" {
+		text = a.Check + ": " + text
+	}
+	if a.Established {
+		text += "; cause: " + a.Cause
+	}
+	return text
 }
 
 func find(runs []*reports.Report, seed uint64) *reports.Report {

@@ -86,14 +86,16 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 		if r.Partial != "" {
 			continue
 		}
-		titles := titlesOf(r)
 		for _, m := range Metrics(r) {
 			if math.IsInf(m.Value, 0) && !m.main { // Nothing converges after a wait.
 				continue
 			}
+			if strings.HasPrefix(m.Name, ExpectationName("")) { // The time until it was met says the same.
+				continue
+			}
 			c := index[m.Name]
 			if c == nil {
-				c = newCurve(m, titles)
+				c = newCurve(m)
 				index[m.Name], all = c, append(all, c)
 			}
 			p := c.Points[0]
@@ -114,10 +116,13 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 	return all
 }
 
-func newCurve(m Metric, titles stepTitles) *Curve {
+func newCurve(m Metric) *Curve {
 	c := &Curve{Name: m.Name, Title: m.shownName(), Unit: m.Unit, Better: m.Better, Main: m.main, Family: m.Name, Points: []*Point{{}}, metric: m}
-	if m.Step != "" && m.Name == convergenceName(m.Step) {
-		c.Title = "convergence after " + titles.of(m.Step)
+	if expectation, found := strings.CutPrefix(c.Title, timeUntil); found {
+		c.Title = `time until "` + expectation + `"`
+	}
+	if m.Name == reports.Unavailability {
+		c.Title = "unavailability of replicas"
 	}
 	if m.total != "" && m.Unit == unitSeconds {
 		c.Family = m.total

@@ -44,7 +44,7 @@ type Metric struct {
 	steady bool
 	// atLeast is true if Value is only a lower bound.
 	atLeast bool
-	// title is shown in place of a Name that contains a hash.
+	// title is shown in place of Name, which may contain a hash.
 	title string
 	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
 	declared bool
@@ -84,21 +84,17 @@ func Metrics(r *reports.Report) []Metric {
 // bootStep is the ID of the step in which the cluster starts.
 const bootStep = "boot"
 
-func convergenceName(step string) string { return fmt.Sprintf("convergence_seconds{fault=%q}", step) }
-
 func convergence(r *reports.Report) (all []Metric) {
 	titles, disturbing := titlesOf(r), disturbingSteps(r)
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		m := Metric{Name: convergenceName(s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
+		m := Metric{Name: fmt.Sprintf("convergence_seconds{fault=%q}", s.ID), Value: math.Inf(1), Unit: unitSeconds, Better: Lower, Step: s.ID, least: minConvergence, declared: true}
 		if s.Convergence != nil {
 			m.Value = *s.Convergence
 		} else if seconds, found := untilNextStep(s, disturbing); found {
 			m.Value, m.atLeast = seconds, true
 		}
-		if s.Unnamed {
-			m.title = "convergence after " + titles.of(s.ID)
-		}
+		m.title = "convergence after " + titles.of(s.ID)
 		m.main = slices.Contains(disturbing, s) && s.ID != bootStep
 		all = append(all, m)
 	}
@@ -261,6 +257,9 @@ func measures(r *reports.Report) (all []Metric) {
 // ExpectationName is the name of the metric that says when an expectation was met.
 func ExpectationName(id string) string { return "time of: " + id }
 
+// timeUntil begins the name of the metric that says how long an expectation took to be met.
+const timeUntil = "time until: "
+
 // expectations returns two metrics for each eventually: when it was met, and how long that took. Only the second can
 // regress, because the first also grows when an earlier step is late.
 func expectations(r *reports.Report) (all []Metric) {
@@ -271,7 +270,7 @@ func expectations(r *reports.Report) (all []Metric) {
 		}
 		all = append(all, Metric{Name: ExpectationName(e.ID), title: ExpectationName(e.Title()), Value: *e.At, Unit: unitSeconds, declared: true})
 		if began, known := firstEvaluated(r, e.ID); known {
-			all = append(all, Metric{Name: "time until: " + e.ID, title: "time until: " + e.Title(), Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
+			all = append(all, Metric{Name: timeUntil + e.ID, title: timeUntil + e.Title(), Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
 		}
 	}
 	return all

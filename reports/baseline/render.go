@@ -12,8 +12,7 @@ import (
 
 // headline is the result in a few words.
 func (r *Result) headline() string {
-	broke := slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.broke })
-	if len(r.Problems) > 0 && !broke {
+	if len(r.Problems) > 0 && !r.broke() {
 		return "Baseline: nothing could be compared"
 	}
 	if n := len(r.Regressions()) - len(r.Problems); n > 0 {
@@ -31,6 +30,11 @@ func (r *Result) headline() string {
 		return fmt.Sprintf("Baseline: all simulated metrics of %s are equal", layout.Count(runs, "run"))
 	}
 	return fmt.Sprintf("Baseline: nothing is worse by more than %s in %s; %d of %d metrics changed", percent(r.Threshold), layout.Count(runs, "run"), changed, changed+equal)
+}
+
+// broke reports whether a run fails in a way in which it did not in the baseline.
+func (r *Result) broke() bool {
+	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.broke })
 }
 
 // remarks are what was not compared, and the cost on the host.

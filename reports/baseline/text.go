@@ -10,10 +10,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics of each scenario, the worst first. Of the
-// percentiles of a distribution only the worst is named.
+// Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics of each scenario, the worst first. If
+// nothing was compared because runs fail now, those runs come first. Of the percentiles of a distribution only the worst is named.
 func (r *Result) Regressions() []string {
-	all := slices.Clone(r.Problems)
+	var all []string
 	for _, s := range r.Scenarios {
 		for _, problem := range s.Problems {
 			all = append(all, s.Name+" "+problem)
@@ -24,7 +24,10 @@ func (r *Result) Regressions() []string {
 			all = append(all, s.Name+": "+c.sentence())
 		}
 	}
-	return all
+	if r.broke() {
+		return append(all, r.Problems...)
+	}
+	return slices.Concat(r.Problems, all)
 }
 
 // worse returns the regressions, with only the worst percentile of each distribution.
@@ -81,7 +84,7 @@ func (c *Change) evidence() string {
 	if low > high {
 		low, high = high, low
 	}
-	if c.Seeds == 1 || high >= manyTimes || math.IsNaN(high) || math.IsNaN(low) {
+	if c.Seeds == 1 || high >= manyTimes || math.IsNaN(high) || math.IsNaN(low) || percent(low) == percent(high) {
 		return text
 	}
 	return fmt.Sprintf("%s, from %s to %s", text, percent(low), percent(high))

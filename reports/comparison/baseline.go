@@ -1,9 +1,11 @@
 package comparison
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
@@ -88,10 +90,44 @@ func (d *Document) standingOf(scenario, candidate, baseline string) standing {
 	return standing{fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, layout.Count(v.Pairs, "seed")), "level"}
 }
 
+// reservations says in which other metrics each candidate is worse than the baseline, and whether verdicts may be chance.
+func (d *Document) reservations(scenario string) (lines []string) {
+	baseline := d.baseline(scenario)
+	for _, s := range d.challengers(scenario) {
+		var worse []string
+		for _, m := range d.judged() {
+			if v := d.pair(scenario, m.Name, s, baseline); m != d.first(scenario) && v.word() == "worse" {
+				worse = append(worse, m.Title+m.point())
+			}
+		}
+		if len(worse) > 0 {
+			lines = append(lines, fmt.Sprintf("In other metrics, %s is worse than %s in: %s.", s, baseline, strings.Join(worse, "; ")))
+		}
+	}
+	if baseline == "" {
+		return nil
+	}
+	if caution := cmp.Or(d.caution(scenario, baseline), d.caution(scenario, d.Ranked(scenario)[0])); caution != "" {
+		lines = append(lines, caution)
+	}
+	return lines
+}
+
 // answer returns the standings, followed by the conclusion about all candidates.
 func (d *Document) answer(scenario string) (lines []string) {
 	for _, s := range d.standings(scenario) {
 		lines = append(lines, s.Text)
 	}
-	return append(lines, d.conclusion(scenario))
+	if text := d.furtherConclusion(scenario); text != "" {
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+// furtherConclusion returns the conclusion, or "" if it would repeat the only standing.
+func (d *Document) furtherConclusion(scenario string) string {
+	if len(d.candidates()) == 2 && len(d.eligible(scenario)) == 2 {
+		return ""
+	}
+	return d.conclusion(scenario)
 }

@@ -45,12 +45,12 @@ func manyMetrics(seeds int) *Document {
 // The conclusion is based on the metric that the scenario selects. The other metrics show the costs.
 func TestScenarioSaysWhatDecides(t *testing.T) {
 	d := manyMetrics(6)
-	leading := d.conclusions("small", "").lines[1:]
-	if want := "pack is best in cost: better than spread, by 4.00 $ an hour (50 %)."; leading[0] != want {
+	leading := append(d.conclusions("small", "").lines, d.evidence("small")...)
+	if want := "pack is better than spread in cost: 4.00 $ an hour less (50 %)."; leading[0] != want {
 		t.Errorf("it says\n%s, want\n%s", leading[0], want)
 	}
 	want := "pack against spread elsewhere (medians): better in nodes (5 against 8); worse in imbalance (15.0 against 5.0 points of deviation); in 3 other metrics they are about equal, or the data can't tell."
-	if len(leading) != 3 || leading[2] != want {
+	if len(leading) != 4 || leading[1] != "In other metrics, pack is worse than spread in: imbalance." || leading[3] != want {
 		t.Errorf("it says\n%s\nwant\n%s", strings.Join(leading, "\n"), want)
 	}
 	d.Scenarios[0].Decides = ""

@@ -350,7 +350,7 @@ func TestEachCandidateIsFirstComparedWithTheBaseline(t *testing.T) {
 		_, body, _ := strings.Cut(html.UnescapeString(page.String()), "<body>")
 		for _, output := range []string{test.d.Brief(), terminal.String(), markdown.String(), body} {
 			rest := output
-			for _, sentence := range append(test.want, test.d.conclusion("small")) {
+			for _, sentence := range append(test.want, test.d.furtherConclusion("small")) {
 				var found bool
 				if _, rest, found = strings.Cut(rest, sentence); !found {
 					t.Fatalf("%q is missing or too early in\n%s", sentence, output)
@@ -384,7 +384,7 @@ func TestBounds(t *testing.T) {
 		t.Errorf("%d verdicts, %d without the bound", len(d.Verdicts), len(without.Verdicts))
 	}
 	want := "No scheduler could exceed 95.00 % of the cluster at 50 % arrived (most, median): good reaches 94.9 % of that."
-	if lines := d.conclusions("small", "").lines; lines[1] != without.conclusion("small") || lines[2] != want {
+	if lines := d.conclusions("small", "").lines; lines[0] != without.answer("small")[0] || lines[2] != want {
 		t.Errorf("%q", lines)
 	}
 	var terminal, page bytes.Buffer
@@ -398,7 +398,7 @@ func TestBounds(t *testing.T) {
 
 func TestBrief(t *testing.T) {
 	d := made(10, "good", "bad")
-	if got, want := d.Brief(), "bad is worse than good in fill: 2.11 points less.\ngood is best in fill: better than bad, by 2.11 points.\noutcome "+d.Outcome; got != want {
+	if got, want := d.Brief(), "bad is worse than good in fill: 2.11 points less.\nIn other metrics, bad is worse than good in: waste at 50; failed pods.\noutcome "+d.Outcome; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

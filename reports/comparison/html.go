@@ -52,7 +52,7 @@ func (d *Document) WriteHTML(w io.Writer) error {
 	data := pageData{Heading: d.heading(), Partial: d.Partial, Title: d.Subject}
 	for _, s := range d.Scenarios {
 		data.Scenarios = append(data.Scenarios, scenarioData{
-			Name: s.Name, Conclusion: d.conclusion(s.Name), Failing: d.exclusionsDecide(s.Name), Standings: d.standings(s.Name),
+			Name: s.Name, Conclusion: d.furtherConclusion(s.Name), Failing: d.exclusionsDecide(s.Name), Standings: d.standings(s.Name),
 			Remarks: d.remarks(s.Name), Evidence: d.evidence(s.Name), Charts: d.charts(s.Name), Overviews: d.overviews(s.Name),
 			Saturated: d.saturationSection(s.Name, "").lines,
 			Tables:    tables(d.failureSection(s.Name, ""), d.noteSection(s.Name, ""), d.curves(s.Name, ""), d.medians(s.Name, ""), d.differences(s.Name, "")),

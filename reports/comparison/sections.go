@@ -1,7 +1,6 @@
 package comparison
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,7 +32,8 @@ func (d *Document) sections() []section {
 		if len(d.Scenarios) > 1 {
 			suffix = ", " + s.Name
 		}
-		all = append(all, d.saturationSection(s.Name, suffix), d.conclusions(s.Name, suffix), d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
+		all = append(all, d.saturationSection(s.Name, suffix), d.conclusions(s.Name, suffix), section{title: "Evidence" + suffix, lines: d.evidence(s.Name)})
+		all = append(all, d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
 		all = append(all, d.curves(s.Name, suffix), d.medians(s.Name, suffix), d.differences(s.Name, suffix))
 	}
 	all = append(all, d.host(), d.method())
@@ -64,15 +64,15 @@ func (d *Document) noun() string {
 	return "scheduler"
 }
 
-// conclusions says how each candidate does against the baseline and which is best, and then gives the evidence.
+// conclusions says how each candidate does against the baseline and which is best.
 func (d *Document) conclusions(scenario, suffix string) section {
 	answer := d.answer(scenario)
-	return section{title: "Verdict" + suffix, lines: slices.Concat(answer, d.remarks(scenario), d.evidence(scenario)), bold: max(len(answer)-1, 1)}
+	return section{title: "Verdict" + suffix, lines: slices.Concat(answer, d.remarks(scenario)), bold: max(len(answer)-1, 1)}
 }
 
 // remarks returns the sentences that belong beside the conclusion.
 func (d *Document) remarks(scenario string) []string {
-	lines := append(d.againstReference(scenario), d.warnings(scenario)...)
+	lines := slices.Concat(d.reservations(scenario), d.againstReference(scenario), d.warnings(scenario))
 	if order := d.Ranked(scenario); len(order) > 0 {
 		lines = append(lines, d.reach(scenario, order[0])...)
 	}
@@ -106,7 +106,6 @@ func (d *Document) evidence(scenario string) (lines []string) {
 			tell(order[i-1], order[i], told[:1], len(challengers) <= mostElsewhere)
 		}
 	}
-	lines = append(lines, cmp.Or(d.caution(scenario, baseline), d.caution(scenario, order[0])))
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
 }
 

@@ -164,7 +164,7 @@ func (d *Document) Brief() string {
 			prefix = s.Name + ": "
 		}
 		if d.Partial == "" {
-			texts = slices.Concat(d.answer(s.Name), d.againstReference(s.Name), texts)
+			texts = slices.Concat(d.answer(s.Name), d.reservations(s.Name), d.againstReference(s.Name), texts)
 		}
 		texts = append(d.saturationSection(s.Name, "").lines, texts...)
 		for _, note := range d.noteLines(s.Name, "") {

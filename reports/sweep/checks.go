@@ -46,8 +46,8 @@ type Result struct {
 func (d *Document) judge(runs [][]*reports.Report) {
 	d.Whole, d.Checks = &Check{Title: "the whole run"}, declaredChecks(slices.Concat(runs...))
 	others := []*Check{
-		{Source: reports.SourcePromise, Title: "the cluster keeps its promises"}, {Source: reports.SourceStep, Title: "every step is done"},
-		{Source: reports.SourceObject, Title: "every object is as it should be"}, {Source: reports.SourceRun, Title: "the run reaches its end"},
+		{Source: reports.SourcePromise, Title: "the guarantees of Kubernetes (built-in check)"}, {Source: reports.SourceStep, Title: "the scenario's steps"},
+		{Source: reports.SourceObject, Title: "the state of all objects (built-in check)"}, {Source: reports.SourceRun, Title: "the run reaches its end"},
 	}
 	all := slices.Concat([]*Check{d.Whole}, d.Checks, others)
 	for i, ofValue := range runs {

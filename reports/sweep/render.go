@@ -55,14 +55,19 @@ func (d *Document) sheet() *sheet.Sheet {
 // linesBeforeCharts leaves room for charts on the first screen.
 const linesBeforeCharts = 2
 
-const method = "Figures are medians over the seeds, with their 95 % intervals. A check holds at a value if it holds with every seed. " +
+const method = "Figures are medians over the seeds, with their intervals. A check holds at a value if it holds with every seed. " +
 	"Nothing is known between two values."
 
-// brokenLines explains each check that does not always hold. Those that break where the whole run does come first.
+// brokenLines explains each check that does not always hold. Those that break where the whole run does come first, and of
+// these the ones whose cause is known.
 func (d *Document) brokenLines() (lines []sheet.Line) {
 	first := max(d.valueToExplain(d.Whole), 0)
 	rank := func(c *Check) int {
-		return slices.Index([]reports.Verdict{reports.Failed, reports.NotSeen, reports.Held}, c.Results[first].Verdict)
+		r := c.Results[first]
+		if r.Verdict == reports.Failed && r.Finding != nil && c.Source != reports.SourceObject && r.run.AnswerTo(r.Finding).Established {
+			return -1
+		}
+		return slices.Index([]reports.Verdict{reports.Failed, reports.NotSeen, reports.Held}, r.Verdict)
 	}
 	broken := slices.DeleteFunc(slices.Clone(d.Checks), func(c *Check) bool { return d.valueToExplain(c) < 0 })
 	slices.SortStableFunc(broken, func(a, b *Check) int { return rank(a) - rank(b) })
@@ -72,7 +77,7 @@ func (d *Document) brokenLines() (lines []sheet.Line) {
 		r := c.Results[i]
 		line := sheet.Line{Text: c.Title + ": " + d.describeRange(c), Verdict: r.Verdict}
 		if r.Finding != nil {
-			line.Details = resultAndCause(fmt.Sprintf("at %s=%s it %s; seed %d: ", d.Name, d.Values[i], d.seeds(r), r.run.Seed), r.run, r.Finding)
+			line.Details = resultAndCause(fmt.Sprintf("at %s=%s it %s; seed %d: ", d.Name, d.Values[i], d.seeds(r), r.run.Seed), c.Title, r.run.AnswerTo(r.Finding))
 		}
 		if r.Repeat != repeated {
 			line.Command, repeated = r.Repeat, r.Repeat
@@ -83,8 +88,8 @@ func (d *Document) brokenLines() (lines []sheet.Line) {
 }
 
 // resultAndCause says what a run has seen, and why.
-func resultAndCause(prefix string, r *reports.Report, f *reports.Finding) []string {
-	a := r.AnswerTo(f)
+func resultAndCause(prefix, title string, a reports.Answer) []string {
+	a.Text = strings.TrimPrefix(a.Text, title+": ") //wording:allow The line above has the title.
 	if a.Cause == "" {
 		return []string{prefix + a.Text}
 	}

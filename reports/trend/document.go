@@ -55,6 +55,8 @@ type Scenario struct {
 	Curves  []*baseline.Curve `json:"curves"`
 	// SinceFirst has the figures that are worse in the last entry than in the first one that has them.
 	SinceFirst []Shift `json:"worseThanAtFirst,omitempty"`
+
+	threshold float64
 }
 
 // Entry is a scenario in one file.
@@ -121,7 +123,7 @@ func (c *Collection) Document(order Order, threshold float64) *Document {
 // scenario follows one scenario through the files. A file that lacks it gets an entry only if it has one of its companions: the
 // scenarios that shared the last file with it. Other files are those of other tests.
 func (c *Collection) scenario(name string, nameOf func(*group) string, threshold float64) *Scenario {
-	s := &Scenario{Name: name}
+	s := &Scenario{Name: name, threshold: threshold}
 	var curves [][]*baseline.Curve
 	var last *file
 	var known *group
@@ -147,7 +149,7 @@ func (c *Collection) scenario(name string, nameOf func(*group) string, threshold
 		s.Entries, curves, last = append(s.Entries, e), append(curves, g.curves), f
 	}
 	s.Curves = baseline.Join(curves)
-	s.findShifts(threshold)
+	s.findShifts()
 	return s
 }
 
@@ -157,16 +159,16 @@ func shareScenario(a, b *file, nameOf func(*group) string) bool {
 	})
 }
 
-func (s *Scenario) findShifts(threshold float64) {
+func (s *Scenario) findShifts() {
 	for _, c := range s.Curves {
-		for _, found := range c.Shifts(threshold) {
+		for _, found := range c.Shifts(s.threshold) {
 			s.Entries[found.At].Shifts = append(s.Entries[found.At].Shifts, newShift(c, found))
 		}
 		ends := *c
 		first, last := slices.IndexFunc(c.Points, func(p *baseline.Point) bool { return p != nil }), len(c.Points)-1
 		ends.Points = make([]*baseline.Point, len(c.Points))
 		ends.Points[first], ends.Points[last] = c.Points[first], c.Points[last]
-		if found := ends.Shifts(threshold); len(found) > 0 && found[0].Worse {
+		if found := ends.Shifts(s.threshold); len(found) > 0 && found[0].Worse {
 			s.SinceFirst = append(s.SinceFirst, newShift(c, found[0]))
 		}
 		for _, p := range c.Points {

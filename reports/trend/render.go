@@ -1,6 +1,7 @@
 package trend
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"io"
@@ -68,6 +69,17 @@ func (d *Document) title(report int) string {
 	return fmt.Sprintf("%d (%s)", report+1, strings.Join(parts, ", "))
 }
 
+// tick labels a report on an axis with its number, and with its commit or else its day.
+func (d *Document) tick(report int) string {
+	switch r := &d.Reports[report]; {
+	case r.Commit != "":
+		return fmt.Sprintf("%d: %.7s", report+1, r.Commit)
+	case !r.Time.IsZero():
+		return fmt.Sprintf("%d: %s", report+1, r.Time.Format("Jan 2"))
+	}
+	return fmt.Sprint(report + 1)
+}
+
 // lastTrouble returns the index of the last report in which a run failed or a figure became worse, or -1.
 func (s *Scenario) lastTrouble() int {
 	for _, e := range slices.Backward(s.Entries) {
@@ -81,9 +93,14 @@ func (s *Scenario) lastTrouble() int {
 // answer returns the headline and its colour.
 func (d *Document) answer() (text string, color reports.Verdict) {
 	var bad, lost []string
-	stillWorse := 0
+	stillWorse := ""
 	for _, s := range d.Scenarios {
-		stillWorse += len(s.SinceFirst)
+		if stillWorse == "" && len(s.SinceFirst) > 0 {
+			shift := &s.SinceFirst[0]
+			c := shift.curve
+			stillWorse = fmt.Sprintf("%s became worse in report %d, and has not recovered: %s is %s, and was %s.",
+				s.Name, s.firstWorsening(c).Report+1, c.Title, c.Format(shift.After), c.Format(shift.Before))
+		}
 		if s.last().isBad() {
 			bad = append(bad, s.Name)
 		} else if s.hasJustLost() {
@@ -99,12 +116,37 @@ func (d *Document) answer() (text string, color reports.Verdict) {
 		return fmt.Sprintf("The trend is incomplete: %s cannot be used.", layout.Count(unusable, "file")), d.Verdict
 	case !d.comparesLastReport():
 		return "There is no trend yet for the last report: none of its scenarios is in an earlier one.", d.Verdict
-	case stillWorse > 0:
-		return fmt.Sprintf("The last report is worse than the first in %s, but brings nothing new.", layout.Count(stillWorse, "figure")), reports.NotSeen
+	case stillWorse != "":
+		return stillWorse, reports.NotSeen
 	case d.lastTrouble() >= 0:
 		return fmt.Sprintf("The last report is no worse than the first. Report %d of %d was the last with a failed run or a worse figure.", d.lastTrouble()+1, len(d.Reports)), ""
 	}
 	return fmt.Sprintf("No run has failed, and no figure has become worse by more than %s.", d.threshold()), d.Verdict
+}
+
+// firstWorsening returns the entry since which a figure has been worse than in the first one, according to its marks. If it has none,
+// that is the last entry.
+func (s *Scenario) firstWorsening(c *baseline.Curve) *Entry {
+	var found *Entry
+	var first *Shift
+	for _, e := range s.Entries {
+		i := slices.IndexFunc(e.Shifts, func(shift Shift) bool { return shift.curve == c })
+		if i < 0 {
+			continue
+		}
+		shift := &e.Shifts[i]
+		first = cmp.Or(first, shift)
+		excess := float64(shift.After - first.Before)
+		if c.Better == baseline.Higher {
+			excess = -excess
+		}
+		if excess <= s.threshold*math.Abs(float64(first.Before)) {
+			found = nil // It has recovered.
+		} else if found == nil {
+			found = e
+		}
+	}
+	return cmp.Or(found, s.last())
 }
 
 func (d *Document) lastTrouble() int {
@@ -132,7 +174,9 @@ func (d *Document) lead() []sheet.Line {
 			}
 		}
 		if len(s.SinceFirst) > 0 {
-			still = append(still, sheet.Line{Text: s.Name + ", in its last report", Verdict: reports.NotSeen, Details: s.sentences(s.SinceFirst, shiftsInList)})
+			line := d.entryLine(s, s.firstWorsening(s.SinceFirst[0].curve), shiftsInLead)
+			line.Text = s.Name + ", " + line.Text
+			still = append(still, line)
 		}
 	}
 	switch {
@@ -256,6 +300,9 @@ func (s *Scenario) figureTable() sheet.Section {
 	return table
 }
 
+// namedMarks is how many marks a legend names: the last ones. The list below the charts has all.
+const namedMarks = 6
+
 // charts draws the selected curves. Those with the most recent shift come first.
 func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []template.HTML {
 	x := chart.Around(float64(s.Entries[0].Report+1), float64(s.last().Report+1), "report")
@@ -263,7 +310,7 @@ func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []te
 	for _, e := range s.Entries {
 		at := float64(e.Report + 1)
 		places = append(places, sheet.Place{At: at, Label: "report " + d.title(e.Report), Failed: len(e.Failed) > 0})
-		x.Ticks = append(x.Ticks, chart.Tick{At: at, Label: chart.Number(at)})
+		x.Ticks = append(x.Ticks, chart.Tick{At: at, Label: d.tick(e.Report)})
 	}
 	var charts []*chart.Lines
 	latest := map[*chart.Lines]int{}
@@ -273,10 +320,14 @@ func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []te
 			j := slices.IndexFunc(e.Shifts, func(shift Shift) bool { return slices.Contains(family, shift.curve) })
 			if j >= 0 {
 				color := map[Direction]chart.Color{Worse: chart.Bad, Better: chart.Good, Changed: chart.Mild}[e.Shifts[j].Direction]
-				c.Marks, latest[c] = append(c.Marks, chart.Rule{At: places[i].At, Color: color, Name: string(e.Shifts[j].Direction), Tip: s.sentence(&e.Shifts[j])}), i
+				name := fmt.Sprintf("%s in report %s", e.Shifts[j].Direction, d.tick(e.Report))
+				c.Marks, latest[c] = append(c.Marks, chart.Rule{At: places[i].At, Color: color, Name: name, Tip: s.sentence(&e.Shifts[j])}), i
 			} else if e.has(CodeOtherCosts) {
 				c.Marks = append(c.Marks, chart.Rule{At: places[i].At, Color: chart.Faint, Name: "another cost table", Tip: places[i].Label})
 			}
+		}
+		for i := range max(len(c.Marks)-namedMarks, 0) {
+			c.Marks[i].Name = ""
 		}
 		charts = append(charts, c)
 	}

@@ -73,7 +73,7 @@ func TestAnOldWorseningStaysInTheAnswer(t *testing.T) {
 	c.Add("2.json", runs(slow))
 	c.Add("3.json", runs(slow))
 	d := c.Document(ByName, .1)
-	if text, color := d.answer(); d.Verdict != reports.Held || color == reports.Held || !strings.Contains(text, "worse than the first in 1 figure") {
+	if text, color := d.answer(); d.Verdict != reports.Held || color == reports.Held || !strings.Contains(text, "shop became worse in report 2, and has not recovered") {
 		t.Errorf("%s, shown as %s: %s", d.Verdict, color, text)
 	}
 }

@@ -18,6 +18,8 @@ type Axis struct {
 	Ticks []Tick
 	// Format writes the label of a round value. The default is Number.
 	Format func(float64) string
+	// Infinite, if not empty, is the label of the upper end, where infinite values are drawn. See WithInfinite.
+	Infinite string
 }
 
 // Tick is a value with its label.
@@ -52,6 +54,19 @@ func FromZero(high float64, title string) Axis {
 	return Axis{To: high * (1 + air), Title: title}
 }
 
+// finiteShare is the percentage of an axis with an infinite end that is left for finite values.
+const finiteShare = 80
+
+// WithInfinite returns the axis with room for infinite values above the others.
+func (a Axis) WithInfinite(label string) Axis {
+	if a.Infinite = label; a.Log {
+		a.To = a.From * math.Pow(a.To/a.From, 100.0/finiteShare)
+	} else {
+		a.To = a.From + (a.To-a.From)*100/finiteShare
+	}
+	return a
+}
+
 // Percent returns the position of a value from 0 to 100. Values beyond the axis are at its ends.
 func (a *Axis) Percent(value float64) float64 {
 	from, to := a.From, a.To
@@ -76,7 +91,12 @@ func (a *Axis) ticks() (ticks []Tick) {
 		format = Number
 	}
 	for _, value := range a.roundValues() {
-		ticks = append(ticks, Tick{value, format(value)})
+		if a.Infinite == "" || a.Percent(value) <= finiteShare {
+			ticks = append(ticks, Tick{value, format(value)})
+		}
+	}
+	if a.Infinite != "" {
+		ticks = append(ticks, Tick{a.To, a.Infinite})
 	}
 	return ticks
 }

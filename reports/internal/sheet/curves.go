@@ -109,9 +109,9 @@ func point(c *baseline.Curve, p *baseline.Point, at Place) chart.Point {
 	}
 	drawn := chart.Point{X: at.At, Y: float64(p.Median), Low: float64(p.Low), High: float64(p.High), Tip: at.Label + ": " + WithInterval(c, p)}
 	switch {
-	case p.Median.Never():
-		drawn.Ring, drawn.Meaning = chart.Faint, "never, at the upper edge"
-	case p.AtLeast:
+	case p.Median.Never() && !at.Failed:
+		drawn.Ring, drawn.Meaning = chart.Bad, "never"
+	case p.AtLeast && !p.Median.Never():
 		drawn.Ring, drawn.Meaning = chart.Mild, "at least: the next step began first"
 	case at.Failed:
 		drawn.Ring, drawn.Meaning = chart.Bad, "runs fail here"
@@ -132,10 +132,10 @@ const logFrom = 100
 
 // axis returns a vertical axis for all finite values and bounds, and the unit of its labels.
 func (f Family) axis() (y chart.Axis, unit string) {
-	low, high := math.Inf(1), 0.0
+	low, high, never := math.Inf(1), 0.0, false
 	include := func(values ...baseline.Amount) {
 		for _, v := range values {
-			if !v.Never() {
+			if never = never || v.Never(); !v.Never() {
 				low, high = min(low, float64(v)), max(high, float64(v))
 			}
 		}
@@ -158,6 +158,9 @@ func (f Family) axis() (y chart.Axis, unit string) {
 	}
 	if unit == "s" && high > 0 && high < 1 {
 		unit, y.Format = "ms", func(seconds float64) string { return chart.Number(1000 * seconds) }
+	}
+	if never {
+		y = y.WithInfinite("never")
 	}
 	if y.Log && unit != "" {
 		unit += " (logarithmic)"
