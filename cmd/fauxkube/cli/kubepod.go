@@ -52,6 +52,9 @@ func (a *app) pod(ctx context.Context, p *kubejob.Pod) error {
 		return errors.New("the shipped command cannot be split into shards")
 	}
 	a.readFrom(b)
+	for _, word := range only(b.Flags, "allow-files") { // They show in the commands that repeat a run.
+		a.folders = append(a.folders, strings.TrimPrefix(word, "--allow-files="))
+	}
 	var runs atomic.Int64
 	split := batch.NewShard(b.Args, batch.Shard{Number: p.Index + 1, Of: p.Shards}, "")
 	split.Progress = func(n int) { runs.Store(int64(n)) }
@@ -70,11 +73,7 @@ var stdinKey = inputs.Key{Kind: inputs.Stdin}
 // readFrom makes the command read what a bundle has.
 func (a *app) readFrom(b inputs.Bundle) {
 	inputs.Replay(b.Set)
-	a.in, a.folders = bytes.NewReader(b.Set[stdinKey]), nil
-	for _, word := range only(b.Flags, "allow-files") {
-		_, folder, _ := strings.Cut(word, "=")
-		a.folders = append(a.folders, folder)
-	}
+	a.in = bytes.NewReader(b.Set[stdinKey])
 }
 
 // shareInputs returns the arguments with which a worker process reads the same shipped files as this one. There are none without --on.

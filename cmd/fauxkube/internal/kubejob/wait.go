@@ -45,14 +45,17 @@ type Outcome struct {
 func (j *Job) Wait(ctx context.Context, stalled time.Duration, show func(Progress)) (Outcome, error) {
 	w := &watcher{job: j, told: map[string]bool{}, failures: map[int]failure{}}
 	var last Progress
-	alive := time.Now()
+	var idle time.Duration
+	looked := time.Now()
 	for pause := firstPause; ; pause = min(pause+pause/4, lastPause) {
 		s, err := w.look(ctx)
 		if err != nil {
 			return Outcome{}, err
 		}
+		// Pods may have run while the client was asleep or cut off, so a long gap counts little.
+		idle, looked = idle+min(time.Since(looked), 2*lastPause), time.Now()
 		if s.Running > 0 || s.Done != last.Done {
-			alive = time.Now()
+			idle = 0
 		}
 		last = s.Progress
 		show(s.Progress)
@@ -61,7 +64,7 @@ func (j *Job) Wait(ctx context.Context, stalled time.Duration, show func(Progres
 			return w.outcome(s, s.ended), nil
 		case s.Running == 0 && s.hopeless != "":
 			return w.outcome(s, s.hopeless), nil
-		case time.Since(alive) > stalled:
+		case idle > stalled:
 			why := cmp.Or(strings.Join(slices.Sorted(maps.Values(s.obstacles)), "; "), "the cluster gives no reason")
 			return w.outcome(s, fmt.Sprintf("no pod has run for %v (--start-timeout): %s", stalled, why)), nil
 		}

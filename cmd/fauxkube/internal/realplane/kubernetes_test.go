@@ -81,17 +81,7 @@ func newJobCluster(t *testing.T) *jobCluster {
 	}, create)
 	check(t, errors.Join(slices.DeleteFunc([]error{errNamespace, errRole, errBinding}, apierrors.IsAlreadyExists)...))
 	c.kubeconfig = c.kubeconfigOf("user")
-	c.addNode(t, &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "worker", Labels: map[string]string{corev1.LabelOSStable: "linux"}},
-		Status: corev1.NodeStatus{Allocatable: corev1.ResourceList{
-			"cpu": resource.MustParse("8"), "memory": resource.MustParse("64Gi"), "ephemeral-storage": resource.MustParse("100Gi"), "pods": resource.MustParse("110"),
-		}},
-	})
-	check(t, c.poll("the node and the namespace can be used", func() error {
-		node, err := c.client.CoreV1().Nodes().Get(ctx, "worker", metav1.GetOptions{})
-		_, missing := c.client.CoreV1().ConfigMaps(jobNamespace).Get(ctx, "kube-root-ca.crt", metav1.GetOptions{})
-		return errors.Join(err, missing, expect(len(node.Spec.Taints) == 0))
-	}))
+	c.addWorker("worker")
 	c.kubelet = &processKubelet{t: t, plane: c.plane, images: map[string]string{goodImage: self}}
 	c.kubelet.start()
 	t.Cleanup(func() { // For the next test, if this one has failed.
@@ -100,6 +90,20 @@ func newJobCluster(t *testing.T) *jobCluster {
 		c.awaitNothingLeft()
 	})
 	return c
+}
+
+func (c *jobCluster) addWorker(name string) {
+	c.addNode(c.t, &corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelOSStable: "linux"}},
+		Status: corev1.NodeStatus{Allocatable: corev1.ResourceList{
+			"cpu": resource.MustParse("8"), "memory": resource.MustParse("64Gi"), "ephemeral-storage": resource.MustParse("100Gi"), "pods": resource.MustParse("110"),
+		}},
+	})
+	check(c.t, c.poll("the node and the namespace can be used", func() error {
+		node, err := c.client.CoreV1().Nodes().Get(c.t.Context(), name, metav1.GetOptions{})
+		_, missing := c.client.CoreV1().ConfigMaps(jobNamespace).Get(c.t.Context(), "kube-root-ca.crt", metav1.GetOptions{})
+		return errors.Join(err, missing, expect(len(node.Spec.Taints) == 0))
+	}))
 }
 
 // kubeconfigOf returns a kubeconfig for a ServiceAccount, which it creates.
@@ -261,21 +265,28 @@ func TestCommandsOnKubernetesEqualThoseOnOneMachine(t *testing.T) {
 	}
 	c.write("suite/secrets.yaml", large.String())
 	c.write("suite/large.yaml", "apiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: large}\nspec:\n  steps:\n"+
-		"  - kubectl: apply -f secrets.yaml -f ../base/app.yaml\n  - kubectl: rollout status deployment/web\n")
+		"  - kubectl: create -f secrets.yaml -f ../base/app.yaml\n  - kubectl: rollout status deployment/web\n")
+	for _, name := range []string{"second", "third"} { // They are only for the import.
+		c.addWorker(name)
+	}
 	cluster := c.importCluster(t, "cluster")
-	for _, command := range []struct {
-		line   string
-		status int
-	}{
-		{"test suite quickstart --seeds 1-2", 0},
-		{"drill -k prod", 0},
-		{"compare packing --scheduler default,most-allocated --seeds 2", 0},
-		{"run -f base/app.yaml --cluster " + cluster + " --external-control-plane --seeds 1-3", 0},
+	for _, line := range []string{
+		"test suite quickstart --seeds 1-2",
+		"drill -k prod",
+		"compare packing --scheduler default,most-allocated --seeds 2",
+		"run -f base/app.yaml --cluster " + cluster + " --seeds 1-3",
+		"run -f base/app.yaml --vary nodes=2,4 --seeds 1-2",
 	} {
-		c.begin(command.line + " --json whole.json").end(command.status)
-		c.begin(c.on(command.line+" --json merged.json", 3)).end(command.status, "started the Job")
+		c.begin(line + " --json whole.json").end(0)
+		c.begin(c.on(line+" --json merged.json", 3)).end(0, "started the Job")
 		c.wantEqual("whole.json", "merged.json")
 	}
+
+	// A named account takes the place of the one that is made for the Job.
+	c.write("account.yaml", "spec: {serviceAccountName: user}")
+	c.begin(c.on("hunt -f base/app.yaml --cluster "+cluster+" --seeds 2 --pod-template account.yaml --parallelism 1 --fresh --json merged.json", 2)).end(0)
+	c.begin("hunt -f base/app.yaml --cluster " + cluster + " --seeds 2 --fresh --json whole.json").end(0)
+	c.wantEqual("whole.json", "merged.json")
 	c.awaitNothingLeft()
 }
 
