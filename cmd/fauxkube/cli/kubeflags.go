@@ -20,18 +20,20 @@ type kubeFlags struct {
 	kubeconfig, context, namespace string
 	shards, parallelism            count
 	cpu, memory                    amount
-	startTimeout                   duration
+	startTimeout, deadline         duration
 	dryRun                         bool
 }
 
 // kubeFlagNames are those of kubeFlags.
 var kubeFlagNames = []string{
-	"on", "shards", "image", "kubeconfig", "context", "job-namespace", "cpu", "memory", "parallelism", "pod-template", "start-timeout", "attach", "dry-run",
+	"on", "shards", "image", "kubeconfig", "context", "job-namespace", "cpu", "memory", "parallelism", "pod-template", "start-timeout", "job-deadline",
+	"attach", "dry-run",
 }
 
 func newKubeFlags(c *cobra.Command) *kubeFlags {
 	// The default for the start leaves a node autoscaler the 15 minutes of its --max-node-provision-time.
 	f := &kubeFlags{cpu: newAmount("1", "10m", "1024"), memory: newAmount("2Gi", "64Mi", "16Ti"), startTimeout: duration(15 * time.Minute)}
+	f.deadline = duration(7 * 24 * time.Hour)
 	flags := c.Flags()
 	flags.Var(newChoice(&f.on, "kubernetes"), "on", "with the value `kubernetes`: run the shards as a Job on a real cluster, and merge them here; see help kubernetes")
 	flags.Var(&f.shards, "shards", "with --on: `NUMBER` of shards, each a pod")
@@ -44,6 +46,7 @@ func newKubeFlags(c *cobra.Command) *kubeFlags {
 	flags.Var(&f.parallelism, "parallelism", "with --on: `NUMBER` of pods at a time (default: all)")
 	flags.StringVar(&f.template, "pod-template", "", "with --on: `FILE` with a patch for the pods, such as tolerations or imagePullSecrets")
 	flags.Var(&f.startTimeout, "start-timeout", "with --on: give up when no pod has run for this much real `TIME`")
+	flags.Var(&f.deadline, "job-deadline", "with --on: the cluster stops the Job after this much real `TIME`, even if no client waits for it")
 	flags.StringVar(&f.attach, "attach", "", "with --on: wait for this existing `JOB`, and use the files that were shipped with it")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "with --on: print the objects instead of creating them")
 	completeChoices(c, "on", "kubernetes")

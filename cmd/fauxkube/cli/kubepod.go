@@ -2,19 +2,19 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
 	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // podCommand is the hidden verb that the pods of --on kubernetes run.
@@ -28,8 +28,6 @@ func (a *app) podCommand() *cobra.Command {
 				return errInterrupted
 			case errors.Is(err, kubejob.ErrTryAgain):
 				return errors.Join(err, errFailed)
-			case status(err) == statusFailed: // The next pod would be out of time too.
-				return errors.New(err.Error())
 			default:
 				return err
 			}
@@ -60,94 +58,28 @@ func (a *app) pod(ctx context.Context, p *kubejob.Pod) error {
 	split.Progress = func(n int) { runs.Store(int64(n)) }
 	stop := p.Report(ctx, func() int { return int(runs.Load()) }, a.err.file)
 	err = a.runSplit(ctx, split, b.Args, append(only(b.Flags, "timeout"), fmt.Sprintf("--jobs=%d", p.Jobs)))
-	stop()
+	if stop(); err != nil {
+		return withoutInputs(err)
+	}
 	var part bytes.Buffer
-	if err := errors.Join(err, ctx.Err(), split.Part().Write(&part)); err != nil {
+	if err := errors.Join(ctx.Err(), split.Part().Write(&part)); err != nil {
 		return err
 	}
 	return p.Deliver(ctx, part.Bytes())
 }
 
-var stdinKey = inputs.Key{Kind: inputs.Stdin}
-
-// readFrom makes the command read what a bundle has.
-func (a *app) readFrom(b inputs.Bundle) {
-	inputs.Replay(b.Set)
-	a.in = bytes.NewReader(b.Set[stdinKey])
-}
-
-// shareInputs returns the arguments with which a worker process reads the same shipped files as this one. There are none without --on.
-func shareInputs() (args []string, remove func(), err error) {
-	set := inputs.Replaying()
-	if len(set) == 0 {
-		return nil, func() {}, nil
+// withoutInputs leaves out the text of a command's error, which may quote a Secret. More users can read the log and the status of a pod
+// than its Secrets.
+func withoutInputs(err error) error {
+	const advice = "to see the error, run the command with --shard I/N --part FILE in place of --on"
+	bug, input := new(batch.Bug), new(format.Error)
+	switch {
+	case errors.As(err, &bug):
+		return &batch.Bug{Code: bug.Code, Site: bug.Site, What: fmt.Sprintf("%s in %s; %s", bug.Code, cmp.Or(bug.Site, "a run"), advice)}
+	case errors.Is(err, errOutOfTime):
+		return errOutOfTime
+	case errors.As(err, &input):
+		return fmt.Errorf("%s cannot be used; %s", input.File, advice)
 	}
-	data, err := inputs.Bundle{Args: []string{huntWorkerVerb}, Set: set}.Encode()
-	if err != nil {
-		return nil, nil, err
-	}
-	file, err := os.CreateTemp("", "fauxkube-inputs-") // Only its owner can read it.
-	if err != nil {
-		return nil, nil, err
-	}
-	remove = func() { _ = os.Remove(file.Name()) }
-	_, err = file.Write(data)
-	if err = errors.Join(err, file.Close()); err != nil {
-		remove()
-	}
-	return []string{file.Name()}, remove, err
-}
-
-// readSharedInputs takes the arguments of shareInputs.
-func readSharedInputs(args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	data, err := os.ReadFile(args[0])
-	if err != nil {
-		return err
-	}
-	b, err := inputs.Decode(data)
-	inputs.Replay(b.Set)
-	return err
-}
-
-// addShipped is add. Only the list is shipped to pods, and not the other files that were opened to make it.
-func (l *listing) addShipped(argument string) error {
-	type names struct{ Scenarios, Hidden, Others []string }
-	found, err := inputs.Derive(inputs.Key{Kind: inputs.Suite, Name: argument}, func() (names, error) {
-		var own listing
-		err := own.add(argument)
-		return names{own.scenarios, own.hidden, own.others}, err
-	})
-	l.scenarios, l.hidden, l.others = append(l.scenarios, found.Scenarios...), append(l.hidden, found.Hidden...), append(l.others, found.Others...)
-	return err
-}
-
-// isShipped reports whether a file that is not there can be read nevertheless.
-func isShipped(file string) bool {
-	_, ok := inputs.Replayed(inputs.Key{Kind: inputs.Text, Name: file})
-	return ok
-}
-
-// renderShipped is helm.Render. The result is shipped to pods, which have no helm and must all get the same random values.
-func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
-	type rendered struct{ Manifests, RemoteSchema, NotKept string }
-	var warnings string
-	kept, err := inputs.Derive(inputs.Key{Kind: inputs.Chart, Name: r.Chart}, func() (kept rendered, err error) {
-		result, err := helm.Render(ctx, r)
-		if err != nil {
-			return kept, err
-		}
-		if warnings = result.Warnings; result.NotKept != nil {
-			kept.NotKept = result.NotKept.Error()
-		}
-		kept.Manifests, kept.RemoteSchema = result.Manifests, result.RemoteSchema
-		return kept, nil
-	})
-	result := &helm.Result{Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema}
-	if kept.NotKept != "" {
-		result.NotKept = errors.New(kept.NotKept)
-	}
-	return result, err
+	return errors.New("the command has failed; " + advice)
 }

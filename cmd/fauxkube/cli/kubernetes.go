@@ -143,7 +143,7 @@ func (r *remote) attach(ctx context.Context) error {
 		return fmt.Errorf("--attach: %w", err)
 	}
 	if !slices.Equal(r.bundle.Args, r.line.shared) {
-		return fmt.Errorf("--attach: the Job %s is of another command: fauxkube %s", job.Name(), layout.Command(r.bundle.Args...))
+		return fmt.Errorf("--attach: the Job %s was started by a different command: fauxkube %s", job.Name(), layout.Command(r.bundle.Args...))
 	}
 	r.job = job
 	r.app.readFrom(r.bundle)
@@ -158,6 +158,7 @@ func (r *remote) spec() (s *kubejob.Spec, err error) {
 	s = &kubejob.Spec{
 		Command: r.line.shared[0], Origin: host + " " + absolute("."), Image: f.image, Build: batch.Build(),
 		Shards: int(f.shards), Parallelism: int(f.parallelism), Jobs: r.jobs, CPU: f.cpu.value, Memory: f.memory.value,
+		Deadline: time.Duration(f.deadline),
 	}
 	if f.template != "" {
 		if s.PodTemplate, err = format.ReadFile(f.template); err != nil {
@@ -223,12 +224,15 @@ func (r *remote) fill(ctx context.Context, split *batch.Split) error {
 			parts = append(parts, part)
 		}
 	}
+	if outcome.Bug {
+		outcome.Failure = errors.Join(outcome.Failure, &batch.Bug{Code: batch.CodeWorkerDied, What: "a pod has ended with status 3"})
+	}
 	if outcome.Failure != nil {
 		return errors.Join(outcome.Failure, r.giveUp(ctx, parts))
 	}
 	merge, shared, err := batch.NewMerge(parts, nil)
 	if err == nil && !slices.Equal(shared, r.line.shared) {
-		err = fmt.Errorf("the results of the Job are of another command: fauxkube %s", layout.Command(shared...))
+		err = fmt.Errorf("the results of the Job are from a different command: fauxkube %s", layout.Command(shared...))
 	}
 	if err != nil {
 		return err

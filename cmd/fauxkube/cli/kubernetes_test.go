@@ -23,6 +23,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // jobServer is as much of a cluster as one successful Job needs. Package realplane has the tests with a real one.
@@ -134,4 +137,17 @@ func TestOnKubernetes(t *testing.T) {
 			},
 		},
 	})
+}
+
+func TestAPodDoesNotQuoteItsInputs(t *testing.T) {
+	const secret = "hunter2"
+	for err, want := range map[error]int{
+		errors.New(secret): statusBadInput, &format.Error{File: "app.yaml", What: secret}: statusBadInput,
+		&batch.Bug{Code: batch.CodePanic, What: secret, Stack: secret}: statusBug, errors.Join(errOutOfTime, errFailed): statusBadInput,
+	} {
+		got := withoutInputs(err)
+		if bug := new(batch.Bug); status(got) != want || strings.Contains(got.Error(), secret) || errors.As(got, &bug) && bug.Stack != "" {
+			t.Errorf("%v: got %v with status %d, want %d", err, got, status(got), want)
+		}
+	}
 }

@@ -87,7 +87,7 @@ func (c *Client) do(ctx context.Context, r request, out runtime.Object) error {
 		switch {
 		case err == nil && out != nil && json.Unmarshal(answer, out) != nil:
 			return fmt.Errorf("the answer about %s is not what a Kubernetes API server sends", r.resource)
-		case err == nil || !mayPass(err) || time.Since(began) >= c.patience || ctx.Err() != nil:
+		case err == nil || !isTransient(err) || time.Since(began) >= c.patience || ctx.Err() != nil:
 			return err
 		case !told && pause == lastPause:
 			told = true
@@ -126,8 +126,8 @@ func (c *Client) send(ctx context.Context, r request) ([]byte, error) {
 	return answer, result.Error()
 }
 
-// mayPass reports whether a request could succeed later as it is. Conflicts come from the counters of a ResourceQuota.
-func mayPass(err error) bool {
+// isTransient reports whether a request could succeed later as it is. Conflicts come from the counters of a ResourceQuota.
+func isTransient(err error) bool {
 	if status := new(apierrors.StatusError); errors.As(err, &status) {
 		return status.Status().Code >= http.StatusInternalServerError || apierrors.IsTooManyRequests(err) || apierrors.IsConflict(err)
 	}

@@ -13,5 +13,6 @@
 //   - Results in the pods' logs: a kubelet serves only the newest 10 MiB, and nothing once the pod or its node is gone. After a night with
 //     a node autoscaler and no client, most are.
 //   - Copying from running pods: they would have to wait for a client that may have been interrupted.
+//   - client-go's typed clients: they link every API group's client into the program, for the few requests that are needed here.
 //   - A volume: few clusters have one that many nodes can write.
 package kubejob

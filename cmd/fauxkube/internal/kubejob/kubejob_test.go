@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -146,8 +147,9 @@ func TestFailuresAreNamed(t *testing.T) {
 		return "{phase: Failed, containerStatuses: [{name: fauxkube, state: {terminated: " + state + "}}]}"
 	}
 	for status, want := range map[string]string{
-		ended("{exitCode: 137, reason: OOMKilled}"):                                                              "shard 2: the last pod was OOMKilled: give it more --memory",
+		ended("{exitCode: 137, reason: OOMKilled}"):                                                              "shard 2: the last pod was OOMKilled: give it more --memory\nbug:false",
 		ended("{exitCode: 2, reason: Error, message: unknown command}"):                                          "status 2: unknown command\nshards 1 3 4: stopped\nthe image fauxkube:1 must have the build",
+		ended("{exitCode: 3, reason: Error}"):                                                                    "status 3\nbug:true",
 		ended("{exitCode: 128, reason: StartError, message: exec format error}"):                                 "status 128, StartError: exec format error",
 		"{phase: Failed, reason: Evicted, message: storage}":                                                     "stopped by its node: Evicted: storage",
 		"{phase: Failed, conditions: [{type: DisruptionTarget, status: 'True', reason: DeletionByPodGC}]}":       "stopped by the cluster: DeletionByPodGC",
@@ -163,7 +165,8 @@ func TestFailuresAreNamed(t *testing.T) {
 		}
 		w := &watcher{job: &Job{client: &Client{}, object: job}, told: map[string]bool{}, failures: map[int]failure{}}
 		s := w.read(job, []corev1.Pod{pod})
-		got := w.outcome(s, "stopped").Failure.Error()
+		o := w.outcome(s, "stopped")
+		got := fmt.Sprint(o.Failure, " bug:", o.Bug)
 		for _, obstacle := range s.obstacles {
 			got += obstacle
 		}

@@ -31,18 +31,23 @@ type Spec struct {
 	// Parallelism is Shards if it is 0. Jobs is the number of runs side by side in a pod, and follows CPU if it is 0.
 	Shards, Parallelism, Jobs int
 	CPU, Memory               quantity.Quantity
+	// Deadline ends a Job whose pods never start, so that TTL applies to it too.
+	Deadline time.Duration
 	// PodTemplate is a strategic merge patch in YAML for the template of the pods, or nil.
 	PodTemplate []byte
 	Inputs      []byte `json:"-"`
 }
 
 const (
-	// TTL is how long a finished Job waits for its client: from Friday's night until Monday.
+	// TTL is how long a finished Job waits for its client. It covers a weekend.
 	TTL = 72 * time.Hour
 	// retries is how often a shard is begun again after a failure that is not a disruption by the cluster.
 	retries = 3
-	// user is that of the image.
+	// user is the ID of the image's user.
 	user = 65532
+
+	// The exit statuses of the program after which a pod is not replaced.
+	statusBadInput, statusBug = 2, 3
 
 	containerName = "fauxkube"
 	scratch       = "/tmp"
@@ -89,6 +94,7 @@ func (s *Spec) job(suffix string) (*batchv1.Job, error) {
 		Spec: batchv1.JobSpec{
 			CompletionMode: new(batchv1.IndexedCompletion), Completions: new(int32(s.Shards)), Parallelism: new(int32(min(cmp.Or(s.Parallelism, s.Shards), s.Shards))),
 			Suspend: new(true), BackoffLimitPerIndex: new(int32(retries)), TTLSecondsAfterFinished: new(int32(TTL / time.Second)),
+			ActiveDeadlineSeconds: new(int64(max(1, s.Deadline/time.Second))),
 			PodFailurePolicy: &batchv1.PodFailurePolicy{Rules: []batchv1.PodFailurePolicyRule{
 				{
 					Action:          batchv1.PodFailurePolicyActionIgnore,
@@ -97,7 +103,7 @@ func (s *Spec) job(suffix string) (*batchv1.Job, error) {
 				{
 					Action: batchv1.PodFailurePolicyActionFailIndex, // Bad input and bugs repeat.
 					OnExitCodes: &batchv1.PodFailurePolicyOnExitCodesRequirement{
-						ContainerName: new(containerName), Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{2, 3},
+						ContainerName: new(containerName), Operator: batchv1.PodFailurePolicyOnExitCodesOpIn, Values: []int32{statusBadInput, statusBug},
 					},
 				},
 			}},
@@ -230,10 +236,16 @@ func (s *Spec) Print(w io.Writer, namespace string) error {
 	all := s.dependents(job)
 	job.UID = ""
 	out := []byte("# For reading, not for kubectl apply: the data of the Secrets is left out, and xxxxx is drawn when the Job is created.\n")
+	out = append(out, "# The Job is created suspended, and is resumed when the other objects exist.\n"...)
 	for _, d := range slices.Insert(all, 0, dependent{jobs, job}) {
 		out = append(out, "---\n"...)
 		if secret, ok := d.object.(*corev1.Secret); ok && secret.Data != nil {
 			out, secret.Data = fmt.Appendf(out, "# %d bytes of data are not shown.\n", len(secret.Data[dataKey])), nil
+		}
+		if role, ok := d.object.(*rbacv1.Role); ok {
+			names := role.Rules[1].ResourceNames
+			out = fmt.Appendf(out, "# The second rule names %d Secrets, one for each MB that a shard may deliver. Only the first two and the last are shown.\n", len(names))
+			role.Rules[1].ResourceNames = slices.Delete(names, 2, len(names)-1)
 		}
 		text, err := yaml.Marshal(d.object)
 		if err != nil {

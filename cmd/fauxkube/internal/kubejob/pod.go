@@ -27,7 +27,7 @@ const PodVerb = "kubernetes-pod"
 
 // ErrTryAgain is in the errors of a Pod after which another pod could succeed. The pod must end with status 1 then. Pods that end with
 // 2 or 3 are not replaced.
-var ErrTryAgain = errors.New("the API server did not do its part")
+var ErrTryAgain = errors.New("the API server is not available")
 
 // Pod is the side of one shard. It has no defaults: all that it knows about its cluster is in its arguments.
 type Pod struct {

@@ -39,6 +39,8 @@ type Outcome struct {
 	Done []int
 	// Failure says why the others have not. It is nil if there are none.
 	Failure error
+	// Bug is true if a shard has failed with status 3.
+	Bug bool
 }
 
 // Wait returns when the Job has ended, or when none of its pods has run for the time stalled. After an error the Job may go on.
@@ -62,8 +64,8 @@ func (j *Job) Wait(ctx context.Context, stalled time.Duration, show func(Progres
 		switch {
 		case s.Done+s.Failed == s.Shards || s.ended != "":
 			return w.outcome(s, s.ended), nil
-		case s.Running == 0 && s.hopeless != "":
-			return w.outcome(s, s.hopeless), nil
+		case s.Running == 0 && s.permanent != "":
+			return w.outcome(s, s.permanent), nil
 		case idle > stalled:
 			why := cmp.Or(strings.Join(slices.Sorted(maps.Values(s.obstacles)), "; "), "the cluster gives no reason")
 			return w.outcome(s, fmt.Sprintf("no pod has run for %v (--start-timeout): %s", stalled, why)), nil
@@ -86,8 +88,8 @@ type watcher struct {
 type failure struct {
 	created time.Time
 	why     string
-	// badInput is true if the program has refused its arguments or inputs.
-	badInput bool
+	// status is the exit status if the program has ended by itself.
+	status int32
 }
 
 // state is a Job at one moment.
@@ -96,9 +98,9 @@ type state struct {
 	done, failed []int
 	// began is true if a pod has got as far as its first run.
 	began bool
-	// obstacles has a message for each reason why pods do not run. hopeless is one that cannot pass, and ended says why the Job has failed.
-	obstacles       map[string]string
-	hopeless, ended string
+	// obstacles has a message for each reason why pods do not run. permanent is one that waiting does not remove, and ended says why the Job has failed.
+	obstacles        map[string]string
+	permanent, ended string
 }
 
 func (w *watcher) look(ctx context.Context) (*state, error) {
@@ -200,7 +202,7 @@ func (s *state) notePending(pod *corev1.Pod) {
 		}
 		s.obstacles[waiting.Reason] = fmt.Sprintf("%s does not start: %s: %s", c.Image, waiting.Reason, waiting.Message)
 		if waiting.Reason == "InvalidImageName" {
-			s.hopeless = s.obstacles[waiting.Reason]
+			s.permanent = s.obstacles[waiting.Reason]
 		}
 	}
 }
@@ -229,12 +231,12 @@ func failureOf(pod *corev1.Pod) failure {
 	case end != nil && end.ExitCode > 128: // The log does not say why.
 		f.why = fmt.Sprintf("ended with status %d, after a signal", end.ExitCode)
 	case end != nil:
-		f.why, f.badInput = fmt.Sprintf("ended with status %d", end.ExitCode), end.ExitCode == 2
+		f.why, f.status = fmt.Sprintf("ended with status %d", end.ExitCode), end.ExitCode
 		if end.Reason != "Error" && end.Reason != "" {
 			f.why += ", " + end.Reason
 		}
-		if lines := strings.Split(strings.TrimSpace(end.Message), "\n"); lines[0] != "" { // The message is the end of the log.
-			f.why += ": " + strings.Join(lines[max(0, len(lines)-3):], " ")
+		if log := strings.TrimSpace(end.Message); log != "" { // The error is its last line.
+			f.why += ": " + log[strings.LastIndexByte(log, '\n')+1:]
 		}
 	}
 	return f
@@ -243,20 +245,20 @@ func failureOf(pod *corev1.Pod) failure {
 // outcome groups the shards that are not done by cause. stopped says why those have no result that have not failed.
 func (w *watcher) outcome(s *state, stopped string) Outcome {
 	var causes []string
-	shards, badInput := map[string][]uint64{}, false
+	shards, statuses := map[string][]uint64{}, map[int32]bool{}
 	for shard := 1; shard <= s.Shards; shard++ {
 		why := stopped
 		if slices.Contains(s.done, shard) {
 			continue
 		} else if slices.Contains(s.failed, shard) {
-			why, badInput = "the last pod "+cmp.Or(w.failures[shard].why, "was deleted before its cause was read"), badInput || w.failures[shard].badInput
+			why, statuses[w.failures[shard].status] = "the last pod "+cmp.Or(w.failures[shard].why, "was deleted before its cause was read"), true
 		}
 		if shards[why] == nil {
 			causes = append(causes, why)
 		}
 		shards[why] = append(shards[why], uint64(shard))
 	}
-	o := Outcome{Done: s.done}
+	o := Outcome{Done: s.done, Bug: statuses[statusBug]}
 	for _, why := range causes {
 		noun := "shards"
 		if len(shards[why]) == 1 {
@@ -264,7 +266,7 @@ func (w *watcher) outcome(s *state, stopped string) Outcome {
 		}
 		o.Failure = errors.Join(o.Failure, fmt.Errorf("%s %s: %s", noun, layout.Numbers(shards[why]), why))
 	}
-	if job := w.job.object; badInput && s.Done == 0 && !s.began { // An older release does not know PodVerb, and cannot say so itself.
+	if job := w.job.object; statuses[statusBadInput] && s.Done == 0 && !s.began { // An older release does not know PodVerb, and cannot say so itself.
 		o.Failure = errors.Join(o.Failure, fmt.Errorf("the image %s must have the build of this program, which is %s",
 			job.Spec.Template.Spec.Containers[0].Image, job.Annotations[buildAnnotation]))
 	}

@@ -310,7 +310,7 @@ func TestAClientAttachesAgain(t *testing.T) {
 	job := c.awaitJob("the Job is complete", func(j *batchv1.Job) bool { return j.Status.CompletionTime != nil })
 	check(t, c.client.CoreV1().Pods(jobNamespace).DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{}))
 	check(t, os.Remove(filepath.Join(c.folder, "app.yaml")))
-	c.begin(line+" --nodes 5 --attach "+job.Name).end(2, "is of another command")
+	c.begin(line+" --nodes 5 --attach "+job.Name).end(2, "was started by a different command")
 	c.begin(line+" --attach "+job.Name).end(0, "attached to the Job")
 	c.wantEqual("whole.json", "merged.json")
 	if n := c.kubelet.count(); n != 2 {
@@ -362,6 +362,8 @@ func TestWhatStopsAJobIsNamed(t *testing.T) {
 		t.Errorf("%d pods, want 2: another build is tried again", n)
 	}
 	fails("--image fauxkube:missing --start-timeout 3s", "ImagePullBackOff", "no pod has run for 3s")
+	fails("--image fauxkube:missing --job-deadline 2s", "DeadlineExceeded")
+	fails("--timeout 1ms --seeds 1-4", "out of host time")
 	fails("--cpu 64 --start-timeout 3s", "Unschedulable", "Insufficient cpu")
 	fails("--kubeconfig "+c.kubeconfigOf("nobody"), "you lack the permissions to get, create, patch, delete jobs", "create rolebindings")
 	c.write("root.yaml", "spec: {securityContext: {runAsUser: 0}}")
