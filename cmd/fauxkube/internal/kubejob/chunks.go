@@ -21,11 +21,12 @@ const (
 	// MaxShards leaves each shard one chunk.
 	MaxShards = resultChunks
 
-	secretType         corev1.SecretType = "fauxkube.dev/job"
-	dataKey                              = "chunk"
-	chunksAnnotation                     = "fauxkube.dev/chunks"
-	checksumAnnotation                   = "fauxkube.dev/sha256"
+	dataKey            = "chunk"
+	chunksAnnotation   = "fauxkube.dev/chunks"
+	checksumAnnotation = "fauxkube.dev/sha256"
 )
+
+const secretType corev1.SecretType = "fauxkube.dev/job"
 
 func inputName(prefix string) string { return prefix + "-in" }
 
