@@ -89,6 +89,9 @@ func (p *printer) opening(r *Report) (taken int) {
 	if lines := answer.Lines("  ", p.screen); len(lines) > 0 {
 		p.lines(lines)
 		extra += len(lines) + 1
+		if traffic := r.trafficLines(p.screen); len(traffic) > 0 { // They come later, and must not push the answer off the screen.
+			extra += len(traffic) + 1
+		}
 	}
 	return taken + max(extra-answerLines, 0)
 }
