@@ -19,12 +19,14 @@ type Answer struct {
 	// Text is the result, with value and bound if something was compared. When says at which time or for how long.
 	Text string `json:"text"`
 	When string `json:"when,omitempty"`
-	// Cause is a sentence. Unless Established is true, it says that the run does not show the cause, and what is known instead.
+	// Cause is a sentence. Unless Established or Timing is true, it says that the run does not show the cause, and what is known instead.
 	Cause       string `json:"cause,omitempty"`
 	Established bool   `json:"established,omitempty"`
+	// Timing says that Cause is a breakdown of a time that was too long.
+	Timing bool `json:"timing,omitempty"`
 	// Check names the expectation or the step, if Text does not.
 	Check string `json:"check,omitempty"`
-	// Focus is the name of the Part that the cause or the result is about.
+	// Focus is the name of the Breakdown that the cause or the result is about.
 	Focus string `json:"focus,omitempty"`
 
 	// plain is true if the finding itself says all this.
@@ -71,9 +73,13 @@ type Explanation struct {
 	// Text is the cause if Established is true. Otherwise it only describes circumstances.
 	Text        string `json:"text,omitempty"`
 	Established bool   `json:"established,omitempty"`
+	// Timing says that Text is a breakdown of a time that was too long.
+	Timing bool `json:"timing,omitempty"`
+	// Sequel says what keeps the cluster from repairing it.
+	Sequel string `json:"sequel,omitempty"`
 	// After names the last step that acted on the objects in Text, with its time.
 	After string `json:"after,omitempty"`
-	// Focus is the name of a Part.
+	// Focus is the name of a Breakdown.
 	Focus string `json:"focus,omitempty"`
 }
 
@@ -99,6 +105,9 @@ func (r *Report) Lead() *Finding {
 	i := slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && f.Source != SourceObject })
 	if i < 0 && all[0].Code == CodeNotReady {
 		i = slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && r.ExplanationOf(&f).Established })
+	}
+	if i >= 0 && all[i].symptom { // Of several missed deadlines, one whose cause is known says most.
+		i = max(i, slices.IndexFunc(all, func(f Finding) bool { return f.symptom && !f.Undecided && r.ExplanationOf(&f).Established }))
 	}
 	return &all[max(i, 0)]
 }
@@ -136,9 +145,12 @@ const longestName = 80
 // AnswerTo returns the answer for one of the run's findings.
 func (r *Report) AnswerTo(f *Finding) Answer {
 	why := r.ExplanationOf(f)
-	a := Answer{Question: r.Scenario.Description, Text: f.String(), Cause: why.Text, Established: why.Established, Focus: why.Focus}
+	a := Answer{Question: r.Scenario.Description, Text: f.String(), Cause: why.Text, Established: why.Established, Timing: why.Timing, Focus: why.Focus}
 	if why.After != "" {
 		a.Cause += ", after " + why.After
+	}
+	if why.Sequel != "" {
+		a.Cause += "; " + why.Sequel
 	}
 	if unready := r.Unready[f.Object]; len(r.Explanations) == 0 && len(unready) > 0 { // The report is of an older version.
 		a.Cause = "at that time, " + unready[0]
@@ -155,11 +167,19 @@ func (r *Report) AnswerTo(f *Finding) Answer {
 	default:
 		a.Text, a.When = name+": "+reading.String(), reading.When
 	}
-	if !a.plain && !a.Established {
+	if !a.plain && !a.Established && !a.Timing {
 		a.Cause = "not established; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
 	}
 	a.Text, a.Cause = r.NameSteps(a.Text), r.NameSteps(a.Cause)
 	return a
+}
+
+// Label is the heading of the cause.
+func (a Answer) Label() string {
+	if a.Timing {
+		return "Where the time went"
+	}
+	return "Why"
 }
 
 // String returns what was seen and what was wanted.
@@ -198,8 +218,8 @@ var metricTitles = []struct {
 	title  string
 }{
 	{regexp.MustCompile(`^convergence_seconds\{fault="(.*)"\}$`), "the time to converge after step $1"},
-	{regexp.MustCompile(`^pod_startup (p[\d.]+)$`), "the $1 of a pod's start"},
-	{regexp.MustCompile(`^scheduler_pod_scheduling_sli_duration_seconds (p[\d.]+)$`), "the $1 of the time to schedule a pod"},
+	{regexp.MustCompile(`^(?:\S+ )?pod_startup(?:_seconds)? (p[\d.]+)$`), "the $1 start-up time of pods"},
+	{regexp.MustCompile(`^scheduler_pod_scheduling_sli_duration_seconds (p[\d.]+)$`), "the $1 scheduling time of pods"},
 }
 
 // Title returns what is measured: in words if it is a common metric, and otherwise its name.
@@ -224,7 +244,7 @@ func (r *Report) StepTitle(id string) string {
 func (r *Report) NameSteps(text string) string {
 	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
 		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
-			text = strings.ReplaceAll(text, "step "+s.ID+" begins: ", "a step begins: ")
+			text = strings.ReplaceAll(text, "step "+s.ID+" begins: ", "a step begins: ") //wording:allow It only avoids saying the same twice.
 			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")
 		}
 	}
@@ -247,10 +267,14 @@ func (a Answer) Lines(indent string, s Screen) []string {
 	if a.When != "" {
 		text += " (" + a.When + ")"
 	}
+	label := "cause:  "
+	if a.Timing {
+		label = "time:   "
+	}
 	hanging := indent + strings.Repeat(" ", len("result: "))
 	return slices.Concat(
 		layout.Limit(layout.Wrap(text, indent+"result: ", hanging, s.text()), height, s.text()),
-		layout.Limit(layout.Wrap(a.Cause, indent+"cause:  ", hanging, s.text()), height, s.text()))
+		layout.Limit(layout.Wrap(a.Cause, indent+label, hanging, s.text()), height, s.text()))
 }
 
 // questionLines returns the scenario's description for a terminal.

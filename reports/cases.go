@@ -100,9 +100,11 @@ func (g *group) notes(selected func(Note) bool, everyText bool) []Note {
 
 // testCase is a property that was checked with all seeds of a scenario.
 type testCase struct {
-	name        string
-	seeds       []uint64
-	repeat      string
+	name   string
+	seeds  []uint64
+	repeat string
+	// answer is that of the first failure, if it says more than the finding.
+	answer      string
 	failures    []string
 	hostSeconds float64
 }
@@ -182,7 +184,13 @@ func (g *group) cases() []*testCase {
 			if f.Source.property() != "" {
 				message = f.String()
 			}
-			list.of(f.Source, f.Object).fail(r, message, f.Details)
+			c := list.of(f.Source, f.Object)
+			if len(c.failures) == 0 {
+				if a := r.AnswerTo(&f); !a.plain {
+					c.answer = fmt.Sprintf("%s. %s: %s. ", a.Text, a.Label(), a.Cause)
+				}
+			}
+			c.fail(r, message, f.Details)
 		}
 	}
 	for _, c := range list.all {

@@ -45,29 +45,29 @@ type Line struct {
 	High Numbers `json:"high"`
 }
 
-// Part is a workload, a node or a zone. Its lines have the intervals of Report.History.
-type Part struct {
-	Kind PartKind `json:"kind"`
+// Breakdown is the history of a workload, a node or a zone. Its lines have the intervals of Report.History.
+type Breakdown struct {
+	Kind BreakdownKind `json:"kind"`
 	// Name begins with the kind of object: deployment shop/web, node a-1, zone a.
 	Name  string `json:"name"`
 	Lines []Line `json:"lines"`
 }
 
-// PartKind says what a Part is.
-type PartKind string
+// BreakdownKind says what a Breakdown is about.
+type BreakdownKind string
 
-// Values of PartKind.
+// Values of BreakdownKind.
 const (
-	PartWorkload PartKind = "workload"
-	PartZone     PartKind = "zone"
-	PartNode     PartKind = "node"
+	OfWorkload BreakdownKind = "workload"
+	OfZone     BreakdownKind = "zone"
+	OfNode     BreakdownKind = "node"
 )
 
-// HistoryOf returns the history of the part with a name, or nil.
-func (r *Report) HistoryOf(part string) *History {
-	for i := range r.Parts {
-		if r.Parts[i].Name == part && r.History != nil {
-			return &History{From: r.History.From, Width: r.History.Width, Lines: r.Parts[i].Lines}
+// HistoryOf returns the history of the breakdown with a name, or nil.
+func (r *Report) HistoryOf(name string) *History {
+	for i := range r.Breakdowns {
+		if r.Breakdowns[i].Name == name && r.History != nil {
+			return &History{From: r.History.From, Width: r.History.Width, Lines: r.Breakdowns[i].Lines}
 		}
 	}
 	return nil

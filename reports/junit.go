@@ -23,7 +23,7 @@ func WriteJUnit(w io.Writer, runs []*Report, checks ...Check) error {
 		for _, c := range group.cases() {
 			test := junit.Testcase{Name: c.name, Time: fmt.Sprintf("%.3f", c.hostSeconds)}
 			if len(c.failures) > 0 {
-				test.Failure = &junit.Result{Message: layout.OneLine(c.summary()), Data: strings.Join(c.failures, "\n")}
+				test.Failure = &junit.Result{Message: layout.OneLine(c.answer + c.summary()), Data: strings.Join(c.failures, "\n")}
 			}
 			suite.cases = append(suite.cases, test)
 		}

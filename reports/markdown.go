@@ -76,7 +76,7 @@ func (g *group) markdownAnswer() string {
 		return ""
 	}
 	heading := strings.TrimSpace(fmt.Sprintf("**%s**, seed %d: %s", layout.Markdown(g.name), g.runs[i].Seed, layout.Markdown(a.Question)))
-	return fmt.Sprintf("%s\n\n- Result: %s\n- Cause: %s\n\n", heading, layout.Markdown(a.Text), layout.Markdown(a.Cause))
+	return fmt.Sprintf("%s\n\n- Result: %s\n- %s: %s\n\n", heading, layout.Markdown(a.Text), a.Label(), layout.Markdown(a.Cause))
 }
 
 // fenced returns a code block that contains text. The fence is longer than any in the text.

@@ -78,10 +78,10 @@ type Report struct {
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
 	// History is nil where only a store ran.
 	History *History `json:"history,omitempty"`
-	// Parts break History down by workload, node and zone. It has only those that changed, and of many those that changed most.
-	Parts []Part `json:"parts,omitempty"`
-	// PartsLeftOut is the number of further workloads, nodes and zones that changed.
-	PartsLeftOut int `json:"partsLeftOut,omitempty"`
+	// Breakdowns divide History by workload, node and zone. It has only those that changed, and of many those that changed most.
+	Breakdowns []Breakdown `json:"breakdowns,omitempty"`
+	// BreakdownsLeftOut is the number of further workloads, nodes and zones that changed.
+	BreakdownsLeftOut int `json:"breakdownsLeftOut,omitempty"`
 	// Distributions has an entry for each of Latencies and of Traffic. Reports of older versions lack it.
 	Distributions []Distribution `json:"distributions,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.
@@ -171,6 +171,8 @@ type Step struct {
 	Convergence *float64 `json:"convergenceSeconds,omitempty"`
 	Output      string   `json:"output,omitempty"`
 	Error       string   `json:"error,omitempty"`
+	// Waits says that the step only waits for an expression.
+	Waits bool `json:"waits,omitempty"`
 	// Fault says that the step injects faults, and FaultEnded is when the last of them ended.
 	Fault      bool     `json:"fault,omitempty"`
 	FaultEnded *float64 `json:"faultEndedSeconds,omitempty"`

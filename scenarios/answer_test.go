@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -12,10 +13,11 @@ import (
 // Each kind of failure has an answer with value and bound. A cause is called established only where the run has recorded the link.
 func TestAnswers(t *testing.T) {
 	const (
-		web   = "get('Deployment', 'default/web')"
-		up    = "{name: up, kubectl: create deployment web --image=shop/web:1 --replicas=2}, {name: ready, kubectl: rollout status deploy/web}"
-		stuck = "{name: cordon, kubectl: [cordon n-0, cordon n-1]}, {name: other, kubectl: create deployment other --image=shop/web:1}"
-		other = "get('Deployment', 'default/other')"
+		web    = "get('Deployment', 'default/web')"
+		up     = "{name: up, kubectl: create deployment web --image=shop/web:1 --replicas=2}, {name: ready, kubectl: rollout status deploy/web}"
+		stuck  = "{name: cordon, kubectl: [cordon n-0, cordon n-1]}, {name: other, kubectl: create deployment other --image=shop/web:1}"
+		budget = "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: all}, spec: {minAvailable: 2, selector: {matchLabels: {app: web}}}}"
+		other  = "get('Deployment', 'default/other')"
 	)
 	finally := func(expression string) string {
 		return `steps: [` + up + `]
@@ -25,7 +27,7 @@ func TestAnswers(t *testing.T) {
 		"a node is down": {
 			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one, duration: 70s}}}]
   expect: [{name: e, always: "` + web + `.status.availableReplicas >= 2", from: ready}]`,
-			`^1 replica of deployment default/web was available; at least 2 were wanted$`, `^pod default/web-\S+ was on node n-\d, which was down, after step crash`,
+			`^1 replica of deployment default/web was available; at least 2 were wanted$`, `^pod default/web-\S+ was on node n-\d, which was down, after step crash .* 5m \(tolerationSeconds\)$`,
 		},
 		"the worst value": {
 			`steps: [` + up + `, {kubectl: scale deploy/web --replicas=5}, {kubectl: rollout status deploy/web}]
@@ -35,10 +37,10 @@ func TestAnswers(t *testing.T) {
 		"a deadline": {
 			`steps: [` + stuck + `]
   expect: [{name: e, eventually: "ready(` + other + `)", after: other, within: 10s}]`,
-			`^0 replicas of deployment default/other were available; 1 was wanted$`, `^pod default/other-\S+: cannot be scheduled`,
+			`^no replica of deployment default/other was available; 1 was wanted$`, `^pod default/other-\S+: cannot be scheduled`,
 		},
 		"a roll-out times out": {
-			`steps: [` + stuck + `, {kubectl: rollout status deploy/other, within: 10s}]`, `^0 replicas of .* 1 was wanted$`, `^pod .* cannot be scheduled`,
+			`steps: [` + stuck + `, {kubectl: rollout status deploy/other, within: 10s}]`, `^no replica of .* 1 was wanted$`, `^pod .* cannot be scheduled`,
 		},
 		"an unready workload": {`steps: [` + stuck + `]
   timeout: 20s`, `^deployment default/other: 0 of 1 replicas`, `^pod .* cannot be scheduled`},
@@ -53,12 +55,21 @@ func TestAnswers(t *testing.T) {
 		"a measure": {
 			`steps: [` + up + `]
   measure: [{metric: pod_startup, percentile: 99, max: 1s}]`,
-			`^the p99 of a pod's start was [\d.]+ s; at most 1s was wanted$`, `^the longest stage .* images`,
+			`^the p99 start-up time of pods was [\d.]+ s; at most 1s was wanted$`, `^the longest stage .* images`,
 		},
 		"lost requests": {
 			`steps: [` + up + `, {kubectl: create service clusterip none --tcp=80}, {name: r, requests: {url: "http://none.default/", from: app=web, count: 4, every: 1s}}]
   expect: [{name: e, finally: "0.999 <= requests('r').successRate"}]`,
 			`^0 % of the requests succeeded; at least 99.9 % were wanted$`, `^from .* 4 requests were lost while no pod was ready`,
+		},
+		"convergence": {
+			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}]
+  measure: [{metric: convergence_seconds, fault: crash, max: 1m}]`,
+			`^the time to converge after step crash was 5m`, `^\d\ds passed until deployment default/web lacked replicas, and about 5m.*tolerationSeconds`,
+		},
+		"a drain": {
+			`steps: [` + up + `, {kubectl: apply -f -, manifest: "` + budget + `"}, {kubectl: drain n-0 --ignore-daemonsets, within: 20s}]`,
+			`^1 pod remained on node n-0; none was wanted$`, `default/all allows no eviction: it requires 2 healthy pods, and has 2$`,
 		},
 		"a count":      {finally("size(list('Pod', 'default', 'app=web')) < 2"), `^e: 2 pods matched; fewer than 2 were wanted$`, `^not established`},
 		"all elements": {finally("list('Pod', 'default').all(p, p.spec.nodeName == 'x')"), `^e: 2 pods did not meet the condition; none was wanted$`, `^not established`},
@@ -90,18 +101,33 @@ func TestReportsLeaveOutWhatDidNotChange(t *testing.T) {
   - {kubectl: label configmap changed a=b}
 `, scenarios.Options{})
 	var names []string
-	for _, p := range r.Parts {
-		if p.Kind != reports.PartZone {
+	for _, p := range r.Breakdowns {
+		if p.Kind != reports.OfZone {
 			names = append(names, p.Name)
 		}
 	}
 	if cordons := r.HistoryOf("node n-0").Line(reports.LineCordoned); !slices.Equal(names, []string{"node n-0"}) || slices.Max(cordons.High) != 1 {
-		t.Errorf("the parts are %+v", r.Parts)
+		t.Errorf("the parts are %+v", r.Breakdowns)
 	}
 	has := func(name string) bool {
 		return slices.ContainsFunc(r.Objects, func(o reports.Object) bool { return o.Name == name })
 	}
 	if has("configmap/default/idle") || !has("configmap/default/changed") {
 		t.Errorf("the objects are %+v", r.Objects)
+	}
+}
+
+// Shortening a step and quoting a value must not hide a Secret from the redaction.
+func TestAnswersHaveNoSecrets(t *testing.T) {
+	const token, password = "Zq81kXw03LmPa7Vt55RbNc29YhGd64JsEe17UuOi", "hunter2"
+	r := run(t, small+`
+  steps:
+  - kubectl: create secret generic db --from-literal=word=`+password+` --from-literal=token=`+token+`
+  expect:
+  - {name: e, finally: "get('Node', 'n-0').metadata.name == '`+password+`'"}
+`, scenarios.Options{})
+	text := string(r.JSON())
+	if a := r.Answer(); !strings.Contains(a.Cause, "create secret") || strings.Contains(text, token[len(token)-8:]) || strings.Contains(text, password) {
+		t.Errorf("the answer is %+v", a)
 	}
 }

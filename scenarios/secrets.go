@@ -28,13 +28,13 @@ func (e *Execution) followSecrets() {
 }
 
 // knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.
-func (e *Execution) knownSecrets() *secrets.Set {
-	known := &e.plan.secrets
-	known.Scan(string(format.Encode(e.plan.scenario)))
-	for _, o := range e.cluster.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
+func (r *run) knownSecrets() *secrets.Set {
+	known := &r.plan.secrets
+	known.Scan(string(format.Encode(r.plan.scenario)))
+	for _, o := range r.cluster.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
 		known.AddSecret(o.(*corev1.Secret))
 	}
-	if from := e.plan.imported; from != nil && len(from.secrets) > 0 {
+	if from := r.plan.imported; from != nil && len(from.secrets) > 0 {
 		for _, secret := range from.secrets {
 			known.AddSecret(secret)
 		}

@@ -180,6 +180,7 @@ func (r *run) closeSegments() {
 // row is the step's line in the report.
 func (r *run) row(s *step) reports.Step {
 	row := reports.Step{ID: s.ID, Unnamed: s.Name == "", What: s.operation.String(), Verdict: reports.Held, Output: strings.Join(append([]string{s.output}, s.later...), "\n"), Error: s.failure, Tolerated: s.allowed, Convergence: s.convergence}
+	_, row.Waits = s.operation.(condition)
 	if _, isChaos := s.Do.(Chaos); isChaos {
 		row.Fault, row.FaultEnded = true, s.faultEnded
 		row.FaultLasts = slices.ContainsFunc(s.injected, (*fault.Injected).Lasts)

@@ -24,8 +24,8 @@ var notFigures = map[string]string{
 	".Causes":               "they explain a finding, and only pages have them",
 	".Timeline.Reading":     "it puts a finding into words",
 	".Expectations.Reading": "it puts a finding, or a figure of another table, into words",
-	".Parts":                "they break the history down for pages, and which of them a report has depends on its findings",
-	".PartsLeftOut":         "it belongs to the parts",
+	".Breakdowns":           "they break the history down for pages, and which of them a report has depends on its findings",
+	".BreakdownsLeftOut":    "it belongs to the parts",
 	".Distributions":        "they are for plots; the tables of latencies and traffic have their percentiles",
 	".Decisions":            "they explain single scheduling attempts, and only on request",
 }

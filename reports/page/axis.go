@@ -97,12 +97,19 @@ func activity(r *reports.Report) (all []period) {
 			add(&t.Spans[i].From)
 		}
 	}
-	add(failedAt(r))
+	failed := failedAt(r)
+	add(failed)
+	for _, s := range slices.Backward(r.Timeline) { // The time from the last fault to the failure keeps its length.
+		if failed != nil && s.Fault && s.Started != nil && *s.Started <= *failed {
+			all = append(all, period{*s.Started, *failed})
+			break
+		}
+	}
 	if r.History == nil {
 		return []period{{0, endOf(r)}} // Nothing is known about the time between the steps.
 	}
 	histories := []*reports.History{r.History, r.TrafficHistory}
-	for _, p := range r.Parts {
+	for _, p := range r.Breakdowns {
 		histories = append(histories, r.HistoryOf(p.Name))
 	}
 	for _, h := range histories {

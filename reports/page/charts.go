@@ -13,7 +13,7 @@ import (
 type graph struct {
 	Name, Range string
 	Top         string // the upper end of the axis, which begins at 0
-	Area, Line  string // of the values, from the least to the greatest of each interval
+	Area, Line  string // of the values
 	Wanted      string // the desired values
 	Bad         bool   // more is worse
 	// Cursor is what the script of the page reads.
@@ -69,13 +69,13 @@ func (a *axis) view(name string, h *reports.History) *view {
 			v.Constant = append(v.Constant, layout.Grouped(low)+" "+c.line)
 			continue
 		}
-		values := line.Low // The worse end of each interval.
-		if c.bad {
-			values = line.High
+		values := line.High
+		if !c.bad {
+			values = dipsAndRises(line)
 		}
 		drawn := graph{
 			Name: c.line, Bad: c.bad, Range: between(layout.Grouped(low), layout.Grouped(high)), Top: abbreviated(s.top),
-			Area: s.path(line.High) + "V98H0Z", Line: s.path(values), Cursor: cursor{h.From, h.Width, values},
+			Area: s.path(values) + "V98H0Z", Line: s.path(values), Cursor: cursor{h.From, h.Width, values},
 		}
 		if wanted != nil {
 			drawn.Wanted = s.path(wanted.High)
@@ -86,6 +86,17 @@ func (a *axis) view(name string, h *reports.History) *view {
 		v.Charts = append(v.Charts, drawn)
 	}
 	return v
+}
+
+// dipsAndRises returns the least value of each interval in which a line fell, so that no dip is hidden, and otherwise the greatest.
+func dipsAndRises(l *reports.Line) reports.Numbers {
+	values := slices.Clone(l.High)
+	for i := 1; i < len(values); i++ {
+		if l.Low[i] < values[i-1] {
+			values[i] = l.Low[i]
+		}
+	}
+	return values
 }
 
 // between writes a range, or its only value.

@@ -32,6 +32,8 @@ type Hunt struct {
 	Idle string
 	// Saturated says what the control plane ran out of without any fault.
 	Saturated []string
+	// Outages are times without any replica that do not fail the hunt.
+	Outages []string
 	// Omissions say what was not checked or not tried.
 	Omissions []string
 	Findings  []HuntFinding

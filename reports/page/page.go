@@ -76,6 +76,7 @@ type group struct {
 	Rest                        string // of a long headline
 	ID                          string // of the run that is shown in full
 	Held, Of                    int
+	Seed                        uint64 // of the run that Headline is about
 	Failed                      []uint64
 	Seeds                       string // describes Failed
 	Answer                      reports.Answer
@@ -165,7 +166,7 @@ func (p *pageData) add(d *runData) {
 		p.Runs = append(p.Runs, d)
 	}
 	if g.State == "" || worse {
-		g.State, g.Headline, g.Rest, g.Answer = d.State, d.Headline, d.Rest, d.Answer
+		g.Seed, g.State, g.Headline, g.Rest, g.Answer = d.Seed, d.State, d.Headline, d.Rest, d.Answer
 		if d.State == "worse" {
 			g.Headline, g.Rest = d.Rest, ""
 		}

@@ -26,6 +26,7 @@ func failing() *reports.Report {
 			{ID: "outage", What: "node web-0 crashes", Verdict: reports.Held, Started: seconds(10), Ended: seconds(10), Fault: true, FaultEnded: seconds(30)},
 		},
 		Expectations: []reports.Expectation{{ID: "always three", Kind: "always", Verdict: reports.Failed, At: seconds(20), Message: "was false at 20s; below 3 for 10s"}},
+		Latencies:    []reports.Latency{{Name: "pod_startup", Count: 3, P50: 30, P90: 50, P99: 50, Max: 50}},
 		Starts:       []reports.Stage{{Name: "scheduling", Pods: 3, Mean: 10}, {Name: "images", Pods: 3, Mean: 30}},
 		History: &reports.History{Width: 10, Lines: []reports.Line{
 			{Name: reports.LineWanted, Low: reports.Numbers{3, 3, 3, 3}, High: reports.Numbers{3, 3, 3, 3}}, {Name: reports.LineAvailable, Low: values, High: values},
@@ -46,12 +47,15 @@ func written(t *testing.T, runs ...*reports.Report) string {
 func TestFirstScreen(t *testing.T) {
 	text := written(t, failing())
 	first, _, _ := strings.Cut(text, "<details")
+	if !strings.Contains(text, `style="width:75%"`) {
+		t.Error("the page does not show where the time of a pod's start went")
+	}
 	for _, want := range []string{
 		"always three: was false at 20s</h1>", "below 3 for 10s", "shop &lt;&amp;&gt;, seed 7", "fauxkube run shop --seed 7",
 		`class="bar fault" style="left:25%;width:50%"`,
 		`class="when" style="left:50%"`, // 20 s of 40
 		"M0 4.0H500.0V35.3H750.0V4.0H1000",
-		"2 to 3", `style="width:75%"`,
+		"2 to 3",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q:\n%s", want, first[strings.Index(first, "<body>"):])
@@ -200,7 +204,7 @@ func TestAnswerComesFirst(t *testing.T) {
 	e.Text, e.Message = "replicas >= 3", "was false at revision 17"
 	e.Reading = &reports.Reading{Subject: "web", Seen: "2 were available", Wanted: "3 were wanted", Value: "2", Bound: "at least 3"}
 	r.Explanations = []reports.Explanation{{Source: reports.SourceExpectation, Object: e.ID, Text: "a node was down", Established: true, Focus: "node b"}}
-	r.Parts = []reports.Part{{Name: "node a"}, {Name: "node b"}}
+	r.Breakdowns = []reports.Breakdown{{Name: "node a"}, {Name: "node b"}}
 	_, body, _ := strings.Cut(written(t, r), "<body>")
 	first, rest, _ := strings.Cut(body, "<details")
 	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="cause">.*a node was down.*>at least 3<.*<option selected="">node b<`

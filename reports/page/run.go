@@ -115,7 +115,9 @@ func (d *runData) addFindings() {
 		}
 	}
 	d.Others = fold(others, shownFindings)
-	d.Causes = causes(d.Report.Causes)
+	if all := d.Report.Causes; len(all) > 0 && all[len(all)-1].At >= 0 { // How a node came up explains nothing.
+		d.Causes = causes(all)
+	}
 	for i := range d.Causes {
 		d.Causes[i].Text = d.NameSteps(d.Causes[i].Text)
 	}

@@ -129,7 +129,10 @@ func spreads(runs []*reports.Report) []*spread {
 func (s *spread) draw(runs int) {
 	slices.SortStableFunc(s.samples, func(a, b sample) int { return cmp.Compare(a.value, b.value) })
 	least, most := s.samples[0], s.samples[len(s.samples)-1]
-	s.Range, s.Median, s.Missing = between(least.text, most.text), s.samples[(len(s.samples)-1)/2].text, runs-len(s.samples)
+	s.Range, s.Missing = between(least.text, most.text), runs-len(s.samples)
+	if n := len(s.samples); n > 2 {
+		s.Median = between(s.samples[(n-1)/2].text, s.samples[n/2].text)
+	}
 	if s.limit != nil && *s.limit < least.value {
 		least = sample{value: *s.limit, text: "bound"}
 	} else if s.limit != nil && *s.limit > most.value {

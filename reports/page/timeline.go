@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -33,7 +32,7 @@ type bar struct {
 	// Name is empty for a step without one.
 	Name, What, Title string
 	Fault, Failed     bool
-	// Indent is the room before the text. If Left is true, the text ends before the bar, and Indent is the room after it.
+	// Indent is the room before the text. If Left is true, the text ends with the bar, and Indent is the room after it.
 	Indent float64
 	Left   bool
 }
@@ -55,7 +54,7 @@ const longestLabel = 60
 
 // newTimeline draws a run. focus is the name of the part to show first, or "".
 func newTimeline(r *reports.Report, focus string) *timeline {
-	t := &timeline{axis: newAxis(r), LeftOut: r.PartsLeftOut}
+	t := &timeline{axis: newAxis(r), LeftOut: r.BreakdownsLeftOut}
 	if at := failedAt(r); at != nil {
 		t.Failed, t.FailedText = t.at(*at), "failed at "+layout.Moment(*at)
 	}
@@ -65,7 +64,7 @@ func newTimeline(r *reports.Report, focus string) *timeline {
 		return t
 	}
 	t.Views = []*view{t.view("the whole cluster", r.History)}
-	for _, p := range r.Parts {
+	for _, p := range r.Breakdowns {
 		t.Views = append(t.Views, t.view(p.Name, r.HistoryOf(p.Name)))
 	}
 	t.Views[max(slices.IndexFunc(t.Views, func(v *view) bool { return v.Name == focus }), 0)].Shown = true
@@ -119,7 +118,7 @@ func (t *timeline) addBars(r *reports.Report) {
 			Fault: s.Fault, Failed: s.Verdict == reports.Failed,
 		}
 		if !s.Unnamed {
-			if b.Name = layout.Shorten(s.ID, longestLabel); strings.HasPrefix(s.What, "wait for ") {
+			if b.Name = layout.Shorten(s.ID, longestLabel); s.Waits {
 				b.What = "waits" // Expressions belong further down.
 			}
 		}
@@ -140,16 +139,10 @@ func (t *timeline) addBars(r *reports.Report) {
 	t.Bars = all[:min(len(all), maxBars)]
 }
 
-// placeText puts the text into a wide bar, and otherwise on the side that has more room.
+// placeText lets the text begin above the bar, or end above it if that leaves more room.
 func (b *bar) placeText() {
-	const wide = 25
-	switch end := b.X + b.Width; {
-	case b.Width >= wide && b.X <= 50:
-		b.Indent = b.X
-	case b.X > 100-end:
-		b.Left, b.Indent = true, round(100-b.X)
-	default:
-		b.Indent = round(end)
+	if b.Left, b.Indent = b.X > 50, b.X; b.Left {
+		b.Indent = max(round(100-b.X-b.Width), 0)
 	}
 }
 

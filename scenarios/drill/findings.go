@@ -119,6 +119,10 @@ func (w *Workload) finding(o Outcome, code reports.Code) reports.Finding {
 	}
 	if o.Reason != "" {
 		f.Details = []string{o.Reason}
+	} else if f.Code == CodeDrainBlocked {
+		w.adviseOnBudgets(func(field, reason string, args ...any) {
+			f.Details = append(f.Details, field+": "+fmt.Sprintf(reason, args...))
+		})
 	}
 	return f
 }

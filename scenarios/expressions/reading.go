@@ -10,6 +10,7 @@ import (
 	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/traits"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -102,6 +103,9 @@ func Unready(o api.Object) *reports.Reading {
 	if replicas, ok := api.ReplicasOf(o); ok && replicas.Available < replicas.Desired {
 		c := &compared{operator: operators.Equals, seen: types.Int(replicas.Available), bound: types.Int(replicas.Desired)}
 		r = c.count("replica", " of "+name+" %s available")
+	} else if d, ok := o.(*appsv1.Deployment); ok && d.Status.UpdatedReplicas < replicas.Desired {
+		c := &compared{operator: operators.Equals, seen: types.Int(d.Status.UpdatedReplicas), bound: types.Int(replicas.Desired)}
+		r = c.count("replica", " of "+name+" %s updated")
 	}
 	r.Subject, r.Topic = name, reports.TopicUnready
 	return r

@@ -59,11 +59,16 @@ func (c *compared) amount(name string) *reports.Reading {
 // count describes a number of things. In predicate, %s stands for "was" or "were".
 func (c *compared) count(thing, predicate string) *reports.Reading {
 	r := c.reading(layout.Number)
-	if r.Value != "1" {
-		thing = plural(thing)
+	amount, verb := r.Value, "was"
+	switch amount {
+	case "0":
+		amount = "no"
+	case "1":
+	default:
+		thing, verb = plural(thing), "were"
 	}
 	r.Bound = strings.Replace(r.Bound, "less", "fewer", 1)
-	r.Seen = r.Value + " " + thing + strings.Replace(predicate, "%s", wasOrWere(r.Number), 1)
+	r.Seen = amount + " " + thing + strings.Replace(predicate, "%s", verb, 1)
 	r.Wanted = r.Bound + " " + wasOrWere(r.Limit) + " wanted"
 	if r.Bound == "0" {
 		r.Wanted = "none was wanted"

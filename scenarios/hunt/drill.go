@@ -92,7 +92,7 @@ func (o *Outcome) noteOutages(result *drill.Result) {
 	if down > 1 {
 		message += "; the same happened to " + count(down-1, "other workload")
 	}
-	o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: "down-in-drill", Subject: name, Message: message})
+	o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: codeDownInDrill, Subject: name, Message: message})
 }
 
 // foundByDrill applies the hunt's budget and filters to a finding of the drill.
@@ -108,3 +108,6 @@ func (o *Outcome) foundByDrill(t *reports.Tallied, trial drill.TrialKind) *Found
 	}
 	return f
 }
+
+// codeDownInDrill is the code of the note about Outcome.Outage.
+const codeDownInDrill reports.Code = "down-in-drill"

@@ -30,7 +30,11 @@ func (o *Outcome) Page() *page.Hunt {
 	var notes []reports.Note
 	p.Saturated, notes = reports.SplitSaturation(o.Tally().Notes)
 	for _, n := range notes {
-		p.Omissions = append(p.Omissions, n.Message)
+		if n.Code == codeDownInDrill && !o.Failed() {
+			p.Outages = append(p.Outages, n.Message)
+		} else {
+			p.Omissions = append(p.Omissions, n.Message)
+		}
 	}
 	for _, f := range o.Findings {
 		p.Findings = append(p.Findings, o.pageFinding(f))

@@ -88,7 +88,7 @@ func TestPartsAgreeWithTheWhole(t *testing.T) {
 			old = d
 		}
 		whole := h.Report(now+sim.Time(time.Minute), 0)
-		parts, _ := h.Parts(0, nil)
+		parts, _ := h.Breakdowns(0, nil)
 		if len(parts) != 1 || parts[0].Name != "deployment a/b" || !reflect.DeepEqual(parts[0].Lines, whole.Lines[:2]) {
 			t.Fatalf("the parts are %+v, and the whole is %+v", parts, whole.Lines[:2])
 		}

@@ -6,6 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -20,9 +24,24 @@ type Act struct {
 	Objects []reports.Ref
 }
 
-// String names the step and the time. A fault also says what it does.
-func (a *Act) String() string {
-	what := layout.Shorten(layout.OneLine(a.Step.What), longestStep)
+// Run is what the explanations need to know beside the report.
+type Run struct {
+	// Acts are in the order of time.
+	Acts []Act
+	// ConvergesAfter has the step from which a measure of convergence counts, by the ID of the measure.
+	ConvergesAfter map[string]*reports.Step
+	// Redact removes the values of Secrets. It only finds whole values, so it must see each text before that is shortened.
+	Redact func(string) string
+}
+
+// short returns what a step does in a few words.
+func (q *inquiry) short(what string) string {
+	return layout.Shorten(layout.OneLine(q.Redact(what)), longestStep)
+}
+
+// describe names the step of an act and its time. A fault also says what it does.
+func (q *inquiry) describe(a *Act) string {
+	what := q.short(a.Step.What)
 	switch {
 	case a.Step.Unnamed:
 		return fmt.Sprintf("“%s” at %s", what, layout.Moment(a.At))
@@ -45,14 +64,14 @@ type inquiry struct {
 	*Exhibits
 	report   *reports.Report
 	findings []reports.Finding
-	acts     []Act
+	Run
 	// atEnd are the suspects at the end of the run.
 	atEnd []suspect
 }
 
-// Explain returns the explanations of the first findings. acts are in the order of time.
-func (e *Exhibits) Explain(report *reports.Report, acts []Act) (all []reports.Explanation) {
-	q := &inquiry{Exhibits: e, report: report, findings: report.Findings(), acts: acts}
+// Explain returns the explanations of the first findings.
+func (e *Exhibits) Explain(report *reports.Report, run Run) (all []reports.Explanation) {
+	q := &inquiry{Exhibits: e, report: report, findings: report.Findings(), Run: run}
 	q.atEnd = e.suspects(q.findings)
 	explained := map[bool]int{}
 	for i := range q.findings {
@@ -82,6 +101,8 @@ func (q *inquiry) explain(f *reports.Finding) reports.Explanation {
 		return q.measure(f, reading)
 	case f.Source == reports.SourceMeasure:
 		return known(q.otherFinding())
+	case reading != nil && f.Reason == reports.ReasonDisruptionBudget:
+		return q.budget(f)
 	case reading == nil && f.Reason == reports.ReasonTimedOut:
 		return q.condition(f, &reports.Reading{})
 	case reading == nil:
@@ -108,6 +129,21 @@ func (q *inquiry) guarantee(f *reports.Finding) reports.Explanation {
 	return known(cmp.Or(planted, q.lastAct(f)))
 }
 
+// budget names the disruption budget that keeps a drain from evicting a pod.
+func (q *inquiry) budget(f *reports.Finding) reports.Explanation {
+	for _, o := range q.existing(f.Objects, maxOfFinding) {
+		for _, stored := range q.Store.List(api.PodDisruptionBudgets, o.object.GetNamespace(), nil) {
+			b := stored.(*policyv1.PodDisruptionBudget)
+			selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+			if err == nil && o.resource == api.Pods && b.Status.DisruptionsAllowed == 0 && selector.Matches(labels.Set(o.object.GetLabels())) {
+				return reports.Explanation{Established: true, Text: fmt.Sprintf("the PodDisruptionBudget %s allows no eviction: it requires %s, and has %d",
+					api.KeyOf(b), layout.Count(int(b.Status.DesiredHealthy), "healthy pod"), b.Status.CurrentHealthy)}
+			}
+		}
+	}
+	return reports.Explanation{Established: true, Text: "a PodDisruptionBudget refused the eviction"}
+}
+
 // condition explains an expectation or a wait that is about objects.
 func (q *inquiry) condition(f *reports.Finding, reading *reports.Reading) reports.Explanation {
 	suspects := q.atEnd // A step that fails ends the run.
@@ -129,7 +165,7 @@ func (q *inquiry) condition(f *reports.Finding, reading *reports.Reading) report
 	}
 	state := ""
 	if related != nil {
-		state = "at that time, " + related.state(0)
+		state = "at that time, " + related.state(0, q.Redact)
 	}
 	x = known(cmp.Or(state, q.otherFinding(), q.saturation()), q.lastAct(f))
 	x.Focus = q.part(reading.Subject)
@@ -157,19 +193,19 @@ func (q *inquiry) bySuspects(f *reports.Finding, suspects []suspect) (reports.Ex
 			alike++
 		}
 	}
-	x := reports.Explanation{Text: first.state(alike - 1), Established: true, Focus: q.part(nameOf(first.owners[len(first.owners)-1]))}
+	x := reports.Explanation{Text: first.state(alike-1, q.Redact), Sequel: first.sequel(), Established: true, Focus: q.part(nameOf(first.owners[len(first.owners)-1]))}
 	if a := q.actOn(first, f); a != nil {
-		x.After = a.String()
+		x.After = q.describe(a)
 	}
 	return x, first
 }
 
 // before returns the acts up to the time of a finding.
 func (q *inquiry) before(f *reports.Finding) []Act {
-	if i := slices.IndexFunc(q.acts, func(a Act) bool { return f.At != nil && a.At > *f.At }); i >= 0 {
-		return q.acts[:i]
+	if i := slices.IndexFunc(q.Acts, func(a Act) bool { return f.At != nil && a.At > *f.At }); i >= 0 {
+		return q.Acts[:i]
 	}
-	return q.acts
+	return q.Acts
 }
 
 // actOn returns the last act on a suspect, its owners or its node, or nil. The first step of a run, which sets things up, does not count.
@@ -190,14 +226,14 @@ func (q *inquiry) lastAct(f *reports.Finding) string {
 	if len(acts) == 0 {
 		return ""
 	}
-	return "it came after " + acts[len(acts)-1].String()
+	return "it came after " + q.describe(&acts[len(acts)-1])
 }
 
 // otherFinding returns the first finding about an object at the end of the run, or "".
 func (q *inquiry) otherFinding() string {
 	for i := range q.findings {
 		if f := &q.findings[i]; f.Source == reports.SourceObject && !f.Undecided {
-			return "at the end, " + firstSentence(f.String())
+			return "at the end, " + firstSentence(q.Redact(f.String()))
 		}
 	}
 	return ""

@@ -3,9 +3,13 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
@@ -73,7 +77,7 @@ func (q *inquiry) describeLosses(all []reports.Loss, total int64) reports.Explan
 		text = "at " + from + ", "
 	}
 	if first.After != "" {
-		text += "after step " + layout.Shorten(first.After, longestStep) + ", "
+		text += "after step " + q.short(first.After) + ", "
 	}
 	if first.Count == 1 {
 		text += "1 request was lost " + first.When
@@ -90,7 +94,7 @@ func (q *inquiry) describeLosses(all []reports.Loss, total int64) reports.Explan
 	case first.Pod != "":
 		text += " (first at pod " + first.Pod + ")"
 	default:
-		text += " (" + firstSentence(first.Example) + ")"
+		text += " (" + firstSentence(q.Redact(first.Example)) + ")"
 	}
 	if total -= first.Count; most != first {
 		text, total = text+", then "+layout.Grouped(most.Count)+" "+most.When, total-most.Count
@@ -107,7 +111,7 @@ func (q *inquiry) describeLosses(all []reports.Loss, total int64) reports.Explan
 // replicas returns the workload that lacked most replicas at a time, or else the given one, and how many it had.
 func (q *inquiry) replicas(workload string, at float64) (name, replicas string) {
 	var lacking int64
-	for _, p := range q.report.Parts {
+	for _, p := range q.report.Breakdowns {
 		h := q.report.HistoryOf(p.Name)
 		wanted, available, i := h.Line(reports.LineWanted), h.Line(reports.LineAvailable), int((at-h.From)/h.Width)
 		if wanted == nil || i < 0 || i >= len(wanted.Low) {
@@ -172,16 +176,11 @@ func (q *inquiry) measure(f *reports.Finding, reading *reports.Reading) reports.
 	switch {
 	case tooHigh && len(stages) > 0:
 		s := slices.MaxFunc(stages, func(a, b reports.Stage) int { return cmp.Compare(a.P99, b.P99) })
-		text := fmt.Sprintf("the longest stage was %s, with a p99 of %s", stageWords[s.Name], layout.Seconds(s.P99/1000))
-		// Only these latencies are about the same pods as the stages.
-		if reading.Subject == metric+" p99" && slices.Contains(measures.StartupNames, metric) && reading.Limit != nil && s.P99/1000 > *reading.Limit {
-			return reports.Explanation{Text: text, Established: true}
-		}
-		return known(text, q.saturation(), q.settings())
+		x := known(fmt.Sprintf("the longest stage was %s, with a p99 of %s", stageWords[s.Name], layout.Seconds(s.P99/1000)), q.saturation(), q.settings())
+		x.Timing = true
+		return x
 	case tooHigh && (metric == measures.Convergence || metric == measures.Unavailability):
-		if name, seconds := q.longestShortfall(); name != "" {
-			x := known(fmt.Sprintf("%s lacked replicas longest, for about %s of the run", name, layout.Moment(seconds)))
-			x.Focus = name
+		if x := q.shortfall(q.ConvergesAfter[f.Subject]); x.Text != "" {
 			return x
 		}
 	}
@@ -201,23 +200,58 @@ func (q *inquiry) settings() string {
 	return "the run had " + strings.Join(changed, ", ")
 }
 
-// longestShortfall returns the workload that had too few available replicas for the longest time, or "".
-func (q *inquiry) longestShortfall() (name string, seconds float64) {
-	for _, p := range q.report.Parts {
+// shortfall says which workload lacked replicas longest: while the cluster converged after a step, or in the whole run if that is nil.
+func (q *inquiry) shortfall(after *reports.Step) reports.Explanation {
+	from, to := 0.0, math.Inf(1)
+	if after != nil && after.Started != nil && after.Ended != nil && after.Convergence != nil {
+		from, to = *after.Started, max(*after.Ended, *cmp.Or(after.FaultEnded, after.Ended))+*after.Convergence
+	}
+	name, began, seconds := q.longestShortfall(from, to)
+	if name == "" {
+		return reports.Explanation{}
+	}
+	text := fmt.Sprintf("%s lacked replicas for about %s, from %s on", name, layout.Moment(seconds), layout.Moment(began))
+	if after != nil {
+		text = fmt.Sprintf("%s passed until %s lacked replicas, and about %s until it had them again", layout.Moment(began-from), name, layout.Moment(seconds))
+	}
+	if h := q.report.History; h.Line(reports.LineNodes) != nil {
+		// The node was lost when the shortfall began, and the shortfall lasted as long as pods stay on such a node.
+		nodes, i := h.Line(reports.LineNodes), int((began-h.From)/h.Width+.5)
+		lost := i > 2 && i < len(nodes.Low) && nodes.Low[i] < nodes.High[i-3]
+		if stays := q.tolerationOf(name); lost && stays > 0 && seconds >= stays-float64(2*h.Width) {
+			text += ": its pods are evicted only when their node has been NotReady for " + layout.Moment(stays) + " (tolerationSeconds)"
+		}
+	}
+	return reports.Explanation{Text: text, Timing: true, Focus: name}
+}
+
+// tolerationOf returns for how many seconds the pods of a workload stay on a lost node, or 0.
+func (q *inquiry) tolerationOf(workload string) float64 {
+	for _, pod := range q.Store.List(api.Pods, "", nil) {
+		if q.workload(pod) == workload {
+			return float64(toleration(pod.(*corev1.Pod)))
+		}
+	}
+	return 0
+}
+
+// longestShortfall returns the workload that had too few available replicas for the longest time between two moments, or "".
+func (q *inquiry) longestShortfall(from, to float64) (name string, began, seconds float64) {
+	for _, p := range q.report.Breakdowns {
 		h := q.report.HistoryOf(p.Name)
 		wanted, available := h.Line(reports.LineWanted), h.Line(reports.LineAvailable)
 		if wanted == nil {
 			continue
 		}
-		intervals := 0
+		var short []float64
 		for i := range wanted.Low {
-			if available.High[i] < wanted.Low[i] {
-				intervals++
+			if at := h.From + float64(float64(i)*h.Width); available.High[i] < wanted.Low[i] && at >= from && at < to {
+				short = append(short, at)
 			}
 		}
-		if s := float64(intervals) * h.Width; s > seconds {
-			name, seconds = p.Name, s
+		if s := float64(len(short)) * h.Width; s > seconds {
+			name, began, seconds = p.Name, short[0], s
 		}
 	}
-	return name, seconds
+	return name, began, seconds
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -20,6 +21,8 @@ type suspect struct {
 	node    string
 	reason  reports.Reason
 	message string
+	// tolerates is for how many seconds a pod stays on a node that is lost, or 0.
+	tolerates int64
 }
 
 const (
@@ -39,12 +42,34 @@ func (e *Exhibits) suspects(findings []reports.Finding) (all []suspect) {
 		for _, o := range e.existing(f.Objects, maxOfFinding) {
 			s := suspect{owners: e.owners(o.object), reason: f.Reason, message: f.Message}
 			if pod, ok := o.object.(*corev1.Pod); ok {
-				s.node = pod.Spec.NodeName
+				s.node, s.tolerates = pod.Spec.NodeName, toleration(pod)
+			}
+			//wording:allow The warning that follows says more, and the finding below it has the whole text.
+			if warning, ok := strings.CutPrefix(f.Message, "is not ready, which it is when "+o.resource.ReadyWhen+"; "); ok {
+				s.reason, s.message = "Warning", warning
 			}
 			all = append(all, s)
 		}
 	}
 	return all
+}
+
+// toleration returns the seconds after which a pod is evicted from a node that cannot be reached, or 0 if it never is or has been.
+func toleration(pod *corev1.Pod) int64 {
+	for _, t := range pod.Spec.Tolerations {
+		if t.Key == corev1.TaintNodeUnreachable && pod.DeletionTimestamp == nil {
+			return api.Deref(t.TolerationSeconds, 0)
+		}
+	}
+	return 0
+}
+
+// sequel says why a pod on a lost node has not been replaced, or returns "".
+func (s *suspect) sequel() string {
+	if s.tolerates <= 0 || s.reason != reasonNodeDown && s.reason != reasonNodeNotReady {
+		return ""
+	}
+	return "it is not evicted until the node has been NotReady for " + layout.Moment(float64(s.tolerates)) + " (tolerationSeconds)"
 }
 
 // owners returns an object followed by its controllers, as far as they exist.
@@ -82,7 +107,7 @@ func (s *suspect) hasReason() bool {
 }
 
 // state describes the suspect in one sentence. others is the number of further objects in the same state.
-func (s *suspect) state(others int) string {
+func (s *suspect) state(others int, redact func(string) string) string {
 	name := nameOf(s.owners[0])
 	if others > 0 {
 		name += " and " + strconv.Itoa(others) + " more"
@@ -99,7 +124,7 @@ func (s *suspect) state(others int) string {
 	case s.reason == reasonTerminating && s.node != "":
 		return name + was + " being deleted"
 	}
-	return name + ": " + firstSentence(s.message)
+	return name + ": " + firstSentence(redact(s.message))
 }
 
 // nameOf returns the name of an object as findings and parts have it.

@@ -145,14 +145,14 @@ func (s *Set) reveals(f form, before, after string) bool {
 	if wordAtEnd.MatchString(before[max(len(before)-1, 0):]) || wordAtStart.MatchString(after) {
 		return false
 	}
-	quoted := strings.TrimRight(before, `"'`) != before && strings.TrimLeft(after, `"'\`) != after
+	quoted := strings.TrimRight(before, `"'“`) != before && strings.TrimLeft(after, `"'\”`) != after
 	quoted = quoted || strings.HasSuffix(before, ":") && strings.HasPrefix(after, "@") // The password of a URL.
 	return f.encoded || followsKey(before, f.key) || quoted && len(f.text) >= minQuotedLength && !isName
 }
 
 // followsKey reports whether a text ends with a key and an assignment or comparison in YAML, JSON, CEL or a flag, or with a key and "is".
 func followsKey(before, key string) bool {
-	rest := strings.TrimRight(before, "\"'\\ \n\t|>-")
+	rest := strings.TrimRight(before, "“\"'\\ \n\t|>-")
 	withoutOperator := strings.TrimSuffix(strings.TrimRight(rest, ":=!"), " is")
 	return withoutOperator != rest && strings.HasSuffix(strings.TrimRight(withoutOperator, `"'\ ])`), key)
 }

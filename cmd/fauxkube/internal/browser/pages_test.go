@@ -35,9 +35,9 @@ var pages = []struct {
 		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `Why .*overloaded.* deployment default/api`,
 	}},
 	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`everything held`}},
-	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`0 replicas of .* 2 were wanted`, `Why .*Insufficient cpu`}},
+	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Why .*Insufficient cpu`}},
 	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
-	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 seeds did not hold`, `was wanted`, `Why`}},
+	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 seeds did not hold`, `was wanted`, `Where the time went .*tolerationSeconds`}},
 	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`2 of 3 scenarios failed`, `wanted .*Why: `}},
 	{name: "baseline", commands: []command{
 		{0, "run scale-up --seeds 1-2 --json before.json"},
@@ -57,7 +57,7 @@ var pages = []struct {
 		{1, "run scale-up --seeds 1-2 --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --json stored/3.json"},
 		{1, "report trend stored --order name --html PAGE"},
 	}, first: []string{`scale-up`}},
-	{name: "perf", commands: []command{{1, "perf perf --nodes 3 --html PAGE"}}, first: []string{`p99 was [\d.]+ m?s; at most 100ms was wanted`}},
+	{name: "perf", commands: []command{{1, "perf perf --nodes 3 --html PAGE"}}, first: []string{`p99 start-up time of pods was [\d.]+ m?s; at most 100ms was wanted`}},
 }
 
 func absolute(t *testing.T, path string) string {

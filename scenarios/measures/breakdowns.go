@@ -29,7 +29,7 @@ type values [partLines]int32
 
 // part is the history of a workload, a node or a zone. Most change rarely, so it has points only for the intervals in which it did.
 type part struct {
-	kind reports.PartKind
+	kind reports.BreakdownKind
 	// resource is nil for a zone.
 	resource *api.Resource
 	key      string
@@ -48,7 +48,7 @@ type point struct {
 	low, high, last values
 }
 
-func (h *History) part(kind reports.PartKind, resource *api.Resource, key string) *part {
+func (h *History) part(kind reports.BreakdownKind, resource *api.Resource, key string) *part {
 	p := h.byKey[objectKey{resource, key}]
 	if p == nil {
 		p = &part{kind: kind, resource: resource, key: key}
@@ -75,7 +75,7 @@ func (h *History) commitParts(at sim.Time, change *cluster.Change, before, after
 	default:
 		by := values{partWanted: int32(after[lineWanted] - before[lineWanted]), partAvailable: int32(after[lineAvailable] - before[lineAvailable])}
 		if by != (values{}) {
-			h.add(at, h.part(reports.PartWorkload, change.Resource, change.Key), by)
+			h.add(at, h.part(reports.OfWorkload, change.Resource, change.Key), by)
 		}
 	}
 }
@@ -97,18 +97,18 @@ func cordoned(o api.Object) int32 {
 
 // place moves a node, with all that it has, into the zone that its label names.
 func (h *History) place(at sim.Time, node *corev1.Node) {
-	p := h.part(reports.PartNode, api.Nodes, node.Name)
+	p := h.part(reports.OfNode, api.Nodes, node.Name)
 	h.add(at, p.zone, values{-p.now[0], -p.now[1], -p.now[2]})
 	p.zone = nil
 	if zone := node.Labels[corev1.LabelTopologyZone]; zone != "" {
-		p.zone = h.part(reports.PartZone, nil, zone)
+		p.zone = h.part(reports.OfZone, nil, zone)
 	}
 	h.add(at, p.zone, p.now)
 }
 
 func (h *History) addToNode(at sim.Time, name string, by values) {
 	if name != "" && by != (values{}) {
-		p := h.part(reports.PartNode, api.Nodes, name)
+		p := h.part(reports.OfNode, api.Nodes, name)
 		h.add(at, p, by)
 		h.add(at, p.zone, by)
 	}
@@ -128,7 +128,7 @@ func (h *History) add(at sim.Time, p *part, by values) {
 	}
 	p.points[len(p.points)-1].merge(point{low: p.now, high: p.now, last: p.now})
 	p.changed, p.changes = at, p.changes+1
-	if p.kind == reports.PartWorkload && by[partAvailable] < 0 || p.kind != reports.PartWorkload && (by[partNodes] < 0 || by[partCordoned] > 0) {
+	if p.kind == reports.OfWorkload && by[partAvailable] < 0 || p.kind != reports.OfWorkload && (by[partNodes] < 0 || by[partCordoned] > 0) {
 		p.setbacks++
 	}
 }
@@ -165,10 +165,10 @@ func (p *part) name() string {
 // mostParts is how many workloads, how many zones and how many nodes a report has.
 const mostParts = 16
 
-// Parts returns the workloads, zones and nodes that have changed after zero, in the intervals of the last call of Report. Of too many, it
+// Breakdowns returns the workloads, zones and nodes that have changed after zero, in the intervals of the last call of Report. Of too many, it
 // returns those with one of the names in first, and then those with most setbacks and changes.
-func (h *History) Parts(zero sim.Time, first []string) (parts []reports.Part, leftOut int) {
-	for _, kind := range []reports.PartKind{reports.PartWorkload, reports.PartZone, reports.PartNode} {
+func (h *History) Breakdowns(zero sim.Time, first []string) (parts []reports.Breakdown, leftOut int) {
+	for _, kind := range []reports.BreakdownKind{reports.OfWorkload, reports.OfZone, reports.OfNode} {
 		var named, others []*part
 		for _, p := range h.parts {
 			switch {
@@ -192,14 +192,14 @@ func (h *History) Parts(zero sim.Time, first []string) (parts []reports.Part, le
 }
 
 // report fills in the intervals without a change. It leaves out cordons if there were none.
-func (p *part) report(intervals int) reports.Part {
+func (p *part) report(intervals int) reports.Breakdown {
 	names := placeLines
-	if p.kind == reports.PartWorkload {
+	if p.kind == reports.OfWorkload {
 		names = workloadLines
 	} else if !slices.ContainsFunc(p.points, func(p point) bool { return p.high[partCordoned] > 0 }) {
 		names = names[:partCordoned]
 	}
-	r := reports.Part{Kind: p.kind, Name: p.name()}
+	r := reports.Breakdown{Kind: p.kind, Name: p.name()}
 	for l, name := range names {
 		line := reports.Line{Name: name, Low: make(reports.Numbers, intervals), High: make(reports.Numbers, intervals)}
 		points, last := p.points, int64(0)
