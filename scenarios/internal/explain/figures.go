@@ -228,8 +228,8 @@ func (q *inquiry) shortfall(after *reports.Step) reports.Explanation {
 // tolerationOf returns for how many seconds the pods of a workload stay on a lost node, or 0.
 func (q *inquiry) tolerationOf(workload string) float64 {
 	for _, pod := range q.Store.List(api.Pods, "", nil) {
-		if q.workload(pod) == workload {
-			return float64(toleration(pod.(*corev1.Pod)))
+		if seconds := toleration(pod.(*corev1.Pod)); seconds > 0 && q.workload(pod) == workload {
+			return float64(seconds)
 		}
 	}
 	return 0
