@@ -8,10 +8,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // The files that a scenario names.

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/fauxkube/fauxkube/internal/inputs"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // MaxFileBytes is the size limit for scenarios, manifests and configuration files. The largest published manifest bundles

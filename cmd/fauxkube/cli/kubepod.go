@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
-	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // podCommand is the hidden verb that the pods of --on kubernetes run.

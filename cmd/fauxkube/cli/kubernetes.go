@@ -16,10 +16,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/importer"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
-	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // onKubernetes adds --on and its flags to a command that can be split.

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
-	"github.com/fauxkube/fauxkube/internal/inputs"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // The inputs of this package that --on kubernetes ships to pods. Without that flag, these functions only read as usual.

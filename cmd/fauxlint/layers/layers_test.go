@@ -19,8 +19,6 @@ func TestVerdicts(t *testing.T) {
 		{"cluster", "scenarios", false, false},
 		{"cluster", "cluster/etcd", false, true},
 		{"workloads", "reports", false, false},
-		{"scenarios/format", "internal/inputs", false, true},
-		{"cluster/kubelet", "internal/inputs", false, false},
 		{"scenarios", "reports", false, true},
 		{"scenarios", "cmd/fauxkube", false, false},
 		{"cmd/fauxkube", "scenarios", false, true},

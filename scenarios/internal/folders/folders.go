@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // Read returns the bytes of a file, the result of Listing for a path that Listed recognises, or that of LinkAnswer for

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
-	"github.com/fauxkube/fauxkube/internal/inputs"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 	"github.com/fauxkube/fauxkube/workloads/internal/sheet"
 )
 

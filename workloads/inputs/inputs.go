@@ -6,6 +6,8 @@
 // outputs name the files as the user did.
 //
 // Like the file system that it stands in for, the set is one for the whole process.
+//
+// The package is for the fauxkube program. It is not internal only because several layers read files.
 package inputs
 
 import (
