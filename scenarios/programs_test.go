@@ -166,6 +166,12 @@ spec:
 			finding: "pod default/db-0: waits for claim default/data-db-0 to be bound; ExternalProvisioning: Waiting for a volume",
 		},
 		{
+			name: "a claim whose class came late",
+			text: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {storageClassName: fast, accessModes: [ReadWriteOnce], " +
+				"resources: {requests: {storage: 1Gi}}}}\n---\n" + set + "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: example.com/disk}\n",
+			finding: "ExternalProvisioning: Waiting for a volume",
+		},
+		{
 			name: "a claim that waits for the driver of a cloud",
 			text: strings.Replace(set, "spec:\n", `spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: fast, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]

@@ -182,7 +182,7 @@ func (d *diagnosis) noteWarning(e *corev1.Event) {
 	last := d.warnings[key]
 	switch {
 	case last != nil && last.Type != e.Type:
-		if e.Type == corev1.EventTypeWarning {
+		if e.Type == corev1.EventTypeWarning && !isOutdated(e, last) || last.Type == corev1.EventTypeWarning && isOutdated(last, e) {
 			d.warnings[key] = e
 		}
 	case last != nil && e.InvolvedObject.FieldPath == last.InvolvedObject.FieldPath && (e.Reason == backOff) != (last.Reason == backOff):
@@ -192,6 +192,11 @@ func (d *diagnosis) noteWarning(e *corev1.Event) {
 	case last == nil || !eventTime(e).Before(eventTime(last)):
 		d.warnings[key] = e
 	}
+}
+
+// isOutdated reports whether the component that gave a warning has since said what the object waits for.
+func isOutdated(warning, normal *corev1.Event) bool {
+	return normal.Reason == "ExternalProvisioning" && warning.Source == normal.Source && eventTime(warning).Before(eventTime(normal))
 }
 
 // lastWarning is the latest warning about an object: reason and message.
