@@ -78,7 +78,7 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 	case f.group != nil:
 		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
 	case o.Hunt != nil:
-		row.Count, row.Cause = "found by the drill", strings.Join(f.Details, "; ")
+		row.Count, row.Cause = "found by the drill", strings.TrimSuffix(strings.Join(f.Details, "; "), ".")
 	}
 	if small := f.Shrunk; small != nil && !small.Unsure {
 		row.Size = small.Size()

@@ -114,7 +114,7 @@ func (s *suspect) state(others int, redact func(string) string) string {
 	}
 	was, node := " was", " on node "+s.node+", which was"
 	if others > 0 {
-		was, node = " were", " on nodes that were"
+		was, node = " were", " each on a node that was"
 	}
 	switch {
 	case s.reason == reasonNodeDown:
