@@ -87,7 +87,9 @@ func killAfter(t *testing.T, folder string, args []string, runs int) {
 	if err := command.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	<-ended
+	if err := <-ended; err == nil {
+		t.Fatal("the shard has succeeded before it was killed")
+	}
 }
 
 func contentOf(t *testing.T, path string) []byte {
