@@ -38,7 +38,7 @@ func (d *Document) intervalChart(scenario string, order []string) template.HTML 
 func (d *Document) differenceChart(scenario string) template.HTML {
 	m, baseline := d.first(scenario), d.baseline(scenario)
 	c := chart.Rows{
-		Caption: fmt.Sprintf("%s on the same seed: each minus %s. Where a bar reaches the line at zero, the data can't tell.", capital(m.Title), baseline),
+		Caption: fmt.Sprintf("%s on the same seed: each minus %s. A difference counts only if its bar misses the line at zero and the signed-rank test agrees, which takes at least 6 seeds.", capital(m.Title), baseline),
 		Rules:   []chart.Rule{{Color: chart.Faint}},
 	}
 	low, high := 0.0, 0.0
