@@ -62,6 +62,12 @@ func TestAnswers(t *testing.T) {
   expect: [{name: e, finally: "0.999 <= requests('r').successRate"}]`,
 			`^0 % of the requests succeeded; at least 99.9 % were wanted$`, `^from .* 4 requests were lost while no pod was ready`,
 		},
+		"requests to a workload that goes down": {
+			`steps: [` + up + `, {kubectl: create service nodeport web --tcp=80},
+    {name: r, requests: {url: "http://web.default/", every: 1s, for: 40s}}, {after: r+10s, kubectl: delete pods -l app=web}]
+  expect: [{name: e, finally: "requests('r').failed == 0"}]`,
+			`lost; none was wanted$`, `in that time, deployment default/web fell to 0 available replicas$`,
+		},
 		"convergence": {
 			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}]
   measure: [{metric: convergence_seconds, fault: crash, max: 1m}]`,

@@ -102,10 +102,53 @@ func (q *inquiry) describeLosses(all []reports.Loss, total int64) reports.Explan
 	if total > 0 {
 		text += ", and " + layout.Grouped(total) + " in other ways"
 	}
+	if down, clause := q.wentDown(first.First, max(first.Last, most.Last)); down != "" {
+		return reports.Explanation{Text: text + "; in that time, " + clause, Focus: down}
+	}
 	if short != "" && short != workload {
 		text += "; when it began, " + short + " had " + replicas
 	}
 	return reports.Explanation{Text: text, Focus: cmp.Or(short, q.part(workload))}
+}
+
+// wentDown returns the first workload whose available replicas fell to 0 between two moments, and a clause that names the first few in
+// the order in which they fell. A request is often lost in front of the workload that is in trouble.
+func (q *inquiry) wentDown(from, to float64) (first, clause string) {
+	type fall struct {
+		name     string
+		interval int
+	}
+	var falls []fall
+	for _, b := range q.report.Breakdowns {
+		h := q.report.HistoryOf(b.Name)
+		wanted, available := h.Line(reports.LineWanted), h.Line(reports.LineAvailable)
+		if wanted == nil {
+			continue
+		}
+		for i := max(int((from-h.From)/h.Width), 1); i <= min(int((to-h.From)/h.Width), len(wanted.Low)-1); i++ {
+			if available.Low[i] == 0 && available.Low[i-1] > 0 && wanted.Low[i] > 0 {
+				falls = append(falls, fall{b.Name, i})
+				break
+			}
+		}
+	}
+	if len(falls) == 0 {
+		return "", ""
+	}
+	slices.SortStableFunc(falls, func(a, b fall) int { return a.interval - b.interval })
+	const named = 3
+	clause = falls[0].name + " fell to 0 available replicas"
+	for i, f := range falls[1:min(len(falls), named)] {
+		if f.interval > falls[i].interval {
+			clause += ", and then " + f.name
+		} else {
+			clause += ", as did " + f.name
+		}
+	}
+	if more := len(falls) - named; more > 0 {
+		clause += fmt.Sprintf(", and %d more", more)
+	}
+	return falls[0].name, clause
 }
 
 // replicas returns the workload that lacked most replicas at a time, or else the given one, and how many it had.
