@@ -151,9 +151,9 @@ func (c *copier) copy(ctx context.Context, source *anyObject) error {
 					return err
 				}
 			}
+			delete(c.changed, name)
 		}
 	}
-	delete(c.changed, name)
 	inTwoSteps := c.mistake == "two-steps" || c.mistake == "moody"
 	if c.mistake == "moody" {
 		time.Sleep(time.Duration(os.Getpid()%1000) * time.Microsecond) // No two runs are equal.

@@ -47,8 +47,12 @@ func (s *Shrunk) Faults() int {
 func (s *Shrunk) Triggers() (kinds []string) {
 	steps := s.mustDecode().Spec.Steps
 	for _, i := range s.items {
-		if slices.ContainsFunc(steps, i.has) && !slices.Contains(kinds, i.kind) {
-			kinds = append(kinds, i.kind)
+		kind := i.kind
+		if kind == killedBehind && !slices.ContainsFunc(steps, func(s format.Step) bool { return s.Name == i.step+thenOf }) {
+			kind = frozenWatch // The kill was not needed.
+		}
+		if slices.ContainsFunc(steps, i.has) && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
 		}
 	}
 	return kinds
