@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -52,6 +53,8 @@ type Header struct {
 	Cluster     []byte `json:"cluster,omitempty"`
 	// Webhooks is nil in the recordings of builds that called no webhook.
 	Webhooks *Webhooks `json:"webhooks,omitempty"`
+	// Controllers are the images of the real controllers that the program had registered. A replay needs them all.
+	Controllers []string `json:"controllers,omitempty"`
 }
 
 // IsOfThisBuild reports whether this program, or one built from the same source, wrote the recording. Only then does it repeat exactly.
@@ -76,7 +79,7 @@ func NewHeader(s *scenarios.Scenario, files map[string][]byte, o scenarios.Optio
 	h := Header{
 		Recording: recordingVersion, Scenario: string(format.Encode(s)), Seed: o.Seed, Mode: o.Mode, ToItsEnd: toItsEnd,
 		SkipUnknownKinds: s.SkipUnknownKinds || o.SkipUnknownKinds, FromCluster: s.FromCluster, Notes: s.AllNotes(), Bugs: o.Bugs,
-		Build: batch.Build(), Warning: "This file can contain the values of Secrets.",
+		Controllers: foreign.Images(), Build: batch.Build(), Warning: "This file can contain the values of Secrets.",
 	}
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if h.Files == nil {
@@ -173,6 +176,11 @@ func (r *Recording) checkNext(o *Operation) error {
 // ScenarioOf returns the scenario of a recording, ready to be started with the options.
 func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error) {
 	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
+	for _, image := range r.Controllers {
+		if !slices.Contains(foreign.Images(), image) {
+			return nil, options, fmt.Errorf("the session was recorded by a program with the controller %q, which this one does not register", image)
+		}
+	}
 	all, err := scenarios.Decode("recording", []byte(r.Header.Scenario))
 	if err != nil || len(all) != 1 {
 		return nil, options, fmt.Errorf("the scenario in the recording cannot be read: %w", err)

@@ -37,6 +37,17 @@ func repeated(t *testing.T, clients func(*session.Session)) (*session.Session, *
 	return again, recording
 }
 
+func TestAReplayNeedsTheControllersOfItsSession(t *testing.T) {
+	r := session.Recording{Header: session.NewHeader(small(), nil, scenarios.Options{}, false)}
+	if _, _, err := r.ScenarioOf(); err != nil {
+		t.Fatal(err)
+	}
+	r.Controllers = []string{"example.com/operator"}
+	if _, _, err := r.ScenarioOf(); err == nil || !strings.Contains(err.Error(), "example.com/operator") {
+		t.Errorf("without the controller: %v", err)
+	}
+}
+
 func TestOddRequestsRepeat(t *testing.T) {
 	repeated(t, func(s *session.Session) {
 		header := http.Header{"User-Agent": {"caf\xe9\xe9"}, "Impersonate-User": {"Ren\xe9"}, "Impersonate-Group": {"system:masters"}}

@@ -14,7 +14,7 @@ import (
 
 // withoutProgram says what is missing for the subresources that talk to a program in a container.
 var withoutProgram = map[string]string{
-	"log":         "there is no log of pod %s: its containers are simulated, and no program writes anything; its Events and its status say what happened",
+	"log":         "there is no log of pod %s: the output of containers is not simulated; its Events and its status say what happened",
 	"exec":        "nothing can be executed in pod %s: its containers are simulated, and have no programs",
 	"attach":      "nothing can be attached to in pod %s: its containers are simulated, and have no programs",
 	"portforward": "nothing answers at the ports of pod %s: its containers are simulated, and have no programs",
