@@ -178,7 +178,7 @@ func (e *Execution) Kubectl(ctx context.Context, line string) (output string, er
 	if e.store != nil {
 		return "", errors.New("this scenario runs the store alone: there is no API server to ask")
 	}
-	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.readBinary})
+	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.readBinary, Resources: e.plan.resources})
 	if err != nil {
 		return "", err
 	}

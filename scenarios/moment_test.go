@@ -169,3 +169,27 @@ func TestKubectlOnAStoppedRun(t *testing.T) {
 		t.Errorf("%d pods", len(pods))
 	}
 }
+
+func TestKubectlKnowsTheScenariosCustomKinds(t *testing.T) {
+	e := start(t, `
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: widgets.example.com}
+      spec:
+        group: example.com
+        scope: Namespaced
+        names: {kind: Widget, plural: widgets}
+        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+      ---
+      {apiVersion: example.com/v1, kind: Widget, metadata: {name: a}}
+`, scenarios.Options{})
+	if err := e.RunUntil(t.Context(), scenarios.At(20*time.Second)); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := e.Kubectl(t.Context(), "delete widget a"); err != nil || !strings.Contains(out, "deleted") {
+		t.Errorf("%s, %v", out, err)
+	}
+}
