@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -48,9 +47,6 @@ func (k *realController) connect() *proxy.Connection {
 		Image: k.Controller, Pod: k.Pod, Process: k.process, Front: k.cluster.front(k.process), Kill: func() { k.server.End(exitKilled) },
 	})
 }
-
-// ControllerImages are the images under which controllers are registered.
-func (c *Cluster) ControllerImages() []string { return slices.Clone(c.controllers.images) }
 
 // DisturbControllers has a fault act on registered controllers, also on those that start later, until lift is called.
 func (c *Cluster) DisturbControllers(f *ControllerFault) (lift func()) {

@@ -85,9 +85,9 @@ func parseControllerChaos(d *document) (Spec, error) {
 }
 
 func (c *ControllerChaos) inject(i *injection) error {
-	switch images := i.Cluster.ControllerImages(); {
+	switch images := i.Cluster.RegisteredControllers(); {
 	case len(images) == 0:
-		return errors.New("no controller is registered in this program; see fauxkube docs controllers")
+		return errors.New("no controller is registered in this program; see fauxkube help controllers")
 	case c.Image != "" && !slices.Contains(images, c.Image):
 		return fmt.Errorf("no controller is registered as %q: want one of %s", c.Image, strings.Join(images, ", "))
 	case c.is(cluster.StaleRestart) && len(i.Cluster.APIServerProcesses()) < 2:
