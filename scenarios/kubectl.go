@@ -139,6 +139,11 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				outputs = append(outputs, output)
 			}
 			if err != nil {
+				if !s.Retry && r.plan.scenario.FromCluster && apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed {
+					s.notes = append(s.notes, reports.Note{
+						Kind: reports.Remark, Code: "webhook-retry", Message: "if the webhook's pods were still starting, --retry applies the manifests again until they answer",
+					})
+				}
 				reason, objects := s.progress.Problem(err)
 				if reason == reports.ReasonUnknown && t.Err() != nil {
 					reason = reports.ReasonTimedOut

@@ -43,6 +43,9 @@ type ManifestOptions struct {
 	RenderChart func(apiVersions []string) ([]byte, error)
 	// Cluster is a result of FromCluster. The manifests are then applied to that cluster, and Nodes must be 0.
 	Cluster *Scenario
+	// Retry applies the manifests again while a webhook cannot be called, for at most Within. An operator's manifests can then be followed
+	// by objects that its webhooks check.
+	Retry bool
 }
 
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts

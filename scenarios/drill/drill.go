@@ -153,11 +153,11 @@ func (d *drill) survey(ctx context.Context, run *scenarios.Execution) ([]trial, 
 		r.NotReady, r.Inactive = report, inactiveKinds(report)
 		return nil, nil
 	}
-	r.findWorkloads(run.Cluster().Store())
+	r.findWorkloads(run.Cluster())
 	r.accept(d.scenario.Spec.AcceptUnready)
 	rest := pause
-	if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return w.autoscaler != "" }) {
-		rest = max(rest, run.Simulation().Now().Duration()) // By then they had scaled down what is idle.
+	if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return w.autoscaler != "" || w.operated }) {
+		rest = max(rest, run.Simulation().Now().Duration()) // By then autoscalers had scaled down what is idle, and operators had done their work.
 	}
 	trials := r.plan(run.Cluster(), isExternal(run.Cluster().Topology().ControlPlane))
 	for i := range trials {

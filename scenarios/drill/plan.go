@@ -26,16 +26,15 @@ import (
 
 // findWorkloads lists what keeps a number of pods available, and pods that stand alone, in all namespaces. The cluster's own
 // components are static pods, which belong to their nodes.
-func (r *Result) findWorkloads(store *cluster.Store) {
+func (r *Result) findWorkloads(c *cluster.Cluster) {
+	store := c.Store()
 	for _, resource := range api.Resources() {
 		if resource != api.Pods && !resource.HasPodTemplate() {
 			continue
 		}
 		for _, o := range store.List(resource, "", nil) {
-			if by := api.ControllerOf(api.Meta(o)); by != nil {
-				if api.ForKind(by.APIVersion, by.Kind) == nil {
-					r.leaveOut("the workloads of each "+by.Kind, "the drill does not follow what a custom object controls")
-				}
+			by := api.ControllerOf(api.Meta(o))
+			if by != nil && !r.follows(c, resource, by) {
 				continue
 			}
 			name := owner{ref: refs.Of(o)}.name()
@@ -54,7 +53,7 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			default:
 				w := &Workload{
 					Name: name, Replicas: int(replicas.Desired), object: o, ref: refs.Of(o),
-					singleNode: singleNodeVolume(store, o), hasNodePools: slices.ContainsFunc(store.Resources(), karpenter.IsNodePool),
+					operated: by != nil, singleNode: singleNodeVolume(store, o), hasNodePools: slices.ContainsFunc(store.Resources(), karpenter.IsNodePool),
 				}
 				if pods := podsOf(store, o); len(pods) > 0 {
 					w.budgets, w.service = budgetsOf(store, pods[0]), serviceOf(store, pods[0])
@@ -67,6 +66,24 @@ func (r *Result) findWorkloads(store *cluster.Store) {
 			}
 		}
 	}
+}
+
+// follows reports whether an object that another one controls is a workload of its own, because a real controller has made it for a
+// custom object. It notes what else custom objects control.
+func (r *Result) follows(c *cluster.Cluster, resource *api.Resource, by *metav1.OwnerReference) bool {
+	isOwner := func(custom *api.Resource) bool {
+		return custom.Kind == by.Kind && strings.HasPrefix(by.APIVersion, custom.GroupResource().Group+"/")
+	}
+	switch {
+	case api.ForKind(by.APIVersion, by.Kind) != nil:
+	case !slices.ContainsFunc(c.ControllerActivities(), func(a *cluster.ControllerActivity) bool { return slices.ContainsFunc(a.Handles(), isOwner) }):
+		r.leaveOut("the workloads of each "+by.Kind, "the drill does not follow what a custom object controls")
+	case resource == api.Pods:
+		r.leaveOut("the pods of each "+by.Kind, "the drill cannot tell how many its operator wants")
+	default:
+		return true
+	}
+	return false
 }
 
 func (w *Workload) isDaemonSet() bool { return api.ResourceOf(w.object) == api.DaemonSets }
@@ -205,7 +222,11 @@ func (r *Result) outages(c *cluster.Cluster, external bool) []trial {
 func (r *Result) rollOuts() (trials []trial) {
 	for _, w := range r.Workloads {
 		resource := api.ResourceOf(w.object)
-		if reason := heldBack(w.object); reason != "" {
+		reason := heldBack(w.object)
+		if w.operated {
+			reason = "its operator decides that"
+		}
+		if reason != "" {
 			r.leaveOut(rollOut+" of "+w.Name, reason)
 			continue
 		}

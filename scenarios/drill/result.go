@@ -80,6 +80,8 @@ type Workload struct {
 	scaledObject string
 	// hasNodePools is true if Karpenter can launch further nodes.
 	hasNodePools bool
+	// operated is true if a real controller has made the workload for a custom object.
+	operated bool
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
 

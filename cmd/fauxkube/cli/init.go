@@ -73,7 +73,8 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 	f.addManifests(ofRun)
 	f.addNamespace(ofRun)
 	for _, name := range []string{ // What a scenario can say in its file.
-		"file", "recursive", "kustomize", "namespace", "create-namespaces", "nodes", "external-control-plane", "csi-drivers", "accept-inactive", "accept-unready",
+		"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers", "accept-inactive",
+		"accept-unready",
 	} {
 		flags.AddFlag(ofRun.Lookup(name))
 		c.MarkFlagsMutuallyExclusive("examples", name)
@@ -130,7 +131,7 @@ func (f *initFlags) starters() ([]*scenarios.Scenario, error) {
 	}
 	starters, err := scenarios.Starters(f.manifests, scenarios.ManifestOptions{
 		Nodes: int(f.nodes), AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready, Namespace: f.namespace,
-		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations,
+		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry,
 	}, filepath.Dir(f.output))
 	if skippable, others := countUnserved(err); skippable > 0 && others == 0 {
 		return nil, fmt.Errorf("%w; if the application works without such objects, --accept-inactive KIND leaves them out", err)
@@ -183,6 +184,9 @@ func (f *initFlags) runWords() []string {
 	}
 	if f.createNamespaces {
 		words = append(words, "--create-namespaces")
+	}
+	if f.retry {
+		words = append(words, "--retry")
 	}
 	if f.nodes > 0 {
 		words = append(words, "--nodes", f.nodes.String())

@@ -117,7 +117,7 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	options := scenarios.ManifestOptions{
 		Cluster: cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
-		Recursive: f.recursive, Kustomizations: f.kustomizations,
+		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry,
 	}
 	if slices.Contains(f.manifests, "-") {
 		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {
@@ -147,6 +147,9 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	}
 	if f.createNamespaces {
 		words = append(words, "--create-namespaces")
+	}
+	if f.retry {
+		words = append(words, "--retry")
 	}
 	if cluster == nil {
 		words = append(words, "--nodes", fmt.Sprint(cmp.Or(f.nodes, defaultNodes)))

@@ -24,6 +24,7 @@ type runFlags struct {
 	nodes            count
 	namespace        string
 	createNamespaces bool
+	retry            bool
 	inline           bool // puts the manifests into the scenario
 	changes
 
@@ -144,6 +145,7 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 	f.addOrigins(flags)
 	flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes, with -f (default %d)", defaultNodes))
 	flags.BoolVar(&f.createNamespaces, "create-namespaces", false, "create the namespaces that no manifest creates, with -f")
+	flags.BoolVar(&f.retry, "retry", false, "apply the manifests again while a webhook cannot be called, such as that of an operator which is starting, with -f")
 	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "simulate a managed control plane, whose hosts are not Nodes, as on EKS, GKE and AKS")
 	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAMES` of the CSI drivers that your StorageClasses need, such as ebs.csi.aws.com")
 	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that the simulated API server does not know, and list them")
@@ -268,6 +270,8 @@ func (f *runFlags) onlyWithManifests() error {
 		return errors.New("--nodes goes with -f: a scenario's nodePools say how many nodes it has")
 	case f.namespace != "" || f.createNamespaces:
 		return errors.New("--namespace and --create-namespaces go with -f: a scenario's kubectl lines name their namespaces")
+	case f.retry:
+		return errors.New("--retry goes with -f: in a scenario, give the step retry: true")
 	}
 	return f.checkOrigins()
 }

@@ -2,12 +2,15 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"slices"
 	"time"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -40,6 +43,7 @@ func runWidgets(ctx context.Context, c *foreign.Container) error {
 	if err != nil {
 		return err
 	}
+	c.Webhooks.HandleFunc("/validate", validateWidget)
 	if slices.Contains(os.Args, "--quit") {
 		return errors.New("no licence")
 	}
@@ -58,6 +62,18 @@ func runWidgets(ctx context.Context, c *foreign.Container) error {
 		}
 	}
 	return nil
+}
+
+// validateWidget allows all Widgets but the one with the name refused.
+func validateWidget(w http.ResponseWriter, r *http.Request) {
+	var review admissionv1.AdmissionReview
+	if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: review.Request.Name != "refused", Result: &metav1.Status{Message: "no such widget"}}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(review) // The caller sees an answer that is cut off.
 }
 
 func followWidgets(ctx context.Context, client dynamic.Interface, namespace string) error {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -62,6 +63,17 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	i.addSkipped(in.skipped, o)
 	i.runHooks(postInstall, in.chart.after)
 	return i.err
+}
+
+// retryApplying makes the steps that apply the user's objects try again for a time.
+func retryApplying(s *format.Scenario, within time.Duration) {
+	for i := range s.Spec.Steps {
+		if step := &s.Spec.Steps[i]; step.Name == "apply" || step.Name == "manifests" {
+			step.Retry, step.Within = true, format.Duration(within)
+			s.Spec.Timeout += step.Within
+		}
+	}
+	s.Source = append(s.Source, "\n# retry"...)
 }
 
 // add adds a step whose commands read the objects, unless there are none.

@@ -39,6 +39,7 @@ type Options struct {
 	Chart                string
 	RenderChart          func(apiVersions []string) ([]byte, error)
 	Cluster              *format.Scenario
+	Retry                bool
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.
@@ -98,6 +99,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	}
 	if err := in.install(s, o, run); err != nil {
 		return nil, nil, err
+	}
+	if o.Retry {
+		retryApplying(s, within)
 	}
 	steps, notes := programSecrets(in.all(), within, run)
 	in.addSecretSteps(s, steps)
