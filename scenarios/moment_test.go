@@ -183,8 +183,9 @@ func TestKubectlKnowsTheScenariosCustomKinds(t *testing.T) {
         scope: Namespaced
         names: {kind: Widget, plural: widgets}
         versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
-      ---
-      {apiVersion: example.com/v1, kind: Widget, metadata: {name: a}}
+  - at: 10s
+    kubectl: apply -f -
+    manifest: '{apiVersion: example.com/v1, kind: Widget, metadata: {name: a}}'
 `, scenarios.Options{})
 	if err := e.RunUntil(t.Context(), scenarios.At(20*time.Second)); err != nil {
 		t.Fatal(err)
