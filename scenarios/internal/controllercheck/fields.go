@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/cloud/provider"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -39,6 +40,9 @@ func (f flattener) of(objects ...api.Object) fields {
 		tree, err := api.ToMap(o)
 		if err != nil {
 			panic(fmt.Sprintf("controllercheck: the stored object %s cannot be converted: %v", api.KeyOf(o), err))
+		}
+		if f.essence && api.ResourceOf(o) == api.ConfigMaps && o.GetNamespace() == provider.Namespace {
+			delete(tree, "data") // An order lists what was acceptable at its time, and the machine that it got.
 		}
 		f.secret = api.ResourceOf(o) == api.Secrets
 		f.add(all, "", tree)
@@ -124,9 +128,10 @@ var (
 	})
 )
 
-// isIncidental reports whether a value is a node or a zone, or contains a time, a UID or an address.
+// isIncidental reports whether a value is a node, a machine or a zone, or contains a time, a UID or an address.
 func (f flattener) isIncidental(path, value string) bool {
-	return f.nodes[value] || strings.HasSuffix(path, ".zone") || strings.HasSuffix(path, "/zone]") || incidental().MatchString(value)
+	return f.nodes[value] || strings.HasSuffix(path, ".providerID") || strings.HasSuffix(path, ".zone") || strings.HasSuffix(path, "/zone]") ||
+		incidental().MatchString(value)
 }
 
 // longestValue is the length in bytes from which a value is replaced by its hash.

@@ -12,8 +12,9 @@ import (
 
 // Reference is what the end states of runs without faults have in common. It can be sent to another process.
 //
-// The parts of names that are not the same in all of these runs are generated, and are replaced by *. Objects whose names are then equal,
-// such as pod/default/web-*, are compared as a group: by their number, and by all values of each path.
+// The parts of names that are not the same in all of these runs are generated, and are replaced by *, as is the number of a node
+// that has joined. Objects whose names are then equal, such as pod/default/web-*, are compared as a group: by their number, and by all
+// values of each path.
 type Reference struct {
 	// Words are the parts of names that all runs have.
 	Words  map[string]bool   `json:"words"`
@@ -41,6 +42,9 @@ type Group struct {
 }
 
 var word = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[^-/.]+`) })
+
+// serial is the number in the name of a node that has joined. It counts the launches of its pool, of which a fault can cause more.
+var serial = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`-\d+$`) })
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
@@ -104,6 +108,9 @@ func commonWords(states []*State) map[string]bool {
 func (r *Reference) group(s *State) (groups map[string][]stored, written map[string]bool) {
 	general := func(name string) string {
 		kind, key, _ := strings.Cut(name, "/")
+		if s.joined[key[strings.LastIndexByte(key, '/')+1:]] {
+			key = serial().ReplaceAllString(key, "-*")
+		}
 		return kind + "/" + word().ReplaceAllStringFunc(key, func(w string) string {
 			if r.Words[w] {
 				return w

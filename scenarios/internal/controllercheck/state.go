@@ -16,18 +16,24 @@ type Writes struct {
 	flattener
 	// objects has names such as pod/default/web, and paths has kinds and fields in the form of Exemptions.
 	objects, paths map[string]bool
-	lostPods       int
+	// joined has the Nodes that were created during the run.
+	joined   map[string]bool
+	lostPods int
 }
 
 // NewWrites returns an observer that has seen no write.
 func NewWrites(store *cluster.Store) *Writes {
-	return &Writes{store: store, flattener: flattener{essence: true, nodes: map[string]bool{}}, objects: map[string]bool{}, paths: map[string]bool{}}
+	return &Writes{
+		store: store, flattener: flattener{essence: true, nodes: map[string]bool{}},
+		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{},
+	}
 }
 
 // Change takes a change of the store, other than of Leases and Events.
 func (w *Writes) Change(c *cluster.Change, byController bool) {
 	if c.Resource == api.Nodes {
 		w.nodes[c.Key] = true
+		w.joined[c.Key] = w.joined[c.Key] || c.Old == nil
 	}
 	if !byController {
 		if losesPod(c) {
