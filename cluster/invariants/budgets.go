@@ -113,10 +113,14 @@ func checkBudgetStatus(c *Checker, broken report) {
 // checkDisrupted checks that the disruption controller counts a pod whose eviction was allowed as missing until its deletion begins, or
 // for two minutes. Otherwise the budget would allow another eviction in its place.
 //
-// The controller may not know a new pod yet, and a pod whose labels have changed does not count.
+// The controller may not know a new pod yet, and a pod whose labels have changed does not count. Neither does a later pod of the same name.
 func checkDisrupted(c *Checker, broken report) {
 	const counts = 110 * time.Second // DeletionTimeout in pkg/controller/disruption, with a margin for clocks
-	allowed := map[types.UID]map[string]sim.Time{}
+	type eviction struct {
+		pod types.UID
+		at  sim.Time
+	}
+	allowed := map[types.UID]map[string]eviction{}
 	// The controller compares its own time with the API server's.
 	paused := c.pausedBy(c.unsteady(&c.managers, steadyAfter), when(ClockWrong, func() bool { return c.clocksOff > 0 }))
 	on(c, api.PodDisruptionBudgets, func(old, new *policyv1.PodDisruptionBudget) {
@@ -128,13 +132,14 @@ func checkDisrupted(c *Checker, broken report) {
 		}
 		if c.author != nil && c.author.Subresource == evictionSubresource {
 			for name := range new.Status.DisruptedPods { //sim:unordered each by itself
-				if _, before := old.Status.DisruptedPods[name]; before {
+				pod, exists := c.config.Store.Get(api.Pods, api.Key(new.Namespace, name))
+				if _, before := old.Status.DisruptedPods[name]; before || !exists {
 					continue
 				}
 				if allowed[new.UID] == nil {
-					allowed[new.UID] = map[string]sim.Time{}
+					allowed[new.UID] = map[string]eviction{}
 				}
-				allowed[new.UID][name] = c.now
+				allowed[new.UID][name] = eviction{pod.GetUID(), c.now}
 			}
 			return
 		}
@@ -142,14 +147,15 @@ func checkDisrupted(c *Checker, broken report) {
 			return
 		}
 		for _, name := range api.SortedKeys(old.Status.DisruptedPods) {
-			at, known := allowed[new.UID][name]
+			e, known := allowed[new.UID][name]
 			if _, still := new.Status.DisruptedPods[name]; still || !known {
 				continue
 			}
 			delete(allowed[new.UID], name)
 			found, ok := c.config.Store.Get(api.Pods, api.Key(new.Namespace, name))
-			if ok && c.now.Sub(at) < counts && found.GetDeletionTimestamp() == nil && api.Selector(new.Spec.Selector).Matches(labels.Set(found.GetLabels())) {
-				broken(new, "pod %s, whose eviction was allowed %v ago, counts as healthy again", name, c.now.Sub(at).Round(time.Millisecond))
+			if ok && found.GetUID() == e.pod && c.now.Sub(e.at) < counts && found.GetDeletionTimestamp() == nil &&
+				api.Selector(new.Spec.Selector).Matches(labels.Set(found.GetLabels())) {
+				broken(new, "pod %s, whose eviction was allowed %v ago, counts as healthy again", name, c.now.Sub(e.at).Round(time.Millisecond))
 			}
 		}
 	})
