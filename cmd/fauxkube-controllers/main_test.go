@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/descheduler"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/jobset"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/karpenter"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/kueue"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/manifests"
 	"github.com/fauxkube/fauxkube/reports"
@@ -16,7 +18,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	foreign.Register(kueue.Controller(), jobset.Controller())
+	foreign.Register(kueue.Controller(), jobset.Controller(), karpenter.Controller(), descheduler.Controller())
 	if err := manifests.Write("examples/install"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -3,6 +3,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: descheduler}
 spec:
+  controllers: [descheduler/descheduler]
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
     nodePools: [{name: node, count: 3, capacity: {cpu: "4", memory: 16Gi}}]
@@ -29,29 +30,10 @@ spec:
       metadata: {name: web}
       spec: {maxUnavailable: 2, selector: {matchLabels: {app: web}}}
   - kubectl: uncordon node-1 node-2
+  - kubectl: apply -f descheduler/account.yaml
   - name: install
     kubectl: apply -n kube-system -f -
     manifest: |
-      apiVersion: v1
-      kind: ServiceAccount
-      metadata: {name: descheduler}
-      ---
-      apiVersion: rbac.authorization.k8s.io/v1
-      kind: ClusterRole
-      metadata: {name: descheduler}
-      rules:
-      - apiGroups: ["", policy, scheduling.k8s.io]
-        resources: [namespaces, nodes, persistentvolumeclaims, pods, poddisruptionbudgets, priorityclasses]
-        verbs: [get, list, watch]
-      - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
-      - {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch, update]}
-      ---
-      apiVersion: rbac.authorization.k8s.io/v1
-      kind: ClusterRoleBinding
-      metadata: {name: descheduler}
-      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: descheduler}
-      subjects: [{kind: ServiceAccount, name: descheduler, namespace: kube-system}]
-      ---
       apiVersion: v1
       kind: ConfigMap
       metadata: {name: descheduler}

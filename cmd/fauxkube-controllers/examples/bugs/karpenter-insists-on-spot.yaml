@@ -1,9 +1,10 @@
-# A fault of Karpenter v1.14.1. If a NodePool allows spot and on-demand instances, a replacement is restricted to spot, even if no cheaper
-# type has a spot offering (pkg/controllers/disruption/consolidation.go:241). The NodeClaim can't be launched, and
-# Karpenter tries the same again and again.
+# A bug of Karpenter v1.14.1. If a NodePool allows spot and on-demand instances, a replacement is restricted to spot
+# (pkg/controllers/disruption/consolidation.go:241), even if Karpenter knows that there is none, and has chosen the type by its price on demand.
+# The NodeClaim can't be launched. Karpenter tries the same again and again, and the expensive node stays.
+# Fails: the large node is replaced
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
-metadata: {name: replacement-without-spot}
+metadata: {name: karpenter-insists-on-spot}
 spec:
   cluster:
     autoscaler: real-karpenter
@@ -11,7 +12,7 @@ spec:
     nodePools: [{name: none, count: 0}]
     instanceTypes:
       types:
-      - {name: small, capacity: {cpu: "2", memory: 8Gi}, price: 0.1}
+      - {name: small, capacity: {cpu: "2", memory: 8Gi}, price: 0.1, spotPrice: 0.04}
       - {name: large, capacity: {cpu: "8", memory: 32Gi}, price: 0.3}
   steps:
   - kubectl: apply -f -
@@ -29,10 +30,10 @@ spec:
             nodeClassRef: {group: karpenter.kwok.sh, kind: KWOKNodeClass, name: default}
             requirements: [{key: karpenter.sh/capacity-type, operator: In, values: [spot, on-demand]}]
   - kubectl: [create deployment web --image=web --replicas=0, set resources deployment web --requests=cpu=1500m, scale deployment web --replicas=3]
-  - {at: 3m, kubectl: scale deployment web --replicas=1}
-  - {name: end, at: 6m, kubectl: delete deployment web}
+  - {name: fault, nodes: {stockOut: [spot]}}
+  - {name: shrink, at: 3m, kubectl: scale deployment web --replicas=1}
   expect:
-  - name: Karpenter creates one NodeClaim after the other that nothing can satisfy
-    eventually: size(list('Event').filter(e, e.reason == 'InsufficientCapacityError')) >= 5
-  - name: the large node is never replaced
-    finally: metric('nodes_launched_total') == 1.0
+  - name: the large node is replaced
+    eventually: metric('nodes_terminated_total') == 1.0
+    after: shrink
+    within: 10m

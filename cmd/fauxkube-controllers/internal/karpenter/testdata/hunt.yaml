@@ -32,3 +32,7 @@ spec:
     finally: >-
       list('Node').filter(n, 'karpenter.sh/nodepool' in n.metadata.labels).all(n,
         list('NodeClaim').exists(c, c.status.nodeName == n.metadata.name) && !has(n.spec.taints))
+  hunt:
+    # A NodeClaim's spec cannot change, and lists the types that were acceptable when it was made: all that fit for a pending pod, but only the
+    # cheaper ones for a replacement.
+    acceptDifferences: [NodeClaim.spec.requirements]
