@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/watchcache"
@@ -160,7 +161,7 @@ func (o *operation) decideConverted(ctx *registry.Context, stored api.Object) (o
 		return out, err
 	}
 	out.Action, out.Object = registry.Write, converter.Stored(out.Object)
-	if stored != nil && registry.VersionOf(stored) == converter.Storage && api.EqualObjects(out.Object, stored) {
+	if stored != nil && registry.VersionOf(stored) == converter.Storage && trees.EqualObjects(out.Object, stored) {
 		out.Action = registry.Nothing
 	}
 	return out, nil

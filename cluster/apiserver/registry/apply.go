@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,6 +13,7 @@ import (
 	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 )
 
 // CreateByApply handles a server-side apply to an object that does not exist.
@@ -41,19 +43,42 @@ func (e *Entry) apply(ctx *Context, subresource string, live api.Object, body *a
 	if err != nil {
 		return nil, err
 	}
-	data, err := json.Marshal(merged)
-	if err != nil {
-		return nil, apierrors.NewBadRequest(err.Error())
-	}
 	if live == nil {
 		live = e.Resource.New()
 	}
-	obj, err := e.decodePatched(ctx, data, live)
+	obj, err := e.decodeMerged(ctx, merged, live)
 	if err != nil {
 		return nil, err
 	}
 	obj.SetManagedFields(entries)
 	return obj, nil
+}
+
+// decodeMerged returns the object that a tree stands for. A custom object shares its fields with the tree.
+func (e *Entry) decodeMerged(ctx *Context, merged map[string]any, live api.Object) (api.Object, error) {
+	var fields map[string]any
+	if _, isCustom := live.(*api.Custom); isCustom && trees.Plain(merged) {
+		fields, merged = maps.Clone(merged), map[string]any{"metadata": merged["metadata"]}
+		for _, name := range []string{"apiVersion", "kind", "metadata"} {
+			delete(fields, name)
+		}
+	}
+	data, err := json.Marshal(merged)
+	if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	obj, err := e.decodePatched(ctx, data, live)
+	if err != nil || fields == nil {
+		return obj, err
+	}
+	c := obj.(*api.Custom)
+	if c.Fields = fields; !ctx.Bounded {
+		return c, nil
+	}
+	if data, err = c.MarshalJSON(); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	return c, checkPatched(ctx, data, live)
 }
 
 // decodeApplied reads YAML or JSON. Field validation concerns only repeated keys: unknown fields are always errors.

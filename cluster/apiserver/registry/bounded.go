@@ -99,7 +99,12 @@ func checkPatched(ctx *Context, data []byte, old api.Object) error {
 			return err // An object that is too large already may still be changed, for example to remove a finalizer.
 		}
 	}
-	return bounds.Quantities(data, func(probe []byte) error { return kjson.UnmarshalCaseSensitivePreserveInts(probe, newLike(old)) })
+	return bounds.Quantities(data, func(probe []byte) error {
+		if _, isCustom := old.(*api.Custom); isCustom {
+			return nil // Decoding it parses no quantities.
+		}
+		return kjson.UnmarshalCaseSensitivePreserveInts(probe, newLike(old))
+	})
 }
 
 // schemaWork adds up what defaulting and validating a custom object will cost.

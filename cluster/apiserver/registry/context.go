@@ -62,6 +62,9 @@ type Context struct {
 	Audit map[string]string
 	// Bugs selects planted bugs.
 	Bugs Bugs
+
+	// draws is nil unless the decision may be repeated.
+	draws *Draws
 }
 
 // Admission is a set of those admission plugins that can be disabled.

@@ -38,7 +38,7 @@ func (e *Entry) create(ctx *Context, namespace string, obj api.Object, how manag
 	if err := e.fillIn(ctx, obj); err != nil {
 		return Outcome{}, err
 	}
-	m.ManagedFields = e.managedFields(ctx, "", obj, nil, how)
+	m.ManagedFields = e.managedFieldsOnce(ctx, "", obj, nil, how)
 	name := m.Name
 	nameAndStamp(ctx, m)
 	req := &attributes{entry: e, namespace: namespace, obj: obj}
@@ -133,7 +133,7 @@ func (e *Entry) checkNew(ctx *Context, obj api.Object) error {
 		errs = append(errs, e.validate(obj)...)
 	}
 	if e.validateNew != nil {
-		errs = append(errs, e.validateNew(obj)...)
+		errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.validateNew(obj) })...)
 	}
 	if errs = e.validateNewMeta(m, errs); len(errs) > 0 {
 		return e.invalid(m.Name, errs)

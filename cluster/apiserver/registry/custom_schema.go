@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -24,9 +25,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/cel/common"
+	"k8s.io/kube-openapi/pkg/validation/spec"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 )
 
@@ -39,12 +42,16 @@ type customSchema struct {
 	patternSizes map[string]int64
 	// properties has the results of propertiesOf.
 	properties map[*apiextensions.JSONSchemaProps][]property
+	// checker spares valid objects the validators whole and status.
+	checker *trees.Checker
 }
 
 // compiledSchema is the part of a customSchema that simulations share. It is never modified.
 type compiledSchema struct {
 	props      *apiextensions.JSONSchemaProps
 	structural *structuralschema.Structural
+	openAPI    *spec.Schema
+	form       *trees.Shape
 	// whole and status check the OpenAPI schema of the object and of its status; rules are the expressions.
 	whole, status schemavalidation.SchemaValidator
 	rules         *schemacel.Validator
@@ -54,8 +61,9 @@ type compiledSchema struct {
 
 // newSchema returns a schema that was validated with its definition.
 func newSchema(d *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.CustomResourceDefinitionVersion) *customSchema {
+	compiled := versionsOf(d).compiled[v.Name]()
 	return &customSchema{
-		compiledSchema: versionsOf(d).compiled[v.Name](), definition: d, version: v,
+		compiledSchema: compiled, definition: d, version: v, checker: trees.NewChecker(compiled.openAPI),
 		patternSizes: map[string]int64{}, properties: map[*apiextensions.JSONSchemaProps][]property{},
 	}
 }
@@ -66,7 +74,8 @@ func compileSchema(definition string, v *apiextensionsv1.CustomResourceDefinitio
 	if err := defaulting.PruneDefaults(s.structural); err != nil {
 		panic(fmt.Sprintf("registry: the defaults of %s cannot be pruned: %v", definition, err))
 	}
-	s.whole = must2(schemavalidation.NewSchemaValidator(props))
+	whole, openAPI, err := schemavalidation.NewSchemaValidator(props)
+	s.whole, s.openAPI, s.form = must1(whole, err), openAPI, trees.NewShape(s.structural)
 	if status, has := props.Properties["status"]; has {
 		s.status = must2(schemavalidation.NewSchemaValidator(&status))
 	}
@@ -100,8 +109,12 @@ func (s *customSchema) hasStatus() bool {
 }
 
 // shape brings a request's object into the form of the schema: unknown fields are dropped, or refused if the client wants
-// that, and defaults are filled in.
+// that, and defaults are filled in. Only the outermost map of the result may be changed.
 func (s *customSchema) shape(ctx *Context, c *api.Custom) error {
+	if c.Fields != nil && s.form.Fits(c.Fields) {
+		c.Fields, c.Schema = maps.Clone(c.Fields), s
+		return nil
+	}
 	c.Fields = runtime.DeepCopyJSON(c.Fields)
 	if c.Fields == nil {
 		c.Fields = map[string]any{}
@@ -146,7 +159,11 @@ func (s *customSchema) present(c *api.Custom, r *api.Resource) *api.Custom {
 		return shown
 	}
 	shown = api.Shallow(shown)
-	shown.Fields, shown.Schema = runtime.DeepCopyJSON(c.Fields), s
+	if shown.Schema = s; s.form.Fits(c.Fields) {
+		shown.Fields = maps.Clone(c.Fields)
+		return shown
+	}
+	shown.Fields = runtime.DeepCopyJSON(c.Fields)
 	pruning.Prune(shown.Fields, s.structural, true)
 	defaulting.PruneNonNullableNullsWithoutDefaults(shown.Fields, s.structural)
 	defaulting.Default(shown.Fields, s.structural)
@@ -178,7 +195,10 @@ func tree(c *api.Custom) map[string]any {
 // validateNew checks everything that upstream's strategy does, in its order. Its packages range over maps: the errors are sorted.
 func (s *customSchema) validateNew(c *api.Custom) field.ErrorList {
 	obj := validated(c)
-	errs := schemavalidation.ValidateCustomResource(nil, obj, s.whole)
+	var errs field.ErrorList
+	if !s.checker.Valid(obj) {
+		errs = schemavalidation.ValidateCustomResource(nil, obj, s.whole)
+	}
 	errs = append(errs, s.validateScale(c, true)...)
 	errs = append(errs, objectmeta.Validate(nil, obj, s.structural, false)...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, s.structural, obj)...)
@@ -189,7 +209,10 @@ func (s *customSchema) validateNew(c *api.Custom) field.ErrorList {
 func (s *customSchema) validateUpdate(c, old *api.Custom) field.ErrorList {
 	obj, was := validated(c), validated(old)
 	correlation := common.NewCorrelatedObject(obj, was, &model.Structural{Structural: s.structural})
-	errs := schemavalidation.ValidateCustomResourceUpdate(nil, obj, was, s.whole, schemavalidation.WithRatcheting(correlation))
+	var errs field.ErrorList
+	if !s.checker.Valid(obj) {
+		errs = schemavalidation.ValidateCustomResourceUpdate(nil, obj, was, s.whole, schemavalidation.WithRatcheting(correlation))
+	}
 	errs = append(errs, s.validateScale(c, true)...)
 	errs = append(errs, objectmeta.Validate(nil, obj, s.structural, false)...)
 	errs = append(errs, s.newListErrors(obj, was)...)
@@ -201,7 +224,7 @@ func (s *customSchema) validateStatus(c, old *api.Custom) field.ErrorList {
 	obj, was := validated(c), validated(old)
 	correlation := common.NewCorrelatedObject(obj, was, &model.Structural{Structural: s.structural})
 	var errs field.ErrorList
-	if status, has := obj["status"]; has && s.status != nil {
+	if status, has := obj["status"]; has && s.status != nil && !s.checker.Property("status").Valid(status) {
 		errs = schemavalidation.ValidateCustomResourceUpdate(field.NewPath("status"), status, was["status"], s.status, schemavalidation.WithRatcheting(correlation.Key("status")))
 	}
 	errs = append(errs, s.validateScale(c, false)...)

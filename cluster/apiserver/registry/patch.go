@@ -29,7 +29,7 @@ func (e *Entry) Patch(ctx *Context, subresource string, old api.Object, body *ap
 	if subresource == "scale" {
 		return e.patchScale(ctx, old, body)
 	}
-	obj, err := e.patched(ctx, subresource, e.Present(old), body)
+	obj, err := e.patchedOnce(ctx, subresource, e.Present(old), body)
 	if err != nil {
 		return Outcome{}, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 	appsv1 "k8s.io/api/apps/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -66,7 +67,7 @@ func (e *Entry) admitUpdate(ctx *Context, req *attributes, how managers) (Outcom
 		}
 	}
 	keepMeta(api.Meta(obj), api.Meta(old))
-	entries := e.managedFields(ctx, subresource, obj, old, how)
+	entries := e.managedFieldsOnce(ctx, subresource, obj, old, how)
 	if err := run(ctx, e.admit, req); err != nil {
 		return Outcome{}, err
 	}
@@ -185,7 +186,7 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 	switch subresource {
 	case "status":
 		if e.updateStatus != nil {
-			errs = append(errs, e.updateStatus(obj, old)...)
+			errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.updateStatus(obj, old) })...)
 		}
 	case "approval":
 		errs = append(errs, validateRequestConditions(obj.(*certificatesv1.CertificateSigningRequest), old.(*certificatesv1.CertificateSigningRequest))...)
@@ -205,7 +206,7 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 			errs = append(errs, e.validate(obj)...)
 		}
 		if e.update != nil {
-			errs = append(errs, e.update(obj, old)...)
+			errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.update(obj, old) })...)
 		}
 	}
 	if len(errs) > 0 {
@@ -247,7 +248,7 @@ func unchanged(subresource string, obj, old api.Object) bool {
 			return api.Equal(&o.Status, &was.Status) && api.Equal(&o.ObjectMeta, &was.ObjectMeta)
 		}
 	}
-	return api.EqualObjects(obj, old)
+	return trees.EqualObjects(obj, old)
 }
 
 // plainlyDiffers looks at what most updates of a kind change, which is much faster than encoding the objects.

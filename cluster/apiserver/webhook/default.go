@@ -1,8 +1,10 @@
 package webhook
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,8 +28,12 @@ func (c *Call) Answer(decision admissionv1.AdmissionResponse) Response {
 			UID types.UID `json:"uid"`
 		} `json:"request"`
 	}
-	if err := json.Unmarshal(c.Body, &asked); err != nil {
-		return Response{Err: err}
+	// The API server writes these fields first, so the objects need not be parsed.
+	head, _, _ := bytes.Cut(c.Body, []byte(`,"kind":{`))
+	if json.Unmarshal(slices.Concat(head, []byte("}}")), &asked) != nil || asked.Kind == "" || asked.APIVersion == "" || asked.Request.UID == "" {
+		if err := json.Unmarshal(c.Body, &asked); err != nil {
+			return Response{Err: err}
+		}
 	}
 	decision.UID = asked.Request.UID
 	body, err := json.Marshal(admissionv1.AdmissionReview{TypeMeta: asked.TypeMeta, Response: &decision})

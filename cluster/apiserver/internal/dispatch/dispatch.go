@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 )
 
@@ -62,23 +63,33 @@ func (d *Dispatcher) match(h *Hook, r *dynamic.Request) (*api.Resource, error) {
 
 // exchange returns the call of a webhook about a request. It is added to Pending unless it has been made.
 func (d *Dispatcher) exchange(h *Hook, r *dynamic.Request, as *api.Resource) (*Exchange, error) {
-	review, err := r.Review(as)
-	if err != nil {
-		return nil, internal(err)
-	}
 	round := 0
 	if h.Kind == webhook.Mutating && r.Reinvoked {
 		round = 1
 	}
-	if i := slices.IndexFunc(d.exchanges, func(e *Exchange) bool { return e.hook == h && e.round == round }); i >= 0 {
+	i := slices.IndexFunc(d.exchanges, func(e *Exchange) bool { return e.hook == h && e.round == round })
+	if i >= 0 && d.exchanges[i].order > 0 && d.exchanges[i].isAbout(r, as) {
+		return d.exchanges[i], nil
+	}
+	review, err := r.Review(as)
+	if err != nil {
+		return nil, internal(err)
+	}
+	if i >= 0 {
 		if e := d.exchanges[i]; e.order > 0 && reflect.DeepEqual(e.review, review) {
 			return e, nil
 		}
 		d.exchanges, d.Repeated = slices.Delete(d.exchanges, i, i+1), true
 	}
-	e := &Exchange{dispatcher: d, hook: h, round: round, review: review, Result: webhook.Result{Subject: subjectOf(r)}}
+	e := &Exchange{dispatcher: d, hook: h, round: round, review: review, as: as, object: r.Object, old: r.Old, options: r.Options, Result: webhook.Result{Subject: subjectOf(r)}}
 	d.exchanges, d.Pending = append(d.exchanges, e), append(d.Pending, e)
 	return e, nil
+}
+
+// isAbout reports whether a repeated decision has come to the same objects. The rest of a review is the same in all decisions of a write.
+func (e *Exchange) isAbout(r *dynamic.Request, as *api.Resource) bool {
+	return e.as == as && e.Subject == subjectOf(r) && trees.EqualObjects(e.object, r.Object) && trees.EqualObjects(e.old, r.Old) &&
+		reflect.DeepEqual(e.options, r.Options)
 }
 
 // internal is the error for an object that cannot be converted or decoded. The conversion may also be waiting for its own webhook.

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -36,6 +38,10 @@ type Exchange struct {
 	review     *admissionv1.AdmissionRequest // without its UID
 	version    string
 	uid        types.UID
+	// The review was made from these.
+	as          *api.Resource
+	object, old api.Object
+	options     runtime.Object
 
 	// order counts from 1 in the order of completion.
 	order    int
@@ -62,14 +68,32 @@ func (e *Exchange) Begin(uid types.UID, left time.Duration) bool {
 	}
 	request := *e.review // Both versions have the same fields.
 	request.UID, e.uid, e.version = uid, uid, h.AdmissionReviewVersions[known]
-	body, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: admissionv1.GroupName + "/" + e.version, Kind: "AdmissionReview"}, Request: &request,
-	})
+	body, err := encodeReview(e.version, request)
 	if err != nil {
 		e.fail(fmt.Errorf("failed to call webhook: %w", err), http.StatusServiceUnavailable)
 	}
 	e.Call.Body = body
 	return err == nil
+}
+
+// encodeReview inserts the objects itself, because package json would parse them again.
+func encodeReview(version string, request admissionv1.AdmissionRequest) ([]byte, error) {
+	const empty = `"object":null,"oldObject":null`
+	objects := [][]byte{request.Object.Raw, request.OldObject.Raw}
+	for i := range objects {
+		if objects[i] == nil {
+			objects[i] = []byte("null")
+		}
+	}
+	request.Object, request.OldObject = runtime.RawExtension{}, runtime.RawExtension{}
+	body, err := json.Marshal(admissionv1.AdmissionReview{
+		TypeMeta: metav1.TypeMeta{APIVersion: admissionv1.GroupName + "/" + version, Kind: "AdmissionReview"}, Request: &request,
+	})
+	if err != nil {
+		return nil, err
+	}
+	at := bytes.LastIndex(body, []byte(empty)) // The user's extra fields come before.
+	return slices.Concat(body[:at], []byte(`"object":`), objects[0], []byte(`,"oldObject":`), objects[1], body[at+len(empty):]), nil
 }
 
 // Complete takes the body of the response, or the error of the call.

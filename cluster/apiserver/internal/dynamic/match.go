@@ -2,6 +2,7 @@ package dynamic
 
 import (
 	"slices"
+	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -68,12 +69,27 @@ func (m *Matcher) Match(r *Request) (as *api.Resource, err error) {
 
 // first prefers the requested version, and then earlier rules.
 func (m *Matcher) first(all []admissionregistrationv1.NamedRuleWithOperations, r *Request) *api.Resource {
+	if !mayName(all, r.Resource.Name) {
+		return nil
+	}
 	versions := r.allVersions()
 	as := firstOf(all, r.Name, versions[:1])
 	if as == nil && m.equivalent {
 		as = firstOf(all, r.Name, versions[1:])
 	}
 	return as
+}
+
+// mayName is false if no rule can match a resource of this name, which is the same in all of its versions.
+func mayName(all []admissionregistrationv1.NamedRuleWithOperations, name string) bool {
+	for i := range all {
+		for _, resource := range all[i].Resources {
+			if strings.HasPrefix(resource, name) || strings.HasPrefix(resource, "*") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func firstOf(all []admissionregistrationv1.NamedRuleWithOperations, name string, versions []version) *api.Resource {

@@ -131,7 +131,7 @@ func (r *Request) allVersions() []version {
 	if r.versions == nil {
 		r.versions = []version{{r.Resource, r.attributes(r.Resource, schema.GroupVersionKind{})}}
 		add := func(other *api.Resource) {
-			if other != r.Resource && r.Equivalent(other) {
+			if other != r.Resource && other.Name == r.Resource.Name && r.Equivalent(other) {
 				r.versions = append(r.versions, version{other, r.attributes(other, schema.GroupVersionKind{})})
 			}
 		}
@@ -215,25 +215,43 @@ func Describe(v *admission.VersionedAttributes, as *api.Resource) *admissionv1.A
 
 // Review returns the request as it is sent to a webhook, but without a UID.
 func (r *Request) Review(as *api.Resource) (*admissionv1.AdmissionRequest, error) {
-	v, err := r.View(as)
-	if err != nil {
-		return nil, err
-	}
-	review := Describe(v, as)
-	for _, part := range []struct {
-		from runtime.Object
-		to   *runtime.RawExtension
-	}{{v.VersionedObject, &review.Object}, {v.VersionedOldObject, &review.OldObject}, {r.Options, &review.Options}} {
-		if part.from == nil {
+	var v admission.VersionedAttributes
+	var encoded [2][]byte
+	for i, from := range []api.Object{r.Object, r.Old} {
+		if from == nil {
 			continue
 		}
-		data, err := json.Marshal(part.from)
+		obj, err := r.convert(from, r.Resource, as)
 		if err != nil {
 			return nil, err
 		}
-		*part.to = runtime.RawExtension{Raw: data}
+		if encoded[i], err = encode(obj); err != nil {
+			return nil, err
+		}
+		v.Attributes, v.VersionedKind = r.attributes(r.Resource, kindOf(from)), kindOf(obj)
+	}
+	review := Describe(&v, as)
+	review.Object, review.OldObject = runtime.RawExtension{Raw: encoded[0]}, runtime.RawExtension{Raw: encoded[1]}
+	if r.Options != nil {
+		data, err := json.Marshal(r.Options)
+		if err != nil {
+			return nil, err
+		}
+		review.Options = runtime.RawExtension{Raw: data}
 	}
 	return review, nil
+}
+
+// encode returns an object's JSON, with its kind and with sorted keys.
+func encode(obj api.Object) ([]byte, error) {
+	if c, ok := obj.(*api.Custom); ok {
+		return c.MarshalJSON()
+	}
+	u, err := Unstructured(obj)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(u.Object)
 }
 
 // Replace replaces the object by data, which is JSON in the version as. Unknown fields are dropped, and defaults filled in.
