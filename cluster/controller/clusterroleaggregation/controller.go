@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -65,7 +64,7 @@ func (c *Controller) sync(t *sim.Task, name string) error {
 	role := found.(*rbacv1.ClusterRole)
 	c.env.Process.Compute(t, c.cost, 1)
 	rules, err := aggregate(role, api.Items[*rbacv1.ClusterRole](c.roles.List("", nil)))
-	if err != nil || equality.Semantic.DeepEqual(rules, role.Rules) {
+	if err != nil || slices.EqualFunc(rules, role.Rules, sameRule) {
 		return err
 	}
 	body := &api.PatchBody{Type: types.MergePatchType, SizeBytes: patchBytes(rules), Apply: func(old api.Object) (api.Object, error) {
@@ -97,11 +96,16 @@ func aggregate(role *rbacv1.ClusterRole, all []*rbacv1.ClusterRole) ([]rbacv1.Po
 				continue
 			}
 			for _, rule := range other.Rules {
-				if !slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool { return equality.Semantic.DeepEqual(r, rule) }) {
+				if !slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool { return sameRule(r, rule) }) {
 					rules = append(rules, rule)
 				}
 			}
 		}
 	}
 	return rules, nil
+}
+
+func sameRule(a, b rbacv1.PolicyRule) bool {
+	return slices.Equal(a.Resources, b.Resources) && slices.Equal(a.Verbs, b.Verbs) && slices.Equal(a.APIGroups, b.APIGroups) &&
+		slices.Equal(a.ResourceNames, b.ResourceNames) && slices.Equal(a.NonResourceURLs, b.NonResourceURLs)
 }
