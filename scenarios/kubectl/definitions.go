@@ -2,8 +2,11 @@ package kubectl
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
@@ -44,6 +47,33 @@ func readDefinition(text string) *definition {
 		return nil
 	}
 	return &definition{m.raw, mustJSON(m.raw), object}
+}
+
+// installations has the latest files with definitions, by their path and text. The result is nil for a file with problems.
+var installations = memo.NewRecent(func(key string) *parsedFile {
+	path, text, _ := strings.Cut(key, "\x00")
+	if c := parseFile(path, []byte(text), false); len(c.problems) == 0 {
+		return c
+	}
+	return nil
+})
+
+// parseInstallation is parseFile, but parses the file that installs an operator only once for all runs of a process.
+func parseInstallation(path string, data []byte, generated bool) *parsedFile {
+	if generated || len(data) > memo.MaxTextBytes || !bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
+		return parseFile(path, data, generated)
+	}
+	shared := installations.Get(path + "\x00" + string(data))
+	if shared == nil {
+		return parseFile(path, data, generated)
+	}
+	c := &parsedFile{entries: slices.Clone(shared.entries), notes: slices.Clone(shared.notes)}
+	for i := range c.entries {
+		if e := &c.entries[i]; e.definition == nil {
+			e.raw = runtime.DeepCopyJSON(e.raw) // Decoding changes it.
+		}
+	}
+	return c
 }
 
 // decode returns the entry's object.

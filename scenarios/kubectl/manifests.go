@@ -31,7 +31,7 @@ type Manifest struct {
 // If explicit is set, an object with another namespace is an error, as in kubectl. Errors are *format.Error; several are
 // joined. A caller that sets files.Resources must call ExpectDefinitions for all its files first.
 func ParseManifests(path string, data []byte, namespace string, explicit bool, files Files) ([]Manifest, error) {
-	c := parseFile(path, data, files.Generated)
+	c := parseInstallation(path, data, files.Generated)
 	if files.Resources == nil {
 		c.expectDefinitions(files.resources())
 	}
@@ -67,7 +67,7 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 // later.
 func ExpectDefinitions(data []byte, resources *api.Table) {
 	if data = format.Text(data); bytes.Contains(data, []byte(api.CustomResourceDefinitions.Kind)) {
-		parseFile("", data, false).expectDefinitions(resources)
+		parseInstallation("", data, false).expectDefinitions(resources)
 	}
 }
 
