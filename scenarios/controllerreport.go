@@ -26,6 +26,7 @@ import (
 const (
 	codeControllerExited      reports.Code = "controller-exited"
 	codeControllerRejected    reports.Code = "controller-rejected"
+	codeControllerInTwin      reports.Code = "controller-in-twin"
 	codeControllerStarting    reports.Code = "controller-starting"
 	codeControllerUninspected reports.Code = "controller-uninspected"
 )
@@ -150,6 +151,10 @@ func (r *run) reportControllers(report *reports.Report) {
 		c := figuresOf(a, starts)
 		report.Controllers = append(report.Controllers, c)
 		noteController(report, &c, a)
+		if from := r.plan.imported; from != nil && len(from.Pods) > 0 {
+			report.AddNote(controllerNote(reports.Skipped, codeControllerInTwin, &c,
+				"runs in a twin, which lacks the cluster's custom objects and may have hashed values: it can act differently in the real cluster"))
+		}
 		switch now := r.simulation.Now(); {
 		case r.ending.Broken || r.partial != "":
 		case r.isLeaderless(a) && now.Sub(a.Leaderless) >= longestElection:

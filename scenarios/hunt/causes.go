@@ -143,7 +143,7 @@ func (t *teller) machinesIn(text string) (names []string) {
 // aboutObjects is the chain that led to the last change of each object concerned, or what was last said about it.
 func (t *teller) aboutObjects() (all []runlog.Line) {
 	for _, o := range t.objects {
-		pattern, err := runlog.ParseObject(o.String())
+		pattern, err := t.log.ParseObject(o.String())
 		if err != nil {
 			continue
 		}

@@ -17,6 +17,8 @@ type Recorder struct {
 	end    sim.Time // when the run was stopped
 	turns  []turn
 	last   []commit // those of one moment, oldest first
+	// resources are those of the store when the run was stopped.
+	resources []*api.Resource
 }
 
 // commit is a change of the store, with what caused it.
@@ -45,7 +47,7 @@ func (r *Recorder) Configure(c *sim.Config) { c.Log = &r.log }
 func (r *Recorder) Follow(ctx context.Context, e *scenarios.Execution, until scenarios.Moment) error {
 	e.Cluster().Store().OnCommit(r.commit)
 	err := e.RunUntil(ctx, until)
-	r.end = e.Simulation().Now()
+	r.end, r.resources = e.Simulation().Now(), e.Cluster().Store().Resources()
 	r.origin = r.end.Add(-e.Now())
 	redact := e.Redactor()
 	for c := sim.Cause(1); int(c) <= r.log.Len(); c++ {

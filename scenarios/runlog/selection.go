@@ -1,8 +1,10 @@
 package runlog
 
 import (
+	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,20 +29,26 @@ type Pattern struct {
 	kind, namespace, name string
 }
 
-// ParseObject reads kind/name or kind/namespace/name. The kind is as for kubectl: pod, pods or po.
-func ParseObject(text string) (*Pattern, error) {
+// ErrUnknownKind is part of the error for a pattern whose kind is not known.
+var ErrUnknownKind = errors.New("there is no kind")
+
+// ParseObject reads kind/name or kind/namespace/name. The kind is as for kubectl: pod, pods or po. It knows no custom kinds.
+func ParseObject(text string) (*Pattern, error) { return new(Recorder).ParseObject(text) }
+
+// ParseObject is like the function ParseObject, and also knows the custom kinds of the run that was followed.
+func (r *Recorder) ParseObject(text string) (*Pattern, error) {
 	parts := strings.Split(text, "/")
 	if len(parts) < 2 || len(parts) > 3 {
 		return nil, fmt.Errorf("%q names no object: want kind/name or kind/namespace/name, such as pod/shop/web-*", text)
 	}
-	r := api.ForName(parts[0])
-	if r == nil {
-		return nil, fmt.Errorf("%q: there is no kind %s here", text, parts[0])
+	kind := r.resource(parts[0])
+	if kind == nil {
+		return nil, fmt.Errorf("%q: %w %s here", text, ErrUnknownKind, parts[0])
 	}
-	p := &Pattern{kind: r.Singular, name: parts[len(parts)-1]}
+	p := &Pattern{kind: strings.ToLower(kind.Kind), name: parts[len(parts)-1]}
 	if len(parts) == 3 {
-		if !r.Namespaced {
-			return nil, fmt.Errorf("%q: a %s has no namespace: want %s/NAME", text, r.Kind, r.Singular)
+		if !kind.Namespaced {
+			return nil, fmt.Errorf("%q: a %s has no namespace: want %s/NAME", text, kind.Kind, kind.Singular)
 		}
 		p.namespace = parts[1]
 	}
@@ -50,6 +58,21 @@ func ParseObject(text string) (*Pattern, error) {
 		}
 	}
 	return p, nil
+}
+
+// resource finds a resource by one of its names, which may be followed by its group.
+func (r *Recorder) resource(name string) *api.Resource {
+	if builtIn := api.ForName(name); builtIn != nil {
+		return builtIn
+	}
+	name, group, hasGroup := strings.Cut(strings.ToLower(name), ".")
+	for _, k := range r.resources {
+		names := append([]string{k.Name, k.Singular, strings.ToLower(k.Kind)}, k.ShortNames...)
+		if k.Custom && slices.Contains(names, name) && (!hasGroup || group == k.Group) {
+			return k
+		}
+	}
+	return nil
 }
 
 func (p *Pattern) matches(object string) bool {

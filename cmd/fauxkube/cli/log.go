@@ -59,7 +59,7 @@ To debug Fauxkube itself, use trace, which shows every event of the simulator.`,
 }
 
 func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
-	s, why, err := f.selection(c)
+	s, _, err := f.selection(c, checkObject)
 	if err != nil {
 		return err
 	}
@@ -77,6 +77,10 @@ func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
 		until = scenarios.At(max(*s.To, 0))
 	}
 	r, err := a.record(c.Context(), jobs[0], until, f.output)
+	if err != nil {
+		return err
+	}
+	s, why, err := f.selection(c, r.ParseObject)
 	switch {
 	case err != nil:
 		return err
@@ -88,11 +92,20 @@ func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
 	return r.WriteText(a.out, s, a.logWidth())
 }
 
+// checkObject finds the mistakes in a pattern that show before the run. The run may define its kind.
+func checkObject(text string) (*runlog.Pattern, error) {
+	p, err := runlog.ParseObject(text)
+	if errors.Is(err, runlog.ErrUnknownKind) {
+		return nil, nil
+	}
+	return p, err
+}
+
 // selection reads the flags that say what to show. why is nil unless a change is to be explained.
-func (f *logFlags) selection(c *cobra.Command) (s *runlog.Selection, why *runlog.Pattern, err error) {
+func (f *logFlags) selection(c *cobra.Command, parseObject func(string) (*runlog.Pattern, error)) (s *runlog.Selection, why *runlog.Pattern, err error) {
 	var problems []error
 	parse := func(text string) *runlog.Pattern {
-		p, err := runlog.ParseObject(text)
+		p, err := parseObject(text)
 		problems = append(problems, err)
 		return p
 	}
