@@ -26,7 +26,7 @@ spec: {action: kill-after-write, resources: [configmaps], afterWrites: 2}
 //
 //	kill              the containers are killed at once
 //	kill-after-write  a container is killed when a write has taken effect, before it learns of that
-//	lose-answer       a write takes effect, and its connection is reset
+//	lose-answer       a write takes effect, and its connection is reset, at once or after the delay
 //	freeze-watch      changes arrive when the fault ends
 //	delay-watch       every change arrives later
 //	miss-changes      changes never arrive: when the fault ends, the watches end with 410 Gone, and the controller lists again
@@ -59,12 +59,12 @@ func parseControllerChaos(d *document) (Spec, error) {
 	if err := d.decode(c); err != nil {
 		return nil, err
 	}
-	takesDelay := c.is(cluster.DelayWatch, cluster.StaleRestart)
+	needsDelay := c.is(cluster.DelayWatch, cluster.StaleRestart)
 	switch {
-	case takesDelay && c.Delay == 0:
+	case needsDelay && c.Delay == 0:
 		return nil, d.fail("spec.action", "%s requires spec.delay", c.Action)
-	case !takesDelay && c.Delay != 0:
-		return nil, d.fail("spec.delay", "only valid with the actions delay-watch and stale-restart")
+	case !needsDelay && !c.is(cluster.LoseAnswer) && c.Delay != 0:
+		return nil, d.fail("spec.delay", "only valid with the actions delay-watch, stale-restart and lose-answer")
 	case !c.hitsWrite() && c.AfterWrites != 0:
 		return nil, d.fail("spec.afterWrites", "only valid with the actions kill-after-write and lose-answer")
 	case c.is(cluster.KillController) && c.Duration != 0:
@@ -125,6 +125,9 @@ func (c *ControllerChaos) describe(f *cluster.ControllerFault) (string, evidence
 	case cluster.KillAfterWrite:
 		return fmt.Sprintf("%s is killed after write %d%s", who, f.AfterWrites, of), wrote
 	case cluster.LoseAnswer:
+		if c.Delay > 0 {
+			return fmt.Sprintf("%s gets no answer to write %d%s, and an error after %v", who, f.AfterWrites, of, c.Delay), wrote
+		}
 		return fmt.Sprintf("%s gets no answer to write %d%s", who, f.AfterWrites, of), wrote
 	case cluster.FreezeWatch:
 		return fmt.Sprintf("%s is not told of changes%s for now", who, of), withheld

@@ -67,6 +67,9 @@ func afterWrite(action string) func(*drawnFault) fault.Spec {
 		left := len(slices.DeleteFunc(slices.Clone(c.writes), func(w controllerWrite) bool { return w.at < f.at }))
 		spec := c.chaos(action, controllerResource{image: pick(f.draws, "image", c.writes...).image})
 		spec.AfterWrites = 1 + f.below("writes", min(max(left, 2), nearWrites))
+		if action == "lose-answer" && f.chance("late error", 50) { // The controller's watch then shows the write before the error does.
+			spec.Delay = format.Duration(f.lasting("delay", 100*time.Millisecond, 20*second))
+		}
 		return spec
 	}
 }

@@ -115,3 +115,14 @@ func TestFaultsOfControllersNeedOne(t *testing.T) {
 		t.Error("a hunt without a controller has accepted faults: [controller]")
 	}
 }
+
+func TestALostAnswerCanFailLate(t *testing.T) {
+	// The copier waits for the answer to its first write, at 20 s, before it looks at the change of 40 s.
+	report := ran(t, copyingWith(t, "correct", `  - {at: 0s, chaos: {kind: ControllerChaos, spec: {action: lose-answer, delay: 1m}}}
+  expect:
+  - {name: copied, within: 2m, eventually: "get('Secret', 'default/a-copy').metadata.annotations.value == 'keep'"}
+`))
+	if at := report.Expectations[0].At; !report.Held() || *at < 80 || *at > 82 {
+		t.Errorf("want the copy after 80 s, got %+v and %v", report.Expectations[0], report.Findings())
+	}
+}

@@ -137,7 +137,7 @@ const (
 	Kill Action = iota
 	// KillAfterWrite kills a container when a write has taken effect, before the answer arrives.
 	KillAfterWrite
-	// LoseAnswer resets the connection of a write that has taken effect.
+	// LoseAnswer resets the connection of a write that has taken effect, after Delay.
 	LoseAnswer
 	// FreezeWatch holds changes back until the fault ends.
 	FreezeWatch

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"net/http"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
@@ -23,6 +24,8 @@ type write struct {
 	to         rest.Answer
 	result     api.Object
 	lost       bool
+	// cancelled says that the controller no longer waits for the answer.
+	cancelled bool
 }
 
 func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func()) {
@@ -31,7 +34,11 @@ func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func())
 		w.result = o
 		return o
 	})
-	return c.Front.Start(call, w)
+	stop := c.Front.Start(call, w)
+	return func() {
+		w.cancelled = true
+		stop()
+	}
 }
 
 // Begin implements rest.Answer.
@@ -40,10 +47,11 @@ func (w *write) Begin(status int, header http.Header) {
 	e := Event{What: Answered, Request: w.request, Object: w.result, Status: status}
 	c.tell(e)
 	var kills, loses bool
+	var delay time.Duration
 	for _, f := range c.proxy.faults {
 		if status < http.StatusMultipleChoices && !c.closed && w.isDue(f) {
 			f.strike(c, e)
-			kills, loses = kills || f.Action == KillAfterWrite, true
+			kills, loses, delay = kills || f.Action == KillAfterWrite, true, max(delay, f.Delay)
 		}
 	}
 	switch w.lost = loses; {
@@ -52,10 +60,19 @@ func (w *write) Begin(status int, header http.Header) {
 	case loses:
 		e.What = AnswerLost
 		c.tell(e)
-		w.to.End(network.ErrReset)
+		w.reset(delay)
 	default:
 		c.Shown = w.result
 		w.to.Begin(status, header)
+	}
+}
+
+// reset ends the request with an error, at once or after a delay.
+func (w *write) reset(delay time.Duration) {
+	if delay > 0 {
+		w.connection.Process.After(delay, func() { w.reset(0) })
+	} else if !w.cancelled && !w.connection.closed {
+		w.to.End(network.ErrReset)
 	}
 }
 
