@@ -2,14 +2,17 @@ package hunt
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // maxReasons is how many different reasons for one finding are explained.
@@ -88,15 +91,17 @@ func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error 
 	file, small := f.Path+".yaml", f.Shrunk
 	if small == nil {
 		f.Remarks = append(f.Remarks, "not shrunk; the whole run is "+file)
-		return o.writeScenario(file, fileOf(f.group.String(), f.group.Best.stating(&f.group.Finding).Scenario))
-	}
-	if err := o.writeScenario(file, small.File()); err != nil {
+		_, err := o.writeTrial(file, f.group.String(), f.group.Best.stating(&f.group.Finding))
 		return err
 	}
-	trial := small.Trial
+	written, err := o.writeTrial(file, small.Finding.String(), small.Trial)
+	if err != nil {
+		return err
+	}
+	trial := written
 	switch {
 	case small.Of > 0:
-		if trial = keepRecording(ctx, f); trial == nil {
+		if trial = keepRecording(ctx, f, written); trial == nil {
 			return nil
 		}
 	case small.Unsure:
@@ -123,13 +128,43 @@ func (o *Outcome) writePlan() error {
 	}
 	seed := o.options.Seeds[0]
 	o.PlanPath = o.folder.free(fmt.Sprintf("%s-seed-%d", o.Scenario, seed)) + ".yaml"
-	return o.writeScenario(o.PlanPath, fileOf("the faults and operations of one seed", o.Hunt.Plan(seed).Scenario))
+	_, err := o.writeTrial(o.PlanPath, "the faults and operations of one seed", o.Hunt.Plan(seed))
+	return err
 }
 
-// writeScenario writes a scenario, and adds a note if it contains Secrets.
+// writeTrial writes the scenario of a trial, and beside it the manifests that it does not contain. Their names have a hash of the content,
+// so that findings share them, and those of earlier hunts keep theirs. It returns a trial that runs what was written.
+func (o *Outcome) writeTrial(path, title string, t *Trial) (*Trial, error) {
+	s, err := t.decode()
+	if err != nil { // That is the trial's finding.
+		return t, o.writeScenario(path, fileOf(title, t.Scenario))
+	}
+	copied := false
+	s, err = scenarios.WithCopies(s, func(text string) (string, error) {
+		hash := sha256.Sum256([]byte(text))
+		name := fmt.Sprintf("manifest-%x.yaml", hash[:6])
+		copied = true
+		return name, o.writeScenario(o.folder.in(name), text)
+	})
+	if err != nil {
+		return nil, err
+	}
+	written := *t
+	if copied {
+		written.Scenario = string(format.Encode(s))
+		if alone, err := scenarios.Decode(path, []byte(written.Scenario)); err == nil && scenarios.Check(alone[0]) == nil {
+			written.File = path
+		} else { // It reads files of other kinds too, and runs only beside the original.
+			written.Scenario = t.Scenario
+		}
+	}
+	return &written, o.writeScenario(path, fileOf(title, written.Scenario))
+}
+
+// writeScenario writes a scenario or a manifest, and adds a note if it contains Secrets.
 func (o *Outcome) writeScenario(path, text string) error {
 	private, err := writeScenario(path, text)
-	if private && err == nil {
+	if private && err == nil && !slices.ContainsFunc(o.Notes, func(n reports.Note) bool { return n.Subject == path }) {
 		o.Notes = append(o.Notes, reports.Note{
 			Kind: reports.Remark, Code: "contains-secrets", Subject: path, Message: path + " contains the values of Secrets; only you can read it (mode 0600)",
 		})

@@ -88,20 +88,20 @@ func (t *Trial) record(run *scenarios.Execution, result *Result) {
 }
 
 // keepRecording says how often a finding's scenario fails, and puts the recording of a failed run beside it. It returns a trial that replays
-// this, or nil.
-func keepRecording(ctx context.Context, f *Found) *Trial {
+// this, or nil. written is the trial of the scenario's file.
+func keepRecording(ctx context.Context, f *Found, written *Trial) *Trial {
 	small, path := f.Shrunk, f.Path+".recording"
 	f.Remarks = append(f.Remarks, fmt.Sprintf("the controller does not repeat: %s.yaml failed in %d of %d further runs", f.Path, small.Failed, small.Of))
 	if small.recording == "" {
 		f.Remarks = append(f.Remarks, "there is no recording of a failed run, and so no story")
 		return nil
 	}
-	if _, err := scenarios.CopyRecording(ctx, small.recording, path, small.mustDecode(), scenarios.Options{Seed: small.Seed}); err != nil {
+	if _, err := scenarios.CopyRecording(ctx, small.recording, path, written.mustDecode(), scenarios.Options{Seed: small.Seed}); err != nil {
 		f.Remarks = append(f.Remarks, "the recording of the failed run was not kept, so there is no story: "+err.Error())
 		return nil
 	}
 	f.Repeat = layout.Command("fauxkube", "run", f.Path+".yaml", "--replay", path)
-	replay := *small.Trial
+	replay := *written
 	replay.replay = path
 	return &replay
 }
