@@ -1,8 +1,9 @@
-# A JobSet whose workers wait for a leader is suspended, resumed, and restarted because a pod is lost. For fauxkube hunt.
+# A JobSet whose workers wait for a leader is restarted because a pod is lost, and then suspended and resumed. For fauxkube hunt.
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: jobset-restart}
 spec:
+  controllers: [jobset/jobset]
   assumeAddOns: true
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
@@ -34,9 +35,11 @@ spec:
             spec:
               backoffLimit: 0
               template: {spec: {restartPolicy: Never, containers: [{name: main, image: work}]}}
-  - {name: suspend, after: create+10s, kubectl: "patch jobset train --type=merge -p '{\"spec\":{\"suspend\":true}}'"}
+  - name: working
+    wait: list('Pod', 'default', 'jobset.sigs.k8s.io/replicatedjob-name=worker').exists(p, p.status.phase == 'Running')
+  - {name: lose, kubectl: delete pod -l jobset.sigs.k8s.io/replicatedjob-name=worker --wait=false}
+  - {name: suspend, after: lose+10s, kubectl: "patch jobset train --type=merge -p '{\"spec\":{\"suspend\":true}}'"}
   - {name: resume, after: suspend+5s, kubectl: "patch jobset train --type=merge -p '{\"spec\":{\"suspend\":false}}'"}
-  - {name: lose, after: resume+10s, kubectl: delete pod -l jobset.sigs.k8s.io/replicatedjob-name=worker --wait=false}
   expect:
   - name: no Job is of an attempt that has not begun
     always: >-
@@ -47,5 +50,8 @@ spec:
       get('JobSet', 'default/train').status.terminalState == 'Completed' &&
       list('Job', 'default', '').filter(j, j.status.succeeded == 1 &&
         int(j.metadata.labels['jobset.sigs.k8s.io/restart-attempt']) == get('JobSet', 'default/train').status.restarts).size() == 2
-    after: lose
+    after: resume
     within: 10m
+  hunt:
+    # A Node that is created again gets other addresses, and the pod of the webhooks stays ready and unreachable. JobSet cannot repair that.
+    without: [node deletion]

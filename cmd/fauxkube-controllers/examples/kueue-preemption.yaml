@@ -3,6 +3,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: kueue-preemption}
 spec:
+  controllers: [kueue/kueue]
   assumeAddOns: true
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
@@ -103,10 +104,23 @@ spec:
       list('Workload', 'default', '').filter(w, has(w.status) && has(w.status.admission) &&
         !w.status.conditions.exists(c, c.type == 'Finished' && c.status == 'True')).size() <= 2
     from: queues
+  - name: no Job is stopped between its success and its completion     # it would stay so: bugs/kueue-job-never-completes.yaml
+    never: >-
+      list('Job', 'default', '').exists(j, j.spec.suspend && !has(j.status.startTime) && has(j.status.conditions) &&
+        j.status.conditions.filter(c, c.status == 'True').map(c, c.type) == ['SuccessCriteriaMet'])
   - name: the Jobs complete, and the queues are empty
     eventually: >-
-      get('Job', 'default/first').status.succeeded == 1 && get('Job', 'default/urgent').status.succeeded == 1 &&
+      ['first', 'urgent'].all(name, get('Job', 'default/' + name).status.conditions.exists(c, c.type == 'Complete')) &&
       list('ClusterQueue', '', '').all(q, q.status.reservingWorkloads == 0 && q.status.pendingWorkloads == 0) &&
       list('Workload', 'default', '').all(w, !has(w.metadata.finalizers)) && list('Pod', 'default', '').all(p, !has(p.metadata.finalizers))
     after: cancel
     within: 10m
+  hunt:
+    # A Node that is created again gets other addresses, and the pod of the webhooks stays ready and unreachable. Kueue cannot repair that.
+    without: [node deletion]
+    # These record what happened to a Workload: its evictions, and what Kueue last saw of its pods. Kueue leaves them when it finishes.
+    acceptDifferences:
+    - Workload.status.schedulingStats
+    - Workload.status.accumulatedPastExecutionTimeSeconds
+    - Workload.status.conditions[Requeued]
+    - Workload.status.conditions[PodsReady]

@@ -7,6 +7,7 @@ metadata:
     description: two teams share 16 GPUs
 spec:
   timeout: 3h
+  controllers: [kueue/kueue]
   assumeAddOns: true
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
