@@ -131,8 +131,12 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 			for s.Retry && (mayPass(err, c) || apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed) && t.Err() == nil {
 				t.Sleep(retryPause)
 				failed = r.failedWebhookCalls()
+				before := err
 				output, err = r.runCommand(t, c, &s.progress)
 				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
+				if errors.Is(err, kubectl.ErrNoAnswer) { // The step's time has cut this attempt short. The one before says more.
+					err = before
+				}
 			}
 			s.recordCommand(i)
 			if output != "" {

@@ -55,6 +55,15 @@ func TestCallsOfWebhooksTravel(t *testing.T) {
 	}
 }
 
+func TestAStepThatRetriesInVainNamesTheWebhook(t *testing.T) {
+	r := run(t, withHook("", "", hookFor("Validating", "configmaps", ""))+`
+  - {name: trouble, kubectl: scale deployment/hook --replicas=0}
+  - {name: probe, after: trouble+3s, retry: true, within: 25s, kubectl: create configmap probe}`, scenarios.Options{Seed: 1})
+	if got := stepOf(t, r, "probe").Error; !strings.Contains(got, "not done within 25s") || !strings.Contains(got, `failed calling webhook "hook.example.com"`) {
+		t.Errorf("error %q", got)
+	}
+}
+
 func TestDescribedAnswersOfWebhooks(t *testing.T) {
 	const answers = `webhooks: [{name: hook.example.com, when: "object.metadata.name == 'bad'", deny: not this one},
     {name: hook.example.com, when: "request.name == 'probe'", patch: [{op: add, path: /data, value: {added: "1"}}]}, {name: hook.example.com, when: "false", delay: 1s}]`

@@ -324,7 +324,7 @@ func (c *Command) Run(t *sim.Task, k *client.Client, p *Progress) (string, error
 	case e.pending != nil:
 		err = e.pending() // Better than that a request of the command's ran out of time.
 	case errors.Is(err, client.ErrDeadlineExceeded):
-		err = errNoAnswer
+		err = ErrNoAnswer
 	}
 	return strings.TrimRight(e.out.String(), "\n"), err
 }

@@ -44,7 +44,7 @@ func (p *Progress) Problem(err error) (reports.Reason, []reports.Ref) {
 		reason = "NoMatch"
 	case apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause):
 		reason = reports.ReasonDisruptionBudget
-	case err == nil, errors.Is(err, errNoAnswer), client.IsConnectionRefused(err), client.IsConnectionReset(err):
+	case err == nil, errors.Is(err, ErrNoAnswer), client.IsConnectionRefused(err), client.IsConnectionReset(err):
 		reason = "NoAnswer"
 	}
 	if len(p.failed) > 0 {
@@ -53,10 +53,10 @@ func (p *Progress) Problem(err error) (reports.Reason, []reports.Ref) {
 	return cmp.Or(reason, reports.ReasonUnknown), p.touched
 }
 
-var (
-	errNoMatch  = errors.New("no matching resources found")
-	errNoAnswer = errors.New("the API server has not answered")
-)
+var errNoMatch = errors.New("no matching resources found")
+
+// ErrNoAnswer is the error of a command whose task ran out of time during a request.
+var ErrNoAnswer = errors.New("the API server has not answered")
 
 // waitError describes a wait that has not ended.
 type waitError struct {
