@@ -82,7 +82,9 @@ func controllerWatch(action string) func(*drawnFault) fault.Spec {
 			return nil
 		}
 		during := span{f.at, f.at + f.lasts.Duration()}
-		changing := slices.DeleteFunc(slices.Clone(c.watched), func(w *watched) bool { return !slices.ContainsFunc(w.bursts, during.overlaps) })
+		changing := slices.DeleteFunc(slices.Clone(c.watched), func(w *watched) bool {
+			return !slices.ContainsFunc(w.bursts, func(b burst) bool { return during.overlaps(b.span) })
+		})
 		if len(changing) == 0 {
 			changing = c.watched
 		}
@@ -134,19 +136,21 @@ func (g *Ground) aim() []aimed {
 			add(aimed{kind: k[0], spec: spec})
 		}
 	}
-	for _, w := range c.windows() {
-		lasts := format.Duration(w.to - w.from)
-		lasting := func(action string, d format.Duration) *fault.ControllerChaos {
-			spec := c.chaos(action, w.controllerResource)
-			spec.Duration = d
-			return spec
-		}
-		add(aimed{frozenWatch, w.from, lasting("freeze-watch", lasts), nil})
-		add(aimed{missedChanges, w.from, lasting("miss-changes", lasts), nil})
-		add(aimed{killedBehind, w.from, lasting("freeze-watch", 2*lasts), c.chaos("kill", controllerResource{image: w.image})})
+	lasting := func(action string, w window, more time.Duration) *fault.ControllerChaos {
+		spec := c.chaos(action, w.controllerResource)
+		spec.Duration = format.Duration(w.to - w.from + more)
+		return spec
+	}
+	// A cache that lags does most harm if it lacks the controller's own write, and a gap in a watch if it hides a deletion.
+	for _, w := range c.windows(c.writesIn) {
+		add(aimed{frozenWatch, w.from, lasting("freeze-watch", w, 0), nil})
+	}
+	for _, w := range c.windows(func(_ controllerResource, b burst) bool { return b.deletes }) {
+		add(aimed{missedChanges, w.from, lasting("miss-changes", w, 0), nil})
+		add(aimed{killedBehind, w.from, lasting("freeze-watch", w, w.to-w.from), c.chaos("kill", controllerResource{image: w.image})})
 		if c.listsAnyVersion {
-			spec := lasting("stale-restart", lasts+format.Duration(takeOver))
-			spec.Delay = lasts
+			spec := lasting("stale-restart", w, takeOver)
+			spec.Delay = format.Duration(w.to - w.from)
 			add(aimed{staleRestart, w.from, spec, nil})
 		}
 	}
@@ -165,20 +169,33 @@ type window struct {
 	span
 }
 
-func (c *controllers) windows() []window {
-	var lists [][]window
+// writesIn reports whether the controller writes a resource in a burst. The answer comes a little after the change.
+func (c *controllers) writesIn(of controllerResource, b burst) bool {
+	return slices.ContainsFunc(c.writes, func(w controllerWrite) bool {
+		return w.controllerResource == of && w.at >= b.from && w.at <= b.to+second
+	})
+}
+
+// windows returns those of single promising bursts first, and then the others.
+func (c *controllers) windows(promising func(controllerResource, burst) bool) []window {
+	var best, rest [][]window
 	for _, w := range c.watched {
-		var own []window
+		var early, late []window
 		for i, first := range w.bursts {
-			for _, last := range w.bursts[i:min(i+2, len(w.bursts))] {
-				if last.to-first.from <= longestAimed {
-					own = append(own, window{w.controllerResource, span{max(first.from-beforeChanges, 0).Truncate(second), (last.to + afterChanges).Truncate(second)}})
+			for n, last := range w.bursts[i:min(i+2, len(w.bursts))] {
+				around := window{w.controllerResource, span{max(first.from-beforeChanges, 0).Truncate(second), (last.to + afterChanges).Truncate(second)}}
+				switch {
+				case last.to-first.from > longestAimed:
+				case n == 0 && promising(w.controllerResource, first):
+					early = append(early, around)
+				default:
+					late = append(late, around)
 				}
 			}
 		}
-		lists = append(lists, own)
+		best, rest = append(best, fromBothEnds(early)), append(rest, fromBothEnds(late))
 	}
-	return interleave(lists...)
+	return append(interleave(best...), interleave(rest...)...)
 }
 
 // aimedAt returns the aimed fault of a seed, or nil. Every other seed has one, as long as there are some.

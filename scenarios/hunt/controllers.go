@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -21,6 +20,8 @@ type controllers struct {
 	watched []*watched
 	// listsAnyVersion says that a controller lists with resourceVersion=0, which a stale cache may answer.
 	listsAnyVersion bool
+	// hasWebhooks says that a controller has answered a call of the API server.
+	hasWebhooks bool
 	// aimed are the faults that are tried one by one, in their order.
 	aimed []aimed
 
@@ -36,14 +37,28 @@ type controllerResource struct{ image, resource string }
 type controllerWrite struct {
 	controllerResource
 	at time.Duration
-	// number counts the controller's writes of the resource from 1, and repetition those with the same verb and subresource from 0.
-	number, repetition int
+	// number counts the controller's writes of the resource from 1.
+	number int
+	sort   sortOfWrite
+}
+
+// sortOfWrite is what writes have in common that probably come from one line of code.
+type sortOfWrite struct {
+	controllerResource
+	verb                   api.Verb
+	subresource, namespace string
 }
 
 // watched is a resource that a controller watches, with the times at which its objects change.
 type watched struct {
 	controllerResource
-	bursts []span
+	bursts []burst
+}
+
+// burst is a time in which objects of a resource change. deletes says that one of them is deleted.
+type burst struct {
+	span
+	deletes bool
 }
 
 const (
@@ -54,12 +69,7 @@ const (
 // followControllers returns where the run's controllers will be described.
 func followControllers(run *scenarios.Execution) *controllers {
 	c := &controllers{}
-	type sort struct {
-		controllerResource
-		verb        api.Verb
-		subresource string
-	}
-	numbers, repetitions := map[controllerResource]int{}, map[sort]int{}
+	numbers := map[controllerResource]int{}
 	run.Cluster().OnControllerEvent(func(e *cluster.ControllerEvent) {
 		r := e.Request
 		if len(c.images) == 0 {
@@ -74,10 +84,8 @@ func followControllers(run *scenarios.Execution) *controllers {
 		of := controllerResource{e.Image, r.Resource.GroupResource().String()}
 		switch {
 		case e.What == cluster.WriteAnswered && e.Status < 300:
-			s := sort{of, r.Verb, r.Subresource}
 			numbers[of]++
-			c.writes = append(c.writes, controllerWrite{of, run.Now(), numbers[of], repetitions[s]})
-			repetitions[s]++
+			c.writes = append(c.writes, controllerWrite{of, run.Now(), numbers[of], sortOfWrite{of, r.Verb, r.Subresource, r.Namespace}})
 		case e.What != cluster.RequestSent:
 		case cluster.AcceptsAnyVersion(r):
 			c.listsAnyVersion = true
@@ -94,10 +102,14 @@ func (c *controllers) addChanges(commit *cluster.Commit, at time.Duration) {
 		for _, w := range c.watched {
 			switch last := len(w.bursts) - 1; {
 			case w.resource != resource:
+				continue
 			case last >= 0 && at-w.bursts[last].to <= burstGap && at-w.bursts[last].from <= longestBurst:
 				w.bursts[last].to = at
 			default:
-				w.bursts = append(w.bursts, span{at, at})
+				w.bursts = append(w.bursts, burst{span: span{at, at}})
+			}
+			if commit.Changes[i].New == nil {
+				w.bursts[len(w.bursts)-1].deletes = true
 			}
 		}
 	}
@@ -110,6 +122,9 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 	}
 	c.watched = slices.DeleteFunc(c.watched, func(w *watched) bool { return len(w.bursts) == 0 })
 	c.listsAnyVersion = c.listsAnyVersion && g.apiServers > 1
+	for _, use := range run.Cluster().WebhookUses() {
+		c.hasWebhooks = c.hasWebhooks || use.Real > 0
+	}
 	g.controllers = c
 	for i := range g.workloads {
 		w := &g.workloads[i]
@@ -126,9 +141,28 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 	return g.findReference(ctx, report.Seed, state, watch)
 }
 
-// inOrderOfNovelty returns the writes, with the first one of each verb and resource before any second one, and so on.
+// inOrderOfNovelty returns the writes, with one of each sort before any second one, and so on.
 func (c *controllers) inOrderOfNovelty() []controllerWrite {
-	return slices.SortedStableFunc(slices.Values(c.writes), func(a, b controllerWrite) int { return cmp.Compare(a.repetition, b.repetition) })
+	var lists [][]controllerWrite
+	places := map[sortOfWrite]int{}
+	for _, w := range c.writes {
+		if _, known := places[w.sort]; !known {
+			places[w.sort], lists = len(lists), append(lists, nil)
+		}
+		lists[places[w.sort]] = append(lists[places[w.sort]], w)
+	}
+	for i := range lists {
+		lists[i] = fromBothEnds(lists[i])
+	}
+	return interleave(lists...)
+}
+
+// fromBothEnds returns the last element, the first, the last but one, and so on. The last comes first because later steps can remove what
+// an early fault has harmed, and then the end state does not show it.
+func fromBothEnds[T any](list []T) []T {
+	late := slices.Clone(list[len(list)/2:])
+	slices.Reverse(late)
+	return interleave(late, list[:len(list)/2])
 }
 
 // interleave takes one element of each list in turn.

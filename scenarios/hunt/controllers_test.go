@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -124,5 +125,24 @@ func TestALostAnswerCanFailLate(t *testing.T) {
 `))
 	if at := report.Expectations[0].At; !report.Held() || *at < 80 || *at > 82 {
 		t.Errorf("want the copy after 80 s, got %+v and %v", report.Expectations[0], report.Findings())
+	}
+}
+
+func TestTheLikeliestFaultsAreAimedFirst(t *testing.T) {
+	of := controllerResource{"operator", "jobs.batch"}
+	at := func(minutes int) span { return span{time.Duration(minutes) * minute, time.Duration(minutes) * minute} }
+	c := &controllers{watched: []*watched{{of, []burst{{span: at(1)}, {span: at(2)}, {span: at(3), deletes: true}, {span: at(4)}}}}}
+	for n, minutes := range []int{1, 2} {
+		c.writes = append(c.writes, controllerWrite{controllerResource: of, at: at(minutes).to, number: n + 1})
+	}
+	first := map[string]aimed{}
+	for _, a := range slices.Backward((&Ground{scenario: decoded(t, small), controllers: c}).aim()) {
+		first[a.kind] = a
+	}
+	if n := first[killedAfterWrite].spec.AfterWrites; n != 2 {
+		t.Errorf("the first kill follows write %d, want the last one", n)
+	}
+	if frozen, missed := first[frozenWatch].at+beforeChanges, first[missedChanges].at+beforeChanges; frozen != 2*minute || missed != 3*minute {
+		t.Errorf("the first frozen watch is at %v and the first gap at %v, want the last write and the deletion", frozen, missed)
 	}
 }

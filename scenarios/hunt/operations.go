@@ -31,6 +31,7 @@ type operation struct {
 
 type drawnOperation struct {
 	draws
+	ground   *Ground
 	workload *workload
 	node     string
 }
@@ -73,7 +74,12 @@ var operations = []operation{
 		name: "node deletion", takes: aNode, onNode: true, longest: 2 * minute,
 		begin: func(o *drawnOperation) string { return "delete node " + o.node },
 		restores: func(o *drawnOperation) fault.Spec {
-			return &fault.NodeChaos{Action: "kubelet-stop", Selector: fault.Selector{Nodes: []string{o.node}}, Duration: format.Duration(second)}
+			action := "kubelet-stop"
+			if c := o.ground.controllers; c != nil && c.hasWebhooks {
+				// The new Node has another range of addresses. A webhook that kept its old one would be out of reach for good.
+				action = "crash"
+			}
+			return &fault.NodeChaos{Action: action, Selector: fault.Selector{Nodes: []string{o.node}}, Duration: format.Duration(second)}
 		},
 	},
 	{

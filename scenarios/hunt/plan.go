@@ -216,7 +216,7 @@ func (p *plan) inject(name string, at time.Duration, spec fault.Spec) {
 }
 
 func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
-	drawn, earliest := &drawnOperation{draws: d}, time.Duration(0)
+	drawn, earliest := &drawnOperation{draws: d, ground: g}, time.Duration(0)
 	onNode := len(g.workloads) == 0 || d.chance("on a node", 40)
 	if onNode {
 		if len(g.nodes) < 2 {
