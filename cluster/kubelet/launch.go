@@ -8,8 +8,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/tokens"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
@@ -32,9 +34,6 @@ type Store interface {
 	Get(r *api.Resource, key string) (api.Object, bool)
 	List(r *api.Resource, namespace string, selector labels.Selector) []api.Object
 }
-
-// placeholderToken stands for the tokens that the kubelet does not request: see admissionSeconds.
-const placeholderToken = "simulated"
 
 // launcher computes a Launch.
 type launcher struct {
@@ -161,10 +160,26 @@ func (l *launcher) volume(name string) *written {
 	}
 	for _, s := range api.Deref(f.volume.Projected, corev1.ProjectedVolumeSource{}).Sources {
 		if t := s.ServiceAccountToken; t != nil {
-			f.tokens[path.Clean(t.Path)] = cmp.Or(api.Deref(onDisk, written{}).tokens[path.Clean(t.Path)], placeholderToken)
+			f.tokens[path.Clean(t.Path)] = cmp.Or(api.Deref(onDisk, written{}).tokens[path.Clean(t.Path)], l.token(t))
 		}
 	}
 	return f
+}
+
+// token stands for a token that the kubelet does not request: see admissionSeconds. It outlasts any run, because the files of a Launch are
+// never updated.
+func (l *launcher) token(t *corev1.ServiceAccountTokenProjection) string {
+	pod, issued := l.pod, l.pod.CreationTimestamp
+	account := tokens.Ref{Name: pod.Spec.ServiceAccountName}
+	if o, exists := l.store.Get(api.ServiceAccounts, api.Key(pod.Namespace, account.Name)); exists {
+		account.UID = o.GetUID()
+	}
+	claims := tokens.Claims{
+		Audiences: []string{cmp.Or(t.Audience, tokens.Issuer)}, Issuer: tokens.Issuer, Subject: serviceaccount.MakeUsername(pod.Namespace, account.Name),
+		IssuedAt: issued.Unix(), NotBefore: issued.Unix(), Expires: issued.AddDate(100, 0, 0).Unix(),
+		Bound: tokens.Bound{Namespace: pod.Namespace, ServiceAccount: account, Pod: &tokens.Ref{Name: pod.Name, UID: pod.UID}},
+	}
+	return claims.Token()
 }
 
 // names lists the paths at which a volume may have files.

@@ -1,6 +1,8 @@
 package kubelet_test
 
 import (
+	"encoding/base64"
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/tokens"
 )
 
 const launchedPod = `
@@ -84,9 +87,16 @@ func TestLaunchHasArgumentsEnvironmentAndFiles(t *testing.T) {
 		t.Errorf("the environment is\n%q, want\n%q", l.Env, env)
 	}
 	const account = "/var/run/secrets/kubernetes.io/serviceaccount/"
+	content, _ := tokens.Split(string(l.Files[account+"token"]))
+	body, _ := base64.RawURLEncoding.DecodeString(strings.TrimSuffix(strings.TrimPrefix(content, tokens.Prefix), "."))
+	var claims tokens.Claims
+	if err := json.Unmarshal(body, &claims); err != nil || claims.Bound.Pod.UID != w.pod("p").UID || claims.Audiences[0] != tokens.Issuer {
+		t.Errorf("the token has the claims %s (%v)", body, err)
+	}
+	delete(l.Files, account+"token")
 	files := map[string]string{
 		"/etc/app/": "", "/etc/app/key": "very", "/config.yaml": "very", "/keys/": "", "/keys/b": "$(MODE)", "/keys/deep/": "", "/part/": "", "/part/a": "$(MODE)",
-		"/info/": "", "/info/cores": "4", account: "", account + "namespace": "default", account + "token": "simulated",
+		"/info/": "", "/info/cores": "4", account: "", account + "namespace": "default",
 	}
 	if !maps.EqualFunc(l.Files, files, func(a []byte, b string) bool { return string(a) == b }) {
 		t.Errorf("the files are\n%q, want\n%q", l.Files, files)
