@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"k8s.io/client-go/rest"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/cluster/internal/gate"
 	"github.com/fauxkube/fauxkube/cluster/internal/guest"
@@ -44,7 +46,10 @@ func (c *Cluster) Attach() *Attachment {
 	a.process = c.Operator().Machine().Spawn(fmt.Sprint("test-", c.simulation.Steps()), func(p *host.Process) {
 		if a.bubble == nil {
 			a.bubble = guest.New(c.simulation.Seed(), p.Wall().Time())
-			a.gate = gate.Start(p, gate.Config{Guest: a.bubble, Front: c.front(p), User: Administrator(), Exited: func(*turns.Exit) {}, Failed: c.simulation.Stop})
+			a.gate = gate.Start(p, gate.Config{
+				Guest: a.bubble, Front: c.front(p), User: Administrator(), Observer: &c.controllers.activity.ofTests,
+				Exited: func(*turns.Exit) {}, Failed: c.simulation.Stop,
+			})
 		}
 	})
 	a.Config, a.Webhooks = a.bubble.Config(), a.bubble.Webhooks
@@ -78,3 +83,20 @@ func (a *Attachment) Deliver(f func()) {
 
 // Close makes all open and later requests fail.
 func (a *Attachment) Close() { a.bubble.Close() }
+
+// testWatches are the custom objects that attached bubbles have watched, as a manager does. They count as handled. It is a gate.Observer.
+type testWatches []scope
+
+func (*testWatches) Sent()                     {}
+func (*testWatches) BrokeDown(turns.Breakdown) {}
+func (*testWatches) Uninspected(string)        {}
+
+func (w *testWatches) Answered(r *api.Request, status int) {
+	if r.Verb == api.VerbWatch && r.Resource.Custom && status < http.StatusBadRequest && !w.cover(r.Resource, r.Namespace) {
+		*w = append(*w, scope{resource: r.Resource.Stored(), namespace: r.Namespace})
+	}
+}
+
+func (w *testWatches) cover(r *api.Resource, namespace string) bool {
+	return slices.ContainsFunc(*w, func(s scope) bool { return s.resource == r.Stored() && (s.namespace == "" || s.namespace == namespace) })
+}

@@ -101,6 +101,7 @@ type activity struct {
 	cpu       time.Duration
 	brokeDown func(ControllerBreakdown)
 	handles   func(*api.Resource)
+	ofTests   testWatches
 }
 
 // ControllerActivities has an entry for each real controller that has started, in that order. Do not change them.
@@ -145,8 +146,11 @@ func (c *Cluster) IsHandled(o api.Object) bool {
 	return c.handler(o, func(*realController) bool { return true })
 }
 
-// isInCare is like IsHandled, but counts only the starts that had not ended when the object was created.
+// isInCare is like IsHandled, but counts only the starts that had not ended when the object was created. The manager of a test counts too.
 func (c *Cluster) isInCare(o api.Object) bool {
+	if _, isCustom := o.(*api.Custom); isCustom && c.controllers.activity.ofTests.cover(api.ResourceOf(o), o.GetNamespace()) {
+		return true
+	}
 	created := sim.Time(o.GetCreationTimestamp().Sub(c.simulation.Start()))
 	return c.handler(o, func(k *realController) bool { return k.Running || k.Ended >= created })
 }

@@ -10,6 +10,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/dynamic"
 
 	"github.com/fauxkube/fauxkube/scenarios/operatortest/envtest"
 )
@@ -63,6 +66,21 @@ var failures = map[string]func(*testing.T){
 		}
 		both.Wait()
 	},
+	"unhandled": func(t *testing.T) { // It only logs.
+		env := &envtest.Environment{CRDDirectoryPaths: []string{"../wiki/config/crd"}}
+		c := start(t, env)
+		wiki := &unstructured.Unstructured{}
+		for namespace, name := range map[string]string{"default": "watched", "kube-public": "overlooked"} {
+			wiki.Object = map[string]any{
+				"apiVersion": "example.com/v1", "kind": "Wiki", "metadata": map[string]any{"namespace": namespace, "name": name}, "spec": map[string]any{"host": name},
+			}
+			must(t, c.Create(t.Context(), wiki))
+		}
+		wikis := wiki.GroupVersionKind().GroupVersion().WithResource("wikis")
+		watch, err := dynamic.NewForConfigOrDie(env.Config).Resource(wikis).Namespace("default").Watch(t.Context(), metav1.ListOptions{})
+		must(t, err)
+		watch.Stop()
+	},
 	"forever": func(t *testing.T) {
 		start(t, &envtest.Environment{})
 		select {}
@@ -72,6 +90,15 @@ var failures = map[string]func(*testing.T){
 func TestFailure(t *testing.T) {
 	if f := failures[os.Getenv(failureVariable)]; f != nil {
 		envtest.Test(t, f)
+	}
+}
+
+func TestWatchedObjectsCountAsHandled(t *testing.T) {
+	child := exec.Command(os.Args[0], "-test.run=^TestFailure$", "-test.v")
+	child.Env = append(os.Environ(), failureVariable+"=unhandled")
+	output, err := child.CombinedOutput()
+	if text := string(output); err != nil || !strings.Contains(text, "kube-public/overlooked") || strings.Contains(text, "default/watched") {
+		t.Errorf("%v:\n%s", err, output)
 	}
 }
 
