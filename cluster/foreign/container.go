@@ -40,6 +40,23 @@ func (c *Container) Path(name string) string {
 	return filepath.Join(c.root, filepath.FromSlash(path.Join("/", name)))
 }
 
+// Rank returns a number that depends only on the seed, the simulated time and a name. Sorting by it replaces the order of a map with one
+// that is as arbitrary, but repeats.
+func (c *Container) Rank(name string) uint64 {
+	if c.bubble == nil {
+		return 0
+	}
+	return c.bubble.Rank(name)
+}
+
+// AwaitTurn blocks until all other goroutines of the controller are blocked. Callers go on one at a time, in the order of the ranks of
+// their names, so that they don't race. Do not hold a mutex during the call.
+func (c *Container) AwaitTurn(name string) {
+	if c.bubble != nil {
+		c.bubble.AwaitTurn(name)
+	}
+}
+
 // SetReady says whether readiness probes succeed, in place of the controller's /readyz. Without it, a controller behind the Service of a
 // webhook is ready once it has a handler or has started a watch, and any other is ready at once.
 func (c *Container) SetReady(ready bool) {

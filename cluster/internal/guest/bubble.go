@@ -37,6 +37,7 @@ type Bubble struct {
 	exit    *turns.Exit
 	unready bool
 	outside []string // see refuse
+	waiting []waiter // see AwaitTurn
 }
 
 // sent is an output that the simulation does not have yet.
@@ -134,7 +135,9 @@ func (b *Bubble) send(o turns.Output, e *exchange) bool {
 
 // collect waits until all goroutines are blocked, and adds what they have sent to a reply.
 func (b *Bubble) collect(r *turns.Reply) {
-	synctest.Wait()
+	for synctest.Wait(); b.wakeNext(); {
+		synctest.Wait()
+	}
 	b.mutex.Lock()
 	all := b.sent
 	b.sent, r.Exit = nil, b.exit

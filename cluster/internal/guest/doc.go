@@ -5,6 +5,6 @@
 // holds the clock while the simulation runs, and lets it go by sleeping.
 //
 // Files: bubble.go (a turn), transport.go and requests.go (requests), webhooks.go (calls), container.go (readiness, files), timers.go (the
-// next timer), mutexes.go, and for a child process: main.go, network.go and sockets_*.go (no way to the host's network),
+// next timer), order.go (goroutines that ask to be ordered), mutexes.go, and for a child process: main.go, network.go and sockets_*.go (no way to the host's network),
 // inspector.go (leaks and panics), orphan.go, seed.go, collector.go and pipe_*.go.
 package guest

@@ -105,6 +105,7 @@ const (
 var machinery = []string{
 	"runtime.", "runtime/debug.", "internal/", "testing.", "testing/synctest.", "sync.runtime_",
 	"github.com/fauxkube/fauxkube/cluster/internal/guest.", "github.com/fauxkube/fauxkube/cluster/foreign.",
+	"github.com/fauxkube/fauxkube/scenarios/operatortest/internal/informers.",
 }
 
 // standardFolder is that of the standard library's source when the program was built. With -trimpath it is empty.

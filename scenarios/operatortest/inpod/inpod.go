@@ -7,7 +7,7 @@
 // Other start-up code calls [NewManager] in place of ctrl.NewManager.
 //
 // The manager opens no socket. It therefore serves no metrics, and its health and readiness checks are not run. Its webhooks are called in
-// memory, without TLS.
+// memory, without TLS. The seed decides the order in which its cache lists objects and calls event handlers.
 package inpod
 
 import (
@@ -29,6 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/scenarios/operatortest/internal/informers"
 	"github.com/fauxkube/fauxkube/scenarios/operatortest/internal/managers"
 )
 
@@ -60,6 +61,7 @@ func NewManager(c *foreign.Container, o ctrl.Options) (ctrl.Manager, error) {
 // LeaderElectionNamespace defaults to the pod's namespace.
 func Options(c *foreign.Container, o ctrl.Options) ctrl.Options {
 	o.LeaderElectionNamespace = cmp.Or(o.LeaderElectionNamespace, c.Namespace)
+	o.Cache.NewInformer = informers.Ordered(c, o.Cache.NewInformer)
 	return managers.Adapt(o, c.Webhooks)
 }
 

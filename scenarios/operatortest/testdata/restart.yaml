@@ -4,6 +4,7 @@ metadata:
   name: restart
   annotations: {description: "the operator is killed, and finds Wikis that were created and deleted before it leads again"}
 spec:
+  controllers: [wiki-operator]
   steps:
   - kubectl:
     - apply -R -f ../wiki/config

@@ -4,6 +4,7 @@ metadata:
   name: wiki
   annotations: {description: "a Wiki is created, deleted, and created again with another host name"}
 spec:
+  controllers: [wiki-operator]
   steps:
   - name: install
     kubectl:
