@@ -52,6 +52,3 @@ spec:
         int(j.metadata.labels['jobset.sigs.k8s.io/restart-attempt']) == get('JobSet', 'default/train').status.restarts).size() == 2
     after: resume
     within: 10m
-  hunt:
-    # A Node that is created again gets other addresses, and the pod of the webhooks stays ready and unreachable. JobSet cannot repair that.
-    without: [node deletion]

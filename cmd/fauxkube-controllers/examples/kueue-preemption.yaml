@@ -14,7 +14,21 @@ spec:
   - name: install
     kubectl:
     - create -f install/kueue.yaml
+    - replace -f -
     - rollout status deployment/kueue-controller-manager -n kueue-system
+    # While a fault holds up a preemption, Kueue repeats one write as often as qps allows. With the 300 of its manifests, such runs take minutes.
+    manifest: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata: {name: kueue-manager-config, namespace: kueue-system}
+      data:
+        controller_manager_config.yaml: |
+          apiVersion: config.kueue.x-k8s.io/v1beta2
+          kind: Configuration
+          leaderElection: {leaderElect: true}
+          controller: {groupKindConcurrency: {Job.batch: 5, Pod: 5, Workload.kueue.x-k8s.io: 10}}
+          clientConnection: {qps: 10, burst: 50}
+          integrations: {frameworks: [batch/job, pod]}
   - name: queues
     kubectl: apply -f -
     manifest: |
@@ -116,8 +130,6 @@ spec:
     after: cancel
     within: 10m
   hunt:
-    # A Node that is created again gets other addresses, and the pod of the webhooks stays ready and unreachable. Kueue cannot repair that.
-    without: [node deletion]
     # These record what happened to a Workload: its evictions, and what Kueue last saw of its pods. Kueue leaves them when it finishes.
     acceptDifferences:
     - Workload.status.schedulingStats
