@@ -32,7 +32,7 @@ var faulty = foreign.Controller{Image: "faulty", Run: func(ctx context.Context, 
 
 var faults = map[string]func(context.Context) error{
 	"tidy": tidy, "panic": dereference, "recovered": recovers, "fatal": unlocks, "recursion": recurses, "loop": spins, "mutex": locks, "pipe": reads,
-	"outside": waitsOutside, "memory": hoards, "leak": leaks, "multiply": multiplies, "killed": isKilled,
+	"outside": waitsOutside, "memory": hoards, "leak": leaks, "multiply": multiplies, "killed": isKilled, "pools": startsPools,
 	"error": func(context.Context) error { return errors.New("lost the lease") },
 	"exit": func(context.Context) error {
 		fmt.Fprint(os.Stderr, "panic: only a word\nE0101 10:00:00.000000   12345 main.go:7] lost the lease\nmain.main\n\t/main.go:7\n")
@@ -129,6 +129,18 @@ func multiplies(ctx context.Context) error {
 	return nil
 }
 
+func startsPools(ctx context.Context) error {
+	for range 8 {
+		queue := workqueue.NewTyped[int]()
+		context.AfterFunc(ctx, queue.ShutDown)
+		for range 10 {
+			go queue.Get()
+		}
+		time.Sleep(10 * time.Second)
+	}
+	return nil
+}
+
 func isKilled(context.Context) error {
 	self, err := os.FindProcess(os.Getpid())
 	if err != nil {
@@ -202,7 +214,7 @@ func TestBreakdownsAreToldApart(t *testing.T) {
 }
 
 func TestOrdinaryEndsAreNoBreakdowns(t *testing.T) {
-	for fault, want := range map[string]turns.Exit{"tidy": {}, "error": {Code: 1, Message: "lost the lease"}, "exit": {Code: 2, Message: "lost the lease"}} {
+	for fault, want := range map[string]turns.Exit{"tidy": {}, "pools": {}, "error": {Code: 1, Message: "lost the lease"}, "exit": {Code: 2, Message: "lost the lease"}} {
 		all, exit := run(t, start(t, fault, child.Options{}))
 		if len(all) > 0 || (exit == nil) != (want.Code == 0) || exit != nil && *exit != want {
 			t.Errorf("%s: breakdowns %+v, exit %+v, want none and %+v", fault, all, exit, want)

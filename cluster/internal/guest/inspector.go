@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +37,9 @@ type inspector struct {
 type place struct {
 	// now is their number at the last census. rises counts the censuses at which it exceeded most.
 	now, most, rises int
+	// slowRises counts those of them that were slowRise apart, and slowRiseAt is the time of the last one.
+	slowRises  int
+	slowRiseAt time.Time
 }
 
 // maxStackBytes makes an endless recursion a fatal error before it takes all memory. Go's default is 1 GB.
@@ -85,6 +89,8 @@ const (
 	leastRise = 8
 	// A pool of workers starts at once. Goroutines that leak have become more in leastRises censuses.
 	leastRises = 5
+	// The workers of all queues share a stack. Each pool starts when its caches are filled, which may take two minutes in controller-runtime.
+	slowRise = time.Minute
 )
 
 func (i *inspector) census() {
@@ -106,6 +112,9 @@ func (i *inspector) census() {
 	for _, p := range i.places { //sim:unordered each by itself
 		if p.now > p.most {
 			p.most, p.rises = p.now, p.rises+1
+			if time.Since(p.slowRiseAt) >= slowRise {
+				p.slowRises, p.slowRiseAt = p.slowRises+1, time.Now()
+			}
 		}
 	}
 }
@@ -116,6 +125,9 @@ func (i *inspector) multiplied() (all []turns.Breakdown) {
 	for record, p := range i.places { //sim:unordered sorted below
 		if p.rises >= leastRises {
 			g := traceback.FromCallers(record.Stack())
+			if in, _, _ := strings.Cut(g.Site().Name(), "."); (in == "workqueue" || in == "priorityqueue") && p.slowRises < leastRises {
+				continue
+			}
 			all = append(all, turns.Breakdown{
 				Failure: turns.Multiplied, Reason: g.Site().Name(), Stack: g.Lines(), Goroutines: p.now,
 				Message: fmt.Sprintf("starts more and more goroutines that do not end: %d wait in %s", p.now, g.Site().Name()),
