@@ -71,3 +71,5 @@ spec:
     within: 4m
   - name: a Job ends by itself
     eventually: has(get('CronJob', 'kube-system/descheduler').status.lastSuccessfulTime)
+  hunt:
+    without: [node deletion] # The steps name nodes, and fail if one is gone.

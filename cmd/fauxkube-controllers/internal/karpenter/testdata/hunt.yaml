@@ -10,7 +10,8 @@ spec:
     - {name: small, count: 0, capacity: {cpu: "2"}, labels: {fauxkube.dev/cost-per-hour: "0.1"}, autoscaling: {max: 9, provisioningTime: {p50: 10s, p99: 15s}}}
     - {name: large, count: 0, capacity: {cpu: "8"}, labels: {fauxkube.dev/cost-per-hour: "0.3"}, autoscaling: {max: 9, provisioningTime: {p50: 10s, p99: 15s}}}
   steps:
-  - kubectl: apply -f -
+  - name: apply
+    kubectl: apply -f -
     manifest: |
       apiVersion: apps/v1
       kind: Deployment
@@ -22,7 +23,7 @@ spec:
           metadata: {labels: {app: web}}
           spec:
             containers: [{name: web, image: web, resources: {requests: {cpu: 1500m}}}]
-  - {at: 45s, kubectl: scale deployment web --replicas=1}
+  - {after: apply+45s, kubectl: scale deployment web --replicas=1}
   expect:
   - name: one small node is left
     finally: list('NodeClaim').map(c, c.metadata.labels['node.kubernetes.io/instance-type']) == ['small']
