@@ -60,7 +60,7 @@ test: tools
 	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
 	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
 	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
-	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) . ./envtest
+	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) . ./envtest ./internal/...
 	$(MAKE) race
 	$(MAKE) oracle
 	@if [ -s $(SKIPPED) ]; then echo "Skipped on this machine:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi

@@ -209,7 +209,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if path == tutorial {
+		if path == tutorial || path == operatorTutorial {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -226,6 +226,9 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 }
 
 const tutorial = "cmd/fauxkube/docs/tutorial.md"
+
+// operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
+const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 
 // The tutorial works from an empty folder. A block of YAML that begins with the name of a file in a comment is saved under that name.
 // A command fails if and only if it ends with the comment "# fails". The steps from the fifth on take many seconds, and are run
