@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp/syntax"
+	"slices"
 	"strings"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -170,8 +171,15 @@ func (w *schemaWork) addParts(p *apiextensions.JSONSchemaProps, value any, parse
 		if p.AdditionalProperties != nil && p.AdditionalProperties.Schema != nil {
 			others = p.AdditionalProperties.Schema
 		}
-		for _, name := range sortedKeys(v) {
-			if _, known := p.Properties[name]; !known && err == nil {
+		var unknown []string
+		for name := range v { //sim:unordered they are sorted below
+			if _, known := p.Properties[name]; !known {
+				unknown = append(unknown, name)
+			}
+		}
+		slices.Sort(unknown)
+		for _, name := range unknown {
+			if err == nil {
 				err = w.add(others, v[name], parsed)
 			}
 		}

@@ -55,6 +55,7 @@ type compiledSchema struct {
 	// whole and status check the OpenAPI schema of the object and of its status; rules are the expressions.
 	whole, status schemavalidation.SchemaValidator
 	rules         *schemacel.Validator
+	quickRules    *trees.Rules
 	// mergeType returns the type by which server-side apply merges objects. It is built on first use.
 	mergeType func() typed.ParseableType
 }
@@ -80,6 +81,7 @@ func compileSchema(definition string, v *apiextensionsv1.CustomResourceDefinitio
 		s.status = must2(schemavalidation.NewSchemaValidator(&status))
 	}
 	s.rules = schemacel.NewValidator(s.structural, true, celconfig.PerCallLimit)
+	s.quickRules = trees.NewRules(s.rules)
 	s.mergeType = sync.OnceValue(func() typed.ParseableType { return ownership.Custom(s.structural) })
 	return s
 }
@@ -253,6 +255,9 @@ func (s *customSchema) withRules(errs field.ErrorList, obj, was map[string]any, 
 	var before any
 	if was != nil {
 		before = was
+	}
+	if s.quickRules.Hold(obj, before, rulesBudget) {
+		return errs
 	}
 	more, left := s.rules.Validate(context.Background(), nil, s.structural, obj, before, rulesBudget, options...)
 	if left < 0 {

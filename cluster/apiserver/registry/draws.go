@@ -21,6 +21,7 @@ type Draws struct {
 	randoms []uint64
 
 	patched step[api.Object]
+	bounded step[struct{}]
 	entries step[ownership.Entries]
 	// valid is the custom object that has passed the validation of its schema.
 	valid api.Object
@@ -53,6 +54,15 @@ func (e *Entry) patchedOnce(ctx *Context, subresource string, old api.Object, bo
 		return e.patched(ctx, subresource, old, body)
 	}
 	return ctx.draws.patched.once(ctx, func() (api.Object, error) { return e.patched(ctx, subresource, old, body) })
+}
+
+// checkBoundsOnce is checkBounds for the request's own object, before admission.
+func (e *Entry) checkBoundsOnce(ctx *Context, req *attributes) error {
+	if ctx.draws == nil || req.scales {
+		return e.checkBounds(ctx, req.obj, req.old)
+	}
+	_, err := ctx.draws.bounded.once(ctx, func() (struct{}, error) { return struct{}{}, e.checkBounds(ctx, req.obj, req.old) })
+	return err
 }
 
 // managedFieldsOnce is managedFields for the request's own object, before admission.

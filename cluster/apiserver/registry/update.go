@@ -58,7 +58,7 @@ func (e *Entry) admitUpdate(ctx *Context, req *attributes, how managers) (Outcom
 	} else if err := e.checkVersion(api.Meta(obj), api.Meta(old)); err != nil {
 		return Outcome{}, err
 	}
-	if err := e.checkBounds(ctx, obj, old); err != nil {
+	if err := e.checkBoundsOnce(ctx, req); err != nil {
 		return Outcome{}, err
 	}
 	if subresource != "status" || e.shape != nil {

@@ -1,0 +1,183 @@
+package trees
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/google/cel-go/common/types"
+	"github.com/google/cel-go/common/types/ref"
+	"github.com/google/cel-go/interpreter"
+	schemacel "k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel/model"
+	celconfig "k8s.io/apiserver/pkg/apis/cel"
+	"k8s.io/apiserver/pkg/cel/common"
+	"k8s.io/apiserver/pkg/cel/environment"
+)
+
+// Rules evaluates the same expressions on the same values as upstream's Validator. That one copies the schemas of all properties of a map
+// whenever an expression reads one of them, which takes most of its time. Rules is safe for concurrent use.
+type Rules struct {
+	upstream      *schemacel.Validator
+	schema        common.Schema
+	properties    map[string]*Rules
+	others, items *Rules
+	compiled      func() ([]schemacel.CompilationResult, error)
+}
+
+// NewRules takes the validator of a whole object, which may be nil.
+func NewRules(v *schemacel.Validator) *Rules { return newRules(v, true) }
+
+func newRules(v *schemacel.Validator, root bool) *Rules {
+	if v == nil {
+		return nil
+	}
+	r := &Rules{
+		upstream: v, schema: keeping(&model.Structural{Structural: v.Schema}), properties: map[string]*Rules{},
+		others: newRules(v.AdditionalProperties, false), items: newRules(v.Items, false),
+	}
+	if root = root || v.Schema.XEmbeddedResource; root {
+		r.schema = r.schema.WithTypeAndObjectMeta()
+	}
+	for name, property := range v.Properties { //sim:unordered it fills a map
+		r.properties[name] = newRules(&property, false)
+	}
+	r.compiled = sync.OnceValues(func() ([]schemacel.CompilationResult, error) {
+		if len(v.Schema.XValidations) == 0 {
+			return nil, nil
+		}
+		return schemacel.Compile(v.Schema, model.SchemaDeclType(v.Schema, root), celconfig.PerCallLimit,
+			environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()), schemacel.StoredExpressionsEnvLoader())
+	})
+	return r
+}
+
+// Hold reports whether it is certain that all rules are true, and cost less than the budget together. old is nil for a new object.
+func (r *Rules) Hold(value, old any, budget int64) bool { return r.hold(value, old, &budget) }
+
+func (r *Rules) hold(value, old any, budget *int64) bool {
+	if r == nil || value == nil {
+		return true
+	}
+	if len(r.upstream.AllOfValidators) > 0 || !r.ownHold(value, old, budget) {
+		return false
+	}
+	switch v := value.(type) {
+	case []any:
+		if r.items == nil {
+			return true
+		}
+		was, _ := old.([]any)
+		byKey := common.MakeMapList(r.schema, was)
+		return !slices.ContainsFunc(v, func(item any) bool { return !r.items.hold(item, byKey.Get(item), budget) })
+	case map[string]any:
+		was, _ := old.(map[string]any)
+		if !schemacel.MapIsCorrelatable(r.upstream.Schema.XMapType) {
+			was = nil
+		}
+		for name, field := range v { //sim:unordered any of them decides
+			if !r.others.hold(field, was[name], budget) || !r.properties[name].hold(field, was[name], budget) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// ownHold evaluates the rules of one value.
+func (r *Rules) ownHold(value, old any, budget *int64) bool {
+	compiled, err := r.compiled()
+	if len(compiled) == 0 || isTypedNil(old) {
+		return err == nil && len(compiled) == 0
+	}
+	in := variables{self: common.UnstructuredToVal(value, r.schema)}
+	optional := variables{self: in.self, oldSelf: types.OptionalNone}
+	if old != nil {
+		in.oldSelf = common.UnstructuredToVal(old, r.schema)
+		optional.oldSelf = types.OptionalOf(in.oldSelf)
+	}
+	for i := range compiled {
+		rule, given := &compiled[i], &in
+		if isOptional := r.upstream.Schema.XValidations[i].OptionalOldSelf; isOptional != nil && *isOptional {
+			given = &optional
+		}
+		if rule.Error != nil || rule.Program == nil {
+			return false
+		}
+		if rule.UsesOldSelf && given.oldSelf == nil {
+			continue
+		}
+		result, details, err := rule.Program.ContextEval(context.Background(), given)
+		if err != nil || result != types.True || details == nil || details.ActualCost() == nil || *details.ActualCost() >= uint64(*budget) {
+			return false
+		}
+		*budget -= int64(*details.ActualCost())
+	}
+	return true
+}
+
+func isTypedNil(value any) bool {
+	fields, isMap := value.(map[string]any)
+	items, isList := value.([]any)
+	return isMap && fields == nil || isList && items == nil
+}
+
+// variables implements interpreter.Activation.
+type variables struct{ self, oldSelf ref.Val }
+
+func (v *variables) Parent() interpreter.Activation { return nil }
+
+func (v *variables) ResolveName(name string) (any, bool) {
+	switch name {
+	case schemacel.ScopedVarName:
+		return v.self, true
+	case schemacel.OldScopedVarName:
+		return v.oldSelf, v.oldSelf != nil
+	}
+	return nil, false
+}
+
+// keptSchema is a schema that builds each of its parts once.
+type keptSchema struct {
+	common.Schema
+	properties      func() map[string]common.Schema
+	items, withMeta func() common.Schema
+	others          func() common.SchemaOrBool
+}
+
+// keptOthers is the schema of the other fields of a map.
+type keptOthers struct {
+	common.SchemaOrBool
+	schema common.Schema
+}
+
+func (o keptOthers) Schema() common.Schema { return o.schema }
+
+func keeping(s common.Schema) common.Schema {
+	if s == nil {
+		return nil
+	}
+	return &keptSchema{
+		Schema: s,
+		properties: sync.OnceValue(func() map[string]common.Schema {
+			all := s.Properties()
+			for name, property := range all { //sim:unordered each entry is replaced by itself
+				all[name] = keeping(property)
+			}
+			return all
+		}),
+		items:    sync.OnceValue(func() common.Schema { return keeping(s.Items()) }),
+		withMeta: sync.OnceValue(func() common.Schema { return keeping(s.WithTypeAndObjectMeta()) }),
+		others: sync.OnceValue(func() common.SchemaOrBool {
+			if others := s.AdditionalProperties(); others != nil {
+				return keptOthers{others, keeping(others.Schema())}
+			}
+			return nil
+		}),
+	}
+}
+
+func (s *keptSchema) Properties() map[string]common.Schema      { return s.properties() }
+func (s *keptSchema) Items() common.Schema                      { return s.items() }
+func (s *keptSchema) WithTypeAndObjectMeta() common.Schema      { return s.withMeta() }
+func (s *keptSchema) AdditionalProperties() common.SchemaOrBool { return s.others() }
