@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"slices"
+	"strconv"
 	"sync"
 
 	"go.yaml.in/yaml/v3"
@@ -48,8 +49,34 @@ func Custom(s *structuralschema.Structural) typed.ParseableType {
 	if err != nil {
 		return typed.DeducedParseableType
 	}
-	p := &typed.Parser{Schema: schema.Schema{Types: slices.Concat(converted.Types, builtIn().Schema.Types)}}
+	var parts []schema.TypeDef
+	for _, t := range converted.Types {
+		nameParts(t.Atom, &parts)
+	}
+	p := &typed.Parser{Schema: schema.Schema{Types: slices.Concat(converted.Types, parts, builtIn().Schema.Types)}}
 	return p.Type(name)
+}
+
+// nameParts replaces the maps and lists below a type by references to named types. At each value the library compares its type with
+// itself, down to the next names.
+func nameParts(a schema.Atom, parts *[]schema.TypeDef) {
+	name := func(r *schema.TypeRef) {
+		if r.Inlined.Map == nil && r.Inlined.List == nil || r.Inlined.Scalar != nil { // The library recognizes untyped values only inline.
+			return
+		}
+		nameParts(r.Inlined, parts)
+		t := schema.TypeDef{Name: "part" + strconv.Itoa(len(*parts)), Atom: r.Inlined}
+		*parts, r.NamedType, r.Inlined = append(*parts, t), &t.Name, schema.Atom{}
+	}
+	if a.List != nil {
+		name(&a.List.ElementType)
+	}
+	if a.Map != nil {
+		name(&a.Map.ElementType)
+		for i := range a.Map.Fields {
+			name(&a.Map.Fields[i].Type)
+		}
+	}
 }
 
 // declareMetadata adds apiVersion, kind and metadata to the root and to embedded resources. Definitions need not declare them.
