@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 	"time"
 
@@ -100,8 +101,12 @@ func (t *credentials) authenticate() (_ *api.User, err error) {
 		t.issue()
 	}
 	t.checked = now
+	known := t.user
 	if t.user, _, err = tokens.Authenticate(t.token, nil, t.cluster.simulation.World().Wall().Time(), storedPermissions{t.cluster}); err != nil {
 		return nil, errors.New("Unauthorized: " + err.Error()) //nolint:staticcheck // It begins as upstream's.
+	}
+	if reflect.DeepEqual(known, t.user) {
+		t.user = known // API servers remember by its address what a user may do.
 	}
 	return t.user, nil
 }

@@ -53,6 +53,23 @@ func TestWhatIsAllowedForOneNameIsNotRememberedForOthers(t *testing.T) {
 	}
 }
 
+func TestWhatARoleAllowsIsRememberedOnlyForItsNamespaceAndUntilItChanges(t *testing.T) {
+	m := metav1.ObjectMeta{Namespace: "x", Name: "test"}
+	role := &rbacv1.Role{ObjectMeta: m, Rules: []rbacv1.PolicyRule{rule("get", "core", "secrets")}}
+	binding := &rbacv1.RoleBinding{ObjectMeta: m, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: m.Name}, Subjects: []rbacv1.Subject{{Kind: "User", Name: "jane"}}}
+	a, u := New(world{role, binding}, nil), api.NewComponent("jane")
+	may := func(verb api.Verb, namespace string) bool {
+		return a.Check(&api.Request{Verb: verb, Resource: api.Secrets, Namespace: namespace, Name: "a", User: u}) == nil
+	}
+	if !may(api.VerbGet, "x") || may(api.VerbGet, "y") || may(api.VerbDelete, "x") {
+		t.Error("want only get in x")
+	}
+	role.Rules = nil
+	if a.Changed(api.Roles); may(api.VerbGet, "x") {
+		t.Error("get is still allowed")
+	}
+}
+
 func TestARuleIsForItsGroupOnly(t *testing.T) {
 	a, u := New(granting("jane", rule("get", "core", "events")), nil), api.NewComponent("jane")
 	for _, r := range []*api.Resource{api.Events, api.EventsV1} {

@@ -37,6 +37,13 @@ type Authorizer struct {
 	defaults *defaults
 	// allowed has a bit for each api.Verb that is known to be allowed for all objects in all namespaces.
 	allowed map[access]uint16
+	// allowedByName has the same for single objects and namespaces, such as a leader's Lease.
+	allowedByName map[namedAccess]uint16
+}
+
+type namedAccess struct {
+	access
+	namespace, name string
 }
 
 type access struct {
@@ -50,7 +57,7 @@ const maxRemembered = 4096
 
 // New returns an Authorizer. gates are the feature gates that are not at their default.
 func New(source Source, gates map[string]bool) *Authorizer {
-	return &Authorizer{source: source, defaults: defaultsFor(gates), allowed: map[access]uint16{}}
+	return &Authorizer{source: source, defaults: defaultsFor(gates), allowed: map[access]uint16{}, allowedByName: map[namedAccess]uint16{}}
 }
 
 // Decides reports whether a resource is one of the four kinds of RBAC.
@@ -62,6 +69,9 @@ func Decides(r *api.Resource) bool {
 func (a *Authorizer) Changed(r *api.Resource) {
 	if r == api.ClusterRoles || r == api.ClusterRoleBindings {
 		clear(a.allowed)
+	}
+	if Decides(r) {
+		clear(a.allowedByName)
 	}
 }
 
@@ -142,6 +152,10 @@ func (a *Authorizer) Check(r *api.Request) error {
 		return nil
 	}
 	q := QuestionOf(r)
+	named := namedAccess{key, q.Namespace, q.Name}
+	if !isNode && a.allowedByName[named]&verb != 0 {
+		return nil
+	}
 	v := a.decide(&q)
 	switch {
 	case v.allowed && isNode:
@@ -153,6 +167,10 @@ func (a *Authorizer) Check(r *api.Request) error {
 		a.allowed[key] |= verb
 		return nil
 	case v.allowed:
+		if len(a.allowedByName) >= maxRemembered {
+			clear(a.allowedByName)
+		}
+		a.allowedByName[named] |= verb
 		return nil
 	}
 	if err := a.source.Unready(); err != nil {
