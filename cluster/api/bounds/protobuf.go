@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -23,6 +24,7 @@ func (m *messages) check(data []byte, t reflect.Type, depth int) error {
 	if depth > maxDepth {
 		return Shape{Depth: depth}.Check(MaxEntries)
 	}
+	fields := messagesIn(t)
 	for len(data) > 0 {
 		number, wire, n := protowire.ConsumeField(data)
 		if n < 0 {
@@ -37,7 +39,7 @@ func (m *messages) check(data []byte, t reflect.Type, depth int) error {
 		if t == reflect.TypeFor[resource.Quantity]() && len(surplusDigits(content)) > 0 {
 			return errQuantity()
 		}
-		inner := messageIn(t, number)
+		inner := fields[number]
 		if inner == nil {
 			continue
 		}
@@ -51,22 +53,33 @@ func (m *messages) check(data []byte, t reflect.Type, depth int) error {
 	return nil
 }
 
-// messageIn returns the type of a field if it is a struct or a map, or a list of them, and otherwise nil.
-func messageIn(t reflect.Type, number protowire.Number) (inner reflect.Type) {
-	if t.Kind() == reflect.Map && number == 2 { // Field 1 is the key.
-		inner = t.Elem()
+// knownMessages has the results of messagesIn.
+var knownMessages sync.Map //sim:allow syncmap the results depend only on the type
+
+// messagesIn returns the types of the fields that are structs or maps, or lists of them, by their numbers.
+func messagesIn(t reflect.Type) map[protowire.Number]reflect.Type {
+	if known, ok := knownMessages.Load(t); ok {
+		return known.(map[protowire.Number]reflect.Type)
 	}
-	for i := 0; t.Kind() == reflect.Struct && i < t.NumField() && inner == nil; i++ {
-		_, options, _ := strings.Cut(t.Field(i).Tag.Get("protobuf"), ",") // bytes,NUMBER,opt,name=…
-		if text, _, _ := strings.Cut(options, ","); text == strconv.Itoa(int(number)) {
-			inner = t.Field(i).Type
+	fields := map[protowire.Number]reflect.Type{}
+	add := func(number int, inner reflect.Type) {
+		for inner.Kind() == reflect.Pointer || inner.Kind() == reflect.Slice {
+			inner = inner.Elem()
+		}
+		if inner.Kind() == reflect.Struct || inner.Kind() == reflect.Map {
+			fields[protowire.Number(number)] = inner
 		}
 	}
-	for inner != nil && (inner.Kind() == reflect.Pointer || inner.Kind() == reflect.Slice) {
-		inner = inner.Elem()
+	if t.Kind() == reflect.Map {
+		add(2, t.Elem()) // Field 1 is the key.
 	}
-	if inner == nil || inner.Kind() != reflect.Struct && inner.Kind() != reflect.Map {
-		return nil
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		_, options, _ := strings.Cut(t.Field(i).Tag.Get("protobuf"), ",") // bytes,NUMBER,opt,name=…
+		text, _, _ := strings.Cut(options, ",")
+		if number, err := strconv.Atoi(text); err == nil && fields[protowire.Number(number)] == nil {
+			add(number, t.Field(i).Type)
+		}
 	}
-	return inner
+	knownMessages.Store(t, fields)
+	return fields
 }

@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -100,7 +102,7 @@ func TestEncodings(t *testing.T) {
 func encodeProtobuf(t *testing.T, o runtime.Object) []byte {
 	t.Helper()
 	info, _ := runtime.SerializerInfoForMediaType(api.Codecs.SupportedMediaTypes(), protobuf)
-	data, err := runtime.Encode(api.Codecs.EncoderForVersion(info.Serializer, corev1.SchemeGroupVersion), o)
+	data, err := runtime.Encode(api.Codecs.EncoderForVersion(info.Serializer, schema.GroupVersions{corev1.SchemeGroupVersion, coordinationv1.SchemeGroupVersion}), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,6 +183,8 @@ func TestUnusualRequests(t *testing.T) {
 	for _, c := range []struct{ line, header, value, body, want string }{
 		{"POST " + maps, "Accept", "application/yaml", `{"metadata":{"name":"x"},"data":{"a":"\u007f"}}`, `a: "\x7F"`},
 		{"POST " + maps, "Content-Type", protobuf, string(encodeProtobuf(t, raw)), `"code":400`},
+		{"POST /apis/coordination.k8s.io/v1/namespaces/default/leases", "Content-Type", protobuf,
+			string(encodeProtobuf(t, &coordinationv1.Lease{ObjectMeta: raw.ObjectMeta})), "error calling MarshalJSON"},
 		{"POST " + maps, "Content-Type", "application/cbor", "\xa0", `"code":415`},
 		{"POST /apis/example.com/v1/widgets", "Content-Type", "application/yaml", "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}", `"uid"`},
 		{"GET " + maps + "?watch=True", "Accept", "", "", `{"type":"ADDED"`},

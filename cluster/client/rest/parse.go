@@ -98,7 +98,7 @@ func locate(resources *api.Table, path string) (*api.Request, bool) {
 	}
 	r := api.UnlistedResource(version, parts[0])
 	if r == nil {
-		r = resources.ForName(parts[0] + "." + version.Version + "." + version.Group)
+		r = servedAt(resources, version, parts[0])
 	}
 	if r == nil || r.Name != parts[0] || !r.Namespaced && request.Namespace != "" {
 		return nil, false
@@ -111,6 +111,20 @@ func locate(resources *api.Table, path string) (*api.Request, bool) {
 		request.Subresource = parts[2]
 	}
 	return request, true
+}
+
+// servedAt returns the resource that a path names, or nil. It avoids ForName for custom resources, because that spells out all their names.
+func servedAt(resources *api.Table, version schema.GroupVersion, name string) *api.Resource {
+	full := name + "." + version.Version + "." + version.Group
+	if r := api.ForName(full); r != nil {
+		return r
+	}
+	for _, r := range resources.Resources() {
+		if r.Name == name && r.GroupVersion() == version && resources.ForKind(r.APIVersion(), r.Kind) == r {
+			return r
+		}
+	}
+	return resources.ForName(full)
 }
 
 // groupVersion splits /api/VERSION or /apis/GROUP/VERSION from the rest of a path.
@@ -239,7 +253,7 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized: %T", decoded))
 		}
 	}
-	if bytes.HasPrefix(body, protobufPrefix) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
+	if bytes.HasPrefix(body, protobufPrefix) && !isPlainLease(obj, body) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
 		data, err := json.Marshal(obj)
 		if err != nil {
 			return nil, apierrors.NewBadRequest(err.Error())
