@@ -117,11 +117,11 @@ func (p *Process) start(s *turns.Start, executable string) (err error) {
 		defer func() { _ = file.Close() }() // The process has its own copy.
 		stderr = file
 	}
-	theirIn, out, err := os.Pipe()
+	theirIn, out, err := newPipe()
 	if err != nil {
 		return err
 	}
-	in, theirOut, err := os.Pipe()
+	in, theirOut, err := newPipe()
 	if err != nil {
 		return errors.Join(err, theirIn.Close(), out.Close())
 	}
@@ -134,7 +134,7 @@ func (p *Process) start(s *turns.Start, executable string) (err error) {
 	if err := errors.Join(<-started, theirIn.Close(), theirOut.Close()); err != nil {
 		return errors.Join(err, in.Close(), out.Close())
 	}
-	p.in, p.out, p.pipe = in, out, turns.NewPipe(watched{in, &p.watchdog}, watched{out, &p.watchdog})
+	p.in, p.out, p.pipe = in, out, turns.NewPipe(watched{turns.End{File: in}, &p.watchdog}, watched{turns.End{File: out}, &p.watchdog})
 	return nil
 }
 

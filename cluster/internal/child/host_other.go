@@ -28,3 +28,5 @@ func usageOf(int) (cpu time.Duration, residentBytes int64, known bool) { return 
 func isAsleep(int) bool { return false }
 
 func hostMemoryBytes() int64 { return math.MaxInt64 }
+
+func newPipe() (r, w *os.File, err error) { return os.Pipe() }

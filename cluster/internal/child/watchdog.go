@@ -132,7 +132,7 @@ const pieceBytes = 64 << 10
 
 // watched is the parent's end of a pipe. A process that sleeps while data moves only waits for its parent.
 type watched struct {
-	file     *os.File
+	file     turns.End
 	watchdog *watchdog
 }
 

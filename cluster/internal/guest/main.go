@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"testing"
 	"testing/synctest"
 
@@ -64,6 +65,7 @@ func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
 		if err != nil {
 			return err
 		}
+		runtime.Gosched() // The runtime's own goroutines run here, and the turn begins with a whole time slice.
 		if first {
 			b.Go(run)
 		}

@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
 // takeStandardFiles returns standard input and output for the protocol. What the controller prints goes to standard error, and it reads
@@ -19,5 +21,6 @@ func takeStandardFiles() (io.Reader, io.Writer, error) {
 	if err := errors.Join(errIn, errOut, err); err != nil {
 		return nil, nil, err
 	}
-	return os.NewFile(uintptr(in), "turns"), os.NewFile(uintptr(out), "replies"), errors.Join(unix.Dup2(nothing, 0), unix.Dup2(2, 1))
+	return turns.End{File: os.NewFile(uintptr(in), "turns")}, turns.End{File: os.NewFile(uintptr(out), "replies")},
+		errors.Join(unix.Dup2(nothing, 0), unix.Dup2(2, 1))
 }
