@@ -90,9 +90,17 @@ type scope struct {
 	// namespace is empty for all namespaces, and selector nil for all labels.
 	namespace string
 	selector  labels.Selector
-	// listed is true for a list or a watch. by is the latest start that has made such a request.
+	// listed is true for a list or a watch.
 	listed bool
-	by     *realController
+	// by has the starts that have made such a request, except those that had ended when a later one did.
+	by []*realController
+}
+
+// add notes a request of a start that runs. Several run at once during a roll-out, and any of them may remain.
+func (s *scope) add(start *realController) {
+	if !slices.Contains(s.by, start) {
+		s.by = append(slices.DeleteFunc(s.by, func(k *realController) bool { return !k.Running }), start)
+	}
 }
 
 // activity is the part of a cluster's controllers that follows what they do.
@@ -163,7 +171,7 @@ func (c *Cluster) handler(o api.Object, counts func(*realController) bool) bool 
 	for _, a := range c.controllers.activity.all {
 		lists := slices.ContainsFunc(a.scopes, func(s scope) bool { return s.resource == r && s.listed })
 		if slices.ContainsFunc(a.scopes, func(s scope) bool {
-			return s.resource == r && s.listed == lists && counts(s.by) && (s.namespace == "" || s.namespace == o.GetNamespace()) &&
+			return s.resource == r && s.listed == lists && slices.ContainsFunc(s.by, counts) && (s.namespace == "" || s.namespace == o.GetNamespace()) &&
 				(s.selector == nil || s.selector.Matches(labels.Set(o.GetLabels())))
 		}) {
 			return true
@@ -278,7 +286,7 @@ const maxSelectors = 64
 
 // use records the objects that a request was about.
 func (o observer) use(r *api.Request, lists bool) {
-	used := scope{resource: r.Resource.Stored(), listed: lists, by: o.start}
+	used := scope{resource: r.Resource.Stored(), listed: lists}
 	if r.Resource.Namespaced {
 		used.namespace = r.Namespace
 	}
@@ -289,12 +297,11 @@ func (o observer) use(r *api.Request, lists bool) {
 		s := &o.scopes[i]
 		if s.resource == used.resource && s.namespace == used.namespace && s.listed == lists &&
 			(s.selector == nil) == (used.selector == nil) && (s.selector == nil || s.selector.String() == used.selector.String()) {
-			if !s.by.Running || o.start.leads {
-				s.by = o.start
-			}
+			s.add(o.start)
 			return
 		}
 	}
+	used.add(o.start)
 	o.scopes = append(o.scopes, used)
 	if handles := o.start.cluster.controllers.activity.handles; handles != nil && used.resource.Custom {
 		handles(used.resource)
