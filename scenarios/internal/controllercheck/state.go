@@ -1,6 +1,7 @@
 package controllercheck
 
 import (
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -36,7 +37,7 @@ func (w *Writes) Change(c *cluster.Change, byController bool) {
 		w.joined[c.Key] = w.joined[c.Key] || c.Old == nil
 	}
 	if !byController {
-		if losesPod(c) {
+		if w.losesPod(c) {
 			w.lostPods++
 		}
 		return
@@ -60,14 +61,26 @@ func (w *Writes) Change(c *cluster.Change, byController bool) {
 	}
 }
 
-// losesPod reports whether a change ends a pod before its time, which either has no controller or counts as a failed attempt.
-func losesPod(c *cluster.Change) bool {
+// losesPod reports whether a change ends a pod before its time, which either has no controller or counts as a failed attempt. A pod without
+// a controller is also lost if it is deleted after its end, as a drain does.
+func (w *Writes) losesPod(c *cluster.Change) bool {
 	old, ok := c.Old.(*corev1.Pod)
-	if !ok || !api.IsPodActive(old) || old.Spec.RestartPolicy == corev1.RestartPolicyAlways && api.ControllerOf(&old.ObjectMeta) != nil {
+	if !ok || old.DeletionTimestamp != nil {
 		return false
 	}
 	pod, exists := c.New.(*corev1.Pod)
-	return !exists || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed
+	deleted, owner := !exists || pod.DeletionTimestamp != nil, api.ControllerOf(&old.ObjectMeta)
+	switch {
+	case !api.IsPodActive(old):
+		return deleted && owner == nil
+	case !deleted && pod.Status.Phase != corev1.PodFailed:
+		return false
+	case owner != nil && owner.Kind == api.Jobs.Kind: // How many pods a suspension or a deletion meets depends on the moment.
+		o, _ := w.store.Get(api.Jobs, api.Key(old.Namespace, owner.Name))
+		job, found := o.(*batchv1.Job)
+		return found && job.UID == owner.UID && job.DeletionTimestamp == nil && !api.Deref(job.Spec.Suspend, false)
+	}
+	return owner == nil || old.Spec.RestartPolicy != corev1.RestartPolicyAlways
 }
 
 // State is the cluster at one moment, with what controllers have written until then.
