@@ -91,10 +91,11 @@ func (*testWatches) Sent()                     {}
 func (*testWatches) BrokeDown(turns.Breakdown) {}
 func (*testWatches) Uninspected(string)        {}
 
-func (w *testWatches) Answered(r *api.Request, status int) {
+func (w *testWatches) Answered(r *api.Request, status int) (ended func()) {
 	if r.Verb == api.VerbWatch && r.Resource.Custom && status < http.StatusBadRequest && !w.cover(r.Resource, r.Namespace) {
 		*w = append(*w, scope{resource: r.Resource.Stored(), namespace: r.Namespace})
 	}
+	return nil
 }
 
 func (w *testWatches) cover(r *api.Resource, namespace string) bool {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
@@ -44,6 +43,17 @@ type ControllerActivity struct {
 type Denial struct {
 	Question authorization.Question
 	Count    int64
+
+	// last is the latest request, with the name of its object, and by is the start that made it.
+	last authorization.Question
+	by   *realController
+}
+
+// Lacks reports whether the start that was last denied a permission still runs, and would still be denied it.
+func (c *Cluster) Lacks(d *Denial) bool {
+	authorizer, _ := c.Permissions()
+	allowed, _ := authorizer.Ask(d.last)
+	return d.by.Running && !allowed
 }
 
 // Rejection counts the writes of one kind that were refused with one status.
@@ -68,7 +78,7 @@ type ControllerBreakdown struct {
 
 // Halts reports whether the controller's process had to be ended, which has taken seconds on the host.
 func (b *ControllerBreakdown) Halts() bool {
-	return b.Failure == turns.Swelled || b.Failure == turns.Hung && b.Reason != turns.HangDeadlock
+	return b.Failure == turns.Swelled || b.Failure == turns.Hung && b.Reason != turns.HangDeadlock && b.Reason != turns.HangStuck
 }
 
 // ControllerFailure says how a real controller has broken down.
@@ -83,25 +93,6 @@ const (
 	ControllerKilledOnHost = turns.Killed  // which says nothing about its code
 	ControllerLeaked       = turns.Leaked
 )
-
-// scope is a set of objects that a controller has read or written.
-type scope struct {
-	resource *api.Resource // as it is stored
-	// namespace is empty for all namespaces, and selector nil for all labels.
-	namespace string
-	selector  labels.Selector
-	// listed is true for a list or a watch.
-	listed bool
-	// by has the starts that have made such a request, except those that had ended when a later one did.
-	by []*realController
-}
-
-// add notes a request of a start that runs. Several run at once during a roll-out, and any of them may remain.
-func (s *scope) add(start *realController) {
-	if !slices.Contains(s.by, start) {
-		s.by = append(slices.DeleteFunc(s.by, func(k *realController) bool { return !k.Running }), start)
-	}
-}
 
 // activity is the part of a cluster's controllers that follows what they do.
 type activity struct {
@@ -138,48 +129,6 @@ func (c *Cluster) InspectControllers() {
 	}
 }
 
-// Handles returns the custom resources that the controller has read or written.
-func (a *ControllerActivity) Handles() (all []*api.Resource) {
-	for _, s := range a.scopes {
-		if s.resource.Custom && !slices.Contains(all, s.resource) {
-			all = append(all, s.resource)
-		}
-	}
-	return all
-}
-
-// IsHandled reports whether a real controller has looked at a custom object: whether the object is among those that the controller has
-// listed or watched, or else in a namespace in which it has read or written that kind.
-func (c *Cluster) IsHandled(o api.Object) bool {
-	return c.handler(o, func(*realController) bool { return true })
-}
-
-// isInCare is like IsHandled, but counts only the starts that had not ended when the object was created. The manager of a test counts too.
-func (c *Cluster) isInCare(o api.Object) bool {
-	if _, isCustom := o.(*api.Custom); isCustom && c.controllers.activity.ofTests.cover(api.ResourceOf(o), o.GetNamespace()) {
-		return true
-	}
-	created := sim.Time(o.GetCreationTimestamp().Sub(c.simulation.Start()))
-	return c.handler(o, func(k *realController) bool { return k.Running || k.Ended >= created })
-}
-
-func (c *Cluster) handler(o api.Object, counts func(*realController) bool) bool {
-	if _, isCustom := o.(*api.Custom); !isCustom {
-		return false // An operator that watches its NetworkPolicies does not enforce them.
-	}
-	r := api.ResourceOf(o).Stored()
-	for _, a := range c.controllers.activity.all {
-		lists := slices.ContainsFunc(a.scopes, func(s scope) bool { return s.resource == r && s.listed })
-		if slices.ContainsFunc(a.scopes, func(s scope) bool {
-			return s.resource == r && s.listed == lists && slices.ContainsFunc(s.by, counts) && (s.namespace == "" || s.namespace == o.GetNamespace()) &&
-				(s.selector == nil || s.selector.Matches(labels.Set(o.GetLabels())))
-		}) {
-			return true
-		}
-	}
-	return false
-}
-
 // observer is the gate.Observer of one start.
 type observer struct {
 	*ControllerActivity
@@ -201,7 +150,7 @@ func (k *realController) observe() observer {
 func (o observer) Sent() { o.Requests++ }
 
 // Answered implements gate.Observer.
-func (o observer) Answered(r *api.Request, status int) {
+func (o observer) Answered(r *api.Request, status int) (ended func()) {
 	now, refused := o.start.cluster.simulation.Now(), status >= http.StatusBadRequest
 	if r.Verb.Writes() {
 		o.Writes++
@@ -225,8 +174,9 @@ func (o observer) Answered(r *api.Request, status int) {
 		o.Wrote = now
 	}
 	if !refused && (lists || r.Resource.Custom) {
-		o.use(r, lists)
+		return o.use(r, lists)
 	}
+	return nil
 }
 
 // elect follows leader election. A replica that stands by while another leads does not wait.
@@ -255,18 +205,22 @@ func (o observer) deny(r *api.Request) bool {
 	}
 	authorizer, _ := o.start.cluster.Permissions()
 	asked := authorization.QuestionOf(r)
+	if as, err := authorizer.Impersonate(asked); err == nil {
+		asked.User = as
+	}
 	if allowed, _ := authorizer.Ask(asked); allowed {
 		return false
 	}
 	q := authorization.Question{Verb: asked.Verb, Group: asked.Group, Resource: asked.Resource, Subresource: asked.Subresource, Namespace: asked.Namespace}
 	i := slices.IndexFunc(o.Denials, func(d Denial) bool {
 		q.User = d.Question.User
-		return d.Question == q && q.User.Name == r.User.Name
+		return d.Question == q && q.User.Name == asked.User.Name
 	})
-	if q.User = r.User; i < 0 {
+	if q.User = asked.User; i < 0 {
 		i, o.Denials = len(o.Denials), append(o.Denials, Denial{Question: q})
 	}
-	o.Denials[i].Count++
+	d := &o.Denials[i]
+	d.Count, d.last, d.by = d.Count+1, asked, o.start
 	return true
 }
 
@@ -279,33 +233,6 @@ func (o observer) reject(r *api.Request, status int) {
 		i, o.Rejections = len(o.Rejections), append(o.Rejections, Rejection{Verb: r.Verb, Resource: r.Resource, Status: status})
 	}
 	o.Rejections[i].Count++
-}
-
-// maxSelectors limits the scopes with a selector, since some controllers list with one for each object. More count as all labels.
-const maxSelectors = 64
-
-// use records the objects that a request was about.
-func (o observer) use(r *api.Request, lists bool) {
-	used := scope{resource: r.Resource.Stored(), listed: lists}
-	if r.Resource.Namespaced {
-		used.namespace = r.Namespace
-	}
-	if lists && r.Resource.Custom && r.LabelSelector != nil && !r.LabelSelector.Empty() && len(o.scopes) < maxSelectors {
-		used.selector = r.LabelSelector
-	}
-	for i := range o.scopes {
-		s := &o.scopes[i]
-		if s.resource == used.resource && s.namespace == used.namespace && s.listed == lists &&
-			(s.selector == nil) == (used.selector == nil) && (s.selector == nil || s.selector.String() == used.selector.String()) {
-			s.add(o.start)
-			return
-		}
-	}
-	used.add(o.start)
-	o.scopes = append(o.scopes, used)
-	if handles := o.start.cluster.controllers.activity.handles; handles != nil && used.resource.Custom {
-		handles(used.resource)
-	}
 }
 
 // Goroutines that have become more are a leak if they exceed goroutinesPerObject for each object of the kinds that the controller watches,

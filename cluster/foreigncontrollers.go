@@ -28,6 +28,8 @@ type ControllerStart struct {
 	Running                    bool
 	// Exit is nil unless the controller has ended by itself.
 	Exit *ControllerExit
+	// Terminated says that it has got SIGTERM.
+	Terminated bool
 }
 
 // ControllerExit says how a real controller has ended.
@@ -173,5 +175,6 @@ func (k *realController) Terminate() {
 		k.server.End(runtime.ExitTerm)
 		return
 	}
+	k.Terminated = true
 	k.gate.Terminate()
 }

@@ -13,7 +13,8 @@ const (
 	CodeControllerFatal Code = "controller-fatal" // a fatal error of Go's runtime, such as a stack overflow
 	CodeControllerLeak  Code = "controller-leak"  // goroutines remain after its end, or become more and more
 
-	// The run ends with these, unless it is a deadlock. Finding.Reason is Loop, Mutex, Network, SystemCall, Outside or Deadlock for a hang.
+	// The run ends with these, unless they are found after its end. Finding.Reason is Loop, Mutex, Network, SystemCall, Outside, Deadlock
+	// or Stuck for a hang.
 	CodeControllerHang   Code = "controller-hang"
 	CodeControllerMemory Code = "controller-memory"
 )
@@ -86,6 +87,8 @@ const (
 
 	// Finding.Subject is the image of a real controller.
 	CodeControllerAbsent Code = "controller-absent" // the scenario requires it and it never started, or it never got its Lease
+	CodeControllerExits  Code = "controller-exits"  // it exits with an error after every start
+	CodeControllerDenied Code = "controller-denied" // it keeps asking for a permission that it lacks
 
 	// Finding.Subject is a CustomResourceDefinition.
 	CodeConversionUnknown Code = "conversion-unknown" // nothing says how its webhook converts objects

@@ -134,9 +134,9 @@ func (i *Inactive) overlooked(o api.Object, reason string) string {
 	case len(i.cluster.ControllerActivities()) == 0:
 		return "no controller handles it: no container has started with a registered image (" + strings.Join(registered, ", ") + ")"
 	case i.cluster.IsHandled(o):
-		return "no controller handles it: the one for its kind had ended before it was created"
+		return "no controller handles it: the one for its kind has not listed or watched it since it was created"
 	case i.isHandledKind(api.ResourceOf(o).Stored()):
-		return "no controller handles it: the one for its kind looks only at other namespaces or labels"
+		return "no controller handles it: the one for its kind looks only at other namespaces, labels or fields"
 	}
 	return "no controller handles it: none has read or written its kind; --accept-inactive " + api.ResourceOf(o).Kind + " accepts that"
 }

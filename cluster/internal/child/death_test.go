@@ -33,6 +33,7 @@ var faulty = foreign.Controller{Image: "faulty", Run: func(ctx context.Context, 
 var faults = map[string]func(context.Context) error{
 	"tidy": tidy, "panic": dereference, "recovered": recovers, "fatal": unlocks, "recursion": recurses, "loop": spins, "mutex": locks, "pipe": reads,
 	"outside": waitsOutside, "memory": hoards, "leak": leaks, "multiply": multiplies, "killed": isKilled, "pools": startsPools,
+	"stuck": isStuck, "sleeps": sleeps, "queues": leaksQueues,
 	"error": func(context.Context) error { return errors.New("lost the lease") },
 	"exit": func(context.Context) error {
 		fmt.Fprint(os.Stderr, "panic: only a word\nE0101 10:00:00.000000   12345 main.go:7] lost the lease\nmain.main\n\t/main.go:7\n")
@@ -141,6 +142,26 @@ func startsPools(ctx context.Context) error {
 	return nil
 }
 
+func leaksQueues(context.Context) error {
+	for range 99 {
+		workqueue.NewTypedDelayingQueue[string]()
+		time.Sleep(time.Second)
+	}
+	return nil
+}
+
+func isStuck(context.Context) error {
+	var workers sync.WaitGroup
+	workers.Go(func() { <-make(chan int) })
+	workers.Wait()
+	return nil
+}
+
+func sleeps(context.Context) error {
+	time.Sleep(time.Hour)
+	return nil
+}
+
 func isKilled(context.Context) error {
 	self, err := os.FindProcess(os.Getpid())
 	if err != nil {
@@ -187,6 +208,8 @@ func TestBreakdownsAreToldApart(t *testing.T) {
 		"outside":   {turns.Hung, turns.HangOutside, "not made in Run", "child_test.waitsOutside"},
 		"leak":      {turns.Leaked, "child_test.leaks", "leaks goroutines: 1 of", "started by child_test.leaks"},
 		"multiply":  {turns.Multiplied, "child_test.multiplies.func1", "99 wait", "child_test.multiplies.func1"},
+		"stuck":     {turns.Hung, turns.HangStuck, "waits in child_test.isStuck.func1", "child_test.isStuck.func1"},
+		"sleeps":    {turns.Lingered, "", "slept in child_test.sleeps", ""},
 		"killed":    {turns.Killed, "", "was killed on the host", ""},
 	} {
 		t.Run(fault, func(t *testing.T) {
@@ -210,6 +233,31 @@ func TestBreakdownsAreToldApart(t *testing.T) {
 				t.Errorf("the stack has addresses or machinery:\n%s", stack)
 			}
 		})
+	}
+}
+
+func TestGoroutinesOfQueuesCanMultiply(t *testing.T) {
+	all, _ := run(t, start(t, "queues", child.Options{}))
+	if !slices.ContainsFunc(all, func(b turns.Breakdown) bool { return b.Failure == turns.Multiplied && b.Goroutines == 99 }) {
+		t.Errorf("breakdowns: %+v, want 99 goroutines at one place", all)
+	}
+}
+
+func TestGoroutinesAreCountedBeforeSIGTERMEndsThem(t *testing.T) {
+	p := start(t, "multiply", child.Options{})
+	var r *turns.Reply
+	for n := range 101 {
+		turn := &turns.Turn{At: time.Duration(n) * time.Second}
+		if n == 100 {
+			turn.Inputs = []turns.Input{{Kind: turns.Terminate}}
+		}
+		var err error
+		if r, err = p.Step(turn); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if r.Exit == nil || len(r.Breakdowns) != 1 || r.Breakdowns[0].Goroutines != 99 {
+		t.Errorf("reply: %+v, want an exit and 99 goroutines", r)
 	}
 }
 

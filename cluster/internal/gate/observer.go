@@ -14,9 +14,10 @@ import (
 
 // Observer is told what a guest does, for the run's report. It has no influence on the guest.
 type Observer interface {
-	// Sent is called for each request, and Answered when an API server has begun its answer.
+	// Sent is called for each request, and Answered when an API server has begun its answer. If ended is not nil, it is called when
+	// that answer ends or is cancelled.
 	Sent()
-	Answered(r *api.Request, status int)
+	Answered(r *api.Request, status int) (ended func())
 	// BrokeDown is called before Config.Exited.
 	BrokeDown(turns.Breakdown)
 	// Uninspected says why the last turn has failed.
@@ -37,7 +38,11 @@ func (g *Program) Inspect() {
 		g.Observer.Uninspected("when it was stopped while no API server answered, it " + reply.Exit.Message)
 	default:
 		for _, b := range reply.Breakdowns {
-			g.Observer.BrokeDown(b)
+			if b.Failure == turns.Lingered {
+				g.Observer.Uninspected(b.Message)
+			} else {
+				g.Observer.BrokeDown(b)
+			}
 		}
 	}
 }
@@ -102,10 +107,12 @@ type observed struct {
 	request *api.Request
 	// entry is the request's in the log, and cause what has led to it. Both are zero without a log.
 	entry, cause sim.Cause
+	// ended is what the Observer has returned, until it is called.
+	ended func()
 }
 
 // observed returns an answer that passes everything on to another.
-func (g *Program) observed(call *rest.Call, to rest.Answer) rest.Answer {
+func (g *Program) observed(call *rest.Call, to rest.Answer) *observed {
 	r := call.Request()
 	o := &observed{Answer: to, program: g, request: r}
 	if log := g.process.Log(); log != nil {
@@ -152,7 +159,7 @@ func (o *observed) shown() api.Object {
 func (o *observed) Begin(status int, header http.Header) {
 	g := o.program
 	if g.Observer != nil {
-		g.Observer.Answered(o.request, status)
+		o.ended = g.Observer.Answered(o.request, status)
 	}
 	if o.entry != 0 {
 		e := g.process.Log().Entry(o.entry)
@@ -177,8 +184,16 @@ func (o *observed) Write(data []byte) {
 	o.Answer.Write(data)
 }
 
+func (o *observed) close() {
+	if o.ended != nil {
+		o.ended()
+		o.ended = nil
+	}
+}
+
 // End implements rest.Answer.
 func (o *observed) End(err error) {
+	o.close()
 	if g := o.program; o.entry != 0 {
 		if e := g.process.Log().Entry(o.entry); err != nil && e.Outcome == "" {
 			e.Outcome = "no answer: " + err.Error()

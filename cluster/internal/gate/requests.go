@@ -13,6 +13,8 @@ type request struct {
 	id      uint64
 	stop    func()
 	watches bool
+	// observed is nil if no API server is asked.
+	observed *observed
 	// head is what has arrived of an answer that is delivered as a whole.
 	head turns.Input
 }
@@ -34,17 +36,20 @@ func (g *Program) send(o *turns.Output) {
 		return
 	}
 	r.watches = call.Watches()
+	r.observed = g.observed(call, r)
 	if g.Proxy != nil {
-		r.stop = g.Proxy.Start(call, g.observed(call, r))
+		r.stop = g.Proxy.Start(call, r.observed)
 		return
 	}
-	r.stop = g.Front.Start(call, g.observed(call, r))
+	r.stop = g.Front.Start(call, r.observed)
 }
 
 func (g *Program) cancel(id uint64) {
 	if r := g.requests[id]; r != nil {
 		delete(g.requests, id)
-		r.stop()
+		if r.stop(); r.observed != nil {
+			r.observed.close()
+		}
 	}
 }
 

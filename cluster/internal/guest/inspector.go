@@ -58,6 +58,10 @@ func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 	if t.Last {
 		return i.last()
 	}
+	var grown []turns.Breakdown
+	if slices.ContainsFunc(t.Inputs, func(in turns.Input) bool { return in.Kind == turns.Terminate }) {
+		grown = i.multiplied() // They may end with the context.
+	}
 	r, err := i.bubble.Step(t)
 	if err != nil {
 		return nil, err
@@ -67,7 +71,7 @@ func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 	}
 	i.mutex.Lock()
 	defer i.mutex.Unlock()
-	r.Breakdowns, i.panics = i.panics, nil
+	r.Breakdowns, i.panics = append(i.panics, grown...), nil
 	return r, nil
 }
 
@@ -125,7 +129,7 @@ func (i *inspector) multiplied() (all []turns.Breakdown) {
 	for record, p := range i.places { //sim:unordered sorted below
 		if p.rises >= leastRises {
 			g := traceback.FromCallers(record.Stack())
-			if in, _, _ := strings.Cut(g.Site().Name(), "."); (in == "workqueue" || in == "priorityqueue") && p.slowRises < leastRises {
+			if isIdleWorker(g.Site()) && p.slowRises < leastRises {
 				continue
 			}
 			all = append(all, turns.Breakdown{
@@ -138,6 +142,13 @@ func (i *inspector) multiplied() (all []turns.Breakdown) {
 		return cmp.Or(cmp.Compare(b.Goroutines, a.Goroutines), slices.Compare(a.Stack, b.Stack))
 	})
 	return all
+}
+
+// isIdleWorker reports whether a goroutine waits for the next item of a queue of client-go or controller-runtime.
+func isIdleWorker(site traceback.Frame) bool {
+	name := site.Name()
+	return strings.HasPrefix(name, "workqueue.") && strings.HasSuffix(name, ".Get") ||
+		strings.HasPrefix(name, "priorityqueue.") && strings.HasSuffix(name, ".GetWithPriority")
 }
 
 // windDown is how long goroutines get to end. It covers the 30 s in which controller-runtime's manager stops, and clients' back-offs.
@@ -165,13 +176,34 @@ func (i *inspector) last() (*turns.Reply, error) {
 		}
 	}
 	remaining := goroutines()
-	if lastOutput < from+windDown/2 { // Otherwise the holder of a mutex may only be waiting for an answer.
-		found = append(found, deadlocked(remaining)...)
+	var locked []turns.Breakdown
+	isSilent := lastOutput < from+windDown/2
+	if isSilent { // Otherwise the holder of a mutex may only be waiting for an answer.
+		locked = deadlocked(remaining)
 	}
-	if r.Exit != nil {
+	switch found = append(found, locked...); {
+	case r.Exit != nil:
 		found = append(found, leaked(remaining)...)
+	case len(locked) == 0:
+		found = append(found, unreturned(remaining, isSilent))
 	}
 	return &turns.Reply{Breakdowns: found}, nil
+}
+
+// unreturned says why Run has not returned. That is a hang unless the controller sleeps or waits for the API to come back.
+func unreturned(remaining []traceback.Goroutine, isSilent bool) turns.Breakdown {
+	isOwn := func(g *traceback.Goroutine) bool { return g.Site().Origin() == traceback.Own }
+	const late = "Run had not returned 2 minutes after its context had ended"
+	if !isSilent {
+		return turns.Breakdown{Failure: turns.Lingered, Message: late + ", and it still sent requests"}
+	}
+	if g := traceback.Choose(remaining, func(g *traceback.Goroutine) bool { return isOwn(g) && strings.HasPrefix(g.State, "sleep") }); g != nil {
+		return turns.Breakdown{Failure: turns.Lingered, Message: late + ", and it slept in " + g.Site().Name()}
+	}
+	g := cmp.Or( // Whoever waits for a WaitGroup is seldom the cause.
+		traceback.Choose(remaining, func(g *traceback.Goroutine) bool { return isOwn(g) && !strings.HasPrefix(g.State, "sync.WaitGroup") }),
+		traceback.Choose(remaining, isOwn), traceback.Choose(remaining, func(*traceback.Goroutine) bool { return true }), &traceback.Goroutine{})
+	return turns.Breakdown{Failure: turns.Hung, Reason: turns.HangStuck, Stack: g.Lines(), Message: "does not end: " + late + ", and it waits in " + g.Site().Name()}
 }
 
 // goroutines returns those of the bubble, sorted by their stacks.

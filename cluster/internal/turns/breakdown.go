@@ -12,6 +12,7 @@ const (
 	Killed     Failure = "killed"     // something on the host ended the process
 	Leaked     Failure = "leaked"     // goroutines remain after Run has returned
 	Multiplied Failure = "multiplied" // the goroutines at one place have become more, again and again
+	Lingered   Failure = "lingered"   // Run did not return in the last turn, but may have a reason
 )
 
 // The reasons for Hung.
@@ -22,6 +23,7 @@ const (
 	HangSystemCall = "SystemCall"
 	HangOutside    = "Outside" // it waits for a channel or a WaitGroup from outside the bubble
 	HangDeadlock   = "Deadlock"
+	HangStuck      = "Stuck" // Run does not return after its context has ended
 )
 
 // Breakdown is a fault in a controller's code. It has no addresses and no IDs of goroutines.
