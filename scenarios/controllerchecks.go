@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
@@ -16,10 +17,12 @@ import (
 
 // controllerChecks is the state of the checks of package controllercheck in a run.
 type controllerChecks struct {
-	// images has the image of each registered controller that has sent a request, by the name of its user.
+	// images has the image of each registered controller that has sent a request, by the names of its users.
 	images map[string]string
 	// rest is nil until then. writes and endState are nil unless somebody asks for the end state.
-	rest     *controllercheck.Rest
+	rest *controllercheck.Rest
+	// early is like rest from the last step on, while expectations are open. It finds only fast loops, which take long on the host.
+	early    *controllercheck.Rest
 	writes   *controllercheck.Writes
 	endState controllercheck.Judges
 	// differentSince is when the run would have ended but for its end state, or 0.
@@ -77,6 +80,9 @@ func (r *run) observeControllers() {
 		switch {
 		case e.What == cluster.RequestSent && e.Request.User != nil:
 			c.images[e.Request.User.Name] = e.Image
+			if as := e.Request.User.As; as != nil { // Commits name this one.
+				c.images[as.Name] = e.Image
+			}
 		case e.What == cluster.WriteAnswered && r.closing.begun && !cluster.IsRoutine(e.Request.Resource):
 			c.rest.Answered()
 		}
@@ -98,13 +104,24 @@ func (r *run) checkControllers(commit cluster.Commit) {
 			c.writes.Change(change, image != "")
 		}
 		isNodeReport := image == "" && change.Resource == api.Nodes && change.Old != nil && change.New != nil
-		if r.closing.begun && !isNodeReport {
+		switch {
+		case isNodeReport:
+		case r.closing.begun:
 			_, settled := r.settling.Since()
 			c.rest.Change(change, image, commit.At, settled)
+		case r.lifts == 0 && r.stepsDone():
+			if c.early == nil || c.early.Endless() && !c.early.Spins() {
+				c.early = controllercheck.NewRest(r.plan.scenario.Spec.AcceptWrites)
+			}
+			c.early.Change(change, image, commit.At, false)
 		}
 	}
-	if c.rest.Endless() && !r.judge.Undecided() {
+	switch {
+	case c.rest.Endless() && !r.judge.Undecided():
 		r.end(r.ending)
+	case c.early != nil && c.early.Spins():
+		c.rest = c.early
+		r.end(expectations.Ending{Why: "a controller writes in a loop", Broken: true})
 	}
 }
 

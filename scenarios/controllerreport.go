@@ -80,14 +80,17 @@ func (r *run) controllerBrokeDown(b cluster.ControllerBreakdown) {
 	}
 }
 
-// controllersStarted returns when the real controllers have had a quiet period since they started or won their Leases. The run waits for
-// that no longer than for other things to settle.
+// controllersStarted returns when the real controllers have had a quiet period since they started or won their Leases, and have
+// outlived the starts that failed. The run waits for that no longer than for other things to settle.
 func (r *run) controllersStarted() (until sim.Time) {
 	if r.firstClosing == 0 {
 		r.firstClosing = r.closing.from
 	}
 	for _, a := range r.cluster.ControllerActivities() {
 		until = max(until, a.Starting.Add(r.quiet()))
+	}
+	for _, x := range r.relapses() {
+		until = max(until, x.overcome)
 	}
 	return min(until, max(r.firstClosing, r.lastFault).Add(r.settleLimit()))
 }

@@ -137,6 +137,7 @@ func (r *run) find(report *reports.Report) {
 		report.AddNote(n)
 	}
 	r.findAbsentControllers(report)
+	r.findFailingControllers(report)
 	r.findCutShort(report)
 	r.findUndefinedKinds(report)
 	r.findIdleLoads(report)

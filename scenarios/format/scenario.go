@@ -78,6 +78,7 @@ type Spec struct {
 	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
 
 	AcceptWrites []string      `json:"acceptWrites,omitempty" jsonschema_description:"Kinds and fields that a registered controller may keep writing when it is at rest, such as Widget or Widget.status.probes."`
+	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a registered controller may lack permissions, such as secrets or pods/exec."`
 	EndState     []ObjectState `json:"endState,omitempty" jsonschema_description:"How objects must be when the run ends. A hunt writes this from runs without faults. The run waits up to 20 minutes for it."`
 }
 

@@ -98,7 +98,8 @@ func classOf(f *reports.Finding) Class {
 		return Undecided
 	case f.Source == reports.SourcePromise:
 		return Promise
-	case f.Source == reports.SourceController, f.Code == reports.CodeKeepsWriting, f.Code == reports.CodeEndStateDiffers:
+	case f.Source == reports.SourceController, f.Code == reports.CodeKeepsWriting, f.Code == reports.CodeEndStateDiffers,
+		f.Code == reports.CodeControllerExits, f.Code == reports.CodeControllerDenied:
 		return Controller
 	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):
 		return Expectation

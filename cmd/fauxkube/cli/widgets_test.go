@@ -39,6 +39,9 @@ var (
 )
 
 func runWidgets(ctx context.Context, c *foreign.Container) error {
+	if slices.Contains(os.Args, "--impersonate") {
+		c.Config.Impersonate.UserName, c.Config.Impersonate.Groups = "painter", []string{"system:masters"}
+	}
 	client, err := dynamic.NewForConfig(c.Config)
 	if err != nil {
 		return err
@@ -46,6 +49,15 @@ func runWidgets(ctx context.Context, c *foreign.Container) error {
 	c.Webhooks.HandleFunc("/validate", validateWidget)
 	if slices.Contains(os.Args, "--quit") {
 		return errors.New("no licence")
+	}
+	if slices.Contains(os.Args, "--tire") {
+		time.AfterFunc(50*time.Second, func() { os.Exit(3) })
+	}
+	if slices.Contains(os.Args, "--resign") { // It stops watching, and stays.
+		early, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		_ = followWidgets(early, client, c.Namespace) // It ends with its context.
+		<-ctx.Done()
 	}
 	if slices.Contains(os.Args, "--elect") { // It waits as for the Lease of a predecessor.
 		leases := client.Resource(leaseResource).Namespace(c.Namespace)
@@ -77,7 +89,11 @@ func validateWidget(w http.ResponseWriter, r *http.Request) {
 }
 
 func followWidgets(ctx context.Context, client dynamic.Interface, namespace string) error {
-	w, err := client.Resource(widgetResource).Namespace(namespace).Watch(ctx, metav1.ListOptions{})
+	var options metav1.ListOptions
+	if slices.Contains(os.Args, "--picky") {
+		options.FieldSelector = "metadata.name!=web"
+	}
+	w, err := client.Resource(widgetResource).Namespace(namespace).Watch(ctx, options)
 	if err != nil {
 		return err
 	}
@@ -110,6 +126,9 @@ func reconcileWidget(ctx context.Context, client dynamic.Interface, widget *unst
 		ready = "False"
 	case "silent":
 		return nil
+	case "restless":
+		return applyJSON(ctx, client.Resource(widgetResource).Namespace(widget.GetNamespace()), name, fmt.Sprintf(
+			`{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":%q},"status":{"seen":%q}}`, name, widget.GetResourceVersion()), "status")
 	case "invalid":
 		name = "Not_A_Name"
 	case "late":

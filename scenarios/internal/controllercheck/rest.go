@@ -19,6 +19,8 @@ const (
 	longestWait = 10 * time.Minute
 	// A series is endless if it is still going on after longestWait and has lasted for longSeries, or at once if it has manyWrites.
 	longSeries, manyWrites = 5 * time.Minute, 300
+	// spinTime is twice what manyWrites take at client-go's default of 5 requests a second.
+	spinTime = 2 * time.Minute
 	// fewWrites is how often an object can change, and still be news that a controller may react to.
 	fewWrites = 4
 	// shortestHeartbeat is the shortest period at which a controller may write nothing but times. It is that of a kubelet's Lease.
@@ -140,6 +142,11 @@ func (r *Rest) changedBy(c *cluster.Change, kind string, isSlow bool) []string {
 
 // Endless reports whether a controller has written one object so often that there is no need to wait any longer.
 func (r *Rest) Endless() bool { return r.endless != nil }
+
+// Spins is like Endless, if those writes took at most spinTime.
+func (r *Rest) Spins() bool {
+	return r.endless != nil && r.endless.lastWrite.Sub(r.endless.first) <= spinTime
+}
 
 // WaitUntil returns the time before which a run must not end that otherwise could.
 func (r *Rest) WaitUntil(now sim.Time) sim.Time {

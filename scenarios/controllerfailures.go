@@ -1,0 +1,107 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// A real controller can fail for good while its pod is ready most of the time. This file finds that.
+
+const (
+	// leastExits is the number of failed starts, and leastDenials that of forbidden requests, that is no accident.
+	leastExits, leastDenials = 2, 3
+	// statusLag is how long the pod of a container that has exited may still look ready.
+	statusLag = 5 * time.Second
+)
+
+// relapse is a container that runs again after it has exited with an error, although no fault was active.
+type relapse struct {
+	// last is the latest of exits starts that failed.
+	last  cluster.ControllerStart
+	exits int
+	// overcome is when the current start will have run for a quiet period longer than any of them.
+	overcome sim.Time
+}
+
+// relapses returns the containers whose current start has not yet outlived those that failed.
+func (r *run) relapses() (all []relapse) {
+	starts := r.cluster.ControllerStarts()
+	for i, current := range starts {
+		isSame := func(s cluster.ControllerStart) bool { return s.Pod == current.Pod && s.Container == current.Container }
+		if !current.Running && (!hasFailed(current) || r.simulation.Now().Sub(current.Ended) > statusLag || slices.ContainsFunc(starts[i+1:], isSame)) {
+			continue
+		}
+		var x relapse
+		for _, s := range starts {
+			if hasFailed(s) && isSame(s) && s.Began >= r.lastFault {
+				x = relapse{s, x.exits + 1, max(x.overcome, current.Began.Add(s.Ended.Sub(s.Began)+r.quiet()))}
+			}
+		}
+		if x.overcome > r.simulation.Now() {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+func hasFailed(s cluster.ControllerStart) bool {
+	return s.Exit != nil && s.Exit.Code != 0 && s.Exit.Failure == "" && !s.Terminated
+}
+
+// findFailingControllers finds the real controllers that exit after every start, or keep asking for what they may not do.
+func (r *run) findFailingControllers(report *reports.Report) {
+	if r.ending.Broken || r.lifts > 0 {
+		return
+	}
+	for _, x := range r.relapses() {
+		if s := x.last; x.exits >= leastExits {
+			r.add(report, reports.Finding{
+				Code: reports.CodeControllerExits, Subject: s.Controller, Object: "controller " + s.Controller, Objects: []reports.Ref{refs.To(api.Pods, s.Pod)},
+				Message: strings.TrimSuffix(fmt.Sprintf("keeps exiting: %s, last with code %d after %v: %s",
+					layout.Count(x.exits, "time"), s.Exit.Code, s.Ended.Sub(s.Began).Round(time.Second), s.Exit.Message), ": "),
+			})
+		}
+	}
+	for _, a := range r.cluster.ControllerActivities() {
+		r.findDenials(report, a)
+	}
+}
+
+// findDenials leaves out Events, whose loss changes nothing.
+func (r *run) findDenials(report *reports.Report, a *cluster.ControllerActivity) {
+	var lacks []reports.Permission
+	var resources, accepted []string
+	for i, p := range figuresOf(a, nil).Lacks {
+		switch {
+		case p.Requests < leastDenials || p.Resource == api.Events.Name || !r.cluster.Lacks(&a.Denials[i]):
+		case slices.Contains(r.plan.scenario.Spec.AcceptDenied, p.Resource):
+			accepted = append(accepted, p.Resource)
+		default:
+			lacks, resources = append(lacks, p), append(resources, p.Resource)
+		}
+	}
+	list := func(names []string) string {
+		return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", ")
+	}
+	if len(accepted) > 0 {
+		report.AddNote(reports.Note{
+			Kind: reports.Accepted, Code: reports.CodeControllerDenied, Subject: a.Controller,
+			Message: "controller " + a.Controller + " may lack permissions (spec.acceptDenied): " + list(accepted),
+		})
+	}
+	if len(lacks) > 0 {
+		r.add(report, reports.Finding{
+			Code: reports.CodeControllerDenied, Subject: a.Controller, Object: "controller " + a.Controller, Message: "again and again " + lacking(lacks),
+			Details: []string{"if that is intended, write spec.acceptDenied: [" + list(resources) + "]"},
+		})
+	}
+}
