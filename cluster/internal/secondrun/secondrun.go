@@ -71,6 +71,13 @@ func (p *pair) Step(t *turns.Turn) (*turns.Reply, error) {
 		return nil, err
 	}
 	p.compare(t, a, b)
+	for _, found := range b.Breakdowns { // As part of the first one's reply, they are in the recording too.
+		isSame := func(own turns.Breakdown) bool { return own.Failure == found.Failure && own.Reason == found.Reason }
+		if (found.Failure == turns.Panicked || found.Failure == turns.Crashed) && !slices.ContainsFunc(a.Breakdowns, isSame) {
+			found.Message = "in a second run, " + found.Message
+			a.Breakdowns = append(a.Breakdowns, found)
+		}
+	}
 	return a, nil
 }
 

@@ -116,3 +116,11 @@ func TestACrashInOneRunIsADifference(t *testing.T) {
 		t.Errorf("one crash: %+v", d)
 	}
 }
+
+func TestAPanicOfTheSecondRunIsPassedOn(t *testing.T) {
+	first := []turns.Reply{{}}
+	check(t, first, []turns.Reply{{Breakdowns: []turns.Breakdown{{Failure: turns.Panicked, Message: "panicked: heads"}}}})
+	if got := first[0].Breakdowns; len(got) != 1 || got[0].Message != "in a second run, panicked: heads" || first[0].Exit != nil {
+		t.Errorf("reply: %+v", first[0])
+	}
+}

@@ -101,6 +101,7 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 	var text string
 	var answer error
 	var unwritten []string
+	var breakdowns []reports.Finding
 	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 		moment, err := run.Moment(f.at)
 		if err != nil {
@@ -109,6 +110,7 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 		if err := run.RunUntil(ctx, moment); err != nil {
 			return nil, err
 		}
+		breakdowns = run.Breakdowns()
 		reader, err := f.reader(run)
 		if err != nil {
 			return nil, err
@@ -126,6 +128,7 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 	if text != "" {
 		fmt.Fprintln(a.objectsOutput(), text)
 	}
+	a.warnOfBreakdowns(breakdowns)
 	if len(unwritten) > 0 {
 		fmt.Fprintf(a.err, "The default %s are not shown: nothing in this run has asked for them yet.\n", strings.Join(slices.Compact(unwritten), " and "))
 	}
@@ -133,6 +136,13 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 		return kubectlError{answer}
 	}
 	return nil
+}
+
+// warnOfBreakdowns is for commands that print no report.
+func (a *app) warnOfBreakdowns(all []reports.Finding) {
+	for _, f := range all {
+		fmt.Fprintf(a.err, "In this run, a controller has broken down: %q. The command run shows the stack.\n", f.String())
+	}
 }
 
 // notingReader notes the resources that are read before their default objects were written. Looking must not change the run.

@@ -128,18 +128,21 @@ func (f *logFlags) selection(c *cobra.Command, parseObject func(string) (*runlog
 // record runs one job up to a moment and returns its log.
 func (a *app) record(ctx context.Context, j job, until scenarios.Moment, withOutput bool) (*runlog.Recorder, error) {
 	r := &runlog.Recorder{}
+	var breakdowns []reports.Finding
 	j.options.Configure = r.Configure
 	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 		if withOutput {
 			run.Cluster().LogControllerOutput()
 		}
 		err := r.Follow(ctx, run, until)
+		breakdowns = run.Breakdowns()
 		return run.Report(), err
 	}
 	_, err := a.execute(ctx, j)
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}
+	a.warnOfBreakdowns(breakdowns)
 	return r, err
 }
 
