@@ -206,6 +206,8 @@ func (h *Hunt) endStateNotes() (notes []reports.Note) {
 	objects, varying := c.reference.Extent()
 	notes = append(notes, reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: fmt.Sprintf(
 		"the end state was compared with that without faults in %d of %d runs: %s that the controller writes, and what it deletes", h.compared, h.Tried, count(objects, "object"))})
+	notes = append(notes, skipped("end-state-masked", "",
+		"not compared: messages, entries under the name of a node, and which time, UID, address, node or zone a field has; only that it has one"))
 	for _, why := range slices.Sorted(maps.Keys(h.uncompared)) {
 		notes = append(notes, skipped("end-state-unchecked", why, "not checked: the end state in %s, because %s", count(h.uncompared[why], "run"), why))
 	}

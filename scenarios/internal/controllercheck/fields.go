@@ -3,10 +3,13 @@ package controllercheck
 import (
 	"fmt"
 	"maps"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/cloud/provider"
@@ -25,10 +28,11 @@ var bookkeeping = []string{
 
 // flattener lists the fields of objects.
 type flattener struct {
-	// essence leaves out what depends on the course of a run: times, UIDs, addresses, placement on nodes, and messages. Of a
-	// condition, it keeps only whether it is true.
+	// essence masks what depends on the course of a run: times, UIDs, addresses, and placement on nodes. It leaves out messages, and
+	// keeps of a condition only whether it is true.
 	essence bool
-	nodes   map[string]bool
+	// nodes has the names of all nodes so far, and places has their zones and provider IDs.
+	nodes, places map[string]bool
 	// secret is set while the object is a Secret.
 	secret bool
 }
@@ -46,9 +50,6 @@ func (f flattener) of(objects ...api.Object) fields {
 		}
 		f.secret = api.ResourceOf(o) == api.Secrets
 		f.add(all, "", tree)
-		if f.essence && o.GetDeletionTimestamp() != nil {
-			all[deletionPath] = append(all[deletionPath], "set")
-		}
 	}
 	for _, values := range all { //sim:unordered each is sorted by itself
 		if f.essence {
@@ -81,8 +82,11 @@ func (f flattener) add(to fields, path string, value any) {
 			f.add(to, path+"[]", element)
 		}
 	case string:
-		if value != "" && (!f.essence || !f.isIncidental(path, value)) {
-			to[path] = append(to[path], f.shorten(path, value))
+		if f.essence {
+			value = f.shorten(path, f.mask(path, value))
+		}
+		if value != "" {
+			to[path] = append(to[path], value)
 		}
 	default:
 		to[path] = append(to[path], fmt.Sprint(value))
@@ -121,17 +125,49 @@ func isWithin(path, outer string) bool {
 	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
+// timePattern matches RFC 3339, and what Go's time.Time prints.
+const timePattern = `\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( [A-Z]{3,4})?)?( m=[+-][\d.]+)?`
+
+func compiled(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
 var (
-	timestamp  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d`) })
-	incidental = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(^|[/,@ ])\d{1,3}(\.\d{1,3}){3}($|[/,: ])`)
-	})
+	timestamp = compiled("^" + timePattern)
+	anyTime   = compiled(timePattern)
+	anyUID    = compiled(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+	// anyAddress does not match the version in image:1.2.3.4 or v1.2.3.4.
+	anyAddress = compiled(`(^|[/,@="'\[\s])(\d{1,3}(?:\.\d{1,3}){3})\b`)
 )
 
-// isIncidental reports whether a value is a node, a machine or a zone, or contains a time, a UID or an address.
-func (f flattener) isIncidental(path, value string) bool {
-	return f.nodes[value] || strings.HasSuffix(path, ".providerID") || strings.HasSuffix(path, ".zone") || strings.HasSuffix(path, "/zone]") ||
-		incidental().MatchString(value)
+// mask replaces a node, its zone or its machine, and the times, UIDs and addresses within a value, by words such as <time>.
+func (f flattener) mask(path, value string) string {
+	switch {
+	case f.nodes[value]:
+		return "<node>"
+	case f.places[value] && strings.HasSuffix(path, ".providerID"):
+		return "<machine>"
+	case f.places[value] && (strings.HasSuffix(path, ".zone") || strings.HasSuffix(path, "/zone]")):
+		return "<zone>"
+	}
+	value = anyUID().ReplaceAllString(anyTime().ReplaceAllString(value, "<time>"), "<uid>")
+	return anyAddress().ReplaceAllStringFunc(value, func(match string) string {
+		parts := anyAddress().FindStringSubmatch(match)
+		if a, err := netip.ParseAddr(parts[2]); err != nil || a.IsLoopback() || a.IsUnspecified() {
+			return match
+		}
+		return parts[1] + "<address>"
+	})
+}
+
+// addNode notes what mask needs to know about a node.
+func (f flattener) addNode(node *corev1.Node) {
+	f.nodes[node.Name] = true
+	for _, place := range []string{node.Spec.ProviderID, node.Labels[corev1.LabelTopologyZone]} {
+		if place != "" {
+			f.places[place] = true
+		}
+	}
 }
 
 // longestValue is the length in bytes from which a value is replaced by its hash.
@@ -139,7 +175,7 @@ const longestValue = 80
 
 // shorten replaces long values, and the data of Secrets, by their hash.
 func (f flattener) shorten(path, value string) string {
-	if f.essence && (len(value) > longestValue || f.secret && (isWithin(path, "data") || strings.HasSuffix(path, "last-applied-configuration]"))) {
+	if len(value) > longestValue || value != "" && f.secret && (isWithin(path, "data") || strings.HasSuffix(path, "last-applied-configuration]")) {
 		return fmt.Sprintf("hash %08x", uint32(sim.HashString(value)))
 	}
 	return value
@@ -156,7 +192,7 @@ func changed(a, b fields) []string {
 // Exemptions are kinds, such as Widget, and fields, such as Widget.status.attempts, that a check leaves alone.
 type Exemptions []string
 
-var exemption = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z][A-Za-z0-9]*(\.[A-Za-z]\S*)?$`) })
+var exemption = compiled(`^[A-Za-z][A-Za-z0-9]*(\.[A-Za-z]\S*)?$`)
 
 // CheckExemption returns an error if a text cannot be one of Exemptions.
 func CheckExemption(text string) error {

@@ -52,3 +52,35 @@ func TestAnotherMachineOfTheSameKindIsNoDifference(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheVaryingPartOfAValueIsMasked(t *testing.T) {
+	state := func(key, value string) *State {
+		objects := []api.Object{&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "c"}, Data: map[string]string{key: value}}}
+		for _, zone := range []string{"a", "b"} {
+			objects = append(objects, &corev1.Node{
+				ObjectMeta: metav1.ObjectMeta{Name: "node-" + zone, Labels: map[string]string{corev1.LabelTopologyZone: zone}},
+				Spec:       corev1.NodeSpec{ProviderID: "fauxkube://" + zone},
+			})
+		}
+		return created(objects...)
+	}
+	for _, c := range []struct{ key, usual, same, other string }{
+		{"peers", "10.0.0.1:80,10.0.0.2:80", "10.0.1.7:80,10.0.1.19:80", "10.0.0.1:80"},
+		{"conf", "bind 0.0.0.0\npeer 10.0.0.1", "bind 0.0.0.0\npeer 10.0.0.2", "bind 127.0.0.1\npeer 10.0.0.1"},
+		{"image", "db:1.2.3.4", "db:1.2.3.4", "db:1.2.3.5"},
+		{"saved", "ok at 2026-01-01T00:00:10Z", "ok at 2026-01-01 01:02:03.5 +0000 UTC", "failed at 2026-01-01T00:00:10Z"},
+		{"volume", "pvc-0a1b2c3d-0000-4000-8000-0123456789ab", "pvc-ffffffff-0000-4000-8000-0123456789ab", "pvc-"},
+		{"host", "node-a", "node-b", "none"},
+		{"zone", "a", "b", "example.com"},
+		{"zone", "example.com", "example.com", "example.org"},
+		{"queue", "a", "a", "b"},
+		{"providerID", "fauxkube://a", "fauxkube://b", "unknown"},
+	} {
+		r := NewReference([]*State{state(c.key, c.usual), state(c.key, c.usual)}, nil)
+		for value, want := range map[string]int{c.same: 0, c.other: 1, "": 1} {
+			if got := r.Differences(state(c.key, value)); len(got) != want {
+				t.Errorf("%s: %q in place of %q has the differences %v, want %d", c.key, value, c.usual, got, want)
+			}
+		}
+	}
+}

@@ -25,7 +25,7 @@ type Writes struct {
 // NewWrites returns an observer that has seen no write.
 func NewWrites(store *cluster.Store) *Writes {
 	return &Writes{
-		store: store, flattener: flattener{essence: true, nodes: map[string]bool{}},
+		store: store, flattener: flattener{essence: true, nodes: map[string]bool{}, places: map[string]bool{}},
 		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{},
 	}
 }
@@ -33,7 +33,11 @@ func NewWrites(store *cluster.Store) *Writes {
 // Change takes a change of the store, other than of Leases and Events.
 func (w *Writes) Change(c *cluster.Change, byController bool) {
 	if c.Resource == api.Nodes {
-		w.nodes[c.Key] = true
+		for _, o := range [...]api.Object{c.Old, c.New} {
+			if node, ok := o.(*corev1.Node); ok {
+				w.addNode(node)
+			}
+		}
 		w.joined[c.Key] = w.joined[c.Key] || c.Old == nil
 	}
 	if !byController {
@@ -110,8 +114,8 @@ func (w *Writes) State() *State {
 			if ref := refs.To(r, api.KeyOf(o)); !isLeftOver(o) {
 				s.stored = append(s.stored, stored{ref.String(), ref, o})
 			}
-			if r == api.Nodes {
-				w.nodes[o.GetName()] = true
+			if node, ok := o.(*corev1.Node); ok {
+				w.addNode(node)
 			}
 		}
 	}
