@@ -196,7 +196,7 @@ func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary 
 		return err
 	}
 	defer remove()
-	workers := &huntWorkers{Args: append([]string{huntWorkerVerb}, workerArgs...)}
+	workers := newHuntWorkers(workerArgs)
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
@@ -14,6 +15,18 @@ import (
 const huntWorkerVerb = "hunt-worker"
 
 type huntWorkers = batch.Workers[*hunt.Trial, *hunt.Result]
+
+// controllerTrialTimeout is the host's time for one trial if controllers are registered. They may compute all through a fault: while a
+// preemption is pending, Kueue's scheduler takes 3 s of processor time for each simulated minute. One that hangs has a limit of its own.
+const controllerTrialTimeout = 30 * time.Minute
+
+func newHuntWorkers(args []string) *huntWorkers {
+	workers := &huntWorkers{Args: append([]string{huntWorkerVerb}, args...)}
+	if len(foreign.Images()) > 0 {
+		workers.Timeout = controllerTrialTimeout
+	}
+	return workers
+}
 
 func (a *app) huntWorkerCommand() *cobra.Command {
 	return &cobra.Command{
