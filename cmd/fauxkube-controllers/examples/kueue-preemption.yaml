@@ -16,7 +16,7 @@ spec:
     - create -f install/kueue.yaml
     - replace -f -
     - rollout status deployment/kueue-controller-manager -n kueue-system
-    # While a fault holds up a preemption, Kueue repeats one write as often as qps allows. With the 300 of its manifests, such runs take minutes.
+    # While a preemption is pending and Kueue's cache is behind, it repeats one write as often as qps allows. Its manifests allow 300 a second.
     manifest: |
       apiVersion: v1
       kind: ConfigMap
@@ -130,9 +130,13 @@ spec:
     after: cancel
     within: 10m
   hunt:
-    # These record what happened to a Workload: its evictions, and what Kueue last saw of its pods. Kueue leaves them when it finishes.
+    acceptUnready: [pod/default/owner]  # nothing replaces this pod if a fault of its node ends it; Kueue must still free its quota
+    # These record what happened to a Workload: its evictions, and what Kueue last saw of its pods. Kueue leaves them when it finishes,
+    # also if its Job completes before a preemption has stopped it.
     acceptDifferences:
     - Workload.status.schedulingStats
     - Workload.status.accumulatedPastExecutionTimeSeconds
+    - Workload.status.conditions[Evicted]
+    - Workload.status.conditions[Preempted]
     - Workload.status.conditions[Requeued]
     - Workload.status.conditions[PodsReady]
