@@ -44,17 +44,26 @@ func randomScenario(seed uint64) string {
 		cluster = fmt.Sprintf("karpenter: {disruption: %s}, nodePools: [%s, %s, %s]", disruption, pool("small", 4, .2, r.IntN(3)), pool("medium", 8, .38, 0), pool("large", 16, .74, r.IntN(2)))
 	} else {
 		cluster = "nodePools: [{name: none, count: 0, zones: [a, b]}]"
+		capacityTypes, families := pick(r, "on-demand", "on-demand", "spot, on-demand"), pick(r, "m6i", "c6i, m6i, r6i", "c6a, m6a, c5")
+		mostCPUs := pick(r, 4, 8, 16)
 		objects = append(objects, "{apiVersion: karpenter.kwok.sh/v1alpha1, kind: KWOKNodeClass, metadata: {name: default}}", fmt.Sprintf(
 			`{apiVersion: karpenter.sh/v1, kind: NodePool, metadata: {name: default}, spec: {disruption: %s, template: {spec: {
         nodeClassRef: {group: karpenter.kwok.sh, kind: KWOKNodeClass, name: default}, requirements: [
         {key: karpenter.sh/capacity-type, operator: In, values: [%s]}, {key: karpenter.k8s.aws/instance-family, operator: In, values: [%s]},
         {key: karpenter.k8s.aws/instance-cpu, operator: Lt, values: ["%d"]}]}}}}`,
-			disruption, pick(r, "on-demand", "on-demand", "spot, on-demand"), pick(r, "m6i", "c6i, m6i, r6i", "c6a, m6a, c5"), pick(r, 5, 9, 17)))
+			disruption, capacityTypes, families, mostCPUs+1))
 		switch r.IntN(5) {
 		case 0:
 			steps = append(steps, `{at: 9m, kubectl: 'patch nodepool default --type=merge -p "spec: {template: {metadata: {labels: {generation: next}}}}"'}`)
 		case 1:
-			steps = append(steps, `{at: 4m, nodes: {stockOut: [`+pick(r, "spot", `"*.xlarge"`)+`]}}`)
+			soldOut := "*.xlarge"
+			if mostCPUs == 4 { // The largest pods would fit nowhere.
+				soldOut = "*.large"
+			}
+			if pick(r, true, false) && capacityTypes != "on-demand" {
+				soldOut = "spot"
+			}
+			steps = append(steps, fmt.Sprintf("{at: 4m, nodes: {stockOut: [%q]}}", soldOut))
 		}
 	}
 	if r.IntN(3) == 0 {
