@@ -128,7 +128,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 		for i, c := range all {
 			failed := r.failedWebhookCalls()
 			output, err := r.runCommand(t, c, &s.progress)
-			for s.Retry && (mayPass(err, c) || apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed) && t.Err() == nil {
+			for s.Retry && (mayPass(err, c) || r.lacksNode(err, c) || apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed) && t.Err() == nil {
 				t.Sleep(retryPause)
 				failed = r.failedWebhookCalls()
 				before := err
@@ -210,8 +210,22 @@ const retryPause = 10 * time.Second
 // mayPass reports whether an error can go away when faults end.
 func mayPass(err error, c *kubectl.Command) bool {
 	repeatable := c.Repeatable() || c.Restarts()
+	// A command goes on after an error, and the later ones may follow from it: the objects of a namespace that was not created are refused.
+	partly := func(leaf error) bool { return repeatable && unanswered(leaf, true) }
 	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err, repeatable) ||
-		unanswered(err, repeatable))
+		unanswered(err, repeatable) || slices.ContainsFunc(leaves(err), partly))
+}
+
+// lacksNode reports whether a command that may be repeated has not found the Node of a machine. Its kubelet creates it when it starts.
+func (r *run) lacksNode(err error, c *kubectl.Command) bool {
+	return c.Repeatable() && slices.ContainsFunc(leaves(err), func(leaf error) bool {
+		var answer apierrors.APIStatus
+		if !apierrors.IsNotFound(leaf) || !errors.As(leaf, &answer) {
+			return false
+		}
+		missing := answer.Status().Details
+		return missing != nil && missing.Group == "" && missing.Kind == "nodes" && r.cluster.Node(missing.Name) != nil
+	})
 }
 
 // storeIsDown reports whether an API server has answered that no member of etcd accepts connections. A connection to etcd that broke

@@ -23,3 +23,30 @@ func TestStepsWithRetryOutlastTheReplacementOfAMember(t *testing.T) {
 	}
 	t.Error("the step never fails without retry")
 }
+
+func TestStepsWithRetryOutlastWhatFaultsCause(t *testing.T) {
+	for name, steps := range map[string]string{
+		"the namespace of the next object was not created": `
+  {kubectl: get pods}, {chaos: {kind: NetworkChaos, spec: {action: partition, mode: one, selector: {nodes: [cp-0]}, direction: both, duration: 50s}}},
+  {at: 1s, kubectl: create -f -, retry: %t, manifest: "{apiVersion: v1, kind: Namespace, metadata: {name: a}}\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: a}}"}`,
+		"a Node is missing": `
+  {kubectl: delete node node-0}, {kubectl: cordon node-0, retry: %t},
+  {at: 25s, chaos: {kind: NodeChaos, spec: {action: kubelet-stop, selector: {nodes: [node-0]}, duration: 1s}}}`,
+	} {
+		for _, retry := range []bool{false, true} {
+			if r := withSteps(fmt.Sprintf(steps, retry)).Run(t.Context()); r.Invalid != "" || (r.Finding == nil) != retry {
+				t.Errorf("%s, retry: %t; the finding is %v %s", name, retry, r.Finding, r.Invalid)
+			}
+		}
+	}
+	for _, command := range []string{"cordon node-7", "delete configmap node-0"} {
+		if r := withSteps("{retry: true, kubectl: " + command + "}").Run(t.Context()); r.Finding == nil || r.Finding.Reported.Reason != "NotFound" || r.FailedAt > 1 {
+			t.Errorf("%s: want a failure at once, got %v after %v s %s", command, r.Finding, r.FailedAt, r.Invalid)
+		}
+	}
+}
+
+func withSteps(steps string) *Trial {
+	return &Trial{Seed: 1, Scenario: `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: r}, spec: {
+  cluster: {controlPlane: {apiservers: 1, etcd: 1, external: true}, nodePools: [{name: node, count: 1}]}, steps: [` + steps + "]}}"}
+}

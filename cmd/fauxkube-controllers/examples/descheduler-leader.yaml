@@ -80,4 +80,4 @@ spec:
       list('Pod', 'default').exists(p, has(p.spec.nodeName) && p.spec.nodeName in ['node-2', 'node-3'] &&
         has(p.status.conditions) && p.status.conditions.exists(c, has(c.reason) && c.reason == 'EvictionByEvictionAPI'))
   hunt:
-    without: [drain, node deletion] # A drain evicts pods too, and a deleted Node can't be tainted.
+    without: [drain] # It evicts pods too.

@@ -73,5 +73,3 @@ spec:
     eventually: list('Pod', 'default', 'app=web').filter(p, p.spec.nodeName == 'node-0').size() <= 2
     after: install
     within: 3m
-  hunt:
-    without: [node deletion] # The steps name nodes, and fail if one is gone.
