@@ -64,7 +64,9 @@ func objectName(r *api.Resource, o api.Object) string {
 
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
 func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
-	return &Inactive{cluster: c, traffic: c.Topology().Traffic, selectors: selectors{c.Store(), now, accepted, skipped, map[string]labels.Set{}}}
+	i := &Inactive{cluster: c, traffic: c.Topology().Traffic}
+	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}}
+	return i
 }
 
 // Commit remembers what is deleted or corrected.

@@ -30,6 +30,8 @@ import (
 // at the end of the run. What selects only pods that were deleted had its effect.
 type selectors struct {
 	store *cluster.Store
+	// isHandled reports whether a real controller acts on the objects of a custom kind.
+	isHandled func(*api.Resource) bool
 	// now is the time in the cluster.
 	now func() time.Time
 	// accepted are the kinds of which the user knows that nobody acts on them.
@@ -49,6 +51,16 @@ type candidate struct {
 
 func (c *candidate) name() string { return objectName(api.ResourceOf(c.object), c.object) }
 
+// isSpokenFor reports whether a workload has a controller of a built-in kind. Of a custom object, it is not known what its pods are.
+func isSpokenFor(o api.Object) bool {
+	owner := api.ControllerOf(api.Meta(o))
+	if owner == nil {
+		return false
+	}
+	r := api.ForKind(owner.APIVersion, owner.Kind)
+	return r != nil && !r.Custom
+}
+
 // candidates are the workloads and the pods of a namespace. ReplicaSets of a Deployment are left out: it speaks for them.
 func (s *selectors) candidates(namespace string) []candidate {
 	var all []candidate
@@ -57,7 +69,7 @@ func (s *selectors) candidates(namespace string) []candidate {
 			continue
 		}
 		for _, o := range s.store.List(r, namespace, nil) {
-			if t := api.PodTemplate(o); api.ControllerOf(api.Meta(o)) == nil {
+			if t := api.PodTemplate(o); !isSpokenFor(o) {
 				all = append(all, candidate{o, t.Labels, &t.Spec})
 			}
 		}
@@ -341,10 +353,10 @@ func portReason(port *corev1.ServicePort, selected []candidate) string {
 		port.Port, selected[0].name(), port.TargetPort.StrVal, port.Protocol, has)
 }
 
-// customKinds are the custom kinds of which there are objects.
+// customKinds are the custom kinds of which there are objects, and that no real controller handles.
 func (s *selectors) customKinds() (kinds []string) {
 	for _, r := range s.store.Resources() {
-		if r.Custom && s.store.Count(r) > 0 && !addons.Of(r).CanBeAssumed() {
+		if r.Custom && s.store.Count(r) > 0 && !addons.Of(r).CanBeAssumed() && !s.isHandled(r) {
 			kinds = append(kinds, r.Kind)
 		}
 	}
