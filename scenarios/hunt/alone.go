@@ -29,13 +29,13 @@ func (g *Ground) alone(p *plan, n int, b Budget) *plan {
 	single := &plan{window: at}
 	name := single.add(g, i.kind, entry{i.class, i.who, span{at, at}})
 	for _, step := range p.steps {
-		switch step.Name {
-		case i.step:
+		switch {
+		case step.Name == i.step:
 			do := patient(step.Do.(scenarios.Kubectl), convergence) // Every operation begins with kubectl.
 			single.steps = append(single.steps, format.Step{Name: name, At: format.Duration(at), HasAt: true, Do: do})
-		case i.step + endOf:
+		case isEndOf(i.step, step.Name):
 			step.Name, step.After = name+endOf, format.After{Step: name}
-			single.steps = append(single.steps, step)
+			single.steps, name = append(single.steps, step), step.Name
 		}
 	}
 	single.beyond = g.exceeds(i.class, span{at, at}, b)

@@ -24,8 +24,8 @@ type operation struct {
 	suits func(*workload) bool
 	// begin and end are kubectl commands, one a line; end may be empty. They get the workload or the node as pattern %s.
 	begin, end func(o *drawnOperation) string
-	// restores is a fault in place of end, nil for none.
-	restores func(o *drawnOperation) fault.Spec
+	// restores returns steps in place of end, which follow each other. It may be nil.
+	restores func(o *drawnOperation) []format.Step
 	longest  time.Duration
 }
 
@@ -72,15 +72,8 @@ var operations = []operation{
 	{
 		// Somebody deletes the Node object by mistake. The kubelet creates it again only when it starts.
 		name: "node deletion", takes: aNode, onNode: true, longest: 2 * minute,
-		begin: func(o *drawnOperation) string { return "delete node " + o.node },
-		restores: func(o *drawnOperation) fault.Spec {
-			action := "kubelet-stop"
-			if c := o.ground.controllers; c != nil && c.hasWebhooks {
-				// The new Node has another range of addresses. A webhook that kept its old one would be out of reach for good.
-				action = "crash"
-			}
-			return &fault.NodeChaos{Action: action, Selector: fault.Selector{Nodes: []string{o.node}}, Duration: format.Duration(second)}
-		},
+		begin:    func(o *drawnOperation) string { return "delete node " + o.node },
+		restores: registerAgain,
 	},
 	{
 		name: "cordon", onNode: true, longest: 2 * minute,
@@ -97,8 +90,30 @@ var operations = []operation{
 	},
 }
 
-// endOf is how the names of steps end that undo an operation.
+// registerAgain restarts the kubelet of a Node that was deleted.
+func registerAgain(o *drawnOperation) []format.Step {
+	briefly := func(action string) format.Step {
+		return format.Step{Do: scenarios.Chaos(fault.Document(
+			&fault.NodeChaos{Action: action, Selector: fault.Selector{Nodes: []string{o.node}}, Duration: format.Duration(second)}))}
+	}
+	steps := []format.Step{briefly("kubelet-stop")}
+	if c := o.ground.controllers; c == nil || !c.hasWebhooks {
+		return steps
+	}
+	// The new Node gets another range of addresses. A webhook that has started before that stays out of reach until its machine restarts.
+	// The time that the range may take is added with the plan.
+	hasRange := scenarios.Wait(fmt.Sprintf("list('Node').exists(n, n.metadata.name == '%s' && has(n.spec.podCIDR))", o.node))
+	return append(steps, format.Step{Do: hasRange, Within: format.Duration(second), MayFail: true}, briefly("crash"))
+}
+
+// endOf is how the names of steps end that undo an operation. If that takes several steps, each adds it to the name of the one before.
 const endOf = "-ends"
+
+// isEndOf reports whether a step is one of those that undo an operation.
+func isEndOf(operation, step string) bool {
+	rest, found := strings.CutPrefix(step, operation+endOf)
+	return found && strings.ReplaceAll(rest, endOf, "") == ""
+}
 
 // steps are the operation as steps of a scenario, which may fail: the control plane may be away.
 func (o *operation) steps(d *drawnOperation, name string, at, lasts time.Duration) []format.Step {
@@ -112,7 +127,10 @@ func (o *operation) steps(d *drawnOperation, name string, at, lasts time.Duratio
 		steps = append(steps, format.Step{Name: name + endOf, After: format.After{Step: name, Pause: format.Duration(lasts)}, Do: kubectl(o.end(d))})
 	}
 	if o.restores != nil {
-		steps = append(steps, format.Step{Name: name + endOf, After: format.After{Step: name, Pause: format.Duration(lasts)}, Do: scenarios.Chaos(fault.Document(o.restores(d)))})
+		for _, step := range o.restores(d) {
+			step.Name, step.After = name+endOf, format.After{Step: name, Pause: format.Duration(lasts)}
+			steps, name, lasts = append(steps, step), step.Name, 0
+		}
 	}
 	return steps
 }

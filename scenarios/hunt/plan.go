@@ -67,7 +67,7 @@ const thenOf = "-then"
 
 // has reports whether a step belongs to the item.
 func (i *item) has(step format.Step) bool {
-	return step.Name == i.step || step.Name == i.step+endOf || step.Name == i.step+thenOf
+	return step.Name == i.step || isEndOf(i.step, step.Name) || step.Name == i.step+thenOf
 }
 
 // add enters a fault or an operation, and returns the name of its first step.
