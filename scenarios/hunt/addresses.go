@@ -14,8 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// addressesOf is how the names of the steps begin that check the addresses of a Service.
-const addressesOf = "addresses-of-"
+// addressesOf is how the names of the steps begin that check the addresses of a Service. Its name and inNamespace follow.
+const addressesOf, inNamespace = "addresses-of-", "-in-"
 
 // checksAddresses reports whether a finding is that of a step which checks the addresses of a Service.
 func checksAddresses(f *reports.Finding) bool {
@@ -43,7 +43,7 @@ func (g *Ground) findServices(c *cluster.Cluster) {
 			"SLICES", fmt.Sprintf("list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s')", s.Namespace, s.Name),
 			"READY", isReady, "\n", " ",
 		).Replace(addressesAgree)
-		name := g.unusedName(addressesOf + s.Name + "-in-" + s.Namespace)
+		name := g.unusedName(addressesOf + s.Name + inNamespace + s.Namespace)
 		g.finally = append(g.finally, format.Expectation{Name: name + " stay right", Finally: expression, AllowEmpty: true})
 		// The time that they may take is added with the plan.
 		g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(expression)})

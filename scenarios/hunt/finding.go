@@ -64,7 +64,13 @@ type findingKey struct {
 	reports.Key
 }
 
-func (f *Finding) key() findingKey { return findingKey{f.Class, f.Upstream, f.reported().Key()} }
+func (f *Finding) key() findingKey {
+	key := findingKey{f.Class, f.Upstream, f.reported().Key()}
+	if f.Upstream != "" && checksAddresses(f.reported()) {
+		key.Subject = "" // The cause is known, and it is chance which Service is reported first.
+	}
+	return key
+}
 
 // reported returns Reported, or a substitute if that is nil.
 func (f *Finding) reported() *reports.Finding {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // What belongs together has the same words, whatever names and numbers are in the message.
@@ -21,11 +22,36 @@ func TestFindingsAreClassified(t *testing.T) {
 			reports.Finding{Source: reports.SourceStep, Object: "ready", Message: "kubectl wait pod/a-1: timed out after 30s"}, Step, "ready fails: timed out after …",
 			"step ready fails: timed out after 30s",
 		},
+		{
+			reports.Finding{Source: reports.SourceStep, Object: "addresses-of-log-in-page-in-shop", Message: "still false"}, Step,
+			"addresses-of-log-in-page-in-shop fails: its " + wrongAddresses, "service shop/log-in-page: its " + wrongAddresses,
+		},
 		{reports.Finding{Object: "pod default/web-7c-x2", Objects: []reports.Ref{{Kind: "Pod"}}, Message: `waits for claim "data-0" on node-3. More.`}, Unsettled, "pod: waits for claim … on …", `pod default/web-7c-x2: waits for claim "data-0" on node-3`},
 		{reports.Finding{Undecided: true, Source: reports.SourceExpectation, Object: "three-ready", Message: "the run ended after 30s"}, Undecided, "the run ended after …", "undecided: the run ended after 30s"},
 	} {
 		if got := findingOf(&x.finding); got.Class != x.class || got.What != x.what || got.String() != x.title {
 			t.Errorf("%+v: %s, %q, %q; want %s, %q, %q", x.finding, got.Class, got.What, got, x.class, x.what, x.title)
+		}
+	}
+}
+
+func TestASlowRunIsNotCalledALivelock(t *testing.T) {
+	got := findingOfBug(&batch.Bug{Code: batch.CodeHang, What: "a run does not end within 5m0s"}).String()
+	if want := "stuck or too slow: a run does not end within 5m0s of the host's time"; got != want {
+		t.Errorf("the title is %q, want %q", got, want)
+	}
+}
+
+func TestAKnownBugIsOneFindingForAllServices(t *testing.T) {
+	for _, upstream := range []string{"", "stale-endpoints"} {
+		of := func(service string) *Finding {
+			name := addressesOf + service + inNamespace + "shop"
+			f := findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Object: name, Subject: name})
+			f.Upstream = upstream
+			return f
+		}
+		if same := of("web").Same(of("db")); same != (upstream != "") {
+			t.Errorf("with the bug %q, two Services have the same finding: %t", upstream, same)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package hunt
 import (
 	"regexp"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // This file shortens messages to titles. No verdict and no grouping depends on it.
@@ -17,7 +19,7 @@ func (f *Finding) describe() {
 	case f.Class == Expectation:
 		f.What = f.Object
 	case checksAddresses(f.Reported):
-		f.Message = "its EndpointSlices don't list each ready pod exactly once"
+		f.Message = "its " + wrongAddresses
 		f.What = f.Object + failsBecause + f.Message
 	case f.Class == Step:
 		f.What = f.Object + failsBecause + general(reasonOf(f.Message))
@@ -42,13 +44,32 @@ func (f *Finding) String() string {
 		return "not met: " + f.What
 	case Step:
 		name, _, _ := strings.Cut(f.What, failsBecause)
+		if f.Reported != nil && checksAddresses(f.Reported) { // The step is the hunt's, and means nothing to a user.
+			return "service " + serviceOf(name) + ": its " + wrongAddresses
+		}
 		return "step " + f.exactly(name+failsBecause)
 	case Undecided:
 		return "undecided: " + f.exactly("")
 	case Crash:
 		return "the simulator breaks down: " + f.What
+	case Livelock:
+		if f.Reported != nil && f.Reported.Code == batch.CodeHang { // The simulated time may well advance.
+			return "stuck or too slow: " + f.What + " of the host's time"
+		}
 	}
 	return string(f.Class) + ": " + f.What
+}
+
+// wrongAddresses is what the check of a Service's addresses finds.
+const wrongAddresses = "EndpointSlices don't list each ready pod exactly once"
+
+// serviceOf returns the namespace and the name of the Service whose addresses a step checks.
+func serviceOf(step string) string {
+	name := strings.TrimPrefix(step, addressesOf)
+	if i := strings.LastIndex(name, inNamespace); i >= 0 {
+		return name[i+len(inNamespace):] + "/" + name[:i]
+	}
+	return name
 }
 
 // failsBecause is between a step and the reason why it fails.
