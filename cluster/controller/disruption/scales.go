@@ -23,12 +23,17 @@ type owner struct {
 // expectedScale adds up the scales of the pods' controllers, each counted once. unmanaged are pods without a controller.
 func (c *Controller) expectedScale(t *sim.Task, pods []*corev1.Pod) (expected int32, unmanaged []string, err error) {
 	scales := make(map[types.UID]int32)
+	var last *metav1.OwnerReference // The scales have Deployments in place of their ReplicaSets, whose pods are neighbours.
 	for _, pod := range pods {
 		ref := api.ControllerOf(&pod.ObjectMeta)
 		if ref == nil {
 			unmanaged = append(unmanaged, pod.Name)
 			continue
 		}
+		if last != nil && last.UID == ref.UID {
+			continue
+		}
+		last = ref
 		if _, known := scales[ref.UID]; known {
 			continue
 		}
