@@ -35,8 +35,8 @@ spec:
             spec:
               backoffLimit: 0
               template: {spec: {restartPolicy: Never, containers: [{name: main, image: work}]}}
-  - name: working
-    wait: list('Pod', 'default', 'jobset.sigs.k8s.io/replicatedjob-name=worker').exists(p, p.status.phase == 'Running')
+  - name: working # If its node is cut off, a pod is never reported as running.
+    wait: list('Pod', 'default', 'jobset.sigs.k8s.io/replicatedjob-name=worker').exists(p, p.status.phase in ['Running', 'Succeeded'])
   - {name: lose, kubectl: delete pod -l jobset.sigs.k8s.io/replicatedjob-name=worker --wait=false}
   - {name: suspend, after: lose+10s, kubectl: "patch jobset train --type=merge -p '{\"spec\":{\"suspend\":true}}'"}
   - {name: resume, after: suspend+5s, kubectl: "patch jobset train --type=merge -p '{\"spec\":{\"suspend\":false}}'"}
