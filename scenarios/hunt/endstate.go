@@ -24,6 +24,7 @@ const (
 	endedOtherwise      = "the run ended with another finding"
 	stepsDisturbed      = "faults made the scenario's steps fail or change their order"
 	podsLost            = "a fault ended pods of Jobs, or pods without a controller"
+	podsSpared          = "a fault let pods of Jobs succeed that fail without faults"
 	differsAnyway       = "it differs without faults too, with that seed or after that time"
 )
 
@@ -156,6 +157,8 @@ func (c *EndStateCheck) judge(ctx context.Context, s *scenarios.Scenario, state 
 		return others, stepsDisturbed, nil
 	case c.HitsPods && state.LostPods > c.Reference.LostPods:
 		return others, podsLost, nil
+	case c.HitsPods && state.FailedAttempts < c.Reference.FailedAttempts: // A pod may finish before its kubelet learns of its deletion.
+		return others, podsSpared, nil
 	}
 	// The same seed without faults, up to when the trial began to wait for its end state.
 	bare := *s

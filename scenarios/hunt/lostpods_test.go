@@ -1,9 +1,12 @@
 package hunt
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // A trial that has lost more pods than the runs without faults may end differently.
@@ -27,6 +30,31 @@ func TestWhichPodsCountAsLost(t *testing.T) {
 		}
 		if err := run.Close(); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+// While the kubelet and the Job controller see no pods, the one that the scenario deletes runs to its end.
+func TestTheEndStateIsNotComparedIfAFaultSparesAJob(t *testing.T) {
+	const job = `  - kubectl: create job short --image=busybox -- sleep 30
+  - {at: 60s, kubectl: delete pod -l job-name=short --wait=false --grace-period=1}
+`
+	const blind = "  - {at: 59s, chaos: {kind: WatchChaos, spec: {action: freeze, component: %s, mode: all, resources: [pods], duration: 40s}}}\n"
+	const differs = "  - {name: differs, at: 50s, kubectl: [create configmap b, label configmap b copy=yes]}\n"
+	bare, unwatched := copyingWith(t, "correct", job), func(*sim.Simulation) {}
+	state, report, err := runToEnd(t.Context(), bare, 1, nil, unwatched)
+	if err != nil || state.FailedAttempts != 1 {
+		t.Fatalf("without faults: %+v, %v", state, err)
+	}
+	reference := controllercheck.NewReference([]*controllercheck.State{state, state}, nil)
+	check := &EndStateCheck{Reference: reference, Added: []string{"differs"}, Commands: commandsOf(bare, report, nil), HitsPods: true}
+	for faults, want := range map[string]string{"": "", fmt.Sprintf(blind+blind, "kubelet", "controller-manager"): podsSpared} {
+		s := copyingWith(t, "correct", job+differs+faults)
+		if state, report, err = runToEnd(t.Context(), s, 1, reference, unwatched); err != nil {
+			t.Fatal(err)
+		}
+		if found, why, err := check.judge(t.Context(), s, state, report, unwatched); err != nil || why != want || (len(found) > 0) != (want == "") {
+			t.Errorf("not compared because %q, want %q: %v, %v", why, want, found, err)
 		}
 	}
 }

@@ -29,6 +29,8 @@ type Reference struct {
 	Accepted Exemptions `json:"accepted,omitempty"`
 	// LostPods is the highest State.LostPods of the runs.
 	LostPods int `json:"lostPods,omitempty"`
+	// FailedAttempts is the lowest State.FailedAttempts of the runs.
+	FailedAttempts int `json:"failedAttempts,omitempty"`
 }
 
 // Group describes the objects with one name.
@@ -51,6 +53,7 @@ func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys
 // NewReference returns what states have in common. There must be at least two, of different seeds.
 func NewReference(states []*State, accepted Exemptions) *Reference {
 	r := &Reference{Words: commonWords(states), Groups: map[string]*Group{}, Paths: map[string]bool{}, Open: map[string]bool{}, Accepted: accepted}
+	r.FailedAttempts = states[0].FailedAttempts
 	grouped := make([]map[string][]stored, len(states))
 	var written []*regexp.Regexp
 	for i, s := range states {
@@ -65,7 +68,7 @@ func NewReference(states []*State, accepted Exemptions) *Reference {
 			}
 		}
 		maps.Copy(r.Paths, s.paths)
-		r.LostPods = max(r.LostPods, s.LostPods)
+		r.LostPods, r.FailedAttempts = max(r.LostPods, s.LostPods), min(r.FailedAttempts, s.FailedAttempts)
 	}
 	for _, name := range sortedKeys(r.Groups) {
 		g := r.Groups[name]

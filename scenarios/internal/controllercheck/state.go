@@ -18,8 +18,9 @@ type Writes struct {
 	// objects has names such as pod/default/web, and paths has kinds and fields in the form of Exemptions.
 	objects, paths map[string]bool
 	// joined has the Nodes that were created during the run.
-	joined   map[string]bool
-	lostPods int
+	joined map[string]bool
+
+	lostPods, failedAttempts int
 }
 
 // NewWrites returns an observer that has seen no write.
@@ -39,6 +40,9 @@ func (w *Writes) Change(c *cluster.Change, byController bool) {
 			}
 		}
 		w.joined[c.Key] = w.joined[c.Key] || c.Old == nil
+	}
+	if job, ok := c.New.(*batchv1.Job); ok && c.Old != nil {
+		w.failedAttempts += int(job.Status.Failed - c.Old.(*batchv1.Job).Status.Failed)
 	}
 	if !byController {
 		if w.losesPod(c) {
@@ -91,6 +95,8 @@ func (w *Writes) losesPod(c *cluster.Change) bool {
 type State struct {
 	// LostPods counts the pods of Jobs, and those without a controller, that failed or that somebody else than a controller deleted.
 	LostPods int
+	// FailedAttempts counts the pods that Jobs have counted as failed.
+	FailedAttempts int
 
 	*Writes
 	stored []stored
@@ -105,7 +111,7 @@ type stored struct {
 
 // State returns the present state. It is valid until the next change.
 func (w *Writes) State() *State {
-	s := &State{LostPods: w.lostPods, Writes: w}
+	s := &State{LostPods: w.lostPods, FailedAttempts: w.failedAttempts, Writes: w}
 	for _, r := range w.store.Resources() {
 		if cluster.IsRoutine(r) {
 			continue
