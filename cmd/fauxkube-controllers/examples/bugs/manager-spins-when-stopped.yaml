@@ -1,5 +1,5 @@
 # A bug of controller-runtime v0.24.1, here in Karpenter. If a manager's context ends while it waits for its caches, the loop that waits does
-# not return (pkg/manager/runnable_group.go:192). It uses a whole core until the kubelet kills the container.
+# not return (pkg/manager/runnable_group.go:192). It uses a whole core until the caches are full, which here they never are.
 # Fails: controller-hang
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
