@@ -61,13 +61,30 @@ func TestExpressionsReadCustomKinds(t *testing.T) {
 	}
 }
 
+func TestACustomObjectIsReadyByItsCondition(t *testing.T) {
+	spec := strings.ReplaceAll(withDB, "storage: true,", "storage: true, subresources: {status: {}},")
+	for status, want := range map[string]string{
+		`{conditions: [{type: Ready, status: \"True\", observedGeneration: 1}]}`:  "",
+		`{conditions: [{type: Ready, status: \"False\"}]}`:                        "its condition Ready was False",
+		`{conditions: [{type: Ready, status: \"True\", observedGeneration: 0}]}`:  "an earlier generation",
+		`{observedGeneration: 0, conditions: [{type: Ready, status: \"True\"}]}`:  "an earlier generation",
+		`{observedGeneration: 1, conditions: [{type: Synced, status: \"True\"}]}`: "no condition Ready",
+	} {
+		r := runScenario(t, decode(t, spec+`  - kubectl: "patch db a --subresource=status --type=merge -p '{status: `+status+`}'"
+  expect: [{finally: "ready(get('DB', 'default/a')) && list('DB').all(d, ready(d))"}]`), scenarios.Options{Seed: 1})
+		if text := r.Answer().Text; r.Held() != (want == "") || !strings.Contains(text, want) {
+			t.Errorf("%s: got %q, want %q", status, text, want)
+		}
+	}
+}
+
 func TestMistakesWithCustomKindsAreRefused(t *testing.T) {
 	for _, c := range []struct{ spec, want string }{
 		{"  expect: [{never: \"list('DBB').size() > 0\"}]", `"DBB" is not a kind`},
 		{"  expect: [{never: \"get('DB', 'default/a').spec.sise > 3\"}]", "undefined field 'sise'"},
 		{"  expect: [{never: \"get('DB', 'default/a').spec.size == 'x'\"}]", "no matching overload"},
 		{"  expect: [{never: \"exists('DB', 'a')\"}]", "has no namespace"},
-		{"  expect: [{finally: \"ready(get('DB', 'default/a'))\"}]", "no matching overload"},
+		{"  expect: [{finally: \"ready(get('DB', 'default/a').spec)\"}]", "no matching overload"},
 		{"  - workload: {count: 1, arrival: {regular: {every: 1s}}, manifest: '{apiVersion: example.com/v1, kind: DBB, metadata: {name: c}}'}", `no matches for kind "DBB"`},
 	} {
 		if err := scenarios.Check(decode(t, withDB+c.spec)); err == nil || !strings.Contains(err.Error(), c.want) {
@@ -83,6 +100,7 @@ func TestFailuresWithCustomKinds(t *testing.T) {
 	for _, c := range []struct{ name, spec, want string }{
 		{"a wrong value", withDB + "  expect: [{finally: \"get('DB', 'default/a').spec.size == 4 && list('Cache').size() == 0\"}]", "was false"},
 		{"a misspelt field without a schema", withDB + "  expect: [{never: \"get('DB', 'default/a').status.phse == 'Failed'\"}]", "DB.status.phse"},
+		{"never ready without such a condition", withDB + "  expect: [{never: \"ready(get('DB', 'default/a'))\"}]", "conditions[type=Ready]"},
 		{"a definition that is refused", refused + "  expect: [{never: \"list('DB').size() > 0\"}]", "kind-never-defined"},
 		{"a wait without the definition", refused + "  - wait: \"!exists('DB', 'default/a')\"", "kind-never-defined"},
 		{"a workload after the definition is gone", withDB + gone + "workload: {count: 1, arrival: {regular: {every: 1s}}, manifest: '{apiVersion: example.com/v1, kind: DB, metadata: {name: c}}'}", "no matches for kind"},

@@ -51,6 +51,7 @@ func withCustomKinds(env *cel.Env, text string, kinds *api.Table) (*cel.Env, []*
 		t := p.declare(kindID(r), root)
 		if fields := p.fields[kindID(r)]; fields != nil {
 			fields["metadata"] = celType(reflect.TypeFor[metav1.ObjectMeta]())
+			options = append(options, cel.Function("ready", readyOverload(r, t)))
 		}
 		options = append(options, kindFunctions(r, t, func(o api.Object, found *Lookups) ref.Val {
 			if err := registry.CheckShowable(o, r); err != nil {

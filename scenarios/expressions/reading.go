@@ -95,12 +95,18 @@ func (p *Program) readReady(v View, e ast.Expr, want bool) *reports.Reading {
 // Unready says in words how far an object is from being ready. It returns nil if the object is ready.
 func Unready(o api.Object) *reports.Reading {
 	resource := api.ResourceOf(o)
-	if resource == nil || resource.IsReady(o) {
+	why := ""
+	if custom, ok := o.(*api.Custom); ok {
+		why = whyUnready(custom)
+	}
+	if resource == nil || resource.IsReady(o) && why == "" {
 		return nil
 	}
 	name := resource.Singular + " " + api.KeyOf(o)
 	r := &reports.Reading{Seen: name + " was not ready", Value: "not ready", Bound: "ready"}
-	if replicas, ok := api.ReplicasOf(o); ok && replicas.Available < replicas.Desired {
+	if why != "" {
+		r.Seen += ": " + why
+	} else if replicas, ok := api.ReplicasOf(o); ok && replicas.Available < replicas.Desired {
 		c := &compared{operator: operators.Equals, seen: types.Int(replicas.Available), bound: types.Int(replicas.Desired)}
 		r = c.count("replica", " of "+name+" %s available")
 	} else if d, ok := o.(*appsv1.Deployment); ok && d.Status.UpdatedReplicas < replicas.Desired {
