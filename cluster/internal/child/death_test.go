@@ -3,6 +3,7 @@ package child_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"runtime"
@@ -35,6 +36,11 @@ var faults = map[string]func(context.Context) error{
 	"outside": waitsOutside, "memory": hoards, "leak": leaks, "multiply": multiplies, "killed": isKilled, "pools": startsPools,
 	"stuck": isStuck, "sleeps": sleeps, "queues": leaksQueues,
 	"error": func(context.Context) error { return errors.New("lost the lease") },
+	"flag": func(context.Context) error {
+		flags := flag.NewFlagSet("manager", flag.ExitOnError)
+		flags.Bool("leader-elect", false, "elect a leader")
+		return flags.Parse([]string{"--leader-election"})
+	},
 	"exit": func(context.Context) error {
 		fmt.Fprint(os.Stderr, "panic: only a word\nE0101 10:00:00.000000   12345 main.go:7] lost the lease\nmain.main\n\t/main.go:7\n")
 		os.Exit(2)
@@ -262,7 +268,10 @@ func TestGoroutinesAreCountedBeforeSIGTERMEndsThem(t *testing.T) {
 }
 
 func TestOrdinaryEndsAreNoBreakdowns(t *testing.T) {
-	for fault, want := range map[string]turns.Exit{"tidy": {}, "pools": {}, "error": {Code: 1, Message: "lost the lease"}, "exit": {Code: 2, Message: "lost the lease"}} {
+	for fault, want := range map[string]turns.Exit{
+		"tidy": {}, "pools": {}, "error": {Code: 1, Message: "lost the lease"}, "exit": {Code: 2, Message: "lost the lease"},
+		"flag": {Code: 2, Message: "flag provided but not defined: -leader-election"},
+	} {
 		all, exit := run(t, start(t, fault, child.Options{}))
 		if len(all) > 0 || (exit == nil) != (want.Code == 0) || exit != nil && *exit != want {
 			t.Errorf("%s: breakdowns %+v, exit %+v, want none and %+v", fault, all, exit, want)

@@ -57,13 +57,16 @@ func (t *tail) Write(data []byte) (int, error) {
 
 func (t *tail) String() string { return string(t.data) }
 
-// stamp is the beginning of a line of klog, which has the ID of the process, or of package log.
-var stamp = regexp.MustCompile(`^([IWEF]\d{4} [\d:.]+ +\d+ \S+\]|\d{4}/\d\d/\d\d [\d:.]+) `)
+// stamp is the beginning of a line of klog, which has the ID of the process, of package log, or of zap.
+var stamp = regexp.MustCompile(`^([IWEF]\d{4} [\d:.]+ +\d+ \S+\]|\d{4}/\d\d/\d\d [\d:.]+|\d{4}-\d\d-\d\dT[\d:.]+Z)\s`)
 
-// lastLine returns the last line that is not part of a stack.
+// usage is the list of flags that package flag and cobra print after an error. All its lines are headings, indented or empty.
+var usage = regexp.MustCompile(`\nUsage( of .*)?:(\n([ \t].*|[A-Z][\w ]*:|Use ".*)?)*\z`)
+
+// lastLine returns the last line that is not part of a stack or of a list of flags.
 func (t *tail) lastLine() string {
 	inStack := false
-	for _, line := range slices.Backward(strings.Split(t.String(), "\n")) {
+	for _, line := range slices.Backward(strings.Split(usage.ReplaceAllString(t.String(), ""), "\n")) {
 		switch {
 		case strings.HasPrefix(line, "\t"):
 			inStack = true
