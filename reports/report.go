@@ -180,6 +180,8 @@ type Step struct {
 	// Fault says that the step injects faults, and FaultEnded is when the last of them ended.
 	Fault      bool     `json:"fault,omitempty"`
 	FaultEnded *float64 `json:"faultEndedSeconds,omitempty"`
+	// FaultActed is when the step's first fault acted, if that was after the step began, as with one that waits for a write.
+	FaultActed *float64 `json:"faultActedSeconds,omitempty"`
 	// FaultLasts says that the fault was still there when the run ended.
 	FaultLasts bool `json:"faultLasts,omitempty"`
 	// OneWay says which traffic a network fault affects, if it affects only one direction.

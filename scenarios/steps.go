@@ -184,6 +184,9 @@ func (r *run) row(s *step) reports.Step {
 	if _, isChaos := s.Do.(Chaos); isChaos {
 		row.Fault, row.FaultEnded = true, s.faultEnded
 		row.FaultLasts = slices.ContainsFunc(s.injected, (*fault.Injected).Lasts)
+		if len(s.acts) > 0 && s.acts[0].at > s.began {
+			row.FaultActed = r.seconds(s.acts[0].at)
+		}
 		var directions []string
 		for _, done := range s.injected {
 			directions = append(directions, done.Directions()...)
@@ -202,6 +205,10 @@ func (r *run) row(s *step) reports.Step {
 	case !s.hasBegan:
 		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeStepNotStarted)
 		row.Error = fmt.Sprintf("had not started when %s", r.why())
+		if r.ending.TimedOut && s.At.Duration() >= r.now() { // Nothing that happened in the run is to blame.
+			row.Verdict = reports.Failed
+			row.Error += fmt.Sprintf("; it begins at %v, so set a longer spec.timeout", s.At.Duration())
+		}
 	case !s.hasEnded:
 		row.Verdict, row.Problem = reports.NotSeen, s.unfinished(r.problemAtEnd(reports.CodeStepUnfinished))
 		if r.ending.TimedOut {
