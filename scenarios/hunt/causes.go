@@ -29,6 +29,7 @@ type teller struct {
 	from, end time.Duration
 	// wrong is what else was not as desired in the end.
 	wrong []reports.Finding
+	deeds *deeds
 	told  []story.Event
 }
 
@@ -47,6 +48,7 @@ const (
 
 // tell returns everything in the order in which it happened, and in the end what broke. timeline has the faults.
 func (t *teller) tell(timeline []story.Event) []story.Event {
+	t.told = t.deeds.tell(t.finding)
 	main := t.chain()
 	for _, l := range main {
 		t.add(l, t.finding.Class != Promise && l.At >= t.from)
@@ -110,7 +112,7 @@ func (t *teller) named() (all []string) {
 
 // add takes over a line that has not been told yet.
 func (t *teller) add(l runlog.Line, key bool) {
-	if !slices.ContainsFunc(t.told, func(e story.Event) bool { return e.At == l.At && e.Text == l.Text }) {
+	if !t.deeds.hasTold(l) && !slices.ContainsFunc(t.told, func(e story.Event) bool { return e.At == l.At && e.Text == l.Text }) {
 		t.told = append(t.told, story.Event{At: l.At, Text: l.Text, Key: key})
 	}
 }

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,6 +60,35 @@ func TestAKillAfterAWriteChangesTheEndState(t *testing.T) {
 	o, err := Run(t.Context(), copyingWith(t, "two-steps", ""), Options{Seeds: format.Seeds{1}, FailFast: true})
 	if err != nil || len(o.Findings) != 1 || o.Findings[0].Code != reports.CodeEndStateDiffers || o.Findings[0].Object != "secret/default/a-*" {
 		t.Errorf("%v, %v, with the notes %v", o, err, o.Notes)
+	}
+}
+
+func TestAStoryTellsAKillAtItsTimeAndEachWriteOnce(t *testing.T) {
+	trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(copying, "correct") + `  - {name: kill, at: 0s, chaos: {kind: ControllerChaos, spec: {action: kill-after-write}}}
+  expect: [{name: uncopied, never: "exists('Secret', 'default/a-copy') && exists('Secret', 'default/precious')"}]
+`}
+	told, err := Tell(t.Context(), idle{}, trial, trial.Run(t.Context()).Finding, "repeat")
+	if err != nil {
+		t.Fatal(err)
+	}
+	creations := 0
+	for _, e := range told.Causes {
+		if e.Fault && e.At < 20*time.Second {
+			t.Errorf("the kill is told at %v, before the first write", e.At)
+		} else if !e.Fault && strings.Contains(e.Text, "creates secret/default/a-copy") {
+			creations++
+		}
+	}
+	if creations != 1 || !strings.Contains(told.Cause, "secret/default/a-copy” at 20") {
+		t.Errorf("%s: %v", told.Cause, told.Causes)
+	}
+}
+
+func TestAnApplicationsScenarioKeepsItsControllers(t *testing.T) {
+	for n := range 10 {
+		if text := without("spec: {controllers: [copier], description: a}", n, 1, true); text != "" && !strings.Contains(text, "[copier]") {
+			t.Errorf("without entry %d: %s", n, text)
+		}
 	}
 }
 

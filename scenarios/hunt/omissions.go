@@ -130,7 +130,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 			"not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill"))
 	}
 	note(reports.Skipped, "hunt-without", "not tried (spec.hunt.without)", spec.Hunt.Without)
-	note(reports.Skipped, "hunt-faults", "not tried: other faults and operations than these (--faults, spec.hunt.faults)", spec.Hunt.Faults)
+	note(reports.Skipped, "hunt-faults", "only these faults and operations were tried (--faults, spec.hunt.faults)", spec.Hunt.Faults)
 	if h.LeftOut > 0 {
 		notes = append(notes, skipped("recovery-unchecked", "",
 			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))

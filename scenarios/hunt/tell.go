@@ -54,13 +54,14 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 	after := texts(run.Cluster().Store(), objects)
 	report := run.Report()
 	told.Timeline, told.Saturated = timeline(s, report, told.At, outages.events()), report.Saturated()
-	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, byChange: len(*changed) > 0, told: deeds.tell(f)}
+	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, byChange: len(*changed) > 0, deeds: deeds}
 	if f.Class != Promise {
 		causes.from = firstDisturbance(t, told.Timeline)
 	}
 	if f.Class != Promise && !causes.byChange { // Otherwise the run ended at once.
 		causes.wrong = stillWrong(report, f)
 	}
+	moveToWrites(told.Timeline, s, report)
 	told.Causes = causes.tell(told.Timeline)
 	for i := range told.Causes {
 		told.Causes[i].Text = report.NameSteps(told.Causes[i].Text)
@@ -117,7 +118,7 @@ func answer(report *reports.Report, t *Trial, f *Finding, timeline []story.Event
 }
 
 // longestDisturbance is the width at which a cause shortens the description of a fault.
-const longestDisturbance = 90
+const longestDisturbance = 160
 
 // disturbs reports whether an event is a fault, or an operation that the hunt has added.
 func (t *Trial) disturbs(e *story.Event) bool { return e.Fault || slices.Contains(t.added, e.Step) }
@@ -128,6 +129,22 @@ func firstDisturbance(t *Trial, timeline []story.Event) time.Duration {
 		return timeline[i].At
 	}
 	return 0
+}
+
+// moveToWrites gives the faults that have waited for a controller's write the time of that write.
+func moveToWrites(timeline []story.Event, s *scenarios.Scenario, report *reports.Report) {
+	for i := range timeline {
+		e := &timeline[i]
+		isOfController := slices.ContainsFunc(s.Spec.Steps, func(step format.Step) bool {
+			c, ok := step.Do.(scenarios.Chaos)
+			return ok && step.Name == e.Step && c.Kind == "ControllerChaos"
+		})
+		row := slices.IndexFunc(report.Timeline, func(row reports.Step) bool { return row.ID == e.Step && row.FaultActed != nil })
+		if isOfController && row >= 0 {
+			e.At = seconds(*report.Timeline[row].FaultActed)
+		}
+	}
+	slices.SortStableFunc(timeline, func(a, b story.Event) int { return int(a.At - b.At) })
 }
 
 // followBreakingChange returns where the objects will be whose change breaks an expectation. There are none for other findings, and if

@@ -11,12 +11,15 @@ import (
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 
 // deeds are what registered controllers did in a run, and what faults did to them.
 type deeds struct {
 	run *scenarios.Execution
 	all []deed
+	// told are those that tell has chosen.
+	told []deed
 }
 
 type deed struct {
@@ -24,6 +27,8 @@ type deed struct {
 	text string
 	// object is set for a write. Others are turning points, around which the writes are told.
 	object string
+	// sent is when a write was sent, which is its time in the run's log.
+	sent time.Duration
 }
 
 const (
@@ -36,11 +41,16 @@ const (
 func followDeeds(run *scenarios.Execution) *deeds {
 	d := &deeds{run: run}
 	var withheld []string
+	sent := map[*api.Request]time.Duration{}
 	run.Cluster().OnControllerEvent(func(e *cluster.ControllerEvent) {
 		add := func(object, format string, args ...any) {
-			d.all = append(d.all, deed{run.Now(), e.Image + " " + fmt.Sprintf(format, args...), object})
+			d.all = append(d.all, deed{run.Now(), e.Image + " " + fmt.Sprintf(format, args...), object, sent[e.Request]})
 		}
 		switch r := e.Request; e.What {
+		case cluster.RequestSent:
+			if r.Verb.Writes() && !cluster.IsRoutine(r.Resource) {
+				sent[r] = run.Now()
+			}
 		case cluster.WriteAnswered:
 			if name := writtenObject(e); !cluster.IsRoutine(r.Resource) {
 				add(name, "%s: %d", fault.DescribeWrite(e), e.Status)
@@ -128,7 +138,13 @@ func (d *deeds) tell(f *Finding) (told []story.Event) {
 	for i := range all {
 		if chosen[i] {
 			told = append(told, story.Event{At: all[i].at, Text: all[i].text, Key: true})
+			d.told = append(d.told, all[i])
 		}
 	}
 	return told
+}
+
+// hasTold reports whether a line of the log is about a write that tell has returned.
+func (d *deeds) hasTold(l runlog.Line) bool {
+	return l.Object != "" && slices.ContainsFunc(d.told, func(write deed) bool { return write.object == l.Object && write.sent == l.At })
 }
