@@ -19,6 +19,8 @@ type ControllerActivity struct {
 	Controller string
 	// Requests counts all, Writes the answered ones that are no reads, and Refused those with a status of 400 or more.
 	Requests, Writes, Refused int64
+	// RefusedWith are the statuses of the refused requests, each once.
+	RefusedWith []int
 	// Denials are the permissions that it has lacked.
 	Denials []Denial
 	// Rejections are its writes that were invalid, or that admission has refused.
@@ -156,7 +158,9 @@ func (o observer) Answered(r *api.Request, status int) (ended func()) {
 		o.Writes++
 	}
 	if refused {
-		o.Refused++
+		if o.Refused++; !slices.Contains(o.RefusedWith, status) {
+			o.RefusedWith = append(o.RefusedWith, status)
+		}
 	}
 	if r.User != nil && !slices.Contains(o.Users, r.User.Name) {
 		o.Users = append(o.Users, r.User.Name)

@@ -116,4 +116,6 @@ const (
 	CodeRequestsSent Code = "requests-sent" // what became of the requests of a step; see Report.Traffic
 	// CodeControllerForbidden names the permissions that a real controller has lacked.
 	CodeControllerForbidden Code = "controller-forbidden"
+	// CodeControllersUnused says that the program has real controllers, and none has started.
+	CodeControllersUnused Code = "controllers-unused"
 )

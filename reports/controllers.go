@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -17,6 +18,8 @@ type Controller struct {
 	Requests int64 `json:"requests"`
 	Writes   int64 `json:"writes"`
 	Refused  int64 `json:"refused"`
+	// RefusedWith are the statuses of the refused requests, in ascending order.
+	RefusedWith []int `json:"refusedWith,omitempty"`
 	// Lacks are the permissions for lack of which requests were refused.
 	Lacks []Permission `json:"missingPermissions,omitempty"`
 	// Handles are the custom resources that it has read or written, such as widgets.example.com.
@@ -63,6 +66,16 @@ func (c *Controller) String() string {
 	if c.Refused > 0 {
 		text += fmt.Sprintf(", %d refused", c.Refused)
 	}
+	var statuses []string
+	for _, status := range c.RefusedWith {
+		statuses = append(statuses, fmt.Sprint(status, " ", http.StatusText(status)))
+	}
+	if len(statuses) > 0 {
+		text += " (" + strings.Join(statuses, ", ") + ")"
+	}
+	if len(c.Exits) > 0 {
+		text += "; log --controller-output shows why it exited"
+	}
 	return text
 }
 
@@ -98,6 +111,7 @@ func (g *group) controllers() (sums []Controller) {
 			sums[i].Requests += c.Requests
 			sums[i].Writes += c.Writes
 			sums[i].Refused += c.Refused
+			sums[i].RefusedWith = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sums[i].RefusedWith, c.RefusedWith))))
 		}
 	}
 	return sums

@@ -137,7 +137,7 @@ func shorten(notes []Note, room int) (shown []Note, omitted int) {
 	}
 	rank := func(n Note) int {
 		switch {
-		case n.Code == CodeAcceptAll, n.Code == CodeControllerForbidden:
+		case n.Code == CodeAcceptAll, n.Code == CodeControllerForbidden, n.Code == CodeControllersUnused:
 			return 0
 		case n.Kind == Skipped, n.Kind == Accepted:
 			return 1

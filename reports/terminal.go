@@ -214,7 +214,7 @@ func (r *Report) failure(indent string, room, width int) []string {
 		}
 		if room < everything && f.Source == SourceObject && objects > shownObjects {
 			if i+1 == len(all) || all[i+1].Source != SourceObject {
-				blocks = append(blocks, []string{layout.Cut(fmt.Sprintf("%sand %s; --verbose shows all", indent, layout.Count(objects-shownObjects, "more object")), width)})
+				blocks = append(blocks, []string{layout.Cut(indent+"and "+layout.Count(objects-shownObjects, "more object")+showsAll, width)})
 			}
 			continue
 		}
@@ -240,6 +240,9 @@ func (r *Report) failure(indent string, room, width int) []string {
 	return append(fit(blocks, room-1, indent, width), layout.Cut(indent+"not decided because of that: "+strings.Join(counts, ", "), width))
 }
 
+// showsAll ends a line that stands for omitted ones.
+const showsAll = "; --verbose shows all"
+
 // fit truncates blocks, longest first, until they fit into room lines. If that is not enough, it omits the last blocks
 // and adds a note.
 func fit(blocks [][]string, room int, indent string, width int) []string {
@@ -255,7 +258,10 @@ func fit(blocks [][]string, room int, indent string, width int) []string {
 		b = layout.Limit(b, limit(i, longest), width)
 		left := room - len(lines) - len(b)
 		if left < 0 || left == 0 && i < len(blocks)-1 {
-			return append(lines, indent+"and more; --verbose shows all")
+			if n := len(lines); n > 0 && strings.HasSuffix(lines[n-1], showsAll) { // One such line is enough.
+				lines = lines[:n-1]
+			}
+			return append(lines, indent+"and more"+showsAll)
 		}
 		lines = append(lines, b...)
 	}

@@ -184,7 +184,8 @@ func noteController(report *reports.Report, c *reports.Controller, a *cluster.Co
 		rejected = append(rejected, fmt.Sprintf("%s %s (%d %s, %s)", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), layout.Count(int(x.Count), "time")))
 	}
 	if len(rejected) > 0 {
-		report.AddNote(controllerNote(reports.Remark, codeControllerRejected, c, "sent writes that the API refused: "+format.Abridge(rejected)))
+		report.AddNote(controllerNote(reports.Remark, codeControllerRejected, c, "sent writes that the API refused: "+format.Abridge(rejected)+
+			"; log --controller-output shows the reasons if it prints them"))
 	}
 	for _, e := range c.Exits {
 		exits = append(exits, strings.TrimSuffix(fmt.Sprintf("%s with code %d: %s", layout.Count(e.Times, "time"), e.Code, e.Message), ": "))
@@ -217,7 +218,7 @@ func (r *run) controllerRefusal() string {
 }
 
 func figuresOf(a *cluster.ControllerActivity, starts []cluster.ControllerStart) reports.Controller {
-	c := reports.Controller{Image: a.Controller, Requests: a.Requests, Writes: a.Writes, Refused: a.Refused}
+	c := reports.Controller{Image: a.Controller, Requests: a.Requests, Writes: a.Writes, Refused: a.Refused, RefusedWith: slices.Sorted(slices.Values(a.RefusedWith))}
 	for _, d := range a.Denials {
 		q := d.Question
 		c.Lacks = append(c.Lacks, reports.Permission{

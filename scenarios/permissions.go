@@ -1,11 +1,15 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
 	"github.com/fauxkube/fauxkube/reports"
@@ -65,11 +69,46 @@ func (r *run) noteReducedDefaults(report *reports.Report) {
 
 // noteUncheckedPermissions says that roles for programs were not tried, unless an expression asks about permissions.
 func (r *run) noteUncheckedPermissions(report *reports.Report) {
-	if r.plan.asksPermissions || !api.TableOf(r.simulation).InUse(api.RoleBindings) {
+	if r.plan.asksPermissions {
 		return
 	}
+	if bindings := r.untriedBindings(); len(bindings) > 0 {
+		report.AddNote(reports.Note{
+			Kind: reports.Skipped, Code: "permissions-not-checked", Objects: bindings,
+			Message: "programs in pods do not run, so permissions that they lack are not found: " + layout.Count(len(bindings), "role binding"),
+		})
+	}
+}
+
+// noteUnusedControllers says that no registered controller has started, although the scenario has given permissions to a program. That
+// program is probably one of them, under another image.
+func (r *run) noteUnusedControllers(report *reports.Report) {
+	images := r.cluster.RegisteredControllers()
+	if len(images) == 0 || r.ending.Broken || len(report.Controllers)+len(r.plan.scenario.Spec.Controllers) > 0 || len(r.untriedBindings()) == 0 {
+		return
+	}
+	report.AddNote(reports.Note{
+		Kind: reports.Skipped, Code: reports.CodeControllersUnused,
+		Message: "no real controller ran, because no container has started with a registered image (" + strings.Join(images, ", ") + "); spec.controllers makes that a failure",
+	})
+}
+
+// runsController reports whether a subject of a binding in a namespace is the account of a pod in which a real controller has started.
+// It may have ended before its first request.
+func (r *run) runsController(s rbacv1.Subject, namespace string) bool {
+	return slices.ContainsFunc(r.cluster.ControllerStarts(), func(start cluster.ControllerStart) bool {
+		o, _ := r.cluster.Store().Get(api.Pods, start.Pod)
+		pod, exists := o.(*corev1.Pod)
+		return exists && pod.Spec.ServiceAccountName == s.Name && pod.Namespace == cmp.Or(s.Namespace, namespace)
+	})
+}
+
+// untriedBindings returns the scenario's role bindings for service accounts whose programs have not run.
+func (r *run) untriedBindings() (bindings []reports.Ref) {
+	if !api.TableOf(r.simulation).InUse(api.RoleBindings) {
+		return nil
+	}
 	defaults := authorization.Defaults(r.cluster.Topology().Gates)
-	var bindings []reports.Ref
 	for _, o := range slices.Concat(r.cluster.Store().List(api.ClusterRoleBindings, "", nil), r.cluster.Store().List(api.RoleBindings, "", nil)) {
 		var subjects []rbacv1.Subject
 		switch b := o.(type) {
@@ -80,17 +119,12 @@ func (r *run) noteUncheckedPermissions(report *reports.Report) {
 		}
 		ref := refs.Of(o)
 		untried := func(s rbacv1.Subject) bool {
-			return s.Kind == rbacv1.ServiceAccountKind && !r.isOfController(s, o.GetNamespace())
+			return s.Kind == rbacv1.ServiceAccountKind && !r.isOfController(s, o.GetNamespace()) && !r.runsController(s, o.GetNamespace())
 		}
 		if slices.ContainsFunc(subjects, untried) && !r.isImportedAndNotApplied(ref) &&
 			!slices.ContainsFunc(defaults, func(d api.Object) bool { return d.GetName() == o.GetName() && refs.Of(d) == ref }) {
 			bindings = append(bindings, ref)
 		}
 	}
-	if len(bindings) > 0 {
-		report.AddNote(reports.Note{
-			Kind: reports.Skipped, Code: "permissions-not-checked", Objects: bindings,
-			Message: "programs in pods do not run, so permissions that they lack are not found: " + layout.Count(len(bindings), "role binding"),
-		})
-	}
+	return bindings
 }

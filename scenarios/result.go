@@ -177,6 +177,7 @@ func (r *run) findInObjects(report *reports.Report) {
 	r.findOtherEndState(report)
 	r.noteNamedSecrets(report)
 	r.noteReducedDefaults(report)
+	r.noteUnusedControllers(report)
 	r.noteUncheckedPermissions(report)
 	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), tolerated.Report(), doubts) {
 		report.AddNote(n)

@@ -52,6 +52,9 @@ func (d *Document) tally(scenario, scheduler string) *reports.Tally {
 			t.Add(reports.Tallied{Finding: f, Repeat: r.Repeat, Seeds: []uint64{r.Seed}})
 		}
 		for _, n := range r.Notes {
+			if n.Code == reports.CodeRepeatUnchecked && slices.ContainsFunc(t.Notes, func(n reports.Note) bool { return n.Code == reports.CodeControllerRepeats }) {
+				n.Message = "only the first seed had a second run of " + n.Subject + ", so the others are not known to repeat"
+			}
 			t.AddNote(n)
 		}
 	}

@@ -90,6 +90,9 @@ func lastExit(c *cluster.Cluster, pod *corev1.Pod, container string) string {
 		if s.Exit.Message != "" {
 			text += ": " + s.Exit.Message
 		}
+		if strings.Contains(s.Exit.Message, "socket: operation not permitted") { //wording:allow It only adds advice.
+			text += "; Fauxkube lets a controller open no socket, so switch its listeners off"
+		}
 		return text
 	}
 	return ""
@@ -120,7 +123,7 @@ func (i *Inactive) unjudged() []reports.Note {
 	slices.Sort(names)
 	return []reports.Note{{
 		Kind: reports.Skipped, Code: codeOnlyExpectations,
-		Message: "only expectations judge objects without a condition Ready or status.observedGeneration: " + strings.Join(names, ", "),
+		Message: "only expectations judge objects that ended without a condition Ready or status.observedGeneration: " + strings.Join(names, ", "),
 	}}
 }
 

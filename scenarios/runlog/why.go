@@ -1,6 +1,7 @@
 package runlog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +19,7 @@ var errNoChange = errors.New("no such object was created, assigned to a node or 
 
 // WriteWhy prints how the last change of a matching object within the selection's time came about: what led to it, oldest
 // first, and the change itself. Then follows the latest that was said about the object: why it still waits for a node, or
-// restarts again and again.
+// restarts again and again. If nothing was said, its last write follows.
 func (r *Recorder) WriteWhy(w io.Writer, object *Pattern, s *Selection, width int) error {
 	for _, t := range slices.Backward(r.turns) {
 		if object.matches(t.object) && s.covers(r.since(t.at)) {
@@ -41,7 +42,7 @@ func (r *Recorder) writeCauses(w io.Writer, t *turn, s *Selection, width int) er
 	}
 	out.entries(causes)
 	out.line(t.at, t.object+" "+t.what)
-	if latest := r.latest(t, s); latest != nil {
+	if latest := cmp.Or(r.latest(t, s), r.latestWrite(t, s)); latest != nil {
 		out.text("since then, last:")
 		out.entries([]*sim.LogEntry{latest})
 	}
@@ -50,9 +51,18 @@ func (r *Recorder) writeCauses(w io.Writer, t *turn, s *Selection, width int) er
 
 // latest returns the last entry about the object after its change that is no request, such as an Event, or nil.
 func (r *Recorder) latest(t *turn, s *Selection) *sim.LogEntry {
+	return r.lastAfter(t, s, func(e *sim.LogEntry) bool { return e.Verb == "" })
+}
+
+// latestWrite returns the last request that has written the object after its change, or nil.
+func (r *Recorder) latestWrite(t *turn, s *Selection) *sim.LogEntry {
+	return r.lastAfter(t, s, func(e *sim.LogEntry) bool { return e.Revision != 0 })
+}
+
+func (r *Recorder) lastAfter(t *turn, s *Selection, wanted func(*sim.LogEntry) bool) *sim.LogEntry {
 	for c := sim.Cause(r.log.Len()); c > t.cause; c-- {
 		e := r.log.Entry(c)
-		if e.Object == t.object && e.Verb == "" && !e.Background && e.Time > t.at && s.covers(r.since(e.Time)) {
+		if e.Object == t.object && wanted(e) && !e.Background && e.Time > t.at && s.covers(r.since(e.Time)) {
 			return e
 		}
 	}

@@ -166,7 +166,8 @@ func (o *observed) Begin(status int, header http.Header) {
 		if e.Outcome = fmt.Sprint(status); status >= http.StatusBadRequest {
 			e.Outcome += " " + http.StatusText(status)
 		}
-		e.Background = e.Background && status != http.StatusForbidden
+		// The store takes a status that it cannot describe for routine, but that of a custom object is an operator's main work.
+		e.Background = e.Background && status != http.StatusForbidden && (!o.request.Resource.Custom || e.Revision == 0)
 		if shown := o.shown(); status == http.StatusCreated && o.request.Subresource == "" && !o.request.DryRun && shown != nil { // The server may have chosen the name.
 			e.Object = o.request.Resource.ObjectName(shown.GetNamespace(), shown.GetName())
 		}

@@ -54,7 +54,9 @@ test environment is then a simulated cluster, which starts in a fraction of a se
 As with envtest's own programs, only the API server runs: there are no controllers, no garbage collection and no nodes.
 --controllers adds them. With --cluster as well, each environment starts as a copy of that cluster.
 
-The URLs of admission and conversion webhooks are called on the loopback interface, and at the hosts of --webhook-host.`,
+The URLs of admission and conversion webhooks are called on the loopback interface, and at the hosts of --webhook-host.
+
+These tests run in real time. The Go package scenarios/operatortest/envtest runs them on virtual time: see help operators.`,
 		Example: `  eval "$(fauxkube envtest)" && go test ./...`,
 		Args:    exactly(0, "no arguments"),
 		RunE: func(*cobra.Command, []string) error {

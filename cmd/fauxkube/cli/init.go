@@ -45,7 +45,8 @@ func (a *app) initCommand() *cobra.Command {
 		Short: "Write a first scenario for your manifests, or the examples of the manual",
 		Long: `Write a scenario that applies your manifests, waits until they are ready, and restarts
 each workload. It refers to your files, so it tests their current content. init runs
-the scenario first, and writes it only if it holds.
+the scenario first, and writes it only if it holds. Real controllers that started in that
+run are named in spec.controllers.
 
 ` + schemaFile + ` is written beside it. Editors with the YAML language server
 use that file to complete and check the scenario. No file is overwritten.
@@ -91,19 +92,25 @@ func (a *app) writeStarter(ctx context.Context, f *initFlags) error {
 	}
 	var earlier *reports.Report
 	for i, s := range starters {
-		text := append([]byte(starterHead), format.Encode(s)...)
-		report, err := a.tryStarter(ctx, f, text)
+		report, err := a.tryStarter(ctx, f, starterText(s))
 		switch {
 		case err != nil:
 			return err
 		case report.Held():
-			return a.saveStarter(f, text, report, starterNotes(s, report, earlier))
+			for _, c := range report.Controllers {
+				s.Spec.Controllers = append(s.Spec.Controllers, c.Image)
+			}
+			return a.saveStarter(f, starterText(s), report, starterNotes(s, report, earlier))
 		case i == len(starters)-1:
 			return a.refuseStarter(f, report)
 		}
 		earlier = report
 	}
 	return nil
+}
+
+func starterText(s *scenarios.Scenario) []byte {
+	return append([]byte(starterHead), format.Encode(s)...)
 }
 
 // refuseStarter prints why the scenario does not hold.

@@ -25,18 +25,22 @@ import (
 
 // verifyFlags are the flags of verify.
 type verifyFlags struct {
-	changes
-	seeds      seeds
-	mode       mode
+	runFlags
 	gomaxprocs []int
-	// replay is only for children.
-	replay string
+}
+
+// arguments accepts no argument if flags say what is run.
+func (f *verifyFlags) arguments(c *cobra.Command, args []string) error {
+	if f.hasManifests() {
+		return nil // runSources refuses a scenario beside them.
+	}
+	return f.scenarioOrCluster(c, args)
 }
 
 func (a *app) verifyCommand() *cobra.Command {
 	f := &verifyFlags{}
 	c := &cobra.Command{
-		Use:   "verify (SCENARIO | --cluster FILE)",
+		Use:   "verify (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
 		Short: "Check that a scenario repeats exactly, by running it in two processes",
 		Long: `Run a scenario in two processes at once, with different values of GOMAXPROCS, and compare them event by event. If they
 are equal, the exit status is 0, whether or not the scenario's expectations hold. Otherwise the first difference is
@@ -46,9 +50,9 @@ Real controllers are first run twice. If they differ, the first request that dif
 processes then replay what the controllers have sent. See help repeating.`,
 		Example: `  fauxkube verify quickstart
   fauxkube verify my-scenario.yaml --seeds 1-20 --gomaxprocs 1,8`,
-		Args:              f.scenarioOrCluster,
+		Args:              f.arguments,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.verify(c.Context(), f, firstOf(args)) },
+		RunE:              func(c *cobra.Command, args []string) error { return a.verify(c.Context(), f, args) },
 	}
 	flags := c.Flags()
 	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 1-20")
@@ -56,24 +60,25 @@ processes then replay what the controllers have sent. See help repeating.`,
 	flags.Var(&f.mode, "mode", modeUsage)
 	flags.IntSliceVar(&f.gomaxprocs, "gomaxprocs", []int{1, 2}, "GOMAXPROCS of the two processes, as `A,B`")
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
-	f.addSettings(flags)
+	f.addManifests(flags)
+	f.addNamespace(flags)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 	return c
 }
 
-func (a *app) verify(ctx context.Context, f *verifyFlags, argument string) error {
+func (a *app) verify(ctx context.Context, f *verifyFlags, args []string) error {
 	if len(f.gomaxprocs) != 2 || min(f.gomaxprocs[0], f.gomaxprocs[1]) < 1 {
 		return errors.New("--gomaxprocs: want two numbers of at least 1, e.g. 1,2")
 	}
-	if argument == "-" || f.cluster == "-" {
+	if slices.Contains(slices.Concat(args, f.manifests), "-") || f.cluster == "-" {
 		return errors.New("verify reads its scenario twice, and standard input only once: name a file")
 	}
-	sources, err := a.load(argument, f.changes)
+	sources, err := a.runSources(&f.runFlags, args)
 	if err != nil {
 		return err
 	}
 	if len(sources) > 1 {
-		return fmt.Errorf("%s holds %d scenarios: verify requires exactly one", argument, len(sources))
+		return fmt.Errorf("%s holds %d scenarios: verify requires exactly one", args[0], len(sources))
 	}
 	var verdict error
 	for _, seed := range seedsOf(sources[0], f.seeds) {
@@ -218,18 +223,19 @@ const childVerb = "lockstep-child"
 func (a *app) childCommand() *cobra.Command {
 	var f verifyFlags
 	c := &cobra.Command{
-		Use: childVerb, Hidden: true, Args: f.scenarioOrCluster,
-		RunE: func(c *cobra.Command, args []string) error { return a.child(c.Context(), &f, firstOf(args)) },
+		Use: childVerb, Hidden: true, Args: f.arguments,
+		RunE: func(c *cobra.Command, args []string) error { return a.child(c.Context(), &f, args) },
 	}
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "seed")
 	c.Flags().Var(&f.mode, "mode", "mode")
 	c.Flags().StringVar(&f.replay, "replay", "", "recording")
-	f.addSettings(c.Flags())
+	f.addManifests(c.Flags())
+	f.addNamespace(c.Flags())
 	return c
 }
 
-func (a *app) child(ctx context.Context, f *verifyFlags, argument string) error {
-	sources, err := a.load(argument, f.changes)
+func (a *app) child(ctx context.Context, f *verifyFlags, args []string) error {
+	sources, err := a.runSources(&f.runFlags, args)
 	if err != nil {
 		return err
 	}

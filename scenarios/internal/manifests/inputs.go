@@ -29,6 +29,8 @@ const standardInput = "/dev/stdin"
 type inputs struct {
 	// paths are the files and folders that were named, and files the same with each folder replaced by its files.
 	paths, files []string
+	// defines says which of files and kustomizations have definitions of custom resources, by their paths.
+	defines map[string]bool
 	// namespaces are those that are assumed to exist.
 	namespaces []string
 	// generatedNames counts the objects that were given a name, and so differ from their files.
@@ -125,6 +127,7 @@ func (r *reader) decodePlain(sources []folders.File) {
 		object api.Object
 	}
 	earlier := map[string]place{}
+	r.defines = map[string]bool{}
 	for i, source := range sources {
 		isBuilt := i >= len(r.files)
 		objects := r.decode(source, r.namespace != "", isBuilt)
@@ -132,6 +135,7 @@ func (r *reader) decodePlain(sources []folders.File) {
 			r.namespaces = append(r.namespaces, onlyNamespace(objects))
 		}
 		for _, m := range objects {
+			r.defines[source.Path] = r.defines[source.Path] || m.Resource() == api.CustomResourceDefinitions
 			key := m.Resource().Group + " " + identity(m)
 			if first, ok := earlier[key]; ok && !reflect.DeepEqual(first.object, m.Object()) {
 				r.scenario.AddNote(reports.Note{

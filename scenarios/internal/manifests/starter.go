@@ -47,20 +47,38 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
 	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "definitions" || step.Name == "policies" })
 	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
-	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...)}
-	if definitions, _ := splitDefinitions(in.plain); len(definitions) > 0 { // As with the real kubectl, custom objects need a second attempt.
-		steps = slices.Insert(steps, at,
-			format.Step{Name: "definitions", Do: run.Kubectl(lines...), MayFail: true},
-			format.Step{Name: "established", Do: run.Kubectl("wait --for=condition=Established crd --all --timeout=60s")})
-	}
-	s.Spec.Steps = steps
+	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...), Retry: steps[at].Retry, Within: steps[at].Within}
+	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
 	if restarting := withRestart(s, in.plain, run); restarting != nil {
 		return []*format.Scenario{restarting, s}, nil
 	}
 	return []*format.Scenario{s}, nil
 }
 
-// applyLines returns the commands with which a scenario in a folder applies the manifests.
+// definingSteps returns the steps that establish the definitions of custom resources. As with the real kubectl, custom objects that are
+// beside their definition fail at the first attempt. lines are those of applyLines.
+func (in *inputs) definingSteps(lines, kustomizations []string, run Runner) (steps []format.Step) {
+	for i, line := range lines {
+		sources := in.files
+		if k := i - (len(lines) - len(kustomizations)); k >= 0 {
+			sources = kustomizations[k : k+1]
+		}
+		if !slices.ContainsFunc(sources, func(path string) bool { return in.defines[path] }) {
+			continue
+		}
+		name := "definitions"
+		if len(steps) > 0 { // A step ends at its first command that fails, so each command has a step of its own.
+			name = fmt.Sprint("definitions-", len(steps)+1)
+		}
+		steps = append(steps, format.Step{Name: name, Do: run.Kubectl(line), MayFail: true})
+	}
+	if len(steps) == 0 {
+		return nil
+	}
+	return append(steps, format.Step{Name: "established", Do: run.Kubectl("wait --for=condition=Established crd --all --timeout=60s")})
+}
+
+// applyLines returns the commands with which a scenario in a folder applies the manifests: one for all files, and one for each kustomization.
 func applyLines(files []string, o Options, folder string) (lines []string, err error) {
 	if folder, err = filepath.Abs(folder); err != nil {
 		return nil, err
