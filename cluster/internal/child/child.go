@@ -48,7 +48,9 @@ type Process struct {
 	watchdog watchdog
 	cpu      *time.Duration
 	ended    chan struct{}
-	closed   bool
+	// drained, if not nil, is closed when log has all that the process has printed.
+	drained <-chan struct{}
+	closed  bool
 }
 
 // registerFirst is the remedy for a process that does not become a guest.
@@ -108,15 +110,16 @@ func (p *Process) start(s *turns.Start, executable string) (err error) {
 			return err
 		}
 	}
-	var stderr io.Writer = &p.log
+	var stderr *os.File
 	if p.log.copy != nil {
-		file, err := p.folder.createOutput()
-		if err != nil {
-			return err
-		}
-		defer func() { _ = file.Close() }() // The process has its own copy.
-		stderr = file
+		stderr, err = p.folder.createOutput()
+	} else {
+		stderr, p.drained, err = drain(&p.log, p.ended)
 	}
+	if err != nil {
+		return err
+	}
+	defer func() { _ = stderr.Close() }() // The process has its own copy.
 	theirIn, out, err := newPipe()
 	if err != nil {
 		return err
@@ -125,7 +128,7 @@ func (p *Process) start(s *turns.Start, executable string) (err error) {
 	if err != nil {
 		return errors.Join(err, theirIn.Close(), out.Close())
 	}
-	p.command = &exec.Cmd{Path: executable, Args: s.Args, Dir: p.folder.root(), Stdin: theirIn, Stdout: theirOut, Stderr: stderr, WaitDelay: time.Second, SysProcAttr: attributes()}
+	p.command = &exec.Cmd{Path: executable, Args: s.Args, Dir: p.folder.root(), Stdin: theirIn, Stdout: theirOut, Stderr: stderr, SysProcAttr: attributes()}
 	p.command.Env = slices.Concat(p.folder.environment(s), []string{
 		turns.Variable + "=" + s.Controller, "GOMAXPROCS=1", "GODEBUG=randautoseed=0,randseednop=0", "GOTRACEBACK=single",
 	})
@@ -185,7 +188,9 @@ func (p *Process) Close() {
 // wait waits for the end of the process, which the watchdog enforces during a turn.
 func (p *Process) wait() {
 	p.closed = true
-	<-p.ended
+	if <-p.ended; p.drained != nil {
+		<-p.drained
+	}
 	_, _ = p.in.Close(), p.out.Close() // They are pipes.
 	p.folder.copyOutput(&p.log)
 	p.folder.remove()

@@ -1,8 +1,14 @@
 //go:build !linux
 
+//sim:allow goroutine one copies what a process prints
+//sim:allow channel it says when it has ended
+//sim:allow clock it waits for a limited time
+//sim:allow select it waits for a limited time
+
 package child
 
 import (
+	"io"
 	"math"
 	"os"
 	"syscall"
@@ -30,3 +36,28 @@ func isAsleep(int) bool { return false }
 func hostMemoryBytes() int64 { return math.MaxInt64 }
 
 func newPipe() (r, w *os.File, err error) { return os.Pipe() }
+
+// drain returns a pipe whose content is copied to a writer. The channel is closed after the last write, which is soon after ended is closed.
+func drain(to io.Writer, ended <-chan struct{}) (*os.File, <-chan struct{}, error) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		_, _ = io.Copy(to, r) // It ends when either end is closed.
+	}()
+	go func() {
+		select {
+		case <-done:
+		case <-ended: // Processes that it has started may hold the pipe.
+			select {
+			case <-done:
+			case <-time.After(time.Second):
+			}
+		}
+		_ = r.Close() // It was only read.
+	}()
+	return w, done, nil
+}

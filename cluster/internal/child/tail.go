@@ -39,6 +39,9 @@ func (t *tail) Write(data []byte) (int, error) {
 	from := max(len(t.data)-len(fatalOpening), 0) // The runtime writes in small pieces.
 	t.data = append(t.data, data...)
 	for _, opening := range []string{panicOpening, fatalOpening, quitOpening} {
+		if !bytes.Contains(t.data[from:], []byte(opening)) { // LastIndex is much slower.
+			continue
+		}
 		// The process may have been in the middle of a line. After a first opening, others in a line are part of a message.
 		if at := bytes.LastIndex(t.data[from:], []byte("\n"+opening)); at >= 0 {
 			t.data, t.opening, from = t.data[from+at+1:], opening, 0

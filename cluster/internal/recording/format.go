@@ -1,10 +1,8 @@
 package recording
 
 import (
-	"encoding/binary"
 	"errors"
 	"hash/crc32"
-	"reflect"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
@@ -52,58 +50,13 @@ var (
 	ErrOtherFile = errors.New("this is not a recording of controllers")
 )
 
-// hasher hashes the messages of package turns. It walks all their fields, so that it covers those that are added later.
-type hasher struct {
-	sum     uint32
-	pending []byte
-}
+// hashPrefix comes before each message that is hashed. It is part of the format.
+const hashPrefix = 2
+
+// hasher hashes the messages of package turns.
+type hasher struct{ buffer []byte }
 
 func hashOf[M turns.Start | turns.Turn](h *hasher, m *M) uint32 {
-	h.sum = 0
-	h.walk(reflect.ValueOf(m))
-	h.flush(nil)
-	return h.sum
-}
-
-func (h *hasher) flush(data []byte) {
-	h.sum = crc32.Update(crc32.Update(h.sum, crc32.IEEETable, h.pending), crc32.IEEETable, data)
-	h.pending = h.pending[:0]
-}
-
-func (h *hasher) number(n int64) { h.pending = binary.AppendVarint(h.pending, n) }
-
-func (h *hasher) walk(v reflect.Value) {
-	switch kind := v.Kind(); {
-	case v.CanInt():
-		h.number(v.Int())
-	case v.CanUint():
-		h.number(int64(v.Uint()))
-	case kind == reflect.Bool, kind == reflect.Pointer:
-		if v.IsZero() {
-			h.number(0)
-		} else if h.number(1); kind == reflect.Pointer {
-			h.walk(v.Elem())
-		}
-	case kind == reflect.String:
-		h.number(int64(v.Len()))
-		h.pending = append(h.pending, v.String()...)
-	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
-		h.number(int64(v.Len()))
-		h.flush(v.Bytes())
-	case kind == reflect.Slice:
-		h.number(int64(v.Len()))
-		for i := range v.Len() {
-			h.walk(v.Index(i))
-		}
-	case kind == reflect.Struct:
-		if t, isTime := v.Addr().Interface().(interface{ UnixNano() int64 }); isTime {
-			h.number(t.UnixNano())
-			return
-		}
-		for i := range v.NumField() {
-			h.walk(v.Field(i))
-		}
-	default:
-		panic("recording: a message has a field that cannot be hashed: " + v.Type().String())
-	}
+	h.buffer = turns.Append(append(h.buffer[:0], hashPrefix), m)
+	return crc32.ChecksumIEEE(h.buffer)
 }

@@ -120,3 +120,11 @@ func TestADamagedFileIsRefusedBeforeTheRun(t *testing.T) {
 		}
 	}
 }
+
+// Recordings that were saved earlier have these hashes.
+func TestHashesStay(t *testing.T) {
+	var h hasher
+	if got, want := [2]uint32{hashOf(&h, start), hashOf(&h, turn(1))}, [2]uint32{2173139790, 1600267457}; got != want {
+		t.Errorf("got %d, want %d: the format needs a new version", got, want)
+	}
+}

@@ -2,7 +2,7 @@ package turns
 
 import (
 	"bufio"
-	"encoding/gob"
+	"encoding/binary"
 	"io"
 	"strings"
 )
@@ -11,23 +11,29 @@ import (
 const Variable = "FAUXKUBE_CONTROLLER"
 
 // greeting is the first line of a guest. What a program prints before it is not part of the protocol.
-const greeting = "fauxkube guest 1\n"
+const greeting = "fauxkube guest 2\n"
 
-// Pipe carries messages between two processes: the greeting, a Start, and then a Turn and a Reply in turn.
+// Pipe carries messages between two processes: the greeting, a Start, and then a Turn and a Reply in turn. Each has its length before it.
 type Pipe struct {
-	in      *bufio.Reader
-	out     io.Writer
-	decoder *gob.Decoder
-	encoder *gob.Encoder
+	in  *bufio.Reader
+	out io.Writer
+	// sent is the buffer of Send, and length that of Receive.
+	sent   []byte
+	length [lengthBytes]byte
 }
+
+const (
+	lengthBytes = 4
+	// maxMessageBytes keeps a damaged length from taking all memory.
+	maxMessageBytes = 1 << 30
+)
 
 // pipeBytes is the capacity of a pipe on Linux.
 const pipeBytes = 64 << 10
 
 // NewPipe returns one end of a pipe.
 func NewPipe(in io.Reader, out io.Writer) *Pipe {
-	buffered := bufio.NewReaderSize(in, pipeBytes)
-	return &Pipe{in: buffered, out: out, decoder: gob.NewDecoder(buffered), encoder: gob.NewEncoder(out)}
+	return &Pipe{in: bufio.NewReaderSize(in, pipeBytes), out: out, sent: make([]byte, lengthBytes)}
 }
 
 // Greet tells the simulation that this process is a guest.
@@ -48,14 +54,26 @@ func (p *Pipe) AwaitGreeting(log io.Writer) error {
 	}
 }
 
-// Message is what a Pipe carries.
-type Message interface{ Start | Turn | Reply }
-
 // Send writes a message.
-func Send[M Message](p *Pipe, m *M) error { return p.encoder.Encode(m) }
+func Send[M Message](p *Pipe, m *M) error {
+	p.sent = Append(p.sent[:lengthBytes], m)
+	binary.LittleEndian.PutUint32(p.sent, uint32(min(len(p.sent)-lengthBytes, maxMessageBytes+1)))
+	_, err := p.out.Write(p.sent)
+	return err
+}
 
 // Receive reads a message.
 func Receive[M Message](p *Pipe) (*M, error) {
-	m := new(M)
-	return m, p.decoder.Decode(m)
+	if _, err := io.ReadFull(p.in, p.length[:]); err != nil {
+		return nil, err
+	}
+	length := binary.LittleEndian.Uint32(p.length[:])
+	if length > maxMessageBytes {
+		return nil, errMalformed
+	}
+	data := make([]byte, length)
+	if _, err := io.ReadFull(p.in, data); err != nil {
+		return nil, err
+	}
+	return decode[M](data)
 }
