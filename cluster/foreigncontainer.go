@@ -62,7 +62,7 @@ var errNoToken = errors.New("Unauthorized: the container has no token at " + tok
 // credentials are the token of a pod's service account. It becomes invalid when the pod or the account is deleted.
 type credentials struct {
 	*realController
-	token           string
+	token           *tokens.Parsed
 	user            *api.User // nil unless the token was valid
 	issued, checked sim.Time
 }
@@ -87,7 +87,7 @@ func (t *credentials) issue() {
 		Namespace: pod.Namespace, ServiceAccount: account, Pod: &tokens.Ref{Name: pod.Name, UID: pod.UID},
 		Node: &tokens.Ref{Name: pod.Spec.NodeName, UID: uidOf(api.Nodes, pod.Spec.NodeName)},
 	}}
-	t.token, t.issued = claims.Token(), t.cluster.simulation.Now()
+	t.token, t.issued = tokens.Parse(claims.Token()), t.cluster.simulation.Now()
 }
 
 func (t *credentials) authenticate() (_ *api.User, err error) {
@@ -102,7 +102,7 @@ func (t *credentials) authenticate() (_ *api.User, err error) {
 	}
 	t.checked = now
 	known := t.user
-	if t.user, _, err = tokens.Authenticate(t.token, nil, t.cluster.simulation.World().Wall().Time(), storedPermissions{t.cluster}); err != nil {
+	if t.user, _, err = t.token.Authenticate(nil, t.cluster.simulation.World().Wall().Time(), storedPermissions{t.cluster}); err != nil {
 		return nil, errors.New("Unauthorized: " + err.Error()) //nolint:staticcheck // It begins as upstream's.
 	}
 	if reflect.DeepEqual(known, t.user) {

@@ -1,8 +1,10 @@
 package api
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
+	"unsafe"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -55,17 +57,7 @@ func (c *Custom) Tree() (map[string]any, error) {
 }
 
 // MarshalJSON implements json.Marshaler.
-func (c *Custom) MarshalJSON() ([]byte, error) {
-	all, err := c.encodingTree()
-	if err != nil {
-		return nil, err
-	}
-	w := jsonWriter{data: make([]byte, 0, typicalCustomBytes)}
-	if w.object(all); w.err != nil {
-		return nil, w.err
-	}
-	return w.data, nil
-}
+func (c *Custom) MarshalJSON() ([]byte, error) { return withJSON(c, bytes.Clone) }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (c *Custom) UnmarshalJSON(data []byte) error {
@@ -85,23 +77,24 @@ func (c *Custom) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// encoding is the object's JSON, in which the store keeps custom objects.
-func (c *Custom) encoding() []byte {
-	data, err := c.MarshalJSON()
+// withEncoding is withJSON for an object that has JSON. The store keeps custom objects in that encoding.
+func withEncoding[T any](c *Custom, use func([]byte) T) T {
+	result, err := withJSON(c, use)
 	if err != nil {
 		panic(fmt.Sprintf("api: a %s cannot be encoded: %v", c.resource.Kind, err))
 	}
-	return data
+	return result
 }
 
 // Size implements Message.
-func (c *Custom) Size() int { return len(c.encoding()) }
+func (c *Custom) Size() int { return withEncoding(c, func(data []byte) int { return len(data) }) }
 
 // MarshalToSizedBuffer implements Message.
 func (c *Custom) MarshalToSizedBuffer(to []byte) (int, error) {
-	data := c.encoding()
-	return copy(to[len(to)-len(data):], data), nil
+	return withEncoding(c, func(data []byte) int { return copy(to[len(to)-len(data):], data) }), nil
 }
 
 // Hash is that of the content.
-func (c *Custom) Hash() uint64 { return content.Text(0, string(c.encoding())) }
+func (c *Custom) Hash() uint64 {
+	return withEncoding(c, func(data []byte) uint64 { return content.Text(0, unsafe.String(unsafe.SliceData(data), len(data))) })
+}

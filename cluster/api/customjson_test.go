@@ -2,11 +2,15 @@ package api
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"pgregory.net/rapid"
+
+	"github.com/fauxkube/fauxkube/sim/content"
 )
 
 var jsonTexts = rapid.SampledFrom([]string{"", "a", "b", ".", "f:a", `k:{"a":1}`, `k:{"a":"b"}`, "k:{A}", "<", "ä", "\n", `\`, "\xff", "\u2028", "\x7f"})
@@ -33,9 +37,45 @@ func drawSet(t *rapid.T, depth int) string {
 	return "{" + strings.Join(members, ",") + "}"
 }
 
+// drawFields draws some fields of a value, also those that upstream adds later.
+func drawFields(t *rapid.T, v reflect.Value) {
+	if v.Type() == reflect.TypeFor[metav1.FieldsV1]() {
+		v.Set(reflect.ValueOf(*metav1.NewFieldsV1(drawSet(t, 1))))
+		return
+	}
+	n := rapid.IntRange(0, 3).Draw(t, "size")
+	switch kind := v.Kind(); {
+	case n == 0:
+	case v.Type() == reflect.TypeFor[metav1.Time]():
+		v.Set(reflect.ValueOf(metav1.NewTime(time.Unix(rapid.Int64Range(-1e12, 1e12).Draw(t, "time"), 7).In(time.FixedZone("", 3600*n)))))
+	case kind == reflect.String:
+		v.SetString(jsonTexts.Draw(t, "text"))
+	case kind == reflect.Bool:
+		v.SetBool(true)
+	case v.CanInt():
+		v.SetInt(int64(n - 2))
+	case kind == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		drawFields(t, v.Elem())
+	case kind == reflect.Map:
+		v.Set(reflect.ValueOf(rapid.MapOfN(jsonTexts, jsonTexts, 0, n).Draw(t, "map")))
+	case kind == reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), n-1, n-1))
+		for i := range v.Len() {
+			drawFields(t, v.Index(i))
+		}
+	default:
+		for i := range v.NumField() {
+			drawFields(t, v.Field(i))
+		}
+	}
+}
+
 func TestCustomObjectsAreEncodedAsByPackageJSON(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := &Custom{resource: &Resource{Group: "example.com", Version: "v1", Kind: "Widget"}, Fields: map[string]any{"spec": drawTree(t, 2)}}
+		drawFields(t, reflect.ValueOf(&c.ObjectMeta).Elem())
+		c.Fields[rapid.SampledFrom([]string{"a", "data", "kind", "metadata", "status"}).Draw(t, "field")] = drawTree(t, 1)
 		for range rapid.IntRange(0, 8).Draw(t, "managers") {
 			set := drawSet(t, 2)
 			switch rapid.IntRange(0, 30).Draw(t, "damage") {
@@ -53,6 +93,9 @@ func TestCustomObjectsAreEncodedAsByPackageJSON(t *testing.T) {
 		}
 		if want, _ := json.Marshal(tree); err == nil && string(got) != string(want) {
 			t.Fatalf("got\n%s, want\n%s", got, want)
+		}
+		if err == nil && (c.Size() != len(got) || c.Hash() != content.Text(0, string(got))) {
+			t.Fatalf("the size or the hash is not that of %s", got)
 		}
 	})
 }

@@ -138,8 +138,8 @@ func normaliseStruct(v reflect.Value) {
 		t.Time = t.UTC()
 	default:
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				normaliseTimes(v.Field(i))
+			if field := v.Field(i); field.CanInterface() { // It is exported.
+				normaliseTimes(field)
 			}
 		}
 	}

@@ -31,14 +31,33 @@ const leeway = time.Minute
 
 // Authenticate returns the user of a token, and those of the audiences for which it is valid. No audiences mean that of the API server.
 func Authenticate(token string, audiences []string, now time.Time, objects Objects) (*api.User, []string, error) {
+	return Parse(token).Authenticate(audiences, now, objects)
+}
+
+// Parsed is a token that has been read, so that it can be checked again and again.
+type Parsed struct {
+	content string
+	claims  Claims
+	legacy  legacyClaims
+	ours    bool
+}
+
+// Parse reads any text. If that is no token, Authenticate says so.
+func Parse(token string) *Parsed {
 	content, signature := Split(token)
 	encoded, ours := strings.CutPrefix(strings.TrimSuffix(content, "."), Prefix)
 	body, err := base64.RawURLEncoding.DecodeString(encoded)
-	var c Claims
-	var legacy legacyClaims
-	if !ours || signature != NoSignature || err != nil || json.Unmarshal(body, &c) != nil || json.Unmarshal(body, &legacy) != nil {
+	p := &Parsed{content: content}
+	p.ours = ours && signature == NoSignature && err == nil && json.Unmarshal(body, &p.claims) == nil && json.Unmarshal(body, &p.legacy) == nil
+	return p
+}
+
+// Authenticate is the function of that name.
+func (p *Parsed) Authenticate(audiences []string, now time.Time, objects Objects) (_ *api.User, _ []string, err error) {
+	if !p.ours {
 		return nil, nil, ErrUnknown
 	}
+	c := p.claims
 	if len(audiences) == 0 {
 		audiences = []string{Issuer}
 	}
@@ -53,7 +72,7 @@ func Authenticate(token string, audiences []string, now time.Time, objects Objec
 	case len(valid) == 0:
 		err = fmt.Errorf("token audiences %q is invalid for the target audiences %q", c.Audiences, audiences)
 	case c.Issuer == legacyIssuer:
-		info, err = legacy.validate(content, objects)
+		info, err = p.legacy.validate(p.content, objects)
 	default:
 		info, err = c.validate(now, objects)
 	}
