@@ -7,8 +7,8 @@
 // The process is this program once more. Its main function registers the same controllers, and package guest takes over. Each start of
 // a container is a new process, so it has fresh global variables, and a fatal error ends only that container.
 //
-// Files: watchdog.go (hangs and memory), folder.go (its files), host_*.go (what the system says about a process), tail.go (its output) and death.go (why it
-// has ended).
+// Files: watchdog.go (hangs and memory), folder.go (its files), host_*.go (what the system says about a process), tail.go and drain_linux.go (its
+// output), quiet.go (turns that it need not take) and death.go (why it has ended).
 package child
 
 import (
@@ -46,6 +46,7 @@ type Process struct {
 	log      tail
 	folder   *folder
 	watchdog watchdog
+	quiet    quiet
 	cpu      *time.Duration
 	ended    chan struct{}
 	// drained, if not nil, is closed when log has all that the process has printed.
@@ -162,6 +163,9 @@ func (p *Process) Step(t *turns.Turn) (reply *turns.Reply, err error) {
 	if p.closed {
 		return &turns.Reply{Exit: &turns.Exit{}}, nil
 	}
+	if reply := p.quiet.reply(t); reply != nil {
+		return reply, nil
+	}
 	p.watchdog.last.Store(t.Last)
 	p.watchdog.turn.Add(1)
 	if err = turns.Send(p.pipe, t); err == nil {
@@ -173,6 +177,7 @@ func (p *Process) Step(t *turns.Turn) (reply *turns.Reply, err error) {
 	}
 	p.watchdog.turn.Add(1)
 	p.folder.copyOutput(&p.log)
+	p.quiet.take(t, reply)
 	return reply, nil
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	foreign.Register(faulty, foreign.Controller{Image: "ticker", Run: func(context.Context, *foreign.Container) error {
+	foreign.Register(faulty, queues, foreign.Controller{Image: "ticker", Run: func(context.Context, *foreign.Container) error {
 		for {
 			time.Sleep(time.Second)
 		}

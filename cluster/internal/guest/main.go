@@ -59,7 +59,7 @@ func Main(run func(context.Context, *Bubble, *turns.Start) error) {
 
 // serve takes turns until the pipe fails.
 func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
-	collector, inspector := newCollector(), newInspector(b)
+	collector, inspector, gauges := newCollector(), newInspector(b), &gauges{}
 	for first := true; ; first = false {
 		turn, err := turns.Receive[turns.Turn](pipe)
 		if err != nil {
@@ -73,6 +73,7 @@ func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
 		if err != nil {
 			return err
 		}
+		reply.Quiet = gauges.quiet(b)
 		if err := turns.Send(pipe, reply); err != nil {
 			return err
 		}

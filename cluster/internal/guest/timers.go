@@ -3,6 +3,7 @@
 package guest
 
 import (
+	"iter"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -32,13 +33,13 @@ type (
 		timer runtimeTimer
 	}
 	runtimeTimer struct {
-		_        uintptr
-		_, state uint8
-		_        [2]bool
-		_        [2]uint32
-		when, _  int64
-		_        [4]uintptr
-		set      *runtimeTimers
+		_            uintptr
+		_, state     uint8
+		_            [2]bool
+		_            [2]uint32
+		when, period int64
+		_            [4]uintptr
+		set          *runtimeTimers
 	}
 	runtimeTimers struct {
 		_    uintptr
@@ -78,20 +79,37 @@ func heapOf(anchor *time.Timer, due time.Time) (heap *[]runtimeEntry) {
 }
 
 // next returns the time from began to the next timer. All other goroutines of the bubble must be blocked.
-//
-//go:norace
 func (t *timers) next(began time.Time) time.Duration {
 	if t.heap == nil {
 		return time.Since(began) + blindStep
 	}
-	// The heap's order is that of the times before timers were reset, so every entry counts.
-	next, origin := turns.Never, began.UnixNano()
-	for _, e := range *t.heap {
-		if after := time.Duration(e.timer.when - origin); e.timer.state&stopped == 0 && e.timer.when > 0 && after < anchorAfter {
-			next = min(next, after)
-		}
+	next := turns.Never
+	for _, due := range t.all(began) { // The heap's order is that of the times before timers were reset, so every entry counts.
+		next = min(next, due)
 	}
 	return next
 }
+
+// all yields the timers that will fire, each with its time from began. It yields none if the layout is unknown.
+func (t *timers) all(began time.Time) iter.Seq2[*runtimeTimer, time.Duration] {
+	return func(yield func(*runtimeTimer, time.Duration) bool) { t.each(began.UnixNano(), yield) }
+}
+
+//go:norace
+func (t *timers) each(origin int64, yield func(*runtimeTimer, time.Duration) bool) {
+	if t.heap == nil {
+		return
+	}
+	for _, e := range *t.heap {
+		if after := time.Duration(e.timer.when - origin); e.timer.state&stopped == 0 && e.timer.when > 0 && after < anchorAfter && !yield(e.timer, after) {
+			return
+		}
+	}
+}
+
+// hasGaugePeriod reports whether the timer is a ticker with the period of work queues.
+//
+//go:norace
+func (t *runtimeTimer) hasGaugePeriod() bool { return t.period == int64(turns.TickPeriod) }
 
 func (t *timers) close() { t.anchor.Stop() }

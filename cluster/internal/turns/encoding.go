@@ -112,6 +112,10 @@ func (c *coder) reply(r *Reply) {
 		c.texts(&b.Stack)
 		number(c, &b.Goroutines)
 	}
+	number(c, &r.Quiet.Until)
+	for i := range length(c, &r.Quiet.Ticks) {
+		number(c, &r.Quiet.Ticks[i])
+	}
 }
 
 func (c *coder) header(h *Header) {

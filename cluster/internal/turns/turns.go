@@ -92,7 +92,20 @@ type Reply struct {
 	Outside []string
 	// Breakdowns are the faults in the controller's code that have shown in this turn.
 	Breakdowns []Breakdown
+	// Quiet is only between a child process and package child, which removes it.
+	Quiet Quiet
 }
+
+// Quiet says for how long a guest without inputs will do nothing but update the metrics of its work queues.
+type Quiet struct {
+	// Until is when its first other timer is due.
+	Until time.Duration
+	// Ticks are the times of the next updates. Each repeats after TickPeriod.
+	Ticks []time.Duration
+}
+
+// TickPeriod is defaultUnfinishedWorkUpdatePeriod in client-go's util/workqueue. controller-runtime's priority queue has the same.
+const TickPeriod = 500 * time.Millisecond
 
 // OutputKind says what the guest has sent.
 type OutputKind uint8
