@@ -87,7 +87,7 @@ const (
 
 	// Finding.Subject is the image of a real controller.
 	CodeControllerAbsent Code = "controller-absent" // the scenario requires it and it never started, or it never got its Lease
-	CodeControllerExits  Code = "controller-exits"  // it exits with an error after every start
+	CodeControllerExits  Code = "controller-exits"  // it exits after every start
 	CodeControllerDenied Code = "controller-denied" // it keeps asking for a permission that it lacks
 
 	// Finding.Subject is a CustomResourceDefinition.

@@ -23,7 +23,7 @@ const (
 	statusLag = 5 * time.Second
 )
 
-// relapse is a container that runs again after it has exited with an error, although no fault was active.
+// relapse is a container that runs again after it has exited, with whatever code, although no fault was active.
 type relapse struct {
 	// last is the latest of exits starts that failed.
 	last  cluster.ControllerStart
@@ -37,12 +37,13 @@ func (r *run) relapses() (all []relapse) {
 	starts := r.cluster.ControllerStarts()
 	for i, current := range starts {
 		isSame := func(s cluster.ControllerStart) bool { return s.Pod == current.Pod && s.Container == current.Container }
-		if !current.Running && (!hasFailed(current) || r.simulation.Now().Sub(current.Ended) > statusLag || slices.ContainsFunc(starts[i+1:], isSame)) {
+		hasJustFailed := hasQuit(current) && current.Exit.Code != 0 && r.simulation.Now().Sub(current.Ended) <= statusLag
+		if !current.Running && (!hasJustFailed || slices.ContainsFunc(starts[i+1:], isSame)) {
 			continue
 		}
 		var x relapse
 		for _, s := range starts {
-			if hasFailed(s) && isSame(s) && s.Began >= r.lastFault {
+			if hasQuit(s) && isSame(s) && s.Began >= r.lastFault {
 				x = relapse{s, x.exits + 1, max(x.overcome, current.Began.Add(s.Ended.Sub(s.Began)+r.quiet()))}
 			}
 		}
@@ -53,8 +54,9 @@ func (r *run) relapses() (all []relapse) {
 	return all
 }
 
-func hasFailed(s cluster.ControllerStart) bool {
-	return s.Exit != nil && s.Exit.Code != 0 && s.Exit.Failure == "" && !s.Terminated
+// hasQuit reports whether a start has ended of its own accord, without a breakdown.
+func hasQuit(s cluster.ControllerStart) bool {
+	return s.Exit != nil && s.Exit.Failure == "" && !s.Terminated
 }
 
 // findFailingControllers finds the real controllers that exit after every start, or keep asking for what they may not do.

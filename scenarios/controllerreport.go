@@ -154,6 +154,12 @@ func (r *run) reportControllers(report *reports.Report) {
 		c := figuresOf(a, starts)
 		report.Controllers = append(report.Controllers, c)
 		noteController(report, &c, a)
+		if slices.ContainsFunc(starts, func(s cluster.ControllerStart) bool {
+			return s.Controller == c.Image && s.Terminated && !s.Running && s.Exit == nil
+		}) {
+			report.AddNote(controllerNote(reports.Skipped, codeControllerUninspected, &c,
+				"did not end after SIGTERM and was killed, so that start was not checked for leaks and deadlocks"))
+		}
 		if from := r.plan.imported; from != nil && len(from.Pods) > 0 {
 			report.AddNote(controllerNote(reports.Skipped, codeControllerInTwin, &c,
 				"runs in a twin, which lacks the cluster's custom objects and may have hashed values: it can act differently in the real cluster"))

@@ -51,13 +51,16 @@ func runWidgets(ctx context.Context, c *foreign.Container) error {
 		return errors.New("no licence")
 	}
 	if slices.Contains(os.Args, "--tire") {
-		time.AfterFunc(50*time.Second, func() { os.Exit(3) })
+		time.AfterFunc(50*time.Second, func() { os.Exit(0) })
 	}
 	if slices.Contains(os.Args, "--resign") { // It stops watching, and stays.
 		early, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
 		_ = followWidgets(early, client, c.Namespace) // It ends with its context.
 		<-ctx.Done()
+	}
+	if slices.Contains(os.Args, "--linger") {
+		time.Sleep(time.Hour)
 	}
 	if slices.Contains(os.Args, "--elect") { // It waits as for the Lease of a predecessor.
 		leases := client.Resource(leaseResource).Namespace(c.Namespace)
