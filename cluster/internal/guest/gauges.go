@@ -1,3 +1,5 @@
+//sim:allow goroutine it counts the controller's goroutines
+
 package guest
 
 import (

@@ -10,10 +10,10 @@ func TestTheStartThatRemainsAfterARollOutHandlesTheObjects(t *testing.T) {
 	old.Running, old.leads, next.Running = true, true, true
 	var s scope
 	for _, start := range []*realController{old, next, old} {
-		s.add(start)
+		s.readerOf(start)
 	}
 	old.Running = false
-	if !slices.ContainsFunc(s.by, func(k *realController) bool { return k.Running }) {
+	if !slices.ContainsFunc(s.by, func(r *reader) bool { return r.start.Running }) {
 		t.Error("only the start that has ended is known")
 	}
 }
