@@ -14,7 +14,7 @@ metadata:
     description: a bug of Kubernetes v1.36 leaves a Deployment without pods if it is created again while a watch is stalled for minutes
 spec:
   steps:
-  - name: stall
+  - name: fault
     chaos: {kind: WatchChaos, spec: {action: freeze, component: controller-manager, mode: all, resources: [replicasets], duration: 4m}}
   - {name: first, kubectl: create deployment web --image=registry.example/web:1}
   - {name: again, after: first+5s, kubectl: [delete deployment web, create deployment web --image=registry.example/web:1]}
