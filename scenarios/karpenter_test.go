@@ -78,6 +78,19 @@ func TestNodePoolsLaunchAndRemoveNodes(t *testing.T) {
 	}
 }
 
+// The larger pod is placed first. If the node in zone b is tried first, the pod that needs that zone gets one more.
+func TestStartingNodesAreTriedInARandomOrder(t *testing.T) {
+	inZone := strings.ReplaceAll(webPods(1, "2", "nodeSelector: {topology.kubernetes.io/zone: b}"), "web", "db")
+	spec := withNodePools(applying(nodePool("p", onlySmall, "", "")), webPods(1, "3"), "{at: 5s, "+strings.TrimPrefix(inZone, "{"))
+	runs := map[int64]int{}
+	for seed := range uint64(8) {
+		runs[runScenario(t, decode(t, spec), scenarios.Options{Seed: seed + 1, Duration: 25 * time.Second}).Autoscaling.Launched]++
+	}
+	if len(runs) != 2 || runs[2] == 0 || runs[3] == 0 {
+		t.Errorf("runs by their number of launches: %v, want some with 2 and some with 3", runs)
+	}
+}
+
 func TestManifestsWithNodePoolsSayWhatWasNotSimulated(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "pools.yaml")
 	manifests := strings.Join([]string{

@@ -73,6 +73,8 @@ type Controller struct {
 	validating   bool
 	// starved is true if the last batch left pods without a node while offerings were unavailable.
 	starved bool
+	// nameKey is a random number that stands for the names which NodeClaims would get.
+	nameKey uint64
 }
 
 // Start runs Karpenter. If the fleet has groups, they are the offerings of a NodePool that the settings describe.
@@ -81,6 +83,7 @@ func Start(state *autoscaler.State, s Settings) *Controller {
 		State: state, settings: s, classes: map[classRef]*nodeClass{}, offerings: map[*fleet.Group]*offering{}, asked: map[string][]string{}, used: map[string]bool{},
 		referenced:  map[classRef]bool{},
 		unplaced:    map[types.UID]string{},
+		nameKey:     state.Process.Stream("nodeclaim-names").Uint64(0),
 		unavailable: map[market]time.Time{}, podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, driftedAt: map[string]time.Time{}, terminating: map[string]bool{},
 	}
 	if len(c.Fleet.Groups) > 0 {

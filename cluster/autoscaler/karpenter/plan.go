@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // option is a node that could be launched.
@@ -131,6 +132,7 @@ func (c *Controller) simulate(w *world, consolidation bool, removed ...*candidat
 		return cmp.Or(cmp.Compare(b.Request(corev1.ResourceCPU), a.Request(corev1.ResourceCPU)), cmp.Compare(b.Request(corev1.ResourceMemory), a.Request(corev1.ResourceMemory)),
 			a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
 	})
+	c.orderUpcoming(s.Nodes)
 	p := &plan{
 		snapshot: s, existing: len(s.Nodes), blank: w.blank, remaining: map[*nodePool]corev1.ResourceList{},
 		placed: map[*autoscaler.Pod]*autoscaler.Node{}, failed: slices.Clone(pods), pods: pods,
@@ -154,6 +156,15 @@ func (c *Controller) simulate(w *world, consolidation bool, removed ...*candidat
 		})
 	}
 	return p
+}
+
+// orderUpcoming sorts the nodes that are still starting, which come last. Karpenter tries them by the random names of their NodeClaims
+// (sortExistingNodes in scheduling/scheduler.go). Pods may not all fit in that order, and then get one more node.
+func (c *Controller) orderUpcoming(nodes []*autoscaler.Node) {
+	if first := slices.IndexFunc(nodes, func(n *autoscaler.Node) bool { return n.Upcoming }); first >= 0 {
+		rank := func(n *autoscaler.Node) uint64 { return sim.Mix(c.nameKey, sim.HashString(n.Name)) }
+		slices.SortFunc(nodes[first:], func(a, b *autoscaler.Node) int { return cmp.Compare(rank(a), rank(b)) })
+	}
 }
 
 // place tries each relaxation of a pod. closed marks existing nodes that the pod may not use.
