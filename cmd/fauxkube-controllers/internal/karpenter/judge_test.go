@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
@@ -119,9 +120,17 @@ func figures(t *testing.T, text, autoscaler string, seed uint64) *reports.Autosc
 	if err := s.UseAutoscaler(autoscaler); err != nil {
 		t.Fatal(err)
 	}
-	_, r := finish(t, s, scenarios.Options{Seed: seed, Duration: length})
-	if !r.Held() {
-		t.Errorf("%s with %s: %v", s.Metadata.Name, autoscaler, r.Findings())
+	e, r := finish(t, s, scenarios.Options{Seed: seed, Duration: length})
+	end := e.Simulation().Start().Add(e.Simulation().Now().Duration())
+	// The run is cut off, perhaps during a drain.
+	hasTimeLeft := func(ref reports.Ref) bool {
+		pod, found := e.Cluster().Store().Get(api.Pods, api.Key(ref.Namespace, ref.Name))
+		return found && pod.GetDeletionTimestamp() != nil && pod.GetDeletionTimestamp().After(end)
+	}
+	for _, f := range r.Findings() {
+		if f.Reason != "Terminating" || len(f.Objects) == 0 || !hasTimeLeft(f.Objects[0]) {
+			t.Errorf("%s with %s: %v", s.Metadata.Name, autoscaler, f)
+		}
 	}
 	return r.Autoscaling
 }
@@ -135,9 +144,11 @@ func difference(a, b []float64) (bias, spread float64) {
 	return 100 * bias / total, 100 * spread / total
 }
 
-// The model also runs with another seed, which shows how much of a difference is chance. docs/autoscaling.md has the table.
+// The model runs with several seeds, because one seed moves its total of launches by about 2 %. Its total is their mean. Single scenarios
+// are compared with the same seed, and two seeds of the model show how much of a difference is chance. docs/autoscaling.md has the table.
 func TestTheModelIsCloseToTheRealKarpenter(t *testing.T) {
-	var real, model, again []*reports.Autoscaling
+	var real []*reports.Autoscaling
+	var models [4][]*reports.Autoscaling
 	for seed := *firstSeed; seed < *firstSeed+*count; seed++ {
 		text := randomScenario(seed)
 		if *keep != "" {
@@ -145,8 +156,11 @@ func TestTheModelIsCloseToTheRealKarpenter(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		r, m := figures(t, text, "real-karpenter", seed), figures(t, text, "karpenter", seed)
-		real, model, again = append(real, r), append(model, m), append(again, figures(t, text, "karpenter", seed+1_000_000))
+		for i := range models {
+			models[i] = append(models[i], figures(t, text, "karpenter", seed+uint64(i)*1_000_000))
+		}
+		r, m := figures(t, text, "real-karpenter", seed), models[0][len(real)]
+		real = append(real, r)
 		t.Logf("%d: real, model: $%.4f, $%.4f; %d, %d launched; %d, %d left; %d, %d evicted", seed, r.CostDollars, m.CostDollars,
 			r.Launched, m.Launched, r.Launched-r.Terminated, m.Launched-m.Terminated, r.EvictedPods, m.EvictedPods)
 	}
@@ -166,8 +180,13 @@ func TestTheModelIsCloseToTheRealKarpenter(t *testing.T) {
 			}
 			return all
 		}
-		bias, spread := difference(values(model), values(real))
-		_, chance := difference(values(again), values(model))
+		var bias float64
+		for _, model := range models {
+			one, _ := difference(values(model), values(real))
+			bias += one / float64(len(models))
+		}
+		_, spread := difference(values(models[0]), values(real))
+		_, chance := difference(values(models[1]), values(models[0]))
 		t.Logf("| %s | %+.1f %% | %.1f %% | %.1f %% |", f.name, bias, spread, chance)
 		if !(math.Abs(bias) <= f.bias && spread <= f.spread) {
 			t.Errorf("%s: want a total within %v %%, and single scenarios within %v %% on average", f.name, f.bias, f.spread)
