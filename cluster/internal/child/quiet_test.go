@@ -40,6 +40,13 @@ func (c *counted) NewLongestRunningProcessorSecondsMetric(string) workqueue.Sett
 	return c
 }
 
+// With the argument early, the controller queues also has a queue outside of its bubble, and a ticker as with ticks.
+func init() {
+	if len(os.Args) == 2 && os.Args[1] == "early" {
+		workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[string]{Name: "early", MetricsProvider: &counted{}})
+	}
+}
+
 // queues has two work queues, and tells the API of their metrics. With the argument ticks, it also has a ticker with their period.
 var queues = foreign.Controller{Image: "queues", Run: func(_ context.Context, c *foreign.Container) error {
 	client, err := rest.HTTPClientFor(c.Config)
@@ -56,7 +63,7 @@ var queues = foreign.Controller{Image: "queues", Run: func(_ context.Context, c 
 		workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[string]{Name: "queue", MetricsProvider: &metrics})
 		time.Sleep(130 * time.Millisecond)
 	}
-	if os.Args[1] == "ticks" {
+	if os.Args[1] != "sleeps" {
 		go func() {
 			for range time.Tick(turns.TickPeriod) {
 				go tell()
@@ -71,7 +78,7 @@ var queues = foreign.Controller{Image: "queues", Run: func(_ context.Context, c 
 
 func TestRepliesWithoutTheProcessAreThoseThatItWouldGive(t *testing.T) {
 	const allTurns = 1000
-	for argument, mostTurns := range map[string]uint64{"sleeps": allTurns / 10, "ticks": allTurns} {
+	for argument, mostTurns := range map[string]uint64{"sleeps": allTurns / 10, "ticks": allTurns, "early": allTurns} {
 		var both [2]*child.Process
 		for i := range both {
 			p, err := child.Start(&turns.Start{Controller: "queues", Args: []string{"queues", argument}}, child.Options{})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/internal/traceback"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
@@ -56,6 +57,10 @@ func (g *gauges) search(b *Bubble, tickers int) {
 	if !complete || len(slices.DeleteFunc(records[:n], func(r runtime.StackRecord) bool { return !waitsInGaugeLoop(&r) })) != tickers {
 		return
 	}
+	// A queue that was made before main has no ticker in the bubble. Only the text of stacks, which costs more, tells that.
+	if len(slices.DeleteFunc(goroutines(), func(g traceback.Goroutine) bool { return !slices.ContainsFunc(g.Frames, isGaugeLoop) })) != tickers {
+		return
+	}
 	g.known = map[*runtimeTimer]bool{}
 	for timer := range b.timers.all(b.began) {
 		if timer.hasGaugePeriod() {
@@ -70,6 +75,10 @@ func waitsInGaugeLoop(r *runtime.StackRecord) bool {
 	for more && strings.HasPrefix(frame.Function, "runtime.") {
 		frame, more = frames.Next()
 	}
-	return strings.HasSuffix(frame.Function, ".updateUnfinishedWorkLoop") &&
-		slices.ContainsFunc(gaugeLoops, func(prefix string) bool { return strings.HasPrefix(frame.Function, prefix) })
+	return isGaugeLoop(traceback.Frame{Function: frame.Function})
+}
+
+func isGaugeLoop(f traceback.Frame) bool {
+	return strings.HasSuffix(f.Function, ".updateUnfinishedWorkLoop") &&
+		slices.ContainsFunc(gaugeLoops, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
 }
