@@ -7,6 +7,6 @@
 //	Writer   wraps the guests of one run. It keeps a few megabytes in memory, and the rest in a temporary file
 //	Reader   checks a file, and then stands in for the guests
 //
-// A file is one line with the format's version, followed by gzip's members: a Header as a line of JSON, and then the entries in
-// encoding/gob. It has what the controllers wrote, and so it can contain the values of Secrets.
+// A file is one line with the format's version, followed by gzip's members: a Header as a line of JSON, and then the entries, as
+// format.go describes them. It has what the controllers wrote, and so it can contain the values of Secrets.
 package recording

@@ -10,7 +10,7 @@ import (
 // The first line of a file is magic and version.
 const (
 	magic   = "fauxkube recording of controllers, version "
-	version = "1"
+	version = "2"
 )
 
 // Header describes the recorded run.
@@ -33,15 +33,9 @@ type Header struct {
 	Bytes int64 `json:"bytes"`
 }
 
-// entry is the start of a guest, or one of its turns.
-type entry struct {
-	// Guest counts the starts from 0.
-	Guest int
-	// Hash is that of the turns.Start or the turns.Turn.
-	Hash uint32
-	// Reply is nil for a start.
-	Reply *turns.Reply
-}
+// An entry is the start of a guest, or one of its turns. It begins with three numbers of four bytes: the guest, counted from 0 in the
+// order of the starts; the hash of the turns.Start or the turns.Turn; and the length of the turns.Reply that follows, or 0 for a start.
+const entryHeadBytes = 12
 
 var (
 	// ErrUnusable is in every error of a Reader.
@@ -50,13 +44,10 @@ var (
 	ErrOtherFile = errors.New("this is not a recording of controllers")
 )
 
-// hashPrefix comes before each message that is hashed. It is part of the format.
-const hashPrefix = 2
-
 // hasher hashes the messages of package turns.
 type hasher struct{ buffer []byte }
 
 func hashOf[M turns.Start | turns.Turn](h *hasher, m *M) uint32 {
-	h.buffer = turns.Append(append(h.buffer[:0], hashPrefix), m)
+	h.buffer = turns.Append(h.buffer[:0], m)
 	return crc32.ChecksumIEEE(h.buffer)
 }

@@ -3,7 +3,7 @@ package recording
 import (
 	"bufio"
 	"compress/gzip"
-	"encoding/gob"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,7 +20,7 @@ type Reader struct {
 	Header
 	path    string
 	file    *os.File
-	decoder *gob.Decoder
+	entries io.Reader
 	hasher  hasher
 	guests  int
 	// ThisBuild names this program, for the error that says that the run has left the recording.
@@ -59,9 +59,7 @@ func (r *Reader) check() error {
 	if err != nil || n != r.Bytes {
 		return r.damaged()
 	}
-	if entries, err = r.rewind(); err == nil {
-		r.decoder = gob.NewDecoder(entries)
-	}
+	r.entries, err = r.rewind()
 	return err
 }
 
@@ -136,14 +134,26 @@ func (g *replayed) Step(t *turns.Turn) (*turns.Reply, error) {
 func (*replayed) Close() {}
 
 func (g *replayed) next(hash uint32, start bool) (*turns.Reply, error) {
-	var e entry
-	switch err := g.reader.decoder.Decode(&e); {
+	var head [entryHeadBytes]byte
+	_, err := io.ReadFull(g.reader.entries, head[:])
+	guest, recorded, length := binary.LittleEndian.Uint32(head[:]), binary.LittleEndian.Uint32(head[4:]), binary.LittleEndian.Uint32(head[8:])
+	switch {
 	case errors.Is(err, io.EOF):
 		return nil, g.reader.Misfit("the recorded run had ended by now")
-	case err != nil:
+	case err != nil, int64(length) > g.reader.Bytes:
 		return nil, g.reader.damaged()
-	case e.Guest != g.index || e.Hash != hash || start != (e.Reply == nil):
+	case int(guest) != g.index || recorded != hash || start != (length == 0):
 		return nil, g.reader.Misfit("the cluster tells " + g.controller + " something else than in the recorded run")
+	case start:
+		return nil, nil
 	}
-	return e.Reply, nil
+	data := make([]byte, length)
+	if _, err := io.ReadFull(g.reader.entries, data); err != nil {
+		return nil, g.reader.damaged()
+	}
+	reply, err := turns.Decode[turns.Reply](data)
+	if err != nil {
+		return nil, g.reader.damaged()
+	}
+	return reply, nil
 }

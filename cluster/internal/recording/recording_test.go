@@ -105,7 +105,7 @@ func TestAnotherTurnIsRefused(t *testing.T) {
 
 func TestADamagedFileIsRefusedBeforeTheRun(t *testing.T) {
 	path, data := filepath.Join(t.TempDir(), "r"), record(t, new(Writer), noisy{100}, 3)
-	damaged := [][]byte{append(bytes.Clone(data), "more"...), bytes.Replace(data, []byte("version 1"), []byte("version 2"), 1)}
+	damaged := [][]byte{append(bytes.Clone(data), "more"...), bytes.Replace(data, []byte("version 2"), []byte("version 1"), 1)}
 	for n := range data {
 		damaged = append(damaged, data[:n])
 	}
@@ -121,10 +121,11 @@ func TestADamagedFileIsRefusedBeforeTheRun(t *testing.T) {
 	}
 }
 
-// Recordings that were saved earlier have these hashes.
-func TestHashesStay(t *testing.T) {
+// Saved recordings contain messages and their hashes.
+func TestTheFormatStays(t *testing.T) {
 	var h hasher
-	if got, want := [2]uint32{hashOf(&h, start), hashOf(&h, turn(1))}, [2]uint32{2173139790, 1600267457}; got != want {
+	reply := turns.Append(nil, &turns.Reply{Outputs: make([]turns.Output, 1), Exit: &turns.Exit{}, Breakdowns: make([]turns.Breakdown, 1)})
+	if got, want := [3]uint32{hashOf(&h, start), hashOf(&h, turn(1)), uint32(len(reply))}, [3]uint32{2660523808, 2552207658, 24}; got != want {
 		t.Errorf("got %d, want %d: the format needs a new version", got, want)
 	}
 }

@@ -10,7 +10,7 @@ import (
 type Message interface{ Start | Turn | Reply }
 
 // Append adds the encoding of a message to data: all its fields in their order, with numbers as varints, and with the length before each
-// text or list. Recordings contain hashes of it, so their version changes with it.
+// text or list. Recordings contain it, so their version changes with it.
 //
 // Package gob would do, but most turns are so short that its reflection takes longer than the controller.
 func Append[M Message](data []byte, m *M) []byte {
@@ -21,8 +21,8 @@ func Append[M Message](data []byte, m *M) []byte {
 
 var errMalformed = errors.New("a message is malformed")
 
-// decode is the reverse of Append. The result shares its bytes with data.
-func decode[M Message](data []byte) (*M, error) {
+// Decode is the reverse of Append. The result shares its bytes with data.
+func Decode[M Message](data []byte) (*M, error) {
 	c, m := coder{data: data, reads: true}, new(M)
 	if code(&c, m); c.failed || len(c.data) > 0 {
 		return nil, errMalformed

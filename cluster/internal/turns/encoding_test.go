@@ -72,11 +72,11 @@ func arrivesWhole[M Message](t *rapid.T) {
 		t.Fatalf("at the end: %v", err)
 	}
 	for _, damaged := range [][]byte{want[:rapid.IntRange(0, len(want)-1).Draw(t, "cut")], append(want, 0)} {
-		if got, err := decode[M](damaged); err == nil {
+		if got, err := Decode[M](damaged); err == nil {
 			t.Fatalf("%x is read as %+v", damaged, got)
 		}
 	}
-	_, _ = decode[M](rapid.SliceOf(rapid.Byte()).Draw(t, "noise")) // It must not panic.
+	_, _ = Decode[M](rapid.SliceOf(rapid.Byte()).Draw(t, "noise")) // It must not panic.
 }
 
 func TestEveryFieldOfAMessageArrives(t *testing.T) {

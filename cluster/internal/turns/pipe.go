@@ -75,5 +75,5 @@ func Receive[M Message](p *Pipe) (*M, error) {
 	if _, err := io.ReadFull(p.in, data); err != nil {
 		return nil, err
 	}
-	return decode[M](data)
+	return Decode[M](data)
 }
