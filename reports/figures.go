@@ -66,6 +66,9 @@ func (c *figureList) steps() {
 		if s.Convergence != nil {
 			c.row("steps", s.ID, "convergence", s.Ended, *s.Convergence, "s")
 		}
+		if s.FaultActed != nil {
+			c.row("faults", s.ID, "acted", s.Started, *s.FaultActed, "s")
+		}
 		if s.FaultEnded != nil {
 			c.row("faults", s.ID, "ended", s.Started, *s.FaultEnded, "s")
 		}
