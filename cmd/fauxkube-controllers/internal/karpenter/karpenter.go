@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/awslabs/operatorpkg/controller"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -53,6 +54,12 @@ func (*arguments) Parse(*options.FlagSet, ...string) error { return nil }
 
 func (*arguments) ToContext(ctx context.Context) context.Context { return ctx }
 
+// kept keeps Karpenter's caches reachable while it shuts down. Their finalizers send on a channel of the bubble from outside, which is fatal.
+var kept struct {
+	operator    *operator.Operator
+	controllers []controller.Controller
+}
+
 func run(container context.Context, c *foreign.Container) error {
 	ctrl.GetConfigOrDie = func() *rest.Config { return rest.CopyConfig(c.Config) }
 	newManager := ctrl.NewManager
@@ -77,6 +84,7 @@ func run(container context.Context, c *foreign.Container) error {
 	cluster := state.NewCluster(op.Clock, op.GetClient(), decorated)
 	all := controllers.NewControllers(ctx, op.Manager, op.Clock, op.GetClient(), op.EventRecorder, decorated, cloud, cluster, op.InstanceTypeStore)
 	op.WithControllers(ctx, append(all, orders{cloud})...)
+	kept.operator, kept.controllers = op, all
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer context.AfterFunc(container, stop)()
