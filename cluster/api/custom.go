@@ -44,7 +44,7 @@ func (c *Custom) As(r *Resource) *Custom {
 
 // Tree is the object as its JSON has it. It shares the fields.
 func (c *Custom) Tree() (map[string]any, error) {
-	metadata, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c.ObjectMeta)
+	metadata, err := metadataTree(&c.ObjectMeta)
 	if err != nil {
 		return nil, err
 	}

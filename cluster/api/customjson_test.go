@@ -8,6 +8,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/sim/content"
@@ -96,6 +97,20 @@ func TestCustomObjectsAreEncodedAsByPackageJSON(t *testing.T) {
 		}
 		if err == nil && (c.Size() != len(got) || c.Hash() != content.Text(0, string(got))) {
 			t.Fatalf("the size or the hash is not that of %s", got)
+		}
+	})
+}
+
+func TestMetadataIsConvertedAsByUpstream(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var m metav1.ObjectMeta
+		drawFields(t, reflect.ValueOf(&m).Elem())
+		if rapid.IntRange(0, 3).Draw(t, "usual") > 0 {
+			m.ManagedFields, m.DeletionTimestamp, m.DeletionGracePeriodSeconds = nil, nil, nil
+		}
+		got, err := metadataTree(&m)
+		if want, wantErr := runtime.DefaultUnstructuredConverter.ToUnstructured(&m); (err == nil) != (wantErr == nil) || !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %#v and %v, want %#v and %v", got, err, want, wantErr)
 		}
 	})
 }
