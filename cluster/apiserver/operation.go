@@ -181,7 +181,8 @@ func (o *operation) decideNow() {
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
 		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent, Bounded: o.request.Bounded,
 		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Bugs: s.bugs.registry,
-		Labels: &s.labels, Authorizer: s.authorizer, Dynamic: o.dynamic(), WantsWarnings: o.request.WantsWarnings, Patches: o.request.Verb == api.VerbPatch,
+		Labels: &s.labels, RecentPatches: &s.patches,
+		Authorizer: s.authorizer, Dynamic: o.dynamic(), WantsWarnings: o.request.WantsWarnings, Patches: o.request.Verb == api.VerbPatch,
 	}
 	if o.context.Dynamic != nil || o.entry.Converter != nil {
 		if o.draws == nil {

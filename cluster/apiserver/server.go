@@ -61,6 +61,7 @@ type Server struct {
 	queued       fifo // timeouts of calls and watches that wait for seats
 	watchCounts  watchCounts
 	labels       registry.BoundLabels
+	patches      registry.RecentPatches
 	freeWrites   []*writeCall
 	// mutatingHooks and validatingHooks are the admission webhooks as the last write found them.
 	mutatingHooks, validatingHooks dispatch.Hooks

@@ -17,7 +17,14 @@
 // The library stamps entries with the host's clock and orders them by it (times.go), and its errors depend on the order
 // of maps (sorted.go).
 //
+// # Speed
+//
+// A manager that is Remembering replaces the values in a write by placeholders (outline.go), and runs the library once for each such outline
+// (memory.go). For the status of a custom object it first sets aside what that cannot change (status.go).
+//
 // # Not modelled
+//
+// If a definition makes a part of spec atomic, the entries for it follow at the next write of the object, not at that of its status.
 //
 // A field is assumed to have the same path in all versions of a resource, except in Kind.Other. That is true for custom resources without a
 // conversion webhook, and for those whose managers use at most two versions. It is not for Events:

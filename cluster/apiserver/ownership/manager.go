@@ -11,8 +11,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
@@ -35,6 +37,8 @@ type Kind struct {
 	Writable fieldpath.Filter
 	// Other, if not nil, is a version in which fields may have other paths.
 	Other *Version
+	// CustomStatus says that Writable selects nothing in metadata and spec, as for the status of a custom resource.
+	CustomStatus bool
 }
 
 // Version is another version of a Kind.
@@ -55,6 +59,10 @@ type Writer struct {
 type Manager struct {
 	converter converter
 	fields    *managedfields.FieldManager
+	// results is nil unless the manager remembers them.
+	results *lru.Cache
+	// empty is the document of a new object. It is nil without results.
+	empty *document
 }
 
 // New returns the manager of a kind. It is cheap enough to be called for each write.
@@ -68,19 +76,18 @@ func New(k Kind) Manager {
 	if err != nil {
 		panic(fmt.Sprintf("ownership: %s: %v", k.Kind, err))
 	}
-	return Manager{c, fields}
+	return Manager{converter: c, fields: fields}
 }
 
 // Update returns the entries after obj has replaced live, which is nil for a new object. The writer takes over the fields that it changes.
 func (m Manager) Update(live, obj api.Object, w Writer) Entries {
-	before, after := m.converter.document(live), m.converter.document(obj)
+	before := m.stored(live)
 	unchanged := before.entries
-	times := hideTimes(before, after)
-	result, err := m.fields.Update(before, after, w.Name)
+	result, err := m.decide(write{live: before, sent: m.converter.document(obj), manager: w.Name}, w.Now)
 	if err != nil {
 		return unchanged // The object does not match its schema, which is for validation to report.
 	}
-	return times.restore(result.(*document).entries, w.Now)
+	return result.entries
 }
 
 // Apply merges patch into live, which is nil for a new object. It returns the merged object, without defaults, and its entries.
@@ -89,14 +96,47 @@ func (m Manager) Apply(live api.Object, patch map[string]any, w Writer, force bo
 	if entries, _, _ := unstructured.NestedFieldNoCopy(patch, "metadata", "managedFields"); entries != nil {
 		return nil, nil, apierrors.NewBadRequest("metadata.managedFields must be nil") // The library would log malformed ones.
 	}
-	before := m.converter.document(live)
-	times := hideTimes(before)
-	result, err := m.fields.Apply(before, &unstructured.Unstructured{Object: patch}, w.Name, force)
+	sent := &document{Unstructured: unstructured.Unstructured{Object: patch}}
+	merged, err := m.decide(write{live: m.converter.document(live), sent: sent, manager: w.Name, applies: true, force: force}, w.Now)
 	if err != nil {
 		return nil, nil, statusOf(err)
 	}
-	merged := result.(*document)
-	return merged.Object, times.restore(merged.entries, w.Now), nil
+	return merged.Object, merged.entries, nil
+}
+
+// write is what the library is asked.
+type write struct {
+	live *document
+	// sent is the new object, or the patch if applies is set.
+	sent           *document
+	manager        string
+	applies, force bool
+}
+
+// decide returns the result of a write. For an update, only its entries count.
+func (m Manager) decide(w write, now time.Time) (*document, error) {
+	if result := m.remembered(w, now); result != nil {
+		return result, nil
+	}
+	times := hideTimes(w.live, w.sent)
+	result, err := m.run(w)
+	if err != nil {
+		return nil, err
+	}
+	result.entries = times.restore(result.entries, now)
+	return result, nil
+}
+
+// run calls the library. The times in the entries must be hidden.
+func (m Manager) run(w write) (_ *document, err error) {
+	var result runtime.Object
+	if w.applies {
+		result, err = m.fields.Apply(w.live, &w.sent.Unstructured, w.manager, w.force)
+	} else {
+		result, err = m.fields.Update(w.live, w.sent, w.manager)
+	}
+	d, _ := result.(*document)
+	return d, err
 }
 
 // statusOf returns the API error, with conflicts in a fixed order. Upstream answers a patch that does not match the schema with

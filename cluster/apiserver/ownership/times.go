@@ -48,10 +48,14 @@ func (times hiddenTimes) restore(entries Entries, now time.Time) Entries {
 		}
 		entries[i].Time = api.Ptr(api.Time(at.UTC()))
 	}
+	sortEntries(entries)
+	return entries
+}
+
+func sortEntries(entries Entries) {
 	slices.SortFunc(entries, func(a, b metav1.ManagedFieldsEntry) int {
 		return cmp.Or(cmp.Compare(a.Operation, b.Operation), cmp.Compare(seconds(a), seconds(b)), compareManagers(a, b))
 	})
-	return entries
 }
 
 // WrittenAt returns a copy of the entries in which all times are now.

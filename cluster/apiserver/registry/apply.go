@@ -1,19 +1,18 @@
 package registry
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
+	"github.com/fauxkube/fauxkube/cluster/internal/plainjson"
 )
 
 // CreateByApply handles a server-side apply to an object that does not exist.
@@ -78,12 +77,15 @@ func (e *Entry) decodeMerged(ctx *Context, merged map[string]any, live api.Objec
 	if data, err = c.MarshalJSON(); err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
+	if bounds.ShapeOf(data).Check(bounds.MaxEntries) == nil { // Plain fields have no enormous numbers.
+		return c, nil
+	}
 	return c, checkPatched(ctx, data, live)
 }
 
 // decodeApplied reads YAML or JSON. Field validation concerns only repeated keys: unknown fields are always errors.
 func decodeApplied(ctx *Context, data []byte) (map[string]any, error) {
-	if patch := decodePlainJSON(data); patch != nil {
+	if patch := plainjson.Decode(data); patch != nil {
 		return patch, nil
 	}
 	patch := map[string]any{}
@@ -102,40 +104,4 @@ func decodeApplied(ctx *Context, data []byte) (map[string]any, error) {
 		return nil, apierrors.NewBadRequest("error strict decoding YAML: " + strict.Error())
 	}
 	return patch, nil
-}
-
-// decodePlainJSON decodes what controllers usually send, much faster than the YAML parser does. It returns nil for all that the two might
-// read differently: other characters than printable ASCII, rare escapes, fractions, repeated keys and very long ones.
-func decodePlainJSON(data []byte) (patch map[string]any) {
-	data = bytes.TrimSuffix(data, []byte("\n"))
-	for i, b := range data {
-		if b < ' ' || b > '~' || b == '\\' && !hasPlainEscape(data[i+1:]) {
-			return nil
-		}
-	}
-	if repeated, err := kjson.UnmarshalStrict(data, &patch); err != nil || len(repeated) > 0 || !isPlainTree(patch) {
-		return nil
-	}
-	return patch
-}
-
-func hasPlainEscape(rest []byte) bool {
-	return bytes.HasPrefix(rest, []byte("u00")) || len(rest) > 0 && bytes.IndexByte([]byte(`"\nt`), rest[0]) >= 0
-}
-
-func isPlainTree(value any) bool {
-	const longestKey = 160 // YAML allows 1024 characters, and an escape takes six.
-	switch v := value.(type) {
-	case float64:
-		return false
-	case []any:
-		return !slices.ContainsFunc(v, func(item any) bool { return !isPlainTree(item) })
-	case map[string]any:
-		for key, field := range v { //sim:unordered any of them decides
-			if len(key) > longestKey || !isPlainTree(field) {
-				return false
-			}
-		}
-	}
-	return true
 }

@@ -56,7 +56,7 @@ func (e *Entry) checkBounds(ctx *Context, obj, old api.Object) error {
 	}
 	switch o := obj.(type) {
 	case *api.Custom:
-		return (&schemaWork{schema: e.custom, left: schemaBudget}).add(e.custom.props, o.Fields, false)
+		return (&schemaWork{schema: e.custom, left: schemaBudget}).add(e.custom.partOf(e.custom.props), o.Fields, false)
 	case *apiextensionsv1.CustomResourceDefinition:
 		if data, _ := json.Marshal(&o.Spec); bytes.Count(data, []byte(`{"rule":"`)) > maxRules {
 			return bounds.Exceeded("the definition has more than %d validation rules", maxRules)
@@ -118,16 +118,13 @@ type schemaWork struct {
 var noSchema = &apiextensions.JSONSchemaProps{}
 
 // add counts a value. parsed says that a rule above it parses quantities.
-func (w *schemaWork) add(p *apiextensions.JSONSchemaProps, value any, parsed bool) error {
+func (w *schemaWork) add(part *schemaPart, value any, parsed bool) error {
+	p := part.JSONSchemaProps
 	if value == nil && p.Default != nil {
 		value = *p.Default
 	}
-	for _, r := range p.XValidations {
-		if strings.Contains(r.Rule, "quantity(") || strings.Contains(r.Rule, "isQuantity(") {
-			if parsed = true; bounds.HasEnormousNumber(r.Rule) {
-				return bounds.Exceeded("a validation rule has an enormous quantity")
-			}
-		}
+	if parsed = parsed || part.parses; part.enormous {
+		return bounds.Exceeded("a validation rule has an enormous quantity")
 	}
 	w.left -= valueCost + int64(len(p.Enum)+len(p.Properties)+len(p.XValidations))*valueCost/10
 	if text, ok := value.(string); ok {
@@ -139,75 +136,100 @@ func (w *schemaWork) add(p *apiextensions.JSONSchemaProps, value any, parsed boo
 	if w.left < 0 {
 		return bounds.Exceeded("the defaults and patterns of the schema would take too long for this object")
 	}
-	for _, others := range [...][]apiextensions.JSONSchemaProps{p.AllOf, p.AnyOf, p.OneOf} {
-		for i := range others {
-			if err := w.add(&others[i], value, parsed); err != nil {
-				return err
-			}
-		}
-	}
-	if p.Not != nil {
-		if err := w.add(p.Not, value, parsed); err != nil {
+	for _, other := range part.alternatives {
+		if err := w.add(other, value, parsed); err != nil {
 			return err
 		}
 	}
-	return w.addParts(p, value, parsed)
+	return w.addParts(part, value, parsed)
 }
 
 func isNotInNumbers(r rune) bool { return !strings.ContainsRune("0123456789+-.eEinumkKMGTP", r) }
 
 // addParts counts the entries of a list or map, with those that defaults will add.
-func (w *schemaWork) addParts(p *apiextensions.JSONSchemaProps, value any, parsed bool) (err error) {
+func (w *schemaWork) addParts(p *schemaPart, value any, parsed bool) (err error) {
 	others := noSchema
 	switch v := value.(type) {
 	case []any:
 		if p.Items != nil && p.Items.Schema != nil {
 			others = p.Items.Schema
 		}
-		for i := 0; i < len(v) && err == nil; i++ {
-			err = w.add(others, v[i], parsed)
+		for i, items := 0, w.schema.partOf(others); i < len(v) && err == nil; i++ {
+			err = w.add(items, v[i], parsed)
 		}
 	case map[string]any:
 		if p.AdditionalProperties != nil && p.AdditionalProperties.Schema != nil {
 			others = p.AdditionalProperties.Schema
 		}
+		const usualFields = 16
 		var unknown []string
-		for name := range v { //sim:unordered they are sorted below
-			if _, known := p.Properties[name]; !known {
+		known := append(make([]*property, 0, usualFields), p.defaulted...)
+		for name, field := range v { //sim:unordered they are sorted below
+			if property := p.properties[name]; property == nil {
 				unknown = append(unknown, name)
+			} else if field != nil && property.schema.Default == nil {
+				known = append(known, property)
 			}
 		}
 		slices.Sort(unknown)
 		for _, name := range unknown {
 			if err == nil {
-				err = w.add(others, v[name], parsed)
+				err = w.add(w.schema.partOf(others), v[name], parsed)
 			}
 		}
-		for _, property := range w.schema.propertiesOf(p) {
-			if err == nil && (v[property.name] != nil || property.schema.Default != nil) {
-				err = w.add(property.schema, v[property.name], parsed)
+		slices.SortFunc(known, func(a, b *property) int { return a.index - b.index })
+		for _, property := range known {
+			if err == nil {
+				err = w.add(w.schema.partOf(property.schema), v[property.name], parsed)
 			}
 		}
 	}
 	return err
 }
 
-// property is an entry of a schema's properties.
+// schemaPart is what schemaWork needs of a part of the schema.
+type schemaPart struct {
+	*apiextensions.JSONSchemaProps
+	// parses says that one of its rules parses quantities, and enormous that such a rule has an enormous number.
+	parses, enormous bool
+	// alternatives are those of allOf, anyOf, oneOf and not.
+	alternatives []*schemaPart
+	properties   map[string]*property
+	defaulted    []*property
+}
+
+// property is an entry of a schema's properties. index is its place in the order of their names.
 type property struct {
 	name   string
+	index  int
 	schema *apiextensions.JSONSchemaProps
 }
 
-// propertiesOf returns the properties of a part of the schema, in the order of their names.
-func (s *customSchema) propertiesOf(p *apiextensions.JSONSchemaProps) []property {
-	all, known := s.properties[p]
-	if !known {
-		for _, name := range sortedKeys(p.Properties) {
-			all = append(all, property{name, api.Ptr(p.Properties[name])})
-		}
-		s.properties[p] = all
+func (s *customSchema) partOf(p *apiextensions.JSONSchemaProps) *schemaPart {
+	if known := s.parts[p]; known != nil {
+		return known
 	}
-	return all
+	part := &schemaPart{JSONSchemaProps: p, properties: map[string]*property{}}
+	for _, r := range p.XValidations {
+		if strings.Contains(r.Rule, "quantity(") || strings.Contains(r.Rule, "isQuantity(") {
+			part.parses, part.enormous = true, part.enormous || bounds.HasEnormousNumber(r.Rule)
+		}
+	}
+	for _, others := range [...][]apiextensions.JSONSchemaProps{p.AllOf, p.AnyOf, p.OneOf} {
+		for i := range others {
+			part.alternatives = append(part.alternatives, s.partOf(&others[i]))
+		}
+	}
+	if p.Not != nil {
+		part.alternatives = append(part.alternatives, s.partOf(p.Not))
+	}
+	for i, name := range sortedKeys(p.Properties) {
+		if part.properties[name] = (&property{name, i, new(p.Properties[name])}); p.Properties[name].Default != nil {
+			part.defaulted = append(part.defaulted, part.properties[name])
+		}
+	}
+	s.parts[p] = part
+	return part
 }
 
 // patternSize returns the number of instructions of a regular expression. Matching runs at most all of them for each character.

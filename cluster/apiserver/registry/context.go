@@ -54,6 +54,8 @@ type Context struct {
 	Gates map[string]bool
 	// Labels lets bound pods share their labels. It may be nil.
 	Labels *BoundLabels
+	// RecentPatches may be nil.
+	RecentPatches *RecentPatches
 	// Warnings are returned to the client with the response.
 	Warnings []string
 	// WantsWarnings is true if the client reads warnings. Components do not.

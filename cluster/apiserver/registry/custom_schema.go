@@ -40,8 +40,8 @@ type customSchema struct {
 	version    *apiextensionsv1.CustomResourceDefinitionVersion
 	// patternSizes has the number of instructions of each regular expression that has been needed.
 	patternSizes map[string]int64
-	// properties has the results of propertiesOf.
-	properties map[*apiextensions.JSONSchemaProps][]property
+	// parts has the results of partOf.
+	parts map[*apiextensions.JSONSchemaProps]*schemaPart
 	// checker spares valid objects the validators whole and status.
 	checker *trees.Checker
 }
@@ -65,7 +65,7 @@ func newSchema(d *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.C
 	compiled := versionsOf(d).compiled[v.Name]()
 	return &customSchema{
 		compiledSchema: compiled, definition: d, version: v, checker: trees.NewChecker(compiled.openAPI),
-		patternSizes: map[string]int64{}, properties: map[*apiextensions.JSONSchemaProps][]property{},
+		patternSizes: map[string]int64{}, parts: map[*apiextensions.JSONSchemaProps]*schemaPart{},
 	}
 }
 
@@ -236,6 +236,9 @@ func (s *customSchema) validateStatus(c, old *api.Custom) field.ErrorList {
 
 // newListErrors are violations of sets and maps, unless the old object had some.
 func (s *customSchema) newListErrors(obj, was map[string]any) field.ErrorList {
+	if s.form.HasNoDuplicates(obj) {
+		return nil
+	}
 	errs := listtype.ValidateListSetsAndMaps(nil, s.structural, obj)
 	if len(errs) > 0 && len(listtype.ValidateListSetsAndMaps(nil, s.structural, was)) > 0 {
 		return nil

@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -10,8 +9,6 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/yaml"
-	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -58,26 +55,5 @@ func TestACachedApplyEqualsAFirstOne(t *testing.T) {
 	must(t, err)
 	if diff := cmp.Diff(first, cached); diff != "" {
 		t.Error(diff)
-	}
-}
-
-func TestPlainJSONIsReadAsByTheYAMLParser(t *testing.T) {
-	values := rapid.SampledFrom([]string{`1`, `-0`, `1.0`, `1e3`, `9223372036854775808`, `"1"`, `"yes"`, `"a: b #c"`, `"\/"`, `"\u003c\u0085\n\t\"\\"`,
-		`"\ud83d\ude00"`, `"ä"`, `null`, `true`, `[]`, `{}`, `[1,{"<<":{"a":2}}]`})
-	keys := rapid.SampledFrom([]string{"a", "b", "", "1", "~", "<<", strings.Repeat("k", 1100)})
-	rapid.Check(t, func(t *rapid.T) {
-		var fields []string
-		for range rapid.IntRange(0, 2).Draw(t, "fields") {
-			key, _ := json.Marshal(keys.Draw(t, "key"))
-			fields = append(fields, string(key)+":"+values.Draw(t, "value"))
-		}
-		data := []byte("{" + strings.Join(fields, ",") + "}")
-		got, want := decodePlainJSON(data), map[string]any{}
-		if err := yaml.UnmarshalStrict(data, &want); got != nil && (err != nil || !cmp.Equal(got, want)) {
-			t.Fatalf("got %#v, want %#v and %v", got, want, err)
-		}
-	})
-	if decodePlainJSON([]byte(`{"status":{"message":"\"a\" \u003e 1","count":2}}`+"\n")) == nil {
-		t.Error("a usual patch is left to the YAML parser")
 	}
 }

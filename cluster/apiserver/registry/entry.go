@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 )
 
 // Entry defines the behaviour of a resource. Hooks may modify the object that they get, but must copy the parts that
@@ -56,6 +57,8 @@ type Entry struct {
 	// shape brings the object of a request into the form of a custom resource's schema, and custom is that schema.
 	shape  func(ctx *Context, obj api.Object) error
 	custom *customSchema
+	// fieldManagers are made on first use.
+	fieldManagers map[string]func() ownership.Manager
 
 	defaults      func(obj api.Object)
 	admit         []admission

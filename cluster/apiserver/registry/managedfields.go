@@ -3,6 +3,7 @@ package registry
 import (
 	"bytes"
 	"strings"
+	"sync"
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -62,6 +63,25 @@ func isOwnRenewal(obj, old api.Object, manager string) bool {
 }
 
 func (e *Entry) fieldManager(ctx *Context, subresource string, live api.Object) ownership.Manager {
+	if subresource == "scale" {
+		return e.newFieldManager(subresource, nil)
+	}
+	other := e.otherVersion(ctx, live)
+	if kept := e.fieldManagers[subresource]; kept != nil && other == nil {
+		return kept()
+	}
+	return e.newFieldManager(subresource, other)
+}
+
+// keptFieldManagers returns the managers for the most frequent writes, by subresource.
+func (e *Entry) keptFieldManagers() map[string]func() ownership.Manager {
+	kept := func(subresource string) func() ownership.Manager {
+		return sync.OnceValue(func() ownership.Manager { return e.newFieldManager(subresource, nil).Remembering() })
+	}
+	return map[string]func() ownership.Manager{"": kept(""), "status": kept("status")}
+}
+
+func (e *Entry) newFieldManager(subresource string, other *ownership.Version) ownership.Manager {
 	k := ownership.Kind{Subresource: subresource}
 	if subresource == "scale" {
 		k.GroupVersionKind, k.Empty, k.APIVersions = scaleKind, &autoscalingv1.Scale{}, []string{scaleKind.GroupVersion().String()}
@@ -71,7 +91,7 @@ func (e *Entry) fieldManager(ctx *Context, subresource string, live api.Object) 
 	k.GroupVersionKind, k.Empty, k.APIVersions = e.Resource.GroupVersionKind(), e.Resource.New(), e.apiVersions()
 	k.Writable = e.writable(subresource)
 	if e.custom != nil {
-		k.Type, k.Other = e.custom.mergeType(), e.otherVersion(ctx, live)
+		k.Type, k.Other, k.CustomStatus = e.custom.mergeType(), other, subresource == "status"
 	} else {
 		k.Type = ownership.BuiltIn(k.Empty)
 	}

@@ -49,13 +49,16 @@ func managersAfter(body *api.PatchBody) managers {
 	return updateManagers
 }
 
-// patched returns a copy of old, which is an object of this resource or a Scale, with the patch applied.
+// patched returns a copy of old, which is an object of this resource or a Scale, with the patch applied. The two may share fields.
 func (e *Entry) patched(ctx *Context, subresource string, old api.Object, body *api.PatchBody) (api.Object, error) {
 	if body.Apply != nil {
 		return body.Apply(old)
 	}
 	if body.IsServerSideApply() {
 		return e.apply(ctx, subresource, old, body)
+	}
+	if obj := ctx.RecentPatches.patched(e, old, body); obj != nil {
+		return obj, nil
 	}
 	before, err := json.Marshal(withKind(old))
 	if err != nil {

@@ -50,6 +50,7 @@ func complete(e *Entry) *Entry {
 	if !e.Resource.Custom && !e.Resource.Secondary {
 		e.Resource.HasStatus = e.Status
 	}
+	e.fieldManagers = e.keptFieldManagers()
 	addAuthorization(e)
 	e.admit = append([]admission{namespaceLifecycle}, e.admit...)
 	if securesPods(e.Resource) {

@@ -1,9 +1,9 @@
 package trees
 
 import (
-	"context"
 	"slices"
 	"sync"
+	"unsafe"
 
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
@@ -13,6 +13,9 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/cel/common"
 	"k8s.io/apiserver/pkg/cel/environment"
+	"k8s.io/utils/lru"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // Rules evaluates the same expressions on the same values as upstream's Validator. That one copies the schemas of all properties of a map
@@ -23,10 +26,23 @@ type Rules struct {
 	properties    map[string]*Rules
 	others, items *Rules
 	compiled      func() ([]schemacel.CompilationResult, error)
+	// costs is set for the properties of the root. It has the cost of the rules for maps that a write has left as they were, by their addresses.
+	costs *lru.Cache
 }
 
+// maxCosts is how many of them are kept, with their maps.
+const maxCosts = 64
+
 // NewRules takes the validator of a whole object, which may be nil.
-func NewRules(v *schemacel.Validator) *Rules { return newRules(v, true) }
+func NewRules(v *schemacel.Validator) *Rules {
+	r := newRules(v, true)
+	if r != nil {
+		for _, property := range r.properties { //sim:unordered each gets its own
+			property.costs = lru.New(maxCosts)
+		}
+	}
+	return r
+}
 
 func newRules(v *schemacel.Validator, root bool) *Rules {
 	if v == nil {
@@ -52,13 +68,31 @@ func newRules(v *schemacel.Validator, root bool) *Rules {
 	return r
 }
 
-// Hold reports whether it is certain that all rules are true, and cost less than the budget together. old is nil for a new object.
+// Hold reports whether it is certain that all rules are true, and cost less than the budget together. old is nil for a new object, and
+// must never be modified.
 func (r *Rules) Hold(value, old any, budget int64) bool { return r.hold(value, old, &budget) }
 
 func (r *Rules) hold(value, old any, budget *int64) bool {
 	if r == nil || value == nil {
 		return true
 	}
+	fields, _ := value.(map[string]any)
+	if was, _ := old.(map[string]any); r.costs == nil || fields == nil || !api.SharedMap(fields, was) {
+		return r.evaluate(value, old, budget)
+	}
+	address, before := *(*unsafe.Pointer)(unsafe.Pointer(&fields)), *budget
+	if cost, known := r.costs.Get(address); known {
+		*budget -= cost.(int64)
+		return *budget > 0
+	}
+	if !r.evaluate(value, old, budget) {
+		return false
+	}
+	r.costs.Add(address, before-*budget)
+	return true
+}
+
+func (r *Rules) evaluate(value, old any, budget *int64) bool {
 	if len(r.upstream.AllOfValidators) > 0 || !r.ownHold(value, old, budget) {
 		return false
 	}
@@ -107,7 +141,7 @@ func (r *Rules) ownHold(value, old any, budget *int64) bool {
 		if rule.UsesOldSelf && given.oldSelf == nil {
 			continue
 		}
-		result, details, err := rule.Program.ContextEval(context.Background(), given)
+		result, details, err := rule.Program.Eval(given)
 		if err != nil || result != types.True || details == nil || details.ActualCost() == nil || *details.ActualCost() >= uint64(*budget) {
 			return false
 		}

@@ -54,6 +54,8 @@ func TestRulesAgreeWithUpstream(t *testing.T) {
 			value, old := objects.Draw(t, "value"), objects.Draw(t, "old")
 			if rarely(t) {
 				old = nil
+			} else if rapid.Bool().Draw(t, "unchanged") {
+				old = value
 			}
 			errs, left := upstream.Validate(context.Background(), nil, s, value, old, budget)
 			if verdicts[len(errs) == 0]++; rules.Hold(value, old, budget) != (len(errs) == 0) {

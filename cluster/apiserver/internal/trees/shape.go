@@ -6,7 +6,7 @@ import (
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 )
 
-// Shape is what pruning and defaulting need of a schema. It is never modified.
+// Shape is what pruning, defaulting and the checks of sets need of a schema. It is never modified.
 type Shape struct {
 	properties map[string]*Shape
 	// others is for the other fields of a map, and items for those of a list. Either may be nil.
@@ -15,6 +15,9 @@ type Shape struct {
 	defaulted []string
 	// open says that fields and items without a schema are kept.
 	open, nullable, embedded bool
+	// unique says that the items of a list must differ: in their keys, if there are any. hasUnique says so of this value or one in it.
+	unique, hasUnique bool
+	keys              []string
 }
 
 // NewShape returns the shape of a schema, or nil for none.
@@ -33,7 +36,12 @@ func NewShape(s *structuralschema.Structural) *Shape {
 		if n.properties[name] = NewShape(&property); property.Default.Object != nil {
 			n.defaulted = append(n.defaulted, name)
 		}
+		n.hasUnique = n.hasUnique || n.properties[name].hasUnique
 	}
+	if s.XListType != nil && *s.XListType != "atomic" {
+		n.unique, n.keys = true, s.XListMapKeys
+	}
+	n.hasUnique = n.hasUnique || n.unique || n.items != nil && n.items.hasUnique || n.others != nil && n.others.hasUnique
 	return n
 }
 
@@ -69,4 +77,40 @@ func (n *Shape) partFits(part *Shape, value any) bool {
 		return n.open && Plain(value)
 	}
 	return part.Fits(value)
+}
+
+// HasNoDuplicates reports whether it is certain that no list of the type set or map in a value repeats an item.
+func (n *Shape) HasNoDuplicates(value any) bool {
+	if n == nil || !n.hasUnique {
+		return true
+	}
+	switch v := value.(type) {
+	case []any:
+		return (!n.unique || n.differ(v)) && !slices.ContainsFunc(v, func(item any) bool { return !n.items.HasNoDuplicates(item) })
+	case map[string]any:
+		for name, field := range v { //sim:unordered any of them decides
+			if !n.properties[name].HasNoDuplicates(field) || !n.others.HasNoDuplicates(field) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// differ reports whether a short list has different texts, as its items or as their first keys.
+func (n *Shape) differ(items []any) bool {
+	const short = 16
+	seen := make([]string, 0, short)
+	for _, item := range items {
+		if len(n.keys) > 0 {
+			fields, _ := item.(map[string]any)
+			item = fields[n.keys[0]]
+		}
+		text, isText := item.(string)
+		if !isText || len(seen) == short || slices.Contains(seen, text) {
+			return false
+		}
+		seen = append(seen, text)
+	}
+	return true
 }

@@ -8,6 +8,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/listtype"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/objectmeta"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
@@ -165,4 +166,36 @@ func TestObjectsAreEqualIfTheirEncodingsAre(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestDuplicatesAreFoundAsByUpstream(t *testing.T) {
+	text := props{Type: "string"}
+	listOf := func(kind string, item props, keys ...string) props {
+		return props{Type: "array", XListType: &kind, XListMapKeys: keys, Items: &apiextensions.JSONSchemaPropsOrArray{Schema: &item}}
+	}
+	item := props{Type: "object", Properties: map[string]props{"a": text, "b": listOf("set", text)}}
+	rapid.Check(t, func(t *rapid.T) {
+		list := rapid.SampledFrom([]props{listOf("map", item, "a"), listOf("map", item, "a", "b"), listOf("atomic", item), listOf("set", item)}).Draw(t, "list")
+		p := props{Type: "object", Properties: map[string]props{
+			"a": list, "b": {Type: "object", AdditionalProperties: &apiextensions.JSONSchemaPropsOrBool{Allows: true, Schema: &list}},
+		}}
+		s, err := structuralschema.NewStructural(&p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts := rapid.SampledFrom([]any{"a", "b", "c", int64(1), nil})
+		items := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) any {
+			return map[string]any{"a": texts.Draw(t, "a"), "b": rapid.SliceOfN(texts, 0, 2).Draw(t, "b")}
+		}), 0, 2)
+		shape := NewShape(s)
+		for range valuesPerSchema {
+			value := map[string]any{"a": items.Draw(t, "a"), "b": map[string]any{"c": items.Draw(t, "c")}}
+			if errs := listtype.ValidateListSetsAndMaps(nil, s, value); len(errs) > 0 && shape.HasNoDuplicates(value) {
+				t.Fatalf("upstream finds %v in %v", errs, value)
+			}
+		}
+		if usual := []any{map[string]any{"a": "a", "b": []any{"a", "b"}}, map[string]any{"a": "b"}}; *list.XListType != "set" && !shape.HasNoDuplicates(map[string]any{"a": usual}) {
+			t.Fatal("a usual list is left to upstream")
+		}
+	})
 }
