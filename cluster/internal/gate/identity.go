@@ -3,6 +3,7 @@ package gate
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -20,7 +21,7 @@ func (g *Program) read(o *turns.Output) (*rest.Call, *rest.Reply) {
 		address = &url.URL{} // It leads nowhere.
 	}
 	r := &http.Request{Method: o.Method, URL: address, Header: o.Header.HTTP()}
-	user, err := g.userOf(r.Header)
+	user, err := g.userOf(o.Header)
 	if err != nil {
 		return nil, rest.Refusal(err)
 	}
@@ -33,12 +34,16 @@ func (g *Program) read(o *turns.Output) (*rest.Call, *rest.Reply) {
 }
 
 // userOf returns the guest's user, with the one that a request impersonates. API servers decide whether it may.
-func (g *Program) userOf(h http.Header) (user *api.User, err error) {
+func (g *Program) userOf(fields turns.Header) (user *api.User, err error) {
 	if user = g.User; g.Authenticate != nil {
 		if user, err = g.Authenticate(); err != nil {
 			return nil, apierrors.NewUnauthorized(err.Error())
 		}
 	}
+	if !slices.ContainsFunc(fields, func(f turns.Field) bool { return strings.HasPrefix(f.Name, "Impersonate-") }) {
+		return user, nil
+	}
+	h := fields.HTTP()
 	as := api.User{UID: h.Get(authenticationv1.ImpersonateUIDHeader), Groups: h.Values(authenticationv1.ImpersonateGroupHeader)}
 	for _, name := range api.SortedKeys(h) {
 		if key, isExtra := strings.CutPrefix(name, authenticationv1.ImpersonateUserExtraHeaderPrefix); isExtra {

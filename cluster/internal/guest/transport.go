@@ -6,9 +6,9 @@ package guest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"sync"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
@@ -69,7 +69,7 @@ func (e *exchange) receive(in *turns.Input) {
 	case e.response != nil:
 	case in.Status != 0:
 		e.response = &http.Response{
-			Status: fmt.Sprint(in.Status, " ", http.StatusText(in.Status)), StatusCode: in.Status, Proto: "HTTP/2.0", ProtoMajor: 2,
+			Status: strconv.Itoa(in.Status) + " " + http.StatusText(in.Status), StatusCode: in.Status, Proto: "HTTP/2.0", ProtoMajor: 2,
 			Header: in.Header.HTTP(), Body: e, ContentLength: -1, Request: e.request,
 		}
 		close(e.begun)

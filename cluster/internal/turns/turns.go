@@ -6,9 +6,9 @@
 package turns
 
 import (
-	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -146,11 +146,13 @@ type Field struct{ Name, Value string }
 
 // HeaderOf converts a header.
 func HeaderOf(h http.Header) (all Header) {
-	for _, name := range slices.Sorted(maps.Keys(h)) {
-		for _, value := range h[name] {
+	all = slices.Grow(all, len(h))
+	for name, values := range h { //sim:unordered they are sorted below
+		for _, value := range values {
 			all = append(all, Field{name, value})
 		}
 	}
+	slices.SortStableFunc(all, func(a, b Field) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 
