@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/network"
 )
 
 // Heartbeats stands in for the API servers and the store while the simulation is steady. It answers renewals of Leases, and reads of
@@ -31,6 +32,8 @@ type Heartbeats struct {
 
 // Heartbeat is what is known of one Lease.
 type Heartbeat struct {
+	// Shown counts the answers in which clients of a REST front have got the Lease.
+	Shown uint64
 	// committed is the version in the store, or nil. skipped is the last renewal that was left out, or nil.
 	committed, skipped *coordinationv1.Lease
 	// repeated, if not 0, is a later time of renewal than that in skipped. at is the true time of the last of them.
@@ -213,6 +216,22 @@ func (s *call) skip() bool {
 	c.metrics.answered(r.Verb, 1, nil)
 	s.response, s.skipped = &api.Response{Object: b.Renewed(b.committed)}, true
 	c.process.At(c.pulse.took, 0, c.kinds.delivered, 0, s)
+	return true
+}
+
+// Skip leaves out a renewal that a client of a REST front has sent, and reports whether it could. The client's last real one was sent over
+// conn at a certain time, and took a certain time.
+func (b *Heartbeat) Skip(renewed *coordinationv1.Lease, by *api.User, p *host.Process, conn *network.Conn, sent sim.Monotonic, took time.Duration) bool {
+	if b.committed == nil || took > slowAnswer || p.Monotonic().Sub(sent) >= p.Undisturbed() || !conn.Connected() {
+		return false
+	}
+	old := b.Renewed(b.committed)
+	if renewed.ResourceVersion != old.ResourceVersion || !IsRenewal(old, renewed) {
+		return false
+	}
+	b.skipped, b.repeated, b.at = renewed, 0, b.heartbeats.Now()
+	b.heartbeats.Skipped(old, renewed, by, conn.Server())
+	conn.NoteReceived(0)
 	return true
 }
 

@@ -88,18 +88,3 @@ func checkProtobuf(r *api.Request, body []byte) error {
 	}
 	return bounds.Protobuf(envelope.Raw, object)
 }
-
-// isPlainLease reports whether an object is a Lease that certainly has JSON within the limits. Leaders send one every few seconds, and
-// its only raw fields are in managedFields.
-func isPlainLease(obj api.Object, body []byte) bool {
-	const smallBytes, smallDepth = 2 << 10, 10
-	if api.ResourceOf(obj) != api.Leases || len(body) > smallBytes {
-		return false
-	}
-	for _, e := range obj.GetManagedFields() {
-		if raw := e.FieldsV1.GetRawBytes(); !json.Valid(raw) || bounds.ShapeOf(raw).Depth > smallDepth {
-			return false
-		}
-	}
-	return true
-}

@@ -8,8 +8,8 @@
 // piece by piece, in events of the simulation, and a watch goes on until it is cancelled. The package starts no goroutines
 // and reads no clock: whoever has a socket, or a client in other goroutines, moves the data between the two.
 //
-// Files: front.go (one request's way), parse.go (HTTP to api.Request), refused.go, bounded.go; form.go, table.go, encode.go and protobuf.go (answers);
-// watching.go; documents.go, discovery.go, openapi.go, openapiv2.go, schema.go and required.go (what the API says of itself);
+// Files: front.go (one request's way), parse.go (HTTP to api.Request), plain.go, refused.go, bounded.go; form.go, table.go, encode.go and protobuf.go (answers);
+// watching.go; heartbeats.go; documents.go, discovery.go, openapi.go, openapiv2.go, schema.go and required.go (what the API says of itself);
 // metrics.go (the metrics APIs, whose paths and answers are different).
 //
 // # What is spoken

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -33,6 +34,8 @@ type Front struct {
 	documents    map[schema.GroupVersion]*description
 	swagger      swagger
 	frames       frames
+	heartbeats   *client.Heartbeats
+	renewals     map[*client.Heartbeat]*renewal
 }
 
 // New returns a front for the current incarnation of p.
@@ -40,6 +43,7 @@ func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
 		documents: map[schema.GroupVersion]*description{}, frames: frames{},
+		heartbeats: client.HeartbeatsOf(p.Process), renewals: map[*client.Heartbeat]*renewal{},
 	}
 }
 
@@ -66,10 +70,11 @@ func (r *Reply) send(to Answer) {
 
 // Call is a request that has been read, and that an API server must answer.
 type Call struct {
-	request  *api.Request
-	form     form
-	warnings []string
-	warn     func(api.Object) []string
+	request      *api.Request
+	form         form
+	warnings     []string
+	warn         func(api.Object) []string
+	neverSkipped bool
 }
 
 // Request is what the call asks of an API server.
@@ -125,7 +130,7 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, rep
 	if f.ManagedFields && request.FieldManager == "" && (request.Object != nil || request.Patch != nil) {
 		request.FieldManager = api.DefaultFieldManager(request.UserAgent)
 	}
-	return &Call{request, shown, warnings, f.Warn}, nil
+	return &Call{request: request, form: shown, warnings: warnings, warn: f.Warn}, nil
 }
 
 // Send reads a request and starts the call. It must be called in an event of the simulation, and may answer before it returns. After
@@ -144,13 +149,20 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 	if f.showRenewals(c); c.Watches() {
 		return f.openWatch(c, to)
 	}
-	cancelled := false
+	if response, took := f.skipRenewal(c); response != nil {
+		timer := f.process.After(took, func() { c.reply(response).send(to) })
+		return func() { f.process.Cancel(timer) }
+	}
+	cancelled, note := false, f.noteLease(c.request)
 	f.conn.Call(f.unary, c.request, api.SizeOfRequest(c.request), 0, func(payload any, err error) {
 		switch {
 		case cancelled:
 		case err != nil:
 			answerError(to, err)
 		default:
+			if note != nil {
+				note(payload.(*api.Response))
+			}
 			c.reply(payload.(*api.Response)).send(to)
 		}
 	})

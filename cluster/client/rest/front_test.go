@@ -53,6 +53,8 @@ func (w *world) run(d time.Duration) {
 	}
 }
 
+var admin = api.NewUser("kubernetes-admin", "system:masters")
+
 // reply collects an answer.
 type reply struct {
 	status int
@@ -79,7 +81,7 @@ func (w *world) send(line, body string, header ...string) (*reply, func()) {
 	}
 	a, cancel := &reply{}, func() {}
 	w.p.After(0, func() {
-		cancel = w.front.Send(r, []byte(body), api.NewUser("kubernetes-admin", "system:masters"), a)
+		cancel = w.front.Send(r, []byte(body), admin, a)
 	})
 	w.run(time.Second)
 	return a, func() { w.p.After(0, cancel); w.run(time.Second) }

@@ -2,20 +2,22 @@ package rest_test
 
 import (
 	"encoding/json"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-func TestClientsSeeRenewalsThatSteadyPeriodsLeaveOut(t *testing.T) {
-	const leases = "GET /apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+func bootSteady(t *testing.T) (*world, *cluster.Cluster) {
 	w := &world{T: t, s: sim.New(sim.Config{Seed: 1})}
 	t.Cleanup(w.s.Close)
 	c, err := cluster.New(w.s, cluster.Topology{ControlPlane: cluster.ControlPlane{APIServers: 1, EtcdMembers: 1}})
@@ -25,7 +27,12 @@ func TestClientsSeeRenewalsThatSteadyPeriodsLeaveOut(t *testing.T) {
 	c.SkipHeartbeats(func() bool { return false })
 	w.p = c.ControlPlane()[0].Spawn("front", func(p *host.Process) { w.front = rest.New(p, c.Network(), c.Kubectl().Config().Server) })
 	w.run(3 * time.Minute)
+	return w, c
+}
 
+func TestClientsSeeRenewalsThatSteadyPeriodsLeaveOut(t *testing.T) {
+	const leases = "GET /apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+	w, c := bootSteady(t)
 	var lease coordinationv1.Lease
 	read, _ := w.send(leases+"/kube-scheduler", "")
 	if err := json.Unmarshal([]byte(read.body.String()), &lease); err != nil || !w.s.Steady() || c.Skipping().Requests == 0 {
@@ -43,5 +50,89 @@ func TestClientsSeeRenewalsThatSteadyPeriodsLeaveOut(t *testing.T) {
 	cancel()
 	if w.run(time.Minute); !w.s.Steady() {
 		t.Error("no steady period has begun after the watch")
+	}
+}
+
+// leader renews a Lease through a front.
+type leader struct {
+	*world
+	lease *coordinationv1.Lease
+}
+
+const ownLeases = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+
+// ask sends a Lease, which may be nil, and returns the status and the Lease of the answer.
+func (l *leader) ask(line string, sent *coordinationv1.Lease) (int, *coordinationv1.Lease) {
+	l.Helper()
+	body, err := json.Marshal(sent)
+	if err != nil {
+		l.Fatal(err)
+	}
+	answer, _ := l.send(line, string(body))
+	got := &coordinationv1.Lease{}
+	if err := json.Unmarshal([]byte(answer.body.String()), got); err != nil && answer.status < http.StatusBadRequest {
+		l.Fatal(err)
+	}
+	return answer.status, got
+}
+
+// renew reports whether the renewal has made a revision.
+func (l *leader) renew() bool {
+	l.Helper()
+	l.lease.Spec.RenewTime = new(metav1.NewMicroTime(l.p.Wall().Time().Truncate(time.Microsecond)))
+	status, got := l.ask("PUT "+ownLeases+"/leader", l.lease)
+	if status != http.StatusOK || !got.Spec.RenewTime.Equal(l.lease.Spec.RenewTime) || l.p.Wall().Time().Sub(got.ManagedFields[0].Time.Time) > 2*time.Second {
+		l.Fatalf("a renewal gets the status %d and %+v", status, got)
+	}
+	made := got.ResourceVersion != l.lease.ResourceVersion
+	l.lease = got
+	return made
+}
+
+func electLeader(t *testing.T) (*leader, *cluster.Cluster) {
+	w, c := bootSteady(t)
+	l := &leader{world: w}
+	w.front.ManagedFields = true
+	_, l.lease = l.ask("POST "+ownLeases, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "leader"}, Spec: coordinationv1.LeaseSpec{HolderIdentity: new("a")}})
+	for range 30 {
+		l.renew()
+	}
+	if l.renew() || c.SkippedRenewal("default/leader") == 0 {
+		t.Fatal("the renewals are not left out")
+	}
+	return l, c
+}
+
+func TestWhoeverHasSeenALeaseConflictsAfterItsNextRenewal(t *testing.T) {
+	for _, line := range []string{"GET " + ownLeases + "/leader", "GET " + ownLeases, "PATCH " + ownLeases + "/leader"} {
+		l, _ := electLeader(t)
+		seen := l.lease.DeepCopy()
+		answer, _ := l.send(line, "{}", "Content-Type", "application/merge-patch+json")
+		if want, _ := json.Marshal(l.lease.Spec.RenewTime); !strings.Contains(answer.body.String(), string(want)) {
+			t.Errorf("%s: got %s, want the renewal at %s", line, &answer.body, want)
+		}
+		if !l.renew() {
+			t.Errorf("%s: the next renewal is left out", line)
+		}
+		seen.Spec.HolderIdentity = new("b")
+		if status, _ := l.ask("PUT "+ownLeases+"/leader", seen); status != http.StatusConflict {
+			t.Errorf("%s: taking the Lease over gets the status %d", line, status)
+		}
+	}
+}
+
+func TestOnlyRenewalsInSteadyPeriodsAreLeftOut(t *testing.T) {
+	for name, change := range map[string]func(*leader){
+		"a label":       func(l *leader) { l.lease.Labels = map[string]string{"a": "b"} },
+		"a holder":      func(l *leader) { l.lease.Spec.HolderIdentity = new("b") },
+		"a disturbance": func(l *leader) { l.s.Disturb(); l.run(time.Minute) },
+	} {
+		l, c := electLeader(t)
+		if change(l); !l.renew() {
+			t.Errorf("the renewal after %s is left out", name)
+		}
+		if stored, _ := c.Store().Get(api.Leases, "default/leader"); !api.EqualObjects(stored, l.lease) {
+			t.Errorf("after %s the store has %v, want %v", name, stored, l.lease)
+		}
 	}
 }

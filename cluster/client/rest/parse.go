@@ -2,7 +2,6 @@ package rest
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -53,8 +52,13 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 		return nil, nil, err
 	}
 	request.Bounded, request.WantsWarnings = true, true
-	if err := cmp.Or(checkSelectors(request), checkBody(request, r.Header.Get("Content-Type"), body)); err != nil {
+	if err := checkSelectors(request); err != nil {
 		return nil, nil, err
+	}
+	if request.Object = readPlain(request, body); request.Object == nil {
+		if err := checkBody(request, r.Header.Get("Content-Type"), body); err != nil {
+			return nil, nil, err
+		}
 	}
 	warnings, err := readBody(request, r, query, body)
 	return request, warnings, err
@@ -166,6 +170,9 @@ func verbOf(method string, r *api.Request, query url.Values) (api.Verb, error) {
 
 // readOptions reads the query parameters that select objects and versions.
 func readOptions(r *api.Request, query url.Values) error {
+	if len(query) == 0 {
+		return nil
+	}
 	var o metav1.ListOptions
 	if err := metav1.Convert_url_Values_To_v1_ListOptions(&query, &o, nil); err != nil {
 		return apierrors.NewBadRequest(err.Error())
@@ -215,17 +222,31 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 		return nil, apierrors.NewBadRequest(fmt.Sprintf("fieldValidation: Unsupported value: %q: supported values: %q, %q, %q",
 			validation, metav1.FieldValidationIgnore, metav1.FieldValidationWarn, metav1.FieldValidationStrict))
 	}
-	var obj api.Object
 	if r.Resource.Custom && r.Subresource != "scale" {
-		if warnings, err = checkEnvelope(r.Resource, validation, body); err != nil {
+		r.FieldValidation = validation
+	}
+	if r.Object == nil { // readPlain has not read it.
+		if r.Object, warnings, err = decodeObject(r, validation, body); err != nil {
 			return nil, err
 		}
-		obj, r.FieldValidation = r.Resource.New(), validation
+	}
+	// Objects in the simulation have no apiVersion and kind, and times in UTC.
+	r.Object.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	api.NormaliseTimes(r.Object)
+	return warnings, nil
+}
+
+func decodeObject(r *api.Request, validation string, body []byte) (obj api.Object, warnings []string, err error) {
+	if r.Resource.Custom && r.Subresource != "scale" {
+		if warnings, err = checkEnvelope(r.Resource, validation, body); err != nil {
+			return nil, nil, err
+		}
+		obj = r.Resource.New()
 		if body, err = yaml.ToJSON(body); err == nil {
 			err = obj.(*api.Custom).UnmarshalJSON(body)
 		}
 		if err != nil {
-			return nil, apierrors.NewBadRequest(err.Error())
+			return nil, nil, apierrors.NewBadRequest(err.Error())
 		}
 	} else {
 		kind := r.Resource.GroupVersionKind()
@@ -246,27 +267,23 @@ func readObject(r *api.Request, validation string, body []byte) (warnings []stri
 			if found == nil {
 				found = &kind
 			}
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", found.Kind, found.Version, kind.Kind, err))
+			return nil, nil, apierrors.NewBadRequest(fmt.Sprintf("%s in version %q cannot be handled as a %s: %v", found.Kind, found.Version, kind.Kind, err))
 		}
 		var ok bool
 		if obj, ok = decoded.(api.Object); !ok {
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized: %T", decoded))
+			return nil, nil, apierrors.NewBadRequest(fmt.Sprintf("the object provided is unrecognized: %T", decoded))
 		}
 	}
-	if bytes.HasPrefix(body, protobufPrefix) && !isPlainLease(obj, body) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
+	if bytes.HasPrefix(body, protobufPrefix) { // Protobuf can carry raw fields that are not JSON, which no other client could read.
 		data, err := json.Marshal(obj)
 		if err != nil {
-			return nil, apierrors.NewBadRequest(err.Error())
+			return nil, nil, apierrors.NewBadRequest(err.Error())
 		}
 		if err := bounds.ShapeOf(data).Check(bounds.MaxEntries); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	// Objects in the simulation have no apiVersion and kind, and times in UTC.
-	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
-	api.NormaliseTimes(obj)
-	r.Object = obj
-	return warnings, nil
+	return obj, warnings, nil
 }
 
 // readDeleteOptions reads them from the body, or from the query if there is none.

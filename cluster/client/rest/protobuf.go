@@ -1,15 +1,16 @@
 package rest
 
 import (
-	"bytes"
+	"encoding/binary"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -25,7 +26,7 @@ func (f form) encode(shown any) []byte {
 		}
 		return data
 	case mediaProtobuf:
-		return inProtobuf(protobuf.NewSerializer(api.Scheme, api.Scheme), typed(shown))
+		return inProtobuf(typed(shown))
 	}
 	return encode(shown)
 }
@@ -43,13 +44,29 @@ func escapeForYAML(data []byte) []byte {
 	return escaped
 }
 
-// inProtobuf encodes with one of package protobuf's serializers.
-func inProtobuf(s runtime.Encoder, o runtime.Object) []byte {
-	var b bytes.Buffer
-	if err := s.Encode(o, &b); err != nil {
-		panic(fmt.Sprintf("rest: a %T cannot be encoded: %v", o, err))
+// inProtobuf encodes an object in its envelope, as apimachinery's serializer does, but with one pass for the size and without copies.
+func inProtobuf(o runtime.Object) []byte {
+	m, ok := o.(api.Message)
+	if !ok {
+		panic(fmt.Sprintf("rest: a %T cannot be encoded in protobuf", o))
 	}
-	return b.Bytes()
+	const usualEnvelopeBytes = 128
+	var kind runtime.TypeMeta
+	kind.APIVersion, kind.Kind = o.GetObjectKind().GroupVersionKind().ToAPIVersionAndKind()
+	size := m.Size()
+	data := append(make([]byte, 0, size+usualEnvelopeBytes), protobufPrefix...)
+	data = appendMessage(appendMessage(data, 1, &kind, kind.Size()), 2, m, size)
+	return append(data, "\x1a\x00\x22\x00"...) // The fields contentEncoding and contentType are empty.
+}
+
+// appendMessage appends a field whose content has a certain size.
+func appendMessage(data []byte, field protowire.Number, m api.Message, size int) []byte {
+	data = protowire.AppendVarint(protowire.AppendTag(data, field, protowire.BytesType), uint64(size))
+	data = slices.Grow(data, size)[:len(data)+size]
+	if _, err := m.MarshalToSizedBuffer(data); err != nil {
+		panic(fmt.Sprintf("rest: a %T cannot be encoded: %v", m, err))
+	}
+	return data
 }
 
 // typed makes a list of the API's own type of one that only JSON can show.
@@ -95,12 +112,13 @@ func (f form) frame(e event) []byte {
 	if f.media != mediaProtobuf {
 		return append(encode(e), '\n')
 	}
-	object := inProtobuf(protobuf.NewSerializer(api.Scheme, api.Scheme), e.Object.(runtime.Object))
-	message := &metav1.WatchEvent{Type: string(e.Type), Object: runtime.RawExtension{Raw: object}}
-	var b bytes.Buffer
-	raw := inProtobuf(protobuf.NewRawSerializer(api.Scheme, api.Scheme), message)
-	if _, err := protobuf.LengthDelimitedFramer.NewFrameWriter(&b).Write(raw); err != nil {
-		panic(fmt.Sprintf("rest: a frame cannot be written to memory: %v", err))
+	message := metav1.WatchEvent{Type: string(e.Type), Object: runtime.RawExtension{Raw: inProtobuf(e.Object.(runtime.Object))}}
+	const lengthBytes = 4
+	size := message.Size()
+	data := make([]byte, lengthBytes+size)
+	binary.BigEndian.PutUint32(data, uint32(size))
+	if _, err := message.MarshalToSizedBuffer(data); err != nil {
+		panic(fmt.Sprintf("rest: a frame cannot be encoded: %v", err))
 	}
-	return b.Bytes()
+	return data
 }

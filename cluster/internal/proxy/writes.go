@@ -34,6 +34,9 @@ func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func())
 		w.result = o
 		return o
 	})
+	if len(c.proxy.faults) > 0 { // A renewal whose answer is lost must have made a revision.
+		call.NeverSkip()
+	}
 	stop := c.Front.Start(call, w)
 	return func() {
 		w.cancelled = true

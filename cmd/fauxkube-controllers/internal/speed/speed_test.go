@@ -50,8 +50,9 @@ func idleManager(ctx context.Context, c *foreign.Container) error {
 func BenchmarkIdleManagerForADay(b *testing.B) {
 	measure(b, "testdata/idle-manager.yaml", func(cluster.Commit) {}, func(run *scenarios.Execution) {
 		o, _ := run.Cluster().Store().Get(api.Leases, "default/idle")
-		now := run.Simulation().Start().Add(run.Simulation().Now().Duration())
-		if lease, ok := o.(*coordinationv1.Lease); !ok || now.Sub(lease.Spec.RenewTime.Time) > 3*time.Second {
+		now := run.Simulation().Now()
+		lease, ok := o.(*coordinationv1.Lease)
+		if !ok || min(run.Simulation().Start().Add(now.Duration()).Sub(lease.Spec.RenewTime.Time), now.Sub(run.Cluster().SkippedRenewal("default/idle"))) > 3*time.Second {
 			b.Fatalf("the manager does not renew its Lease: %v", o)
 		}
 	})
