@@ -3,6 +3,7 @@ package api
 import (
 	"bufio"
 	"bytes"
+	stdjson "encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -74,8 +75,10 @@ func (t *Table) Decode(data []byte) (Object, *Resource, error) {
 		return nil, nil, err
 	}
 	var tm metav1.TypeMeta
-	if err := sigsyaml.Unmarshal(json, &tm); err != nil {
-		return nil, nil, err
+	if stdjson.Unmarshal(json, &tm) != nil { // The YAML parser is slower, but takes a number for a text.
+		if err := sigsyaml.Unmarshal(json, &tm); err != nil {
+			return nil, nil, err
+		}
 	}
 	r := t.ForKind(tm.APIVersion, tm.Kind)
 	switch {

@@ -1,7 +1,10 @@
+//sim:allow goroutine a wait for the other process lets the runtime run
+
 package turns
 
 import (
 	"os"
+	"runtime"
 	"syscall"
 	"time"
 	"unsafe"
@@ -21,11 +24,19 @@ const shortWait = 10 * time.Millisecond
 
 func (f End) Read(to []byte) (int, error) {
 	wanted, timeout := unix.PollFd{Fd: int32(f.File.Fd()), Events: unix.POLLIN}, unix.NsecToTimespec(int64(shortWait))
-	_, _, _ = syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(&wanted)), 1, uintptr(unsafe.Pointer(&timeout)), 0, 0, 0)
+	for interrupted(&wanted, &timeout) {
+		runtime.Gosched() // The runtime sends a signal at the end of each time slice.
+	}
 	if n := f.withoutWaiting(unix.SYS_PREADV2, to); n > 0 {
 		return n, nil
 	}
 	return f.File.Read(to)
+}
+
+// interrupted waits for a file, and reports whether a signal came first. It subtracts the time from timeout.
+func interrupted(wanted *unix.PollFd, timeout *unix.Timespec) bool {
+	_, _, failure := syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(wanted)), 1, uintptr(unsafe.Pointer(timeout)), 0, 0, 0)
+	return failure == syscall.EINTR
 }
 
 func (f End) Write(data []byte) (int, error) {
