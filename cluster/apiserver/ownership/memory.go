@@ -3,6 +3,7 @@ package ownership
 import (
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -51,11 +52,15 @@ func (m Manager) remembered(w write, now time.Time) *document {
 	return result
 }
 
+// outlines keeps their buffers.
+var outlines = sync.Pool{New: func() any { return &outline{numbers: map[placed]int{}} }} //sim:allow pool each use begins with an empty outline
+
 // byOutline is like run. The library always gets the placeholders, so the result does not depend on what is remembered.
 func (m Manager) byOutline(w write) *document {
-	const usualValues = 64
-	t := m.converter.kind.Type
-	o := &outline{schema: t.Schema, data: make([]byte, 0, maxOutlineBytes/4), numbers: make(map[placed]int, usualValues)}
+	t, o := m.converter.kind.Type, outlines.Get().(*outline)
+	defer outlines.Put(o)
+	clear(o.numbers)
+	*o = outline{schema: t.Schema, data: o.data[:0], values: o.values[:0], numbers: o.numbers}
 	o.document(w.live.Object, t.TypeRef)
 	middle := o.document(w.sent.Object, t.TypeRef)
 	end := len(o.data)

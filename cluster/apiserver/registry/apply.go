@@ -62,11 +62,7 @@ func (e *Entry) decodeMerged(ctx *Context, merged map[string]any, live api.Objec
 			delete(fields, name)
 		}
 	}
-	data, err := json.Marshal(merged)
-	if err != nil {
-		return nil, apierrors.NewBadRequest(err.Error())
-	}
-	obj, err := e.decodePatched(ctx, data, live)
+	obj, err := e.decodeTree(ctx, merged, live)
 	if err != nil || fields == nil {
 		return obj, err
 	}
@@ -74,13 +70,29 @@ func (e *Entry) decodeMerged(ctx *Context, merged map[string]any, live api.Objec
 	if c.Fields = fields; !ctx.Bounded {
 		return c, nil
 	}
-	if data, err = c.MarshalJSON(); err != nil {
+	data, err := c.MarshalJSON()
+	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
 	if bounds.ShapeOf(data).Check(bounds.MaxEntries) == nil { // Plain fields have no enormous numbers.
 		return c, nil
 	}
 	return c, checkPatched(ctx, data, live)
+}
+
+// decodeTree is decodePatched for a tree. It need not decode the unchanged metadata of a custom object.
+func (e *Entry) decodeTree(ctx *Context, tree map[string]any, live api.Object) (api.Object, error) {
+	if was, isCustom := live.(*api.Custom); isCustom && len(tree) == 1 && trees.Equal(tree["metadata"], validated(was)["metadata"]) {
+		c := newLike(live).(*api.Custom)
+		c.ObjectMeta = was.ObjectMeta
+		c.ManagedFields = nil
+		return c, nil
+	}
+	data, err := json.Marshal(tree)
+	if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	return e.decodePatched(ctx, data, live)
 }
 
 // decodeApplied reads YAML or JSON. Field validation concerns only repeated keys: unknown fields are always errors.

@@ -31,8 +31,8 @@ func EqualObjects(a, b api.Object) bool {
 	return api.EqualObjects(a, b)
 }
 
-// equal reports whether two values have the same JSON.
-func equal(a, b any) bool {
+// Equal reports whether two values have the same JSON.
+func Equal(a, b any) bool {
 	switch x := a.(type) {
 	case string:
 		if y, ok := b.(string); ok {
@@ -44,7 +44,7 @@ func equal(a, b any) bool {
 		}
 	case []any:
 		if y, ok := b.([]any); ok {
-			return (x == nil) == (y == nil) && slices.EqualFunc(x, y, equal)
+			return (x == nil) == (y == nil) && slices.EqualFunc(x, y, Equal)
 		}
 	case map[string]any:
 		if y, ok := b.(map[string]any); ok {
@@ -61,7 +61,7 @@ func equalMaps(a, b map[string]any) bool {
 		return len(a) == len(b)
 	}
 	for key, x := range a { //sim:unordered any of them decides
-		if y, has := b[key]; !has || !equal(x, y) {
+		if y, has := b[key]; !has || !Equal(x, y) {
 			return false
 		}
 	}
