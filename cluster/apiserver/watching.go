@@ -304,8 +304,12 @@ func (w *watching) pump() {
 		w.batch = &api.WatchBatch{}
 	}
 	w.check.Tell(t.Events)
-	w.batch.Stored = w.entry.ShowsAsStored()
+	var first api.Object
+	if len(t.Events) == 1 && w.entry.Resource.Custom {
+		first = t.Events[0].Object
+	}
 	w.batch.Events = w.present(t.Events)
+	w.batch.Stored = w.entry.ShowsAsStored() || first != nil && w.batch.Events[0].Object == first
 	w.batchBytes = t.Bytes + len(t.Events)*eventFrameBytes
 	if t.Encode == 0 {
 		w.encoded()

@@ -81,6 +81,8 @@ func (c *call) written(o *operation, obj api.Object, err error) {
 			size = answerOverheadBytes + stored
 			r.ObjectBytes = o.write.SizeOf(r.Object)
 		}
+		// Hashing a custom object takes long, and most are shown as they are stored.
+		r.Stored = r.Stored || c.entry.Resource.Custom && r.Object == obj && !o.request.DryRun && o.outcome.Action != registry.Remove
 	}
 	c.answer(r, size, nil)
 }

@@ -21,8 +21,8 @@ const (
 	leastGarbageBytes = 32 << 20
 	// turnGarbageBytes is how much more a single turn may allocate before Go's own collector starts.
 	turnGarbageBytes = 512 << 20
-	// turnsPerLook is the number of turns without inputs after which the heap is measured.
-	turnsPerLook = 16
+	// The heap is measured after turnsPerLook turns. A turn with inputs counts as inputTurns.
+	turnsPerLook, inputTurns = 16, 4
 )
 
 func newCollector() *collector {
@@ -44,10 +44,10 @@ func (c *collector) plan() {
 
 // between is called after each turn.
 func (c *collector) between(t *turns.Turn) {
-	if c.turns++; len(t.Inputs) == 0 && c.turns%turnsPerLook != 0 {
+	if c.turns += 1 + min(len(t.Inputs), 1)*(inputTurns-1); c.turns < turnsPerLook {
 		return
 	}
-	if c.heapBytes() >= c.due {
+	if c.turns = 0; c.heapBytes() >= c.due {
 		runtime.GC()
 		c.plan()
 	}
