@@ -35,7 +35,8 @@ func (m Manager) stored(live api.Object) *document {
 
 // remembered is like decide, but returns nil if the write has no outline or fails.
 func (m Manager) remembered(w write, now time.Time) *document {
-	if m.results == nil || w.applies && w.manager == "kubectl" { // For that manager, the library reads an annotation.
+	// For kubectl the library reads an annotation, and it compares an object without entries with an empty one, which has no placeholders.
+	if m.results == nil || w.applies && (w.manager == "kubectl" || len(w.live.entries) == 0) {
 		return nil
 	}
 	w.live, w.sent = w.live.with(w.live.Object), w.sent.with(w.sent.Object)

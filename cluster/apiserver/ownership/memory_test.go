@@ -144,3 +144,34 @@ func TestObjectsThatDifferInValuesShareAResult(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstWritesOfEveryKindAreRememberedRightly(t *testing.T) {
+	for _, r := range api.Resources() {
+		plain := managerOf(r)
+		remembering, w := plain.Remembering(), Writer{Name: "ann"}
+		obj := r.New()
+		obj.SetLabels(map[string]string{"a": "1"})
+		for _, live := range []api.Object{nil, obj} {
+			_, want, _ := plain.Apply(live, labelled(r, map[string]string{"b": "2"}), w, false)
+			_, got, _ := remembering.Apply(live, labelled(r, map[string]string{"b": "2"}), w, false)
+			if diff := cmp.Diff(want, got) + cmp.Diff(plain.Update(live, obj, w), remembering.Update(live, obj, w)); diff != "" {
+				t.Errorf("%s: %s", r, diff)
+			}
+		}
+	}
+}
+
+func TestManyManagersOfAStatusAreMergedAsByTheLibrary(t *testing.T) {
+	plain := New(widgetKind(t, "status"))
+	remembering, live, fields := plain.Remembering(), &widget{}, map[string]any{}
+	for i, name := range "abcdefghijkl" {
+		fields = maps.Clone(fields)
+		fields[string(name)] = "a"
+		next, w := &widget{Status: map[string]any{"map": fields}}, Writer{string(name), time.Unix(1e9+int64(i), 0)}
+		next.ManagedFields = plain.Update(live, next, w)
+		if diff := cmp.Diff(next.ManagedFields, remembering.Update(live, next, w)); diff != "" {
+			t.Fatal(diff)
+		}
+		live = next
+	}
+}

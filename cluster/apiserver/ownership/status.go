@@ -11,6 +11,9 @@ import (
 // maxEntries is the number of entries above which the library merges the oldest (DefaultMaxUpdateManagers).
 const maxEntries = 10
 
+// maxNarrowed leaves room for the stand-in and the writer.
+const maxNarrowed = maxEntries - 2
+
 // setAside is what a write to the status of a custom object cannot change: most of the metadata, and the entries of those who manage
 // metadata and spec. These differ from object to object, so outlines would not repeat if the library saw them.
 type setAside struct {
@@ -27,7 +30,7 @@ var standIn = metav1.ManagedFieldsEntry{
 func (m Manager) narrow(w write) *setAside {
 	k := m.converter.kind
 	patched, _ := w.sent.Object["metadata"].(map[string]any)
-	if n := len(w.live.entries); !k.CustomStatus || n == 0 || n >= maxEntries || w.applies && patched["name"] == nil {
+	if n := len(w.live.entries); !k.CustomStatus || n == 0 || n > maxNarrowed || w.applies && patched["name"] == nil {
 		return nil
 	}
 	aside, visible := &setAside{}, Entries{standIn}
