@@ -149,6 +149,7 @@ func (f *Front) Start(c *Call, to Answer) (cancel func()) {
 	if f.showRenewals(c); c.Watches() {
 		return f.openWatch(c, to)
 	}
+	f.outdate(c.request)
 	if response, took := f.skipRenewal(c); response != nil {
 		timer := f.process.After(took, func() { c.reply(response).send(to) })
 		return func() { f.process.Cancel(timer) }

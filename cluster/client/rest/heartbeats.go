@@ -11,8 +11,8 @@ import (
 )
 
 // In a steady period the simulated components leave out the renewals of their Leases. Clients of a front must not notice that. Their own
-// renewals are left out too, but only while no other client of a front looks at the Lease. So whoever has seen a version of such a Lease
-// gets a conflict after its next renewal, as usual.
+// renewals are left out too, but only while no other client of a front looks at the Lease. So whoever has read such a Lease gets a
+// conflict after its next renewal, as usual. The holder's own copies all have one version: see outdate.
 
 // showRenewals makes an answer show Leases with the time of their last renewal, even if it was left out.
 func (f *Front) showRenewals(c *Call) {
@@ -72,6 +72,19 @@ func (f *Front) noteLease(r *api.Request) func(*api.Response) {
 			made.answer.ResourceVersion != sent.ResourceVersion && client.IsRenewal(sent, made.answer) {
 			f.renewals[b] = made
 		}
+	}
+}
+
+// outdate gives the Lease of an update an earlier version, if it is a copy from before a renewal that was left out. The time in its
+// managedFields tells that.
+func (f *Front) outdate(r *api.Request) {
+	sent, isLease := r.Object.(*coordinationv1.Lease)
+	if !isLease || r.Verb != api.VerbUpdate || len(sent.ManagedFields) != 1 {
+		return
+	}
+	if latest := f.heartbeats.Renewed(sent).GetManagedFields(); len(latest) == 1 && sent.ManagedFields[0].Time.Before(latest[0].Time) {
+		sent = api.Shallow(sent)
+		sent.ResourceVersion, r.Object = api.FormatRV(api.ParseRV(sent.ResourceVersion)-1), sent
 	}
 }
 

@@ -136,3 +136,16 @@ func TestOnlyRenewalsInSteadyPeriodsAreLeftOut(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHolderConflictsWithAnOldCopyOfItsLease(t *testing.T) {
+	l, _ := electLeader(t)
+	old := l.lease.DeepCopy()
+	if l.renew() {
+		t.Fatal("the renewal is not left out")
+	}
+	old.Spec.HolderIdentity, old.Spec.RenewTime = nil, l.lease.Spec.RenewTime
+	if status, _ := l.ask("PUT "+ownLeases+"/leader", old); status != http.StatusConflict {
+		t.Errorf("a release gets the status %d", status)
+	}
+	l.renew()
+}

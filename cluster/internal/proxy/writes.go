@@ -26,6 +26,8 @@ type write struct {
 	lost       bool
 	// cancelled says that the controller no longer waits for the answer.
 	cancelled bool
+	// spared is set for a write that may be left out, as a renewal in a steady period is. No fault hits it.
+	spared bool
 }
 
 func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func()) {
@@ -36,6 +38,8 @@ func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func())
 	})
 	if len(c.proxy.faults) > 0 { // A renewal whose answer is lost must have made a revision.
 		call.NeverSkip()
+	} else {
+		w.spared = w.request.Resource == api.Leases
 	}
 	stop := c.Front.Start(call, w)
 	return func() {
@@ -81,7 +85,7 @@ func (w *write) reset(delay time.Duration) {
 
 // isDue counts the write for a fault, and reports whether it is the one that the fault waits for.
 func (w *write) isDue(f *Fault) bool {
-	if f.Writes >= f.AfterWrites || !f.affects(w.connection, w.request.Resource) || len(f.Resources) == 0 && IsRoutine(w.request.Resource) {
+	if w.spared || f.Writes >= f.AfterWrites || !f.affects(w.connection, w.request.Resource) || len(f.Resources) == 0 && IsRoutine(w.request.Resource) {
 		return false
 	}
 	f.Writes++
