@@ -24,6 +24,9 @@ import (
 const (
 	// calmPeriod is how long nothing must have been disturbed before a steady period begins. Every node renews its Lease in this time.
 	calmPeriod = 12 * time.Second
+	// restPeriod takes its place after a change of a workload. That cannot make heartbeats fail: they come back only as load for the
+	// requests that follow it.
+	restPeriod = 2 * time.Second
 	// steadyCheck is the interval between two checks of the control plane.
 	steadyCheck = 3 * time.Second
 	// A steady period begins only if less than 1/busyPart of each host's cores is used. It ends if the work that is not left out takes
@@ -46,9 +49,10 @@ type steadiness struct {
 	tolerant func() bool
 	etcd     *etcd.Steady
 	// used is the CPU time of each host at the last check.
-	used  []time.Duration
-	began sim.Time
-	total Skipping
+	used []time.Duration
+	// changed is the time of the last change of a workload.
+	began, changed sim.Time
+	total          Skipping
 }
 
 // SkipHeartbeats lets the cluster leave out periodic traffic while it is healthy and no object changes: renewals of Leases, etcd's
@@ -92,14 +96,18 @@ func (c *Cluster) SkippedRenewal(key string) sim.Time {
 
 func (s *steadiness) check() {
 	simulation := s.cluster.simulation
-	simulation.World().After(steadyCheck, s.check)
-	switch {
-	case s.isBusy(), s.mayFillStore():
+	if simulation.World().After(steadyCheck, s.check); s.isBusy() || s.mayFillStore() {
 		simulation.Disturb()
+	}
+	s.beginIfCalm()
+}
+
+func (s *steadiness) beginIfCalm() {
+	switch simulation := s.cluster.simulation; {
 	case simulation.Steady(), simulation.Undisturbed() < calmPeriod:
 	case !s.cluster.network.Healthy() || s.cluster.store.checks.ClocksOff() || slices.ContainsFunc(s.cluster.hosts, (*controlPlaneHost).isAiling):
 		simulation.Disturb() // The calm period begins when the fault ends.
-	default:
+	case simulation.Now().Sub(s.changed) >= restPeriod:
 		s.begin()
 	}
 }
@@ -226,12 +234,52 @@ func (s *steadiness) count(write bool) {
 // commit ends a steady period if an object has changed by more than a heartbeat. A new Lease always does, because it adds to the load.
 func (s *steadiness) commit(c Commit) {
 	for i := range c.Changes {
-		if change := &c.Changes[i]; !isHeartbeat(change) && (change.Resource == api.Leases || revokes(change) || !s.tolerant()) {
+		switch change := &c.Changes[i]; {
+		case isHeartbeat(change):
+		case s.decidesHeartbeats(change):
 			s.cluster.simulation.Disturb()
-		} else if (s.cluster.admission.dependOn(change.Resource) || s.cluster.webhooks.dependOn(change.Resource)) && !isHeartbeat(change) {
+		case s.tolerant():
+		case isOfWorkloads(change.Resource):
+			s.interrupt()
+		default:
 			s.cluster.simulation.Disturb()
 		}
 	}
+}
+
+// interrupt ends a steady period until the workloads are at rest.
+func (s *steadiness) interrupt() {
+	simulation := s.cluster.simulation
+	if s.changed = simulation.Now(); simulation.Steady() {
+		simulation.EndSteady()
+		s.awaitRest()
+	}
+}
+
+func (s *steadiness) awaitRest() {
+	simulation := s.cluster.simulation
+	if left := restPeriod - simulation.Now().Sub(s.changed); left > 0 {
+		simulation.World().After(left, s.awaitRest)
+		return
+	}
+	s.beginIfCalm()
+}
+
+// decidesHeartbeats reports whether a change may make the next heartbeat fail or wait.
+func (s *steadiness) decidesHeartbeats(c *Change) bool {
+	r := c.Resource
+	return r == api.Leases || r == api.FlowSchemas || r == api.PriorityLevelConfigurations || revokes(c) ||
+		s.cluster.admission.dependOn(r) || s.cluster.webhooks.dependOn(r)
+}
+
+// isOfWorkloads reports whether a resource is one that changes while workloads come and go. An API server reads none of them to handle a
+// heartbeat, except for policies and webhooks.
+func isOfWorkloads(r *api.Resource) bool {
+	switch r.Stored() {
+	case api.Pods, api.Events, api.Endpoints, api.EndpointSlices, api.PodDisruptionBudgets, api.HorizontalPodAutoscalers:
+		return true
+	}
+	return r.Custom || r.Group == api.Deployments.Group || r.Group == api.Jobs.Group
 }
 
 // revokes reports whether a change may take the permission for a heartbeat away.

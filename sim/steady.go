@@ -12,7 +12,7 @@ type steadiness struct {
 }
 
 // Steady reports whether periodic work may be left out, because it is known to succeed and to change nothing. A simulation is steady
-// from BeginSteady until the next Disturb.
+// from BeginSteady until the next Disturb or EndSteady.
 func (s *Simulation) Steady() bool { return s.steady.on }
 
 // BeginSteady makes the simulation steady. The caller has checked that everything which depends on periodic work is healthy.
@@ -21,6 +21,11 @@ func (s *Simulation) BeginSteady() { s.steady.on = true }
 // Disturb ends a steady period. Code that injects a fault calls it before the fault has any effect.
 func (s *Simulation) Disturb() {
 	s.steady.disturbed = s.now
+	s.EndSteady()
+}
+
+// EndSteady ends a steady period although periodic work is still known to succeed. Undisturbed goes on counting.
+func (s *Simulation) EndSteady() {
 	if !s.steady.on {
 		return
 	}

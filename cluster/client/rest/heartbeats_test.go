@@ -149,3 +149,34 @@ func TestTheHolderConflictsWithAnOldCopyOfItsLease(t *testing.T) {
 	}
 	l.renew()
 }
+
+func TestSteadyPeriodsResumeSoonOnlyAfterChangesOfWorkloads(t *testing.T) {
+	for _, c := range []struct {
+		line, body string
+		soon       bool
+	}{
+		{"POST /apis/policy/v1/namespaces/default/poddisruptionbudgets", `{"metadata":{"name":"a"}}`, true},
+		{"POST /api/v1/namespaces/default/serviceaccounts", `{"metadata":{"name":"a"}}`, false},
+	} {
+		w, running := bootSteady(t)
+		var changed sim.Time
+		running.Store().OnCommit(func(commit cluster.Commit) {
+			if len(commit.Changes) > 0 && commit.Changes[0].Resource != api.Leases {
+				changed = commit.At
+			}
+		})
+		created, _ := w.send(c.line, c.body)
+		if created.status != http.StatusCreated {
+			t.Fatalf("%s: got %d %s", c.line, created.status, created.body.String())
+		}
+		if w.run(changed.Add(1900 * time.Millisecond).Sub(w.s.Now())); w.s.Steady() {
+			t.Errorf("%s: the period has not ended", c.line)
+		}
+		if w.run(200 * time.Millisecond); w.s.Steady() != c.soon {
+			t.Errorf("%s: after 2 s the cluster is steady: %t", c.line, w.s.Steady())
+		}
+		if w.run(14 * time.Second); !w.s.Steady() {
+			t.Errorf("%s: no period has begun", c.line)
+		}
+	}
+}
