@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 	"github.com/fauxkube/fauxkube/cluster/etcd/watch"
 	"github.com/fauxkube/fauxkube/cluster/watchcheck"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // cacher keeps the watch cache of one resource up to date with etcd:
@@ -40,11 +41,12 @@ type cacher struct {
 	brokenSince int64
 	backoff     time.Duration
 
-	woken      []*watching
-	bookmarkAt int64 // when the bookmark timer fires, 0 if it is not armed
-	readers    readers
-	closed     bool // for good
-	late       bool // it was created after the server had started
+	woken         []*watching
+	bookmarkAt    int64 // when the bookmark timer fires, 0 if it is not armed
+	bookmarkTimer sim.Timer
+	readers       readers
+	closed        bool // for good
+	late          bool // it was created after the server had started
 	// converted are the objects of the batch that is being applied, if the resource has a conversion webhook.
 	converted []api.Object
 }
@@ -394,7 +396,8 @@ func (c *cacher) armBookmarks() {
 	}
 	c.bookmarkAt = at
 	wait := max(time.Duration(at-c.server.now()), 0)
-	c.server.process.At(wait, 0, c.server.kinds.bookmarks, 0, c)
+	c.server.process.Cancel(c.bookmarkTimer)
+	c.bookmarkTimer = c.server.process.At(wait, 0, c.server.kinds.bookmarks, 0, c)
 }
 
 // sendBookmarks sends the bookmarks that are due. It does so even if the cache is not ready: watchers stay connected
