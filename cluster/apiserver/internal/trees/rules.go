@@ -26,12 +26,15 @@ type Rules struct {
 	properties    map[string]*Rules
 	others, items *Rules
 	compiled      func() ([]schemacel.CompilationResult, error)
+	// reads is what the value's own rules read of self and oldSelf. held has their cost, by those parts, for the latest values for which they held.
+	reads func() (self, oldSelf *reads)
+	held  *lru.Cache
 	// costs is set for the properties of the root. It has the cost of the rules for maps that a write has left as they were, by their addresses.
 	costs *lru.Cache
 }
 
-// maxCosts is how many of them are kept, with their maps.
-const maxCosts = 64
+// maxCosts is how many of them are kept, with their maps. maxHeld is the size of held.
+const maxCosts, maxHeld = 64, 512
 
 // NewRules takes the validator of a whole object, which may be nil.
 func NewRules(v *schemacel.Validator) *Rules {
@@ -63,9 +66,19 @@ func newRules(v *schemacel.Validator, root bool) *Rules {
 			return nil, nil
 		}
 		return schemacel.Compile(v.Schema, model.SchemaDeclType(v.Schema, root), celconfig.PerCallLimit,
-			environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()), schemacel.StoredExpressionsEnvLoader())
+			baseEnvironments(), schemacel.StoredExpressionsEnvLoader())
 	})
+	if len(v.Schema.XValidations) > 0 {
+		r.held = lru.New(maxHeld)
+		r.reads = sync.OnceValues(func() (self, oldSelf *reads) {
+			return readsOf(baseEnvironments().StoredExpressionsEnv(), v.Schema.XValidations)
+		})
+	}
 	return r
+}
+
+func baseEnvironments() *environment.EnvSet {
+	return environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion())
 }
 
 // Hold reports whether it is certain that all rules are true, and cost less than the budget together. old is nil for a new object, and
@@ -118,8 +131,31 @@ func (r *Rules) evaluate(value, old any, budget *int64) bool {
 	return true
 }
 
-// ownHold evaluates the rules of one value.
+// ownHold reports whether the rules of one value hold. Rules at the root of an object run for each of its writes, but read little of it.
 func (r *Rules) ownHold(value, old any, budget *int64) bool {
+	if r.held == nil {
+		return true
+	}
+	self, oldSelf := r.reads()
+	if self.whole || oldSelf.whole {
+		return r.evaluateOwn(value, old, budget)
+	}
+	const usualKeyBytes = 256
+	key, before := string(oldSelf.appendKey(self.appendKey(make([]byte, 0, usualKeyBytes), value), old)), *budget
+	if cost, known := r.held.Get(key); known {
+		*budget -= cost.(int64)
+		return *budget > 0
+	}
+	if !r.evaluateOwn(value, old, budget) {
+		return false
+	}
+	if key != "" {
+		r.held.Add(key, before-*budget)
+	}
+	return true
+}
+
+func (r *Rules) evaluateOwn(value, old any, budget *int64) bool {
 	compiled, err := r.compiled()
 	if len(compiled) == 0 || isTypedNil(old) {
 		return err == nil && len(compiled) == 0

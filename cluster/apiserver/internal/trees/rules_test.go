@@ -46,6 +46,50 @@ func TestRulesAgreeWithUpstream(t *testing.T) {
 		}
 		return object
 	})
+	compareRules(t, s, objects)
+}
+
+// Each rule is alone in its schema, so that no other one reads what it must notice.
+func TestRulesAreRememberedOnlyByAllThatTheyRead(t *testing.T) {
+	number, text := props{Type: "integer"}, props{Type: "string"}
+	item := props{Type: "object", Properties: map[string]props{"a": number, "b": text}}
+	fields := map[string]props{
+		"n": number, "text": text, "item": item, "a-b": number, "namespace": number,
+		"list": {Type: "array", Items: &apiextensions.JSONSchemaPropsOrArray{Schema: &item}},
+		"map":  {Type: "object", AdditionalProperties: &apiextensions.JSONSchemaPropsOrBool{Allows: true, Schema: &number}},
+	}
+	objects := rapid.Custom(func(t *rapid.T) any {
+		number := func() any { return rapid.Int64Range(0, 1).Draw(t, "number") }
+		text := func() string { return rapid.SampledFrom([]string{"a", "bb"}).Draw(t, "text") }
+		item := func() any { return map[string]any{"a": number(), "b": text()} }
+		all := map[string]any{
+			"n": number(), "text": text(), "item": item(), "a-b": number(), "namespace": number(), "map": map[string]any{text(): number()},
+			"list": []any{item(), item()}[:rapid.IntRange(0, 2).Draw(t, "length")],
+		}
+		delete(all, rapid.SampledFrom([]string{"", "", "n", "item", "list", "map"}).Draw(t, "missing"))
+		return all
+	})
+	for _, rule := range []string{
+		"self.n == oldSelf.n", "has(self.n) && has(self.item.a)", "self.item == oldSelf.item", "self.a__dash__b == 1", "self.__namespace__ == 1",
+		"size(self.list) == 1", "self.text.size() == 1", "self.list.exists(i, i.a == 1)", "self.list.exists(i, self.list.exists(j, j != i))",
+		"self.list.all(i, self.list.exists(j, j.a != i.a))", "self.list.exists(self, self.a == .self.n)", "self.list[0].a == 1",
+		"self.list.exists(k, v, k == v.a)", "self.list.filter(i, i.a == 1).exists(i, i.b == 'a')", "self.list.map(i, i.a).sum() == 1",
+		"self.map.exists(k, k == 'a')", "self.map.exists(k, self.map[k] == 1)", "self.text in self.map", "has(self.map.a)",
+		"self.?item.a.orValue(0) == 1", "self.?item.optMap(i, i.a).orValue(0) == 1", "(self.n == 1 ? self.item : oldSelf.item).a == 1",
+		"[self.item].exists(i, i.a == 1)", "{'k': self.item}.k.a == 1", "self.list.sortBy(i, i.b)[0].a == 1",
+	} {
+		t.Run(rule, func(t *testing.T) {
+			s, err := structuralschema.NewStructural(new(ruled(props{Type: "object", Properties: fields}, rule)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			compareRules(t, s, objects)
+		})
+	}
+}
+
+// compareRules requires upstream's verdict and cost for random objects.
+func compareRules(t *testing.T, s *structuralschema.Structural, objects *rapid.Generator[any]) {
 	upstream := schemacel.NewValidator(s, true, celconfig.PerCallLimit)
 	rules, verdicts := NewRules(upstream), map[bool]int{}
 	rapid.Check(t, func(t *rapid.T) {
