@@ -20,7 +20,7 @@
 // # Speed
 //
 // A manager that is Remembering replaces the values in a write by placeholders (outline.go), and runs the library once for each such outline
-// (memory.go). For the status of a custom object it first sets aside what that cannot change (status.go).
+// (memory.go). For the status of a custom object it first sets aside what that cannot change (status.go). Events need no outline (flat.go).
 //
 // # Not modelled
 //

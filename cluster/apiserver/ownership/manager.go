@@ -81,6 +81,9 @@ func New(k Kind) Manager {
 
 // Update returns the entries after obj has replaced live, which is nil for a new object. The writer takes over the fields that it changes.
 func (m Manager) Update(live, obj api.Object, w Writer) Entries {
+	if entries, ok := m.flatUpdate(live, obj, w); ok {
+		return entries
+	}
 	before := m.stored(live)
 	unchanged := before.entries
 	result, err := m.decide(write{live: before, sent: m.converter.document(obj), manager: w.Name}, w.Now)
