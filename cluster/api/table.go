@@ -36,7 +36,7 @@ func (t *Table) ForKind(apiVersion, kind string) *Resource {
 	if r := ForKind(apiVersion, kind); r != nil {
 		return r
 	}
-	return t.custom(func(r *Resource) bool { return r.APIVersion() == apiVersion && r.Kind == kind })
+	return t.custom(func(r *Resource) bool { return r.Kind == kind && r.APIVersion() == apiVersion })
 }
 
 // ForName returns the resource that a kubectl user would get for a name, as the function ForName does.

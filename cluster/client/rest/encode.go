@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -20,12 +18,6 @@ type list struct {
 	metav1.TypeMeta `json:",inline"`
 	Metadata        metav1.ListMeta `json:"metadata"`
 	Items           []api.Object    `json:"items"`
-}
-
-// event is a frame of a watch.
-type event struct {
-	Type   watch.EventType `json:"type"`
-	Object any             `json:"object"`
 }
 
 // encode is json.Marshal for what the API shows, which can always be encoded.
@@ -39,16 +31,45 @@ func encode(shown any) []byte {
 
 // marshal avoids that json.Marshal parses the encoding of a custom object again.
 func marshal(shown any) ([]byte, error) {
-	switch s := shown.(type) {
-	case *api.Custom:
-		return s.MarshalJSON()
-	case event:
-		if c, ok := s.Object.(*api.Custom); ok {
-			object, err := c.MarshalJSON()
-			return slices.Concat([]byte(`{"type":"`+s.Type+`","object":`), object, []byte("}")), err
-		}
+	if c, ok := shown.(*api.Custom); ok {
+		return c.MarshalJSON()
 	}
 	return json.Marshal(shown)
+}
+
+// encodings has the latest objects in encoded form, so that a change is encoded once for its writer and for all watches that see it.
+type encodings map[encodingKey][]byte
+
+type encodingKey struct {
+	object api.Object // Objects are never modified, so their addresses identify them.
+	shape  shape
+	media  media
+}
+
+// maxEncodings is how many are kept. All of those get a change at about the same time.
+const maxEncodings = 64
+
+// of encodes an object in a form that is no table. The result must not be modified.
+func (e encodings) of(f form, o api.Object) []byte {
+	key := encodingKey{o, f.shape, f.media}
+	data := e[key]
+	if data == nil {
+		if len(e) == maxEncodings {
+			clear(e)
+		}
+		data = f.encode(f.object(o))
+		e[key] = data
+	}
+	return data
+}
+
+// body encodes the answer to a call.
+func (c *Call) body(r *api.Response) []byte {
+	r = c.form.presented(r)
+	if c.request.Verb.Writes() && r.Object != nil && r.List == nil && c.form.shape != asTable && !c.request.Resource.Aggregated {
+		return c.encodings.of(c.form, r.Object)
+	}
+	return c.form.encode(c.form.response(c.request, r))
 }
 
 // response is the body that answers a request.

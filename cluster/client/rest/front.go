@@ -33,7 +33,7 @@ type Front struct {
 	resources    *api.Table
 	documents    map[schema.GroupVersion]*description
 	swagger      swagger
-	frames       frames
+	encodings    encodings
 	heartbeats   *client.Heartbeats
 	renewals     map[*client.Heartbeat]*renewal
 }
@@ -42,7 +42,7 @@ type Front struct {
 func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
-		documents: map[schema.GroupVersion]*description{}, frames: frames{},
+		documents: map[schema.GroupVersion]*description{}, encodings: encodings{},
 		heartbeats: client.HeartbeatsOf(p.Process), renewals: map[*client.Heartbeat]*renewal{},
 	}
 }
@@ -72,6 +72,7 @@ func (r *Reply) send(to Answer) {
 type Call struct {
 	request      *api.Request
 	form         form
+	encodings    encodings
 	warnings     []string
 	warn         func(api.Object) []string
 	neverSkipped bool
@@ -88,7 +89,7 @@ func (c *Call) Respond(r *api.Response, to Answer) { c.reply(r).send(to) }
 
 // Show begins the answer to a watch with events, in place of an API server. It goes on for ever.
 func (c *Call) Show(b *api.WatchBatch, to Answer) {
-	(&watching{Call: c, to: to, frames: frames{}}).Receive(b, 0)
+	(&watching{Call: c, to: to}).Receive(b, 0)
 }
 
 // Refuse answers with an error, which must be a Status.
@@ -130,7 +131,7 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, rep
 	if f.ManagedFields && request.FieldManager == "" && (request.Object != nil || request.Patch != nil) {
 		request.FieldManager = api.DefaultFieldManager(request.UserAgent)
 	}
-	return &Call{request: request, form: shown, warnings: warnings, warn: f.Warn}, nil
+	return &Call{request: request, form: shown, encodings: f.encodings, warnings: warnings, warn: f.Warn}, nil
 }
 
 // Send reads a request and starts the call. It must be called in an event of the simulation, and may answer before it returns. After
@@ -178,7 +179,7 @@ func (c *Call) reply(r *api.Response) (reply *Reply) {
 	}
 	h := header(warnings, nil)
 	h.Set("Content-Type", string(c.form.media))
-	return &Reply{codeOf(c.request, r), h, c.form.encode(c.form.response(c.request, c.form.presented(r)))}
+	return &Reply{codeOf(c.request, r), h, c.body(r)}
 }
 
 // refusal is the reply to a request that no API server needs to see. The error must be a Status.

@@ -68,7 +68,7 @@ func TestProtobufIsWrittenAsByUpstream(t *testing.T) {
 			var frame bytes.Buffer
 			message := &metav1.WatchEvent{Type: string(watch.Added), Object: runtime.RawExtension{Raw: object}}
 			err = protobuf.NewRawSerializer(api.Scheme, api.Scheme).Encode(message, protobuf.LengthDelimitedFramer.NewFrameWriter(&frame))
-			if got := (form{media: mediaProtobuf}).frame(event{watch.Added, o}); err != nil || !bytes.Equal(got, frame.Bytes()) {
+			if got := (form{media: mediaProtobuf}).frame(watch.Added, inProtobuf(o)); err != nil || !bytes.Equal(got, frame.Bytes()) {
 				t.Errorf("got %q, want %q and %v", got, &frame, err)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -108,11 +109,11 @@ func (m media) ofWatch() string {
 }
 
 // frame writes an event of a watch: a line of JSON, or four bytes of length and a message of protobuf.
-func (f form) frame(e event) []byte {
+func (f form) frame(t watch.EventType, object []byte) []byte {
 	if f.media != mediaProtobuf {
-		return append(encode(e), '\n')
+		return slices.Concat([]byte(`{"type":"`+t+`","object":`), object, []byte("}\n"))
 	}
-	message := metav1.WatchEvent{Type: string(e.Type), Object: runtime.RawExtension{Raw: inProtobuf(e.Object.(runtime.Object))}}
+	message := metav1.WatchEvent{Type: string(t), Object: runtime.RawExtension{Raw: object}}
 	const lengthBytes = 4
 	size := message.Size()
 	data := make([]byte, lengthBytes+size)

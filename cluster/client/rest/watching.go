@@ -19,42 +19,23 @@ type watching struct {
 	begun  bool
 	ended  bool
 	tables int // how many were sent
-	frames frames
 	// release is called when the watch has ended: see keepRenewals.
 	release func()
 }
-
-// frames has the latest events in encoded form, so that a change is encoded once for all watches that see it.
-type frames map[frameKey][]byte
-
-type frameKey struct {
-	event api.WatchEvent // Objects are never modified, so their addresses identify them.
-	shape shape
-	media media
-}
-
-// maxFrames is how many are kept. All watches get a change at about the same time.
-const maxFrames = 64
 
 // frame encodes an event.
 func (w *watching) frame(e api.WatchEvent) []byte {
 	if w.form.present != nil {
 		e.Object = w.form.present(e.Object)
 	}
-	key := frameKey{e, w.form.shape, w.form.media}
-	data := w.frames[key]
-	if data == nil || w.form.shape == asTable { // Rows depend on the time and on the watch.
-		if len(w.frames) == maxFrames {
-			clear(w.frames)
-		}
-		data = w.form.frame(event{Type: e.Type, Object: w.shown(&e)})
-		w.frames[key] = data
+	if w.form.shape == asTable { // Rows depend on the time and on the watch.
+		return w.form.frame(e.Type, w.form.encode(w.rowOf(&e)))
 	}
-	return data
+	return w.form.frame(e.Type, w.encodings.of(w.form, e.Object))
 }
 
 func (f *Front) openWatch(c *Call, to Answer) (cancel func()) {
-	w := &watching{Call: c, to: to, frames: f.frames, release: f.keepRenewals(c)}
+	w := &watching{Call: c, to: to, release: f.keepRenewals(c)}
 	stream := f.conn.Stream(f.watch, c.request, api.SizeOfRequest(c.request), w)
 	quiet := f.process.After(quietStart, w.begin)
 	return func() {
@@ -78,18 +59,15 @@ func (w *watching) begin() {
 
 // Receive implements network.Receiver.
 func (w *watching) Receive(msg any, _ int) {
-	defer onPanic(func(err error) { w.write(event{Type: watch.Error, Object: statusOf(err)}) })
+	defer onPanic(func(err error) { w.writeError(statusOf(err)) })
 	w.begin()
 	for _, e := range msg.(*api.WatchBatch).Events {
 		w.to.Write(w.frame(e))
 	}
 }
 
-// shown is an event's object in the form that the client wants.
-func (w *watching) shown(e *api.WatchEvent) any {
-	if w.form.shape != asTable {
-		return w.form.object(e.Object)
-	}
+// rowOf is an event's object as a table.
+func (w *watching) rowOf(e *api.WatchEvent) any {
 	if e.Type == watch.Bookmark { // Its object is empty, so it has no cells.
 		t := w.form.table(w.request.Resource, metav1.ListMeta{ResourceVersion: e.Object.GetResourceVersion()}, nil, false)
 		if api.IsInitialEventsEnd(*e) {
@@ -101,7 +79,9 @@ func (w *watching) shown(e *api.WatchEvent) any {
 	return w.form.rowOf(w.request.Resource, e.Object, w.tables == 1)
 }
 
-func (w *watching) write(e event) { w.to.Write(w.form.frame(e)) }
+func (w *watching) writeError(s *metav1.Status) {
+	w.to.Write(w.form.frame(watch.Error, w.form.encode(s)))
+}
 
 // Closed implements network.Receiver. An error after the first event is an event itself, as is a version that is too old.
 func (w *watching) Closed(err error) {
@@ -118,7 +98,7 @@ func (w *watching) Closed(err error) {
 	}
 	w.begin()
 	if status != nil {
-		w.write(event{Type: watch.Error, Object: status})
+		w.writeError(status)
 	}
 	w.to.End(nil)
 }
