@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -41,12 +42,19 @@ func readDefinition(text string) *definition {
 	if e.origin.item != "" || e.raw["kind"] != api.CustomResourceDefinitions.Kind {
 		return nil
 	}
-	m, err := decode(e.raw, "", false, api.NewTable())
-	object, ok := m.object.(*apiextensionsv1.CustomResourceDefinition)
+	encoded := mustJSON(e.raw)
+	decoded, _, err := api.Codecs.UniversalDeserializer().Decode(encoded, nil, nil) // decode would parse it as YAML first.
+	object, ok := decoded.(*apiextensionsv1.CustomResourceDefinition)
 	if err != nil || !ok {
 		return nil
 	}
-	return &definition{m.raw, mustJSON(m.raw), object}
+	if object.Namespace != "" { // As in decode.
+		remove(e.raw, "metadata", "namespace")
+		object.Namespace, encoded = "", mustJSON(e.raw)
+	}
+	object.TypeMeta = metav1.TypeMeta{}
+	api.NormaliseTimes(object)
+	return &definition{e.raw, encoded, object}
 }
 
 // installations has the latest files with definitions, by their path and text. The result is nil for a file with problems.
