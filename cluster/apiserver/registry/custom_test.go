@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -91,6 +92,25 @@ func TestCustomObjectsTakeTheFormOfTheirSchema(t *testing.T) {
 			t.Fatalf("warned of %q", ctx.Warnings)
 		}
 	})
+}
+
+func TestAnApplyChangesMetadataOnlyAsItSays(t *testing.T) {
+	e, r := gadgetEntry(t)
+	live := r.New().(*api.Custom)
+	live.Name, live.Labels, live.Finalizers = "one", map[string]string{"a": "1"}, []string{"example.com/f"}
+	for _, labels := range []map[string]any{{"a": "1"}, {"a": "2"}, {}} {
+		merged := validated(live)
+		merged["metadata"].(map[string]any)["labels"] = labels
+		data, err := json.Marshal(merged)
+		must(t, err)
+		want, err := e.decodePatched(&Context{}, data, live)
+		must(t, err)
+		got, err := e.decodeMerged(&Context{}, merged, live)
+		must(t, err)
+		if diff := cmp.Diff(api.Meta(want), api.Meta(got)); diff != "" {
+			t.Errorf("with the labels %v: %s", labels, diff)
+		}
+	}
 }
 
 // A bookmark is not an object: it gets no defaults.

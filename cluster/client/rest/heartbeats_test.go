@@ -3,6 +3,7 @@ package rest_test
 import (
 	"encoding/json"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
+	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -148,6 +150,38 @@ func TestTheHolderConflictsWithAnOldCopyOfItsLease(t *testing.T) {
 		t.Errorf("a release gets the status %d", status)
 	}
 	l.renew()
+}
+
+// A lost answer stands for a write that has taken effect, so it must not hit a renewal that was left out.
+func TestAFaultHitsOnlyRenewalsThatBeginAfterIt(t *testing.T) {
+	l, c := electLeader(t)
+	var faults proxy.Proxy
+	connection := faults.Connect(proxy.Container{Process: l.p, Front: l.front})
+	renew := func(meanwhile func()) *reply {
+		l.lease.Spec.RenewTime, l.lease.ManagedFields = new(metav1.NewMicroTime(l.p.Wall().Time().Truncate(time.Microsecond))), nil
+		body, err := json.Marshal(l.lease)
+		if err != nil {
+			t.Fatal(err)
+		}
+		answer := &reply{}
+		l.p.After(0, func() {
+			request := httptest.NewRequestWithContext(t.Context(), http.MethodPut, ownLeases+"/leader", http.NoBody)
+			call, _ := l.front.Read(request, body, admin)
+			connection.Start(call, answer)
+			meanwhile()
+		})
+		l.run(time.Second)
+		return answer
+	}
+	inject := func() {
+		faults.Inject(&proxy.Fault{Action: proxy.LoseAnswer, Resources: []string{"leases"}, AfterWrites: 1}, nil)
+	}
+	if answer := renew(inject); answer.status != http.StatusOK || c.SkippedRenewal("default/leader") == 0 {
+		t.Fatalf("the renewal in flight gets the status %d and %v, or was not left out", answer.status, answer.err)
+	}
+	if answer := renew(func() {}); answer.err == nil || c.SkippedRenewal("default/leader") != 0 {
+		t.Errorf("the next renewal gets the status %d, or has made no revision", answer.status)
+	}
 }
 
 func TestSteadyPeriodsResumeSoonOnlyAfterChangesOfWorkloads(t *testing.T) {
