@@ -36,6 +36,8 @@ type Front struct {
 	encodings    encodings
 	heartbeats   *client.Heartbeats
 	renewals     map[*client.Heartbeat]*renewal
+	// conflicts has Heartbeat.Shown at the last conflict that outdate has caused, until a write succeeds.
+	conflicts map[*client.Heartbeat]uint64
 }
 
 // New returns a front for the current incarnation of p.
@@ -43,7 +45,7 @@ func New(p *host.Process, n *network.Network, server network.Address) *Front {
 	return &Front{
 		process: p, conn: n.Dial(p, server), unary: n.Method(api.MethodUnary), watch: n.Method(api.MethodWatch), resources: api.TableOf(p),
 		documents: map[schema.GroupVersion]*description{}, encodings: encodings{},
-		heartbeats: client.HeartbeatsOf(p.Process), renewals: map[*client.Heartbeat]*renewal{},
+		heartbeats: client.HeartbeatsOf(p.Process), renewals: map[*client.Heartbeat]*renewal{}, conflicts: map[*client.Heartbeat]uint64{},
 	}
 }
 

@@ -64,6 +64,7 @@ func (f *Front) noteLease(r *api.Request) func(*api.Response) {
 	made := &renewal{request: r, sent: f.process.Monotonic(), shown: b.Shown + 1}
 	delete(f.renewals, b)
 	return func(response *api.Response) {
+		delete(f.conflicts, b)
 		sent, _ := r.Object.(*coordinationv1.Lease)
 		made.answer, _ = response.Object.(*coordinationv1.Lease)
 		made.took = f.process.Monotonic().Sub(made.sent)
@@ -76,14 +77,19 @@ func (f *Front) noteLease(r *api.Request) func(*api.Response) {
 }
 
 // outdate gives the Lease of an update an earlier version, if it is a copy from before a renewal that was left out. The time in its
-// managedFields tells that.
+// managedFields tells that. A client may also have copied only the version into its own object, so an update passes if the client has read the
+// Lease since such a conflict.
 func (f *Front) outdate(r *api.Request) {
 	sent, isLease := r.Object.(*coordinationv1.Lease)
 	if !isLease || r.Verb != api.VerbUpdate || len(sent.ManagedFields) != 1 {
 		return
 	}
-	if latest := f.heartbeats.Renewed(sent).GetManagedFields(); len(latest) == 1 && sent.ManagedFields[0].Time.Before(latest[0].Time) {
-		sent = api.Shallow(sent)
+	if latest := f.heartbeats.Renewed(sent).GetManagedFields(); len(latest) != 1 || !sent.ManagedFields[0].Time.Before(latest[0].Time) {
+		return
+	}
+	b := f.heartbeats.Of(sent.Namespace, sent.Name)
+	if shown, conflicted := f.conflicts[b]; !conflicted || shown == b.Shown {
+		f.conflicts[b], sent = b.Shown, api.Shallow(sent)
 		sent.ResourceVersion, r.Object = api.FormatRV(api.ParseRV(sent.ResourceVersion)-1), sent
 	}
 }

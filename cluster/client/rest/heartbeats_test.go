@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -150,6 +151,27 @@ func TestTheHolderConflictsWithAnOldCopyOfItsLease(t *testing.T) {
 		t.Errorf("a release gets the status %d", status)
 	}
 	l.renew()
+}
+
+func TestAHolderThatCopiesOnlyTheVersionRecoversByReading(t *testing.T) {
+	l, _ := electLeader(t)
+	own := l.lease.DeepCopy()
+	l.renew()
+	var got []int
+	for i := range 5 {
+		if i == 2 {
+			_, read := l.ask("GET "+ownLeases+"/leader", nil)
+			own.ResourceVersion = read.ResourceVersion
+		}
+		own.Spec.RenewTime = new(metav1.NewMicroTime(l.p.Wall().Time().Truncate(time.Microsecond)))
+		status, answer := l.ask("PUT "+ownLeases+"/leader", own)
+		if got = append(got, status); status == http.StatusOK {
+			own.ResourceVersion = answer.ResourceVersion
+		}
+	}
+	if !slices.Equal(got, []int{409, 409, 200, 200, 200}) {
+		t.Errorf("got %v, want conflicts only until it has read the Lease", got)
+	}
 }
 
 // A lost answer stands for a write that has taken effect, so it must not hit a renewal that was left out.
