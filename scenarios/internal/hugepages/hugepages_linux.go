@@ -16,9 +16,18 @@ var heapOnce, codeOnce sync.Once
 // ForHeap asks for them for the next bytes by which the heap grows. It collects garbage, so call it while the heap is small.
 func ForHeap(bytes int) {
 	heapOnce.Do(func() {
+		if !mayCommit(2 * bytes) {
+			return
+		}
 		_ = unix.Madvise(untouched(bytes), unix.MADV_HUGEPAGE) // Without them, runs are only slower.
 		runtime.GC()                                           // The runtime then reuses the addresses.
 	})
+}
+
+// mayCommit reports whether the limits of the process and the host allow for more memory. Go's runtime would end the process if they did not.
+func mayCommit(bytes int) bool {
+	probe, err := unix.Mmap(-1, 0, bytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANONYMOUS)
+	return err == nil && unix.Munmap(probe) == nil
 }
 
 // untouched allocates a block without clearing it. make would fill all of it with zeros if a part had been in use before.
