@@ -1,6 +1,10 @@
 package cluster
 
 import (
+	"slices"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -13,6 +17,8 @@ type policyResults struct {
 	known map[policyOutcome]bool
 	// seesLeases says that a policy has been evaluated for a Lease.
 	seesLeases bool
+	// parameters are the kinds that policies have named as their parameters.
+	parameters []schema.GroupKind
 }
 
 type policyOutcome struct {
@@ -41,10 +47,27 @@ func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 	}
 }
 
-// dependOn reports whether a change to an object of a resource can change what policies do with heartbeats. Any object
-// can be a parameter.
+// dependOn reports whether a change to an object of a resource can change what policies do with heartbeats. A parameter can make a policy
+// apply to them for the first time.
 func (p *policyResults) dependOn(r *api.Resource) bool {
-	return p.seesLeases || r.Group == api.ValidatingAdmissionPolicies.Group
+	return p.seesLeases || r.Group == api.ValidatingAdmissionPolicies.Group || slices.Contains(p.parameters, r.GroupKind())
+}
+
+// noteParameters must be called for each object that is stored. It may be nil.
+func (p *policyResults) noteParameters(o api.Object) {
+	var kind *admissionregistrationv1.ParamKind
+	switch policy := o.(type) {
+	case *admissionregistrationv1.ValidatingAdmissionPolicy:
+		kind = policy.Spec.ParamKind
+	case *admissionregistrationv1.MutatingAdmissionPolicy:
+		kind = policy.Spec.ParamKind
+	}
+	if kind == nil {
+		return
+	}
+	if named := schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind).GroupKind(); !slices.Contains(p.parameters, named) {
+		p.parameters = append(p.parameters, named)
+	}
 }
 
 // PolicyResults returns the first result of each admission policy for each outcome, in the order in which they occurred.

@@ -234,7 +234,8 @@ func (s *steadiness) count(write bool) {
 // commit ends a steady period if an object has changed by more than a heartbeat. A new Lease always does, because it adds to the load.
 func (s *steadiness) commit(c Commit) {
 	for i := range c.Changes {
-		switch change := &c.Changes[i]; {
+		change := &c.Changes[i]
+		switch s.cluster.admission.noteParameters(change.New); {
 		case isHeartbeat(change):
 		case s.decidesHeartbeats(change):
 			s.cluster.simulation.Disturb()
@@ -265,10 +266,10 @@ func (s *steadiness) awaitRest() {
 	s.beginIfCalm()
 }
 
-// decidesHeartbeats reports whether a change may make the next heartbeat fail or wait.
+// decidesHeartbeats reports whether a change may make the next heartbeat fail or wait. Policies and webhooks select by the labels of namespaces.
 func (s *steadiness) decidesHeartbeats(c *Change) bool {
 	r := c.Resource
-	return r == api.Leases || r == api.FlowSchemas || r == api.PriorityLevelConfigurations || revokes(c) ||
+	return r == api.Leases || r == api.FlowSchemas || r == api.PriorityLevelConfigurations || revokes(c) || r == api.Namespaces && c.Old != nil ||
 		s.cluster.admission.dependOn(r) || s.cluster.webhooks.dependOn(r)
 }
 

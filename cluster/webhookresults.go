@@ -104,13 +104,8 @@ func (c *Cluster) WebhookRefusal(o api.Object) *WebhookRefusal {
 	return c.webhooks.refusals[refused{resource: api.ResourceOf(o), key: api.KeyOf(o)}]
 }
 
-// dependOn reports whether a change to an object of a resource can change what becomes of heartbeats at webhooks.
+// dependOn reports whether a change to an object of a resource can change what becomes of heartbeats at webhooks. A webhook can take its
+// rules from any object.
 func (w *webhooks) dependOn(r *api.Resource) bool {
-	switch r {
-	case api.MutatingWebhookConfigurations, api.ValidatingWebhookConfigurations:
-		return true
-	case api.Namespaces, api.Services, api.EndpointSlices, api.NetworkPolicies, api.Pods:
-		return w.seesLeases
-	}
-	return false
+	return w.seesLeases || r == api.MutatingWebhookConfigurations || r == api.ValidatingWebhookConfigurations
 }

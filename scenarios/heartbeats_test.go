@@ -2,13 +2,19 @@ package scenarios_test
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
+	"net/http"
 	"testing"
 	"time"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
@@ -109,6 +115,62 @@ func TestChecksKnowRenewalsThatWereLeftOut(t *testing.T) {
 	report := runHeartbeats(t, idleSteps, scenarios.Options{Started: plant})
 	if f := report.Findings(); report.Store.SteadySeconds < 15 || len(f) == 0 || f[0].Source != reports.SourcePromise {
 		t.Errorf("after %v s without heartbeats, the findings are %v", report.Store.SteadySeconds, f)
+	}
+}
+
+// Nodes renew less often than steady periods resume after a change of a workload.
+func TestAWorkloadThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.T) {
+	const (
+		rules = `[{apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [leases]}]`
+		scope = `namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-node-lease}}`
+		head  = `apiVersion: admissionregistration.k8s.io/v1, metadata: {name: a}, kind: Validating`
+		spec  = `  cluster: {nodePools: [{name: node, count: 1}], controlPlane: {external: true}}
+  steps:
+  - {kubectl: create -f -, manifest: %q}
+  - {at: %ds, kubectl: create -f -, manifest: "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: a}}"}
+  - {at: 3m, wait: "true"}
+`
+		policy = `{` + head + `AdmissionPolicy, spec: {paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}, matchConstraints: {resourceRules: ` +
+			rules + `, ` + scope + `}, validations: [{expression: "false"}]}}` + "\n---\n" + `{` + head + `AdmissionPolicyBinding, spec: {policyName: a, ` +
+			`validationActions: [Deny], paramRef: {name: a, namespace: default, parameterNotFoundAction: Allow}}}`
+		webhook = `{` + head + `WebhookConfiguration, webhooks: [{name: a.example.com, admissionReviewVersions: [v1], sideEffects: None, ` +
+			`clientConfig: {url: "https://a.invalid/"}, rules: ` + rules + `, ` + scope + `}]}`
+	)
+	for _, manifest := range []string{policy, webhook} {
+		for _, at := range []int{60, 65} {
+			var run *scenarios.Execution
+			refuse := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				var review admissionv1.AdmissionReview
+				err := json.NewDecoder(r.Body).Decode(&review)
+				review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: run.Cluster().Store().Count(api.PodDisruptionBudgets) == 0}
+				w.Header().Set("Content-Type", "application/json")
+				if err := errors.Join(err, json.NewEncoder(w).Encode(review)); err != nil {
+					t.Error(err)
+				}
+			})
+			var o scenarios.Options
+			if manifest == webhook {
+				o.Webhooks = map[string]http.Handler{"a.example.com": refuse}
+			}
+			run, err := scenarios.Start(decode(t, fmt.Sprintf(spec, manifest, at)), o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = run.Close() }) // There is no trace to fail.
+			noticed := false // The kubelet reports its node as ready again at once.
+			run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+				for _, change := range c.Changes {
+					event, ok := change.New.(*corev1.Event)
+					noticed = noticed || ok && event.Reason == "NodeNotReady"
+				}
+			})
+			if err := run.RunUntil(t.Context(), scenarios.At(150*time.Second)); err != nil || run.Cluster().Skipping().Requests == 0 {
+				t.Fatalf("no heartbeat was left out: %v", err)
+			}
+			if !noticed {
+				t.Errorf("the node stays ready although its renewals are refused from %d s on by %s", at, manifest)
+			}
+		}
 	}
 }
 
