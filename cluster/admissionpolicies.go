@@ -28,11 +28,9 @@ type policyOutcome struct {
 
 func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 	p := &c.admission
-	if r.Resource == api.Leases {
-		// Heartbeats that are left out pass no policy, so none are left out while one is denied.
-		if p.seesLeases = true; r.Outcome == apiserver.PolicyDenied {
-			c.simulation.Disturb()
-		}
+	if r.Resource == api.Leases && !p.seesLeases {
+		p.seesLeases = true
+		c.simulation.DisturbUntil() // Heartbeats that are left out pass no policy, so none are left out for the rest of the run.
 	}
 	// Controllers must cope with new pods that are refused, as by a quota.
 	newPod := r.Resource == api.Pods && r.Operation == "CREATE" && r.Subresource == ""
@@ -50,7 +48,7 @@ func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 // dependOn reports whether a change to an object of a resource can change what policies do with heartbeats. A parameter can make a policy
 // apply to them for the first time.
 func (p *policyResults) dependOn(r *api.Resource) bool {
-	return p.seesLeases || r.Group == api.ValidatingAdmissionPolicies.Group || slices.Contains(p.parameters, r.GroupKind())
+	return r.Group == api.ValidatingAdmissionPolicies.Group || slices.Contains(p.parameters, r.GroupKind())
 }
 
 // noteParameters must be called for each object that is stored. It may be nil.

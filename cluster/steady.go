@@ -266,10 +266,11 @@ func (s *steadiness) awaitRest() {
 	s.beginIfCalm()
 }
 
-// decidesHeartbeats reports whether a change may make the next heartbeat fail or wait. Policies and webhooks select by the labels of namespaces.
+// decidesHeartbeats reports whether a change may make the next heartbeat fail or wait. Policies and webhooks select by the labels of namespaces,
+// and can ask for permissions.
 func (s *steadiness) decidesHeartbeats(c *Change) bool {
 	r := c.Resource
-	return r == api.Leases || r == api.FlowSchemas || r == api.PriorityLevelConfigurations || revokes(c) || r == api.Namespaces && c.Old != nil ||
+	return r == api.Leases || r == api.FlowSchemas || r == api.PriorityLevelConfigurations || authorization.Decides(r) || r == api.Namespaces && c.Old != nil ||
 		s.cluster.admission.dependOn(r) || s.cluster.webhooks.dependOn(r)
 }
 
@@ -282,9 +283,6 @@ func isOfWorkloads(r *api.Resource) bool {
 	}
 	return r.Custom || r.Group == api.Deployments.Group || r.Group == api.Jobs.Group
 }
-
-// revokes reports whether a change may take the permission for a heartbeat away.
-func revokes(c *Change) bool { return c.Old != nil && authorization.Decides(c.Resource) }
 
 func isHeartbeat(c *Change) bool {
 	switch old := c.Old.(type) {

@@ -32,10 +32,12 @@ type refused struct {
 const slowWebhook = 100 * time.Millisecond
 
 // Observe implements apiserver.Webhooks. Heartbeats that are left out call no webhook, so none are left out while one of them might be
-// refused or delayed.
+// refused, changed or delayed.
 func (w *webhooks) Observe(r *webhook.Result, took time.Duration) {
 	if r.Resource == api.Leases {
-		if w.seesLeases = true; r.Verdict != webhook.Allowed || took >= slowWebhook {
+		use := w.use(r.Call)
+		predictable := use.Assumed > 0 && use.Real == 0 && !r.Patched
+		if w.seesLeases = true; !predictable || r.Verdict != webhook.Allowed || took >= slowWebhook {
 			w.cluster.simulation.Disturb()
 		}
 	}

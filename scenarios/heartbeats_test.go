@@ -61,6 +61,29 @@ func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
 	}
 }
 
+// Such a policy can judge each renewal differently.
+func TestNoHeartbeatIsLeftOutOnceAPolicyHasSeenALease(t *testing.T) {
+	const spec = `  steps:
+  - kubectl: create -f -
+    manifest: |
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata: {name: a}
+      spec:
+        matchConstraints: {resourceRules: [{apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [leases]}]}
+        validations: [{expression: "has(object.spec.renewTime)"}]
+      ---
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicyBinding
+      metadata: {name: a}
+      spec: {policyName: a, validationActions: [Deny]}
+  - {at: 5m, wait: "true"}
+`
+	if steady := runHeartbeats(t, spec, scenarios.Options{}).Store.SteadySeconds; steady > 60 { // The boot has a period.
+		t.Errorf("heartbeats were left out for %v s", steady)
+	}
+}
+
 func TestLeasesShowRenewalsThatWereLeftOut(t *testing.T) {
 	run, err := scenarios.Start(decode(t, idleSteps), scenarios.Options{})
 	if err != nil {
@@ -164,7 +187,7 @@ func TestAWorkloadThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.T) {
 					noticed = noticed || ok && event.Reason == "NodeNotReady"
 				}
 			})
-			if err := run.RunUntil(t.Context(), scenarios.At(150*time.Second)); err != nil || run.Cluster().Skipping().Requests == 0 {
+			if err := run.RunUntil(t.Context(), scenarios.At(150*time.Second)); err != nil || manifest == policy && run.Cluster().Skipping().Requests == 0 {
 				t.Fatalf("no heartbeat was left out: %v", err)
 			}
 			if !noticed {
