@@ -47,7 +47,9 @@ type steadiness struct {
 	cluster *Cluster
 	// tolerant reports whether steady periods may go on while objects change.
 	tolerant func() bool
-	etcd     *etcd.Steady
+	// observers are those of OnSkippedRenewal.
+	observers []func()
+	etcd      *etcd.Steady
 	// used is the CPU time of each host at the last check.
 	used []time.Duration
 	// changed is the time of the last change of a workload.
@@ -92,6 +94,13 @@ func (c *Cluster) Skipping() Skipping {
 func (c *Cluster) SkippedRenewal(key string) sim.Time {
 	lease, _ := c.store.Get(api.Leases, key)
 	return c.store.heartbeats.SkippedAt(lease)
+}
+
+// OnSkippedRenewal calls f for each renewal of a Lease that is left out. f must only observe. Call it after SkipHeartbeats.
+func (c *Cluster) OnSkippedRenewal(f func()) {
+	if c.steady != nil {
+		c.steady.observers = append(c.steady.observers, f)
+	}
 }
 
 func (s *steadiness) check() {
@@ -228,6 +237,11 @@ func (s *steadiness) count(write bool) {
 	s.etcd.NoteRequest(write)
 	if f := s.cluster.topology.OnResponse; f != nil {
 		f(http.StatusOK)
+	}
+	if write {
+		for _, observe := range s.observers {
+			observe()
+		}
 	}
 }
 

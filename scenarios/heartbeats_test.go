@@ -61,6 +61,21 @@ func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
 	}
 }
 
+func TestExpressionsOfTimeAreEvaluatedInSteadyPeriods(t *testing.T) {
+	report := runHeartbeats(t, `  steps:
+  - {name: begin, wait: "true"}
+  - {name: long, wait: "since('begin') >= duration('100s')"}
+  - {at: 5m, wait: "true"}
+  expect: [{name: window, never: "since('begin') > duration('200s') && since('begin') < duration('204s')"}]
+`, scenarios.Options{})
+	if ended := *stepOf(t, report, "long").Ended; ended > 102.1 || report.Store.SteadySeconds < 150 {
+		t.Errorf("the wait has ended at %v s, with %v s of steady periods", ended, report.Store.SteadySeconds)
+	}
+	if report.Verdict() != reports.Failed {
+		t.Errorf("the verdict is %s, although the expression was true for 4 s", report.Verdict())
+	}
+}
+
 // Such a policy can judge each renewal differently.
 func TestNoHeartbeatIsLeftOutOnceAPolicyHasSeenALease(t *testing.T) {
 	const spec = `  steps:

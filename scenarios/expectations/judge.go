@@ -2,6 +2,7 @@ package expectations
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -186,6 +187,17 @@ func (j *Judge) Commit(revision int64, changes []Change) {
 	if len(j.restless) > 0 {
 		j.cause = fmt.Sprintf("at revision %d", revision)
 		j.notify(j.restless)
+	}
+}
+
+// RenewalSkipped must be called for each renewal of a Lease that is left out. It has expressions of time and metrics evaluated, as its
+// commit would.
+func (j *Judge) RenewalSkipped() {
+	if slices.ContainsFunc(j.restless, func(w *watch) bool { return w.active }) {
+		j.after(0, "as time passed", func() {
+			j.round++
+			j.notify(j.restless)
+		})
 	}
 }
 
