@@ -195,7 +195,7 @@ func TestAWorkloadThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = run.Close() }) // There is no trace to fail.
-			noticed := false // The kubelet reports its node as ready again at once.
+			noticed := false                      // The kubelet reports its node as ready again at once.
 			run.Cluster().Store().OnCommit(func(c cluster.Commit) {
 				for _, change := range c.Changes {
 					event, ok := change.New.(*corev1.Event)
