@@ -19,7 +19,11 @@ func (r *run) skipHeartbeats() {
 	if !spec.AllHeartbeats && !r.plan.readsHeartbeats && !measured && len(r.options.Bugs) == 0 {
 		unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
 		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured })
-		r.cluster.OnSkippedRenewal(func() { r.judge.RenewalSkipped() })
+		r.cluster.OnSkippedRenewal(func() {
+			if r.started {
+				r.judge.RenewalSkipped()
+			}
+		})
 	}
 }
 

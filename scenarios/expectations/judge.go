@@ -2,7 +2,6 @@ package expectations
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -193,12 +192,9 @@ func (j *Judge) Commit(revision int64, changes []Change) {
 // RenewalSkipped must be called for each renewal of a Lease that is left out. It has expressions of time and metrics evaluated, as its
 // commit would.
 func (j *Judge) RenewalSkipped() {
-	if slices.ContainsFunc(j.restless, func(w *watch) bool { return w.active }) {
-		j.after(0, "as time passed", func() {
-			j.round++
-			j.notify(j.restless)
-		})
-	}
+	j.round++
+	j.cause = "as time passed"
+	j.notify(j.restless)
 }
 
 // ViewChanged must be called for each change of a view.
