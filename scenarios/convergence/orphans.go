@@ -2,6 +2,7 @@ package convergence
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -10,11 +11,35 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
 )
+
+// collectionTime is how long the garbage collector gets to notice that an owner has gone. It needs milliseconds. A run that never comes to
+// rest can end in them, as when a CronJob deletes an old Job.
+const collectionTime = time.Second
+
+// removedAt is when an object was removed from the store.
+type removedAt struct {
+	uid types.UID
+	at  sim.Time
+}
+
+func (t *Tracker) noteRemoval(c *cluster.Change, now sim.Time) {
+	if c.New != nil || c.Old == nil {
+		return
+	}
+	for len(t.removals) > 0 && now.Sub(t.removals[0].at) >= collectionTime {
+		t.removals = t.removals[1:]
+	}
+	t.removals = append(t.removals, removedAt{c.Old.GetUID(), now})
+}
 
 // Orphans finds objects that nobody has cleaned up although their owner or node is gone.
 func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 	store, exists := t.cluster.Store(), map[types.UID]bool{}
+	for _, r := range t.removals {
+		exists[r.uid] = t.simulation.Now().Sub(r.at) < collectionTime
+	}
 	for _, r := range store.Resources() {
 		for _, o := range store.List(r, "", nil) {
 			exists[o.GetUID()] = true

@@ -27,6 +27,8 @@ import (
 //   - of a Pod: it is ready and has the resources that it asks for, or it has ended. One that is being deleted must go, unless its machine is down, when nobody can
 //     say that its containers have stopped; static pods and those of DaemonSets stay on such a machine as they are.
 type Tracker struct {
+	// removals are those of the last collectionTime, the oldest first.
+	removals   []removedAt
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
 	unsettled  map[objectKey]struct{}
@@ -94,6 +96,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
+		t.noteRemoval(change, c.At)
 		t.vanished.follow(change, c.Author)
 	}
 	t.compare(before)
