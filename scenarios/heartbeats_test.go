@@ -195,21 +195,68 @@ func TestAWorkloadThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = run.Close() }) // There is no trace to fail.
-			noticed := false                      // The kubelet reports its node as ready again at once.
-			run.Cluster().Store().OnCommit(func(c cluster.Commit) {
-				for _, change := range c.Changes {
-					event, ok := change.New.(*corev1.Event)
-					noticed = noticed || ok && event.Reason == "NodeNotReady"
-				}
-			})
-			if err := run.RunUntil(t.Context(), scenarios.At(150*time.Second)); err != nil || manifest == policy && run.Cluster().Skipping().Requests == 0 {
-				t.Fatalf("no heartbeat was left out: %v", err)
-			}
-			if !noticed {
+			if !losesNode(t, run, 150*time.Second) {
 				t.Errorf("the node stays ready although its renewals are refused from %d s on by %s", at, manifest)
+			}
+			if manifest == policy && run.Cluster().Skipping().Requests == 0 {
+				t.Error("no heartbeat was left out")
 			}
 		}
 	}
+}
+
+// In a hunt, most changes of objects do not end a steady period.
+func TestALabelOrPermissionThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.T) {
+	const (
+		head = `apiVersion: admissionregistration.k8s.io/v1, metadata: {name: a}, kind: ValidatingAdmissionPolicy`
+		spec = `  cluster: {nodePools: [{name: node, count: 1}], controlPlane: {external: true}}
+  steps:
+  - kubectl: create -f -
+    manifest: |
+      {` + head + `, spec: {validations: [{expression: "false"}], matchConditions: [%s], matchConstraints: {namespaceSelector: {matchLabels: {%s}},
+        resourceRules: [{apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [leases]}]}}}
+      ---
+      {` + head + `Binding, spec: {policyName: a, validationActions: [Deny]}}
+  - {at: 60s, %s}
+  - {at: 3m, wait: "true"}
+`
+		mayEscalate = `{name: a, expression: "authorizer.group('rbac.authorization.k8s.io').resource('roles').check('escalate').allowed()"}`
+		grant       = `kubectl: create -f -, manifest: "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: a}, ` +
+			`roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: Group, name: 'system:nodes'}]}"`
+	)
+	for _, c := range []struct{ name, condition, labels, change string }{
+		{"label", "", "a: b", "kubectl: label namespace kube-node-lease a=b"},
+		{"permission", mayEscalate, "kubernetes.io/metadata.name: kube-node-lease", grant},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run, err := scenarios.Start(decode(t, fmt.Sprintf(spec, c.condition, c.labels, c.change)), scenarios.Options{Mode: sim.Hunt})
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = run.Close() }) // There is no trace to fail.
+			if losesNode(t, run, 59*time.Second) || !run.Simulation().Steady() {
+				t.Fatal("the cluster is not steady before the change")
+			}
+			if !losesNode(t, run, 150*time.Second) {
+				t.Error("the node stays ready although its renewals are refused")
+			}
+		})
+	}
+}
+
+// losesNode runs until a time, and reports whether a node has been marked as not ready. Its kubelet reports it as ready again at once.
+func losesNode(t *testing.T, run *scenarios.Execution, until time.Duration) (lost bool) {
+	t.Helper()
+	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+		for _, change := range c.Changes {
+			event, ok := change.New.(*corev1.Event)
+			lost = lost || ok && event.Reason == "NodeNotReady"
+		}
+	})
+	if err := run.RunUntil(t.Context(), scenarios.At(until)); err != nil {
+		t.Fatal(err)
+	}
+	return lost
 }
 
 // With real latencies the two runs differ by the jitter of single heartbeats, so this compares means.
