@@ -82,6 +82,9 @@ func TestManifests(t *testing.T) {
 	if _, err := Parse("apply -f crd.yaml -f app.yaml", files); err != nil || len(skipped) != 1 || skipped[0] != "crd.yaml Widget" {
 		t.Errorf("skipped %q, %v", skipped, err)
 	}
+	if _, err := Parse("apply -f crd.yaml", files); err == nil || !strings.Contains(err.Error(), `left out: no matches for kind "Widget"`) {
+		t.Errorf("with nothing left to apply, the error is %v", err)
+	}
 }
 
 func TestTaints(t *testing.T) {

@@ -2,7 +2,9 @@ package kubectl
 
 import (
 	"errors"
+	"fmt"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
@@ -21,6 +23,12 @@ func (o *options) readManifests(explicit bool, files Files) ([]Manifest, error) 
 		ExpectDefinitions(source.Data, files.resources())
 	}
 	var all []Manifest
+	var leftOut string
+	skipped := files.Skipped
+	files.Skipped = func(file string, kind *api.ErrNotServed, object map[string]any) {
+		leftOut = kind.Error()
+		skipped(file, kind, object)
+	}
 	for _, source := range sources {
 		found, err := ParseManifests(source.Path, source.Data, o.namespace, explicit, files)
 		if err != nil {
@@ -32,6 +40,9 @@ func (o *options) readManifests(explicit bool, files Files) ([]Manifest, error) 
 		if all, _, err = FromCluster(all); err != nil {
 			return nil, err
 		}
+	}
+	if len(all) == 0 && leftOut != "" {
+		return nil, fmt.Errorf("no objects passed to apply, because those of unknown kinds are left out: %s", leftOut)
 	}
 	if len(all) == 0 {
 		return nil, errors.New("no objects passed to apply")
