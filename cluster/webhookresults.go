@@ -32,11 +32,11 @@ type refused struct {
 const slowWebhook = 100 * time.Millisecond
 
 // Observe implements apiserver.Webhooks. Heartbeats that are left out call no webhook, so none are left out while one of them might be
-// refused, changed or delayed.
+// refused, changed or delayed. That is always so if a pod answers: faults can hit it, and the calls are its load.
 func (w *webhooks) Observe(r *webhook.Result, took time.Duration) {
 	if r.Resource == api.Leases {
 		use := w.use(r.Call)
-		predictable := use.Assumed > 0 && use.Real == 0 && !r.Patched
+		predictable := use.Assumed > 0 && use.Direct == use.Calls && !r.Patched
 		if w.seesLeases = true; !predictable || r.Verdict != webhook.Allowed || took >= slowWebhook {
 			w.cluster.simulation.Disturb()
 		}

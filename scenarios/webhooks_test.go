@@ -122,13 +122,19 @@ func TestWebhookIsNamedAsTheCause(t *testing.T) {
 	}
 }
 
-// Renewals of Leases are left out while a cluster is idle, but not while a webhook would refuse them.
+// Renewals of Leases are left out while a cluster is idle, but not while they pass a webhook in a pod. A fault of a pod changes no object,
+// and would not end a steady period.
 func TestWebhookStopsHeartbeats(t *testing.T) {
 	hook := hookFor("Validating", "leases", "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-node-lease}}")
-	r := run(t, "  acceptUnready: ['node/*']\n"+withHook("", "", hook)+"  - {name: stop, after: hook+1m, kubectl: scale deployment/hook --replicas=0}\n"+
-		"  expect: [{eventually: \"!ready(get('Node', 'n-1'))\", after: stop, within: 2m}]", scenarios.Options{Seed: 1})
-	if r.Expectations[0].Verdict != reports.Held || r.Store.SkippedRequests == 0 {
-		t.Errorf("findings %q, %d requests left out", messages(r), r.Store.SkippedRequests)
+	for _, stop := range []string{
+		"kubectl: scale deployment/hook --replicas=0",
+		"chaos: {kind: NetworkChaos, spec: {mode: all, duration: 2m, selector: {labelSelectors: {app: hook}}, action: delay, delay: {latency: 4s}}}",
+	} {
+		r := run(t, "  acceptUnready: ['node/*']\n"+withHook("", "", hook)+"  - {name: idle, after: hook+1m, wait: 'true'}\n  - {"+stop+"}\n"+
+			"  expect: [{eventually: \"!ready(get('Node', 'n-1'))\", after: idle, within: 2m}]", scenarios.Options{Seed: 1})
+		if r.Expectations[0].Verdict != reports.Held || r.Store.SkippedRequests > 0 {
+			t.Errorf("%s: findings %q, %d requests left out", stop, messages(r), r.Store.SkippedRequests)
+		}
 	}
 }
 
