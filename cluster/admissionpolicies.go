@@ -15,7 +15,7 @@ import (
 type policyResults struct {
 	first []apiserver.PolicyResult
 	known map[policyOutcome]bool
-	// seesLeases says that a policy has been evaluated for a Lease.
+	// seesLeases says that a policy or a match condition has read a Lease.
 	seesLeases bool
 	// parameters are the kinds that policies have named as their parameters.
 	parameters []schema.GroupKind
@@ -28,10 +28,7 @@ type policyOutcome struct {
 
 func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 	p := &c.admission
-	if r.Resource == api.Leases && !p.seesLeases {
-		p.seesLeases = true
-		c.simulation.DisturbUntil() // Heartbeats that are left out pass no policy, so none are left out for the rest of the run.
-	}
+	c.noteJudged(r.Resource)
 	// Controllers must cope with new pods that are refused, as by a quota.
 	newPod := r.Resource == api.Pods && r.Operation == "CREATE" && r.Subresource == ""
 	if r.Outcome == apiserver.PolicyDenied && r.ByComponent && !newPod && r.Resource.Stored() != api.Events {
@@ -42,6 +39,15 @@ func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 			p.known = map[policyOutcome]bool{}
 		}
 		p.known[key], p.first = true, append(p.first, r)
+	}
+}
+
+// noteJudged is called when an expression of admission has read an object. Heartbeats that are left out pass no expression, so after a
+// Lease none are left out for the rest of the run.
+func (c *Cluster) noteJudged(r *api.Resource) {
+	if r == api.Leases && !c.admission.seesLeases {
+		c.admission.seesLeases = true
+		c.simulation.DisturbUntil()
 	}
 }
 

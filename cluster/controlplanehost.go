@@ -73,7 +73,7 @@ func (h *controlPlaneHost) startAPIServer() network.Address {
 			Metrics: registry, Audit: c.topology.Audit, Detector: c.detector, WatchChecker: c.store.watchChecker, Settings: c.topology.APIServer,
 			MetricsAPI: c.metricsAddress(), Webhooks: &c.webhooks,
 			ImportedAt: c.importedAt(), Runs: h.runs, OnRefusal: c.refused,
-			OnPolicy:   c.observePolicy,
+			OnPolicy: c.observePolicy, OnObjectCondition: c.noteJudged,
 			OnResponse: c.topology.OnResponse,
 			OnChange:   func(_ *apiserver.Server, r *api.Resource, key string) { view.changed(r, key) },
 		})

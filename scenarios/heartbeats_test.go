@@ -244,6 +244,28 @@ func TestALabelOrPermissionThatMakesAdmissionRefuseRenewalsIsNoticed(t *testing.
 	}
 }
 
+func TestConditionsOfAdmissionSeeEachRenewalUnlessTheyIgnoreTheObject(t *testing.T) {
+	const (
+		head   = `apiVersion: admissionregistration.k8s.io/v1, metadata: {name: a}, kind: `
+		rules  = `[{apiGroups: [coordination.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [leases]}]`
+		policy = `{` + head + `ValidatingAdmissionPolicy, spec: {matchConstraints: {resourceRules: ` + rules + `}, validations: [{expression: "false"}], ` +
+			`matchConditions: [%s]}}` + "\n---\n{" + head + `ValidatingAdmissionPolicyBinding, spec: {policyName: a, validationActions: [Deny]}}`
+		webhook = `{` + head + `MutatingWebhookConfiguration, webhooks: [{name: a.example.com, admissionReviewVersions: [v1], sideEffects: None, ` +
+			`clientConfig: {url: "https://a.invalid/"}, rules: ` + rules + `, matchConditions: [%s]}]}`
+		late     = `{name: late, expression: "timestamp(object.spec.renewTime).getHours() == 9"}`
+		noLeases = `{name: no-leases, expression: "request.resource.resource != 'leases'"}`
+	)
+	for _, manifest := range []string{policy, webhook} {
+		for _, conditions := range []string{late, noLeases, late + ", " + noLeases} {
+			steps := fmt.Sprintf("  steps: [{kubectl: create -f -, manifest: %q}, {at: 3m, wait: 'true'}]\n", fmt.Sprintf(manifest, conditions))
+			steady := runHeartbeats(t, steps, scenarios.Options{}).Store.SteadySeconds
+			if skips := steady > 60; skips == (conditions == late) { // The boot has a period.
+				t.Errorf("heartbeats were left out for %v s with %s", steady, steps)
+			}
+		}
+	}
+}
+
 // losesNode runs until a time, and reports whether a node has been marked as not ready. Its kubelet reports it as ready again at once.
 func losesNode(t *testing.T, run *scenarios.Execution, until time.Duration) (lost bool) {
 	t.Helper()

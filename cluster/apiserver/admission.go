@@ -19,5 +19,8 @@ func (o *operation) dynamic() *dynamic.Chain {
 	if len(plugins) == 0 {
 		return nil
 	}
-	return &dynamic.Chain{Plugins: plugins, Authorizer: o.server.authorizer, Resources: o.server.resources, OfCollection: o.ofCollection, OfBindings: o.ofBindings}
+	return &dynamic.Chain{
+		Plugins: plugins, Authorizer: o.server.authorizer, Resources: o.server.resources, OfCollection: o.ofCollection, OfBindings: o.ofBindings,
+		OnObjectCondition: o.server.config.OnObjectCondition,
+	}
 }

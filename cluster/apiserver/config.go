@@ -35,6 +35,9 @@ type Config struct {
 	Audit func(AuditRecord)
 	// OnPolicy is called with what admission policies do, again if a write is retried. It may be nil.
 	OnPolicy func(PolicyResult)
+	// OnObjectCondition is called when the content of an object may decide whether the match conditions of a policy or a webhook hold. It
+	// may be nil.
+	OnObjectCondition func(*api.Resource)
 	// OnResponse is called with the HTTP status of each request that apiserver_request_total counts. It may be nil.
 	OnResponse func(code int)
 	// OnRefusal is called when a component lacks a permission: see authorization.Authorizer. It may be nil.

@@ -30,6 +30,8 @@ type Chain struct {
 	OfCollection bool
 	// OfBindings says that the write is a request to the resource bindings, and not to the subresource of a pod.
 	OfBindings bool
+	// OnObjectCondition is called if the result of match conditions may depend on the content of the object. It may be nil.
+	OnObjectCondition func(*api.Resource)
 }
 
 // invocations records which policies or webhooks of a plugin are to be called again.

@@ -118,8 +118,10 @@ func (c *Compiler) Conditions(all []admissionregistrationv1.MatchCondition) *Con
 		return nil
 	}
 	var compiled []plugincel.CompilationResult
+	var readsObject []bool
 	for _, m := range all {
+		readsObject = append(readsObject, objectVariables.MatchString(m.Expression))
 		compiled = append(compiled, c.Compile(Expression{Use: Condition, Text: m.Expression}, environment.StoredExpressions))
 	}
-	return &Conditions{compiler: c, evaluator: plugincel.NewCondition(compiled)}
+	return &Conditions{compiler: c, evaluator: plugincel.NewCondition(compiled), readsObject: readsObject}
 }

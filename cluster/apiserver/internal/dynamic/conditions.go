@@ -1,6 +1,9 @@
 package dynamic
 
 import (
+	"regexp"
+	"slices"
+
 	"github.com/google/cel-go/common/types"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -15,7 +18,11 @@ import (
 type Conditions struct {
 	compiler  *Compiler
 	evaluator plugincel.ConditionEvaluator
+	// readsObject says for each condition whether it may read the object.
+	readsObject []bool
 }
+
+var objectVariables = regexp.MustCompile(`\b(object|oldObject|variables)\b`)
 
 // CompileConditions compiles the match conditions of a webhook.
 func CompileConditions(all []admissionregistrationv1.MatchCondition) *Conditions {
@@ -40,6 +47,9 @@ func (c *Conditions) MatchWith(r *Request, as *api.Resource, params runtime.Obje
 	// As upstream, request.resource is the requested version here, and namespaceObject is null.
 	results, _, err := c.evaluator.ForInput(c.compiler.Context(), v, Describe(v, r.Resource),
 		plugincel.OptionalVariableBindings{VersionedParams: params, Authorizer: r.Authorizer()}, nil, celconfig.RuntimeCELCostBudgetMatchConditions)
+	if observe := r.chain.OnObjectCondition; observe != nil && c.dependOnObject(results) {
+		observe(r.Resource)
+	}
 	if err != nil {
 		return false, err
 	}
@@ -56,4 +66,14 @@ func (c *Conditions) MatchWith(r *Request, as *api.Resource, params runtime.Obje
 		return false, utilerrors.NewAggregate(errs)
 	}
 	return true, nil
+}
+
+// dependOnObject reports whether a condition reads the object, and none of the others is false.
+func (c *Conditions) dependOnObject(results []plugincel.EvaluationResult) bool {
+	for i, result := range results {
+		if result.EvalResult == types.False && !c.readsObject[i] {
+			return false
+		}
+	}
+	return slices.Contains(c.readsObject, true)
 }
