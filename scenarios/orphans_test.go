@@ -1,7 +1,9 @@
 package scenarios_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -9,9 +11,11 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Such a run never comes to rest, so it ends amid the work of its controllers.
-func TestTheGarbageCollectorGetsTimeAtTheEndOfAHunt(t *testing.T) {
-	const spec = small + `
+const rateLimited = "  cluster: {controllerManager: {extraArgs: {kube-api-qps: 1, kube-api-burst: 1}}, controlPlane: {apiservers: 1, etcd: 1}}"
+
+// everyMinute returns a step that creates a CronJob. A run with one never comes to rest, so it ends while controllers work.
+func everyMinute(policy string, pods int, command string) string {
+	return fmt.Sprintf(`
   steps:
   - kubectl: create -f -
     manifest: |
@@ -20,12 +24,55 @@ func TestTheGarbageCollectorGetsTimeAtTheEndOfAHunt(t *testing.T) {
       metadata: {name: often}
       spec:
         schedule: "* * * * *"
-        jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a, command: ["true"]}]}}}}
-`
-	for seed := range uint64(4) {
-		findings := runHeartbeats(t, spec, scenarios.Options{Seed: seed, Mode: sim.Hunt}).Findings()
-		if slices.ContainsFunc(findings, func(f reports.Finding) bool { return f.Code == reports.CodeOrphaned }) {
-			t.Errorf("seed %d: %v", seed, findings)
+        %s
+        jobTemplate: {spec: {parallelism: %d, template: {spec: {restartPolicy: Never, containers: [{name: a, image: a, command: [%s]}]}}}}
+`, policy, pods, command)
+}
+
+func hasOrphans(r *reports.Report) bool {
+	return slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Code == reports.CodeOrphaned })
+}
+
+func TestTheGarbageCollectorGetsTimeAtTheEndOfARun(t *testing.T) {
+	for name, spec := range map[string]string{
+		"one pod":          small + everyMinute("", 1, `"true"`) + "  timeout: 8m\n",
+		"a slow collector": rateLimited + everyMinute("successfulJobsHistoryLimit: 0", 20, `"true"`) + "  timeout: 170s\n",
+		"a running pod":    small + everyMinute("concurrencyPolicy: Replace", 1, `sleep, "100"`) + "  timeout: 8m\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed, mode := range []sim.Mode{sim.Benchmark, sim.Hunt, sim.Hunt, sim.Hunt, sim.Hunt} {
+				r := runHeartbeats(t, spec, scenarios.Options{Seed: uint64(seed), Mode: mode})
+				if r.Verdict() == reports.Failed {
+					t.Errorf("seed %d: %q", seed, messages(r))
+				}
+			}
+		})
+	}
+}
+
+func TestTheGarbageCollectorGetsMoreTimeWhileItMakesProgress(t *testing.T) {
+	r := runHeartbeats(t, rateLimited+`
+  steps:
+  - kubectl: create -f -
+    manifest: |
+      apiVersion: batch/v1
+      kind: Job
+      metadata: {name: wide}
+      spec: {parallelism: 100, template: {spec: {restartPolicy: Never, containers: [{name: a, image: a, command: ["true"]}]}}}
+  - {at: 8m, kubectl: delete job wide}
+  timeout: 9m10s
+`, scenarios.Options{Mode: sim.Hunt})
+	if r.Verdict() != reports.Held || !strings.Contains(fmt.Sprint(r.Notes), "the garbage collector removes pod") {
+		t.Errorf("%s: %q, notes %v", r.Verdict(), messages(r), r.Notes)
+	}
+}
+
+// The run ends before the check of the garbage collector, which waits five minutes.
+func TestOrphansAreReportedAlthoughACronJobKeepsRemovingJobs(t *testing.T) {
+	const revoke = "  - kubectl: delete clusterrolebinding system:controller:generic-garbage-collector\n"
+	for _, spec := range []string{everyMinute("successfulJobsHistoryLimit: 0", 1, `"true"`), everyMinute("concurrencyPolicy: Replace", 1, `sleep, "100"`)} {
+		if r := runHeartbeats(t, small+spec+revoke+"  timeout: 4m\n", scenarios.Options{Mode: sim.Hunt}); !hasOrphans(r) {
+			t.Errorf("%q in %s", messages(r), spec)
 		}
 	}
 }

@@ -101,7 +101,7 @@ func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 	switch {
 	case d.tracker.keepsEnding(pod).found():
 		return true
-	case isStatic(pod):
+	case isStatic(pod), !d.tracker.Desired(pod) && d.tracker.leavesOnSchedule(pod):
 		return false
 	case !d.tracker.Desired(pod) || d.tracker.explainsWorkload(pod):
 		return true

@@ -50,6 +50,7 @@ func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 	t.failuresAhead(a)
 	t.nodesAhead(a)
 	t.scaledObjectsAhead(a)
+	t.collectionAhead(a)
 	return a.at, a.what, a.at > 0
 }
 

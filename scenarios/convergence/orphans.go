@@ -2,7 +2,6 @@ package convergence
 
 import (
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -11,35 +10,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
-// collectionTime is how long the garbage collector gets to notice that an owner has gone. It needs milliseconds. A run that never comes to
-// rest can end in them, as when a CronJob deletes an old Job.
-const collectionTime = time.Second
-
-// removedAt is when an object was removed from the store.
-type removedAt struct {
-	uid types.UID
-	at  sim.Time
-}
-
-func (t *Tracker) noteRemoval(c *cluster.Change, now sim.Time) {
-	if c.New != nil || c.Old == nil {
-		return
-	}
-	for len(t.removals) > 0 && now.Sub(t.removals[0].at) >= collectionTime {
-		t.removals = t.removals[1:]
-	}
-	t.removals = append(t.removals, removedAt{c.Old.GetUID(), now})
-}
+var ownerGone = cause{"OwnerGone", "remains although its owner has gone"}
 
 // Orphans finds objects that nobody has cleaned up although their owner or node is gone.
 func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 	store, exists := t.cluster.Store(), map[types.UID]bool{}
-	for _, r := range t.removals {
-		exists[r.uid] = t.simulation.Now().Sub(r.at) < collectionTime
-	}
 	for _, r := range store.Resources() {
 		for _, o := range store.List(r, "", nil) {
 			exists[o.GetUID()] = true
@@ -50,7 +27,11 @@ func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 			continue // They expire.
 		}
 		for _, o := range store.List(r, "", nil) {
-			if lost := lostPart(store, o, exists); lost.found() && !t.wasOrphan(o) && !tolerated.excuses(o) {
+			lost := lostPart(store, o, exists)
+			if lost == ownerGone && t.isCollected(o) {
+				continue
+			}
+			if lost.found() && !t.wasOrphan(o) && !tolerated.excuses(o) {
 				findings = append(findings, finding(reports.CodeOrphaned, o, lost))
 			}
 		}
@@ -67,7 +48,7 @@ func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) cau
 		owned = owned || exists[owners[i].UID] || !slices.ContainsFunc(store.Resources(), func(r *api.Resource) bool { return r.Kind == owners[i].Kind })
 	}
 	if !owned {
-		return cause{"OwnerGone", "remains although its owner has gone"}
+		return ownerGone
 	}
 	node := ""
 	switch o := o.(type) {

@@ -27,8 +27,6 @@ import (
 //   - of a Pod: it is ready and has the resources that it asks for, or it has ended. One that is being deleted must go, unless its machine is down, when nobody can
 //     say that its containers have stopped; static pods and those of DaemonSets stay on such a machine as they are.
 type Tracker struct {
-	// removals are those of the last collectionTime, the oldest first.
-	removals   []removedAt
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
 	unsettled  map[objectKey]struct{}
@@ -43,8 +41,9 @@ type Tracker struct {
 	// renewed is when each Lease for which components compete was written last.
 	renewed map[string]sim.Time
 	// failures are those of pods that workloads replace.
-	failures []*replacements
-	vanished vanished
+	failures   []*replacements
+	vanished   vanished
+	collection collection
 	// baseline is nil unless the cluster is imported.
 	baseline *baseline.Baseline
 }
@@ -96,7 +95,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
-		t.noteRemoval(change, c.At)
+		t.collection.follow(change, c.At)
 		t.vanished.follow(change, c.Author)
 	}
 	t.compare(before)

@@ -1,0 +1,88 @@
+package convergence
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// collection knows the removed objects whose dependents the garbage collector may still be deleting. A CronJob removes Jobs for ever, so
+// a run can end during that work.
+type collection struct {
+	// until is a reaction time after each removal, or after the last deletion of a dependent.
+	until map[types.UID]sim.Time
+	// sweep is when the entries that are over are dropped next.
+	sweep sim.Time
+}
+
+func (c *collection) follow(change *cluster.Change, now sim.Time) {
+	deleted := change.Old != nil && (change.New == nil || change.Old.GetDeletionTimestamp() == nil && change.New.GetDeletionTimestamp() != nil)
+	if !deleted || change.Resource == api.Events {
+		return
+	}
+	if now >= c.sweep {
+		open := map[types.UID]sim.Time{}
+		for uid, until := range c.until { //sim:unordered it fills a map
+			if until > now {
+				open[uid] = until
+			}
+		}
+		c.until, c.sweep = open, now.Add(reaction)
+	}
+	if change.New == nil {
+		c.until[change.Old.GetUID()] = now.Add(reaction)
+	}
+	for _, owner := range change.Old.GetOwnerReferences() {
+		if c.until[owner.UID] > now {
+			c.until[owner.UID] = now.Add(reaction)
+		}
+	}
+}
+
+// deadline returns until when the collector may take to delete an object. It is not in the future unless an owner has just gone.
+func (c *collection) deadline(o api.Object) (until sim.Time) {
+	for _, owner := range o.GetOwnerReferences() {
+		until = max(until, c.until[owner.UID])
+	}
+	return until
+}
+
+// isCollected reports whether an object whose owner has gone still has time to go.
+func (t *Tracker) isCollected(o api.Object) bool {
+	now, deleted := t.simulation.Now(), o.GetDeletionTimestamp()
+	if deleted != nil { // It lies in the future until the grace period is over.
+		return now < t.time(deleted.Time).Add(reaction)
+	}
+	return now < t.collection.deadline(o)
+}
+
+// leavesOnSchedule reports whether a pod is of a Job that its CronJob has removed, and still has time to go.
+func (t *Tracker) leavesOnSchedule(pod *corev1.Pod) bool {
+	ref, store := api.ControllerOf(&pod.ObjectMeta), t.cluster.Store()
+	if ref == nil || ref.Kind != api.Jobs.Kind || controller(store, pod) != nil {
+		return false
+	}
+	// A CronJob names its Jobs by itself and the time.
+	_, scheduled := store.Get(api.CronJobs, api.Key(pod.Namespace, ref.Name[:max(strings.LastIndex(ref.Name, "-"), 0)]))
+	return scheduled && t.isCollected(pod)
+}
+
+// collectionAhead looks at the objects that have just lost an owner. Only hunts report orphans.
+func (t *Tracker) collectionAhead(a *ahead) {
+	if t.simulation.Mode() != sim.Hunt || a.now >= t.collection.sweep.Add(reaction) {
+		return
+	}
+	store := t.cluster.Store()
+	for _, r := range store.Resources() {
+		for _, o := range store.List(r, "", nil) {
+			if until := t.collection.deadline(o); until > a.now {
+				a.note(until, "the garbage collector removes %s %s", strings.ToLower(r.Kind), api.KeyOf(o))
+			}
+		}
+	}
+}
