@@ -15,7 +15,7 @@ import (
 type policyResults struct {
 	first []apiserver.PolicyResult
 	known map[policyOutcome]bool
-	// seesLeases says that a policy or a match condition has read a Lease.
+	// seesLeases says that noteJudged has been called for a Lease.
 	seesLeases bool
 	// parameters are the kinds that policies have named as their parameters.
 	parameters []schema.GroupKind
@@ -42,8 +42,8 @@ func (c *Cluster) observePolicy(r apiserver.PolicyResult) {
 	}
 }
 
-// noteJudged is called when an expression of admission has read an object. Heartbeats that are left out pass no expression, so after a
-// Lease none are left out for the rest of the run.
+// noteJudged is called when admission may decide differently about the next write of an object. Heartbeats that are left out pass no admission,
+// so after a Lease none are left out for the rest of the run.
 func (c *Cluster) noteJudged(r *api.Resource) {
 	if r == api.Leases && !c.admission.seesLeases {
 		c.admission.seesLeases = true

@@ -37,7 +37,9 @@ func (w *webhooks) Observe(r *webhook.Result, took time.Duration) {
 	if r.Resource == api.Leases {
 		use := w.use(r.Call)
 		predictable := use.Assumed > 0 && use.Direct == use.Calls && !r.Patched
-		if w.seesLeases = true; !predictable || r.Verdict != webhook.Allowed || took >= slowWebhook {
+		if w.seesLeases = true; !predictable {
+			w.cluster.noteJudged(r.Resource)
+		} else if r.Verdict != webhook.Allowed || took >= slowWebhook {
 			w.cluster.simulation.Disturb()
 		}
 	}

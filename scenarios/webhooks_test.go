@@ -138,6 +138,16 @@ func TestWebhookStopsHeartbeats(t *testing.T) {
 	}
 }
 
+// A steady period must not begin between two renewals either.
+func TestRareRenewalsPassAWebhookInAPod(t *testing.T) {
+	hook := hookFor("Validating", "leases", "objectSelector: {matchLabels: {rare: 'yes'}}")
+	r := run(t, withHook("", "", hook)+applied("lease", "{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: a, labels: {rare: 'yes'}}}")+
+		"  - {at: 5m, wait: 'true'}\n", scenarios.Options{Seed: 1})
+	if r.Store.SteadySeconds > 60 { // The boot has a period.
+		t.Errorf("heartbeats were left out for %v s", r.Store.SteadySeconds)
+	}
+}
+
 // The pods of an imported webhook answer from the start. If the twin has to create them first, that locks nothing out.
 func TestWebhooksOfTwins(t *testing.T) {
 	const lose = "  steps:\n  - {name: lose, at: 30s, kubectl: scale deployment/hook --replicas=0}\n  - {name: probe, after: lose+5s, kubectl: run probe --image=probe}\n"
