@@ -76,3 +76,32 @@ func TestOrphansAreReportedAlthoughACronJobKeepsRemovingJobs(t *testing.T) {
 		}
 	}
 }
+
+func TestObjectsOfACronJobGetTimeAndAreNamed(t *testing.T) {
+	const (
+		cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: a}, spec: {schedule: "1 * * * *", successfulJobsHistoryLimit: %d, jobTemplate: {spec: {%s ` +
+			`template: {metadata: {finalizers: [%s]}, spec: {restartPolicy: Never, containers: [{name: a, image: a, command: ["true"]}], volumes: [%s]}}}}}}`
+		claim = `{name: v, ephemeral: {volumeClaimTemplate: {spec: {storageClassName: none, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}`
+		stuck = "example.com/stuck"
+	)
+	for object, manifest := range map[string]string{
+		"pod":                   fmt.Sprintf(cronJob, 0, "", stuck, ""),
+		"job":                   fmt.Sprintf(cronJob, 1, "ttlSecondsAfterFinished: 0,", stuck, ""),
+		"persistentvolumeclaim": fmt.Sprintf(cronJob, 0, "", "", claim),
+	} {
+		t.Run(object, func(t *testing.T) {
+			spec := fmt.Sprintf("%s\n  steps: [{kubectl: create -f -, manifest: %q}]\n  timeout: ", small, manifest)
+			early := runHeartbeats(t, spec+"70s", scenarios.Options{})
+			named := func(n reports.Note) bool {
+				return n.Code == "turnover-unjudged" && strings.Contains(strings.ToLower(fmt.Sprint(n.Objects)), object)
+			}
+			if early.Verdict() != reports.Held || !slices.ContainsFunc(early.AllNotes(), named) {
+				t.Errorf("%q, notes %v", messages(early), early.Notes)
+			}
+			late := runHeartbeats(t, spec+"2m", scenarios.Options{})
+			if !slices.ContainsFunc(messages(late), func(m string) bool { return strings.HasPrefix(m, object+" ") }) {
+				t.Errorf("%q", messages(late))
+			}
+		})
+	}
+}

@@ -3,7 +3,6 @@ package convergence
 import (
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -59,17 +58,6 @@ func (t *Tracker) isCollected(o api.Object) bool {
 		return now < t.time(deleted.Time).Add(reaction)
 	}
 	return now < t.collection.deadline(o)
-}
-
-// leavesOnSchedule reports whether a pod is of a Job that its CronJob has removed, and still has time to go.
-func (t *Tracker) leavesOnSchedule(pod *corev1.Pod) bool {
-	ref, store := api.ControllerOf(&pod.ObjectMeta), t.cluster.Store()
-	if ref == nil || ref.Kind != api.Jobs.Kind || controller(store, pod) != nil {
-		return false
-	}
-	// A CronJob names its Jobs by itself and the time.
-	_, scheduled := store.Get(api.CronJobs, api.Key(pod.Namespace, ref.Name[:max(strings.LastIndex(ref.Name, "-"), 0)]))
-	return scheduled && t.isCollected(pod)
 }
 
 // collectionAhead looks at the objects that have just lost an owner. Only hunts report orphans.

@@ -23,7 +23,7 @@ import (
 // Diagnose lists what is not as desired, each with the reason that Kubernetes gives: the scheduler's message for a pod
 // without a node, the kubelet's for a container that waits, the last warning otherwise. Causes come before what follows from
 // them: pods, workloads, other objects, and then nodes, which are often down on purpose. Equal reasons of several pods are
-// one finding. Left out are what is tolerated, and the static pods of the control plane unless they keep ending.
+// one finding. Left out are what is tolerated, what InTurnover names, and the static pods of the control plane unless they keep ending.
 //
 // early says that the run ended before the cluster could act on the last change: what nobody has looked at yet is then no
 // finding, and pods that have only begun to start are undecided, as are their workloads.
@@ -47,7 +47,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 	}
 	for _, r := range workloadsFirst() {
 		for _, o := range d.store.List(r, "", nil) {
-			if !t.Desired(o) && !(early && isUnobserved(o)) && !tolerated.excuses(o) {
+			if !t.Desired(o) && !t.isInTurnover(o) && !(early && isUnobserved(o)) && !tolerated.excuses(o) {
 				d.undecided = d.owners[o.GetUID()]
 				d.object(r, o)
 			} else if text := d.missingPods(o); text != "" && !early && !tolerated.excuses(o) {
@@ -67,7 +67,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			continue // These have been looked at.
 		}
 		for _, o := range d.store.List(r, "", nil) {
-			if o.GetDeletionTimestamp() != nil && !tolerated.excuses(o) {
+			if o.GetDeletionTimestamp() != nil && !t.isInTurnover(o) && !tolerated.excuses(o) {
 				d.object(r, o)
 			} else if why := t.customReason(o); why.found() && !tolerated.excuses(o) {
 				d.undecided = early
@@ -101,7 +101,7 @@ func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 	switch {
 	case d.tracker.keepsEnding(pod).found():
 		return true
-	case isStatic(pod), !d.tracker.Desired(pod) && d.tracker.leavesOnSchedule(pod):
+	case isStatic(pod), d.tracker.isInTurnover(pod) && !d.tracker.Desired(pod):
 		return false
 	case !d.tracker.Desired(pod) || d.tracker.explainsWorkload(pod):
 		return true

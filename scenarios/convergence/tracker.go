@@ -44,6 +44,8 @@ type Tracker struct {
 	failures   []*replacements
 	vanished   vanished
 	collection collection
+	// turnover has the objects that exist because of a CronJob.
+	turnover map[types.UID]bool
 	// baseline is nil unless the cluster is imported.
 	baseline *baseline.Baseline
 }
@@ -56,7 +58,7 @@ type objectKey struct {
 // NewTracker follows a cluster. changed is called when everything desired has come to hold, and when it has ceased to.
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]struct{}{}, changed: changed, watched: map[string]bool{},
-		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}}
+		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}, turnover: map[types.UID]bool{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)
@@ -95,6 +97,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
+		t.followTurnover(change)
 		t.collection.follow(change, c.At)
 		t.vanished.follow(change, c.Author)
 	}

@@ -1,0 +1,93 @@
+package convergence
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// followTurnover keeps track of the objects that exist because of a CronJob: its Jobs, their pods, and the claims and volumes of these.
+// They come and go for ever, so a run can end while some are on their way.
+func (t *Tracker) followTurnover(change *cluster.Change) {
+	switch {
+	case len(t.turnover) == 0 && change.Resource != api.Jobs:
+	case change.New != nil && t.descendsFromCronJob(change.New):
+		t.turnover[change.New.GetUID()] = true
+	case change.Old != nil && change.New == nil:
+		delete(t.turnover, change.Old.GetUID())
+	}
+}
+
+func (t *Tracker) descendsFromCronJob(o api.Object) bool {
+	switch o := o.(type) {
+	case *corev1.PersistentVolume:
+		return o.Spec.ClaimRef != nil && t.turnover[o.Spec.ClaimRef.UID]
+	case *storagev1.VolumeAttachment:
+		volume, ok := t.cluster.Store().Get(api.PersistentVolumes, api.Deref(o.Spec.Source.PersistentVolumeName, ""))
+		return ok && t.turnover[volume.GetUID()]
+	}
+	owner := api.ControllerOf(api.Meta(o))
+	return owner != nil && (owner.Kind == api.CronJobs.Kind || t.turnover[owner.UID])
+}
+
+// isInTurnover reports whether an object of a CronJob is being removed or provisioned, and still has time for that.
+func (t *Tracker) isInTurnover(o api.Object) bool {
+	if !t.turnover[o.GetUID()] {
+		return false
+	}
+	began := o.GetDeletionTimestamp() // It lies in the future until the grace period is over.
+	if began == nil {
+		began = transitionOfStorage(o)
+	}
+	return began != nil && t.simulation.Now() < t.time(began.Time).Add(reaction)
+}
+
+// transitionOfStorage returns since when a claim has waited for its volume, or a volume for its next phase. It is nil for anything else.
+func transitionOfStorage(o api.Object) *metav1.Time {
+	switch o := o.(type) {
+	case *corev1.PersistentVolumeClaim:
+		if o.Status.Phase == corev1.ClaimPending {
+			return &o.CreationTimestamp
+		}
+	case *corev1.PersistentVolume:
+		if o.Status.Phase == corev1.VolumePending || o.Status.Phase == corev1.VolumeReleased {
+			return o.Status.LastPhaseTransitionTime
+		}
+	}
+	return nil
+}
+
+// InTurnover returns a note about the objects of CronJobs that Diagnose leaves out because they still have time, if there are any.
+func (t *Tracker) InTurnover() []reports.Note {
+	if len(t.turnover) == 0 {
+		return nil
+	}
+	var left []api.Object
+	store := t.cluster.Store()
+	for _, r := range store.Resources() {
+		for _, o := range store.List(r, "", nil) {
+			if t.isInTurnover(o) && !t.Desired(o) {
+				left = append(left, o)
+			}
+		}
+	}
+	if len(left) == 0 {
+		return nil
+	}
+	note := reports.Note{Kind: reports.Skipped, Code: "turnover-unjudged", Message: "not checked: " + objectName(api.ResourceOf(left[0]), left[0])}
+	for _, o := range left {
+		note.Objects = append(note.Objects, refs.Of(o))
+	}
+	if len(left) > 1 {
+		note.Message += fmt.Sprintf(" and %d more", len(left)-1)
+	}
+	note.Message += ", of a CronJob: the run ended during the time allowed for removal or provisioning"
+	return []reports.Note{note}
+}
