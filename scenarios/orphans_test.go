@@ -77,17 +77,38 @@ func TestOrphansAreReportedAlthoughACronJobKeepsRemovingJobs(t *testing.T) {
 	}
 }
 
+const (
+	// hourly needs a history limit, more fields of the Job, the pod's finalizers and its volumes.
+	hourly = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: a}, spec: {schedule: "1 * * * *", successfulJobsHistoryLimit: %d, jobTemplate: {spec: {%s ` +
+		`template: {metadata: {finalizers: [%s]}, spec: {restartPolicy: Never, containers: [{name: a, image: a, command: ["true"]}], volumes: [%s]}}}}}}`
+	slowClaim = `{name: v, ephemeral: {volumeClaimTemplate: {spec: {storageClassName: slow, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}`
+	slowClass = "\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: slow}, provisioner: example.com/slow}"
+)
+
+func TestAClaimOfACronJobWithAWarningGetsNoTime(t *testing.T) {
+	spec := fmt.Sprintf("%s\n  steps: [{kubectl: create -f -, manifest: %q}]\n  timeout: 70s", small, fmt.Sprintf(hourly, 0, "", "", slowClaim))
+	r := runHeartbeats(t, spec, scenarios.Options{})
+	if r.Verdict() != reports.Failed || !strings.Contains(fmt.Sprint(messages(r)), `"slow" not found`) {
+		t.Errorf("%q", messages(r))
+	}
+}
+
+// The Job controller is behind, so it still creates pods for a Job that has gone. The runs end at several points after a replacement.
+func TestPodsOfAReplacedJobGetTimeBeforeTheyAreDeleted(t *testing.T) {
+	for _, timeout := range []string{"110s", "111s", "113s", "116s"} {
+		r := runHeartbeats(t, rateLimited+everyMinute("concurrencyPolicy: Replace", 100, `sleep, "100"`)+"  timeout: "+timeout, scenarios.Options{})
+		if r.Verdict() == reports.Failed {
+			t.Errorf("timeout %s: %q", timeout, messages(r))
+		}
+	}
+}
+
 func TestObjectsOfACronJobGetTimeAndAreNamed(t *testing.T) {
-	const (
-		cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: a}, spec: {schedule: "1 * * * *", successfulJobsHistoryLimit: %d, jobTemplate: {spec: {%s ` +
-			`template: {metadata: {finalizers: [%s]}, spec: {restartPolicy: Never, containers: [{name: a, image: a, command: ["true"]}], volumes: [%s]}}}}}}`
-		claim = `{name: v, ephemeral: {volumeClaimTemplate: {spec: {storageClassName: none, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}`
-		stuck = "example.com/stuck"
-	)
+	const stuck = "example.com/stuck"
 	for object, manifest := range map[string]string{
-		"pod":                   fmt.Sprintf(cronJob, 0, "", stuck, ""),
-		"job":                   fmt.Sprintf(cronJob, 1, "ttlSecondsAfterFinished: 0,", stuck, ""),
-		"persistentvolumeclaim": fmt.Sprintf(cronJob, 0, "", "", claim),
+		"pod":                   fmt.Sprintf(hourly, 0, "", stuck, ""),
+		"job":                   fmt.Sprintf(hourly, 1, "ttlSecondsAfterFinished: 0,", stuck, ""),
+		"persistentvolumeclaim": fmt.Sprintf(hourly, 0, "", "", slowClaim) + slowClass,
 	} {
 		t.Run(object, func(t *testing.T) {
 			spec := fmt.Sprintf("%s\n  steps: [{kubectl: create -f -, manifest: %q}]\n  timeout: ", small, manifest)

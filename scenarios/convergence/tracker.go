@@ -45,7 +45,9 @@ type Tracker struct {
 	vanished   vanished
 	collection collection
 	// turnover has the objects that exist because of a CronJob.
-	turnover map[types.UID]bool
+	turnover map[types.UID]*shortLived
+	// departed has the removed objects of turnover, oldest first. A controller that is behind may still create dependents for them.
+	departed []departure
 	// baseline is nil unless the cluster is imported.
 	baseline *baseline.Baseline
 }
@@ -58,7 +60,7 @@ type objectKey struct {
 // NewTracker follows a cluster. changed is called when everything desired has come to hold, and when it has ceased to.
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]struct{}{}, changed: changed, watched: map[string]bool{},
-		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}, turnover: map[types.UID]bool{}}
+		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)

@@ -6,54 +6,77 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
 )
+
+// shortLived is what is known of an object that exists because of a CronJob.
+type shortLived struct {
+	// warned is true after a warning about the object. Such a claim does not merely wait for its volume.
+	warned bool
+}
+
+// departure says until when a removed object is remembered.
+type departure struct {
+	uid   types.UID
+	until sim.Time
+}
 
 // followTurnover keeps track of the objects that exist because of a CronJob: its Jobs, their pods, and the claims and volumes of these.
 // They come and go for ever, so a run can end while some are on their way.
 func (t *Tracker) followTurnover(change *cluster.Change) {
 	switch {
 	case len(t.turnover) == 0 && change.Resource != api.Jobs:
-	case change.New != nil && t.descendsFromCronJob(change.New):
-		t.turnover[change.New.GetUID()] = true
-	case change.Old != nil && change.New == nil:
-		delete(t.turnover, change.Old.GetUID())
+	case change.New != nil && change.Resource == api.Events:
+		if e, ok := change.New.(*corev1.Event); ok && e.Type == corev1.EventTypeWarning && t.turnover[e.InvolvedObject.UID] != nil {
+			t.turnover[e.InvolvedObject.UID].warned = true
+		}
+	case change.New != nil && t.turnover[change.New.GetUID()] == nil && t.descendsFromCronJob(change.New):
+		t.turnover[change.New.GetUID()] = &shortLived{}
+	case change.Old != nil && change.New == nil && t.turnover[change.Old.GetUID()] != nil:
+		now := t.simulation.Now()
+		for ; len(t.departed) > 0 && t.departed[0].until <= now; t.departed = t.departed[1:] {
+			delete(t.turnover, t.departed[0].uid)
+		}
+		t.departed = append(t.departed, departure{change.Old.GetUID(), now.Add(reaction)})
 	}
 }
 
 func (t *Tracker) descendsFromCronJob(o api.Object) bool {
 	switch o := o.(type) {
 	case *corev1.PersistentVolume:
-		return o.Spec.ClaimRef != nil && t.turnover[o.Spec.ClaimRef.UID]
+		return o.Spec.ClaimRef != nil && t.turnover[o.Spec.ClaimRef.UID] != nil
 	case *storagev1.VolumeAttachment:
 		volume, ok := t.cluster.Store().Get(api.PersistentVolumes, api.Deref(o.Spec.Source.PersistentVolumeName, ""))
-		return ok && t.turnover[volume.GetUID()]
+		return ok && t.turnover[volume.GetUID()] != nil
 	}
 	owner := api.ControllerOf(api.Meta(o))
-	return owner != nil && (owner.Kind == api.CronJobs.Kind || t.turnover[owner.UID])
+	return owner != nil && (owner.Kind == api.CronJobs.Kind || t.turnover[owner.UID] != nil)
 }
 
 // isInTurnover reports whether an object of a CronJob is being removed or provisioned, and still has time for that.
 func (t *Tracker) isInTurnover(o api.Object) bool {
-	if !t.turnover[o.GetUID()] {
+	known := t.turnover[o.GetUID()]
+	if known == nil {
 		return false
 	}
-	began := o.GetDeletionTimestamp() // It lies in the future until the grace period is over.
-	if began == nil {
-		began = transitionOfStorage(o)
+	if t.isCollected(o) {
+		return true
 	}
-	return began != nil && t.simulation.Now() < t.time(began.Time).Add(reaction)
+	began := known.transitionOfStorage(o)
+	return o.GetDeletionTimestamp() == nil && began != nil && t.simulation.Now() < t.time(began.Time).Add(reaction)
 }
 
 // transitionOfStorage returns since when a claim has waited for its volume, or a volume for its next phase. It is nil for anything else.
-func transitionOfStorage(o api.Object) *metav1.Time {
+func (s *shortLived) transitionOfStorage(o api.Object) *metav1.Time {
 	switch o := o.(type) {
 	case *corev1.PersistentVolumeClaim:
-		if o.Status.Phase == corev1.ClaimPending {
+		if o.Status.Phase == corev1.ClaimPending && !s.warned {
 			return &o.CreationTimestamp
 		}
 	case *corev1.PersistentVolume:
