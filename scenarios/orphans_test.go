@@ -93,6 +93,16 @@ func TestAClaimOfACronJobWithAWarningGetsNoTime(t *testing.T) {
 	}
 }
 
+func TestACrashLoopOfACronJobFails(t *testing.T) {
+	for _, policy := range []string{"Allow", "Replace"} {
+		steps := strings.Replace(everyMinute("concurrencyPolicy: "+policy, 1, `"false"`), "Never", "OnFailure", 1)
+		r := runHeartbeats(t, small+steps+"  timeout: 150s", scenarios.Options{})
+		if r.Verdict() != reports.Failed || !strings.Contains(fmt.Sprint(messages(r)), "container a") {
+			t.Errorf("%s: %q", policy, messages(r))
+		}
+	}
+}
+
 // The Job controller is behind, so it still creates pods for a Job that has gone. The runs end at several points after a replacement.
 func TestPodsOfAReplacedJobGetTimeBeforeTheyAreDeleted(t *testing.T) {
 	for _, timeout := range []string{"110s", "111s", "113s", "116s"} {

@@ -243,13 +243,19 @@ func (t *Tracker) waitsForConsumer(claim *corev1.PersistentVolumeClaim) bool {
 const startTime = time.Minute
 
 // worksOnSchedule reports whether a pod does the work of a CronJob. Such pods come and go for ever, so that there is no
-// moment to wait for at which all are done.
+// moment to wait for at which all are done. A pod with a container that has failed does no work.
 func (t *Tracker) worksOnSchedule(pod *corev1.Pod) bool {
 	if ref := api.ControllerOf(&pod.ObjectMeta); ref == nil || ref.Kind != api.Jobs.Kind {
 		return false
 	}
 	job, ok := controller(t.cluster.Store(), pod).(*batchv1.Job)
-	return ok && t.isScheduled(job) && (pod.Status.Phase == corev1.PodRunning || t.age(pod) < startTime)
+	if !ok || !t.isScheduled(job) {
+		return false
+	}
+	if pod.Status.Phase == corev1.PodRunning {
+		return !slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return containerReason(&c) != "" })
+	}
+	return t.age(pod) < startTime
 }
 
 // isStarting reports whether a pod has had little time to become ready, and nothing has gone wrong with it.
