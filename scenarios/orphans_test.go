@@ -94,11 +94,17 @@ func TestAClaimOfACronJobWithAWarningGetsNoTime(t *testing.T) {
 }
 
 func TestACrashLoopOfACronJobFails(t *testing.T) {
-	for _, policy := range []string{"Allow", "Replace"} {
-		steps := strings.Replace(everyMinute("concurrencyPolicy: "+policy, 1, `"false"`), "Never", "OnFailure", 1)
-		r := runHeartbeats(t, small+steps+"  timeout: 150s", scenarios.Options{})
+	const sidecar = `, initContainers: [{name: a2, image: a, command: ["false"], restartPolicy: Always}]`
+	for _, c := range []struct{ policy, command, more, timeout string }{
+		{"Allow", `"false"`, "", "150s"},
+		{"Replace", `"false"`, "", "150s"},
+		{"Forbid", `sh, -c, "sleep 90; exit 1"`, "", "30m"},
+		{"Forbid", `sleep, "200"`, sidecar, "30m"},
+	} {
+		steps := strings.Replace(everyMinute("concurrencyPolicy: "+c.policy, 1, c.command), "Never", "OnFailure"+c.more, 1)
+		r := runHeartbeats(t, small+steps+"  timeout: "+c.timeout, scenarios.Options{})
 		if r.Verdict() != reports.Failed || !strings.Contains(fmt.Sprint(messages(r)), "container a") {
-			t.Errorf("%s: %q", policy, messages(r))
+			t.Errorf("%v: %q", c, messages(r))
 		}
 	}
 }

@@ -133,7 +133,10 @@ func (t *Tracker) keepsEnding(pod *corev1.Pod) cause {
 	var all []string
 	var reason reports.Reason
 	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
-		if e, ok := foreseen(c, t.cluster.Container(pod, c)); ok && e.fault && restarts(pod, c) && status.RestartCount > 0 && e.after < forgetting {
+		image := t.cluster.Container(pod, c)
+		// The Job of a CronJob is not waited for, so it does not show that its container never succeeds.
+		again := restarts(pod, c) || t.turnover[pod.UID] != nil && (image.RunFor == 0 || image.ExitCode != 0)
+		if e, ok := foreseen(c, image); ok && e.fault && again && status.RestartCount > 0 && e.after < forgetting {
 			all = append(all, fmt.Sprintf("container %s %s, again and again", c.Name, e.why))
 			reason = cmp.Or(reason, endReason(status))
 		} else if cured, killed := t.killedBefore(pod, c, status); killed && status.RestartCount > 1 && t.simulation.Now() < cured {

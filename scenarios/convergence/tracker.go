@@ -253,7 +253,10 @@ func (t *Tracker) worksOnSchedule(pod *corev1.Pod) bool {
 		return false
 	}
 	if pod.Status.Phase == corev1.PodRunning {
-		return !slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return containerReason(&c) != "" })
+		failed := func(c corev1.ContainerStatus) bool { return containerReason(&c) != "" }
+		// A sidecar is killed when the work is done, so one exit code says nothing.
+		loops := func(c corev1.ContainerStatus) bool { return c.RestartCount > 1 && failed(c) }
+		return !slices.ContainsFunc(pod.Status.ContainerStatuses, failed) && !slices.ContainsFunc(pod.Status.InitContainerStatuses, loops)
 	}
 	return t.age(pod) < startTime
 }
