@@ -93,18 +93,54 @@ func TestAClaimOfACronJobWithAWarningGetsNoTime(t *testing.T) {
 	}
 }
 
+const sidecar = `, initContainers: [{name: a2, image: a, command: ["false"], restartPolicy: Always}]`
+
 func TestACrashLoopOfACronJobFails(t *testing.T) {
-	const sidecar = `, initContainers: [{name: a2, image: a, command: ["false"], restartPolicy: Always}]`
 	for _, c := range []struct{ policy, command, more, timeout string }{
 		{"Allow", `"false"`, "", "150s"},
 		{"Replace", `"false"`, "", "150s"},
 		{"Forbid", `sh, -c, "sleep 90; exit 1"`, "", "30m"},
+		{"Forbid", `sh, -c, "sleep 660; exit 1"`, "", "30m"},
 		{"Forbid", `sleep, "200"`, sidecar, "30m"},
 	} {
 		steps := strings.Replace(everyMinute("concurrencyPolicy: "+c.policy, 1, c.command), "Never", "OnFailure"+c.more, 1)
 		r := runHeartbeats(t, small+steps+"  timeout: "+c.timeout, scenarios.Options{})
 		if r.Verdict() != reports.Failed || !strings.Contains(fmt.Sprint(messages(r)), "container a") {
 			t.Errorf("%v: %q", c, messages(r))
+		}
+	}
+}
+
+func TestACronJobFailsIfItsContainerIsKilledBeforeItCanExit(t *testing.T) {
+	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "resources: {limits: {memory: 200Mi}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
+	for runFor, want := range map[string]reports.Verdict{"5m": reports.Failed, "80s": reports.Held} {
+		r := runHeartbeats(t, "  cluster: {images: {a: {runFor: "+runFor+", usage: {memory: {0s: 100Mi, 3m: 300Mi}}}}}"+steps, scenarios.Options{})
+		if r.Verdict() != want || strings.Contains(fmt.Sprint(r.Notes), "ended before") {
+			t.Errorf("%s: %s: %q, notes %v", runFor, r.Verdict(), messages(r), r.Notes)
+		}
+	}
+}
+
+// The container exits after the default time, before its probe can fail.
+func TestACronJobIsNotExpectedToFailAProbeAfterItsExit(t *testing.T) {
+	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "livenessProbe: {exec: {command: [x]}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
+	const fault = `  - {at: 30s, chaos: {kind: RuntimeChaos, spec: {action: crash-loop, mode: all, duration: 45s, selector: {nodes: ["node-*"]}}}}`
+	for seconds := 60; seconds < 75; seconds++ {
+		r := runHeartbeats(t, fmt.Sprintf("  cluster: {images: {a: {readyAfter: 60s}}}%s%s\n  timeout: %ds", steps, fault, seconds), scenarios.Options{Seed: 1})
+		if strings.Contains(fmt.Sprint(messages(r), r.Notes), "livenessProbe") {
+			t.Errorf("timeout %d s: %q, notes %v", seconds, messages(r), r.Notes)
+		}
+	}
+}
+
+func TestCompletedPodsWithRestartedSidecarsGetOneNote(t *testing.T) {
+	for command, want := range map[string]int{`"false"`: 1, "sleep, infinity": 0} {
+		job := `{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {parallelism: 3, template: {spec: {restartPolicy: Never, ` +
+			`containers: [{name: a, image: a, command: [sleep, "70"]}]` + strings.Replace(sidecar, `"false"`, command, 1) + `}}}}`
+		r := runHeartbeats(t, fmt.Sprintf("%s\n  steps: [{kubectl: create -f -, manifest: %q}]", small, job), scenarios.Options{})
+		notes := slices.DeleteFunc(slices.Clone(r.AllNotes()), func(n reports.Note) bool { return n.Code != "sidecar-restarted" })
+		if r.Verdict() != reports.Held || len(notes) != want || want > 0 && len(notes[0].Objects) != 3 {
+			t.Errorf("%s: %s, notes %v", command, r.Verdict(), r.Notes)
 		}
 	}
 }

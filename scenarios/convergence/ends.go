@@ -30,6 +30,24 @@ func foreseen(c *corev1.Container, image *runtime.Image) (end, bool) {
 	if image.RunFor > 0 {
 		return end{image.RunFor, fmt.Sprintf("ends with exit code %d after %v, as its image describes", image.ExitCode, image.RunFor), image.Crashes == 0}, true
 	}
+	return foreseenKill(c, image)
+}
+
+// foreseenFailure returns how each start of a container of a Job fails, or false if the container may succeed.
+func foreseenFailure(pod *corev1.Pod, c *corev1.Container, image *runtime.Image) (end, bool) {
+	runFor := image.RunFor
+	if runFor == 0 && !restarts(pod, c) {
+		runFor = runtime.DefaultRunFor
+	}
+	if kill, ok := foreseenKill(c, image); ok && (runFor <= 0 || kill.after < runFor) {
+		return kill, true
+	}
+	exit, _ := foreseen(c, image)
+	return exit, image.RunFor > 0 && exit.fault && (image.ExitCode != 0 || image.OOMKilled)
+}
+
+// foreseenKill returns when a memory limit or a probe ends a container that does not exit before.
+func foreseenKill(c *corev1.Container, image *runtime.Image) (end, bool) {
 	if limit := c.Resources.Limits.Memory().Value(); limit > 0 && len(image.Memory) > 0 {
 		if after, ok := image.Memory.Reaches(limit); ok {
 			return end{after, fmt.Sprintf("is killed after %v, since it then uses as much memory as its limit allows, as its image describes", after), true}, true

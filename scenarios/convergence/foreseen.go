@@ -36,8 +36,11 @@ func (a *ahead) note(due sim.Time, format string, args ...any) {
 func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 	a := &ahead{now: t.simulation.Now(), limit: limit}
 	for _, o := range t.cluster.Store().List(api.Pods, "", nil) {
-		// Pods of CronJobs come and go for ever; Scheduled waits for some of them.
-		if pod := o.(*corev1.Pod); !api.IsPodTerminal(pod) && pod.Status.StartTime != nil && !t.worksOnSchedule(pod) {
+		switch pod := o.(*corev1.Pod); {
+		case api.IsPodTerminal(pod) || pod.Status.StartTime == nil:
+		case t.worksOnSchedule(pod): // Such pods come and go for ever; Scheduled waits for some of them.
+			t.firstFailureAhead(pod, a)
+		default:
 			t.containersAhead(pod, a)
 			t.podAhead(pod, a)
 		}
@@ -75,6 +78,15 @@ func (t *Tracker) containersAhead(pod *corev1.Pod, a *ahead) {
 		}
 		if settles := image.Settles(); settles > 0 {
 			a.note(began.Add(settles+reaction), "container %s of pod %s uses more and less until %v after its start, as its image describes", c.Name, api.KeyOf(pod), settles)
+		}
+	})
+}
+
+// firstFailureAhead looks at the containers of a CronJob's pod that will fail, and have not yet.
+func (t *Tracker) firstFailureAhead(pod *corev1.Pod, a *ahead) {
+	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
+		if e, ok := foreseenFailure(pod, c, t.cluster.Container(pod, c)); ok && status.RestartCount == 0 && !restarts(pod, c) {
+			a.note(t.time(status.State.Running.StartedAt.Time).Add(e.after+reaction), "container %s of pod %s %s", c.Name, api.KeyOf(pod), e.why)
 		}
 	})
 }
@@ -133,10 +145,7 @@ func (t *Tracker) keepsEnding(pod *corev1.Pod) cause {
 	var all []string
 	var reason reports.Reason
 	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
-		image := t.cluster.Container(pod, c)
-		// The Job of a CronJob is not waited for, so it does not show that its container never succeeds.
-		again := restarts(pod, c) || t.turnover[pod.UID] != nil && (image.RunFor == 0 || image.ExitCode != 0)
-		if e, ok := foreseen(c, image); ok && e.fault && again && status.RestartCount > 0 && e.after < forgetting {
+		if e, ok := t.endsEachTime(pod, c); ok && status.RestartCount > 0 {
 			all = append(all, fmt.Sprintf("container %s %s, again and again", c.Name, e.why))
 			reason = cmp.Or(reason, endReason(status))
 		} else if cured, killed := t.killedBefore(pod, c, status); killed && status.RestartCount > 1 && t.simulation.Now() < cured {
@@ -145,6 +154,20 @@ func (t *Tracker) keepsEnding(pod *corev1.Pod) cause {
 		}
 	})
 	return cause{reason, strings.Join(all, "; ")}
+}
+
+// endsEachTime returns how a container ends after each start, if that is a fault.
+func (t *Tracker) endsEachTime(pod *corev1.Pod, c *corev1.Container) (end, bool) {
+	image := t.cluster.Container(pod, c)
+	if restarts(pod, c) {
+		e, ok := foreseen(c, image)
+		return e, ok && e.fault && e.after < forgetting
+	}
+	if t.turnover[pod.UID] == nil {
+		return end{}, false
+	}
+	// The Job of a CronJob is not waited for, so it does not show that its container never succeeds.
+	return foreseenFailure(pod, c, image)
 }
 
 // restarts reports whether a container is meant to run for ever.

@@ -104,7 +104,7 @@ func (i *Inactive) Report(tolerated *Tolerated) (findings []reports.Finding, not
 		}
 		findings, notes = append(findings, wrong...), append(notes, doubts...)
 	}
-	notes = slices.Concat(notes, excused.notes(), i.importedInactive(), i.unjudged())
+	notes = slices.Concat(notes, excused.notes(), i.importedInactive(), i.unjudged(), i.restartedSidecars())
 	if len(accepted) > 0 {
 		n := reports.Note{Kind: reports.Accepted, Code: reports.CodeInactive}
 		var names []string
