@@ -121,6 +121,15 @@ func TestACronJobFailsIfItsContainerIsKilledBeforeItCanExit(t *testing.T) {
 	}
 }
 
+func TestAContainerThatUsesExactlyItsLimitIsNotExpectedToBeKilled(t *testing.T) {
+	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "resources: {limits: {memory: 200Mi}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
+	const kill = `  - {at: 3m, chaos: {kind: PodChaos, spec: {action: container-kill, mode: all, containerNames: [a], selector: {namespaces: [default]}}}}`
+	r := runHeartbeats(t, "  cluster: {images: {a: {runFor: 10m, usage: {memory: {0s: 100Mi, 1m: 200Mi}}}}}"+steps+kill, scenarios.Options{})
+	if r.Verdict() != reports.Held {
+		t.Errorf("%q", messages(r))
+	}
+}
+
 // The container exits after the default time, before its probe can fail.
 func TestACronJobIsNotExpectedToFailAProbeAfterItsExit(t *testing.T) {
 	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "livenessProbe: {exec: {command: [x]}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))

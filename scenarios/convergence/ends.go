@@ -49,7 +49,8 @@ func foreseenFailure(pod *corev1.Pod, c *corev1.Container, image *runtime.Image)
 // foreseenKill returns when a memory limit or a probe ends a container that does not exit before.
 func foreseenKill(c *corev1.Container, image *runtime.Image) (end, bool) {
 	if limit := c.Resources.Limits.Memory().Value(); limit > 0 && len(image.Memory) > 0 {
-		if after, ok := image.Memory.Reaches(limit); ok {
+		if after, ok := image.Memory.Reaches(limit + 1); ok { // A container may use all of its limit.
+			after = after.Truncate(10 * time.Millisecond)
 			return end{after, fmt.Sprintf("is killed after %v, since it then uses as much memory as its limit allows, as its image describes", after), true}, true
 		}
 	}
