@@ -121,6 +121,25 @@ func TestACronJobFailsIfItsContainerIsKilledBeforeItCanExit(t *testing.T) {
 	}
 }
 
+func TestACronJobFailsIfAVolumeInMemoryKeepsGettingItKilled(t *testing.T) {
+	steps := strings.NewReplacer("Never", "OnFailure, volumes: [{name: d, emptyDir: {medium: Memory}}]",
+		"command: []", "resources: {limits: {memory: 200Mi}}, volumeMounts: [{name: d, mountPath: /d}]").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
+	r := runHeartbeats(t, "  cluster: {images: {a: {runFor: 15m, usage: {memory: {0s: 100Mi, 4m: 199Mi}, volumes: {/d: 10Mi}}}}}"+steps+"  timeout: 15m", scenarios.Options{})
+	if !strings.Contains(fmt.Sprint(messages(r)), "killed again and again for lack of memory on its node or at its own limit") {
+		t.Errorf("%s: %q", r.Verdict(), messages(r))
+	}
+}
+
+func TestACronJobWithoutACompletedJobGetsANote(t *testing.T) {
+	for command, want := range map[string]bool{`sleep, "3600"`: true, `sleep, "100"`: false} {
+		r := runHeartbeats(t, small+everyMinute("concurrencyPolicy: Forbid", 1, command), scenarios.Options{})
+		noted := slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == "never-completed" })
+		if r.Verdict() != reports.Held || noted != want {
+			t.Errorf("%s: %s, notes %v", command, r.Verdict(), r.Notes)
+		}
+	}
+}
+
 func TestAContainerThatUsesExactlyItsLimitIsNotExpectedToBeKilled(t *testing.T) {
 	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "resources: {limits: {memory: 200Mi}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
 	const kill = `  - {at: 3m, chaos: {kind: PodChaos, spec: {action: container-kill, mode: all, containerNames: [a], selector: {namespaces: [default]}}}}`
