@@ -121,12 +121,12 @@ func TestACronJobFailsIfItsContainerIsKilledBeforeItCanExit(t *testing.T) {
 	}
 }
 
-func TestACronJobFailsIfAVolumeInMemoryKeepsGettingItKilled(t *testing.T) {
-	steps := strings.NewReplacer("Never", "OnFailure, volumes: [{name: d, emptyDir: {medium: Memory}}]",
-		"command: []", "resources: {limits: {memory: 200Mi}}, volumeMounts: [{name: d, mountPath: /d}]").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
-	r := runHeartbeats(t, "  cluster: {images: {a: {runFor: 15m, usage: {memory: {0s: 100Mi, 4m: 199Mi}, volumes: {/d: 10Mi}}}}}"+steps+"  timeout: 15m", scenarios.Options{})
-	if !strings.Contains(fmt.Sprint(messages(r)), "killed again and again for lack of memory on its node or at its own limit") {
-		t.Errorf("%s: %q", r.Verdict(), messages(r))
+func TestACronJobHoldsAfterKillsThatWereInjected(t *testing.T) {
+	const kill = "  - {at: %s, chaos: {kind: RuntimeChaos, spec: {action: oom-kill, mode: all, selector: {namespaces: [default]}}}}\n"
+	steps := strings.Replace(everyMinute("concurrencyPolicy: Forbid", 1, `sleep, "1200"`), "Never", "OnFailure", 1)
+	r := runHeartbeats(t, small+steps+fmt.Sprintf(kill, "3m")+fmt.Sprintf(kill, "14m"), scenarios.Options{})
+	if r.Verdict() != reports.Held {
+		t.Errorf("%q", messages(r))
 	}
 }
 

@@ -39,7 +39,7 @@ func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 		switch pod := o.(*corev1.Pod); {
 		case api.IsPodTerminal(pod) || pod.Status.StartTime == nil:
 		case t.worksOnSchedule(pod): // Such pods come and go for ever; Scheduled waits for some of them.
-			t.failureOnScheduleAhead(pod, a)
+			t.firstFailureAhead(pod, a)
 		default:
 			t.containersAhead(pod, a)
 			t.podAhead(pod, a)
@@ -66,7 +66,9 @@ const reaction = 30 * time.Second
 // containersAhead looks at the containers that run for the first time, and at those that the node kills again and again.
 func (t *Tracker) containersAhead(pod *corev1.Pod, a *ahead) {
 	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
-		t.killAhead(pod, c, status, a)
+		if cured, killed := t.killedBefore(pod, c, status); killed {
+			a.note(min(cured, a.limit), "container %s of pod %s is killed again for lack of memory", c.Name, api.KeyOf(pod))
+		}
 		if status.RestartCount > 0 {
 			return
 		}
@@ -80,17 +82,9 @@ func (t *Tracker) containersAhead(pod *corev1.Pod, a *ahead) {
 	})
 }
 
-// killAhead looks at a container that was killed for lack of memory, and may be killed again.
-func (t *Tracker) killAhead(pod *corev1.Pod, c *corev1.Container, status *corev1.ContainerStatus, a *ahead) {
-	if cured, killed := t.killedBefore(pod, c, status); killed {
-		a.note(min(cured, a.limit), "container %s of pod %s is killed again for lack of memory", c.Name, api.KeyOf(pod))
-	}
-}
-
-// failureOnScheduleAhead looks at the containers of a CronJob's pod that will fail for the first time, or may be killed again.
-func (t *Tracker) failureOnScheduleAhead(pod *corev1.Pod, a *ahead) {
+// firstFailureAhead looks at the containers of a CronJob's pod that will fail, and have not yet.
+func (t *Tracker) firstFailureAhead(pod *corev1.Pod, a *ahead) {
 	t.eachRunning(pod, func(c *corev1.Container, status *corev1.ContainerStatus) {
-		t.killAhead(pod, c, status, a)
 		if e, ok := foreseenFailure(pod, c, t.cluster.Container(pod, c)); ok && status.RestartCount == 0 && !restarts(pod, c) {
 			a.note(t.time(status.State.Running.StartedAt.Time).Add(e.after+reaction), "container %s of pod %s %s", c.Name, api.KeyOf(pod), e.why)
 		}

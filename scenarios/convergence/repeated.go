@@ -97,19 +97,11 @@ func (d *diagnosis) failures(tolerated *Tolerated) {
 	}
 }
 
-// killedBefore returns when a container counts as cured that was killed for lack of memory, although its image does not describe that;
+// killedBefore returns when a container counts as cured that the node killed for lack of memory, although it stays below a limit of its own;
 // false if it was not killed.
 func (t *Tracker) killedBefore(pod *corev1.Pod, c *corev1.Container, status *corev1.ContainerStatus) (cured sim.Time, killed bool) {
 	last := status.LastTerminationState.Terminated
-	if last == nil || last.Reason != "OOMKilled" {
-		return 0, false
-	}
-	image := t.cluster.Container(pod, c)
-	if restarts(pod, c) {
-		if _, known := foreseen(c, image); known {
-			return 0, false
-		}
-	} else if _, known := foreseenFailure(pod, c, image); known || t.turnover[pod.UID] == nil {
+	if _, known := foreseen(c, t.cluster.Container(pod, c)); known || last == nil || last.Reason != "OOMKilled" || !restarts(pod, c) {
 		return 0, false
 	}
 	if t.baseline != nil && !last.FinishedAt.After(t.simulation.Start()) {
