@@ -139,7 +139,7 @@ conformance: conformance-kubernetes conformance-controller-runtime
 # ONLY is an expression that chooses tests by name.
 conformance-kubernetes: build
 	$(GO) build -o bin/tools/ ./cmd/internal/isolate
-	$(GO) build -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.36.1' \
+	$(GO) build -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.36.8' \
 	  -o $(CURDIR)/bin/conformance/kubernetes/ ./suite ./kubectl
 	$(GO) test -C $(CONFORMANCE)/kubernetes -count 1 -v -timeout 1h -exec $(CURDIR)/bin/tools/isolate . \
 	  -program $(CURDIR)/bin/fauxkube -tools $(CURDIR)/bin/conformance/kubernetes -only '$(ONLY)'
