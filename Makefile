@@ -12,22 +12,26 @@ export GOFLAGS
 # The seed of the property tests, so that `make test` says the same twice. `make check-long` draws its own.
 SEED ?= 1
 # The comparison of controllers. cluster/oracle/controllers/mutexes_test.go says what the flags are for.
-CONTROLLERS = -tags mutexes -ldflags=-checklinkname=0 ./controllers
+CONTROLLERS = -ldflags=-checklinkname=0 ./controllers
 PACKAGES = $(shell $(GO) list ./...)
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
 # Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` 100.
 CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest)
 CLUSTER_CHECKS = 25
 
-# The program stays quick to build and to start: it imports at most so many packages, and none of FORBIDDEN.
-MAX_PACKAGES = 1100
+# The program has at most so many bytes, and imports none of FORBIDDEN. `make bench` limits the time that it takes to start.
+MAX_BYTES = 140000000
 FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
 # TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
+# LONG_TEST adds the tests behind the build tag "long", and lets property tests draw their seeds.
+LONG_TEST = GOGC=400 $(GO) test -count 1 -vet=off -tags long,$(TAGS) -timeout 1h
+# EACH makes the targets that follow it, even if one fails, and ends with a summary.
+EACH = MAKE='$(MAKE)' .ci/each
 
-.PHONY: build test tools race lint api api-append bench bench-go golden mutants fuzz check-long check-pages oracle real-plane accuracy refit measure clean
+.PHONY: build test test-modules tools race lint vulncheck api api-append bench bench-go golden mutants fuzz check-long check-pages oracle real-plane accuracy refit measure clean
 
 # bin/fauxkube.
 build:
@@ -49,48 +53,62 @@ WORKFLOW_TOOLS ?= $(CURDIR)/bin/tools/workflows/bin
 workflows:
 	test -x $(WORKFLOW_TOOLS)/actionlint || micromamba create -y -p $(dir $(WORKFLOW_TOOLS)) -c conda-forge actionlint shellcheck
 	$(WORKFLOW_TOOLS)/actionlint -shellcheck $(WORKFLOW_TOOLS)/shellcheck
-	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh
+	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh .ci/each .ci/run
 
-# What CI runs: the rules, every test, the race detector, and the comparisons with upstream's own code.
-# It ends with a list of everything that was skipped.
+# The tests of the main module. It ends with a list of those that were skipped.
 test: tools
 	@rm -f $(SKIPPED)
-	$(MAKE) lint
-	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
-	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
-	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
+	@$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
+	@$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
+	@$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
+	@$(MAKE) -s skipped
+
+.PHONY: skipped
+skipped:
+	@if [ -s $(SKIPPED) ]; then echo "Skipped:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
+
+# The tests of the modules that build controller-runtime and go-containerregistry.
+test-modules: tools
 	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
 	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) . ./envtest ./internal/...
-	$(MAKE) race
-	$(MAKE) oracle
-	@if [ -s $(SKIPPED) ]; then echo "Skipped on this machine:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
 
 tools:
 	$(GO) build -o bin/tools/ ./cmd/internal/testrun
 
-# The race detector, on the packages that start goroutines. It needs cgo, and so a C compiler.
+# CONCURRENT prints the packages of the current module that start goroutines outside of their tests.
+CONCURRENT = $(GO) list -f '{{range .GoFiles}}"{{$$.Dir}}/{{.}}" {{end}}' ./... | \
+  xargs grep -lE '^[[:space:]]+go [[:alpha:]]|^[^/]*(errgroup\.|sync\.WaitGroup)' | sed -e "s|^$$PWD|.|" -e 's|/[^/]*$$||' | sort -u
+
+# The race detector, on the packages that start goroutines. Of the command line's tests it runs those of parallel runs and signals. It needs
+# cgo, and so a C compiler. `make race-controllers` covers cmd/fauxkube-controllers.
 race: tools
 ifeq ($(shell $(GO) env CGO_ENABLED),1)
-	$(TEST) -race ./sim ./scenarios/batch ./scenarios/servetest
-	$(TEST) -race ./scenarios/serve
-	$(TEST) -race ./cmd/fauxkube/cli -run '^TestScripts$$/^(batch|drill)$$'
+	$(TEST) -race $$($(CONCURRENT) | grep -vx ./cmd/fauxkube/cli) ./scenarios/servetest ./cluster/internal/turns
+	$(TEST) -race ./cmd/fauxkube/cli -run '^TestScripts$$/^(batch|drill)$$|^TestInterrupts$$'
+	cd scenarios/operatortest && $(TEST) -race $$($(CONCURRENT))
 else
 	@echo "race detector: NOT RUN, because cgo is off: install a C compiler" | tee -a $(SKIPPED)
 endif
 
-# Formatting, what the program imports, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
+# Formatting, the program's imports and size, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
 # rarely included. Then golangci-lint on what is new since the release 8ec1a8b.
-lint: api
+lint: api build
 	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
-	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; count=$$(echo "$$packages" | wc -l); \
-	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi; \
-	if [ $$count -gt $(MAX_PACKAGES) ]; then echo "cmd/fauxkube imports $$count packages, at most $(MAX_PACKAGES) are allowed"; exit 1; fi
+	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; \
+	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi
+	@bytes=$$(wc -c <bin/fauxkube$$($(GO) env GOEXE)) || exit 1; \
+	if [ $$bytes -gt $(MAX_BYTES) ]; then echo "bin/fauxkube has $$bytes bytes, at most $(MAX_BYTES) are allowed"; exit 1; fi
 	$(GO) vet -tags long,$(TAGS) ./...
 	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint ./...
 	$(GO) build -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
 	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
 	GO=$(GO) .ci/lint-new $(SKIPPED)
+
+# Known vulnerabilities in code that the program can reach. VULNDB may be the file:// URL of a copy of Go's database.
+VULNDB ?= https://vuln.go.dev
+vulncheck:
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db '$(VULNDB)' -tags $(TAGS) ./cmd/fauxkube
 
 # Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
 api:
@@ -103,7 +121,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# The table of cmd/fauxkube/docs/speed.md, or only its ROWS. The release 8ec1a8b is built from the git history, unless RELEASE_PROGRAM is a build of it.
+# The table of cmd/fauxkube/docs/speed.md, or only its ROWS. The release f030d107 is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
 
@@ -119,7 +137,7 @@ oracle: tools
 	cd cluster/etcd/oracle && $(GO) vet . && $(TEST) -count 1 . -rapid.seed=$(SEED)
 	cd cluster/oracle && $(GO) vet ./... && $(TEST) -count 1 ./scheduler -rapid.checks=300 && $(TEST) -count 1 ./validation ./authorization ./printers ./schemas ./configs ./versions
 	cd cluster/oracle && $(TEST) -count 1 ./proxy -rapid.checks=10000 -rapid.seed=$(SEED)
-	cd cluster/oracle && $(TEST) -count 1 $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
+	cd cluster/oracle && $(TEST) -count 1 -tags mutexes,$(TAGS) $(CONTROLLERS) -rapid.checks=6 -rapid.seed=$(SEED)
 	cd cluster/oracle && $(TEST) -count 1 ./calculator -rapid.checks=10000 -rapid.seed=$(SEED)
 
 # import, fit and drains against a real etcd, kube-apiserver, controller manager and scheduler, on Linux. Unless REAL_PLANE is a folder
@@ -132,8 +150,11 @@ real-plane:
 # Kubernetes' conformance tests against serve, and controller-runtime's tests against envtest, on Linux. They run in a network namespace with
 # only the loopback interface. The first build takes about 15 minutes of processor time. The logs stay in bin/conformance.
 CONFORMANCE = cmd/fauxkube/internal/conformance
-.PHONY: conformance conformance-kubernetes conformance-controller-runtime
-conformance: conformance-kubernetes conformance-controller-runtime
+.PHONY: conformance lint-conformance conformance-kubernetes conformance-controller-runtime
+conformance:
+	@$(EACH) conformance-kubernetes conformance-controller-runtime lint-conformance
+
+lint-conformance:
 	SUITES=conformance GO=$(GO) .ci/lint-new
 
 # ONLY is an expression that chooses tests by name.
@@ -149,13 +170,19 @@ conformance-controller-runtime:
 
 # bin/fauxkube-controllers: Fauxkube with other projects' controllers. The first build takes about ten minutes of processor time.
 # cluster/internal/guest/mutexes.go says what the tag and the flag are for.
-.PHONY: controllers check-controllers
+.PHONY: controllers check-controllers race-controllers lint-controllers
 controllers:
 	$(GO) build -C cmd/fauxkube-controllers -tags fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -o $(CURDIR)/bin/ .
 
+CONTROLLERS_TEST = $(GO) test -C cmd/fauxkube-controllers -count 1 -vet=off -tags long,fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -timeout 1h
 check-controllers:
-	cd cmd/fauxkube-controllers && $(GO) vet -tags long,fauxkube_mutexes,$(TAGS) ./... && \
-	  $(GO) test -count 1 -tags long,fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -timeout 2h ./...
+	$(CONTROLLERS_TEST) ./...
+
+race-controllers:
+	$(CONTROLLERS_TEST) -race . -run '^TestTheProjectsOwnManifestsStartThem$$'
+
+lint-controllers:
+	$(GO) vet -C cmd/fauxkube-controllers -tags long,fauxkube_mutexes,$(TAGS) ./...
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
 # Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md. It fails if they are too far apart.
@@ -179,28 +206,71 @@ golden:
 
 # Bugs planted in the store, in watch caches, in informers, in controllers, scheduler and kubelets, one after the other, and who finds each:
 # a table. One that nobody finds fails.
+MUTANTS = ^(TestMutants|TestChecksFindTheirBugs)$$
 mutants:
-	$(GO) test -count 1 -v -tags long,$(TAGS) -run '^(TestMutants|TestChecksFindTheirBugs|TestKnownBugs|TestKnownBugsNeedFaults)$$' -timeout 90m ./scenarios/mutants
+	$(LONG_TEST) -v ./scenarios/mutants -run '$(MUTANTS)'
+
+# Bugs that Kubernetes and etcd once had, and how many seeds a hunt needs for each.
+KNOWN_BUGS = ^TestKnownBugs$$
+.PHONY: known-bugs
+known-bugs:
+	$(LONG_TEST) -v ./scenarios/mutants -run '$(KNOWN_BUGS)'
 
 # Every decoder fed with anything, for FUZZTIME each. What it finds stays in testdata/fuzz, to be committed: every test run tries
 # it again.
-FUZZTIME ?= 1m
+FUZZTIME ?= 30s
 fuzz:
-	@set -e; for folder in $$(grep -rl --include=fuzz_test.go '^func Fuzz' . | xargs -n1 dirname | sort); do \
-	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z]*\).*/\1/p' $$folder/fuzz_test.go); do \
-	    echo "$$folder $$target"; $(GO) test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$folder; \
-	  done; done
+	@git grep --untracked -o '^func Fuzz[A-Za-z0-9_]*' -- '*_test.go' | sed 's|/[^/]*:func||' | { status=0; count=0; \
+	  while read -r folder target; do echo "$$folder $$target"; count=$$((count + 1)); \
+	    $(GO) test -C $$folder -vet=off -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s . </dev/null || status=1; \
+	  done; test $$count -gt 0 && exit $$status; }
 
-# What takes too long for every change: many seeds, every second of a story, 200 x 2 equal runs. Tests behind the
-# build tag "long".
-check-long: check-pages
-	$(GO) test -count 1 -tags long,$(TAGS) -timeout 4h ./...
-	cd cluster/etcd/oracle && $(GO) test -count 1 -tags long . -timeout 1h
-	cd cluster/oracle && $(GO) test -count 1 -tags long ./kubectl ./validation -timeout 1h
-	cd cluster/oracle && $(GO) test -count 1 ./scheduler -rapid.checks=10000 -speed -timeout 2h
-	cd cluster/oracle && $(GO) test -count 1 $(CONTROLLERS) -rapid.checks=300 -timeout 3h
-	cd scenarios/operatortest && $(GO) test -count 1 -tags long,$(TAGS) -timeout 1h ./...
-	$(MAKE) installed workflows conformance check-controllers
+# What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
+LONG = long-cluster long-commands long-scenarios long-library long-seeds long-generated long-silence long-operators \
+  long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages installed workflows real-plane \
+  conformance-kubernetes conformance-controller-runtime lint-conformance check-controllers race-controllers lint-controllers
+.PHONY: list-long $(filter long-%,$(LONG))
+check-long:
+	@$(EACH) $(LONG)
+
+list-long:
+	@echo $(LONG)
+
+# The next seven targets, mutants and known-bugs together run every test of the main module.
+long-cluster:
+	$(LONG_TEST) ./sim/... ./cluster/... ./workloads/... ./reports/...
+
+long-commands:
+	$(LONG_TEST) ./cmd/...
+
+long-scenarios:
+	$(LONG_TEST) $$($(GO) list -tags long ./scenarios/... | grep -vE '/scenarios/(library|generated|mutants)$$') -skip '$(MANY_SEEDS)'
+
+long-library:
+	$(LONG_TEST) ./scenarios/library
+
+MANY_SEEDS = ^(TestTwoHundredSeedsRepeat|TestQuickstartSurvivesTheLossOfAnyControlPlaneMachine)$$
+long-seeds:
+	$(LONG_TEST) ./scenarios -run '$(MANY_SEEDS)'
+
+long-generated:
+	$(LONG_TEST) ./scenarios/generated
+
+long-silence:
+	$(LONG_TEST) ./scenarios/mutants -skip '$(MUTANTS)|$(KNOWN_BUGS)'
+
+long-operators:
+	cd scenarios/operatortest && $(LONG_TEST) ./...
+
+long-oracle:
+	cd cluster/etcd/oracle && $(LONG_TEST) .
+	cd cluster/oracle && $(LONG_TEST) ./kubectl ./validation
+
+long-oracle-scheduler:
+	cd cluster/oracle && $(LONG_TEST) ./scheduler -rapid.checks=10000 -speed
+
+long-oracle-controllers:
+	cd cluster/oracle && $(LONG_TEST) -tags long,mutexes,$(TAGS) $(CONTROLLERS) -rapid.checks=300
 
 # Each kind of page in a real browser, wide and narrow, light and dark. The pages and their screenshots stay in bin/pages. Unless Chromium
 # or Chrome is on the PATH, or CHROMIUM names it, Debian's package is installed.
