@@ -8,10 +8,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@v7
       with: {fetch-depth: 0} # golangci-lint compares with the last release.
-    - uses: actions/setup-go@v5
-      with: {go-version-file: go.mod}
+    - uses: actions/setup-go@v7
+      with: {go-version: "1.26", check-latest: true}
     - run: .ci/run
     # The library's scenarios show up in the run's summary.
     - uses: ./.github/actions/fauxkube

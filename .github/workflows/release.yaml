@@ -3,13 +3,16 @@ on:
   push: {tags: ["v*"]}
 permissions: {contents: read}
 jobs:
+  long:
+    uses: ./.github/workflows/long.yaml
+
   dist:
     runs-on: ubuntu-latest
     timeout-minutes: 150
     steps:
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@v7
       with: {fetch-depth: 0, persist-credentials: false} # Go takes the version from the tags.
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@v7
       with: {go-version: "1.26", check-latest: true, cache: false} # The newest patch release has the security fixes.
     - run: .ci/run
     - run: make dist
@@ -19,7 +22,7 @@ jobs:
       run: |
         docker load --input "dist/fauxkube_${GITHUB_REF_NAME}_linux_amd64.image.tar"
         docker run --rm "fauxkube:$GITHUB_REF_NAME" run quickstart --html report.html
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v7
       with: {name: dist, path: dist, compression-level: 0}
 
   try:
@@ -35,7 +38,7 @@ jobs:
     timeout-minutes: 15
     defaults: {run: {shell: bash}}
     steps:
-    - uses: actions/download-artifact@v4
+    - uses: actions/download-artifact@v8
       with: {name: dist, path: dist}
     - run: ${{ matrix.unpack }}
     - run: |
@@ -45,12 +48,12 @@ jobs:
         ./fauxkube hunt -f scenarios/examples/shop.yaml --seeds 2
 
   publish:
-    needs: try
+    needs: [try, long]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions: {contents: write}
     steps:
-    - uses: actions/download-artifact@v4
+    - uses: actions/download-artifact@v8
       with: {name: dist, path: dist}
     - run: cd dist && sha256sum --check checksums.txt
     - run: gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --verify-tag --draft --generate-notes
