@@ -204,8 +204,8 @@ func anchors(text string) []string {
 	return found
 }
 
-// Commands in the documentation print what it shows, but for words with digits, such as times, digests and names of pods. A line "..." stands
-// for any number of lines. With UPDATE_SCRIPTS=1 the samples are brought up to date.
+// Commands in the documentation print what it shows, except for the time that they take. A line "..." stands for any number of lines.
+// With UPDATE_SCRIPTS=1 the samples are brought up to date.
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
@@ -303,11 +303,45 @@ func (p *sampledPage) compare(t *testing.T, line, shown, output string) {
 		t.Errorf("%s: the shell cannot run `%s`: %s", p.path, line, output)
 		return
 	}
-	printed, same := samples(shown, output)
-	if !same {
-		t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", p.path, line, shown, output)
+	if _, same := samples(shown, output, hostTime); same {
+		return
 	}
-	p.text, p.changed = strings.Replace(p.text, line+"\n"+shown, line+"\n"+printed, 1), p.changed || printed != shown
+	printed, onlyFigures := samples(shown, output, figure)
+	if !onlyFigures || os.Getenv("UPDATE_SCRIPTS") == "" {
+		t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", p.path, line, shown, printed)
+	}
+	p.text, p.changed = strings.Replace(p.text, line+"\n"+shown, line+"\n"+printed, 1), true
+}
+
+var (
+	// hostTime matches the time that a command took on this machine.
+	hostTime = regexp.MustCompile(`(simulated|runs) in \d[\d.hmµs]*`)
+	// figure matches a word with a digit. An update ignores these to find the lines that a sample shows.
+	figure = regexp.MustCompile(`\S*\d\S*`)
+)
+
+func TestSamplesDifferOnlyInHostTime(t *testing.T) {
+	const output = "held\n  9.41s  ready\n11m10s simulated in 1.2s, 6 nodes"
+	for shown, want := range map[string]bool{
+		"held\n...\n11m10s simulated in 415ms, 6 nodes": true,
+		"held\n...\n11m11s simulated in 1.2s, 6 nodes":  false,
+		"held\n...\n11m10s simulated in 1.2s, 5 nodes":  false,
+		"held\n  9.42s  ready\n...":                     false,
+		"held\n  9.41s  ready":                          false,
+	} {
+		if _, same := samples(shown, output, hostTime); same != want {
+			t.Errorf("%q is accepted: %v, want %v", shown, same, want)
+		}
+	}
+}
+
+// A digest changes with nearly every build.
+func TestDocumentsShowNoDigest(t *testing.T) {
+	for path, text := range documents(t) {
+		if line := regexp.MustCompile(`digest\W+[0-9a-f]{16}`).FindString(text); line != "" {
+			t.Errorf(`%s shows %q: replace the line with "..."`, path, line)
+		}
+	}
 }
 
 func (p *sampledPage) save(t *testing.T) {
@@ -338,9 +372,9 @@ func command(sample string) (line, shown string) {
 }
 
 // samples returns the lines of output that a document shows, and whether it is right. If not, it returns the whole output.
-func samples(shown, output string) (string, bool) {
+func samples(shown, output string, ignored *regexp.Regexp) (string, bool) {
 	words := func(line string) string {
-		return strings.Join(strings.Fields(regexp.MustCompile(`\S*\d\S*`).ReplaceAllString(line, "#")), " ")
+		return strings.Join(strings.Fields(ignored.ReplaceAllString(line, "#")), " ")
 	}
 	var found []string
 	rest, skip := strings.Split(output, "\n"), false
