@@ -29,7 +29,7 @@ var (
 // sharedVersions are the versions of a definition, and what follows from them alone. They are never modified.
 type sharedVersions struct {
 	list []apiextensionsv1.CustomResourceDefinitionVersion
-	// servable is true once validateServing has checked all of them and found nothing.
+	// servable is true once a new definition with these versions has been found valid.
 	servable atomic.Bool
 	warnings func() []string
 	// compiled has the schema of each version, by name. Only that of a valid definition can be compiled.

@@ -13,7 +13,7 @@ import (
 func definitionEntries() []*Entry {
 	return []*Entry{{
 		Resource:        api.CustomResourceDefinitions,
-		meta:            nameOnCreateOnly | anyFinalizers,
+		meta:            nameOnCreateOnly | anyFinalizers | metaCheckedLast, // validateDefinition checks the metadata of a new one.
 		KeyPrefix:       "/registry/apiextensions.k8s.io/customresourcedefinitions/",
 		deep:            true,
 		conditionalOnly: true,

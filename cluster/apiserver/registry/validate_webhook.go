@@ -1,8 +1,6 @@
 package registry
 
 import (
-	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -11,6 +9,7 @@ import (
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	webhookutil "k8s.io/apiserver/pkg/util/webhook"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
@@ -147,60 +146,8 @@ func validateHookClient(c *admissionregistrationv1.WebhookClientConfig, path *fi
 	case (c.URL == nil) == (c.Service == nil):
 		return field.ErrorList{field.Required(path, "exactly one of url or service is required")}
 	case c.URL != nil:
-		return validateWebhookURL(*c.URL, path.Child("url"))
+		return webhookutil.ValidateWebhookURL(path.Child("url"), *c.URL, true)
 	}
 	// Upstream passes name and namespace in the wrong order, so that each error names the other field.
-	return validateWebhookService(c.Service.Name, c.Service.Namespace, c.Service.Path, api.Deref(c.Service.Port, 0), path.Child("service"))
-}
-
-func validateWebhookURL(text string, path *field.Path) (errs field.ErrorList) {
-	const advice = "; desired format: https://host[/path]"
-	u, err := url.Parse(text)
-	if err != nil {
-		return field.ErrorList{field.Required(path, "url must be a valid URL: "+err.Error()+advice)}
-	}
-	for _, check := range []struct {
-		fails          bool
-		value, problem string
-	}{
-		{u.Scheme != "https", u.Scheme, "'https' is the only allowed URL scheme" + advice},
-		{u.Host == "", u.Host, "host must be specified" + advice},
-		{u.User != nil, u.User.String(), "user information is not permitted in the URL"},
-		{u.Fragment != "", u.Fragment, "fragments are not permitted in the URL"},
-		{u.RawQuery != "", u.RawQuery, "query parameters are not permitted in the URL"},
-	} {
-		if check.fails {
-			errs = append(errs, field.Invalid(path, check.value, check.problem))
-		}
-	}
-	return errs
-}
-
-func validateWebhookService(namespace, name string, urlPath *string, port int32, path *field.Path) (errs field.ErrorList) {
-	if name == "" {
-		errs = append(errs, field.Required(path.Child("name"), ""))
-	}
-	if namespace == "" {
-		errs = append(errs, field.Required(path.Child("namespace"), ""))
-	}
-	if problems := validation.IsValidPortNum(int(port)); len(problems) > 0 {
-		errs = append(errs, field.Invalid(path.Child("port"), port, "port is not valid: "+strings.Join(problems, ", ")))
-	}
-	if urlPath == nil || *urlPath == "" || *urlPath == "/" {
-		return errs
-	}
-	var problems []string
-	if (*urlPath)[0] != '/' {
-		problems = append(problems, "must start with a '/'")
-	}
-	for i, segment := range strings.Split(strings.TrimSuffix((*urlPath)[1:], "/"), "/") {
-		if segment == "" {
-			problems = append(problems, fmt.Sprintf("segment[%d] may not be empty", i))
-			continue
-		}
-		for _, problem := range validation.IsDNS1123Subdomain(segment) {
-			problems = append(problems, fmt.Sprintf("segment[%d]: %s", i, problem))
-		}
-	}
-	return append(errs, invalid(path.Child("path"), *urlPath, problems)...)
+	return webhookutil.ValidateWebhookService(path.Child("service"), c.Service.Name, c.Service.Namespace, c.Service.Path, api.Deref(c.Service.Port, 0))
 }
