@@ -1,8 +1,10 @@
 package library
 
 import (
+	"bytes"
 	"embed"
 	"fmt"
+	"io/fs"
 	"path"
 	"strings"
 	"sync"
@@ -52,11 +54,17 @@ func Names() []string {
 
 // Source returns a scenario's file.
 func Source(name string) ([]byte, error) {
-	data, err := files.ReadFile(name + ".yaml")
+	data, err := readText(files, name+".yaml")
 	if err != nil {
 		return nil, fmt.Errorf("the library has no scenario %q", name)
 	}
 	return data, nil
+}
+
+// readText returns a file with LF line ends, so that a scenario has the same bytes in all builds of a commit.
+func readText(folder fs.FS, name string) ([]byte, error) {
+	data, err := fs.ReadFile(folder, name)
+	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), err
 }
 
 // Load returns a scenario, ready to run.
@@ -71,6 +79,6 @@ func Load(name string) (*scenarios.Scenario, error) {
 	}
 	s := all[0]
 	s.File = "" // It is known by its name.
-	s.Read = func(file string) ([]byte, error) { return files.ReadFile(path.Clean(file)) }
+	s.Read = func(file string) ([]byte, error) { return readText(files, path.Clean(file)) }
 	return s, nil
 }

@@ -45,8 +45,8 @@ func nameOf(o api.Object) objectName {
 const workloadGate = "GenericWorkload"
 
 var (
-	plainDefaults    = sync.OnceValue(func() *defaults { return parseDefaults(false) })
-	workloadDefaults = sync.OnceValue(func() *defaults { return parseDefaults(true) })
+	plainDefaults    = sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, false) })
+	workloadDefaults = sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, true) })
 )
 
 func defaultsFor(gates map[string]bool) *defaults {
@@ -56,13 +56,13 @@ func defaultsFor(gates map[string]bool) *defaults {
 	return plainDefaults()
 }
 
-// parseDefaults reads defaults.txt, which describes its format.
-func parseDefaults(gated bool) *defaults {
+// parseDefaults reads the text of defaults.txt, which describes its format.
+func parseDefaults(text string, gated bool) *defaults {
 	d := &defaults{byName: make(map[objectName]api.Object, 160)}
 	var rules *[]rbacv1.PolicyRule // of the current role; nil if it is left out
 	parsed := map[string]rbacv1.PolicyRule{}
-	for line := range strings.SplitSeq(defaultsText, "\n") {
-		line, hasGate := strings.CutSuffix(line, " if="+workloadGate)
+	for line := range strings.Lines(text) {
+		line, hasGate := strings.CutSuffix(strings.TrimRight(line, "\r\n"), " if="+workloadGate)
 		switch leftOut := hasGate && !gated; {
 		case line == "" || line[0] == '#':
 		case line[0] == '\t':

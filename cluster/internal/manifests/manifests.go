@@ -65,7 +65,7 @@ var updated = map[string]string{
 func Cases() []Case {
 	var cases []Case
 	for i, line := range strings.Split(strings.TrimSpace(Text), "\n") {
-		switch {
+		switch line = strings.TrimSuffix(line, "\r"); {
 		case line == "" || line[0] == '#':
 		case line[0] == ' ':
 			c := &cases[len(cases)-1]

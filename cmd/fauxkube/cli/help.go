@@ -109,10 +109,15 @@ func manual() ([]manualPage, error) {
 		if err != nil {
 			return nil, err
 		}
-		heading, _, _ := strings.Cut(string(text), "\n")
-		pages = append(pages, manualPage{topic: strings.TrimSuffix(file.Name(), ".md"), title: strings.TrimPrefix(heading, "# "), text: string(text)})
+		pages = append(pages, newManualPage(file.Name(), string(text)))
 	}
 	return pages, nil
+}
+
+func newManualPage(file, text string) manualPage {
+	text = strings.ReplaceAll(text, "\r\n", "\n")
+	heading, _, _ := strings.Cut(text, "\n")
+	return manualPage{topic: strings.TrimSuffix(file, ".md"), title: strings.TrimPrefix(heading, "# "), text: text}
 }
 
 // forTerminal returns the text without HTML comments. A link to another page becomes the command that prints that page, and a link to
