@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -17,6 +18,9 @@ import (
 )
 
 var versionsPath = specPath.Child("versions")
+
+// selfTypeName matches the name that upstream gives the type of self in a rule. The number comes from the wall clock.
+var selfTypeName = regexp.MustCompile(`\bselfType\d+`)
 
 // validateDefinition validates a definition with upstream's code. old is nil on create. Almost all of the time goes into the schemas,
 // so those that have been accepted before are left out. Errors always come from the whole definition, whatever the cache holds.
@@ -41,7 +45,8 @@ func validateDefinition(d, old *apiextensionsv1.CustomResourceDefinition) field.
 	return errs
 }
 
-// upstreamErrors calls upstream's validation, and makes the result independent of the order of maps. A panic becomes an error.
+// upstreamErrors calls upstream's validation, and makes the result independent of the order of maps and of the clock.
+// A panic becomes an error.
 func upstreamErrors(definition, old *apiextensionsv1.CustomResourceDefinition) (errs field.ErrorList, panicked bool) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -68,6 +73,9 @@ func upstreamErrors(definition, old *apiextensionsv1.CustomResourceDefinition) (
 	breakCostTies(errs, d.Spec.Validation, specPath.Child("validation"))
 	for i := range d.Spec.Versions {
 		breakCostTies(errs, d.Spec.Versions[i].Schema, versionsPath.Index(i).Child("schema"))
+	}
+	for _, e := range errs {
+		e.Detail = selfTypeName.ReplaceAllString(e.Detail, "selfType0")
 	}
 	return sortErrors(errs), false
 }

@@ -92,3 +92,10 @@ func TestAcceptedSchemasOfADefinitionAreNotValidatedAgain(t *testing.T) {
 		t.Errorf("%v allocations with rules, and %v without", ruled, plain)
 	}
 }
+
+func TestErrorsOfADefinitionDoNotDependOnTheClock(t *testing.T) {
+	d := editedGadgets(t, gadgetProperty, "b: {type: object, x-kubernetes-validations: [{rule: self > 0}]}")
+	if errs := validateDefinition(d, nil); len(errs) != 1 || !strings.Contains(errs[0].Detail, "applied to '(selfType0, int)'") {
+		t.Errorf("got %v", errs)
+	}
+}
