@@ -32,7 +32,7 @@ func arrangementOf(root string, files []file) (l arrangement, found bool) {
 		},
 		{marks: []string{"cluster-scoped-resources/"}, folders: []string{"cluster-scoped-resources/", "namespaces/"}, partial: true}, // oc adm must-gather
 	} {
-		if slices.ContainsFunc(files, func(f file) bool { return from(l.marks, inBundle(root, f)) != "" }) {
+		if slices.ContainsFunc(files, func(f file) bool { return f.read != nil && from(l.marks, inBundle(root, f)) != "" }) {
 			return l, true
 		}
 	}
@@ -57,7 +57,7 @@ func mayHoldObjects(name string) bool {
 }
 
 func isLog(name string) bool {
-	return strings.Contains(path.Base(name), ".log") || path.Base(name) == "logs.txt"
+	return strings.Contains(path.Base(name)+".", ".log.") || path.Base(name) == "logs.txt"
 }
 
 // readBundle reads the files of a folder or an archive.
@@ -70,7 +70,7 @@ func (c *collection) readBundle(root string, files []file) error {
 		if l.describe != nil {
 			describe = l.describe(c, inBundle(root, f))
 		}
-		if describe == nil && (!mayHoldObjects(f.name) || isKnown && name == "") {
+		if f.read == nil || describe == nil && (!mayHoldObjects(f.name) || isKnown && name == "") {
 			if !isLog(f.name) {
 				c.dump.Skipped = append(c.dump.Skipped, f.name)
 			}

@@ -10,6 +10,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -54,7 +55,7 @@ func (c *collection) add(kind schema.GroupKind, o api.Object, at position) error
 			first := c.dump.positions[other]
 			return &format.Error{File: at.file, Line: at.line, What: fmt.Sprintf("this is from another cluster than %s:%d: give the dump of one cluster", first.file, first.line)}
 		}
-		if differs {
+		if differs || o.GetUID() == "" && revision(o) == revision(other) && !equality.Semantic.DeepEqual(o, other) {
 			c.dump.ambiguous = append(c.dump.ambiguous, api.ObjectName(kind.Kind, id.namespace, id.name))
 		}
 		if revision(o) <= revision(other) {

@@ -15,5 +15,7 @@
 // survive too much. A file of a folder that holds something else is skipped and listed. The Dump also says which kinds the input covers,
 // since a cluster without budgets differs from a dump without them.
 //
+// Between the documents of a file, comments and logs are skipped, kubectl's warnings are listed in a note, and other text is an error.
+//
 // The values of Secrets are replaced while they are read, and errors quote no values.
 package dump

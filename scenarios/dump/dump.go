@@ -40,15 +40,17 @@ type Dump struct {
 	// Skipped are the files of a folder or an archive that hold no objects of the cluster. Logs are not listed.
 	Skipped []string
 
-	// Hashed says that the values of ConfigMaps, environment variables, commands and arguments are keyed hashes.
+	// Hashed says that free text, such as the values of ConfigMaps and environment variables, is replaced by keyed hashes.
 	Hashed bool
 	// Anonymized says that names were replaced too.
 	Anonymized bool
 
 	secretValues []*corev1.Secret
 	positions    map[metav1.Object]position
-	// ambiguous names the objects that the input has with different UIDs.
+	// ambiguous names the objects that the input has with different UIDs, or with different content and nothing that tells which is newer.
 	ambiguous []string
+	// skippedText describes the parts of files that were not read, and redacted names the files that have masks.
+	skippedText, redacted []string
 }
 
 // Gap is a list of objects that could not be read from the cluster.

@@ -15,6 +15,8 @@ const (
 	codeAmbiguous    reports.Code = "dump-ambiguous"
 	codePartial      reports.Code = "dump-partial"
 	codeFilesSkipped reports.Code = "dump-files-skipped"
+	codeTextSkipped  reports.Code = "dump-text-skipped"
+	codeRedacted     reports.Code = "dump-redacted"
 )
 
 // Notes says what the dump lacks because a list failed or a namespace was left out, and which files were skipped.
@@ -51,7 +53,13 @@ func (d *Dump) Notes() (notes []reports.Note) {
 			"resourceVersion was read: "+some(d.ambiguous, 5))
 	}
 	if len(d.Skipped) > 0 {
-		add(codeFilesSkipped, "", "files of the dump that hold no objects of the cluster were not read: "+some(d.Skipped, 5))
+		add(codeFilesSkipped, "", "files of the dump in which no objects of the cluster were expected or found were not read: "+some(d.Skipped, 5))
+	}
+	if len(d.skippedText) > 0 {
+		add(codeTextSkipped, "", "text between the objects of the dump was not read: "+some(d.skippedText, 5))
+	}
+	if len(d.redacted) > 0 {
+		add(codeRedacted, "", `values that a redactor has masked are read as the word "redacted": in `+some(d.redacted, 3))
 	}
 	return notes
 }

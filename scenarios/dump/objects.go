@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -76,12 +77,79 @@ func unquote(quoted []byte) (text string) {
 }
 
 func (f *fileReader) read(data []byte) error {
-	return eachDocument(f.file, data, func(d document) error { return f.addDocument(d, true) })
+	if isLargeAndForeign(data, int64(len(data))) {
+		return notADump(f.file, 1)
+	}
+	text, masked := replaceMasks(format.Text(data))
+	var foreign *format.Error
+	err := eachDocument(f.file, text, func(d document) error {
+		err := f.addDocument(d, true)
+		if problem := new(format.Error); errors.Is(err, errForeign) && errors.As(err, &problem) {
+			foreign, err = cmp.Or(foreign, problem), nil // If objects follow, the file must not be skipped.
+		}
+		return err
+	})
+	switch {
+	case foreign != nil && f.recognised:
+		return &format.Error{File: f.file, Line: foreign.Line, What: strayText}
+	case foreign != nil:
+		return foreign
+	case masked && f.recognised:
+		f.dump.redacted = append(f.dump.redacted, f.file)
+	}
+	return err
+}
+
+const (
+	strayText     = "this is no object of a cluster: remove it, or take the dump again if it is an error message"
+	repeatedField = "this field occurs twice: two objects may have run together"
+)
+
+func notADump(file string, line int) error {
+	return &format.Error{File: file, Line: line, What: "this is not a dump of a cluster: " + wanted, Cause: errForeign}
+}
+
+// topFields are the usual fields of objects and lists. The first listFields are all that a list has.
+var topFields = [...]string{"apiVersion", "kind", "metadata", "items", "spec", "status", "data"}
+
+const listFields = 4
+
+// checkFields refuses a value that repeats one of topFields, and reports whether it has only the fields of a list.
+func (f *fileReader) checkFields(v value) (fitsList bool, err error) {
+	if v.json[0] != '{' {
+		return false, nil
+	}
+	var seen [len(topFields)]bool
+	fitsList = true
+	members(v.json, 0, func(key []byte, start int) int {
+		i := slices.Index(topFields[:], string(key[1:len(key)-1]))
+		if fitsList = fitsList && i >= 0 && i < listFields; i >= 0 {
+			if seen[i] {
+				err = &format.Error{File: f.file, Line: v.line, Field: topFields[i], What: repeatedField}
+				return -1
+			}
+			seen[i] = true
+		}
+		return valueEnd(v.json, start)
+	})
+	return fitsList, err
+}
+
+func (f *fileReader) skipText(line int, what string) {
+	f.dump.skippedText = append(f.dump.skippedText, fmt.Sprintf("%s at %s:%d", what, f.file, line))
 }
 
 func (f *fileReader) addDocument(d document, atTop bool) error {
+	if d.isRemark {
+		f.skipText(d.line, "a command or message")
+		return nil
+	}
 	if f.repair != nil {
 		d.json = f.repair(d.json)
+	}
+	fitsList, err := f.checkFields(d.value)
+	if err != nil {
+		return err
 	}
 	h := headOf(d.json)
 	itemKind, isList := strings.CutSuffix(h.Kind, "List")
@@ -92,15 +160,25 @@ func (f *fileReader) addDocument(d document, atTop bool) error {
 		if err := f.addHeader(d); err != nil {
 			return err
 		}
-		f.recognised, itemKind = true, ""
+		f.recognised, itemKind, fitsList = true, "", true
+	case h.hasName && d.hasItems && resourceOf(h.TypeMeta) != nil:
+		return &format.Error{File: f.file, Line: d.line, Field: "items", What: fmt.Sprintf("a %q has no items: put a line with --- before the list", h.Kind)}
+	case h.hasName && h.Kind == "List" && h.APIVersion == "v1":
+		f.recognised = true
 	case h.hasName:
 		return f.addObject(d.whole(), h)
 	case isList && h.Kind != "APIResourceList" && h.Kind != "APIGroupList":
 		f.recognised = true
 	case d.yamlEnd > 0 && h.APIVersion != "":
 		return truncatedList(f.file, d.yamlEnd)
-	case !d.hasItems && f.implied.Kind == "":
+	case !d.hasItems && (f.implied.Kind == "" || !fitsList):
 		return f.addObject(d.value, h)
+	}
+	if !json.Valid(d.json) {
+		return invalidJSON(f.file, d.source, d.line)
+	}
+	if !fitsList {
+		f.skipText(d.line, "unknown fields of the list")
 	}
 	implied := f.implied
 	if isList && itemKind != "" {
@@ -142,6 +220,9 @@ func (f *fileReader) addItems(items []value, implied metav1.TypeMeta, atTop bool
 		}
 		h := headOf(item.json)
 		if atTop && !h.hasName && strings.HasSuffix(h.Kind, "List") {
+			if !json.Valid(item.json) {
+				return invalidJSON(f.file, item.source, item.line)
+			}
 			inner := fromConverted(item.json, item.line)
 			if err := f.addDocument(inner, false); err != nil {
 				return err
@@ -175,6 +256,9 @@ func resourceOf(t metav1.TypeMeta) *api.Resource {
 func (f *fileReader) addObject(v value, h head) error {
 	if h.Kind == "" || h.APIVersion == "" || !h.hasName {
 		return f.notAnObject(v, h)
+	}
+	if _, err := f.checkFields(v); err != nil {
+		return err
 	}
 	f.recognised = true
 	kind, r := h.GroupVersionKind().GroupKind(), resourceOf(h.TypeMeta)
@@ -242,10 +326,12 @@ func (f *fileReader) notAnObject(v value, h head) error {
 		problem.What = "this is a kubeconfig, not a dump of a cluster: fauxkube import --kubeconfig FILE -o cluster.json.gz writes one"
 	case f.recognised && h.Kind != "" && h.APIVersion != "":
 		problem.Field, problem.What = "metadata.name", fmt.Sprintf("this %q has no name: the file may be truncated", h.Kind)
+	case f.recognised && !bytes.HasPrefix(v.json, []byte("{")):
+		problem.What = strayText
 	case f.recognised:
 		problem.What = "this object lacks apiVersion or kind: the file may be truncated"
 	default:
-		problem.What = "this is not a dump of a cluster: " + wanted
+		return notADump(f.file, v.line)
 	}
 	if !f.recognised {
 		problem.Cause = errForeign

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -66,7 +67,9 @@ func (c *collection) readFolder(read folders.Read, root string, names []string) 
 			switch {
 			case len(files) > maxFiles:
 				return tooManyFiles(root)
+			case isClutter(name):
 			case isHidden(name):
+				files = append(files, file{name: folder + name})
 			case strings.HasSuffix(name, "/"):
 				inner, ok := folders.List(read, path)
 				if !ok {
@@ -91,12 +94,14 @@ func tooManyFiles(path string) error {
 	return &format.Error{File: path, What: fmt.Sprintf("more than %d files, which is the most that is read", maxFiles)}
 }
 
-// isHidden reports whether a path is or lies in something such as .git, or the copies of attributes that macOS adds to archives.
+// isHidden reports whether a path is or lies in something whose name begins with a dot. It is listed, but not read.
 func isHidden(path string) bool {
-	for name := range strings.SplitSeq(path, "/") {
-		if strings.HasPrefix(name, ".") && name != "." && name != ".." || name == "__MACOSX" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(strings.Split(path, "/"), func(name string) bool { return strings.HasPrefix(name, ".") && name != "." && name != ".." })
+}
+
+// isClutter reports whether a path belongs to git, or to what macOS adds to folders and archives. It is not even listed.
+func isClutter(path string) bool {
+	return slices.ContainsFunc(strings.Split(path, "/"), func(name string) bool {
+		return strings.HasPrefix(name, ".git") || strings.HasPrefix(name, "._") || name == ".DS_Store" || name == "__MACOSX"
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -123,6 +124,15 @@ func TestEveryFormGivesTheSameObjects(t *testing.T) {
 		"appended YAML lists": listYAML(nodeYAML) + listYAML(podYAML),
 		"twice":               listJSON + listJSON + event,
 		"cluster-info dump":   nodeList + "\n" + logs + logs + podList + "\n" + logs,
+		"comments and JSON":   "# before\n// too\n\n" + nodeList + " # between\n" + podList + "\n" + logs + "# after",
+		"separator and JSON":  "---\n" + nodeList + "\n" + podList,
+		"YAML like JSON":      "---\n" + strings.ReplaceAll(listJSON, `"v1"`, "v1"),
+		"JSON after YAML":     listYAML(nodeYAML) + "{\n" + podList[1:],
+		"last line":           nodeList + podList + "\n" + logs + "Cluster info dumped to standard output\n",
+		"last line of YAML":   listYAML(nodeYAML+podYAML) + "Cluster info dumped to standard output",
+		"list with a name":    listYAML(nodeYAML+podYAML) + "  name: all\n",
+		"appended gzip":       gzipped(t, nodeList) + gzipped(t, podList),
+		"appended tar":        gzipped(t, tarred(t, map[string]string{"a.json": nodeList})) + gzipped(t, tarred(t, map[string]string{"b.json": podList})),
 		"byte-order mark":     "\uFEFF" + listJSON,
 		"PowerShell":          utf16,
 		"gzip":                gzipped(t, listJSON),
@@ -169,6 +179,18 @@ func TestBadInputGetsOneErrorWithItsPlace(t *testing.T) {
 		{"Secret with a tag", secret + "data: {a: !!int hunter2}", "in:1: this is not valid YAML"},
 		{"later version", `{"apiVersion": "fauxkube.dev/v2", "kind": "ClusterDump", "formatVersion": 2, "time": 5}`, "in:1: formatVersion: this program reads version 1, and the file has version 2"},
 		{"other apiVersion", `{"apiVersion": "fauxkube.dev/v9", "kind": "ClusterDump", "formatVersion": 1}`, "in:1: apiVersion: want"},
+		{"text after JSON", listJSON + "hunter2\n", "in:9: this is no object"},
+		{"kubectl's error", whole + "error: hunter2\n", "in:15: this is no object"},
+		{"text before objects in a folder", tarred(t, map[string]string{"a.json": nodeList, "b.yaml": "title\n---\n" + podList}), "in/b.yaml:1: this is no object"},
+		{"two values in flow style", "{apiVersion: v1, kind: Node, metadata: {name: a}}\n" + podJSON, "more text follows"},
+		{"less indentation", " apiVersion: v1\n kind: Node\n metadata: {name: a}\n" + podYAML, "more text follows"},
+		{"lost dash", listYAML(nodeYAML + " " + podYAML[1:]), "in:3: apiVersion: this field occurs twice"},
+		{"lost dash after a comment", listYAML(nodeYAML + "# pod\n " + podYAML[1:]), "in:8: apiVersion: this field occurs twice"},
+		{"list after an object", secret + "items:\n" + podYAML + "kind: List\n", "in:1: items:"},
+		{"damaged inner list", "[" + strings.Replace(listJSON, "1},", "1}", 1) + "]", "in:5: the file is damaged"},
+		{"text after tar", tarred(t, map[string]string{"a.json": nodeList}) + podList, "in: the compressed file is truncated or damaged"},
+		{"appended zip", zipped(t, map[string]string{"a.json": nodeList}) + zipped(t, map[string]string{"pods.json": podList}), "more than one zip"},
+		{"masked number", listYAML(podYAML + "  spec:\n    priority: ***HIDDEN***\n"), "in:3: spec.priority:"},
 		{"one page", strings.Replace(whole, `resourceVersion: ""`, "continue: abc", 1), "in:1: metadata.continue:"},
 		{"two clusters", strings.Repeat(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "1"}}`+"\n", 2) +
 			`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "uid": "2"}}`, "in:3: this is from another cluster than in:1"},
@@ -263,4 +285,72 @@ func TestAFileMayBeLargerThanAManifest(t *testing.T) {
 	root := folder(t, map[string]string{"all.json": listJSON + strings.Repeat(" ", format.MaxFileBytes)})
 	_, err := dump.Read(nil, filepath.Join(root, "all.json"))
 	check(t, err)
+}
+
+func TestWhatIsNotReadIsNamed(t *testing.T) {
+	for _, c := range []struct{ text, want string }{
+		{"$ kubectl get all -o json\n" + listJSON, "a command or message at in:1"},
+		{listYAML(nodeYAML) + "Warning: v1 Endpoints is deprecated\n" + listYAML(podYAML), "a command or message at in:10"},
+		{listYAML(nodeYAML+podYAML) + "Items: [a]\n", "unknown fields of the list at in:1"},
+		{listYAML(nodeYAML + podYAML + podYAML + "  spec: {nodeName: a}\n"), "was read: pod/shop/web"},
+		{tarred(t, map[string]string{"a.json": listJSON, ".b.json": podList, "c.logging.txt": podList}), ".b.json, c.logging.txt"},
+		{tarred(t, map[string]string{"cluster-resources/nodes.json": listJSON, "cluster-resources/pvs.json": "timed out"}), "pvs.json"},
+	} {
+		d, err := readText(c.text)
+		check(t, err)
+		if notes := d.Notes(); len(d.Objects) != 2 || len(notes) != 1 || !strings.HasSuffix(notes[0].Message, c.want) {
+			t.Errorf("got %s and %v, want %s", names(d), notes, c.want)
+		}
+	}
+}
+
+func TestNoInsertedLineLosesObjectsSilently(t *testing.T) {
+	for _, whole := range []string{nodeList + "\n" + logs + podList + "\n", nodeJSON + "\n" + podJSON + "\n", listJSON, listYAML(nodeYAML + podYAML), listYAML(nodeYAML) + listYAML(podYAML)} {
+		lines := strings.SplitAfter(whole, "\n")
+		for _, extra := range []string{"# note", "---", "...", "null", "text", `"text"`, "a: b", "{}", "[]", "{a: b}", "%YAML 1.1", "--- |", "items: []", "\t"} {
+			for at := range lines {
+				text := strings.Join(lines[:at], "") + extra + "\n" + strings.Join(lines[at:], "")
+				if d, err := readText(text); err == nil && len(d.Objects) != 2 && len(d.Notes()) == 0 {
+					t.Errorf("%q gives %s", text, names(d))
+				}
+			}
+		}
+	}
+}
+
+func TestMaskedValuesAreRead(t *testing.T) {
+	d, err := readText(tarred(t, map[string]string{
+		"cluster-resources/nodes.json":      `[{"metadata": {"name": "***TOKEN_IP_A1***"}}, {"metadata": {"name": "***TOKEN_IP_B2***"}}]`,
+		"cluster-resources/secrets/ns.json": `[{"metadata": {"name": "s"}, "data": {"a": "***HIDDEN***", "b": "***TOKEN_SECRET_C3***"}}]`,
+		"cluster-resources/custom-resources/a/ns.yaml": "- apiVersion: example.com/v1\n  kind: A\n  metadata: {name: x}\n" +
+			"  status:\n    address: ***HIDDEN***:10000\n    ***HIDDEN***: [***HIDDEN***]\n",
+	}))
+	check(t, err)
+	const want = "map[address:redacted:10000 redacted:[redacted]]"
+	if notes := d.Notes(); len(d.Objects) != 3 || fmt.Sprint(d.Custom[0].Object["status"]) != want || len(notes) != 1 || notes[0].Code != "dump-redacted" {
+		t.Errorf("got %s, %v, notes %v", names(d), d.Custom[0], notes)
+	}
+}
+
+func TestCompressedInputIsRefusedWithoutBeingHeld(t *testing.T) {
+	const size = 12 << 20
+	filled := func(line string) string { return strings.Repeat(line, size/len(line)) }
+	log, padded := filled("12:00:00 INFO served\n"), listJSON+filled(" ")
+	compressed := gzipped(t, padded)
+	for _, c := range []struct{ name, text, want string }{
+		{"log", gzipped(t, log), "in:1: this is not a dump"},
+		{"audit log", gzipped(t, filled(`{"kind": "Event", "apiVersion": "audit.k8s.io/v1"}`+"\n")), "in:1: this is not a dump"},
+		{"log in a zip", zipped(t, map[string]string{"a.json": log}), "in: there are no objects"},
+		{"too large", compressed + compressed, "in: this expands"},
+		{"too large together", strings.Repeat(gzipped(t, tarred(t, map[string]string{"a.json": padded})), 2), "in: this expands"},
+		{"truncated", compressed[:len(compressed)-3], "in: the compressed file is truncated"},
+	} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := readText(c.text)
+		runtime.ReadMemStats(&after)
+		if taken := after.TotalAlloc - before.TotalAlloc; taken > size/3 || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v after allocating %d bytes, want %s", c.name, err, taken, c.want)
+		}
+	}
 }

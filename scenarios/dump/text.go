@@ -3,6 +3,8 @@ package dump
 import (
 	"bytes"
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -22,6 +24,8 @@ type document struct {
 	hasItems bool
 	// yamlEnd is the last line of a YAML list, and 0 for other documents.
 	yamlEnd int
+	// isRemark says that this is only a line that a shell or kubectl has printed beside the objects.
+	isRemark bool
 }
 
 // whole returns the document with its items.
@@ -41,8 +45,8 @@ func (d document) whole() value {
 const logStart, logEnd = "==== START logs for container ", "==== END logs for container "
 
 // eachDocument calls visit for the JSON and YAML documents of a file, and skips the logs between them.
-func eachDocument(file string, data []byte, visit func(document) error) error {
-	text, line := format.Text(data), 1
+func eachDocument(file string, text []byte, visit func(document) error) error {
+	line := 1
 	for len(text) > 0 {
 		start := 0
 		if !bytes.HasPrefix(text, []byte(logStart)) {
@@ -72,17 +76,105 @@ func eachInPart(file string, text []byte, line int, visit func(document) error) 
 	if at := bytes.IndexByte(text, 0); at >= 0 {
 		return &format.Error{File: file, Line: line + countLines(text[:at]), What: "this is not text: the file is damaged, or is no dump of a cluster"}
 	}
-	for startsJSON(text) {
-		start := skipSpace(text, 0)
-		text, line = text[start:], line+countLines(text[:start])
-		d, end := parseJSON(text, line)
-		if end < 0 {
-			return cmp.Or[error](jsonSyntaxError(file, text, line), &format.Error{File: file, Line: line, What: "this is not valid JSON"})
+	s := splitter{file: file}
+	for len(text) > 0 {
+		d, end, err := s.next(text, line)
+		if err == nil && (d.isRemark || d.json != nil && string(d.json) != "null") {
+			err = visit(d)
 		}
-		if err := visit(d); err != nil {
+		if err != nil {
 			return err
 		}
 		text, line = text[end:], line+countLines(text[:end])
 	}
-	return eachInYAML(file, text, line, visit)
+	return nil
+}
+
+// splitter finds the documents of a text.
+type splitter struct {
+	file      string
+	converter blockConverter
+	// sawYAML says that the text has had a comment or a separator. What begins like JSON may then be YAML in flow style.
+	sawYAML bool
+}
+
+// next reads what a text begins with, and returns its length. The document is empty for a line without content.
+func (s *splitter) next(text []byte, line int) (d document, end int, err error) {
+	start := skipSpace(text, 0)
+	if blankLines := bytes.LastIndexByte(text[:start], '\n') + 1; blankLines > 0 {
+		return d, blankLines, nil
+	}
+	if startsJSON(text) {
+		d, end, err = s.nextJSON(text[start:], line)
+		return d, start + end, err
+	}
+	first, _, _ := bytes.Cut(text, []byte("\n"))
+	switch {
+	case isBlank(first), hasPrefix(first, "//", "%YAML ", "%TAG ", lastLine), isYAMLMark(first) && isBlank(first[3:]):
+		s.sawYAML = true
+		return d, len(first), nil
+	case isRemark(first):
+		return document{value: value{line: line}, isRemark: true}, len(first), nil
+	case isFailure(first): // The dump may be incomplete, so this is refused like any other text.
+		return document{value: value{json: []byte(`""`), line: line}}, len(first), nil
+	}
+	return s.nextYAML(text, line)
+}
+
+func (s *splitter) nextJSON(text []byte, line int) (document, int, error) {
+	if s.sawYAML && jsonSyntaxError(s.file, text, line) != nil {
+		if d, end, err := s.nextYAML(text, line); err == nil {
+			return d, end, nil
+		}
+	}
+	d, end := parseJSON(text, line)
+	if end < 0 {
+		return d, 0, invalidJSON(s.file, text, line)
+	}
+	return d, end, nil
+}
+
+func (s *splitter) nextYAML(text []byte, line int) (document, int, error) {
+	end := yamlLength(text)
+	d, err := parseYAML(&s.converter, s.file, text[:end], line)
+	return d, end, err
+}
+
+func invalidJSON(file string, text []byte, line int) error {
+	return cmp.Or[error](jsonSyntaxError(file, text, line), &format.Error{File: file, Line: line, What: "this is not valid JSON"})
+}
+
+// lastLine begins the line with which older versions of kubectl cluster-info dump end.
+const lastLine = "Cluster info dumped to "
+
+// isRemark recognises the prompt of a shell, and what kubectl writes to its standard error when it succeeds.
+func isRemark(line []byte) bool {
+	return hasPrefix(line, "$ ", "% ", "Warning: ", "No resources found")
+}
+
+// isFailure recognises kubectl's errors, which YAML would take for fields.
+func isFailure(line []byte) bool {
+	return hasPrefix(line, "error: ", "Error from server", "Unable to connect to the server")
+}
+
+func hasPrefix(line []byte, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return bytes.HasPrefix(line, []byte(prefix)) })
+}
+
+// A file of more than largeBytes is read only if its first startBytes look like a dump.
+const startBytes, largeBytes = 1 << 20, 4 << 20
+
+// isLargeAndForeign tells from the start and the size of a file that it is something else than a dump, such as a log.
+func isLargeAndForeign(start []byte, size int64) bool {
+	if size <= largeBytes {
+		return false
+	}
+	text := format.Text(start[:min(len(start), startBytes)])
+	if startsJSON(text) {
+		if d, end := parseJSON(text[skipSpace(text, 0):], 1); end > 0 {
+			h := headOf(d.json)
+			return !h.hasName && !d.hasItems && !strings.HasSuffix(h.Kind, "List")
+		}
+	}
+	return !bytes.Contains(text, []byte("apiVersion")) && !bytes.Contains(text, []byte(`"metadata"`))
 }

@@ -2,47 +2,35 @@ package dump
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"slices"
 
+	yamlv3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
-// eachInYAML calls visit for the documents of a YAML text that begins on the given line. A document also ends where its apiVersion, kind
-// or items would be repeated, because kubectl's output has no separator when it is appended to a file.
-func eachInYAML(file string, text []byte, line int, visit func(document) error) error {
-	var converter blockConverter
+// yamlLength returns the length of the YAML document at the start of a text. A document also ends where its apiVersion, kind or items
+// would be repeated, or where other output of kubectl begins, because there is no separator when that is appended to a file.
+func yamlLength(text []byte) (length int) {
 	var seen []string
-	start, startLine, at := -1, 0, 0
-	flush := func() error {
-		if start < 0 {
-			return nil
-		}
-		part := text[start:at]
-		start, seen = -1, nil
-		d, err := parseYAML(&converter, file, part, startLine)
-		if err != nil || string(d.json) == "null" {
-			return err
-		}
-		return visit(d)
-	}
 	for l := range bytes.Lines(text) {
-		isMark, key := isYAMLMark(l), topKey(l)
-		if isMark || key != "" && slices.Contains(seen, key) {
-			if err := flush(); err != nil {
-				return err
+		if l[0] != ' ' {
+			key := topKey(l)
+			isOther := isRemark(l) || isFailure(l) || hasPrefix(l, lastLine) || len(seen) > 0 && string(l) == "{\n"
+			if length > 0 && (isYAMLMark(l) || isOther || slices.Contains(seen, key)) {
+				break
+			}
+			if key != "" {
+				seen = append(seen, key)
 			}
 		}
-		if key != "" {
-			seen = append(seen, key)
-		}
-		if start < 0 && (isMark && !isBlank(l[3:]) || !isMark && !isBlank(l) && l[0] != '%') {
-			start, startLine = at, line
-		}
-		at, line = at+len(l), line+1
+		length += len(l)
 	}
-	return flush()
+	return length
 }
 
 // isYAMLMark reports whether a line marks the start or the end of a document.
@@ -83,11 +71,11 @@ func parseYAML(c *blockConverter, file string, text []byte, line int) (document,
 	if hasItems && d.yamlEnd > 0 && !bytes.Contains(head, []byte("kind")) {
 		return d, truncatedList(file, d.yamlEnd)
 	}
-	if !hasItems || failed != line && len(text) > format.MaxFileBytes {
+	if !hasItems || len(text) > format.MaxFileBytes || failed != line && errors.As(err, new(*format.Error)) {
 		return d, yamlSyntaxError(file, failed, err)
 	}
 	// An item may use an anchor of another one.
-	all, err := yaml.YAMLToJSON(text)
+	all, err := convertAll(text)
 	if err != nil {
 		return d, yamlSyntaxError(file, line, err)
 	}
@@ -106,8 +94,10 @@ func (d *document) convert(c *blockConverter, head []byte) (failed int, err erro
 		*d = fromConverted(d.json, d.line)
 		return 0, nil
 	}
-	if d.json[0] != '{' {
+	if string(d.json) == "null" {
 		d.json = []byte("{}")
+	} else if d.json[0] != '{' {
+		return d.line, &format.Error{Line: 1, What: strayText}
 	}
 	for i := range d.items {
 		item := &d.items[i]
@@ -183,9 +173,52 @@ func truncatedList(file string, line int) error {
 
 // yamlSyntaxError locates an error in a text that begins on the given line. Errors without a line may quote values, so their text is dropped.
 func yamlSyntaxError(file string, line int, err error) error {
+	if own := new(format.Error); errors.As(err, &own) {
+		own.File, own.Line = file, line+own.Line-1
+		return own
+	}
 	located := format.SyntaxError(file, line-1, err)
 	if located.Line < line {
 		located.Line, located.What = line, "this is not valid YAML"
 	}
 	return located
+}
+
+// convertAll is yaml.YAMLToJSON, but refuses what that would drop: the text after the first value, and the first of two objects that
+// have run together. The lines of its own errors count from the start of the text.
+func convertAll(text []byte) ([]byte, error) {
+	if len(text) > format.MaxFileBytes { // The library takes many times as much memory.
+		return nil, &format.Error{Line: 1, What: fmt.Sprintf("the text that begins here has more than %d MiB, and is neither JSON nor a list as kubectl writes it", format.MaxFileBytes>>20)}
+	}
+	converted, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	root, err := stream.Document{Text: text, Line: 1}.Node()
+	if surplus := new(stream.SurplusError); errors.As(err, &surplus) {
+		return nil, &format.Error{Line: surplus.Line, What: "more text follows a complete YAML document: put a line with --- before each object"}
+	}
+	if err != nil || root == nil {
+		return converted, err
+	}
+	return converted, checkKeys(root)
+}
+
+// checkKeys refuses an object, a list or one of its items that repeats a field.
+func checkKeys(n *yamlv3.Node) error {
+	seen := map[string]bool{}
+	for i, child := range n.Content {
+		switch {
+		case n.Kind != yamlv3.MappingNode, i%2 == 1 && n.Content[i-1].Value == "items":
+			if err := checkKeys(child); err != nil {
+				return err
+			}
+		case i%2 == 0 && slices.Contains(topFields[:], child.Value):
+			if seen[child.Value] {
+				return &format.Error{Line: child.Line, Field: child.Value, What: repeatedField}
+			}
+			seen[child.Value] = true
+		}
+	}
+	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // blockConverter converts YAML to JSON several times as fast as sigs.k8s.io/yaml, and with the same result but for the order of keys.
@@ -32,6 +34,9 @@ type blockLine struct {
 const maxBlockIndent = 400
 
 func (c *blockConverter) toJSON(text []byte) ([]byte, error) {
+	if len(text) > format.MaxFileBytes {
+		return convertAll(text)
+	}
 	c.lines, c.next, c.out = c.lines[:0], 0, c.out[:0]
 	for l := range bytes.Lines(text) {
 		l, ends := bytes.CutSuffix(l, []byte("\n"))
@@ -41,7 +46,7 @@ func (c *blockConverter) toJSON(text []byte) ([]byte, error) {
 	if len(c.lines) > 0 && c.collection() && c.next == len(c.lines) {
 		return bytes.Clone(c.out), nil
 	}
-	return yaml.YAMLToJSON(text)
+	return convertAll(text)
 }
 
 // collection converts the mapping or sequence that begins on the next line. Like the functions below, it returns false to give up.
