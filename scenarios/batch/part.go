@@ -116,20 +116,42 @@ func decompress(r io.Reader) ([]byte, error) {
 	case !bytes.HasPrefix(start, []byte(gzipMagic)):
 		return nil, ErrNoPart
 	}
-	var data []byte
-	plain, err := gzip.NewReader(buffered)
+	// The first pass keeps only the compressed bytes, so that a file that is refused is never held uncompressed.
+	var compressed bytes.Buffer
+	var size int64
+	plain, err := gzip.NewReader(io.TeeReader(io.LimitReader(buffered, maxPartBytes), &compressed))
 	if err == nil {
-		data, err = io.ReadAll(io.LimitReader(plain, maxPartBytes+1))
+		size, err = measurePart(plain)
 	}
 	switch {
+	case errors.Is(err, ErrNoPart):
+		return nil, err
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errTruncated
 	case err != nil:
 		return nil, errDamaged
-	case len(data) > maxPartBytes:
+	case size > maxPartBytes:
 		return nil, fmt.Errorf("has more than %d MiB, which is the most that is read", maxPartBytes>>20)
 	}
-	return data, nil
+	data := make([]byte, size)
+	if err = plain.Reset(&compressed); err == nil {
+		_, err = io.ReadFull(plain, data)
+	}
+	return data, err
+}
+
+// measurePart returns the size of a part, up to one byte beyond the limit. It gives up on a long text that does not begin like a part.
+func measurePart(plain io.Reader) (int64, error) {
+	const startBytes = 1 << 20
+	start, err := io.ReadAll(io.LimitReader(plain, startBytes))
+	if err != nil {
+		return 0, err
+	}
+	if len(start) == startBytes && !bytes.Contains(start, []byte(`"fauxkube.dev/part/`)) {
+		return 0, ErrNoPart
+	}
+	rest, err := io.Copy(io.Discard, io.LimitReader(plain, maxPartBytes+1-startBytes))
+	return int64(len(start)) + rest, err
 }
 
 func (p *Part) valid() bool {

@@ -35,6 +35,8 @@ type chart struct {
 	own, others hash.Hash
 	// usesFiles says that one of the former contains the word.
 	usesFiles bool
+	// unpackedBytes is the size of the files in the archives that were inspected.
+	unpackedBytes int64
 }
 
 // ownFiles are the entries of a chart's folder that helm itself looks at.
@@ -73,6 +75,9 @@ func readChart(name string) (*chart, error) {
 	}
 	if err != nil {
 		return nil, &format.Error{File: name, What: err.Error(), Cause: err}
+	}
+	if c.unpackedBytes > maxUnpackedBytes {
+		return nil, &format.Error{File: name, What: fmt.Sprintf("this expands to more than %d MiB, which is the most that is read", maxUnpackedBytes>>20)}
 	}
 	if c.Name == "" {
 		return nil, &format.Error{File: name, What: "this is not a Helm chart: want a folder or a .tgz file that has a Chart.yaml with a name"}
@@ -157,6 +162,9 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 // deepestArchive limits archives within archives.
 const deepestArchive = 20
 
+// maxUnpackedBytes limits all archives of a chart together. It is MaxDecompressedChartSize of Helm.
+const maxUnpackedBytes = 100 << 20
+
 func (c *chart) inspectArchive(name string, content io.Reader, depth int) {
 	unpacked, err := gzip.NewReader(content)
 	if err != nil || depth > deepestArchive {
@@ -165,6 +173,9 @@ func (c *chart) inspectArchive(name string, content io.Reader, depth int) {
 	for archive := tar.NewReader(unpacked); ; {
 		header, err := archive.Next()
 		if err != nil {
+			return
+		}
+		if c.unpackedBytes += min(max(header.Size, 0), maxUnpackedBytes+1); c.unpackedBytes > maxUnpackedBytes {
 			return
 		}
 		_, inner, _ := strings.Cut(header.Name, "/") // The first part is the chart's name.
