@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -28,16 +29,18 @@ const (
 	// requestTimeout is a little more than kube-apiserver's --request-timeout.
 	requestTimeout = 70 * time.Second
 	// attempts is how often a request is sent that fails with an error of the server, and how often a list is begun.
-	attempts   = 3
-	retryPause = 200 * time.Millisecond
+	attempts = 5
+	// retryPause doubles after each attempt.
+	retryPause = 250 * time.Millisecond
 )
 
-// Cluster is a connection to the cluster of a kubeconfig's context.
+// Cluster is a connection to the cluster of a kubeconfig's context, or to that in which the program runs.
 type Cluster struct {
-	// Context is the name of the context.
-	Context   string
-	namespace string
-	client    *rest.RESTClient
+	// origin names the context or the pod, for messages.
+	origin     string
+	retryPause time.Duration
+	namespace  string
+	client     *rest.RESTClient
 	// versions has the versions of each API group, the preferred one first, and resources the answers of discovery.
 	versions  map[string][]string
 	resources map[schema.GroupVersion]discovered
@@ -54,6 +57,8 @@ type Context struct {
 	Config          *rest.Config
 }
 
+var errNoContexts = errors.New("there is no kubeconfig with a context")
+
 // LoadContext loads a kubeconfig. Empty arguments select the file and the context that kubectl would.
 func LoadContext(kubeconfig, contextName string) (*Context, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
@@ -69,7 +74,7 @@ func LoadContext(kubeconfig, contextName string) (*Context, error) {
 		files, known := strings.Join(rules.GetLoadingPrecedence(), ", "), strings.Join(slices.Sorted(maps.Keys(file.Contexts)), ", ")
 		switch {
 		case known == "":
-			return nil, fmt.Errorf("there is no kubeconfig with a context in %s: name one with --kubeconfig", files)
+			return nil, fmt.Errorf("%w in %s: name one with --kubeconfig", errNoContexts, files)
 		case contextName == "":
 			return nil, fmt.Errorf("%s has no current context: give --context with one of %s", files, known)
 		}
@@ -82,17 +87,42 @@ func LoadContext(kubeconfig, contextName string) (*Context, error) {
 	return &Context{contextName, file.Contexts[contextName].Namespace, config}, nil
 }
 
-// Connect calls LoadContext, and sends no request.
-func Connect(kubeconfig, contextName string) (*Cluster, error) {
-	loaded, err := LoadContext(kubeconfig, contextName)
+// podContext returns a context without a name for the ServiceAccount of the pod in which the program runs.
+func podContext() (*Context, error) {
+	config, err := rest.InClusterConfig()
 	if err != nil {
 		return nil, err
 	}
-	c, config := &Cluster{Context: loaded.Name, namespace: loaded.Namespace, resources: map[schema.GroupVersion]discovered{}}, loaded.Config
+	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{}, &clientcmd.ConfigOverrides{}).Namespace()
+	return &Context{Namespace: namespace, Config: config}, err
+}
+
+// Connect calls LoadContext, and sends no request. In a pod without a kubeconfig it uses the pod's account, as kubectl does, but not if
+// a file or a context was named: the user then means another cluster.
+func Connect(kubeconfig, contextName string) (*Cluster, error) {
+	return connect(kubeconfig, contextName, podContext)
+}
+
+func connect(kubeconfig, contextName string, ofPod func() (*Context, error)) (*Cluster, error) {
+	loaded, err := LoadContext(kubeconfig, contextName)
+	if errors.Is(err, errNoContexts) && kubeconfig == "" && contextName == "" {
+		if own, problem := ofPod(); problem == nil {
+			loaded, err = own, nil
+		} else if !errors.Is(problem, rest.ErrNotInCluster) {
+			err = fmt.Errorf("%w. The ServiceAccount of this pod cannot be used either: %w", err, problem)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	c, config := &Cluster{origin: "this pod", retryPause: retryPause, namespace: loaded.Namespace, resources: map[schema.GroupVersion]discovered{}}, loaded.Config
+	if loaded.Name != "" {
+		c.origin = fmt.Sprintf("the context %q", loaded.Name)
+	}
 	config.QPS, config.Burst, config.Timeout, config.UserAgent = requestsPerSecond, burst, requestTimeout, "fauxkube-import"
 	config.NegotiatedSerializer, config.WarningHandler = api.Codecs.WithoutConversion(), rest.NoWarnings{}
 	if c.client, err = rest.UnversionedRESTClientFor(config); err != nil {
-		return nil, fmt.Errorf("the context %q cannot be used: %w", loaded.Name, err)
+		return nil, fmt.Errorf("the credentials of %s cannot be used: %w", c.origin, err)
 	}
 	return c, nil
 }
@@ -115,15 +145,21 @@ func (c *Cluster) get(ctx context.Context, path string, query map[string]string,
 			}
 			return nil
 		}
-		if attempt == attempts || !apierrors.IsInternalError(err) && !apierrors.IsServiceUnavailable(err) {
+		if attempt == attempts || !mayPass(err) {
 			return err
 		}
 		select {
-		case <-time.After(time.Duration(attempt) * retryPause):
+		case <-time.After(c.retryPause << (attempt - 1)):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
+}
+
+// mayPass reports whether an answer is one that client-go would repeat if it had Retry-After (rest/with_retry.go). Proxies leave that out.
+func mayPass(err error) bool {
+	var refusal *apierrors.StatusError
+	return errors.As(err, &refusal) && (refusal.ErrStatus.Code == http.StatusTooManyRequests || refusal.ErrStatus.Code >= http.StatusInternalServerError)
 }
 
 // isRefusal reports whether the server has answered with an error that concerns one request. After any other error, none would succeed.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,9 +20,10 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 )
 
-// simulatedKinds are the custom kinds whose fields the simulation reads.
+// simulatedKinds are the custom kinds of the add-ons that are simulated.
 func simulatedKinds() (kinds []schema.GroupKind) {
 	for _, kind := range []string{
+		"EC2NodeClass.karpenter.k8s.aws", "NodeClass.eks.amazonaws.com", "AKSNodeClass.karpenter.azure.com", "KWOKNodeClass.karpenter.kwok.sh",
 		"NodePool.karpenter.sh", "NodeClaim.karpenter.sh", "ScaledObject.keda.sh", "ScaledJob.keda.sh", "GatewayClass.gateway.networking.k8s.io",
 		"Gateway.gateway.networking.k8s.io", "HTTPRoute.gateway.networking.k8s.io", "GRPCRoute.gateway.networking.k8s.io", "ReferenceGrant.gateway.networking.k8s.io",
 	} {
@@ -69,16 +71,16 @@ func (c *Cluster) Fetch(ctx context.Context, progress func(done, all int)) (*dum
 		err = c.discoverGroups(ctx)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the cluster of the context %q cannot be read: %w", c.Context, err)
+		return nil, fmt.Errorf("the cluster of %s cannot be read: %w", c.origin, err)
 	}
 	f := &fetch{Cluster: c, kinds: wantedKinds(), closed: map[string]bool{}}
 	for i := 0; i < len(f.kinds); i++ {
 		progress(i, len(f.kinds))
 		if err := f.addKind(ctx, f.kinds[i]); err != nil {
-			return nil, fmt.Errorf("the list of the kind %s in the context %q failed: %w", f.kinds[i].GroupKind(), c.Context, err)
+			return nil, fmt.Errorf("the list of the kind %s in the cluster of %s failed: %w", f.kinds[i].GroupKind(), c.origin, err)
 		}
 	}
-	source := "the cluster of the context " + c.Context
+	source := "the cluster of " + strings.ReplaceAll(c.origin, `"`, "")
 	d, err := dump.Read(func(path string) ([]byte, error) {
 		if path != source {
 			return nil, fs.ErrNotExist

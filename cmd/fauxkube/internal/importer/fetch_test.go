@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
@@ -135,6 +136,7 @@ users:
 func (s *server) fetch(ctx context.Context, t *testing.T) (*dump.Dump, error) {
 	c, err := Connect(s.kubeconfig(t), "test")
 	check(t, err)
+	c.retryPause = 0
 	return c.Fetch(ctx, func(int, int) {})
 }
 
@@ -142,6 +144,18 @@ func (s *server) fetch(ctx context.Context, t *testing.T) (*dump.Dump, error) {
 func refusing(status int, ends ...string) func(*http.Request) int {
 	return func(r *http.Request) int {
 		if slices.ContainsFunc(ends, func(end string) bool { return strings.HasSuffix(r.URL.Path, end) }) {
+			return status
+		}
+		return 0
+	}
+}
+
+// twice lets only the first two refusals happen.
+func twice(refuse func(*http.Request) int) func(*http.Request) int {
+	left := 2
+	return func(r *http.Request) int {
+		if status := refuse(r); status != 0 && left > 0 {
+			left--
 			return status
 		}
 		return 0
@@ -165,16 +179,20 @@ func TestFetch(t *testing.T) {
 	}{
 		{"all is allowed", refusing(0), everything},
 		{"a token expires", expireOnce, everything},
+		{"throttled twice", twice(refusing(429, "/secrets")), everything},
+		{"a proxy times out twice", twice(refusing(504, "/pods")), everything},
+		{"a proxy fails twice", twice(refusing(502, "/apis")), everything},
+		{"throttled for good", refusing(429, "/secrets"), "pods 3, others 4, custom [Database Shard NodePool], usage 1, gaps [{ Secret  false}]"},
 		{"only by namespace", refusing(403, "/api/v1/pods"), everything},
 		{"no Secrets", refusing(403, "/secrets"), "pods 3, others 4, custom [Database Shard NodePool], usage 1, gaps [{ Secret  true}]"},
-		{"no nodes", refusing(403, "/nodes"), `the list of the kind Node in the context "test" failed: Forbidden. ` +
+		{"no nodes", refusing(403, "/nodes"), `the list of the kind Node in the cluster of the context "test" failed: Forbidden. ` +
 			"No twin can start without nodes, so nothing was written: `fauxkube help import` has a role that is enough"},
 		{"one namespace is closed", refusing(403, "/api/v1/pods", "/bank/pods"), "pods 2, others 5, custom [NodePool], usage 1, gaps [{ Pod bank true}]"},
 		{"only the namespace of the context", refusing(403, "/api/v1/pods", "/namespaces"),
 			"pods 2, others 3, custom [NodePool], usage 1, gaps [{ Namespace  true} { Pod  true}]"},
 		{"metrics are down", refusing(503, "/metrics.k8s.io/v1beta1"), "pods 3, others 5, custom [Database Shard NodePool], usage 0, gaps [{metrics.k8s.io PodMetrics  false}]"},
-		{"pods fail", refusing(500, "/pods"), `the list of the kind Pod in the context "test" failed: Internal Server Error`},
-		{"the token is revoked", refusing(401, "/secrets"), `the list of the kind Secret in the context "test" failed: Unauthorized`},
+		{"pods fail", refusing(500, "/pods"), `the list of the kind Pod in the cluster of the context "test" failed: Internal Server Error`},
+		{"the token is revoked", refusing(401, "/secrets"), `the list of the kind Secret in the cluster of the context "test" failed: Unauthorized`},
 		{"no API server", refusing(404, "/version"), `the cluster of the context "test" cannot be read: Not Found`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -226,5 +244,31 @@ func TestConnectNamesTheContexts(t *testing.T) {
 		if _, err := Connect(file, name); err == nil || !strings.HasSuffix(err.Error(), "give --context with one of test") {
 			t.Errorf("context %q: %v", name, err)
 		}
+	}
+}
+
+func TestAPodUsesItsAccountUnlessAClusterIsNamed(t *testing.T) {
+	running := httptest.NewServer(&server{refuse: refusing(403, "/api/v1/pods", "/namespaces")})
+	defer running.Close()
+	inPod := func() (*Context, error) {
+		return &Context{Namespace: "shop", Config: &rest.Config{Host: running.URL, BearerToken: "from-plugin"}}, nil
+	}
+	empty := filepath.Join(t.TempDir(), "kubeconfig")
+	check(t, os.WriteFile(empty, nil, 0o600))
+	t.Setenv("KUBECONFIG", empty)
+	c, err := connect("", "", inPod)
+	check(t, err)
+	d, err := c.Fetch(t.Context(), func(int, int) {})
+	if check(t, err); d.Source != "the cluster of this pod" || !strings.HasPrefix(summary(d), "pods 2,") {
+		t.Errorf("%s: %s", d.Source, summary(d))
+	}
+	for _, named := range [][2]string{{empty, ""}, {"", "production"}} {
+		if _, err := connect(named[0], named[1], inPod); !errors.Is(err, errNoContexts) {
+			t.Errorf("%q: %v", named, err)
+		}
+	}
+	t.Setenv("KUBERNETES_SERVICE_HOST", "")
+	if _, err := Connect("", ""); !strings.HasSuffix(fmt.Sprint(err), "name one with --kubeconfig") {
+		t.Errorf("outside of a pod: %v", err)
 	}
 }
