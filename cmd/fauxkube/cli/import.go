@@ -32,8 +32,9 @@ func (a *app) importCommand() *cobra.Command {
 cluster. import sends only get and list requests, one at a time. If it is not allowed to list a kind, it continues and
 reports what is missing. Only nodes are required.
 
-The values of Secrets, ConfigMaps, environment variables, commands and arguments are replaced with keyed hashes. The key
-is not stored. Names are kept, unless you give --anonymize.
+Free text, such as the values of Secrets, environment variables and annotations, is replaced with keyed hashes unless
+the simulation reads it. The key is not stored. Names, keys, labels, images, addresses, the paths of volumes, Ingresses
+and webhooks, and the conditions of webhooks are kept, unless you give --anonymize.
 
 Exit status: 0 the file was written; 2 it was not; 130 interrupted.`,
 		Example: `  fauxkube import -o cluster.json.gz                         the current context of your kubeconfig
@@ -151,9 +152,10 @@ func (a *app) showImport(out *output, d *dump.Dump, notes []string) error {
 	if d.ServerVersion != "" {
 		contents += " (" + d.ServerVersion + ")"
 	}
-	privacy := "Values are hashed. Names, labels, images and addresses are not: --anonymize replaces them too."
+	privacy := "Free text is hashed unless the simulation reads it, as it does the paths of volumes, Ingresses and webhooks.\n" +
+		"Names, keys, labels, images and addresses are kept too: --anonymize replaces all of these."
 	if d.Anonymized {
-		privacy = "Values are hashed and names are replaced. The numbers and sizes of nodes and pods are the real ones."
+		privacy = "Free text is hashed and names are replaced. The numbers and sizes of nodes and pods are the real ones."
 	}
 	lines := []string{contents, privacy}
 	for _, note := range notes {

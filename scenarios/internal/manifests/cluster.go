@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -50,8 +51,10 @@ func (c *Cluster) leaveOutImmutable(s *format.Scenario, objects []kubectl.Manife
 	var names []string
 	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) (kept bool) {
 		switch o := c.object(refOf(m.Object())).(type) {
-		case *batchv1.Job, *corev1.Pod:
+		case *batchv1.Job, *corev1.Pod, *corev1.PersistentVolume:
 			kept = c.Hashed
+		case *storagev1.StorageClass:
+			kept = c.Hashed && len(o.Parameters) > 0
 		case *corev1.ConfigMap:
 			kept = c.Hashed && api.Deref(o.Immutable, false)
 		case *corev1.Secret:
@@ -99,7 +102,7 @@ func (c *Cluster) adoption(s *format.Scenario, objects []kubectl.Manifest, run R
 	if rolls {
 		s.AddNote(reports.Note{
 			Kind: reports.Remark, Code: codeHashedRollOut,
-			Message: "the dump has hashes of variables and arguments, so that a workload with any rolls out even if its manifest is unchanged",
+			Message: "the dump has hashes of variables, arguments and other free text, so that a workload with any rolls out even if its manifest is unchanged",
 		})
 	}
 	if len(names) == 0 {

@@ -3,9 +3,9 @@
 //
 // Fetch sends GET requests only, one at a time. It hands the answers to package dump, which decodes them like any other input.
 //
-// Scrub walks the JSON of each object together with its Go type, if there is one. The type says what a string is: a quantity, the value
-// of an environment variable, a name. Where there is no type, as in most custom objects, a string is hashed unless its key is known to
-// hold a name.
+// Scrub walks the JSON of each object together with its Go type, if there is one, and hashes every string that no allow-list names:
+// kept.txt has the fields of built-in kinds, annotations.go the annotations, and rules.go the settings of Karpenter. If the simulation
+// begins to read another text of a dump, add it there. testdata/survivors.txt shows the result for every field.
 //
 // Anonymizing replaces each word of a name by itself, wherever it occurs. Names that were equal, or that began with another name, still
 // are or do, so no list of the fields that refer to other objects is needed. Only the words in words.txt, short words and short

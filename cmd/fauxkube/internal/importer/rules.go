@@ -1,7 +1,8 @@
 package importer
 
 import (
-	"fmt"
+	_ "embed"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,101 +11,137 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster/api/timezones"
 )
 
-// triggerMetadata is the field of the settings of a KEDA trigger, which may be connection strings.
-const triggerMetadata = "ScaleTriggers.metadata"
+//go:embed kept.txt
+var keptList string
 
-// isValue reports whether a field of a built-in type holds what users or their programs chose, and not a name or a setting of Kubernetes.
-func isValue(at place) bool {
+// keptFields has entries such as Container.image.
+var keptFields = sync.OnceValue(func() map[string]bool {
+	kept := map[string]bool{}
+	for line := range strings.Lines(keptList) {
+		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
+			for _, name := range words[1:] {
+				kept[words[0]+"."+name] = true
+			}
+		}
+	}
+	return kept
+})
+
+// isKept reports whether a string is on the allow-list. Anonymizing still replaces its words.
+func isKept(text string, at place) bool {
+	switch at.t {
+	case nil:
+		return at.within == karpenterKind && isKarpenterSetting(at.path)
+	case reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime]():
+		return isTime(text)
+	case reflect.TypeFor[intstr.IntOrString](): // A percentage, or the name of a port.
+		return true
+	case reflect.TypeFor[corev1.UniqueVolumeName](), reflect.TypeFor[corev1.ResourceID](): // Drivers choose them.
+		return false
+	case reflect.TypeFor[string]():
+		return isKeptString(text, at)
+	}
+	return at.t.Kind() == reflect.String // An enumeration, a UID or the name of a resource.
+}
+
+func isKeptString(text string, at place) bool {
 	switch at.field {
-	case "EnvVar.value", "HTTPHeader.value", "ExecAction.command", "Container.command", "Container.args", "EphemeralContainerCommon.command",
-		"EphemeralContainerCommon.args", "ConfigMap.data", "ConfigMap.binaryData", "Secret.data", "Secret.stringData",
-		"WebhookClientConfig.url", "GitRepoVolumeSource.repository",
-		"Validation.expression", "Validation.messageExpression", "Variable.expression", "AuditAnnotation.valueExpression", "ApplyConfiguration.expression", "JSONPatch.expression",
-		"FlexVolumeSource.options", "FlexPersistentVolumeSource.options", "PodCertificateProjection.userAnnotations":
-		return true
-	case "StorageClass.parameters", "VolumeAttributesClass.parameters", "CSIVolumeSource.volumeAttributes", "CSIPersistentVolumeSource.volumeAttributes", "VolumeAttachmentStatus.attachmentMetadata":
-		return !strings.HasPrefix(at.key, "csi.storage.k8s.io/") && !slices.Contains([]string{"type", "fsType", "skuName", "replication-type", "zone", "zones"}, at.key)
-	case triggerMetadata:
-		return !isTriggerSetting(at.key)
+	case "Container.terminationMessagePath", "EphemeralContainerCommon.terminationMessagePath": // A default must still equal an absent value.
+		return text == corev1.TerminationMessagePathDefault
+	case "HTTPGetAction.path":
+		return text == "/"
+	case "PodDNSConfigOption.value":
+		return isAmount(text)
+	case "MatchCondition.expression":
+		return at.within == webhookConfiguration // A twin has no admission policies.
 	}
-	// Messages quote commands and the answers of webhooks. Those of a pod's conditions say only why it is not scheduled or not ready.
-	return strings.HasSuffix(at.field, ".message") && at.field != "PodCondition.message"
+	return keptFields()[at.field] || strings.HasSuffix(at.field, ".reason") && isReason(text) ||
+		(strings.HasSuffix(at.field, ".fsType") || at.field == "StorageClass.parameters") && oneOf("ext3", "ext4", "xfs")(text)
 }
 
-// isTriggerSetting reports whether a key of a trigger's metadata is a threshold or part of a schedule.
-func isTriggerSetting(key string) bool {
-	key = strings.ToLower(key)
-	return slices.Contains([]string{"type", "value", "start", "end", "timezone", "containername", "podselector"}, key) || !isConfidentialKey(key) &&
-		slices.ContainsFunc([]string{"threshold", "length", "count", "replicas", "size", "targetvalue", "queryvalue", "metricvalue", "activationvalue"},
-			func(end string) bool { return strings.HasSuffix(key, end) })
+// karpenterSettings are the parts of NodePools and node classes with strings that the simulated Karpenter reads.
+var karpenterSettings = []string{
+	"disruption", "template.spec.requirements", "template.spec.taints", "template.spec.startupTaints", "template.spec.nodeClassRef",
+	"template.spec.expireAfter", "template.spec.terminationGracePeriod",
+	"kubelet.kubeReserved", "kubelet.systemReserved", "kubelet.evictionHard", "kubelet.evictionSoft", "kubelet.evictionSoftGracePeriod",
+	"amiFamily", "amiSelectorTerms.alias", "blockDeviceMappings.deviceName", "blockDeviceMappings.ebs.volumeSize", "instanceStorePolicy",
+	"ephemeralStorage.size",
 }
 
-// isConfidentialKey reports whether a key suggests a secret, and not the name of a Secret.
-func isConfidentialKey(key string) bool {
-	key = strings.ToLower(key)
-	isReference := strings.HasSuffix(key, "name") || strings.HasSuffix(key, "namespace") || strings.HasSuffix(key, "ref")
-	return key == "pin" || !isReference && slices.ContainsFunc(
-		[]string{"pass", "pwd", "token", "secret", "credential", "apikey", "accesskey", "privatekey", "license"},
-		func(word string) bool { return strings.Contains(key, word) })
+func isKarpenterSetting(path string) bool {
+	return slices.ContainsFunc(karpenterSettings, func(setting string) bool { return strings.HasPrefix(path+".", ".spec."+setting+".") })
 }
 
-// isUntypedName reports whether a string that no type describes may stay. Anonymizing still replaces its words.
-func isUntypedName(text string, at place) bool {
-	switch {
-	case isTime(text) && at.trust != noStrings:
-		return true
-	case at.trust == noStrings || at.key == "message" || strings.Contains(text, "\n"):
-		return false
-	case at.trust == allStrings:
-		return true
-	case at.t != nil && at.key != "selector" || strings.Contains(text, " "):
-		return false
+const hashedURL = "https://HASH.invalid"
+
+// hashForm returns a text that validation accepts in place of a value. HASH stands for the hash.
+func hashForm(text string, at place) string {
+	switch at.field {
+	case "WebhookClientConfig.url":
+		return hashedURL
+	case "HTTPGetAction.path", "NFSVolumeSource.path":
+		return "/HASH"
+	case "NodeSpec.providerID": // Prices depend on the cloud.
+		if cloud, _, _ := strings.Cut(text, ":"); oneOf("aws", "azure", "gce", "kwok")(cloud) {
+			return cloud + "://HASH"
+		}
+	case "AzureDiskVolumeSource.diskURI":
+		if strings.HasPrefix(text, "https://") {
+			return hashedURL
+		}
+		return "/subscriptions/HASH"
+	case "ISCSIVolumeSource.iqn", "ISCSIVolumeSource.initiatorName", "ISCSIPersistentVolumeSource.iqn", "ISCSIPersistentVolumeSource.initiatorName":
+		return "iqn.2000-01.invalid:HASH"
+	case "Condition.reason":
+		return "Hashed"
+	case "Secret.data":
+		if at.key == corev1.DockerConfigJsonKey || at.key == corev1.DockerConfigKey {
+			return `{"redacted":"HASH"}`
+		}
+	case "QuobyteVolumeSource.registry":
+		return "HASH:1"
+	case "DeviceAttribute.version", "DeviceAttribute.versions":
+		return "0.0.0-HASH"
+	case "MatchCondition.expression", "Validation.expression", "CELDeviceSelector.expression":
+		return "'HASH' != ''"
+	case "Validation.messageExpression", "Variable.expression", "AuditAnnotation.valueExpression":
+		return "'HASH'"
+	case "ApplyConfiguration.expression":
+		return "Object{} // HASH"
+	case "JSONPatch.expression":
+		return "[JSONPatch{op: 'test', path: '/HASH'}]"
 	}
-	return slices.Contains([]string{
-		"apiVersion", "apiGroup", "group", "kind", "name", "namespace", "uid", "type", "status", "phase", "reason", "image", "selector",
-		"nodeName", "secretName", "serviceName", "serviceAccountName", "storageClassName", "priorityClassName", "maxSurge", "maxUnavailable", "minAvailable",
-	}, at.key)
+	return "HASH"
 }
 
 // isFormula reports whether a key holds a text with blanks that the simulation parses.
 func isFormula(key string) bool {
-	return slices.Contains([]string{"schedule", "start", "end", "expression", "formula", "podSelector", "selector"}, key)
+	return key == "schedule" || key == "expression"
 }
 
-// isMeaningfulAnnotation reports whether an annotation is a setting or a mark of Kubernetes or of an add-on that the simulation knows.
-func isMeaningfulAnnotation(key, value string) bool {
-	domain, name, _ := strings.Cut(key, "/")
-	if domain+"/" == corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix || domain+"/" == corev1.SeccompContainerAnnotationKeyPrefix {
-		return true // The name is that of a container, and validation requires a profile.
-	}
-	isKnown := slices.ContainsFunc([]string{
-		"kubernetes.io", "k8s.io", "x-k8s.io", "karpenter.sh", "keda.sh", "fauxkube.dev", "helm.sh", "prometheus.io", "cert-manager.io", "deprecated.daemonset.template.generation",
-	}, func(known string) bool { return domain == known || strings.HasSuffix(domain, "."+known) })
-	isFreeText := slices.ContainsFunc([]string{"change-cause", "description", "snippet", "auth-", "param", "last-applied"},
-		func(word string) bool { return strings.Contains(name, word) })
-	mayBeSecret := isConfidentialKey(name) || strings.HasSuffix(name, "key") || strings.ContainsAny(value, "{\n@?") || strings.Contains(value, "://")
-	return value == "true" || value == "false" || isKnown && !isFreeText && !mayBeSecret ||
-		key == "csi.volume.kubernetes.io/nodeid" || key == "argocd.argoproj.io/hook" || key == "argocd.argoproj.io/sync-wave"
+// The forms of values. An amount is a number, a quantity or a duration.
+var (
+	isAmount    = matches(`[-+]?\d{1,15}(\.\d{1,9})?[A-Za-z]{0,2}|([\d.]{1,9}[hms]{1,2}){2,4}`)
+	isNames     = matches(`[\w./-]+( ?[,|] ?[\w./-]+)*,?`)
+	isAddresses = matches(`\s*([\da-fA-F]{0,4}([.:/][\da-fA-F]{0,4})+[\s,]*)*`)
+	isReason    = matches(`[A-Z][A-Za-z]*|OutOf[\w./-]+`)
+)
+
+func matches(pattern string) func(string) bool {
+	compiled := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(?:` + pattern + `)$`) })
+	return func(text string) bool { return compiled().MatchString(text) }
 }
 
-var sleepCommand = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?:^|[\s;&|(/])(sleep(?: +(?:\d{1,6}(?:\.\d{1,6})?[smhd]?|infinity)\b)+)`)
-})
-
-// sleepsIn returns the sleep commands in the command of a hook. They say how long a pod takes to stop.
-func sleepsIn(command []any) (sleeps []any) {
-	var line strings.Builder
-	for _, word := range command {
-		fmt.Fprint(&line, word, " ")
+func oneOf(words ...string) func(string) bool {
+	return func(text string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, text) })
 	}
-	for _, match := range sleepCommand().FindAllStringSubmatch(strings.NewReplacer(`"`, " ", "'", " ").Replace(line.String()), -1) {
-		sleeps = append(sleeps, match[1])
-	}
-	return sleeps
 }
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

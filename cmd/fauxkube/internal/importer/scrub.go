@@ -11,8 +11,10 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -29,12 +31,14 @@ type scrubber struct {
 	// names is nil unless names are replaced too.
 	names  *pseudonyms
 	fields map[reflect.Type]map[string]place
+	// replicaPaths are where custom objects have their numbers of replicas.
+	replicaPaths map[string]bool
 }
 
-// Scrub replaces the confidential values of a dump by keyed hashes, and with anonymize also its names. After an error the dump must
+// Scrub replaces the free text of a dump by keyed hashes, and with anonymize also its names. After an error the dump must
 // not be written.
 func Scrub(ctx context.Context, d *dump.Dump, anonymize bool) error {
-	s := &scrubber{key: []byte(rand.Text()), fields: map[reflect.Type]map[string]place{}}
+	s := &scrubber{key: []byte(rand.Text()), fields: map[reflect.Type]map[string]place{}, replicaPaths: map[string]bool{".spec.replicas": true}}
 	if anonymize {
 		s.names = newPseudonyms(s.sum)
 		for _, o := range d.Objects {
@@ -61,20 +65,35 @@ func Scrub(ctx context.Context, d *dump.Dump, anonymize bool) error {
 }
 
 func (s *scrubber) builtIn(o api.Object) (api.Object, error) {
-	definition, ok := o.(*apiextensionsv1.CustomResourceDefinition)
-	if !ok {
-		return s.typed(o)
+	if definition, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok {
+		return s.definition(definition)
 	}
-	definition.Spec.Conversion = &apiextensionsv1.CustomResourceConversion{Strategy: apiextensionsv1.NoneConverter}
-	delete(definition.Annotations, corev1.LastAppliedConfigAnnotation)
-	published := definition.Spec.Versions
-	definition.Spec.Versions = withoutSchemas(published)
-	o, err := s.typed(definition)
-	kind := schema.GroupKind{Group: definition.Spec.Group, Kind: definition.Spec.Names.Kind}
-	if scrubbed, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok && s.names == nil && slices.Contains(simulatedKinds(), kind) {
-		scrubbed.Spec.Versions = published // The simulation relies on their defaults.
+	scrubbed, err := s.typed(o)
+	if err != nil {
+		return nil, err
 	}
-	return o, err
+	switch o := o.(type) {
+	case *corev1.ConfigMap:
+		s.keepSettings(o, scrubbed.(*corev1.ConfigMap))
+	case *networkingv1.Ingress:
+		s.keepRewriteTarget(o, scrubbed.(*networkingv1.Ingress))
+	}
+	return scrubbed, nil
+}
+
+// definition makes a definition accept any object, since hashed values would violate its schema.
+func (s *scrubber) definition(d *apiextensionsv1.CustomResourceDefinition) (api.Object, error) {
+	d.Spec.Conversion = &apiextensionsv1.CustomResourceConversion{Strategy: apiextensionsv1.NoneConverter}
+	delete(d.Annotations, corev1.LastAppliedConfigAnnotation)
+	for i := range d.Spec.Versions {
+		v := &d.Spec.Versions[i]
+		v.Schema = &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}}
+		v.AdditionalPrinterColumns, v.SelectableFields = nil, nil
+		if v.Subresources != nil && v.Subresources.Scale != nil {
+			s.replicaPaths[v.Subresources.Scale.SpecReplicasPath] = true
+		}
+	}
+	return s.typed(d)
 }
 
 func (s *scrubber) typed(o api.Object) (api.Object, error) {
@@ -82,23 +101,12 @@ func (s *scrubber) typed(o api.Object) (api.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := json.Marshal(s.walk(fields, place{t: reflect.TypeOf(o)}))
+	data, err := json.Marshal(s.walk(fields, rootOf(api.ResourceOf(o))))
 	if err != nil {
 		return nil, err
 	}
 	scrubbed := api.ResourceOf(o).New()
 	return scrubbed, json.Unmarshal(data, scrubbed)
-}
-
-// withoutSchemas returns versions that accept any object, since hashed values would violate a schema.
-func withoutSchemas(versions []apiextensionsv1.CustomResourceDefinitionVersion) []apiextensionsv1.CustomResourceDefinitionVersion {
-	versions = slices.Clone(versions)
-	for i := range versions {
-		v := &versions[i]
-		v.Schema = &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: new(true)}}
-		v.AdditionalPrinterColumns, v.SelectableFields = nil, nil
-	}
-	return versions
 }
 
 // anonymizeRest replaces the names outside of objects, and sorts anew, since the order says something about the names.
@@ -142,6 +150,14 @@ func (s *scrubber) hash(value string) string {
 		return ""
 	}
 	return "hash-" + hex.EncodeToString(s.sum("value " + value)[:8])
+}
+
+// hashAs returns form with the hash of a value in place of the word HASH.
+func (s *scrubber) hashAs(form, value string) string {
+	if value == "" {
+		return ""
+	}
+	return strings.Replace(form, "HASH", s.hash(value), 1)
 }
 
 // name returns the replacement for a text that is no secret, but may identify its owner.

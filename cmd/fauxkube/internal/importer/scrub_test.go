@@ -31,42 +31,43 @@ import (
 
 const canary = "canary"
 
-// plant puts the canary into every string of a value, with one element in each slice and map.
-func plant(v reflect.Value) {
+// plant puts the marker of its field into every string of a value, with one element in each slice and map.
+func plant(v reflect.Value, field string, marker func(field string) string) {
 	switch p := v.Addr().Interface().(type) {
 	case *apiresource.Quantity, *metav1.Time, *metav1.MicroTime, *[]metav1.ManagedFieldsEntry, *metav1.TypeMeta:
 		return
 	case *intstr.IntOrString:
-		*p = intstr.FromString(canary)
+		*p = intstr.FromString(marker(field))
 		return
 	case *runtime.RawExtension:
-		p.Raw = []byte(`{"canary": ["canary"], "name": "canary"}`)
+		p.Raw = fmt.Appendf(nil, `{%q: [%q], "name": %[2]q}`, marker(field+"(keys)"), marker(field))
 		return
 	case *apiextensionsv1.JSONSchemaProps:
-		p.Description = canary
+		p.Description = marker(field)
 		return
 	case *[]byte:
-		*p = []byte(canary)
+		*p = []byte(marker(field))
 		return
 	}
 	switch v.Kind() {
 	case reflect.String:
-		v.SetString(canary)
+		v.SetString(marker(field))
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
-		plant(v.Elem())
+		plant(v.Elem(), field, marker)
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
-		plant(v.Index(0))
+		plant(v.Index(0), field, marker)
 	case reflect.Map:
 		key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
-		plant(key)
-		plant(element)
+		plant(key, field+"(keys)", marker)
+		plant(element, field, marker)
 		v.Set(reflect.MakeMap(v.Type()))
 		v.SetMapIndex(key, element)
 	case reflect.Struct:
-		for _, field := range v.Fields() {
-			plant(field)
+		for f, inner := range v.Fields() {
+			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			plant(inner, v.Type().Name()+"."+name, marker)
 		}
 	}
 }
@@ -95,12 +96,12 @@ func TestAnonymizeLeavesNoStringOfAnyField(t *testing.T) {
 	}
 	for _, r := range api.Resources() {
 		o := r.New()
-		plant(reflect.ValueOf(o).Elem())
+		plant(reflect.ValueOf(o).Elem(), "", func(string) string { return canary })
 		applied, err := api.Encode(o)
 		check(t, err)
 		o.GetAnnotations()[corev1.LastAppliedConfigAnnotation] = string(applied)
 		d.Objects = append(d.Objects, o)
-		// The same fields in a kind that is unknown, and in one that is trusted.
+		// The same fields in a kind that is unknown, and in one of Karpenter.
 		for _, kind := range []schema.GroupVersionKind{{Group: "canary.com", Version: "v1", Kind: "Canary"}, simulatedKinds()[0].WithVersion("v1")} {
 			custom := &unstructured.Unstructured{}
 			check(t, json.Unmarshal(applied, &custom.Object))
@@ -125,7 +126,7 @@ func read(t *testing.T, text string) *dump.Dump {
 
 const (
 	container = `{name: app, image: web, command: [canary], args: [--a=canary], env: [{name: A, value: canary}],
-  livenessProbe: {exec: {command: [canary]}}, readinessProbe: {httpGet: {port: 80, path: "/ready?canary", httpHeaders: [{name: A, value: canary}]}},
+  livenessProbe: {exec: {command: [canary]}}, readinessProbe: {httpGet: {port: 80, path: "/canary?canary", httpHeaders: [{name: A, value: canary}]}},
   lifecycle: {preStop: {exec: {command: [sh, -c, "curl canary; sleep 15"]}}}}`
 	template = `{metadata: {labels: {app: web}, annotations: {vault/template: canary}}, spec: {containers: [` + container + `], initContainers: [` + container + `]}}`
 )
@@ -138,6 +139,8 @@ func TestValuesAreHashedWhereverTheyOccur(t *testing.T) {
 		"apiVersion: v1, kind: Pod, spec: {ephemeralContainers: [" + container + "], volumes: [{name: v, csi: {volumeAttributes: {a: canary}}}]}, " +
 			"status: {containerStatuses: [{lastState: {terminated: {message: canary}}, state: {waiting: {message: canary}}}]}",
 		"apiVersion: v1, kind: PersistentVolume, spec: {mountOptions: [password=canary]}",
+		"apiVersion: storage.k8s.io/v1, kind: StorageClass, mountOptions: [--account-key=canary]",
+		"apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {annotations: {ingress.kubernetes.io/custom-request-headers: 'Authorization:Bearer canary'}}",
 		"apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, parameters: {password: canary}",
 		"apiVersion: apps/v1, kind: Deployment, status: {conditions: [{message: canary}]}",
 		"apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, webhooks: [{clientConfig: {url: 'https://a/canary'}}]",
@@ -161,7 +164,7 @@ func TestValuesAreHashedWhereverTheyOccur(t *testing.T) {
 	}
 	file := scrubbed(t, read(t, strings.Join(documents, "\n---\n")), false)
 	requireNoCanary(t, strings.ReplaceAll(file, "4711471147", canary))
-	for _, kept := range []string{`"sleep 15"]`, `"listLength":"7"`, `"image":"web"`, `\"image\":\"web\"`, `"app":"web"`, `"hashed":true`} {
+	for _, kept := range []string{`"sleep 15"]`, `"image":"web"`, `\"image\":\"web\"`, `"app":"web"`, `"hashed":true`} {
 		if !strings.Contains(file, kept) {
 			t.Errorf("%s is lost", kept)
 		}
@@ -193,11 +196,12 @@ func TestEachImportHasItsOwnKey(t *testing.T) {
 	}
 }
 
-func TestOnlySimulatedKindsKeepTheirSchemas(t *testing.T) {
-	const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[1]s}, spec: {group: %[1]s, names: {kind: NodePool},
-  versions: [{name: v1, schema: {openAPIV3Schema: {items: {enum: [of %[1]s]}}}}]}}`
-	file := scrubbed(t, read(t, fmt.Sprintf(definition+"\n---\n", "karpenter.sh")+fmt.Sprintf(definition, "example.com")), false)
-	if !strings.Contains(file, `["of karpenter.sh"]`) || strings.Count(file, "enum") != 1 {
+func TestDefinitionsKeepTheirScaleButNoSchema(t *testing.T) {
+	file := scrubbed(t, read(t, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a}, spec: {group: example.com, names: {kind: A},
+  versions: [{name: v1, schema: {openAPIV3Schema: {items: {enum: [canary]}}}, subresources: {scale: {specReplicasPath: .spec.instances}}}]}}
+---
+{apiVersion: example.com/v1, kind: A, metadata: {name: a}, spec: {instances: 3, pin: 1234}}`), false)
+	if !strings.Contains(file, `".spec.instances"`) || !strings.Contains(file, `"instances":3,"pin":"hash-`) || strings.Contains(file, "enum") {
 		t.Error(file)
 	}
 }
@@ -262,7 +266,7 @@ status: {addresses: [{address: "[2001:db8:4242::77]:80"}]}
 {apiVersion: example.com/v1, kind: A, metadata: {name: a}, spec: {account: 123456789012, ratio: -0.25, replicas: 3}}`), true)
 	for text, want := range map[string]bool{
 		"db8:4242": false, "203.0.113.77": false, "203-0-113-77": false, "198-51-100-7.": false, "123456789012": false,
-		"db-15-4-2-0": true, `"replicas":3`: true, ":-0.25": true,
+		"db-15-4-2-0": true, `"replicas":3`: true, ":-0.25": false,
 	} {
 		if strings.Contains(file, text) != want {
 			t.Errorf("%s stays: want %v\n%s", text, want, file)

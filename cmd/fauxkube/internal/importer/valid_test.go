@@ -15,7 +15,11 @@ import (
 // The twin's controllers update these objects and create pods like these, which fails if they have become invalid. The seeds of the
 // comparison with upstream's validation set every field.
 func TestScrubbedObjectsStayValid(t *testing.T) {
-	for _, r := range []*api.Resource{api.Pods, api.Nodes, api.Services, api.Endpoints, api.PersistentVolumes, api.PersistentVolumeClaims, api.ResourceQuotas} {
+	for _, kind := range wantedKinds() {
+		r := api.ForKind(kind.ToAPIVersionAndKind())
+		if r == nil || !r.IsStored() {
+			continue
+		}
 		data, err := os.ReadFile("../../../../cluster/oracle/validation/testdata/" + r.Name + ".yaml")
 		if err != nil {
 			t.Fatal(err)

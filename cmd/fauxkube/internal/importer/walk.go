@@ -2,21 +2,18 @@ package importer
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/intstr"
-	kjson "sigs.k8s.io/json"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 )
 
 // place says what a JSON value is.
@@ -27,28 +24,42 @@ type place struct {
 	field string
 	// key is the last key on the way to the value.
 	key string
-	// trust applies where there is no type.
-	trust trust
+	// path has the keys on the way to a value without a type, as in .spec.limits.
+	path   string
+	within family
 }
 
-// trust says which strings without a type are names.
-type trust int
+// family is a group of kinds with rules of their own.
+type family int
 
 const (
-	knownKeys  trust = iota // those under keys such as name and kind
-	allStrings              // all, in the kinds that the simulation reads
-	noStrings               // none, below a key such as password
+	otherKind family = iota
+	karpenterKind
+	webhookConfiguration
 )
+
+// rootOf returns the place of an object of a built-in kind.
+func rootOf(r *api.Resource) place {
+	at := place{t: reflect.TypeOf(r.New()).Elem()}
+	if webhook.IsConfiguration(r) {
+		at.within = webhookConfiguration
+	}
+	return at
+}
 
 // object scrubs an object that states its type.
 func (s *scrubber) object(fields map[string]any) map[string]any {
 	apiVersion, _ := fields["apiVersion"].(string)
 	kind, _ := fields["kind"].(string)
-	var at place
-	if r := api.ForKind(apiVersion, kind); r != nil {
-		at.t = reflect.TypeOf(r.New()).Elem()
-	} else if slices.Contains(simulatedKinds(), schema.FromAPIVersionAndKind(apiVersion, kind).GroupKind()) {
-		at.trust = allStrings
+	group := schema.FromAPIVersionAndKind(apiVersion, kind).Group
+	for _, r := range api.Resources() { // An applied configuration may have an older version.
+		if r.Kind == kind && (r.Group == group || group == "extensions") {
+			return s.mapping(fields, rootOf(r))
+		}
+	}
+	at := place{t: reflect.TypeFor[metav1.PartialObjectMetadata]()}
+	if known := addons.Find(group, kind); known != nil && known.AddOn == addons.Karpenter {
+		at.within = karpenterKind
 	}
 	return s.mapping(fields, at)
 }
@@ -77,21 +88,18 @@ func (s *scrubber) walk(value any, at place) any {
 	case nil, bool:
 		return v
 	}
-	if isValue(at) || at.t == nil && at.trust == noStrings { // YAML makes a number of a password without quotes.
+	if !s.keepsNumber(at) { // YAML makes a number of a password without quotes.
 		return s.hash(fmt.Sprint(value))
-	}
-	if at.t == nil && s.names != nil { // A long number may be that of an account.
-		return json.Number(s.number(value))
 	}
 	return value
 }
 
-// number replaces the long runs of digits in an int64 or a float64.
-func (s *scrubber) number(value any) string {
-	if f, ok := value.(float64); ok {
-		return s.name(strconv.FormatFloat(f, 'f', -1, 64))
+// keepsNumber reports whether a number is in a numeric field of the API, or is one that the twin reads in a custom object.
+func (s *scrubber) keepsNumber(at place) bool {
+	if at.t != nil {
+		return at.t.Kind() != reflect.String && at.t.Kind() != reflect.Slice
 	}
-	return s.name(fmt.Sprint(value))
+	return s.replicaPaths[at.path] || at.within == karpenterKind && !strings.HasPrefix(at.path, ".spec.tags.")
 }
 
 func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
@@ -105,18 +113,18 @@ func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
 		inner, isField := s.fieldsOf(at.t)[key]
 		switch {
 		case isField:
+			inner.within = at.within
 			scrubbed[key] = s.walk(value, inner)
 		case at.t != nil && at.t.Kind() == reflect.Map:
 			scrubbed[s.name(key)] = s.walk(value, place{t: at.t.Elem(), field: at.field, key: key})
 		default:
-			scrubbed[s.name(key)] = s.walk(value, untyped(at, key, value))
+			scrubbed[s.name(key)] = s.walk(value, untyped(at, key))
 		}
 	}
 	if at.field == "LifecycleHandler.exec" {
-		command, _ := fields["command"].([]any)
-		if hashed, ok := scrubbed["command"].([]any); ok {
-			scrubbed["command"] = append(hashed, sleepsIn(command)...)
-		}
+		keepSleeps(fields, scrubbed)
+	} else if at.t == reflect.TypeFor[corev1.Container]() || at.t == reflect.TypeFor[corev1.EphemeralContainer]() {
+		keepPlainCommand(fields, scrubbed)
 	}
 	return scrubbed
 }
@@ -152,25 +160,16 @@ func (s *scrubber) text(text string, at place) string {
 		if err != nil {
 			decoded = []byte(text)
 		}
-		return base64.StdEncoding.EncodeToString([]byte(s.hash(string(decoded))))
+		return base64.StdEncoding.EncodeToString([]byte(s.hashAs(hashForm(text, at), string(decoded))))
 	case at.t == reflect.TypeFor[apiresource.Quantity]() && isQuantity(text), at.field == "ObjectMeta.resourceVersion" && isDigits(text):
 		return text
-	case at.t == nil || at.t.Kind() != reflect.String && at.t != reflect.TypeFor[intstr.IntOrString]():
-		if !isUntypedName(text, at) {
-			return s.hash(text)
-		}
 	case at.field == "ObjectMeta.annotations":
 		return s.annotation(at.key, text)
-	case isValue(at):
-		return s.hash(text)
-	case at.field == "HTTPGetAction.path" && strings.Contains(text, "?"):
-		path, query, _ := strings.Cut(text, "?")
-		return s.name(path) + "?" + s.hash(query)
-	case at.key == "mountOptions" && isConfidentialKey(text):
-		return s.hash(text)
+	case !isKept(text, at):
+		return s.hashAs(hashForm(text, at), text)
 	}
 	// Words that were replaced one by one would still show much of a sentence.
-	if s.names != nil && (at.key == "message" || strings.ContainsAny(text, " \n") && !isFormula(at.key)) {
+	if s.names != nil && strings.ContainsAny(text, " \n") && !isFormula(at.key) {
 		return s.hash(text)
 	}
 	if strings.EqualFold(at.key, "timeZone") && isTimeZone(text) {
@@ -179,73 +178,31 @@ func (s *scrubber) text(text string, at place) string {
 	return s.name(text)
 }
 
-func (s *scrubber) annotation(key, value string) string {
-	var fields map[string]any
-	if key == corev1.LastAppliedConfigAnnotation && kjson.UnmarshalCaseSensitivePreserveInts([]byte(value), &fields) == nil && fields != nil {
-		if data, err := json.Marshal(s.object(fields)); err == nil && len(data) <= max(len(value), maxAnnotationBytes) {
-			return string(data) + "\n"
-		}
-		return "{}\n"
-	}
-	if key == corev1.TolerationsAnnotationKey || key == corev1.TaintsAnnotationKey || key == corev1.PreferAvoidPodsAnnotationKey {
-		return "" // They have no effect, but validation requires JSON unless they are empty.
-	}
-	if !isMeaningfulAnnotation(key, value) {
-		return s.hash(value)
-	}
-	return s.name(value)
-}
-
-// maxAnnotationBytes leaves room below the 256 KiB that an API server allows for all annotations. A hash may be longer than its value.
-const maxAnnotationBytes = 200 << 10
-
 // revision scrubs the data of a StatefulSet's or a DaemonSet's revision, which is a patch that replaces the pod template.
 func (s *scrubber) revision(fields map[string]any) (patch map[string]any, ok bool) {
 	spec, _ := fields["spec"].(map[string]any)
 	template, ok := spec["template"].(map[string]any)
-	if !ok || len(fields) > 1 || len(spec) > 1 || template["$patch"] != "replace" {
+	if !ok || len(fields) > 1 || len(spec) > 1 {
 		return nil, false
 	}
+	replaces := template["$patch"] == "replace"
 	delete(template, "$patch")
 	template = s.mapping(template, place{t: reflect.TypeFor[corev1.PodTemplateSpec]()})
-	template["$patch"] = "replace"
+	if replaces {
+		template["$patch"] = "replace"
+	}
 	return map[string]any{"spec": map[string]any{"template": template}}, true
 }
 
-// untyped returns the place of a value that no type describes. It recognises the parts of built-in objects that custom ones embed.
-func untyped(parent place, key string, value any) place {
-	as := func(t reflect.Type, field string) place { return place{t: t, field: field, key: key} }
-	fields, _ := value.(map[string]any)
-	spec, _ := fields["spec"].(map[string]any)
-	_, isList := value.([]any)
+// untyped returns the place of a value that is no field of its parent's type.
+func untyped(parent place, key string) place {
+	at := place{key: key, path: parent.path + "." + key, within: parent.within}
 	switch {
-	case parent.trust == noStrings:
-		return place{key: key, trust: noStrings}
-	case key == "metadata" && parent.key == "triggers":
-		return as(reflect.TypeFor[map[string]string](), triggerMetadata)
-	case key == "metadata" && (parent.key == "" || parent.key == "template"):
-		return as(reflect.TypeFor[metav1.ObjectMeta](), "")
-	case key == "annotations":
-		return as(reflect.TypeFor[map[string]string](), "ObjectMeta.annotations")
-	case key == "labels", key == "matchLabels", key == "nodeSelector", key == "selector" && fields["matchLabels"] == nil && fields["matchExpressions"] == nil:
-		return as(reflect.TypeFor[map[string]string](), "")
-	case key == "matchExpressions":
-		return as(reflect.TypeFor[[]metav1.LabelSelectorRequirement](), "")
-	case key == "limits", key == "requests", key == "capacity", key == "allocatable":
-		return as(reflect.TypeFor[corev1.ResourceList](), "")
-	case spec["containers"] != nil && key == "template":
-		return as(reflect.TypeFor[corev1.PodTemplateSpec](), "")
-	case isList && (key == "containers" || key == "initContainers"):
-		return as(reflect.TypeFor[[]corev1.Container](), "")
-	case isList && slices.Contains([]string{"env", "headers", "queryParams", "set", "add"}, key): // These are pairs of name and value.
-		return as(reflect.TypeFor[[]corev1.EnvVar](), "")
-	case key == "affinity":
-		return as(reflect.TypeFor[corev1.Affinity](), "")
-	case key == "tolerations":
-		return as(reflect.TypeFor[[]corev1.Toleration](), "")
-	case isConfidentialKey(key), slices.Contains([]string{"env", "args", "command", "data", "stringData"}, key),
-		key == "values" && !isList:
-		return place{key: key, trust: noStrings}
+	case at.within != karpenterKind:
+	case at.path == ".spec.template.metadata":
+		at.t = reflect.TypeFor[metav1.ObjectMeta]()
+	case at.path == ".spec.limits":
+		at.t = reflect.TypeFor[corev1.ResourceList]()
 	}
-	return place{key: key, trust: parent.trust}
+	return at
 }
