@@ -40,7 +40,6 @@ prepare() {
 	# The figures of another build differ, so each build has baselines of its own.
 	cat >>"$GITHUB_OUTPUT" <<-END
 		mode=$mode
-		source=$source
 		program=${INPUT_PROGRAM:-$RUNNER_TEMP/fauxkube/fauxkube}
 		program-key=fauxkube-program-$build
 		results=$folder/results
@@ -49,8 +48,46 @@ prepare() {
 	END
 }
 
+download() {
+	curl --fail --silent --show-error --location --retry 3 "https://go.dev/dl/$1" >"$2" ||
+		refuse "Go cannot be downloaded from go.dev: install Fauxkube yourself, and set the input program"
+}
+
+# install_go unpacks the newest patch of go.mod's Go release into $1/go, for the system $2 and the architecture $3.
+# actions/setup-go would change PATH and GOTOOLCHAIN for the rest of the user's job.
+install_go() {
+	local release archive sum
+	release=$(sed -nE 's/^go ([0-9]+\.[0-9]+).*/\1/p' "$source/go.mod")
+	download '?mode=json&include=all' "$1/releases.json"
+	read -r archive sum < <(jq -r --arg prefix "go$release." --arg os "$2" --arg arch "$3" '
+		[.[] | select(.stable) | .files[] | select((.version | startswith($prefix)) and .os == $os and .arch == $arch and .kind == "archive")]
+		| max_by(.version | ltrimstr($prefix) | tonumber) | values | "\(.filename) \(.sha256)"' "$1/releases.json") ||
+		refuse "go.dev lists no Go $release for $2/$3"
+	download "$archive" "$1/go.tar.gz"
+	[[ $(sha256sum 2>/dev/null <"$1/go.tar.gz" || shasum -a 256 <"$1/go.tar.gz") == "$sum "* ]] || refuse "the download of Go has a wrong checksum"
+	tar -xzf "$1/go.tar.gz" -C "$1"
+}
+
+# build leaves only the program behind. The job's settings for fetching modules apply, such as GOPROXY, but not its flags, target or caches.
 build() {
-	GOWORK=off go build -C "$source" -trimpath -buildvcs=false -tags kustomize_disable_go_plugin_support -o "$PROGRAM" ./cmd/fauxkube
+	local os arch tool
+	case $RUNNER_OS-$RUNNER_ARCH in
+	Linux-X64) os=linux arch=amd64 ;;
+	Linux-ARM64) os=linux arch=arm64 ;;
+	macOS-X64) os=darwin arch=amd64 ;;
+	macOS-ARM64) os=darwin arch=arm64 ;;
+	*) refuse "want a runner with Linux or macOS, on X64 or ARM64" ;;
+	esac
+	for tool in curl jq tar; do
+		command -v "$tool" >/dev/null || refuse "the runner lacks $tool: install it, or set the input program"
+	done
+	scratch=$(mktemp -d "$RUNNER_TEMP/go.XXXXXX")
+	trap 'rm -rf "$scratch"' EXIT
+	install_go "$scratch" "$os" "$arch"
+	unset GOEXPERIMENT GOAMD64 GOARM64 GOFIPS140 GOCACHEPROG
+	export GOROOT=$scratch/go GOPATH=$scratch/path GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache
+	export GOOS=$os GOARCH=$arch CGO_ENABLED=0 GOTOOLCHAIN=local GO111MODULE=on GOWORK=off GOFLAGS=-modcacherw
+	"$GOROOT/bin/go" build -C "$source" -trimpath -buildvcs=false -tags kustomize_disable_go_plugin_support -o "$PROGRAM" ./cmd/fauxkube
 }
 
 # run exits with the status of the command. Only a command that succeeds writes the baseline.

@@ -38,28 +38,23 @@ runs:
 
   - id: built
     if: inputs.program == ''
-    uses: actions/cache/restore@v4
+    uses: actions/cache/restore@v5
     with:
       path: ${{ steps.prepare.outputs.program }}
       key: ${{ steps.prepare.outputs.program-key }}
-  - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
-    uses: actions/setup-go@v5
-    with:
-      go-version-file: ${{ steps.prepare.outputs.source }}/go.mod
-      cache: false
   - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
     shell: bash
     run: bash "$GITHUB_ACTION_PATH/action.sh" build
     env:
       PROGRAM: ${{ steps.prepare.outputs.program }}
   - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
-    uses: actions/cache/save@v4
+    uses: actions/cache/save@v5
     with:
       path: ${{ steps.prepare.outputs.program }}
       key: ${{ steps.prepare.outputs.program-key }}
 
   - if: steps.prepare.outputs.mode == 'compare'
-    uses: actions/cache/restore@v4
+    uses: actions/cache/restore@v5
     with:
       path: ${{ steps.prepare.outputs.baseline }}
       key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}
@@ -75,13 +70,13 @@ runs:
       BASELINE: ${{ steps.prepare.outputs.baseline }}
       BASELINE_MODE: ${{ steps.prepare.outputs.mode }}
   - if: steps.prepare.outputs.mode == 'write'
-    uses: actions/cache/save@v4
+    uses: actions/cache/save@v5
     with:
       path: ${{ steps.prepare.outputs.baseline }}
       key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}
 
   - if: always() && steps.prepare.outcome == 'success'
-    uses: actions/upload-artifact@v4
+    uses: actions/upload-artifact@v7
     with:
       name: ${{ inputs.name }}
       path: ${{ steps.prepare.outputs.results }}
