@@ -48,6 +48,9 @@ func (ts *templates) functions() template.FuncMap {
 		"IncludeFile":      ts.include,
 		"IncludeEmbedFile": func(path string) (string, error) { return ts.include(ts.file(path)) },
 	}
+	// ClusterLoader2 renders with google/safetext, which adds these. They only tell its check for YAML injection which values to examine.
+	unchanged := func(value any) any { return value }
+	all["StructuralData"], all["ApplyInjectionDetection"] = unchanged, unchanged
 	addArithmetic(all)
 	return all
 }

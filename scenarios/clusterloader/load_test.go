@@ -97,6 +97,7 @@ func TestTemplateFunctions(t *testing.T) {
 		`{{DivideInt 7 2}} {{DivideFloat 7 2}} {{MultiplyInt 5 0.5 3}} {{AddInt 1 "2" 3.9}}`:  "3 3.5 7 6",
 		`{{SubtractInt 1 3}} {{MinInt 3 1 2}} {{MaxFloat 0.5 0.25}} {{Mod 7 4}} {{Ceil 1.2}}`: "-2 1 0.5 3 2",
 		`{{DefaultParam .None 1}} {{DefaultParam false 1}} {{IfThenElse (lt 1 2) "a" "b"}}`:   "1 false a",
+		`{{StructuralData "a: b"}} {{StructuralData (Loop 2)}} {{ApplyInjectionDetection 1}}`: "a: b [0 1] 1",
 		`{{Loop 3}} {{Seq 2}} {{StringSplit "a,b"}} {{Concat "A" "b" | Lowercase}}`:           "[0 1 2] [0 0] [a b] ab",
 		`{{RandIntRange 3 5}} {{RandIntRange 5 3}} {{RandInt 9}} {{len (RandData 12)}}`:       "5 5 9 12",
 		`{{eq (RandDataWithSeed 9 "a") (RandDataWithSeed 9 "a")}} {{YamlQuote "a\nb" 1}}`:     "true |-\n    a\n    b\n  ",

@@ -276,6 +276,7 @@ func (l *loader) decodeParams(at place, c *call, how *method, given variables) (
 	reads := strings.Fields(strings.ReplaceAll(how.reads, "!", "") + " action")
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		switch {
+		case name == "action" && how.actions == "": // Many tests give one. The method does all its work in each call anyway.
 		case !slices.Contains(reads, name):
 			if !slices.Contains(reads, anyOther) && given[name] != nil {
 				l.ignore(at.field(name))

@@ -372,3 +372,23 @@ func TestChaosMonkeyTakesNodesDown(t *testing.T) {
 		t.Error(o.Findings())
 	}
 }
+
+func TestOnlyMethodsWithActionsNeedAGather(t *testing.T) {
+	o := run(t, `
+name: t
+steps:
+- measurements:
+  - {Identifier: Pause, Method: Sleep, Params: {action: start, duration: 1s}}
+  - {Identifier: Other, Method: Sleep, Params: {action: [anything], duration: 1s}}
+  - {Identifier: Nodes, Method: WaitForNodes, Params: {action: start, minDesiredNodeCount: 1, maxDesiredNodeCount: 9, refreshInterval: 1s}}
+  - {Identifier: Forgotten, Method: PodStartupLatency, Params: {action: start}}`)
+	var unmeasured []string
+	for _, n := range o.AllNotes() {
+		if n.Code == benchmark.NotMeasured("", "").Code {
+			unmeasured = append(unmeasured, n.Subject)
+		}
+	}
+	if !o.Held() || !slices.Equal(unmeasured, []string{"Forgotten (PodStartupLatency)"}) {
+		t.Errorf("not measured: %q; findings: %v", unmeasured, o.codes())
+	}
+}
