@@ -132,6 +132,7 @@ func TestWhatGoesWrongFailsTheStepAndTheSummary(t *testing.T) {
 		"computed namespace":       `jobs: [` + job + `objects: [{objectTemplate: stuck}]}]`,
 		"wait at the end":          `{global: {waitWhenFinished: true}, jobs: [` + job + `objects: [{objectTemplate: stuck}]}]}`,
 		"status path":              `jobs: [` + job + `objects: [{objectTemplate: pod, waitOptions: {customStatusPaths: [{key: .phase, value: Succeeded}]}}]}]`,
+		"kind in lower case":       `jobs: [` + job + `objects: [{objectTemplate: pod, waitOptions: {kind: pod, customStatusPaths: [{key: .phase, value: Succeeded}]}}]}]`,
 		"endless query":            `jobs: [` + job + `objects: [{objectTemplate: pod, waitOptions: {customStatusPaths: [{key: repeat(1), value: x}]}}]}]`,
 		"threshold without values": `jobs: [` + job + `jobPause: 3s, objects: [{objectTemplate: stuck, wait: false}], measurements: [{name: podLatency, thresholds: [{conditionType: Ready, metric: Max, threshold: 1h}]}]}]`,
 		"late error of a template": `jobs: [` + job + `jobIterations: 3, objects: [{objectTemplate: late}]}]`,
@@ -143,4 +144,15 @@ func TestWhatGoesWrongFailsTheStepAndTheSummary(t *testing.T) {
 			want(t, "passed", o.passed(), false)
 		})
 	}
+}
+
+func TestKindsInLowerCaseAreFoundButNotAwaited(t *testing.T) {
+	o := run(t, `
+jobs:
+- {name: a, namespace: n, preLoadImages: false, maxWaitTimeout: 5s, watchers: [{kind: deployment, apiVersion: apps/v1}],
+   objects: [{objectTemplate: stuck, waitOptions: {kind: pod}}]}
+- {name: b, jobType: read, maxWaitTimeout: 5s, objectWait: true, objects: [{kind: pod, labelSelector: {kube-burner.io/job: a}}]}
+- {name: c, jobType: delete, objects: [{kind: pod, labelSelector: {kube-burner.io/job: a}}]}`).held()
+	want(t, "deleted", keys(o.deleted(api.Pods)), "n-0/stuck")
+	want(t, "note about the wait", o.hasNote("burner-field-ignored"), true)
 }

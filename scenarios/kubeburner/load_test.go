@@ -13,6 +13,7 @@ func TestBadInputIsRefusedWithItsPlace(t *testing.T) {
 	const job = "jobs:\n- name: a\n  namespace: n\n  "
 	for config, place := range map[string]string{
 		job + "qsp: 1":                                               "config.yml:4 jobs.0.qsp",
+		job + "watchers: [{kind: configMap}]":                        "config.yml:4 jobs.0.watchers.0.kind",
 		job + "qps: fast":                                            "config.yml:4 jobs.0.qps",
 		job + "qps: .nan":                                            "config.yml:4 jobs.0.qps",
 		job + "jobPause: 5":                                          "config.yml:4 jobs.0.jobPause",

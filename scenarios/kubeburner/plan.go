@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	text "text/template"
 
 	corev1 "k8s.io/api/core/v1"
@@ -233,12 +234,13 @@ func (p *plan) addObject(field string, j *job, o *object) (err error) {
 	return nil
 }
 
-// kindAt returns the resource that the fields apiVersion and kind below a field name. As for kube-burner, only the group matters.
+// kindAt returns the resource that the fields apiVersion and kind below a field name. As for kube-burner, only the group matters,
+// and the kind may be all in lower case (client-go's restmapper/discovery.go).
 func (p *plan) kindAt(field, apiVersion, kind string) (*api.Resource, error) {
 	meta := metav1.TypeMeta{APIVersion: cmp.Or(apiVersion, "v1"), Kind: kind}
 	all := p.table.Resources()
 	at := slices.IndexFunc(all, func(r *api.Resource) bool {
-		return r.GroupKind() == meta.GroupVersionKind().GroupKind() && !r.Secondary
+		return r.GroupKind().Group == meta.GroupVersionKind().Group && (kind == r.Kind || kind == strings.ToLower(r.Kind)) && !r.Secondary
 	})
 	if at < 0 {
 		return nil, p.errorAt(field+".kind", "%v%s", &api.ErrNotServed{APIVersion: meta.APIVersion, Kind: kind}, notServedAdvice)

@@ -33,6 +33,15 @@ func (j *job) await(t *sim.Task, namespace string, o *object) {
 	if !o.Wait || o.awaited || len(o.conditions) == 0 && readiness[o.waitKind] == nil {
 		return
 	}
+	written := o.WaitOptions.Kind
+	if j.Type != createJob {
+		written = cmp.Or(written, o.Kind)
+	}
+	if len(o.conditions) == 0 && written != "" && written != o.waitKind.Kind { // kube-burner chooses its waiter by the exact name.
+		j.d.remark(codeIgnored, fmt.Sprint(j.title, " wait ", o.index), "job %s did not wait until its %s were ready: kube-burner does so for the kind %s, but not for %s",
+			j.title, o.waitKind.Name, o.waitKind.Kind, written)
+		return
+	}
 	namespaces, resources := o.unawaited.names, o.resources
 	if o.unawaited = (orderedSet{}); o.namespace == "" {
 		namespaces = append(namespaces, namespace)
