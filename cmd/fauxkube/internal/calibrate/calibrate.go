@@ -64,19 +64,24 @@ func Calibrate(scrapes []*Scrape, o Options) (*Result, error) {
 	}
 	own := map[*component][]*Scrape{}
 	for _, s := range scrapes {
-		if own[s.component] = append(own[s.component], s); o.Nodes == 0 {
+		for _, c := range s.components {
+			own[c] = append(own[c], s)
+		}
+		if o.Nodes == 0 {
 			f.nodes = max(f.nodes, s.nodes())
 		}
 	}
 	for _, c := range components {
 		var err error
-		if f.intervals[c], err = intervalsOf(own[c]); err != nil {
+		if f.intervals[c], err = intervalsOf(c, own[c]); err != nil {
 			return nil, err
 		}
 	}
 	for _, c := range components {
 		why := errors.New("there are no scrapes of " + c.name)
-		if len(own[c]) > 0 {
+		if slices.Contains(c.measured, cpuSeconds) && slices.ContainsFunc(own[c], func(s *Scrape) bool { return s.sharesProcess(scrapes) }) {
+			why = fmt.Errorf("%s shares its process with other components, as in k3s, so no metric has its own CPU time", c.name)
+		} else if len(own[c]) > 0 {
 			why = f.fit(c)
 		}
 		if why != nil {
@@ -111,7 +116,7 @@ func (f *fitter) fit(c *component) error {
 	for _, i := range intervals {
 		row, w := make([]float64, len(c.groups)), work{interval: i, costs: f.costs, nodes: f.nodes, changes: f.changes}
 		for g := range c.groups {
-			if lacking(intervals, c.groups[g].needs) == "" {
+			if c.groups[g].lacking(intervals) == "" {
 				row[g] = max(c.groups[g].predict(w), 0)
 			}
 		}
@@ -227,7 +232,7 @@ func (f *fitter) explain(c *component, intervals []interval, s solution, measure
 		c.name, measured, strings.Join(c.measured, " and "), layout.Count(len(intervals), "interval"), floats.Sum(predicted), quality)}
 	for i, g := range c.groups {
 		from := "from " + strings.Join(slices.DeleteFunc(slices.Concat(g.needs, g.uses), func(name string) bool { return lacking(intervals, []string{name}) != "" }), ", ")
-		switch missing := lacking(intervals, g.needs); {
+		switch missing := g.lacking(intervals); {
 		case missing != "":
 			from = fmt.Sprintf("the first factor, because the scrapes lack %s", missing)
 		case !s.own[i]:

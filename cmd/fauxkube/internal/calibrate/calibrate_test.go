@@ -97,7 +97,8 @@ func TestRealScrapesPredictLaterOnes(t *testing.T) {
 	own := map[*component][]*Scrape{}
 	for _, f := range archive.Files {
 		s := parse(t, f.Name, string(f.Data), 0)
-		if own[s.component] = append(own[s.component], s); len(own[s.component]) <= fitted {
+		c := s.components[0]
+		if own[c] = append(own[c], s); len(own[c]) <= fitted {
 			early = append(early, s)
 		}
 	}

@@ -23,6 +23,9 @@ const (
 	pointSeconds     = "scheduler_framework_extension_point_duration_seconds_sum"
 	evaluations      = "scheduler_plugin_evaluation_total"
 	changesReceived  = "apiserver_watch_cache_events_received_total"
+
+	cacheFetched, cacheReturned     = "apiserver_cache_list_fetched_objects_total", "apiserver_cache_list_returned_objects_total"
+	storageFetched, storageReturned = "apiserver_storage_list_fetched_objects_total", "apiserver_storage_list_returned_objects_total"
 )
 
 // nodeCounts are gauges with the number of nodes. The API server's are -1 if it could not count.
@@ -61,11 +64,20 @@ type group struct {
 	// fixed and perUnit are prefixes of the rows whose Fixed and PerUnit belong to the group.
 	fixed, perUnit []string
 	// predict returns the seconds that the group's work takes by the built-in table. needs are the metrics without which it cannot, and
-	// uses the others that it reads.
+	// uses the others that it reads. A group without needs must have one of its uses.
 	predict     func(w work) float64
 	needs, uses []string
 	// idle says that this is no work, but what the process does anyway.
 	idle bool
+}
+
+// lacking returns a metric for want of which the group's work cannot be predicted, or "".
+func (g *group) lacking(intervals []interval) string {
+	found := func(name string) bool { return lacking(intervals, []string{name}) == "" }
+	if g.needs == nil && !slices.ContainsFunc(g.uses, found) {
+		return lacking(intervals, g.uses)
+	}
+	return lacking(intervals, g.needs)
 }
 
 // work is an interval with all that a prediction needs.
@@ -132,17 +144,24 @@ var apiServer = &component{
 		},
 	}, {
 		name: "lists", fixed: []string{"apiserver.list"}, perUnit: []string{"apiserver.list"},
-		needs: []string{"apiserver_cache_list_fetched_objects_total", "apiserver_cache_list_returned_objects_total"},
-		uses:  []string{"apiserver_storage_list_fetched_objects_total", "apiserver_storage_list_returned_objects_total"},
+		uses: []string{cacheFetched, cacheReturned, storageFetched, storageReturned},
 		predict: func(w work) float64 {
-			fetched := w.of("apiserver_cache_list_fetched_objects_total") + w.of("apiserver_storage_list_fetched_objects_total")
-			returned := w.of("apiserver_cache_list_returned_objects_total") + w.of("apiserver_storage_list_returned_objects_total")
+			fetched, returned := w.listed(cacheFetched, storageFetched), w.listed(cacheReturned, storageReturned)
 			return w.units(fetched, "apiserver.list") + w.units(max(fetched-returned, 0), "apiserver.list.selector") + w.units(returned, "apiserver.list.item")
 		},
 	}, {
 		name: "watch events", perUnit: []string{"apiserver.watch.send"}, needs: []string{"apiserver_watch_events_total"},
 		predict: func(w work) float64 { return w.units(w.of("apiserver_watch_events_total"), "apiserver.watch.send") },
 	}, background("kube-apiserver")},
+}
+
+// listed counts objects of lists from etcd and from the watch cache. From v1.37 on, the storage's metric has both. The cache's own metric
+// is then hidden, or counts the same objects again (k8s.io/apiserver, RecordListCacheMetrics).
+func (w work) listed(cache, storage string) float64 {
+	if w.to.sum(metric(storage).with("storage", "watchcache")) > 0 {
+		return w.of(storage)
+	}
+	return w.of(cache) + w.of(storage)
 }
 
 // The simulated scheduler and API server collect their garbage about this often.
@@ -269,7 +288,7 @@ func (c *component) counters() []string {
 
 // metrics returns all metrics that are read from a component's scrapes.
 func (c *component) metrics() []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.counters(), nodeCounts, []string{cpuSeconds, startTime, goCores}))))
+	return slices.Concat(c.counters(), nodeCounts, []string{cpuSeconds, startTime, goCores})
 }
 
 // groupOf returns the index of the group that has the fixed cost of a row, or its cost per unit. It returns -1 for rows of others.

@@ -21,21 +21,21 @@ func (i interval) increase(s series) float64 { return i.to.sum(s) - i.from.sum(s
 
 // intervalsOf pairs the scrapes of one component, which may have several instances. It refuses scrapes that are not of one stretch of
 // time without restarts.
-func intervalsOf(scrapes []*Scrape) (all []interval, err error) {
+func intervalsOf(c *component, scrapes []*Scrape) (all []interval, err error) {
 	scrapes = slices.SortedStableFunc(slices.Values(scrapes), func(a, b *Scrape) int { return a.at.Compare(b.at) })
 	// Instances are told apart by the time at which they started.
 	latest, open := map[float64]*Scrape{}, map[float64]*Scrape{}
 	for _, s := range scrapes {
 		if !s.has(startTime) && slices.ContainsFunc(scrapes, func(other *Scrape) bool { return other.has(startTime) }) {
-			return nil, &format.Error{File: s.file, Field: startTime, What: "other scrapes of " + s.component.name + " have this metric: the file may be truncated"}
+			return nil, &format.Error{File: s.file, Field: startTime, What: "other scrapes of " + c.name + " have this metric: the file may be truncated"}
 		}
 		started := s.sum(metric(startTime))
 		if first := scrapes[0]; started != first.sum(metric(startTime)) && first.has(startTime) && started > float64(first.at.UnixMilli())/1000 {
 			return nil, &format.Error{File: s.file, Field: startTime, What: fmt.Sprintf(
-				"%s has restarted since %s: want scrapes without a restart in between", s.component.name, first.file)}
+				"%s has restarted since %s: want scrapes without a restart in between", c.name, first.file)}
 		}
 		if before := latest[started]; before != nil {
-			if err := (interval{before, s}).checkCounters(); err != nil {
+			if err := (interval{before, s}).checkCounters(c); err != nil {
 				return nil, err
 			}
 		}
@@ -57,11 +57,11 @@ func intervalsOf(scrapes []*Scrape) (all []interval, err error) {
 
 const aboutTimes = "the time of a scrape is the Unix time in the file's name, or else when the file was modified"
 
-func (i interval) checkCounters() error {
-	for _, name := range i.to.component.counters() {
+func (i interval) checkCounters(c *component) error {
+	for _, name := range c.counters() {
 		if i.increase(metric(name)) < -1e-6 {
 			return &format.Error{File: i.to.file, Field: name, What: fmt.Sprintf(
-				"this is less than in %s: %s has restarted, or the files are out of order or not complete; %s", i.from.file, i.to.component.name, aboutTimes)}
+				"this is less than in %s: %s has restarted, or the files are out of order or not complete; %s", i.from.file, c.name, aboutTimes)}
 		}
 	}
 	return nil

@@ -21,10 +21,11 @@ import (
 
 // Scrape is what one process answered to a request for /metrics. It keeps only the series that fits use.
 type Scrape struct {
-	file      string
-	at        time.Time
-	component *component
-	samples   map[string][]*model.Sample
+	file string
+	at   time.Time
+	// components has several if they share the process, and with it the registry of metrics, as in k3s.
+	components []*component
+	samples    map[string][]*model.Sample
 }
 
 // series selects the samples of a metric. If label is set, its value must be one of values, or with except none of them.
@@ -57,6 +58,14 @@ func (s *Scrape) sum(of series) (sum float64) {
 
 func (s *Scrape) has(name string) bool { return len(s.samples[name]) > 0 }
 
+// sharesProcess reports whether the process of s runs several components. Another scrape may show that, because an embedded etcd can
+// have an endpoint of its own.
+func (s *Scrape) sharesProcess(all []*Scrape) bool {
+	return len(s.components) > 1 || s.has(startTime) && slices.ContainsFunc(all, func(other *Scrape) bool {
+		return len(other.components) > 1 && other.sum(metric(startTime)) == s.sum(metric(startTime))
+	})
+}
+
 // unixTime matches seconds since 1970 in the name of a file, as date +%s and date +%s.%N print them.
 var unixTime = regexp.MustCompile(`(?:^|\D)([12]\d{9}(?:\.\d{1,9})?)(?:\D|$)`)
 
@@ -83,21 +92,18 @@ func Parse(file string, data []byte, modified time.Time) (*Scrape, error) {
 
 // keep finds out whose metrics these are, and keeps those that are needed.
 func (s *Scrape) keep(families map[string]*dto.MetricFamily) error {
-	var markers []string
+	var markers, needed []string
 	for _, c := range components {
 		markers = append(markers, c.markers[0])
 		if slices.ContainsFunc(c.markers, func(name string) bool { return families[name] != nil }) {
-			if s.component != nil {
-				return fmt.Errorf("this has metrics of both %s and %s: want the answer of one process to /metrics", s.component.name, c.name)
-			}
-			s.component = c
+			s.components, needed = append(s.components, c), append(needed, c.metrics()...)
 		}
 	}
-	if s.component == nil {
+	if s.components == nil {
 		return fmt.Errorf("this is not a scrape of an API server, a scheduler, a controller manager or etcd: it has none of %s", strings.Join(markers, ", "))
 	}
 	s.samples = map[string][]*model.Sample{}
-	for _, name := range s.component.metrics() {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(needed))) {
 		family := families[name]
 		if i := strings.LastIndexByte(name, '_'); family == nil {
 			family = families[name[:i]] // The _sum, _count or _bucket of a histogram.
