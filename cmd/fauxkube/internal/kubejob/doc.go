@@ -6,6 +6,9 @@
 // [Job.Wait] polls the Job and says what is in its way. [Job.Result] fetches a result, and [Job.Delete] leaves the rest to the garbage
 // collector.
 //
+// A Job with a failure policy counts or replaces a pod only when it has ended. A pod on a lost node, or with an injected sidecar, may never
+// end. stuck.go has what the client does about them.
+//
 // All state is in the cluster. The name of the Job is a hash of all that it was given, so a client that is started again finds it.
 //
 // # Rejected alternatives
@@ -14,5 +17,7 @@
 //     a node autoscaler and no client, most are.
 //   - Copying from running pods: they would have to wait for a client that may have been interrupted.
 //   - client-go's typed clients: they link every API group's client into the program, for the few requests that are needed here.
+//   - No failure policy: the Job would replace lost pods by itself, but count each preemption as a failure, and repeat bad input.
+//   - Deleting a pod that a sidecar holds: it fails unless the sidecar exits with 0, and the Job would repeat a shard that is done.
 //   - A volume: few clusters have one that many nodes can write.
 package kubejob

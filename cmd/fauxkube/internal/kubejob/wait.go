@@ -56,7 +56,7 @@ func (j *Job) Wait(ctx context.Context, stalled time.Duration, show func(Progres
 		}
 		// Pods may have run while the client was asleep or cut off, so a long gap counts little.
 		idle, looked = idle+min(time.Since(looked), 2*lastPause), time.Now()
-		if s.Running > 0 || s.Done != last.Done {
+		if s.Running > 0 || s.Done != last.Done || s.Runs != last.Runs {
 			idle = 0
 		}
 		last = s.Progress
@@ -96,6 +96,9 @@ type failure struct {
 type state struct {
 	Progress
 	done, failed []int
+	// held counts the pods for which heldBy names a container, and lost has those for which isLost is true.
+	held int
+	lost []*corev1.Pod
 	// began is true if a pod has got as far as its first run.
 	began bool
 	// obstacles has a message for each reason why pods do not run. permanent is one that waiting does not remove, and ended says why the Job has failed.
@@ -117,6 +120,7 @@ func (w *watcher) look(ctx context.Context) (*state, error) {
 		return nil, err
 	}
 	s := w.read(&job, list.Items)
+	w.unblock(ctx, &job, s)
 	var counts corev1.Secret
 	if err := c.do(ctx, request{method: http.MethodGet, resource: secrets, name: progressName(w.job.prefix())}, &counts); err != nil && !apierrors.IsNotFound(err) {
 		return nil, err
@@ -125,7 +129,7 @@ func (w *watcher) look(ctx context.Context) (*state, error) {
 		runs, _ := strconv.Atoi(string(text)) // It is only shown.
 		s.Runs, s.began = s.Runs+runs, true
 	}
-	if int(job.Status.Active) < min(int(*cmp.Or(job.Spec.Parallelism, new(int32(1)))), s.Shards-s.Done-s.Failed) { // A quota or a policy may refuse the pods.
+	if int(job.Status.Active) < min(int(*cmp.Or(job.Spec.Parallelism, new(int32(1)))), s.Shards-s.Done-s.Failed+s.held) { // A quota or a policy may refuse the pods.
 		var list corev1.EventList
 		if err := c.do(ctx, request{method: http.MethodGet, resource: events, query: map[string]string{"fieldSelector": "reason=FailedCreate,involvedObject.uid=" + string(uid)}}, &list); err != nil {
 			return nil, err
@@ -158,7 +162,6 @@ func (w *watcher) tell(key, message string) {
 func (w *watcher) read(job *batchv1.Job, all []corev1.Pod) *state {
 	n := w.job.Shards()
 	s := &state{done: shardsIn(job.Status.CompletedIndexes, n), failed: shardsIn(*cmp.Or(job.Status.FailedIndexes, new("")), n), obstacles: map[string]string{}}
-	s.Progress = Progress{Shards: n, Done: len(s.done), Failed: len(s.failed)}
 	for _, c := range job.Status.Conditions {
 		if c.Status == corev1.ConditionTrue && c.Type == batchv1.JobFailed {
 			s.ended = fmt.Sprintf("the Job has failed: %s: %s", c.Reason, c.Message)
@@ -170,23 +173,51 @@ func (w *watcher) read(job *batchv1.Job, all []corev1.Pod) *state {
 	for i := range all {
 		pod := &all[i]
 		index, err := strconv.Atoi(pod.Annotations[batchv1.JobCompletionIndexAnnotation])
-		switch shard := index + 1; {
-		case err != nil || slices.Contains(s.done, shard):
-		case pod.Status.Phase == corev1.PodFailed:
-			f := failureOf(pod)
-			if !f.created.Before(w.failures[shard].created) {
-				w.failures[shard] = f
-			}
-			w.tell(f.why, fmt.Sprintf("a pod of shard %d %s", shard, f.why))
-		case pod.DeletionTimestamp != nil:
-			s.obstacles[terminating] = fmt.Sprintf("the pod %s on %s is being deleted, and is replaced only when it has ended", pod.Name, pod.Spec.NodeName)
-		case pod.Status.Phase == corev1.PodPending:
-			s.notePending(pod)
-		case !slices.Contains(s.failed, shard): // A pod that has succeeded runs until the Job has counted it.
-			s.Running++
+		if shard := index + 1; err == nil && shard >= 1 && shard <= n && !slices.Contains(s.done, shard) {
+			w.readPod(s, shard, pod)
 		}
 	}
+	slices.Sort(s.done)
+	s.failed = slices.DeleteFunc(s.failed, func(shard int) bool { return slices.Contains(s.done, shard) })
+	s.Shards, s.Done, s.Failed = n, len(s.done), len(s.failed)
 	return s
+}
+
+// readPod goes by the program's container where the pod's phase also depends on injected ones.
+func (w *watcher) readPod(s *state, shard int, pod *corev1.Pod) {
+	switch failed, sidecar := slices.Contains(s.failed, shard), heldBy(pod); {
+	case failed && hasDelivered(pod): // Only another container has failed.
+		s.done = append(s.done, shard)
+	case pod.Status.Phase == corev1.PodFailed:
+		w.noteFailure(shard, failureOf(pod))
+	case isLost(pod):
+		s.lost = append(s.lost, pod)
+	case pod.DeletionTimestamp != nil:
+		s.obstacles[terminating] = fmt.Sprintf("the pod %s on %s is being deleted, and is replaced only when it has ended", pod.Name, pod.Spec.NodeName)
+	case sidecar != "" && !failed:
+		s.held++
+		s.obstacles["sidecar "+sidecar] = fmt.Sprintf("the injected container %s keeps pods from ending, so they keep their resources and are not replaced: "+
+			"turn the injection off with --pod-template", sidecar)
+		if hasDelivered(pod) {
+			s.done = append(s.done, shard)
+		} else {
+			s.failed = append(s.failed, shard)
+			w.noteFailure(shard, failureOf(pod))
+		}
+	case pod.Status.Phase == corev1.PodPending && programState(pod).Running == nil:
+		s.notePending(pod)
+	case isOnUnreadyNode(pod):
+		s.obstacles["node "+pod.Spec.NodeName] = fmt.Sprintf("the node %s is not ready, and the cluster has not evicted its pods", pod.Spec.NodeName)
+	case !failed: // A pod that has succeeded runs until the Job has counted it.
+		s.Running++
+	}
+}
+
+func (w *watcher) noteFailure(shard int, f failure) {
+	if !f.created.Before(w.failures[shard].created) {
+		w.failures[shard] = f
+	}
+	w.tell(f.why, fmt.Sprintf("a pod of shard %d %s", shard, f.why))
 }
 
 func (s *state) notePending(pod *corev1.Pod) {
@@ -210,12 +241,7 @@ func (s *state) notePending(pod *corev1.Pod) {
 // failureOf says why a pod has failed, in words that are equal for pods with the same cause.
 func failureOf(pod *corev1.Pod) failure {
 	f := failure{created: pod.CreationTimestamp.Time, why: "was lost"}
-	var end *corev1.ContainerStateTerminated
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == containerName {
-			end = c.State.Terminated
-		}
-	}
+	end := programState(pod).Terminated
 	disrupted := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
 	})
@@ -228,6 +254,8 @@ func failureOf(pod *corev1.Pod) failure {
 		f.why = "was OOMKilled: give it more --memory, or fewer --jobs"
 	case pod.DeletionTimestamp != nil:
 		f.why = "was deleted"
+	case hasDelivered(pod):
+		f.why = "has delivered its result, but another of its containers has failed"
 	case end != nil && end.ExitCode > 128: // The log does not say why.
 		f.why = fmt.Sprintf("ended with status %d, after a signal", end.ExitCode)
 	case end != nil:

@@ -399,3 +399,24 @@ func TestAShardThatAlwaysFailsLosesNoOtherResult(t *testing.T) {
 	c.begin(test + " --shard 2/2 --part 2.part").end(0)
 	c.begin("merge 2.part " + strings.Join(saved, " ")).end(0)
 }
+
+func TestShardsEndAlthoughASidecarRuns(t *testing.T) {
+	c := newJobCluster(t)
+	c.kubelet.sidecar.Store(true)
+	c.begin(c.on("test quickstart --seeds 1-3 --parallelism 1 --start-timeout 1m", 3)).end(0, "the injected container proxy", "3 of 3 shards done")
+	if n := c.kubelet.count(); n != 3 {
+		t.Errorf("%d pods, want 3", n)
+	}
+}
+
+func TestAShardBeginsAgainAlthoughItsLostNodeStays(t *testing.T) {
+	c := newJobCluster(t)
+	c.kubelet.loseNext.Store(true)
+	client, pods := c.begin(c.on("test quickstart --start-timeout 3m", 1)), c.client.CoreV1().Pods(jobNamespace)
+	check(t, c.poll("the pod is bound", func() error { return expect(c.kubelet.count() == 1) }))
+	check(t, pods.DeleteCollection(t.Context(), *metav1.NewDeleteOptions(1), metav1.ListOptions{}))
+	defer func() {
+		check(t, pods.DeleteCollection(t.Context(), *metav1.NewDeleteOptions(0), metav1.ListOptions{}))
+	}() // The node returns.
+	client.end(0, "the node worker does not end its deleted pods", "1 of 1 shard done")
+}

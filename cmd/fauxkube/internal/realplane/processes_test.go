@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -33,6 +34,8 @@ type processKubelet struct {
 	plane *plane
 	// images has the program of each image that can be pulled.
 	images map[string]string
+	// loseNext makes it ignore the next pod, as a lost node would. sidecar adds a container that runs until its pod is deleted.
+	loseNext, sidecar atomic.Bool
 
 	sync.Mutex
 	// started, if it is not nil, is called on a goroutine of its own with each process that has begun its runs.
@@ -121,6 +124,9 @@ func (k *processKubelet) count() int {
 
 // run is the life of a pod.
 func (k *processKubelet) run(p *process) {
+	if k.loseNext.Swap(false) {
+		return
+	}
 	if program, ok := k.images[p.pod.Spec.Containers[0].Image]; !ok {
 		k.report(p, corev1.PodPending, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: "Back-off pulling image"}})
 		<-p.ctx.Done()
@@ -263,6 +269,10 @@ func (k *processKubelet) report(p *process, phase corev1.PodPhase, state corev1.
 		pod, err := pods.Get(context.Background(), p.pod.Name, metav1.GetOptions{})
 		if err == nil {
 			pod.Status.Phase, pod.Status.ContainerStatuses = phase, []corev1.ContainerStatus{{Name: c.Name, Image: c.Image, State: state}}
+			if k.sidecar.Load() && pod.DeletionTimestamp == nil {
+				proxy := corev1.ContainerStatus{Name: "proxy", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
+				pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodRunning, append(pod.Status.ContainerStatuses, proxy)
+			}
 			_, err = pods.UpdateStatus(context.Background(), pod, metav1.UpdateOptions{})
 		}
 		return err
