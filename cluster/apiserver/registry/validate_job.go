@@ -167,10 +167,11 @@ func validateJobUpdate(j, old *batchv1.Job) field.ErrorList {
 		fixedField(s.SuccessPolicy, was.SuccessPolicy, "successPolicy"))
 }
 
-// validateJobTemplateUpdate allows changes only once the job's controller has suspended it, and then only of the pods' metadata, of where
-// they may run, and of their containers' resources.
+// validateJobTemplateUpdate allows changes only to a suspended job that has never started or that its controller has stopped, and then
+// only of the pods' metadata, of where they may run, and of their containers' resources.
 func validateJobTemplateUpdate(t *corev1.PodTemplateSpec, old *batchv1.Job) field.ErrorList {
-	if !api.Deref(old.Spec.Suspend, false) || !jobIs(old, batchv1.JobSuspended) || old.Status.Active != 0 {
+	stopped := old.Status.StartTime == nil || jobIs(old, batchv1.JobSuspended)
+	if !api.Deref(old.Spec.Suspend, false) || !stopped || old.Status.Active != 0 {
 		return fixedField(t, &old.Spec.Template, "template")
 	}
 	now, allowed := &t.Spec, old.Spec.Template.Spec.DeepCopy()
