@@ -1,6 +1,6 @@
-// Command apicheck fails if the module in the current folder no longer has the Go API that was released. `make api` runs it.
+// Command apicheck fails if a module no longer has the Go API that was released. `make api` runs it.
 //
-//	apicheck [-append FILE] FOLDER
+//	apicheck [-module MODULE] [-append FILE] FOLDER
 //
 // FOLDER holds the list of the released API. With -append, apicheck does not check, but adds what is new to FILE in FOLDER.
 //
@@ -22,12 +22,13 @@ import (
 
 func main() {
 	appendTo := flag.String("append", "", "add what is new to this `FILE` of the list")
+	module := flag.String("module", ".", "`FOLDER` of the module")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: apicheck [-append FILE] FOLDER")
+		fmt.Fprintln(os.Stderr, "usage: apicheck [-module MODULE] [-append FILE] FOLDER")
 		os.Exit(2)
 	}
-	if err := run(".", flag.Arg(0), *appendTo); err != nil {
+	if err := run(*module, flag.Arg(0), *appendTo); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
