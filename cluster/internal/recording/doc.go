@@ -5,7 +5,7 @@
 // first turn that the recorded run did not have.
 //
 //	Writer   wraps the guests of one run. It keeps a few megabytes in memory, and the rest in a temporary file
-//	Reader   checks a file, and then stands in for the guests
+//	Reader   checks a file, and then stands in for the guests, or lists what they sent
 //
 // A file is one line with the format's version, followed by gzip's members: a Header as a line of JSON, and then the entries, as
 // format.go describes them. It has what the controllers wrote, and so it can contain the values of Secrets.

@@ -103,7 +103,8 @@ func (r *Reader) damaged() error { return r.Errorf("the file is cut off or damag
 // Misfit returns the error for a run that has left the recording. what says how.
 func (r *Reader) Misfit(what string) error {
 	if r.Build != r.ThisBuild {
-		return r.Errorf("%s; it was made by another build (%s), which may simulate differently, with: %s", what, r.Build, r.Command)
+		return r.Errorf("%s; `fauxkube replay --list` prints what is in it; it was made by another build (%s), which may simulate differently, with: %s",
+			what, r.Build, r.Command)
 	}
 	return r.Errorf("%s; it was made with: %s", what, r.Command)
 }
@@ -134,26 +135,45 @@ func (g *replayed) Step(t *turns.Turn) (*turns.Reply, error) {
 func (*replayed) Close() {}
 
 func (g *replayed) next(hash uint32, start bool) (*turns.Reply, error) {
-	var head [entryHeadBytes]byte
-	_, err := io.ReadFull(g.reader.entries, head[:])
-	guest, recorded, length := binary.LittleEndian.Uint32(head[:]), binary.LittleEndian.Uint32(head[4:]), binary.LittleEndian.Uint32(head[8:])
+	e, err := g.reader.next()
 	switch {
 	case errors.Is(err, io.EOF):
 		return nil, g.reader.Misfit("the recorded run had ended by now")
-	case err != nil, int64(length) > g.reader.Bytes:
-		return nil, g.reader.damaged()
-	case int(guest) != g.index || recorded != hash || start != (length == 0):
+	case err != nil:
+		return nil, err
+	case e.guest != g.index || e.hash != hash || start != (e.reply == nil):
 		return nil, g.reader.Misfit("the cluster tells " + g.controller + " something else than in the recorded run")
-	case start:
-		return nil, nil
+	}
+	return e.reply, nil
+}
+
+// entry is a turn of a guest, or its start if reply is nil.
+type entry struct {
+	guest int
+	hash  uint32
+	reply *turns.Reply
+}
+
+// next returns the next entry, or io.EOF after the last.
+func (r *Reader) next() (entry, error) {
+	var head [entryHeadBytes]byte
+	_, err := io.ReadFull(r.entries, head[:])
+	e := entry{guest: int(binary.LittleEndian.Uint32(head[:])), hash: binary.LittleEndian.Uint32(head[4:])}
+	length := binary.LittleEndian.Uint32(head[8:])
+	switch {
+	case errors.Is(err, io.EOF):
+		return e, io.EOF
+	case err != nil, int64(length) > r.Bytes:
+		return e, r.damaged()
+	case length == 0:
+		return e, nil
 	}
 	data := make([]byte, length)
-	if _, err := io.ReadFull(g.reader.entries, data); err != nil {
-		return nil, g.reader.damaged()
+	if _, err := io.ReadFull(r.entries, data); err != nil {
+		return e, r.damaged()
 	}
-	reply, err := turns.Decode[turns.Reply](data)
-	if err != nil {
-		return nil, g.reader.damaged()
+	if e.reply, err = turns.Decode[turns.Reply](data); err != nil {
+		return e, r.damaged()
 	}
-	return reply, nil
+	return e, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -111,12 +112,23 @@ func (j *job) recordTo(file *output) {
 	}
 }
 
+// listRecording prints a recording of controllers.
+func listRecording(w io.Writer, path string, bodies bool) error {
+	r, err := cluster.OpenRecording(path)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	return r.List(w, bodies)
+}
+
 // adviseRun returns an error with the command that replays a file, if that is a recording of controllers and not of a session.
 func adviseRun(path string) error {
 	r, err := cluster.OpenRecording(path)
 	if err == nil {
 		defer r.Close()
-		return fmt.Errorf("%s is a recording of controllers, which needs its scenario: %s %s", path, layout.OneLine(r.Command), layout.Command("--replay", path))
+		return fmt.Errorf("%s is a recording of controllers. --list prints it; a replay needs its scenario: %s %s",
+			path, layout.OneLine(r.Command), layout.Command("--replay", path))
 	}
 	if errors.Is(err, cluster.ErrNoRecording) || errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) {
 		return nil

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -16,7 +17,7 @@ import (
 )
 
 func (a *app) replayCommand() *cobra.Command {
-	scenario := ""
+	scenario, list, bodies := "", false, false
 	c := &cobra.Command{
 		Use:   "replay SESSION",
 		Short: "Repeat a session that serve --record has written, without its clients",
@@ -25,16 +26,28 @@ also write the session as a scenario, with a kubectl step for each request that 
 
 If another build of Fauxkube made the recording, the cluster may behave differently, so the digest is not compared.
 
-The recording of a run with real controllers is replayed with run --replay: see help repeating.
+The recording of a run with real controllers is replayed with run --replay. With --list, this command prints what
+they sent, also if this build cannot replay it: see help repeating.
 
 Exit status: 0 the session was replayed; 1 a guarantee was violated in it; 2 bad files or flags; 3 a recording of this
 build did not repeat, which is a bug of Fauxkube.`,
 		Example: `  fauxkube serve --record session.jsonl
   fauxkube replay session.jsonl --scenario - > session.yaml`,
 		Args: exactly(1, "a SESSION"),
-		RunE: func(c *cobra.Command, args []string) error { return a.replay(c.Context(), args[0], scenario) },
+		RunE: func(c *cobra.Command, args []string) error {
+			switch {
+			case list:
+				return listRecording(a.out, args[0], bodies)
+			case bodies:
+				return errors.New("--bodies goes with --list")
+			}
+			return a.replay(c.Context(), args[0], scenario)
+		},
 	}
 	c.Flags().StringVar(&scenario, "scenario", "", "write the session as a scenario to `FILE`, or - for standard output (then the rest goes to standard error)")
+	c.Flags().BoolVar(&list, "list", false, "print what is in a recording of controllers, without replaying it")
+	c.Flags().BoolVar(&bodies, "bodies", false, "with --list: also print the bodies of requests and answers; they can contain Secrets")
+	c.MarkFlagsMutuallyExclusive("list", "scenario")
 	return c
 }
 
