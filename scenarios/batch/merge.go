@@ -11,8 +11,8 @@ import (
 )
 
 // NewMerge returns the Split that merges at least one part, and the command line that most of them have. The error names each part that
-// is missing, doubled, or of another command or build. Begin returns it again, so that a command can fail as it does for any bad input.
-// unreadable are the errors of ReadPart for further files, or nil.
+// is missing, doubled, or of another command or build than the others. Begin returns it again, so that a command can fail as it does for
+// any bad input. unreadable are the errors of ReadPart for further files, or nil.
 func NewMerge(parts []*Part, unreadable error) (s *Split, command []string, err error) {
 	parts = slices.Clone(parts)
 	slices.SortStableFunc(parts, func(a, b *Part) int { return cmp.Compare(a.Shard.Number, b.Shard.Number) })
@@ -31,18 +31,18 @@ func NewMerge(parts []*Part, unreadable error) (s *Split, command []string, err 
 		}
 	}
 	builds := blame(parts, func(p *Part) string {
-		if p.Build == Build() {
+		if p.Build == model.Build {
 			return ""
 		}
-		return fmt.Sprintf("was written by a different build: %s, and this is %s", p.Build, Build())
+		return fmt.Sprintf("was written by a different build: %s, and %s by %s", p.Build, model, model.Build)
 	})
 	err = errors.Join(append(problems, builds, missing(own, model.Shard.Of))...)
 	return &Split{parts: parts, problem: err}, model.Command, err
 }
 
-// commonest returns the first part whose command and number of shards most parts have.
+// commonest returns the first part whose command, build and number of shards most parts have.
 func commonest(parts []*Part) *Part {
-	kind := func(p *Part) string { return fmt.Sprintf("%q %d", p.Command, p.Shard.Of) }
+	kind := func(p *Part) string { return fmt.Sprintf("%q %q %d", p.Command, p.Build, p.Shard.Of) }
 	counts := map[string]int{}
 	for _, p := range parts {
 		counts[kind(p)]++

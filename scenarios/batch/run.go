@@ -40,7 +40,7 @@ const (
 func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Context, J) (R, error), done func(int, R, error) error) (notes []reports.Note, err error) {
 	list := List[J, R]{Pool: Pool[J, R]{Size: o.Jobs, Do: do}, Jobs: jobs, Shard: o.Shard}
 	if o.Split != nil {
-		return nil, runSplit(ctx, o, list, done)
+		return o.Split.BuildNotes(), runSplit(ctx, o, list, done)
 	}
 	part := len(list.Part())
 	if part == 0 && len(jobs) > 0 {

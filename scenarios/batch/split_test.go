@@ -87,6 +87,17 @@ func TestAMergeRepeatsRunsWithErrors(t *testing.T) {
 	}
 }
 
+func TestAnErrorOfAnotherBuildIsNotReplacedByAResult(t *testing.T) {
+	for _, failure := range []error{errors.New("the disk is full"), &Bug{Code: CodePanic}} {
+		parts := partsOf(t, 1, func(context.Context, int) (int, error) { return 0, failure })
+		parts[0].Build = "older"
+		_, repeated, err := merged(t, parts)
+		if err == nil || len(repeated) > 0 || errors.As(err, new(*Bug)) != errors.As(failure, new(*Bug)) {
+			t.Errorf("%v became %v, with %v repeated", failure, err, repeated)
+		}
+	}
+}
+
 func TestPartsThatMakeNoWholeAreNamed(t *testing.T) {
 	for _, c := range []struct {
 		want   string

@@ -7,19 +7,20 @@ import (
 	"strconv"
 )
 
+// listPlan is the plan of a batch of Run, with the number of its jobs.
+const listPlan = "%d runs"
+
 // runSplit is Run with a Split. The key of a job is its number, counted from 1.
 func runSplit[J, R any](ctx context.Context, o Options, list List[J, R], done func(int, R, error) error) error {
-	results, err := Open[R](o.Split, o.Name, fmt.Sprintf("%d runs", len(list.Jobs)))
+	results, err := Open[R](o.Split, o.Name, fmt.Sprintf(listPlan, len(list.Jobs)))
 	if err != nil {
 		return err
 	}
 	if o.Split.Sharding() {
 		return results.fill(ctx, o.Split.Shard(), len(list.Jobs), list.Size, func(ctx context.Context, i int) (R, error) { return list.Do(ctx, list.Jobs[i]) })
 	}
-	for i := range list.Jobs {
-		if results.from[keyOf(i)] == nil {
-			return fmt.Errorf("%s lacks run %s: it was changed", o.Split.parts[i%len(o.Split.parts)], keyOf(i))
-		}
+	if err := results.checkComplete(len(list.Jobs)); err != nil {
+		return err
 	}
 	if o.Begin != nil {
 		o.Begin(0, nil)
@@ -37,6 +38,16 @@ func runSplit[J, R any](ctx context.Context, o Options, list List[J, R], done fu
 		}
 	}
 	return context.Cause(ctx)
+}
+
+// checkComplete returns an error unless the parts have a result or an error for each of a number of jobs.
+func (r *Results[R]) checkComplete(jobs int) error {
+	for i := range jobs {
+		if r.from[keyOf(i)] == nil {
+			return fmt.Errorf("%s lacks run %s: it was changed", r.split.parts[i%len(r.split.parts)], keyOf(i))
+		}
+	}
+	return nil
 }
 
 func keyOf(index int) string { return strconv.Itoa(index + 1) }
@@ -66,6 +77,9 @@ func (r *Results[R]) fill(ctx context.Context, shard Shard, n, size int, do func
 
 // repeat runs a job that ended with an error in its shard. A bug that does not show again is still a bug.
 func (r *Results[R]) repeat(ctx context.Context, key string, do func(context.Context) (R, error)) (none R, _ error) {
+	if r.split.OfOtherBuild() {
+		return none, r.errorOfOtherBuild(key)
+	}
 	result, err := Promptly(ctx, do)
 	if code := r.batch.Errors[key]; err == nil && code != "" {
 		return none, &Bug{Code: code, What: fmt.Sprintf("run %s ended with a %s in %s, but not when it was repeated here", key, code, r.from[key])}

@@ -51,7 +51,7 @@ const CodeRunError reports.Code = "run-error"
 // a partial document, in which the error is a finding of its run. The document is nil if the journal or the parts cannot be used.
 func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, error) {
 	header := s.Header()
-	header.Binary = batch.Build()
+	header.Binary = o.Split.Build()
 	cells := Cells(header)
 	start := Start{Runs: len(Shard(o.Shard).Part(cells))}
 	began, journalComplete := false, false

@@ -195,6 +195,9 @@ func (d *drill) try(ctx context.Context, trials []trial) error {
 		return nil
 	}
 	o := d.options.Batch
+	if o.Split.OfOtherBuild() {
+		return d.takeParts(trials)
+	}
 	o.Jobs = cmp.Or(o.Jobs, 1)
 	results := make([]*trialResult, len(trials))
 	notes, err := batch.Run(ctx, o, trials, func(ctx context.Context, t trial) (trialResult, error) {

@@ -186,6 +186,9 @@ func (d *clusterDrill) try(ctx context.Context, before *clusterDrill) error {
 		d.nothingTried()
 		return nil
 	}
+	if d.options.Batch.Split.OfOtherBuild() {
+		return d.takeParts(before)
+	}
 	jobs := d.plan
 	if before != nil {
 		jobs = slices.Concat(before.plan, d.plan)

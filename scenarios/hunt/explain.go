@@ -26,6 +26,9 @@ func (o *Outcome) explain(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if o.options.Split.OfOtherBuild() {
+		return nil
+	}
 	defer o.sortFindings()
 	reasons, number := map[findingKey]int{}, 0
 	for i := 0; i < len(o.Findings); i++ { // Shrinking can add findings.

@@ -32,7 +32,7 @@ type Hunt struct {
 	// journal is that of Run, or nil.
 	journal *batch.Journal[record]
 	// parts has the results of Options.Split, or is nil.
-	parts *batch.Results[*Result]
+	parts *batch.Results[*partResult]
 	// recorded are the results of earlier hunts that this one has not asked for so far.
 	recorded map[id]*Result
 

@@ -15,7 +15,8 @@ import (
 type Outcome struct {
 	// Scenario is the name of the scenario.
 	Scenario string
-	// Survey is the report of the run without faults. If that failed, nothing else was tried and Hunt is nil.
+	// Survey is the report of the run without faults. If that failed, nothing else was tried, and Hunt is nil unless it has the
+	// parts of another build.
 	Survey *reports.Report
 	// Hunt has the figures of the trials.
 	Hunt *Hunt
@@ -151,6 +152,9 @@ func (o *Outcome) collect() {
 	}
 	o.sortFindings()
 	o.Notes = slices.Concat(o.Notes, o.Hunt.notes(), o.timeNotes())
+	if o.options.Split.OfOtherBuild() {
+		o.noteOtherBuild()
+	}
 }
 
 func (o *Outcome) sortFindings() {

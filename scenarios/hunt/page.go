@@ -77,6 +77,8 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 	switch {
 	case f.group != nil:
 		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
+	case o.Hunt != nil && o.Drilled == 0 && o.options.Split.OfOtherBuild():
+		row.Count = "found by this build, without faults"
 	case o.Hunt != nil:
 		row.Count, row.Cause = "found by the drill", strings.TrimSuffix(strings.Join(f.Details, "; "), ".")
 	}

@@ -9,8 +9,16 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
+
+// partResult is the result of a trial in a part.
+type partResult struct {
+	Result
+	// Beyond is Trial.Beyond, for a build that draws other plans.
+	Beyond string `json:"beyond,omitempty"`
+}
 
 // key names a trial in a part. That of a seed's own plan is the seed.
 func (i id) key() string {
@@ -20,13 +28,19 @@ func (i id) key() string {
 	return fmt.Sprintf("%d/%d/%d/%d", i.Seed, i.Variation, i.Part, i.Alone)
 }
 
+func batchName(s *scenarios.Scenario) string { return "the hunt in " + s.Metadata.Name }
+
 // openParts opens the results of Options.Split. If time limits the hunt, the merge takes the seeds that the shards had time for.
 func (h *Hunt) openParts(g *Ground) (err error) {
 	o := &h.options
 	if o.Split == nil {
 		return nil
 	}
-	h.parts, err = batch.Open[*Result](o.Split, "the hunt in "+g.scenario.Metadata.Name, g.Identity(*o))
+	if name := batchName(g.scenario); o.Split.OfOtherBuild() {
+		h.parts, err = batch.AsPlanned[*partResult](o.Split, name)
+	} else {
+		h.parts, err = batch.Open[*partResult](o.Split, name, g.Identity(*o))
+	}
 	if err != nil || o.Split.Sharding() || o.For == 0 {
 		return err
 	}
@@ -67,7 +81,7 @@ func (h *Hunt) notInParts(ctx context.Context, next func() *Trial) *Trial {
 		if !found {
 			return t
 		}
-		h.Done(t, r)
+		h.Done(t, &r.Result)
 	}
 	return nil
 }
@@ -83,7 +97,7 @@ func (o *Outcome) extent() string {
 // addToPart keeps the result of a shard's trial. It leaves out the host's time, so that a shard always gives the same part.
 func (h *Hunt) addToPart(t *Trial, r *Result) {
 	if h.Err == nil {
-		kept := *r
+		kept := partResult{*r, t.Beyond}
 		kept.Host = 0
 		h.Err = h.parts.Put(t.id.key(), &kept)
 	}

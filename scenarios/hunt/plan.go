@@ -72,10 +72,12 @@ func (i *item) has(step format.Step) bool {
 
 // add enters a fault or an operation, and returns the name of its first step.
 func (p *plan) add(g *Ground, kind string, takes entry) string {
-	name := g.unusedName(strings.ReplaceAll(fmt.Sprintf("%s %d", strings.ToLower(kind), len(p.items)+1), " ", "-"))
+	name := g.unusedName(fmt.Sprintf("%s-%d", inStepNames(kind), len(p.items)+1))
 	p.items = append(p.items, item{kind, name, takes})
 	return name
 }
+
+func inStepNames(kind string) string { return strings.ReplaceAll(strings.ToLower(kind), " ", "-") }
 
 // keep leaves out all items but the given ones, which are within the budget.
 func (p *plan) keep(items []item) {

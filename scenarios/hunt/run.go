@@ -103,6 +103,9 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 	}
 	if o.Survey, o.Notes = report, report.AllNotes(); !report.Held() {
 		o.addSurveyFindings()
+		if o.options.Split.OfOtherBuild() && o.options.Split.Has(batchName(s)) { // It held there, and the parts may have findings.
+			return ground, nil
+		}
 		return nil, nil
 	}
 	if only := s.Spec.Hunt.Faults; ground.controllers == nil && slices.ContainsFunc(only, func(k string) bool { return k == allOfControllers || isOfController(k) }) {
@@ -120,7 +123,7 @@ func (o *Outcome) resume(g *Ground) (err error) {
 	if err := h.openParts(g); err != nil {
 		return err
 	}
-	if o.folder != nil && !o.options.Split.Sharding() {
+	if o.folder != nil && !o.options.Split.Sharding() && !o.options.Split.OfOtherBuild() {
 		if h.journal, err = o.folder.openJournal(g.Identity(o.options), o.options.Fresh); err != nil {
 			return err
 		}
@@ -137,6 +140,9 @@ func (o *Outcome) resume(g *Ground) (err error) {
 
 // try runs trials until no seed is left or the time is up.
 func (o *Outcome) try(ctx context.Context) error {
+	if o.options.Split.OfOtherBuild() {
+		return o.takeParts(ctx)
+	}
 	now := time.Now //sim:allow clock the time limit of a hunt is on the host, and no trial depends on it
 	h, began := o.Hunt, now()
 	next := func() *Trial {

@@ -16,6 +16,9 @@ const longestExplained = time.Minute
 // explainFailures finds out, for pages, what led to the first failure of each scenario. Runs keep no log, because that takes time; these runs are
 // repeated with one, up to the failure. A failure that cannot be explained is reported without causes.
 func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.Report) {
+	if a.split.OfOtherBuild() {
+		return
+	}
 	explained := map[*scenarios.Scenario]bool{}
 	for _, r := range runs {
 		i := slices.IndexFunc(jobs, func(j job) bool {

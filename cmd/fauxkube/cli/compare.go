@@ -179,6 +179,9 @@ func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error
 	if err != nil {
 		return outputs.abort(err)
 	}
+	if a.split.OfOtherBuild() {
+		subject = withCostsOfParts{subject, a.split.Inputs()}
+	}
 	if err := a.beginSplit(nil, comparisonInputs(subject.Header())...); err != nil {
 		return outputs.abort(err)
 	}
@@ -198,6 +201,22 @@ func comparisonInputs(h comparison.Header) (inputs []batch.Input) {
 		inputs = append(inputs, batch.Input{Name: "the configuration of " + d.Name, Hash: d.Hash})
 	}
 	return append(inputs, batch.Input{Name: "the list of candidates", Hash: fmt.Sprintf("%q", h.Schedulers)})
+}
+
+// withCostsOfParts is a subject whose header names the cost tables in the comparisonInputs of another build, whose built-in table may
+// differ. The hash of a scenario covers the costs that the user gave.
+type withCostsOfParts struct {
+	compare.Subject
+	inputs []batch.Input
+}
+
+// Header implements compare.Subject.
+func (s withCostsOfParts) Header() comparison.Header {
+	h := s.Subject.Header()
+	for i := range min(len(h.Scenarios), len(s.inputs)) {
+		_, h.Scenarios[i].CostTable, _ = strings.Cut(s.inputs[i].Hash, " ")
+	}
+	return h
 }
 
 // compareOn runs what has not been run, and renders all of it.
@@ -237,6 +256,10 @@ func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Su
 
 // announceComparison says what a user should know before the runs begin. It returns what the summary should keep of that.
 func (a *app) announceComparison(start compare.Start, hopeless string, quiet bool) (notes []reports.Note) {
+	notes = a.split.BuildNotes()
+	for _, n := range notes {
+		fmt.Fprintln(a.err, "note: "+layout.OneLine(n.Message))
+	}
 	if old := start.Replaced; old != nil {
 		whose := "another comparison"
 		if old.Head.Build != batch.Build() {

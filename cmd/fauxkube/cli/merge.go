@@ -53,7 +53,8 @@ exits as the whole command would have on one machine, except for host times. It 
 
 Run it in a folder with the same files as the shards had, such as the same checkout, because a part contains only hashes
 of the inputs. It is an error if a part is missing, given twice or truncated, or comes from other flags, other inputs or
-another build. The findings of a hunt are grouped across all shards, and then shrunk. See help shards.
+another build than the other parts. The findings of a hunt are grouped across all shards, and then shrunk, unless an
+earlier build wrote the parts. See help shards.
 
 merge also takes the files of compare --shard I/N --json FILE. It needs no other file for those.
 

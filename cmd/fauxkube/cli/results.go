@@ -68,7 +68,7 @@ func (r *results) discard() {
 func (r *results) write(summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
 	runs = withNotes(runs, summary.Notes)
 	return errors.Join(r.findings.fill(summary.WriteJSON),
-		r.json.fill(func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs))); return err }),
+		r.json.fill(func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs, summary.Build))); return err }),
 		r.junit.fill(func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) }),
 		r.markdown.fill(func(w io.Writer) error { return writeMarkdown(w, runs, compared) }),
 		r.html.fill(func(w io.Writer) error { return page.Write(w, runs, compared) }),

@@ -47,17 +47,22 @@ func copyStoredFiles(t *testing.T, release string) programFolder {
 		t.Fatal(err)
 	}
 	for _, name := range compressed {
-		r, err := gzip.NewReader(bytes.NewReader(read(t, s.path(name))))
-		if err != nil {
-			t.Fatal(err)
-		}
-		data, err := io.ReadAll(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.write(t, strings.TrimSuffix(name, ".gz"), data)
+		s.write(t, strings.TrimSuffix(name, ".gz"), gunzip(t, read(t, s.path(name))))
 	}
 	return s
+}
+
+func gunzip(t *testing.T, compressed []byte) []byte {
+	t.Helper()
+	r, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
 }
 
 func (s programFolder) path(name string) string { return filepath.Join(s.folder, name) }
@@ -102,6 +107,7 @@ func TestStoredFiles(t *testing.T) {
 	}{
 		{"f9a0d32", "10.013347160s step 4636", "122", "989ba73e9af4a8f9"},
 		{"8ec1a8b", "10.013839491s step 5606", "127", "783267d3d63e80b3"},
+		{"f030d107", "10.112618776s step 5317", "126", "75ccb921eba6c003"},
 	} {
 		t.Run(r.release, func(t *testing.T) {
 			s := copyStoredFiles(t, r.release)
@@ -122,6 +128,12 @@ func TestStoredFiles(t *testing.T) {
 	t.Run("8ec1a8b/hunt journal", func(t *testing.T) { checkStoredHuntJournal(t, s) })
 	t.Run("8ec1a8b/comparison journal", func(t *testing.T) { checkStoredComparisonJournal(t, s) })
 	t.Run("8ec1a8b/drill", func(t *testing.T) { checkStoredDrill(t, s) })
+	third := copyStoredFiles(t, "f030d107")
+	t.Run("f030d107/inputs", func(t *testing.T) { checkStoredInputs(t, third) })
+	t.Run("f030d107/outputs", func(t *testing.T) { checkStoredOutputs(t, third) })
+	t.Run("f030d107/journals", func(t *testing.T) { checkStoredJournals(t, third) })
+	t.Run("f030d107/parts", func(t *testing.T) { checkStoredParts(t, third) })
+	t.Run("f030d107/controllers", func(t *testing.T) { checkStoredControllers(t, third) })
 	t.Run("parts of two releases", func(t *testing.T) {
 		s.expect(t, statusBadInput, "merge part1.json "+copyStoredFiles(t, "f9a0d32").path("part2.json"), "different builds")
 	})

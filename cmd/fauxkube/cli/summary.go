@@ -52,7 +52,7 @@ func (f summaryFiles) write(s *reports.Summary) error {
 
 // newSummary returns an empty summary of the running command.
 func (a *app) newSummary() *reports.Summary {
-	return &reports.Summary{Command: a.command.Name(), Build: batch.Build(), Tallies: []*reports.Tally{}}
+	return &reports.Summary{Command: a.command.Name(), Build: a.split.Build(), Tallies: []*reports.Tally{}}
 }
 
 // summarize returns the summary of runs, with a subject for each scenario.

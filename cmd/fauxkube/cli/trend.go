@@ -17,7 +17,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/trend"
-	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -150,7 +149,7 @@ func collectFile(found *trend.Collection, path, name string) {
 var commitVariables = []string{"FAUXKUBE_COMMIT", "GITHUB_SHA", "CI_COMMIT_SHA", "GIT_COMMIT"}
 
 // stamped returns copies of reports that say when they were written, by which build, and for which commit.
-func stamped(runs []*reports.Report) []*reports.Report {
+func stamped(runs []*reports.Report, build string) []*reports.Report {
 	now, commit := time.Now().UTC().Format(time.RFC3339Nano), ""
 	for _, name := range commitVariables {
 		commit = cmp.Or(commit, os.Getenv(name))
@@ -158,7 +157,7 @@ func stamped(runs []*reports.Report) []*reports.Report {
 	all := make([]*reports.Report, len(runs))
 	for i, r := range runs {
 		copied := *r
-		copied.Host.Time, copied.Host.Commit, copied.Host.Build = now, commit, batch.Build()
+		copied.Host.Time, copied.Host.Commit, copied.Host.Build = now, commit, build
 		all[i] = &copied
 	}
 	return all

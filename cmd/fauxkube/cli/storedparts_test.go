@@ -1,0 +1,137 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+)
+
+const buildOfStoredParts = "commit f030d1078caa"
+
+// mergeStored merges two parts, and returns the number of runs and the codes of the findings without an excuse.
+func mergeStored(t *testing.T, s programFolder, name string, status int, texts ...string) string {
+	t.Helper()
+	s.expect(t, status, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part --findings merged.json --html merged.html", name), append(texts, buildOfStoredParts)...)
+	var summary reports.Summary
+	data := read(t, s.path("merged.json"))
+	if err := json.Unmarshal(data, &summary); err != nil || summary.Build != buildOfStoredParts || !bytes.Contains(data, []byte(batch.CodeOtherBuild)) {
+		t.Fatalf("the findings do not name the build of the parts: %v\n%s", err, data)
+	}
+	runs, codes := 0, []reports.Code{}
+	for _, tally := range summary.Tallies {
+		runs += tally.Runs
+		for _, f := range tally.Findings {
+			if f.Excuse == "" {
+				codes = append(codes, f.Code)
+			}
+		}
+	}
+	return fmt.Sprint(runs, codes)
+}
+
+// If the inputs of a part are said to differ, their hash has changed: splitInputs must still give the released one for these parts.
+func checkStoredParts(t *testing.T, s programFolder) {
+	for _, c := range []struct {
+		name       string
+		status     int
+		want, text string
+	}{
+		{"run", 0, "2 []", "digest: cbcda84bcf8be13b"},
+		{"sweep", 0, "2 []", "nodes"},
+		{"test", statusFailed, "2 [expectation-violated not-ready not-ready not-ready not-ready]", "1 of 2 scenarios held"},
+		{"compare", 0, "4 []", "built-in (92253ffe)"},
+		{"drill", 0, "10 []", "deployment/web"},
+		{"cluster", statusFailed, "8 [single-zone]", "takes 2m32s"},
+		{"change", statusFailed, "9 [all-replicas-lost all-replicas-lost]", "The drill fails: deployment/web"},
+		{"hunt", statusFailed, "4 [expectation-violated]", "1 of 4 runs, seed 2"},
+		{"store", 0, "2 []", "nothing broke in 2 runs"},
+		{"application", 0, "11 []", "not tried: variations"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got := mergeStored(t, s, c.name, c.status, c.text); got != c.want {
+				t.Errorf("runs and findings: got %s, want %s", got, c.want)
+			}
+		})
+	}
+	if _, err := os.Stat(s.path("fauxkube-hunt/fragile.journal")); err == nil {
+		t.Error("the results of another build are in a journal that this build would resume")
+	}
+}
+
+// changeParts replaces texts in the JSON of two parts, at least one in all.
+func changeParts(t *testing.T, s programFolder, name string, oldAndNew ...string) {
+	t.Helper()
+	changed := false
+	for _, file := range []string{"parts/" + name + "-1.part", "parts/" + name + "-2.part"} {
+		old := string(gunzip(t, read(t, s.path(file))))
+		text := strings.NewReplacer(oldAndNew...).Replace(old)
+		changed = changed || text != old
+		var p batch.Part
+		if err := json.Unmarshal([]byte(text), &p); err != nil {
+			t.Fatal(err)
+		}
+		var data bytes.Buffer
+		if err := p.Write(&data); err != nil {
+			t.Fatal(err)
+		}
+		s.write(t, file, data.Bytes())
+	}
+	if !changed {
+		t.Fatalf("the parts of %s have none of %q", name, oldAndNew)
+	}
+}
+
+// The parts are changed to what a build could have written that simulates differently.
+func TestPartsOfABuildThatSimulatesDifferently(t *testing.T) {
+	const failure = `{"finding":{"class":"expectation","what":"only there"},"digest":"1"}`
+	for _, c := range []struct {
+		about, name string
+		changes     []string
+		status      int
+		want, text  string
+	}{
+		{"other plans", "hunt", []string{`"plan":"fragile `, `"plan":"fragile 0`, `"digest":"`, `"digest":"0`}, statusFailed, "4 [expectation-violated]", "not shrunk"},
+		{"a follow-up that this build lacks", "hunt", []string{`"3":{`, `"3/0/0/99":` + failure + `,"3":{`}, statusFailed, "5 [expectation-violated expectation]", "only there"},
+		{"beyond the budget", "hunt", []string{`"2":{`, `"2":{"beyond":"two nodes",`}, 0, "4 []", "beyond the budget: two nodes"},
+		{"divided, and held then", "hunt", []string{`"2":{`, `"2/0/1/0":{"digest":"1"},"2":{`}, 0, "5 []", "beyond the budget"},
+		{"divided, and failed then", "hunt", []string{`"2":{`, `"2/0/1/0":` + failure + `,"2":{`}, statusFailed, "5 [expectation]", "only there"},
+		{"other built-in costs", "compare", []string{"92253ffe", "0123abcd"}, 0, "4 []", "built-in (0123abcd)"},
+		{"one more trial", "drill", []string{`"9 runs"`, `"10 runs"`, `"2":{`,
+			`"10":{"outcomes":[{"trial":"loss of a node","target":"node-7","trials":1,"recovered":true}]},"2":{`}, statusFailed, "11 [all-replicas-lost]", "node-7"},
+		{"other classes of nodes", "cluster", []string{`"7 runs"`, `"8 runs"`, `"3":{`, `"3":{"lost":["worker-1"]},"4":{`,
+			`"4":{`, `"5":{`, `"5":{`, `"6":{`, `"6":{`, `"7":{`, `"7":{`, `"8":{`}, statusFailed, "9 [single-zone]", "The drill fails: zone a"},
+	} {
+		t.Run(c.about, func(t *testing.T) {
+			s := copyStoredFiles(t, "f030d107")
+			changeParts(t, s, c.name, c.changes...)
+			if got := mergeStored(t, s, c.name, c.status, c.text); got != c.want {
+				t.Errorf("runs and findings: got %s, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestPartsOfAnotherBuildThatDoNotFitAreRefused(t *testing.T) {
+	s := copyStoredFiles(t, "f030d107")
+	refused := func(name, text string) {
+		t.Helper()
+		s.expect(t, statusBadInput, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part", name), text)
+	}
+	s.expect(t, 0, "run scenario.yaml --seeds 1-2 --shard 2/2 --part parts/run-2.part")
+	refused("run", "was written by a different build")
+	changeParts(t, s, "hunt", `"2":{`, `"6":{`)
+	refused("hunt", "no part has seed 2")
+	for _, name := range []string{"drill", "cluster"} {
+		changeParts(t, s, name, `"workload":0`, `"workload":99`)
+		refused(name, "other workloads or nodes")
+	}
+	s.replace(t, "scenario.yaml", "replicas: 2", "replicas: 3")
+	refused("test", "different inputs")
+	refused("compare", "different inputs")
+}
