@@ -113,12 +113,14 @@ vulncheck:
 # Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
 api:
 	$(GO) run ./cmd/internal/apicheck .ci/api/go
+	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest .ci/api/operatortest
 	$(GO) test -vet=off ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$'
 
 # Adds what is new to the lists, as files RELEASE.txt. It is frozen from then on.
 RELEASE ?= next
 api-append: api
 	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
+	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
 # The table of cmd/fauxkube/docs/speed.md, or only its ROWS. The release f030d107 is built from the git history, unless RELEASE_PROGRAM is a build of it.
