@@ -14,9 +14,8 @@
 // visible in audit logs. For example, a pod is deleted twice, and the second request fails, because the update caused
 // by the first deletion matches the stage again.
 //
-// Two optimisations produce the same results as the general implementation, which tests verify: common jq queries read
-// the field directly (getter.go), and the templates of KWOK's "fast" stages are recognised by their text and computed
-// in Go (typed.go). Templates that differ in any way use the general implementation.
+// Two optimisations produce the same results as the libraries, which tests verify: common jq queries read the field
+// directly (getter.go), and templates read and patch objects without encoding them (package typedjson).
 //
 // Templates have KWOK's functions, including sprig's. Time and random numbers come from the simulation, and the keys and values of a
 // map are sorted (package templates). Functions that read the machine or the network, or generate keys, are rejected with an error.

@@ -11,6 +11,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/kubelet/internal/typedjson"
 )
 
 // Version is the version of KWOK that this package simulates.
@@ -36,14 +38,13 @@ var nodeConditions = []corev1.NodeCondition{
 	{Type: corev1.NodeNetworkUnavailable, Status: corev1.ConditionFalse, Reason: "RouteCreated", Message: "RouteController created a route"},
 }
 
+// conditionsAsData returns the decoded JSON of nodeConditions. A template may modify it.
 func conditionsAsData() any {
-	var data any
-	encoded, err := json.Marshal(nodeConditions)
-	if err == nil {
-		err = json.Unmarshal(encoded, &data)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("stages: node conditions: %v", err))
+	data := make([]any, len(nodeConditions))
+	for i, c := range nodeConditions {
+		data[i] = map[string]any{
+			"type": string(c.Type), "status": string(c.Status), "reason": c.Reason, "message": c.Message, "lastHeartbeatTime": nil, "lastTransitionTime": nil,
+		}
 	}
 	return data
 }
@@ -54,7 +55,7 @@ func functions(env Env) text.FuncMap {
 	m := sprigFunctions(env)
 	maps.Copy(m, text.FuncMap{
 		"Quote":          quote,
-		"YAML":           toYAML,
+		"YAML":           recentYAML{}.format,
 		"Version":        func() string { return Version },
 		"NodeConditions": conditionsAsData,
 		"Now":            func() string { return stamp(env.Now()) },
@@ -88,6 +89,9 @@ func firstOf(s []string) string {
 
 // quote formats a value as a JSON string. Values other than strings are converted to JSON first.
 func quote(v any) string {
+	if s, ok := v.(string); ok && !strings.ContainsFunc(s, typedjson.NeedsEscape) {
+		return `"` + s + `"`
+	}
 	data, err := json.Marshal(v)
 	switch {
 	case err != nil:
@@ -100,16 +104,33 @@ func quote(v any) string {
 	return strconv.Quote(string(data))
 }
 
-// toYAML formats a value as YAML. If indent is given, the result starts with a line break and is indented by that
+// recentYAML has the YAML of values by their JSON. Templates format the same values, such as a capacity, for many objects.
+type recentYAML map[string]string
+
+const maxRecentYAML = 256
+
+// format formats a value as YAML. If indent is given, the result starts with a line break and is indented by that
 // number of levels.
-func toYAML(v any, indent ...int) (string, error) {
-	data, err := yaml.Marshal(v)
+func (recent recentYAML) format(v any, indent ...int) (string, error) {
+	encoded, err := json.Marshal(v)
 	if err != nil {
 		return "", err
 	}
+	formatted, known := recent[string(encoded)]
+	if !known {
+		data, err := yaml.JSONToYAML(encoded)
+		if err != nil {
+			return "", err
+		}
+		if len(recent) == maxRecentYAML {
+			clear(recent)
+		}
+		formatted = string(data)
+		recent[string(encoded)] = formatted
+	}
 	if len(indent) == 1 && indent[0] > 0 {
 		pad := "\n" + strings.Repeat(" ", indent[0]*2)
-		return strings.ReplaceAll("\n"+string(data), "\n", pad), nil
+		return strings.ReplaceAll("\n"+formatted, "\n", pad), nil
 	}
-	return string(data), nil
+	return formatted, nil
 }

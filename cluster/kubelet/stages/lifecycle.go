@@ -44,7 +44,6 @@ type CompiledPatch struct {
 	User        string // the impersonated user; "" means KWOK's own
 	root        string
 	template    *template
-	typed       typedTemplate // nil if there is no Go implementation of the template
 }
 
 // Match returns the stage for an object. If several match, it selects one at random by weight. It returns nil if none

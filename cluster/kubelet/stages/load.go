@@ -167,8 +167,5 @@ func compilePatch(p *Patch) (*CompiledPatch, error) {
 	}
 	var err error
 	c.template, err = parseTemplate(p.Template)
-	if c.Type == types.StrategicMergePatchType && p.Root == "status" && p.Subresource == "status" {
-		c.typed = typedTemplates[fingerprint(p.Template)]
-	}
 	return c, err
 }

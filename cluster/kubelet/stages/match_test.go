@@ -1,7 +1,6 @@
 package stages
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -211,37 +209,4 @@ func BenchmarkMatchAndRenderPod(b *testing.B) {
 		}
 	}
 	_ = api.Pods
-}
-
-func TestListsMergeAsStrategicPatchesDo(t *testing.T) {
-	type set struct {
-		Conditions []corev1.PodCondition `json:"conditions,omitempty" patchStrategy:"merge" patchMergeKey:"type"`
-	}
-	draw := func(t *rapid.T, label string) []corev1.PodCondition {
-		var out []corev1.PodCondition
-		for _, x := range rapid.Permutation([]string{"A", "B", "C", "D", "E"}).Draw(t, label)[:rapid.IntRange(0, 5).Draw(t, label+" length")] {
-			out = append(out, corev1.PodCondition{Type: corev1.PodConditionType(x), Status: corev1.ConditionStatus(label)})
-		}
-		return out
-	}
-	rapid.Check(t, func(t *rapid.T) {
-		own, patch := draw(t, "own"), draw(t, "patch")
-		original, _ := json.Marshal(set{own})
-		body, _ := json.Marshal(set{patch})
-		merged, err := strategicpatch.StrategicMergePatch(original, body, set{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		var normal set
-		if err := json.Unmarshal(merged, &normal); err != nil {
-			t.Fatal(err)
-		}
-		merged, _ = json.Marshal(normal)
-		got, _ := json.Marshal(set{mergeList(own, patch,
-			func(a, b *corev1.PodCondition) bool { return a.Type == b.Type },
-			func(_, patched corev1.PodCondition) corev1.PodCondition { return patched })})
-		if string(got) != string(merged) {
-			t.Fatalf("own %s patch %s:\n got %s\nwant %s", original, body, got, merged)
-		}
-	})
 }

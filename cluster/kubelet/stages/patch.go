@@ -4,37 +4,76 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kubelet/internal/typedjson"
 )
 
-// Compute renders a patch for an object. It returns nil if the patch would not change the object. For known templates,
-// the result contains a Go function instead of JSON, with the same size and effect.
+// Compute renders a patch for an object. It returns nil if the patch would not change the object. The result usually
+// contains a Go function instead of JSON, with the same size and effect.
 func (r *Renderer) Compute(p *CompiledPatch, obj api.Object) (*api.PatchBody, error) {
-	if p.typed != nil && !r.general {
-		if apply, size, ok := p.typed(r, obj); ok {
-			return &api.PatchBody{Type: p.Type, Apply: apply, ApplyCopies: true, SizeBytes: size}, nil
-		}
-	}
-	data, err := r.execute(p.template, obj)
+	text, err := r.execute(p.template, obj)
 	if err != nil {
 		return nil, err
 	}
-	if p.root != "" {
-		if data, err = wrap(p.root, p.Type, data); err != nil {
-			return nil, err
-		}
+	if r.parsers[p] == nil {
+		r.parsers[p] = &typedjson.Parser{ToJSON: p.toJSON}
 	}
-	changes, err := wouldChange(obj, p.Type, data)
-	if err != nil || !changes {
+	patch, err := r.parsers[p].Parse(text)
+	if err != nil {
 		return nil, err
 	}
-	return &api.PatchBody{Type: p.Type, Data: data}, nil
+	result := patch.Patch(p.Type, obj)
+	if result == nil || api.EqualObjects(result, obj) {
+		return encodedPatch(obj, p.Type, patch.JSON())
+	}
+	apply := func(stored api.Object) (api.Object, error) {
+		if stored == obj {
+			return api.ShallowCopy(result), nil
+		}
+		return applyTo(stored, p.Type, &patch)
+	}
+	return &api.PatchBody{Type: p.Type, Apply: apply, ApplyCopies: true, SizeBytes: patch.SizeBytes()}, nil
+}
+
+// applyTo patches another version of the object than the one for which the patch was rendered.
+func applyTo(stored api.Object, t types.PatchType, patch *typedjson.Document) (api.Object, error) {
+	if result := patch.Patch(t, stored); result != nil {
+		return result, nil
+	}
+	result := api.ResourceOf(stored).New()
+	_, patched, err := patchJSON(stored, t, patch.JSON())
+	if err == nil {
+		err = json.Unmarshal(patched, result)
+	} else if t == types.JSONPatchType {
+		return nil, apierrors.NewGenericServerResponse(http.StatusUnprocessableEntity, "", schema.GroupResource{}, "", err.Error(), 0, false)
+	}
+	if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	api.NormaliseTimes(result)
+	return result, nil
+}
+
+// toJSON converts the output of the template to the body of the request.
+func (p *CompiledPatch) toJSON(text []byte) ([]byte, error) {
+	data, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return nil, fmt.Errorf("template output: %w", err)
+	}
+	if p.root == "" {
+		return data, nil
+	}
+	return wrap(p.root, p.Type, data)
 }
 
 func wrap(root string, t types.PatchType, data []byte) ([]byte, error) {
@@ -59,37 +98,40 @@ type operation struct {
 	From  string          `json:"from,omitempty"`
 }
 
-// wouldChange reports whether the patch changes the object.
-func wouldChange(obj api.Object, t types.PatchType, data []byte) (bool, error) {
-	original, err := json.Marshal(obj)
-	if err != nil {
-		return false, err
+// encodedPatch returns a patch for the API server to decode, or nil if it would not change the object.
+func encodedPatch(obj api.Object, t types.PatchType, data []byte) (*api.PatchBody, error) {
+	original, patched, err := patchJSON(obj, t, data)
+	if err == nil && t != types.JSONPatchType {
+		result := api.ResourceOf(obj).New()
+		if err = json.Unmarshal(patched, result); err == nil {
+			patched, err = json.Marshal(result)
+		}
 	}
-	var patched []byte
+	if err != nil || bytes.Equal(original, patched) {
+		return nil, err
+	}
+	return &api.PatchBody{Type: t, Data: data}, nil
+}
+
+// patchJSON returns the JSON of an object before and after a patch.
+func patchJSON(obj api.Object, t types.PatchType, data []byte) (original, patched []byte, err error) {
+	if original, err = json.Marshal(obj); err != nil {
+		return nil, nil, err
+	}
 	switch t {
 	case types.JSONPatchType:
-		decoded, err := jsonpatch.DecodePatch(data)
-		if err != nil {
-			return false, err
+		var operations jsonpatch.Patch
+		if operations, err = jsonpatch.DecodePatch(data); err == nil {
+			patched, err = operations.Apply(original)
 		}
-		patched, err = decoded.Apply(original)
-		return !bytes.Equal(original, patched), err
 	case types.StrategicMergePatchType:
 		patched, err = strategicpatch.StrategicMergePatch(original, data, obj)
 	case types.MergePatchType:
 		patched, err = jsonpatch.MergePatch(original, data)
 	default:
-		return false, fmt.Errorf("unknown patch type %s", t)
+		err = fmt.Errorf("unknown patch type %s", t)
 	}
-	if err != nil {
-		return false, err
-	}
-	result := api.ResourceOf(obj).New()
-	if err := json.Unmarshal(patched, result); err != nil {
-		return false, err
-	}
-	normal, err := json.Marshal(result)
-	return !bytes.Equal(original, normal), err
+	return original, patched, err
 }
 
 // FinalizersPatch returns the JSON patch that changes the finalizers, or nil if there is nothing to change.

@@ -2,11 +2,13 @@ package stages
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"os"
 	"reflect"
 	"strings"
 	"testing"
+	text "text/template"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -138,9 +140,7 @@ func TestStagesSendWhatKWOKSent(t *testing.T) {
 		if stage == nil || stage.Name != r.Stage {
 			t.Fatalf("recording %d (%s): matched %v, KWOK played %s", i, r.Scenario, stage, r.Stage)
 		}
-		renderer := NewRenderer(r.env(t))
-		renderer.general = true
-		body, err := renderer.Compute(stage.Steps[len(stage.Steps)-1].Patch, obj)
+		body, err := computeByLibraries(r.env(t), stage.Steps[len(stage.Steps)-1].Patch, obj)
 		if err != nil || body == nil {
 			t.Fatalf("recording %d (%s): %v, %v", i, r.Stage, body, err)
 		}
@@ -157,26 +157,38 @@ func TestStagesSendWhatKWOKSent(t *testing.T) {
 	}
 }
 
-func TestTypedTemplatesEqualTheirTemplates(t *testing.T) {
-	set := load(t, "golden.yaml")
-	typed := map[string]int{}
+// computeByLibraries is Compute without package typedjson.
+func computeByLibraries(env Env, p *CompiledPatch, obj api.Object) (*api.PatchBody, error) {
+	decoder := json.NewDecoder(bytes.NewReader(rawJSON(obj)))
+	decoder.UseNumber()
+	var generic any
+	if err := decoder.Decode(&generic); err != nil {
+		return nil, err
+	}
+	var rendered bytes.Buffer
+	if err := text.Must(p.template.parsed.Clone()).Funcs(functions(env)).Execute(&rendered, generic); err != nil {
+		return nil, err
+	}
+	data, err := p.toJSON(rendered.Bytes())
+	if err != nil {
+		return nil, err
+	}
+	return encodedPatch(obj, p.Type, data)
+}
+
+func TestRecordedPatchesNeedNoJSONAndEqualThoseOfTheLibraries(t *testing.T) {
+	set, env := load(t, "golden.yaml"), &recordedEnv{}
+	renderer := NewRenderer(env)
 	for i, r := range recordings(t) {
+		*env = *r.env(t)
 		obj := r.object(t)
-		patch := lifecycleOf(set, obj).Match(&Subject{Object: obj}, noDraw).Steps[0].Patch
-		if patch.typed == nil {
-			continue
-		}
-		renderer := NewRenderer(r.env(t))
+		steps := lifecycleOf(set, obj).Match(&Subject{Object: obj}, noDraw).Steps
+		patch := steps[len(steps)-1].Patch
 		got, err := renderer.Compute(patch, obj)
-		if err != nil {
-			t.Fatalf("recording %d (%s): %v", i, r.Stage, err)
+		if err != nil || got == nil || got.Apply == nil {
+			t.Fatalf("recording %d (%s): %v, %v", i, r.Stage, got, err)
 		}
-		if got.Apply == nil {
-			continue // an object that the typed form leaves to the template
-		}
-		typed[r.Stage]++
-		renderer.general = true
-		want, err := renderer.Compute(patch, obj)
+		want, err := computeByLibraries(env, patch, obj)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,9 +197,33 @@ func TestTypedTemplatesEqualTheirTemplates(t *testing.T) {
 		}
 		compareEffects(t, obj, got, want.Data)
 	}
-	for _, stage := range []string{"pod-ready", "pod-complete", "pod-fail", "node-heartbeat-with-lease", "node-initialize"} {
-		if typed[stage] == 0 {
-			t.Errorf("no recording went through the typed template of %s", stage)
+}
+
+func podWithConditions(kinds ...corev1.PodConditionType) *corev1.Pod {
+	pod := &corev1.Pod{}
+	for _, kind := range kinds {
+		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: kind})
+	}
+	return pod
+}
+
+func TestAPatchAppliesToTheStoredVersion(t *testing.T) {
+	patch := stage(t, "  next: {statusTemplate: 'conditions: [{type: A, reason: Started}]'}").Steps[0].Patch
+	body, err := NewRenderer(&recordedEnv{}).Compute(patch, podWithConditions())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, stored := range []*corev1.Pod{podWithConditions("B", "A"), podWithConditions("B", "B")} {
+		compareEffects(t, stored, body, []byte(`{"status":{"conditions":[{"type":"A","reason":"Started"}]}}`))
+	}
+}
+
+func TestUnusualAndIneffectivePatchesAreLeftToTheLibraries(t *testing.T) {
+	for _, source := range []string{"conditions: [{type: A}]", "conditions: [{type: A, $patch: delete}]", "{phase: Running, typo: 1}", "phase: [1]", "phase: {"} {
+		patch, pod := stage(t, "  next: {statusTemplate: '"+source+"'}").Steps[0].Patch, podWithConditions("A")
+		got, err := NewRenderer(&recordedEnv{}).Compute(patch, pod)
+		if want, wantErr := computeByLibraries(&recordedEnv{}, patch, pod); !reflect.DeepEqual(got, want) || (err == nil) != (wantErr == nil) {
+			t.Errorf("%s: got %v, %v; want %v, %v", source, got, err, want, wantErr)
 		}
 	}
 }

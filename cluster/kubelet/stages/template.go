@@ -2,15 +2,13 @@ package stages
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"strings"
 	text "text/template"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
+	"github.com/fauxkube/fauxkube/cluster/kubelet/internal/typedjson"
 )
 
 // template is a parsed template. A Renderer provides its functions.
@@ -38,27 +36,25 @@ func parseTemplate(source string) (*template, error) {
 
 // Renderer renders templates with the functions of a controller.
 type Renderer struct {
-	env   Env
-	bound map[*template]*text.Template
-	buf   bytes.Buffer
-	// general disables the Go implementations of known templates. Tests use it to compare both.
-	general bool
-	last    readyStatus
+	env     Env
+	bound   map[*template]*text.Template
+	buf     bytes.Buffer
+	parsers map[*CompiledPatch]*typedjson.Parser
 }
 
 // NewRenderer returns a renderer whose functions use env.
 func NewRenderer(env Env) *Renderer {
-	return &Renderer{env: env, bound: map[*template]*text.Template{}}
+	return &Renderer{env: env, bound: map[*template]*text.Template{}, parsers: map[*CompiledPatch]*typedjson.Parser{}}
 }
 
-// execute renders a template with the object's JSON, and converts the resulting YAML to JSON.
+// execute renders a template with the object's JSON. The result is valid until the next call.
 func (r *Renderer) execute(t *template, obj api.Object) ([]byte, error) {
 	bound := r.bound[t]
 	if bound == nil {
 		bound = text.Must(t.parsed.Clone()).Funcs(functions(r.env))
 		r.bound[t] = bound
 	}
-	data, err := withNumbers(obj)
+	data, err := typedjson.Generic(obj)
 	if err != nil {
 		return nil, err
 	}
@@ -66,20 +62,5 @@ func (r *Renderer) execute(t *template, obj api.Object) ([]byte, error) {
 	if err := bound.Execute(&r.buf, data); err != nil {
 		return nil, fmt.Errorf("template: %w", err)
 	}
-	out, err := yaml.YAMLToJSON(r.buf.Bytes())
-	if err != nil {
-		return nil, fmt.Errorf("template output: %w", err)
-	}
-	return out, nil
-}
-
-func withNumbers(obj api.Object) (any, error) {
-	encoded, err := json.Marshal(obj)
-	if err != nil {
-		return nil, err
-	}
-	decoder := json.NewDecoder(bytes.NewReader(encoded))
-	decoder.UseNumber()
-	var data any
-	return data, decoder.Decode(&data)
+	return r.buf.Bytes(), nil
 }
