@@ -1,11 +1,12 @@
 // Command speed prints the table of cmd/fauxkube/docs/speed.md. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
-// the release 8ec1a8b, and compares their processor time and peak memory. `make bench` runs it in the root of the repository.
+// the release f030d107, and compares their processor time. `make bench` runs it in the root of the repository.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]
 //
-// The exit status is 1 if a run did not come to its expected verdict, and 2 for bad arguments. A missed goal is only shown.
+// The exit status is 1 if a row is beyond its limit, a run did not come to its expected verdict, or the release cannot be built.
+// It is 2 for bad arguments.
 //
-//	rows.go     the work and the goals
+//	rows.go     the work and the limits
 //	measure.go  runs a program, and checks its verdict
 //	release.go  builds the release from the git history
 //	table.go    the output
@@ -50,20 +51,18 @@ func checkFiles(program, release string) error {
 
 // run prints the rows that it could measure, also if others fail.
 func run(out io.Writer, chosen []row, program, release string) (err error) {
-	if release == "" && needRelease(chosen) {
-		if release, err = buildRelease(); errors.Is(err, errNoHistory) {
-			defer fmt.Fprintf(out, "\nThe release was NOT RUN: %v.\n", errNoHistory)
-		} else if err != nil {
-			return err
+	if release == "" {
+		if release, err = buildRelease(); err != nil {
+			return fmt.Errorf("nothing was measured: %w", err)
 		}
 	}
 	var results []result
 	var failures []error
 	for _, r := range chosen {
 		fmt.Fprintln(os.Stderr, "measuring", r.name)
-		result, err := r.measure(program, release)
-		if err != nil {
-			result.failed, failures = true, append(failures, fmt.Errorf("%s: %w", r.name, err))
+		result := r.measure(program, release)
+		if result.err != nil {
+			failures = append(failures, fmt.Errorf("%s: %w", r.name, result.err))
 		}
 		results = append(results, result)
 	}

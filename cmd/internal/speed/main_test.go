@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -12,30 +13,30 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-func TestAGoalIsMetOnlyIfAllItsPartsAreMeasuredAndHold(t *testing.T) {
-	took := func(seconds time.Duration, gigabytes int64, runs int) *usage {
-		return &usage{cpu: seconds * time.Second, elapsed: seconds * time.Second, peakBytes: gigabytes * gigabyte, runs: runs, smaller: 2 * time.Second}
-	}
-	both := goal{speedup: 3, memoryShare: 0.5}
+func TestARowFailsOnlyIfThreeAttemptsAreBeyondItsLimit(t *testing.T) {
 	for _, c := range []struct {
-		goal             goal
-		release, program *usage
-		want             string
+		seconds       []time.Duration // of the program's runs; the release takes 100
+		repeats, runs int
+		want          string
 	}{
-		{both, took(30, 2, 0), took(10, 1, 0), "3 times as fast, 0.50 of the memory: yes"},
-		{both, took(30, 2, 0), took(12, 1, 0), "2.5 times as fast, 0.50 of the memory: NO"},
-		{both, took(30, 3, 0), took(5, 2, 0), "6 times as fast, 0.67 of the memory: NO"},
-		{both, took(30, 0, 0), took(5, 0, 0), "6 times as fast: not known"},
-		{both, nil, took(1, 1, 0), "-: not known"},
-		{goal{speedup: 3}, took(30, 1, 60), took(10, 1, 30), "1.5 times as fast: NO"},
-		{goal{growth: 4}, nil, took(7, 1, 0), "grows 3.5 times: yes"},
-		{goal{growth: 4}, nil, took(9, 1, 0), "grows 4.5 times: NO"},
-		{goal{elapsed: 10 * time.Minute}, nil, took(660, 1, 520), "11 minutes: NO"},
-		{goal{peakBytes: 16 * gigabyte}, nil, took(1, 15, 0), "15 GB: yes"},
+		{[]time.Duration{115}, 0, 0, "1.15 1.15 ok"},
+		{[]time.Duration{130, 120, 110}, 0, 0, "1.30, 1.20, 1.10 1.15 ok"},
+		{[]time.Duration{130, 120, 116}, 0, 0, "1.30, 1.20, 1.16 1.15 TOO SLOW"},
+		{[]time.Duration{130, 90, 120}, 2, 0, "0.90 1.15 ok"},
+		{[]time.Duration{200}, 0, 2, "1.00 1.15 ok"},
 	} {
-		cells := result{row: row{goal: c.goal}, program: c.program, release: c.release}.cells()
-		if got := cells[3] + ": " + cells[5]; got != c.want {
-			t.Errorf("got %q, want %q", got, c.want)
+		calls := map[string]int{}
+		r := row{name: "row", limit: 1.15, repeats: c.repeats, work: func(program, _ string) (usage, error) {
+			if calls[program]++; program == "old" {
+				return usage{cpu: 100 * time.Second}, nil
+			}
+			return usage{cpu: c.seconds[calls[program]-1] * time.Second, runs: c.runs}, nil
+		}}
+		var out strings.Builder
+		err := run(&out, []row{r}, "new", "old")
+		table := strings.Join(strings.Fields(out.String()), " ")
+		if !strings.HasSuffix(table, c.want) || (err == nil) != strings.HasSuffix(c.want, "ok") || calls["old"] != len(c.seconds) {
+			t.Errorf("want %q, got %q and %v after %v", c.want, table, err, calls)
 		}
 	}
 }
@@ -53,10 +54,11 @@ func script(t *testing.T, text string) string {
 
 func TestARunWithAnotherVerdictHasNoFigures(t *testing.T) {
 	good, bad := script(t, "echo held hunt: nothing broke in 26 runs"), script(t, "exit 1")
-	chosen, err := choose([]string{"hunt"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	chosen := []row{{name: "hunt", limit: usualLimit, work: func(program, folder string) (usage, error) {
+		u, err := hunt(program, folder)
+		u.cpu = time.Second // The test must not depend on the real time.
+		return u, err
+	}}}
 	for _, c := range []struct{ program, release, want string }{
 		{good, good, "for 26 runs"}, {bad, good, "FAILED"}, {good, bad, "FAILED"}, {script(t, "true"), good, "FAILED"},
 	} {
@@ -67,12 +69,12 @@ func TestARunWithAnotherVerdictHasNoFigures(t *testing.T) {
 	}
 }
 
-func TestWithoutTheHistoryNothingIsCompared(t *testing.T) {
+func TestWithoutTheReleaseTheCommandFails(t *testing.T) {
 	program := script(t, "true")
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_DIR", t.TempDir())
 	var out strings.Builder
-	if err := run(&out, rows[:1], program, ""); err != nil || !strings.Contains(out.String(), "not known") || !strings.Contains(out.String(), "NOT RUN") {
+	if err := run(&out, rows[:1], program, ""); !errors.Is(err, errNoHistory) || out.Len() > 0 {
 		t.Errorf("got %v and\n%s", err, &out)
 	}
 }
@@ -92,7 +94,7 @@ func TestADrillMustGetThroughItsTrials(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, _, err := completeTrials(text); got != c.want || (err == nil) != (c.want > 0) {
+		if got, _, err := (drill{leastTrials: 50}).completeTrials(text); got != c.want || (err == nil) != (c.want > 0) {
 			t.Errorf("%s: got %d, %v", text, got, err)
 		}
 	}
@@ -101,17 +103,17 @@ func TestADrillMustGetThroughItsTrials(t *testing.T) {
 func TestAShardSaysHowManyTrialsTheClusterHas(t *testing.T) {
 	u := usage{cpu: time.Second}
 	var err error
-	u.runs, u.planned, err = completeTrials([]byte(`{"trials": 52, "cluster": {"ofAllShards": 520}}`))
-	if want := "1.00 s for 52 of the cluster's 520 trials"; err != nil || u.String() != want {
+	u.runs, u.planned, err = drill{}.completeTrials([]byte(`{"trials": 52, "cluster": {"ofAllShards": 520}}`))
+	if want := "1.000 s for 52 of the cluster's 520 trials"; err != nil || u.String() != want {
 		t.Errorf("got %q, %v, want %q", &u, err, want)
 	}
 }
 
 func TestRowsAreChosenByName(t *testing.T) {
-	if usual, _ := choose(nil); len(usual) != len(rows)-1 {
+	if usual, _ := choose(nil); len(usual) != len(rows)-4 {
 		t.Errorf("%d of %d rows are measured by default", len(usual), len(rows))
 	}
-	if chosen, _ := choose([]string{"nodes-65k"}); len(chosen) != 1 || needRelease(chosen) {
+	if chosen, _ := choose([]string{"nodes-65k"}); len(chosen) != 1 {
 		t.Errorf("got %d rows", len(chosen))
 	}
 	if _, err := choose([]string{"idle"}); err == nil {

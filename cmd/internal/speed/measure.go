@@ -18,69 +18,75 @@ import (
 
 // usage is what a program took for a piece of work.
 type usage struct {
-	cpu, elapsed time.Duration
+	cpu time.Duration
 	// peakBytes is the peak resident memory, or 0 if the system does not report it.
 	peakBytes int64
 	// runs is the number of simulations if the program decides it, as a hunt does. Speeds are then compared for one run.
 	runs int
 	// planned is the number of simulations of which runs is a share, or 0.
 	planned int
-	// smaller is the processor time of row.smaller.
-	smaller time.Duration
 }
+
+func (u usage) secondsForARun() float64 { return u.cpu.Seconds() / float64(max(u.runs, 1)) }
 
 // work runs a program, which may write to a folder. It returns an error if the verdict is not the expected one.
 type work func(program, folder string) (usage, error)
 
-// result is a measured row. release is nil if it was not run.
+// attempt is one comparison of the two programs.
+type attempt struct{ program, release usage }
+
+func (a attempt) ratio() float64 { return a.program.secondsForARun() / a.release.secondsForARun() }
+
+// result is a measured row. It has no attempts if a run had an unexpected verdict.
 type result struct {
 	row
-	program, release *usage
-	failed           bool
+	attempts []attempt
+	err      error
 }
 
-// measure alternates between the program and the release, so that both meet the same load of the machine. release may be empty.
-func (r row) measure(program, release string) (result, error) {
+// maxAttempts allows for other work on the machine, which can slow down one side of an attempt.
+const maxAttempts = 3
+
+// measure makes attempts until one is within the limit.
+func (r row) measure(program, release string) result {
 	measured := result{row: r}
-	for range 1 + r.repeats {
-		if err := r.improve(&measured.program, program); err != nil {
-			return measured, err
+	for range maxAttempts {
+		a, err := r.compare(program, release)
+		if err != nil {
+			return result{row: r, err: err}
 		}
-		if release == "" || r.alone {
-			continue
-		}
-		if err := r.improve(&measured.release, release); err != nil {
-			return measured, err
+		if measured.attempts = append(measured.attempts, a); a.ratio() <= r.limit {
+			return measured
 		}
 	}
-	return measured, nil
+	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", r.limit, releaseName, maxAttempts)
+	return measured
 }
 
-// improve does the work once, and keeps the least processor times.
-func (r row) improve(best **usage, program string) (err error) {
+// compare alternates between the program and the release, so that both meet the same load of the machine.
+func (r row) compare(program, release string) (a attempt, err error) {
+	for range 1 + r.repeats {
+		if err := r.improve(&a.program, program); err != nil {
+			return attempt{}, err
+		}
+		if err := r.improve(&a.release, release); err != nil {
+			return attempt{}, err
+		}
+	}
+	return a, nil
+}
+
+// improve does the work once, and keeps the run with the least processor time.
+func (r row) improve(best *usage, program string) error {
 	folder, err := os.MkdirTemp("", "fauxkube-speed-")
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	u, err := r.work(program, folder)
-	if err == nil && r.smaller != nil {
-		var small usage
-		small, err = r.smaller(program, folder)
-		u.smaller = small.cpu
+	if best.cpu == 0 || u.cpu < best.cpu {
+		*best = u
 	}
-	if err != nil {
-		return err
-	}
-	if old := *best; old != nil {
-		smaller := min(old.smaller, u.smaller)
-		if old.cpu < u.cpu {
-			u = *old
-		}
-		u.smaller = smaller
-	}
-	*best = &u
-	return nil
+	return errors.Join(err, os.RemoveAll(folder))
 }
 
 // shownBytes is how much of the end of its output an error shows of a program.
@@ -93,7 +99,6 @@ func execute(wantStatus int, program string, args ...string) (u usage, output []
 	}
 	c := exec.Command(program, args...)
 	c.Env = append(os.Environ(), "GOMAXPROCS=2")
-	began := time.Now()
 	output, err = c.CombinedOutput()
 	if c.ProcessState == nil {
 		return usage{}, nil, err
@@ -101,7 +106,7 @@ func execute(wantStatus int, program string, args ...string) (u usage, output []
 	if s := c.ProcessState; s.ExitCode() != wantStatus {
 		return usage{}, nil, fmt.Errorf("%s %s ended with %v, want status %d:\n%s", program, strings.Join(args, " "), s, wantStatus, output[max(len(output)-shownBytes, 0):])
 	}
-	return usage{cpu: c.ProcessState.UserTime() + c.ProcessState.SystemTime(), elapsed: time.Since(began), peakBytes: peakBytes(c.ProcessState)}, output, nil
+	return usage{cpu: c.ProcessState.UserTime() + c.ProcessState.SystemTime(), peakBytes: peakBytes(c.ProcessState)}, output, nil
 }
 
 // holds is a command whose status says that everything held.
@@ -112,7 +117,7 @@ func holds(args ...string) work {
 	}
 }
 
-// huntRuns finds the number of runs in a hunt's verdict. The release writes it nowhere else.
+// huntRuns finds the number of runs in a hunt's verdict.
 var huntRuns = regexp.MustCompile(`(?m)^held .* in (\d+) runs$`)
 
 func hunt(program, folder string) (usage, error) {
@@ -128,16 +133,26 @@ func hunt(program, folder string) (usage, error) {
 	return u, err
 }
 
-// drill runs every tenth trial on a synthetic cluster of 500 nodes. Some of its workloads have weaknesses, so the status is 1.
-func drill(program, folder string) (usage, error) {
+// drill is a shard of the trials of a synthetic cluster.
+type drill struct {
+	nodes int
+	shard string
+	// leastTrials keeps the drill from being fast only because its nodes are equivalent.
+	leastTrials int
+}
+
+const podsPerNode = 30
+
+// run expects the status 1, because some of the cluster's workloads have weaknesses.
+func (d drill) run(program, folder string) (usage, error) {
 	cluster, written := filepath.Join(folder, "cluster.json.gz"), filepath.Join(folder, "drill.json")
 	var data bytes.Buffer
-	generate := goCommand("run", "./scenarios/internal/synthetic/write", "-nodes", "500", "-pods", "15000", "-import")
+	generate := goCommand("run", "./scenarios/internal/synthetic/write", "-nodes", strconv.Itoa(d.nodes), "-pods", strconv.Itoa(d.nodes*podsPerNode), "-import")
 	generate.Stdout = &data
 	if err := errors.Join(generate.Run(), os.WriteFile(cluster, data.Bytes(), 0o600)); err != nil {
 		return usage{}, err
 	}
-	u, _, err := execute(1, program, "drill", "--cluster", cluster, "--jobs", "2", "--shard", "1/10", "--json", written)
+	u, _, err := execute(1, program, "drill", "--cluster", cluster, "--jobs", "2", "--shard", d.shard, "--json", written)
 	if err != nil {
 		return usage{}, err
 	}
@@ -145,16 +160,13 @@ func drill(program, folder string) (usage, error) {
 	if err != nil {
 		return usage{}, err
 	}
-	u.runs, u.planned, err = completeTrials(text)
+	u.runs, u.planned, err = d.completeTrials(text)
 	return u, err
 }
 
-// leastTrials keeps the drill from being fast only because its nodes are equivalent.
-const leastTrials = 50
-
 // completeTrials returns the number of trials in the result of a shard and that of all shards, or an error if the shard did not get
 // through its trials.
-func completeTrials(text []byte) (trials, planned int, err error) {
+func (d drill) completeTrials(text []byte) (trials, planned int, err error) {
 	var drilled struct {
 		Trials   int
 		Findings []reports.Finding
@@ -168,8 +180,8 @@ func completeTrials(text []byte) (trials, planned int, err error) {
 			return 0, 0, fmt.Errorf("the drill has a finding that is not about a workload: %s", f.Message)
 		}
 	}
-	if drilled.Trials < leastTrials {
-		return 0, 0, fmt.Errorf("the drill had %d trials, want at least %d", drilled.Trials, leastTrials)
+	if drilled.Trials < d.leastTrials {
+		return 0, 0, fmt.Errorf("the drill had %d trials, want at least %d", drilled.Trials, d.leastTrials)
 	}
 	return drilled.Trials, drilled.Cluster.OfAllShards, nil
 }

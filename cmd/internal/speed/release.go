@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	releaseName   = "8ec1a8b"
-	releaseCommit = "8ec1a8b8eb317d2c1c82401134942fc9559a2aa1"
+	releaseName   = "f030d107"
+	releaseCommit = "f030d1078caa244a343b24397812418f01693239"
 	// releaseFile keeps the build for later calls.
 	releaseFile = "bin/tools/fauxkube-" + releaseName
 )

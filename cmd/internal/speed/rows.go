@@ -4,50 +4,46 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // inputs is the folder of the scenarios.
 const inputs = "scenarios/speed/"
 
-// row is a piece of work with its goal.
+// row is a piece of work with its limit.
 type row struct {
 	name string
 	work work
-	// smaller is the work that goal.growth compares with.
-	smaller work
-	goal    goal
-	// repeats is the number of further runs of short work. The one with the least processor time counts.
+	// limit is the most that the program's processor time may be, as a multiple of the release's.
+	limit float64
+	// repeats is the number of further runs of short work in an attempt. The one with the least processor time counts.
 	repeats int
-	// alone says that the release cannot do the work. onRequest rows are measured only if they are named.
-	alone, onRequest bool
+	// onRequest rows are measured only if they are named.
+	onRequest bool
 }
 
-// goal has the bounds that a row must meet. Those that are 0 do not apply.
-type goal struct {
-	// speedup is the release's processor time divided by the program's, and memoryShare the program's memory divided by the release's.
-	speedup, memoryShare float64
-	// growth is the processor time of the work divided by that of the smaller work.
-	growth    float64
-	elapsed   time.Duration
-	peakBytes int64
-}
-
-const gigabyte = 1_000_000_000
+const (
+	usualLimit = 1.15
+	// stagesLimit is higher because the release does not render the templates of these rows: it has Go code for each.
+	stagesLimit = 1.3
+	// startLimit leaves room for the initialisation of further libraries.
+	startLimit = 1.3
+)
 
 var rows = []row{
-	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml"), goal: goal{speedup: 5}},
-	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), goal: goal{speedup: 10}, repeats: 4},
-	{name: "pods-30k", work: holds("run", "--allow-files", ".", inputs+"pods-30k.yaml"), goal: goal{speedup: 3, memoryShare: 0.5}},
-	{name: "pods-150k", work: holds("run", "--allow-files", ".", inputs+"pods-150k.yaml"), goal: goal{speedup: 4, memoryShare: 0.5}},
-	{name: "hunt", work: hunt, goal: goal{speedup: 3}},
-	{
-		name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), smaller: holds("run", "-f", inputs+"services-100.yaml"),
-		goal: goal{growth: 4}, repeats: 2,
-	},
-	{name: "drill", work: drill, goal: goal{elapsed: 10 * time.Minute}, alone: true},
-	{name: "nodes-65k", work: holds("run", "--allow-files", ".", inputs+"nodes-65k.yaml"), goal: goal{peakBytes: 16 * gigabyte}, alone: true, onRequest: true},
+	{name: "version", work: holds("version"), limit: startLimit, repeats: 19},
+	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), limit: usualLimit, repeats: 4},
+	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml"), limit: usualLimit},
+	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), limit: usualLimit, repeats: 2},
+	{name: "pods-3k", work: withStages("pods-3k.yaml"), limit: stagesLimit, repeats: 4},
+	{name: "hunt", work: hunt, limit: usualLimit},
+	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: usualLimit},
+	{name: "pods-30k", work: withStages("pods-30k.yaml"), limit: stagesLimit, onRequest: true},
+	{name: "pods-150k", work: withStages("pods-150k.yaml"), limit: stagesLimit, onRequest: true},
+	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), limit: stagesLimit, onRequest: true},
+	{name: "drill-500", work: drill{nodes: 500, shard: "1/10", leastTrials: 50}.run, limit: usualLimit, onRequest: true},
 }
+
+func withStages(scenario string) work { return holds("run", "--allow-files", ".", inputs+scenario) }
 
 // choose returns the rows with these names, or the usual ones if there are no names.
 func choose(names []string) ([]row, error) {
@@ -63,8 +59,4 @@ func choose(names []string) ([]row, error) {
 	return slices.DeleteFunc(slices.Clone(rows), func(r row) bool {
 		return !slices.Contains(names, r.name) && (len(names) > 0 || r.onRequest)
 	}), nil
-}
-
-func needRelease(chosen []row) bool {
-	return slices.ContainsFunc(chosen, func(r row) bool { return !r.alone })
 }

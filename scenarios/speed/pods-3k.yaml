@@ -1,0 +1,20 @@
+# 3000 pods of 10 Deployments start on 100 nodes with KWOK's stages.
+# There is one Deployment for each node of the first pool, which only lends it a name. Run this from the root of the repository, or open the stages with --allow-files.
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: pods-3k, labels: {suite: speed}}
+spec:
+  cluster:
+    controlPlane: {cpu: 4}
+    controllerManager: {extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000}}
+    scheduler: {extraArgs: {kube-api-qps: 5000, kube-api-burst: 5000}}
+    nodePools:
+    - {name: first, count: 10, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: node, count: 90, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
+  steps:
+  - forEach: first-*
+    steps:
+    - {name: create, kubectl: create deployment $node --image=shop/web:v1 --replicas=300}
+  expect:
+  - name: all pods are available
+    finally: list('Deployment').filter(d, d.metadata.namespace == 'default' && d.status.availableReplicas == 300).size() == 10
