@@ -29,7 +29,7 @@
 //	propose     requests that must be committed
 //	apply       application of committed entries
 //	read        linearizable reads
-//	peers       raft's messages on the network; outbox: their memory
+//	peers       raft's messages on the network
 //	quiet       acknowledgements that can be omitted
 //	steady      heartbeats that can be omitted
 //	recover     start from existing data; bootstrap: start with an empty disk

@@ -42,8 +42,6 @@ type Member struct {
 
 	// Consensus.
 	node    *raft.RawNode
-	outbox  outbox
-	spare   *spareMessages
 	storage *logStorage
 	log     *wal.Log
 	term    uint64
@@ -98,7 +96,7 @@ func StartMember(p *host.Process, c MemberConfig) *Member {
 	m := &Member{
 		config: c, process: p, incarnation: p.Incarnation(), kinds: registerKinds(p), methods: methodsOf(c.Network), ops: opsOf(p),
 		metrics: newMemberMetrics(c.Metrics), draws: p.Stream("etcd/" + c.Name), canonical: c.Canonical, bugs: plantedIn(p),
-		id: memberID(c.Name), peers: map[uint64]*peer{}, spare: spareMessagesOf(p),
+		id: memberID(c.Name), peers: map[uint64]*peer{},
 	}
 	m.onSaved = m.saved
 	m.listen()
@@ -150,7 +148,7 @@ func (m *Member) run() {
 		if !m.node.HasReady() {
 			return
 		}
-		m.handle(m.outbox.ready(m.node))
+		m.handle(m.node.Ready())
 	}
 }
 

@@ -132,7 +132,7 @@ func (m *Member) sendTo(p *peer, message *raftpb.Message, size int) {
 	if p.quiet.tells(message) {
 		method = m.methods.commit
 	}
-	if !p.conn.Send(method, m.spare.copy(message), size) {
+	if !p.conn.Send(method, (*peerMessage)(message), size) {
 		p.quiet = quiet{}
 		m.node.ReportUnreachable(p.ID)
 	}
@@ -188,7 +188,6 @@ func (s peerService) ServeMessage(message network.Message) {
 	if m := s.member; m.Serving() {
 		received := message.Payload.(*peerMessage)
 		m.receive(message.Header.(Peer), (*raftpb.Message)(received), message.Method == m.methods.commit)
-		m.spare.add(received)
 	}
 }
 

@@ -144,7 +144,7 @@ func (m *Member) newNode() {
 	if err != nil {
 		panic(fmt.Sprintf("etcd: %s: %v", m.config.Name, err))
 	}
-	m.node, m.outbox = node, newOutbox(node)
+	m.node = node
 }
 
 // restore replaces the member's data by an image.
