@@ -39,7 +39,6 @@ type Execution struct {
 // Start builds a scenario's cluster. Nothing has happened in it when Start returns: the cluster boots as soon as the run
 // advances. The error says what is wrong with the scenario or the options.
 func Start(s *Scenario, o Options) (*Execution, error) {
-	prepareForControllers()
 	if o.SkipUnknownKinds && !s.SkipUnknownKinds {
 		skipping := *s
 		skipping.SkipUnknownKinds = true

@@ -10,19 +10,13 @@ import (
 	"os/signal"
 	"runtime"
 	"syscall"
-
-	"github.com/fauxkube/fauxkube/scenarios/internal/hugepages"
 )
-
-// workerHeapBytes is about the heap that runs of small clusters reach between two collections.
-const workerHeapBytes = 256 << 20
 
 // Work is the main loop of a process that Workers has started. It reads jobs from in until its end, and writes their results to out.
 func Work[J, R any](ctx context.Context, in io.Reader, out io.Writer, do func(context.Context, J) (R, error)) error {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM) // The parent gets them too, and ends its workers.
 	ctx = context.WithoutCancel(ctx)             // The result of a cancelled run would look like a failure.
 	os.Stdout = os.Stderr                        // What a plugin prints must not get between the results.
-	hugepages.ForHeap(workerHeapBytes)
 	jobs, answers := json.NewDecoder(in), json.NewEncoder(out)
 	var heap heapWatch
 	for {
