@@ -12,12 +12,18 @@ import (
 )
 
 // template is a parsed template. A Renderer provides its functions.
-type template struct{ parsed *text.Template }
+type template struct {
+	parsed *text.Template
+	// reads has the parts of an object that it needs.
+	reads typedjson.Parts
+}
 
 func parseTemplate(source string) (*template, error) {
 	t, err := text.New("_").Funcs(functions(nil)).Parse(strings.TrimSpace(source))
 	if err == nil {
-		return &template{parsed: t}, nil
+		result := &template{parsed: t}
+		addReads(&result.reads, t.Root, true)
+		return result, nil
 	}
 	// Find out whether the template is valid in KWOK: it is if it parses with the functions that are left out here.
 	for _, name := range templates.Unrepeatable {
@@ -54,7 +60,7 @@ func (r *Renderer) execute(t *template, obj api.Object) ([]byte, error) {
 		bound = text.Must(t.parsed.Clone()).Funcs(functions(r.env))
 		r.bound[t] = bound
 	}
-	data, err := typedjson.Generic(obj)
+	data, err := typedjson.Generic(obj, &t.reads)
 	if err != nil {
 		return nil, err
 	}

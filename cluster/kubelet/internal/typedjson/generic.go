@@ -9,13 +9,52 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// Generic returns what decoding an object's JSON gives, with numbers of the type json.Number. The caller may modify it.
-func Generic(obj api.Object) (any, error) { return generic(reflect.ValueOf(obj)) }
+// Parts selects parts of a value. The zero value selects none.
+type Parts struct {
+	whole  bool
+	fields map[string]*Parts
+}
+
+// Add selects all that is below a path of keys.
+func (p *Parts) Add(path []string) {
+	for _, key := range path {
+		if p.fields == nil {
+			p.fields = map[string]*Parts{}
+		}
+		if p.fields[key] == nil {
+			p.fields[key] = &Parts{}
+		}
+		p = p.fields[key]
+	}
+	p.whole = true
+}
+
+// Generic returns what decoding an object's JSON gives, with numbers of the type json.Number. What is not among the parts may be missing.
+// The caller may modify the result.
+func Generic(obj api.Object, parts *Parts) (any, error) {
+	return parts.generic(reflect.ValueOf(obj).Elem())
+}
+
+func (p *Parts) generic(v reflect.Value) (_ any, err error) {
+	if p.whole || v.Kind() != reflect.Struct || layoutOf(v.Type()).encodesItself {
+		return generic(v)
+	}
+	out := make(map[string]any, len(p.fields))
+	for _, f := range layoutOf(v.Type()).fields {
+		if inner := p.fields[f.name]; inner != nil && !f.omits(v.FieldByIndex(f.index)) {
+			if out[f.name], err = inner.generic(v.FieldByIndex(f.index)); err != nil {
+				return nil, fmt.Errorf("%s: %w", f.name, err)
+			}
+		}
+	}
+	return out, nil
+}
 
 func generic(v reflect.Value) (any, error) {
 	switch kind := v.Kind(); {
@@ -36,6 +75,9 @@ func generic(v reflect.Value) (any, error) {
 			return t.UTC().Format(time.RFC3339), nil
 		}
 		return nil, nil
+	case v.Type() == reflect.TypeFor[resource.Quantity]():
+		q, _ := reflect.TypeAssert[resource.Quantity](v) // A copy, because String modifies it.
+		return q.String(), nil
 	case kind == reflect.Struct:
 		if l := layoutOf(v.Type()); !l.encodesItself {
 			return genericStruct(v, l)
@@ -47,9 +89,6 @@ func generic(v reflect.Value) (any, error) {
 	data, err := json.Marshal(v.Interface())
 	if err != nil {
 		return nil, err
-	}
-	if data[0] == '"' && bytes.IndexByte(data, '\\') < 0 {
-		return string(data[1 : len(data)-1]), nil
 	}
 	return decode(data)
 }

@@ -69,13 +69,18 @@ func (d *Document) writeScalar(v reflect.Value, n *node) bool {
 		t, err := time.Parse(time.RFC3339, text)
 		v.Addr().Interface().(*metav1.Time).Time = t.UTC().Truncate(time.Second)
 		return err == nil
-	case strings.ContainsFunc(text, NeedsEscape):
-		return false
-	case isString:
-		text = `"` + text + `"`
+	case !n.decoded.IsValid() || n.decoded.Type() != v.Type() || n.decodedText != text:
+		encoded, decoded := text, reflect.New(v.Type())
+		if isString {
+			encoded = `"` + text + `"`
+		}
+		if strings.ContainsFunc(text, NeedsEscape) || json.Unmarshal([]byte(encoded), decoded.Interface()) != nil {
+			return false
+		}
+		n.decoded, n.decodedText = decoded.Elem(), text
 	}
-	v.SetZero()
-	return json.Unmarshal([]byte(text), v.Addr().Interface()) == nil
+	v.Set(n.decoded)
+	return true
 }
 
 func (d *Document) writeStruct(v reflect.Value, n *node, how mode) bool {
@@ -99,25 +104,27 @@ func (d *Document) writeField(v reflect.Value, f *field, n *node, how mode) bool
 	return f.strategy == "merge" && n.kind == listNode && v.Kind() == reflect.Slice && d.mergeList(v, n, f.mergeKey)
 }
 
+// writeMap copies the map only if it changes, so that the nodes of a pool keep sharing their capacity.
 func (d *Document) writeMap(v reflect.Value, n *node, how mode) bool {
-	shared := v.Interface()
-	unshare(v)
-	key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+	key, element, copied := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem(), false
 	for _, child := range n.children {
 		key.SetString(child.key)
+		value := element
 		switch {
 		case strings.HasPrefix(child.key, "$"), child.kind == mapNode:
 			return false
 		case child.kind == nullNode && how != fillZeroValue:
-			v.SetMapIndex(key, reflect.Value{})
-		case d.write(element, child, how):
-			v.SetMapIndex(key, element)
-		default:
+			value = reflect.Value{}
+		case !d.write(element, child, how):
 			return false
+		case element.Type().Comparable() && element.Equal(v.MapIndex(key)):
+			continue
 		}
-	}
-	if reflect.DeepEqual(shared, v.Interface()) { // The nodes of a pool then keep sharing their capacity.
-		v.Set(reflect.ValueOf(shared))
+		if !copied {
+			unshare(v)
+			copied = true
+		}
+		v.SetMapIndex(key, value)
 	}
 	return true
 }

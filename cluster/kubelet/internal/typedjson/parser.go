@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,6 +55,9 @@ type node struct {
 	text     string
 	number   int // of a placeholder
 	children []*node
+	// decoded is the latest value that encoding/json made of this node, and decodedText its text.
+	decoded     reflect.Value
+	decodedText string
 }
 
 // Parse returns the document in a text, or the error of ToJSON.

@@ -84,7 +84,7 @@ func TestGenericEqualsDecodedJSON(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		obj := oneOf(t, api.Pods, api.Nodes).New()
 		fill(t, reflect.ValueOf(obj).Elem())
-		got, err := Generic(obj)
+		got, err := Generic(obj, &Parts{whole: true})
 		if want, _ := decode(encode(t, obj)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %v, %v\nwant %v", got, err, want)
 		}
