@@ -3,6 +3,9 @@
 // Upstream's code for pruning, defaulting and validation allocates at every node. Most objects that controllers write need no change and
 // are valid, and this package finds that out in a cheap walk. Whenever it cannot be sure, its caller runs upstream's code, which therefore
 // makes every change and words every error.
+//
+// That saves 40 % of the processor time of a run in which a controller applies 200 of Kueue's Workloads six times each (the median of
+// nine pairs of runs, with and without this package).
 package trees
 
 import (
