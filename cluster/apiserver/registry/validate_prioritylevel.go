@@ -40,6 +40,8 @@ func validatePriorityLevel(l *flowcontrolv1.PriorityLevelConfiguration) (errs fi
 			errs = append(errs, field.Forbidden(path.Child("exempt"), "must be nil if the type is Limited"))
 		}
 		errs = append(errs, validateLimitedLevel(spec.Limited, path.Child("limited"))...)
+	case "":
+		errs = append(errs, field.Required(path.Child("type"), ""))
 	default:
 		errs = append(errs, field.NotSupported(path.Child("type"), spec.Type, []string{"Exempt", "Limited"}))
 	}
@@ -86,6 +88,8 @@ func validateLimitedLevel(l *flowcontrolv1.LimitedPriorityLevelConfiguration, pa
 		}
 	case flowcontrolv1.LimitResponseTypeQueue:
 		errs = append(errs, validateQueuing(response.Queuing, at.Child("queuing"))...)
+	case "":
+		errs = append(errs, field.Required(at.Child("type"), ""))
 	default:
 		errs = append(errs, field.NotSupported(at.Child("type"), response.Type, []string{"Queue", "Reject"}))
 	}

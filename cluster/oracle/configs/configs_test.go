@@ -119,11 +119,9 @@ func TestFeatureGatesHaveAClassAndTheirDefault(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(read(t, upstream(t, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"))), &gates); err != nil || len(gates) == 0 {
 		t.Fatal(len(gates), err)
 	}
-	// The list has the names of Go's constants, of which these differ from the gates' (pkg/features/kube_features.go).
-	names := strings.NewReplacer("CPUCFSQuotaPeriod", "CustomCPUCFSQuotaPeriod", "RuntimeClassInImageCriAPI", "RuntimeClassInImageCriApi")
 	rows := table(t, "gates")
 	for _, g := range gates {
-		r, byDefault := rows[names.Replace(g.Name)], strconv.FormatBool(g.VersionedSpecs[len(g.VersionedSpecs)-1].Default)
+		r, byDefault := rows[g.Name], strconv.FormatBool(g.VersionedSpecs[len(g.VersionedSpecs)-1].Default)
 		if r.class == "" || r.class == "assumed" || r.class == "refused" && r.values != byDefault {
 			t.Errorf("%s, %s by default, has the row %+v", g.Name, byDefault, r)
 		}
