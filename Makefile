@@ -123,7 +123,8 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# The table of cmd/fauxkube/docs/speed.md, or only its ROWS. The release f030d107 is built from the git history, unless RELEASE_PROGRAM is a build of it.
+# Compares the default rows of cmd/fauxkube/docs/speed.md, or ROWS, with the release f030d107, and fails beyond the limit of a row.
+# The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
 
