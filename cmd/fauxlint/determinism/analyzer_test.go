@@ -17,14 +17,11 @@ func TestFixtures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	packages := []string{module + "cmd/tool"} // Outside of the simulated code.
 	for _, folder := range folders {
-		t.Run(folder.Name(), func(t *testing.T) {
-			analysistest.Run(t, analysistest.TestData(), Analyzer, fixtures+folder.Name())
-		})
+		packages = append(packages, fixtures+folder.Name())
 	}
-	t.Run("outside", func(t *testing.T) {
-		analysistest.Run(t, analysistest.TestData(), Analyzer, module+"cmd/tool")
-	})
+	analysistest.Run(t, analysistest.TestData(), Analyzer, packages...)
 }
 
 // A rule without a fixture that it rejects is a rule that nobody has seen work.
