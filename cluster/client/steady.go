@@ -153,7 +153,7 @@ func (h *Heartbeats) End(now sim.Time, served func(server *host.Process, ago tim
 	var last sim.Time
 	for _, b := range h.repeating {
 		if last = max(last, b.at); b.by != nil {
-			b.by.conn.NoteReceived(now.Sub(b.at))
+			b.by.conn.NoteCall(now.Sub(b.at))
 			if server := b.by.conn.Server(); server != nil {
 				served(server, now.Sub(b.at))
 			}
@@ -212,7 +212,7 @@ func (s *call) skip() bool {
 		b.skipped, b.repeated, b.at, b.by, b.took = renewed, 0, c.heartbeats.Now(), c, c.pulse.took
 	}
 	c.heartbeats.Skipped(old, renewed, r.User, c.conn.Server())
-	c.conn.NoteReceived(0)
+	c.conn.NoteCall(0)
 	c.metrics.answered(r.Verb, 1, nil)
 	s.response, s.skipped = &api.Response{Object: b.Renewed(b.committed)}, true
 	c.process.At(c.pulse.took, 0, c.kinds.delivered, 0, s)
@@ -231,7 +231,7 @@ func (b *Heartbeat) Skip(renewed *coordinationv1.Lease, by *api.User, p *host.Pr
 	}
 	b.skipped, b.repeated, b.at = renewed, 0, b.heartbeats.Now()
 	b.heartbeats.Skipped(old, renewed, by, conn.Server())
-	conn.NoteReceived(0)
+	conn.NoteCall(0)
 	return true
 }
 

@@ -85,7 +85,7 @@ func HasFailedEndpoint(p *host.Process) bool {
 // NoteAnswer records that the client of a process would have had an answer the given time ago, if it had made a request.
 func NoteAnswer(p *host.Process, ago time.Duration) {
 	if c := clientsOf(p)[p]; c != nil {
-		c.ends[0].conn.NoteReceived(ago)
+		c.ends[0].conn.NoteCall(ago)
 	}
 }
 

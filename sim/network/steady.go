@@ -21,6 +21,14 @@ func (c *Conn) NoteReceived(ago time.Duration) {
 	}
 }
 
+// NoteCall is NoteReceived for a request and its answer. The server's pings count from then on too.
+func (c *Conn) NoteCall(ago time.Duration) {
+	if c.link != nil {
+		c.link.client.noteReceived(ago)
+		c.link.server.noteReceived(ago)
+	}
+}
+
 // Server returns the process at the other end, or nil if the connection is not established.
 func (c *Conn) Server() *host.Process {
 	if c.link == nil {
