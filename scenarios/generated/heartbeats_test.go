@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"gonum.org/v1/gonum/stat/distuv"
 	corev1 "k8s.io/api/core/v1"
 	"pgregory.net/rapid"
 
@@ -26,52 +28,123 @@ import (
 	"github.com/fauxkube/fauxkube/sim/network"
 )
 
-// In a cluster whose work and messages take no time, a heartbeat cannot delay anything. So leaving heartbeats out must not change any
-// name, timestamp or Event there: each fault has to be noticed at the same instant.
-func TestOutcomesAreEqualWithAndWithoutHeartbeats(t *testing.T) {
+// Leaving heartbeats out must not change the verdict or the findings.
+//
+// In a cluster whose work and messages take no time, a heartbeat cannot delay anything, so most pairs of runs even agree in every
+// name and timestamp. A single pair need not (docs/heartbeats.md says why), but a bug in the skipping makes many differ.
+func TestVerdictsAndFindingsAreEqualWithAndWithoutHeartbeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	instant := instantaneous(t)
+	var details tally
 	rapid.Check(t, func(t *rapid.T) {
 		c := rapid.Custom(generated.DrawRecovery).Draw(t, "scenario")
 		idle := rapid.SampledFrom([]time.Duration{200 * time.Second, 30 * time.Second, 11 * time.Minute}).Draw(t, "idle")
-		if _, err := c.Write("."); err != nil {
-			t.Fatal(err)
-		}
-		all, allEvents := runIdle(t, c.Seed, idle, true, instant)
-		fewer, fewerEvents := runIdle(t, c.Seed, idle, false, instant)
-		if all.Store.SteadySeconds != 0 || fewer.Store.SteadySeconds == 0 {
-			t.Fatalf("heartbeats were left out for %v s with allHeartbeats, and for %v s without", all.Store.SteadySeconds, fewer.Store.SteadySeconds)
-		}
-		if a, b := codes(all), codes(fewer); !slices.Equal(a, b) {
-			t.Fatalf("the findings are %v with all heartbeats and %v without, after %v of idling, seed %d:\n%s", a, b, idle, c.Seed, c.Source)
-		}
-		if dependsOnStoredData.MatchString(c.Source) {
-			return
-		}
-		for _, check := range fewer.Checks { // Pauses are sampled at commits, which can be 2 s apart.
-			share := 1.0
-			if i := slices.IndexFunc(all.Checks, func(c reports.CheckCoverage) bool { return c.Guarantee == check.Guarantee }); i >= 0 {
-				share = all.Checks[i].JudgedShare
-			}
-			if lost := (share - check.JudgedShare) * all.SimulatedSeconds; lost > 10 {
-				t.Fatalf("%s judges %.0f s less without heartbeats, after %v of idling, seed %d:\n%s", check.Guarantee, lost, idle, c.Seed, c.Source)
-			}
-		}
-		if all.Outcome != fewer.Outcome {
-			t.Fatalf("the outcomes differ after %v of idling, seed %d; with all heartbeats and without:\n%s\n%s", idle, c.Seed, firstDifference(allEvents, fewerEvents), c.Source)
+		difference := runBothWays(t, c, idle, instant)
+		if !dependsOnStoredData.MatchString(c.Source) {
+			details.add(difference)
 		}
 	})
+	if !t.Failed() { // Shrinking repeats cases. docs/heartbeats.md has the measured share.
+		details.requireRare(t, .04)
+	}
+}
+
+// tally counts pairs of runs, and describes those that differ.
+type tally struct {
+	pairs       int
+	differences []string
+}
+
+func (y *tally) add(how string) {
+	if y.pairs++; how != "" {
+		y.differences = append(y.differences, how)
+	}
+}
+
+// requireRare fails if a share would give so many differences less than once in a million tests.
+func (y *tally) requireRare(t *testing.T, share float64) {
+	n := len(y.differences)
+	t.Logf("%d of %d pairs of runs differ in outcome or pauses", n, y.pairs)
+	if (distuv.Binomial{N: float64(y.pairs), P: share}).Survival(float64(n-1)) < 1e-6 {
+		slices.SortFunc(y.differences, func(a, b string) int { return len(a) - len(b) })
+		t.Errorf("that is too many for a share of %v; the shortest:\n%s", share, strings.Join(y.differences[:min(n, 5)], "\n"))
+	}
+}
+
+// Each of these faults is noticed by a timer that has to resume where the heartbeats would have left it.
+func TestSingleFaultsHaveEqualOutcomesWithAndWithoutHeartbeats(t *testing.T) {
+	const source = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: single}
+spec:
+  cluster: {controlPlane: {apiservers: 2, etcd: 3}, nodePools: [{name: node, count: 2}]}
+  steps:
+  - name: up
+    kubectl: apply -f -
+    manifest: |
+      {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: main, image: app, readinessProbe: {httpGet: {port: 80}}}]}}
+  - {after: up+37s, chaos: %s}
+`
+	t.Chdir(t.TempDir())
+	instant := instantaneous(t)
+	for name, chaos := range map[string]string{
+		"Lease of a node":   "{kind: NodeChaos, spec: {action: crash, mode: one, selector: {nodes: [node-0]}, duration: 1m}}",
+		"Lease of a leader": "{kind: ControlPlaneChaos, spec: {action: kill, mode: all, component: scheduler, duration: 1s}}",
+		"pings of a client": "{kind: NodeChaos, spec: {action: crash, mode: one, selector: {nodes: [cp-0]}, duration: 1m}}",
+		"pings of a server": "{kind: NetworkChaos, spec: {action: partition, mode: all, selector: {nodes: [node-*]}, duration: 1m}}",
+		"probes":            "{kind: PodChaos, spec: {action: pod-failure, mode: one, selector: {namespaces: [default]}, duration: 30s}}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			if difference := runBothWays(t, generated.Case{Source: fmt.Sprintf(source, chaos), Seed: 1}, time.Minute, instant); difference != "" {
+				t.Error(difference)
+			}
+		})
+	}
+}
+
+// runBothWays requires the same verdict and findings with and without heartbeats. It returns what else differs, or "".
+func runBothWays(t rapid.TB, c generated.Case, idle time.Duration, topology func(*cluster.Topology)) (difference string) {
+	if _, err := c.Write("."); err != nil {
+		t.Fatal(err)
+	}
+	all, allChanges := runIdle(t, c.Seed, idle, true, topology)
+	fewer, fewerChanges := runIdle(t, c.Seed, idle, false, topology)
+	if all.Store.SteadySeconds != 0 || fewer.Store.SteadySeconds == 0 {
+		t.Fatalf("heartbeats were left out for %v s with allHeartbeats, and for %v s without", all.Store.SteadySeconds, fewer.Store.SteadySeconds)
+	}
+	details := fmt.Sprintf("after %v of idling, seed %d; with all heartbeats and without:\n%s%s", idle, c.Seed, firstDifference(allChanges, fewerChanges), c.Source)
+	if !sameResult(all, fewer) {
+		t.Fatalf("%v %v with all heartbeats, but %v %v without, %s", all.Verdict(), all.Findings(), fewer.Verdict(), fewer.Findings(), details)
+	}
+	if all.Outcome != fewer.Outcome {
+		return "the outcomes differ " + details
+	}
+	for _, check := range fewer.Checks { // Pauses are sampled at commits, which can be 2 s apart.
+		share := 1.0
+		if i := slices.IndexFunc(all.Checks, func(c reports.CheckCoverage) bool { return c.Guarantee == check.Guarantee }); i >= 0 {
+			share = all.Checks[i].JudgedShare
+		}
+		if lost := (share - check.JudgedShare) * all.SimulatedSeconds; lost > 10 {
+			return fmt.Sprintf("%s judges %.0f s less without heartbeats, %s", check.Guarantee, lost, details)
+		}
+	}
+	return ""
 }
 
 // dependsOnStoredData matches the faults whose effect depends on how much the store has written, or on a write in progress: those of its
 // disks, those that count revisions, and limits of bandwidth. They are noticed at other times, but must lead to the same findings.
 var dependsOnStoredData = regexp.MustCompile(`IOChaos|action: (disk-|slow-fsync|torn-write|compact|blackhole-until-snapshot|bandwidth)|rate:`)
 
-func codes(r *reports.Report) (all []reports.Code) {
+func sameResult(a, b *reports.Report) bool {
+	return a.Verdict() == b.Verdict() && maps.Equal(countFindings(a), countFindings(b))
+}
+
+func countFindings(r *reports.Report) map[reports.Key]int {
+	counts := map[reports.Key]int{}
 	for _, f := range r.Findings() {
-		all = append(all, f.Code)
+		counts[f.Key()]++
 	}
-	return all
+	return counts
 }
 
 // instantaneous returns a function that removes all latencies from a topology.
@@ -97,7 +170,7 @@ func instantaneous(t *testing.T) func(*cluster.Topology) {
 
 // runIdle runs the scenario of the current folder with a pause before its faults, which come at larger intervals. It also returns the
 // changes of objects.
-func runIdle(t *rapid.T, seed uint64, idle time.Duration, allHeartbeats bool, topology func(*cluster.Topology)) (*reports.Report, []string) {
+func runIdle(t rapid.TB, seed uint64, idle time.Duration, allHeartbeats bool, topology func(*cluster.Topology)) (*reports.Report, []string) {
 	loaded, err := scenarios.Load("scenario.yaml")
 	if err != nil {
 		t.Fatal(err)
