@@ -2,16 +2,14 @@ package accuracy
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
 )
 
-// The goal.
 const (
-	maxMedianError = 0.20
-	maxFactor      = 2
+	// maxFactor is the ratio beyond which a figure counts as far off.
+	maxFactor = 2
 	// tie is the ratio up to which two real figures count as equal in a ranking.
 	tie = 1.25
 )
@@ -101,75 +99,74 @@ func Table(cases []Case) string {
 	return b.String()
 }
 
-// Judge prints the errors of the cases, and returns how they miss the goal. The error of a figure is |simulated/real - 1|.
-func Judge(w io.Writer, cases []Case) (missed []string) {
+// Errors say how far simulated figures are from the real ones. The counts can be medians over runs, and so need not be whole.
+type Errors struct {
+	// MedianPercent is the median of |simulated/real - 1|, rounded to a tenth of a percent.
+	MedianPercent float64
+	// Far counts the figures that are off by more than maxFactor.
+	Far float64
+	// Swapped counts the pairs of loads that a figure puts into the wrong order.
+	Swapped float64
+}
+
+func (e Errors) String() string {
+	return fmt.Sprintf("median error %.1f %%, %g figures off by more than a factor of %d, %g pairs in the wrong order", e.MedianPercent, e.Far, maxFactor, e.Swapped)
+}
+
+// Within reports whether none of the three errors is above its limit.
+func (e Errors) Within(limit Errors) bool {
+	return e.MedianPercent <= limit.MedianPercent && e.Far <= limit.Far && e.Swapped <= limit.Swapped
+}
+
+// Judge returns the errors of the cases, and a line of details for each figure.
+func Judge(cases []Case) (e Errors, details string) {
 	var all []float64
 	for _, f := range figures {
-		var errors []float64
-		worst := 1.0
+		var errors, ratios []float64
 		for _, c := range cases {
 			ratio := f.of(c.Simulated) / c.real(f.of)
-			factor := max(ratio, 1/ratio)
-			errors, worst = append(errors, math.Abs(ratio-1)), max(worst, factor)
-			if !(factor <= maxFactor) { // This includes NaN.
-				missed = append(missed, fmt.Sprintf("%s: %s is off by a factor of %.2f", c.name(), f.name, factor))
+			errors, ratios = append(errors, math.Abs(ratio-1)), append(ratios, ratio)
+			if !(max(ratio, 1/ratio) <= maxFactor) { // This includes NaN.
+				e.Far++
 			}
 		}
 		pairs, swapped := rank(cases, f.of)
-		for _, pair := range swapped {
-			missed = append(missed, fmt.Sprintf("%s ranks the other way round: %s", f.name, pair))
-		}
-		_, _ = fmt.Fprintf(w, "%s: median error %.0f %%, worst factor %.2f, %d of %d pairs in the real order\n",
-			f.name, 100*median(errors), worst, pairs-len(swapped), pairs)
-		all = append(all, errors...)
+		all, e.Swapped = append(all, errors...), e.Swapped+float64(swapped)
+		details += fmt.Sprintf("%s: median error %.0f %%, %.3g to %.3g times the real figure, %d of %d pairs in the wrong order\n",
+			f.name, 100*median(errors), slices.Min(ratios), slices.Max(ratios), swapped, pairs)
 	}
-	_, _ = fmt.Fprintf(w, "simulation against all real runs: %s\n", summary(cases))
-	if !(median(all) < maxMedianError) {
-		missed = append(missed, fmt.Sprintf("the median error is %.1f %%", 100*median(all)))
-	}
-	return missed
+	e.MedianPercent = math.Round(1000*median(all)) / 10
+	return e, details
 }
 
-// Repeats prints how each real run would do in the place of the simulation, against the other runs. A model cannot be expected to come
-// closer to a measurement than its repetition does.
-func Repeats(w io.Writer, cases []Case) {
-	runs := len(slices.MinFunc(cases, func(a, b Case) int { return len(a.Real) - len(b.Real) }).Real)
-	for run := 0; run < runs && runs > 1; run++ {
+// MedianRealRun judges each real run in the place of the simulation, against the other runs, and returns the median of each error.
+// A model cannot be expected to come closer to a measurement than its repetition does.
+func MedianRealRun(cases []Case) (Errors, error) {
+	fewest := slices.MinFunc(cases, func(a, b Case) int { return len(a.Real) - len(b.Real) })
+	if len(fewest.Real) < 2 {
+		return Errors{}, fmt.Errorf("%s was measured only once: run make measure", fewest.name())
+	}
+	var percent, far, swapped []float64
+	for run := range fewest.Real {
 		var others []Case
 		for _, c := range cases {
 			others = append(others, Case{Load: c.Load, Simulated: c.Real[run], Real: slices.Delete(slices.Clone(c.Real), run, run+1)})
 		}
-		_, _ = fmt.Fprintf(w, "real run %d against the other runs: %s\n", run+1, summary(others))
+		e, _ := Judge(others)
+		percent, far, swapped = append(percent, e.MedianPercent), append(far, e.Far), append(swapped, e.Swapped)
 	}
+	return Errors{MedianPercent: median(percent), Far: median(far), Swapped: median(swapped)}, nil
 }
 
-// summary says how far cases are from the three parts of the goal.
-func summary(cases []Case) string {
-	var errors []float64
-	far, pairs, swapped := 0, 0, 0
-	for _, f := range figures {
-		for _, c := range cases {
-			ratio := f.of(c.Simulated) / c.real(f.of)
-			if errors = append(errors, math.Abs(ratio-1)); !(max(ratio, 1/ratio) <= maxFactor) {
-				far++
-			}
-		}
-		n, wrong := rank(cases, f.of)
-		pairs, swapped = pairs+n, swapped+len(wrong)
-	}
-	return fmt.Sprintf("median error %.1f %%, %d of %d figures off by more than a factor of %d, %d of %d pairs in the wrong order",
-		100*median(errors), far, len(errors), maxFactor, swapped, pairs)
-}
-
-// rank returns the number of pairs of cases whose real figures are not a tie, and those of them that the simulation orders differently.
-func rank(cases []Case, figure func(Result) float64) (pairs int, swapped []string) {
+// rank returns the number of pairs of cases whose real figures are not a tie, and how many of them the simulation orders differently.
+func rank(cases []Case, figure func(Result) float64) (pairs, swapped int) {
 	for _, low := range cases {
 		for _, high := range cases {
 			if high.real(figure) <= tie*low.real(figure) {
 				continue
 			}
 			if pairs++; figure(high.Simulated) <= figure(low.Simulated) {
-				swapped = append(swapped, fmt.Sprintf("%q and %q", low.name(), high.name()))
+				swapped++
 			}
 		}
 	}
