@@ -5,16 +5,16 @@ package karpenter_test
 import (
 	"flag"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/spread"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
@@ -135,61 +135,84 @@ func figures(t *testing.T, text, autoscaler string, seed uint64) *reports.Autosc
 	return r.Autoscaling
 }
 
-// difference returns by how many percent the sum of a is above that of b, and the sum of the differences of all pairs, in percent of b.
-func difference(a, b []float64) (bias, spread float64) {
-	var total float64
-	for i := range a {
-		bias, spread, total = bias+a[i]-b[i], spread+math.Abs(a[i]-b[i]), total+b[i]
+// series contains the figures of one run of each scenario.
+type series []*reports.Autoscaling
+
+// runSeries returns a series for each number. Different numbers give different seeds.
+func runSeries(t *testing.T, texts []string, autoscaler string, numbers ...uint64) (all []series) {
+	t.Helper()
+	for _, n := range numbers {
+		var s series
+		for i, text := range texts {
+			s = append(s, figures(t, text, autoscaler, *firstSeed+uint64(i)+n*1_000_000))
+		}
+		for _, m := range measures {
+			t.Logf("%s, series %d, %s: %.4g", autoscaler, n, m.name, m.runs(s)[0])
+		}
+		all = append(all, s)
 	}
-	return 100 * bias / total, 100 * spread / total
+	return all
 }
 
-// The model runs with several seeds, because one seed moves its total of launches by about 2 %. Its total is their mean. Single scenarios
-// are compared with the same seed, and two seeds of the model show how much of a difference is chance. docs/autoscaling.md has the table.
+type measure struct {
+	name string
+	of   func(*reports.Autoscaling) float64
+}
+
+var measures = []measure{
+	{"cost", func(a *reports.Autoscaling) float64 { return a.CostDollars }},
+	{"node hours", func(a *reports.Autoscaling) float64 { return a.NodeHours }},
+	{"nodes launched", func(a *reports.Autoscaling) float64 { return float64(a.Launched) }},
+	{"pods evicted", func(a *reports.Autoscaling) float64 { return float64(a.EvictedPods) }},
+}
+
+func (m measure) runs(all ...series) []spread.Run {
+	runs := make([]spread.Run, len(all))
+	for i, s := range all {
+		for _, a := range s {
+			runs[i] = append(runs[i], m.of(a))
+		}
+	}
+	return runs
+}
+
+// judge logs a table like that in docs/autoscaling.md, and returns the measures in which a model is not close.
+func judge(t *testing.T, name string, model, real []series) (far []string) {
+	t.Helper()
+	rows := []string{"| | total | single scenarios | spread |"}
+	for _, m := range measures {
+		c := spread.Compare(m.runs(model...), m.runs(real...))
+		rows = append(rows, fmt.Sprintf("| %s | %+.1f %% | %.1f %% | %.1f %% |", m.name, c.Bias, c.Distance, c.Spread))
+		if !c.Close() {
+			far = append(far, m.name)
+		}
+	}
+	t.Logf("%s against %d real runs:\n%s", name, len(real), strings.Join(rows, "\n"))
+	return far
+}
+
+var consolidateAfter = regexp.MustCompile(`consolidateAfter: \w+`)
+
+// No two series share their seeds, so that the model and a real run have no more in common than two real runs.
 func TestTheModelIsCloseToTheRealKarpenter(t *testing.T) {
-	var real []*reports.Autoscaling
-	var models [4][]*reports.Autoscaling
+	var texts, late []string
 	for seed := *firstSeed; seed < *firstSeed+*count; seed++ {
 		text := randomScenario(seed)
+		texts, late = append(texts, text), append(late, consolidateAfter.ReplaceAllString(text, "consolidateAfter: 5m"))
 		if *keep != "" {
 			if err := os.WriteFile(filepath.Join(*keep, fmt.Sprint("random-", seed, ".yaml")), []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for i := range models {
-			models[i] = append(models[i], figures(t, text, "karpenter", seed+uint64(i)*1_000_000))
-		}
-		r, m := figures(t, text, "real-karpenter", seed), models[0][len(real)]
-		real = append(real, r)
-		t.Logf("%d: real, model: $%.4f, $%.4f; %d, %d launched; %d, %d left; %d, %d evicted", seed, r.CostDollars, m.CostDollars,
-			r.Launched, m.Launched, r.Launched-r.Terminated, m.Launched-m.Terminated, r.EvictedPods, m.EvictedPods)
 	}
-	for _, f := range []struct {
-		name         string
-		of           func(*reports.Autoscaling) float64
-		bias, spread float64
-	}{
-		{"cost", func(a *reports.Autoscaling) float64 { return a.CostDollars }, 3, 6},
-		{"node hours", func(a *reports.Autoscaling) float64 { return a.NodeHours }, 4, 8},
-		{"nodes launched", func(a *reports.Autoscaling) float64 { return float64(a.Launched) }, 6, 15},
-		{"pods evicted", func(a *reports.Autoscaling) float64 { return float64(a.EvictedPods) }, 12, 30},
-	} {
-		values := func(runs []*reports.Autoscaling) (all []float64) {
-			for a := range slices.Values(runs) {
-				all = append(all, f.of(a))
-			}
-			return all
+	real, model := runSeries(t, texts, "real-karpenter", 0, 1, 2), runSeries(t, texts, "karpenter", 3, 4, 5, 6)
+	if len(judge(t, "the model", model, real)) > 0 { // Three runs can agree unusually well. They still count among the six.
+		real = append(real, runSeries(t, texts, "real-karpenter", 7, 8, 9)...)
+		for _, name := range judge(t, "the model", model, real) {
+			t.Errorf("%s: want the total within the spread of the real runs, and single scenarios within twice that", name)
 		}
-		var bias float64
-		for _, model := range models {
-			one, _ := difference(values(model), values(real))
-			bias += one / float64(len(models))
-		}
-		_, spread := difference(values(models[0]), values(real))
-		_, chance := difference(values(models[1]), values(models[0]))
-		t.Logf("| %s | %+.1f %% | %.1f %% | %.1f %% |", f.name, bias, spread, chance)
-		if !(math.Abs(bias) <= f.bias && spread <= f.spread) {
-			t.Errorf("%s: want a total within %v %%, and single scenarios within %v %% on average", f.name, f.bias, f.spread)
-		}
+	}
+	if len(judge(t, "a model that consolidates late", runSeries(t, late, "karpenter", 10), real)) == 0 {
+		t.Error("the real runs differ so much that a model that ignores consolidateAfter passes")
 	}
 }
