@@ -179,7 +179,7 @@ controllers:
 
 CONTROLLERS_TEST = $(GO) test -C cmd/fauxkube-controllers -count 1 -vet=off -tags long,fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -timeout 1h
 check-controllers:
-	$(CONTROLLERS_TEST) ./...
+	$(CONTROLLERS_TEST) -v ./...
 
 race-controllers:
 	$(CONTROLLERS_TEST) -race . -run '^TestTheProjectsOwnManifestsStartThem$$'
@@ -188,10 +188,11 @@ lint-controllers:
 	$(GO) vet -C cmd/fauxkube-controllers -tags long,fauxkube_mutexes,$(TAGS) ./...
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
-# Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md. It fails if they are too far apart.
-ACCURACY_TEST = GOGC=400 $(GO) test -count 1 -v -vet=off -tags long,$(TAGS) ./cmd/fauxkube/internal/realplane/accuracy
+# Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md.
+# It fails if an error exceeds the documented one, or if the fitted table does worse than the median real run.
+ACCURACY_TEST = $(LONG_TEST) -v ./cmd/fauxkube/internal/realplane/accuracy
 accuracy:
-	$(ACCURACY_TEST) -run '^TestAccuracy$$' -compare $(ACCURACY)
+	$(ACCURACY_TEST) -run '^TestAccuracy$$' -compare
 
 # The rows of the cost table that fit the measurements for fitting.
 refit:
