@@ -25,9 +25,12 @@ FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
 # TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
+LIST_SKIPPED = if [ -s $(SKIPPED) ]; then echo "Skipped:"; sort -u $(SKIPPED) | sed 's/^/  /'; fi
 TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -timeout 30m
-# LONG_TEST adds the tests behind the build tag "long", and lets property tests draw their seeds.
-LONG_TEST = GOGC=400 $(GO) test -count 1 -vet=off -tags long,$(TAGS) -timeout 1h
+# LONG_TEST adds the tests behind the build tag "long", and lets property tests draw their seeds. VERBOSE_TEST also prints what they log.
+LONG_FLAGS = -count 1 -tags long,$(TAGS) -timeout 1h
+LONG_TEST = $(TEST) $(LONG_FLAGS)
+VERBOSE_TEST = GOGC=400 $(GO) test -v -vet=off $(LONG_FLAGS)
 # EACH makes the targets that follow it, even if one fails, and ends with a summary.
 EACH = MAKE='$(MAKE)' .ci/each
 
@@ -58,14 +61,15 @@ workflows:
 # The tests of the main module. It ends with a list of those that were skipped.
 test: tools
 	@rm -f $(SKIPPED)
-	@$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES))
-	@$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED)
-	@$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)
-	@$(MAKE) -s skipped
+	@status=0; \
+	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES)) || status=1; \
+	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED) || status=1; \
+	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS) || status=1; \
+	$(LIST_SKIPPED); exit $$status
 
 .PHONY: skipped
 skipped:
-	@if [ -s $(SKIPPED) ]; then echo "Skipped:"; sort -u $(SKIPPED) | sed 's/^/  /'; else echo "Nothing was skipped."; fi
+	@$(LIST_SKIPPED)
 
 # The tests of the modules that build controller-runtime and go-containerregistry.
 test-modules: tools
@@ -79,12 +83,13 @@ tools:
 CONCURRENT = $(GO) list -f '{{range .GoFiles}}"{{$$.Dir}}/{{.}}" {{end}}' ./... | \
   xargs grep -lE '^[[:space:]]+go [[:alpha:]]|^[^/]*(errgroup\.|sync\.WaitGroup)' | sed -e "s|^$$PWD|.|" -e 's|/[^/]*$$||' | sort -u
 
-# The race detector, on the packages that start goroutines. Of the command line's tests it runs those of parallel runs and signals. It needs
+# The race detector, on the packages that start goroutines. In cli and scenarios it runs the tests of parallel runs and interrupts. It needs
 # cgo, and so a C compiler. `make race-controllers` covers cmd/fauxkube-controllers.
 race: tools
 ifeq ($(shell $(GO) env CGO_ENABLED),1)
 	$(TEST) -race $$($(CONCURRENT) | grep -vx ./cmd/fauxkube/cli) ./scenarios/servetest ./cluster/internal/turns
 	$(TEST) -race ./cmd/fauxkube/cli -run '^TestScripts$$/^(batch|drill)$$|^TestInterrupts$$'
+	$(TEST) -race ./scenarios -run '^(TestCancellingGivesAPartialReport|TestRunsSideBySideAreEqual)$$'
 	cd scenarios/operatortest && $(TEST) -race $$($(CONCURRENT))
 else
 	@echo "race detector: NOT RUN, because cgo is off: install a C compiler" | tee -a $(SKIPPED)
@@ -190,7 +195,7 @@ lint-controllers:
 
 # Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md.
 # It fails if an error exceeds the documented one, or if the fitted table does worse than the median real run.
-ACCURACY_TEST = $(LONG_TEST) -v ./cmd/fauxkube/internal/realplane/accuracy
+ACCURACY_TEST = $(VERBOSE_TEST) ./cmd/fauxkube/internal/realplane/accuracy
 accuracy:
 	$(ACCURACY_TEST) -run '^TestAccuracy$$' -compare
 
@@ -212,13 +217,13 @@ golden:
 # a table. One that nobody finds fails.
 MUTANTS = ^(TestMutants|TestChecksFindTheirBugs)$$
 mutants:
-	$(LONG_TEST) -v ./scenarios/mutants -run '$(MUTANTS)'
+	$(VERBOSE_TEST) ./scenarios/mutants -run '$(MUTANTS)'
 
 # Bugs that Kubernetes and etcd once had, and how many seeds a hunt needs for each.
 KNOWN_BUGS = ^TestKnownBugs$$
 .PHONY: known-bugs
 known-bugs:
-	$(LONG_TEST) -v ./scenarios/mutants -run '$(KNOWN_BUGS)'
+	$(VERBOSE_TEST) ./scenarios/mutants -run '$(KNOWN_BUGS)'
 
 # Every decoder fed with anything, for FUZZTIME each. What it finds stays in testdata/fuzz, to be committed: every test run tries
 # it again.
@@ -234,8 +239,10 @@ LONG = long-cluster long-commands long-scenarios long-library long-seeds long-ge
   long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages installed workflows real-plane \
   conformance-kubernetes conformance-controller-runtime lint-conformance check-controllers race-controllers lint-controllers
 .PHONY: list-long $(filter long-%,$(LONG))
+$(filter long-%,$(LONG)): tools
 check-long:
-	@$(EACH) $(LONG)
+	@rm -f $(SKIPPED)
+	@$(EACH) $(LONG); status=$$?; $(LIST_SKIPPED); exit $$status
 
 list-long:
 	@echo $(LONG)

@@ -31,7 +31,7 @@ jobs:
     # The suites run in a network namespace, which Ubuntu does not let ordinary users configure.
     - if: startsWith(matrix.target, 'conformance-')
       run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-    - run: make "$TARGET"
+    - run: make check-long LONG="$TARGET"
       env: {TARGET: "${{ matrix.target }}"}
     - if: failure()
       uses: actions/upload-artifact@v7
