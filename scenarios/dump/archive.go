@@ -222,6 +222,16 @@ func fillsFile(archive *zip.Reader, data []byte) bool {
 	})
 }
 
+func readZipped(name string, entry *zip.File, read func(name string, r io.Reader, size int64) ([]byte, error)) ([]byte, error) {
+	stream, err := entry.Open()
+	if err != nil {
+		return nil, err
+	}
+	content, err := read(name, stream, int64(entry.UncompressedSize64))
+	return content, errors.Join(err, stream.Close())
+}
+
+// unpackZip adds up the sizes of the files before any of them is read.
 func unpackZip(name string, data []byte, kept *budget) (files []file, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -230,6 +240,7 @@ func unpackZip(name string, data []byte, kept *budget) (files []file, err error)
 	if !fillsFile(archive, data) {
 		return nil, errors.New("it has more than one zip archive, or other data after it")
 	}
+	trial := *kept
 	for _, entry := range archive.File {
 		inner := strings.ReplaceAll(entry.Name, `\`, "/") // Windows PowerShell writes those.
 		if entry.Mode().IsDir() || strings.HasSuffix(inner, "/") || isClutter(inner) {
@@ -239,13 +250,13 @@ func unpackZip(name string, data []byte, kept *budget) (files []file, err error)
 			files = append(files, file{name: path.Clean(inner)})
 			continue
 		}
-		files = append(files, file{path.Clean(inner), func() ([]byte, error) {
-			var content []byte
-			stream, err := entry.Open()
-			if err == nil {
-				content, err = kept.readAll(inner, stream, int64(entry.UncompressedSize64))
-				err = errors.Join(err, stream.Close())
+		if mayHoldObjects(inner) || listsErrors(inner) { // Other errors matter only if the file is read.
+			if _, err := readZipped(inner, entry, trial.count); errors.Is(err, errExpands) {
+				return nil, err
 			}
+		}
+		files = append(files, file{path.Clean(inner), func() ([]byte, error) {
+			content, err := readZipped(inner, entry, kept.readAll)
 			if err != nil && !errors.Is(err, errForeign) {
 				return nil, archiveError(name+"/"+inner, err)
 			}

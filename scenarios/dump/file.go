@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"path/filepath"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,6 +36,22 @@ type header struct {
 	Listed []string                       `json:"listed"`
 	Gaps   []Gap                          `json:"gaps,omitempty"`
 	Usage  map[string]corev1.ResourceList `json:"usage,omitempty"`
+	// The rest is what the notes about the original input name.
+	SkippedFiles []string `json:"skippedFiles,omitempty"`
+	SkippedText  []string `json:"skippedText,omitempty"`
+	Ambiguous    []string `json:"ambiguous,omitempty"`
+	Redacted     []string `json:"redacted,omitempty"`
+}
+
+// storedNames returns the names in a note without the folders above the input. Of an anonymized dump, only their number remains.
+func (d *Dump) storedNames(names []string) (stored []string) {
+	for _, name := range names {
+		if d.Anonymized {
+			name = "(anonymized)"
+		}
+		stored = append(stored, strings.Replace(name, filepath.Clean(d.Source), filepath.Base(d.Source), 1))
+	}
+	return stored
 }
 
 // Write writes the dump in the format of fauxkube import, without compression, and with one object on each line. It hashes nothing.
@@ -41,6 +59,7 @@ func (d *Dump) Write(w io.Writer) error {
 	h := header{
 		APIVersion: format.APIVersion, Kind: fileKind, FormatVersion: fileVersion, Time: d.Time, ServerVersion: d.ServerVersion,
 		Hashed: d.Hashed, Anonymized: d.Anonymized, Partial: d.Partial, Listed: []string{}, Gaps: d.Gaps, Usage: d.Usage,
+		SkippedFiles: d.storedNames(d.Skipped), SkippedText: d.storedNames(d.skippedText), Ambiguous: d.storedNames(d.ambiguous), Redacted: d.storedNames(d.redacted),
 	}
 	for _, kind := range d.Listed {
 		h.Listed = append(h.Listed, kind.String())
@@ -103,6 +122,8 @@ func (f *fileReader) addHeader(d document) error {
 	}
 	all := f.dump
 	all.Time, all.ServerVersion, all.Hashed, all.Anonymized, all.Partial = h.Time.UTC(), h.ServerVersion, h.Hashed, h.Anonymized, h.Partial
+	all.Skipped, all.skippedText = append(all.Skipped, h.SkippedFiles...), append(all.skippedText, h.SkippedText...)
+	all.ambiguous, all.redacted = append(all.ambiguous, h.Ambiguous...), append(all.redacted, h.Redacted...)
 	if h.Usage != nil {
 		all.Usage = h.Usage
 	}

@@ -83,6 +83,9 @@ func (f *fileReader) read(data []byte) error {
 	text, masked := replaceMasks(format.Text(data))
 	var foreign *format.Error
 	err := eachDocument(f.file, text, func(d document) error {
+		if d.isFailure && foreign == nil { // After other text, it may be a field of some configuration.
+			return &format.Error{File: f.file, Line: d.line, What: strayText}
+		}
 		err := f.addDocument(d, true)
 		if problem := new(format.Error); errors.Is(err, errForeign) && errors.As(err, &problem) {
 			foreign, err = cmp.Or(foreign, problem), nil // If objects follow, the file must not be skipped.
@@ -92,7 +95,7 @@ func (f *fileReader) read(data []byte) error {
 	switch {
 	case foreign != nil && f.recognised:
 		return &format.Error{File: f.file, Line: foreign.Line, What: strayText}
-	case foreign != nil:
+	case foreign != nil && (err == nil || !mentionsObjects(text)):
 		return foreign
 	case masked && f.recognised:
 		f.dump.redacted = append(f.dump.redacted, f.file)
@@ -166,6 +169,9 @@ func (f *fileReader) addDocument(d document, atTop bool) error {
 	case h.hasName && h.Kind == "List" && h.APIVersion == "v1":
 		f.recognised = true
 	case h.hasName:
+		if d.source == nil && hasMessageAsKey(d.json, h) {
+			f.skipText(d.line, "a message among the fields of the object")
+		}
 		return f.addObject(d.whole(), h)
 	case isList && h.Kind != "APIResourceList" && h.Kind != "APIGroupList":
 		f.recognised = true
@@ -197,6 +203,23 @@ func (f *fileReader) addDocument(d document, atTop bool) error {
 		}
 	}
 	return f.addItems(d.items, implied, atTop)
+}
+
+// hasMessageAsKey reports whether an object has a text in a field that its kind does not have. YAML makes one of any line with a colon.
+func hasMessageAsKey(object []byte, h head) (found bool) {
+	r := resourceOf(h.TypeMeta)
+	members(object, 0, func(key []byte, start int) int {
+		switch name := unquote(key); {
+		case found, slices.Contains(topFields[:], name):
+		case r == nil:
+			found = strings.Contains(name, " ")
+		case object[start] == '"' || strings.Contains(name, " "):
+			unknown, _ := kjson.UnmarshalStrict(fmt.Appendf(nil, "{%s:null}", key), r.New(), kjson.DisallowUnknownFields)
+			found = len(unknown) > 0
+		}
+		return valueEnd(object, start)
+	})
+	return found
 }
 
 // isNullOrAbsent reports whether an object has no value for a key.

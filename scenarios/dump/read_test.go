@@ -112,31 +112,32 @@ func TestEveryFormGivesTheSameObjects(t *testing.T) {
 	check(t, err)
 	const event = `{"apiVersion": "v1", "kind": "Event", "metadata": {"name": "e"}, "count": "is not decoded"}`
 	for name, text := range map[string]string{
-		"JSON list":           listJSON,
-		"YAML list":           listYAML(nodeYAML + podYAML),
-		"indented YAML list":  "apiVersion: v1\nkind: List\nitems:\n  # nodes\n  - " + nodeJSON + "\n\n  - " + podJSON,
-		"flow style":          "{apiVersion: v1, kind: List, items: [" + nodeJSON + ", " + podJSON + "]}",
-		"anchors":             listYAML(strings.Replace(nodeYAML, "v1", "&v v1", 1) + strings.Replace(podYAML, "v1", "*v", 1)),
-		"YAML sequence":       nodeYAML + podYAML,
-		"typed lists":         nodeList + podList,
-		"jq --slurp":          "[" + nodeList + "," + podList + "]",
-		"documents":           "---\n" + nodeJSON + "\n--- # next\n" + podJSON + "\n---\n",
-		"appended YAML lists": listYAML(nodeYAML) + listYAML(podYAML),
-		"twice":               listJSON + listJSON + event,
-		"cluster-info dump":   nodeList + "\n" + logs + logs + podList + "\n" + logs,
-		"comments and JSON":   "# before\n// too\n\n" + nodeList + " # between\n" + podList + "\n" + logs + "# after",
-		"separator and JSON":  "---\n" + nodeList + "\n" + podList,
-		"YAML like JSON":      "---\n" + strings.ReplaceAll(listJSON, `"v1"`, "v1"),
-		"JSON after YAML":     listYAML(nodeYAML) + "{\n" + podList[1:],
-		"last line":           nodeList + podList + "\n" + logs + "Cluster info dumped to standard output\n",
-		"last line of YAML":   listYAML(nodeYAML+podYAML) + "Cluster info dumped to standard output",
-		"list with a name":    listYAML(nodeYAML+podYAML) + "  name: all\n",
-		"appended gzip":       gzipped(t, nodeList) + gzipped(t, podList),
-		"appended tar":        gzipped(t, tarred(t, map[string]string{"a.json": nodeList})) + gzipped(t, tarred(t, map[string]string{"b.json": podList})),
-		"byte-order mark":     "\uFEFF" + listJSON,
-		"PowerShell":          utf16,
-		"gzip":                gzipped(t, listJSON),
-		"tar":                 tarred(t, map[string]string{"./d/all.json": listJSON, "./d/._all.json": "\x00"}),
+		"JSON list":            listJSON,
+		"YAML list":            listYAML(nodeYAML + podYAML),
+		"indented YAML list":   "apiVersion: v1\nkind: List\nitems:\n  # nodes\n  - " + nodeJSON + "\n\n  - " + podJSON,
+		"flow style":           "{apiVersion: v1, kind: List, items: [" + nodeJSON + ", " + podJSON + "]}",
+		"anchors":              listYAML(strings.Replace(nodeYAML, "v1", "&v v1", 1) + strings.Replace(podYAML, "v1", "*v", 1)),
+		"YAML sequence":        nodeYAML + podYAML,
+		"typed lists":          nodeList + podList,
+		"jq --slurp":           "[" + nodeList + "," + podList + "]",
+		"documents":            "---\n" + nodeJSON + "\n--- # next\n" + podJSON + "\n---\n",
+		"appended YAML lists":  listYAML(nodeYAML) + listYAML(podYAML),
+		"twice":                listJSON + listJSON + event,
+		"cluster-info dump":    nodeList + "\n" + logs + logs + podList + "\n" + logs,
+		"comments and JSON":    "# before\n// too\n\n" + nodeList + " # between\n" + podList + "\n" + logs + "# after",
+		"separator and JSON":   "---\n" + nodeList + "\n" + podList,
+		"YAML like JSON":       "---\n" + strings.ReplaceAll(listJSON, `"v1"`, "v1"),
+		"JSON after YAML":      listYAML(nodeYAML) + "{\n" + podList[1:],
+		"last line":            nodeList + podList + "\n" + logs + "Cluster info dumped to standard output\n",
+		"last line of YAML":    listYAML(nodeYAML+podYAML) + "Cluster info dumped to standard output",
+		"list with a name":     listYAML(nodeYAML+podYAML) + "  name: all\n",
+		"appended gzip":        gzipped(t, nodeList) + gzipped(t, podList),
+		"appended tar":         gzipped(t, tarred(t, map[string]string{"a.json": nodeList})) + gzipped(t, tarred(t, map[string]string{"b.json": podList})),
+		"byte-order mark":      "\uFEFF" + listJSON,
+		"some lines end in CR": nodeList + "\n# pods\r" + strings.ReplaceAll(listYAML(podYAML), "\n", "\r"),
+		"PowerShell":           utf16,
+		"gzip":                 gzipped(t, listJSON),
+		"tar":                  tarred(t, map[string]string{"./d/all.json": listJSON, "./d/._all.json": "\x00"}),
 	} {
 		d, err := readText(text)
 		if err != nil {
@@ -167,7 +168,7 @@ func TestBadInputGetsOneErrorWithItsPlace(t *testing.T) {
 		{"wrong checksum", compressed[:len(compressed)-8] + "abcd" + compressed[len(compressed)-4:], "in: the compressed file is damaged"},
 		{"cut zip", zipped(t, map[string]string{"a.json": listJSON})[:100], "in: the compressed file is truncated"},
 		{"bomb", zeros, "in: this expands"},
-		{"zip bomb", zipped(t, map[string]string{"a.json": strings.Repeat(" ", 17<<20)}), "in/a.json: this expands"},
+		{"zip bomb", zipped(t, map[string]string{"a.json": strings.Repeat(" ", 17<<20)}), "in: this expands"},
 		{"damaged file of a folder", tarred(t, map[string]string{"a.json": listJSON, "b.json": podList[:70]}), "in/b.json:1: the file is truncated"},
 		{"damaged JSON", strings.Replace(listJSON, `"web",`, `"web"`, 1), "in:5: the file is damaged"},
 		{"damaged YAML", listYAML(nodeYAML + "- a: b\n   c: d\n"), "in:8: this is not YAML"},
@@ -179,6 +180,11 @@ func TestBadInputGetsOneErrorWithItsPlace(t *testing.T) {
 		{"Secret with a tag", secret + "data: {a: !!int hunter2}", "in:1: this is not valid YAML"},
 		{"later version", `{"apiVersion": "fauxkube.dev/v2", "kind": "ClusterDump", "formatVersion": 2, "time": 5}`, "in:1: formatVersion: this program reads version 1, and the file has version 2"},
 		{"other apiVersion", `{"apiVersion": "fauxkube.dev/v9", "kind": "ClusterDump", "formatVersion": 1}`, "in:1: apiVersion: want"},
+		{"logged error", secret + "E1228 11:00:00.123456   12 memcache.go:287] no resource list for policy/v1: hunter2\n", "in:4: this is no object"},
+		{"plug-in's error", secret + "Error: hunter2\n", "in:4: this is no object"},
+		{"error in a folder", tarred(t, map[string]string{"a.json": nodeList, "b.yaml": "Error from server (Forbidden): hunter2\n"}), "in/b.yaml:1: this is no object"},
+		{"text and a cut list in a folder", tarred(t, map[string]string{"a.json": nodeList, "b.json": "{}\n" + podList[:70]}), "in/b.json:2: the file is truncated"},
+		{"dump after a cut log", nodeList + "\n" + logs[:60] + podList + "\n" + logs, "in:2: the file is truncated"},
 		{"text after JSON", listJSON + "hunter2\n", "in:9: this is no object"},
 		{"kubectl's error", whole + "error: hunter2\n", "in:15: this is no object"},
 		{"text before objects in a folder", tarred(t, map[string]string{"a.json": nodeList, "b.yaml": "title\n---\n" + podList}), "in/b.yaml:1: this is no object"},
@@ -291,6 +297,8 @@ func TestWhatIsNotReadIsNamed(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"$ kubectl get all -o json\n" + listJSON, "a command or message at in:1"},
 		{listYAML(nodeYAML) + "Warning: v1 Endpoints is deprecated\n" + listYAML(podYAML), "a command or message at in:10"},
+		{listYAML(nodeYAML+podYAML) + "I1228 11:00:00.123456   12 request.go:697] Waited, request: GET\n", "a command or message at in:15"},
+		{nodeList + "\napiVersion: v1\nkind: Pod\nmetadata: {name: p}\nssh: connection lost\n", "among the fields of the object at in:2"},
 		{listYAML(nodeYAML+podYAML) + "Items: [a]\n", "unknown fields of the list at in:1"},
 		{listYAML(nodeYAML + podYAML + podYAML + "  spec: {nodeName: a}\n"), "was read: pod/shop/web"},
 		{tarred(t, map[string]string{"a.json": listJSON, ".b.json": podList, "c.logging.txt": podList}), ".b.json, c.logging.txt"},
@@ -300,6 +308,21 @@ func TestWhatIsNotReadIsNamed(t *testing.T) {
 		check(t, err)
 		if notes := d.Notes(); len(d.Objects) != 2 || len(notes) != 1 || !strings.HasSuffix(notes[0].Message, c.want) {
 			t.Errorf("got %s and %v, want %s", names(d), notes, c.want)
+		}
+		requireStoredNote(t, d)
+	}
+}
+
+// requireStoredNote checks that the only note of a dump is written, and without its names if the dump is anonymized.
+func requireStoredNote(t *testing.T, d *dump.Dump) {
+	t.Helper()
+	for _, d.Anonymized = range []bool{false, true} {
+		var file bytes.Buffer
+		check(t, d.Write(&file))
+		again, err := readText(file.String())
+		check(t, err)
+		if got, want := again.Notes(), d.Notes()[0]; len(got) != 1 || got[0].Code != want.Code || (got[0].Message == want.Message) == d.Anonymized {
+			t.Errorf("anonymized=%v: %v is read back as %v", d.Anonymized, want, got)
 		}
 	}
 }
@@ -330,6 +353,7 @@ func TestMaskedValuesAreRead(t *testing.T) {
 	if notes := d.Notes(); len(d.Objects) != 3 || fmt.Sprint(d.Custom[0].Object["status"]) != want || len(notes) != 1 || notes[0].Code != "dump-redacted" {
 		t.Errorf("got %s, %v, notes %v", names(d), d.Custom[0], notes)
 	}
+	requireStoredNote(t, d)
 }
 
 func TestCompressedInputIsRefusedWithoutBeingHeld(t *testing.T) {
@@ -343,6 +367,7 @@ func TestCompressedInputIsRefusedWithoutBeingHeld(t *testing.T) {
 		{"log in a zip", zipped(t, map[string]string{"a.json": log}), "in: there are no objects"},
 		{"too large", compressed + compressed, "in: this expands"},
 		{"too large together", strings.Repeat(gzipped(t, tarred(t, map[string]string{"a.json": padded})), 2), "in: this expands"},
+		{"too large together in a zip", zipped(t, map[string]string{"a.json": padded, "b.json": padded}), "in: this expands"},
 		{"truncated", compressed[:len(compressed)-3], "in: the compressed file is truncated"},
 	} {
 		var before, after runtime.MemStats

@@ -3,8 +3,10 @@ package dump
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -26,6 +28,8 @@ type document struct {
 	yamlEnd int
 	// isRemark says that this is only a line that a shell or kubectl has printed beside the objects.
 	isRemark bool
+	// isFailure says that this is an error message of kubectl.
+	isFailure bool
 }
 
 // whole returns the document with its items.
@@ -59,8 +63,9 @@ func eachDocument(file string, text []byte, visit func(document) error) error {
 		}
 		line += countLines(text[:start])
 		container, _, _ := bytes.Cut(text[start+len(logStart):], []byte("\n"))
-		_, rest, ends := bytes.Cut(text[start:], append([]byte(logEnd), bytes.TrimSpace(container)...))
-		if !ends {
+		container = bytes.TrimSpace(container)
+		log, rest, ends := bytes.Cut(text[start+len(logStart):], append([]byte(logEnd), container...))
+		if !ends || bytes.Contains(log, append([]byte(logStart), container...)) { // The end is then that of an appended dump's log.
 			return &format.Error{File: file, Line: line, What: "the file is truncated: the log that begins here has no end"}
 		}
 		line += countLines(text[start : len(text)-len(rest)])
@@ -75,6 +80,9 @@ func eachDocument(file string, text []byte, visit func(document) error) error {
 func eachInPart(file string, text []byte, line int, visit func(document) error) error {
 	if at := bytes.IndexByte(text, 0); at >= 0 {
 		return &format.Error{File: file, Line: line + countLines(text[:at]), What: "this is not text: the file is damaged, or is no dump of a cluster"}
+	}
+	if bytes.IndexByte(text, '\r') >= 0 { // In YAML, a CR alone ends a line too, and with it a comment.
+		text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 	}
 	s := splitter{file: file}
 	for len(text) > 0 {
@@ -116,7 +124,7 @@ func (s *splitter) next(text []byte, line int) (d document, end int, err error) 
 	case isRemark(first):
 		return document{value: value{line: line}, isRemark: true}, len(first), nil
 	case isFailure(first): // The dump may be incomplete, so this is refused like any other text.
-		return document{value: value{json: []byte(`""`), line: line}}, len(first), nil
+		return document{value: value{json: []byte(`""`), line: line}, isFailure: true}, len(first), nil
 	}
 	return s.nextYAML(text, line)
 }
@@ -149,12 +157,19 @@ const lastLine = "Cluster info dumped to "
 
 // isRemark recognises the prompt of a shell, and what kubectl writes to its standard error when it succeeds.
 func isRemark(line []byte) bool {
-	return hasPrefix(line, "$ ", "% ", "Warning: ", "No resources found")
+	return hasPrefix(line, "$ ", "% ", "Warning: ", "No resources found") || isLogged(line, "IW")
 }
 
 // isFailure recognises kubectl's errors, which YAML would take for fields.
 func isFailure(line []byte) bool {
-	return hasPrefix(line, "error: ", "Error from server", "Unable to connect to the server")
+	return hasPrefix(line, "error: ", "Error: ", "Error from server", "Unable to connect to the server", "The connection to the server") || isLogged(line, "EF")
+}
+
+var klogHeader = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^.\d{4} \d\d:\d\d:\d\d\.`) })
+
+// isLogged reports whether klog has written a line with one of the severities.
+func isLogged(line []byte, severities string) bool {
+	return len(line) > 0 && strings.IndexByte(severities, line[0]) >= 0 && klogHeader().Match(line)
 }
 
 func hasPrefix(line []byte, prefixes ...string) bool {
@@ -176,5 +191,9 @@ func isLargeAndForeign(start []byte, size int64) bool {
 			return !h.hasName && !d.hasItems && !strings.HasSuffix(h.Kind, "List")
 		}
 	}
-	return !bytes.Contains(text, []byte("apiVersion")) && !bytes.Contains(text, []byte(`"metadata"`))
+	return !mentionsObjects(text)
+}
+
+func mentionsObjects(text []byte) bool {
+	return bytes.Contains(text, []byte("apiVersion")) || bytes.Contains(text, []byte(`"metadata"`))
 }
