@@ -42,6 +42,18 @@ const (
 	codePlainText Code = "plain-text"
 )
 
+// Codes of the notes that say what was assumed in place of the hashed text of a dump. They are never omitted.
+const (
+	CodeHashedRollOut   Code = "hashed-roll-out"
+	CodeHashedUnchanged Code = "hashed-unchanged"
+	CodeHashedCondition Code = "hashed-match-condition"
+)
+
+// IsAboutHashes reports whether the note says that the dump without hashes could give another verdict.
+func (n *Note) IsAboutHashes() bool {
+	return n.Code == CodeHashedRollOut || n.Code == CodeHashedUnchanged || n.Code == CodeHashedCondition
+}
+
 // AddNote adds a note to the report, and its message to Notes or TrafficNotes.
 func (r *Report) AddNote(n Note) {
 	if len(r.NoteValues) < len(r.Notes)+len(r.TrafficNotes) {
@@ -130,8 +142,13 @@ func isGeneral(n Note) bool {
 }
 
 // shorten returns the notes to print if there is room for the given number, one of which is needed to count the omitted ones.
-// Notes about what was skipped or accepted are the last to be omitted.
+// Notes about what was skipped or accepted are the last to be omitted. Those about hashes get room of their own.
 func shorten(notes []Note, room int) (shown []Note, omitted int) {
+	for _, n := range notes {
+		if n.IsAboutHashes() && room < len(notes) {
+			room++
+		}
+	}
 	if len(notes) <= room {
 		return notes, 0
 	}
@@ -139,6 +156,8 @@ func shorten(notes []Note, room int) (shown []Note, omitted int) {
 		switch {
 		case n.Code == CodeAcceptAll, n.Code == CodeControllerForbidden, n.Code == CodeControllersUnused:
 			return 0
+		case n.IsAboutHashes():
+			return -1
 		case n.Kind == Skipped, n.Kind == Accepted:
 			return 1
 		}

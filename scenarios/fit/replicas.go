@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -152,8 +153,15 @@ func settle(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario
 		return err
 	}
 	if err := run.RunUntil(ctx, done); err != nil {
-		if findings := run.Report().Findings(); ctx.Err() == nil && len(findings) > 0 {
-			return errors.New(findings[0].String())
+		report := run.Report()
+		if findings := report.Findings(); ctx.Err() == nil && len(findings) > 0 {
+			lines := []string{findings[0].String()}
+			for _, n := range report.AllNotes() {
+				if n.IsAboutHashes() {
+					lines = append(lines, "note: "+n.Message)
+				}
+			}
+			return errors.New(strings.Join(lines, "\n"))
 		}
 		return err
 	}

@@ -129,5 +129,14 @@ func (m Manifest) Resource() *api.Resource { return m.resource }
 // Object returns the decoded object with its namespace set. The object is shared and must not be modified.
 func (m Manifest) Object() api.Object { return m.object }
 
+// Edited returns the manifest with a copy of its document that edit has modified.
+func (m Manifest) Edited(edit func(document map[string]any)) (Manifest, error) {
+	raw := deepCopyJSON(m.raw)
+	edit(raw)
+	edited, err := decodeAs(m.resource, raw)
+	edited.source, edited.origin = m.source, m.origin
+	return edited, err
+}
+
 // title is how kubectl names an object: deployment.apps/web.
 func title(r *api.Resource, name string) string { return show.KindName(r) + "/" + name }

@@ -59,6 +59,8 @@ func checkStoredParts(t *testing.T, s programFolder) {
 			}
 		})
 	}
+	// These apply manifests over hashed objects. Their program was built without the name of its commit.
+	s.expect(t, 0, "merge parts/storage-1.part parts/storage-2.part", "digest: fffc4b0a068255f7")
 	if _, err := os.Stat(s.path("fauxkube-hunt/fragile.journal")); err == nil {
 		t.Error("the results of another build are in a journal that this build would resume")
 	}

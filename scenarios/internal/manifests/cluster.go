@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -51,10 +50,8 @@ func (c *Cluster) leaveOutImmutable(s *format.Scenario, objects []kubectl.Manife
 	var names []string
 	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) (kept bool) {
 		switch o := c.object(refOf(m.Object())).(type) {
-		case *batchv1.Job, *corev1.Pod, *corev1.PersistentVolume:
+		case *batchv1.Job, *corev1.Pod:
 			kept = c.Hashed
-		case *storagev1.StorageClass:
-			kept = c.Hashed && len(o.Parameters) > 0
 		case *corev1.ConfigMap:
 			kept = c.Hashed && api.Deref(o.Immutable, false)
 		case *corev1.Secret:
@@ -78,13 +75,11 @@ func (c *Cluster) adoption(s *format.Scenario, objects []kubectl.Manifest, run R
 	step := format.Step{Name: "adopt", Do: run.Kubectl("apply -f -")}
 	note := reports.Note{Kind: reports.Assumed, Code: codeAdopted}
 	var names []string
-	rolls := false
 	for _, m := range objects {
 		original := c.object(refOf(m.Object()))
 		if original == nil {
 			continue
 		}
-		rolls = rolls || c.Hashed && m.Resource().HasPodTemplate()
 		spec := replacedFields(original)
 		if spec == nil || original.GetAnnotations()[corev1.LastAppliedConfigAnnotation] != "" {
 			continue
@@ -98,12 +93,6 @@ func (c *Cluster) adoption(s *format.Scenario, objects []kubectl.Manifest, run R
 		}
 		step.Manifest += fmt.Sprintf("---\n%s\n", text)
 		note.Objects, names = append(note.Objects, refOf(original)), append(names, identity(m))
-	}
-	if rolls {
-		s.AddNote(reports.Note{
-			Kind: reports.Remark, Code: codeHashedRollOut,
-			Message: "the dump has hashes of variables, arguments and other free text, so that a workload with any rolls out even if its manifest is unchanged",
-		})
 	}
 	if len(names) == 0 {
 		return nil, nil
@@ -160,6 +149,9 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 	in.plain, in.chart.objects = c.leaveOutImmutable(s, in.plain), c.leaveOutImmutable(s, in.chart.objects)
 	if in.rewritten = in.rewritten || len(in.plain) < before; len(in.plain)+len(in.chart.objects) == 0 {
 		return errors.New("all objects of the manifests exist and are immutable, and the dump does not have their values: there is nothing to apply")
+	}
+	if err := in.matchHashes(s, c); err != nil {
+		return err
 	}
 	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
 	s.Spec.Steps = append(s.Spec.Steps, steps...)

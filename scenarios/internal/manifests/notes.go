@@ -24,7 +24,6 @@ const (
 	codeNamesake          reports.Code = "name-in-other-namespace"
 	codeMatched           reports.Code = "objects-matched"
 	codeAdopted           reports.Code = "assumed-last-applied"
-	codeHashedRollOut     reports.Code = "hashed-roll-out"
 	codeCronJobRun        reports.Code = "cronjob-run-once"
 )
 

@@ -35,6 +35,7 @@ var (
 	reallyMissing      = &topic{reports.Remark, "twin-references-missing", "new pods of these workloads cannot start, because the cluster lacks a ServiceAccount, ConfigMap, Secret or class that they name"}
 	unmanagedPods      = &topic{reports.Skipped, "twin-unmanaged-pods", "these controllers are not simulated; their pods keep running, but nothing replaces them"}
 	webhookAnswers     = &topic{reports.Assumed, "twin-webhook-answers", "the programs of these webhooks do not run, so they refuse and change only what a scenario describes"}
+	hashedConditions   = &topic{reports.Assumed, reports.CodeHashedCondition, "match conditions may read text that the dump has as hashes, so these webhooks may get other requests than in the cluster"}
 	webhooksLeftOut    = &topic{reports.Skipped, "twin-webhooks", "webhook configurations that are empty or invalid are left out, so the loss of their pods blocks nothing"}
 	policiesLeftOut    = &topic{reports.Skipped, "twin-admission-policies", "admission policies are left out, so pods and other objects that they would refuse are admitted"}
 	carriedContainers  = &topic{reports.Assumed, "twin-injected-containers", "new pods get the containers that admission added to the running ones"}
@@ -71,7 +72,7 @@ func (b *builder) writeNotes() {
 	b.Notes = append(b.Notes, refused...)
 	for _, t := range []*topic{
 		reallyMissing, unmanagedPods, assumedNodes, assumedCapacity, podsNotDumped, assumedObjects, assumedVolumes, devicesLeftOut, webhooksLeftOut, webhookAnswers,
-		policiesLeftOut, carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
+		hashedConditions, policiesLeftOut, carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
 		autoscalersHeld, autoscalersLeftOut, finalizersRemoved,
 	} {
 		if objects := refs.Distinct(b.noted[t]); len(objects) > 0 {

@@ -54,6 +54,9 @@ func (b *builder) enters(o api.Object) bool {
 		} else {
 			b.note(webhooksLeftOut, o)
 		}
+		if usable && b.dump.Hashed && mayMatchOnHashes(o) {
+			b.note(hashedConditions, o)
+		}
 		return usable
 	case api.ValidatingAdmissionPolicies, api.ValidatingAdmissionPolicyBindings, api.MutatingAdmissionPolicies, api.MutatingAdmissionPolicyBindings:
 		// They would judge redacted values, miss their parameters, and add to pods what admission.go has already put into the templates.

@@ -7,6 +7,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	kjson "sigs.k8s.io/json"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 )
 
 const nginxPrefix = "nginx.ingress.kubernetes.io/"
@@ -49,18 +52,46 @@ var keptAnnotations = []struct {
 	{"volume.kubernetes.io/", "selected-node storage-provisioner", isNames},
 }
 
-func isKeptAnnotation(key, value string) bool {
+// keptForm returns the form of an entry of keptAnnotations, or nil.
+func keptForm(key string) func(string) bool {
 	for _, kept := range keptAnnotations {
-		if name, ok := strings.CutPrefix(key, kept.prefix); ok && slices.Contains(strings.Fields(kept.names), name) && kept.form(value) {
-			return true
+		if name, ok := strings.CutPrefix(key, kept.prefix); ok && slices.Contains(strings.Fields(kept.names), name) {
+			return kept.form
 		}
 	}
-	return oneOf("true", "false")(value)
+	return nil
 }
 
-func (s *scrubber) annotation(key, value string) string {
+func isKeptAnnotation(key, value string) bool {
+	form := keptForm(key)
+	return form != nil && form(value) || oneOf("true", "false")(value)
+}
+
+// isStandardAnnotation reports whether Kubernetes or a common tool defines a key. Others, such as checksum/config, often exist to start roll-outs.
+func isStandardAnnotation(key string) bool {
+	domain, _, _ := strings.Cut(key, "/")
+	return slices.ContainsFunc([]string{
+		"kubernetes.io", "k8s.io", "x-k8s.io", "karpenter.sh", "keda.sh", "fauxkube.dev", "helm.sh", "prometheus.io", "cert-manager.io", "argocd.argoproj.io",
+	}, func(known string) bool { return strings.HasSuffix("."+domain, "."+known) })
+}
+
+// matchConditions returns the expressions of all webhooks, with one sort of quotes.
+func matchConditions(objects []api.Object) string {
+	var all []string
+	for _, o := range objects {
+		for _, h := range webhook.In(o) {
+			for _, c := range h.MatchConditions {
+				all = append(all, strings.ReplaceAll(c.Expression, `"`, "'"))
+			}
+		}
+	}
+	return strings.Join(all, "\n")
+}
+
+func (s *scrubber) annotation(key, value string, within family) string {
+	isMatched := strings.Contains(s.conditions, key)
 	switch {
-	case isKeptAnnotation(key, value):
+	case isKeptAnnotation(key, value), isMatched && strings.Contains(s.conditions, "'"+value+"'"): // The file has that text anyway.
 		return s.name(value)
 	case key == corev1.LastAppliedConfigAnnotation:
 		return s.lastApplied(value)
@@ -71,13 +102,15 @@ func (s *scrubber) annotation(key, value string) string {
 	case key == corev1.SeccompPodAnnotationKey, strings.HasPrefix(key, corev1.SeccompContainerAnnotationKeyPrefix),
 		strings.HasPrefix(key, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix):
 		if file, ok := strings.CutPrefix(value, "localhost/"); ok { // It must equal the field localhostProfile.
-			return "localhost/" + s.hash(file)
+			return "localhost/" + s.hashTextAs("HASH", file)
 		}
 		if oneOf("runtime/default", "docker/default", "unconfined")(value) {
 			return value
 		}
 	case strings.HasPrefix(key, nginxPrefix) && strings.Contains(value, "$"): // A value with a variable is reported as not simulated.
 		return "$" + s.hash(value)
+	case within == claimTemplate, isStandardAnnotation(key) && keptForm(key) == nil && !isMatched: // A claim template is immutable.
+		return s.hashTextAs("HASH", value)
 	}
 	return s.hash(value)
 }

@@ -91,11 +91,42 @@ func TestAnnotationsThatAreReadKeepNoOtherText(t *testing.T) {
 		for name := range strings.FieldsSeq(kept.names) {
 			key := kept.prefix + name
 			for _, value := range []string{"Bearer canary", "https://a/canary", "key=canary"} {
-				requireNoCanary(t, s.annotation(key, value))
+				requireNoCanary(t, s.annotation(key, value, otherKind))
 			}
 			if got := p.replace(key); got != key {
 				t.Errorf("anonymizing turns %s into %s", key, got)
 			}
+		}
+	}
+}
+
+func TestWhatBecomesOfAnnotations(t *testing.T) {
+	s := &scrubber{conditions: "object.metadata.annotations['a.k8s.io/inject'] == 'enabled'"}
+	for line := range strings.Lines(`cluster-autoscaler.kubernetes.io/safe-to-evict false kept
+		cluster-autoscaler.kubernetes.io/safe-to-evict on-completion kept
+		cluster-autoscaler.kubernetes.io/safe-to-evict never value
+		cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes cache,tmp kept
+		storageclass.kubernetes.io/is-default-class true kept
+		sidecar.istio.io/inject true kept
+		a.k8s.io/inject enabled kept
+		a.k8s.io/inject other value
+		checksum/config enabled value
+		prometheus.io/port 9090 text`) {
+		words := strings.Fields(line)
+		want := map[string]string{"kept": words[1], "value": s.hash(words[1]), "text": s.hashTextAs("HASH", words[1])}[words[2]]
+		if got := s.annotation(words[0], words[1], otherKind); got != want {
+			t.Errorf("%v: got %s", words, got)
+		}
+	}
+}
+
+// An entry may only leave this list when the simulation no longer reads it.
+func TestAnnotationsThatAreReadStayOnTheList(t *testing.T) {
+	keys, err := os.ReadFile("testdata/annotations.txt")
+	check(t, err)
+	for key := range strings.FieldsSeq(string(keys)) {
+		if keptForm(key) == nil {
+			t.Errorf("%s is hashed", key)
 		}
 	}
 }
@@ -115,6 +146,7 @@ func TestWhatTheSimulationReadsSurvives(t *testing.T) {
 			`"disruption":{"budgets":[{"nodes":"10%","schedule":"0 9 * * mon"}]},"limits":{"memory":"17179869184"}`},
 		{nodeClass + "{userData: canary, tags: {name: canary}, blockDeviceMappings: [{deviceName: /dev/xvda, ebs: {volumeSize: 80Gi}}]}",
 			`"blockDeviceMappings":[{"deviceName":"/dev/xvda","ebs":{"volumeSize":"80Gi"}}]`},
+		{nodeClass + "{tags: {name: 4711}}", `:{"name":"hash-`},
 		{nodeClass + "{kubelet: {evictionHard: {nodefs.available: 5%}}}", `"EC2NodeClass","metadata":{"name":"a"},"spec":{"kubelet":{"evictionHard":{"nodefs.available":"5%"}}}`},
 	} {
 		for _, anonymize := range []bool{false, true} {

@@ -52,17 +52,23 @@ func isKept(text string, at place) bool {
 
 func isKeptString(text string, at place) bool {
 	switch at.field {
-	case "Container.terminationMessagePath", "EphemeralContainerCommon.terminationMessagePath": // A default must still equal an absent value.
-		return text == corev1.TerminationMessagePathDefault
-	case "HTTPGetAction.path":
-		return text == "/"
 	case "PodDNSConfigOption.value":
 		return isAmount(text)
 	case "MatchCondition.expression":
 		return at.within == webhookConfiguration // A twin has no admission policies.
 	}
-	return keptFields()[at.field] || strings.HasSuffix(at.field, ".reason") && isReason(text) ||
-		(strings.HasSuffix(at.field, ".fsType") || at.field == "StorageClass.parameters") && oneOf("ext3", "ext4", "xfs")(text)
+	return keptFields()[at.field] || strings.HasSuffix(at.field, ".reason") && isReason(text)
+}
+
+// isValue reports whether a field configures a program, or may have a text in a manifest that the simulation reads. See dump.ValueHashPrefix.
+func isValue(at place) bool {
+	switch at.field {
+	case "EnvVar.value", "HTTPHeader.value", "ExecAction.command", "Container.command", "Container.args", "EphemeralContainerCommon.command",
+		"EphemeralContainerCommon.args", "ConfigMap.data", "Secret.stringData", "WebhookClientConfig.url", "GitRepoVolumeSource.repository",
+		"FlexVolumeSource.options", "CSIVolumeSource.volumeAttributes", "PodCertificateProjection.userAnnotations", "PodDNSConfigOption.value":
+		return true
+	}
+	return at.t == nil && at.within != karpenterKind || strings.HasSuffix(strings.ToLower(at.field), "expression")
 }
 
 // karpenterSettings are the parts of NodePools and node classes with strings that the simulated Karpenter reads.

@@ -33,12 +33,15 @@ type scrubber struct {
 	fields map[reflect.Type]map[string]place
 	// replicaPaths are where custom objects have their numbers of replicas.
 	replicaPaths map[string]bool
+	// conditions has the match conditions of all webhooks, which are kept.
+	conditions string
 }
 
 // Scrub replaces the free text of a dump by keyed hashes, and with anonymize also its names. After an error the dump must
 // not be written.
 func Scrub(ctx context.Context, d *dump.Dump, anonymize bool) error {
 	s := &scrubber{key: []byte(rand.Text()), fields: map[reflect.Type]map[string]place{}, replicaPaths: map[string]bool{".spec.replicas": true}}
+	s.conditions = matchConditions(d.Objects)
 	if anonymize {
 		s.names = newPseudonyms(s.sum)
 		for _, o := range d.Objects {
@@ -149,7 +152,7 @@ func (s *scrubber) hash(value string) string {
 	if value == "" {
 		return ""
 	}
-	return "hash-" + hex.EncodeToString(s.sum("value " + value)[:8])
+	return dump.ValueHashPrefix + hex.EncodeToString(s.sum("value " + value)[:8])
 }
 
 // hashAs returns form with the hash of a value in place of the word HASH.
@@ -158,6 +161,14 @@ func (s *scrubber) hashAs(form, value string) string {
 		return ""
 	}
 	return strings.Replace(form, "HASH", s.hash(value), 1)
+}
+
+// hashTextAs is hashAs for text that a manifest is assumed to repeat.
+func (s *scrubber) hashTextAs(form, text string) string {
+	if dump.IsKeyword(text) {
+		return text
+	}
+	return strings.Replace(s.hashAs(form, text), dump.ValueHashPrefix, dump.TextHashPrefix, 1)
 }
 
 // name returns the replacement for a text that is no secret, but may identify its owner.

@@ -36,6 +36,7 @@ const (
 	otherKind family = iota
 	karpenterKind
 	webhookConfiguration
+	claimTemplate
 )
 
 // rootOf returns the place of an object of a built-in kind.
@@ -113,10 +114,12 @@ func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
 		inner, isField := s.fieldsOf(at.t)[key]
 		switch {
 		case isField:
-			inner.within = at.within
+			if inner.within = at.within; inner.field == "StatefulSetSpec.volumeClaimTemplates" {
+				inner.within = claimTemplate
+			}
 			scrubbed[key] = s.walk(value, inner)
 		case at.t != nil && at.t.Kind() == reflect.Map:
-			scrubbed[s.name(key)] = s.walk(value, place{t: at.t.Elem(), field: at.field, key: key})
+			scrubbed[s.name(key)] = s.walk(value, place{t: at.t.Elem(), field: at.field, key: key, within: at.within})
 		default:
 			scrubbed[s.name(key)] = s.walk(value, untyped(at, key))
 		}
@@ -164,9 +167,12 @@ func (s *scrubber) text(text string, at place) string {
 	case at.t == reflect.TypeFor[apiresource.Quantity]() && isQuantity(text), at.field == "ObjectMeta.resourceVersion" && isDigits(text):
 		return text
 	case at.field == "ObjectMeta.annotations":
-		return s.annotation(at.key, text)
-	case !isKept(text, at):
+		return s.annotation(at.key, text, at.within)
+	case isKept(text, at):
+	case isValue(at):
 		return s.hashAs(hashForm(text, at), text)
+	default:
+		return s.hashTextAs(hashForm(text, at), text)
 	}
 	// Words that were replaced one by one would still show much of a sentence.
 	if s.names != nil && strings.ContainsAny(text, " \n") && !isFormula(at.key) {
