@@ -74,6 +74,7 @@ type Write struct {
 	refusal  error // the error of a decision based on a cached object, returned if etcd has the same object
 	before   int   // the number of completed writes of decision.Before
 	stored   *Stored
+	marked   bool // the first half of PutThenRemove is done
 }
 
 // txn is a transaction and everything that it refers to, in a single allocation. Once sent it must not change, because
@@ -235,7 +236,7 @@ func (w *Write) putDone(r *mvcc.TxnResponse, err error) {
 	}
 	w.old, w.revision = w.stored.At(r.Header.Revision), r.Header.Revision
 	if w.decision.Action == PutThenRemove {
-		w.decision.Action = Remove
+		w.decision.Action, w.marked = Remove, true
 		w.remove()
 		return
 	}
@@ -266,11 +267,15 @@ func (w *Write) succeeded(r *mvcc.TxnResponse, err error) bool {
 
 // again decides again, based on the object that the failed transaction returned.
 func (w *Write) again(obj api.Object) {
-	if obj == nil {
+	switch {
+	case obj != nil:
+		w.decideOn(obj, true)
+	case w.marked:
+		// Somebody saw the deletion begin, and completed it (ignoreNotFound in registry/generic/registry/store.go).
+		w.Decider.Done(w.old, nil)
+	default:
 		w.Decider.Done(nil, ErrKeyNotFound)
-		return
 	}
-	w.decideOn(obj, true)
 }
 
 func found(r *mvcc.TxnResponse) api.Object {
