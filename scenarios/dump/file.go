@@ -49,7 +49,11 @@ func (d *Dump) storedNames(names []string) (stored []string) {
 		if d.Anonymized {
 			name = "(anonymized)"
 		}
-		stored = append(stored, strings.Replace(name, filepath.Clean(d.Source), filepath.Base(d.Source), 1))
+		source := d.Source
+		if !strings.Contains(name, source) { // The paths of a folder's files are clean.
+			source = filepath.Clean(source)
+		}
+		stored = append(stored, strings.Replace(name, strings.TrimRight(source, `/\`), filepath.Base(source), 1))
 	}
 	return stored
 }

@@ -207,7 +207,7 @@ func issueOf(bug string) string {
 // Most bugs don't show without faults: they restore the mechanism, not the symptom.
 func TestKnownBugsNeedFaults(t *testing.T) {
 	if !all {
-		t.Skip("make mutants runs it")
+		t.Skip("make long-silence runs it")
 	}
 	silent := len(known)
 	for i := range known {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/hashed"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -23,19 +23,20 @@ func (in *inputs) matchHashes(s *format.Scenario, c *Cluster) error {
 	}
 	var unchanged, rolling []kubectl.Manifest
 	anyHash := regexp.MustCompile("(" + dump.ValueHashPrefix + "|" + dump.TextHashPrefix + ")[0-9a-f]{16}")
-	rules := admissionRules(in.all())
+	rules, readers := admissionRules(in.all())
+	assume(s, reports.CodeHashedCondition, readers, "these rules may read text that the dump has as hashes, so they may judge its workloads differently than in the cluster")
 	for _, objects := range [][]kubectl.Manifest{in.plain, in.chart.objects} {
 		for i, m := range objects {
 			stored := c.object(refOf(m.Object()))
 			if stored == nil {
 				continue
 			}
-			hashed, differs, err := withHashes(m, stored, rules)
+			matched, differs, err := withHashes(m, stored, rules)
 			if err != nil {
 				return err
 			}
 			if differs {
-				objects[i], in.rewritten, unchanged = hashed, true, append(unchanged, m)
+				objects[i], in.rewritten, unchanged = matched, true, append(unchanged, m)
 			}
 			hashesIn := func(o api.Object) int { return len(anyHash.FindAllIndex(jsonOf(api.PodTemplate(o)), -1)) }
 			if m.Resource().HasPodTemplate() && hashesIn(stored) > hashesIn(objects[i].Object()) {
@@ -66,30 +67,29 @@ func jsonOf[T any](value T) []byte {
 	return data
 }
 
-// admissionRules returns the text of the policies and match conditions among some objects.
-func admissionRules(objects []kubectl.Manifest) string {
-	var text []byte
+// admissionRules returns the text of the policies and match conditions among some objects, and the objects whose rules may read hashes.
+func admissionRules(objects []kubectl.Manifest) (text string, readers []kubectl.Manifest) {
+	var all strings.Builder
 	for _, m := range objects {
-		if m.Resource() == api.ValidatingAdmissionPolicies || m.Resource() == api.MutatingAdmissionPolicies {
-			text = append(text, jsonOf(m.Object())...)
-		}
-		for _, h := range webhook.In(m.Object()) {
-			text = append(text, jsonOf(h.MatchConditions)...)
+		rules := hashed.Rules(m.Object())
+		all.WriteString(rules)
+		if hashed.MayBeRead(rules) {
+			readers = append(readers, m)
 		}
 	}
-	return string(text)
+	return all.String(), readers
 }
 
 // withHashes returns a manifest with the hashes of the stored object, if that differs from the given one. Text stays if rules name its
 // field, or if it must have changed: it is invalid, or another text meets the same hash.
-func withHashes(m kubectl.Manifest, stored api.Object, rules string) (hashed kubectl.Manifest, differs bool, err error) {
+func withHashes(m kubectl.Manifest, stored api.Object, rules string) (matched kubectl.Manifest, differs bool, err error) {
 	var old fields
 	if err := json.Unmarshal(jsonOf(stored), &old); err != nil {
 		return m, false, err
 	}
 	delete(old, "metadata") // Its annotations can change freely, and controllers read some.
 	delete(old, "status")
-	hashed, err = m.Edited(func(document map[string]any) {
+	matched, err = m.Edited(func(document map[string]any) {
 		pairs := hashPairs("", document, map[string]any(old), nil)
 		for _, p := range pairs {
 			isRead := rules != "" && regexp.MustCompile(`[.?'"]`+regexp.QuoteMeta(p.key)+`\b([^"]|$)`).MatchString(rules) // Not a key of the JSON.
@@ -101,9 +101,9 @@ func withHashes(m kubectl.Manifest, stored api.Object, rules string) (hashed kub
 	})
 	if differs && err == nil && !m.Resource().Custom {
 		entry := registry.For(m.Resource())
-		differs = len(entry.Problems(entry.Defaulted(m.Object()))) <= len(entry.Problems(entry.Defaulted(hashed.Object())))
+		differs = len(entry.Problems(entry.Defaulted(m.Object()))) <= len(entry.Problems(entry.Defaulted(matched.Object())))
 	}
-	return hashed, differs, err
+	return matched, differs, err
 }
 
 // hashPair is a text of a manifest, and the hash that the stored object has in its place.

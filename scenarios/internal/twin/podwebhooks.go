@@ -1,7 +1,6 @@
 package twin
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -39,19 +38,6 @@ func isUsable(configuration api.Object) bool {
 	return len(webhook.In(configuration)) > 0 && !slices.ContainsFunc(entry.Problems(entry.Defaulted(configuration)), func(problem *field.Error) bool {
 		return !strings.HasSuffix(problem.Field, ".clientConfig.url")
 	})
-}
-
-// mayMatchOnHashes reports whether a match condition uses more of an object than some fields that are never hashed.
-func mayMatchOnHashes(configuration api.Object) bool {
-	uses := regexp.MustCompile(`\b(?:object|oldObject)\b(\.(?:kind|apiVersion|metadata\.\??(?:name|namespace|generateName|labels|ownerReferences))\b)?`)
-	for _, h := range webhook.In(configuration) {
-		for _, c := range h.MatchConditions {
-			if slices.ContainsFunc(uses.FindAllStringSubmatch(c.Expression, -1), func(use []string) bool { return use[1] == "" }) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 func coversNewPods(r admissionv1.RuleWithOperations) bool {

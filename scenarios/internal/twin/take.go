@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/hashed"
 )
 
 // takeObjects copies the objects that enter the store.
@@ -54,7 +55,7 @@ func (b *builder) enters(o api.Object) bool {
 		} else {
 			b.note(webhooksLeftOut, o)
 		}
-		if usable && b.dump.Hashed && mayMatchOnHashes(o) {
+		if usable && b.dump.Hashed && hashed.MayBeRead(hashed.Rules(o)) {
 			b.note(hashedConditions, o)
 		}
 		return usable

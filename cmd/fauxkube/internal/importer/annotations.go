@@ -14,6 +14,9 @@ import (
 
 const nginxPrefix = "nginx.ingress.kubernetes.io/"
 
+// restartAnnotation exists only to start a roll-out.
+const restartAnnotation = "kubectl.kubernetes.io/restartedAt"
+
 // keptAnnotations are those whose values the simulation reads. A value of another form is hashed. Annotations that only have to exist,
 // or that are true or false, need no entry.
 var keptAnnotations = []struct {
@@ -70,7 +73,7 @@ func isKeptAnnotation(key, value string) bool {
 // isStandardAnnotation reports whether Kubernetes or a common tool defines a key. Others, such as checksum/config, often exist to start roll-outs.
 func isStandardAnnotation(key string) bool {
 	domain, _, _ := strings.Cut(key, "/")
-	return slices.ContainsFunc([]string{
+	return key != restartAnnotation && slices.ContainsFunc([]string{
 		"kubernetes.io", "k8s.io", "x-k8s.io", "karpenter.sh", "keda.sh", "fauxkube.dev", "helm.sh", "prometheus.io", "cert-manager.io", "argocd.argoproj.io",
 	}, func(known string) bool { return strings.HasSuffix("."+domain, "."+known) })
 }

@@ -111,6 +111,7 @@ func TestWhatBecomesOfAnnotations(t *testing.T) {
 		a.k8s.io/inject enabled kept
 		a.k8s.io/inject other value
 		checksum/config enabled value
+		kubectl.kubernetes.io/restartedAt 2026-01-01T00:00:00Z value
 		prometheus.io/port 9090 text`) {
 		words := strings.Fields(line)
 		want := map[string]string{"kept": words[1], "value": s.hash(words[1]), "text": s.hashTextAs("HASH", words[1])}[words[2]]
