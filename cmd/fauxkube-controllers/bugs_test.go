@@ -63,3 +63,9 @@ func TestBugsShowOnlyWithTheirFaults(t *testing.T) {
 		})
 	}
 }
+
+func TestAJobThatIsPreemptedAfterItsSuccessCompletes(t *testing.T) {
+	if report := run(t, "examples/kueue-late-preemption.yaml"); !report.Held() {
+		t.Error(report.Findings())
+	}
+}

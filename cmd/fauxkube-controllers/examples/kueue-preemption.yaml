@@ -118,7 +118,7 @@ spec:
       list('Workload', 'default', '').filter(w, has(w.status) && has(w.status.admission) &&
         !w.status.conditions.exists(c, c.type == 'Finished' && c.status == 'True')).size() <= 2
     from: queues
-  - name: no Job is stopped between its success and its completion     # it would stay so: bugs/kueue-job-never-completes.yaml
+  - name: no Job is stopped between its success and its completion     # see kueue-late-preemption.yaml
     never: >-
       list('Job', 'default', '').exists(j, j.spec.suspend && !has(j.status.startTime) && has(j.status.conditions) &&
         j.status.conditions.filter(c, c.status == 'True').map(c, c.type) == ['SuccessCriteriaMet'])

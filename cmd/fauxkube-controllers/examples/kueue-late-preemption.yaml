@@ -1,11 +1,9 @@
-# A bug of Kueue v0.19.2 with Kubernetes v1.36. It needs no failure, only a preemption in the second between the end of a Job's pod and the
-# Job's completion. Kueue suspends the Job and removes status.startTime (pkg/controller/jobs/job/job_controller.go:189). The API server then
-# refuses the condition Complete, which requires a startTime (pkg/apis/batch/validation/validation.go:536 of Kubernetes). A Job that has
-# succeeded does not get the condition Suspended either, so Kueue cannot restore its template (line 198), and never frees its quota.
-# Fails: all Jobs complete
+# Kueue preempts a Job in the second between the end of its pod and its completion. It suspends the Job and removes status.startTime, without
+# which the API server refuses the condition Complete. So the Job completes only when it is admitted again. In Kubernetes v1.36.0 and v1.36.1 it
+# never completes, and keeps its quota, because Kueue may not restore its template (fixed by kubernetes 139329).
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
-metadata: {name: kueue-job-never-completes}
+metadata: {name: kueue-late-preemption}
 spec:
   controllers: [kueue/kueue]
   assumeAddOns: true
@@ -17,9 +15,9 @@ spec:
   steps:
   - name: install
     kubectl:
-    - create -f ../install/kueue.yaml
+    - create -f install/kueue.yaml
     - rollout status deployment/kueue-controller-manager -n kueue-system
-    - apply -f ../kueue/one-cpu.yaml
+    - apply -f kueue/one-cpu.yaml
   - name: first
     kubectl: apply -f -
     manifest: |
@@ -33,7 +31,7 @@ spec:
             containers: [{name: main, image: work, resources: {requests: {cpu: "1"}}}]
   - name: succeeded
     wait: list('Pod', 'default', '').exists(p, p.status.phase == 'Succeeded')
-  - name: fault-preemption
+  - name: preemption
     kubectl: apply -f -
     manifest: |
       apiVersion: batch/v1
