@@ -82,10 +82,13 @@ func (m *Member) armLeaseCheck() {
 	if !ok || !m.lessor.Primary() {
 		return
 	}
-	after := next.Sub(m.leases.promoted)
-	after = (after + lease.CheckInterval - 1) / lease.CheckInterval * lease.CheckInterval
-	due := m.leases.promoted.Add(after).Sub(m.monotonic())
+	due := firstCheck(m.leases.promoted, next).Sub(m.monotonic())
 	m.leases.check = m.process.At(max(due, 0), 0, m.kinds.leaseCheck, 0, m)
+}
+
+// firstCheck returns the time of a leader's first check that is not before an expiry.
+func firstCheck(promoted, expiry sim.Monotonic) sim.Monotonic {
+	return promoted.Add((expiry.Sub(promoted) + lease.CheckInterval - 1) / lease.CheckInterval * lease.CheckInterval)
 }
 
 func checkLeases(_ uint64, ref any) {

@@ -20,6 +20,7 @@ type Steady struct {
 	// nextTick is when the first heartbeat that is left out was due. lastRequest and lastWrite are when a request and a write were left
 	// out last. All are on the leader's clock.
 	nextTick, lastRequest, lastWrite sim.Monotonic
+	deferred                         deferredWork
 }
 
 // steadyProgress is the interval between progress notifications in a steady period. A watch must not fall behind the compacted
@@ -66,6 +67,7 @@ func steadyOf(p *host.Process) **Steady {
 func (s *Steady) NoteRequest(write bool) {
 	if s.lastRequest = s.leader.monotonic(); write {
 		s.lastWrite = s.lastRequest
+		s.deferred.noteWrite(s.lastWrite)
 	}
 }
 
@@ -104,10 +106,13 @@ func KeepKey(p *host.Process, key string) bool {
 	if err != nil || len(found.KVs) == 0 || len(l.lessor.Keys(found.KVs[0].Lease)) != 1 {
 		return false
 	}
+	expiry := l.lessor.Expiry(found.KVs[0].Lease)
 	if _, err := l.lessor.Renew(found.KVs[0].Lease, l.monotonic()); err != nil {
 		return false
 	}
 	l.armLeaseCheck()
+	s.deferred.noteWrite(l.monotonic())
+	s.deferred.noteRevocation(l.monotonic(), firstCheck(l.leases.promoted, expiry))
 	s.NoteRequest(false)
 	NoteAnswer(p, 0)
 	return true
@@ -128,7 +133,9 @@ func (s *Steady) end() {
 		m.clock.contact = max(m.clock.contact, m.monotonic().Add(-now.Sub(s.lastRequest)))
 		m.clock.arm(m, m.clock.timeout-m.monotonic().Sub(m.clock.contact))
 	}
+	s.deferred.resumeRevocations(l)
 	for _, m := range append(s.followers, l) {
+		s.deferred.resumeCommit(m, now)
 		for _, w := range m.watches.inOrder {
 			w.resumeProgress()
 			if strings.HasPrefix(w.request.Key, s.written) {

@@ -102,6 +102,38 @@ spec:
 	}
 }
 
+// A short fault of a disk is idle unless it meets a sync, so the syncs that follow a write must happen even if the write was left out.
+func TestDisksSyncEquallyAfterASteadyPeriod(t *testing.T) {
+	instant := instantaneous(t)
+	syncs := func(allHeartbeats bool, from time.Duration) int64 {
+		loaded, err := scenarios.Decode("idle.yaml", fmt.Appendf(nil, `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: idle}, spec: {
+  allHeartbeats: %v, cluster: {controlPlane: {apiservers: 1, etcd: 3}}, steps: [{at: %v, chaos: {kind: EtcdChaos,
+  spec: {action: slow-fsync, delay: 1ns, mode: one, selector: {nodes: [cp-0]}, duration: 20s}}}]}}`, allHeartbeats, from))
+		if err != nil {
+			t.Fatal(err)
+		}
+		run, err := scenarios.Start(loaded[0], scenarios.Options{Seed: 13, Topology: instant})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer run.Close()
+		until := func(at time.Duration) int64 {
+			if err := run.RunUntil(t.Context(), scenarios.At(at)); err != nil {
+				t.Fatal(err)
+			}
+			return run.Cluster().ControlPlane()[1].Disk().Stats().Syncs
+		}
+		before := until(from)
+		return until(from+6*time.Second) - before
+	}
+	// Just after a renewal of the API server's key, before its old lease expires, and just after a renewal of the scheduler's Lease.
+	for _, from := range []time.Duration{60950 * time.Millisecond, 64 * time.Second, 66950 * time.Millisecond} {
+		if all, fewer := syncs(true, from), syncs(false, from); all != fewer || all == 0 {
+			t.Errorf("from %v on, there are %d syncs with all heartbeats, and %d without", from, all, fewer)
+		}
+	}
+}
+
 // runBothWays requires the same verdict and findings with and without heartbeats. It returns what else differs, or "".
 func runBothWays(t rapid.TB, c generated.Case, idle time.Duration, topology func(*cluster.Topology)) (difference string) {
 	if _, err := c.Write("."); err != nil {

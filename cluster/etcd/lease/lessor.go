@@ -155,6 +155,9 @@ func (le *Lessor) Renew(id int64, now sim.Monotonic) (ttlSeconds int64, err erro
 	return l.TTLSeconds, nil
 }
 
+// Expiry returns when a lease expires. The lease must exist.
+func (le *Lessor) Expiry(id int64) sim.Monotonic { return le.leases[id].expiry }
+
 // TimeToLive returns the remaining time and the TTL of a lease in seconds.
 func (le *Lessor) TimeToLive(id int64, now sim.Monotonic) (left, granted int64, err error) {
 	l := le.leases[id]
