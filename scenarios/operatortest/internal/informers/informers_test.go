@@ -3,6 +3,7 @@ package informers_test
 import (
 	"context"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,10 +51,18 @@ func TestListsAndHandlersGetAnOrder(t *testing.T) {
 		time.Sleep(time.Second)
 
 		var seen string
-		see := func(o any) { seen += o.(*corev1.Pod).Name }
+		var lock sync.Mutex
+		see := func(o any) {
+			lock.Lock()
+			defer lock.Unlock()
+			seen += o.(*corev1.Pod).Name
+		}
 		expect := func(what, want string) {
 			t.Helper()
-			if synctest.Wait(); seen != want {
+			synctest.Wait()
+			lock.Lock()
+			defer lock.Unlock()
+			if seen != want {
 				t.Errorf("%s: %q, want %q", what, seen, want)
 			}
 			seen = ""
