@@ -189,12 +189,15 @@ func (k *knownBug) shrink(t *testing.T, trial *hunt.Trial, found *hunt.Finding) 
 	if small.Unsure || small.Faults() > mostFaults || !strings.Contains(small.Scenario, k.bug) {
 		t.Errorf("shrunk to %s, want the bug and at most %d faults", small.Size(), mostFaults)
 	}
+	if !small.Finding.Same(found) || !strings.HasPrefix(title(small.Finding), k.finds) {
+		t.Errorf("shrinking has turned %s into %s", title(found), title(small.Finding))
+	}
 	file := filepath.Join(t.TempDir(), "found.yaml")
 	if err := os.WriteFile(file, []byte(small.File()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if again, err := exec.CommandContext(t.Context(), os.Args[0], "-replay", file).Output(); err != nil || string(again) != title(found) {
-		t.Errorf("a new process finds %s (%v), want %s", again, err, title(found))
+	if again, err := exec.CommandContext(t.Context(), os.Args[0], "-replay", file).Output(); err != nil || string(again) != title(small.Finding) {
+		t.Errorf("a new process finds %s (%v), want %s", again, err, title(small.Finding))
 	}
 	return small.Size()
 }
