@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -35,5 +37,22 @@ func TestAForcedDeletionSucceedsIfSomebodyElseCompletesIt(t *testing.T) {
 	}
 	if _, err := w.do(0, request); !apierrors.IsNotFound(err) {
 		t.Errorf("a second deletion gives %v, want NotFound", err)
+	}
+}
+
+func TestAnEvictionRespectsABudgetThatTheCacheLacks(t *testing.T) {
+	w := newWorld(t)
+	pod := w.must(0, create(testPod("p", "node"))).Object.(*corev1.Pod).DeepCopy()
+	pod.Status.Phase, pod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+	running := update(pod)
+	running.Subresource = "status"
+	w.must(0, running)
+	w.stores[1].frozen = true
+	w.must(0, create(&policyv1.PodDisruptionBudget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "all"}, Spec: policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{}},
+	}))
+	eviction := &api.Request{Verb: api.VerbCreate, Resource: api.Pods, Namespace: "default", Name: "p", Subresource: "eviction", Object: &policyv1.Eviction{}}
+	if _, err := w.do(1, eviction); !apierrors.IsTooManyRequests(err) {
+		t.Errorf("the eviction gives %v, want 429", err)
 	}
 }

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -53,6 +54,8 @@ type operation struct {
 	draws *registry.Draws
 	// conversions is nil unless the resource has a conversion webhook.
 	conversions *conversions
+	// budgets are the disruption budgets of the namespace, if the request is an eviction.
+	budgets *storage.Page
 }
 
 // maxRounds limits how often a decision is repeated because a conditional write of another object failed. Upstream's
@@ -139,7 +142,7 @@ func (o *operation) lookUpNamespace() {
 	})
 }
 
-// Get and Each implement registry.Lookup. They read the caches, plus the namespace that was read from etcd.
+// Get and Each implement registry.Lookup. They read the caches, plus the namespace and the budgets that were read from etcd.
 func (o *operation) Get(r *api.Resource, namespace, name string) api.Object {
 	if obj := o.server.Get(r, namespace, name); obj != nil {
 		return obj
@@ -151,7 +154,11 @@ func (o *operation) Get(r *api.Resource, namespace, name string) api.Object {
 }
 
 func (o *operation) Each(r *api.Resource, namespace string, visit func(api.Object) bool) {
-	o.server.Each(r, namespace, visit)
+	if r != api.PodDisruptionBudgets || o.budgets == nil || namespace != o.request.Namespace {
+		o.server.Each(r, namespace, visit)
+		return
+	}
+	slices.Values(o.budgets.Items)(visit)
 }
 
 // Decide charges the CPU time of a decision. decideNow then makes the decision.
@@ -159,6 +166,24 @@ func (o *operation) Decide(old api.Object) {
 	if old != o.old {
 		o.old, o.draws = old, nil
 	}
+	if o.request.Subresource != "eviction" {
+		o.charge()
+		return
+	}
+	// Upstream lists the budgets consistently (getPodDisruptionBudgets in registry/core/pod/storage/eviction.go), so a cache that is
+	// behind lets no protected pod go.
+	query := storage.Query{Prefix: registry.For(api.PodDisruptionBudgets).Prefix(o.request.Namespace)}
+	o.server.store.List(query, func(budgets storage.Page, err error) {
+		if err != nil {
+			o.end(nil, err)
+			return
+		}
+		o.budgets = &budgets
+		o.charge()
+	})
+}
+
+func (o *operation) charge() {
 	s := o.server
 	s.process.Charge(s.ops.admission, int64(o.bytes), 0, s.kinds.decided, uint64(o.request.Verb), o)
 }

@@ -20,8 +20,8 @@ const evictionSubresource = "eviction"
 //
 // Budgets only apply to the eviction API, which drains use. They do not apply to deletions, taints, preemption and
 // failures, nor to evictions of pods that have terminated, are not running yet, or are being deleted. Unhealthy pods
-// can be evicted if the budget is satisfied or its policy allows it. API servers read budgets from their caches, which
-// may not contain a new budget yet.
+// can be evicted if the budget is satisfied or its policy allows it. An API server may have read the budgets
+// before a new one was created.
 func checkBudgets(c *Checker, broken report) {
 	specified := map[types.UID]sim.Time{} // when the current spec was set
 	satisfied := map[types.UID]sim.Time{} // until when it last had enough healthy pods
