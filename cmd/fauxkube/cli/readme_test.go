@@ -231,16 +231,11 @@ const tutorial = "cmd/fauxkube/docs/tutorial.md"
 const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 
 // The tutorial works from an empty folder. A block of YAML that begins with the name of a file in a comment is saved under that name.
-// A command fails if and only if it ends with the comment "# fails". The steps from the fifth on take many seconds, and are run
-// only if slowSamples is true.
+// A command fails if and only if it ends with the comment "# fails".
 func TestDocumentedTutorialWorks(t *testing.T) {
 	terminal := newTerminal(t, t.TempDir())
 	page := &sampledPage{path: tutorial, text: string(read(t, filepath.Join(repository, tutorial)))}
-	steps := page.text
-	if !slowSamples {
-		steps, _, _ = strings.Cut(steps, "\n## 5.")
-	}
-	for _, block := range regexp.MustCompile("(?ms)^```(?:console\n(.*?)|yaml\n(# (\\S+)\n.*?))^```").FindAllStringSubmatch(steps, -1) {
+	for _, block := range regexp.MustCompile("(?ms)^```(?:console\n(.*?)|yaml\n(# (\\S+)\n.*?))^```").FindAllStringSubmatch(page.text, -1) {
 		if content, name := block[2], block[3]; name != "" {
 			path := filepath.Join(terminal.folder, name)
 			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644)); err != nil {
