@@ -14,6 +14,8 @@ const (
 	late = "late"
 	// coalesced: the milestones and the settled states are equal, what lies between them is not.
 	coalesced = "coalesced"
+	// flapped: coalesced, and a condition goes through the same states a different number of times.
+	flapped = "flapped"
 	// permuted: the same histories, of other objects among equals.
 	permuted = "permuted"
 	// changed: anything else about objects, output or order.
@@ -32,18 +34,22 @@ const (
 
 // Compare holds a replay against a recording and looks differences up among the tolerances.
 func Compare(recorded, replayed *Transcript, tolerances []*Tolerance) *Table {
-	return compareSides(newSide(recorded.withoutFlaw()), newSide(replayed), tolerances)
+	return compareSides(newSide(recorded.withoutFlaw()), newSide(replayed), tolerances, allSections...)
 }
 
-func compareSides(recorded, replayed *side, tolerances []*Tolerance) *Table {
+// A section adds one sort of rows to a comparison.
+type section func(*comparison)
+
+var allSections = []section{
+	(*comparison).compareSteps, (*comparison).compareObjects, (*comparison).compareFacts, (*comparison).compareOrder,
+	(*comparison).compareEvents, (*comparison).compareRequests, (*comparison).compareFinal,
+}
+
+func compareSides(recorded, replayed *side, tolerances []*Tolerance, sections ...section) *Table {
 	c := &comparison{table: &Table{Name: recorded.Name}, recorded: recorded, replayed: replayed}
-	c.compareSteps()
-	c.compareObjects()
-	c.compareFacts()
-	c.compareOrder()
-	c.compareEvents()
-	c.compareRequests()
-	c.compareFinal()
+	for _, compare := range sections {
+		compare(c)
+	}
 	for i := range c.table.Rows {
 		tolerate(c.table.Name, &c.table.Rows[i], tolerances)
 	}
@@ -59,7 +65,8 @@ type comparison struct {
 type side struct {
 	*Transcript
 	normaliser *normaliser
-	histories  map[string][]*history
+	// collected caches the histories.
+	collected map[string][]*history
 	// acted is when each step's first write request came in: how long kubectl took to start does not matter.
 	acted []time.Duration
 	// ordered are the changes in the store's order.
@@ -67,11 +74,18 @@ type side struct {
 }
 
 func newSide(t *Transcript) *side {
-	s := &side{Transcript: t, normaliser: newNormaliser(t), histories: histories(t), ordered: byRevision(t.Changes)}
+	s := &side{Transcript: t, normaliser: newNormaliser(t), ordered: byRevision(t.Changes)}
 	for i := range t.Steps {
 		s.acted = append(s.acted, t.acted(i))
 	}
 	return s
+}
+
+func (s *side) histories() map[string][]*history {
+	if s.collected == nil {
+		s.collected = histories(s.Transcript)
+	}
+	return s.collected
 }
 
 // stepAt is the index of the step under way at a time, and when it acted.
@@ -176,10 +190,10 @@ func (s *side) printed(step Step) string {
 
 // compareObjects compares the histories of all objects.
 func (c *comparison) compareObjects() {
-	all := maps.Clone(c.recorded.histories)
-	maps.Copy(all, c.replayed.histories)
+	all := maps.Clone(c.recorded.histories())
+	maps.Copy(all, c.replayed.histories())
 	for _, title := range sortedKeys(all) {
-		recorded, replayed := c.recorded.histories[title], c.replayed.histories[title]
+		recorded, replayed := c.recorded.histories()[title], c.replayed.histories()[title]
 		c.compareStamps(title, recorded, replayed)
 		if strings.HasSuffix(title, "*") {
 			c.compareGroup(title, recorded, replayed)
@@ -230,32 +244,35 @@ func (c *comparison) compareHistory(item string, recorded, replayed *history) {
 const lateness = 2 * time.Second
 
 // firstDifference explains in which strand or settled state two histories differ. Where it is in none, they are
-// coalesced, or late.
+// coalesced, late or flapped.
 func (c *comparison) firstDifference(recorded, replayed *history) (kind, detail string) {
 	a, b := recorded.strands(), replayed.strands()
 	all := maps.Clone(a)
 	maps.Copy(all, b)
+	kind = coalesced
 	for _, name := range sortedKeys(all) {
 		if d := strandDifference(a[name], b[name]); d != "" {
-			return changed, name + ": " + d
+			kind, detail = flapped, name+": "+d
+			if !strings.HasPrefix(name, conditionStrand) || !slices.Equal(distinctStates(a[name]), distinctStates(b[name])) {
+				return changed, detail
+			}
 		}
 	}
 	if recorded.deleted != replayed.deleted {
 		return changed, fmt.Sprintf("deleted: recorded %t, replayed %t", recorded.deleted, replayed.deleted)
 	}
-	kind = coalesced
 	for i := range c.recorded.Steps {
 		want, end := recorded.settled(c.recorded.endOf(i)), c.replayed.endOf(i)
 		got := replayed.settled(end)
 		if got == want {
 			continue
 		}
-		if !replayed.settles(want, end, end+lateness) {
+		if kind == flapped || !replayed.settles(want, end, end+lateness) {
 			return changed, fmt.Sprintf("settled after %q: %s", c.recorded.Steps[i].Name, textDifference(want, got))
 		}
 		kind = late
 	}
-	return kind, ""
+	return kind, detail
 }
 
 // strandDifference shows the first state in which two strands differ.
@@ -310,8 +327,8 @@ func goneAt(h *history) (time.Duration, bool)    { return h.gone, h.deleted }
 // takes a node's pods, that depends on how the scheduler has broken ties, which is left to other tests.
 func GoesAlike(recorded, replayed *Transcript) bool {
 	a, b := newSide(recorded.withoutFlaw()), newSide(replayed)
-	for title, group := range a.histories { //sim:unordered all must agree
-		if strings.HasPrefix(title, "Pod/") && a.perStep(group, goneAt) != b.perStep(b.histories[title], goneAt) {
+	for title, group := range a.histories() { //sim:unordered all must agree
+		if strings.HasPrefix(title, "Pod/") && a.perStep(group, goneAt) != b.perStep(b.histories()[title], goneAt) {
 			return false
 		}
 	}
@@ -367,7 +384,7 @@ func (c *comparison) groupDifference(recorded, replayed []*history) (kind, detai
 		worst := coalesced
 		for i := range recorded {
 			switch kind, detail := c.firstDifference(recorded[i], replayed[i]); kind {
-			case changed:
+			case changed, flapped:
 				return kind, detail
 			case late:
 				worst = late

@@ -90,8 +90,22 @@ func (c *comparison) compareEvents() {
 		c.count("events "+about, total(a), total(b), kind, detail)
 		if len(a) > 0 && len(b) > 0 {
 			c.compareDetails(about, a, b)
+			if kind == numbered { // A tolerance for the number does not cover the messages.
+				c.same("messages of events "+about, distinctMessages(a), distinctMessages(b), worded)
+			}
 		}
 	}
+}
+
+// combinedPrefix begins the message of an Event that stands for several similar ones.
+const combinedPrefix = "(combined from similar events): "
+
+func distinctMessages(group []occurrence) string {
+	texts := map[string]bool{}
+	for _, o := range group {
+		texts[strings.TrimPrefix(o.message, combinedPrefix)] = true
+	}
+	return strings.Join(sortedKeys(texts), "; ")
 }
 
 // compareDetails compares what else the Events of a group say, and when they came.

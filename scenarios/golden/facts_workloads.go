@@ -29,14 +29,22 @@ func counters(o Object) map[string]string {
 	all := map[string]string{}
 	for _, field := range counted[o.Kind()] {
 		all[field] = strconv.Itoa(o.number("status", field))
-		if o.Kind() == "PodDisruptionBudget" && o.at("status", field) == nil {
-			all[field] = "absent" // Its counters are written even if they are 0.
+		if o.at("status", field) == nil && writtenIfZero(o, field) {
+			all[field] = "absent"
 		}
 	}
 	if o.Kind() == "DaemonSet" { // The rest of those that should be there, which are compared as they stand.
 		all["numberUnavailable"] = strconv.Itoa(o.number("status", "desiredNumberScheduled") - o.number("status", "numberUnavailable"))
 	}
 	return all
+}
+
+// writtenIfZero reports whether an object's status has a counter even if it is 0.
+func writtenIfZero(o Object, field string) bool {
+	if field == "terminatingReplicas" {
+		return o.at("status", "observedGeneration") != nil
+	}
+	return o.Kind() == "PodDisruptionBudget" || o.Kind() == "ReplicaSet" && field == "replicas"
 }
 
 // only are some of the counters.
@@ -222,7 +230,7 @@ func backends(o Object) map[string]string {
 		e, _ := e.(map[string]any)
 		addresses, _ := e["addresses"].([]any)
 		conditions := Object(e).at("conditions")
-		all = append(all, fmt.Sprintf("%s %v on %s in %s %v", Object(e).text("targetRef", "name"), addresses, Object(e).text("nodeName"), Object(e).text("zone"), conditions))
+		all = append(all, fmt.Sprintf("%s %v on %s in %s %v", backendPod(o, e), addresses, Object(e).text("nodeName"), Object(e).text("zone"), conditions))
 	}
 	subsets, _ := o["subsets"].([]any)
 	for _, s := range subsets {
@@ -231,12 +239,20 @@ func backends(o Object) map[string]string {
 			list, _ := s[field].([]any)
 			for _, a := range list {
 				a, _ := a.(map[string]any)
-				all = append(all, fmt.Sprintf("%s [%s] on %s %s", Object(a).text("targetRef", "name"), Object(a).text("ip"), Object(a).text("nodeName"), field))
+				all = append(all, fmt.Sprintf("%s [%s] on %s %s", backendPod(o, a), Object(a).text("ip"), Object(a).text("nodeName"), field))
 			}
 		}
 	}
 	slices.Sort(all)
 	return map[string]string{"the list of pods": fmt.Sprint(all)}
+}
+
+// backendPod returns the name of the pod that a backend refers to, or the whole reference if that is no pod of the list's namespace.
+func backendPod(list, backend Object) string {
+	if backend.text("targetRef", "kind") != "Pod" || backend.text("targetRef", "namespace") != list.Namespace() {
+		return textOf(backend["targetRef"])
+	}
+	return backend.text("targetRef", "name")
 }
 
 // sliceOfPods is what an EndpointSlice may hold: pods with an address that have not ended.

@@ -18,6 +18,8 @@ import (
 type lie struct {
 	name string
 	tell func(*Transcript)
+	// likely is the section that most likely notices it. Trying that first saves time.
+	likely section
 }
 
 // lies are a recording's: every field of every kind of object, each in one place where it occurs, with every change that its
@@ -25,10 +27,12 @@ type lie struct {
 func lies(r *Transcript) []lie {
 	var all []lie
 	known := map[string]bool{}
+	var likely section
+	s := newSide(r)
 	add := func(name string, tell func(*Transcript)) {
 		if !known[name] {
 			known[name] = true
-			all = append(all, lie{name, tell})
+			all = append(all, lie{name, tell, likely})
 		}
 	}
 	// Beginning in the middle, since most happens there.
@@ -36,7 +40,9 @@ func lies(r *Transcript) []lie {
 		i := (n + len(r.Changes)/2) % len(r.Changes)
 		c := r.Changes[i]
 		title := c.Object.Kind()
+		likely = (*comparison).compareObjects
 		if title == "Event" {
+			likely = (*comparison).compareEvents
 			title += " " + c.Object.text("reason")
 		}
 		if c.Type == "DELETED" || title == "Pod" && leaves(c.Object) {
@@ -48,7 +54,7 @@ func lies(r *Transcript) []lie {
 		add(title+" 30 s late", func(t *Transcript) { t.Changes[i].At += 30 * time.Second })
 		add(title+" is missing", func(t *Transcript) { t.Changes = slices.Delete(t.Changes, i, i+1) })
 	}
-	s := newSide(r)
+	likely = (*comparison).compareFinal
 	for i, o := range r.Final {
 		if !s.left(o) {
 			continue // Of an earlier recording.
@@ -58,7 +64,11 @@ func lies(r *Transcript) []lie {
 		})
 		add("final "+o.Kind()+" is missing", func(t *Transcript) { t.Final = slices.Delete(t.Final, i, i+1) })
 	}
+	likely = (*comparison).compareRequests
 	for i, q := range r.Requests {
+		if !s.counts(q) {
+			continue // Of an earlier recording.
+		}
 		title := fmt.Sprintf("request %s %s %s/%s %d", q.Client, q.Verb, q.Resource, q.Subresource, q.Code)
 		add(title+" is missing", func(t *Transcript) { t.Requests = slices.Delete(t.Requests, i, i+1) })
 		add(title+" 30 s late", func(t *Transcript) { t.Requests[i].At += 30 * time.Second })
@@ -66,6 +76,7 @@ func lies(r *Transcript) []lie {
 		add(title+" for another", func(t *Transcript) { t.Requests[i].URI = q.URI[:strings.LastIndexByte(q.URI, '/')] + "/x" })
 		add(title+" by another", func(t *Transcript) { t.Requests[i].Client += "x" })
 	}
+	likely = (*comparison).compareSteps
 	for i, s := range r.Steps {
 		title := "step " + s.Name
 		add(title+" failed", func(t *Transcript) { t.Steps[i].Code++ })
@@ -125,6 +136,12 @@ func falsify(name string, v any, found func(name string, changed any)) {
 	}
 }
 
+const (
+	earlier = "the object could have said so one write earlier, and only settled states must be equal"
+	// optional matches the lies about a request that a replay need not make.
+	optional = ` (is missing|30 s late|for another|by another)$`
+)
+
 // unnoticed are the lies that no comparison of two runs can notice, with the reason.
 var unnoticed = []struct{ lies, reason string }{
 	{`\.(resourceVersion|uid) is |\.metadata\.name is another|\.(reportingInstance|holderIdentity|ca\.crt) is another`, "random in every cluster, and nothing else in the recording refers to it"},
@@ -138,13 +155,37 @@ var unnoticed = []struct{ lies, reason string }{
 	{`^(Event NoPods|request disruption-controller \S+ create events/ 201)`, "the Event comes if the budget is looked at before the first pod is there"},
 	{`^pvc-pv: request system:kube-scheduler \S+ events/ 20. 30 s late`, "the pod is tried again when a volume changes, or a step later"},
 	{`^request kwok-admin .* delete pods/ (200|404) `, "KWOK deletes a pod twice, and the second request may find it or not"},
+	{`^final Node\.(metadata\.creationTimestamp|status\.conditions\[\]\.last\w+Time) is (1970|30 s later)$`, "older than the recording"},
+	{`^Endpoint(s|Slice)\.metadata\.annotations(\.\S+/last-change-trigger-time)? is missing$`, "a reconciliation that has seen no new change removes it"},
+	{`^(DaemonSet\.status\.(current|updated)NumberScheduled|StatefulSet\.status\.(current|updated)Replicas) is (missing|0)$`, earlier},
+	{`^unschedulable: ReplicaSet\.status\.observedGeneration is (missing|0)$`, earlier},
+	{`^resourcequota: ReplicaSet\.status\.conditions(\[\])? is (missing|empty)$`, earlier},
+	{`^namespace-delete: Endpoints\.subsets\[\]\.addresses\[\] is missing$`, earlier},
+	{`^Event (ScalingReplicaSet|SuccessfulCreate|WaitForFirstConsumer) is missing$`, "a later version of the Event includes it in its count"},
+	{`^request (\S+-controller|root-ca-cert-publisher|system:kube-scheduler) .* 40[349] (30 s late|for another)$`, "when and for what a controller is refused is a race"},
+	// The rest stay within the tolerances that have the same reasons.
+	{`^deployment: request deployment-controller \S+ patch events/ 200 30 s late$`, batching},
+	{`^(daemonset|unschedulable): request node-controller \S+ patch nodes/ 200 is missing$`, "a new node may be patched twice"},
+	{`^daemonset: request node-controller \S+ (patch pods/status|delete pods/) 200` + optional, evicted},
+	{`^(taints|node-failure|daemonset): request kwok-admin \S+ patch nodes/status 200` + optional, heartbeat},
+	{`^namespace-delete: request (endpoint-controller \S+ (create|delete) endpoints/ \d+|deployment-controller \S+ create replicasets/ 403)` + optional, emptied},
+	{`^namespace-delete: request namespace-controller \S+ deletecollection (csistoragecapacities|podtemplates)/ 200` + optional, "replays leave out unused kinds"},
+	{`^statefulset: request system:kube-scheduler \w+ pods/(binding|status) \d+ is missing$`, "the recording has one more pod; see flaws.go"},
+	{`^resourcequota: (Event FailedCreate\.metadata\.namespace is|request replicaset-controller \S+ (create pods/ 403|patch events/ 200) is missing)`, early},
+	{`^pvc-pv: (Event FailedScheduling\.series\.lastObservedTime is missing|request system:kube-scheduler patch events/ 200 (is missing|for another))$`, rebound},
+	{`^service-endpointslice: (Event FailedToCreateEndpoint|request endpoint-controller \S+ create (endpoints/ 409|events/ 201)` + optional + `)`, again},
 }
 
-func canBeNoticed(recording, name string) bool {
-	return !slices.ContainsFunc(unnoticed, func(u struct{ lies, reason string }) bool {
+// noticeable returns the lies about a recording that must be noticed.
+func noticeable(recording *Transcript) []lie {
+	all := lies(recording)
+	for _, u := range unnoticed {
 		pattern := regexp.MustCompile(u.lies)
-		return pattern.MatchString(name) || pattern.MatchString(recording+": "+name)
-	})
+		all = slices.DeleteFunc(all, func(l lie) bool {
+			return pattern.MatchString(l.name) || pattern.MatchString(recording.Name+": "+l.name)
+		})
+	}
+	return all
 }
 
 // everyLie makes the test tell all lies of all recordings, not a sample.
@@ -157,20 +198,24 @@ func TestLiesAreNoticed(t *testing.T) {
 		names, sample = recordings.Names(), math.MaxInt
 	}
 	for _, name := range names {
-		recording, seed := load(t, name), uint64(0)
-		replayed := newSide(alike(t, recording, &seed))
-		recording = recording.withoutFlaw()
-		tolerances := Tolerances()
-		if table := compareSides(newSide(recording), replayed, tolerances); table.Count(Different) > 0 {
-			t.Errorf("%s", table)
-			continue
-		}
-		all := slices.DeleteFunc(lies(recording), func(l lie) bool { return !canBeNoticed(name, l.name) })
-		for i := 0; i < len(all); i += max(len(all)/sample, 1) {
-			if compareSides(newSide(recording.with(all[i])), replayed, tolerances).Count(Different) == 0 {
-				t.Errorf("%s: nobody notices that %s", name, all[i].name)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			recording, seed := load(t, name), uint64(0)
+			replayed := newSide(alike(t, recording, &seed))
+			recording = recording.withoutFlaw()
+			tolerances := Tolerances()
+			if table := compareSides(newSide(recording), replayed, tolerances, allSections...); table.Count(Different) > 0 {
+				t.Fatalf("%s", table)
 			}
-		}
+			all := noticeable(recording)
+			for i := 0; i < len(all); i += max(len(all)/sample, 1) {
+				told := newSide(recording.with(all[i]))
+				notices := func(s section) bool { return compareSides(told, replayed, tolerances, s).Count(Different) > 0 }
+				if !notices(all[i].likely) && !slices.ContainsFunc(allSections, notices) {
+					t.Errorf("%s: nobody notices that %s", name, all[i].name)
+				}
+			}
+		})
 	}
 }
 

@@ -80,7 +80,7 @@ func (s *side) left(o Object) bool {
 	case "Node", "Lease", "PriorityClass":
 		return true
 	case "PersistentVolume":
-		return len(s.histories[s.normaliser.titleOf(o)]) > 0
+		return len(s.histories()[s.normaliser.titleOf(o)]) > 0
 	}
 	return o.Namespace() == s.Name
 }

@@ -1,6 +1,7 @@
 package golden
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -18,6 +19,8 @@ type history struct {
 	// ids are the random values that it has shown, stamps the times.
 	ids    identities
 	stamps stamps
+	// parts caches the strands.
+	parts map[string][]state
 }
 
 // state is an object from a time on.
@@ -119,7 +122,7 @@ var running = func() map[string][]string {
 	all := map[string][]string{
 		"ReplicaSet":          {"spec.replicas", "metadata.generation", "status.observedGeneration"},
 		"EndpointSlice":       {"endpoints", "ports", "metadata.generation", lastTrigger},
-		"Endpoints":           {"subsets", lastTrigger, "metadata.labels.endpoints.kubernetes.io/managed-by"},
+		"Endpoints":           {"subsets", lastTrigger},
 		"PodDisruptionBudget": {"status.conditions", "status.disruptedPods"},
 	}
 	for kind, fields := range counted { //sim:unordered builds another map
@@ -148,9 +151,15 @@ func (h *history) milestones() []state {
 	return reduced.states
 }
 
-// strands are the milestones of each part of the object by itself: each condition, and the rest. One write may change
+// conditionStrand begins the name of a condition's strand.
+const conditionStrand = "condition "
+
+// strands are the milestones of each part of the object by itself: each condition, the ports of backends, and the rest. One write may change
 // several parts, and in another run two writes do, so that only the parts have a sequence that must be the same.
 func (h *history) strands() map[string][]state {
+	if h.parts != nil {
+		return h.parts
+	}
 	strands := map[string]*history{}
 	add := func(name string, at time.Duration, part Object) {
 		if strands[name] == nil {
@@ -164,7 +173,7 @@ func (h *history) strands() map[string][]state {
 		conditions, _ := s.object.at("status", "conditions").([]any)
 		for _, c := range conditions {
 			c, _ := c.(map[string]any)
-			name := "condition " + Object(c).text("type")
+			name := conditionStrand + Object(c).text("type")
 			if found[name] {
 				name += " again"
 			}
@@ -177,11 +186,40 @@ func (h *history) strands() map[string][]state {
 			}
 		}
 	}
-	all := make(map[string][]state, len(strands))
-	for name, strand := range strands { //sim:unordered builds another map
-		all[name] = strand.states
+	for _, s := range h.states {
+		if ports := backendPorts(s.object); len(ports) > 0 {
+			add("ports", s.at, Object{"ports": ports})
+		}
 	}
-	return all
+	h.parts = make(map[string][]state, len(strands))
+	for name, strand := range strands { //sim:unordered builds another map
+		h.parts[name] = strand.states
+	}
+	return h.parts
+}
+
+// backendPorts returns the ports of each set of backends that an EndpointSlice or Endpoints object has.
+func backendPorts(o Object) []string {
+	sets := o.items("subsets")
+	if len(o.items("endpoints")) > 0 {
+		sets = []Object{o}
+	}
+	var ports []string
+	for _, set := range sets {
+		ports = append(ports, textOf(set["ports"]))
+	}
+	return ports
+}
+
+// distinctStates returns the states of a strand in the order in which they first occur.
+func distinctStates(strand []state) []string {
+	var texts []string
+	for _, s := range strand {
+		if !slices.Contains(texts, s.text) {
+			texts = append(texts, s.text)
+		}
+	}
+	return texts
 }
 
 // revisions are what the revision annotation said, in turn.

@@ -18,6 +18,7 @@ var laws = []struct {
 	{"a generation counts the changes of a spec", (*side).wrongGeneration},
 	{"a message about a ReplicaSet says what happened to it", (*side).untrueScaling},
 	{"an Event names pods that there are, and their nodes", (*side).unknownPod},
+	{"an Event that is written again counts up, and keeps what it says", (*side).alteredEvent},
 	{"the store's revisions grow with time", (*side).wrongRevision},
 	{"a budget's conditions say whether it allows a disruption", (*side).wrongBudget},
 	{"the objects at the end are those seen last", (*side).otherFinal},
@@ -129,6 +130,28 @@ func (s *side) unknownPod() string {
 		}
 		if !known[name] {
 			return fmt.Sprintf("%q at %v", message, c.At)
+		}
+	}
+	return ""
+}
+
+// alteredEvent looks for an Event whose next version does not continue the one before.
+func (s *side) alteredEvent() string {
+	last := map[string]Object{}
+	for _, c := range s.ordered {
+		o := c.Object
+		if o.Kind() != "Event" || c.Type == "DELETED" {
+			continue
+		}
+		before := last[o.Name()]
+		last[o.Name()] = o
+		if before == nil {
+			continue
+		}
+		sameMessage := o.text("message") == before.text("message") || strings.HasPrefix(o.text("message"), combinedPrefix)
+		sameOrigin := o.Namespace() == before.Namespace() && o.text("firstTimestamp") == before.text("firstTimestamp")
+		if !sameMessage || !sameOrigin || o.number("count") < before.number("count") {
+			return fmt.Sprintf("%s at %v: %s", o.Name(), c.At, difference(before, o))
 		}
 	}
 	return ""

@@ -38,6 +38,16 @@ func (o Object) text(path ...string) string {
 	return s
 }
 
+// items returns the objects in a list.
+func (o Object) items(path ...string) []Object {
+	list, _ := o.at(path...).([]any)
+	objects := make([]Object, len(list))
+	for i, item := range list {
+		objects[i], _ = item.(map[string]any)
+	}
+	return objects
+}
+
 // number is an integer field, 0 where it is absent.
 func (o Object) number(path ...string) int {
 	n, _ := o.at(path...).(float64)

@@ -25,6 +25,9 @@ func (c *comparison) compareRequests() {
 		}
 		c.moment("times requests "+sort+", first", a.first, b.first)
 		c.moment("times requests "+sort+", last", a.last, b.last)
+		if a.count == b.count && !a.update {
+			c.same("times requests "+sort+", per step", fmt.Sprint(a.perStep), fmt.Sprint(b.perStep), timed)
+		}
 		c.same("paths "+sort, strings.Join(sortedKeys(a.paths), " "), strings.Join(sortedKeys(b.paths), " "), changed)
 	}
 }
@@ -39,6 +42,9 @@ type requests struct {
 	// paths are what they were for.
 	paths     map[string]bool
 	succeeded bool
+	// perStep counts the requests of each step. How many updates a step needs is a race.
+	perStep []int
+	update  bool
 }
 
 func (r *requests) number() int {
@@ -70,10 +76,12 @@ func (s *side) requestCounts() map[string]*requests {
 		}
 		path, _, _ := strings.Cut(r.URI, "?")
 		path = eventSuffix.ReplaceAllString(path, "")
+		step, _ := s.stepAt(r.At)
 		add := func(sort string) {
 			if all[sort] == nil {
-				all[sort] = &requests{paths: map[string]bool{}}
+				all[sort] = &requests{paths: map[string]bool{}, perStep: make([]int, max(len(s.Steps), 1)), update: r.Verb == "update"}
 			}
+			all[sort].perStep[step]++
 			all[sort].add(r, s.normaliser.text(path))
 		}
 		add(fmt.Sprintf("%s %s %s %d", r.Client, r.Verb, resource, r.Code))
