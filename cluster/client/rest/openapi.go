@@ -81,7 +81,7 @@ func (f *Front) described(v *servedVersion) *description {
 	for _, r := range v.resources {
 		name := all.ofResource(r)
 		all[name][kindExtension] = []any{kindOf(r.GroupVersionKind())}
-		if !r.IsReview {
+		if slices.Contains(r.Verbs(), api.VerbList.String()) {
 			all[listOf(r, name)] = all.ofList(r, name)
 		}
 		maps.Copy(paths, pathsOf(r, schemaPrefix+name))

@@ -28,15 +28,16 @@ func TestEnums(t *testing.T) {
 		t.Fatal(err)
 	}
 	upstream, model, property := map[string][]string{}, "", ""
-	parts := regexp.MustCompile(`(?m)^func schema_k8sio_api_(\w+)\(|^\t{5}"(\w+)": \{$|Enum: +\[\]interface\{\}\{(.*)\},$|^func `)
+	modelNames := strings.NewReplacer("k8sio_api_", "io.k8s.api.", "pkg_apis_apiextensions_", "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.", "_", ".")
+	parts := regexp.MustCompile(`(?m)^func schema_(\w+)\(|^\t{5}"(\w+)": \{$|Enum: +\[\]interface\{\}\{(.*)\},$|^func `)
 	for _, m := range parts.FindAllStringSubmatch(string(source), -1) {
 		switch {
 		case m[2] != "":
 			property = m[2]
 		case m[3] != "":
-			upstream["io.k8s.api."+model+"."+property] = strings.Split(strings.ReplaceAll(m[3], `"`, ""), ", ")
+			upstream[model+"."+property] = strings.Split(strings.ReplaceAll(m[3], `"`, ""), ", ")
 		default:
-			model = strings.ReplaceAll(m[1], "_", ".")
+			model = modelNames.Replace(m[1])
 		}
 	}
 	type schema struct {
