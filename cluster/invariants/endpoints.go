@@ -123,6 +123,23 @@ func (e *endpoints) mayWait(s *discoveryv1.EndpointSlice, pod string, uid types.
 	return known && e.now.Sub(last) <= longestBackOff
 }
 
+// shortestBackOff is how long the controller waits after a first failure (pkg/controller/endpointslice defaultSyncBackOff).
+const shortestBackOff = time.Second
+
+// awaitCaches notes if an API server gets a write of the controller late. The back-off that follows can outlast the server's delay, so
+// that mayWait would find all servers up to date.
+func (e *endpoints) awaitCaches(written *discoveryv1.EndpointSlice) {
+	if written == nil || e.config.Served == nil {
+		return
+	}
+	e.later(e.now.Add(shortestBackOff), func() {
+		isOlder := func(o api.Object) bool { return o.GetUID() == written.UID && o.GetGeneration() < written.Generation }
+		if slices.ContainsFunc(e.config.Served(api.EndpointSlices, api.KeyOf(written)), isOlder) {
+			e.outdated[written.UID], e.lastOutdated = e.now, e.now
+		}
+	})
+}
+
 func showsReady(s *discoveryv1.EndpointSlice, uid types.UID) bool {
 	for i := range s.Endpoints {
 		if readyPod(&s.Endpoints[i]) == uid {
@@ -155,6 +172,7 @@ func (e *endpoints) publishesAll(s *discoveryv1.EndpointSlice) bool {
 func (e *endpoints) sliceChanged(old, new *discoveryv1.EndpointSlice) {
 	if e.by(endpointController) {
 		e.wrote = e.now
+		e.awaitCaches(new)
 	}
 	var was, is []discoveryv1.Endpoint
 	if old != nil {

@@ -64,7 +64,7 @@ func init() {
 		{"container-restart-never", "a container with restart policy Never runs only once", "likewise", []string{"kubelet/restarts-never"}, checkRestarts},
 		{"pod-removal", "a pod is removed only after its containers have terminated", "likewise, for each pod that goes", []string{"kubelet/removes-early"}, checkEnding},
 		{"pod-grace-period", "a deleted pod disappears soon after its grace period", "a timer for each deletion", []string{"kubelet/misses-deletions"}, checkTermination},
-		{"endpoint-readiness", "an endpoint is ready only if its pod is", "a map entry for each endpoint, a timer for each pod that ceases to be ready", []string{"endpointslice/misses-unready"}, checkEndpoints},
+		{"endpoint-readiness", "an endpoint is ready only if its pod is", "a map entry for each endpoint, a timer for each write and each pod that ceases to be ready", []string{"endpointslice/misses-unready"}, checkEndpoints},
 		{"lease-holder", "a Lease changes its holder only if it has expired or was released", "a comparison for each renewal", []string{"leaderelection/ignores-holder"}, checkLeases},
 		{"apiserver-leaderless-etcd", "an API server notices within 90 s that its member of etcd has no leader", "a look at each server every 2 s", nil, checkCaches},
 		{"finalizers", "an object with finalizers is never removed", "a comparison for each object that goes", []string{"apiserver/ignores-finalizers"}, checkFinalizers},
