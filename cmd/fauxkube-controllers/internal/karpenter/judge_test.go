@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube-controllers/internal/spread"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -120,19 +119,32 @@ func figures(t *testing.T, text, autoscaler string, seed uint64) *reports.Autosc
 	if err := s.UseAutoscaler(autoscaler); err != nil {
 		t.Fatal(err)
 	}
-	e, r := finish(t, s, scenarios.Options{Seed: seed, Duration: length})
-	end := e.Simulation().Start().Add(e.Simulation().Now().Duration())
-	// The run is cut off, perhaps during a drain.
-	hasTimeLeft := func(ref reports.Ref) bool {
-		pod, found := e.Cluster().Store().Get(api.Pods, api.Key(ref.Namespace, ref.Name))
-		return found && pod.GetDeletionTimestamp() != nil && pod.GetDeletionTimestamp().After(end)
+	e, err := scenarios.Start(s, scenarios.Options{Seed: seed, Duration: length})
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, f := range r.Findings() {
-		if f.Reason != "Terminating" || len(f.Objects) == 0 || !hasTimeLeft(f.Objects[0]) {
-			t.Errorf("%s with %s: %v", s.Metadata.Name, autoscaler, f)
+	defer func() {
+		if err := e.Close(); err != nil {
+			t.Error(err)
+		}
+	}()
+	if err := e.RunUntil(t.Context(), scenarios.End()); err != nil {
+		t.Fatal(err)
+	}
+	atEnd := e.Report().Autoscaling
+	// The run may be cut off during a consolidation, which has to finish before the objects are judged.
+	x := e.Simulation()
+	x.StopAt(0)
+	for limit := x.Now().Add(5 * time.Minute); len(e.Unsettled()) > 0 && x.Now() < limit; {
+		if err := x.Run(x.Now().Add(time.Second)); err != nil {
+			t.Fatal(err)
 		}
 	}
-	return r.Autoscaling
+	e.Cluster().InspectControllers()
+	for _, f := range e.Report().Findings() {
+		t.Errorf("%s with %s: %v", s.Metadata.Name, autoscaler, f)
+	}
+	return atEnd
 }
 
 // series contains the figures of one run of each scenario.
