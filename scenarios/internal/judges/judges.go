@@ -1,0 +1,46 @@
+// Package judges defines how a run is judged without the scenario having asked. Each judge is a package below this one.
+package judges
+
+import (
+	"fmt"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Judge decides one question about a run. It changes nothing in the cluster.
+type Judge interface {
+	// Observe is called with each commit of the store.
+	Observe(c *cluster.Commit)
+	// Pending adds what the run has to wait for before the judge can decide.
+	Pending(a *Agenda)
+	// Report returns what the judge has found so far.
+	Report() ([]reports.Finding, []reports.Note)
+}
+
+// Code describes a code of findings or notes for the manual. Each judge's package lists its own in a variable Codes.
+type Code struct {
+	Code    reports.Code
+	Meaning string
+}
+
+// Agenda keeps the last of the things that are due between Now and Limit.
+type Agenda struct {
+	Now, Limit sim.Time
+	// Until is 0 if nothing is due. What is a sentence about it.
+	Until sim.Time
+	What  string
+}
+
+// Add adds something that is due at a time. A run does not wait for what comes after its limit.
+func (a *Agenda) Add(due sim.Time, format string, args ...any) {
+	if due > max(a.Until, a.Now) && due <= a.Limit {
+		a.Until, a.What = due, fmt.Sprintf(format, args...)
+	}
+}
+
+// Watch adds something that can happen at any moment up to a time. A run waits for that as long as its limit allows.
+func (a *Agenda) Watch(until sim.Time, format string, args ...any) {
+	a.Add(min(until, a.Limit), format, args...)
+}

@@ -1,0 +1,63 @@
+package scenarios
+
+import (
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/workloads/requests"
+)
+
+// source is the store or a view, with the metrics.
+type source struct {
+	objects interface {
+		Get(r *api.Resource, key string) (api.Object, bool)
+		List(r *api.Resource, namespace string, selector labels.Selector) []api.Object
+	}
+	metrics *metrics.Registry
+	missing *measures.Missing
+	cluster *cluster.Cluster
+	sent    func(step, since string) (*requests.Stats, bool)
+}
+
+func (s source) Requests(step, since string) (*requests.Stats, bool) { return s.sent(step, since) }
+
+func (s source) File(claim, path string) (string, bool) { return s.cluster.File(claim, path) }
+
+func (s source) Get(r *api.Resource, key string) (api.Object, bool) {
+	if r = inCluster(s.cluster, r); r == nil {
+		return nil, false
+	}
+	return s.objects.Get(r, key)
+}
+
+func (s source) List(r *api.Resource, namespace string, selector labels.Selector) []api.Object {
+	if r = inCluster(s.cluster, r); r == nil {
+		return nil
+	}
+	return s.objects.List(r, namespace, selector)
+}
+
+// Metric sums the series that have the labels: counters, gauges (in seconds where they are durations), and the counts of
+// histograms.
+func (s source) Metric(name string, want map[string]string) (sum float64, found bool) {
+	if name == measures.NodeCost {
+		return verdict.NodeCost(s.cluster, want["pool"])
+	}
+	if name == measures.Unavailability {
+		return s.missing.Seconds(want)
+	}
+	s.metrics.EachOf(name, func(series *metrics.Series) {
+		for k, v := range want { //sim:unordered all must match
+			if series.Label(k) != v {
+				return
+			}
+		}
+		found = true
+		sum += verdict.Value(series)
+	})
+	return sum, found
+}
