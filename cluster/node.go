@@ -30,6 +30,8 @@ type Node struct {
 	proxy   *kubeproxy.Proxy // of the running incarnation
 	kwok    *kwok            // nil without KWOK
 	removed bool
+	// onPower has the functions of Power.OnChange, with KWOK.
+	onPower []func()
 	// providerID is that of the Node which a provider has created.
 	providerID string
 }
@@ -115,6 +117,9 @@ func (n *Node) power(up bool, act func(*host.Machine)) {
 		return
 	}
 	n.kwok.down.Set(n.Name, !up)
+	for _, f := range n.onPower {
+		f()
+	}
 }
 
 // Up reports whether the node has power and is not paused.

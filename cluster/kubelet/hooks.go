@@ -25,6 +25,7 @@ type hook struct {
 	id        string
 	handler   *corev1.LifecycleHandler
 	timer     sim.Timer
+	ends      moment
 	done      func(complaint string) // nil when the hook has ended
 }
 
@@ -61,6 +62,7 @@ func (w *worker) runHook(c *corev1.Container, id string, handler *corev1.Lifecyc
 }
 
 func (h *hook) after(d time.Duration, result func() string) {
+	h.worker.hook, h.ends = h, h.worker.kubelet.now().Add(d)
 	h.timer = h.worker.kubelet.process.After(d, func() { h.end(result()) })
 }
 

@@ -404,6 +404,10 @@ func (n *probeWorker) count(r result) {
 	if !n.tally.add(r, n.spec.FailureThreshold, n.spec.SuccessThreshold) {
 		return
 	}
+	if r == failure && n.key.kind != runtime.Readiness {
+		status, known := n.kubelet.statuses.get(n.key.pod)
+		n.handle(n.id).FailedProbe(n.key.kind, known && n.trip(status) != nil)
+	}
 	n.set(r)
 	if n.key.kind == runtime.Liveness && r == failure || n.key.kind == runtime.Startup {
 		n.onHold, n.tally.run = true, 0

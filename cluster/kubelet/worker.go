@@ -68,7 +68,8 @@ type worker struct {
 	volumes    volumes
 	keepsFiles bool // see Config.KeepsExistingFiles
 	killing    *killing
-	released   bool // whether volumes and records have been cleaned up
+	hook       *hook // the last one that was started
+	released   bool  // whether volumes and records have been cleaned up
 }
 
 // update notifies a pod's worker of a change. The first update creates the worker.

@@ -45,6 +45,10 @@ type container struct {
 	program      Program
 	server       *Server // see serving
 	onDisturbed  func()  // see Handle.OnDisturbed
+	endedBy      Ending
+	sabotaged    bool // see Runtime.isSabotaged
+	// startsAt, endsAt and oomAt are when the timers for the start, the own exit and the memory limit are due; 0 without one.
+	startsAt, endsAt, oomAt sim.Monotonic
 	// limited and limitMilli are the last result of cpuLimit, with the resources that it was for.
 	limited    *corev1.ResourceRequirements
 	limitMilli int64
@@ -129,6 +133,7 @@ func (r *Runtime) record(p *pod, spec Container, id string) *container {
 	if n.startError = image.StartError; tooLittleMemory(memoryLimit(spec.Resources)) {
 		n.startError = memoryTooLow
 	}
+	n.sabotaged = r.isSabotaged(&spec, image)
 	p.containers = append(p.containers, n)
 	if i := r.store.images[Canonical(spec.Image)]; i != nil {
 		i.containers++
@@ -150,6 +155,7 @@ func (r *Runtime) StartContainer(caller *host.Process, uid types.UID, id string,
 		case n.startError != "":
 			now := r.daemon.Wall()
 			n.StartedAt = now
+			n.endsBy(EndedByItself)
 			n.exit(now, 128, "StartError") // containerd's exit code and reason if runc cannot start a container.
 			n.Message = n.startError
 			c.end(errors.New(n.startError))
@@ -161,7 +167,9 @@ func (r *Runtime) StartContainer(caller *host.Process, uid types.UID, id string,
 			n.onStart = c.end
 			r.runProgram(n)
 			r.startHosted(n)
-			r.shims.At(orDefault(n.image.Startup, DefaultStartup), 0, r.kinds.started, 0, n)
+			startup := orDefault(n.image.Startup, DefaultStartup)
+			n.startsAt = r.shims.Monotonic().Add(startup)
+			r.shims.At(startup, 0, r.kinds.started, 0, n)
 		}
 	})
 }
@@ -180,11 +188,12 @@ func containerStarted(_ uint64, ref any) {
 	n.tellMain(Main.Begin)
 	n.sharedBefore, _ = n.runtime.config.Demand.Use(n.uid, n.Name, 0)
 	if runFor := n.runFor(); runFor > 0 {
-		n.timer = n.runtime.shims.At(runFor, 0, n.runtime.kinds.ended, 0, n)
+		n.timer, n.endsAt = n.runtime.shims.At(runFor, 0, n.runtime.kinds.ended, 0, n), n.started.Add(runFor)
 	}
 	n.count(n.mostLoad())
 	n.planOwnKill()
 	n.runtime.planKill()
+	n.announceStart()
 	n.runtime.tell(n.uid)
 	done(nil)
 }
@@ -209,9 +218,11 @@ func containerEnded(_ uint64, ref any) {
 		n.runtime.config.Catalogue.use(n.Image).Exits++
 	}
 	if n.image.OOMKilled {
+		n.endsBy(EndedByMemoryLimit)
 		n.exit(n.runtime.shims.Wall(), ExitKilled, ReasonOOMKilled)
 		return
 	}
+	n.endsBy(EndedByItself)
 	n.exit(n.runtime.shims.Wall(), n.image.ExitCode, reasonOf(n.image.ExitCode))
 }
 
@@ -240,6 +251,7 @@ func (n *container) exit(now sim.Wall, exitCode int32, reason string) {
 		n.runtime.endHosted(n)
 	}
 	n.runtime.logExit(n)
+	n.announceExit()
 	n.runtime.config.Catalogue.disturb()
 	if n.server != nil {
 		n.server.exited()
@@ -345,6 +357,7 @@ func containerKilled(num uint64, ref any) {
 		reason = reasonOf(code)
 	case killedByOOM:
 		reason = ReasonOOMKilled
+		n.endsBy(EndedByMemoryLimit)
 	}
 	n.exit(n.runtime.shims.Wall(), code, reason)
 }
@@ -386,6 +399,7 @@ func (r *Runtime) Kill(uid types.UID, name string, reason string) bool {
 	}
 	for _, n := range p.containers {
 		if n.Name == name && n.State == Running {
+			n.endsBy(EndedByFault)
 			n.exit(r.shims.Wall(), ExitKilled, reason)
 			return true
 		}

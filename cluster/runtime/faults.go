@@ -58,6 +58,7 @@ func (r *Runtime) KillImages(images func(name string) bool, exitCode int32, reas
 	for _, p := range r.sortedPods() {
 		for _, c := range p.containers {
 			if c.State == Running && images(c.Image) {
+				c.endsBy(EndedByFault)
 				c.exit(r.shims.Wall(), exitCode, reason)
 				killed = append(killed, p.key+"/"+c.Name)
 			}

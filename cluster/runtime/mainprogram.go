@@ -53,5 +53,8 @@ func (s *Server) PodUID() types.UID { return s.pod.uid }
 // End makes the container exit at this instant.
 func (s *Server) End(exitCode int32) {
 	n, shims := s.container, s.runtime.shims
+	if n.killAt == 0 {
+		n.endsBy(EndedByProgram)
+	}
 	shims.After(0, func() { n.exit(shims.Wall(), exitCode, reasonOf(exitCode)) })
 }

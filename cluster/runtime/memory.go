@@ -45,6 +45,7 @@ func memoryExhausted(_ uint64, ref any) {
 		return
 	}
 	r.memory.killed(victim.Image)
+	victim.endsBy(EndedByNodeMemory)
 	victim.exit(r.shims.Wall(), ExitKilled, ReasonOOMKilled)
 }
 
@@ -74,6 +75,7 @@ const killedByOOM = 2
 func (n *container) planOwnKill() {
 	shims := n.runtime.shims
 	shims.Cancel(n.oom)
+	n.oomAt = 0
 	limit := memoryLimit(n.Resources)
 	if limit == 0 {
 		return
@@ -81,6 +83,6 @@ func (n *container) planOwnKill() {
 	now := shims.Monotonic()
 	exceeds := func(at sim.Monotonic) bool { return n.usageAt(at).MemoryBytes > limit }
 	if at, will := foresee(now, oomGranularity, n.nextBend, exceeds); will {
-		n.oom = shims.At(at.Sub(now), 0, n.runtime.kinds.killed, killedByOOM, n)
+		n.oom, n.oomAt = shims.At(at.Sub(now), 0, n.runtime.kinds.killed, killedByOOM, n), at
 	}
 }

@@ -181,6 +181,7 @@ func (r *Runtime) bury(now sim.Wall) {
 			c.onStart, c.onEnd = nil, nil
 			c.endProgram()
 			if c.State == Running {
+				c.endsBy(EndedByFault)
 				c.exit(now, ExitUnknown, ReasonUnknown)
 				c.ended = r.lostAt
 			}
@@ -201,6 +202,7 @@ func (r *Runtime) killAll(now sim.Wall) {
 				c.endProgram()
 			}
 			if c.State == Running {
+				c.endsBy(EndedByFault)
 				c.exit(now, ExitKilled, ReasonError)
 			}
 		}

@@ -27,6 +27,7 @@ func (r *Runtime) Pull(caller *host.Process, name string, done func(ref string, 
 	missing := r.store.missing(name, image)
 	wait += time.Duration(missing/r.config.PullBytesPerSecond)*time.Second +
 		time.Duration(missing%r.config.PullBytesPerSecond)*time.Second/time.Duration(r.config.PullBytesPerSecond)
+	r.pulledAt = max(r.pulledAt, r.daemon.Monotonic().Add(wait))
 	r.daemon.After(wait, func() {
 		r.daemon.ChargeFunc(r.ops.unpack, missing>>20, func() {
 			r.store.add(name, image, r.daemon.Monotonic())

@@ -84,6 +84,7 @@ type Runtime struct {
 	network   bool // whether the CNI configuration exists
 	lost      bool // whether the machine has crashed, so that the exits of its containers were not observed
 	lostAt    sim.Monotonic
+	pulledAt  sim.Monotonic // when the last download of an image ends
 	memory    memory
 	cores     cores
 	most      Load // what the containers use at most; see MostLoad

@@ -1,0 +1,76 @@
+package kubelet
+
+import (
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kubelet/podstatus"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+)
+
+// Outlook calls visit for what the kubelet and the runtime have scheduled for a pod. Periodic work that changes nothing, and retries
+// after a failure, are left out.
+func (n *Node) Outlook(uid types.UID, visit func(runtime.Due)) {
+	if !n.Machine.Up() || n.Machine.Paused() {
+		return
+	}
+	n.Runtime.Outlook(uid, visit)
+	k := n.Kubelet()
+	if k == nil || n.Process.Paused() || k.workers[uid] == nil {
+		return
+	}
+	w := k.workers[uid]
+	if wait := n.Runtime.Pulling(); wait > 0 && w.working {
+		visit(runtime.Due{Container: w.pod.Spec.Containers[0].Name, In: wait, What: "gets its image"})
+	}
+	if h := w.hook; h != nil && h.done != nil {
+		visit(runtime.Due{Container: h.container.Name, In: h.ends.Sub(k.now()), What: "finishes a lifecycle hook"})
+	}
+	for _, list := range [][]corev1.Container{w.pod.Spec.InitContainers, w.pod.Spec.Containers} {
+		for i := range list {
+			for _, kind := range []runtime.Probe{runtime.Startup, runtime.Readiness, runtime.Liveness} {
+				if p := k.probes.workers[probeKey{uid, list[i].Name, kind}]; p != nil {
+					p.outlook(visit)
+				}
+			}
+		}
+	}
+}
+
+// outlook says by when the probe has been tried often enough, if the container answers otherwise than the published result says.
+func (n *probeWorker) outlook(visit func(runtime.Due)) {
+	k := n.kubelet
+	status, known := k.statuses.get(n.key.pod)
+	if !known {
+		return
+	}
+	c := containerStatus(status, n.key.container)
+	if c == nil || c.State.Running == nil || api.Deref(c.Started, false) == (n.key.kind == runtime.Startup) {
+		return
+	}
+	passesIn, passes := n.handle(c.ContainerID).PassesIn(n.key.kind)
+	tries := n.spec.FailureThreshold
+	switch {
+	case n.key.kind == runtime.Liveness && passes && passesIn == 0, n.key.kind == runtime.Readiness && (c.Ready || !passes):
+		return
+	case n.key.kind != runtime.Liveness && passes:
+		tries = n.spec.SuccessThreshold
+	default:
+		passesIn = 0
+	}
+	age := k.process.Wall().Time().Sub(c.State.Running.StartedAt.Time)
+	first := time.Duration(n.spec.InitialDelaySeconds)*time.Second - age
+	if passesIn > 0 || n.key.kind == runtime.Liveness && !n.onHold && n.unresolvedPort() == nil {
+		first = max(first, passesIn)
+	}
+	visit(runtime.Due{Container: c.Name, In: first + time.Duration(tries)*n.period(), What: "passes or fails its probes"})
+}
+
+// handle finds a container by its ID in the format of the API.
+func (n *probeWorker) handle(id string) runtime.Handle {
+	return n.kubelet.runtime.Handle(n.key.pod, strings.TrimPrefix(id, podstatus.ContainerID("")))
+}

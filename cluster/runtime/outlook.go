@@ -1,0 +1,59 @@
+package runtime
+
+import (
+	"cmp"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Due is something that a node has scheduled for a container.
+type Due struct {
+	Container string
+	// In is negative for a change of usage that has passed, whose effects may still be ahead.
+	In time.Duration
+	// What continues a sentence about the container.
+	What string
+}
+
+// Outlook calls visit for what is scheduled for the containers of a pod.
+func (r *Runtime) Outlook(uid types.UID, visit func(Due)) {
+	p, now := r.pods[uid], r.shims.Monotonic()
+	if p == nil {
+		return
+	}
+	for _, n := range p.containers {
+		add := func(at sim.Monotonic, what string) {
+			if at != 0 {
+				visit(Due{n.Name, at.Sub(now), what})
+			}
+		}
+		switch {
+		case n.State == Created:
+			add(n.startsAt, "starts")
+		case n.State != Running:
+		case n.killAt != 0:
+			add(n.killAt, "is stopped")
+		default:
+			add(n.endsAt, "ends")
+			add(n.oomAt, "reaches its memory limit")
+			if settles := cmp.Or(n.described, n.image).Settles(); settles > 0 {
+				add(n.started.Add(settles), "reaches the last usage that its image describes")
+			}
+		}
+	}
+}
+
+// Pulling returns how long the downloads of images that are under way still take.
+func (r *Runtime) Pulling() time.Duration { return max(r.pulledAt.Sub(r.shims.Monotonic()), 0) }
+
+// PassesIn returns how long it takes until the running container's own program passes a probe, and false if it never does.
+func (h Handle) PassesIn(probe Probe) (time.Duration, bool) {
+	n := h.container
+	if n == nil || n.State != Running || n.image.Idle || n.image.fails(probe) {
+		return 0, false
+	}
+	return max(n.started.Add(n.image.ReadyIn).Sub(n.runtime.shims.Monotonic()), 0), true
+}
