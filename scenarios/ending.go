@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -17,20 +18,13 @@ const (
 	huntSettleLimit = 20 * time.Minute
 )
 
-func (r *run) settleLimit() time.Duration {
-	if r.simulation.Mode() == sim.Hunt {
-		return huntSettleLimit
-	}
-	return settleLimit
-}
+func (r *run) settleLimit() time.Duration { return r.settling.Patience() }
 
 // closing is the last phase of a run. It begins when everything is decided, and lasts until the cluster has converged.
 type closing struct {
 	begun bool
 	from  sim.Time
 	look  sim.Timer
-	// overdue is true after settleLimit. The run then ends as soon as the cluster does not match its desired state.
-	overdue bool
 }
 
 // armLimits bounds the run's simulated time from step time 0.
@@ -93,72 +87,37 @@ func (r *run) endIfDone() {
 		r.store.considerEnd()
 		return
 	}
-	world := r.simulation.World()
 	now := r.simulation.Now()
 	if !r.closing.begun {
 		r.closing.begun, r.closing.from = true, now
-		world.After(r.settleLimit(), r.giveUpSettling)
 	}
 	r.simulation.Cancel(r.closing.look)
-	since, settled := r.settling.Since()
-	switch {
-	case !settled && r.closing.overdue:
-		r.end(expectations.Ending{}) // The report lists what is wrong now, which is probably the reason.
-		return
-	case !settled:
-		return
-	}
-	over := max(since, r.closing.from, r.lastFault).Add(max(r.quiet(), r.settling.Hesitation()))
-	if foreseen, _, ok := r.settling.Foreseen(r.limit); ok {
-		over = max(over, foreseen)
-	}
-	until, _ := r.outstanding()
-	over = max(over, until, r.lastDeparture().Add(time.Second), r.settling.Scheduled(r.limit))
-	if r.options.EndWhenQuiet {
-		over = max(max(since, r.closing.from, r.lastFault).Add(r.quiet()), r.lastDeparture().Add(time.Second))
-	}
-	over = max(over, r.controllersStarted())
-	if now >= over {
-		over = r.awaitControllers()
-	}
-	if now < over {
-		r.closing.look = world.After(over.Duration()-now.Duration(), r.endIfDone)
+	if until := r.pending(); until > now {
+		r.closing.look = r.simulation.World().After(until.Sub(now), r.endIfDone)
 		return
 	}
 	r.end(expectations.Ending{})
 }
 
-// quiet is how long every desired state must have held for the run to be over: longer than the grace period after which a silent node
-// shows, which is 50 s by default.
-func (r *run) quiet() time.Duration {
-	if s := r.cluster.Topology().ControllerManager; s != nil {
-		return max(quietPeriod, s.NodeLifecycle.MonitorGracePeriod+10*time.Second)
+// pending returns until when the run has to go on.
+func (r *run) pending() sim.Time {
+	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.limit}
+	disturbed := max(r.closing.from, r.lastFault)
+	r.settling.Disturbed(disturbed)
+	since, settled := r.settling.Since()
+	if settled && r.options.EndWhenQuiet {
+		a.Watch(max(since, disturbed).Add(r.quiet()), "the cluster reacts to the last change")
+	} else {
+		r.settling.Pending(a)
+		until, _ := r.outstanding()
+		a.Watch(until, "the work of a step ends")
 	}
-	return quietPeriod
+	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
+	a.Watch(r.controllersStarted(), "a controller has started")
+	if settled && a.Until == 0 {
+		return r.awaitControllers()
+	}
+	return a.Until
 }
 
-// giveUpSettling ends the run although not every desired state holds. It waits on if there is still progress, or if something is due. It
-// begins anew if an expectation has become open again, or if everything holds and the run only waits for something that is foreseen.
-func (r *run) giveUpSettling() {
-	until := max(r.settling.Progress(), r.lastFault).Add(r.settleLimit())
-	if since, settled := r.settling.Since(); settled {
-		until = max(until, since.Add(quietPeriod)) // What has just settled may change again, as when an autoscaler goes down in steps.
-	} else {
-		until = max(until, since.Add(r.settleLimit()))
-	}
-	if foreseen, _, ok := r.settling.Foreseen(r.limit); ok {
-		until = max(until, foreseen.Add(quietPeriod))
-	}
-	if now := r.simulation.Now(); until > now {
-		r.simulation.World().After(until.Duration()-now.Duration(), r.giveUpSettling)
-		return
-	}
-	since, settled := r.settling.Since()
-	if r.judge.Undecided() || settled && r.simulation.Now() >= since.Add(quietPeriod) {
-		r.simulation.Cancel(r.closing.look)
-		r.closing = closing{}
-	} else {
-		r.closing.overdue = true
-	}
-	r.endIfDone()
-}
+func (r *run) quiet() time.Duration { return r.settling.Quiet() }

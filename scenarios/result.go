@@ -179,7 +179,7 @@ func (r *run) findInObjects(report *reports.Report) {
 	r.noteReducedDefaults(report)
 	r.noteUnusedControllers(report)
 	r.noteUncheckedPermissions(report)
-	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), r.settling.InTurnover(), tolerated.Report(), doubts) {
+	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), r.settling.InTurnover(), r.settling.Notes(), tolerated.Report(), doubts) {
 		report.AddNote(n)
 	}
 }

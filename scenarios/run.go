@@ -204,7 +204,7 @@ func (r *run) observeComponents(t *cluster.Topology) {
 // observe subscribes everything that follows the state of the cluster to its changes.
 func (r *run) observe() error {
 	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
-	r.missing, r.stepTotals = measures.NewMissing(r.simulation), newStepTotals()
+	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	if r.plan.scenario.Spec.AssumeAddOns {
 		r.inactive.AssumeAddOns()
@@ -263,7 +263,6 @@ func (r *run) commit(c cluster.Commit) {
 		return
 	}
 	r.startup.Commit(&c)
-	r.missing.Commit(&c)
 	r.countRefusals(&c)
 	if r.traffic != nil {
 		r.exhibits.NoteRemovals(&c)

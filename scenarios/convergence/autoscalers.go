@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
 
 // defaultWindow is --horizontal-pod-autoscaler-downscale-stabilization.
@@ -43,20 +44,20 @@ func (t *Tracker) whyNoNewNode(pod *corev1.Pod) string {
 }
 
 // nodesAhead looks at what the node autoscaler still has to do.
-func (t *Tracker) nodesAhead(a *ahead) {
+func (t *Tracker) nodesAhead(a *judges.Agenda) {
 	if scaler := t.cluster.Autoscaler(); scaler != nil {
 		if wait, what := scaler.Outlook(); what != "" {
-			a.note(a.now.Add(wait+reaction), "%s", what)
+			a.Add(a.Now.Add(wait+reaction), "%s", what)
 		}
 	}
 	if wait, what := t.cluster.ProviderOutlook(); what != "" {
-		a.note(a.now.Add(wait+reaction), "%s", what)
+		a.Add(a.Now.Add(wait+reaction), "%s", what)
 	}
 }
 
 // scaledObjectsAhead looks at what KEDA still has to do.
-func (t *Tracker) scaledObjectsAhead(a *ahead) {
+func (t *Tracker) scaledObjectsAhead(a *judges.Agenda) {
 	if operator := t.cluster.KEDA(); operator != nil {
-		operator.Outlook(func(wait time.Duration, what string) { a.note(a.now.Add(wait+reaction), "%s", what) })
+		operator.Outlook(func(wait time.Duration, what string) { a.Add(a.Now.Add(wait+reaction), "%s", what) })
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // cause says why an object is reported. The zero value means that nothing is wrong.
@@ -47,7 +48,7 @@ func (d *diagnosis) stateReason(r *api.Resource, o api.Object) reports.Reason {
 	case *appsv1.ReplicaSet:
 		return cmp.Or(replicaFailure(o).reason, reasonNotReady)
 	case *batchv1.Job:
-		if c := jobFailure(o); c != nil {
+		if c := health.JobFailure(o); c != nil {
 			return cmp.Or(reports.Reason(c.Reason), "Failed")
 		}
 		if api.Deref(o.Spec.Suspend, false) {

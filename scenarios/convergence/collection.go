@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -61,15 +62,15 @@ func (t *Tracker) isCollected(o api.Object) bool {
 }
 
 // collectionAhead looks at the objects that have just lost an owner. Only hunts report orphans.
-func (t *Tracker) collectionAhead(a *ahead) {
-	if t.simulation.Mode() != sim.Hunt || a.now >= t.collection.sweep.Add(reaction) {
+func (t *Tracker) collectionAhead(a *judges.Agenda) {
+	if t.simulation.Mode() != sim.Hunt || a.Now >= t.collection.sweep.Add(reaction) {
 		return
 	}
 	store := t.cluster.Store()
 	for _, r := range store.Resources() {
 		for _, o := range store.List(r, "", nil) {
-			if until := t.collection.deadline(o); until > a.now {
-				a.note(until, "the garbage collector removes %s %s", strings.ToLower(r.Kind), api.KeyOf(o))
+			if until := t.collection.deadline(o); until > a.Now {
+				a.Add(until, "the garbage collector removes %s %s", strings.ToLower(r.Kind), api.KeyOf(o))
 			}
 		}
 	}

@@ -69,10 +69,6 @@ func (t *Tracker) Scheduled(limit sim.Time) (last sim.Time) {
 // cronJobDoubts finds CronJobs that the run says little or nothing about.
 func (s *selectors) cronJobDoubts(c *batchv1.CronJob) []reports.Note {
 	switch {
-	case len(c.Status.Active) > 0 && c.Status.LastSuccessfulTime == nil:
-		note := remark("never-completed", "", "not checked whether its Jobs can complete: none has by the run's end")
-		note.Kind = reports.Skipped
-		return []reports.Note{note}
 	case c.Status.LastScheduleTime != nil || s.cronJobReason(c) != "" || s.ranByHand(c):
 		return nil
 	case api.Deref(c.Spec.Suspend, false):

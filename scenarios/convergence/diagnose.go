@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -28,17 +29,18 @@ import (
 // early says that the run ended before the cluster could act on the last change: what nobody has looked at yet is then no
 // finding, and pods that have only begun to start are undecided, as are their workloads.
 func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
-	d := &diagnosis{tracker: t, store: t.cluster.Store(), warnings: map[string]*corev1.Event{}, grouped: map[groupKey]int{}, owners: map[types.UID]bool{}, pods: map[types.UID]int32{}}
+	d := &diagnosis{tracker: t, store: t.cluster.Store(), warnings: map[string]*corev1.Event{}, grouped: map[groupKey]int{}, owners: map[types.UID]bool{}, pods: map[types.UID]int32{}, crashing: map[types.UID]bool{}}
 	for _, o := range d.store.List(api.Events, "", nil) {
 		d.noteWarning(o.(*corev1.Event))
 	}
-	d.failures(tolerated)
 	for _, o := range d.store.List(api.Pods, "", nil) {
 		d.count(o.(*corev1.Pod))
 		d.filled(o.(*corev1.Pod), tolerated)
 		if pod := o.(*corev1.Pod); d.isBroken(pod) && !tolerated.excuses(pod) {
 			d.undecided = early && t.isStarting(pod)
-			d.add(pod, d.podReason(pod))
+			why := d.podReason(pod)
+			d.add(pod, why)
+			d.crashing[pod.UID] = why.reason == reasonCrashLoop || why.reason == reasonOOMKilled
 			for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
 				onlyStarting, known := d.owners[owner.GetUID()]
 				d.owners[owner.GetUID()] = d.undecided && (onlyStarting || !known)
@@ -76,7 +78,8 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			}
 		}
 	}
-	return counted(d.found)
+	earlier, _ := d.history(tolerated)
+	return append(earlier, counted(d.found)...)
 }
 
 // workloadsFirst lists the kinds that have a state, except pods and nodes.
@@ -99,8 +102,6 @@ func isStatic(pod *corev1.Pod) bool {
 // isBroken reports whether something is wrong with a pod. A pod that has failed is history once its workload has replaced it.
 func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 	switch {
-	case d.tracker.keepsEnding(pod).found():
-		return true
 	case isStatic(pod), d.tracker.isInTurnover(pod) && !d.tracker.Desired(pod):
 		return false
 	case !d.tracker.Desired(pod) || d.tracker.explainsWorkload(pod):
@@ -124,6 +125,8 @@ type diagnosis struct {
 	undecided bool
 	// owners are the controllers of pods that are not ready. The value is true if all of these pods have only begun to start.
 	owners map[types.UID]bool
+	// crashing are the pods that are reported because a container has ended.
+	crashing map[types.UID]bool
 	// pods counts the pods that exist, by the workloads that control them.
 	pods map[types.UID]int32
 }
@@ -254,7 +257,7 @@ func waitingFor(o api.Object) string {
 }
 
 func (d *diagnosis) because(r *api.Resource, o api.Object) string {
-	if job, ok := o.(*batchv1.Job); ok && jobFailure(job) != nil {
+	if job, ok := o.(*batchv1.Job); ok && health.JobFailure(job) != nil {
 		return "" // The condition says the same.
 	}
 	return withWarning(cmp.Or(d.missingVolume(o), d.missingDriver(o), d.missingTopology(o), d.lastWarning(r.Kind, o)))
@@ -306,13 +309,12 @@ func stateText(r *api.Resource, o api.Object) string {
 		text := replicasText(o.Status.AvailableReplicas, o.Status.Replicas, api.Deref(o.Spec.Replicas, 1))
 		return text + withWarning(replicaFailure(o))
 	case *appsv1.StatefulSet:
-		return fmt.Sprintf("%d of %d replicas are ready", o.Status.ReadyReplicas, api.Deref(o.Spec.Replicas, 1)) +
-			outdatedText(o.Status.Replicas-o.Status.UpdatedReplicas)
+		return fmt.Sprintf("%d of %d replicas are ready", o.Status.ReadyReplicas, api.Deref(o.Spec.Replicas, 1)) + outdatedText(outdatedPods(o))
 	case *appsv1.DaemonSet:
 		return fmt.Sprintf("available on %d of %d nodes", o.Status.NumberAvailable, o.Status.DesiredNumberScheduled) +
 			outdatedText(o.Status.CurrentNumberScheduled-o.Status.UpdatedNumberScheduled)
 	case *batchv1.Job:
-		if c := jobFailure(o); c != nil {
+		if c := health.JobFailure(o); c != nil {
 			return fmt.Sprintf("has failed: %s: %s", c.Reason, c.Message)
 		}
 		if api.Deref(o.Spec.Suspend, false) {
@@ -342,6 +344,14 @@ func deploymentText(d *appsv1.Deployment) string {
 		}
 	}
 	return text
+}
+
+// outdatedPods counts the pods of a StatefulSet with an earlier template. Its status leaves terminating pods out of updatedReplicas.
+func outdatedPods(s *appsv1.StatefulSet) int32 {
+	if s.Status.CurrentRevision == s.Status.UpdateRevision {
+		return 0
+	}
+	return s.Status.Replicas - s.Status.UpdatedReplicas
 }
 
 // outdatedText counts the pods that a roll-out has not replaced yet.

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -34,8 +35,8 @@ func (t *Tracker) noWorse(o api.Object) bool {
 		return t.baseline.Broken(o.UID)
 	case *batchv1.Job:
 		// The containers that ran at import do not end by themselves, so that their Job can reach its deadline.
-		failure := jobFailure(o)
-		return t.baseline.Short(top.GetUID()) || original != nil && (failure == nil || failure.Reason == batchv1.JobReasonDeadlineExceeded || jobFailure(original.(*batchv1.Job)) != nil)
+		failure := health.JobFailure(o)
+		return t.baseline.Short(top.GetUID()) || original != nil && (failure == nil || failure.Reason == batchv1.JobReasonDeadlineExceeded || health.JobFailure(original.(*batchv1.Job)) != nil)
 	}
 	if _, keepsPods := api.ReplicasOf(o); keepsPods {
 		return t.baseline.Short(top.GetUID()) && (top != o || t.hasEnough(o))
@@ -134,7 +135,7 @@ func (t *Tracker) failedAtImport(r *removal) bool {
 	}
 	switch original := t.baseline.Original(r.object.GetUID()).(type) {
 	case *batchv1.Job:
-		return jobFailure(original) != nil || string(r.cause.reason) == batchv1.JobReasonDeadlineExceeded
+		return health.JobFailure(original) != nil || string(r.cause.reason) == batchv1.JobReasonDeadlineExceeded
 	case *corev1.Pod:
 		return api.IsPodTerminal(original) || t.baseline.Broken(original.UID)
 	}

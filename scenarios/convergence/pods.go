@@ -18,8 +18,6 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 	switch {
 	case pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "":
 		return causef(reports.Reason(pod.Status.Reason), "has failed: %s: %s", pod.Status.Reason, pod.Status.Message)
-	case pod.Status.Phase != corev1.PodFailed && d.tracker.desired(pod):
-		return d.tracker.keepsEnding(pod)
 	case pod.DeletionTimestamp != nil:
 		return cause{reasonTerminating, "is being deleted and does not go" + withWarning(warning)}
 	case pod.Spec.NodeName == "":

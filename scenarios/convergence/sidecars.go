@@ -42,7 +42,7 @@ func restartedSidecar(pod *corev1.Pod) string {
 	for i := range pod.Spec.InitContainers {
 		c := &pod.Spec.InitContainers[i]
 		restarted := func(s corev1.ContainerStatus) bool { return s.Name == c.Name && s.RestartCount > 1 }
-		if restarts(pod, c) && slices.ContainsFunc(pod.Status.InitContainerStatuses, restarted) {
+		if api.IsSidecar(c) && slices.ContainsFunc(pod.Status.InitContainerStatuses, restarted) {
 			return c.Name
 		}
 	}

@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -125,6 +127,11 @@ func controller(store *cluster.Store, o api.Object) api.Object {
 		return owner
 	}
 	return nil
+}
+
+// topOf returns the workload of an object, or the object if that is not simulated.
+func topOf(store *cluster.Store, o api.Object) api.Object {
+	return cmp.Or(health.OwnerOf(store, o).Object, o)
 }
 
 // shownTolerated is how many objects a note names.

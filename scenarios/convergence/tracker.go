@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -34,14 +37,13 @@ type Tracker struct {
 	changed    func()
 	refreshing bool
 	watched    map[string]bool
-	// tainted is when the taints of nodes changed last, and progress when a pod became ready for the first time.
-	tainted  map[string]sim.Time
-	ready    map[types.UID]bool
-	progress sim.Time
+	health     *health.Record
+	// disturbed is when a step or a fault last acted.
+	disturbed sim.Time
+	// tainted is when the taints of nodes changed last.
+	tainted map[string]sim.Time
 	// renewed is when each Lease for which components compete was written last.
-	renewed map[string]sim.Time
-	// failures are those of pods that workloads replace.
-	failures   []*replacements
+	renewed    map[string]sim.Time
 	vanished   vanished
 	collection collection
 	// turnover has the objects that exist because of a CronJob.
@@ -60,7 +62,7 @@ type objectKey struct {
 // NewTracker follows a cluster. changed is called when everything desired has come to hold, and when it has ceased to.
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]struct{}{}, changed: changed, watched: map[string]bool{},
-		tainted: map[string]sim.Time{}, ready: map[types.UID]bool{}, renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
+		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)
@@ -82,7 +84,7 @@ func (t *Tracker) WatchMachines() {
 func (t *Tracker) watch(m *host.Machine) {
 	if !t.watched[m.Name()] {
 		t.watched[m.Name()] = true
-		m.Observe(powerObserver{t})
+		cluster.PowerOf(t.cluster, m.Name()).OnChange(t.refreshLater)
 	}
 }
 
@@ -106,10 +108,10 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 	t.compare(before)
 }
 
-// Progress returns when a pod has last become ready that had not been before.
-func (t *Tracker) Progress() sim.Time { return t.progress }
+// Progress returns when a pod last got further in its life.
+func (t *Tracker) Progress() sim.Time { return t.health.Progress() }
 
-// follow notes new taints, pods that fail or are ready for the first time, and leaders that renew their Leases.
+// follow notes new taints, and leaders that renew their Leases.
 func (t *Tracker) follow(change *cluster.Change) {
 	switch new := change.New.(type) {
 	case *coordinationv1.Lease:
@@ -123,16 +125,6 @@ func (t *Tracker) follow(change *cluster.Change) {
 		if old, _ := change.Old.(*corev1.Node); old == nil || !slices.Equal(old.Spec.Taints, new.Spec.Taints) {
 			t.tainted[new.Name] = t.simulation.Now()
 		}
-	case *corev1.Pod:
-		if old, _ := change.Old.(*corev1.Pod); api.IsPodTerminal(new) && old != nil && !api.IsPodTerminal(old) {
-			t.followFailure(new)
-		}
-		if api.IsPodReady(new) && !t.ready[new.UID] {
-			t.ready[new.UID], t.progress = true, t.simulation.Now()
-		}
-	}
-	if pod, ok := change.Old.(*corev1.Pod); ok && change.New == nil {
-		delete(t.ready, pod.UID)
 	}
 }
 
@@ -159,10 +151,10 @@ func (t *Tracker) compare(before int) {
 	}
 }
 
-// Refresh looks at all nodes and pods again, after power has come or gone.
+// Refresh looks at all nodes, pods and DaemonSets again, after power has come or gone.
 func (t *Tracker) Refresh() {
 	before := len(t.unsettled)
-	for _, r := range []*api.Resource{api.Nodes, api.Pods} {
+	for _, r := range []*api.Resource{api.Nodes, api.Pods, api.DaemonSets} {
 		for _, o := range t.cluster.Store().List(r, "", nil) {
 			t.note(objectKey{r, api.KeyOf(o)}, o)
 		}
@@ -170,38 +162,20 @@ func (t *Tracker) Refresh() {
 	t.compare(before)
 }
 
-// powerObserver has nodes and pods looked at again once what happens to a machine has happened.
-type powerObserver struct{ t *Tracker }
-
-func (p powerObserver) ProcessDown(*host.Process)       {}
-func (p powerObserver) ProcessPaused(*host.Process)     { p.later() }
-func (p powerObserver) ProcessResumed(*host.Process)    { p.later() }
-func (p powerObserver) MachineDown(*host.Machine)       { p.later() }
-func (p powerObserver) MachineUp(machine *host.Machine) { p.later() }
-
-func (p powerObserver) later() {
-	if p.t.refreshing {
+// refreshLater calls Refresh once what happens to a machine has happened.
+func (t *Tracker) refreshLater() {
+	if t.refreshing {
 		return
 	}
-	p.t.refreshing = true
-	p.t.simulation.World().After(0, func() {
-		p.t.refreshing = false
-		p.t.Refresh()
+	t.refreshing = true
+	t.simulation.World().After(0, func() {
+		t.refreshing = false
+		t.Refresh()
 	})
 }
 
 // up reports whether a node's machine has power and runs.
-func (t *Tracker) up(node string) bool {
-	if n := t.cluster.Node(node); n != nil {
-		return n.Up()
-	}
-	for _, m := range t.cluster.ControlPlane() {
-		if m.Name() == node {
-			return m.Up() && !m.Paused()
-		}
-	}
-	return false // Its machine was taken away.
-}
+func (t *Tracker) up(node string) bool { return cluster.PowerOf(t.cluster, node).Up() }
 
 // Desired reports whether an object is as it should be; those of other kinds are.
 func (t *Tracker) Desired(o api.Object) bool {
@@ -217,12 +191,42 @@ func (t *Tracker) desired(o api.Object) bool {
 		return api.IsNodeReady(o) == t.up(o.Name)
 	case *corev1.Pod:
 		return t.podDesired(o) || t.worksOnSchedule(o)
+	case *appsv1.DaemonSet:
+		if o.DeletionTimestamp == nil && !api.DaemonSets.IsReady(o) && t.lacksOnlyDeadNodes(o) {
+			return true
+		}
 	case *batchv1.Job:
 		return o.DeletionTimestamp == nil && (api.Jobs.IsReady(o) || t.isScheduled(o))
 	case *corev1.PersistentVolumeClaim:
 		return o.DeletionTimestamp == nil && (api.PersistentVolumeClaims.IsReady(o) && !t.isExpanding(o) || t.waitsForConsumer(o))
 	}
 	return o.GetDeletionTimestamp() == nil && api.ResourceOf(o).IsReady(o) || kinds.Inactive(o) != ""
+}
+
+// lacksOnlyDeadNodes reports whether a DaemonSet would be ready without its pods on machines that are down. Its controller does not notice
+// the loss of a node whose pod was not ready.
+func (t *Tracker) lacksOnlyDeadNodes(set *appsv1.DaemonSet) bool {
+	w := t.health.Workload(refs.Of(set))
+	if w == nil || set.Status.CurrentNumberScheduled < set.Status.DesiredNumberScheduled {
+		return false
+	}
+	whole := api.Shallow(set)
+	for _, p := range w.Replicas {
+		if p.Serves {
+			continue
+		}
+		if node := p.Pod.Spec.NodeName; node == "" || t.up(node) {
+			return false
+		}
+		whole.Status.NumberAvailable = min(whole.Status.NumberAvailable+1, set.Status.DesiredNumberScheduled)
+	}
+	return api.DaemonSets.IsReady(whole)
+}
+
+// hasCompletedBefore reports whether a Job is of a CronJob whose template has led to a completed Job. Its retries are then no finding.
+func (t *Tracker) hasCompletedBefore(job *batchv1.Job) bool {
+	w := t.health.Workload(health.OwnerOf(t.cluster.Store(), job).Ref)
+	return w != nil && w.Jobs != nil && w.Jobs.Completed > 0
 }
 
 // waitsForConsumer reports whether a claim gets its volume with the first pod that uses it, and no pod does. One that names its volume is
@@ -256,7 +260,7 @@ func (t *Tracker) worksOnSchedule(pod *corev1.Pod) bool {
 		failed := func(c corev1.ContainerStatus) bool { return containerReason(&c) != "" }
 		// A sidecar is killed when the work is done, so one exit code says nothing.
 		loops := func(c corev1.ContainerStatus) bool { return c.RestartCount > 1 && failed(c) }
-		return !slices.ContainsFunc(pod.Status.ContainerStatuses, failed) && !slices.ContainsFunc(pod.Status.InitContainerStatuses, loops)
+		return (!slices.ContainsFunc(pod.Status.ContainerStatuses, failed) || t.hasCompletedBefore(job)) && !slices.ContainsFunc(pod.Status.InitContainerStatuses, loops)
 	}
 	return t.age(pod) < startTime
 }
@@ -276,30 +280,19 @@ const creationTime = 30 * time.Second
 // isScheduled reports whether a Job belongs to a CronJob and nothing has gone wrong with it yet.
 func (t *Tracker) isScheduled(job *batchv1.Job) bool {
 	owner := api.ControllerOf(&job.ObjectMeta)
-	return owner != nil && owner.Kind == api.CronJobs.Kind && job.Status.Failed == 0 && jobFailure(job) == nil &&
+	return owner != nil && owner.Kind == api.CronJobs.Kind && (job.Status.Failed == 0 || t.hasCompletedBefore(job)) && health.JobFailure(job) == nil &&
 		(hasPods(job) || t.age(job) < creationTime)
 }
 
 // hasPods reports whether a Job has, or has had, a pod. One that is suspended needs none.
 func hasPods(job *batchv1.Job) bool {
 	s := &job.Status
-	return s.Active+s.Succeeded+api.Deref(s.Terminating, 0) > 0 || api.Deref(job.Spec.Suspend, false)
+	return s.Active+s.Succeeded+s.Failed+api.Deref(s.Terminating, 0) > 0 || api.Deref(job.Spec.Suspend, false)
 }
 
 // age is how long ago an object was created.
 func (t *Tracker) age(o api.Object) time.Duration {
 	return t.simulation.Start().Add(t.simulation.Now().Duration()).Sub(o.GetCreationTimestamp().Time)
-}
-
-// jobFailure is the condition by which a Job fails or has failed, or nil.
-func jobFailure(job *batchv1.Job) *batchv1.JobCondition {
-	for i := range job.Status.Conditions {
-		c := &job.Status.Conditions[i]
-		if (c.Type == batchv1.JobFailed || c.Type == batchv1.JobFailureTarget) && c.Status == corev1.ConditionTrue {
-			return c
-		}
-	}
-	return nil
 }
 
 func (t *Tracker) podDesired(pod *corev1.Pod) bool {

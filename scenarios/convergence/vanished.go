@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // vanished records Jobs and bare pods that Kubernetes removed although they had not succeeded. The final state of the
@@ -109,7 +110,7 @@ func (v *vanished) deleted(change *cluster.Change, by string) {
 
 // jobRemoval classifies the deletion of a Job. The code is empty if it has completed.
 func jobRemoval(job *batchv1.Job, by string) (reports.Code, cause) {
-	if c := jobFailure(job); c != nil {
+	if c := health.JobFailure(job); c != nil {
 		return reports.CodeFailedAndRemoved, causef(cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown), "has failed: %s: %s; %s then removed it", c.Reason, c.Message, by)
 	}
 	if api.Jobs.IsReady(job) {

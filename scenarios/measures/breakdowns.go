@@ -213,3 +213,8 @@ func (p *part) report(intervals int) reports.Breakdown {
 	}
 	return r
 }
+
+type objectKey struct {
+	resource *api.Resource
+	key      string
+}

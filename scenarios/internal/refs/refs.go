@@ -3,6 +3,7 @@ package refs
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -42,4 +43,9 @@ func Distinct(all []reports.Ref) []reports.Ref {
 		}
 	}
 	return distinct
+}
+
+// Title is how findings name an object: deployment default/web.
+func Title(ref reports.Ref) string {
+	return strings.ToLower(ref.Kind) + " " + api.Key(ref.Namespace, ref.Name)
 }

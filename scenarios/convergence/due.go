@@ -1,0 +1,125 @@
+package convergence
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Foreseen returns the last time up to a limit at which something is due, and says what: a node has scheduled something for a container;
+// a deadline passes; a pod no longer tolerates a taint; an autoscaler acts. It returns false if nothing is left.
+func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
+	a := &judges.Agenda{Now: t.simulation.Now(), Limit: limit}
+	t.due(a)
+	return a.Until, a.What, a.Until > 0
+}
+
+func (t *Tracker) due(a *judges.Agenda) {
+	schedules := t.cronJobs()
+	for _, o := range t.cluster.Store().List(api.Pods, "", nil) {
+		pod := o.(*corev1.Pod)
+		p := t.health.Replica(pod)
+		if p == nil || pod.Status.StartTime == nil {
+			continue
+		}
+		// The pods of a CronJob come and go for ever.
+		if jobs := p.Workload.Jobs; jobs == nil || jobs.Has(pod) && schedules.Awaits(jobs) && slices.Contains(schedules.CronJobs, p.Workload) {
+			t.containersAhead(p, a)
+		}
+		if !t.worksOnSchedule(pod) {
+			t.podAhead(pod, a)
+			t.availabilityAhead(p, a)
+		}
+	}
+	for _, o := range t.cluster.Store().List(api.Jobs, "", nil) {
+		if !t.isOfImport(o) {
+			t.jobAhead(o.(*batchv1.Job), a)
+		}
+	}
+	t.nodesAhead(a)
+	t.scaledObjectsAhead(a)
+	t.collectionAhead(a)
+}
+
+// Forever is a limit for Foreseen that excludes nothing.
+const Forever = sim.Time(math.MaxInt64)
+
+// reaction is how long nodes and controllers take to act on what is due.
+const reaction = 30 * time.Second
+
+// containersAhead asks a pod's node. Retries count only where a Job's policy limits them.
+func (t *Tracker) containersAhead(p *health.Replica, a *judges.Agenda) {
+	node := t.cluster.Kubelet(p.Pod.Spec.NodeName)
+	if node == nil {
+		return
+	}
+	_, isJob := p.Workload.Object.(*batchv1.Job)
+	node.Outlook(health.KubeletUID(p.Pod), func(d runtime.Due) {
+		if at := a.Now.Add(d.In); at <= a.Limit && (isJob || p.Workload.Jobs != nil || !p.IsRetry(d.Container)) {
+			a.Watch(at.Add(reaction), "container %s of pod %s %s", d.Container, api.KeyOf(p.Pod), d.What)
+		}
+	})
+}
+
+// availabilityAhead looks at a pod that has to stay ready for its workload's minReadySeconds.
+func (t *Tracker) availabilityAhead(p *health.Replica, a *judges.Agenda) {
+	var seconds int32
+	switch o := p.Workload.Object.(type) {
+	case *appsv1.Deployment:
+		seconds = o.Spec.MinReadySeconds
+	case *appsv1.ReplicaSet:
+		seconds = o.Spec.MinReadySeconds
+	case *appsv1.StatefulSet:
+		seconds = o.Spec.MinReadySeconds
+	case *appsv1.DaemonSet:
+		seconds = o.Spec.MinReadySeconds
+	}
+	if seconds > 0 && p.Serves && len(p.Died) == 0 {
+		ready := t.time(api.PodCondition(p.Pod, corev1.PodReady).LastTransitionTime.Time)
+		a.Add(ready.Add(time.Duration(seconds)*time.Second+reaction), "pod %s has been ready for minReadySeconds", api.KeyOf(p.Pod))
+	}
+}
+
+// podAhead looks at what the API says of a pod's end.
+func (t *Tracker) podAhead(pod *corev1.Pod, a *judges.Agenda) {
+	if pod.DeletionTimestamp != nil { // It lies in the future until the grace period is over.
+		a.Add(t.time(pod.DeletionTimestamp.Time).Add(reaction), "the grace period of pod %s ends", api.KeyOf(pod))
+	}
+	if limit := pod.Spec.ActiveDeadlineSeconds; limit != nil && !t.isOfImport(pod) {
+		a.Add(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", api.KeyOf(pod))
+	}
+	node, ok := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
+	if !ok || !t.up(pod.Spec.NodeName) { // A dead node is not ready, which is waited for anyway.
+		return
+	}
+	if stay, leaves := tainteviction.LeavesAfter(node.(*corev1.Node), pod); leaves {
+		since := max(t.tainted[pod.Spec.NodeName], t.time(pod.Status.StartTime.Time))
+		a.Add(since.Add(stay+reaction), "pod %s tolerates the taints of node %s only for %v", api.KeyOf(pod), pod.Spec.NodeName, stay)
+	}
+}
+
+func (t *Tracker) jobAhead(job *batchv1.Job, a *judges.Agenda) {
+	finished := api.Jobs.IsReady(job) || health.JobFailure(job) != nil
+	if limit, began := job.Spec.ActiveDeadlineSeconds, job.Status.StartTime; limit != nil && began != nil && !finished {
+		a.Add(t.time(began.Time).Add(time.Duration(*limit)*time.Second+reaction), "job %s reaches its activeDeadlineSeconds", api.KeyOf(job))
+	}
+	if ttl, ended := job.Spec.TTLSecondsAfterFinished, job.Status.CompletionTime; ttl != nil && ended != nil {
+		a.Add(t.time(ended.Time).Add(time.Duration(*ttl)*time.Second+reaction), "job %s is deleted %d s after its end", api.KeyOf(job), *ttl)
+	}
+}
+
+// time converts a time of the API, which is cut to seconds.
+func (t *Tracker) time(at time.Time) sim.Time {
+	return sim.Time(at.Sub(t.simulation.Start())).Add(time.Second)
+}

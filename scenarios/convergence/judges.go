@@ -1,0 +1,56 @@
+package convergence
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/cronjobs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+func (t *Tracker) restarts() restarts.Judge {
+	return restarts.Judge{Record: t.health, Patience: max(t.health.Progress(), t.disturbed).Add(t.Patience())}
+}
+
+// cronJobs leaves out the imported CronJobs whose template no step has changed.
+func (t *Tracker) cronJobs() cronjobs.Judge {
+	j := cronjobs.Judge{Start: t.simulation.Start(), Disturbed: t.disturbed}
+	for _, o := range t.cluster.Store().List(api.CronJobs, "", nil) {
+		if w := t.health.Workload(refs.Of(o)); w != nil && w.Jobs != nil && (!t.isOfImport(o) || t.baseline.HasNewTemplate(o)) {
+			j.CronJobs = append(j.CronJobs, w)
+		}
+	}
+	return j
+}
+
+// history returns what the judges find in the record of health, unless the diagnosis has found it in the present state.
+func (d *diagnosis) history(tolerated *Tolerated) (findings []reports.Finding, notes []reports.Note) {
+	t := d.tracker
+	deaths, schedules := t.restarts(), t.cronJobs()
+	deaths.Warning = func(pod *corev1.Pod) string { return d.lastWarning(api.Pods.Kind, pod).text }
+	deaths.Excused = func(pod *corev1.Pod) bool {
+		top := topOf(d.store, pod)
+		wasBroken := t.baseline.Short(top.GetUID()) && t.Desired(top) && !t.baseline.HasNewTemplate(top)
+		return wasBroken || d.crashing[pod.UID] || tolerated.excuses(pod)
+	}
+	schedules.Explain = func(pod *corev1.Pod) string { return d.podReason(pod).text }
+	schedules.Excused = func(o api.Object) bool {
+		onlyStarting, hasBrokenPods := d.owners[o.GetUID()]
+		return hasBrokenPods && !onlyStarting || tolerated.excuses(o)
+	}
+	for _, j := range []judges.Judge{deaths, schedules} {
+		found, noted := j.Report()
+		findings, notes = append(findings, found...), append(notes, noted...)
+	}
+	return findings, notes
+}
+
+// Notes returns notes about deaths of containers that are no finding, and about CronJobs that are not judged.
+func (t *Tracker) Notes() []reports.Note {
+	store := t.cluster.Store()
+	_, notes := (&diagnosis{tracker: t, store: store}).history(NewTolerated(store, nil))
+	return notes
+}

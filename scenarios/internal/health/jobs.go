@@ -1,0 +1,103 @@
+package health
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Jobs is what has become of the Jobs of a CronJob's current template.
+type Jobs struct {
+	Started, Completed int
+	// Failed, Replaced and FailedAttempts count since the last completion. An attempt is one start of a container.
+	Failed, Replaced, FailedAttempts int
+	// LastAttempt is the last attempt that failed.
+	LastAttempt runtime.Exit
+	// ReplacedPod is a pod of the Job that was replaced last, as it was then; nil if it had none.
+	ReplacedPod *corev1.Pod
+	// LostSince is when the last Job that failed or was replaced had been created.
+	LostSince sim.Time
+
+	// HadOtherTemplate is true if Jobs of an earlier template have run.
+	HadOtherTemplate bool
+
+	// active says when each unfinished Job was created.
+	active map[types.UID]sim.Time
+}
+
+// Active counts the Jobs that have not finished.
+func (j *Jobs) Active() int { return len(j.active) }
+
+// OldestActive returns when the first of the active Jobs was created. There must be one.
+func (j *Jobs) OldestActive() sim.Time { return slices.Sorted(maps.Values(j.active))[0] }
+
+// Has reports whether a pod belongs to one of the active Jobs.
+func (j *Jobs) Has(pod *corev1.Pod) bool {
+	_, active := j.active[controllerUID(pod)]
+	return active
+}
+
+// after returns the record for the next version of a workload: a new one if the template has changed, and nil for other kinds.
+func (j *Jobs) after(old, next api.Object) *Jobs {
+	cronJob, ok := next.(*batchv1.CronJob)
+	if !ok {
+		return nil
+	}
+	if before, ok := old.(*batchv1.CronJob); ok && before.UID == cronJob.UID &&
+		(before.Generation == cronJob.Generation || equality.Semantic.DeepEqual(&before.Spec.JobTemplate.Spec, &cronJob.Spec.JobTemplate.Spec)) {
+		return j
+	}
+	return &Jobs{HadOtherTemplate: cronJob.Status.LastScheduleTime != nil || j != nil && (j.Started > 0 || j.HadOtherTemplate), active: map[types.UID]sim.Time{}}
+}
+
+// JobFailure returns the condition by which a Job fails or has failed, or nil.
+func JobFailure(job *batchv1.Job) *batchv1.JobCondition {
+	for i := range job.Status.Conditions {
+		c := &job.Status.Conditions[i]
+		if (c.Type == batchv1.JobFailed || c.Type == batchv1.JobFailureTarget) && c.Status == corev1.ConditionTrue {
+			return c
+		}
+	}
+	return nil
+}
+
+func (j *Jobs) follow(w *Workload, change *cluster.Change, by *api.Author, now sim.Time) {
+	job := cmp.Or(change.New, change.Old).(*batchv1.Job)
+	if change.Old == nil {
+		j.Started, j.active[job.UID] = j.Started+1, now
+	}
+	created, active := j.active[job.UID]
+	switch {
+	case !active:
+		return
+	case api.Jobs.IsReady(job):
+		*j = Jobs{Started: j.Started, Completed: j.Completed + 1, active: j.active}
+	case JobFailure(job) != nil:
+		j.Failed, j.LostSince = j.Failed+1, created
+	case change.New != nil && job.DeletionTimestamp == nil:
+		return
+	case by != nil && by.User != nil && strings.HasSuffix(by.User.Name, ":cronjob-controller"):
+		j.Replaced, j.LostSince, j.ReplacedPod = j.Replaced+1, created, nil
+		if i := slices.IndexFunc(w.Replicas, func(p *Replica) bool { return controllerUID(p.Pod) == job.UID }); i >= 0 {
+			j.ReplacedPod = w.Replicas[i].Pod
+		}
+	}
+	delete(j.active, job.UID)
+}
+
+func (j *Jobs) attemptFailed(p *Replica, e runtime.Exit) {
+	if j != nil && j.Has(p.Pod) {
+		j.FailedAttempts, j.LastAttempt = j.FailedAttempts+1, e
+	}
+}

@@ -1,0 +1,117 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Series are the deaths without an injected cause of one container of a template, or of the template's pods.
+type Series struct {
+	Workload *Workload
+	Count    int
+	// Repeated is true once a container or pod has died that was started after an earlier one had.
+	Repeated bool
+	// Last is the last death, of Pod, at the time At. Last.Container is empty if the whole pod has ended.
+	Last runtime.Exit
+	Pod  *corev1.Pod
+	At   sim.Time
+	// Resumed is when the next attempt began; 0 while it is awaited.
+	Resumed sim.Time
+	// Longest is the longest life that one of the deaths has ended.
+	Longest time.Duration
+
+	template template
+	first    sim.Time
+}
+
+// template is equal for pods of a workload that have the same spec. A change of a running pod, such as a resize, gives it another one.
+type template struct {
+	controller types.UID
+	revision   string
+	generation int64
+}
+
+func templateOf(pod *corev1.Pod) template {
+	return template{controllerUID(pod), pod.Labels[appsv1.ControllerRevisionHashLabelKey] + pod.Annotations[corev1.MirrorPodAnnotationKey], pod.Generation}
+}
+
+// Affected returns the pods that can continue the series. There are none once the template has been replaced.
+func (s *Series) Affected() (pods []*corev1.Pod) {
+	for _, p := range s.Workload.Replicas {
+		if p.Pod.DeletionTimestamp == nil && templateOf(p.Pod) == s.template {
+			pods = append(pods, p.Pod)
+		}
+	}
+	slices.SortFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
+	return pods
+}
+
+func (s *Series) add(p *Replica, e runtime.Exit, now sim.Time) {
+	if s.Count++; s.Count == 1 {
+		s.first = now
+	}
+	s.Last, s.Pod, s.At, s.Resumed, s.Longest = e, p.Pod, now, 0, max(s.Longest, e.Ran)
+	if e.Container == "" {
+		s.Resumed = now
+	}
+	s.Repeated = s.Repeated || s.Count > 1 && (e.Container == "" && p.created >= s.first || slices.Contains(p.Died, e.Container))
+}
+
+// IsRetry reports whether the pod replaces others that kept dying, or its container of that name has died before.
+func (p *Replica) IsRetry(container string) bool {
+	s := p.series("")
+	return s != nil && s.Repeated || slices.Contains(p.Died, container)
+}
+
+func (p *Replica) series(container string) *Series {
+	for _, s := range p.Workload.Series {
+		if s.Last.Container == container && s.template == templateOf(p.Pod) {
+			return s
+		}
+	}
+	return nil
+}
+
+// openSeries is like series, but begins one if there is none, and then forgets those of templates that have been replaced.
+func (p *Replica) openSeries(container string) *Series {
+	s, w := p.series(container), p.Workload
+	if s == nil {
+		s = &Series{Workload: w, template: templateOf(p.Pod)}
+		w.Series = append(slices.DeleteFunc(w.Series, func(old *Series) bool { return len(old.Affected()) == 0 }), s)
+	}
+	return s
+}
+
+// Describe continues a sentence about a container with the way in which it dies.
+func Describe(e runtime.Exit) string {
+	ran := e.Ran.Round(time.Second)
+	switch e.Ending {
+	case runtime.EndedByMemoryLimit:
+		return fmt.Sprintf("is killed at its memory limit (OOMKilled) after %v", ran)
+	case runtime.EndedByNodeMemory:
+		return fmt.Sprintf("is killed for lack of memory on its node (OOMKilled) after %v", ran)
+	case runtime.EndedByLivenessProbe:
+		return fmt.Sprintf("fails its livenessProbe and is killed after %v", ran)
+	case runtime.EndedByStartupProbe:
+		return fmt.Sprintf("fails its startupProbe and is killed after %v", ran)
+	}
+	return fmt.Sprintf("ends with exit code %d after %v", e.Code, ran)
+}
+
+// ReasonOf returns the reason of a finding about containers that keep dying like this.
+func ReasonOf(e runtime.Exit) reports.Reason {
+	if e.Ending == runtime.EndedByMemoryLimit || e.Ending == runtime.EndedByNodeMemory {
+		return runtime.ReasonOOMKilled
+	}
+	return "CrashLoopBackOff"
+}

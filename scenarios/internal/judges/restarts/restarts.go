@@ -1,0 +1,140 @@
+// Package restarts finds containers and pods that keep dying without an injected cause, however slowly, and however ready they are now.
+//
+// Deaths have ceased once the next attempt has lived twice as long as the longest one that died.
+package restarts
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+const (
+	codeCeased    reports.Code = "restarts-ceased"
+	codeUndecided reports.Code = "restarts-not-judged"
+)
+
+// Codes are the codes that the judge reports.
+var Codes = []judges.Code{
+	{Code: reports.CodeNotReady, Meaning: "a container keeps dying, or pods keep being evicted, without an injected cause"},
+	{Code: codeCeased, Meaning: "containers or pods died without an injected cause, and that has ceased"},
+	{Code: codeUndecided, Meaning: "a container or pod died once, and the run ended before it showed whether that repeats"},
+}
+
+// Judge implements judges.Judge.
+type Judge struct {
+	Record *health.Record
+	// Patience is the time up to which repeated deaths may be those of a start-up. The run does not wait for later ones to cease.
+	Patience sim.Time
+	// Excused reports whether a pod is accepted as unready, or is reported by others. Warning returns the last warning about a pod, or "".
+	// Only Report calls them.
+	Excused func(*corev1.Pod) bool
+	Warning func(*corev1.Pod) string
+}
+
+// Observe does nothing: the record has what the judge needs.
+func (Judge) Observe(*cluster.Commit) {}
+
+const (
+	// leastCalm is how long an attempt must live at least.
+	leastCalm = 30 * time.Second
+	// longestBackOff is how long a kubelet waits at most before the next attempt.
+	longestBackOff = 5 * time.Minute
+)
+
+// ceasesAt returns when a series is over unless there is another death.
+func ceasesAt(s *health.Series) sim.Time {
+	return cmp.Or(s.Resumed, s.At.Add(longestBackOff)).Add(max(2*s.Longest, leastCalm))
+}
+
+func (j Judge) isOpen(s *health.Series) bool {
+	return j.Record.Now() < ceasesAt(s) && len(s.Affected()) > 0
+}
+
+func (j Judge) all() (all []*health.Series) {
+	for _, w := range j.Record.Troubled() {
+		all = append(all, w.Series...)
+	}
+	return all
+}
+
+// KeepsDying reports whether any deaths repeat and have not ceased.
+func (j Judge) KeepsDying() bool {
+	return slices.ContainsFunc(j.all(), func(s *health.Series) bool { return s.Repeated && j.isOpen(s) })
+}
+
+// Pending waits until deaths have ceased, or have gone on for too long.
+func (j Judge) Pending(a *judges.Agenda) {
+	for _, s := range j.all() {
+		if (!s.Repeated || s.At <= j.Patience) && j.isOpen(s) {
+			a.Watch(ceasesAt(s), "pod %s or one like it ends again", api.KeyOf(s.Pod))
+		}
+	}
+}
+
+// Report returns a finding for each series that repeats and has not ceased, and notes about the others.
+func (j Judge) Report() (findings []reports.Finding, notes []reports.Note) {
+	for _, s := range j.all() {
+		switch open := j.isOpen(s); {
+		case open && s.Repeated:
+			if pods := slices.DeleteFunc(s.Affected(), j.Excused); len(pods) > 0 {
+				findings = append(findings, j.finding(s, pods))
+			}
+		case open:
+			notes = append(notes, j.note(s, reports.Skipped, codeUndecided, "the run ended too soon to tell whether that repeats"))
+		case s.Repeated || s.Last.Container != "":
+			notes = append(notes, j.note(s, reports.Remark, codeCeased, "that has ceased"))
+		}
+	}
+	return findings, notes
+}
+
+func (j Judge) finding(s *health.Series, pods []*corev1.Pod) reports.Finding {
+	if s.Last.Container == "" {
+		return reports.Finding{
+			Code: reports.CodeNotReady, Reason: "PodsKeepEnding", Objects: []reports.Ref{s.Workload.Ref}, Object: refs.Title(s.Workload.Ref),
+			Message: fmt.Sprintf("its pods end again and again and are replaced: %d so far, the last one %v before the run's end; %s",
+				s.Count, j.Record.Now().Sub(s.At).Round(time.Second), j.lastDeath(s)),
+		}
+	}
+	f := reports.Finding{
+		Code: reports.CodeNotReady, Reason: health.ReasonOf(s.Last), Object: refs.Title(refs.Of(pods[0])),
+		Message: fmt.Sprintf("%s, again and again: %d times so far", j.lastDeath(s), s.Count),
+	}
+	for _, pod := range pods {
+		f.Objects = append(f.Objects, refs.Of(pod))
+	}
+	if len(pods) > 1 {
+		f.Object += fmt.Sprintf(" and %d more", len(pods)-1)
+	}
+	return f
+}
+
+func (j Judge) note(s *health.Series, kind reports.NoteKind, code reports.Code, outcome string) reports.Note {
+	ref := s.Workload.Ref
+	return reports.Note{
+		Kind: kind, Code: code, Subject: strings.TrimSpace(ref.String() + " " + s.Last.Container), Objects: []reports.Ref{ref},
+		Message: fmt.Sprintf("%s: %s (seen %s); %s", refs.Title(ref), j.lastDeath(s), layout.Count(s.Count, "time"), outcome),
+	}
+}
+
+func (j Judge) lastDeath(s *health.Series) string {
+	if s.Last.Container != "" {
+		return "container " + s.Last.Container + " " + health.Describe(s.Last)
+	}
+	status := &s.Pod.Status
+	return cmp.Or(j.Warning(s.Pod), cmp.Or(status.Reason, string(status.Phase))+": "+status.Message)
+}
