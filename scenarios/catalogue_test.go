@@ -37,7 +37,7 @@ func TestEveryMetricIsListed(t *testing.T) {
 	}
 }
 
-// One of two replicas is away from when the dead node is noticed until it has been replaced.
+// One of two replicas is away from when its node dies until it has been replaced.
 func TestUnavailability(t *testing.T) {
 	r := run(t, small+`
   steps:
@@ -45,12 +45,12 @@ func TestUnavailability(t *testing.T) {
   - {name: ready, wait: "get('Deployment', 'default/web').status.availableReplicas == 2", within: 2m}
   - {name: crash, nodes: {crash: [n-0]}}
   - {name: noticed, wait: "get('Deployment', 'default/web').status.availableReplicas == 1", within: 2m}
-  - {name: back, wait: "get('Deployment', 'default/web').status.availableReplicas == 2 && metric('unavailability_seconds', 'workload=web') > 200.0", within: 10m}
+  - {name: back, wait: "list('Pod', 'default').filter(p, ready(p)).size() == 2 && metric('unavailability_seconds', 'workload=web') > 200.0", within: 10m}
   measure:
   - {metric: unavailability_seconds, labels: {workload: web}, min: 0}
   - {metric: unavailability_seconds, labels: {workload: other}, max: 0}
 `, scenarios.Options{})
-	away := *stepOf(t, r, "back").Ended - *stepOf(t, r, "noticed").Ended
+	away := *stepOf(t, r, "back").Ended - *stepOf(t, r, "crash").Ended
 	if m := r.Measures[0]; m.Verdict != reports.Held || *m.Value < away-.01 || *m.Value > away+.01 {
 		t.Errorf("%+v, want %v", *m.Value, away)
 	}

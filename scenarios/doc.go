@@ -17,8 +17,8 @@
 //	steps     begin at step time 0 (at: 0s): the API server answers, all initial nodes are Ready and have no not-ready taints,
 //	          and the default namespace has its service account
 //	verdicts  expectations are evaluated at every change. After the last step, the run continues until all are decided
-//	settling  continues until the cluster has been in its desired state for a minute, at most ten minutes, so that the
-//	          consequences of the last step are part of the run
+//	settling  continues until the cluster has been in its desired state for a minute, or no longer makes progress, so that
+//	          the consequences of the last step are part of the run
 //
 // A step begins at a given time (at), when another step has ended (after), or else when the previous step in the file has
 // ended. Steps may overlap. A chaos step ends when the fault has been injected, not when it is lifted; a wait ends when its

@@ -99,7 +99,7 @@ func TestRunsLastUntilEverythingHasHappened(t *testing.T) {
 		{"pods that a full node kills again and again", `  cluster: {nodePools: [{name: n, count: 1, capacity: {memory: 4Gi}}], images: {"web:1": {usage: {memory: {0s: 100Mi, 2m: 100Mi, 123s: 20Gi}}}}}
   timeout: 6m
   steps: [{name: up, kubectl: create deployment web --image=web:1}]
-`, "container web is killed again and again for lack of memory on its node"},
+`, "container web is killed for lack of memory on its node after 2m1s, again and again"},
 		{"pods that are evicted once", `  cluster: {nodePools: [{name: n, count: 2, capacity: {memory: 4Gi}}], images: {"web:1": {usage: {memory: {0s: 100Mi, 2m: 2500Mi}}}}}
   steps: [{name: full, kubectl: cordon n-1}, {name: up, kubectl: create deployment web --image=web:1 --replicas=2}, {name: room, after: up+1m, kubectl: uncordon n-1}]
   expect: [{name: evicted, eventually: "events().exists(e, e.reason == 'Evicted')"}]

@@ -42,7 +42,8 @@ func TestTheGarbageCollectorGetsTimeAtTheEndOfARun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for seed, mode := range []sim.Mode{sim.Benchmark, sim.Hunt, sim.Hunt, sim.Hunt, sim.Hunt} {
 				r := runHeartbeats(t, spec, scenarios.Options{Seed: uint64(seed), Mode: mode})
-				if r.Verdict() == reports.Failed {
+				// A Job that runs for longer than its period never completes, which is a finding about the CronJob.
+				if slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Reason != "JobsKeepBeingReplaced" && !f.Undecided }) {
 					t.Errorf("seed %d: %q", seed, messages(r))
 				}
 			}

@@ -33,7 +33,7 @@ func TestWhatVanishesStillCounts(t *testing.T) {
 		{"history limit", failingCronJob, reports.CodeFailedAndRemoved, ""},
 		{"accepted CronJob", failingCronJob + "  acceptUnready: [cronjob/default/m]\n", "", ""},
 		{"deleted CronJob", failingCronJob + "  - kubectl: delete cronjob m\n", "", ""},
-		{"replaced Job", fmt.Sprintf(cronJob, "concurrencyPolicy: Replace", "slow"), "", reports.CodeJobReplaced},
+		{"replaced Job", fmt.Sprintf(cronJob, "concurrencyPolicy: Replace", "slow"), reports.CodeNotReady, reports.CodeJobReplaced},
 		{"evicted pod", fmt.Sprintf(barePod, "slow") + "  - kubectl: taint node n-0 k=v:NoExecute\n", "", reports.CodePodLost},
 		{"pod of a deleted node", fmt.Sprintf(barePod, "slow") + loseNode + collect, "", reports.CodePodLost},
 		{"pod deleted by a step", fmt.Sprintf(barePod, "slow") + "  - kubectl: delete pod m\n", "", ""},

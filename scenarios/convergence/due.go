@@ -43,8 +43,8 @@ func (t *Tracker) due(a *judges.Agenda) {
 		}
 	}
 	for _, o := range t.cluster.Store().List(api.Jobs, "", nil) {
-		if !t.isOfImport(o) {
-			t.jobAhead(o.(*batchv1.Job), a)
+		if job := o.(*batchv1.Job); !t.isOfImport(job) && !t.hasCompletedBefore(job) {
+			t.jobAhead(job, a)
 		}
 	}
 	t.nodesAhead(a)

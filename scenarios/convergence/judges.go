@@ -1,10 +1,13 @@
 package convergence
 
 import (
+	"cmp"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/cronjobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
@@ -13,6 +16,17 @@ import (
 
 func (t *Tracker) restarts() restarts.Judge {
 	return restarts.Judge{Record: t.health, Patience: max(t.health.Progress(), t.disturbed).Add(t.Patience())}
+}
+
+// repeatedDeaths returns the series of a container that has died more than once, or nil.
+func (t *Tracker) repeatedDeaths(pod *corev1.Pod, container string) *health.Series {
+	if p := t.health.Replica(pod); p != nil {
+		// For a container that cannot start, the kubelet's message says more.
+		if s := p.Series(container); s != nil && s.Repeated && s.Last.Ran > 0 {
+			return s
+		}
+	}
+	return nil
 }
 
 // cronJobs leaves out the imported CronJobs whose template no step has changed.
@@ -31,10 +45,10 @@ func (d *diagnosis) history(tolerated *Tolerated) (findings []reports.Finding, n
 	t := d.tracker
 	deaths, schedules := t.restarts(), t.cronJobs()
 	deaths.Warning = func(pod *corev1.Pod) string { return d.lastWarning(api.Pods.Kind, pod).text }
-	deaths.Excused = func(pod *corev1.Pod) bool {
-		top := topOf(d.store, pod)
+	deaths.Excused = func(w *health.Workload, pod *corev1.Pod) bool {
+		top := cmp.Or(w.Object, api.Object(pod))
 		wasBroken := t.baseline.Short(top.GetUID()) && t.Desired(top) && !t.baseline.HasNewTemplate(top)
-		return wasBroken || d.crashing[pod.UID] || tolerated.excuses(pod)
+		return wasBroken || d.crashing[pod.UID] || tolerated.excuses(pod) || tolerated.excuses(top)
 	}
 	schedules.Explain = func(pod *corev1.Pod) string { return d.podReason(pod).text }
 	schedules.Excused = func(o api.Object) bool {

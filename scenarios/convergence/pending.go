@@ -47,7 +47,7 @@ func (t *Tracker) Pending(a *judges.Agenda) {
 	case deaths.KeepsDying():
 		a.Watch(deaths.Patience, "the cluster reaches its desired state")
 	case settled:
-		a.Watch(max(since, t.disturbed).Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
+		a.Watch(max(t.lastSettled, t.disturbed).Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
 		a.Add(t.Scheduled(a.Limit), "a CronJob is due")
 	default:
 		a.Watch(max(since.Add(t.Patience()), deaths.Patience), "the cluster reaches its desired state")

@@ -9,6 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
 )
 
 // podReason explains a pod that is neither ready nor ended.
@@ -30,6 +32,9 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 			if c := d.containerCause(pod, &statuses[i]); c.found() {
 				if exit := lastExit(d.tracker.cluster, pod, statuses[i].Name); exit != "" && c.reason == reasonCrashLoop {
 					return cause{c.reason, fmt.Sprintf("container %s ends again and again (CrashLoopBackOff)%s", statuses[i].Name, exit)}
+				}
+				if deaths := d.tracker.repeatedDeaths(pod, statuses[i].Name); deaths != nil && c.reason == health.ReasonOf(deaths.Last) {
+					return cause{c.reason, restarts.Describe(deaths)}
 				}
 				return cause{c.reason, c.text + withWarning(warning)}
 			}

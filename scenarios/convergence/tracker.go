@@ -32,12 +32,15 @@ import (
 type Tracker struct {
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
-	unsettled  map[objectKey]struct{}
-	since      sim.Time
-	changed    func()
-	refreshing bool
-	watched    map[string]bool
-	health     *health.Record
+	// unsettled has the objects that are not as desired. The value is true for those of turnover.
+	unsettled map[objectKey]bool
+	// lastSettled is when an object that is not of turnover last became as desired.
+	lastSettled sim.Time
+	since       sim.Time
+	changed     func()
+	refreshing  bool
+	watched     map[string]bool
+	health      *health.Record
 	// disturbed is when a step or a fault last acted.
 	disturbed sim.Time
 	// tainted is when the taints of nodes changed last.
@@ -61,7 +64,7 @@ type objectKey struct {
 
 // NewTracker follows a cluster. changed is called when everything desired has come to hold, and when it has ceased to.
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
-	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]struct{}{}, changed: changed, watched: map[string]bool{},
+	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]bool{}, changed: changed, watched: map[string]bool{},
 		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.WatchMachines()
@@ -96,12 +99,12 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 	before := len(t.unsettled)
 	for i := range c.Changes {
 		change := &c.Changes[i]
+		t.followTurnover(change)
 		k := objectKey{change.Resource, change.Key}
 		if change.Resource.ReadyWhen != "" || change.Resource.Custom || change.New != nil && change.New.GetDeletionTimestamp() != nil || t.isUnsettled(k) {
 			t.note(k, change.New)
 		}
 		t.follow(change)
-		t.followTurnover(change)
 		t.collection.follow(change, c.At)
 		t.vanished.follow(change, c.Author)
 	}
@@ -135,9 +138,11 @@ func (t *Tracker) isUnsettled(k objectKey) bool {
 
 func (t *Tracker) note(k objectKey, o api.Object) {
 	if o != nil && !t.Desired(o) {
-		t.unsettled[k] = struct{}{}
-	} else {
-		delete(t.unsettled, k)
+		t.unsettled[k] = t.turnover[o.GetUID()] != nil
+	} else if ofTurnover, was := t.unsettled[k]; was {
+		if delete(t.unsettled, k); !ofTurnover {
+			t.lastSettled = t.simulation.Now()
+		}
 	}
 }
 

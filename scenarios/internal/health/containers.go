@@ -22,7 +22,7 @@ func (f containerFeed) ContainerStarted(a runtime.Attempt) {
 		return
 	}
 	p.stopped = slices.DeleteFunc(p.stopped, func(name string) bool { return name == a.Container })
-	if s := p.series(a.Container); s != nil && s.Resumed == 0 {
+	if s := p.Series(a.Container); s != nil && s.Resumed == 0 {
 		s.Resumed = f.now()
 	}
 	f.recount(p)
@@ -45,6 +45,7 @@ func (f containerFeed) ContainerExited(e runtime.Exit) {
 	}
 	succeeded := e.Code == 0 && (e.Ending == runtime.EndedByItself || e.Ending == runtime.EndedByProgram)
 	if e.ToCompletion && succeeded {
+		p.Workload.Jobs.attemptEnded(p, e, true, f.now())
 		f.progressed(p)
 		return
 	}
@@ -55,7 +56,7 @@ func (f containerFeed) ContainerExited(e runtime.Exit) {
 		return
 	}
 	if e.ToCompletion && !retriesForEver(p) { // A Job's policy limits the retries, or the pod is not ready until one succeeds.
-		p.Workload.Jobs.attemptFailed(p, e)
+		p.Workload.Jobs.attemptEnded(p, e, false, f.now())
 	} else if !succeeded || e.Ran < backOffMemory {
 		f.died(p, e)
 	}

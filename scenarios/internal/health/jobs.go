@@ -2,7 +2,6 @@ package health
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -29,18 +28,19 @@ type Jobs struct {
 	// LostSince is when the last Job that failed or was replaced had been created.
 	LostSince sim.Time
 
+	// Progress is when the first of the active Jobs was created, or later when a container of theirs last ended.
+	Progress sim.Time
 	// HadOtherTemplate is true if Jobs of an earlier template have run.
 	HadOtherTemplate bool
 
 	// active says when each unfinished Job was created.
 	active map[types.UID]sim.Time
+	// earlier is the spec of the pods before it was changed, or nil. A controller that is behind may still use it.
+	earlier *corev1.PodSpec
 }
 
 // Active counts the Jobs that have not finished.
 func (j *Jobs) Active() int { return len(j.active) }
-
-// OldestActive returns when the first of the active Jobs was created. There must be one.
-func (j *Jobs) OldestActive() sim.Time { return slices.Sorted(maps.Values(j.active))[0] }
 
 // Has reports whether a pod belongs to one of the active Jobs.
 func (j *Jobs) Has(pod *corev1.Pod) bool {
@@ -54,11 +54,16 @@ func (j *Jobs) after(old, next api.Object) *Jobs {
 	if !ok {
 		return nil
 	}
-	if before, ok := old.(*batchv1.CronJob); ok && before.UID == cronJob.UID &&
+	before, existed := old.(*batchv1.CronJob)
+	if existed && before.UID == cronJob.UID &&
 		(before.Generation == cronJob.Generation || equality.Semantic.DeepEqual(&before.Spec.JobTemplate.Spec, &cronJob.Spec.JobTemplate.Spec)) {
 		return j
 	}
-	return &Jobs{HadOtherTemplate: cronJob.Status.LastScheduleTime != nil || j != nil && (j.Started > 0 || j.HadOtherTemplate), active: map[types.UID]sim.Time{}}
+	fresh := &Jobs{HadOtherTemplate: cronJob.Status.LastScheduleTime != nil || j != nil && (j.Started > 0 || j.HadOtherTemplate), active: map[types.UID]sim.Time{}}
+	if existed && !equality.Semantic.DeepEqual(api.PodSpecOf(before), api.PodSpecOf(cronJob)) {
+		fresh.earlier = api.PodSpecOf(before)
+	}
+	return fresh
 }
 
 // JobFailure returns the condition by which a Job fails or has failed, or nil.
@@ -74,7 +79,10 @@ func JobFailure(job *batchv1.Job) *batchv1.JobCondition {
 
 func (j *Jobs) follow(w *Workload, change *cluster.Change, by *api.Author, now sim.Time) {
 	job := cmp.Or(change.New, change.Old).(*batchv1.Job)
-	if change.Old == nil {
+	if change.Old == nil && (j.earlier == nil || !equality.Semantic.DeepEqual(j.earlier, &job.Spec.Template.Spec)) {
+		if len(j.active) == 0 {
+			j.Progress = now
+		}
 		j.Started, j.active[job.UID] = j.Started+1, now
 	}
 	created, active := j.active[job.UID]
@@ -96,8 +104,11 @@ func (j *Jobs) follow(w *Workload, change *cluster.Change, by *api.Author, now s
 	delete(j.active, job.UID)
 }
 
-func (j *Jobs) attemptFailed(p *Replica, e runtime.Exit) {
-	if j != nil && j.Has(p.Pod) {
+func (j *Jobs) attemptEnded(p *Replica, e runtime.Exit, succeeded bool, now sim.Time) {
+	if j == nil || !j.Has(p.Pod) {
+		return
+	}
+	if j.Progress = now; !succeeded {
 		j.FailedAttempts, j.LastAttempt = j.FailedAttempts+1, e
 	}
 }

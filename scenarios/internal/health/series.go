@@ -39,18 +39,27 @@ type template struct {
 	controller types.UID
 	revision   string
 	generation int64
+	jobs       *Jobs // in place of the other fields, for a CronJob
 }
 
-func templateOf(pod *corev1.Pod) template {
-	return template{controllerUID(pod), pod.Labels[appsv1.ControllerRevisionHashLabelKey] + pod.Annotations[corev1.MirrorPodAnnotationKey], pod.Generation}
+func (p *Replica) template() template {
+	pod := p.Pod
+	if jobs := p.Workload.Jobs; jobs != nil && jobs.Has(pod) {
+		return template{jobs: jobs}
+	}
+	return template{controllerUID(pod), pod.Labels[appsv1.ControllerRevisionHashLabelKey] + pod.Annotations[corev1.MirrorPodAnnotationKey], pod.Generation, nil}
 }
 
-// Affected returns the pods that can continue the series. There are none once the template has been replaced.
+// Affected returns the pods that can continue the series. There are none once the template has been replaced. Between two Jobs of a
+// CronJob, the last pod stands for the next.
 func (s *Series) Affected() (pods []*corev1.Pod) {
 	for _, p := range s.Workload.Replicas {
-		if p.Pod.DeletionTimestamp == nil && templateOf(p.Pod) == s.template {
+		if p.Pod.DeletionTimestamp == nil && p.template() == s.template {
 			pods = append(pods, p.Pod)
 		}
+	}
+	if len(pods) == 0 && s.template.jobs != nil && s.template.jobs == s.Workload.Jobs {
+		return []*corev1.Pod{s.Pod}
 	}
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
 	return pods
@@ -69,24 +78,25 @@ func (s *Series) add(p *Replica, e runtime.Exit, now sim.Time) {
 
 // IsRetry reports whether the pod replaces others that kept dying, or its container of that name has died before.
 func (p *Replica) IsRetry(container string) bool {
-	s := p.series("")
+	s := p.Series("")
 	return s != nil && s.Repeated || slices.Contains(p.Died, container)
 }
 
-func (p *Replica) series(container string) *Series {
+// Series returns the deaths of a container of the pod's template, or with "" those of whole pods; nil if there were none.
+func (p *Replica) Series(container string) *Series {
 	for _, s := range p.Workload.Series {
-		if s.Last.Container == container && s.template == templateOf(p.Pod) {
+		if s.Last.Container == container && s.template == p.template() {
 			return s
 		}
 	}
 	return nil
 }
 
-// openSeries is like series, but begins one if there is none, and then forgets those of templates that have been replaced.
+// openSeries is like Series, but begins one if there is none, and then forgets those of templates that have been replaced.
 func (p *Replica) openSeries(container string) *Series {
-	s, w := p.series(container), p.Workload
+	s, w := p.Series(container), p.Workload
 	if s == nil {
-		s = &Series{Workload: w, template: templateOf(p.Pod)}
+		s = &Series{Workload: w, template: p.template()}
 		w.Series = append(slices.DeleteFunc(w.Series, func(old *Series) bool { return len(old.Affected()) == 0 }), s)
 	}
 	return s
@@ -97,9 +107,9 @@ func Describe(e runtime.Exit) string {
 	ran := e.Ran.Round(time.Second)
 	switch e.Ending {
 	case runtime.EndedByMemoryLimit:
-		return fmt.Sprintf("is killed at its memory limit (OOMKilled) after %v", ran)
+		return fmt.Sprintf("is killed at its memory limit after %v", ran)
 	case runtime.EndedByNodeMemory:
-		return fmt.Sprintf("is killed for lack of memory on its node (OOMKilled) after %v", ran)
+		return fmt.Sprintf("is killed for lack of memory on its node after %v", ran)
 	case runtime.EndedByLivenessProbe:
 		return fmt.Sprintf("fails its livenessProbe and is killed after %v", ran)
 	case runtime.EndedByStartupProbe:

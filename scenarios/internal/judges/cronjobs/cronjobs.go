@@ -54,22 +54,29 @@ func (j Judge) Awaits(jobs *health.Jobs) bool {
 // startTime is how long it may take from a schedule until a node has something to do for the Job.
 const startTime = time.Minute
 
-// Pending waits for the next schedule of the CronJobs that have no Job to be judged by, or will replace it.
+// Pending waits until the first Job after the last disturbance has had time to start, and for the next schedule of the CronJobs that have no
+// Job to be judged by, or will replace it.
 func (j Judge) Pending(a *judges.Agenda) {
 	for _, w := range j.CronJobs {
 		spec := &w.Object.(*batchv1.CronJob).Spec
-		if !j.Awaits(w.Jobs) || api.Deref(spec.Suspend, false) {
+		schedule, err := cronjob.Parse(spec)
+		if err != nil || api.Deref(spec.Suspend, false) {
+			continue
+		}
+		awaitNext := func(after sim.Time, extra time.Duration) {
+			if next := schedule.Next(j.Start.Add(after.Duration())); !next.IsZero() {
+				a.Add(sim.Time(next.Sub(j.Start)).Add(extra), "%s is due", refs.Title(w.Ref))
+			}
+		}
+		awaitNext(j.Disturbed, startTime+startTime/2)
+		if !j.Awaits(w.Jobs) {
 			continue
 		}
 		if w.Jobs.Active() > 0 {
-			a.Watch(w.Jobs.OldestActive().Add(startTime), "a Job of %s starts", refs.Title(w.Ref))
+			a.Watch(w.Jobs.Progress.Add(startTime), "a Job of %s goes on", refs.Title(w.Ref))
 		}
-		schedule, err := cronjob.Parse(spec)
-		if err != nil || w.Jobs.Active() > 0 && spec.ConcurrencyPolicy != batchv1.ReplaceConcurrent {
-			continue
-		}
-		if next := schedule.Next(j.Start.Add(a.Now.Duration())); !next.IsZero() {
-			a.Add(sim.Time(next.Sub(j.Start)).Add(startTime/2), "%s is due", refs.Title(w.Ref))
+		if w.Jobs.Active() == 0 || spec.ConcurrencyPolicy == batchv1.ReplaceConcurrent {
+			awaitNext(a.Now, startTime/2)
 		}
 	}
 }

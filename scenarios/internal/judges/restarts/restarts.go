@@ -41,7 +41,7 @@ type Judge struct {
 	Patience sim.Time
 	// Excused reports whether a pod is accepted as unready, or is reported by others. Warning returns the last warning about a pod, or "".
 	// Only Report calls them.
-	Excused func(*corev1.Pod) bool
+	Excused func(*health.Workload, *corev1.Pod) bool
 	Warning func(*corev1.Pod) string
 }
 
@@ -90,7 +90,7 @@ func (j Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, s := range j.all() {
 		switch open := j.isOpen(s); {
 		case open && s.Repeated:
-			if pods := slices.DeleteFunc(s.Affected(), j.Excused); len(pods) > 0 {
+			if pods := slices.DeleteFunc(s.Affected(), func(pod *corev1.Pod) bool { return j.Excused(s.Workload, pod) }); len(pods) > 0 {
 				findings = append(findings, j.finding(s, pods))
 			}
 		case open:
@@ -112,7 +112,7 @@ func (j Judge) finding(s *health.Series, pods []*corev1.Pod) reports.Finding {
 	}
 	f := reports.Finding{
 		Code: reports.CodeNotReady, Reason: health.ReasonOf(s.Last), Object: refs.Title(refs.Of(pods[0])),
-		Message: fmt.Sprintf("%s, again and again: %d times so far", j.lastDeath(s), s.Count),
+		Message: Describe(s),
 	}
 	for _, pod := range pods {
 		f.Objects = append(f.Objects, refs.Of(pod))
@@ -121,6 +121,11 @@ func (j Judge) finding(s *health.Series, pods []*corev1.Pod) reports.Finding {
 		f.Object += fmt.Sprintf(" and %d more", len(pods)-1)
 	}
 	return f
+}
+
+// Describe is the message about a container that keeps dying.
+func Describe(s *health.Series) string {
+	return fmt.Sprintf("container %s %s, again and again (%s, %d times so far)", s.Last.Container, health.Describe(s.Last), health.ReasonOf(s.Last), s.Count)
 }
 
 func (j Judge) note(s *health.Series, kind reports.NoteKind, code reports.Code, outcome string) reports.Note {
