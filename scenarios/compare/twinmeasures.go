@@ -6,12 +6,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/replace"
 	"github.com/fauxkube/fauxkube/scenarios/usage"
 	"github.com/fauxkube/fauxkube/sim"
@@ -163,7 +163,8 @@ func concentration(store *cluster.Store) []comparison.Measure {
 	nodesOf := map[string][]string{}
 	for _, o := range store.List(api.Pods, "", nil) {
 		if pod := o.(*corev1.Pod); pod.Spec.NodeName != "" && api.IsPodActive(pod) {
-			if workload := workloadOf(store, pod); workload != "" {
+			if owner := health.OwnerOf(store, pod).Ref; !slices.Contains(withoutReplicas, owner.Kind) {
+				workload := owner.Namespace + "/" + owner.Kind + "/" + owner.Name
 				nodesOf[workload] = append(nodesOf[workload], pod.Spec.NodeName)
 			}
 		}
@@ -193,19 +194,8 @@ func concentration(store *cluster.Store) []comparison.Measure {
 	return all
 }
 
-// workloadOf identifies the workload of which a pod is a replica, or returns "".
-func workloadOf(store *cluster.Store, pod *corev1.Pod) string {
-	owner := api.ControllerOf(&pod.ObjectMeta)
-	if owner == nil || owner.Kind == api.DaemonSets.Kind || owner.Kind == api.Jobs.Kind || owner.Kind == api.Nodes.Kind {
-		return ""
-	}
-	if set, found := store.Get(api.ReplicaSets, api.Key(pod.Namespace, owner.Name)); found && owner.Kind == api.ReplicaSets.Kind {
-		if top := metav1.GetControllerOfNoCopy(set); top != nil {
-			owner = top
-		}
-	}
-	return pod.Namespace + "/" + owner.Kind + "/" + owner.Name
-}
+// withoutReplicas are the kinds of owners whose pods do not stand in for each other.
+var withoutReplicas = []string{api.Pods.Kind, api.DaemonSets.Kind, api.Jobs.Kind, api.CronJobs.Kind, api.Nodes.Kind}
 
 // isEvicted reports whether a pod was evicted through the API.
 func isEvicted(pod *corev1.Pod) bool {

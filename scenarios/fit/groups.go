@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // group is the running pods of one workload that have the same requests and may use the same nodes.
@@ -44,7 +44,9 @@ type resident struct {
 }
 
 func newResident(pod *corev1.Pod, node *corev1.Node, store *cluster.Store) *resident {
-	r := &resident{Pod: pod, node: node, workload: workloadOf(pod, store), request: amountsOf(resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}))}
+	owner := health.OwnerOf(store, pod).Ref
+	r := &resident{Pod: pod, node: node, workload: api.ObjectName(owner.Kind, owner.Namespace, owner.Name)}
+	r.request = amountsOf(resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}))
 	r.request[corev1.ResourcePods] = 1
 	for i := range pod.Spec.Volumes {
 		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
@@ -105,18 +107,6 @@ func (r *resident) isExclusive() bool {
 	return slices.ContainsFunc(terms, func(t corev1.PodAffinityTerm) bool {
 		return t.TopologyKey == corev1.LabelHostname && len(t.Namespaces) == 0 && t.NamespaceSelector == nil && api.Selector(t.LabelSelector).Matches(labels.Set(r.Labels))
 	})
-}
-
-// workloadOf names a pod's Deployment, or else its controller, or else the pod.
-func workloadOf(pod *corev1.Pod, store *cluster.Store) string {
-	owner := api.ControllerOf(&pod.ObjectMeta)
-	if owner == nil {
-		return nameOf(pod)
-	}
-	if set, ok := store.Get(api.ReplicaSets, api.Key(pod.Namespace, owner.Name)); ok && set.GetUID() == owner.UID {
-		owner = cmp.Or(api.ControllerOf(api.Meta(set)), owner)
-	}
-	return api.ObjectName(owner.Kind, pod.Namespace, owner.Name)
 }
 
 // addGroups sorts the pods of all pools into groups.

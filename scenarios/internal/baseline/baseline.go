@@ -2,6 +2,7 @@
 package baseline
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
@@ -17,7 +19,7 @@ import (
 // Baseline is immutable. A nil one is that of a cluster that begins empty.
 type Baseline struct {
 	byUID map[types.UID]api.Object
-	byRef map[reports.Ref]api.Object
+	byRef objects
 	// broken are the objects that did not work.
 	broken map[types.UID]bool
 	// ready counts the ready pods of each topmost controller that lacked a pod or had a broken one.
@@ -62,15 +64,14 @@ func Of(m *twin.Model, more []api.Object) *Baseline {
 
 // top returns the topmost simulated controller of an object, or the object.
 func (b *Baseline) top(o api.Object) api.Object {
-	const deepest = 4 // Owners may form a cycle.
-	for range deepest {
-		ref := api.ControllerOf(api.Meta(o))
-		if ref == nil || b.byUID[ref.UID] == nil || !api.ResourceOf(b.byUID[ref.UID]).HasPodTemplate() {
-			break
-		}
-		o = b.byUID[ref.UID]
-	}
-	return o
+	return cmp.Or(health.OwnerOf(b.byRef, o).Object, o)
+}
+
+type objects map[reports.Ref]api.Object
+
+func (all objects) Get(r *api.Resource, key string) (api.Object, bool) {
+	o, exists := all[refs.To(r, key)]
+	return o, exists
 }
 
 // Original returns an object as it was imported, or nil.

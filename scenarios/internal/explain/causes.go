@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // Act is a time at which a step has disturbed the cluster.
@@ -198,7 +199,7 @@ func (q *inquiry) bySuspects(f *reports.Finding, suspects []suspect) (reports.Ex
 			alike++
 		}
 	}
-	x := reports.Explanation{Text: first.state(alike-1, q.Redact), Sequel: first.sequel(), Established: true, Focus: q.part(nameOf(first.owners[len(first.owners)-1]))}
+	x := reports.Explanation{Text: first.state(alike-1, q.Redact), Sequel: first.sequel(), Established: true, Focus: q.part(nameOf(first.workload))}
 	if a := q.actOn(first, f); a != nil {
 		x.After = q.describe(a)
 	}
@@ -298,8 +299,8 @@ func (e *Exhibits) NoteRemovals(c *cluster.Commit) {
 }
 
 func (e *Exhibits) workload(pod api.Object) string {
-	if owners := e.owners(pod); len(owners) > 1 {
-		return nameOf(owners[len(owners)-1])
+	if owner := health.OwnerOf(e.Store, pod); owner.Object != nil && owner.Object != pod {
+		return nameOf(owner.Ref)
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -17,6 +18,8 @@ import (
 type suspect struct {
 	// owners begins with the object itself, and goes on with its controllers.
 	owners []reports.Ref
+	// workload is the one that the object belongs to, or the object itself.
+	workload reports.Ref
 	// node is that of a pod.
 	node    string
 	reason  reports.Reason
@@ -40,7 +43,7 @@ func (e *Exhibits) suspects(findings []reports.Finding) (all []suspect) {
 			continue
 		}
 		for _, o := range e.existing(f.Objects, maxOfFinding) {
-			s := suspect{owners: e.owners(o.object), reason: f.Reason, message: f.Message}
+			s := suspect{owners: e.owners(o.object), workload: health.OwnerOf(e.Store, o.object).Ref, reason: f.Reason, message: f.Message}
 			if pod, ok := o.object.(*corev1.Pod); ok {
 				s.node, s.tolerates = pod.Spec.NodeName, toleration(pod)
 			}

@@ -1,6 +1,7 @@
 package twin
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -200,12 +202,15 @@ func (b *builder) controllerOf(o api.Object) api.Object {
 	return nil
 }
 
-// topOf returns the Deployment of a ReplicaSet, the CronJob of a Job, and any other workload itself.
+// topOf returns the topmost simulated controller of a workload, or the workload itself.
 func (b *builder) topOf(workload api.Object) api.Object {
-	if above := b.controllerOf(workload); above != nil && (api.ResourceOf(above) == api.Deployments || api.ResourceOf(above) == api.CronJobs) {
-		return above
-	}
-	return workload
+	return cmp.Or(health.OwnerOf(b, workload).Object, workload)
+}
+
+// Get implements health.Objects.
+func (b *builder) Get(r *api.Resource, key string) (api.Object, bool) {
+	o, exists := b.objects[r][key]
+	return o, exists
 }
 
 func (b *builder) note(t *topic, o api.Object) { b.noted[t] = append(b.noted[t], refs.Of(o)) }
