@@ -81,12 +81,12 @@ func (w *Workload) adviseOnBudgets(add func(field, reason string, args ...any)) 
 	first := w.budgets[0]
 	switch {
 	case len(w.budgets) > 1:
-		add("PodDisruptionBudget "+first.Name, "The budget %s selects the same pods, and pods with more than one budget cannot be evicted, so that the drain of %s did not end within 5 minutes: delete one of them.",
+		add("PodDisruptionBudget "+first.Name, "The budget %s selects the same pods, and pods with more than one budget cannot be evicted, so that the drain of %s did not finish: delete one of them.",
 			w.budgets[1].Name, o.Target)
 	case first.Spec.MinAvailable != nil:
-		add("PodDisruptionBudget "+first.Name, "It allows no eviction, so that the drain of %s did not end within 5 minutes: replace minAvailable by maxUnavailable: 1.", o.Target)
+		add("PodDisruptionBudget "+first.Name, "It allows no eviction, so that the drain of %s did not finish: replace minAvailable by maxUnavailable: 1.", o.Target)
 	default:
-		add("PodDisruptionBudget "+first.Name, "It allows no eviction, so that the drain of %s did not end within 5 minutes: set spec.maxUnavailable to 1.", o.Target)
+		add("PodDisruptionBudget "+first.Name, "It allows no eviction, so that the drain of %s did not finish: set spec.maxUnavailable to 1.", o.Target)
 	}
 }
 

@@ -6,13 +6,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// follower counts the pods that can serve during a trial. It looks at the machines as well as at the API, which takes most of a
-// minute to notice that a node is gone.
+// follower counts the pods that can serve during a trial.
 type follower struct {
 	cluster   *cluster.Cluster
+	record    *health.Record
 	workloads []*Workload
 	began     sim.Time
 	states    []state
@@ -30,21 +31,22 @@ type state struct {
 // follow begins to count. The trial begins now.
 func follow(run *scenarios.Execution, workloads []*Workload) *follower {
 	f := &follower{cluster: run.Cluster(), workloads: workloads, began: run.Simulation().Now(), states: make([]state, len(workloads)),
-		before: map[types.UID]bool{}}
+		record: health.Of(run.Cluster()), before: map[types.UID]bool{}}
 	for i, w := range workloads {
 		for _, pod := range podsOf(f.cluster.Store(), w.object) {
 			f.before[pod.UID] = true
 		}
 		f.states[i] = state{lowest: w.Replicas, fullSince: f.began}
 	}
-	f.cluster.Store().OnCommit(func(cluster.Commit) { f.look() })
+	f.look()
+	f.record.OnChange(func(*health.Workload, *health.Replica) { f.look() })
 	return f
 }
 
 func (f *follower) look() {
 	now := f.cluster.Simulation().Now()
 	for i, w := range f.workloads {
-		s, serving, before := &f.states[i], f.serving(w), f.states[i].short
+		s, serving, before := &f.states[i], w.serving(f.record), f.states[i].short
 		s.short = serving < w.wanted(f.cluster.Store())
 		switch {
 		case s.short:
@@ -66,27 +68,12 @@ func (w *Workload) wanted(store *cluster.Store) int {
 	return w.Replicas
 }
 
-// serving counts the pods that are ready, are not being deleted, and are on a machine that runs.
-func (f *follower) serving(w *Workload) (n int) {
-	for _, pod := range podsOf(f.cluster.Store(), w.object) {
-		if pod.DeletionTimestamp == nil && api.IsPodReady(pod) && isUp(f.cluster, pod.Spec.NodeName) {
-			n++
-		}
+// serving counts the pods of a workload that serve in a run.
+func (w *Workload) serving(record *health.Record) int {
+	if known := record.Workload(w.ref); known != nil {
+		return known.Serving
 	}
-	return n
-}
-
-// isUp reports whether the machine of a node runs.
-func isUp(c *cluster.Cluster, node string) bool {
-	if n := c.Node(node); n != nil {
-		return n.Up()
-	}
-	for _, m := range c.ControlPlane() {
-		if m.Name() == node {
-			return m.Up()
-		}
-	}
-	return false
+	return 0
 }
 
 // isReady reports whether a workload's own status says that all its pods are updated and available.

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -48,6 +49,17 @@ func (o *trialOutcome) explain(findings []reports.Finding, store *cluster.Store,
 			o.Cause = causeIn(store, object, f.Reason)
 		}
 		return
+	}
+}
+
+// blameTerminating gives the reason for a workload whose only trouble is an evicted pod on one of the lost nodes.
+func (o *trialOutcome) blameTerminating(pods []*corev1.Pod, lost []string) {
+	i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool {
+		return pod.DeletionTimestamp != nil && slices.Contains(lost, pod.Spec.NodeName)
+	})
+	unready := slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !api.IsPodReady(pod) })
+	if i >= 0 && !unready && o.Cause == (cause{}) {
+		o.Reason = fmt.Sprintf("the pod %s stays Terminating on its lost node, and nothing replaces it", pods[i].Name)
 	}
 }
 

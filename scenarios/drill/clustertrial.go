@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -126,7 +127,6 @@ func (a *attempt) lose(ctx context.Context) error {
 				machine.Crash()
 			}
 		}
-		a.tracker.machinesChanged()
 	})
 	atRest, err := a.await(ctx, watchLimit, func() bool { return a.tracker.now()-a.tracker.began >= noticed && a.tracker.isDecided() })
 	if err != nil {
@@ -166,7 +166,7 @@ func (a *attempt) hits(target string, atRest bool, also map[int]bool) (hits []hi
 		case !h.Recovered && w.NotSimulated:
 			h.NotSimulated, h.Reason = true, fmt.Sprintf("the operator of the kind %s is not simulated", w.ref.Kind)
 		case !h.Recovered:
-			h.Never, h.Missing = atRest, max(w.wanted(a.cluster.Store())-len(s.serving), 0)
+			h.Never, h.Missing = atRest, max(w.wanted(a.cluster.Store())-w.serving(t.record), 0)
 			h.explain(unsettled(), a.cluster.Store(), w)
 			a.blameLostNode(&h)
 		case a.Kind == PoolUpgrade:
@@ -189,8 +189,8 @@ func (a *attempt) blameLostNode(h *hit) {
 		h.Reason, h.Cause = "the control plane is down", cause{ControlPlane: true}
 	case pods[i].DeletionTimestamp == nil:
 		h.Reason, h.Cause = fmt.Sprintf("the pod %s is not evicted from its lost node: it tolerates that, or so many nodes are lost that Kubernetes stops evicting", pods[i].Name), cause{}
-	case !slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !api.IsPodReady(pod) }) && h.Cause == (cause{}):
-		h.Reason = fmt.Sprintf("the pod %s stays Terminating on its lost node, and nothing replaces it", pods[i].Name)
+	default:
+		h.blameTerminating(pods, a.Lost)
 	}
 }
 
@@ -241,7 +241,7 @@ func mostOnOneNode(moves []Move) (most int) {
 func (a *attempt) findBlockers(blocks []upgrade.Block) map[int]bool {
 	blocked, nodes := map[int]bool{}, map[string]bool{}
 	for _, b := range blocks {
-		blocker := Blocker{Budget: api.KeyOf(b.Budgets[0]), Workload: ownerOf(a.cluster.Store(), b.Pod).name(), Pool: a.Target, Reason: b.Reason(), Permanent: b.Permanent()}
+		blocker := Blocker{Budget: api.KeyOf(b.Budgets[0]), Workload: nameOf(health.OwnerOf(a.cluster.Store(), b.Pod).Ref), Pool: a.Target, Reason: b.Reason(), Permanent: b.Permanent()}
 		if i, found := a.tracker.find(b.Pod); found {
 			w := a.drill.inventory.workloads[i]
 			if w.NotSimulated && !w.wasBlocked(b) {
@@ -283,7 +283,7 @@ func (a *attempt) rollOut(ctx context.Context) error {
 			return fmt.Errorf("restart %s: %w", w.Name, err)
 		}
 		finished := func() bool {
-			return a.hasRolledOut(i) && len(a.tracker.standings[i].pods) == len(a.tracker.standings[i].serving)
+			return a.hasRolledOut(i) && len(a.tracker.replicasOf(i)) == w.serving(a.tracker.record)
 		}
 		atRest, err := a.await(ctx, watchLimit+time.Duration(w.Replicas)*longQuiet, func() bool {
 			return a.tracker.isDecided() && (finished() || a.tracker.now() >= a.tracker.restsAt(i))

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/webhooks"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -137,7 +138,7 @@ func guarded[R any](d *drill, s *scenarios.Scenario, duration time.Duration, f f
 	})
 }
 
-// pause is the time between the moment at which everything is ready and the trial, unless autoscalers need more.
+// pause is the time between the moment at which everything is ready and the trial, unless autoscalers or accepted workloads need more.
 const pause = 30 * time.Second
 
 // survey finishes the first run, in which the application only has to become ready, and returns the trials.
@@ -156,6 +157,9 @@ func (d *drill) survey(ctx context.Context, run *scenarios.Execution) ([]trial, 
 	r.findWorkloads(run.Cluster())
 	r.accept(d.scenario.Spec.AcceptUnready)
 	rest := pause
+	if len(d.scenario.Spec.AcceptUnready) > 0 { // No expectation waits for these, so they get the time that they have needed.
+		rest += health.Of(run.Cluster()).Progress().Duration()
+	}
 	if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return w.autoscaler != "" || w.operated }) {
 		rest = max(rest, run.Simulation().Now().Duration()) // By then autoscalers had scaled down what is idle, and operators had done their work.
 	}

@@ -81,12 +81,7 @@ func tryOnly(t *testing.T, manifest string, nodes int, kinds ...TrialKind) *Resu
 
 func tryKinds(t *testing.T, manifest string, nodes int, skip func(TrialKind) bool) *Result {
 	t.Helper()
-	s, err := scenarios.FromManifests([]string{"app.yaml"}, scenarios.ManifestOptions{
-		Nodes: nodes, Read: func(string) ([]byte, error) { return []byte(manifest), nil },
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := fromManifest(t, manifest, scenarios.ManifestOptions{Nodes: nodes})
 	r, err := Run(t.Context(), s, Options{Seed: 1, Repeat: "fauxkube drill -f app.yaml", Skip: skip})
 	if err != nil {
 		t.Fatal(err)

@@ -151,7 +151,7 @@ func (d *clusterDrill) takeStock(c *cluster.Cluster, report *reports.Report) {
 		r.NotReady, r.Inactive, r.changed = report, inactiveKinds(report), d.options.Before != nil
 		return
 	}
-	d.inventory = takeInventory(c.Store())
+	d.inventory = takeInventory(c)
 	d.inventory.findGates(c.Store(), d.twin.PodWebhooks)
 	for _, w := range d.inventory.workloads {
 		w.budgetsUnknown = !d.twin.AllBudgets

@@ -18,7 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // inventory is what runs on an imported cluster before the trials. All trials share it, and none changes it.
@@ -31,43 +31,12 @@ type inventory struct {
 	rules string
 }
 
-// owner is the workload to which a pod belongs.
-type owner struct {
-	ref reports.Ref
-	// object is nil if the owner is not simulated.
-	object api.Object
-}
-
-// ownerOf returns the topmost simulated controller of a pod, or the pod itself if it has no controller. If its controller is not
-// simulated, it returns that one without an object.
-func ownerOf(store *cluster.Store, pod *corev1.Pod) owner {
-	var top api.Object = pod
-	for range 3 { // The longest chain is Pod, ReplicaSet, Deployment. The limit guards against cycles.
-		ref := api.ControllerOf(api.Meta(top))
-		if ref == nil {
-			break
-		}
-		var next api.Object
-		if r := api.ForKind(ref.APIVersion, ref.Kind); r != nil && r.HasPodTemplate() {
-			next, _ = store.Get(r, api.Key(pod.Namespace, ref.Name))
-		}
-		if next == nil && top == api.Object(pod) {
-			return owner{ref: reports.Ref{Kind: ref.Kind, Namespace: pod.Namespace, Name: ref.Name}}
-		}
-		if next == nil {
-			break
-		}
-		top = next
+// nameOf returns the Workload.Name of an owner.
+func nameOf(ref reports.Ref) string {
+	if ref.Namespace == metav1.NamespaceDefault {
+		ref.Namespace = ""
 	}
-	return owner{refs.Of(top), top}
-}
-
-// name is as Workload.Name.
-func (o owner) name() string {
-	if o.ref.Namespace == metav1.NamespaceDefault {
-		return strings.ToLower(o.ref.Kind) + "/" + o.ref.Name
-	}
-	return strings.ToLower(o.ref.Kind) + "/" + o.ref.Namespace + "/" + o.ref.Name
+	return api.ObjectName(ref.Kind, ref.Namespace, ref.Name)
 }
 
 func isStatic(pod *corev1.Pod) bool {
@@ -76,17 +45,19 @@ func isStatic(pod *corev1.Pod) bool {
 }
 
 // takeInventory groups the pods by their owners.
-func takeInventory(store *cluster.Store) *inventory {
+func takeInventory(c *cluster.Cluster) *inventory {
+	store := c.Store()
 	inv := &inventory{index: map[string]int{}, rules: rulesOf(store)}
 	for _, pod := range api.Items[*corev1.Pod](store.List(api.Pods, "", nil)) {
 		if api.IsPodTerminal(pod) || isStatic(pod) {
 			continue
 		}
-		o := ownerOf(store, pod)
-		i, known := inv.index[o.name()]
+		o := health.OwnerOf(store, pod)
+		name := nameOf(o.Ref)
+		i, known := inv.index[name]
 		if !known {
-			i, inv.index[o.name()] = len(inv.workloads), len(inv.workloads)
-			w := &Workload{Name: o.name(), NotSimulated: o.object == nil, Outcomes: []Outcome{}, ref: o.ref, object: o.object}
+			i, inv.index[name] = len(inv.workloads), len(inv.workloads)
+			w := &Workload{Name: name, NotSimulated: o.Object == nil, Outcomes: []Outcome{}, ref: o.Ref, object: o.Object}
 			if w.NotSimulated {
 				w.object = pod
 			}
@@ -96,22 +67,18 @@ func takeInventory(store *cluster.Store) *inventory {
 	}
 	hasNodePools, nodes := slices.ContainsFunc(store.Resources(), karpenter.IsNodePool), api.Items[*corev1.Node](store.List(api.Nodes, "", nil))
 	for _, w := range inv.workloads {
-		w.hasNodePools = hasNodePools
+		w.hasNodePools, w.Replicas = hasNodePools, w.serving(health.Of(c))
 		w.describe(store, nodes)
 	}
 	return inv
 }
 
-// describe sets what the store says about a workload with its pods.
+// describe sets what the store says about a workload with its pods, and limits Replicas to those that it wants.
 func (w *Workload) describe(store *cluster.Store, nodes []*corev1.Node) {
 	wanted := 0
 	for _, pod := range w.pods {
-		if pod.DeletionTimestamp != nil {
-			continue
-		}
-		wanted++
-		if node, ok := store.Get(api.Nodes, pod.Spec.NodeName); ok && api.IsNodeReady(node.(*corev1.Node)) && api.IsPodReady(pod) {
-			w.Replicas++
+		if pod.DeletionTimestamp == nil {
+			wanted++
 		}
 	}
 	if replicas, counts := api.ReplicasOf(w.object); counts {

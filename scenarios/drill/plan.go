@@ -21,6 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -37,7 +38,7 @@ func (r *Result) findWorkloads(c *cluster.Cluster) {
 			if by != nil && !r.follows(c, resource, by) {
 				continue
 			}
-			name := owner{ref: refs.Of(o)}.name()
+			name := nameOf(refs.Of(o))
 			replicas, counts := api.ReplicasOf(o)
 			if resource == api.Pods {
 				replicas.Desired, counts = 1, true
@@ -117,7 +118,7 @@ func podsOf(store *cluster.Store, workload api.Object) (pods []*corev1.Pod) {
 		return nil // The API server refuses such a workload.
 	}
 	for _, o := range store.List(api.Pods, workload.GetNamespace(), selector) {
-		if pod := o.(*corev1.Pod); api.ControllerOf(&pod.ObjectMeta) != nil && !api.IsPodTerminal(pod) {
+		if pod := o.(*corev1.Pod); health.OwnerOf(store, pod).Ref == refs.Of(workload) && !api.IsPodTerminal(pod) {
 			pods = append(pods, pod)
 		}
 	}
@@ -213,8 +214,7 @@ func (r *Result) outages(c *cluster.Cluster, external bool) []trial {
 		r.leaveOut(leaderLoss, "no member led at the end of the first run")
 	}
 	for _, node := range slices.Sorted(maps.Keys(used)) {
-		line := fmt.Sprintf("drain %s --ignore-daemonsets --delete-emptydir-data --force --timeout=5m", node)
-		trials = append(trials, trial{kind: drain, target: node, do: kubectl(line)})
+		trials = append(trials, drainTrial(c.Store(), node))
 	}
 	return trials
 }

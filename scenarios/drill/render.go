@@ -176,6 +176,8 @@ func (o Outcome) Recovery(replicas int) string {
 		return "never"
 	case !o.Recovered && o.Missing > 0:
 		return "not in 1h" // watchLimit
+	case !o.Recovered && o.watched < time.Minute:
+		return "not in " + o.watched.Truncate(time.Second).String()
 	case !o.Recovered:
 		return "not in " + strings.TrimSuffix(o.watched.Truncate(time.Minute).String(), "0s")
 	case o.Lowest >= replicas:

@@ -1,7 +1,7 @@
 package drill
 
 import (
-	"maps"
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -14,12 +14,14 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
-// tracker counts the pods that can serve during a trial on an imported cluster. Unlike follower, it looks only at the pods that a
-// commit changes, so that its cost does not depend on the number of workloads.
+// tracker counts the pods that can serve during a trial on an imported cluster. Unlike follower, it looks only at the workloads that
+// change, so that its cost does not depend on their number.
 type tracker struct {
 	cluster   *cluster.Cluster
+	record    *health.Record
 	inventory *inventory
 	standings []standing
 	// workloadOf finds the index of a workload by the UID of one of its pods.
@@ -33,8 +35,6 @@ type tracker struct {
 
 // standing is how a workload stands in a trial.
 type standing struct {
-	pods    map[types.UID]*corev1.Pod
-	serving map[types.UID]bool
 	// lost are the pods that served when the trial began and have stopped since. fresh are those that did not serve then.
 	lost  []*corev1.Pod
 	fresh map[types.UID]bool
@@ -48,14 +48,15 @@ type standing struct {
 
 // track begins to count.
 func track(c *cluster.Cluster, inv *inventory) *tracker {
-	t := &tracker{cluster: c, inventory: inv, standings: make([]standing, len(inv.workloads)), workloadOf: map[types.UID]int{}}
+	t := &tracker{cluster: c, record: health.Of(c), inventory: inv, standings: make([]standing, len(inv.workloads)), workloadOf: map[types.UID]int{}}
 	for i := range t.standings {
-		t.standings[i] = standing{pods: map[types.UID]*corev1.Pod{}, serving: map[types.UID]bool{}, fresh: map[types.UID]bool{}}
+		t.standings[i] = standing{fresh: map[types.UID]bool{}}
 	}
 	for _, pod := range api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)) {
-		t.update(pod, true)
+		t.find(pod) // Its owner may be deleted before it.
 	}
 	t.begin()
+	t.record.OnChange(t.servingChanged)
 	c.Store().OnCommit(t.commit)
 	return t
 }
@@ -77,11 +78,9 @@ func (t *tracker) commit(c cluster.Commit) {
 	for i := range c.Changes {
 		switch change := &c.Changes[i]; change.Resource {
 		case api.Pods:
-			if pod, exists := change.New.(*corev1.Pod); exists {
-				t.update(pod, true)
-			} else {
-				t.update(change.Old.(*corev1.Pod), false)
-			}
+			old, _ := change.Old.(*corev1.Pod)
+			pod, _ := change.New.(*corev1.Pod)
+			t.podChanged(old, pod)
 		case api.Nodes:
 			old, _ := change.Old.(*corev1.Node)
 			node, _ := change.New.(*corev1.Node)
@@ -98,41 +97,40 @@ func (t *tracker) commit(c cluster.Commit) {
 // find returns the index of a pod's workload.
 func (t *tracker) find(pod *corev1.Pod) (i int, found bool) {
 	if i, found = t.workloadOf[pod.UID]; !found {
-		if i, found = t.inventory.index[ownerOf(t.cluster.Store(), pod).name()]; found {
+		if i, found = t.inventory.index[nameOf(health.OwnerOf(t.cluster.Store(), pod).Ref)]; found {
 			t.workloadOf[pod.UID] = i
 		}
 	}
 	return i, found
 }
 
-// update takes over the state of a pod.
-func (t *tracker) update(pod *corev1.Pod, exists bool) {
-	i, found := t.find(pod)
+// podChanged records preemptions and activity. old is nil for a new pod, and pod for a removed one.
+func (t *tracker) podChanged(old, pod *corev1.Pod) {
+	last := cmp.Or(pod, old)
+	i, found := t.find(last)
 	if !found || t.inventory.workloads[i].isPassive() {
 		return
 	}
-	s := &t.standings[i]
-	old := s.pods[pod.UID]
-	if isPreempted(pod) && !slices.Contains(s.preempted, pod.UID) {
-		s.preempted = append(s.preempted, pod.UID)
+	if s := &t.standings[i]; isPreempted(last) && !slices.Contains(s.preempted, last.UID) {
+		s.preempted = append(s.preempted, last.UID)
 	}
-	if exists = exists && !api.IsPodTerminal(pod); exists {
-		s.pods[pod.UID] = pod
-	} else {
-		delete(s.pods, pod.UID)
-	}
-	if exists != (old != nil) || exists && hasMoved(old, pod) {
+	existed, exists := old != nil && !api.IsPodTerminal(old), pod != nil && !api.IsPodTerminal(pod)
+	if exists != existed || exists && hasMoved(old, pod) {
 		t.active = t.now()
 	}
-	switch serves := exists && pod.DeletionTimestamp == nil && api.IsPodReady(pod) && isUp(t.cluster, pod.Spec.NodeName); {
-	case serves == s.serving[pod.UID]:
+}
+
+func (t *tracker) servingChanged(w *health.Workload, p *health.Replica) {
+	i, found := t.inventory.index[nameOf(w.Ref)]
+	if !found || t.inventory.workloads[i].isPassive() {
 		return
-	case serves:
-		s.serving[pod.UID], s.fresh[pod.UID] = true, true
-	default:
-		if delete(s.serving, pod.UID); !s.fresh[pod.UID] {
-			s.lost = append(s.lost, pod)
-		}
+	}
+	switch s := &t.standings[i]; {
+	case p == nil:
+	case p.Serves:
+		s.fresh[p.Pod.UID] = true
+	case !s.fresh[p.Pod.UID]:
+		s.lost = append(s.lost, p.Pod)
 	}
 	t.look(i)
 }
@@ -142,25 +140,28 @@ func hasMoved(old, pod *corev1.Pod) bool {
 	return old.Spec.NodeName != pod.Spec.NodeName || api.IsPodReady(old) != api.IsPodReady(pod) || (old.DeletionTimestamp == nil) != (pod.DeletionTimestamp == nil)
 }
 
-// machinesChanged counts again after machines have lost power, which the API does not show yet.
-func (t *tracker) machinesChanged() {
-	for _, pod := range api.Items[*corev1.Pod](t.cluster.Store().List(api.Pods, "", nil)) {
-		if !isUp(t.cluster, pod.Spec.NodeName) {
-			t.update(pod, true)
-		}
+// replicasOf returns the pods of a workload that have not ended, in any order.
+func (t *tracker) replicasOf(i int) []*health.Replica {
+	if known := t.record.Workload(t.inventory.workloads[i].ref); known != nil {
+		return known.Replicas
 	}
+	return nil
 }
 
 // podsOf returns the pods of a workload, sorted by name.
-func (t *tracker) podsOf(i int) []*corev1.Pod {
-	return slices.SortedFunc(maps.Values(t.standings[i].pods), func(a, b *corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
+func (t *tracker) podsOf(i int) (pods []*corev1.Pod) {
+	for _, p := range t.replicasOf(i) {
+		pods = append(pods, p.Pod)
+	}
+	slices.SortFunc(pods, func(a, b *corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
+	return pods
 }
 
 func (t *tracker) look(i int) {
 	s, w := &t.standings[i], t.inventory.workloads[i]
-	before := s.short
-	if s.short = !w.isPassive() && len(s.serving) < w.wanted(t.cluster.Store()); s.short {
-		s.lowest = min(s.lowest, len(s.serving))
+	before, serving := s.short, w.serving(t.record)
+	if s.short = !w.isPassive() && serving < w.wanted(t.cluster.Store()); s.short {
+		s.lowest = min(s.lowest, serving)
 	}
 	switch {
 	case s.short && !before:
@@ -182,17 +183,18 @@ const (
 
 // restsAt returns the time after which a workload that is short of pods will not recover unless something else happens.
 func (t *tracker) restsAt(i int) time.Duration {
-	s, w := &t.standings[i], t.inventory.workloads[i]
+	w := t.inventory.workloads[i]
 	last, stuck, slow, active := t.active, false, false, 0
-	for uid, pod := range s.pods { //sim:unordered takes maxima and counts
+	for _, p := range t.replicasOf(i) {
+		pod := p.Pod
 		if pod.DeletionTimestamp == nil {
 			active++
 		}
 		switch {
-		case s.serving[uid]:
+		case p.Serves:
 		case pod.Spec.NodeName == "":
 			stuck, slow = true, slow || hasAutoscaler(t.cluster)
-		case isUp(t.cluster, pod.Spec.NodeName):
+		case cluster.PowerOf(t.cluster, pod.Spec.NodeName).Up():
 			slow = true
 		default:
 			stuck, last = true, max(last, t.evictionOf(pod))
@@ -228,10 +230,7 @@ func (t *tracker) evictionOf(pod *corev1.Pod) time.Duration {
 // isDecided reports whether every workload has recovered or has come to rest.
 func (t *tracker) isDecided() bool {
 	for i, w := range t.inventory.workloads {
-		if !t.standings[i].short || w.NotSimulated || w.isDaemonSet() {
-			continue
-		}
-		if t.look(i); t.standings[i].short && t.now() < t.restsAt(i) { // An autoscaler may have lowered the number of replicas.
+		if t.standings[i].short && !w.NotSimulated && !w.isDaemonSet() && t.now() < t.restsAt(i) {
 			return false
 		}
 	}
@@ -241,7 +240,7 @@ func (t *tracker) isDecided() bool {
 // moves pairs the lost pods of a workload with those that serve in their place.
 func (t *tracker) moves(i int) (moves []Move) {
 	s := &t.standings[i]
-	fresh := slices.DeleteFunc(t.podsOf(i), func(pod *corev1.Pod) bool { return !s.serving[pod.UID] || !s.fresh[pod.UID] })
+	fresh := slices.DeleteFunc(t.podsOf(i), func(pod *corev1.Pod) bool { return !t.record.Replica(pod).Serves || !s.fresh[pod.UID] })
 	_, ordered := t.inventory.workloads[i].object.(*appsv1.StatefulSet)
 	for _, pod := range s.lost {
 		requests := requestsOf(pod)

@@ -55,6 +55,8 @@ type trial struct {
 	rest time.Duration
 	// lasts is how long the run goes on at least, although nothing may seem to happen.
 	lasts time.Duration
+	// extra is added to the time limit of the run.
+	extra time.Duration
 	// server is the one that the trial takes away, or nil. No kind of step can do that, so do only marks the time.
 	server *webhookServer
 }
@@ -82,7 +84,7 @@ func withTrial(s *scenarios.Scenario, t trial) *scenarios.Scenario {
 	}
 	changed := *s
 	changed.Spec.Expect = nil
-	changed.Spec.Timeout += format.Duration(time.Hour + t.rest + t.lasts)
+	changed.Spec.Timeout += format.Duration(time.Hour + t.rest + t.lasts + t.extra)
 	changed.Spec.Steps = append(slices.Clip(s.Spec.Steps),
 		format.Step{Name: "ready", Do: scenarios.Wait(strings.Join(ready, " && ")), Within: format.Duration(time.Hour)},
 		format.Step{Name: trialStep, Do: t.do, After: format.After{Step: "ready", Pause: format.Duration(t.rest)}})
@@ -118,9 +120,12 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 	}
 	var f *follower
 	var loss *podLoss
+	var draining *nodeDrain
 	if err := run.RunUntil(ctx, begins); err == nil {
 		if f = follow(run, workloads); t.server != nil {
 			loss = t.server.lose(run.Cluster())
+		} else if t.kind == drain {
+			draining = startDrain(run.Cluster(), t.target)
 		}
 	} else if !run.Ended() {
 		return result, err
@@ -137,6 +142,9 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 		o := trialOutcome{Outcome: f.outcome(i, *t), Workload: i}
 		if o.Watched = o.watched; !o.Recovered {
 			o.explain(report.Findings(), run.Cluster().Store(), w)
+			if nodes, loses := t.do.(scenarios.Nodes); loses && !o.PodsFail {
+				o.blameTerminating(podsOf(run.Cluster().Store(), w.object), nodes.Crash)
+			}
 		} else if t.server != nil {
 			t.server.correct(&o, run.Cluster().Store())
 		}
@@ -145,7 +153,7 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 	// The outcomes stand for what is not ready, and for a drain that was blocked.
 	result.Findings = slices.DeleteFunc(report.Findings(), func(f reports.Finding) bool {
 		if f.Code != reports.CodeNotReady || len(result.Outcomes) == 0 {
-			return blocked && f.Source == reports.SourceStep
+			return false
 		}
 		if t.only == nil {
 			return true
@@ -153,6 +161,9 @@ func (t *trial) observe(ctx context.Context, run *scenarios.Execution, workloads
 		parts := partsOf(run.Cluster().Store(), t.only) // A roll-out has no outcome for the other workloads.
 		return slices.ContainsFunc(f.Objects, func(ref reports.Ref) bool { return parts[ref] })
 	})
+	if !blocked && len(run.Broken()) == 0 {
+		result.Findings = append(result.Findings, draining.findings()...)
+	}
 	result.Findings, result.Notes = append(result.Findings, loss.findings()...), report.AllNotes()
 	return result, nil
 }

@@ -1,0 +1,120 @@
+package drill
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+func allBut(kind TrialKind) func(TrialKind) bool {
+	return func(k TrialKind) bool { return k != kind }
+}
+
+func readyAfter(seconds int) string {
+	return fmt.Sprintf("readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: %d}, ports: [{containerPort: 80}]", seconds)
+}
+
+func asStatefulSet(manifest string) string {
+	return strings.Replace(manifest, "Deployment", "StatefulSet", 1)
+}
+
+func fromManifest(t *testing.T, manifest string, o scenarios.ManifestOptions) *scenarios.Scenario {
+	t.Helper()
+	o.Read = func(string) ([]byte, error) { return []byte(manifest), nil }
+	s, err := scenarios.FromManifests([]string{"app.yaml"}, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestAcceptedWorkloadStartsBeforeTheTrials(t *testing.T) {
+	s := fromManifest(t, asStatefulSet(deployment("replicas: 3", "", readyAfter(40))), scenarios.ManifestOptions{Nodes: 3, AcceptUnready: []string{"statefulset/default/web"}})
+	r, err := Run(t.Context(), s, Options{Seed: 1, Skip: allBut(LeaderLoss)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o := r.Workloads[0].outcomeOf(leaderLoss); o.Lowest != 3 {
+		t.Errorf("want 3 of 3: %+v", o)
+	}
+}
+
+func TestSlowDrainIsNotBlocked(t *testing.T) {
+	r := tryKinds(t, deployment("replicas: 8", "", readyAfter(300))+fmt.Sprintf(budget, "maxUnavailable: 1"), 2, allBut(Drain))
+	if o := r.Workloads[0].outcomeOf(drain); r.Failed() || o.Lowest != 7 || o.RecoverySeconds < 4*300 {
+		t.Errorf("want four evictions, one after another: failed %v, %+v", r.Failed(), o)
+	}
+}
+
+func TestFailedDrainLetsNeighboursRecover(t *testing.T) {
+	one := fmt.Sprintf(budget, "maxUnavailable: 1")
+	neighbour := strings.ReplaceAll(deployment("replicas: 2", "", readyAfter(30)), "web", "front")
+	r := tryKinds(t, neighbour+"---"+deployment("replicas: 2", "", probe)+one+strings.Replace(one, "name: web", "name: web2", 1), 2, allBut(Drain))
+	for _, w := range r.Workloads {
+		if o := w.outcomeOf(drain); !o.Recovered || o.Blocked != (w.Name == "deployment/web") {
+			t.Errorf("%s: %+v", w.Name, o)
+		}
+	}
+	if len(r.Findings) != 1 || r.Findings[0].Code != CodeDrainBlocked {
+		t.Errorf("want only the blocked drain: %+v", r.Findings)
+	}
+}
+
+// The pod was evicted, so no workload blocks the drain.
+func TestUnfinishedDrainFails(t *testing.T) {
+	manifest := strings.Replace(deployment("replicas: 1", "", probe), "metadata: {labels", "metadata: {finalizers: [example.com/keep], labels", 1)
+	r := tryKinds(t, manifest, 2, allBut(Drain))
+	if len(r.Findings) != 1 || r.Findings[0].Code != reports.CodeStepFailed || !strings.Contains(r.Findings[0].Message, "evicted, but has not ended") {
+		t.Errorf("want an unfinished drain: %+v", r.Findings)
+	}
+}
+
+func TestLostReplicaHasNoEarlierTemplate(t *testing.T) {
+	r := tryKinds(t, asStatefulSet(deployment("replicas: 1", "", probe)), 2, allBut(NodeLoss))
+	if o := r.Workloads[0].outcomeOf(nodeLoss); o.Recovered || !strings.Contains(o.Reason, "the pod web-0 stays Terminating on its lost node") {
+		t.Errorf("%+v", o)
+	}
+}
+
+// Each node has at most one replica, so the time until it is replaced is the whole outage.
+func TestRunAndDrillReportTheSameOutage(t *testing.T) {
+	seeds := uint64(4)
+	if allTrials {
+		seeds = 24
+	}
+	for seed := range seeds {
+		random := rand.New(rand.NewPCG(seed, 0))
+		replicas, kind := 1+random.IntN(3), []TrialKind{NodeLoss, Drain}[seed%2]
+		pod := fmt.Sprintf("%s\n      tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: %d}]", apart, random.IntN(300))
+		manifest := deployment(fmt.Sprint("replicas: ", replicas), pod, readyAfter(random.IntN(90))+", "+fmt.Sprintf("lifecycle: {preStop: {sleep: {seconds: %d}}}", 1+random.IntN(20)))
+		if kind == Drain && random.IntN(2) == 0 {
+			manifest = asStatefulSet(manifest)
+		}
+		s := fromManifest(t, manifest, scenarios.ManifestOptions{Nodes: replicas + 1})
+		r, err := Run(t.Context(), s, Options{Seed: seed, Skip: allBut(kind)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		o := r.Workloads[0].Outcomes[0]
+		var fault format.Action = scenarios.Nodes{Crash: []string{o.Target}}
+		if kind == Drain {
+			fault = kubectl("drain " + o.Target)
+		}
+		s = withTrial(s, trial{do: fault, rest: pause})
+		s.Spec.Measure = []format.Measure{{Metric: "unavailability_seconds", Min: format.Bound{Set: true, Text: "0"}}}
+		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: seed})
+		if err != nil {
+			t.Fatal(err)
+		}
+		// The drill counts from the start of the drain, a few requests before the eviction.
+		if got := *report.Measures[0].Value; o.Lowest != replicas-1 || got == 0 || math.Abs(got-o.RecoverySeconds) > 0.5 {
+			t.Errorf("seed %d: the run has an outage of %v s, and the drill %+v\n%s", seed, got, o, manifest)
+		}
+	}
+}
