@@ -100,7 +100,7 @@ func (t *Tracker) podAhead(pod *corev1.Pod, a *judges.Agenda) {
 		a.Add(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", api.KeyOf(pod))
 	}
 	node, ok := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
-	if !ok || !t.up(pod.Spec.NodeName) { // A dead node is not ready, which is waited for anyway.
+	if !ok || pod.DeletionTimestamp != nil {
 		return
 	}
 	if stay, leaves := tainteviction.LeavesAfter(node.(*corev1.Node), pod); leaves {

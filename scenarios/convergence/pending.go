@@ -43,7 +43,7 @@ func (t *Tracker) Pending(a *judges.Agenda) {
 	deaths := t.restarts()
 	switch since, settled := t.Since(); {
 	case deaths.KeepsDying() && settled: // Each restart changes the state, which is no progress.
-		a.Watch(t.disturbed.Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
+		a.Watch(max(t.disturbed, t.health.Progress()).Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
 	case deaths.KeepsDying():
 		a.Watch(deaths.Patience, "the cluster reaches its desired state")
 	case settled:

@@ -117,6 +117,10 @@ func TestVerdictsFollowWhatHappened(t *testing.T) {
 		"a DaemonSet loses a node early": {trial{object: workload("DaemonSet", 0, "readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 20}"), steps: []string{
 			"{at: 10s, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}",
 		}}, "", ""},
+		"a dead node is tolerated for long": {trial{
+			object: strings.Replace(web, "containers:", "tolerations: [{operator: Exists, effect: NoExecute, tolerationSeconds: 900}], containers:", 1),
+			steps:  []string{"{at: 1m, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}"},
+		}, "", ""},
 		"Jobs that are replaced":      {trial{cluster: "images: {app: {pullError: manifest unknown}}", object: cronJob(everyMinute, "Replace", "Never")}, "manifest unknown", ""},
 		"a new template that fails":   {trial{cluster: "images: {next: {runFor: 5m, usage: {memory: {0s: 1Mi, 5m: 400Mi}}}}", object: cronJob(everyMinute, "Forbid", "Never"), steps: []string{upgrade}}, "OOMKilled", ""},
 		"a new template that is late": {trial{object: cronJob("1 * * * *", "Allow", "Never"), steps: []string{upgrade}}, "", "none of its current template"},
