@@ -26,8 +26,15 @@ func (p *printer) details(r *Report) {
 	}
 	s := r.Store
 	p.printf("\nstore: revision %d, %d keys, %d leader changes, %d fsyncs\n", s.Revision, s.Keys, s.LeaderChanges, s.Fsyncs)
+	if b := r.Boot; b != nil {
+		p.printf("boot, not counted above: %.1f s, %d requests with a p99 of %s ms, %.3f s of CPU, %d fsyncs\n", b.Seconds, b.Requests, ms(b.APICallP99), b.CPUSeconds, b.Fsyncs)
+	}
 	if s.SteadySeconds > 0 {
-		p.printf("heartbeats: left out for %.0f s, with %d requests; counts and CPU times lack them, unless you give --all-heartbeats\n", s.SteadySeconds, s.SkippedRequests)
+		effect := "their latencies and CPU times are estimated"
+		if r.Definitions == 0 {
+			effect = "counts and CPU times lack them"
+		}
+		p.printf("heartbeats: left out for %.0f s, with %d requests; %s, unless you give --all-heartbeats\n", s.SteadySeconds, s.SkippedRequests, effect)
 	}
 	if text := r.ControllerTime(); text != "" {
 		p.printf("%s\n", text)

@@ -34,6 +34,7 @@ func (r *Report) Figures() []Figure {
 	c.coverage()
 	c.capacity()
 	c.controllers()
+	c.boot()
 	return c.all
 }
 

@@ -54,6 +54,11 @@ type Report struct {
 	SimulatedSeconds float64 `json:"simulatedSeconds"`
 	Steps            uint64  `json:"kernelSteps"`
 
+	// Definitions is the edition of the figures' definitions; see the constant.
+	Definitions int `json:"definitions,omitempty"`
+	// Boot is nil if the cluster did not start, and in reports of older versions.
+	Boot *Boot `json:"boot,omitempty"`
+
 	Cluster      Cluster       `json:"cluster"`
 	Timeline     []Step        `json:"steps"`
 	Expectations []Expectation `json:"expectations"`
@@ -316,8 +321,8 @@ type Store struct {
 	Bytes         int64 `json:"bytes"`
 	LeaderChanges int64 `json:"leaderChanges"`
 	Fsyncs        int64 `json:"fsyncs"`
-	// SteadySeconds is for how long heartbeats were left out, and SkippedRequests how many requests for Leases that were. Revisions, fsyncs,
-	// requests and CPU times lack them.
+	// SteadySeconds is for how long heartbeats were left out, and SkippedRequests how many requests for Leases that were. Revisions lack them.
+	// Fsyncs, requests, latencies and CPU times account for them, unless Report.Definitions is 0.
 	SteadySeconds   float64 `json:"steadySeconds,omitempty"`
 	SkippedRequests int64   `json:"skippedRequests,omitempty"`
 }

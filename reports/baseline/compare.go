@@ -95,9 +95,9 @@ func (p pair) edited() bool {
 }
 
 // sameInputs reports whether scenario, manifests and settings are known to be unchanged. The code of a real controller is an input too,
-// and nothing is known about it.
+// and nothing is known about it. So are the definitions of the figures.
 func (p pair) sameInputs() bool {
-	if p.before.Repeating != nil || p.after.Repeating != nil {
+	if p.before.Repeating != nil || p.after.Repeating != nil || p.before.Definitions != p.after.Definitions {
 		return false
 	}
 	inputs := p.before.Scenario.Inputs
@@ -288,6 +288,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
 	t := valuesOf(pairs)
 	s.reportMissing(t.lost, edited)
+	s.noteRedefined(pairs)
 	s.noteUnknown(t, s.compareFigures(pairs), pairs)
 	for _, v := range t.all {
 		if slices.Equal(v.before, v.after) {

@@ -43,6 +43,9 @@ type Point struct {
 	Bound   string   `json:"bound,omitempty"`
 	Limit   *float64 `json:"-"`
 	Samples []Sample `json:"samples,omitempty"`
+
+	// outdated says that the runs have an earlier definition of the metric.
+	outdated bool
 }
 
 // Sample is the value of one run.
@@ -99,6 +102,7 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 				index[m.Name], all = c, append(all, c)
 			}
 			p := c.Points[0]
+			p.outdated = r.Definitions < m.edition
 			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.atLeast}), p.AtLeast || m.atLeast
 		}
 		for i := range r.Measures {

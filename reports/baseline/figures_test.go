@@ -30,6 +30,7 @@ var notFigures = map[string]string{
 	".Distributions":           "they are for plots; the tables of latencies and traffic have their percentiles",
 	".Repeating":               "it is the result of a second run, which only some seeds get",
 	".Decisions":               "they explain single scheduling attempts, and only on request",
+	".Definitions":             "it says what the figures mean",
 }
 
 // numbers gives every slice, map and pointer below v an element, sets all numbers to 1, and passes each number to visit.

@@ -50,6 +50,8 @@ type Metric struct {
 	declared bool
 	// main is true for the few metrics that sweeps and trends always draw.
 	main bool
+	// edition is the value of reports.Definitions since which the metric has its meaning.
+	edition int
 }
 
 // shownName returns the name for users.
@@ -71,7 +73,7 @@ const (
 
 // Metrics returns the metrics of a run. A measure with the name of a built-in metric is listed once.
 func Metrics(r *reports.Report) []Metric {
-	all := slices.Concat(convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r), expectations(r),
+	all := slices.Concat(definedIn(1, convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r)), expectations(r),
 		traffic(r), applications(r), autoscaling(r), storeLoad(r), coverage(r))
 	known := map[string]bool{}
 	return slices.DeleteFunc(all, func(m Metric) bool {
@@ -214,6 +216,9 @@ func (s *sums) add(name string, value float64) {
 	if i < 0 {
 		i = len(s.all)
 		s.all = append(s.all, Metric{Name: name, Unit: s.unit, Better: Lower, total: name, grows: true})
+	}
+	if name == ownRequests {
+		s.all[i].Better = Neither
 	}
 	s.all[i].Value += value
 	s.whole += value

@@ -27,7 +27,7 @@ func (c *Curve) Shifts(threshold float64) (all []Shift) {
 		if p == nil {
 			continue
 		}
-		if level < 0 {
+		if level < 0 || c.Points[level].outdated != p.outdated {
 			level = i
 			continue
 		}

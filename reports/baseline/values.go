@@ -40,15 +40,17 @@ func (t *table) add(m Metric, seed uint64, before, after float64) {
 func valuesOf(pairs []pair) *table {
 	t := &table{index: map[string]*values{}}
 	for _, p := range pairs {
-		before, earlier := Metrics(p.before), map[string]Metric{}
+		before, earlier := slices.DeleteFunc(Metrics(p.before), p.redefines), map[string]Metric{}
 		for _, m := range before {
 			earlier[m.Name] = m
 		}
-		longer := max(1, p.after.SimulatedSeconds/max(p.before.SimulatedSeconds, 1e-9))
-		for _, m := range Metrics(p.after) {
+		longer := max(1, countedSeconds(p.after)/max(countedSeconds(p.before), 1e-9))
+		for _, m := range slices.DeleteFunc(Metrics(p.after), p.redefines) {
 			e, known := earlier[m.Name]
 			delete(earlier, m.Name)
 			switch {
+			case m.grows && handlesRequests(&m):
+				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer+p.ownGrowth()))
 			case m.grows:
 				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer))
 			case !known:

@@ -28,6 +28,8 @@ type file struct {
 type group struct {
 	// mayDiffer says that a real controller is not known to repeat.
 	mayDiffer bool
+	// definitions is that of the reports.
+	definitions int
 
 	scenario reports.Scenario
 	mode     string
@@ -72,6 +74,7 @@ func newGroup(runs []*reports.Report) *group {
 	// A run that never began does not know its inputs.
 	first := runs[max(slices.IndexFunc(runs, func(r *reports.Report) bool { return r.Scenario.Hash != "" }), 0)]
 	g := &group{scenario: first.Scenario, mode: first.Mode, settings: first.Cluster.Settings, costs: first.CostTable, curves: baseline.Curves(runs)}
+	g.definitions = first.Definitions
 	for _, r := range runs {
 		g.seeds, g.mayDiffer = append(g.seeds, r.Seed), g.mayDiffer || r.Repeating.MayDiffer()
 		if r.Held() {

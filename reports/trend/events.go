@@ -58,6 +58,9 @@ func (g *group) changesSince(before *group) (all []Event) {
 	case edited:
 		add(CodeOtherInputs, "the scenario, a file that it reads, or a flag has changed")
 	}
+	if g.definitions != before.definitions {
+		add(CodeOtherBuild, "latencies, counts, CPU times, convergence and unavailability are defined differently, and are not compared with earlier reports")
+	}
 	if !g.costs.Same(before.costs) {
 		add(CodeOtherCosts, "another cost table, which alone changes latencies and CPU times: it is %s, and was %s", g.costs, before.costs)
 	}

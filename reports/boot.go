@@ -1,0 +1,24 @@
+package reports
+
+// Definitions is the edition of the figures' definitions in the reports of this build. In edition 0, figures include the boot and lack
+// the heartbeats that were left out, and availability is what the API says.
+const Definitions = 1
+
+// Boot is what was simulated before time 0. The latencies, requests and CPU times of a report don't include it.
+type Boot struct {
+	Seconds    float64 `json:"seconds"`
+	Requests   int64   `json:"requests"`
+	APICallP99 float64 `json:"apiCallP99Ms"`
+	CPUSeconds float64 `json:"cpuSeconds"`
+	Fsyncs     int64   `json:"fsyncs"`
+}
+
+func (c *figureList) boot() {
+	if b := c.run.Boot; b != nil {
+		c.row("boot", "duration", "", nil, b.Seconds, "s")
+		c.row("boot", "requests", "", nil, float64(b.Requests), "")
+		c.row("boot", "latency of API calls", "p99", nil, b.APICallP99, "ms")
+		c.row("boot", "cpu", "", nil, b.CPUSeconds, "s")
+		c.row("boot", "fsyncs", "", nil, float64(b.Fsyncs), "")
+	}
+}
