@@ -1,0 +1,149 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/disk"
+)
+
+// mostSamples is how many latencies of one kind are kept.
+const mostSamples = 1000
+
+// idleLatencies samples the latencies of heartbeats, by reading the growth of their histograms at each renewal. Only the calm time before a
+// steady period counts: a fault or a burst says nothing about the heartbeats that are left out later.
+type idleLatencies struct {
+	reads, renewals sampler
+	// busy says that another object than a Lease has changed since the last renewal, which was at renewed.
+	busy    bool
+	renewed sim.Time
+	// nextSearch is when to look for new series.
+	nextSearch sim.Time
+}
+
+func (l *idleLatencies) samplers() [2]*sampler { return [2]*sampler{&l.reads, &l.renewals} }
+
+func (l *idleLatencies) follow(s *sim.Simulation, c *cluster.Cluster) {
+	begin := s.Now()
+	c.Store().OnCommit(func(commit cluster.Commit) {
+		if len(commit.Changes) == 0 || commit.Changes[0].Resource != api.Leases {
+			l.busy = l.busy || len(commit.Changes) > 0
+			return
+		}
+		now := s.Now()
+		if now >= l.nextSearch { // The series appear early, so the searches become rarer.
+			l.nextSearch = now.Add(max(time.Second, now.Sub(begin)/2))
+			l.reads.find(c.Metrics(), APICalls, "resource", "leases", "verb", read)
+			l.renewals.find(c.Metrics(), APICalls, "resource", "leases", "verb", renewal)
+		}
+		disturbed := s.Undisturbed() < now.Sub(l.renewed)
+		for _, x := range l.samplers() {
+			if x.read(l.busy); disturbed {
+				x.recent = x.recent[:0]
+			}
+		}
+		l.busy, l.renewed = false, now
+	})
+}
+
+// confirm keeps the recent samples, because a steady period has followed them.
+func (l *idleLatencies) confirm() {
+	for _, x := range l.samplers() {
+		if len(x.recent) > 0 {
+			x.kept, x.recent = newest(append(x.kept, x.recent...)), x.recent[:0]
+		}
+	}
+}
+
+type sampler struct {
+	series       []progress
+	recent, kept []sample
+}
+
+// progress is how much of a histogram has been read.
+type progress struct {
+	of         *metrics.Series
+	count, sum int64
+}
+
+type sample struct {
+	of    *metrics.Series
+	nanos int64
+	busy  bool
+}
+
+func newest(all []sample) []sample { return all[max(0, len(all)-mostSamples):] }
+
+func (x *sampler) find(r *metrics.Registry, name string, labelPairs ...string) {
+	r.EachOf(name, func(s *metrics.Series) {
+		if hasLabels(s, labelPairs) && !slices.ContainsFunc(x.series, func(p progress) bool { return p.of == s }) {
+			x.series = append(x.series, progress{s, s.Histogram.Count(), s.Histogram.Sum()})
+		}
+	})
+}
+
+func (x *sampler) read(busy bool) {
+	for i := range x.series {
+		p := &x.series[i]
+		h := p.of.Histogram
+		if n := h.Count() - p.count; n > 0 {
+			x.recent = newest(append(x.recent, sample{p.of, (h.Sum() - p.sum) / n, busy}))
+		}
+		p.count, p.sum = h.Count(), h.Sum()
+	}
+}
+
+// samples returns those without other traffic, if there are any.
+func (x *sampler) samples() []sample {
+	all := slices.DeleteFunc(slices.Clone(x.kept), func(s sample) bool { return s.busy })
+	if len(all) == 0 {
+		all = slices.Clone(x.kept)
+	}
+	slices.SortStableFunc(all, func(a, b sample) int { return cmp.Compare(a.nanos, b.nanos) })
+	// Among fewer than 100 samples, one rare delay would decide the 99th percentile. It still counts once, as it was simulated.
+	if n := len(all); n > 1 && n < 100 {
+		all[n-1].nanos = min(all[n-1].nanos, all[n-2].nanos*3/2)
+	}
+	return all
+}
+
+// idleFlushes returns samples from the distribution of a healthy disk, which a steady period requires.
+func (l *Ledger) idleFlushes() []sample {
+	if l.flushes != nil || l.Skipping().Time == 0 {
+		return l.flushes
+	}
+	topology := l.cluster.Topology()
+	cost, set := topology.Costs["etcd.fsync"]
+	if !set {
+		if cost.Dist = topology.Disk.SyncLatency; cost.Dist == nil {
+			cost.Dist = disk.CloudSSD()
+		}
+	}
+	var members []*metrics.Series
+	l.cluster.Metrics().EachOf(Fsyncs, func(s *metrics.Series) { members = append(members, s) })
+	const bits = 10
+	for i := 0; i < 1<<bits && len(members) > 0; i++ {
+		took := cost.Fixed
+		if cost.Dist != nil {
+			took = cost.Dist.Sample(uint64(i)<<(64-bits) | sim.Mix(uint64(i), 0)>>bits) // one from each of equal parts
+		}
+		l.flushes = append(l.flushes, sample{of: members[i%len(members)], nanos: int64(took)})
+	}
+	return l.flushes
+}
+
+// spread divides count values evenly among samples, and returns those of the series with the labels.
+func spread(samples []sample, count int64, labelPairs []string) (all []repeated) {
+	n := int64(len(samples))
+	for i, s := range samples {
+		if times := (count*int64(i+1)+n/2)/n - (count*int64(i)+n/2)/n; times > 0 && hasLabels(s.of, labelPairs) {
+			all = append(all, repeated{s.nanos, times})
+		}
+	}
+	return all
+}
