@@ -88,7 +88,7 @@ func (r *run) report() *reports.Report {
 func (r *run) result() *verdict.Result {
 	end := &verdict.Result{
 		Cluster: r.cluster, Stored: r.stored(), Startup: r.startup, Missing: r.missing, Convergence: map[string]*float64{},
-		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken,
+		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, Ledger: r.ledger,
 	}
 	for id, s := range r.byID { //sim:unordered fills a map
 		end.Convergence[id] = s.convergence

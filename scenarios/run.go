@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/internal/saturation"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
@@ -45,6 +46,7 @@ type run struct {
 	missing    *measures.Missing
 	history    *measures.History
 	stepTotals *stepTotals
+	ledger     *ledger.Ledger
 	saturation *saturation.Monitor
 	inactive   *convergence.Inactive
 	// store is the work of a run on the store alone, nil in others.
@@ -203,6 +205,7 @@ func (r *run) observeComponents(t *cluster.Topology) {
 
 // observe subscribes everything that follows the state of the cluster to its changes.
 func (r *run) observe() error {
+	r.ledger = ledger.New(r.simulation, r.cluster)
 	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)

@@ -6,12 +6,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
 // Result is the state in which a run has ended.
 type Result struct {
 	Cluster *cluster.Cluster
+	Ledger  *ledger.Ledger
 	// Stored are the resources under which objects are stored.
 	Stored  []*api.Resource
 	Startup *measures.Startup
