@@ -1,9 +1,6 @@
 package scenarios
 
 import (
-	"slices"
-
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -37,9 +34,8 @@ func (r *run) begin() {
 	}
 	r.firstNodes = len(r.cluster.Nodes())
 	r.missing.Begin(r.cluster.Store())
-	if slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return m.Objective != "" }) {
-		r.cluster.Metrics().Reset(verdict.APICallMetric) // The first requests wait until the store has a leader.
-	}
+	r.startup.Begin()
+	r.ledger.Begin(verdict.MetricsRead(r.plan.scenario.Spec.Measure))
 	r.armLimits()
 	r.judge.Begin()
 	if r.store != nil {

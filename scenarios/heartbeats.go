@@ -5,9 +5,11 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -15,8 +17,14 @@ import (
 // traffic to show. Nobody measures the latencies of the boot, a hunt or a cluster's drill, so changes of objects do not bring the traffic back there.
 func (r *run) skipHeartbeats() {
 	spec := &r.plan.scenario.Spec
-	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool { return m.Objective != "" || countsHeartbeats(m.Metric) })
-	if !spec.AllHeartbeats && !r.plan.readsHeartbeats && !measured && len(r.options.Bugs) == 0 {
+	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool {
+		return countsHeartbeats(m.Metric) && m.Metric != ledger.APICalls && m.Metric != ledger.Fsyncs
+	})
+	switch {
+	case spec.AllHeartbeats, len(r.options.Bugs) > 0:
+	case measured, r.plan.readsHeartbeats:
+		kubelet.SkipIdleWork(r.simulation) // It makes no requests, and its CPU time must not depend on what is measured.
+	default:
 		unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
 		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured })
 		r.cluster.OnSkippedRenewal(func() {
@@ -41,8 +49,9 @@ func countsHeartbeats(metric string) bool {
 	return slices.ContainsFunc([]string{"apiserver_", "etcd_", "rest_client_", "store_"}, func(prefix string) bool { return strings.HasPrefix(metric, prefix) })
 }
 
-// reportSkipping adds what was left out.
+// reportSkipping adds what was left out: the boot, and heartbeats.
 func (r *run) reportSkipping(report *reports.Report) {
-	skipping := r.cluster.Skipping()
+	report.Definitions, report.Boot = reports.Definitions, r.ledger.Boot()
+	skipping := r.ledger.Skipping()
 	report.Store.SteadySeconds, report.Store.SkippedRequests = skipping.Time.Seconds(), skipping.Requests
 }

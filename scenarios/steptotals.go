@@ -80,21 +80,21 @@ func (r *run) eachTotal(visit func(name string, count, nanos int64)) {
 	for i, name := range measures.StageNames {
 		distribution(reports.StageName(name), r.startup.Stage(i))
 	}
-	registry := r.cluster.Metrics()
-	distribution(verdict.PodStartupObjective, r.startup.SLI())
-	registry.EachOf(verdict.APICallMetric, func(s *metrics.Series) { distribution(verdict.APICallObjective, s.Histogram) })
-	registry.EachOf(verdict.NetworkProgrammingMetric, func(s *metrics.Series) { distribution(verdict.NetworkProgrammingObjective, s.Histogram) })
-	for _, l := range verdict.ComponentLatencies {
-		registry.EachOf(l.Name, func(s *metrics.Series) {
-			if l.Counts(s) {
-				distribution(reports.LatencyName(l.Name, l.Labels()), s.Histogram)
-			}
-		})
+	latency := func(name, metric string, labelPairs ...string) {
+		if count, nanos := r.ledger.Total(metric, labelPairs...); count > 0 {
+			visit(name, count, nanos)
+		}
 	}
-	registry.EachOf("apiserver_request_total", func(s *metrics.Series) {
-		visit(reports.RequestsName(s.Label("client")), s.Counter.Value(), 0)
-	})
-	for _, row := range r.cluster.Costs() {
+	distribution(verdict.PodStartupObjective, r.startup.SLI())
+	latency(verdict.APICallObjective, verdict.APICallMetric)
+	latency(verdict.NetworkProgrammingObjective, verdict.NetworkProgrammingMetric)
+	for _, l := range verdict.ComponentLatencies {
+		latency(reports.LatencyName(l.Name, l.Labels()), l.Name, l.Pairs()...)
+	}
+	for _, q := range r.ledger.Requests() {
+		visit(reports.RequestsName(q.Client), q.Count, 0)
+	}
+	for _, row := range r.ledger.Costs() {
 		visit(reports.CPUName(row.Name), row.Count, row.CPU.Nanoseconds())
 	}
 	visit(reports.Unavailability, 0, r.missing.SoFar().Nanoseconds())

@@ -57,6 +57,9 @@ func NewStartup(start time.Time) *Startup {
 	return s
 }
 
+// Begin forgets the pods of the boot.
+func (s *Startup) Begin() { *s = *NewStartup(s.start) }
+
 // Of returns the latency with one of StartupNames, or nil for other names. It includes image pulls.
 func (s *Startup) Of(name string) *metrics.Histogram {
 	if i := slices.Index(StartupNames, name); i >= 0 {

@@ -7,16 +7,18 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/workloads/store"
 )
 
 // Latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
 func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Distribution) {
-	add := func(name, labels string, h *metrics.Histogram) {
+	add := func(name, labels string, h *ledger.Distribution) {
 		if h.Count() > 0 {
 			rows = append(rows, reports.Latency{
-				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Max()),
+				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Quantile(1)),
 			})
 			d := reports.Distribution{Name: name, Labels: labels}
 			for _, q := range reports.Quantiles() {
@@ -26,14 +28,10 @@ func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Di
 		}
 	}
 	for _, name := range measures.StartupNames {
-		add(name, "", r.Startup.Of(name))
+		add(name, "", ledger.Of(r.Startup.Of(name)))
 	}
 	for _, l := range ComponentLatencies {
-		var pairs []string
-		if l.label != "" {
-			pairs = []string{l.label, l.value}
-		}
-		add(l.Name, l.Labels(), r.Cluster.Metrics().Merged(l.Name, pairs...))
+		add(l.Name, l.Labels(), r.Ledger.Latency(l.Name, l.Pairs()...))
 	}
 	return rows, distributions
 }
@@ -49,9 +47,26 @@ func (l ComponentLatency) Labels() string {
 	return l.label + "=" + l.value
 }
 
-// Counts reports whether a series with the latency's name belongs to it.
-func (l ComponentLatency) Counts(s *metrics.Series) bool {
-	return l.label == "" || s.Label(l.label) == l.value
+// Pairs returns the label and its value, if there is a label.
+func (l ComponentLatency) Pairs() []string {
+	if l.label == "" {
+		return nil
+	}
+	return []string{l.label, l.value}
+}
+
+const leaderChanges = "etcd_server_leader_changes_seen_total"
+
+// MetricsRead names the metrics from which a report with these measures is made.
+func MetricsRead(bounds []format.Measure) []string {
+	names := []string{leaderChanges, NetworkProgrammingMetric}
+	for _, l := range ComponentLatencies {
+		names = append(names, l.Name)
+	}
+	for i := range bounds {
+		names = append(names, bounds[i].Metric)
+	}
+	return names
 }
 
 // ComponentLatencies are those that reports show.
@@ -82,7 +97,7 @@ func ms(nanos int64) float64 { return float64(nanos) / 1e6 }
 
 func (r *Result) Requests() []reports.Requests {
 	var rows []reports.Requests
-	for _, q := range r.Cluster.Requests() {
+	for _, q := range r.Ledger.Requests() {
 		resource := q.Resource
 		if q.Subresource != "" {
 			resource += "/" + q.Subresource
@@ -104,11 +119,9 @@ func verbOf(verb string) string {
 }
 
 func (r *Result) StoreFigures() reports.Store {
-	registry, store := r.Cluster.Metrics(), r.Cluster.Store()
-	figures := reports.Store{
-		Revision: store.Revision(), Keys: int64(store.Keys()), LeaderChanges: mostSeen(registry, "etcd_server_leader_changes_seen_total"),
-		Fsyncs: registry.Sum("etcd_disk_wal_fsync_duration_seconds"),
-	}
+	store := r.Cluster.Store()
+	figures := reports.Store{Revision: store.Revision(), Keys: int64(store.Keys()), LeaderChanges: r.mostSeen(leaderChanges)}
+	figures.Fsyncs, _ = r.Ledger.Total(ledger.Fsyncs)
 	for _, resource := range r.Stored {
 		for _, o := range store.List(resource, "", nil) {
 			figures.Bytes += int64(api.SizeOf(o))
@@ -123,7 +136,7 @@ const assumedCost = "assumed cost"
 // Costs are the rows of the cost table that were charged.
 func (r *Result) Costs() []reports.Cost {
 	var rows []reports.Cost
-	for _, row := range r.Cluster.Costs() {
+	for _, row := range r.Ledger.Costs() {
 		if row.Count > 0 {
 			rows = append(rows, reports.Cost{
 				Operation: row.Name, Count: row.Count, CPUSeconds: row.CPU.Seconds(), Share: float64(row.SharePPM) / 1e6,
@@ -135,8 +148,8 @@ func (r *Result) Costs() []reports.Cost {
 }
 
 // mostSeen is the largest of a counter's series: what several processes count of the same thing.
-func mostSeen(r *metrics.Registry, name string) (most int64) {
-	r.EachOf(name, func(s *metrics.Series) { most = max(most, s.Counter.Value()) })
+func (r *Result) mostSeen(name string) (most int64) {
+	r.Cluster.Metrics().EachOf(name, func(s *metrics.Series) { most = max(most, r.Ledger.Increase(s.Counter)) })
 	return most
 }
 

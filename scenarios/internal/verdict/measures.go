@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
@@ -114,7 +115,7 @@ func (r *Result) measured(m *format.Measure) (float64, error) {
 		return seconds, nil
 	}
 	if h := r.Startup.Of(m.Metric); h != nil {
-		return percentile(h, m)
+		return percentile(ledger.Of(h), m)
 	}
 	return r.metric(m)
 }
@@ -127,7 +128,7 @@ func NodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
 	return dollars, found
 }
 
-func percentile(h *metrics.Histogram, m *format.Measure) (float64, error) {
+func percentile(h *ledger.Distribution, m *format.Measure) (float64, error) {
 	switch {
 	case h.Count() == 0:
 		return 0, fmt.Errorf("%s has no values", m.Metric)
@@ -152,7 +153,11 @@ func (r *Result) metric(m *format.Measure) (float64, error) {
 			}
 		}
 		found, isHistogram = true, s.Kind() == metrics.KindHistogram
-		sum += Value(s)
+		if s.Counter != nil {
+			sum += float64(r.Ledger.Increase(s.Counter))
+		} else {
+			sum += Value(s)
+		}
 	})
 	switch {
 	case !found:
@@ -163,7 +168,7 @@ func (r *Result) metric(m *format.Measure) (float64, error) {
 	case !isHistogram:
 		return sum, nil
 	}
-	return percentile(r.Cluster.Metrics().Merged(m.Metric, pairs(m.Labels)...), m)
+	return percentile(r.Ledger.Latency(m.Metric, pairs(m.Labels)...), m)
 }
 
 // throughput is scheduler_perf's SchedulingThroughput over the run: the average, or a percentile that it reports.

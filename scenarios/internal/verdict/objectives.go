@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 )
 
 // An objective is one of those that SIG Scalability has defined for Kubernetes (github.com/kubernetes/community,
@@ -90,7 +91,7 @@ func (r *Result) objective(m *format.Measure) reports.Measure {
 }
 
 // APICallMetric has the latencies of requests, without their wait for priority and fairness.
-const APICallMetric = "apiserver_request_sli_duration_seconds"
+const APICallMetric = ledger.APICalls
 
 // apiCallLatency checks each verb and resource separately: 1s for a single object, 30s for lists. The objective does not
 // cover watches and the deletion of collections.
@@ -112,11 +113,11 @@ func (r *Result) apiCallLatency(max time.Duration) (worst, bound time.Duration, 
 		if single {
 			limit = cmp.Or(max, time.Second)
 		}
-		calls := r.Cluster.Metrics().Merged(APICallMetric, pairs...)
+		calls := r.Ledger.Latency(APICallMetric, pairs...)
 		if calls.Count() == 0 {
 			return
 		}
-		latency := calls.Percentile(99)
+		latency := time.Duration(calls.Quantile(.99))
 		if !found || latency.Seconds()/limit.Seconds() > worst.Seconds()/bound.Seconds() {
 			worst, bound, what, found = latency, limit, strings.Join(strings.Fields(key), " "), true
 		}
