@@ -126,13 +126,17 @@ func (l *Ledger) idleFlushes() []sample {
 	}
 	var members []*metrics.Series
 	l.cluster.Metrics().EachOf(Fsyncs, func(s *metrics.Series) { members = append(members, s) })
-	const bits = 10
-	for i := 0; i < 1<<bits && len(members) > 0; i++ {
-		took := cost.Fixed
-		if cost.Dist != nil {
-			took = cost.Dist.Sample(uint64(i)<<(64-bits) | sim.Mix(uint64(i), 0)>>bits) // one from each of equal parts
-		}
-		l.flushes = append(l.flushes, sample{of: members[i%len(members)], nanos: int64(took)})
+	if cost.Dist == nil {
+		cost.Dist = sim.Fixed(cost.Fixed)
+	}
+	const bits, stride = 13, 8 // The 99th percentile needs more draws than are worth keeping.
+	draws := make([]time.Duration, 1<<bits)
+	for i := range draws {
+		draws[i] = cost.Dist.Sample(uint64(i)<<(64-bits) | sim.Mix(uint64(i), 0)>>bits) // one from each of equal parts
+	}
+	slices.Sort(draws)
+	for i := stride / 2; i < len(draws) && len(members) > 0; i += stride {
+		l.flushes = append(l.flushes, sample{of: members[i/stride%len(members)], nanos: int64(draws[i])})
 	}
 	return l.flushes
 }
