@@ -8,6 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -16,14 +18,14 @@ import (
 type act struct {
 	step *step
 	at   sim.Time
-	// stoppedReceivers is the value of run.stoppedReceivers just before.
+	// stoppedReceivers is the value of traffic.StoppedReceivers just before.
 	stoppedReceivers int
 	// fault is nil unless the step injects faults.
 	fault *fault.Injected
 }
 
 func (r *run) newAct(s *step) act {
-	return act{step: s, at: r.simulation.Now(), stoppedReceivers: r.stoppedReceivers()}
+	return act{step: s, at: r.simulation.Now(), stoppedReceivers: traffic.StoppedReceivers(r.traffic)}
 }
 
 // Acts implements fault.Observer.
@@ -112,4 +114,16 @@ func (r *run) reportSchedules(report *reports.Report) {
 			report.AddNote(note)
 		}
 	}
+}
+
+// idleFaults returns the faults that had no effect.
+func idleFaults(steps []*step) (all []effects.FaultStep) {
+	for _, s := range steps {
+		for _, done := range s.injected {
+			if idle := done.Idle(); len(idle) > 0 {
+				all = append(all, effects.FaultStep{ID: s.ID, Title: s.title(), MayFail: s.MayFail, Touched: s.touched, Idle: idle})
+			}
+		}
+	}
+	return all
 }

@@ -68,7 +68,7 @@ func (c stockChange) perform(r *run, t *sim.Task, _ *step) (string, error) {
 		return slices.ContainsFunc(c.globs, func(glob string) bool { return matches(glob, g) })
 	}, c.verb == "stockOut")
 	if r.plan.cluster.Autoscaler.IsExternal() && len(r.cluster.Catalogue().Types) > 0 {
-		if i := slices.IndexFunc(c.globs, func(glob string) bool { return !r.isOffered(glob) }); i >= 0 {
+		if i := slices.IndexFunc(c.globs, func(glob string) bool { return !r.plan.isOffered(r.cluster, glob) }); i >= 0 {
 			return "", fmt.Errorf("%q matches nothing that the cloud offers: want a pool, an instance type or a capacity type, optionally with /ZONE", c.globs[i])
 		}
 	}

@@ -5,25 +5,18 @@ import (
 	"slices"
 	"time"
 
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/definitions"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
 // A custom kind has two values of api.Resource: one in the plan, made from the manifests before the run, and one in the cluster,
 // made when an API server sees the definition. Expressions and workloads know the first. This file translates between them.
 
-// codeKindNeverDefined is the code of the finding that an expression read a kind that the cluster never served.
-const codeKindNeverDefined reports.Code = "kind-never-defined"
-
 func sameKind(a, b *api.Resource) bool { return a.Name == b.Name && a.Group == b.Group }
-
-func definitionName(r *api.Resource) string { return r.Name + "." + r.Group }
 
 // inCluster returns the cluster's resource for one of the plan, or nil if no API server has seen its definition.
 func inCluster(c *cluster.Cluster, planned *api.Resource) *api.Resource {
@@ -40,9 +33,9 @@ func inCluster(c *cluster.Cluster, planned *api.Resource) *api.Resource {
 }
 
 // readsInCluster returns the lookups with the cluster's resources, without those of kinds that it does not know.
-func (r *run) readsInCluster(reads []expressions.Lookup) (all []expressions.Lookup) {
+func readsInCluster(in *cluster.Cluster, reads []expressions.Lookup) (all []expressions.Lookup) {
 	for _, l := range reads {
-		if l.Resource = inCluster(r.cluster, l.Resource); l.Resource != nil {
+		if l.Resource = inCluster(in, l.Resource); l.Resource != nil {
 			all = append(all, l)
 		}
 	}
@@ -74,56 +67,17 @@ func (p *plan) noteCustomReads(program *expressions.Program) {
 	}
 }
 
-func isEstablished(o api.Object) bool {
-	d, ok := o.(*apiextensionsv1.CustomResourceDefinition)
-	return ok && api.IsDefinitionTrue(d, apiextensionsv1.Established)
-}
-
-// noteDefinitions remembers the definitions that have been established.
-func (r *run) noteDefinitions(c *cluster.Commit) {
-	for i := range c.Changes {
-		if change := &c.Changes[i]; change.Resource == api.CustomResourceDefinitions && (isEstablished(change.New) || isEstablished(change.Old)) {
-			if r.established == nil {
-				r.established = map[string]bool{}
-			}
-			r.established[change.Key] = true
-		}
-	}
-}
-
-func (r *run) isDefined(kind *api.Resource) bool {
-	d, _ := r.cluster.Store().Get(api.CustomResourceDefinitions, definitionName(kind))
-	return isEstablished(d)
-}
-
-// findUndefinedKinds fails a run in which an expression read a kind that was never served. To the expression, it looked like a kind
-// without objects.
-func (r *run) findUndefinedKinds(report *reports.Report) {
-	if r.ending.Broken {
-		return // The step that defines the kind may not have run.
-	}
-	for _, kind := range r.plan.customReads {
-		if name := definitionName(kind); !r.established[name] && !r.isDefined(kind) {
-			r.add(report, reports.Finding{
-				Code: codeKindNeverDefined, Object: "customresourcedefinition " + name,
-				Objects: []reports.Ref{{Group: api.CustomResourceDefinitions.Group, Kind: api.CustomResourceDefinitions.Kind, Name: name}},
-				Message: fmt.Sprintf("an expression reads the kind %s, but its definition was never established", kind.Kind),
-			})
-		}
-	}
-}
-
 // awaitKind returns the cluster's resource for one of the plan. It waits for a definition that an earlier step has just created.
 func (r *run) awaitKind(t *sim.Task, planned *api.Resource) (*api.Resource, error) {
 	const patience, pause = time.Minute, 100 * time.Millisecond
 	for waited := time.Duration(0); waited < patience; waited += pause {
 		served := api.TableOf(r.simulation).ForKind(planned.APIVersion(), planned.Kind)
-		ready := served != nil && r.isDefined(planned)
+		ready := served != nil && r.definitions.IsDefined(planned)
 		t.Sleep(pause) // The API servers learn of the definition after the store.
 		if ready {
 			return served, nil
 		}
 	}
 	return nil, fmt.Errorf("no matches for kind %q in version %q: the definition %s was not established within %v",
-		planned.Kind, planned.APIVersion(), definitionName(planned), patience)
+		planned.Kind, planned.APIVersion(), definitions.Name(planned), patience)
 }

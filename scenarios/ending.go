@@ -109,13 +109,12 @@ func (r *run) pending() sim.Time {
 		a.Watch(max(since, disturbed).Add(r.quiet()), "the cluster reacts to the last change")
 	} else {
 		r.settling.Pending(a)
-		until, _ := r.outstanding()
-		a.Watch(until, "the work of a step ends")
 	}
 	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
-	a.Watch(r.controllersStarted(), "a controller has started")
-	if settled && a.Until == 0 {
-		return r.awaitControllers()
+	for _, j := range r.judges {
+		if j != judges.Judge(r.lasting) || !r.options.EndWhenQuiet {
+			j.Pending(a)
+		}
 	}
 	return a.Until
 }

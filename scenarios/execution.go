@@ -87,7 +87,7 @@ func (e *Execution) Ended() bool { return e.ended }
 // and be at rest.
 func (e *Execution) Settled() bool {
 	_, settled := e.settling.Since()
-	return settled && e.controllersRest()
+	return settled && e.controllers.AtRest()
 }
 
 // Unsettled says what is not as it should be.
@@ -229,7 +229,7 @@ func (e *Execution) Report() *reports.Report {
 	}
 	e.cluster.CheckMutations()
 	report := e.report()
-	if known := e.knownSecrets(); !known.Empty() {
+	if known := e.plan.knownSecrets(e.cluster); !known.Empty() {
 		report.Redact(known.Redact)
 	}
 	return report
@@ -239,6 +239,6 @@ func (e *Execution) Report() *reports.Report {
 // not be written. Closing twice is allowed.
 func (e *Execution) Close() error {
 	e.simulation.Close()
-	e.closeRecording()
+	e.repeating.close()
 	return e.simulation.TraceError()
 }

@@ -18,14 +18,20 @@ type decision struct {
 	scheduler.Explanation
 }
 
-// explain makes the scheduler explain what it does with the pods that were asked about.
-func (r *run) explain(t *cluster.Topology) {
-	if len(r.options.Explain) == 0 {
+// decisionLog keeps the scheduling attempts of the pods that match its patterns.
+type decisionLog struct {
+	patterns  []string
+	decisions []decision
+}
+
+// subscribe makes the scheduler explain what it does with the pods that were asked about.
+func (l *decisionLog) subscribe(s *sim.Simulation, t *cluster.Topology) {
+	if len(l.patterns) == 0 {
 		return
 	}
-	t.Explain = func(namespace, name string) bool { return asksFor(r.options.Explain, namespace, name) }
+	t.Explain = func(namespace, name string) bool { return asksFor(l.patterns, namespace, name) }
 	t.Explained = func(e scheduler.Explanation) {
-		r.decisions = append(r.decisions, decision{r.simulation.Now(), e})
+		l.decisions = append(l.decisions, decision{s.Now(), e})
 	}
 }
 
@@ -43,19 +49,19 @@ func asksFor(patterns []string, namespace, name string) bool {
 }
 
 // unexplained are the patterns that no scheduled pod has matched.
-func (r *run) unexplained() []string {
-	return slices.DeleteFunc(slices.Clone(r.options.Explain), func(pattern string) bool {
-		return slices.ContainsFunc(r.decisions, func(d decision) bool { return asksFor([]string{pattern}, d.Pod.Namespace, d.Pod.Name) })
+func (l *decisionLog) unexplained() []string {
+	return slices.DeleteFunc(slices.Clone(l.patterns), func(pattern string) bool {
+		return slices.ContainsFunc(l.decisions, func(d decision) bool { return asksFor([]string{pattern}, d.Pod.Namespace, d.Pod.Name) })
 	})
 }
 
 // explained turns the decisions into the report's form.
-func (r *run) explained() []reports.Decision {
+func (l *decisionLog) explained(seconds func(sim.Time) *float64) []reports.Decision {
 	var rows []reports.Decision
-	for i := range r.decisions {
-		d := &r.decisions[i]
+	for i := range l.decisions {
+		d := &l.decisions[i]
 		row := reports.Decision{
-			Pod: d.Pod.Namespace + "/" + d.Pod.Name, At: r.seconds(d.at), Scheduler: d.Profile, Attempt: d.Attempt, Node: d.Node, Message: d.Message,
+			Pod: d.Pod.Namespace + "/" + d.Pod.Name, At: seconds(d.at), Scheduler: d.Profile, Attempt: d.Attempt, Node: d.Node, Message: d.Message,
 		}
 		for k := range d.Nodes {
 			row.Nodes = append(row.Nodes, explainedNode(&d.Nodes[k]))

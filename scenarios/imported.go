@@ -51,6 +51,7 @@ func (p *plan) timeToPlace() time.Duration {
 
 // movements counts what happens to the pods and nodes of an imported cluster, other than the pods of Jobs.
 type movements struct {
+	plan *plan
 	// begun is set by the first commit, which has the imported objects.
 	begun                    bool
 	created, deleted         []reports.Ref
@@ -59,22 +60,18 @@ type movements struct {
 	preempted []reports.Ref
 }
 
-// followImported is called at each commit.
-func (r *run) followImported(c *cluster.Commit) {
-	m := &r.moved
-	if r.plan.imported == nil || !m.begun {
+// commit is called at each commit.
+func (m *movements) commit(c *cluster.Commit) {
+	if m.plan.imported == nil || !m.begun {
 		m.begun = true
 		return
 	}
-	if !r.started {
-		r.startup.Commit(c) // Pods that are placed afresh begin during the boot.
-	}
 	for i := range c.Changes {
 		change := &c.Changes[i]
-		if pod, ok := change.Old.(*corev1.Pod); ok && change.New == nil && r.wasPreempted(pod) {
+		if pod, ok := change.Old.(*corev1.Pod); ok && change.New == nil && m.wasPreempted(pod) {
 			m.preempted = append(m.preempted, refs.Of(pod))
 		}
-		if change.Old != nil && change.New != nil || !r.isLeftAlone() {
+		if change.Old != nil && change.New != nil || !m.plan.isLeftAlone() {
 			continue
 		}
 		switch pod, _ := change.New.(*corev1.Pod); {
@@ -92,9 +89,9 @@ func (r *run) followImported(c *cluster.Commit) {
 }
 
 // wasPreempted reports whether the scheduler has made a pod of the dump go.
-func (r *run) wasPreempted(pod *corev1.Pod) bool {
+func (m *movements) wasPreempted(pod *corev1.Pod) bool {
 	c := api.PodCondition(pod, corev1.DisruptionTarget)
-	return c != nil && c.Reason == corev1.PodReasonPreemptionByScheduler && r.plan.imported.baseline.Original(pod.UID) != nil
+	return c != nil && c.Reason == corev1.PodReasonPreemptionByScheduler && m.plan.imported.baseline.Original(pod.UID) != nil
 }
 
 func isOfJob(pod api.Object) bool {
@@ -103,38 +100,38 @@ func isOfJob(pod api.Object) bool {
 }
 
 // isLeftAlone reports whether the scenario is one of LeftAlone.
-func (r *run) isLeftAlone() bool {
-	return len(r.plan.steps) == 1 && r.plan.steps[0].ID == leftAloneStep
+func (p *plan) isLeftAlone() bool {
+	return len(p.steps) == 1 && p.steps[0].ID == leftAloneStep
 }
 
-// importedNotes returns the notes about the dump, and says what has changed in a cluster that was left alone.
-func (r *run) importedNotes() []reports.Note {
-	from := r.plan.imported
+// notes returns the notes about the dump, and says what has changed in a cluster that was left alone.
+func (m *movements) notes(started bool) []reports.Note {
+	from := m.plan.imported
 	if from == nil {
 		return nil
 	}
 	var notes []reports.Note
-	if pods := r.moved.preempted; len(pods) > 0 {
+	if pods := m.preempted; len(pods) > 0 {
 		notes = append(notes, reports.Note{
 			Kind: reports.Remark, Code: codePreempted, Objects: pods,
 			Message: fmt.Sprintf("the scheduler preempted %s of the dump: %s", layout.Count(len(pods), "pod"), format.Abridge(keysOf(pods))),
 		})
 	}
-	if missing := from.RolesNotDumped; r.plan.asksPermissions && len(missing) > 0 {
+	if missing := from.RolesNotDumped; m.plan.asksPermissions && len(missing) > 0 {
 		notes = append(notes, reports.Note{
 			Kind: reports.Skipped, Code: "roles-not-dumped",
 			Message: "can() does not see all permissions that users have in the real cluster, because the dump lacks " + strings.Join(missing, ", "),
 		})
 	}
 	notes = append(notes, from.Notes...)
-	if start := r.plan.scenario.Spec.StartTime; !start.IsZero() && !start.Equal(from.Time) {
+	if start := m.plan.scenario.Spec.StartTime; !start.IsZero() && !start.Equal(from.Time) {
 		notes = append(notes, reports.Note{
 			Kind: reports.Remark, Code: codeClockSet,
 			Message: fmt.Sprintf("spec.startTime is not the time of the dump, %s: the ages of its objects and the schedules of its CronJobs are off", from.Time.Format(time.RFC3339)),
 		})
 	}
-	if r.isLeftAlone() && r.started {
-		notes = append(notes, r.moved.note())
+	if m.plan.isLeftAlone() && started {
+		notes = append(notes, m.note())
 	}
 	return notes
 }
@@ -170,18 +167,18 @@ func (m *movements) note() reports.Note {
 }
 
 // isImportedAndNotApplied reports whether an object is one of the dump that no manifest has.
-func (r *run) isImportedAndNotApplied(ref reports.Ref) bool {
-	return r.plan.imported != nil && r.plan.imported.baseline.Named(ref) != nil &&
-		!slices.ContainsFunc(r.plan.addOns.manifests, func(m kubectl.Manifest) bool { return refs.Of(m.Object()) == ref })
+func (p *plan) isImportedAndNotApplied(ref reports.Ref) bool {
+	return p.imported != nil && p.imported.baseline.Named(ref) != nil &&
+		!slices.ContainsFunc(p.addOns.manifests, func(m kubectl.Manifest) bool { return refs.Of(m.Object()) == ref })
 }
 
 // ownImages leaves out the images that only the dump describes.
-func (r *run) ownImages(names []string) []string {
-	if r.plan.imported == nil {
+func (p *plan) ownImages(names []string) []string {
+	if p.imported == nil {
 		return names
 	}
 	return slices.DeleteFunc(names, func(name string) bool {
-		_, ofDump := r.plan.imported.Images[name]
+		_, ofDump := p.imported.Images[name]
 		return ofDump
 	})
 }

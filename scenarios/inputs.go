@@ -38,10 +38,8 @@ func (p *plan) noteOnce(notes ...reports.Note) {
 
 // inputsHash covers what the user has given to the run, except seed and mode. It encodes the scenario again, because flags
 // may have changed it since it was read, and because comments do not matter.
-func (r *run) inputsHash() uint64 { return r.inputsHashFor(r.options.Duration) }
-
-func (r *run) inputsHashFor(duration time.Duration) uint64 {
-	s, o := r.plan.scenario, &r.options
-	return sim.HashString(fmt.Sprintln(string(format.Encode(s)), s.SkipUnknownKinds, s.FromCluster, r.plan.fileHashes,
+func (p *plan) inputsHash(o *Options, duration time.Duration) uint64 {
+	s := p.scenario
+	return sim.HashString(fmt.Sprintln(string(format.Encode(s)), s.SkipUnknownKinds, s.FromCluster, p.fileHashes,
 		duration, o.Bugs, sim.HashString(string(o.Restore))))
 }

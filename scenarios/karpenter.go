@@ -9,20 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-)
-
-// Codes of the notes and findings about Karpenter's objects.
-const (
-	codeInstanceTypes         reports.Code = "instance-types"
-	codeKarpenterAssumed      reports.Code = "karpenter-assumed"
-	codeKarpenterNotSimulated reports.Code = "karpenter-not-simulated"
-	codeUnknownInstanceLabel  reports.Code = "unknown-instance-label"
-	codeNoInstanceType        reports.Code = "no-instance-type"
-	codeNodeClassMissing      reports.Code = "nodeclass-missing"
-	codeNodeClassRejected     reports.Code = "nodeclass-rejected"
-	codeNodePoolUnused        reports.Code = "nodepool-unused"
 )
 
 // hasKarpenterObjects reports whether the dump or the steps so far have NodePools or node classes.
@@ -82,52 +68,4 @@ func (p *plan) checkNodePoolSettings(scaled bool) (problems []error) {
 		}
 	}
 	return problems
-}
-
-// reportKarpenter says what was assumed about NodePools and node classes, what of them was not simulated, and which don't belong together.
-func (r *run) reportKarpenter(report *reports.Report) {
-	a := r.cluster.Topology().Autoscaler
-	controller, ok := r.cluster.Autoscaler().(*karpenter.Controller)
-	if !ok && (a == nil || a.Name != cluster.RealKarpenter) {
-		return
-	}
-	if a.InstanceTypes.IsBuiltIn() {
-		report.AddNote(reports.Note{
-			Kind: reports.Assumed, Code: codeInstanceTypes,
-			Message: "Karpenter chooses from a small built-in table of EC2 instance types, with assumed prices; --instance-types FILE replaces it",
-		})
-	}
-	if !ok {
-		r.reportRealKarpenter(report)
-		return
-	}
-	for _, n := range controller.Notes() {
-		ref := refs.To(n.Resource, n.Name)
-		note := reports.Note{
-			Kind: reports.Skipped, Subject: strings.TrimSpace(ref.String() + " " + n.Field), Objects: []reports.Ref{ref}, Message: ref.String() + ": " + n.Message,
-		}
-		if r.isImportedAndNotApplied(ref) && n.Topic != karpenter.NotSimulated && n.Topic != karpenter.NoInstanceType {
-			continue // The real cluster has shown that it works.
-		}
-		switch n.Topic {
-		case karpenter.Assumption:
-			note.Kind, note.Code = reports.Assumed, codeKarpenterAssumed
-		case karpenter.NotSimulated:
-			note.Code = codeKarpenterNotSimulated
-		case karpenter.UnknownLabel:
-			note.Code = codeUnknownInstanceLabel
-		case karpenter.NoInstanceType:
-			note.Code = codeNoInstanceType
-		case karpenter.Rejected:
-			note.Code = codeNodeClassRejected
-		case karpenter.MissingClass:
-			note.Code = codeNodeClassMissing
-		case karpenter.WrongClass:
-			r.add(report, reports.Finding{Code: codeNodeClassMissing, Object: ref.String(), Objects: note.Objects, Message: n.Message})
-			continue
-		case karpenter.Unused:
-			note.Code = codeNodePoolUnused
-		}
-		report.AddNote(note)
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
@@ -126,11 +127,11 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 	var outputs []string
 	run := func() error {
 		for i, c := range all {
-			failed := r.failedWebhookCalls()
+			failed := failedWebhookCalls(r.cluster)
 			output, err := r.runCommand(t, c, &s.progress)
-			for s.Retry && (mayPass(err, c) || r.lacksNode(err, c) || apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed) && t.Err() == nil {
+			for s.Retry && (mayPass(err, c) || lacksNode(r.cluster, err, c) || apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed) && t.Err() == nil {
 				t.Sleep(retryPause)
-				failed = r.failedWebhookCalls()
+				failed = failedWebhookCalls(r.cluster)
 				before := err
 				output, err = r.runCommand(t, c, &s.progress)
 				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
@@ -143,7 +144,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				outputs = append(outputs, output)
 			}
 			if err != nil {
-				if !s.Retry && r.plan.scenario.FromCluster && apierrors.IsInternalError(err) && r.failedWebhookCalls() > failed {
+				if !s.Retry && r.plan.scenario.FromCluster && apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed {
 					s.notes = append(s.notes, reports.Note{
 						Kind: reports.Remark, Code: "webhook-retry", Message: "if the webhook's pods were still starting, --retry applies the manifests again until they answer",
 					})
@@ -217,14 +218,14 @@ func mayPass(err error, c *kubectl.Command) bool {
 }
 
 // lacksNode reports whether a command that may be repeated has not found the Node of a machine. Its kubelet creates it when it starts.
-func (r *run) lacksNode(err error, c *kubectl.Command) bool {
+func lacksNode(in *cluster.Cluster, err error, c *kubectl.Command) bool {
 	return c.Repeatable() && slices.ContainsFunc(leaves(err), func(leaf error) bool {
 		var answer apierrors.APIStatus
 		if !apierrors.IsNotFound(leaf) || !errors.As(leaf, &answer) {
 			return false
 		}
 		missing := answer.Status().Details
-		return missing != nil && missing.Group == "" && missing.Kind == "nodes" && r.cluster.Node(missing.Name) != nil
+		return missing != nil && missing.Group == "" && missing.Kind == "nodes" && in.Node(missing.Name) != nil
 	})
 }
 

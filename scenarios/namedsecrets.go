@@ -26,18 +26,25 @@ func (p *plan) namedSecrets() []manifests.NamedSecret {
 	})
 }
 
-// writeNamedSecrets does the part of add-ons such as cert-manager that pods depend on. It writes a Secret when the object that names it is
+// secretWriter writes the Secrets of assumed add-ons.
+type secretWriter struct {
+	simulation *sim.Simulation
+	cluster    *cluster.Cluster
+	secrets    []manifests.NamedSecret
+}
+
+// commit does the part of add-ons such as cert-manager that pods depend on. It writes a Secret when the object that names it is
 // created, and again when the Secret is created or deleted by somebody else.
-func (r *run) writeNamedSecrets(c *cluster.Commit) {
-	for i := range r.plan.addOns.secrets {
-		s := &r.plan.addOns.secrets[i]
+func (w *secretWriter) commit(c *cluster.Commit) {
+	for i := range w.secrets {
+		s := &w.secrets[i]
 		if slices.ContainsFunc(c.Changes, func(change cluster.Change) bool {
 			isSource := sameKind(change.Resource, api.ResourceOf(s.Source)) && change.Key == api.KeyOf(s.Source)
 			return (change.Old == nil || change.New == nil) && (isSource || change.Resource == api.Secrets && change.Key == s.Key())
 		}) {
-			r.simulation.World().After(0, func() {
-				r.operator().Go("secret "+s.Key(), func(t *sim.Task) {
-					for r.writeNamedSecret(t, s) != nil {
+			w.simulation.World().After(0, func() {
+				w.cluster.Operator().Go("secret "+s.Key(), func(t *sim.Task) {
+					for w.write(t, s) != nil {
 						t.Sleep(10 * time.Second)
 					}
 				})
@@ -46,10 +53,10 @@ func (r *run) writeNamedSecrets(c *cluster.Commit) {
 	}
 }
 
-// writeNamedSecret creates a Secret, or adds the keys that it lacks. The values are empty.
-func (r *run) writeNamedSecret(t *sim.Task, s *manifests.NamedSecret) (err error) {
+// write creates a Secret, or adds the keys that it lacks. The values are empty.
+func (w *secretWriter) write(t *sim.Task, s *manifests.NamedSecret) (err error) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Source.GetNamespace(), Name: s.Name}}
-	stored, exists := r.cluster.Store().Get(api.Secrets, s.Key())
+	stored, exists := w.cluster.Store().Get(api.Secrets, s.Key())
 	if exists {
 		secret = api.Shallow(stored.(*corev1.Secret))
 	}
@@ -58,29 +65,29 @@ func (r *run) writeNamedSecret(t *sim.Task, s *manifests.NamedSecret) (err error
 		data[key] = []byte{}
 	}
 	maps.Copy(data, secret.Data)
-	if !r.hasSource(s) || exists && len(data) == len(secret.Data) || !exists && s.Merges {
+	if !w.hasSource(s) || exists && len(data) == len(secret.Data) || !exists && s.Merges {
 		return nil
 	}
 	if secret.Data = data; exists {
-		_, err = client.Update(t, r.cluster.Kubectl(), api.Secrets, secret)
+		_, err = client.Update(t, w.cluster.Kubectl(), api.Secrets, secret)
 	} else {
-		_, err = client.Create(t, r.cluster.Kubectl(), api.Secrets, secret)
+		_, err = client.Create(t, w.cluster.Kubectl(), api.Secrets, secret)
 	}
 	return err
 }
 
-func (r *run) hasSource(s *manifests.NamedSecret) bool {
-	kind := inCluster(r.cluster, api.ResourceOf(s.Source))
+func (w *secretWriter) hasSource(s *manifests.NamedSecret) bool {
+	kind := inCluster(w.cluster, api.ResourceOf(s.Source))
 	if kind == nil {
 		return false
 	}
-	_, exists := r.cluster.Store().Get(kind, api.KeyOf(s.Source))
+	_, exists := w.cluster.Store().Get(kind, api.KeyOf(s.Source))
 	return exists
 }
 
-func (r *run) noteNamedSecrets(report *reports.Report) {
-	for i := range r.plan.addOns.secrets {
-		s := &r.plan.addOns.secrets[i]
+func (w *secretWriter) note(report *reports.Report) {
+	for i := range w.secrets {
+		s := &w.secrets[i]
 		keys := "the keys " + format.Abridge(s.Keys)
 		switch {
 		case s.Open:
@@ -95,7 +102,7 @@ func (r *run) noteNamedSecrets(report *reports.Report) {
 			Kind: reports.Assumed, Code: "named-secret", Subject: source.String() + " " + s.Name, Objects: []reports.Ref{source, secret},
 			Message: fmt.Sprintf("secret %s is assumed to be written for %s, with %s", s.Key(), source, keys),
 		}
-		if _, exists := r.cluster.Store().Get(api.Secrets, s.Key()); s.Merges && !exists {
+		if _, exists := w.cluster.Store().Get(api.Secrets, s.Key()); s.Merges && !exists {
 			n.Kind, n.Message = reports.Skipped, fmt.Sprintf("%s only adds keys to secret %s, which nothing creates", source, s.Key())
 		}
 		report.AddNote(n)

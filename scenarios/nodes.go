@@ -164,7 +164,7 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)
 	}
-	if r.alreadyDone(p.verb, names) { // Not an error: the step that this one undoes may have been removed.
+	if alreadyDone(r.cluster, p.verb, names) { // Not an error: the step that this one undoes may have been removed.
 		s.changedNothing = true
 		return fmt.Sprintf("%s %s: %s", p.verb, strings.Join(names, ", "), fault.ChangedNothing), nil
 	}
@@ -177,9 +177,9 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 }
 
 // alreadyDone reports whether all machines are already in the state that an action leads to.
-func (r *run) alreadyDone(action string, names []string) bool {
+func alreadyDone(in *cluster.Cluster, action string, names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool {
-		_, m := fault.Machine(r.cluster, name)
+		_, m := fault.Machine(in, name)
 		if m == nil {
 			return true // simulated by KWOK
 		}

@@ -16,8 +16,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud/provider"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -164,14 +162,14 @@ func (p *plan) deploysKarpenter() bool {
 }
 
 // isOffered reports whether a pattern of a stock-out matches something that an external autoscaler can order.
-func (r *run) isOffered(glob string) bool {
+func (p *plan) isOffered(c *cluster.Cluster, glob string) bool {
 	names := []string{string(provider.Spot), string(provider.OnDemand)}
-	for _, m := range r.plan.addOnObjects(addons.Karpenter) {
+	for _, m := range p.addOnObjects(addons.Karpenter) {
 		if karpenter.IsNodePool(m.Resource()) {
 			names = append(names, m.Object().GetName())
 		}
 	}
-	for _, t := range r.cluster.Catalogue().Types {
+	for _, t := range c.Catalogue().Types {
 		for _, name := range append(names, t.Name, t.Labels["pool"]) {
 			if slices.ContainsFunc(t.Zones, func(zone string) bool { return matchesGroup(glob, name, zone) }) {
 				return true
@@ -179,18 +177,4 @@ func (r *run) isOffered(glob string) bool {
 		}
 	}
 	return false
-}
-
-// reportRealKarpenter names the fields that the model simulates, and the real Karpenter's provider does not.
-func (r *run) reportRealKarpenter(report *reports.Report) {
-	for _, m := range r.plan.addOnObjects(addons.Karpenter) {
-		spec, _ := m.Object().(*api.Custom).Fields["spec"].(map[string]any)
-		ref := refs.To(m.Resource(), m.Object().GetName())
-		if !karpenter.IsNodePool(m.Resource()) && len(spec) > 0 {
-			report.AddNote(reports.Note{
-				Kind: reports.Skipped, Code: codeKarpenterNotSimulated, Subject: ref.String() + " spec", Objects: []reports.Ref{ref},
-				Message: ref.String() + ": with real-karpenter, the spec of a node class has no effect",
-			})
-		}
-	}
 }

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
@@ -22,7 +23,7 @@ func (r *run) reboot(t *sim.Task, s *step, names []string) error {
 	returns := make([]*expressions.Program, 0, len(names))
 	for _, name := range names {
 		m, hardware := fault.Machine(r.cluster, name)
-		if program := r.returned(name, hardware != nil); program != nil {
+		if program := returned(r.cluster, name, hardware != nil); program != nil {
 			returns = append(returns, program)
 		}
 		fault.Reboot(r.simulation, m, hardware, fault.RebootTakes)
@@ -42,9 +43,9 @@ func (r *run) reboot(t *sim.Task, s *step, names []string) error {
 
 // returned is the expression that says that a node has come back from a reboot that is about to begin; nil for a machine
 // that is no node of the cluster. Nodes simulated by KWOK report no boots.
-func (r *run) returned(name string, boots bool) *expressions.Program {
-	o, ok := r.cluster.Store().Get(api.Nodes, name)
-	if !ok && r.cluster.Node(name) == nil {
+func returned(in *cluster.Cluster, name string, boots bool) *expressions.Program {
+	o, ok := in.Store().Get(api.Nodes, name)
+	if !ok && in.Node(name) == nil {
 		return nil
 	}
 	text := fmt.Sprintf("ready(get('Node', '%s'))", name)

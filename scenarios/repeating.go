@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -33,11 +34,10 @@ type repeating struct {
 	digest, outcome string
 }
 
-// prepareRepeating opens the recording that is to be replayed, and checks what can be known before the run.
-func (r *run) prepareRepeating(t *cluster.Topology) error {
-	o := &r.options
+// prepare opens the recording that is to be replayed, and checks what can be known before the run.
+func (r *repeating) prepare(p *plan, o *Options, t *cluster.Topology) error {
 	if o.Replay != "" || len(foreign.Images()) > 0 {
-		r.repeating.inputs = hex(r.inputsHashFor(0)) // get and log end a run wherever they like.
+		r.inputs = hex(p.inputsHash(o, 0)) // get and log end a run wherever they like.
 	}
 	if t.SecondRun = o.SecondRun; o.Replay == "" {
 		return nil
@@ -52,28 +52,28 @@ func (r *run) prepareRepeating(t *cluster.Topology) error {
 		err = recorded.Errorf("it has seed %d, and this run has seed %d", recorded.Seed, o.Seed)
 	case recorded.Mode != o.Mode.String():
 		err = recorded.Errorf("it has the mode %s, and this run has %s", recorded.Mode, o.Mode)
-	case recorded.Inputs != r.repeating.inputs && !o.anyInputs:
+	case recorded.Inputs != r.inputs && !o.anyInputs:
 		err = recorded.Misfit("the scenario, a file that it reads, or a flag is not as in the recorded run")
 	}
 	if err != nil {
 		recorded.Close()
 		return err
 	}
-	r.repeating.replay, t.Replay = recorded, recorded
+	r.replay, t.Replay = recorded, recorded
 	return nil
 }
 
-func (r *run) closeRecording() {
-	if r.repeating.replay != nil {
-		r.repeating.replay.Close()
+func (r *repeating) close() {
+	if r.replay != nil {
+		r.replay.Close()
 	}
 }
 
-// reportRepeating says whether the real controllers repeat. It is the last part of a report.
-func (r *run) reportRepeating(report *reports.Report) {
-	r.repeating.digest, r.repeating.outcome = report.Digest, report.Outcome
+// report says whether the real controllers repeat. It is the last part of a report.
+func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
+	r.digest, r.outcome = report.Digest, report.Outcome
 	var names []string
-	for _, s := range r.cluster.ControllerStarts() {
+	for _, s := range of.Cluster.ControllerStarts() {
 		if !slices.Contains(names, s.Controller) {
 			names = append(names, s.Controller)
 		}
@@ -82,9 +82,9 @@ func (r *run) reportRepeating(report *reports.Report) {
 		return
 	}
 	slices.Sort(names)
-	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: r.cluster.StrictControllers()}
-	switch second := r.cluster.SecondRun(); {
-	case r.repeating.replay != nil:
+	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: of.Cluster.StrictControllers()}
+	switch second := of.Cluster.SecondRun(); {
+	case r.replay != nil:
 		p.State = reports.Replayed
 	case second == nil:
 	case second.Difference == nil:
@@ -93,7 +93,7 @@ func (r *run) reportRepeating(report *reports.Report) {
 		d := second.Difference
 		p.State, p.Requests = reports.Differs, second.Requests
 		p.Difference = &reports.Difference{
-			Controller: d.Controller, At: r.since(sim.Time(d.At)).Seconds(), Request: d.Request, Field: d.Field, First: d.First, Second: d.Second,
+			Controller: d.Controller, At: of.Since(sim.Time(d.At)).Seconds(), Request: d.Request, Field: d.Field, First: d.First, Second: d.Second,
 			Cause: reports.DifferenceCause(d.Cause),
 		}
 		if p.Strict && p.Difference.Cause != reports.CauseTime {
@@ -101,8 +101,8 @@ func (r *run) reportRepeating(report *reports.Report) {
 		}
 	}
 	report.Repeating = p
-	if report.AddNote(p.Note(names)); p.State == reports.Replayed && !r.options.anyInputs {
-		report.UseRecording(r.options.Replay)
+	if report.AddNote(p.Note(names)); p.State == reports.Replayed && !o.anyInputs {
+		report.UseRecording(o.Replay)
 	}
 }
 

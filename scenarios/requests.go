@@ -269,52 +269,6 @@ func (r *run) requestsOf(step, since string) (*requests.Stats, bool) {
 	return nil, false
 }
 
-// noteRequests adds a note for each client: what became of its requests.
-func (r *run) noteRequests(report *reports.Report) {
-	r.noteDroppedPackets(report)
-	for i := range report.Traffic {
-		t := &report.Traffic[i]
-		report.AddNote(reports.Note{Kind: reports.Remark, Code: reports.CodeRequestsSent, Subject: t.Step, Message: t.String()})
-	}
-	if assumed := r.cluster.AssumedPorts(); len(assumed) > 0 {
-		report.AddNote(listNote(reports.Assumed, "open-ports", "assumed to listen at the ports that were asked for, since their pods declare none: ", assumed))
-	}
-}
-
-// findLostRequests finds steps all of whose requests failed, unless an expectation says what should become of them, and those whose
-// clients were missing, so that nobody knows what would have become of the rest.
-func (r *run) findLostRequests(report *reports.Report) {
-	for _, c := range r.clients {
-		if step := r.plan.byID[c.step]; step != nil && step.MayFail {
-			continue
-		}
-		s, since, idle := r.countedRequests(c)
-		if (idle || s.Unsent > s.Sent) && !r.expectsUnsent(c.step) {
-			message := fmt.Sprintf("most of its requests were never sent, since no client ran: %v", s)
-			if idle {
-				message = fmt.Sprintf("no pod was left to send its requests from %v on: %v", r.since(since).Round(time.Second), s)
-			}
-			r.add(report, reports.Finding{
-				Code: reports.CodeRequestsUnsent, Subject: c.step,
-				Object: "step " + c.step, Message: message + "; an expectation about requests('" + c.step + "').unsent can accept that",
-			})
-		}
-		if s.Failed > 0 && s.Succeeded == 0 && !r.plan.judged[c.step] {
-			r.add(report, reports.Finding{
-				Code: reports.CodeRequestsFailed, Subject: c.step,
-				Object: "step " + c.step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s),
-			})
-		}
-	}
-}
-
-// expectsUnsent reports whether an expectation is about the requests of a step that were not sent.
-func (r *run) expectsUnsent(step string) bool {
-	return slices.ContainsFunc(r.plan.expectations, func(p *expressions.Program) bool {
-		return strings.Contains(p.Text, ".unsent") && slices.ContainsFunc(p.Requests, func(c expressions.RequestsCall) bool { return c.Step == step })
-	})
-}
-
 // checkRequests refuses names in a call of requests that are not those of steps.
 func (p *plan) checkRequests(call expressions.RequestsCall) error {
 	s := p.byID[call.Step]

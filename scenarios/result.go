@@ -4,17 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	nodev1 "k8s.io/api/node/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
-	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
@@ -27,7 +28,7 @@ func (r *run) report() *reports.Report {
 	s, end := r.plan.scenario, r.result()
 	report := &reports.Report{
 		Version:  reports.Version,
-		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.inputsHash()), Description: s.Metadata.Annotations["description"]},
+		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)), Inputs: hex(r.plan.inputsHash(&r.options, r.options.Duration)), Description: s.Metadata.Annotations["description"]},
 		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.options.repeat(r.plan.scenario),
 		SimulatedSeconds: r.simulation.Now().Duration().Seconds(), Steps: r.simulation.Steps(),
 		Cluster:      r.clusterFigures(),
@@ -37,7 +38,7 @@ func (r *run) report() *reports.Report {
 		Store:        end.StoreFigures(),
 		Costs:        end.Costs(),
 		StepTotals:   r.stepTotals.report(r),
-		Decisions:    r.explained(),
+		Decisions:    r.decisions.explained(r.seconds),
 		Trials:       r.judge.Trials(),
 	}
 	report.Latencies, report.Distributions = end.Latencies()
@@ -49,7 +50,7 @@ func (r *run) report() *reports.Report {
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
 	}
-	r.reportKarpenter(report)
+	r.ask(report, newKarpenterJudge(r))
 	if r.partial != "" {
 		report.PartialProblem = r.problemAtEnd(reports.CodeStopped)
 	}
@@ -67,10 +68,11 @@ func (r *run) report() *reports.Report {
 		r.benchmark.AddTo(report)
 	}
 	r.noteJudgedShares(report)
-	r.reportTraffic(report)
+	sent := newTrafficJudge(r)
+	sent.AddFigures(report)
 	r.reportSchedules(report)
 	r.noteFaults(report)
-	r.find(report)
+	r.find(report, sent)
 	r.reportCoverage(report)
 	wording.Report(report)
 	if r.store == nil {
@@ -80,7 +82,7 @@ func (r *run) report() *reports.Report {
 	}
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))
-	r.reportRepeating(report)
+	r.repeating.report(report, viewOf(r), &r.options)
 	return report
 }
 
@@ -103,15 +105,18 @@ func (r *run) stored() []*api.Resource {
 
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
 // row of the report.
-func (r *run) find(report *reports.Report) {
-	for _, n := range slices.Concat(r.plan.scenario.AllNotes(), r.importedNotes(), r.plan.builder.Notes()) {
+func (r *run) find(report *reports.Report, sent *traffic.Judge) {
+	for _, n := range slices.Concat(r.plan.scenario.AllNotes(), r.moved.notes(r.started), r.plan.builder.Notes()) {
 		report.AddNote(n)
 	}
 	if changed := report.Cluster.Settings; len(changed) > 0 {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "settings", Message: "settings that are not at their defaults: " + summarize(changed)})
 	}
-	r.reportControllers(report)
-	r.noteRefusals(report)
+	report.Controllers = r.controllers.Figures()
+	for _, f := range r.controllers.Breakdowns() {
+		report.Add(f)
+	}
+	r.ask(report, judges.AtEnd(r.controllers.CheckActivity, r.permissions.NoteRefusals))
 	for _, v := range r.violations {
 		report.Add(r.violated(v))
 	}
@@ -124,31 +129,18 @@ func (r *run) find(report *reports.Report) {
 	if r.exceeded != nil {
 		r.add(report, *r.exceeded)
 	}
-	r.reportWebhooks(report)
-	r.noteContainers(report)
-	r.noteUnorderedMaps(report)
+	r.ask(report, judges.AtEnd(r.admission.CheckWebhooks, r.controllers.NoteContainers, r.admission.NoteUnorderedMaps))
 	if len(r.broken) > 0 || r.halted || r.store != nil || report.Partial != "" {
 		return // The objects say nothing, or there are none.
 	}
-	if r.findEndlessWrites(report) {
+	if r.ask(report, r.writes); r.writes.Endless() {
 		return
 	}
-	for _, n := range policyNotes(r.cluster) {
-		report.AddNote(n)
-	}
-	r.findAbsentControllers(report)
-	r.findFailingControllers(report)
-	r.findCutShort(report)
-	r.findUndefinedKinds(report)
+	r.ask(report, r.admission, r.controllers, r.lasting, r.definitions)
 	r.findIdleLoads(report)
-	r.findScaledObjects(report)
-	r.findLostRequests(report)
-	r.findUnusedApplications(report)
-	r.noteOptionalCalls(report)
-	r.findTrafficGaps(report)
-	r.findIdleFaults(report)
+	r.ask(report, newKEDAJudge(r), sent, &effects.Faults{Run: viewOf(r), Steps: idleFaults(r.steps)})
 	r.findInObjects(report)
-	r.noteRequests(report)
+	r.ask(report, judges.AtEnd(sent.NoteRequests))
 	for _, n := range r.assumptions() {
 		report.AddNote(n)
 	}
@@ -174,11 +166,9 @@ func (r *run) findInObjects(report *reports.Report) {
 			r.add(report, f)
 		}
 	}
-	r.findOtherEndState(report)
-	r.noteNamedSecrets(report)
-	r.noteReducedDefaults(report)
-	r.noteUnusedControllers(report)
-	r.noteUncheckedPermissions(report)
+	r.ask(report, judges.AtEnd(r.writes.CheckEndState))
+	r.namedSecrets.note(report)
+	r.ask(report, r.permissions)
 	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), r.settling.InTurnover(), r.settling.Notes(), tolerated.Report(), doubts) {
 		report.AddNote(n)
 	}
@@ -194,7 +184,7 @@ func (r *run) add(report *reports.Report, f reports.Finding) {
 func (r *run) assumptions() []reports.Note {
 	var notes []reports.Note
 	for _, o := range r.cluster.Store().List(api.RuntimeClasses, "", nil) {
-		if r.isImportedAndNotApplied(refs.Of(o)) {
+		if r.plan.isImportedAndNotApplied(refs.Of(o)) {
 			continue
 		}
 		notes = append(notes, reports.Note{
@@ -203,32 +193,26 @@ func (r *run) assumptions() []reports.Note {
 		})
 	}
 	notes = append(notes, r.inactive.Assumptions()...)
-	if unused := r.withoutBenchmarkImages(r.ownImages(r.cluster.UnusedImages())); len(unused) > 0 {
-		notes = append(notes, listNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
+	if unused := r.withoutBenchmarkImages(r.plan.ownImages(r.cluster.UnusedImages())); len(unused) > 0 {
+		notes = append(notes, judges.ListNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
 	}
 	for _, part := range r.cluster.Ineffective() {
-		notes = append(notes, listNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
+		notes = append(notes, judges.ListNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
 	}
 	if hooks := r.cluster.AssumedHooks(); len(hooks) > 0 {
-		notes = append(notes, listNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", withTags(hooks)))
+		notes = append(notes, judges.ListNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", judges.WithTags(hooks)))
 	}
 	_, failed := r.judge.FirstFailure()
 	if _, what, ok := r.settling.Foreseen(convergence.Forever); ok && !failed {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})
 	}
-	for _, pattern := range r.unexplained() {
-		notes = append(notes, listNote(reports.Remark, "nothing-to-explain", "nothing to explain: the scheduler has seen no pod ", []string{pattern}))
+	for _, pattern := range r.decisions.unexplained() {
+		notes = append(notes, judges.ListNote(reports.Remark, "nothing-to-explain", "nothing to explain: the scheduler has seen no pod ", []string{pattern}))
 	}
 	for _, s := range r.steps {
 		notes = append(notes, s.allNotes()...)
 	}
 	return notes
-}
-
-// listNote returns a note about names that the input contains, such as those of images.
-func listNote(kind reports.NoteKind, code reports.Code, introduction string, names []string) reports.Note {
-	list := strings.Join(names, ", ")
-	return reports.Note{Kind: kind, Code: code, Subject: list, Message: introduction + list}
 }
 
 // codeChangedNothing is the code of a note about a step that found everything as it wanted it.
@@ -279,23 +263,13 @@ func (r *run) clusterFigures() reports.Cluster {
 		Kubernetes: format.KubernetesVersion, APIServers: topology.ControlPlane.APIServers, EtcdMembers: topology.ControlPlane.EtcdMembers,
 		Nodes: len(r.cluster.Nodes()), PodsAtEnd: r.phases.Total(), Objects: objects,
 		Settings:      changedSettings(topology),
-		DefaultImages: withTags(r.cluster.DefaultImages()), AssumedExits: withTags(r.cluster.AssumedExits()),
-		AssumedUsage: withTags(r.cluster.AssumedUsage()), SkippedKinds: r.plan.skipped,
+		DefaultImages: judges.WithTags(r.cluster.DefaultImages()), AssumedExits: judges.WithTags(r.cluster.AssumedExits()),
+		AssumedUsage: judges.WithTags(r.cluster.AssumedUsage()), SkippedKinds: r.plan.skipped,
 	}
 	if r.started && r.firstNodes != figures.Nodes {
 		figures.FirstNodes = &r.firstNodes
 	}
 	return figures
-}
-
-// withTags names each image once: without a tag it is the latest.
-func withTags(names []string) []string {
-	var full []string
-	for _, name := range names {
-		full = append(full, runtime.WithDefaultTag(name))
-	}
-	slices.Sort(full)
-	return slices.Compact(full)
 }
 
 // timeline is the boot and the steps. Boot has the time before step time 0.

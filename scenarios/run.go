@@ -77,16 +77,13 @@ type run struct {
 	lifts int
 	// lastFault is when a fault last acted or was lifted.
 	lastFault sim.Time
-	// established are the names of the CustomResourceDefinitions that have been established.
-	established map[string]bool
 	// segments are the steps whose convergence is still open.
 	segments []*step
 
-	controllerChecks controllerChecks
+	panel
+	namedSecrets secretWriter
 
 	closing closing
-	// firstClosing is when the run first began to close.
-	firstClosing sim.Time
 	// halted says that the run has ended because a real controller broke down, and killed that the host has killed one.
 	halted, killed bool
 	// ended is set with the ending and its time, when the run is over.
@@ -106,13 +103,14 @@ type run struct {
 	partial string
 	problem string // what went wrong outside of any step
 
-	decisions []decision
+	decisions decisionLog
 	exhibits  explain.Exhibits
 	repeating repeating
 }
 
 func newRun(p *plan, o Options) (*run, error) {
 	r := &run{plan: p, options: o, byID: map[string]*step{}, saved: map[string][]byte{}}
+	r.moved.plan, r.decisions.patterns = p, o.Explain
 	topology := p.cluster
 	if o.Restore != nil && p.imported != nil {
 		return nil, errors.New("a run begins with a saved store or with a dump of a cluster, not with both")
@@ -120,11 +118,11 @@ func newRun(p *plan, o Options) (*run, error) {
 	if err := restoreFrom(o.Restore, &topology); err != nil {
 		return nil, err
 	}
-	if err := r.prepareRepeating(&topology); err != nil {
+	if err := r.repeating.prepare(p, &o, &topology); err != nil {
 		return nil, err
 	}
 	r.simulation = sim.New(configOf(p, &o, &topology))
-	r.explain(&topology)
+	r.decisions.subscribe(r.simulation, &topology)
 	r.observeComponents(&topology)
 	if o.Topology != nil {
 		o.Topology(&topology)
@@ -146,7 +144,8 @@ func newRun(p *plan, o Options) (*run, error) {
 		r.simulation.Close()
 		return nil, &format.Error{File: p.scenario.File, Field: "spec.cluster", What: err.Error()}
 	}
-	if err := r.requireControllers(); err != nil {
+	r.panel, r.namedSecrets = newPanel(r), secretWriter{r.simulation, r.cluster, p.addOns.secrets}
+	if err := p.requireControllers(r.cluster); err != nil {
 		r.simulation.Close()
 		return nil, err
 	}
@@ -225,7 +224,7 @@ func (r *run) observe() error {
 		if r.store == nil {
 			r.exhibits.AddUnready(id, r.settling)
 		}
-		r.exhibits.AddFailure(id, r.readsInCluster(reads))
+		r.exhibits.AddFailure(id, readsInCluster(r.cluster, reads))
 	})
 	for i := range r.cluster.APIServerProcesses() {
 		name := viewName(i)
@@ -248,7 +247,7 @@ func (r *run) observe() error {
 	}
 	r.cluster.OnControllerBreakdown(r.controllerBrokeDown)
 	r.cluster.Store().OnCommit(r.commit)
-	r.observeControllers()
+	r.writes.Subscribe()
 	return nil
 }
 
@@ -258,10 +257,15 @@ func (r *run) commit(c cluster.Commit) {
 	r.history.Commit(&c)
 	r.settling.Commit(&c)
 	r.inactive.Commit(&c)
-	r.noteDefinitions(&c)
-	r.writeNamedSecrets(&c)
+	for _, j := range r.judges {
+		j.Observe(&c)
+	}
+	r.namedSecrets.commit(&c)
 	r.enforceReplicaLimit(&c)
-	r.followImported(&c)
+	if r.plan.imported != nil && r.moved.begun && !r.started {
+		r.startup.Commit(&c) // Pods that are placed afresh begin during the boot.
+	}
+	r.moved.commit(&c)
 	if !r.started {
 		return
 	}

@@ -28,13 +28,13 @@ func (e *Execution) followSecrets() {
 }
 
 // knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.
-func (r *run) knownSecrets() *secrets.Set {
-	known := &r.plan.secrets
-	known.Scan(string(format.Encode(r.plan.scenario)))
-	for _, o := range r.cluster.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
+func (p *plan) knownSecrets(c *cluster.Cluster) *secrets.Set {
+	known := &p.secrets
+	known.Scan(string(format.Encode(p.scenario)))
+	for _, o := range c.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
 		known.AddSecret(o.(*corev1.Secret))
 	}
-	if from := r.plan.imported; from != nil && len(from.secrets) > 0 {
+	if from := p.imported; from != nil && len(from.secrets) > 0 {
 		for _, secret := range from.secrets {
 			known.AddSecret(secret)
 		}
@@ -69,4 +69,4 @@ func redactErrors(err error, redact func(string) string) {
 
 // Redactor returns a function that replaces the values of the run's Secrets in a text. Reports are already redacted. Use it for
 // other texts about the run that people may pass on.
-func (e *Execution) Redactor() func(string) string { return e.knownSecrets().Redact }
+func (e *Execution) Redactor() func(string) string { return e.plan.knownSecrets(e.cluster).Redact }

@@ -9,7 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/webhooks"
 )
 
@@ -42,19 +41,9 @@ func (p *plan) describeWebhooks() (err error) {
 	return err
 }
 
-// reportWebhooks adds what the verdict depends on, also to a run that was stopped.
-func (r *run) reportWebhooks(report *reports.Report) {
-	for _, f := range append(r.plan.webhooks.Findings(), webhooks.Undescribed(r.cluster)...) {
-		r.add(report, f)
-	}
-	for _, n := range r.plan.webhooks.Notes(r.cluster) {
-		report.AddNote(n)
-	}
-}
-
 // failedWebhookCalls counts the calls so far whose failure has refused a request.
-func (r *run) failedWebhookCalls() (n int64) {
-	for _, use := range r.cluster.WebhookUses() {
+func failedWebhookCalls(in *cluster.Cluster) (n int64) {
+	for _, use := range in.WebhookUses() {
 		n += use.Failed - use.Unchecked
 	}
 	return n

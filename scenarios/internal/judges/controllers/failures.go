@@ -1,4 +1,4 @@
-package scenarios
+package controllers
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -33,21 +34,21 @@ type relapse struct {
 }
 
 // relapses returns the containers whose current start has not yet outlived those that failed.
-func (r *run) relapses() (all []relapse) {
-	starts := r.cluster.ControllerStarts()
+func (j *Judge) relapses() (all []relapse) {
+	starts := j.Cluster.ControllerStarts()
 	for i, current := range starts {
 		isSame := func(s cluster.ControllerStart) bool { return s.Pod == current.Pod && s.Container == current.Container }
-		hasJustFailed := hasQuit(current) && current.Exit.Code != 0 && r.simulation.Now().Sub(current.Ended) <= statusLag
+		hasJustFailed := hasQuit(current) && current.Exit.Code != 0 && j.Simulation.Now().Sub(current.Ended) <= statusLag
 		if !current.Running && (!hasJustFailed || slices.ContainsFunc(starts[i+1:], isSame)) {
 			continue
 		}
 		var x relapse
 		for _, s := range starts {
-			if hasQuit(s) && isSame(s) && s.Began >= r.lastFault {
-				x = relapse{s, x.exits + 1, max(x.overcome, current.Began.Add(s.Ended.Sub(s.Began)+r.quiet()))}
+			if hasQuit(s) && isSame(s) && s.Began >= j.LastFault() {
+				x = relapse{s, x.exits + 1, max(x.overcome, current.Began.Add(s.Ended.Sub(s.Began)+j.Quiet()))}
 			}
 		}
-		if x.overcome > r.simulation.Now() {
+		if x.overcome > j.Simulation.Now() {
 			all = append(all, x)
 		}
 	}
@@ -60,32 +61,32 @@ func hasQuit(s cluster.ControllerStart) bool {
 }
 
 // findFailingControllers finds the real controllers that exit after every start, or keep asking for what they may not do.
-func (r *run) findFailingControllers(report *reports.Report) {
-	if r.ending.Broken || r.lifts > 0 {
+func (j *Judge) findFailingControllers(found *judges.Found) {
+	if j.Broken() || j.AwaitsLift() {
 		return
 	}
-	for _, x := range r.relapses() {
+	for _, x := range j.relapses() {
 		if s := x.last; x.exits >= leastExits {
-			r.add(report, reports.Finding{
+			found.Add(reports.Finding{
 				Code: reports.CodeControllerExits, Subject: s.Controller, Object: "controller " + s.Controller, Objects: []reports.Ref{refs.To(api.Pods, s.Pod)},
 				Message: strings.TrimSuffix(fmt.Sprintf("keeps exiting: %s, last with code %d after %v: %s",
 					layout.Count(x.exits, "time"), s.Exit.Code, s.Ended.Sub(s.Began).Round(time.Second), s.Exit.Message), ": "),
 			})
 		}
 	}
-	for _, a := range r.cluster.ControllerActivities() {
-		r.findDenials(report, a)
+	for _, a := range j.Cluster.ControllerActivities() {
+		j.findDenials(found, a)
 	}
 }
 
 // findDenials leaves out Events, whose loss changes nothing.
-func (r *run) findDenials(report *reports.Report, a *cluster.ControllerActivity) {
+func (j *Judge) findDenials(found *judges.Found, a *cluster.ControllerActivity) {
 	var lacks []reports.Permission
 	var resources, accepted []string
 	for i, p := range figuresOf(a, nil).Lacks {
 		switch {
-		case p.Requests < leastDenials || p.Resource == api.Events.Name || !r.cluster.Lacks(&a.Denials[i]):
-		case slices.Contains(r.plan.scenario.Spec.AcceptDenied, p.Resource):
+		case p.Requests < leastDenials || p.Resource == api.Events.Name || !j.Cluster.Lacks(&a.Denials[i]):
+		case slices.Contains(j.Scenario.Spec.AcceptDenied, p.Resource):
 			accepted = append(accepted, p.Resource)
 		default:
 			lacks, resources = append(lacks, p), append(resources, p.Resource)
@@ -95,13 +96,13 @@ func (r *run) findDenials(report *reports.Report, a *cluster.ControllerActivity)
 		return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", ")
 	}
 	if len(accepted) > 0 {
-		report.AddNote(reports.Note{
+		found.AddNote(reports.Note{
 			Kind: reports.Accepted, Code: reports.CodeControllerDenied, Subject: a.Controller,
 			Message: "controller " + a.Controller + " may lack permissions (spec.acceptDenied): " + list(accepted),
 		})
 	}
 	if len(lacks) > 0 {
-		r.add(report, reports.Finding{
+		found.Add(reports.Finding{
 			Code: reports.CodeControllerDenied, Subject: a.Controller, Object: "controller " + a.Controller, Message: "again and again " + lacking(lacks),
 			Details: []string{"if that is intended, write spec.acceptDenied: [" + list(resources) + "]"},
 		})

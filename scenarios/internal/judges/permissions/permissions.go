@@ -1,4 +1,5 @@
-package scenarios
+// Package permissions says which permissions were lacking in a run, and which it did not check.
+package permissions
 
 import (
 	"cmp"
@@ -15,52 +16,68 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
+
+// Judge notes permissions that were taken away or never tried.
+type Judge struct {
+	judges.Passive
+	judges.Run
+	// Asked reports whether an expression asks about permissions.
+	Asked func() bool
+	// OnlyImported reports whether an object is one of a dump that no manifest has.
+	OnlyImported func(reports.Ref) bool
+}
+
+// Report implements judges.Judge.
+func (j *Judge) Report() ([]reports.Finding, []reports.Note) {
+	return judges.Collect(j.noteReducedDefaults, j.noteUnusedControllers, j.noteUncheckedPermissions)
+}
 
 // codeComponentForbidden is the code of the note that a component of Kubernetes has lacked a permission.
 const codeComponentForbidden reports.Code = "component-forbidden"
 
-// noteRefusals adds a note for each component that API servers have refused something.
-func (r *run) noteRefusals(report *reports.Report) {
-	for _, refusal := range r.cluster.Refusals() {
-		report.AddNote(reports.Note{
+// NoteRefusals adds a note for each component that API servers have refused something.
+func (j *Judge) NoteRefusals(found *judges.Found) {
+	for _, refusal := range j.Cluster.Refusals() {
+		found.AddNote(reports.Note{
 			Kind: reports.Remark, Code: codeComponentForbidden, Subject: refusal.User,
 			Message: fmt.Sprintf("a component lacked a permission for %s; the first: %v", layout.Count(refusal.Count, "request"), refusal.First),
 		})
 	}
 }
 
-// firstRefusal describes the first permission that a component has lacked, or returns "".
-func (r *run) firstRefusal() string {
-	if all := r.cluster.Refusals(); len(all) > 0 {
+// Refusal describes the first permission that a component has lacked, or returns "".
+func (j *Judge) Refusal() string {
+	if all := j.Cluster.Refusals(); len(all) > 0 {
 		return "a component lacked a permission: " + all[0].First.Error()
 	}
-	return r.controllerRefusal()
+	return ""
 }
 
 // noteReducedDefaults names the default roles and bindings that a run has deleted or taken something from. Their users may need it only
 // in a situation that the run does not reach, or when they open their watches again.
-func (r *run) noteReducedDefaults(report *reports.Report) {
-	_, stored := r.cluster.Permissions()
+func (j *Judge) noteReducedDefaults(found *judges.Found) {
+	_, stored := j.Cluster.Permissions()
 	if !stored.HasDefaults() {
 		return
 	}
 	var reduced []reports.Ref
 	var names []string
-	for _, wanted := range authorization.Defaults(r.cluster.Topology().Gates) {
+	for _, wanted := range authorization.Defaults(j.Cluster.Topology().Gates) {
 		ref, found := refs.Of(wanted), stored.Get(api.ResourceOf(wanted), wanted.GetNamespace(), wanted.GetName())
 		if found != nil {
 			found = api.ShallowCopy(found) // Only rules and subjects count.
 			found.SetLabels(wanted.GetLabels())
 			found.SetAnnotations(nil)
 		}
-		if found == nil || authorization.Reconcile(found, wanted) != nil && !r.isImportedAndNotApplied(ref) {
+		if found == nil || authorization.Reconcile(found, wanted) != nil && !j.OnlyImported(ref) {
 			reduced, names = append(reduced, ref), append(names, ref.String())
 		}
 	}
 	if len(reduced) > 0 {
-		report.AddNote(reports.Note{
+		found.AddNote(reports.Note{
 			Kind: reports.Remark, Code: "default-roles-reduced", Objects: reduced,
 			Message: "default permissions were taken away, which components may need later: " + format.Abridge(names),
 		})
@@ -68,12 +85,12 @@ func (r *run) noteReducedDefaults(report *reports.Report) {
 }
 
 // noteUncheckedPermissions says that roles for programs were not tried, unless an expression asks about permissions.
-func (r *run) noteUncheckedPermissions(report *reports.Report) {
-	if r.plan.asksPermissions {
+func (j *Judge) noteUncheckedPermissions(found *judges.Found) {
+	if j.Asked() {
 		return
 	}
-	if bindings := r.untriedBindings(); len(bindings) > 0 {
-		report.AddNote(reports.Note{
+	if bindings := j.untriedBindings(); len(bindings) > 0 {
+		found.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: "permissions-not-checked", Objects: bindings,
 			Message: "programs in pods do not run, so permissions that they lack are not found: " + layout.Count(len(bindings), "role binding"),
 		})
@@ -82,12 +99,12 @@ func (r *run) noteUncheckedPermissions(report *reports.Report) {
 
 // noteUnusedControllers says that no registered controller has started, although the scenario has given permissions to a program. That
 // program is probably one of them, under another image.
-func (r *run) noteUnusedControllers(report *reports.Report) {
-	images := r.cluster.RegisteredControllers()
-	if len(images) == 0 || r.ending.Broken || len(report.Controllers)+len(r.plan.scenario.Spec.Controllers) > 0 || len(r.untriedBindings()) == 0 {
+func (j *Judge) noteUnusedControllers(found *judges.Found) {
+	images := j.Cluster.RegisteredControllers()
+	if len(images) == 0 || j.Broken() || len(j.Cluster.ControllerActivities())+len(j.Scenario.Spec.Controllers) > 0 || len(j.untriedBindings()) == 0 {
 		return
 	}
-	report.AddNote(reports.Note{
+	found.AddNote(reports.Note{
 		Kind: reports.Skipped, Code: reports.CodeControllersUnused,
 		Message: "no real controller ran, because no container has started with a registered image (" + strings.Join(images, ", ") + "); spec.controllers makes that a failure",
 	})
@@ -95,21 +112,27 @@ func (r *run) noteUnusedControllers(report *reports.Report) {
 
 // runsController reports whether a subject of a binding in a namespace is the account of a pod in which a real controller has started.
 // It may have ended before its first request.
-func (r *run) runsController(s rbacv1.Subject, namespace string) bool {
-	return slices.ContainsFunc(r.cluster.ControllerStarts(), func(start cluster.ControllerStart) bool {
-		o, _ := r.cluster.Store().Get(api.Pods, start.Pod)
+func (j *Judge) runsController(s rbacv1.Subject, namespace string) bool {
+	return slices.ContainsFunc(j.Cluster.ControllerStarts(), func(start cluster.ControllerStart) bool {
+		o, _ := j.Cluster.Store().Get(api.Pods, start.Pod)
 		pod, exists := o.(*corev1.Pod)
 		return exists && pod.Spec.ServiceAccountName == s.Name && pod.Namespace == cmp.Or(s.Namespace, namespace)
 	})
 }
 
+// isOfController reports whether a real controller has acted as a subject of a binding in a namespace.
+func (j *Judge) isOfController(s rbacv1.Subject, namespace string) bool {
+	user := "system:serviceaccount:" + cmp.Or(s.Namespace, namespace) + ":" + s.Name
+	return slices.ContainsFunc(j.Cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool { return slices.Contains(a.Users, user) })
+}
+
 // untriedBindings returns the scenario's role bindings for service accounts whose programs have not run.
-func (r *run) untriedBindings() (bindings []reports.Ref) {
-	if !api.TableOf(r.simulation).InUse(api.RoleBindings) {
+func (j *Judge) untriedBindings() (bindings []reports.Ref) {
+	if !api.TableOf(j.Simulation).InUse(api.RoleBindings) {
 		return nil
 	}
-	defaults := authorization.Defaults(r.cluster.Topology().Gates)
-	for _, o := range slices.Concat(r.cluster.Store().List(api.ClusterRoleBindings, "", nil), r.cluster.Store().List(api.RoleBindings, "", nil)) {
+	defaults := authorization.Defaults(j.Cluster.Topology().Gates)
+	for _, o := range slices.Concat(j.Cluster.Store().List(api.ClusterRoleBindings, "", nil), j.Cluster.Store().List(api.RoleBindings, "", nil)) {
 		var subjects []rbacv1.Subject
 		switch b := o.(type) {
 		case *rbacv1.ClusterRoleBinding:
@@ -119,9 +142,9 @@ func (r *run) untriedBindings() (bindings []reports.Ref) {
 		}
 		ref := refs.Of(o)
 		untried := func(s rbacv1.Subject) bool {
-			return s.Kind == rbacv1.ServiceAccountKind && !r.isOfController(s, o.GetNamespace()) && !r.runsController(s, o.GetNamespace())
+			return s.Kind == rbacv1.ServiceAccountKind && !j.isOfController(s, o.GetNamespace()) && !j.runsController(s, o.GetNamespace())
 		}
-		if slices.ContainsFunc(subjects, untried) && !r.isImportedAndNotApplied(ref) &&
+		if slices.ContainsFunc(subjects, untried) && !j.OnlyImported(ref) &&
 			!slices.ContainsFunc(defaults, func(d api.Object) bool { return d.GetName() == o.GetName() && refs.Of(d) == ref }) {
 			bindings = append(bindings, ref)
 		}

@@ -1,0 +1,34 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+func TestNamedControllerMustStart(t *testing.T) {
+	j := &Judge{Run: judgetest.Run(t)}
+	judgetest.Want(t, j, "", "")
+	j.Scenario.Spec.Controllers = []string{"operator"}
+	judgetest.Want(t, j, "controller-absent", "")
+}
+
+func TestEndStateIsAwaitedLastAndThenFound(t *testing.T) {
+	w := &Writes{Run: judgetest.Run(t), Patience: time.Hour}
+	w.Scenario.Spec.EndState = []format.ObjectState{{Object: "configmap/default/web", Count: 1}}
+	w.Subscribe()
+	for _, c := range []struct{ before, want time.Duration }{{time.Second, time.Second}, {0, endStatePeriod}} {
+		a := judges.Agenda{Limit: sim.Time(time.Hour), Until: sim.Time(c.before)}
+		if w.Pending(&a); a.Until.Duration() != c.want {
+			t.Errorf("the run waits until %v, want %v", a.Until, c.want)
+		}
+	}
+	j := judges.AtEnd(w.CheckEndState)
+	judgetest.Want(t, j, "end-state-differs", "")
+	w.Progress = judgetest.Broken()
+	judgetest.Want(t, j, "", "")
+}

@@ -1,0 +1,93 @@
+package traffic
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/requests"
+)
+
+// AddFigures adds what became of the requests of each step, and what each application did. It must be called before the judge reports.
+func (j *Judge) AddFigures(report *reports.Report) {
+	if j.Traffic == nil {
+		return
+	}
+	for _, c := range j.Clients {
+		s := c.Stats()
+		t := reports.Traffic{Step: c.Step, Sent: s.Sent, Succeeded: s.Succeeded, Failed: s.Failed, Unsent: s.Unsent, Retries: s.Retries, Aggregated: s.Aggregated}
+		if s.Succeeded > 0 {
+			l := c.Answered()
+			t.Mean, t.P50, t.P90, t.P99, t.P999 = l.Mean.Seconds(), l.P50.Seconds(), l.P90.Seconds(), l.P99.Seconds(), l.P999.Seconds()
+			d := reports.Distribution{Step: c.Step}
+			for _, q := range reports.Quantiles() {
+				d.Micros = append(d.Micros, c.AnsweredWithin(q).Microseconds())
+			}
+			report.Distributions = append(report.Distributions, d)
+		}
+		if at, ended := c.Ended(); ended {
+			t.Ended = j.Seconds(at)
+		}
+		for _, l := range c.Losses() {
+			t.Losses = append(t.Losses, reports.Loss{
+				Cause: l.Cause, Moment: string(l.Moment), When: l.Moment.Phrase(), Count: l.Count,
+				First: *j.Seconds(l.First), Last: *j.Seconds(l.Last), After: j.lastDisturbance(c.Began(), l.First), Example: l.Example.Error(),
+				Pod: podOf(l.Example),
+			})
+		}
+		report.Traffic = append(report.Traffic, t)
+	}
+	report.TrafficHistory = j.trafficHistory()
+	for _, a := range j.Traffic.Summaries() {
+		report.Applications = append(report.Applications, reports.Application{
+			Name: a.Name, Containers: a.Containers, Received: int64(a.Received), Rejected: int64(a.Rejected), Failed: int64(a.Failed),
+			Abandoned: int64(a.Abandoned), Retries: int64(a.Retries), CPU: a.CPUNanos / 1e9, Throttled: a.ThrottledNanos / 1e9,
+		})
+	}
+	j.sent, j.applications = report.Traffic, report.Applications
+}
+
+// podOf returns the pod at which a request was lost, or "".
+func podOf(err error) string {
+	if f, ok := errors.AsType[*runtime.Failure](err); ok {
+		return f.Pod
+	}
+	return ""
+}
+
+// lastDisturbance names the last step that disturbed the cluster between two times; "" if there is none.
+func (j *Judge) lastDisturbance(from, to sim.Time) (title string) {
+	for _, a := range j.actsFrom(from) {
+		if a.At <= to {
+			title = a.Title
+		}
+	}
+	return title
+}
+
+// trafficHistory returns the requests of all steps over time, with an empty interval at each end; nil if no step has sent any.
+func (j *Judge) trafficHistory() *reports.History {
+	h := j.Traffic.History()
+	if len(h.Intervals) == 0 {
+		return nil
+	}
+	width := h.Width.Seconds()
+	all := &reports.History{From: *j.Seconds(h.Begin) - width, Width: width}
+	add := func(name string, of func(requests.Interval) float64) {
+		values := make(reports.Numbers, len(h.Intervals)+2)
+		for i, interval := range h.Intervals {
+			values[i+1] = int64(math.Ceil(max(of(interval), 0)))
+		}
+		all.Lines = append(all.Lines, reports.Line{Name: name, Low: values, High: values})
+	}
+	add(reports.LineRate, func(i requests.Interval) float64 { return float64(i.Sent+i.Unsent) / width })
+	add(reports.LineLost, func(i requests.Interval) float64 { return float64(i.Failed) })
+	if slices.ContainsFunc(h.Intervals, func(i requests.Interval) bool { return i.Unsent > 0 }) {
+		add(reports.LineUnsent, func(i requests.Interval) float64 { return float64(i.Unsent) })
+	}
+	add(reports.LineLatency, func(i requests.Interval) float64 { return i.LatencyNanos / 1e6 / float64(max(i.Succeeded, 1)) })
+	return all
+}
