@@ -48,7 +48,7 @@
 // To read a scenario: format (the file), kubectl, expressions (CEL), fault, settings (of components), and below internal,
 // manifests (what FromManifests does), topology (spec.cluster) and amounts (distributions).
 //
-// To judge a run: expectations, convergence, measures, usage (of nodes) and runlog.
+// To judge a run: expectations, convergence, measures, usage (of nodes) and runlog, and below internal, health and judges.
 //
 // To run many scenarios: batch, which drill, hunt, hunttest and compare use. It has the guard against panics, the pool, the
 // journal and shards.

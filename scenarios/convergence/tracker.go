@@ -228,10 +228,11 @@ func (t *Tracker) lacksOnlyDeadNodes(set *appsv1.DaemonSet) bool {
 	return api.DaemonSets.IsReady(whole)
 }
 
-// hasCompletedBefore reports whether a Job is of a CronJob whose template has led to a completed Job. Its retries are then no finding.
+// hasCompletedBefore reports whether a Job is of a CronJob whose template has led to a completed Job since the last disturbance.
+// Its retries are then no finding.
 func (t *Tracker) hasCompletedBefore(job *batchv1.Job) bool {
 	w := t.health.Workload(health.OwnerOf(t.cluster.Store(), job).Ref)
-	return w != nil && w.Jobs != nil && w.Jobs.Completed > 0
+	return w != nil && w.Jobs != nil && w.Jobs.Completed > 0 && w.Jobs.CompletedSince >= t.disturbed
 }
 
 // waitsForConsumer reports whether a claim gets its volume with the first pod that uses it, and no pod does. One that names its volume is

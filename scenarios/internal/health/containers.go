@@ -22,8 +22,8 @@ func (f containerFeed) ContainerStarted(a runtime.Attempt) {
 		return
 	}
 	p.stopped = slices.DeleteFunc(p.stopped, func(name string) bool { return name == a.Container })
-	if s := p.Series(a.Container); s != nil && s.Resumed == 0 {
-		s.Resumed = f.now()
+	if s := p.Series(a.Container); s != nil && s.attempt == nil {
+		s.attempt, s.resumes = p, f.now()
 	}
 	f.recount(p)
 }
@@ -42,6 +42,11 @@ func (f containerFeed) ContainerExited(e runtime.Exit) {
 	p := f.replicas[e.Pod]
 	if p == nil || slices.ContainsFunc(p.Pod.Spec.EphemeralContainers, func(c corev1.EphemeralContainer) bool { return c.Name == e.Container }) {
 		return
+	}
+	for _, s := range p.Workload.Series {
+		if s.attempt == p && s.Last.Container == e.Container && f.now() < s.CeasesAt() {
+			s.awaitAttempt(f.now()) // An attempt that is cut short shows nothing.
+		}
 	}
 	succeeded := e.Code == 0 && (e.Ending == runtime.EndedByItself || e.Ending == runtime.EndedByProgram)
 	if e.ToCompletion && succeeded {

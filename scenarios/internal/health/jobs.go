@@ -25,8 +25,8 @@ type Jobs struct {
 	LastAttempt runtime.Exit
 	// ReplacedPod is a pod of the Job that was replaced last, as it was then; nil if it had none.
 	ReplacedPod *corev1.Pod
-	// LostSince is when the last Job that failed or was replaced had been created.
-	LostSince sim.Time
+	// LostSince is when the last Job that failed or was replaced had been created, and CompletedSince the same for those that completed.
+	LostSince, CompletedSince sim.Time
 
 	// Progress is when the first of the active Jobs was created, or later when a container of theirs last ended.
 	Progress sim.Time
@@ -90,7 +90,7 @@ func (j *Jobs) follow(w *Workload, change *cluster.Change, by *api.Author, now s
 	case !active:
 		return
 	case api.Jobs.IsReady(job):
-		*j = Jobs{Started: j.Started, Completed: j.Completed + 1, active: j.active}
+		*j = Jobs{Started: j.Started, Completed: j.Completed + 1, CompletedSince: max(j.CompletedSince, created), Progress: now, active: j.active}
 	case JobFailure(job) != nil:
 		j.Failed, j.LostSince = j.Failed+1, created
 	case change.New != nil && job.DeletionTimestamp == nil:

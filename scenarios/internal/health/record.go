@@ -213,7 +213,9 @@ func (r *Record) podChanged(change *cluster.Change) {
 		p = &Replica{Pod: pod, created: r.now()}
 		r.replicas[KubeletUID(pod)] = p
 	}
-	old, p.Pod = p.Pod, pod
+	if old, p.Pod = p.Pod, pod; old.Generation != pod.Generation {
+		p.Died = nil
+	}
 	if p.machine == nil && pod.Spec.NodeName != "" && r.machines != nil {
 		r.machines.place(p)
 	}

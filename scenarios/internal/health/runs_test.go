@@ -105,8 +105,15 @@ func TestVerdictsFollowWhatHappened(t *testing.T) {
 		"a liveness probe kills an application": {trial{cluster: "applications: [{image: app, readyAfter: 5m}]", object: workload("Deployment", 1, liveness)}, "fails its livenessProbe", ""},
 		"a leak every quarter of an hour":       {trial{cluster: leak(15 * time.Minute), object: web, timeout: time.Hour}, "OOMKilled", ""},
 		"a leak after an injected kill":         {trial{cluster: leak(12 * time.Minute), object: web, steps: []string{"{at: 1m, " + kill}}, "OOMKilled", ""},
-		"a leak that is seen once":              {trial{cluster: leak(20 * time.Minute), object: web}, "", "too soon to tell"},
-		"a leak that a release fixes":           {trial{cluster: leak(time.Minute), object: web, steps: []string{"{at: 5m, kubectl: set image deployment/web c=next}"}}, "", "has ceased"},
+		"a leak that a fault interrupts": {trial{cluster: leak(2 * time.Minute), object: web, steps: []string{
+			"{at: 8m, chaos: {kind: PodChaos, spec: {action: pod-failure, mode: all, duration: 15m, selector: {namespaces: [default]}}}}",
+		}}, "OOMKilled", ""},
+		"a leak and a late restart": {trial{cluster: leak(4 * time.Minute), object: web, steps: []string{"{at: 28m, kubectl: rollout restart deployment/web}"}}, "OOMKilled", ""},
+		"Jobs that fail after a fault": {trial{object: cronJob(everyMinute, "Forbid", "OnFailure"), steps: []string{
+			"{at: 3m, chaos: {kind: RuntimeChaos, spec: {action: start-error, mode: all, selector: {nodes: [n-0, n-1]}}}}",
+		}}, "report-", ""},
+		"a leak that is seen once":    {trial{cluster: leak(20 * time.Minute), object: web}, "", "too soon to tell"},
+		"a leak that a release fixes": {trial{cluster: leak(time.Minute), object: web, steps: []string{"{at: 5m, kubectl: set image deployment/web c=next}"}}, "", "has ceased"},
 		"a leak under load": {trial{cluster: "applications: [{image: app, leak: 4Mi}]", object: web, steps: []string{
 			"{kubectl: expose deployment web --port=80 --type=LoadBalancer}", `{at: 1m, requests: {url: "http://web.default/", rate: 3, for: 3m}}`,
 		}}, "", "memory limit"},

@@ -6,9 +6,8 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -25,40 +24,50 @@ type Series struct {
 	Last runtime.Exit
 	Pod  *corev1.Pod
 	At   sim.Time
-	// Resumed is when the next attempt began; 0 while it is awaited.
-	Resumed sim.Time
 	// Longest is the longest life that one of the deaths has ended.
 	Longest time.Duration
 
-	template template
-	first    sim.Time
+	// attempt is the pod whose container has run since resumes. While it is nil, resumes is the latest time for a start.
+	attempt *Replica
+	resumes sim.Time
+	// jobs identifies the template of a CronJob.
+	jobs  *Jobs
+	first sim.Time
 }
 
-// template is equal for pods of a workload that have the same spec. A change of a running pod, such as a resize, gives it another one.
-type template struct {
-	controller types.UID
-	revision   string
-	generation int64
-	jobs       *Jobs // in place of the other fields, for a CronJob
-}
-
-func (p *Replica) template() template {
-	pod := p.Pod
-	if jobs := p.Workload.Jobs; jobs != nil && jobs.Has(pod) {
-		return template{jobs: jobs}
+// isOf reports whether a pod is like the one that died last in what decides about deaths. A restart of the workload does not change that.
+func (s *Series) isOf(pod *corev1.Pod) bool {
+	alike := func(a, b corev1.Container) bool {
+		a.VolumeMounts, b.VolumeMounts = nil, nil // The volume of the token has a random name.
+		return equality.Semantic.DeepEqual(&a, &b)
 	}
-	return template{controllerUID(pod), pod.Labels[appsv1.ControllerRevisionHashLabelKey] + pod.Annotations[corev1.MirrorPodAnnotationKey], pod.Generation, nil}
+	sameLimit := func(a, b corev1.Volume) bool { return equality.Semantic.DeepEqual(a.EmptyDir, b.EmptyDir) }
+	x, y := &s.Pod.Spec, &pod.Spec
+	return slices.EqualFunc(x.Containers, y.Containers, alike) && slices.EqualFunc(x.InitContainers, y.InitContainers, alike) &&
+		slices.EqualFunc(x.Volumes, y.Volumes, sameLimit)
 }
+
+const (
+	// leastCalm is how long an attempt must live at least to end a series.
+	leastCalm = 30 * time.Second
+	// longestBackOff is how long a kubelet waits at most before the next attempt.
+	longestBackOff = 5 * time.Minute
+)
+
+// CeasesAt returns when the next attempt will have lived twice as long as the longest one that died.
+func (s *Series) CeasesAt() sim.Time { return s.resumes.Add(max(2*s.Longest, leastCalm)) }
+
+func (s *Series) awaitAttempt(now sim.Time) { s.attempt, s.resumes = nil, now.Add(longestBackOff) }
 
 // Affected returns the pods that can continue the series. There are none once the template has been replaced. Between two Jobs of a
 // CronJob, the last pod stands for the next.
 func (s *Series) Affected() (pods []*corev1.Pod) {
 	for _, p := range s.Workload.Replicas {
-		if p.Pod.DeletionTimestamp == nil && p.template() == s.template {
+		if p.Pod.DeletionTimestamp == nil && s.isOf(p.Pod) {
 			pods = append(pods, p.Pod)
 		}
 	}
-	if len(pods) == 0 && s.template.jobs != nil && s.template.jobs == s.Workload.Jobs {
+	if len(pods) == 0 && s.jobs != nil && s.jobs == s.Workload.Jobs {
 		return []*corev1.Pod{s.Pod}
 	}
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
@@ -69,9 +78,12 @@ func (s *Series) add(p *Replica, e runtime.Exit, now sim.Time) {
 	if s.Count++; s.Count == 1 {
 		s.first = now
 	}
-	s.Last, s.Pod, s.At, s.Resumed, s.Longest = e, p.Pod, now, 0, max(s.Longest, e.Ran)
-	if e.Container == "" {
-		s.Resumed = now
+	s.Last, s.Pod, s.At, s.Longest = e, p.Pod, now, max(s.Longest, e.Ran)
+	if s.awaitAttempt(now); e.Container == "" {
+		s.resumes = now
+	}
+	if jobs := p.Workload.Jobs; jobs != nil && jobs.Has(p.Pod) {
+		s.jobs = jobs
 	}
 	s.Repeated = s.Repeated || s.Count > 1 && (e.Container == "" && p.created >= s.first || slices.Contains(p.Died, e.Container))
 }
@@ -85,7 +97,7 @@ func (p *Replica) IsRetry(container string) bool {
 // Series returns the deaths of a container of the pod's template, or with "" those of whole pods; nil if there were none.
 func (p *Replica) Series(container string) *Series {
 	for _, s := range p.Workload.Series {
-		if s.Last.Container == container && s.template == p.template() {
+		if s.Last.Container == container && s.isOf(p.Pod) {
 			return s
 		}
 	}
@@ -96,7 +108,7 @@ func (p *Replica) Series(container string) *Series {
 func (p *Replica) openSeries(container string) *Series {
 	s, w := p.Series(container), p.Workload
 	if s == nil {
-		s = &Series{Workload: w, template: p.template()}
+		s = &Series{Workload: w, Pod: p.Pod}
 		w.Series = append(slices.DeleteFunc(w.Series, func(old *Series) bool { return len(old.Affected()) == 0 }), s)
 	}
 	return s

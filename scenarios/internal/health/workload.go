@@ -36,7 +36,7 @@ type Replica struct {
 	Serves bool
 	// Gone is true once the pod has ended or was removed.
 	Gone bool
-	// Died has the names of the containers that have died without an injected cause.
+	// Died has the names of the containers that have died without an injected cause since the pod's spec last changed.
 	Died []string
 
 	// stopped has the names of the containers that should run and do not.

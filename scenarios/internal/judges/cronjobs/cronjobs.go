@@ -48,35 +48,26 @@ func (j Judge) Awaits(jobs *health.Jobs) bool {
 	if jobs.Failed > 0 || jobs.Replaced > 1 && jobs.LostSince > j.Disturbed {
 		return false
 	}
-	return jobs.Completed == 0 || jobs.Replaced > 0
+	return jobs.Completed == 0 || jobs.CompletedSince < j.Disturbed || jobs.Replaced > 0
 }
 
 // startTime is how long it may take from a schedule until a node has something to do for the Job.
 const startTime = time.Minute
 
-// Pending waits until the first Job after the last disturbance has had time to start, and for the next schedule of the CronJobs that have no
-// Job to be judged by, or will replace it.
+// Pending waits for the next schedule of the CronJobs that have no Job to be judged by, or will replace it.
 func (j Judge) Pending(a *judges.Agenda) {
 	for _, w := range j.CronJobs {
 		spec := &w.Object.(*batchv1.CronJob).Spec
 		schedule, err := cronjob.Parse(spec)
-		if err != nil || api.Deref(spec.Suspend, false) {
+		if err != nil || api.Deref(spec.Suspend, false) || !j.Awaits(w.Jobs) {
 			continue
 		}
-		awaitNext := func(after sim.Time, extra time.Duration) {
-			if next := schedule.Next(j.Start.Add(after.Duration())); !next.IsZero() {
-				a.Add(sim.Time(next.Sub(j.Start)).Add(extra), "%s is due", refs.Title(w.Ref))
-			}
-		}
-		awaitNext(j.Disturbed, startTime+startTime/2)
-		if !j.Awaits(w.Jobs) {
-			continue
-		}
-		if w.Jobs.Active() > 0 {
+		if w.Jobs.Started > 0 {
 			a.Watch(w.Jobs.Progress.Add(startTime), "a Job of %s goes on", refs.Title(w.Ref))
 		}
-		if w.Jobs.Active() == 0 || spec.ConcurrencyPolicy == batchv1.ReplaceConcurrent {
-			awaitNext(a.Now, startTime/2)
+		next := schedule.Next(j.Start.Add(a.Now.Duration()))
+		if !next.IsZero() && (w.Jobs.Active() == 0 || spec.ConcurrencyPolicy == batchv1.ReplaceConcurrent) {
+			a.Add(sim.Time(next.Sub(j.Start)).Add(startTime/2), "%s is due", refs.Title(w.Ref))
 		}
 	}
 }

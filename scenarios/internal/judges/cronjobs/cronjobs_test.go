@@ -19,10 +19,11 @@ func TestACronJobNeedsOneCompletedJob(t *testing.T) {
 		findings, notes int
 		pending         bool
 	}{
-		"completed":                {health.Jobs{Started: 1, Completed: 1}, 0, 0, false},
-		"retried after completion": {health.Jobs{Started: 2, Completed: 1, FailedAttempts: 3}, 0, 0, false},
+		"completed":                {health.Jobs{Started: 1, Completed: 1, CompletedSince: 15}, 0, 0, false},
+		"retried after completion": {health.Jobs{Started: 2, Completed: 1, CompletedSince: 15, FailedAttempts: 3}, 0, 0, false},
+		"completed before a fault": {health.Jobs{Started: 1, Completed: 1, CompletedSince: 5}, 0, 0, true},
 		"new template":             {health.Jobs{HadOtherTemplate: true}, 0, 1, true},
-		"replaced once":            {health.Jobs{Started: 2, Completed: 1, Replaced: 1, LostSince: 20}, 0, 0, true},
+		"replaced once":            {health.Jobs{Started: 2, Completed: 1, CompletedSince: 15, Replaced: 1, LostSince: 20}, 0, 0, true},
 		"replaced during a fault":  {health.Jobs{Started: 2, Replaced: 2, LostSince: 5}, 1, 0, true},
 		"replaced afterwards":      {health.Jobs{Started: 2, Replaced: 2, LostSince: 20}, 1, 0, false},
 		"only failed attempts":     {health.Jobs{Started: 1, FailedAttempts: 2}, 1, 0, true},

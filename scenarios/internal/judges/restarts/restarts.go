@@ -48,20 +48,8 @@ type Judge struct {
 // Observe does nothing: the record has what the judge needs.
 func (Judge) Observe(*cluster.Commit) {}
 
-const (
-	// leastCalm is how long an attempt must live at least.
-	leastCalm = 30 * time.Second
-	// longestBackOff is how long a kubelet waits at most before the next attempt.
-	longestBackOff = 5 * time.Minute
-)
-
-// ceasesAt returns when a series is over unless there is another death.
-func ceasesAt(s *health.Series) sim.Time {
-	return cmp.Or(s.Resumed, s.At.Add(longestBackOff)).Add(max(2*s.Longest, leastCalm))
-}
-
 func (j Judge) isOpen(s *health.Series) bool {
-	return j.Record.Now() < ceasesAt(s) && len(s.Affected()) > 0
+	return j.Record.Now() < s.CeasesAt() && len(s.Affected()) > 0
 }
 
 func (j Judge) all() (all []*health.Series) {
@@ -80,7 +68,7 @@ func (j Judge) KeepsDying() bool {
 func (j Judge) Pending(a *judges.Agenda) {
 	for _, s := range j.all() {
 		if (!s.Repeated || s.At <= j.Patience) && j.isOpen(s) {
-			a.Watch(ceasesAt(s), "pod %s or one like it ends again", api.KeyOf(s.Pod))
+			a.Watch(s.CeasesAt(), "pod %s or one like it ends again", api.KeyOf(s.Pod))
 		}
 	}
 }
