@@ -51,6 +51,8 @@ func TestMistakesAreFoundBeforeTheRun(t *testing.T) {
 		{"a measure of nothing", "  measure:\n  - {metric: unavailability_second, max: 1s}", `test.yaml:6: spec.measure[0]: no metric is called "unavailability_second"; did you mean unavailability_seconds?`},
 		{"a measure with a label that there is not", "  measure:\n  - {metric: apiserver_request_total, labels: {verbs: LIST}, max: 1}", `apiserver_request_total has no label "verbs"; did you mean verb?`},
 		{"a metric in an expression", "  expect:\n  - {never: \"metric('apiserver_request_totl') > 5.0\"}", `no metric is called "apiserver_request_totl"; did you mean apiserver_request_total?`},
+		{"a label value", "  expect:\n  - {never: \"metric('scheduler_schedule_attempts_total', 'result=Unschedulable') > 0\"}", "did you mean unschedulable?"},
+		{"a class of statuses", "  expect:\n  - {never: \"metric('apiserver_request_total', 'code=5xx') > 0\"}", "want one HTTP status"},
 		{"a metric of the end in an expression", "  expect:\n  - {never: \"metric('convergence_seconds') > 5.0\"}", "is only available at the end of the run"},
 		{"an expectation about nothing", "  expect:\n  - {always: \"list('Pod').size() >= 0\"}", "test.yaml:6: spec.expect[0].always: it is true whatever the cluster does"},
 		{"a measure of no percentile", "  measure:\n  - {metric: pod_startup, max: 1s}", "pod_startup requires a percentile"},

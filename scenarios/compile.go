@@ -263,6 +263,9 @@ func (p *plan) compileExpression(text string) (*expressions.Program, error) {
 	for _, call := range program.Metrics {
 		p.countsRequests = p.countsRequests || countsRequests(call.Name)
 		m, err := measures.FindMetric(call.Name, call.Labels, format.Nearest)
+		if err == nil {
+			err = m.CheckValues(call.Values, format.Nearest)
+		}
 		if err == nil && m.OnlyMeasure {
 			err = fmt.Errorf("%s is only available at the end of the run: use it under measure", m.Name)
 		}

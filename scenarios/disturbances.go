@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -54,10 +55,11 @@ func (p *plan) checkDisturbances() error {
 	return errors.Join(format.OncePerRepetition(problems)...)
 }
 
-// trackDisturbances gives the expectations and steps with outsideFaults their filters.
+// trackDisturbances gives the expectations and steps with outsideFaults their filters, and tells the judge of changes in health.
 func (r *run) trackDisturbances() {
 	r.disturbed = disturbance.NewTracker(r.simulation)
 	r.judge.Track(r.disturbed)
+	health.Of(r.cluster).OnChange(func(*health.Workload, *health.Replica) { r.judge.ServingChanged() })
 	for _, s := range r.steps {
 		if s.OutsideFaults != nil {
 			s.filter = r.disturbed.Filter(s.OutsideFaults)
@@ -72,6 +74,9 @@ func (r *run) trackDisturbances() {
 
 // beginDisturbance must be called when a step begins.
 func (r *run) beginDisturbance(s *step) {
+	if s.operation.disturbs() {
+		r.judge.Disturbing(s.ID)
+	}
 	r.disturbed.Begin(s.ID, s.Disturbance)
 	if s.BeginsGroup != "" {
 		r.disturbed.Begin(s.BeginsGroup, false)
@@ -118,8 +123,11 @@ func (r *run) countedRequests(c sendingStep) (stats *requests.Stats, since sim.T
 	return stats, since, idle
 }
 
-// noteJudgedShares says how much of each expectation with outsideFaults was judged.
+// noteJudgedShares says how much of each expectation with outsideFaults was judged, and what passed before a fault was noticed.
 func (r *run) noteJudgedShares(report *reports.Report) {
+	for _, note := range r.judge.Notes() {
+		report.AddNote(note)
+	}
 	for i := range report.Expectations {
 		e := &report.Expectations[i]
 		if e.JudgedShare == nil || *e.JudgedShare == 1 || e.Verdict == reports.NotSeen {

@@ -1,11 +1,16 @@
 package scenarios
 
 import (
+	"maps"
+	"slices"
+
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -42,7 +47,7 @@ func (s source) List(r *api.Resource, namespace string, selector labels.Selector
 }
 
 // Metric sums the series that have the labels: counters, gauges (in seconds where they are durations), and the counts of
-// histograms.
+// histograms. A counter or histogram without such a series is 0.
 func (s source) Metric(name string, want map[string]string) (sum float64, found bool) {
 	if name == measures.NodeCost {
 		return verdict.NodeCost(s.cluster, want["pool"])
@@ -59,5 +64,12 @@ func (s source) Metric(name string, want map[string]string) (sum float64, found 
 		found = true
 		sum += verdict.Value(series)
 	})
-	return sum, found
+	if found {
+		return sum, true
+	}
+	m, err := measures.FindMetric(name, slices.Sorted(maps.Keys(want)), format.Nearest)
+	return 0, err == nil && m.Counts() && m.CheckValues(want, format.Nearest) == nil
 }
+
+// Serving implements expressions.ServingView.
+func (s source) Serving(o api.Object) (int, bool) { return health.Of(s.cluster).Serving(o), true }

@@ -60,6 +60,7 @@ func (c condition) perform(r *run, t *sim.Task, s *step) (string, error) {
 // awaitProgram waits until an expression holds, for as long as limit.
 func (r *run) awaitProgram(t *sim.Task, s *step, program *expressions.Program, limit time.Duration) error {
 	s.waiting = r.judge.Await(program)
+	atOnce := s.waiting.IsSet()
 	if t.Wait(limit, s.waiting) < 0 {
 		s.waiting.Look() // The time alone may have changed its value.
 	}
@@ -71,6 +72,9 @@ func (r *run) awaitProgram(t *sim.Task, s *step, program *expressions.Program, l
 	}
 	if s.waiting.Err != nil || !s.waiting.IsSet() {
 		return s.waitError(program)
+	}
+	if atOnce {
+		s.waiting.WarnIfEarly(s.ID)
 	}
 	s.neverFound, s.waiting = s.waiting.Unfound(), nil
 	return nil

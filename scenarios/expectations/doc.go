@@ -19,7 +19,8 @@
 //
 // An eventually that is false when its window opens holds as soon as it has been true for the time stable. If it is already
 // true when the window opens, that proves nothing: for example, a dead node may not have been noticed yet. Then it must also
-// be true when the window ends, and the run continues until then.
+// be true when the window ends, and the run continues until then. If the cluster may not have noticed a fault by then, it must stay
+// true for longer (unnoticed.go).
 //
 // An expectation fails as vacuous if no get or list in it found anything during the whole run, unless allowEmpty is set. For
 // never, only get counts. It also fails if a list was always empty of which it says that all have a property, or that there are at

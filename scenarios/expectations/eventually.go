@@ -25,6 +25,8 @@ type progress struct {
 	lost        bool
 	lostFrom    sim.Time
 	lostTo      sim.Time
+	// provisional is true from the end of the window until the cluster has had the time to notice a fault.
+	provisional bool
 }
 
 // untilTheEnd reports whether the expectation holds unless the expression becomes false before the end of the run.
@@ -71,7 +73,7 @@ func (t *trial) becomeStable() {
 // concludeHeld decides that the expectation held, if nothing can change this any more.
 func (t *trial) concludeHeld() {
 	switch c := &t.progress; {
-	case t.decided || !c.holds || !c.stable:
+	case t.decided || !c.holds || !c.stable || c.provisional:
 	case !c.atFirst || c.overdue:
 		t.held()
 	case t.spec.Within == 0:
@@ -106,6 +108,7 @@ func (t *trial) withinElapsed() {
 		t.unfulfilled()
 		return
 	}
+	t.awaitDetection()
 	t.concludeHeld()
 }
 
@@ -124,6 +127,9 @@ func (t *trial) unfulfilled() {
 	took := (now.Duration() - t.openedAt.Duration()).Round(time.Millisecond)
 	message := fmt.Sprintf("still false at %s, %v %s", t.now(), took, after)
 	switch {
+	case c.provisional:
+		message = fmt.Sprintf("became false at %s, %v %s; it was true during its window of %v, which closed before the cluster had noticed the fault",
+			t.now(), took, after, t.spec.Within)
 	case c.atFirst:
 		message += fmt.Sprintf("; it was true at first, when its window opened at %s, and has been false since %s", t.judge.clock(t.openedAt), t.judge.clock(c.lostTo))
 		if t.spec.Within > 0 {
@@ -154,6 +160,8 @@ func (t *trial) finishEventually(e Ending) {
 		t.held()
 	case e.TimedOut && !c.holds:
 		t.unfulfilled()
+	case c.provisional:
+		t.decide(reports.NotSeen, "%s, but %s before the cluster had had the time to notice the fault", t.history(), e.why())
 	case c.holds && c.stable:
 		t.decide(reports.NotSeen, "%s, and has held since %s, but %s before the window had ended", t.history(), t.judge.clock(c.heldSince), e.why())
 	case c.holds:

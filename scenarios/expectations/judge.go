@@ -46,6 +46,12 @@ type Judge struct {
 	// restless are the watches whose value may change without a change of what they read: time, metrics.
 	restless []*watch
 	trials   []*trial
+	// serving are the watches that call serving, and servingTimer is their next evaluation.
+	serving      []*watch
+	servingTimer sim.Timer
+	// noticedBy is when the cluster has had the time to notice the last fault.
+	noticedBy sim.Time
+	notes     []reports.Note
 	// undecided is the index of the trial that Undecided asks first: the one that needed time when it was called last.
 	undecided int
 	// outside has the state of the expectations with outsideFaults.
@@ -145,6 +151,9 @@ func (j *Judge) watch(p *expressions.Program, s *source, look func()) *watch {
 	}
 	s.watches = append(s.watches, w)
 	s.readers.Add(p)
+	if p.ReadsServing {
+		j.serving = append(j.serving, w)
+	}
 	if p.ReadsTime || p.ReadsMetrics {
 		j.restless = append(j.restless, w)
 	}

@@ -7,6 +7,7 @@
 //	list(kind, namespace, selector)   objects, sorted by key; '' means all namespaces or all labels
 //	events()                          all Events
 //	ready(get(kind, name))            whether the object is ready, by the rule that cluster/api has for its kind
+//	serving(get(kind, name))          how many of a workload's pods can really serve
 //	metric(name), metric(name, 'label=value,...')   a counter, a gauge or a histogram's count, summed over the matching series
 //	file('namespace/claim', 'path')   the content of a file on a claim's volume
 //	file('pod/namespace/name', '/path')   that of a file that a pod has mounted: from a ConfigMap, a Secret, the downward API or a claim

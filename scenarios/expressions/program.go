@@ -57,6 +57,8 @@ type Program struct {
 	Reads []*api.Resource
 	// ReadsTime and ReadsMetrics report whether the value may change without a commit to the store.
 	ReadsTime, ReadsMetrics bool
+	// ReadsServing reports whether there is a call of serving.
+	ReadsServing bool
 	// Steps are the arguments of all calls of since.
 	Steps []string
 	// Requests are the calls of requests.
@@ -103,11 +105,12 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 	var roots []reflect.Type
 	options := []cel.EnvOption{
 		cel.EnableMacroCallTracking(), // Explain quotes operands as they were written.
+		cel.CrossTypeNumericComparisons(true),
 		cel.Variable("now", cel.TimestampType),
 		cel.Variable("view@", cel.DynType),
 		kindMacros(kindOf),
 		cel.Macros(
-			cel.GlobalMacro("events", 0, eventsMacro),
+			cel.GlobalMacro("events", 0, eventsMacro), cel.GlobalMacro("serving", 1, viewMacro("serving@")),
 			cel.GlobalMacro("since", 1, viewMacro("since@")), cel.GlobalMacro("metric", 1, viewMacro("metric@")),
 			cel.GlobalMacro("metric", 2, viewMacro("metric@")), cel.GlobalMacro("file", 2, viewMacro("file@")),
 			cel.GlobalMacro("requests", 1, viewMacro("requests@")), cel.GlobalMacro("requests", 2, viewMacro("requests@")),
@@ -120,7 +123,7 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 	roots = append(roots, statsType)
 	options = append(options, viewFunctions()...)
 	options = append(options, requestsFunction(), canFunction())
-	options = append(options, readyFunction())
+	options = append(options, readyFunction(), servingFunction())
 	options = append(options, cel.CustomTypeProvider(newProvider(registry, roots)), cel.CustomTypeAdapter(adapter{}))
 	return cel.NewCustomEnv(append([]cel.EnvOption{cel.StdLib()}, options...)...)
 })
@@ -421,6 +424,8 @@ func (p *Program) inspectCall(call ast.CallExpr) {
 	case "requests":
 		p.ReadsMetrics = true
 		p.noteRequests(call.Args())
+	case "serving":
+		p.ReadsServing = true
 	case "file":
 		p.ReadsMetrics = true // Like metrics, files change without a commit.
 	case "since":

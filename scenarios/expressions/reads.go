@@ -99,6 +99,8 @@ func selects(s labels.Selector, o api.Object) bool {
 type MetricCall struct {
 	Name   string
 	Labels []string
+	// Values has the value of each of those labels.
+	Values map[string]string
 }
 
 // noteMetric records a call of metric. The first argument of the call is the view.
@@ -121,7 +123,7 @@ func (p *Program) noteMetric(args []ast.Expr) {
 	call := MetricCall{Name: texts[0]}
 	if len(texts) > 1 {
 		if set, err := labels.ConvertSelectorToLabelsMap(texts[1]); err == nil {
-			call.Labels = slices.Sorted(maps.Keys(set))
+			call.Labels, call.Values = slices.Sorted(maps.Keys(set)), set
 		}
 	}
 	p.Metrics = append(p.Metrics, call)

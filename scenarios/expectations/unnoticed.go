@@ -1,0 +1,73 @@
+package expectations
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
+)
+
+// codePassedEarly is the code of the note about a wait or an eventually that passed on a state from before a fault.
+const codePassedEarly reports.Code = "passed-early"
+
+// FaultActed must be called when a fault acts. detection is how long the cluster may take to notice it.
+func (j *Judge) FaultActed(detection time.Duration) { j.noticedBy = j.simulation.Now().Add(detection) }
+
+// Notes returns the warnings about what passed before the cluster had noticed a fault.
+func (j *Judge) Notes() []reports.Note { return j.notes }
+
+func (j *Judge) warn(subject, message string, args ...any) {
+	j.notes = append(j.notes, reports.Note{Kind: reports.Remark, Code: codePassedEarly, Subject: subject, Message: fmt.Sprintf(message, args...)})
+}
+
+// mayBeStale reports whether an expression reads objects that may not show the last fault yet. One that reads the time is exempt, since
+// its later values say nothing about the present one.
+func (j *Judge) mayBeStale(p *expressions.Program) bool {
+	return j.simulation.Now() < j.noticedBy && len(p.Reads) > 0 && !p.ReadsTime
+}
+
+// awaitDetection postpones the verdict of an eventually that was true throughout its window, until the cluster has had the time to notice
+// the last fault. It must be called when the window closes.
+func (t *trial) awaitDetection() {
+	c, j := &t.progress, t.judge
+	if c.provisional = !t.decided && c.atFirst && !c.lost && j.mayBeStale(t.watch.program); !c.provisional {
+		return
+	}
+	c.deadline = j.after(j.noticedBy.Sub(j.simulation.Now()), "the cluster had had the time to notice the fault", func() {
+		t.look()
+		c.provisional = false
+		t.concludeHeld()
+	})
+}
+
+// Disturbing must be called before a step changes the cluster. Windows that have closed are not judged by the effects of that step.
+func (j *Judge) Disturbing(step string) {
+	for _, t := range j.trials {
+		if t.progress.provisional && !t.decided {
+			j.warn(t.result.ID, "%s: its window closed, and step %s began, before the cluster was sure to have noticed the last fault", t.result.Title(), step)
+			t.progress.provisional = false
+			t.concludeHeld()
+		}
+	}
+}
+
+// WarnIfEarly keeps watching a wait that has passed, and adds a note if it becomes false while the cluster notices the last fault.
+func (w *Wait) WarnIfEarly(step string) {
+	j := w.judge
+	passed, until := j.simulation.Now(), j.noticedBy
+	w.watch.active = j.mayBeStale(w.watch.program)
+	w.watch.look = func() {
+		if j.simulation.Now() > until {
+			w.Stop()
+			return
+		}
+		var absent *expressions.AbsentError
+		if ok, err := w.watch.program.Eval(w.watch.view); !ok && (err == nil || errors.As(err, &absent)) {
+			w.Stop()
+			j.warn(step, "step %s: the wait was already over at %s, perhaps before the cluster had noticed the last fault: its expression was false at %s",
+				step, j.clock(passed), j.clock(j.simulation.Now()))
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+const webIsAvailable = "get('Deployment', 'default/web').status.availableReplicas == 2"
+
+func webWithNodeFault(action string) string {
+	return small + `  steps:
+  - {name: up, kubectl: [create deployment web --image=web:1 --replicas=2, rollout status deployment/web]}
+  - {name: fault, chaos: {kind: NodeChaos, spec: {action: ` + action + `, selector: {labelSelectors: {app: web}}}}}
+`
+}
+
+func TestAStricterDeadlineNeverPassesWhereALooserOneFails(t *testing.T) {
+	for seed, action := range []string{"crash", "pause", "kubelet-stop"} {
+		random := rand.New(rand.NewPCG(uint64(seed), 1))
+		spec := webWithNodeFault(action) + "  expect:\n"
+		for within := 1; within < 900; within += 1 + random.IntN(min(within+5, 200)) {
+			spec += fmt.Sprintf("  - {name: in %ds, eventually: %q, after: fault, within: %[1]ds}\n", within, webIsAvailable)
+		}
+		all := run(t, spec, scenarios.Options{Seed: random.Uint64()}).Expectations
+		if all[0].Verdict != reports.Failed || all[len(all)-1].Verdict != reports.Held {
+			t.Errorf("%s: want the first to fail and the last to hold: %+v, %+v", action, all[0], all[len(all)-1])
+		}
+		for i, looser := range all[1:] {
+			if all[i].Verdict == reports.Held && looser.Verdict != reports.Held {
+				t.Errorf("%s: %s held, but not %s", action, all[i].ID, looser.ID)
+			}
+		}
+	}
+}
+
+func TestExpressionsBeforeACrashIsNoticed(t *testing.T) {
+	r := run(t, webWithNodeFault("crash")+`  - {name: unaffected, wait: "exists('Deployment', 'default/web')"}
+  - {name: early, wait: "`+webIsAvailable+`"}
+  expect:
+  - {eventually: "exists('Deployment', 'default/web')", after: fault, within: 5s}
+  - {eventually: "serving(get('Deployment', 'default/web')) == 1 && `+webIsAvailable+`"}
+  - {finally: "serving(get('Deployment', 'default/web')) == 2 && list('Pod', 'default').filter(p, serving(p) == 1).size() == 2"}
+  - {always: "metric('apiserver_request_total', 'code=418') == 0.0 && metric('apiserver_request_total', 'verb=POST') < 5000"}
+`, scenarios.Options{Seed: 1})
+	for _, e := range r.Expectations {
+		if e.Verdict != reports.Held {
+			t.Errorf("%s: %s", e.Text, e.Message)
+		}
+	}
+	if note, _ := noteOf(r, "passed-early"); note.Subject != "early" {
+		t.Errorf("want a note about step early, got %+v", r.AllNotes())
+	}
+}
