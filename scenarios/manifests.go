@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
 
@@ -24,8 +25,8 @@ type ManifestOptions struct {
 	CreateNamespaces bool
 	// ExternalControlPlane leaves the control plane's hosts out of the nodes.
 	ExternalControlPlane bool
-	// Within is how long it may take until everything is ready; 10 minutes where it is 0, a Deployment's own default for
-	// progressDeadlineSeconds.
+	// Within is how long it may take until everything is ready. If it is 0, the run waits for 10 minutes, and then while something
+	// makes progress or is due, for at most 6 hours. An encoded scenario keeps only the 10 minutes.
 	Within time.Duration
 	// Inline puts the objects into the scenario, which then needs no other file.
 	Inline bool
@@ -83,4 +84,19 @@ func manifestRunner(cluster *manifests.Cluster) manifests.Runner {
 		Cluster:    cluster,
 		Ending:     quietPeriod + settleLimit,
 	}
+}
+
+// readinessLimit is the longest wait for manifests that keep making progress.
+const readinessLimit = 6 * time.Hour
+
+// extendReadiness returns how much longer a run waits for its manifests, and moves its limit accordingly.
+func extendReadiness(r *run, waited time.Duration) time.Duration {
+	now := r.simulation.Now()
+	limit := now.Add(max(readinessLimit-waited, 0))
+	due, _, _ := r.settling.Foreseen(limit)
+	until := min(max(due, health.Of(r.cluster).Progress().Add(r.settling.Quiet())), limit)
+	if until > now {
+		r.limit = max(r.limit, until.Add(r.settling.Quiet()+r.settling.Patience()))
+	}
+	return until.Sub(now)
 }

@@ -27,6 +27,8 @@ type progress struct {
 	lostTo      sim.Time
 	// provisional is true from the end of the window until the cluster has had the time to notice a fault.
 	provisional bool
+	// extended is true once the deadline has been moved.
+	extended bool
 }
 
 // untilTheEnd reports whether the expectation holds unless the expression becomes false before the end of the run.
@@ -41,6 +43,8 @@ func (t *trial) concludeEventually(ok bool) {
 		c.looked, c.atFirst = true, ok
 	}
 	switch {
+	case !ok && c.extended && t.missedProgressDeadline():
+		t.unfulfilled()
 	case ok && !c.holds:
 		c.holds, c.heldSince = true, now
 		if stable := t.spec.Stable.Duration(); stable > 0 {
@@ -105,7 +109,9 @@ func (t *trial) withinElapsed() {
 	t.progress.overdue = true
 	t.look()
 	if !t.decided && !t.progress.holds {
-		t.unfulfilled()
+		if !t.extend() {
+			t.unfulfilled()
+		}
 		return
 	}
 	t.awaitDetection()
@@ -130,6 +136,10 @@ func (t *trial) unfulfilled() {
 	case c.provisional:
 		message = fmt.Sprintf("became false at %s, %v %s; it was true during its window of %v, which closed before the cluster had noticed the fault",
 			t.now(), took, after, t.spec.Within)
+	case c.extended && t.missedProgressDeadline():
+		message += "; the Deployment has exceeded its progressDeadlineSeconds"
+	case c.extended:
+		message += "; nothing more was due within the overall limit"
 	case c.atFirst:
 		message += fmt.Sprintf("; it was true at first, when its window opened at %s, and has been false since %s", t.judge.clock(t.openedAt), t.judge.clock(c.lostTo))
 		if t.spec.Within > 0 {

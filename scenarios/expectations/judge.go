@@ -38,6 +38,8 @@ type Change struct {
 type Judge struct {
 	// Revision, if not nil, returns the current revision of the store, for findings.
 	Revision func() int64
+	// Extension, if not nil, returns how much more time an extensible eventually gets after it has waited for so long.
+	Extension func(waited time.Duration) time.Duration
 
 	simulation *sim.Simulation
 	origin     sim.Time

@@ -27,6 +27,8 @@ type Expectation struct {
 
 	ID   string `json:"-"`
 	Line int    `json:"-"`
+	// Extensible marks Within as a default that the user did not choose. It is extended while something makes progress or is due.
+	Extensible bool `json:"-"`
 }
 
 // OutsideFaults limits an expectation or a step to the time without disturbances. These are the steps with Disturbance, such as the

@@ -113,6 +113,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
+	for i := range s.Spec.Expect {
+		s.Spec.Expect[i].Extensible = o.Within == 0
+	}
 	return s, in, nil
 }
 
