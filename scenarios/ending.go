@@ -39,13 +39,20 @@ func (r *run) armLimits() {
 		timeout = DefaultTimeout + r.plan.timeToPlace()
 	}
 	r.limit = r.simulation.Now().Add(timeout)
-	world.After(timeout, func() {
+	var expire func()
+	expire = func() {
+		if more := r.limit.Sub(r.simulation.Now()); more > 0 { // See extendReadiness.
+			timeout += more
+			world.After(more, expire)
+			return
+		}
 		e := expectations.Ending{Why: fmt.Sprintf("the scenario's timeout of %v was reached", timeout), TimedOut: true}
 		if r.stepsDone() && !r.judge.Undecided() {
 			e = expectations.Ending{} // Everything is decided; only the wait for convergence is cut short.
 		}
 		r.end(e)
-	})
+	}
+	world.After(timeout, expire)
 }
 
 // end ends the run after the current step of the kernel.

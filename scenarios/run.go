@@ -218,6 +218,7 @@ func (r *run) observe() error {
 	}
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
+	r.judge.Extension = func(waited time.Duration) time.Duration { return extendReadiness(r, waited) }
 	r.judge.OnChange(r.endIfDone)
 	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.scenario)}
 	r.judge.OnFailure(func(id string, reads []expressions.Lookup) {
