@@ -71,7 +71,7 @@ func TestAnswers(t *testing.T) {
 		"convergence": {
 			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}]
   measure: [{metric: convergence_seconds, fault: crash, max: 1m}]`,
-			`^the time to converge after step crash was 5m`, `^\d\ds passed until deployment default/web lacked replicas, and about 5m.*tolerationSeconds`,
+			`^the time to converge after step crash was 5m`, `^deployment default/web lacked replicas for about 5m[45].*tolerationSeconds`,
 		},
 		"a drain": {
 			`steps: [` + up + `, {kubectl: apply -f -, manifest: "` + budget + `"}, {kubectl: drain n-0 --ignore-daemonsets, within: 20s}]`,

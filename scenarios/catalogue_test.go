@@ -58,3 +58,18 @@ func TestUnavailability(t *testing.T) {
 		t.Errorf("%+v", m)
 	}
 }
+
+// The API never shows so short a pause.
+func TestTheTimelineShowsAnOutageThatTheAPIMisses(t *testing.T) {
+	r := run(t, small+`
+  steps:
+  - kubectl: create deployment web --image=a
+  - {at: 1m, chaos: {kind: NodeChaos, spec: {action: pause, mode: all, duration: 20s}}}
+`, scenarios.Options{})
+	available := func(at float64) float64 {
+		return float64(r.History.Line(reports.LineAvailable).High[int((at-r.History.From)/r.History.Width)])
+	}
+	if available(50) != 1 || available(70) != 0 || available(90) != 1 {
+		t.Errorf("%v replicas before, %v during and %v after the pause", available(50), available(70), available(90))
+	}
+}

@@ -9,17 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-const (
-	// quietPeriod is how long every desired state must have held, at least, for the run to be over.
-	quietPeriod = time.Minute
-	// settleLimit bounds the wait for it: longer than the 5 minutes that pods tolerate a dead node, and what follows.
-	settleLimit = 10 * time.Minute
-	// huntSettleLimit is longer than the longest back-off of a work queue, 1000 s, which controllers reach during long faults.
-	huntSettleLimit = 20 * time.Minute
-)
-
-func (r *run) settleLimit() time.Duration { return r.settling.Patience() }
-
 // closing is the last phase of a run. It begins when everything is decided, and lasts until the cluster has converged.
 type closing struct {
 	begun bool

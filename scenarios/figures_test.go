@@ -39,12 +39,20 @@ func TestFiguresLeaveOutTheBoot(t *testing.T) {
 	}
 }
 
-func TestMeasuringLatenciesChangesNothing(t *testing.T) {
+func TestAnObjectiveChangesNothing(t *testing.T) {
 	const steps = "  steps: [" + webStep + "]\n"
 	plain := runHeartbeats(t, steps, scenarios.Options{})
-	measured := runHeartbeats(t, steps+"  measure: [{objective: api-call-latency}, {metric: "+apiLatency+", percentile: 99, max: 100ms}]\n", scenarios.Options{})
+	measured := runHeartbeats(t, steps+"  measure: [{objective: api-call-latency}]\n", scenarios.Options{})
 	if !measured.Held() || !slices.Equal(plain.Latencies, measured.Latencies) || !slices.Equal(plain.Costs, measured.Costs) || !slices.Equal(plain.Requests, measured.Requests) {
 		t.Errorf("%s with %v, want %v", measured.Verdict(), figuresByName(measured), figuresByName(plain))
+	}
+}
+
+// The estimate for skipped heartbeats can be too low, so a bound must not be judged by it.
+func TestABoundOnLatencyIsJudgedWithAllHeartbeats(t *testing.T) {
+	r := runHeartbeats(t, "  steps: ["+webStep+"]\n  measure: [{metric: "+apiLatency+", percentile: 99, max: 100ms}]\n", scenarios.Options{})
+	if !r.Held() || r.Store.SkippedRequests > 0 {
+		t.Errorf("%s, with %d requests left out", r.Verdict(), r.Store.SkippedRequests)
 	}
 }
 

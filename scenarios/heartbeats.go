@@ -9,7 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -17,9 +16,7 @@ import (
 // traffic to show. Nobody measures the latencies of the boot, a hunt or a cluster's drill, so changes of objects do not bring the traffic back there.
 func (r *run) skipHeartbeats() {
 	spec := &r.plan.scenario.Spec
-	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool {
-		return countsHeartbeats(m.Metric) && m.Metric != ledger.APICalls && m.Metric != ledger.Fsyncs
-	})
+	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool { return countsHeartbeats(m.Metric) })
 	switch {
 	case spec.AllHeartbeats, len(r.options.Bugs) > 0:
 	case measured, r.plan.readsHeartbeats:

@@ -3,8 +3,8 @@ package scenarios
 import (
 	"time"
 
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
 
@@ -82,7 +82,7 @@ func manifestRunner(cluster *manifests.Cluster) manifests.Runner {
 		Metrics:    externalMetrics,
 		UseCluster: UseCluster,
 		Cluster:    cluster,
-		Ending:     quietPeriod + settleLimit,
+		Ending:     convergence.QuietPeriod + convergence.Patience,
 	}
 }
 
@@ -94,7 +94,8 @@ func extendReadiness(r *run, waited time.Duration) time.Duration {
 	now := r.simulation.Now()
 	limit := now.Add(max(readinessLimit-waited, 0))
 	due, _, _ := r.settling.Foreseen(limit)
-	until := min(max(due, health.Of(r.cluster).Progress().Add(r.settling.Quiet())), limit)
+	// The first deadline already allows for the progress of the first minute.
+	until := min(max(due, r.settling.Progress().Add(convergence.Patience-convergence.QuietPeriod)), limit)
 	if until > now {
 		r.limit = max(r.limit, until.Add(r.settling.Quiet()+r.settling.Patience()))
 	}

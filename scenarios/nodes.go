@@ -161,6 +161,9 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 			s.touched = append(s.touched, refs.To(api.Nodes, name))
 		}
 	}
+	if p.verb != "boot" && p.verb != "resume" {
+		r.judge.FaultActed(r.settling.Quiet())
+	}
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/admission"
@@ -40,7 +41,7 @@ func newPanel(r *run) panel {
 		lasting:     &effects.Lasting{Run: view, Operations: func() []effects.Operation { return lastingOperations(r.steps) }},
 		permissions: &permissions.Judge{Run: view, Asked: func() bool { return r.plan.asksPermissions }, OnlyImported: r.plan.isImportedAndNotApplied},
 		writes: &controllers.Writes{
-			Run: view, Patience: huntSettleLimit,
+			Run: view, Patience: convergence.HuntPatience,
 			OnEndless: func() { r.end(r.ending) },
 			OnLoop:    func() { r.end(expectations.Ending{Why: "a controller writes in a loop", Broken: true}) },
 		},
@@ -103,5 +104,5 @@ func (v runProgress) LastFault() sim.Time             { return v.r.lastFault }
 func (v runProgress) Closing() bool                   { return v.r.closing.begun }
 func (v runProgress) ClosingSince() sim.Time          { return v.r.closing.from }
 func (v runProgress) Quiet() time.Duration            { return v.r.quiet() }
-func (v runProgress) SettleLimit() time.Duration      { return v.r.settleLimit() }
+func (v runProgress) SettleLimit() time.Duration      { return v.r.settling.Patience() }
 func (v runProgress) Since(at sim.Time) time.Duration { return v.r.since(at) }

@@ -207,6 +207,7 @@ func (r *run) observe() error {
 	r.ledger = ledger.New(r.simulation, r.cluster)
 	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
+	r.history.Follow(r.cluster)
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
 	if r.plan.scenario.Spec.AssumeAddOns {
 		r.inactive.AssumeAddOns()

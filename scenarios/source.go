@@ -67,8 +67,24 @@ func (s source) Metric(name string, want map[string]string) (sum float64, found 
 	if found {
 		return sum, true
 	}
-	m, err := measures.FindMetric(name, slices.Sorted(maps.Keys(want)), format.Nearest)
-	return 0, err == nil && m.Counts() && m.CheckValues(want, format.Nearest) == nil
+	names := slices.Sorted(maps.Keys(want))
+	m, err := measures.FindMetric(name, names, format.Nearest)
+	isUnknown := func(label string) bool { return !m.HasFixedValues(label) && !s.knows(label, want[label]) }
+	return 0, err == nil && m.Counts() && m.CheckValues(want, format.Nearest) == nil && !slices.ContainsFunc(names, isUnknown)
+}
+
+// knows reports whether the value of a label names something in the cluster. A misspelt name must not read as a count of 0.
+func (s source) knows(label, value string) (known bool) {
+	switch label {
+	case "resource":
+		known = slices.ContainsFunc(s.cluster.Store().Resources(), func(r *api.Resource) bool { return r.Name == value })
+	case "pool":
+		_, known = verdict.NodeCost(s.cluster, value)
+	}
+	if !known {
+		s.metrics.Each(func(series *metrics.Series) { known = known || series.Label(label) == value })
+	}
+	return known
 }
 
 // Serving implements expressions.ServingView.

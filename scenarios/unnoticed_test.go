@@ -12,14 +12,18 @@ import (
 const webIsAvailable = "get('Deployment', 'default/web').status.availableReplicas == 2"
 
 func webWithNodeFault(action string) string {
+	fault := "chaos: {kind: NodeChaos, spec: {action: " + action + ", selector: {labelSelectors: {app: web}}}}"
+	if action == "a step of nodes" {
+		fault = "nodes: {crash: [n-0]}"
+	}
 	return small + `  steps:
   - {name: up, kubectl: [create deployment web --image=web:1 --replicas=2, rollout status deployment/web]}
-  - {name: fault, chaos: {kind: NodeChaos, spec: {action: ` + action + `, selector: {labelSelectors: {app: web}}}}}
+  - {name: fault, ` + fault + `}
 `
 }
 
 func TestAStricterDeadlineNeverPassesWhereALooserOneFails(t *testing.T) {
-	for seed, action := range []string{"crash", "pause", "kubelet-stop"} {
+	for seed, action := range []string{"crash", "pause", "kubelet-stop", "a step of nodes"} {
 		random := rand.New(rand.NewPCG(uint64(seed), 1))
 		spec := webWithNodeFault(action) + "  expect:\n"
 		for within := 1; within < 900; within += 1 + random.IntN(min(within+5, 200)) {
@@ -53,5 +57,16 @@ func TestExpressionsBeforeACrashIsNoticed(t *testing.T) {
 	}
 	if note, _ := noteOf(r, "passed-early"); note.Subject != "early" {
 		t.Errorf("want a note about step early, got %+v", r.AllNotes())
+	}
+}
+
+func TestAMisspeltNameIsNoCountOfZero(t *testing.T) {
+	r := run(t, small+`  steps: [{wait: "true"}]
+  expect:
+  - {finally: "metric('apiserver_request_total', 'resource=pods,code=418') + metric('rest_client_requests_total', 'code=<error>,method=DELETE') < 1"}
+  - {finally: "metric('apiserver_request_total', 'resource=pod') < 1"}
+`, scenarios.Options{})
+	if r.Expectations[0].Verdict != reports.Held || r.Expectations[1].Verdict == reports.Held {
+		t.Errorf("%+v", r.Expectations)
 	}
 }

@@ -10,19 +10,19 @@ import (
 const (
 	// QuietPeriod is how long every desired state must have held, at least, until nothing is pending.
 	QuietPeriod = time.Minute
-	// patience covers what controllers do without announcing it: pods tolerate a dead node for 5 minutes, and its volumes are detached
+	// Patience covers what controllers do without announcing it: pods tolerate a dead node for 5 minutes, and its volumes are detached
 	// after 6.
-	patience = 10 * time.Minute
-	// huntPatience is longer than the longest back-off of a work queue, 1000 s, which controllers reach during long faults.
-	huntPatience = 20 * time.Minute
+	Patience = 10 * time.Minute
+	// HuntPatience is longer than the longest back-off of a work queue, 1000 s, which controllers reach during long faults.
+	HuntPatience = 20 * time.Minute
 )
 
 // Patience returns how long a cluster that is not as desired may go without progress.
 func (t *Tracker) Patience() time.Duration {
 	if t.simulation.Mode() == sim.Hunt {
-		return huntPatience
+		return HuntPatience
 	}
-	return patience
+	return Patience
 }
 
 // Quiet returns how long every desired state must have held: longer than the grace period after which a silent node shows, which is 50 s

@@ -52,8 +52,9 @@ type Judge struct {
 	serving      []*watch
 	servingTimer sim.Timer
 	// noticedBy is when the cluster has had the time to notice the last fault.
-	noticedBy sim.Time
-	notes     []reports.Note
+	noticedBy    sim.Time
+	disturbances int // counts the calls of Disturbing
+	notes        []reports.Note
 	// undecided is the index of the trial that Undecided asks first: the one that needed time when it was called last.
 	undecided int
 	// outside has the state of the expectations with outsideFaults.

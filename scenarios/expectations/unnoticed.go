@@ -44,6 +44,7 @@ func (t *trial) awaitDetection() {
 
 // Disturbing must be called before a step changes the cluster. Windows that have closed are not judged by the effects of that step.
 func (j *Judge) Disturbing(step string) {
+	j.disturbances++
 	for _, t := range j.trials {
 		if t.progress.provisional && !t.decided {
 			j.warn(t.result.ID, "%s: its window closed, and step %s began, before the cluster was sure to have noticed the last fault", t.result.Title(), step)
@@ -56,10 +57,10 @@ func (j *Judge) Disturbing(step string) {
 // WarnIfEarly keeps watching a wait that has passed, and adds a note if it becomes false while the cluster notices the last fault.
 func (w *Wait) WarnIfEarly(step string) {
 	j := w.judge
-	passed, until := j.simulation.Now(), j.noticedBy
+	passed, until, disturbances := j.simulation.Now(), j.noticedBy, j.disturbances
 	w.watch.active = j.mayBeStale(w.watch.program)
 	w.watch.look = func() {
-		if j.simulation.Now() > until {
+		if j.simulation.Now() > until || j.disturbances > disturbances {
 			w.Stop()
 			return
 		}

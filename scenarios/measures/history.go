@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -36,6 +37,8 @@ type History struct {
 	// parts are in the order in which they first changed.
 	parts []*part
 	byKey map[objectKey]*part
+	// following is true after Follow.
+	following bool
 }
 
 const (
@@ -56,12 +59,40 @@ func NewHistory(now sim.Time) *History {
 func (h *History) Commit(c *cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
-		before, after := numbersOf(change.Old), numbersOf(change.New)
-		h.commitParts(c.At, change, &before, &after)
-		if before == after {
+		if h.following && change.Resource.HasReplicas() {
 			continue
 		}
-		h.advance(c.At)
+		before, after := numbersOf(change.Old), numbersOf(change.New)
+		h.commitParts(c.At, change, &before, &after)
+		h.move(c.At, &before, &after)
+	}
+}
+
+// Follow makes the lines of replicas show those that really serve in a cluster, and not those that the workloads' statuses count.
+func (h *History) Follow(c *cluster.Cluster) {
+	record := health.Of(c)
+	update := func(w *health.Workload, _ *health.Replica) {
+		if w.Resource == nil {
+			return
+		}
+		p := h.part(reports.OfWorkload, w.Resource, api.Key(w.Ref.Namespace, w.Ref.Name))
+		by := values{partWanted: int32(w.Desired) - p.now[partWanted], partAvailable: int32(w.Serving) - p.now[partAvailable]}
+		h.add(record.Now(), p, by)
+		h.move(record.Now(), &[lineCount]int64{}, &[lineCount]int64{lineWanted: int64(by[partWanted]), lineAvailable: int64(by[partAvailable])})
+	}
+	h.following = true
+	record.OnChange(update)
+	for _, w := range record.Replicated() {
+		if w.Desired+w.Serving > 0 {
+			update(w, nil)
+		}
+	}
+}
+
+// move changes the lines by the difference of two results of numbersOf.
+func (h *History) move(at sim.Time, before, after *[lineCount]int64) {
+	if *before != *after {
+		h.advance(at)
 		for l := range h.now {
 			if after[l] != before[l] {
 				h.now[l] += after[l] - before[l]

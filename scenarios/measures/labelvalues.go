@@ -34,11 +34,26 @@ var closedLabels = []struct{ prefix, label, values string }{
 	{"scheduler_schedul", "result", "scheduled unschedulable error"},
 }
 
+func (m Metric) isStatus(label string) bool {
+	return label == "code" || label == "rejection_code" || label == "status" && strings.HasPrefix(m.Name, "nginx_")
+}
+
+// HasFixedValues reports whether CheckValues knows the values of a label.
+func (m Metric) HasFixedValues(label string) bool {
+	for _, closed := range closedLabels {
+		if closed.label == label && strings.HasPrefix(m.Name, closed.prefix) {
+			return true
+		}
+	}
+	return m.isStatus(label)
+}
+
 // CheckValues refuses label values that no series can have. It accepts any value of a label that holds a name, such as that of a pool.
 func (m Metric) CheckValues(want map[string]string, nearest func(string, []string) string) error {
 	for _, label := range slices.Sorted(maps.Keys(want)) {
 		value := want[label]
-		if label == "code" || label == "rejection_code" || label == "status" && strings.HasPrefix(m.Name, "nginx_") {
+		hadNoResponse := value == "<error>" && strings.HasPrefix(m.Name, "rest_client_")
+		if m.isStatus(label) && !hadNoResponse {
 			if code, err := strconv.Atoi(value); err != nil || code != 0 && (code < 100 || code > 600) {
 				return fmt.Errorf("the label %s is never %q: want one HTTP status, such as 500", label, value)
 			}

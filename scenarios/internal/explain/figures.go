@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
@@ -254,13 +255,14 @@ func (q *inquiry) shortfall(after *reports.Step) reports.Explanation {
 		return reports.Explanation{}
 	}
 	text := fmt.Sprintf("%s lacked replicas for about %s, from %s on", name, layout.Moment(seconds), layout.Moment(began))
-	if after != nil {
+	if after != nil && began-from > float64(2*q.report.History.Width) {
 		text = fmt.Sprintf("%s passed until %s lacked replicas, and about %s until it had them again", layout.Moment(began-from), name, layout.Moment(seconds))
 	}
 	if h := q.report.History; h.Line(reports.LineNodes) != nil {
 		// The node was lost when the shortfall began, and the shortfall lasted as long as pods stay on such a node.
 		nodes, i := h.Line(reports.LineNodes), int((began-h.From)/h.Width+.5)
-		lost := i > 2 && i < len(nodes.Low) && nodes.Low[i] < nodes.High[i-3]
+		noticed := i + int(math.Ceil(convergence.QuietPeriod.Seconds()/h.Width))
+		lost := i > 2 && noticed < len(nodes.Low) && nodes.Low[noticed] < nodes.High[i-3]
 		if stays := q.tolerationOf(name); lost && stays > 0 && seconds >= stays-float64(2*h.Width) {
 			text += ": its pods are evicted only when their node has been NotReady for " + layout.Moment(stays) + " (tolerationSeconds)"
 		}

@@ -90,7 +90,7 @@ func (r *Record) Troubled() []*Workload { return r.troubled }
 // Progress returns when a pod last got further in its life. The pods of CronJobs, and replacements of pods that keep dying, do not count.
 func (r *Record) Progress() sim.Time { return r.progress }
 
-// Serving counts the pods that serve of a workload, a ReplicaSet or a Job. For a pod it is 1 or 0.
+// Serving counts the serving pods of a workload, a ReplicaSet or a Job. For a pod it is 1 or 0.
 func (r *Record) Serving(o api.Object) (n int) {
 	owner := OwnerOf(r.controllers, o)
 	w := r.workloads[owner.Ref]
@@ -156,7 +156,7 @@ func (r *Record) setObject(w *Workload, o api.Object) {
 	if o != nil && o.GetDeletionTimestamp() == nil {
 		replicas, keepsPods := api.ReplicasOf(o)
 		if desired = int(replicas.Desired); keepsPods && w.outage == nil {
-			w.outage, r.replicated = &outage{since: r.now()}, append(r.replicated, w)
+			w.Resource, w.outage, r.replicated = api.ResourceOf(o), &outage{since: r.now()}, append(r.replicated, w)
 		}
 	}
 	if desired != w.Desired {

@@ -35,7 +35,7 @@ type Series struct {
 	first sim.Time
 }
 
-// isOf reports whether a pod is like the one that died last in what decides about deaths. A restart of the workload does not change that.
+// isOf reports whether a pod has the same containers and emptyDir volumes as the pod that died last, as it has after a restart.
 func (s *Series) isOf(pod *corev1.Pod) bool {
 	alike := func(a, b corev1.Container) bool {
 		a.VolumeMounts, b.VolumeMounts = nil, nil // The volume of the token has a random name.

@@ -24,8 +24,9 @@ type Workload struct {
 	// Jobs is nil unless it is a CronJob.
 	Jobs *Jobs
 
-	// outage is nil for kinds that keep no number of replicas.
-	outage *outage
+	// Resource and outage are nil for kinds that keep no number of replicas.
+	Resource *api.Resource
+	outage   *outage
 }
 
 // Replica is a pod of a workload.
