@@ -35,7 +35,7 @@ func (f faultRun) Acts() func(*fault.Injected) {
 		a.fault = done
 		f.step.acts, f.step.touched = append(f.step.acts, a), append(f.step.touched, done.Objects...)
 		f.run.lastFault = f.run.simulation.Now()
-		f.run.judge.FaultActed(f.run.settling.Quiet())
+		f.run.judge.FaultActed(f.run.settling.Detection(done.Objects, done.Lasts()))
 	}
 }
 

@@ -97,9 +97,10 @@ func (r *run) endIfDone() {
 
 // pending returns until when the run has to go on.
 func (r *run) pending() sim.Time {
-	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.limit}
 	disturbed := max(r.closing.from, r.lastFault)
 	r.settling.Disturbed(disturbed)
+	extendForDoubts(r)
+	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.limit}
 	since, settled := r.settling.Since()
 	if settled && r.options.EndWhenQuiet {
 		a.Watch(max(since, disturbed).Add(r.quiet()), "the cluster reacts to the last change")

@@ -1,10 +1,12 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
 
@@ -100,4 +102,14 @@ func extendReadiness(r *run, waited time.Duration) time.Duration {
 		r.limit = max(r.limit, until.Add(r.settling.Quiet()+r.settling.Patience()))
 	}
 	return until.Sub(now)
+}
+
+// extendForDoubts moves the limit of a run of manifests, which the user has not set, if it would leave a failure unjudged.
+func extendForDoubts(r *run) {
+	if slices.ContainsFunc(r.plan.scenario.Spec.Expect, func(e format.Expectation) bool { return e.Extensible }) {
+		a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.origin.Add(readinessLimit)}
+		if r.settling.Doubts(a); a.Until > 0 {
+			r.limit = max(r.limit, a.Until.Add(convergence.QuietPeriod))
+		}
+	}
 }

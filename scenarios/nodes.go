@@ -161,7 +161,7 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 			s.touched = append(s.touched, refs.To(api.Nodes, name))
 		}
 	}
-	if p.verb != "boot" && p.verb != "resume" {
+	if slices.Contains([]string{"delete", "terminate", "crash", "reboot", "pause"}, p.verb) {
 		r.judge.FaultActed(r.settling.Quiet())
 	}
 	if p.verb == "reboot" {

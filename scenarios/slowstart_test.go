@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -50,5 +51,22 @@ spec:
 				t.Errorf("want %s by simulated minute %d, got %+v, %+v", c.want, c.minute, e, r.Findings())
 			}
 		})
+	}
+}
+
+func TestManifestsGetTimeToFailTwice(t *testing.T) {
+	for want, manifest := range map[reports.Reason]string{
+		"CrashLoopBackOff": `{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: a, command: [sh, -c, "sleep 900; exit 1"]}]}}`,
+		"JobsKeepBeingReplaced": `{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: "*/15 * * * *", concurrencyPolicy: Replace,
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, "1200"]}]}}}}}}`,
+	} {
+		s, err := scenarios.FromManifests([]string{"-"}, scenarios.ManifestOptions{Stdin: []byte("---\n" + manifest)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		found := runScenario(t, s, scenarios.Options{Seed: 1}).Findings()
+		if !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Reason == want }) {
+			t.Errorf("found %v, want %s", found, want)
+		}
 	}
 }

@@ -63,10 +63,31 @@ func TestExpressionsBeforeACrashIsNoticed(t *testing.T) {
 func TestAMisspeltNameIsNoCountOfZero(t *testing.T) {
 	r := run(t, small+`  steps: [{wait: "true"}]
   expect:
-  - {finally: "metric('apiserver_request_total', 'resource=pods,code=418') + metric('rest_client_requests_total', 'code=<error>,method=DELETE') < 1"}
+  - {finally: "metric('apiserver_request_total', 'resource=pods,code=418') < 1"}
   - {finally: "metric('apiserver_request_total', 'resource=pod') < 1"}
 `, scenarios.Options{})
 	if r.Expectations[0].Verdict != reports.Held || r.Expectations[1].Verdict == reports.Held {
 		t.Errorf("%+v", r.Expectations)
+	}
+}
+
+func TestDetectionDependsOnTheFault(t *testing.T) {
+	const steps = `  steps:
+  - kubectl: [apply -f -, wait --for=condition=Ready pod/web --timeout=2m]
+    manifest: "{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {containers: [{name: c, image: a, readinessProbe: {httpGet: {port: 80}, periodSeconds: 40}}]}}"
+  - {kubectl: create job work --image=a -- sleep 40}
+  - {name: fault, chaos: {kind: %s, mode: all, selector: {labelSelectors: {app: web}}}}}
+  expect: [{eventually: "%s", after: fault, within: 10s}]
+`
+	for _, c := range []struct {
+		fault, expression string
+		want              reports.Verdict
+	}{
+		{"PodChaos, spec: {action: pod-kill", "!ready(get('Job', 'default/work'))", reports.Held},
+		{`NetworkChaos, spec: {action: loss, loss: {loss: "100"}, duration: 5m`, "ready(get('Pod', 'default/web'))", reports.Failed},
+	} {
+		if e := run(t, small+fmt.Sprintf(steps, c.fault, c.expression), scenarios.Options{}).Expectations[0]; e.Verdict != c.want {
+			t.Errorf("%s: %s: %s", c.fault, e.Verdict, e.Message)
+		}
 	}
 }

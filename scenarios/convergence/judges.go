@@ -2,7 +2,9 @@ package convergence
 
 import (
 	"cmp"
+	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -67,4 +69,14 @@ func (t *Tracker) Notes() []reports.Note {
 	store := t.cluster.Store()
 	_, notes := (&diagnosis{tracker: t, store: store}).history(NewTolerated(store, nil))
 	return notes
+}
+
+// Doubts adds the waits that show whether a first death repeats, and whether a running Job is replaced.
+func (t *Tracker) Doubts(a *judges.Agenda) {
+	restarts.Judge{Record: t.health}.Pending(a)
+	schedules := t.cronJobs()
+	schedules.CronJobs = slices.DeleteFunc(schedules.CronJobs, func(w *health.Workload) bool {
+		return w.Jobs.Active()+w.Jobs.Replaced == 0 || w.Object.(*batchv1.CronJob).Spec.ConcurrencyPolicy != batchv1.ReplaceConcurrent
+	})
+	schedules.Pending(a)
 }

@@ -13,7 +13,9 @@ import (
 const codePassedEarly reports.Code = "passed-early"
 
 // FaultActed must be called when a fault acts. detection is how long the cluster may take to notice it.
-func (j *Judge) FaultActed(detection time.Duration) { j.noticedBy = j.simulation.Now().Add(detection) }
+func (j *Judge) FaultActed(detection time.Duration) {
+	j.noticedBy = max(j.noticedBy, j.simulation.Now().Add(detection))
+}
 
 // Notes returns the warnings about what passed before the cluster had noticed a fault.
 func (j *Judge) Notes() []reports.Note { return j.notes }

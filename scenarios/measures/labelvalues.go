@@ -52,8 +52,7 @@ func (m Metric) HasFixedValues(label string) bool {
 func (m Metric) CheckValues(want map[string]string, nearest func(string, []string) string) error {
 	for _, label := range slices.Sorted(maps.Keys(want)) {
 		value := want[label]
-		hadNoResponse := value == "<error>" && strings.HasPrefix(m.Name, "rest_client_")
-		if m.isStatus(label) && !hadNoResponse {
+		if m.isStatus(label) {
 			if code, err := strconv.Atoi(value); err != nil || code != 0 && (code < 100 || code > 600) {
 				return fmt.Errorf("the label %s is never %q: want one HTTP status, such as 500", label, value)
 			}
