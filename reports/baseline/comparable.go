@@ -44,6 +44,10 @@ func (s *Scenario) noteRedefined(pairs []pair) {
 	}
 }
 
+func (s *Scenario) hasRedefined() bool {
+	return slices.ContainsFunc(s.notes, func(n reports.Note) bool { return n.Code == codeRedefined })
+}
+
 // ownRequests is the metric of the requests that the scenario's steps make.
 var ownRequests = reports.RequestsName("kubectl")
 

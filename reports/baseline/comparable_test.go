@@ -25,11 +25,11 @@ func TestRedefinedFiguresAreNamedAndNotCompared(t *testing.T) {
 	of := func(edition int, factor float64) []*reports.Report {
 		return runs(8, func(r *reports.Report) {
 			r.Definitions, r.Scenario.Inputs = edition, "same"
-			*r.Timeline[0].Convergence *= factor
+			r.Requests[0].Count *= int64(factor)
 		})
 	}
 	r := Compare(of(0, 1), of(1, 3), DefaultThreshold)
-	if notes := strings.Join(r.Scenarios[0].Notes, "\n"); r.Regressed() || !strings.Contains(notes, "convergence_seconds") {
+	if notes := strings.Join(r.Scenarios[0].Notes, "\n"); r.Regressed() || !strings.Contains(notes, "API requests") || !strings.Contains(r.headline(), "not compared") {
 		t.Errorf("regressions %q, notes %q", r.Regressions(), notes)
 	}
 	for _, c := range Join([][]*Curve{Curves(of(0, 1)), Curves(of(1, 3))}) {

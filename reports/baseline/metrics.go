@@ -73,7 +73,7 @@ const (
 
 // Metrics returns the metrics of a run. A measure with the name of a built-in metric is listed once.
 func Metrics(r *reports.Report) []Metric {
-	all := slices.Concat(definedIn(1, convergence(r), unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r)), expectations(r),
+	all := slices.Concat(convergence(r), definedIn(1, unavailability(r), starts(r), latencies(r), requests(r), cpu(r), measures(r)), expectations(r),
 		traffic(r), applications(r), autoscaling(r), storeLoad(r), coverage(r))
 	known := map[string]bool{}
 	return slices.DeleteFunc(all, func(m Metric) bool {

@@ -23,6 +23,9 @@ func (r *Result) headline() string {
 		runs, changed, equal = runs+len(s.Seeds), changed+len(s.Changes), equal+len(s.Equal)
 		figures += len(s.figures)
 	}
+	if slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined) {
+		return fmt.Sprintf("Baseline: redefined figures were not compared; no other is worse in %s", layout.Count(runs, "run"))
+	}
 	if changed == 0 && figures > 0 {
 		return fmt.Sprintf("Baseline: nothing is worse in %s; %s changed, which `fauxkube report diff --verbose` shows", layout.Count(runs, "run"), layout.Count(figures, "figure"))
 	}
