@@ -15,6 +15,8 @@ type kwok struct {
 	stages  *stages.Set
 	down    stages.Down
 	managed map[string]bool // by the node's name
+	// onPower has the functions of Power.OnChange.
+	onPower map[*Node][]func()
 }
 
 // kwokFor returns the controller for a set of stages. It starts one if there is none yet.

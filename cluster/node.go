@@ -30,8 +30,6 @@ type Node struct {
 	proxy   *kubeproxy.Proxy // of the running incarnation
 	kwok    *kwok            // nil without KWOK
 	removed bool
-	// onPower has the functions of Power.OnChange, with KWOK.
-	onPower []func()
 	// providerID is that of the Node which a provider has created.
 	providerID string
 }
@@ -117,7 +115,7 @@ func (n *Node) power(up bool, act func(*host.Machine)) {
 		return
 	}
 	n.kwok.down.Set(n.Name, !up)
-	for _, f := range n.onPower {
+	for _, f := range n.kwok.onPower[n] {
 		f()
 	}
 }

@@ -36,7 +36,11 @@ func (p Power) OnChange(f func()) {
 	if p.machine != nil {
 		p.machine.Observe(powerObserver(f))
 	} else if p.node != nil {
-		p.node.onPower = append(p.node.onPower, f)
+		k := p.node.kwok
+		if k.onPower == nil {
+			k.onPower = map[*Node][]func(){}
+		}
+		k.onPower[p.node] = append(k.onPower[p.node], f)
 	}
 }
 
