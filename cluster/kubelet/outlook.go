@@ -41,7 +41,7 @@ func (n *Node) Outlook(uid types.UID, visit func(runtime.Due)) {
 	}
 }
 
-// outlook says by when the probe has been tried often enough, if the container answers otherwise than the published result says.
+// outlook reports when the probe's result will have changed. It reports nothing if the result already matches what the container answers.
 func (n *probeWorker) outlook(visit func(runtime.Due)) {
 	k := n.kubelet
 	status, known := k.statuses.get(n.key.pod)

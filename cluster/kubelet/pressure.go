@@ -29,6 +29,8 @@ type pressure struct {
 	base    moment // a time at which a check runs; the others follow every ten seconds
 	next    sim.Timer
 	busy    bool // whether a check is reclaiming something or waiting for an evicted pod
+	// injected is true if, at the last check that found a shortage, there would have been none without faults.
+	injected bool
 
 	reckless bool // BugEvictsLast
 }
@@ -91,6 +93,10 @@ func (p *pressure) check() {
 	k := p.kubelet
 	before, seen := p.manager.Conditions(), k.observe(k.runtime.LoadAt(k.now()))
 	active := p.manager.Check(k.now(), &seen)
+	if !p.manager.Safe(&seen) {
+		own := k.observe(k.runtime.MostOwnLoad())
+		p.injected = p.manager.Safe(&own)
+	}
 	if !slices.Equal(before, p.manager.Conditions()) {
 		k.node.dirty = true
 	}
@@ -119,6 +125,9 @@ func (p *pressure) check() {
 		})
 	})
 }
+
+// PressureIsInjected reports whether a fault has caused the node's last shortage of memory or disk space.
+func (n *Node) PressureIsInjected() bool { return n.current != nil && n.current.pressure.injected }
 
 // rest waits for the next check.
 func (p *pressure) rest() {

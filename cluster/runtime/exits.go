@@ -81,10 +81,16 @@ func (n *container) announceExit() {
 
 // endsBy sets what is about to end the container.
 func (n *container) endsBy(e Ending) {
-	if e == EndedByMemoryLimit && n.stress.MemoryBytes > 0 || e == EndedByNodeMemory && n.runtime.Strained() {
-		e = EndedByFault
+	injected := false
+	switch r := n.runtime; e {
+	case EndedByMemoryLimit:
+		injected = n.stress.MemoryBytes > 0 && n.counted.MemoryBytes-n.stress.MemoryBytes <= memoryLimit(n.Resources)
+	case EndedByNodeMemory:
+		injected = r.MostOwnLoad().MemoryBytes <= r.memory.limit
 	}
-	n.endedBy = e
+	if n.endedBy = e; injected {
+		n.endedBy = EndedByFault
+	}
 }
 
 // isSabotaged reports whether a fault has changed how a new container starts or ends.
@@ -99,11 +105,18 @@ func (r *Runtime) isSabotaged(spec *Container, image *Image) bool {
 	return image.RunFor != own.RunFor || image.StartError != own.StartError || image.ReadyIn != own.ReadyIn
 }
 
-// Strained reports whether a fault takes memory or disk space of the node.
-func (r *Runtime) Strained() bool {
-	return r.foreignBytes > 0 || slices.ContainsFunc(r.sortedPods(), func(p *pod) bool {
-		return slices.ContainsFunc(p.containers, func(n *container) bool { return n.State == Running && n.stress.MemoryBytes > 0 })
-	})
+// MostOwnLoad is MostLoad without what faults take. A fault is to blame only for a shortage that this load does not cause.
+func (r *Runtime) MostOwnLoad() Load {
+	own := r.MostLoad()
+	own.DiskBytes -= r.foreignBytes
+	for _, p := range r.sortedPods() {
+		for _, n := range p.containers {
+			if n.State == Running {
+				own.MemoryBytes -= n.stress.MemoryBytes
+			}
+		}
+	}
+	return own
 }
 
 // FailedProbe records that the kubelet will stop the container because of a liveness or startup probe. hindered says that a fault of the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kubelet/eviction"
 )
 
 // machines follows the power of the machines that pods are bound to.
@@ -60,5 +61,8 @@ func (m *machine) remove(p *Replica) {
 func (all *machines) endedUnprovoked(pod *corev1.Pod) bool {
 	node, exists := all.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
 	kubelet := all.cluster.Kubelet(pod.Spec.NodeName)
-	return exists && api.IsNodeReady(node.(*corev1.Node)) && pod.Status.Reason != "Preempting" && (kubelet == nil || !kubelet.Runtime.Strained())
+	// A node under pressure disrupts pods, or refuses to start them. A pod that exceeds its own limits does not get the condition.
+	byPressure := pod.Status.Reason == eviction.Reason && (api.PodCondition(pod, corev1.DisruptionTarget) != nil || len(pod.Status.ContainerStatuses) == 0)
+	byFault := byPressure && kubelet != nil && kubelet.PressureIsInjected()
+	return exists && api.IsNodeReady(node.(*corev1.Node)) && pod.Status.Reason != "Preempting" && !byFault
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -28,7 +27,7 @@ type testingT interface {
 // trial is a scenario that applies one object. Its fields are YAML in flow style.
 type trial struct {
 	cluster, object string
-	steps           []string
+	steps, expect   []string
 	images          map[string]runtime.Image // for what a scenario cannot describe
 	timeout         time.Duration
 	seed            uint64
@@ -36,8 +35,9 @@ type trial struct {
 
 func (c trial) finish(t testingT) (*health.Record, *reports.Report) {
 	all, err := scenarios.Decode("health.yaml", fmt.Appendf(nil, `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: health}, spec: {
-  timeout: %v, cluster: {controlPlane: {apiservers: 1, etcd: 1}, nodePools: [{name: n, count: 2}], %s},
-  steps: [{kubectl: apply -f -, manifest: '%s'}, %s]}}`, cmp.Or(c.timeout, 30*time.Minute), c.cluster, c.object, strings.Join(c.steps, ", ")))
+  timeout: %v, cluster: {controlPlane: {apiservers: 1, etcd: 1}, nodePools: [{name: n, count: 2, capacity: {cpu: 4, memory: 4Gi, ephemeral-storage: 50Gi}}], %s},
+  steps: [{kubectl: apply -f -, manifest: '%s'}, %s], expect: [%s]}}`,
+		cmp.Or(c.timeout, 30*time.Minute), c.cluster, c.object, strings.Join(c.steps, ", "), strings.Join(c.expect, ", ")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,15 +60,6 @@ func (c trial) finish(t testingT) (*health.Record, *reports.Report) {
 func (c trial) run(t testingT) *reports.Report {
 	_, r := c.finish(t)
 	return r
-}
-
-func (c trial) outage(t testingT) (seconds float64) {
-	record, _ := c.finish(t)
-	for _, w := range record.Replicated() {
-		missing, _ := w.Outage(record.Now())
-		seconds += missing.Seconds()
-	}
-	return seconds
 }
 
 func workload(kind string, replicas int, container string) string {
@@ -94,10 +85,16 @@ func TestVerdictsFollowWhatHappened(t *testing.T) {
 	const (
 		liveness    = "livenessProbe: {httpGet: {port: 80}, initialDelaySeconds: 60, periodSeconds: 30}"
 		kill        = "chaos: {kind: PodChaos, spec: {action: container-kill, mode: all, containerNames: [c], selector: {namespaces: [default]}}}}"
+		steady      = "images: {app: {usage: {memory: 100Mi}}}"
 		everyMinute = "* * * * *"
 		upgrade     = "{at: 3m, kubectl: set image cronjob/report c=next}"
 	)
 	web := workload("Deployment", 2, "")
+	unlimited := strings.Replace(web, "limits:", "requests:", 1)
+	stress := func(at, size, app string) string {
+		return fmt.Sprintf("{at: %s, chaos: {kind: StressChaos, spec: {mode: all, selector: {labelSelectors: {app: %s}}, stressors: {memory: {workers: 1, size: %s}}}}}", at, app, size)
+	}
+	neighbours := "{kubectl: apply -f -, manifest: '" + strings.NewReplacer("web", "other", "image: app", "image: other").Replace(workload("DaemonSet", 0, "")) + "'}"
 	for name, c := range map[string]struct {
 		trial
 		finding, note string
@@ -114,6 +111,9 @@ func TestVerdictsFollowWhatHappened(t *testing.T) {
 		}}, "report-", ""},
 		"a leak that is seen once":    {trial{cluster: leak(20 * time.Minute), object: web}, "", "too soon to tell"},
 		"a leak that a release fixes": {trial{cluster: leak(time.Minute), object: web, steps: []string{"{at: 5m, kubectl: set image deployment/web c=next}"}}, "", "has ceased"},
+		"a leak beside a small fault": {trial{cluster: "images: {app: {usage: {memory: {0s: 1Gi, 8m: 5Gi}}}, other: {usage: {memory: 10Mi}}}", object: unlimited, steps: []string{neighbours, stress("1m", "10MB", "other")}}, "again and again", ""},
+		"faults that exhaust a limit": {trial{cluster: steady, object: web, steps: []string{stress("9m", "1GB", "web"), stress("18m", "1GB", "web"), stress("27m", "1GB", "web")}}, "", ""},
+		"faults that exhaust a node":  {trial{cluster: steady, object: unlimited, steps: []string{stress("8m", "5GB", "web"), stress("16m", "5GB", "web"), stress("24m", "5GB", "web")}}, "", ""},
 		"a leak under load": {trial{cluster: "applications: [{image: app, leak: 4Mi}]", object: web, steps: []string{
 			"{kubectl: expose deployment web --port=80 --type=LoadBalancer}", `{at: 1m, requests: {url: "http://web.default/", rate: 3, for: 3m}}`,
 		}}, "", "memory limit"},
@@ -193,19 +193,57 @@ func TestSlowerLeaksFail(t *testing.T) {
 	})
 }
 
-// The outage is the time without power, plus at most 30 s for each replica to start again, whoever owns the workload.
+// The end of a fault is a second event, which only a window that contains it can judge: a DaemonSet is ready while its node is dead, and
+// unready for some seconds when the node returns. So the deadlines of a pair are both before that end, or both after its effects began.
+func TestStricterDeadlinesFailFirst(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		kind, lasts := kinds.Draw(t, "kind"), 400-rapid.IntRange(0, 395).Draw(t, "seconds less")
+		deadlines := slices.Sorted(slices.Values(rapid.SliceOfNDistinct(rapid.IntRange(1, 500), 8, 8, rapid.ID).Draw(t, "deadlines")))
+		c := trial{
+			cluster: fmt.Sprintf("images: {app: {readyAfter: %ds}}", rapid.IntRange(1, 30).Draw(t, "start")), seed: rapid.Uint64().Draw(t, "seed"),
+			object: workload(kind, rapid.IntRange(1, 3).Draw(t, "replicas"), "readinessProbe: {httpGet: {port: 80}}"),
+			steps: []string{fmt.Sprintf("{name: fault, at: 3m, chaos: {kind: NodeChaos, spec: {action: %s, mode: one, duration: %ds}}}",
+				rapid.SampledFrom([]string{"crash", "pause", "kubelet-stop"}).Draw(t, "action"), lasts)},
+		}
+		for _, within := range deadlines {
+			c.expect = append(c.expect, fmt.Sprintf(`{name: in %ds, within: %[1]ds, after: fault, eventually: "ready(get('%s', 'default/web'))"}`, within, kind))
+		}
+		all := c.run(t).Expectations
+		for i, looser := range all[1:] {
+			aroundEnd := deadlines[i] < lasts+15 && deadlines[i+1] >= lasts
+			if !aroundEnd && all[i].Verdict == reports.Held && looser.Verdict != reports.Held {
+				t.Fatalf("%s held, but %s: %s", all[i].ID, looser.ID, looser.Message)
+			}
+		}
+	})
+}
+
+// The outage is the time without power, plus at most 30 s for each replica to start again, whoever controls the workload. Both runs have
+// an owner reference, since an object of another size would shift all later times.
 func TestOutagesCountFromThePowerCut(t *testing.T) {
-	const owned = "metadata: {name: web, ownerReferences: [{apiVersion: example.com/v1, kind: Site, name: web, uid: u, controller: true}]}"
+	const owned = "metadata: {name: web, ownerReferences: [{apiVersion: example.com/v1, kind: Site, name: web, uid: u, controller: %t, blockOwnerDeletion: %t}]}"
+	type figures struct {
+		verdict          reports.Verdict
+		missing, short   health.ReplicaTime
+		serving, desired int
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		seconds, action := rapid.IntRange(5, 30).Draw(t, "seconds"), rapid.SampledFrom([]string{"crash", "pause"}).Draw(t, "action")
-		c := trial{object: workload(kinds.Draw(t, "kind"), 2, ""), seed: rapid.Uint64().Draw(t, "seed"), steps: []string{
+		plain, c := workload(kinds.Draw(t, "kind"), 2, ""), trial{seed: rapid.Uint64().Draw(t, "seed"), steps: []string{
 			fmt.Sprintf("{at: 1m, chaos: {kind: NodeChaos, spec: {action: %s, mode: all, duration: %ds}}}", action, seconds),
 		}}
-		plain := c.outage(t)
-		c.object = strings.Replace(c.object, "metadata: {name: web}", owned, 1)
-		// The larger object shifts the draws for the restart, which the kubelet notices within a second or two.
-		if other := c.outage(t); plain < float64(2*seconds)-.001 || plain > float64(2*(seconds+30)) || math.Abs(plain-other) > 4 {
-			t.Fatalf("%v replica seconds, and %v with an owner", plain, other)
+		measure := func(metadata string) figures {
+			c.object = strings.Replace(plain, "metadata: {name: web}", metadata, 1)
+			record, r := c.finish(t)
+			w := record.Replicated()[slices.IndexFunc(record.Replicated(), func(w *health.Workload) bool { return w.Ref.Name == "web" })]
+			missing, short := w.Outage(record.Now())
+			if missing.Seconds() < float64(2*seconds)-.001 || missing.Seconds() > float64(2*(seconds+30)) {
+				t.Fatalf("%v replica seconds with %s", missing.Seconds(), metadata)
+			}
+			return figures{r.Verdict(), missing, short, w.Serving, w.Desired}
+		}
+		if free, controlled := measure(fmt.Sprintf(owned, false, true)), measure(fmt.Sprintf(owned, true, false)); free != controlled {
+			t.Fatalf("%+v, and with a controller %+v", free, controlled)
 		}
 	})
 }
