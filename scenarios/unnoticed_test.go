@@ -41,6 +41,18 @@ func TestAStricterDeadlineNeverPassesWhereALooserOneFails(t *testing.T) {
 	}
 }
 
+func TestAStepBeforeACrashIsNoticed(t *testing.T) {
+	for command, want := range map[string]reports.Verdict{
+		"create configmap other": reports.Failed, "scale deployment/web --replicas=1": reports.Held, "delete deployment/web": reports.Held,
+	} {
+		r := run(t, webWithNodeFault("crash")+fmt.Sprintf("  - {at: 30s, kubectl: %s}\n  expect: [{eventually: %q, after: fault, within: 5s}]\n",
+			command, webIsAvailable), scenarios.Options{Seed: 1})
+		if _, noted := noteOf(r, "passed-early"); r.Expectations[0].Verdict != want || noted != (want == reports.Held) {
+			t.Errorf("%s: %+v with the notes %q", command, r.Expectations[0], r.Notes)
+		}
+	}
+}
+
 func TestExpressionsBeforeACrashIsNoticed(t *testing.T) {
 	r := run(t, webWithNodeFault("crash")+`  - {name: unaffected, wait: "exists('Deployment', 'default/web')"}
   - {name: early, wait: "`+webIsAvailable+`"}

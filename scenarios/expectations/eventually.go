@@ -27,6 +27,7 @@ type progress struct {
 	lostTo      sim.Time
 	// provisional is true from the end of the window until the cluster has had the time to notice a fault.
 	provisional bool
+	interrupted *interruption
 	// extended is true once the deadline has been moved.
 	extended bool
 }
@@ -41,6 +42,11 @@ func (t *trial) concludeEventually(ok bool) {
 	c, now := &t.progress, t.judge.simulation.Now()
 	if !c.looked {
 		c.looked, c.atFirst = true, ok
+	}
+	if t.changedByStep() {
+		if t.passEarly(); t.decided {
+			return
+		}
 	}
 	switch {
 	case !ok && c.extended && t.missedProgressDeadline():

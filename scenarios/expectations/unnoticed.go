@@ -3,8 +3,12 @@ package expectations
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 )
@@ -48,12 +52,60 @@ func (t *trial) awaitDetection() {
 func (j *Judge) Disturbing(step string) {
 	j.disturbances++
 	for _, t := range j.trials {
-		if t.progress.provisional && !t.decided {
-			j.warn(t.result.ID, "%s: its window closed, and step %s began, before the cluster was sure to have noticed the last fault", t.result.Title(), step)
-			t.progress.provisional = false
-			t.concludeHeld()
+		if c := &t.progress; c.provisional && !t.decided && c.interrupted == nil {
+			states, stale := t.workloads()
+			if c.interrupted = (&interruption{step, states}); !stale {
+				t.passEarly()
+			}
 		}
 	}
+}
+
+// interruption is the first step that began while a verdict was provisional, with the workloads that the expression got at that time.
+type interruption struct {
+	step   string
+	before []workloadState
+}
+
+type workloadState struct {
+	uid        types.UID
+	generation int64
+	serving    int
+}
+
+// workloads returns the workloads that the expression gets, and whether the status of one counts replicas that do not serve. It returns
+// nothing if the expression also reads other objects.
+func (t *trial) workloads() (all []workloadState, stale bool) {
+	record, hasRecord := t.watch.view.(expressions.ServingView)
+	for _, call := range t.watch.program.Found.Calls() {
+		o, exists := t.watch.view.Get(call.Resource, call.Key)
+		if !exists || !hasRecord {
+			return nil, false
+		}
+		replicas, keepsPods := api.ReplicasOf(o)
+		serving, known := record.Serving(o)
+		if !keepsPods || !known {
+			return nil, false
+		}
+		all, stale = append(all, workloadState{o.GetUID(), o.GetGeneration(), serving}), stale || serving < int(replicas.Available)
+	}
+	return all, stale
+}
+
+// changedByStep reports whether a step that began after the window may have changed the value of the expression.
+func (t *trial) changedByStep() bool {
+	if !t.progress.provisional || t.progress.interrupted == nil {
+		return false
+	}
+	now, _ := t.workloads()
+	return !slices.Equal(now, t.progress.interrupted.before)
+}
+
+func (t *trial) passEarly() {
+	t.judge.warn(t.result.ID, "%s: its window closed, and step %s began, before the cluster was sure to have noticed the last fault",
+		t.result.Title(), t.progress.interrupted.step)
+	t.progress.provisional = false
+	t.concludeHeld()
 }
 
 // WarnIfEarly keeps watching a wait that has passed, and adds a note if it becomes false while the cluster notices the last fault.
