@@ -38,6 +38,8 @@ type Finding struct {
 	At       *float64 `json:"atSeconds,omitempty"`
 	// Value is what an expectation or a measure saw, with its bound.
 	Value *Value `json:"value,omitempty"`
+	// Cause is nil in reports of older versions, and for findings that a command makes outside of a run.
+	Cause *RootCause `json:"cause,omitempty"`
 
 	// symptom is true if something did not happen in time. Findings about objects may explain the cause.
 	symptom bool
@@ -78,26 +80,31 @@ func (r *Report) Add(f Finding) {
 // failed steps and violated expectations, objects, expectations that were not met in time, and finally everything undecided.
 func (r *Report) Findings() []Finding {
 	all := slices.Clone(r.added)
+	r.eachRow(func(v Verdict, p **Problem, f Finding) { all = v.judge(all, *p, f) })
+	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) })
+	return all
+}
+
+// eachRow visits the rows that have a verdict, each with the finding that it has if it does not hold.
+func (r *Report) eachRow(visit func(Verdict, **Problem, Finding)) {
 	for i := range r.Timeline {
 		s := &r.Timeline[i]
-		all = s.Verdict.judge(all, s.Problem, Finding{Source: SourceStep, Subject: s.ID, Object: s.Title(), Message: s.Error})
+		visit(s.Verdict, &s.Problem, Finding{Source: SourceStep, Subject: s.ID, Object: s.Title(), Message: s.Error})
 	}
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
 		details := append([]string{e.Kind + ": " + strings.Join(strings.Fields(e.Text), " ")}, e.Sides...)
-		all = e.Verdict.judge(all, e.Problem, Finding{
+		visit(e.Verdict, &e.Problem, Finding{
 			Source: SourceExpectation, Subject: e.ID, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title(),
 		})
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
-		all = m.Verdict.judge(all, m.Problem, Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message})
+		visit(m.Verdict, &m.Problem, Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message})
 	}
 	if r.Partial != "" {
-		all = NotSeen.judge(all, r.PartialProblem, Finding{Source: SourceRun, Object: r.Scenario.Name, Message: r.Partial})
+		visit(NotSeen, &r.PartialProblem, Finding{Source: SourceRun, Object: r.Scenario.Name, Message: r.Partial})
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) })
-	return all
 }
 
 // Title returns the step's name, or what it does if it has none.
@@ -116,6 +123,7 @@ func (v Verdict) judge(all []Finding, p *Problem, f Finding) []Finding {
 	f.Undecided = v == NotSeen
 	if p != nil {
 		f.Code, f.Reason, f.Objects, f.Revision, f.At, f.Value = p.Code, p.Reason, p.Objects, p.Revision, p.At, p.Value
+		f.Cause = p.Cause
 	}
 	if f.Message == "" {
 		f.Message = "the reason is unknown"

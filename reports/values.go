@@ -1,6 +1,8 @@
 package reports
 
-import "strings"
+import (
+	"strings"
+)
 
 // Code identifies a kind of finding or note. Codes are lower-case words with hyphens, and do not change between releases.
 type Code string
@@ -30,12 +32,13 @@ func (r Ref) String() string {
 
 // Problem says why the verdict of a step, an expectation or a measure is not Held. The row's Finding has the same fields.
 type Problem struct {
-	Code     Code     `json:"code"`
-	Reason   Reason   `json:"reason,omitempty"`
-	Objects  []Ref    `json:"objects,omitempty"`
-	Revision int64    `json:"revision,omitempty"`
-	At       *float64 `json:"atSeconds,omitempty"`
-	Value    *Value   `json:"value,omitempty"`
+	Code     Code       `json:"code"`
+	Reason   Reason     `json:"reason,omitempty"`
+	Objects  []Ref      `json:"objects,omitempty"`
+	Revision int64      `json:"revision,omitempty"`
+	At       *float64   `json:"atSeconds,omitempty"`
+	Value    *Value     `json:"value,omitempty"`
+	Cause    *RootCause `json:"cause,omitempty"`
 }
 
 // Value is an observed value and the bound that it was compared with: "Seen Operator Bound" had to be true.

@@ -92,7 +92,11 @@ func (e *Execution) Settled() bool {
 
 // Unsettled says what is not as it should be.
 func (e *Execution) Unsettled() []reports.Finding {
-	return e.settling.Diagnose(convergence.NewTolerated(e.cluster.Store(), nil), false)
+	findings := e.settling.Diagnose(convergence.NewTolerated(e.cluster.Store(), nil), false)
+	if len(findings) > 0 {
+		e.exhibits.Trace(findings, e.Redactor())
+	}
+	return findings
 }
 
 // Broken returns the guarantees that were violated so far, by Fauxkube or by a bug that was planted.

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
@@ -79,6 +80,8 @@ func (r *run) report() *reports.Report {
 		report.Events, report.Objects = end.Events(), r.exhibits.Objects(report.Findings())
 		report.Unready = r.exhibits.Unready
 		r.reportCauses(report)
+	} else if !report.Held() {
+		r.exhibits.Explain(report, explain.Run{Redact: r.plan.knownSecrets(r.cluster).Redact}) // Only for the causes.
 	}
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))

@@ -25,6 +25,8 @@ func causef(reason reports.Reason, format string, args ...any) cause {
 
 func (c cause) found() bool { return c.reason != "" }
 
+func (c cause) isCrash() bool { return c.reason == reasonCrashLoop || c.reason == reasonOOMKilled }
+
 // Reasons that several kinds of objects have.
 const (
 	reasonTerminating reports.Reason = "Terminating"

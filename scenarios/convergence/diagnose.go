@@ -40,7 +40,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			d.undecided = early && t.isStarting(pod)
 			why := d.podReason(pod)
 			d.add(pod, why)
-			d.crashing[pod.UID] = why.reason == reasonCrashLoop || why.reason == reasonOOMKilled
+			d.crashing[pod.UID] = why.isCrash()
 			for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
 				onlyStarting, known := d.owners[owner.GetUID()]
 				d.owners[owner.GetUID()] = d.undecided && (onlyStarting || !known)
@@ -79,7 +79,24 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 		}
 	}
 	earlier, _ := d.history(tolerated)
+	earlier = slices.DeleteFunc(earlier, d.absorb)
 	return append(earlier, counted(d.found)...)
+}
+
+// absorb adds the pods of a finding from the record of health to one that says the same about the present state, and reports whether
+// there is one. In a crash loop, some pods run at any moment while others wait.
+func (d *diagnosis) absorb(f reports.Finding) bool {
+	_, o, exists := refs.Get(d.store, f.Objects[0])
+	if !exists {
+		return false
+	}
+	for _, undecided := range []bool{false, true} {
+		if i, known := d.grouped[d.keyOf(o, cause{f.Reason, f.Message}, undecided)]; known {
+			d.found[i].Objects, d.found[i].Undecided = refs.Distinct(append(d.found[i].Objects, f.Objects...)), undecided && f.Undecided
+			return true
+		}
+	}
+	return false
 }
 
 // workloadsFirst lists the kinds that have a state, except pods and nodes.
@@ -133,9 +150,21 @@ type diagnosis struct {
 
 // groupKey is equal for objects that one finding describes: pods with the same cause.
 type groupKey struct {
-	object    reports.Ref // without a name for pods
+	object    reports.Ref // for pods: their workload if they crash, and otherwise only the kind
 	cause     cause
 	undecided bool
+}
+
+// keyOf keeps the crashes of different workloads apart: that they end alike does not show that they have one cause.
+func (d *diagnosis) keyOf(o api.Object, c cause, undecided bool) groupKey {
+	key := groupKey{refs.Of(o), c, undecided}
+	if pod, isPod := o.(*corev1.Pod); isPod {
+		key.object = reports.Ref{Kind: api.Pods.Kind}
+		if c.isCrash() && api.ControllerOf(&pod.ObjectMeta) != nil {
+			key.object = health.OwnerOf(d.store, pod).Ref
+		}
+	}
+	return key
 }
 
 // add adds a finding about an object that is not ready.
@@ -154,11 +183,7 @@ func (d *diagnosis) add(o api.Object, c cause) {
 
 // addAs adds a finding, or adds the object to an earlier one with the same cause.
 func (d *diagnosis) addAs(code reports.Code, o api.Object, c cause) {
-	ref := refs.Of(o)
-	key := groupKey{ref, c, d.undecided}
-	if _, isPod := o.(*corev1.Pod); isPod {
-		key.object = reports.Ref{Kind: ref.Kind}
-	}
+	ref, key := refs.Of(o), d.keyOf(o, c, d.undecided)
 	if i, known := d.grouped[key]; known {
 		d.found[i].Objects = append(d.found[i].Objects, ref)
 		return

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // podReason explains a pod that is neither ready nor ended.
@@ -48,7 +49,7 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 
 // pendingReason explains a pod without a node.
 func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodCondition, warning cause) cause {
-	claim := d.unboundClaim(pod)
+	claim := refs.UnboundClaim(d.store, pod)
 	var unbound cause
 	if claim != nil {
 		unbound = cmp.Or(d.missingDriver(claim), d.missingTopology(claim), d.lastWarning(api.PersistentVolumeClaims.Kind, claim))
@@ -64,20 +65,6 @@ func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodConditio
 		return causef("UnboundClaim", "waits for claim %s to be bound", api.KeyOf(claim))
 	}
 	return cause{"NotScheduled", "is not scheduled" + withWarning(warning)}
-}
-
-// unboundClaim returns the first claim of a pod that has no volume yet, or nil.
-func (d *diagnosis) unboundClaim(pod *corev1.Pod) api.Object {
-	for i := range pod.Spec.Volumes {
-		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
-		if name == "" {
-			continue
-		}
-		if o, ok := d.store.Get(api.PersistentVolumeClaims, api.Key(pod.Namespace, name)); ok && !api.PersistentVolumeClaims.IsReady(o) {
-			return o
-		}
-	}
-	return nil
 }
 
 // containerReason explains a container that does not run.
@@ -110,7 +97,7 @@ func (d *diagnosis) containerCause(pod *corev1.Pod, c *corev1.ContainerStatus) c
 	case reason == "ErrImagePull":
 		reason = "ImagePullBackOff"
 	case reason == "CreateContainerConfigError":
-		reason = cmp.Or(d.missingVariables(pod), reason)
+		reason = cmp.Or(reasonMissing(refs.MissingVariables(d.store, pod)), reason)
 	case reason != reasonCrashLoop:
 	case endReason(c) == reasonOOMKilled:
 		reason = reasonOOMKilled
@@ -134,65 +121,17 @@ func (d *diagnosis) unreadyReason(pod *corev1.Pod, warning cause) reports.Reason
 	case !d.tracker.up(pod.Spec.NodeName):
 		return "NodeDown"
 	case pod.Status.Phase == corev1.PodPending:
-		return cmp.Or(d.missingFiles(pod), warning.reason, reasonNotReady)
+		return cmp.Or(reasonMissing(refs.MissingFiles(d.store, pod)), warning.reason, reasonNotReady)
 	case warning.reason == backOff:
 		return reasonCrashLoop
 	}
 	return cmp.Or(warning.reason, reasonNotReady)
 }
 
-// missingVariables returns a reason if a Secret or ConfigMap does not exist from which a container needs environment variables.
-func (d *diagnosis) missingVariables(pod *corev1.Pod) (reason reports.Reason) {
-	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
-		for i := range list {
-			for _, from := range list[i].EnvFrom {
-				if s := from.SecretRef; s != nil {
-					reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
-				}
-				if m := from.ConfigMapRef; m != nil {
-					reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
-				}
-			}
-			for _, variable := range list[i].Env {
-				from := api.Deref(variable.ValueFrom, corev1.EnvVarSource{})
-				if s := from.SecretKeyRef; s != nil {
-					reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
-				}
-				if m := from.ConfigMapKeyRef; m != nil {
-					reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
-				}
-			}
-		}
-	}
-	return reason
-}
-
-// missingFiles returns a reason if a Secret or ConfigMap does not exist that a volume of a pod needs.
-func (d *diagnosis) missingFiles(pod *corev1.Pod) (reason reports.Reason) {
-	for i := range pod.Spec.Volumes {
-		v := &pod.Spec.Volumes[i]
-		if s := v.Secret; s != nil {
-			reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.SecretName, s.Optional))
-		}
-		if m := v.ConfigMap; m != nil {
-			reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
-		}
-		for _, source := range api.Deref(v.Projected, corev1.ProjectedVolumeSource{}).Sources {
-			if s := source.Secret; s != nil {
-				reason = cmp.Or(reason, d.missing(api.Secrets, pod, s.Name, s.Optional))
-			}
-			if m := source.ConfigMap; m != nil {
-				reason = cmp.Or(reason, d.missing(api.ConfigMaps, pod, m.Name, m.Optional))
-			}
-		}
-	}
-	return reason
-}
-
-// missing returns MissingSecret or MissingConfigMap if a pod requires an object that does not exist.
-func (d *diagnosis) missing(r *api.Resource, pod *corev1.Pod, name string, optional *bool) reports.Reason {
-	if _, exists := d.store.Get(r, api.Key(pod.Namespace, name)); exists || api.Deref(optional, false) {
+// reasonMissing returns MissingSecret or MissingConfigMap, or "" if no object is missing.
+func reasonMissing(o reports.Ref) reports.Reason {
+	if o.Kind == "" {
 		return ""
 	}
-	return reports.Reason("Missing" + r.Kind)
+	return reports.Reason("Missing" + o.Kind)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pmezard/go-difflib/difflib"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -183,8 +182,7 @@ func (o object) String() string { return o.resource.Singular + "/" + o.key }
 // maxConcerned is how many of a finding's objects a story follows. Of more, such as the elements of a list, it follows one.
 const maxConcerned = 3
 
-// concerned lists the objects that a finding is about, those whose change caused it, and a pod that is not ready of each workload
-// among them.
+// concerned lists the objects that a finding is about, those whose change caused it, and the witness of its cause.
 func concerned(store *cluster.Store, f *Finding, changed []object) (all []object) {
 	add := func(o object) {
 		if _, exists := store.Get(o.resource, o.key); (exists || f.Class == Promise) && !slices.Contains(all, o) {
@@ -197,40 +195,24 @@ func concerned(store *cluster.Store, f *Finding, changed []object) (all []object
 	} else if len(refs) > maxConcerned || len(refs) > 1 && f.Class == Unsettled {
 		refs = refs[:1]
 	}
-	for _, ref := range refs {
-		for _, r := range store.Resources() {
-			if r.Kind == ref.Kind && r.Group == ref.Group {
-				add(object{r, api.Key(ref.Namespace, ref.Name)})
-				break
+	addRefs := func(refs ...reports.Ref) {
+		for _, ref := range refs {
+			for _, r := range store.Resources() {
+				if r.Kind == ref.Kind && r.Group == ref.Group {
+					add(object{r, api.Key(ref.Namespace, ref.Name)})
+					break
+				}
 			}
 		}
 	}
+	addRefs(refs...)
 	for _, o := range changed {
 		add(o)
 	}
-	if f.Class != Promise {
-		all = append(all, unreadyPods(store, all)...)
+	if cause := f.reported().Cause; cause != nil {
+		addRefs(cause.Witness)
 	}
 	return all
-}
-
-// unreadyPods returns the first pod of each workload that is not ready. It tells why the workload lacks a replica.
-func unreadyPods(store *cluster.Store, objects []object) (pods []object) {
-	for _, named := range objects {
-		o, ok := store.Get(named.resource, named.key)
-		if !ok || api.PodSelector(o) == nil {
-			continue
-		}
-		selector, err := metav1.LabelSelectorAsSelector(api.PodSelector(o))
-		if err != nil {
-			continue
-		}
-		all := store.List(api.Pods, o.GetNamespace(), selector)
-		if i := slices.IndexFunc(all, func(pod api.Object) bool { return !api.Pods.IsReady(pod) }); i >= 0 {
-			pods = append(pods, object{api.Pods, api.KeyOf(all[i])})
-		}
-	}
-	return pods
 }
 
 // texts are objects as YAML, "" for those that don't exist.

@@ -37,7 +37,7 @@ func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.R
 				continue
 			}
 		}
-		if objects := suspects(r); len(objects) > 0 {
+		if objects := witnesses(&r.Findings()[0]); len(objects) > 0 {
 			r.Causes = a.causes(ctx, j, scenarios.End(), func(log *runlog.Recorder) []runlog.Line { return log.AboutObjects(objects) })
 		}
 		if t := firstBroken(r); t != nil && len(r.Causes) == 0 {
@@ -47,14 +47,16 @@ func (a *app) explainFailures(ctx context.Context, jobs []job, runs []*reports.R
 	}
 }
 
-// suspects returns the objects of the first finding if their history explains it: a violated guarantee, a failed step, or an object
-// that is not as desired.
-func suspects(r *reports.Report) []reports.Ref {
-	f := r.Findings()[0]
-	if f.Undecided || f.Source != reports.SourcePromise && f.Source != reports.SourceStep && f.Source != reports.SourceObject {
+// witnesses returns the objects whose history up to the end of the run shows the cause of a finding, the best one first. There are none
+// for an expectation, which may have failed long before.
+func witnesses(f *reports.Finding) []reports.Ref {
+	switch {
+	case f.Undecided, f.Source == reports.SourceExpectation, f.Source == reports.SourceController:
 		return nil
+	case f.Cause == nil, f.Cause.Witness == reports.Ref{}:
+		return f.Objects
 	}
-	return f.Objects
+	return append([]reports.Ref{f.Cause.Witness}, f.Objects...)
 }
 
 // firstBroken is the failed expectation that comes first among the findings and that the change of an object broke, or nil.

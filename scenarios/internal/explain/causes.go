@@ -69,13 +69,14 @@ type inquiry struct {
 	findings []reports.Finding
 	Run
 	// atEnd are the suspects at the end of the run.
-	atEnd []suspect
+	atEnd lineup
 }
 
-// Explain returns the explanations of the first findings.
+// Explain gives each finding of a report its cause, and returns the longer explanations of the first ones.
 func (e *Exhibits) Explain(report *reports.Report, run Run) (all []reports.Explanation) {
 	q := &inquiry{Exhibits: e, report: report, findings: report.Findings(), Run: run}
 	q.atEnd = e.suspects(q.findings)
+	report.SetCauses(q.causeOf)
 	explained := map[bool]int{}
 	for i := range q.findings {
 		f := &q.findings[i]
@@ -98,7 +99,7 @@ func (q *inquiry) explain(f *reports.Finding) reports.Explanation {
 	case f.Source == reports.SourcePromise:
 		return q.guarantee(f)
 	case f.Source == reports.SourceObject && f.Code == reports.CodeNotReady:
-		x, _ := q.bySuspects(f, slices.DeleteFunc(slices.Clone(q.atEnd), func(s suspect) bool { return slices.Contains(f.Objects, s.owners[0]) }))
+		x, _ := q.bySuspects(f, f.Objects, q.atEnd)
 		return cmp.Or(x, known(q.Refusal))
 	case f.Source == reports.SourceMeasure && reading != nil:
 		return q.measure(f, reading)
@@ -134,37 +135,37 @@ func (q *inquiry) guarantee(f *reports.Finding) reports.Explanation {
 
 // budget names the disruption budget that keeps a drain from evicting a pod.
 func (q *inquiry) budget(f *reports.Finding) reports.Explanation {
-	for _, o := range q.existing(f.Objects, maxOfFinding) {
-		for _, stored := range q.Store.List(api.PodDisruptionBudgets, o.object.GetNamespace(), nil) {
-			b := stored.(*policyv1.PodDisruptionBudget)
-			selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-			if err == nil && o.resource == api.Pods && b.Status.DisruptionsAllowed == 0 && selector.Matches(labels.Set(o.object.GetLabels())) {
-				return reports.Explanation{Established: true, Text: fmt.Sprintf("the PodDisruptionBudget %s allows no eviction: it requires %s, and has %d",
-					api.KeyOf(b), layout.Count(int(b.Status.DesiredHealthy), "healthy pod"), b.Status.CurrentHealthy)}
-			}
-		}
+	if b := q.refusingBudget(f); b != nil {
+		return reports.Explanation{Established: true, Text: fmt.Sprintf("the PodDisruptionBudget %s allows no eviction: it requires %s, and has %d",
+			api.KeyOf(b), layout.Count(int(b.Status.DesiredHealthy), "healthy pod"), b.Status.CurrentHealthy)}
 	}
 	return reports.Explanation{Established: true, Text: "a PodDisruptionBudget refused the eviction"}
 }
 
+// refusingBudget returns a budget that allows no eviction of one of a finding's pods, or nil.
+func (q *inquiry) refusingBudget(f *reports.Finding) *policyv1.PodDisruptionBudget {
+	for _, o := range q.existing(f.Objects, len(f.Objects)) {
+		for _, stored := range q.Store.List(api.PodDisruptionBudgets, o.object.GetNamespace(), nil) {
+			b := stored.(*policyv1.PodDisruptionBudget)
+			selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+			if err == nil && o.resource == api.Pods && b.Status.DisruptionsAllowed == 0 && selector.Matches(labels.Set(o.object.GetLabels())) {
+				return b
+			}
+		}
+	}
+	return nil
+}
+
 // condition explains an expectation or a wait that is about objects.
 func (q *inquiry) condition(f *reports.Finding, reading *reports.Reading) reports.Explanation {
-	suspects := q.atEnd // A step that fails ends the run.
-	if f.Source == reports.SourceExpectation {
-		suspects = q.atFailure[f.Subject]
-	}
-	// Of several objects that an expression reads, only the one in the reading is known to fall short.
-	about := *f
-	if i := slices.IndexFunc(f.Objects, func(o reports.Ref) bool { return nameOf(o) == reading.Subject }); i >= 0 {
-		about.Objects = f.Objects[i : i+1]
-	}
-	x, related := q.bySuspects(&about, suspects)
+	suspects := q.suspectsAt(f)
+	x, related := q.bySuspects(f, fallingShort(f, reading), suspects)
 	if x.Established && reading.Topic == reports.TopicUnready {
 		x.Focus = cmp.Or(q.part(reading.Subject), x.Focus)
 		return x
 	}
-	if i := slices.IndexFunc(suspects, func(s suspect) bool { return s.hasReason() }); related == nil && i >= 0 {
-		related = &suspects[i]
+	if i := slices.IndexFunc(suspects.all, (*suspect).hasReason); related == nil && i >= 0 {
+		related = suspects.all[i]
 	}
 	state := ""
 	if related != nil {
@@ -176,20 +177,21 @@ func (q *inquiry) condition(f *reports.Finding, reading *reports.Reading) report
 }
 
 // bySuspects explains why the objects of a finding are not ready. It also returns the suspect that belongs to them, or nil.
-func (q *inquiry) bySuspects(f *reports.Finding, suspects []suspect) (reports.Explanation, *suspect) {
-	var own []suspect
-	for _, s := range suspects {
-		if s.belongsTo(f.Objects) && (s.hasReason() || s.owners[0].Kind == api.Pods.Kind) {
-			own = append(own, s)
+func (q *inquiry) bySuspects(f *reports.Finding, objects []reports.Ref, l lineup) (reports.Explanation, *suspect) {
+	var own []*suspect
+	seen := map[*suspect]bool{}
+	for _, o := range objects {
+		for _, s := range l.behind[o] {
+			repeatsFinding := f.Source == reports.SourceObject && s.owners[0] == o
+			if !seen[s] && !repeatsFinding && (s.hasReason() || s.owners[0].Kind == api.Pods.Kind) {
+				own, seen[s] = append(own, s), true
+			}
 		}
 	}
 	if len(own) == 0 {
 		return reports.Explanation{}, nil
 	}
-	first := &own[max(slices.IndexFunc(own, func(s suspect) bool { return s.hasReason() }), 0)]
-	if i := slices.IndexFunc(own, func(s suspect) bool { return s.reason == reports.ReasonWebhook }); i >= 0 {
-		first = &own[i] // Whatever has happened to other pods, this is why nothing replaces them.
-	}
+	first := blame(own)
 	if !first.hasReason() {
 		return reports.Explanation{}, first
 	}

@@ -48,9 +48,18 @@ type Exhibits struct {
 	ofSteps    []stepObject
 	ofFindings []reports.Object
 	// atFailure has the suspects at the time at which an expectation failed, by its ID.
-	atFailure map[string][]suspect
+	atFailure map[string]lineup
+	last      diagnosed
 	// workloadOfRemoved has the names of workloads by the keys of pods.
 	workloadOfRemoved map[string]string
+}
+
+// diagnosed is what was not ready at a moment. Expectations that fail together share it.
+type diagnosed struct {
+	at       time.Time
+	revision int64
+	findings []reports.Finding
+	suspects lineup
 }
 
 // stepObject is an object at the end of a step. at is the value of --at for that moment.
@@ -148,15 +157,18 @@ func (e *Exhibits) AddFailure(expectation string, reads []expressions.Lookup) {
 // AddUnready records which objects are not in their desired state when an expectation fails. They may recover before
 // the run ends, and then no finding mentions them.
 func (e *Exhibits) AddUnready(expectation string, tracker *convergence.Tracker) {
+	if e.Unready == nil {
+		e.Unready, e.atFailure = map[string][]string{}, map[string]lineup{}
+	}
+	if !e.last.at.Equal(e.Now()) || e.last.revision != e.Store.Revision() {
+		findings := tracker.Diagnose(convergence.NewTolerated(e.Store, nil), false)
+		e.last = diagnosed{e.Now(), e.Store.Revision(), findings, e.suspects(findings)}
+	}
+	e.atFailure[expectation] = e.last.suspects
 	if len(e.Unready) == maxObjects {
 		return
 	}
-	if e.Unready == nil {
-		e.Unready, e.atFailure = map[string][]string{}, map[string][]suspect{}
-	}
-	findings := tracker.Diagnose(convergence.NewTolerated(e.Store, nil), false)
-	e.atFailure[expectation] = e.suspects(findings)
-	for _, f := range findings[:min(len(findings), maxObjects)] {
+	for _, f := range e.last.findings[:min(len(e.last.findings), maxObjects)] {
 		e.Unready[expectation] = append(e.Unready[expectation], f.String())
 	}
 }

@@ -1,21 +1,29 @@
 package explain
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // suspect is an object that was not in its desired state when something failed.
 type suspect struct {
+	object api.Object
+	// root lacks the step and the text.
+	root reports.RootCause
 	// owners begins with the object itself, and goes on with its controllers.
 	owners []reports.Ref
 	// workload is the one that the object belongs to, or the object itself.
@@ -28,22 +36,29 @@ type suspect struct {
 	tolerates int64
 }
 
-const (
-	// maxSuspects limits the objects that are kept of one moment, and maxOfFinding those of one finding.
-	maxSuspects, maxOfFinding = 2000, 200
-	// maxOwners ends a cycle of owner references.
-	maxOwners = 8
-)
+// maxOwners ends a cycle of owner references.
+const maxOwners = 8
+
+// lineup has the suspects of one moment.
+type lineup struct {
+	all []*suspect
+	// behind has the suspects that keep an object from being ready: itself, what it controls, the pods of a Service without endpoints,
+	// and the pod that a claim waits for.
+	behind map[reports.Ref][]*suspect
+}
 
 // suspects returns the objects of the findings about objects that are not ready, with the owners and nodes that they have now.
-func (e *Exhibits) suspects(findings []reports.Finding) (all []suspect) {
+func (e *Exhibits) suspects(findings []reports.Finding) lineup {
+	l := lineup{behind: map[reports.Ref][]*suspect{}}
+	roots := &rootFinder{store: e.Store, creations: failedCreations(e.Store), unscheduled: map[string]reports.RootCause{}}
 	for i := range findings {
 		f := &findings[i]
-		if f.Code != reports.CodeNotReady || len(all) >= maxSuspects {
+		if f.Code != reports.CodeNotReady {
 			continue
 		}
-		for _, o := range e.existing(f.Objects, maxOfFinding) {
-			s := suspect{owners: e.owners(o.object), workload: health.OwnerOf(e.Store, o.object).Ref, reason: f.Reason, message: f.Message}
+		for _, o := range e.existing(f.Objects, len(f.Objects)) {
+			s := &suspect{object: o.object, owners: e.owners(o.object), workload: health.OwnerOf(e.Store, o.object).Ref, reason: f.Reason, message: f.Message}
+			s.root = roots.of(s, f)
 			if pod, ok := o.object.(*corev1.Pod); ok {
 				s.node, s.tolerates = pod.Spec.NodeName, toleration(pod)
 			}
@@ -51,10 +66,91 @@ func (e *Exhibits) suspects(findings []reports.Finding) (all []suspect) {
 			if warning, ok := strings.CutPrefix(f.Message, "is not ready, which it is when "+o.resource.ReadyWhen+"; "); ok {
 				s.reason, s.message = "Warning", warning
 			}
-			all = append(all, s)
+			l.all = append(l.all, s)
+			for _, owner := range s.owners {
+				l.behind[owner] = append(l.behind[owner], s)
+			}
 		}
 	}
-	return all
+	l.linkClaims(e.Store)
+	l.linkServices(e.Store)
+	return l
+}
+
+// linkClaims gives a pod that waits for a claim the claim's root, and puts a pod behind the claim that waits for it.
+func (l lineup) linkClaims(store *cluster.Store) {
+	for _, s := range l.all {
+		pod, isPod := s.object.(*corev1.Pod)
+		if !isPod || s.node != "" {
+			continue
+		}
+		claim := refs.UnboundClaim(store, pod)
+		if claim == nil {
+			continue
+		}
+		switch ref := refs.Of(claim); {
+		case s.reason == "UnboundClaim":
+			if len(l.behind[ref]) > 0 {
+				s.root = l.behind[ref][0].root
+			}
+			s.root.Field = "volumes"
+		case s.root.Kind == reports.CauseScheduling:
+			l.behind[ref] = append(l.behind[ref], s)
+		}
+	}
+}
+
+// linkServices puts suspects behind the Services that select them and have no ready endpoint.
+func (l lineup) linkServices(store *cluster.Store) {
+	served := map[string]bool{}
+	for _, o := range store.List(api.EndpointSlices, "", nil) {
+		if slices.ContainsFunc(o.(*discoveryv1.EndpointSlice).Endpoints, func(e discoveryv1.Endpoint) bool { return api.Deref(e.Conditions.Ready, true) }) {
+			served[api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])] = true
+		}
+	}
+	byNamespace := map[string][]*suspect{}
+	for _, s := range l.all {
+		if r := api.ResourceOf(s.object); r == api.Pods || r.HasPodTemplate() {
+			byNamespace[s.object.GetNamespace()] = append(byNamespace[s.object.GetNamespace()], s)
+		}
+	}
+	for _, o := range store.List(api.Services, "", nil) {
+		wanted := o.(*corev1.Service).Spec.Selector
+		if len(wanted) == 0 || served[api.KeyOf(o)] {
+			continue
+		}
+		ref, selector := refs.Of(o), labels.SelectorFromSet(wanted)
+		for _, s := range byNamespace[o.GetNamespace()] {
+			if convergence.SelectsPodsOf(selector, s.object) {
+				l.behind[ref] = append(l.behind[ref], s)
+			}
+		}
+	}
+}
+
+// blame returns the suspect that explains most. Which reason that is does not depend on the names of pods, and so on the seed.
+func blame(suspects []*suspect) *suspect {
+	return slices.MinFunc(suspects, func(a, b *suspect) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.root.Reason, b.root.Reason)) })
+}
+
+// rank is lower for suspects that explain more.
+func (s *suspect) rank() int {
+	pod, isPod := s.object.(*corev1.Pod)
+	switch {
+	case s.reason == reports.ReasonWebhook: // Whatever has happened to other pods, this is why nothing replaces them.
+		return 0
+	case !s.hasReason() && isPod:
+		return 5
+	case !s.hasReason():
+		return 6
+	case isPod && pod.DeletionTimestamp == nil && !api.IsPodTerminal(pod):
+		return 1
+	case s.root.Kind == reports.CauseQuota:
+		return 2
+	case isPod:
+		return 3
+	}
+	return 4
 }
 
 // toleration returns the seconds after which a pod is evicted from a node that cannot be reached, or 0 if it never is or has been.

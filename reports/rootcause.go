@@ -1,0 +1,95 @@
+package reports
+
+// RootCause is what a finding goes back to, as far as the run has recorded the links.
+type RootCause struct {
+	Kind CauseKind `json:"kind"`
+	// Code is that of the finding if the kind is CauseUntraced.
+	Code   Code   `json:"code,omitempty"`
+	Reason Reason `json:"reason,omitempty"`
+	// Object is at the root, and need not exist. Subject names a root that is no object.
+	Object  Ref    `json:"object,omitzero"`
+	Subject string `json:"subject,omitempty"`
+	// Field is the field of the pods' spec that leads to the problem, if that is known.
+	Field string `json:"field,omitempty"`
+	// Witness is an object whose state shows the cause, such as one pod of a workload. It differs between seeds.
+	Witness Ref `json:"witness,omitzero"`
+	// Step is the ID of the last step that acted on the root. Fault says that it injected a fault.
+	Step  string `json:"step,omitempty"`
+	Fault bool   `json:"fault,omitempty"`
+	// Text is one sentence for people.
+	Text string `json:"text"`
+}
+
+// CauseKind says what is at the root of a finding.
+type CauseKind string
+
+// Values of CauseKind.
+const (
+	CauseState      CauseKind = "state"      // Object, usually a workload or a claim, is in the state Reason, or its pods are
+	CauseMissing    CauseKind = "missing"    // pods need Object, which does not exist
+	CauseImage      CauseKind = "image"      // the image Subject cannot be pulled
+	CauseScheduling CauseKind = "scheduling" // pods get no node; Subject has the scheduler's reasons, or names a scheduler that does not run
+	CauseNode       CauseKind = "node"       // the node Object is down or not ready
+	CauseQuota      CauseKind = "quota"      // the ResourceQuota Object has no room
+	CauseBudget     CauseKind = "budget"     // the PodDisruptionBudget Object allows no eviction
+	CauseWebhook    CauseKind = "webhook"    // the webhook Subject refuses writes, or cannot be called
+	CauseUntraced   CauseKind = "untraced"   // no single root is known beyond the finding itself
+)
+
+// CauseKey is equal for equal causes, even if they come from different seeds.
+type CauseKey struct {
+	Kind    CauseKind
+	Code    Code
+	Reason  Reason
+	Object  Ref
+	Subject string
+}
+
+// Key returns the value by which causes are compared. A fault stands for the nodes that it has hit, since the seed may choose those.
+func (c *RootCause) Key() CauseKey {
+	key := CauseKey{c.Kind, c.Code, c.Reason, c.Object, c.Subject}
+	if c.Kind == CauseNode && c.Fault {
+		key.Object, key.Subject = Ref{}, c.Step
+	}
+	return key
+}
+
+// CauseGroup contains the findings that have one cause.
+type CauseGroup struct {
+	// Cause is that of the first finding, and may be nil.
+	Cause    *RootCause
+	Findings []Finding
+}
+
+// GroupByCause groups findings by the keys of their causes, and keeps their order. A finding without a cause forms a group of its own.
+func GroupByCause(findings []Finding) (groups []CauseGroup) {
+	index := map[CauseKey]int{}
+	for _, f := range findings {
+		if f.Cause != nil {
+			if i, known := index[f.Cause.Key()]; known {
+				groups[i].Findings = append(groups[i].Findings, f)
+				continue
+			}
+			index[f.Cause.Key()] = len(groups)
+		}
+		groups = append(groups, CauseGroup{f.Cause, []Finding{f}})
+	}
+	return groups
+}
+
+// SetCauses gives each finding the cause that causeOf returns for it.
+func (r *Report) SetCauses(causeOf func(*Finding) RootCause) {
+	for i := range r.added {
+		r.added[i].Cause = new(causeOf(&r.added[i]))
+	}
+	r.eachRow(func(v Verdict, p **Problem, row Finding) {
+		for _, f := range v.judge(nil, *p, row) {
+			var problem Problem // A copy, because rows may share theirs.
+			if *p != nil {
+				problem = **p
+			}
+			problem.Cause = new(causeOf(&f))
+			*p = &problem
+		}
+	})
+}
