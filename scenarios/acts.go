@@ -2,11 +2,8 @@ package scenarios
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
@@ -91,30 +88,17 @@ func (s *step) schedules() (all []fault.Repetitions) {
 	return all
 }
 
-// reportSchedules adds how often each Schedule fired.
-func (r *run) reportSchedules(report *reports.Report) {
-	endless := slices.IndexFunc(r.steps, func(s *step) bool {
-		sends, ok := s.operation.(sender)
-		return ok && s.hasBegan && sends.For == 0 && sends.Count == 0
-	})
-	for _, s := range r.steps {
+func newSchedulesJudge(steps []*step) *effects.Schedules {
+	j := &effects.Schedules{}
+	for _, s := range steps {
+		if sends, ok := s.operation.(sender); ok && s.hasBegan && sends.For == 0 && sends.Count == 0 {
+			j.Endless = cmp.Or(j.Endless, s.title())
+		}
 		for _, x := range s.schedules() {
-			report.Schedules = append(report.Schedules, reports.Schedule{Step: s.ID, Expression: x.Schedule, Fired: x.Fired, Forbidden: x.Forbidden, Missed: x.Missed})
-			text := fmt.Sprintf("step %s: the schedule %q fired %s", s.title(), x.Schedule, layout.Count(x.Fired, "time"))
-			if x.Forbidden > 0 {
-				text += fmt.Sprintf("; %s the previous fault still lasted", layout.Count(x.Forbidden, "time"))
-			}
-			if x.Missed > 0 {
-				text += fmt.Sprintf("; %s it could not be injected", layout.Count(x.Missed, "time"))
-			}
-			note := reports.Note{Kind: reports.Remark, Code: reports.CodeScheduleFired, Subject: s.ID, Message: text}
-			if x.OutOfWork && endless >= 0 {
-				note.Kind, note.Code = reports.Skipped, reports.CodeScheduleEnded
-				note.Message += fmt.Sprintf("; it did not go on during the requests of step %s, which have no end: set their field for", r.steps[endless].title())
-			}
-			report.AddNote(note)
+			j.All = append(j.All, effects.Schedule{Step: s.ID, Title: s.title(), Repetitions: x})
 		}
 	}
+	return j
 }
 
 // idleFaults returns the faults that had no effect.

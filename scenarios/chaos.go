@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -100,26 +100,18 @@ func (all injections) perform(r *run, t *sim.Task, s *step) (string, error) {
 	return strings.Join(victims, "\n"), nil
 }
 
-// noteFaults adds the notes of the faults' documents and of their injections.
-func (r *run) noteFaults(report *reports.Report) {
-	for _, s := range r.steps {
-		var notes []reports.Note
+func newDocumentsJudge(steps []*step) *effects.Documents {
+	j := &effects.Documents{}
+	for _, s := range steps {
 		faults, _ := s.operation.(injections)
 		for _, i := range faults {
-			for _, n := range i.Notes() {
-				n.Message = i.source + strings.TrimPrefix(n.Message, s.Field+".chaos.")
-				n.Subject = i.source + strings.TrimPrefix(n.Subject, s.Field+".chaos.")
-				notes = append(notes, n)
-			}
+			j.All = append(j.All, effects.Document{Step: s.ID, Title: s.title(), Field: s.Field + ".chaos.", Source: i.source, Notes: i.Notes()})
 		}
 		for _, done := range s.injected {
-			notes = append(notes, done.Notes()...)
-		}
-		for _, n := range notes {
-			n.Subject, n.Message = s.ID+"/"+n.Subject, "step "+s.title()+": "+n.Message
-			report.AddNote(n)
+			j.All = append(j.All, effects.Document{Step: s.ID, Title: s.title(), Notes: done.Notes()})
 		}
 	}
+	return j
 }
 
 // faultWorld is what the faults of a step act on.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/amounts"
 	"github.com/fauxkube/fauxkube/sim"
@@ -151,30 +149,3 @@ func (d work) exists(r *run) error {
 	}
 	return nil
 }
-
-// findIdleLoads finds loads for which there was never a pod, and says how much work the pods could not do.
-func (r *run) findIdleLoads(report *reports.Report) {
-	for _, s := range r.cluster.Loads() {
-		on := fmt.Sprintf("load on %s in namespace %s", s.Pods, s.Namespace)
-		subject := fmt.Sprintf("%s/%s", s.Namespace, s.Pods)
-		switch {
-		case !s.Received:
-			r.add(report, reports.Finding{Code: reports.CodeLoadIdle, Subject: subject, Object: on, Message: "no such pod was ever ready, so that nobody had to do the work"})
-		case s.Short > 0:
-			short := fmt.Sprintf("for %v, the pods' CPU limits did not allow them to do all the work; at worst, %s of %s cores were missing",
-				s.Short.Round(time.Second), cores(s.Missing), cores(s.Wanted))
-			if len(r.clients) == 0 {
-				report.AddNote(reports.Note{Kind: reports.Remark, Code: reports.CodeLoadThrottled, Subject: subject, Message: on + ": " + short})
-				continue
-			}
-			r.add(report, reports.Finding{
-				Code: reports.CodeLoadThrottled, Subject: subject, Object: on,
-				Message: short + ". Requests were answered as if they had: a load step has no queue. " +
-					"Describe the pods in spec.cluster.applications and send the load as requests",
-			})
-		}
-	}
-}
-
-// cores formats thousandths of a core.
-func cores(milli int64) string { return strconv.FormatFloat(float64(milli)/1000, 'f', -1, 64) }

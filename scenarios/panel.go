@@ -11,10 +11,12 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/admission"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/assumptions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/autoscaling"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllers"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/definitions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/objects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/permissions"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -60,6 +62,17 @@ func newKEDAJudge(r *run) judges.Judge {
 		j.Resource = inCluster(r.cluster, r.plan.resources.ForKind(keda.APIVersion, keda.Kind))
 	}
 	return j
+}
+
+func newObjectsJudge(r *run) judges.Judge {
+	return &objects.Judge{Run: viewOf(r), Tracker: r.settling, Inactive: r.inactive, Tolerated: r.plan.tolerated, HasLifetime: r.hasLifetime}
+}
+
+func newAssumptionsJudge(r *run) judges.Judge {
+	return &assumptions.Judge{
+		Run: viewOf(r), Tracker: r.settling, Inactive: r.inactive, OnlyImported: r.plan.isImportedAndNotApplied,
+		UnusedImages: r.withoutBenchmarkImages(r.plan.ownImages(r.cluster.UnusedImages())), Unexplained: r.decisions.unexplained(),
+	}
 }
 
 // ask adds the findings and notes of judges to a report.

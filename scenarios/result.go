@@ -5,22 +5,19 @@ import (
 	"fmt"
 	"slices"
 
-	nodev1 "k8s.io/api/node/v1"
-
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/coverage"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
 // report sums the run up. It is the table of contents of the result.
@@ -71,10 +68,13 @@ func (r *run) report() *reports.Report {
 	r.noteJudgedShares(report)
 	sent := newTrafficJudge(r)
 	sent.AddFigures(report)
-	r.reportSchedules(report)
-	r.noteFaults(report)
+	schedules := newSchedulesJudge(r.steps)
+	report.Schedules = schedules.Figures()
+	r.ask(report, schedules, newDocumentsJudge(r.steps))
 	r.find(report, sent)
-	r.reportCoverage(report)
+	if r.store == nil { // The checks of a run on the store alone never pause.
+		report.SetChecks(coverage.Figures(r.cluster.Coverage(), r.simulation.Now().Duration()))
+	}
 	wording.Report(report)
 	if r.store == nil {
 		report.Events, report.Objects = end.Events(), r.exhibits.Objects(report.Findings())
@@ -140,40 +140,17 @@ func (r *run) find(report *reports.Report, sent *traffic.Judge) {
 		return
 	}
 	r.ask(report, r.admission, r.controllers, r.lasting, r.definitions)
-	r.findIdleLoads(report)
+	r.ask(report, &effects.Loads{Summaries: r.cluster.Loads(), HasRequests: len(r.clients) > 0})
 	r.ask(report, newKEDAJudge(r), sent, &effects.Faults{Run: viewOf(r), Steps: idleFaults(r.steps)})
-	r.findInObjects(report)
-	r.ask(report, judges.AtEnd(sent.NoteRequests))
-	for _, n := range r.assumptions() {
-		report.AddNote(n)
-	}
-}
-
-// findInObjects adds what is wrong with the objects at the end of the run.
-func (r *run) findInObjects(report *reports.Report) {
-	_, failed := r.judge.FirstFailure()
-	tolerated := convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated)
-	inactive, doubts := r.inactive.Report(tolerated)
-	// Charts can have dozens of objects on which nobody acts. They must not push a pod that fails off the screen.
-	first := len(inactive)
-	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
-		first = i + 1
-	}
-	removed, lost := r.settling.Vanished(tolerated, r.hasLifetime)
-	unready := append(r.settling.Diagnose(tolerated, failed), removed...)
-	for _, f := range slices.Concat(r.settling.Stopped(tolerated), r.settling.Blind(tolerated), r.settling.Unrouted(tolerated), inactive[:first], unready, inactive[first:]) {
-		r.add(report, f)
-	}
-	if r.simulation.Mode() == sim.Hunt && r.closing.begun && !failed {
-		for _, f := range r.settling.Orphans(tolerated) {
-			r.add(report, f)
-		}
-	}
-	r.ask(report, judges.AtEnd(r.writes.CheckEndState))
+	// The findings about objects come early, and their many notes late.
+	inObjects, aboutObjects := judges.Split(newObjectsJudge(r))
+	r.ask(report, inObjects, judges.AtEnd(r.writes.CheckEndState))
 	r.namedSecrets.note(report)
-	r.ask(report, r.permissions)
-	for _, n := range slices.Concat(lost, r.settling.Unreplaced(), r.settling.InTurnover(), r.settling.Notes(), tolerated.Report(), doubts) {
-		report.AddNote(n)
+	r.ask(report, r.permissions, aboutObjects, judges.AtEnd(sent.NoteRequests), newAssumptionsJudge(r))
+	for _, s := range r.steps {
+		for _, n := range s.allNotes() {
+			report.AddNote(n)
+		}
 	}
 }
 
@@ -181,41 +158,6 @@ func (r *run) findInObjects(report *reports.Report) {
 func (r *run) add(report *reports.Report, f reports.Finding) {
 	f.Revision, f.At = r.cluster.Store().Revision(), r.seconds(r.simulation.Now())
 	report.Add(wording.Finding(f))
-}
-
-// assumptions returns the assumptions on which the verdict depends.
-func (r *run) assumptions() []reports.Note {
-	var notes []reports.Note
-	for _, o := range r.cluster.Store().List(api.RuntimeClasses, "", nil) {
-		if r.plan.isImportedAndNotApplied(refs.Of(o)) {
-			continue
-		}
-		notes = append(notes, reports.Note{
-			Kind: reports.Assumed, Code: "runtime-handler", Subject: o.GetName(), Objects: []reports.Ref{refs.Of(o)},
-			Message: fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()),
-		})
-	}
-	notes = append(notes, r.inactive.Assumptions()...)
-	if unused := r.withoutBenchmarkImages(r.plan.ownImages(r.cluster.UnusedImages())); len(unused) > 0 {
-		notes = append(notes, judges.ListNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
-	}
-	for _, part := range r.cluster.Ineffective() {
-		notes = append(notes, judges.ListNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
-	}
-	if hooks := r.cluster.AssumedHooks(); len(hooks) > 0 {
-		notes = append(notes, judges.ListNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", judges.WithTags(hooks)))
-	}
-	_, failed := r.judge.FirstFailure()
-	if _, what, ok := r.settling.Foreseen(convergence.Forever); ok && !failed {
-		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})
-	}
-	for _, pattern := range r.decisions.unexplained() {
-		notes = append(notes, judges.ListNote(reports.Remark, "nothing-to-explain", "nothing to explain: the scheduler has seen no pod ", []string{pattern}))
-	}
-	for _, s := range r.steps {
-		notes = append(notes, s.allNotes()...)
-	}
-	return notes
 }
 
 // codeChangedNothing is the code of a note about a step that found everything as it wanted it.

@@ -9,11 +9,14 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/admission"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/assumptions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/autoscaling"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllers"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/coverage"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/cronjobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/definitions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/objects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/permissions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
@@ -26,6 +29,9 @@ var codes = map[string][]judges.Code{
 	"controllers": controllers.Codes,
 	"definitions": definitions.Codes,
 	"effects":     effects.Codes,
+	"objects":     objects.Codes,
+	"coverage":    coverage.Codes,
+	"assumptions": assumptions.Codes,
 	"permissions": permissions.Codes,
 	"cronjobs":    cronjobs.Codes,
 	"restarts":    restarts.Codes,

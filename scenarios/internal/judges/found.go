@@ -49,6 +49,12 @@ type atEnd struct {
 
 func (j atEnd) Report() ([]reports.Finding, []reports.Note) { return Collect(j.checks...) }
 
+// Split asks a judge now, and returns one that reports its findings and one that reports its notes.
+func Split(j Judge) (findings, notes Judge) {
+	found, noted := j.Report()
+	return AtEnd(func(f *Found) { f.Findings = found }), AtEnd(func(f *Found) { f.Notes = noted })
+}
+
 // ListNote returns a note about names that the input contains, such as those of images.
 func ListNote(kind reports.NoteKind, code reports.Code, introduction string, names []string) reports.Note {
 	list := strings.Join(names, ", ")

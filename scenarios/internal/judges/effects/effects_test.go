@@ -4,6 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/load"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/sim"
@@ -25,4 +28,25 @@ func TestIdleFaultFailsUnlessItsStepMayFail(t *testing.T) {
 	judgetest.Want(t, j, "fault-idle", "")
 	j.Steps[0].MayFail = true
 	judgetest.Want(t, j, "", "fault-idle")
+}
+
+func TestThrottledLoadFailsOnlyWithRequests(t *testing.T) {
+	j := &Loads{Summaries: []load.Summary{{}, {Received: true}, {Received: true, Short: time.Minute}}}
+	judgetest.Want(t, j, "load-idle", "load-throttled")
+	j.HasRequests = true
+	judgetest.Want(t, j, "load-idle load-throttled", "")
+}
+
+func TestScheduleThatEndsBeforeRequestsIsNoted(t *testing.T) {
+	j := &Schedules{All: []Schedule{{Repetitions: fault.Repetitions{OutOfWork: true}}}}
+	judgetest.Want(t, j, "", "schedule-fired")
+	j.Endless = "requests"
+	judgetest.Want(t, j, "", "schedule-ended")
+}
+
+func TestNotesOfDocumentsNameStepAndSource(t *testing.T) {
+	j := &Documents{All: []Document{{Step: "s", Field: "chaos.", Source: "a.yaml: ", Notes: []reports.Note{{Subject: "chaos.spec.mode"}}}}}
+	if _, notes := j.Report(); len(notes) != 1 || notes[0].Subject != "s/a.yaml: spec.mode" {
+		t.Errorf("got %+v", notes)
+	}
 }

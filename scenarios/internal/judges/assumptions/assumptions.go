@@ -1,0 +1,70 @@
+// Package assumptions notes what a verdict assumes, and what a scenario describes in vain.
+package assumptions
+
+import (
+	"fmt"
+
+	nodev1 "k8s.io/api/node/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// Codes lists the codes of the findings and notes of this package.
+var Codes = []judges.Code{
+	{Code: "runtime-handler", Meaning: "every node is assumed to have the handler of a runtime class"},
+	{Code: "local-volume", Meaning: "nodes are assumed to have the path of a local volume"},
+	{Code: "host-file", Meaning: "every node is assumed to have a file that pods need"},
+	{Code: "image-user", Meaning: "an image is assumed not to run as root"},
+	{Code: "volume-folder", Meaning: "a read-only volume is assumed to have a `subPath`"},
+	{Code: "hooks-succeed", Meaning: "the commands of lifecycle hooks are assumed to succeed at once"},
+	{Code: "images-unused", Meaning: "no container has used a described image"},
+	{Code: "description-unused", Meaning: "a part of a description had no effect"},
+	{Code: "ended-before", Meaning: "the run ended before something that was due"},
+	{Code: "nothing-to-explain", Meaning: "the scheduler has seen no pod that it was asked to explain"},
+}
+
+// Judge implements judges.Judge.
+type Judge struct {
+	judges.Passive
+	judges.Run
+	Tracker  *convergence.Tracker
+	Inactive *convergence.Inactive
+	// OnlyImported reports whether an object was imported, and no step has applied it.
+	OnlyImported func(reports.Ref) bool
+	// UnusedImages are described by the scenario itself. Unexplained are patterns that no scheduled pod has matched.
+	UnusedImages, Unexplained []string
+}
+
+// Report implements judges.Judge.
+func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
+	for _, o := range j.Cluster.Store().List(api.RuntimeClasses, "", nil) {
+		if j.OnlyImported(refs.Of(o)) {
+			continue
+		}
+		notes = append(notes, reports.Note{
+			Kind: reports.Assumed, Code: "runtime-handler", Subject: o.GetName(), Objects: []reports.Ref{refs.Of(o)},
+			Message: fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()),
+		})
+	}
+	notes = append(notes, j.Inactive.Assumptions()...)
+	if unused := j.UnusedImages; len(unused) > 0 {
+		notes = append(notes, judges.ListNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
+	}
+	for _, part := range j.Cluster.Ineffective() {
+		notes = append(notes, judges.ListNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
+	}
+	if hooks := j.Cluster.AssumedHooks(); len(hooks) > 0 {
+		notes = append(notes, judges.ListNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", judges.WithTags(hooks)))
+	}
+	if _, what, ok := j.Tracker.Foreseen(convergence.Forever); ok && !j.Failed() {
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})
+	}
+	for _, pattern := range j.Unexplained {
+		notes = append(notes, judges.ListNote(reports.Remark, "nothing-to-explain", "nothing to explain: the scheduler has seen no pod ", []string{pattern}))
+	}
+	return nil, notes
+}

@@ -1,0 +1,25 @@
+package assumptions
+
+import (
+	"testing"
+
+	nodev1 "k8s.io/api/node/v1"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+)
+
+func TestHandlerIsAssumedUnlessImported(t *testing.T) {
+	class := &nodev1.RuntimeClass{Handler: "runsc"}
+	class.Name = "sandbox"
+	run, imported := judgetest.Run(t, class), false
+	j := &Judge{
+		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
+		Inactive:     convergence.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
+		OnlyImported: func(reports.Ref) bool { return imported }, UnusedImages: []string{"web"},
+	}
+	judgetest.Want(t, j, "", "runtime-handler images-unused")
+	imported = true
+	judgetest.Want(t, j, "", "images-unused")
+}

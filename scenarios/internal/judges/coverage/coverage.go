@@ -1,0 +1,32 @@
+// Package coverage says for how much of a run each check was judging.
+package coverage
+
+import (
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/invariants"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+)
+
+// Codes lists the codes of the notes that Report.SetChecks makes of the figures.
+var Codes = []judges.Code{
+	{Code: reports.CodeChecksPaused, Meaning: "some checks did not judge the whole run"},
+}
+
+// Figures returns a row for each check of a run that took the time total.
+func Figures(checks []invariants.Coverage, total time.Duration) (all []reports.CheckCoverage) {
+	if total == 0 {
+		return nil
+	}
+	for _, c := range checks {
+		row, paused := reports.CheckCoverage{Guarantee: reports.Guarantee(c.Guarantee)}, time.Duration(0)
+		for _, p := range c.Pauses {
+			paused += p.Duration
+			row.Pauses = append(row.Pauses, reports.CheckPause{Reason: reports.Reason(p.Reason), Seconds: p.Duration.Seconds()})
+		}
+		row.JudgedShare = float64(total-paused) / float64(total)
+		all = append(all, row)
+	}
+	return all
+}

@@ -1,0 +1,42 @@
+// Package objects finds what is wrong with the objects at the end of a run, from the diagnosis of package convergence.
+package objects
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Judge implements judges.Judge. The run itself feeds Tracker and Inactive, and asks Tracker what is pending.
+type Judge struct {
+	judges.Passive
+	judges.Run
+	Tracker  *convergence.Tracker
+	Inactive *convergence.Inactive
+	// Tolerated are the objects that may be unready.
+	Tolerated []convergence.Pattern
+	// HasLifetime reports whether the scenario deletes an object after some time.
+	HasLifetime func(api.Object) bool
+}
+
+// Report implements judges.Judge.
+func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
+	t, tolerated := j.Tracker, convergence.NewTolerated(j.Cluster.Store(), j.Tolerated)
+	inactive, doubts := j.Inactive.Report(tolerated)
+	// Charts can have dozens of objects on which nobody acts. They must not push a pod that fails off the screen.
+	first := len(inactive)
+	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
+		first = i + 1
+	}
+	removed, lost := t.Vanished(tolerated, j.HasLifetime)
+	unready := append(t.Diagnose(tolerated, j.Failed()), removed...)
+	findings = slices.Concat(t.Stopped(tolerated), t.Blind(tolerated), t.Unrouted(tolerated), inactive[:first], unready, inactive[first:])
+	if j.Simulation.Mode() == sim.Hunt && j.Closing() && !j.Failed() {
+		findings = append(findings, t.Orphans(tolerated)...)
+	}
+	return findings, slices.Concat(lost, t.Unreplaced(), t.InTurnover(), t.Notes(), tolerated.Report(), doubts)
+}

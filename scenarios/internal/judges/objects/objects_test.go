@@ -1,0 +1,21 @@
+package objects
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+)
+
+func TestServiceWithoutPodsIsFound(t *testing.T) {
+	service := &corev1.Service{Spec: corev1.ServiceSpec{Selector: map[string]string{"app": "web"}, Ports: []corev1.ServicePort{{Port: 80}}}}
+	service.Namespace, service.Name = "default", "web"
+	run := judgetest.Run(t, service)
+	j := &Judge{
+		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
+		Inactive: convergence.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
+	}
+	judgetest.Want(t, j, "ineffective", "")
+}
