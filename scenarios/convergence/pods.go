@@ -41,6 +41,13 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 			}
 		}
 	}
+	for i := range pod.Status.ContainerStatuses { // Between two deaths, a container runs and may not become ready.
+		if c := &pod.Status.ContainerStatuses[i]; !c.Ready && d.unreadyReason(pod, warning) == reasonCrashLoop {
+			if deaths := d.tracker.repeatedDeaths(pod, c.Name); deaths != nil {
+				return cause{health.ReasonOf(deaths.Last), restarts.Describe(deaths)}
+			}
+		}
+	}
 	if c := api.PodCondition(pod, corev1.PodReady); c != nil && c.Message != "" && !warning.found() {
 		return cause{d.unreadyReason(pod, warning), "is not ready: " + c.Message}
 	}

@@ -2,6 +2,7 @@ package expressions
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -117,6 +118,9 @@ func Unready(o api.Object) *reports.Reading {
 	return r
 }
 
+// readyEndpoint matches an expression that asks only for a ready endpoint in some EndpointSlice.
+var readyEndpoint = regexp.MustCompile(`\.exists\(\w+, \w+\.endpoints\.exists\(\w+, \w+\.conditions\.ready\)\)$`)
+
 // readElements describes a call of all or exists by the number of elements that decide it.
 func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	text, ok := deciding(p.checked, e)
@@ -142,7 +146,11 @@ func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	thing, _ := p.elementsOf(e.AsComprehension().IterRange())
 	switch {
 	case !isAll:
-		return c.count(thing, " met the condition")
+		r := c.count(thing, " met the condition")
+		if want && thing == api.EndpointSlices.Singular && readyEndpoint.MatchString(p.textOf(e)) {
+			r.Topic = reports.TopicUnready
+		}
+		return r
 	case want && isCall(macro.AsCall().Args()[1], "ready"):
 		r := c.count(thing, " %s not ready")
 		r.Topic = reports.TopicUnready

@@ -42,7 +42,7 @@ const maxOwners = 8
 // lineup has the suspects of one moment.
 type lineup struct {
 	all []*suspect
-	// behind has the suspects that keep an object from being ready: itself, what it controls, the pods of a Service without endpoints,
+	// behind has the suspects that keep an object from being ready: itself, what it controls, the pods that an EndpointSlice lacks,
 	// and the pod that a claim waits for.
 	behind map[reports.Ref][]*suspect
 }
@@ -100,12 +100,14 @@ func (l lineup) linkClaims(store *cluster.Store) {
 	}
 }
 
-// linkServices puts suspects behind the Services that select them and have no ready endpoint.
+// linkServices puts suspects behind the EndpointSlices of the Services that select them and have no ready endpoint.
 func (l lineup) linkServices(store *cluster.Store) {
-	served := map[string]bool{}
+	served, slicesOf := map[string]bool{}, map[string][]reports.Ref{}
 	for _, o := range store.List(api.EndpointSlices, "", nil) {
+		service := api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])
+		slicesOf[service] = append(slicesOf[service], refs.Of(o))
 		if slices.ContainsFunc(o.(*discoveryv1.EndpointSlice).Endpoints, func(e discoveryv1.Endpoint) bool { return api.Deref(e.Conditions.Ready, true) }) {
-			served[api.Key(o.GetNamespace(), o.GetLabels()[discoveryv1.LabelServiceName])] = true
+			served[service] = true
 		}
 	}
 	byNamespace := map[string][]*suspect{}
@@ -119,10 +121,12 @@ func (l lineup) linkServices(store *cluster.Store) {
 		if len(wanted) == 0 || served[api.KeyOf(o)] {
 			continue
 		}
-		ref, selector := refs.Of(o), labels.SelectorFromSet(wanted)
+		selector := labels.SelectorFromSet(wanted)
 		for _, s := range byNamespace[o.GetNamespace()] {
 			if convergence.SelectsPodsOf(selector, s.object) {
-				l.behind[ref] = append(l.behind[ref], s)
+				for _, ref := range slicesOf[api.KeyOf(o)] {
+					l.behind[ref] = append(l.behind[ref], s)
+				}
 			}
 		}
 	}

@@ -66,15 +66,33 @@ func (q *inquiry) commonCause(f *reports.Finding, objects []reports.Ref, l lineu
 // one that had ended does not count.
 func (q *inquiry) stepBehind(s *suspect, f *reports.Finding) (id string, fault bool) {
 	for _, a := range slices.Backward(q.before(f)) {
+		hitsPod := a.Step.Fault && s.root.Kind == reports.CauseState && s.belongsTo(a.Objects)
 		switch {
-		case !slices.Contains(a.Objects, s.root.Object):
+		case !hitsPod && !slices.Contains(a.Objects, s.root.Object):
 		case !a.Step.Fault:
-			id = cmp.Or(id, a.Step.ID)
+			if id == "" && !q.keptSpec(a.Step.ID, s.root.Object) {
+				id = a.Step.ID
+			}
 		case a.Step.FaultLasts || a.Step.FaultEnded == nil || f.At != nil && *f.At <= *a.Step.FaultEnded:
 			return a.Step.ID, true
 		}
 	}
 	return id, false
+}
+
+// keptSpec reports whether a step is known to have left the spec of an object as it was, as kubectl expose does.
+func (e *Exhibits) keptSpec(step string, ref reports.Ref) bool {
+	var before int64
+	for _, o := range e.ofSteps {
+		if o.object.GetName() != ref.Name || refs.Of(o.object) != ref {
+			continue
+		}
+		if o.step == step {
+			return before > 0 && before == o.object.GetGeneration()
+		}
+		before = o.object.GetGeneration()
+	}
+	return false
 }
 
 // untraced returns a cause that stands for the finding itself.

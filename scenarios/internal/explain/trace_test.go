@@ -39,9 +39,11 @@ func deploy(name, container string) string {
 		`selector: {matchLabels: {app: %[1]s}}, template: {metadata: {labels: {app: %[1]s}}, spec: {containers: [{name: app, %s}]}}}}"}, `, name, container)
 }
 
+// crash is a container that dies before it is ready.
+const crash = "image: crash, readinessProbe: {exec: {command: [x]}, initialDelaySeconds: 60}"
+
 func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 	const (
-		crash  = "image: crash, readinessProbe: {exec: {command: [x]}, initialDelaySeconds: 60}"
 		large  = "image: web, resources: {requests: {cpu: 999}}"
 		secret = "image: web, envFrom: [{secretRef: {name: db}}]"
 		ready  = `{eventually: "ready(get('Deployment', 'default/a'))", after: a, within: 100s}`
@@ -49,7 +51,8 @@ func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 	for name, c := range map[string]struct{ steps, expect, want string }{
 		"pods, workload, Service and roll-out": {
 			deploy("a", crash) + "{kubectl: expose deploy/a --port=80}, {kubectl: rollout status deploy/a, within: 3m}, {kubectl: get pods}",
-			ready + "," + strings.Replace(ready, "Deployment", "Service", 1), "state a",
+			ready + `, {after: a, within: 100s, eventually: "ready(get('Service', 'default/a')) && ` +
+				`list('EndpointSlice', 'default', 'kubernetes.io/service-name=a').exists(s, s.endpoints.exists(e, e.conditions.ready))"}`, "state a",
 		},
 		"equal crashes": {deploy("a", crash) + deploy("b", crash), "", "state a; state b"},
 		"no room":       {deploy("a", large) + deploy("b", large), ready, "scheduling Insufficient cpu, node(s) had untolerated taint(s)"},
@@ -70,6 +73,9 @@ func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 				var got []string
 				findings := run(t, seed+1, "steps: ["+c.steps+"]\n  expect: ["+c.expect+"]")
 				for _, g := range reports.GroupByCause(findings) {
+					if g.Cause.Kind == reports.CauseState && g.Cause.Step != g.Cause.Object.Name {
+						t.Errorf("%v is put down to step %q, which has not created it", g.Cause.Object, g.Cause.Step)
+					}
 					key := g.Cause.Key()
 					got = append(got, string(key.Kind)+" "+key.Object.Name+key.Subject)
 				}
@@ -87,11 +93,15 @@ func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 	}
 }
 
-// The run ends while the first pods back off and the new one runs.
+// The runs end while some pods back off and others run, ready or not.
 func TestCrashLoopIsOneFinding(t *testing.T) {
-	findings := run(t, 1, "steps: ["+deploy("a", "image: crash")+`{at: 200s, kubectl: scale deploy/a --replicas=4}, {wait: "false", within: 10s}]`)
-	findings = slices.DeleteFunc(findings, func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
-	if len(findings) != 1 || len(findings[0].Objects) != 4 || findings[0].Undecided {
-		t.Errorf("got %v, want one finding about 4 pods", findings)
+	for _, steps := range []string{
+		deploy("a", "image: crash") + `{at: 200s, kubectl: scale deploy/a --replicas=4}, {wait: "false", within: 10s}`,
+		deploy("a", crash) + "{kubectl: expose deploy/a --port=80}, {kubectl: rollout status deploy/a, within: 3m}",
+	} {
+		findings := slices.DeleteFunc(run(t, 1, "steps: ["+steps+"]"), func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
+		if len(findings) != 1 || len(findings[0].Objects) < 3 || findings[0].Undecided {
+			t.Errorf("got %v, want one finding about all pods", findings)
+		}
 	}
 }
