@@ -157,6 +157,13 @@ func (n *Node) Kubelet() *Kubelet {
 type bootCounter Node
 
 func (b *bootCounter) ProcessDown(p *host.Process) {
+	if p == b.Process {
+		b.current.endRests()
+	}
+	b.processStopped(p)
+}
+
+func (b *bootCounter) processStopped(p *host.Process) {
 	n := (*Node)(b)
 	if n.Runtime != nil && p == n.Runtime.Daemon() && n.Kubelet() != nil {
 		n.current.runtimeChanged()
@@ -169,14 +176,14 @@ func (b *bootCounter) ProcessPaused(p *host.Process) {
 		k.wakeAll() // What becomes due now is delayed.
 	}
 	if !b.Machine.Paused() {
-		b.ProcessDown(p)
+		b.processStopped(p)
 	}
 }
 
 // ProcessResumed does nothing: the kubelet asks regularly while containerd hangs.
 func (b *bootCounter) ProcessResumed(*host.Process) {}
 func (b *bootCounter) MachineUp(*host.Machine)      { b.boots++ }
-func (b *bootCounter) MachineDown(*host.Machine)    {}
+func (b *bootCounter) MachineDown(*host.Machine)    { b.current.endRests() }
 
 func nodeUser(node string) *api.User {
 	return api.NewComponent("system:node:"+node, "system:nodes", "system:authenticated")

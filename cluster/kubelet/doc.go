@@ -17,6 +17,7 @@
 //	pleg.go         detects changes in the container runtime, every second and after each sync
 //	probes.go       startup, readiness and liveness probes; probewait.go has those that wait for the network or an application
 //	resting.go      leaves out the probes and periodic syncs of pods for which nothing changes; see SkipIdleWork
+//	skippedwork.go  counts them
 //	kill.go         stops containers: preStop hook, SIGTERM, SIGKILL; sidecars last
 //	terminate.go    terminates a pod: kill, update the status, clean up, and delete it from the API
 //	pressure.go     evicts pods if the node is short of a resource

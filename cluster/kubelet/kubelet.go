@@ -97,6 +97,7 @@ func start(p *host.Process, c Config, n *Node) *Kubelet {
 	}
 	k.base = k.started.Add(-time.Duration(k.draws.Int63n(purposeHeartbeat, int64(c.Settings.NodeStatusUpdateFrequency))))
 	k.resting = p.Attach(restingKey, newRestingAllowed).(*restingAllowed)
+	k.resting.running[k] = true
 	k.register()
 	k.connect()
 	k.pleg = pleg{kubelet: k}

@@ -115,7 +115,8 @@ func (n *probeWorker) period() time.Duration {
 }
 
 func (n *probeWorker) arm(d time.Duration) {
-	n.due, n.resting = n.kubelet.now().Add(d), false
+	n.endRest()
+	n.due = n.kubelet.now().Add(d)
 	n.timer = n.kubelet.process.At(d, 0, n.kubelet.kinds.probe, 0, n)
 }
 
@@ -148,7 +149,7 @@ func (n *probeWorker) trigger() {
 
 func (p *prober) remove(n *probeWorker) {
 	p.kubelet.process.Cancel(n.timer)
-	n.resting = false
+	n.endRest()
 	n.pod.probesChanged()
 	if n.id != "" {
 		delete(p.results, resultKey{n.id, n.key.kind})

@@ -14,14 +14,19 @@ import (
 // the events of that same instant can differ.
 
 // restingAllowed is shared by all kubelets of a simulation.
-type restingAllowed struct{ on bool }
+type restingAllowed struct {
+	on bool
+	// skipped is what was left out in the rests that have ended. The others are those of the running kubelets.
+	skipped IdleWork
+	running map[*Kubelet]bool
+}
 
 const restingKey = "cluster/kubelet.resting"
 
-func newRestingAllowed() any { return new(restingAllowed) }
+func newRestingAllowed() any { return &restingAllowed{running: map[*Kubelet]bool{}} }
 
 // SkipIdleWork lets the kubelets of a simulation leave out the probes and periodic syncs of pods for which nothing changes. Pods behave
-// as without this, but the CPU time of that work is not charged. Slowed machines leave out nothing, since that time matters there.
+// as without this, but the CPU time of that work is not charged; see SkippedWork. Slowed machines leave out nothing, since that time matters there.
 func SkipIdleWork(s *sim.Simulation) {
 	s.Attach(restingKey, newRestingAllowed).(*restingAllowed).on = true
 }
@@ -172,6 +177,7 @@ func (w *worker) wakeSync() {
 		return
 	}
 	k := w.kubelet
+	k.resting.skipped.Syncs += w.skippedSyncs()
 	for w.due < k.now() {
 		w.lastSync = w.due + 1 // It ends after PLEG's relist of that tick.
 		w.due = w.nextSync(w.due)

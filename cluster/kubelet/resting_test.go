@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
 )
 
 var restingMount = corev1.VolumeMount{Name: "v", MountPath: "/v"}
@@ -82,7 +83,7 @@ func disturb(w *world, random *rand.Rand) {
 }
 
 // restingStory returns the changes of the pods' files, and all writes to the API with their exact times.
-func restingStory(t *testing.T, seed uint64, skips bool) (story []string, steps uint64) {
+func restingStory(t *testing.T, seed uint64, skips bool) (story []string, steps uint64, work kubelet.IdleWork) {
 	w, random := restingWorld(t, seed, skips), rand.New(rand.NewPCG(seed, 0))
 	var pods []*corev1.Pod
 	for i := range 4 {
@@ -103,13 +104,25 @@ func restingStory(t *testing.T, seed uint64, skips bool) (story []string, steps 
 	for _, r := range w.audit {
 		story = append(story, fmt.Sprintf("%d: %s %s: %d", r.Received, r.Verb, r.URI, r.Code))
 	}
-	return story, w.s.Steps()
+	work = kubelet.SkippedWork(w.s)
+	for _, row := range host.Costs(w.s).Report() {
+		switch row.Name {
+		case "kubelet.probe":
+			work.Probes += row.Count
+		case "kubelet.sync":
+			work.Syncs += row.Count
+		}
+	}
+	return story, w.s.Steps(), work
 }
 
 func TestPodsBehaveTheSameIfIdleWorkIsSkipped(t *testing.T) {
 	for seed := range uint64(12) {
-		want, allSteps := restingStory(t, seed, false)
-		got, steps := restingStory(t, seed, true)
+		want, allSteps, allWork := restingStory(t, seed, false)
+		got, steps, work := restingStory(t, seed, true)
+		if work.Probes != allWork.Probes || max(work.Syncs-allWork.Syncs, allWork.Syncs-work.Syncs) > allWork.Syncs/20 {
+			t.Errorf("seed %d: %+v were done or left out, want %+v", seed, work, allWork)
+		}
 		if !slices.Equal(got, want) {
 			i := 0
 			for i < min(len(got), len(want))-1 && got[i] == want[i] {
