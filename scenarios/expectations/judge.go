@@ -97,6 +97,7 @@ type watch struct {
 	active   bool
 	round    uint64
 	look     func()
+	metrics  metricReads
 }
 
 // New returns a judge without expectations. store is what expressions see that name no view.
@@ -147,7 +148,8 @@ func (j *Judge) Expect(e *format.Expectation, p *expressions.Program) error {
 }
 
 func (j *Judge) watch(p *expressions.Program, s *source, look func()) *watch {
-	w := &watch{program: p, view: view{judge: j, Source: s}, look: look}
+	w := &watch{program: p, look: look}
+	w.view = view{judge: j, Source: s, metrics: &w.metrics}
 	if s == j.sources[""] && !j.fromScratch {
 		w.counting = &expressions.CountingView{View: w.view}
 		w.view = w.counting
@@ -371,7 +373,8 @@ func (j *Judge) seconds(at sim.Time) *float64 {
 // view is a Source with the run's clock: what expressions see.
 type view struct {
 	Source
-	judge *Judge
+	judge   *Judge
+	metrics *metricReads
 }
 
 func (v view) Now() time.Time {

@@ -245,6 +245,9 @@ func (t *trial) finish(e Ending) {
 		t.decide(reports.NotSeen, "held so far, but %s", e.why())
 	}
 	held := t.result.Verdict == reports.Held
+	if !e.Broken {
+		t.rejectUnknownMetrics()
+	}
 	t.rejectVacuous()
 	t.finishOutside(held)
 	if held && t.result.Verdict != reports.Held {

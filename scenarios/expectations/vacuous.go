@@ -86,6 +86,9 @@ func (j *Judge) doubts(w *watch, never bool, when string) (doubts []string) {
 	if len(missing) > 0 {
 		doubts = append(doubts, fmt.Sprintf("%s, nothing matched %s", when, j.describe(w.view, missing)))
 	}
+	for _, m := range w.metrics.valueless() {
+		doubts = append(doubts, fmt.Sprintf("%s, %v had no series", when, m.metricCall))
+	}
 	for _, selector := range w.program.Labels {
 		var objects []api.Object
 		for _, r := range w.program.Reads {
