@@ -18,7 +18,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/internal/webhooks"
-	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim/rare"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -260,16 +259,10 @@ func (p *plan) compileExpression(text string) (*expressions.Program, error) {
 			return nil, err
 		}
 	}
+	p.countsRequests = p.countsRequests || program.ComputesMetricName
 	for _, call := range program.Metrics {
 		p.countsRequests = p.countsRequests || countsRequests(call.Name)
-		m, err := measures.FindMetric(call.Name, call.Labels, format.Nearest)
-		if err == nil {
-			err = m.CheckValues(call.Values, format.Nearest)
-		}
-		if err == nil && m.OnlyMeasure {
-			err = fmt.Errorf("%s is only available at the end of the run: use it under measure", m.Name)
-		}
-		if err != nil {
+		if _, err := readableMetric(call.Name, call.Values); err != nil {
 			return nil, fmt.Errorf("metric('%s'): %w", call.Name, err)
 		}
 	}

@@ -39,20 +39,22 @@ func TestFiguresLeaveOutTheBoot(t *testing.T) {
 	}
 }
 
-func TestAnObjectiveChangesNothing(t *testing.T) {
+func TestMeasuringLatenciesChangesNothing(t *testing.T) {
 	const steps = "  steps: [" + webStep + "]\n"
 	plain := runHeartbeats(t, steps, scenarios.Options{})
-	measured := runHeartbeats(t, steps+"  measure: [{objective: api-call-latency}]\n", scenarios.Options{})
+	measured := runHeartbeats(t, steps+"  measure: [{objective: api-call-latency}, {metric: "+apiLatency+", percentile: 99, max: 100ms}, "+
+		"{metric: "+fsyncLatency+", percentile: 99, max: 20ms}]\n", scenarios.Options{})
 	if !measured.Held() || !slices.Equal(plain.Latencies, measured.Latencies) || !slices.Equal(plain.Costs, measured.Costs) || !slices.Equal(plain.Requests, measured.Requests) {
 		t.Errorf("%s with %v, want %v", measured.Verdict(), figuresByName(measured), figuresByName(plain))
 	}
 }
 
-// The estimate for skipped heartbeats can be too low, so a bound must not be judged by it.
-func TestABoundOnLatencyIsJudgedWithAllHeartbeats(t *testing.T) {
-	r := runHeartbeats(t, "  steps: ["+webStep+"]\n  measure: [{metric: "+apiLatency+", percentile: 99, max: 100ms}]\n", scenarios.Options{})
-	if !r.Held() || r.Store.SkippedRequests > 0 {
-		t.Errorf("%s, with %d requests left out", r.Verdict(), r.Store.SkippedRequests)
+func TestABoundOnLatencyIsJudgedWithAllHeartbeatsWhereTheEstimateIsLow(t *testing.T) {
+	for _, cluster := range []string{"costs: {apiserver.decode: {p50: 1ms, p99: 5ms}}", "nodePools: [{name: n, count: 101}]"} {
+		r := runHeartbeats(t, "  cluster: {"+cluster+"}\n  steps: ["+webStep+"]\n  measure: [{metric: "+apiLatency+", percentile: 99, max: 1s}]\n", scenarios.Options{})
+		if !r.Held() || r.Store.SkippedRequests > 0 {
+			t.Errorf("%s: %s, with %d requests left out", cluster, r.Verdict(), r.Store.SkippedRequests)
+		}
 	}
 }
 
@@ -74,7 +76,7 @@ func TestFiguresAgreeWithAllHeartbeats(t *testing.T) {
 		estimated := overSeeds(false)
 		for name, exact := range overSeeds(true) {
 			affected := slices.ContainsFunc([]string{apiLatency, fsyncLatency, "fsyncs", reports.RequestsName(""), reports.CPUName("")}, func(p string) bool { return strings.HasPrefix(name, p) })
-			if !affected || name == reports.CPUName("kubelet") { // The probes of idle pods are not accounted for.
+			if !affected {
 				continue
 			}
 			got, want := statistics.Median(estimated[name]), statistics.Median(exact)
@@ -85,30 +87,66 @@ func TestFiguresAgreeWithAllHeartbeats(t *testing.T) {
 	}
 }
 
+// Of the default disk's flushes, 0.7 % take 8 to 16 ms. With all heartbeats, this percentile is 14.3 to 17.3 ms in 40 minutes of the seeds 1 to 3.
+func TestSkippedHeartbeatsMeetSlowFlushes(t *testing.T) {
+	r := runHeartbeats(t, "  steps: [{at: 10m, wait: 'true'}]\n  measure: [{metric: "+apiLatency+", percentile: 99.75, min: 13ms, max: 18ms}]\n", scenarios.Options{})
+	if !r.Held() || r.Store.SteadySeconds < 500 {
+		t.Errorf("%v after %v s without heartbeats", messages(r), r.Store.SteadySeconds)
+	}
+}
+
+// Each figure that sweeps and trends always draw has a row.
 func TestFiguresMoveByWhatIsAdded(t *testing.T) {
-	measure := func(cluster, first string) map[string]float64 {
-		return figuresByName(runHeartbeats(t, "  cluster: {"+cluster+"}\n  steps: ["+first+webStep+
-			", {name: kill, at: 1m, kubectl: delete pods -l app=web --wait=false}, {at: 2m, wait: 'true'}]\n", scenarios.Options{}))
-	}
-	type within struct{ least, most float64 }
-	plain := measure("", "")
+	const (
+		scheduling = "scheduler_pod_scheduling_sli_duration_seconds"
+		evenDisk   = "etcd.fsync: {fixed: 1ms}"
+		killed     = "  steps: [" + webStep + ", {name: kill, at: 1m, kubectl: delete pods -l app=web --wait=false}, {at: 2m, wait: 'true'}]\n"
+		store      = "  store: {duration: 100s, requestsPerSecond: 5}\n"
+	)
+	type moves map[string]float64
 	for _, c := range []struct {
-		cluster, first string
-		moves          map[string]within
+		name, spec, before, after string
+		want                      moves
 	}{
-		// In a burst, a write also waits for the flushes before its own, at the leader and at a follower.
-		{"", slowDiskStep + ", ", map[string]within{fsyncLatency + " p99": {.035, .085}, apiLatency + " p99": {.035, .3}, "scheduler_pod_scheduling_sli_duration_seconds p99": {.035, .3}}},
-		{"costs: {apiserver.decode: {fixed: 10260us}}", "", map[string]within{apiLatency + " p50": {.009, .011}, apiLatency + " p99": {.007, .02}}},
-		{"images: {'w:1': {startup: 11s}}", "", map[string]within{"pod_startup p99": {8, 12}, `convergence_seconds{fault="kill"}`: {8, 12}, reports.Unavailability: {24, 36}}},
-		{"", "{kubectl: [create configmap a, create configmap b]}, ", map[string]within{reports.RequestsName("kubectl"): {2, 2}}},
+		{"slower requests", "  cluster: {controlPlane: {cpu: 64}, costs: {" + evenDisk + ", apiserver.decode: {fixed: %s}}}\n" + killed, "1ms", "21ms",
+			moves{apiLatency + " p50": .02, apiLatency + " p99": .02, scheduling + " p50": .02, scheduling + " p99": .02}},
+		{"slower starts", "  cluster: {images: {'w:1': {startup: %s}}}\n" + killed, "1s", "21s",
+			moves{"pod_startup p50": 20, "pod_startup p99": 20, `convergence_seconds{fault="kill"}`: 20, reports.Unavailability: 3 * 20}},
+		{"more requests", "  steps: [{kubectl: [create configmap a%s]}]\n", "", ", create configmap b, create configmap c", moves{reports.RequestsName("kubectl"): 2}},
 		// 1 ms more, ten times a second in three members, for three minutes
-		{"costs: {etcd.background: {fixed: 2ms}}", "", map[string]within{reports.CPUName("etcd"): {4.9, 5.9}}},
+		{"more background work", "  cluster: {costs: {etcd.background: {fixed: %s}}}\n" + killed, "1ms", "2ms", moves{reports.CPUName("etcd"): 5.4}},
+		// A lone write waits for one flush. The slowest flushes of the log also wait for one of the database file, on the same disk.
+		{"slower flushes", loneWrites(), "1ms", "41ms", moves{apiLatency + "{resource=configmaps,verb=POST} p50": .04, fsyncLatency + " p99": 2 * .04}},
+		{"a slower application", served{application: "serviceTime: %s", requests: "every: 200ms, count: 100"}.spec(), "10ms", "60ms",
+			moves{"p50 latency of step ask": .05, "p99 latency of step ask": .05}},
+		{"an earlier outage", served{requests: "every: 200ms, for: 20s", steps: []string{"after: ready+%s, kubectl: scale deployment web --replicas=0"}}.spec(), "20s", "10s",
+			moves{"share of lost requests of step ask": 50}},
+		{"nodes that run longer", autoscaled(scaledPool("n", 2, 6, "max: 2"), "{at: %s, wait: 'true'}"), "1m", "6m", moves{"cost of nodes": 2 * 6 * 5 / 60.}},
+		{"a slower store", store + "  cluster: {controlPlane: {etcd: 1}, costs: {" + evenDisk + ", etcd.request: {fixed: %s}, etcd.range: {fixed: %[1]s}}}\n", "1ms", "11ms",
+			moves{"store_client_write_seconds p50": .01, "store_client_write_seconds p99": .01, "store_client_read_seconds p50": .01, "store_client_read_seconds p99": .01}},
+		{"a longer outage of the store", store + "  steps: [{at: 10s, chaos: {kind: EtcdChaos, spec: {action: kill, mode: all, duration: %s}}}]\n", "10s", "60s",
+			moves{"share of lost requests to etcd": 50}},
 	} {
-		changed := measure(c.cluster, c.first)
-		for name, want := range c.moves {
-			if moved := changed[name] - plain[name]; !(moved >= want.least && moved <= want.most) {
-				t.Errorf("%s%s: %s has moved by %.4g, want %+v", c.cluster, c.first, name, moved, want)
+		t.Run(c.name, func(t *testing.T) {
+			with := func(value string) map[string]float64 {
+				return figuresByName(runHeartbeats(t, fmt.Sprintf(c.spec, value), scenarios.Options{}))
 			}
-		}
+			before, after := with(c.before), with(c.after)
+			for name, want := range c.want {
+				if moved := after[name] - before[name]; !(math.Abs(moved-want) <= want/10) {
+					t.Errorf("%s has moved from %.4g by %.4g, want %v", name, before[name], moved, want)
+				}
+			}
+		})
 	}
+}
+
+// loneWrites is a scenario with a slow disk, whose writes are too far apart to wait for each other. It lacks the disk's delay.
+func loneWrites() string {
+	spec := "  measure: [{metric: " + apiLatency + ", labels: {resource: configmaps, verb: POST}, percentile: 50, max: 1s}]\n" +
+		"  steps:\n  - {chaos: {kind: EtcdChaos, spec: {action: slow-fsync, mode: all, delay: %s, duration: 20s}}}\n"
+	for i := range 20 {
+		spec += fmt.Sprintf("  - {at: %dms, kubectl: create configmap c%d}\n", 1000+700*i, i)
+	}
+	return spec
 }

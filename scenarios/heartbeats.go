@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -16,13 +17,15 @@ import (
 // traffic to show. Nobody measures the latencies of the boot, a hunt or a cluster's drill, so changes of objects do not bring the traffic back there.
 func (r *run) skipHeartbeats() {
 	spec := &r.plan.scenario.Spec
-	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool { return countsHeartbeats(m.Metric) })
+	unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
+	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool {
+		return countsHeartbeats(m.Metric) && (unmeasured || !ledger.Estimates(r.cluster, m.Metric))
+	})
 	switch {
 	case spec.AllHeartbeats, len(r.options.Bugs) > 0:
 	case measured, r.plan.readsHeartbeats:
 		kubelet.SkipIdleWork(r.simulation) // It makes no requests, and its CPU time must not depend on what is measured.
 	default:
-		unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
 		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured })
 		r.cluster.OnSkippedRenewal(func() {
 			if r.started {

@@ -217,7 +217,7 @@ func (r *run) observe() error {
 		r.inactive.BeginWith(from.baseline)
 		r.settling.BeginWith(from.baseline)
 	}
-	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
+	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.ledger, r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.Extension = func(waited time.Duration) time.Duration { return extendReadiness(r, waited) }
 	r.judge.OnChange(r.endIfDone)
@@ -234,7 +234,7 @@ func (r *run) observe() error {
 		if !ok {
 			return fmt.Errorf("the cluster has no view of %s", name)
 		}
-		r.judge.AddView(name, source{view, r.cluster.Metrics(), r.missing, r.cluster, r.requestsOf})
+		r.judge.AddView(name, source{view, r.ledger, r.missing, r.cluster, r.requestsOf})
 		view.OnChange(func(resource *api.Resource, key string) {
 			var room [1]expectations.Change
 			for _, change := range r.plan.appendChange(room[:0], resource, key) {

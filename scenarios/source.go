@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -22,7 +25,7 @@ type source struct {
 		Get(r *api.Resource, key string) (api.Object, bool)
 		List(r *api.Resource, namespace string, selector labels.Selector) []api.Object
 	}
-	metrics *metrics.Registry
+	ledger  *ledger.Ledger
 	missing *measures.Missing
 	cluster *cluster.Cluster
 	sent    func(step, since string) (*requests.Stats, bool)
@@ -47,7 +50,7 @@ func (s source) List(r *api.Resource, namespace string, selector labels.Selector
 }
 
 // Metric sums the series that have the labels: counters, gauges (in seconds where they are durations), and the counts of
-// histograms. A counter or histogram without such a series is 0.
+// histograms. Counts begin at time 0. A counter or histogram without such a series is 0.
 func (s source) Metric(name string, want map[string]string) (sum float64, found bool) {
 	if name == measures.NodeCost {
 		return verdict.NodeCost(s.cluster, want["pool"])
@@ -55,36 +58,114 @@ func (s source) Metric(name string, want map[string]string) (sum float64, found 
 	if name == measures.Unavailability {
 		return s.missing.Seconds(want)
 	}
-	s.metrics.EachOf(name, func(series *metrics.Series) {
+	s.cluster.Metrics().EachOf(name, func(series *metrics.Series) {
 		for k, v := range want { //sim:unordered all must match
 			if series.Label(k) != v {
 				return
 			}
 		}
 		found = true
-		sum += verdict.Value(series)
+		sum += s.ledger.Value(series)
 	})
 	if found {
 		return sum, true
 	}
-	names := slices.Sorted(maps.Keys(want))
-	m, err := measures.FindMetric(name, names, format.Nearest)
+	m, err := readableMetric(name, want)
 	isUnknown := func(label string) bool { return !m.HasFixedValues(label) && !s.knows(label, want[label]) }
-	return 0, err == nil && m.Counts() && m.CheckValues(want, format.Nearest) == nil && !slices.ContainsFunc(names, isUnknown)
+	return 0, err == nil && m.Counts() && !slices.ContainsFunc(slices.Sorted(maps.Keys(want)), isUnknown)
+}
+
+// readableMetric looks a metric up for metric(). It refuses names and labels that no cluster has.
+func readableMetric(name string, want map[string]string) (measures.Metric, error) {
+	m, err := measures.FindMetric(name, slices.Sorted(maps.Keys(want)), format.Nearest)
+	switch {
+	case err != nil:
+		return m, err
+	case m.OnlyMeasure:
+		return m, fmt.Errorf("%s is only available at the end of the run: use it under measure", name)
+	}
+	return m, m.CheckValues(want, format.Nearest)
+}
+
+// CheckMetric returns an error if no series of this cluster can have the name and labels.
+func (s source) CheckMetric(name string, want map[string]string) error {
+	if _, found := s.Metric(name, want); found {
+		return nil
+	}
+	if _, err := readableMetric(name, want); err != nil {
+		return err
+	}
+	for _, label := range slices.Sorted(maps.Keys(want)) {
+		if values, complete := s.namesFor(label); complete && !s.knows(label, want[label]) {
+			if near := format.Nearest(want[label], append(values, s.seenValues(label)...)); near != "" {
+				return fmt.Errorf("the cluster has no %s %q; did you mean %s?", label, want[label], near)
+			}
+			return fmt.Errorf("the cluster has no %s %q", label, want[label])
+		}
+	}
+	switch name {
+	case measures.Unavailability:
+		return errors.New("no workload matches")
+	case measures.NodeCost:
+		return errors.New("the cluster has no node autoscaler for these nodes")
+	}
+	return nil
 }
 
 // knows reports whether the value of a label names something in the cluster. A misspelt name must not read as a count of 0.
-func (s source) knows(label, value string) (known bool) {
+func (s source) knows(label, value string) bool {
+	if label == "pool" {
+		if _, known := verdict.NodeCost(s.cluster, value); known {
+			return true
+		}
+	}
+	names, _ := s.namesFor(label)
+	return slices.Contains(names, value) || slices.Contains(s.seenValues(label), value)
+}
+
+// labelKinds has the labels whose values are the names of objects.
+var labelKinds = map[string]*api.Resource{"namespace": api.Namespaces, "service": api.Services}
+
+// namesFor returns values that a label can have before a series has them. complete says that knows accepts every possible value.
+func (s source) namesFor(label string) (names []string, complete bool) {
+	store := s.cluster.Store()
+	switch kind := labelKinds[label]; {
+	case kind != nil:
+		for _, o := range store.List(kind, "", labels.Everything()) {
+			names = append(names, o.GetName())
+		}
+	case label == "resource", label == "group", label == "subresource":
+		for _, r := range slices.Concat(store.Resources(), api.Reviews(), []*api.Resource{api.Bindings, api.ComponentStatuses, api.EventsV1, api.PodMetrics}) {
+			names = appendLabelValues(names, r, label)
+		}
+	default:
+		return nil, label == "pool" || label == "member" || label == "apiserver"
+	}
+	return names, true
+}
+
+// appendLabelValues appends the name, the group or the subresources of a resource.
+func appendLabelValues(values []string, r *api.Resource, label string) []string {
 	switch label {
 	case "resource":
-		known = slices.ContainsFunc(s.cluster.Store().Resources(), func(r *api.Resource) bool { return r.Name == value })
-	case "pool":
-		_, known = verdict.NodeCost(s.cluster, value)
+		return append(values, r.Name)
+	case "group":
+		return append(values, r.Group)
 	}
-	if !known {
-		s.metrics.Each(func(series *metrics.Series) { known = known || series.Label(label) == value })
+	for _, part := range r.Subresources() {
+		values = append(values, part.Name)
 	}
-	return known
+	return values
+}
+
+// seenValues returns the values that a label has in the series of any metric.
+func (s source) seenValues(label string) (values []string) {
+	s.cluster.Metrics().Each(func(series *metrics.Series) {
+		if v := series.Label(label); !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+	})
+	return values
 }
 
 // Serving implements expressions.ServingView.

@@ -15,10 +15,19 @@ import (
 // mostSamples is how many latencies of one kind are kept.
 const mostSamples = 1000
 
+// answerTime is how soon after a flush the requests that waited for it are answered: twice the usual time of a renewal.
+const answerTime = 8 * time.Millisecond
+
+const fsyncRow = "etcd.fsync"
+
 // idleLatencies samples the latencies of heartbeats, by reading the growth of their histograms at each renewal. Only the calm time before a
 // steady period counts: a fault or a burst says nothing about the heartbeats that are left out later.
 type idleLatencies struct {
 	reads, renewals sampler
+	// slowFlush is the slowest of the recent flushes, which was seen at flushSeen.
+	flushes   sampler
+	slowFlush int64
+	flushSeen sim.Time
 	// busy says that another object than a Lease has changed since the last renewal, which was at renewed.
 	busy    bool
 	renewed sim.Time
@@ -40,12 +49,17 @@ func (l *idleLatencies) follow(s *sim.Simulation, c *cluster.Cluster) {
 			l.nextSearch = now.Add(max(time.Second, now.Sub(begin)/2))
 			l.reads.find(c.Metrics(), APICalls, "resource", "leases", "verb", read)
 			l.renewals.find(c.Metrics(), APICalls, "resource", "leases", "verb", renewal)
+			l.flushes.find(c.Metrics(), Fsyncs)
 		}
+		flush := l.flushes.slowest()
 		disturbed := s.Undisturbed() < now.Sub(l.renewed)
 		for _, x := range l.samplers() {
-			if x.read(l.busy); disturbed {
+			if x.read(l.busy, max(flush, l.slowFlush)); disturbed {
 				x.recent = x.recent[:0]
 			}
+		}
+		if flush > l.slowFlush || now.Sub(l.flushSeen) > answerTime {
+			l.slowFlush, l.flushSeen = flush, now
 		}
 		l.busy, l.renewed = false, now
 	})
@@ -75,6 +89,8 @@ type sample struct {
 	of    *metrics.Series
 	nanos int64
 	busy  bool
+	// flush is the slowest flush at about the same time.
+	flush int64
 }
 
 func newest(all []sample) []sample { return all[max(0, len(all)-mostSamples):] }
@@ -87,20 +103,30 @@ func (x *sampler) find(r *metrics.Registry, name string, labelPairs ...string) {
 	})
 }
 
-func (x *sampler) read(busy bool) {
+func (x *sampler) read(busy bool, flush int64) {
 	for i := range x.series {
 		p := &x.series[i]
 		h := p.of.Histogram
 		if n := h.Count() - p.count; n > 0 {
-			x.recent = newest(append(x.recent, sample{p.of, (h.Sum() - p.sum) / n, busy}))
+			x.recent = newest(append(x.recent, sample{p.of, (h.Sum() - p.sum) / n, busy, flush}))
 		}
 		p.count, p.sum = h.Count(), h.Sum()
 	}
 }
 
-// samples returns those without other traffic, if there are any.
-func (x *sampler) samples() []sample {
-	all := slices.DeleteFunc(slices.Clone(x.kept), func(s sample) bool { return s.busy })
+// slowest returns the largest of the series' means since the last call.
+func (x *sampler) slowest() (nanos int64) {
+	x.read(false, 0)
+	for _, s := range x.recent {
+		nanos = max(nanos, s.nanos)
+	}
+	x.recent = x.recent[:0]
+	return nanos
+}
+
+// samples returns those without other traffic or a flush longer than stall, if there are any.
+func (x *sampler) samples(stall int64) []sample {
+	all := slices.DeleteFunc(slices.Clone(x.kept), func(s sample) bool { return s.busy || s.flush > stall })
 	if len(all) == 0 {
 		all = slices.Clone(x.kept)
 	}
@@ -118,7 +144,7 @@ func (l *Ledger) idleFlushes() []sample {
 		return l.flushes
 	}
 	topology := l.cluster.Topology()
-	cost, set := topology.Costs["etcd.fsync"]
+	cost, set := topology.Costs[fsyncRow]
 	if !set {
 		if cost.Dist = topology.Disk.SyncLatency; cost.Dist == nil {
 			cost.Dist = disk.CloudSSD()

@@ -2,7 +2,8 @@
 // metrics, and adds the heartbeats that steady periods have left out. It never changes the course of a run.
 //
 // Requests that were left out are counted. Their CPU time follows from the cost table, and their latencies are those of the heartbeats
-// that were simulated while the cluster was healthy and idle. The estimates stay out of the components' metrics, to which cost tables are fitted.
+// that were simulated while the cluster was healthy and idle, with the slow flushes of the disk.
+// The estimates stay out of the components' metrics, to which cost tables are fitted.
 package ledger
 
 import (
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
@@ -31,7 +33,8 @@ type Ledger struct {
 	// These are the totals at time 0. The keys of requests have no count.
 	requests map[cluster.RequestCount]int64
 	costs    map[string]host.OpShare
-	counters map[*metrics.Counter]int64
+	counts   map[*metrics.Series]int64
+	idleWork kubelet.IdleWork
 	skipping cluster.Skipping
 
 	skipped skippedRequests
@@ -45,11 +48,11 @@ type Ledger struct {
 func New(s *sim.Simulation, c *cluster.Cluster) *Ledger {
 	return &Ledger{
 		simulation: s, cluster: c,
-		requests: map[cluster.RequestCount]int64{}, costs: map[string]host.OpShare{}, counters: map[*metrics.Counter]int64{},
+		requests: map[cluster.RequestCount]int64{}, costs: map[string]host.OpShare{}, counts: map[*metrics.Series]int64{},
 	}
 }
 
-// Begin marks time 0. names are the metrics that will be read. Their histograms are emptied, because percentiles can't be subtracted.
+// Begin marks time 0. names are the metrics whose percentiles will be read. Their histograms are emptied, because percentiles can't be subtracted.
 func (l *Ledger) Begin(names []string) {
 	registry := l.cluster.Metrics()
 	l.boot = &reports.Boot{
@@ -68,12 +71,13 @@ func (l *Ledger) Begin(names []string) {
 	l.boot.CPUSeconds, l.skipping = cpu.Seconds(), l.cluster.Skipping()
 	for _, name := range names {
 		registry.Reset(name)
-		registry.EachOf(name, func(s *metrics.Series) {
-			if s.Counter != nil {
-				l.counters[s.Counter] = s.Counter.Value()
-			}
-		})
 	}
+	registry.Each(func(s *metrics.Series) {
+		if n := countOf(s); n > 0 {
+			l.counts[s] = n
+		}
+	})
+	l.idleWork = kubelet.SkippedWork(l.simulation)
 	l.followHeartbeats()
 }
 
@@ -85,8 +89,29 @@ func kindOf(q cluster.RequestCount) cluster.RequestCount {
 // Boot returns the figures of the boot, or nil if it has not ended.
 func (l *Ledger) Boot() *reports.Boot { return l.boot }
 
-// Increase returns how much a counter has grown. Its metric must have been given to Begin.
-func (l *Ledger) Increase(c *metrics.Counter) int64 { return c.Value() - l.counters[c] }
+// Increase returns how much a counter, or the count of a histogram, has grown. It lacks the heartbeats that were left out.
+func (l *Ledger) Increase(s *metrics.Series) int64 { return countOf(s) - l.counts[s] }
+
+func countOf(s *metrics.Series) int64 {
+	switch {
+	case s.Counter != nil:
+		return s.Counter.Value()
+	case s.Histogram != nil:
+		return s.Histogram.Count()
+	}
+	return 0
+}
+
+// Value returns the value of a gauge, in seconds if it is a duration, and the Increase of other series.
+func (l *Ledger) Value(s *metrics.Series) float64 {
+	switch {
+	case s.Gauge == nil:
+		return float64(l.Increase(s))
+	case s.Gauge.IsDuration():
+		return time.Duration(s.Gauge.Value()).Seconds()
+	}
+	return float64(s.Gauge.Value())
+}
 
 // Skipping returns what steady periods have left out.
 func (l *Ledger) Skipping() cluster.Skipping {
@@ -129,6 +154,25 @@ func (l *Ledger) Latency(name string, labelPairs ...string) *Distribution {
 	return d
 }
 
+// Estimates reports whether Latency has good estimates for the heartbeats that a metric lacks. Of a topology's own distributions, it knows
+// only the tail of the disk's.
+func Estimates(c *cluster.Cluster, name string) bool {
+	if name != APICalls {
+		return name == Fsyncs
+	}
+	const mostNodes = 100 // The 99th percentile agrees up to here. With 500 nodes it is 11 to 18 % too low.
+	if len(c.Nodes()) > mostNodes {
+		return false
+	}
+	t := c.Topology()
+	for row, cost := range t.Costs { //sim:unordered any of them decides
+		if cost.Dist != nil && row != fsyncRow {
+			return false
+		}
+	}
+	return t.Network.Loopback == nil && t.Network.SameZone == nil && t.Network.BetweenZones == nil && t.Network.BetweenRegions == nil
+}
+
 // Total returns the number and the sum of the values of Latency. It is much cheaper.
 func (l *Ledger) Total(name string, labelPairs ...string) (count, sum int64) {
 	l.cluster.Metrics().EachOf(name, func(s *metrics.Series) {
@@ -145,7 +189,7 @@ func (l *Ledger) Total(name string, labelPairs ...string) (count, sum int64) {
 func (l *Ledger) estimates(name string, labelPairs []string) []repeated {
 	switch name {
 	case APICalls:
-		return append(spread(l.idle.reads.samples(), l.skipped.reads.total(), labelPairs), spread(l.idle.renewals.samples(), l.skipped.renewals.total(), labelPairs)...)
+		return l.skippedCalls(labelPairs)
 	case Fsyncs:
 		return spread(l.idleFlushes(), l.skippedEntries(), labelPairs)
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -23,7 +25,7 @@ const (
 type sender int
 
 const (
-	kubelet sender = iota
+	node sender = iota
 	scheduler
 	controllerManager
 	other
@@ -31,7 +33,7 @@ const (
 
 // senders has the beginnings of their user names and user agents.
 var senders = [other]struct{ user, agent string }{
-	kubelet:           {"system:node:", "kubelet/"},
+	node:              {"system:node:", "kubelet/"},
 	scheduler:         {"system:kube-scheduler", "kube-scheduler/"},
 	controllerManager: {"system:kube-controller-manager", "kube-controller-manager/"},
 }
@@ -83,7 +85,7 @@ func (l *Ledger) followHeartbeats() {
 	l.idle.follow(l.simulation, l.cluster)
 	h.Repeated = func() {
 		repeated()
-		l.skipped.renewals[kubelet]++ // Only kubelets repeat renewals.
+		l.skipped.renewals[node]++ // Only kubelets repeat renewals.
 	}
 	var steady time.Duration
 	h.Skipped = func(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) {
@@ -121,15 +123,30 @@ const (
 type work struct{ times, units int64 }
 
 func (w work) addTo(row *host.OpShare) {
-	if w.times == 0 || row.Count == 0 {
+	if w.times == 0 {
 		return
 	}
-	each := row.CPU / time.Duration(row.Count)
-	if perUnit := row.Cost.PerUnit; w.units > 0 {
+	var each time.Duration
+	switch perUnit := row.Cost.PerUnit; {
+	case row.Count == 0:
+		each = row.Cost.Fixed + perUnit*time.Duration(w.units) + mean(row.Cost.Dist)
+	case w.units > 0:
 		each = max(0, row.CPU-perUnit*time.Duration(row.Units))/time.Duration(row.Count) + perUnit*time.Duration(w.units)
+	default:
+		each = row.CPU / time.Duration(row.Count)
 	}
 	row.Count += w.times
 	row.CPU += each * time.Duration(w.times)
+}
+
+// mean estimates the mean of a distribution, which may be nil.
+func mean(d sim.Distribution) time.Duration {
+	const draws = 1000
+	var sum time.Duration
+	for i := uint64(0); d != nil && i < draws; i++ {
+		sum += d.Sample(sim.Mix(i, 0))
+	}
+	return sum / draws
 }
 
 func (l *Ledger) skippedAddresses() int64 {
@@ -151,10 +168,12 @@ func (l *Ledger) skippedWork() map[string]work {
 		"apiserver.encode": {requests, leaseBytes}, "client.decode": {requests, leaseBytes},
 		"apiserver.admission": {renewals, leaseBytes}, "apiserver.watch.encode": {renewals, leaseBytes},
 		"etcd.request": {renewals + 2*addresses, 1}, "etcd.apply": {l.skippedEntries(), 1},
-		"etcd.range": {renewals - l.skipped.renewals[kubelet] + 3*addresses, 1},
+		"etcd.range": {renewals - l.skipped.renewals[node] + 3*addresses, 1},
 		"etcd.watch": {cached, 1}, "apiserver.cache.decode": {cached, leaseBytes},
 		"apiserver.watch.send": {watched, 1}, "client.watch": {watched, leaseBytes}, "client.handlers": {watched, 1},
 	}
+	idle := kubelet.SkippedWork(l.simulation)
+	all["kubelet.probe"], all["kubelet.sync"] = work{idle.Probes - l.idleWork.Probes, 1}, work{idle.Syncs - l.idleWork.Syncs, 1}
 	periods := int64(l.Skipping().Time / backgroundPeriod)
 	for _, m := range l.cluster.ControlPlane() {
 		for _, p := range m.Processes() {

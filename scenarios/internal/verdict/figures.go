@@ -59,7 +59,7 @@ const leaderChanges = "etcd_server_leader_changes_seen_total"
 
 // MetricsRead names the metrics from which a report with these measures is made.
 func MetricsRead(bounds []format.Measure) []string {
-	names := []string{leaderChanges, NetworkProgrammingMetric}
+	names := []string{NetworkProgrammingMetric}
 	for _, l := range ComponentLatencies {
 		names = append(names, l.Name)
 	}
@@ -149,20 +149,6 @@ func (r *Result) Costs() []reports.Cost {
 
 // mostSeen is the largest of a counter's series: what several processes count of the same thing.
 func (r *Result) mostSeen(name string) (most int64) {
-	r.Cluster.Metrics().EachOf(name, func(s *metrics.Series) { most = max(most, r.Ledger.Increase(s.Counter)) })
+	r.Cluster.Metrics().EachOf(name, func(s *metrics.Series) { most = max(most, r.Ledger.Increase(s)) })
 	return most
-}
-
-// Value returns the value of a series: seconds for a duration, and the count for a histogram.
-func Value(s *metrics.Series) float64 {
-	switch s.Kind() {
-	case metrics.KindCounter:
-		return float64(s.Counter.Value())
-	case metrics.KindGauge:
-		if s.Gauge.IsDuration() {
-			return time.Duration(s.Gauge.Value()).Seconds()
-		}
-		return float64(s.Gauge.Value())
-	}
-	return float64(s.Histogram.Count())
 }

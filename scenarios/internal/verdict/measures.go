@@ -153,11 +153,7 @@ func (r *Result) metric(m *format.Measure) (float64, error) {
 			}
 		}
 		found, isHistogram = true, s.Kind() == metrics.KindHistogram
-		if s.Counter != nil {
-			sum += float64(r.Ledger.Increase(s.Counter))
-		} else {
-			sum += Value(s)
-		}
+		sum += r.Ledger.Value(s)
 	})
 	switch {
 	case !found:
