@@ -132,7 +132,7 @@ func (g *Ground) endStateCheck(p *plan, added []string) (check *EndStateCheck, w
 		return nil, ""
 	}
 	check = &EndStateCheck{Reference: c.reference, Added: added, Commands: g.commands}
-	hasApplications := slices.ContainsFunc(g.workloads, func(w workload) bool { return !w.isController })
+	hasApplications := slices.ContainsFunc(g.workloads, func(w workload) bool { return !w.isController && !w.operated })
 	for _, i := range p.items {
 		if i.kind == rollOut && hasApplications || slices.Contains([]string{"scale", "new disk", "node deletion"}, i.kind) {
 			return nil, changesDesiredState

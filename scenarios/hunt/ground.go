@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -110,6 +111,8 @@ type workload struct {
 	sizedAt time.Duration
 	// isController says that it runs a registered controller, which may be correct with one replica only.
 	isController bool
+	// operated says that another object controls it. Faults hit its pods, but operations are left to its operator.
+	operated bool
 }
 
 func (w *workload) String() string { return strings.ToLower(w.resource.Kind) + "/" + w.name }
@@ -360,7 +363,7 @@ func (g *Ground) findNodes(c *cluster.Cluster, origin time.Time) {
 // zoneNames are sorted.
 func (g *Ground) zoneNames() []string { return slices.Sorted(maps.Keys(g.zones)) }
 
-// findWorkloads lists what keeps pods running and is nobody's part. origin is when the steps began.
+// findWorkloads lists what keeps pods running and is no part of another workload. origin is when the steps began.
 func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 	scaled := map[string]bool{}
 	for _, o := range c.Store().List(api.HorizontalPodAutoscalers, "", nil) {
@@ -370,14 +373,14 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 	for _, r := range []*api.Resource{api.Deployments, api.StatefulSets, api.DaemonSets} {
 		for _, o := range c.Store().List(r, "", nil) {
 			replicas, counts := api.ReplicasOf(o)
-			if o.GetNamespace() == "kube-system" || g.broken[refs.Of(o)] || api.ControllerOf(api.Meta(o)) != nil || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
+			if o.GetNamespace() == "kube-system" || g.broken[refs.Of(o)] || health.OwnerOf(c.Store(), o).Ref != refs.Of(o) || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
 				continue
 			}
 			g.workloads = append(g.workloads, workload{
 				claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
 				container: api.PodSpecOf(o).Containers[0].Name, image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused,
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
-				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)],
+				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)], operated: api.ControllerOf(api.Meta(o)) != nil,
 			})
 		}
 	}

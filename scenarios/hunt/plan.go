@@ -219,14 +219,15 @@ func (p *plan) inject(name string, at time.Duration, spec fault.Spec) {
 
 func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 	drawn, earliest := &drawnOperation{draws: d, ground: g}, time.Duration(0)
-	onNode := len(g.workloads) == 0 || d.chance("on a node", 40)
+	workloads := slices.DeleteFunc(slices.Clone(g.workloads), func(w workload) bool { return w.operated })
+	onNode := len(workloads) == 0 || d.chance("on a node", 40)
 	if onNode {
 		if len(g.nodes) < 2 {
 			return
 		}
 		drawn.node = pick(d, "node", g.nodes...)
 	} else {
-		w := pick(d, "workload", g.workloads...)
+		w := pick(d, "workload", workloads...)
 		drawn.workload, earliest = &w, w.created+5*time.Second
 	}
 	suitable := slices.DeleteFunc(slices.Clone(operations), func(o operation) bool {
