@@ -9,12 +9,13 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // census knows which workloads a cluster began with, and which were applied later.
@@ -132,13 +133,14 @@ func (w *workload) replicaSets() (sets []*appsv1.ReplicaSet) {
 
 // pods returns the workload's active pods, the oldest first.
 func (w *workload) pods() (pods []*corev1.Pod) {
-	owners := []types.UID{w.GetUID()}
-	for _, set := range w.replicaSets() {
-		owners = append(owners, set.UID)
+	if api.ResourceOf(w.Object) == api.CronJobs { // Its running Jobs are no replicas.
+		return nil
 	}
 	for _, o := range w.store.List(api.Pods, w.GetNamespace(), nil) {
 		pod := o.(*corev1.Pod)
-		if owner := api.ControllerOf(&pod.ObjectMeta); api.IsPodActive(pod) && (pod.UID == w.GetUID() || owner != nil && slices.Contains(owners, owner.UID)) {
+		// The user may have named a part of a workload: a pod, a ReplicaSet or a Job.
+		isPart := pod.UID == w.GetUID() || api.IsControlledBy(&pod.ObjectMeta, w.GetUID())
+		if api.IsPodActive(pod) && (isPart || health.OwnerOf(w.store, pod).Ref == refs.Of(w.Object)) {
 			pods = append(pods, pod)
 		}
 	}
