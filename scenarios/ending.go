@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
@@ -14,11 +15,14 @@ type closing struct {
 	begun bool
 	from  sim.Time
 	look  sim.Timer
+	// latest is when every wait is cut: at the user's timeout, or else at the overall limit.
+	latest sim.Time
 }
 
 // armLimits bounds the run's simulated time from step time 0.
 func (r *run) armLimits() {
-	world := r.simulation.World()
+	world, began := r.simulation.World(), r.simulation.Now()
+	r.closing.latest = began.Add(convergence.OverallLimit)
 	if d := r.options.Duration; d > 0 {
 		world.After(d, func() { r.end(expectations.Ending{Why: fmt.Sprintf("the run was cut off at %v", d)}) })
 		return
@@ -27,21 +31,55 @@ func (r *run) armLimits() {
 	if timeout == 0 {
 		timeout = DefaultTimeout + r.plan.timeToPlace()
 	}
-	r.limit = r.simulation.Now().Add(timeout)
+	r.limit = began.Add(timeout)
+	if s := r.plan.scenario; s.Spec.Timeout != 0 && !s.TimeoutExtensible || r.limit > r.closing.latest || r.store != nil {
+		r.closing.latest = r.limit
+	}
 	var expire func()
 	expire = func() {
-		if more := r.limit.Sub(r.simulation.Now()); more > 0 { // See extendReadiness.
-			timeout += more
-			world.After(more, expire)
+		now := r.simulation.Now()
+		if until := max(r.limit, overtime(r)); until > now {
+			world.After(until.Sub(now), expire)
 			return
 		}
 		e := expectations.Ending{Why: fmt.Sprintf("the scenario's timeout of %v was reached", timeout), TimedOut: true}
+		if more := now.Sub(began) - timeout; more > 0 {
+			e.Why += fmt.Sprintf(" and had been extended by %v", more.Round(time.Second))
+		}
 		if r.stepsDone() && !r.judge.Undecided() {
 			e = expectations.Ending{} // Everything is decided; only the wait for convergence is cut short.
 		}
 		r.end(e)
 	}
 	world.After(timeout, expire)
+}
+
+// overtime returns until when a run goes on that has reached its timeout. Faults and arrivals that outlast the limit get no more time:
+// they can cause progress for ever.
+func overtime(r *run) sim.Time {
+	switch {
+	case r.simulation.Now() >= r.closing.latest || r.lifts > 0 || r.lastFault > r.limit || len(r.loads) > 0 && !r.stepsDone():
+		return 0
+	case r.closing.begun && r.stepsDone() && !r.judge.Undecided():
+		return r.pending()
+	}
+	return awaitUnmet(r, 0)
+}
+
+// awaitUnmet returns until when a step or an expectation without a deadline of the user's may still succeed. It moves the run's limit so
+// that the closing phase can follow.
+func awaitUnmet(r *run, patience time.Duration) sim.Time {
+	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
+	if r.settling.Pending(a, convergence.Goal{Unmet: true, Patience: patience}); a.Until > 0 {
+		r.limit = max(r.limit, min(a.Until.Add(r.quiet()+r.settling.Patience()), a.Limit))
+	}
+	return a.Until
+}
+
+// extension returns how much more time an expectation with a default deadline gets. That deadline has allowed for the progress of the
+// first minute.
+func extension(r *run) time.Duration {
+	return awaitUnmet(r, convergence.Patience-convergence.QuietPeriod).Sub(r.simulation.Now())
 }
 
 // end ends the run after the current step of the kernel.
@@ -97,20 +135,15 @@ func (r *run) endIfDone() {
 
 // pending returns until when the run has to go on.
 func (r *run) pending() sim.Time {
-	disturbed := max(r.closing.from, r.lastFault)
-	r.settling.Disturbed(disturbed)
-	extendForDoubts(r)
-	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.limit}
-	since, settled := r.settling.Since()
-	if settled && r.options.EndWhenQuiet {
-		a.Watch(max(since, disturbed).Add(r.quiet()), "the cluster reacts to the last change")
-	} else {
-		r.settling.Pending(a)
-	}
+	r.settling.Disturbed(max(r.closing.from, r.lastFault))
+	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
+	r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet})
 	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
 	for _, j := range r.judges {
-		if j != judges.Judge(r.lasting) || !r.options.EndWhenQuiet {
+		if j != judges.Judge(r.lasting) {
 			j.Pending(a)
+		} else if !r.options.EndWhenQuiet {
+			a.UpTo(r.limit, j.Pending)
 		}
 	}
 	return a.Until

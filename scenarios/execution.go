@@ -90,6 +90,9 @@ func (e *Execution) Settled() bool {
 	return settled && e.controllers.AtRest()
 }
 
+// Wait begins a wait for a condition of the caller's. See convergence.Tracker.Wait.
+func (e *Execution) Wait(reach time.Duration) *convergence.Wait { return e.settling.Wait(reach) }
+
 // Unsettled says what is not as it should be.
 func (e *Execution) Unsettled() []reports.Finding {
 	findings := e.settling.Diagnose(convergence.NewTolerated(e.cluster.Store(), nil), false)

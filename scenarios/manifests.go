@@ -1,12 +1,10 @@
 package scenarios
 
 import (
-	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
 
@@ -85,31 +83,5 @@ func manifestRunner(cluster *manifests.Cluster) manifests.Runner {
 		UseCluster: UseCluster,
 		Cluster:    cluster,
 		Ending:     convergence.QuietPeriod + convergence.Patience,
-	}
-}
-
-// readinessLimit is the longest wait for manifests that keep making progress.
-const readinessLimit = 6 * time.Hour
-
-// extendReadiness returns how much longer a run waits for its manifests, and moves its limit accordingly.
-func extendReadiness(r *run, waited time.Duration) time.Duration {
-	now := r.simulation.Now()
-	limit := now.Add(max(readinessLimit-waited, 0))
-	due, _, _ := r.settling.Foreseen(limit)
-	// The first deadline already allows for the progress of the first minute.
-	until := min(max(due, r.settling.Progress().Add(convergence.Patience-convergence.QuietPeriod)), limit)
-	if until > now {
-		r.limit = max(r.limit, until.Add(r.settling.Quiet()+r.settling.Patience()))
-	}
-	return until.Sub(now)
-}
-
-// extendForDoubts moves the limit of a run of manifests, which the user has not set, if it would leave a failure unjudged.
-func extendForDoubts(r *run) {
-	if slices.ContainsFunc(r.plan.scenario.Spec.Expect, func(e format.Expectation) bool { return e.Extensible }) {
-		a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.origin.Add(readinessLimit)}
-		if r.settling.Doubts(a); a.Until > 0 {
-			r.limit = max(r.limit, a.Until.Add(convergence.QuietPeriod))
-		}
 	}
 }

@@ -28,7 +28,8 @@ import (
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
-// DefaultTimeout is a scenario's, in simulated time, if it names none.
+// DefaultTimeout is a scenario's, in simulated time, if it names none. It is extended while the verdict is open and something makes
+// progress or is due, up to convergence.OverallLimit.
 const DefaultTimeout = 30 * time.Minute
 
 // run is one scenario with one seed on its way.
@@ -219,7 +220,7 @@ func (r *run) observe() error {
 	}
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.ledger, r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
-	r.judge.Extension = func(waited time.Duration) time.Duration { return extendReadiness(r, waited) }
+	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
 	r.judge.OnChange(r.endIfDone)
 	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.scenario)}
 	r.judge.OnFailure(func(id string, reads []expressions.Lookup) {

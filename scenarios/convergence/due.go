@@ -2,7 +2,6 @@ package convergence
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -21,20 +20,36 @@ import (
 // a deadline passes; a pod no longer tolerates a taint; an autoscaler acts. It returns false if nothing is left.
 func (t *Tracker) Foreseen(limit sim.Time) (at sim.Time, what string, ok bool) {
 	a := &judges.Agenda{Now: t.simulation.Now(), Limit: limit}
-	t.due(a)
+	t.due(a, limit, limit)
 	return a.Until, a.What, a.Until > 0
 }
 
-func (t *Tracker) due(a *judges.Agenda) {
+// due adds what is due up to a limit. The Jobs by which CronJobs are judged count beyond it if they began before the horizon, or in doubt.
+func (t *Tracker) due(a *judges.Agenda, limit, horizon sim.Time) {
 	schedules := t.cronJobs()
+	for _, w := range schedules.CronJobs {
+		if len(w.Replicas) == 0 || !schedules.Awaits(w.Jobs) {
+			continue
+		}
+		last := max(horizon, t.inDoubtUntil(w))
+		for _, p := range w.Replicas {
+			if w.Jobs.Has(p.Pod) && t.time(p.Pod.CreationTimestamp.Time) <= last {
+				t.containersAhead(p, a)
+			}
+		}
+	}
+	a.UpTo(limit, t.objectsAhead)
+}
+
+func (t *Tracker) objectsAhead(a *judges.Agenda) {
 	for _, o := range t.cluster.Store().List(api.Pods, "", nil) {
 		pod := o.(*corev1.Pod)
 		p := t.health.Replica(pod)
 		if p == nil || pod.Status.StartTime == nil {
 			continue
 		}
-		// The pods of a CronJob come and go for ever.
-		if jobs := p.Workload.Jobs; jobs == nil || jobs.Has(pod) && schedules.Awaits(jobs) && slices.Contains(schedules.CronJobs, p.Workload) {
+		// The pods of a CronJob come and go for ever, but only so many can have been evicted by the last step.
+		if p.Workload.Jobs == nil || pod.DeletionTimestamp != nil && t.time(pod.CreationTimestamp.Time) <= t.disturbed.Add(time.Second) {
 			t.containersAhead(p, a)
 		}
 		if !t.worksOnSchedule(pod) {
@@ -66,7 +81,7 @@ func (t *Tracker) containersAhead(p *health.Replica, a *judges.Agenda) {
 	}
 	_, isJob := p.Workload.Object.(*batchv1.Job)
 	node.Outlook(health.KubeletUID(p.Pod), func(d runtime.Due) {
-		if at := a.Now.Add(d.In); at <= a.Limit && (isJob || p.Workload.Jobs != nil || !p.IsRetry(d.Container)) {
+		if at := a.Now.Add(d.In); at <= a.Limit && at.Add(reaction) > max(a.Now, a.Until) && (isJob || p.Workload.Jobs != nil || !p.IsRetry(d.Container)) {
 			a.Watch(at.Add(reaction), "container %s of pod %s %s", d.Container, api.KeyOf(p.Pod), d.What)
 		}
 	})

@@ -2,18 +2,19 @@ package convergence
 
 import (
 	"cmp"
-	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/cronjob"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/cronjobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 func (t *Tracker) restarts() restarts.Judge {
@@ -71,12 +72,28 @@ func (t *Tracker) Notes() []reports.Note {
 	return notes
 }
 
-// Doubts adds the waits that show whether a first death repeats, and whether a running Job is replaced.
-func (t *Tracker) Doubts(a *judges.Agenda) {
-	restarts.Judge{Record: t.health}.Pending(a)
-	schedules := t.cronJobs()
-	schedules.CronJobs = slices.DeleteFunc(schedules.CronJobs, func(w *health.Workload) bool {
-		return w.Jobs.Active()+w.Jobs.Replaced == 0 || w.Object.(*batchv1.CronJob).Spec.ConcurrencyPolicy != batchv1.ReplaceConcurrent
-	})
-	schedules.Pending(a)
+// decidingSchedules is how many schedules it takes until two Jobs have been replaced.
+const decidingSchedules = 3
+
+// inDoubtUntil returns the time after which further Jobs of a CronJob would show nothing new. It is 0 if a Job that was created by hand has
+// stood in for them.
+func (t *Tracker) inDoubtUntil(w *health.Workload) sim.Time {
+	c, start := w.Object.(*batchv1.CronJob), t.simulation.Start()
+	schedule, err := cronjob.Parse(&c.Spec)
+	if err != nil || w.Jobs.Completed > 0 && w.Jobs.Started == w.Jobs.Completed && !t.wasScheduled(c) {
+		return 0
+	}
+	at := start.Add(t.disturbed.Duration())
+	for range decidingSchedules {
+		if at = schedule.Next(at); at.IsZero() { // There is no such day.
+			return 0
+		}
+	}
+	return sim.Time(at.Sub(start)).Add(startTime)
+}
+
+// wasScheduled reports whether a CronJob's schedule has led to a Job during the simulation.
+func (t *Tracker) wasScheduled(c *batchv1.CronJob) bool {
+	last := c.Status.LastScheduleTime
+	return last != nil && last.After(t.simulation.Start())
 }

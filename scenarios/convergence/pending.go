@@ -1,8 +1,10 @@
 package convergence
 
 import (
+	"cmp"
 	"time"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -15,6 +17,8 @@ const (
 	Patience = 10 * time.Minute
 	// HuntPatience is longer than the longest back-off of a work queue, 1000 s, which controllers reach during long faults.
 	HuntPatience = 20 * time.Minute
+	// OverallLimit cuts a wait for which the user has set no deadline.
+	OverallLimit = 6 * time.Hour
 )
 
 // Patience returns how long a cluster that is not as desired may go without progress.
@@ -37,23 +41,53 @@ func (t *Tracker) Quiet() time.Duration {
 // Disturbed records that a step or a fault has acted at a time.
 func (t *Tracker) Disturbed(at sim.Time) { t.disturbed = max(t.disturbed, at) }
 
+// Goal says what a caller of Pending waits for. By default, that is a verdict on the whole cluster.
+type Goal struct {
+	// Horizon is the time up to which a cluster that is as desired keeps running for what is scheduled in it. An open doubt, such as a
+	// first death, is followed beyond it.
+	Horizon sim.Time
+	// StateOnly waits for nothing more once the desired state has held for the quiet period.
+	StateOnly bool
+	// Unmet means that the caller waits for a condition of its own, which is false. It last acted at Since. Patience, if not 0, replaces
+	// that of the tracker.
+	Unmet    bool
+	Since    sim.Time
+	Patience time.Duration
+}
+
 // Pending is the rule for waiting: go on while something makes progress or is due. Periodic work, and retries of what keeps failing, are
 // neither.
-func (t *Tracker) Pending(a *judges.Agenda) {
-	deaths := t.restarts()
+func (t *Tracker) Pending(a *judges.Agenda, g Goal) {
+	const reacts, converges = "the cluster reacts to the last change", "the cluster reaches its desired state"
+	deaths, horizon := t.restarts(), min(g.Horizon, a.Limit)
 	switch since, settled := t.Since(); {
-	case deaths.KeepsDying() && settled: // Each restart changes the state, which is no progress.
-		a.Watch(max(t.disturbed, t.health.Progress()).Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
-	case deaths.KeepsDying():
-		a.Watch(deaths.Patience, "the cluster reaches its desired state")
+	case g.Unmet:
+		a.Watch(max(g.Since, t.health.Progress()).Add(cmp.Or(g.Patience, t.Patience())), converges)
+		t.due(a, a.Limit, horizon)
+		return
+	case settled && g.StateOnly:
+		a.Watch(max(since, t.disturbed).Add(t.Quiet()), reacts)
+		return
 	case settled:
-		a.Watch(max(t.lastSettled, t.disturbed).Add(max(t.Quiet(), t.Hesitation())), "the cluster reacts to the last change")
-		a.Add(t.Scheduled(a.Limit), "a CronJob is due")
+		changed := t.health.Progress() // Each restart changes the state, which is no progress.
+		if !deaths.KeepsDying() {
+			changed = t.lastSettled
+			a.Add(t.Scheduled(horizon), "a CronJob is due")
+		}
+		changed = max(changed, t.disturbed)
+		a.Watch(max(changed.Add(t.Quiet()), min(changed.Add(t.Hesitation()), horizon)), reacts)
+		t.due(a, horizon, horizon)
 	default:
-		a.Watch(max(since.Add(t.Patience()), deaths.Patience), "the cluster reaches its desired state")
+		if a.Watch(deaths.Patience, converges); !deaths.KeepsDying() {
+			a.Watch(since.Add(t.Patience()), converges)
+		}
+		t.due(a, a.Limit, horizon)
 	}
-	for _, j := range []judges.Judge{deaths, t.cronJobs()} {
-		j.Pending(a)
+	deaths.Pending(a)
+	schedules := t.cronJobs()
+	for _, w := range schedules.CronJobs {
+		one := schedules
+		one.CronJobs = []*health.Workload{w}
+		a.UpTo(max(horizon, t.inDoubtUntil(w)), one.Pending)
 	}
-	t.due(a)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/upgrade"
@@ -49,8 +50,8 @@ const (
 	lookEvery = 2 * time.Second
 	// noticed is the time after which a cluster has noticed lost machines.
 	noticed = time.Minute
-	// watchLimit is how long workloads are given to recover while something still happens or is due.
-	watchLimit = time.Hour
+	// undoReach is how long an undone roll-out may go without progress. After that, a new run is cheaper.
+	undoReach = 2 * time.Minute
 	// endless keeps a run going until the drill closes it.
 	endless = 365 * 24 * time.Hour
 )
@@ -101,17 +102,24 @@ func (a *attempt) perform(ctx context.Context) error {
 	return a.lose(ctx)
 }
 
-// await advances the run until done returns true. It returns false if the limit is reached first.
-func (a *attempt) await(ctx context.Context, limit time.Duration, done func() bool) (bool, error) {
-	for end := a.run.Now() + limit; a.run.Now() < end; {
-		if err := a.run.RunUntil(ctx, scenarios.At(a.run.Now()+lookEvery)); err != nil {
-			return false, err
-		}
-		if done() {
-			return true, nil
+// advance runs the cluster until done returns true.
+func (a *attempt) advance(ctx context.Context, done func() bool) error {
+	for {
+		if err := a.run.RunUntil(ctx, scenarios.At(a.run.Now()+lookEvery)); err != nil || done() {
+			return err
 		}
 	}
-	return false, nil
+}
+
+// await runs the cluster until done returns true, or nothing makes progress or is due. For reach, see convergence.Tracker.Wait.
+func (a *attempt) await(ctx context.Context, reach time.Duration, done func() bool) (*convergence.Wait, error) {
+	wait := a.run.Wait(reach)
+	return wait, a.advance(ctx, func() bool { return done() || wait.Expired() || !wait.GoesOn() })
+}
+
+// isFinal reports whether a workload would stay as it is after a wait.
+func (a *attempt) isFinal(wait *convergence.Wait, i int) bool {
+	return !wait.Expired() && !slices.ContainsFunc(a.tracker.podsOf(i), wait.HasDeadline)
 }
 
 // lose cuts the power of the trial's nodes.
@@ -128,13 +136,13 @@ func (a *attempt) lose(ctx context.Context) error {
 			}
 		}
 	})
-	atRest, err := a.await(ctx, watchLimit, func() bool { return a.tracker.now()-a.tracker.began >= noticed && a.tracker.isDecided() })
+	wait, err := a.await(ctx, 0, func() bool { return a.tracker.now()-a.tracker.began >= noticed && a.tracker.hasRecovered() })
 	if err != nil {
 		return err
 	}
 	a.result.Lost, a.result.Added = a.Lost, a.added()
 	a.result.ControlPlaneDown = a.cluster.EtcdLeader() < 0 || !slices.ContainsFunc(a.cluster.APIServerProcesses(), func(p *host.Process) bool { return p.Machine().Up() })
-	a.result.Hits = a.hits(a.Target, atRest, nil)
+	a.result.Hits = a.hits(a.Target, wait, nil)
 	return nil
 }
 
@@ -149,7 +157,7 @@ func (a *attempt) added() (nodes []Node) {
 }
 
 // hits returns the outcomes of the workloads that have lost a pod, and of those that are in also.
-func (a *attempt) hits(target string, atRest bool, also map[int]bool) (hits []hit) {
+func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool) (hits []hit) {
 	t, unsettled := a.tracker, sync.OnceValue(a.run.Unsettled)
 	for i, w := range t.inventory.workloads {
 		t.look(i)
@@ -166,7 +174,7 @@ func (a *attempt) hits(target string, atRest bool, also map[int]bool) (hits []hi
 		case !h.Recovered && w.NotSimulated:
 			h.NotSimulated, h.Reason = true, fmt.Sprintf("the operator of the kind %s is not simulated", w.ref.Kind)
 		case !h.Recovered:
-			h.Never, h.Missing = atRest, max(w.wanted(a.cluster.Store())-w.serving(t.record), 0)
+			h.Never, h.Missing = a.isFinal(wait, i), max(w.wanted(a.cluster.Store())-w.serving(t.record), 0)
 			h.explain(unsettled(), a.cluster.Store(), w)
 			a.blameLostNode(&h)
 		case a.Kind == PoolUpgrade:
@@ -208,17 +216,17 @@ func (a *attempt) upgrade(ctx context.Context) error {
 		}
 		done = true
 	})
-	if _, err := a.await(ctx, endless, func() bool { return done }); err != nil {
+	if err := a.advance(ctx, func() bool { return done }); err != nil {
 		return err
 	}
-	atRest, err := a.await(ctx, watchLimit, a.tracker.isDecided)
+	wait, err := a.await(ctx, 0, a.tracker.hasRecovered)
 	if err != nil {
 		return err
 	}
 	result.Seconds = u.Took.Seconds()
 	a.result.Upgrade, a.result.Lost, a.result.Added = result, u.Replaced, a.added()
 	blocked := a.findBlockers(u.Blocks)
-	a.result.Hits = a.hits(a.Target, atRest, blocked)
+	a.result.Hits = a.hits(a.Target, wait, blocked)
 	for i := range a.result.Hits {
 		h := &a.result.Hits[i]
 		if h.Blocked = blocked[h.Workload]; h.NotSimulated { // Its operator would have replaced each pod before the next node.
@@ -285,13 +293,13 @@ func (a *attempt) rollOut(ctx context.Context) error {
 		finished := func() bool {
 			return a.hasRolledOut(i) && len(a.tracker.replicasOf(i)) == w.serving(a.tracker.record)
 		}
-		atRest, err := a.await(ctx, watchLimit+time.Duration(w.Replicas)*longQuiet, func() bool {
-			return a.tracker.isDecided() && (finished() || a.tracker.now() >= a.tracker.restsAt(i))
+		wait, err := a.await(ctx, 0, func() bool {
+			return a.tracker.hasRecovered() && finished()
 		})
 		if err != nil {
 			return err
 		}
-		hits := a.hits(w.Name, atRest, map[int]bool{i: true})
+		hits := a.hits(w.Name, wait, map[int]bool{i: true})
 		a.result.Hits = append(a.result.Hits, hits...)
 		if slices.ContainsFunc(hits, func(h hit) bool { return !h.Recovered && h.Workload != i }) {
 			return nil
@@ -302,7 +310,7 @@ func (a *attempt) rollOut(ctx context.Context) error {
 		if _, err := a.run.Kubectl(ctx, "rollout undo "+target); err != nil {
 			return context.Cause(ctx) // The next run begins with the cluster as it was.
 		}
-		if undone, err := a.await(ctx, shortQuiet, finished); !undone {
+		if _, err := a.await(ctx, undoReach, finished); err != nil || !finished() {
 			return err
 		}
 	}

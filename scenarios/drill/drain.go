@@ -1,34 +1,11 @@
 package drill
 
 import (
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios"
 	commands "github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
-
-// cronJobWait is how long a drain may wait for the pod of a CronJob. A run does not wait for these, because they come and go for ever.
-const cronJobWait = 5 * time.Minute
-
-// drainTrial returns the trial that drains a node. Its step only marks the time: see nodeDrain.
-func drainTrial(store *cluster.Store, node string) trial {
-	t := trial{kind: drain, target: node, do: scenarios.Wait("true")}
-	for _, pod := range api.Items[*corev1.Pod](store.List(api.Pods, "", nil)) {
-		if pod.Spec.NodeName == node {
-			t.extra += longQuiet
-		}
-	}
-	if len(store.List(api.CronJobs, "", nil)) > 0 {
-		t.lasts = cronJobWait
-	}
-	return t
-}
 
 // nodeDrain is a kubectl drain that lasts until it is done or the cluster has come to rest. As a step it would need a fixed timeout,
 // and its failure would end the run before the evicted pods are replaced.

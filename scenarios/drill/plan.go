@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -214,7 +213,7 @@ func (r *Result) outages(c *cluster.Cluster, external bool) []trial {
 		r.leaveOut(leaderLoss, "no member led at the end of the first run")
 	}
 	for _, node := range slices.Sorted(maps.Keys(used)) {
-		trials = append(trials, drainTrial(c.Store(), node))
+		trials = append(trials, trial{kind: drain, target: node, do: scenarios.Wait("true")}) // The step marks the time: see nodeDrain.
 	}
 	return trials
 }
@@ -231,23 +230,9 @@ func (r *Result) rollOuts() (trials []trial) {
 			continue
 		}
 		line := fmt.Sprintf("rollout restart %s/%s -n %s", strings.ToLower(resource.Kind), w.object.GetName(), w.object.GetNamespace())
-		trials = append(trials, trial{kind: rollOut, target: w.Name, do: kubectl(line), only: w, lasts: w.pauses()})
+		trials = append(trials, trial{kind: rollOut, target: w.Name, do: kubectl(line), only: w})
 	}
 	return trials
-}
-
-// pauses is how long a roll-out waits in all for new pods to have been ready for minReadySeconds, if it replaces one after another.
-func (w *Workload) pauses() time.Duration {
-	seconds := int32(0)
-	switch o := w.object.(type) {
-	case *appsv1.Deployment:
-		seconds = o.Spec.MinReadySeconds
-	case *appsv1.StatefulSet:
-		seconds = o.Spec.MinReadySeconds
-	case *appsv1.DaemonSet:
-		seconds = o.Spec.MinReadySeconds
-	}
-	return time.Duration(w.Replicas) * time.Duration(seconds) * time.Second
 }
 
 // heldBack says why a restart would not replace all pods of a workload by itself.

@@ -2,7 +2,6 @@ package drill
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,7 +9,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/klog/v2"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -27,8 +25,6 @@ type tracker struct {
 	// workloadOf finds the index of a workload by the UID of one of its pods.
 	workloadOf map[types.UID]int
 	began      time.Duration
-	// active is the last time at which something happened that may help a workload.
-	active time.Duration
 	// added are the nodes that have appeared.
 	added []*corev1.Node
 }
@@ -65,7 +61,7 @@ func (t *tracker) now() time.Duration { return t.cluster.Simulation().Now().Dura
 
 // begin forgets what has happened so far.
 func (t *tracker) begin() {
-	t.began, t.active = t.now(), t.now()
+	t.began = t.now()
 	for i, w := range t.inventory.workloads {
 		s := &t.standings[i]
 		s.lost, s.preempted, s.longest, s.state = nil, nil, 0, state{lowest: w.Replicas, fullSince: t.cluster.Simulation().Now()}
@@ -87,9 +83,6 @@ func (t *tracker) commit(c cluster.Commit) {
 			if old == nil {
 				t.added = append(t.added, node)
 			}
-			if old == nil || node == nil || len(old.Spec.Taints) != len(node.Spec.Taints) {
-				t.active = t.now()
-			}
 		}
 	}
 }
@@ -104,7 +97,7 @@ func (t *tracker) find(pod *corev1.Pod) (i int, found bool) {
 	return i, found
 }
 
-// podChanged records preemptions and activity. old is nil for a new pod, and pod for a removed one.
+// podChanged records preemptions. old is nil for a new pod, and pod for a removed one.
 func (t *tracker) podChanged(old, pod *corev1.Pod) {
 	last := cmp.Or(pod, old)
 	i, found := t.find(last)
@@ -113,10 +106,6 @@ func (t *tracker) podChanged(old, pod *corev1.Pod) {
 	}
 	if s := &t.standings[i]; isPreempted(last) && !slices.Contains(s.preempted, last.UID) {
 		s.preempted = append(s.preempted, last.UID)
-	}
-	existed, exists := old != nil && !api.IsPodTerminal(old), pod != nil && !api.IsPodTerminal(pod)
-	if exists != existed || exists && hasMoved(old, pod) {
-		t.active = t.now()
 	}
 }
 
@@ -171,66 +160,10 @@ func (t *tracker) look(i int) {
 	}
 }
 
-// A workload has come to rest if nothing has happened for one of these times.
-const (
-	// shortQuiet applies if its pods fit nowhere or are on lost nodes. It exceeds the 50 s after which a lost node shows, and the 100 s
-	// between the evictions of two nodes at --secondary-node-eviction-rate.
-	shortQuiet = 2 * time.Minute
-	// longQuiet applies if pods are starting or are refused, or if an autoscaler may add nodes. It exceeds the 6 minutes after which a
-	// volume is detached by force, and is a Deployment's default progress deadline.
-	longQuiet = 10 * time.Minute
-)
-
-// restsAt returns the time after which a workload that is short of pods will not recover unless something else happens.
-func (t *tracker) restsAt(i int) time.Duration {
-	w := t.inventory.workloads[i]
-	last, stuck, slow, active := t.active, false, false, 0
-	for _, p := range t.replicasOf(i) {
-		pod := p.Pod
-		if pod.DeletionTimestamp == nil {
-			active++
-		}
-		switch {
-		case p.Serves:
-		case pod.Spec.NodeName == "":
-			stuck, slow = true, slow || hasAutoscaler(t.cluster)
-		case cluster.PowerOf(t.cluster, pod.Spec.NodeName).Up():
-			slow = true
-		default:
-			stuck, last = true, max(last, t.evictionOf(pod))
-		}
-	}
-	_, ordered := w.object.(*appsv1.StatefulSet)
-	if refused := active < w.Replicas && !ordered; slow || refused || !stuck {
-		return last + longQuiet + w.pauses()/time.Duration(max(w.Replicas, 1))
-	}
-	return last + shortQuiet
-}
-
-// evictionOf returns when a pod no longer tolerates that its node is unreachable. It is 0 if no eviction is due.
-func (t *tracker) evictionOf(pod *corev1.Pod) time.Duration {
-	o, exists := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
-	if !exists || pod.DeletionTimestamp != nil {
-		return 0
-	}
-	for _, taint := range o.(*corev1.Node).Spec.Taints {
-		if taint.Effect != corev1.TaintEffectNoExecute || taint.TimeAdded == nil {
-			continue
-		}
-		for _, toleration := range pod.Spec.Tolerations {
-			if toleration.TolerationSeconds != nil && toleration.ToleratesTaint(klog.Logger{}, &taint, false) {
-				seconds := min(*toleration.TolerationSeconds, math.MaxInt32)
-				return taint.TimeAdded.Sub(t.cluster.Simulation().Start()) + time.Duration(seconds)*time.Second
-			}
-		}
-	}
-	return 0
-}
-
-// isDecided reports whether every workload has recovered or has come to rest.
-func (t *tracker) isDecided() bool {
+// hasRecovered reports whether every workload that can get its pods back has them.
+func (t *tracker) hasRecovered() bool {
 	for i, w := range t.inventory.workloads {
-		if t.standings[i].short && !w.NotSimulated && !w.isDaemonSet() && t.now() < t.restsAt(i) {
+		if t.standings[i].short && !w.NotSimulated && !w.isDaemonSet() {
 			return false
 		}
 	}

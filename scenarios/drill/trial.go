@@ -55,8 +55,6 @@ type trial struct {
 	rest time.Duration
 	// lasts is how long the run goes on at least, although nothing may seem to happen.
 	lasts time.Duration
-	// extra is added to the time limit of the run.
-	extra time.Duration
 	// server is the one that the trial takes away, or nil. No kind of step can do that, so do only marks the time.
 	server *webhookServer
 }
@@ -72,6 +70,9 @@ func (t *trial) concerns(i int, w *Workload) bool {
 // trialStep is the name of the step that does what a trial is about.
 const trialStep = "trial"
 
+// trialHorizon is how much further than the first run a trial looks for what is scheduled in a healthy cluster. It cuts no recovery short.
+const trialHorizon = time.Hour
+
 // withTrial is the scenario with a trial after everything has become ready. Nothing is expected: the run ends when the cluster has
 // come to rest.
 func withTrial(s *scenarios.Scenario, t trial) *scenarios.Scenario {
@@ -84,9 +85,10 @@ func withTrial(s *scenarios.Scenario, t trial) *scenarios.Scenario {
 	}
 	changed := *s
 	changed.Spec.Expect = nil
-	changed.Spec.Timeout += format.Duration(time.Hour + t.rest + t.lasts + t.extra)
+	changed.Spec.Timeout += format.Duration(trialHorizon + t.rest + t.lasts)
+	changed.TimeoutExtensible = true
 	changed.Spec.Steps = append(slices.Clip(s.Spec.Steps),
-		format.Step{Name: "ready", Do: scenarios.Wait(strings.Join(ready, " && ")), Within: format.Duration(time.Hour)},
+		format.Step{Name: "ready", Do: scenarios.Wait(strings.Join(ready, " && "))},
 		format.Step{Name: trialStep, Do: t.do, After: format.After{Step: "ready", Pause: format.Duration(t.rest)}})
 	if t.lasts > 0 {
 		changed.Spec.Steps = append(changed.Spec.Steps,

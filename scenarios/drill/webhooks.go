@@ -149,10 +149,10 @@ func (s *webhookServer) correct(o *trialOutcome, store *cluster.Store) {
 func (a *attempt) loseWebhook(ctx context.Context) error {
 	s, store := a.server, a.cluster.Store()
 	loss := s.lose(a.cluster)
-	atRest, err := a.await(ctx, watchLimit, func() bool {
+	wait, err := a.await(ctx, 0, func() bool {
 		waited := a.tracker.now() - a.tracker.began
 		isShort := slices.ContainsFunc(s.workloads, func(i int) bool { return a.tracker.standings[i].short })
-		return waited >= noticed && a.tracker.isDecided() && (!isShort && s.isBack(store) || a.tracker.now() >= a.tracker.active+longQuiet)
+		return waited >= noticed && a.tracker.hasRecovered() && !isShort && s.isBack(store)
 	})
 	if err != nil {
 		return err
@@ -161,11 +161,11 @@ func (a *attempt) loseWebhook(ctx context.Context) error {
 	for _, i := range s.workloads {
 		also[i] = true
 	}
-	a.result.Hits, a.result.Findings = a.hits(a.Target, atRest, also), loss.findings()
+	a.result.Hits, a.result.Findings = a.hits(a.Target, wait, also), loss.findings()
 	for i := range a.result.Hits {
 		h := &a.result.Hits[i]
 		s.correct(&h.trialOutcome, store)
-		h.Never = !h.Recovered && atRest
+		h.Never = !h.Recovered && a.isFinal(wait, h.Workload)
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -138,13 +139,8 @@ func keptOpen(s *scenarios.Scenario) *scenarios.Scenario {
 	return &open
 }
 
-// How long the cluster may work before replicas are added: at least until the scheduler has tried the pending pods; at most for the usual
-// grace period of pods that are being deleted, or for a Deployment's progress deadline if the scenario has changed something.
-const (
-	leastSettling   = 5 * time.Second
-	mostSettling    = time.Minute
-	changedSettling = 10 * time.Minute
-)
+// leastSettling is enough for the scheduler to try the pending pods.
+const leastSettling = 5 * time.Second
 
 // settle runs the scenario's steps, and waits until the cluster has dealt with them and with the pods that were pending or being deleted.
 func settle(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario) error {
@@ -165,12 +161,12 @@ func settle(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario
 		}
 		return err
 	}
-	end := run.Now() + mostSettling
+	reach := convergence.QuietPeriod // The question is about the room now, not after Jobs have ended.
 	if c := &s.Spec.Cluster; len(s.Spec.Steps) > 0 || c.PlaceAfresh || len(c.ImportedPools) > 0 {
-		end = run.Now() + changedSettling
+		reach = convergence.Patience
 	}
 	leaving := func(o api.Object) bool { return o.GetDeletionTimestamp() != nil && !api.IsPodTerminal(o.(*corev1.Pod)) }
-	for run.Now() < end {
+	for wait := run.Wait(reach); wait.GoesOn() && !wait.Expired(); {
 		if err := run.RunUntil(ctx, scenarios.At(run.Now()+leastSettling)); err != nil {
 			return err
 		}

@@ -30,6 +30,8 @@ type Scenario struct {
 	SkipUnknownKinds bool `json:"-"`
 	// FromCluster takes manifests as a running cluster shows its objects: without what a server has set.
 	FromCluster bool `json:"-"`
+	// TimeoutExtensible marks Spec.Timeout as a default that the user did not choose. It is extended as if there were none.
+	TimeoutExtensible bool `json:"-"`
 	// Notes are what a reader of the report must know about the scenario.
 	Notes []string `json:"-"`
 	// noteValues has the values of those Notes that AddNote added.
@@ -61,7 +63,7 @@ type Spec struct {
 	Rare []string `json:"rare,omitempty" jsonschema_description:"Rare but legal behaviours of components to turn on, such as losing a response. See fauxkube list rare."`
 	// Bugs are known bugs that are planted.
 	Bugs    []string    `json:"bugs,omitempty" jsonschema_description:"Known bugs of Kubernetes and etcd to put into the simulated components. See fauxkube list bugs."`
-	Timeout Duration    `json:"timeout,omitempty" jsonschema_description:"The longest simulated time that the run may take. Steps and expectations that are unfinished then fail. Default: 30m."`
+	Timeout Duration    `json:"timeout,omitempty" jsonschema_description:"The longest simulated time that the run may take. Steps and expectations that are unfinished then fail. Default: 30m, and up to 6h while the verdict is open and something makes progress or is due."`
 	Cluster ClusterSpec `json:"cluster,omitempty" jsonschema_description:"The cluster to simulate. Default: three control-plane hosts and three nodes."`
 	// Controllers are required, not registered: see package cluster/foreign.
 	Controllers []string `json:"controllers,omitempty" jsonschema_description:"Images of real controllers that the scenario is about. A program that has not registered one refuses the scenario, and a run fails if one never starts."`

@@ -151,7 +151,9 @@ func (d *driver) changeClock(ctx context.Context, c clockChange) (now Clock, err
 		}
 		switch {
 		case c.settled:
-			l = d.leap(c.by, func() bool { return !d.session.Busy() })
+			run := d.session.Run()
+			wait := run.Wait(0)
+			l = d.leap(c.by, func() bool { return run.Settled() || !wait.GoesOn() })
 		case c.by > 0:
 			l = d.leap(c.by, nil)
 		case c.until > 0:

@@ -235,3 +235,12 @@ func TestClockRunsUntilATime(t *testing.T) {
 		}
 	}
 }
+
+func TestClockWaitsForASlowStart(t *testing.T) {
+	server, _ := start(t, openSession(t), Speed{})
+	ask(t, server, "POST /api/v1/namespaces/default/pods", `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "slow"}, "spec": {"containers": [
+		{"name": "c", "image": "app", "readinessProbe": {"exec": {"command": ["ok"]}, "initialDelaySeconds": 240}}]}}`)
+	if _, body := ask(t, server, "POST "+ClockPath+"?until=settled", ""); !strings.Contains(body, `"settled":true`) || !strings.Contains(body, `"since":"4m`) {
+		t.Errorf("want it to settle after four minutes: %s", body)
+	}
+}

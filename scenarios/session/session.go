@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -24,8 +25,8 @@ type Session struct {
 	run     *scenarios.Execution
 	process *host.Process
 	front   *rest.Front
-	// changed is when an object has last changed that does not change all the time.
-	changed sim.Time
+	// wait began when a client last changed something.
+	wait *convergence.Wait
 	// operations are what clients have done, and begun counts their requests.
 	operations []Operation
 	begun      int
@@ -45,7 +46,7 @@ func Open(run *scenarios.Execution) (*Session, error) {
 	if c.Kubectl() == nil {
 		return nil, errors.New("this scenario runs the store alone: there is no API server to ask")
 	}
-	s := &Session{run: run, changed: run.Simulation().Now(), outside: &Outside{}}
+	s := &Session{run: run, wait: run.Wait(busyReach), outside: &Outside{}}
 	s.process = c.Operator().Machine().Spawn("clients", func(p *host.Process) {
 		s.front = rest.New(p, c.Network(), c.Kubectl().Config().Server)
 		s.front.Gates, s.front.Metrics, s.front.ManagedFields = c.Topology().Gates, true, true
@@ -140,7 +141,7 @@ func (s *Session) Perform(step string, done func(output string, err error)) erro
 	if err := s.run.Perform(step, done); err != nil {
 		return err
 	}
-	s.changed = s.Now()
+	s.wait = s.run.Wait(busyReach)
 	s.record(Operation{Do: step})
 	return nil
 }
@@ -195,21 +196,27 @@ func (s *Session) finishInstant() error {
 	return nil
 }
 
-// patience is how long the cluster counts as busy when nothing changes in it: the longest back-off of a container that crashes, or of
-// an image that cannot be pulled, is 5 minutes, but what is worth waiting for shows earlier.
-const patience = 90 * time.Second
+// busyReach keeps the clock from running far ahead of a client that only watches. It exceeds the time after which a lost node shows.
+const busyReach = 90 * time.Second
 
-// Busy reports whether the cluster is on its way to its desired state: something is not as it should be, and something has changed
-// recently.
-func (s *Session) Busy() bool {
-	return !s.run.Settled() && s.Now() < s.changed.Add(patience)
+// Busy reports whether the cluster is on its way to its desired state: something is not as it should be, and something has made progress
+// recently or is due soon.
+func (s *Session) Busy() bool { return !s.run.Settled() && s.wait.GoesOn() }
+
+// isComponent reports whether an author is a part of Kubernetes.
+func isComponent(a *api.Author) bool {
+	return a != nil && a.User != nil && slices.ContainsFunc([]string{"system:node:", "system:kube-", "system:serviceaccount:kube-system:"},
+		func(prefix string) bool { return strings.HasPrefix(a.User.Name, prefix) })
 }
 
-// follow notes changes other than heartbeats, leases and Events.
+// follow notes what clients change, other than heartbeats, leases and Events.
 func (s *Session) follow(c cluster.Commit) {
+	if isComponent(c.Author) {
+		return
+	}
 	for i := range c.Changes {
 		if !isPeriodic(&c.Changes[i]) {
-			s.changed = c.At
+			s.wait = s.run.Wait(busyReach)
 			return
 		}
 	}

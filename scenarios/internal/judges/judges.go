@@ -44,3 +44,11 @@ func (a *Agenda) Add(due sim.Time, format string, args ...any) {
 func (a *Agenda) Watch(until sim.Time, format string, args ...any) {
 	a.Add(min(until, a.Limit), format, args...)
 }
+
+// UpTo lets add see an earlier limit.
+func (a *Agenda) UpTo(limit sim.Time, add func(*Agenda)) {
+	whole := a.Limit
+	a.Limit = min(limit, whole)
+	add(a)
+	a.Limit = whole
+}

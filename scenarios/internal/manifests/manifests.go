@@ -91,7 +91,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	}
 	s.Spec.Cluster.ControlPlane.External = s.Spec.Cluster.ControlPlane.External || o.ExternalControlPlane
 	within := cmp.Or(o.Within, 10*time.Minute)
-	s.Spec.Timeout = format.Duration(within + run.Ending)
+	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
 	activateScaledObjects(s, in.all(), run)
 	if err := in.prepareCluster(s, run); err != nil {

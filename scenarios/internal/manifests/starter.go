@@ -19,9 +19,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// rolloutTime is how long the workloads of a starter may take to roll out: the default of a Deployment's progressDeadlineSeconds.
-const rolloutTime = 10 * time.Minute
-
 const codeAvailabilityNotExpected reports.Code = "availability-not-expected"
 
 // Starters is documented in package scenarios.
@@ -49,7 +46,13 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
 	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...), Retry: steps[at].Retry, Within: steps[at].Within}
 	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
-	if restarting := withRestart(s, in.plain, run); restarting != nil {
+	if o.Within == 0 { // In a file, the defaults would be deadlines of the user's.
+		s.Spec.Timeout, s.TimeoutExtensible = 0, false
+		for i := range s.Spec.Expect {
+			s.Spec.Expect[i].Within, s.Spec.Expect[i].Extensible = 0, false
+		}
+	}
+	if restarting := withRestart(s, in.plain, o.Within, run); restarting != nil {
 		return []*format.Scenario{restarting, s}, nil
 	}
 	return []*format.Scenario{s}, nil
@@ -113,8 +116,8 @@ func isBelow(path, folder string) bool {
 	return err == nil && filepath.IsLocal(relative)
 }
 
-// withRestart returns a copy of a scenario that also restarts the workloads, or nil if there are none.
-func withRestart(s *format.Scenario, objects []kubectl.Manifest, run Runner) *format.Scenario {
+// withRestart returns a copy of a scenario that also restarts the workloads, or nil if there are none. A rolloutTime of 0 sets no deadline.
+func withRestart(s *format.Scenario, objects []kubectl.Manifest, rolloutTime time.Duration, run Runner) *format.Scenario {
 	restarting := *s
 	spec := &restarting.Spec
 	spec.Expect = slices.Clone(spec.Expect)
@@ -148,7 +151,9 @@ func withRestart(s *format.Scenario, objects []kubectl.Manifest, run Runner) *fo
 			Name: "restart", After: format.After{Step: "ready", Pause: format.Duration(2 * readyStable)},
 			Do: run.Kubectl(append(restarts, waits...)...), Within: format.Duration(rolloutTime),
 		})
-	spec.Timeout += format.Duration(2*readyStable + rolloutTime)
+	if rolloutTime > 0 {
+		spec.Timeout += format.Duration(2*readyStable + rolloutTime)
+	}
 	return &restarting
 }
 
