@@ -95,7 +95,7 @@ func TestRunsLastUntilEverythingHasHappened(t *testing.T) {
         template:
           metadata: {labels: {app: web}}
           spec: {containers: [{name: c, image: "web:1", volumeMounts: [{name: t, mountPath: /tmp}]}], volumes: [{name: t, emptyDir: {sizeLimit: 1Gi}}]}
-`, "deployment default/web: its pods end again and again and are replaced: 2 so far"},
+`, "deployment default/web: its pods end again and again and are replaced: 3 so far"},
 		{"pods that a full node kills again and again", `  cluster: {nodePools: [{name: n, count: 1, capacity: {memory: 4Gi}}], images: {"web:1": {usage: {memory: {0s: 100Mi, 2m: 100Mi, 123s: 20Gi}}}}}
   timeout: 6m
   steps: [{name: up, kubectl: create deployment web --image=web:1}]

@@ -132,7 +132,7 @@ func TestACronJobHoldsAfterKillsThatWereInjected(t *testing.T) {
 }
 
 func TestACronJobWithoutACompletedJobGetsANote(t *testing.T) {
-	for command, want := range map[string]bool{`sleep, "3600"`: true, `sleep, "100"`: false} {
+	for command, want := range map[string]bool{`sleep, "25200"`: true, `sleep, "3600"`: false, `sleep, "100"`: false} {
 		r := runHeartbeats(t, small+everyMinute("concurrencyPolicy: Forbid", 1, command), scenarios.Options{})
 		noted := slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == "never-completed" })
 		if r.Verdict() != reports.Held || noted != want {

@@ -2,6 +2,7 @@ package convergence
 
 import (
 	"cmp"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +20,13 @@ import (
 
 func (t *Tracker) restarts() restarts.Judge {
 	return restarts.Judge{Record: t.health, Patience: max(t.health.Progress(), t.disturbed).Add(t.Patience())}
+}
+
+// hasLostPod reports whether a whole pod has died since a time.
+func (t *Tracker) hasLostPod(since sim.Time) bool {
+	return slices.ContainsFunc(t.health.Troubled(), func(w *health.Workload) bool {
+		return slices.ContainsFunc(w.Series, func(s *health.Series) bool { return s.Last.Container == "" && s.At >= since })
+	})
 }
 
 // repeatedDeaths returns the series of a container that has died more than once, or nil.

@@ -80,6 +80,8 @@ func (t *Tracker) Pending(a *judges.Agenda, g Goal) {
 	default:
 		if a.Watch(deaths.Patience, converges); !deaths.KeepsDying() {
 			a.Watch(since.Add(t.Patience()), converges)
+		} else if t.hasLostPod(since) { // Its replacement is no progress, but would be a finding of its own before it has started.
+			a.Watch(since.Add(reaction), converges)
 		}
 		t.due(a, a.Limit, horizon)
 	}
