@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // The status of a workload is what its controller saw last. What exists may be less, if the controller sees no more.
@@ -32,7 +33,7 @@ func (d *diagnosis) missingPods(o api.Object) string {
 		want.Desired = b.Required(o.GetUID(), want.Desired)
 	}
 	exist := d.pods[o.GetUID()]
-	if !keepsPods || exist >= want.Desired || api.ControllerOf(api.Meta(o)) != nil {
+	if !keepsPods || exist >= want.Desired || health.OwnerOf(d.store, o).Object != o {
 		return ""
 	}
 	return fmt.Sprintf("only %d of %d pods exist, which its status does not show", exist, want.Desired)
