@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// result is what a command has found. Only sheet and summary are required.
+type result struct {
+	sheet   *sheet.Sheet
+	summary *reports.Summary
+	// json, junit and csv are the command's own formats. Without them, the first two have the summary, and CSV the sheet.
+	json, junit, csv func(io.Writer) error
+}
+
+// resultFormat is a file that every command with a result can write.
+type resultFormat struct {
+	flag, usage string
+	writer      func(result) func(io.Writer) error
+}
+
+var resultFormats = []resultFormat{
+	{"json", "write the result as JSON to `FILE`, or - for standard output", func(r result) func(io.Writer) error { return ownOr(r.json, r.summary.WriteJSON) }},
+	{"findings", "write findings and notes to `FILE`, in a JSON format that all commands share", func(r result) func(io.Writer) error { return r.summary.WriteJSON }},
+	{"junit", "write the result as JUnit XML to `FILE`", func(r result) func(io.Writer) error { return ownOr(r.junit, r.summary.WriteJUnit) }},
+	{"markdown", "write the result as Markdown to `FILE`", func(r result) func(io.Writer) error { return r.sheet.WriteMarkdown }},
+	{"html", "write the result to `FILE` as a self-contained page", func(r result) func(io.Writer) error { return r.sheet.WriteHTML }},
+	{"csv", "write the result as CSV to `FILE`, a value in each row", func(r result) func(io.Writer) error { return ownOr(r.csv, r.sheet.WriteCSV) }},
+}
+
+func ownOr(own, common func(io.Writer) error) func(io.Writer) error {
+	if own != nil {
+		return own
+	}
+	return common
+}
+
+// addResultFlags adds the flags that openResult reads.
+func addResultFlags(c *cobra.Command) {
+	for _, f := range resultFormats {
+		c.Flags().String(f.flag, "", f.usage)
+	}
+	c.Flags().BoolP("quiet", "q", false, "print only the verdict, findings and warnings")
+	c.Flags().BoolP("verbose", "v", false, "print everything in full, with all tables and details")
+	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
+}
+
+// flagValue returns the value of a flag, or "" if the command does not have it.
+func flagValue(c *cobra.Command, name string) string {
+	if c == nil || c.Flags().Lookup(name) == nil {
+		return ""
+	}
+	return c.Flags().Lookup(name).Value.String()
+}
+
+func isQuiet(c *cobra.Command) bool   { return flagValue(c, "quiet") == "true" }
+func isVerbose(c *cobra.Command) bool { return flagValue(c, "verbose") == "true" }
+
+// resultWriter writes a result to the terminal and to the files that the flags name.
+type resultWriter struct {
+	app   *app
+	files map[string]*output
+}
+
+// openResult opens the files before anything runs, so that a mistake shows at once. The caller must defer discard.
+func openResult(a *app) (*resultWriter, error) {
+	w := &resultWriter{a, map[string]*output{}}
+	for _, f := range resultFormats {
+		file, err := a.create("--"+f.flag, flagValue(a.command, f.flag))
+		if err != nil {
+			w.discard()
+			return nil, err
+		}
+		w.files[f.flag] = file
+	}
+	return w, nil
+}
+
+// wantsPage reports whether charts are worth drawing.
+func (w *resultWriter) wantsPage() bool { return w.files["html"] != nil }
+
+func (w *resultWriter) discard() {
+	for _, f := range resultFormats {
+		w.files[f.flag].discard()
+	}
+}
+
+// save writes the files.
+func (w *resultWriter) save(r result) (err error) {
+	for _, f := range resultFormats {
+		err = errors.Join(err, w.files[f.flag].fill(f.writer(r)))
+	}
+	return err
+}
+
+// write writes the files and prints the result.
+func (w *resultWriter) write(r result) error {
+	a := w.app
+	return errors.Join(w.save(r), r.sheet.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command)))))
+}
+
+// abort saves the error that left a command without a result, and returns it. An older file, or none, could be taken for a success. The
+// command's own JSON is left alone: it has no form for an error, and may be an input of other commands.
+func (w *resultWriter) abort(summary *reports.Summary, err error) error {
+	w.files["json"].discard()
+	delete(w.files, "json")
+	s := &sheet.Sheet{Status: sheet.Undecided, Subject: summary.Command, Reason: err.Error()}
+	return errors.Join(err, w.save(result{sheet: s, summary: aborted(summary, err)}))
+}

@@ -1,0 +1,54 @@
+package sheet
+
+import (
+	_ "embed"
+	"html/template"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+var (
+	//go:embed page.html
+	pageText string
+	//go:embed page.css
+	pageStyle template.CSS
+)
+
+var page = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("page").Funcs(template.FuncMap{
+		"style":    func() template.CSS { return layout.Style + layout.AnswerStyle + chart.Style + pageStyle },
+		"text":     layout.OneLine,
+		"exact":    layout.Printable,
+		"count":    layout.Count,
+		"headline": (*Sheet).headline,
+		"warnings": (*Sheet).warnings,
+		"details":  (*Sheet).details,
+		"facts":    (*Finding).facts,
+		"filled":   filled,
+		"join":     strings.Join,
+		"inPage":   func(s Section) bool { return s.Shown != AsText && (s.hasText() || len(s.Charts)+len(s.HTML) > 0) },
+		"folded":   func(s Section) bool { return s.Shown == Folded },
+		"classOf":  func(s Status) string { return classes[s] },
+		"columns":  columnClasses,
+	}).Parse(pageText))
+})
+
+var classes = map[Status]string{Held: "held", Done: "held", Failed: "failed", Undecided: "undecided"}
+
+// columnClasses marks the columns that have figures.
+func columnClasses(table [][]Cell) map[int]string {
+	all := map[int]string{}
+	for i := range table[0] {
+		if hasFigures(table, i) {
+			all[i] = "n"
+		}
+	}
+	return all
+}
+
+// WriteHTML writes the sheet as a page that loads nothing.
+func (s *Sheet) WriteHTML(w io.Writer) error { return page().Execute(w, s) }

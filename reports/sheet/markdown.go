@@ -1,0 +1,108 @@
+package sheet
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// WriteMarkdown writes the sheet for a pull request or a job's summary. Warnings come first, since a long summary may be cut.
+func (s *Sheet) WriteMarkdown(w io.Writer) error {
+	var m markdown
+	m.block("## "+string(s.Status)+": %s", s.headline())
+	m.block("> %s", s.Question)
+	for _, same := range s.warnings() {
+		m.block("**Warning:** %s", strings.Join(same, "; "))
+	}
+	for i := range s.Findings {
+		f := &s.Findings[i]
+		m.block(fmt.Sprintf("### %d. %%s", i+1), f.Text)
+		m.facts(f.facts())
+		m.code(strings.Join(f.Details, "\n"))
+	}
+	for i := range s.Sections {
+		if part := &s.Sections[i]; part.hasText() && part.Shown != InPage && part.Shown != Folded {
+			m.section(part)
+		}
+	}
+	m.facts(filled(s.Next))
+	if details := s.details(); len(details) > 0 {
+		m.block("<details><summary>%s</summary>", layout.Count(len(details), "detail"))
+		m.section(&Section{Lines: Lines(details...)})
+		m.WriteString("</details>\n\n")
+	}
+	m.block("%s", s.Extent)
+	_, err := io.WriteString(w, m.String())
+	return err
+}
+
+// markdown collects blocks, each of which ends with an empty line.
+type markdown struct{ strings.Builder }
+
+func (m *markdown) block(format, text string) {
+	if text != "" {
+		fmt.Fprintf(m, format+"\n\n", layout.Markdown(text))
+	}
+}
+
+func (m *markdown) item(indent string, f Fact) {
+	text := layout.Markdown(f.Text)
+	if f.Command && !strings.ContainsAny(f.Text, "`\n<") {
+		text = "`" + layout.Printable(f.Text) + "`"
+	}
+	if f.Label != "" {
+		text = layout.Markdown(f.Label) + ": " + text
+	}
+	m.WriteString(indent + "- " + text + "\n")
+}
+
+func (m *markdown) facts(all []Fact) {
+	for _, f := range all {
+		m.item("", f)
+	}
+	if len(all) > 0 {
+		m.WriteByte('\n')
+	}
+}
+
+func (m *markdown) section(s *Section) {
+	m.block("### %s", s.Title)
+	for _, l := range s.Lines {
+		m.item("", Fact{Text: l.Text})
+		for _, detail := range l.Details {
+			m.item("  ", Fact{Text: detail})
+		}
+		if l.Command != "" {
+			m.item("  ", Repeat(l.Command))
+		}
+	}
+	if len(s.Lines) > 0 {
+		m.WriteByte('\n')
+	}
+	for i, row := range s.Table {
+		for _, c := range row {
+			fmt.Fprintf(m, "| %s ", layout.Markdown(c.Text))
+		}
+		if m.WriteString("|\n"); i == 0 {
+			m.WriteString(strings.Repeat("|---", len(row)) + "|\n")
+		}
+	}
+	if len(s.Table) > 0 {
+		m.WriteByte('\n')
+	}
+	m.code(s.Code)
+}
+
+// code adds a block whose fence is longer than any in the text.
+func (m *markdown) code(text string) {
+	if text == "" {
+		return
+	}
+	fence := "```"
+	for strings.Contains(text, fence) {
+		fence += "`"
+	}
+	m.WriteString(fence + "\n" + layout.Printable(strings.TrimRight(text, "\n")) + "\n" + fence + "\n\n")
+}

@@ -1,0 +1,286 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Screen describes the terminal and the amount of detail.
+type Screen struct {
+	Width int // in columns
+	// Color enables colours, which are only used for verdicts.
+	Color bool
+	// Verbose shows everything in full.
+	Verbose bool
+	// Quiet shows only the verdict, findings and warnings.
+	Quiet bool
+}
+
+const (
+	// Height is the number of lines that a sheet fits without Verbose. Only warnings, which are never left out, can make it longer.
+	Height = 40
+	// widestText keeps sentences readable in a wide terminal.
+	widestText = 120
+	unlimited  = 1 << 20
+)
+
+// limits say how much of each part is shown.
+type limits struct {
+	findings int
+	// facts and lines apply to the findings after the first: the number of their facts, and the lines of each text. first is the lines of
+	// each text of the first one.
+	facts, lines, first int
+	// rows are those of each section, and warning the lines of each warning.
+	rows, warning int
+}
+
+// shorter are tried in order until a sheet fits.
+var shorter = []limits{
+	{5, 4, 3, 3, 24, 5}, {5, 4, 3, 3, 12, 4}, {5, 3, 2, 3, 8, 3}, {5, 2, 2, 3, 5, 3}, {5, 2, 2, 3, 3, 2}, {5, 1, 2, 3, 0, 2}, {5, 1, 1, 2, 0, 2},
+	{5, 0, 1, 2, 0, 1},
+}
+
+// WriteTerminal writes the sheet in lines that fit the screen, except for commands.
+func (s *Sheet) WriteTerminal(w io.Writer, screen Screen) error {
+	screen.Width = cmp.Or(screen.Width, 100)
+	tries := shorter
+	if screen.Verbose {
+		tries = []limits{{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited}}
+	}
+	var t terminal
+	for _, l := range tries {
+		t = terminal{Screen: screen, limits: l, text: min(screen.Width, widestText)}
+		if t.sheet(s); len(t.out) <= Height {
+			break
+		}
+	}
+	_, err := io.WriteString(w, strings.Join(t.out, "\n")+"\n")
+	return err
+}
+
+// terminal collects the lines of a sheet.
+type terminal struct {
+	Screen
+	limits
+	text int // the width of sentences
+	out  []string
+	// apart is true if the next line begins a paragraph, and omitted if --verbose has more to show.
+	apart, omitted bool
+}
+
+func (t *terminal) sheet(s *Sheet) {
+	t.verdict(s)
+	for i := range s.Findings[:min(len(s.Findings), t.findings)] {
+		t.finding(i, &s.Findings[i])
+	}
+	if more := len(s.Findings) - t.findings; more > 0 {
+		t.add("and " + layout.Count(more, "more cause"))
+		t.omitted = true
+	}
+	for i := range s.Sections {
+		t.section(&s.Sections[i])
+	}
+	t.apart = true
+	for _, same := range s.warnings() {
+		t.warn(same)
+	}
+	if t.Verbose {
+		for _, text := range s.details() {
+			t.wrap(text, "note: ", "  ", unlimited)
+		}
+	}
+	for _, f := range filled(s.Next) {
+		t.fact(f, "", t.first)
+	}
+	t.foot(s)
+}
+
+func (t *terminal) add(lines ...string) {
+	if len(lines) == 0 {
+		return
+	}
+	if t.apart {
+		t.out = append(t.out, "")
+	}
+	t.out, t.apart = append(t.out, lines...), false
+}
+
+// wrap adds at most n lines. Texts often end with what to do, so it leaves out their middle.
+func (t *terminal) wrap(text, first, others string, n int) {
+	if text == "" {
+		return
+	}
+	lines := layout.Wrap(text, first, others, t.text)
+	if len(lines) > n {
+		if t.omitted, lines = true, layout.Limit(lines, n, t.text); n > 1 {
+			lines = layout.Abridge(text, first, others, t.text, n)
+		}
+	}
+	t.add(lines...)
+}
+
+var colors = map[Status]string{Held: "32", Done: "32", Failed: "31"}
+
+func (t *terminal) verdict(s *Sheet) {
+	short, word := *s, string(cmp.Or(s.Status, Undecided))
+	if !t.Verbose {
+		short.Subject = layout.Shorten(layout.OneLine(s.Subject), t.text/2)
+	}
+	t.wrap(cmp.Or(short.headline(), "no result"), word+"  ", "  ", t.first)
+	if t.Color {
+		t.out[0] = "\x1b[" + cmp.Or(colors[s.Status], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(t.out[0], word)
+	}
+	if t.Verbose || !t.Quiet && len(s.Findings) == 0 {
+		t.wrap(s.Question, "", "", t.lines)
+	}
+}
+
+func (t *terminal) finding(i int, f *Finding) {
+	const indent = "   "
+	lines, room := t.lines, t.facts
+	if i == 0 {
+		lines, room = t.first, max(room, 4)
+	}
+	t.apart = lines > 1
+	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, lines)
+	for _, fact := range f.facts() {
+		if fact.Label == affects && !t.Verbose && len(f.Affects) > 0 {
+			fact.Text = t.some(f.Affects, t.text-len(indent+affects+": "))
+		}
+		if !fact.Command {
+			if room--; room < 0 {
+				t.omitted = true
+				continue
+			}
+		}
+		t.fact(fact, indent, lines)
+	}
+	t.omitted = t.omitted || len(f.Details) > 0
+	for _, detail := range f.Details {
+		if t.Verbose {
+			t.wrap(detail, indent+"  ", indent+"    ", unlimited)
+		}
+	}
+}
+
+// some lists as many names as fit a width, and counts the others.
+func (t *terminal) some(names []string, width int) string {
+	for n := min(len(names), width); ; n-- {
+		text, rest := layout.OneLine(strings.Join(names[:n], ", ")), ""
+		if n < len(names) {
+			t.omitted, rest = true, fmt.Sprintf(" and %d more", len(names)-n)
+		}
+		if n <= 1 || layout.Width(text+rest) <= width {
+			return layout.Cut(text, width-len(rest)) + rest
+		}
+	}
+}
+
+func (t *terminal) fact(f Fact, indent string, lines int) {
+	label := indent
+	if f.Label != "" {
+		label += layout.OneLine(f.Label) + ": "
+	}
+	if f.Command {
+		t.add(label + layout.Printable(f.Text))
+	} else {
+		t.wrap(f.Text, label, indent+"  ", lines)
+	}
+}
+
+func (t *terminal) section(s *Section) {
+	if !s.hasText() || s.Shown == InPage || t.Quiet && s.Shown != EvenQuiet {
+		return
+	}
+	if t.rows == 0 || !t.Verbose && (s.Shown == Folded || s.Shown == Verbose) {
+		t.omitted = true
+		return
+	}
+	t.apart = true
+	t.wrap(s.Title, "", "", t.lines)
+	for _, l := range s.Lines[:t.shown(len(s.Lines))] {
+		t.wrap(l.Text, "  ", "    ", t.lines)
+		for _, detail := range l.Details[:min(len(l.Details), t.facts)] {
+			t.wrap(detail, "    ", "      ", t.lines)
+		}
+		if t.omitted = t.omitted || len(l.Details) > t.facts; l.Command != "" {
+			t.fact(Repeat(l.Command), "    ", 1)
+		}
+	}
+	t.countRest(len(s.Lines))
+	if len(s.Table) > 0 {
+		table := s.Table[:1+t.shown(len(s.Table)-1)]
+		t.indented(layout.Table(texts(table), func(column int) bool { return hasFigures(table, column) }, t.Width-2))
+		t.countRest(len(s.Table) - 1)
+	}
+	if s.Code != "" {
+		code := strings.Split(layout.Printable(strings.TrimRight(s.Code, "\n")), "\n")
+		t.indented(code[:t.shown(len(code))])
+		t.countRest(len(code))
+	}
+}
+
+func (t *terminal) indented(lines []string) {
+	for _, line := range lines {
+		if !t.Verbose {
+			line = layout.Cut(line, t.Width-2)
+		}
+		t.add("  " + line)
+	}
+}
+
+// shown returns how many of n rows are shown. A single row takes no more room than the line that would count it.
+func (t *terminal) shown(n int) int {
+	if n <= t.rows+1 {
+		return n
+	}
+	return t.rows
+}
+
+func (t *terminal) countRest(n int) {
+	if rest := n - t.shown(n); rest > 0 {
+		t.add(fmt.Sprintf("  and %d more", rest))
+		t.omitted = true
+	}
+}
+
+// warn adds the warnings of one code as one: all their texts if they fit, and otherwise the first.
+func (t *terminal) warn(same []string) {
+	const label = "warning: "
+	if t.Verbose {
+		for _, text := range same {
+			t.wrap(text, label, "  ", unlimited)
+		}
+		return
+	}
+	text := strings.Join(same, "; ")
+	if len(same) > 1 && len(layout.Wrap(text, label, "  ", t.text)) > t.warning {
+		t.omitted, text = true, fmt.Sprintf("%s (and %d more like it)", same[0], len(same)-1)
+	}
+	t.wrap(text, label, "  ", t.warning)
+}
+
+func (t *terminal) foot(s *Sheet) {
+	more := ""
+	switch n := len(s.details()); {
+	case t.Verbose:
+	case n > 0 && t.omitted:
+		more = "--verbose shows more, and " + layout.Count(n, "detail")
+	case n > 0:
+		more = "--verbose shows " + layout.Count(n, "detail")
+	case t.omitted:
+		more = "--verbose shows more"
+	}
+	if !t.Quiet {
+		t.wrap(strings.Join(slices.DeleteFunc([]string{s.Extent, more}, func(text string) bool { return text == "" }), "; "), "", "  ", t.first)
+	}
+	if s.Digest != "" {
+		t.apart = false
+		t.add("digest: " + layout.OneLine(s.Digest))
+	}
+}
