@@ -40,7 +40,7 @@ var codes = map[string][]judges.Code{
 
 // With UPDATE_SCRIPTS=1, this test writes the table.
 func TestManualListsTheCodes(t *testing.T) {
-	const page = "../../../cmd/fauxkube/docs/findings.md"
+	const page = "../../../cmd/fauxkube/docs/codes.md"
 	entries, err := os.ReadDir(".")
 	if err != nil {
 		t.Fatal(err)
