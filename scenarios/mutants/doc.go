@@ -5,4 +5,13 @@
 // A mutant is a bug's name and an attack: how large the store or the cluster is, what it is asked, and which faults come at random
 // times, drawn from the seed. The attacks stay within what a store must survive, which the runs without a bug show: on
 // the same attacks nothing may be found.
+//
+//	catalogue_test.go  the bugs with an upstream issue, for most of which a hunt looks
+//	mutants_test.go    bugs of etcd and of watches that need a scenario of their own
+//	checks_test.go     a bug for each check, which one ordinary run must find
+//
+// When you add a known bug, reproduce its cause and not just its symptom. It should not show without a fault. This looks for one bug, and
+// prints its smallest scenario:
+//
+//	go test -tags long -v -run TestKnownBugs/all/scheduler/expires-assumed ./scenarios/mutants
 package mutants
