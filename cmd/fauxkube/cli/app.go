@@ -36,7 +36,7 @@ func Main(options ...Option) int {
 		layout.SetProgram(invocation(os.Args[0])...)
 	}
 	collector.Start()
-	if status, is := a.standIn(os.Args[0], os.Args[1:]); is {
+	if status, is := standIn(a, os.Args[0], os.Args[1:]); is {
 		return status
 	}
 	return a.main(os.Args[1:])

@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -25,7 +25,7 @@ Exit status: 0 the table was written; 2 bad files, a restart between scrapes, or
 // maxScrapes is a day of scrapes of twelve processes, one a minute.
 const maxScrapes = 20_000
 
-func (a *app) calibrateCommand() *cobra.Command {
+func calibrateCommand(a *app) *cobra.Command {
 	var output string
 	var o calibrate.Options
 	c := &cobra.Command{
@@ -35,7 +35,18 @@ func (a *app) calibrateCommand() *cobra.Command {
 		Example: `  kubectl get --raw /metrics > apiserver-$(date +%s).txt      before, during and after some load
   fauxkube calibrate apiserver-*.txt --name prod -o prod-costs.yaml
   fauxkube run -f app.yaml --cost-table prod-costs.yaml`,
-		RunE: func(_ *cobra.Command, args []string) error { return a.calibrate(args, output, o) },
+		RunE: func(_ *cobra.Command, args []string) error {
+			w, err := openResult(a)
+			if err != nil {
+				return err
+			}
+			defer w.discard()
+			r, err := fitCostTable(a, args, output, o)
+			if err != nil {
+				return w.abort(a.newSummary(), err)
+			}
+			return w.write(r)
+		},
 	}
 	c.Flags().StringVarP(&output, "output", "o", "", "write the table to `FILE`, or - for standard output; without it, the fit is only shown")
 	c.Flags().StringVar(&o.Name, "name", "calibrated", "`NAME` of the table in reports")
@@ -43,44 +54,43 @@ func (a *app) calibrateCommand() *cobra.Command {
 	return c
 }
 
-// calibrate is the verb.
-func (a *app) calibrate(files []string, path string, o calibrate.Options) error {
+// fitCostTable fits the table and writes it to path.
+func fitCostTable(a *app, files []string, path string, o calibrate.Options) (result, error) {
 	if err := format.CheckCostTableName(o.Name); err != nil {
-		return fmt.Errorf("--name: %w", err)
+		return result{}, fmt.Errorf("--name: %w", err)
 	}
 	if o.Nodes < 0 || o.Nodes > format.MaxNodes {
-		return fmt.Errorf("--nodes %d: want a number from 1 to %d", o.Nodes, format.MaxNodes)
+		return result{}, fmt.Errorf("--nodes %d: want a number from 1 to %d", o.Nodes, format.MaxNodes)
 	}
 	if old, err := os.Stat(path); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(path) {
 		if data, _ := format.ReadFile(path); !bytes.HasPrefix(data, []byte(calibrate.FirstLine)) {
-			return fmt.Errorf("--output: %s exists, and calibrate has not written it: name another file", path)
+			return result{}, fmt.Errorf("--output: %s exists, and calibrate has not written it: name another file", path)
 		}
 	}
 	table, err := a.create("--output", path)
 	if err != nil {
-		return err
+		return result{}, err
 	}
 	defer table.discard()
-	scrapes, err := a.readScrapes(files)
+	scrapes, err := readScrapes(a, files)
 	if err != nil {
-		return err
+		return result{}, err
 	}
-	result, err := calibrate.Calibrate(scrapes, o)
+	fitted, err := calibrate.Calibrate(scrapes, o)
 	if err != nil {
-		return err
+		return result{}, err
 	}
-	if err := table.fill(func(w io.Writer) error { _, err := w.Write(result.File()); return err }); err != nil {
-		return err
+	r := result{sheet: fitted.Sheet(), summary: a.newSummary(), json: fitted.WriteJSON}
+	r.summary.Tallies = []*reports.Tally{{Name: o.Name, Findings: []*reports.Tallied{}, Notes: fitted.Warnings()}}
+	if table == nil {
+		r.sheet.Reason += "; -o FILE writes them"
+	} else if r.sheet.Reason += " and written to " + table.path; table.replaces() {
+		r.sheet.Question = "Use it with " + layout.Command("--cost-table", table.path)
 	}
-	last := "No file was written: -o FILE does that."
-	if table != nil {
-		last = fmt.Sprintf("Wrote the table %s to %s.", o.Name, table.path)
-	}
-	_, err = fmt.Fprintf(a.out, "%s\n\n%s\n", strings.Join(result.Lines(min(a.out.width(), 120)), "\n"), last)
-	return err
+	return r, table.write(fitted.File())
 }
 
-func (a *app) readScrapes(files []string) (scrapes []*calibrate.Scrape, _ error) {
+func readScrapes(a *app, files []string) (scrapes []*calibrate.Scrape, _ error) {
 	if len(files) == 0 {
 		return nil, errors.New("calibrate requires FILES with scrapes of /metrics; see `fauxkube calibrate --help`")
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-func (a *app) clockCommand() *cobra.Command {
+func clockCommand(a *app) *cobra.Command {
 	var changes struct {
 		speed, ahead, until string
 		kubeconfig          string
@@ -38,7 +38,7 @@ ahead. Times count from the start of the first step. Use such a time to look at 
 					values.Set(name, value)
 				}
 			}
-			return a.clock(c.Context(), changes.kubeconfig, values)
+			return runClock(c.Context(), a, changes.kubeconfig, values)
 		},
 	}
 	flags := c.Flags()
@@ -50,7 +50,7 @@ ahead. Times count from the start of the first step. Use such a time to look at 
 	return c
 }
 
-func (a *app) clock(ctx context.Context, kubeconfig string, changes url.Values) error {
+func runClock(ctx context.Context, a *app, kubeconfig string, changes url.Values) error {
 	path := cmp.Or(kubeconfig, os.Getenv("KUBECONFIG"))
 	if path == "" {
 		var err error

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime"
@@ -27,18 +28,7 @@ func refuseCluster(c *cobra.Command, err error) error {
 	if unknown := new(pflag.NotExistError); !errors.As(err, &unknown) || unknown.GetSpecifiedName() != "cluster" {
 		return nil
 	}
-	why := "it runs no cluster"
-	switch c.Name() {
-	case "explain":
-		why = "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"
-	case "calibrate":
-		why = "it reads scrapes of metrics"
-	case "replay":
-		why = "a recording contains its cluster"
-	case "import":
-		why = "--context names a live cluster, and --from a dump"
-	}
-	return fmt.Errorf("%s has no flag --cluster: %s", c.Name(), why)
+	return fmt.Errorf("%s has no flag --cluster: %s", c.Name(), cmp.Or(rowOf(c).noCluster, "it runs no cluster"))
 }
 
 // scenarioOrCluster requires one argument, or none with --cluster.
@@ -52,9 +42,9 @@ func (l *changes) scenarioOrCluster(c *cobra.Command, args []string) error {
 // firstOf returns the argument that scenarioOrCluster has accepted, as load takes it.
 func firstOf(args []string) string { return append(args, "")[0] }
 
-// warnOfNodes prints the note that the Nodes of manifests were left out, for the commands that print no notes, or only after a long time.
-func (a *app) warnOfNodes(s *scenarios.Scenario) {
-	if a.command == nil || !slices.Contains([]string{"get", "describe", "log", "drill", "hunt"}, a.command.Name()) {
+// warnOfNodes prints the note that the Nodes of manifests were left out, for the commands that print no notes.
+func warnOfNodes(a *app, s *scenarios.Scenario) {
+	if rowOf(a.command).outputs != printsObjects {
 		return
 	}
 	for _, n := range s.AllNotes() {
@@ -128,7 +118,7 @@ func (a *app) clusterSource(f *runFlags, alone time.Duration) ([]source, error) 
 		if err := f.changes.apply(s); err != nil {
 			return nil, err
 		}
-		return []source{{s, slices.Concat(f.changes.words(), a.folderFlags())}}, scenarios.Check(s)
+		return []source{{s, slices.Concat(f.changes.words(), folderFlags(a))}}, scenarios.Check(s)
 	})
 }
 

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 )
 
 // localFlags say how one machine does its share of a command. They may differ between shards, and no part records them.
@@ -77,7 +79,7 @@ func portable(text string) string {
 		return text
 	}
 	if relative != "." {
-		relative = explicit(relative)
+		relative = listing.Explicit(relative)
 	}
 	return filepath.ToSlash(relative)
 }

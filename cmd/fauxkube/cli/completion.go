@@ -17,7 +17,7 @@ import (
 )
 
 // addCompletions registers the values of flags that mean the same in all commands, for a command and those below it.
-func (a *app) addCompletions(c *cobra.Command) {
+func addCompletions(a *app, c *cobra.Command) {
 	for name, complete := range map[string]cobra.CompletionFunc{
 		"set": completeSettings, "vary": completeSettings, "plant": completeBugs, "at": a.completeMoments, "metric": a.completeMetrics,
 	} {
@@ -28,7 +28,7 @@ func (a *app) addCompletions(c *cobra.Command) {
 		}
 	}
 	for _, child := range c.Commands() {
-		a.addCompletions(child)
+		addCompletions(a, child)
 	}
 }
 
@@ -101,7 +101,7 @@ func (a *app) completeMoments(c *cobra.Command, _ []string, typed string) ([]cob
 	}
 	all := []cobra.Completion{"end\tthe end of the run", "failure\tthe first expectation that fails"}
 	if in := flagText(c, "in"); in != "" && in != "-" {
-		found, _ := a.read(in) // The command will say what is wrong with it.
+		found, _ := readScenarios(a, in) // The command will say what is wrong with it.
 		for _, s := range found {
 			for _, step := range s.Spec.Steps {
 				if step.Name != "" {

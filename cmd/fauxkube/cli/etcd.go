@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,14 +24,14 @@ import (
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
-func (a *app) etcdCommand() *cobra.Command {
+func etcdCommand(a *app) *cobra.Command {
 	snapshot := &cobra.Command{
 		Use:   "snapshot",
 		Short: "Save, check and restore snapshots of the simulated etcd",
 		Args:  unknownCommand,
 		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	snapshot.AddCommand(a.snapshotSaveCommand(), a.snapshotStatusCommand(), a.snapshotRestoreCommand())
+	snapshot.AddCommand(snapshotSaveCommand(a), snapshotStatusCommand(a), snapshotRestoreCommand(a))
 	c := &cobra.Command{
 		Use:   "etcd",
 		Short: "Work with backups of the simulated etcd",
@@ -52,7 +51,7 @@ type snapshotFlags struct {
 	changes
 }
 
-func (a *app) snapshotSaveCommand() *cobra.Command {
+func snapshotSaveCommand(a *app) *cobra.Command {
 	f := &snapshotFlags{}
 	c := &cobra.Command{
 		Use:   "save SCENARIO -o FILE",
@@ -69,7 +68,7 @@ Exit status: 0 the snapshot was saved; 1 the run ended before that; 2 bad files 
   fauxkube etcd snapshot restore store.db quickstart`,
 		Args:              f.scenarioOrCluster,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.saveSnapshot(c.Context(), f, firstOf(args)) },
+		RunE:              func(c *cobra.Command, args []string) error { return saveSnapshot(c.Context(), a, f, firstOf(args)) },
 	}
 	flags := c.Flags()
 	flags.StringVarP(&f.output, "output", "o", "", "write the snapshot to `FILE`")
@@ -86,7 +85,7 @@ Exit status: 0 the snapshot was saved; 1 the run ended before that; 2 bad files 
 // snapshotStep is the ID of the step by which save has its snapshot taken.
 const snapshotStep = "etcd snapshot save"
 
-func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument string) error {
+func saveSnapshot(ctx context.Context, a *app, f *snapshotFlags, argument string) error {
 	sources, err := a.load(argument, f.changes)
 	if err != nil {
 		return err
@@ -130,7 +129,7 @@ func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument strin
 		return err
 	}
 	if !saved {
-		return a.notSaved(ctx, report)
+		return notSaved(ctx, a, report)
 	}
 	data, b, err := readSnapshot(path)
 	if err != nil {
@@ -139,11 +138,11 @@ func (a *app) saveSnapshot(ctx context.Context, f *snapshotFlags, argument strin
 	if err := errors.Join(out.restrict(), out.write(data)); err != nil {
 		return err
 	}
-	return a.showSnapshot(out.path, data, b, false)
+	return showSnapshot(a, out.path, data, b, false)
 }
 
 // notSaved says why a run ended before its snapshot.
-func (a *app) notSaved(ctx context.Context, r *reports.Report) error {
+func notSaved(ctx context.Context, a *app, r *reports.Report) error {
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
@@ -154,7 +153,7 @@ func (a *app) notSaved(ctx context.Context, r *reports.Report) error {
 	return errFailed
 }
 
-func (a *app) snapshotStatusCommand() *cobra.Command {
+func snapshotStatusCommand(a *app) *cobra.Command {
 	asJSON := false
 	c := &cobra.Command{
 		Use:     "status FILE",
@@ -167,7 +166,7 @@ func (a *app) snapshotStatusCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.showSnapshot(args[0], data, b, asJSON)
+			return showSnapshot(a, args[0], data, b, asJSON)
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print the summary as JSON")
@@ -189,7 +188,7 @@ type snapshotStatus struct {
 	kinds     []cluster.KindCount
 }
 
-func (a *app) showSnapshot(path string, data []byte, b *cluster.Backup, asJSON bool) error {
+func showSnapshot(a *app, path string, data []byte, b *cluster.Backup, asJSON bool) error {
 	contents := cluster.ContentsOf(b)
 	s := snapshotStatus{
 		File: path, Taken: b.Taken.Time().UTC().Format(time.RFC3339Nano), Revision: b.Revision(), Compacted: b.Keys.CompactRevision(),
@@ -219,15 +218,11 @@ func (s *snapshotStatus) write(a *app) error {
 	for _, k := range s.kinds {
 		kinds = append(kinds, fmt.Sprintf("%d %s", k.Count, k.Kind))
 	}
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
-	for _, row := range [][2]string{
+	return printColumns(a.out, [][]string{
 		{"file", s.File}, {"bytes", fmt.Sprint(s.Bytes)}, {"sha256", s.SHA256}, {"taken", s.Taken},
 		{"revision", fmt.Sprint(s.Revision)}, {"compacted", compacted}, {"keys", fmt.Sprint(s.Keys)},
 		{"revisions", fmt.Sprint(s.Revisions)}, {"leases", fmt.Sprint(s.Leases)}, {"objects", strings.Join(kinds, ", ")},
-	} {
-		fmt.Fprintf(w, "%s\t%s\n", row[0], row[1])
-	}
-	return w.Flush()
+	})
 }
 
 // readSnapshot reads a file with a backup and checks it.
@@ -251,7 +246,7 @@ func readSnapshot(path string) ([]byte, *cluster.Backup, error) {
 	return data, b, err
 }
 
-func (a *app) snapshotRestoreCommand() *cobra.Command {
+func snapshotRestoreCommand(a *app) *cobra.Command {
 	f := &runFlags{}
 	c := &cobra.Command{
 		Use:   "restore FILE (SCENARIO | -f MANIFEST...)",

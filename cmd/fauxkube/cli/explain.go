@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-func (a *app) explainCommand() *cobra.Command {
+func explainCommand(a *app) *cobra.Command {
 	var file string
 	c := &cobra.Command{
 		Use:   "explain POD --report FILE",
@@ -24,13 +24,13 @@ pattern such as web-*.`,
 		Example: `  fauxkube run quickstart --explain 'shop/web-*' --json report.json
   fauxkube explain 'shop/web-*' --report report.json`,
 		Args: exactly(1, "the name of a POD"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.explainPod(args[0], file) },
+		RunE: func(_ *cobra.Command, args []string) error { return explainPod(a, args[0], file) },
 	}
 	c.Flags().StringVar(&file, "report", "", "report `FILE` that run --json has written")
 	return c
 }
 
-func (a *app) explainPod(pod, file string) error {
+func explainPod(a *app, pod, file string) error {
 	if file == "" {
 		return errors.New("explain requires --report FILE; see `fauxkube explain --help`")
 	}

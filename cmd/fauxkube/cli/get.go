@@ -35,8 +35,8 @@ const momentsLong = `--at takes one of these moments:
   'CONDITION'       when this CEL expression becomes true; see help expectations
   end               the end of the run`
 
-func (a *app) getCommand() *cobra.Command {
-	return a.lookCommand(&cobra.Command{
+func getCommand(a *app) *cobra.Command {
+	return lookCommand(a, &cobra.Command{
 		Use:   "get TYPE[,TYPE...] [NAME...] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
 		Short: "Print a run's objects at any moment, like kubectl get",
 		Long: `Run a scenario, or your manifests, up to a moment, and print objects as kubectl get does. The default moment is the
@@ -50,8 +50,8 @@ end of the run.
 	})
 }
 
-func (a *app) describeCommand() *cobra.Command {
-	return a.lookCommand(&cobra.Command{
+func describeCommand(a *app) *cobra.Command {
+	return lookCommand(a, &cobra.Command{
 		Use:   "describe TYPE [NAME | NAME-PREFIX] (--in SCENARIO | -f MANIFEST...) [--at MOMENT]",
 		Short: "Describe a run's objects at any moment, like kubectl describe",
 		Long: `Run a scenario, or your manifests, up to a moment, and describe objects and their Events as kubectl describe does.
@@ -64,7 +64,7 @@ The default moment is the end of the run.
 }
 
 // lookCommand adds what get and describe have in common.
-func (a *app) lookCommand(c *cobra.Command) *cobra.Command {
+func lookCommand(a *app, c *cobra.Command) *cobra.Command {
 	f := &lookFlags{}
 	flags := c.Flags()
 	command := kubectl.Looking(c.Name(), flags)
@@ -87,14 +87,14 @@ func (a *app) lookCommand(c *cobra.Command) *cobra.Command {
 		if f.hasManifests() && flags.Changed("namespace") {
 			f.namespace = flags.Lookup("namespace").Value.String()
 		}
-		return a.look(c.Context(), f, k)
+		return lookAt(c.Context(), a, f, k)
 	}
 	return c
 }
 
-// look runs up to the moment, and prints what the command sees there.
-func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error {
-	j, err := a.lookJob(f)
+// lookAt runs up to the moment, and prints what the command sees there.
+func lookAt(ctx context.Context, a *app, f *lookFlags, k *kubectl.Command) error {
+	j, err := lookJob(a, f)
 	if err != nil {
 		return err
 	}
@@ -126,9 +126,9 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 		return errInterrupted
 	}
 	if text != "" {
-		fmt.Fprintln(a.objectsOutput(), text)
+		fmt.Fprintln(objectsOutput(a), text)
 	}
-	a.warnOfBreakdowns(breakdowns)
+	warnOfBreakdowns(a, breakdowns)
 	if len(unwritten) > 0 {
 		fmt.Fprintf(a.err, "The default %s are not shown: nothing in this run has asked for them yet.\n", strings.Join(slices.Compact(unwritten), " and "))
 	}
@@ -139,7 +139,7 @@ func (a *app) look(ctx context.Context, f *lookFlags, k *kubectl.Command) error 
 }
 
 // warnOfBreakdowns is for commands that print no report.
-func (a *app) warnOfBreakdowns(all []reports.Finding) {
+func warnOfBreakdowns(a *app, all []reports.Finding) {
 	for _, f := range all {
 		fmt.Fprintf(a.err, "In this run, a controller has broken down: %q. The command run shows the stack.\n", f.String())
 	}
@@ -175,7 +175,7 @@ func (e kubectlError) Error() string { return kubectl.ErrorText(e.error) }
 func (kubectlError) Unwrap() error   { return errFailed }
 
 // lookJob prepares the one run that is looked into.
-func (a *app) lookJob(f *lookFlags) (job, error) {
+func lookJob(a *app, f *lookFlags) (job, error) {
 	var args []string
 	switch {
 	case f.scenario != "":
@@ -221,7 +221,7 @@ func (f *lookFlags) reader(run *scenarios.Execution) (show.Reader, error) {
 }
 
 // objectsOutput returns where objects are printed. Formats such as YAML and JSONPath are for programs, and tables are for people.
-func (a *app) objectsOutput() io.Writer {
+func objectsOutput(a *app) io.Writer {
 	output := a.command.Flags().Lookup("output")
 	if output == nil {
 		return a.out

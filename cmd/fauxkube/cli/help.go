@@ -3,15 +3,13 @@ package cli
 import (
 	"fmt"
 	"io"
-	"io/fs"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/docs"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/manual"
 )
 
 const helpLong = `Print the help of a command, or a page of the manual. Without an argument, list the commands and the topics.
@@ -20,7 +18,7 @@ If a name is both a command and a topic, the command's help is followed by the p
 only the command's help, and "fauxkube help NAME.md" only the page.`
 
 // helpCommand replaces cobra's own, which knows only commands.
-func (a *app) helpCommand() *cobra.Command {
+func helpCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:               "help [COMMAND | TOPIC]",
 		Short:             "Print the help of a command, or a page of the manual",
@@ -32,14 +30,14 @@ func (a *app) helpCommand() *cobra.Command {
 }
 
 func help(w io.Writer, root *cobra.Command, args []string) error {
-	pages, err := manual()
+	pages, err := manual.Read(docs.Pages)
 	if err != nil {
 		return err
 	}
 	command, _, _ := root.Find(args) // Without a match, this is the root.
-	topic := slices.IndexFunc(pages, func(p manualPage) bool { return len(args) == 1 && p.topic == strings.TrimSuffix(args[0], ".md") })
+	topic, isTopic := pages.Find(strings.Join(args, " "))
 	hasHelp := len(args) == 0 || command != root
-	if !hasHelp && topic < 0 {
+	if !hasHelp && !isTopic {
 		return fmt.Errorf("unknown command or topic %q; `fauxkube help` lists them", strings.Join(args, " "))
 	}
 	var text strings.Builder
@@ -50,16 +48,13 @@ func help(w io.Writer, root *cobra.Command, args []string) error {
 		}
 	}
 	if len(args) == 0 {
-		text.WriteString("\nTopics of the manual, for \"fauxkube help TOPIC\":\n")
-		for _, p := range pages {
-			fmt.Fprintf(&text, "  %-14s %s\n", p.topic, p.title)
-		}
+		text.WriteString("\nTopics of the manual, for \"fauxkube help TOPIC\":\n\n" + pages.Contents())
 	}
-	if topic >= 0 {
+	if isTopic {
 		if hasHelp {
 			text.WriteString("\n")
 		}
-		text.WriteString(pages[topic].forTerminal())
+		text.WriteString(topic.ForTerminal())
 	}
 	_, err = io.WriteString(w, text.String())
 	return err
@@ -67,7 +62,7 @@ func help(w io.Writer, root *cobra.Command, args []string) error {
 
 // completeHelp offers the subcommands of what has been typed, and the topics as the first argument.
 func completeHelp(c *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	pages, err := manual()
+	pages, err := manual.Read(docs.Pages)
 	parent, rest, _ := c.Root().Find(args)
 	if err != nil || len(rest) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -85,55 +80,9 @@ func completeHelp(c *cobra.Command, args []string, prefix string) ([]cobra.Compl
 		}
 	}
 	if len(args) == 0 {
-		for _, p := range pages {
-			offer(p.topic, p.title)
+		for _, p := range pages.Topics() {
+			offer(p.Topic, p.Title)
 		}
 	}
 	return completions, cobra.ShellCompDirectiveNoFileComp
-}
-
-// manualPage is a page of the manual. text is its Markdown, including the title.
-type manualPage struct {
-	topic, title, text string
-}
-
-// manual returns the pages, sorted by topic.
-func manual() ([]manualPage, error) {
-	files, err := fs.ReadDir(docs.Pages, ".")
-	if err != nil {
-		return nil, err
-	}
-	var pages []manualPage
-	for _, file := range files {
-		text, err := docs.Pages.ReadFile(file.Name())
-		if err != nil {
-			return nil, err
-		}
-		pages = append(pages, newManualPage(file.Name(), string(text)))
-	}
-	return pages, nil
-}
-
-func newManualPage(file, text string) manualPage {
-	text = strings.ReplaceAll(text, "\r\n", "\n")
-	heading, _, _ := strings.Cut(text, "\n")
-	return manualPage{topic: strings.TrimSuffix(file, ".md"), title: strings.TrimPrefix(heading, "# "), text: text}
-}
-
-// forTerminal returns the text without HTML comments. A link to another page becomes the command that prints that page, and a link to
-// another file becomes its path in the repository.
-func (p manualPage) forTerminal() string {
-	text := regexp.MustCompile(`(?m)^<!--.*-->\n\n?`).ReplaceAllString(p.text, "")
-	link := regexp.MustCompile(`\[([^\[\]]+)\]\(([\w./-]*)(#[\w-]+)?\)`)
-	return link.ReplaceAllStringFunc(text, func(match string) string {
-		parts := link.FindStringSubmatch(match)
-		label, file := parts[1], parts[2]
-		switch {
-		case file == "":
-			return label
-		case strings.Contains(file, "/"):
-			return fmt.Sprintf("%s (%s)", label, path.Join("cmd/fauxkube/docs", file))
-		}
-		return fmt.Sprintf("%s (fauxkube help %s)", label, strings.TrimSuffix(file, ".md"))
-	})
 }

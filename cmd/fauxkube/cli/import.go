@@ -4,26 +4,22 @@ import (
 	"compress/gzip"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/importer"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 )
 
 type importFlags struct {
 	output, kubeconfig, context, from string
-	anonymize, quiet                  bool
+	anonymize                         bool
 }
 
-func (a *app) importCommand() *cobra.Command {
+func importCommand(a *app) *cobra.Command {
 	f := &importFlags{}
 	c := &cobra.Command{
 		Use:   "import -o FILE",
@@ -46,7 +42,7 @@ Exit status: 0 the file was written; 2 it was not; 130 interrupted.`,
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, _ []string) error { return a.importCluster(c.Context(), f) },
+		RunE: func(c *cobra.Command, _ []string) error { return importCluster(c.Context(), a, f) },
 	}
 	flags := c.Flags()
 	flags.StringVarP(&f.output, "output", "o", "", "`FILE` to write, compressed if its name ends in .gz; - is standard output")
@@ -54,11 +50,10 @@ Exit status: 0 the file was written; 2 it was not; 130 interrupted.`,
 	flags.StringVar(&f.context, "context", "", "`NAME` of the context in the kubeconfig (default: its current one)")
 	flags.StringVar(&f.from, "from", "", "read this `PATH` instead of a live cluster: kubectl's output, a support bundle, or an earlier import")
 	flags.BoolVar(&f.anonymize, "anonymize", false, "also replace names, labels, images and addresses")
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "show no progress bar")
 	return c
 }
 
-func (a *app) importCluster(ctx context.Context, f *importFlags) error {
+func importCluster(ctx context.Context, a *app, f *importFlags) error {
 	if f.from != "" && (f.kubeconfig != "" || f.context != "") {
 		return errors.New("--from reads a dump, and --kubeconfig and --context select a live cluster: give only one of the two")
 	}
@@ -67,10 +62,10 @@ func (a *app) importCluster(ctx context.Context, f *importFlags) error {
 		return err
 	}
 	defer out.discard()
-	d, err := a.readForImport(ctx, f)
-	var notes []string
+	d, err := readForImport(ctx, a, f)
+	var notes []reports.Note
 	if err == nil {
-		notes = importNotes(d) // The user sees the real names.
+		notes = importer.Notes(d)
 		err = importer.Scrub(ctx, d, f.anonymize)
 	}
 	if err == nil {
@@ -85,10 +80,10 @@ func (a *app) importCluster(ctx context.Context, f *importFlags) error {
 	if err := out.commitPrivate(); err != nil {
 		return err
 	}
-	return a.showImport(out, d, notes)
+	return printSheet(a, importer.Sheet(d, notes, out.path, out.replaces()))
 }
 
-func (a *app) readForImport(ctx context.Context, f *importFlags) (*dump.Dump, error) {
+func readForImport(ctx context.Context, a *app, f *importFlags) (*dump.Dump, error) {
 	if f.from != "" {
 		return batch.Promptly(ctx, func(context.Context) (*dump.Dump, error) { return dump.Read(nil, f.from) })
 	}
@@ -100,7 +95,7 @@ func (a *app) readForImport(ctx context.Context, f *importFlags) (*dump.Dump, er
 	defer func() { bar.stop() }()
 	return cluster.Fetch(ctx, func(done, all int) {
 		if done == 0 { // Until now, a credential plugin may have asked questions.
-			bar = a.newProgressBarOf("kinds", all, all, f.quiet)
+			bar = a.newProgressBarOf("kinds", all, all, isQuiet(a.command))
 		} else {
 			bar.step()
 		}
@@ -115,55 +110,8 @@ func writeDump(out *output, d *dump.Dump) (err error) {
 	} else {
 		err = d.Write(out)
 	}
-	if out.err != nil {
+	if out.Err() != nil {
 		return nil
 	}
-	return err
-}
-
-func countOf(d *dump.Dump, r *api.Resource) (n int) {
-	for _, o := range d.Objects {
-		if api.ResourceOf(o) == r {
-			n++
-		}
-	}
-	return n
-}
-
-func importNotes(d *dump.Dump) (notes []string) {
-	if countOf(d, api.Nodes) == 0 {
-		notes = append(notes, "there are no nodes in the file, so no twin can start from it")
-	}
-	for _, n := range d.Notes() {
-		notes = append(notes, n.Message)
-	}
-	if len(d.Usage) == 0 {
-		notes = append(notes, "metrics.k8s.io gave no usage, so the twin does not know what containers use")
-	}
-	if v, err := version.ParseGeneric(d.ServerVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
-		notes = append(notes, "the cluster is older than v1.30, and the twin behaves like v1.36")
-	}
-	return notes
-}
-
-func (a *app) showImport(out *output, d *dump.Dump, notes []string) error {
-	contents := fmt.Sprintf("%s: %s, %s and %s of %s", out.path, layout.Count(countOf(d, api.Nodes), "node"), layout.Count(countOf(d, api.Pods), "pod"),
-		layout.Count(len(d.Objects)+len(d.Custom)-countOf(d, api.Nodes)-countOf(d, api.Pods), "other object"), d.Source)
-	if d.ServerVersion != "" {
-		contents += " (" + d.ServerVersion + ")"
-	}
-	privacy := "Free text is hashed unless the simulation reads it, as it does the paths of volumes, Ingresses and webhooks.\n" +
-		"Names, keys, labels, images and addresses are kept too: --anonymize replaces all of these."
-	if d.Anonymized {
-		privacy = "Free text is hashed and names are replaced. The numbers and sizes of nodes and pods are the real ones."
-	}
-	lines := []string{contents, privacy}
-	for _, note := range notes {
-		lines = append(lines, layout.Wrap(note, "note: ", "      ", a.out.width())...)
-	}
-	if out.replaces() && countOf(d, api.Nodes) > 0 {
-		lines = append(lines, "Next: "+layout.Command("fauxkube", "drill", "--cluster", out.path, "--html", "drill.html"))
-	}
-	_, err := io.WriteString(a.out, layout.Printable(strings.Join(lines, "\n"))+"\n")
 	return err
 }

@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,22 +11,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/starter"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/examples"
-	"github.com/fauxkube/fauxkube/scenarios/format"
-)
-
-const (
-	schemaFile = "scenario.schema.json"
-	// examplesFolder is where the examples are in the repository, so that the commands of the manual work in both places.
-	examplesFolder = "scenarios/examples"
-
-	starterHead = "# yaml-language-server: $schema=" + schemaFile + `
-# To add steps, faults and expectations, see: fauxkube help scenarios, fauxkube help faults, fauxkube help expectations
-`
 )
 
 // initFlags are the flags of init.
@@ -38,7 +26,7 @@ type initFlags struct {
 	examples bool
 }
 
-func (a *app) initCommand() *cobra.Command {
+func initCommand(a *app) *cobra.Command {
 	f := &initFlags{}
 	c := &cobra.Command{
 		Use:   "init (-f MANIFEST... | -k FOLDER | --examples)",
@@ -48,7 +36,7 @@ each workload. It refers to your files, so it tests their current content. init 
 the scenario first, and writes it only if it holds. Real controllers that started in that
 run are named in spec.controllers.
 
-` + schemaFile + ` is written beside it. Editors with the YAML language server
+` + starter.SchemaFile + ` is written beside it. Editors with the YAML language server
 use that file to complete and check the scenario. No file is overwritten.
 
 For a Helm chart, save the output of helm template in a file, and give that to -f.
@@ -61,14 +49,18 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 		Args:              exactly(0, "-f MANIFEST, -k FOLDER or --examples, and no arguments"),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if f.examples {
-				return a.writeExamples()
+			if !f.examples {
+				return writeStarter(c.Context(), a, f)
 			}
-			return a.writeStarter(c.Context(), f)
+			s, err := starter.WriteExamples()
+			if err != nil {
+				return err
+			}
+			return printSheet(a, s)
 		},
 	}
 	flags, ofRun := c.Flags(), pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.BoolVar(&f.examples, "examples", false, "write the files that the manual uses to "+examplesFolder)
+	flags.BoolVar(&f.examples, "examples", false, "write the files that the manual uses to "+starter.ExamplesFolder)
 	flags.StringVarP(&f.output, "output", "o", "scenario.yaml", "`FILE` to write the scenario to")
 	c.MarkFlagsMutuallyExclusive("examples", "output")
 	f.addManifests(ofRun)
@@ -85,43 +77,31 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 }
 
 // writeStarter writes the first of scenarios.Starters that holds.
-func (a *app) writeStarter(ctx context.Context, f *initFlags) error {
+func writeStarter(ctx context.Context, a *app, f *initFlags) error {
 	starters, err := f.starters()
 	if err != nil {
 		return err
 	}
-	var earlier *reports.Report
-	for i, s := range starters {
-		report, err := a.tryStarter(ctx, f, starterText(s))
-		switch {
-		case err != nil:
-			return err
-		case report.Held():
-			for _, c := range report.Controllers {
-				s.Spec.Controllers = append(s.Spec.Controllers, c.Image)
-			}
-			return a.saveStarter(f, starterText(s), report, starterNotes(s, report, earlier))
-		case i == len(starters)-1:
-			return a.refuseStarter(f, report)
-		}
-		earlier = report
+	s, failed, err := starter.Write(f.output, starters, func(text []byte) (*reports.Report, error) { return tryStarter(ctx, a, f, text) })
+	if err != nil {
+		return err
 	}
-	return nil
-}
-
-func starterText(s *scenarios.Scenario) []byte {
-	return append([]byte(starterHead), format.Encode(s)...)
+	if failed != nil {
+		return refuseStarter(a, f, failed)
+	}
+	s.Next = append(s.Next, sheet.Fact{Label: "run it with", Text: layout.Command(append([]string{"fauxkube", "test", f.output}, folderFlags(a)...)...), Command: true})
+	return printSheet(a, s)
 }
 
 // refuseStarter prints why the scenario does not hold.
-func (a *app) refuseStarter(f *initFlags, report *reports.Report) error {
+func refuseStarter(a *app, f *initFlags, report *reports.Report) error {
 	why := fmt.Errorf("%s was not written, because it would not hold", f.output)
 	if slices.ContainsFunc(report.Findings(), func(f reports.Finding) bool { return f.Code == reports.CodeStepFailed }) {
 		// run -f would not repeat it, because it accepts more, such as objects that were read from a cluster.
 		report.Repeat = layout.Command(slices.Concat([]string{"fauxkube", "init", "-o", f.output}, f.runWords())...)
 		why = fmt.Errorf("%w: a scenario needs files that `kubectl apply` accepts on an empty cluster", why)
 	}
-	return errors.Join(a.present(report, &f.runFlags, false), why, errFailed)
+	return errors.Join(printSheet(a, report.Sheet()), why, errFailed)
 }
 
 func (f *initFlags) starters() ([]*scenarios.Scenario, error) {
@@ -151,7 +131,7 @@ func (f *initFlags) starters() ([]*scenarios.Scenario, error) {
 
 // tryStarter runs the text of a scenario as test would run its file. It returns the report of the first seed that does not hold, or
 // else that of the first seed.
-func (a *app) tryStarter(ctx context.Context, f *initFlags, text []byte) (*reports.Report, error) {
+func tryStarter(ctx context.Context, a *app, f *initFlags, text []byte) (*reports.Report, error) {
 	decoded, err := scenarios.Decode(f.output, text)
 	if err != nil {
 		return nil, err
@@ -199,94 +179,4 @@ func (f *initFlags) runWords() []string {
 		words = append(words, "--nodes", f.nodes.String())
 	}
 	return append(words, f.words()...)
-}
-
-// starterNotes returns what a scenario assumes and leaves out. restart is the report of the scenario with a restart if that did not hold.
-func starterNotes(s *scenarios.Scenario, held, restart *reports.Report) []reports.Note {
-	notes := slices.DeleteFunc(held.AllNotes(), func(n reports.Note) bool { // The user has not written these expectations.
-		return n.Kind == reports.Remark && slices.ContainsFunc(held.Expectations, func(e reports.Expectation) bool { return e.ID == n.Subject })
-	})
-	if restart != nil {
-		message := fmt.Sprintf("the scenario does not restart the workloads, because that did not hold with seed %d: %s", restart.Seed, restart.Findings()[0].Message)
-		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRestartLeftOut, Message: message})
-	}
-	return append(notes, s.AllNotes()...)
-}
-
-// saveStarter writes the scenario and the schema.
-func (a *app) saveStarter(f *initFlags, text []byte, held *reports.Report, notes []reports.Note) error {
-	if err := writeNew(f.output, text); err != nil {
-		return err
-	}
-	fmt.Fprintf(a.out, "wrote %s, which holds with %s\n", f.output, layout.Count(len(held.Expectations), "expectation"))
-	schema := filepath.Join(filepath.Dir(f.output), schemaFile)
-	switch err := writeNew(schema, scenarios.Schema()); {
-	case err == nil:
-		fmt.Fprintf(a.out, "wrote %s, for editors\n", schema)
-	case !errors.Is(err, fs.ErrExist):
-		return err
-	case !hasContent(schema, scenarios.Schema()):
-		fmt.Fprintf(a.out, "kept %s, which differs from what `fauxkube schema` prints\n", schema)
-	}
-	a.printNotes(notes)
-	_, err := fmt.Fprintln(a.out, "run it with: "+layout.Command(append([]string{"fauxkube", "test", f.output}, a.folderFlags()...)...))
-	return err
-}
-
-const codeRestartLeftOut reports.Code = "restart-left-out"
-
-// writeExamples writes the examples that are missing. It writes none if a file of the same name has other content.
-func (a *app) writeExamples() error {
-	entries, err := fs.ReadDir(examples.Files(), ".")
-	if err != nil {
-		return err
-	}
-	paths, contents := make([]string, len(entries)), make([][]byte, len(entries))
-	for i, entry := range entries {
-		paths[i] = filepath.Join(examplesFolder, entry.Name())
-		if contents[i], err = fs.ReadFile(examples.Files(), entry.Name()); err != nil {
-			return err
-		}
-		if _, err := os.Lstat(paths[i]); err == nil && !hasContent(paths[i], contents[i]) {
-			return fmt.Errorf("%s exists and differs from the example, and init overwrites nothing", paths[i])
-		}
-	}
-	for i, path := range paths {
-		did := "kept"
-		if !hasContent(path, contents[i]) {
-			if did, err = "wrote", writeNew(path, contents[i]); err != nil {
-				return err
-			}
-		}
-		fmt.Fprintln(a.out, did, path)
-	}
-	return nil
-}
-
-// hasContent reports whether a path is a plain file with these bytes.
-func hasContent(path string, content []byte) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() != int64(len(content)) {
-		return false
-	}
-	data, err := os.ReadFile(path)
-	return err == nil && bytes.Equal(data, content)
-}
-
-// writeNew writes a file that does not exist, and the folders above it.
-func writeNew(path string, data []byte) error {
-	var file *os.File
-	err := os.MkdirAll(filepath.Dir(path), 0o777)
-	if err == nil {
-		file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	}
-	if err == nil {
-		_, err = file.Write(data)
-		if err = errors.Join(err, file.Close()); err != nil {
-			_ = os.Remove(path) // Half a file would stand in the way of the next attempt.
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", path, reason(err))
-	}
-	return nil
 }

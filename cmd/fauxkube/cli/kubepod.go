@@ -18,12 +18,12 @@ import (
 )
 
 // podCommand is the hidden verb that the pods of --on kubernetes run.
-func (a *app) podCommand() *cobra.Command {
+func podCommand(a *app) *cobra.Command {
 	p := &kubejob.Pod{}
 	c := &cobra.Command{
 		Use: kubejob.PodVerb, Hidden: true, Args: exactly(0, "nothing after it"),
 		RunE: func(c *cobra.Command, _ []string) error {
-			switch err := a.pod(c.Context(), p); {
+			switch err := runPod(c.Context(), a, p); {
 			case err != nil && c.Context().Err() != nil:
 				return errInterrupted
 			case errors.Is(err, kubejob.ErrTryAgain):
@@ -37,7 +37,7 @@ func (a *app) podCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) pod(ctx context.Context, p *kubejob.Pod) error {
+func runPod(ctx context.Context, a *app, p *kubejob.Pod) error {
 	data, err := p.Inputs(ctx, batch.Build())
 	if err != nil {
 		return err
@@ -46,10 +46,10 @@ func (a *app) pod(ctx context.Context, p *kubejob.Pod) error {
 	if err != nil {
 		return err
 	}
-	if !a.isShared(b.Args) {
+	if !isShared(a, b.Args) {
 		return errors.New("the shipped command cannot be split into shards")
 	}
-	a.readFrom(b)
+	readFrom(a, b)
 	for _, word := range only(b.Flags, "allow-files") { // They show in the commands that repeat a run.
 		a.folders = append(a.folders, strings.TrimPrefix(word, "--allow-files="))
 	}
@@ -57,7 +57,7 @@ func (a *app) pod(ctx context.Context, p *kubejob.Pod) error {
 	split := batch.NewShard(b.Args, batch.Shard{Number: p.Index + 1, Of: p.Shards}, "")
 	split.Progress = func(n int) { runs.Store(int64(n)) }
 	stop := p.Report(ctx, func() int { return int(runs.Load()) }, a.err.file)
-	err = a.runSplit(ctx, split, b.Args, append(only(b.Flags, "timeout"), fmt.Sprintf("--jobs=%d", p.Jobs)))
+	err = runSplit(ctx, a, split, b.Args, append(only(b.Flags, "timeout"), fmt.Sprintf("--jobs=%d", p.Jobs)))
 	if stop(); err != nil {
 		return withoutInputs(err)
 	}

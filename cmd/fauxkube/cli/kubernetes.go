@@ -16,6 +16,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/importer"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -23,7 +25,7 @@ import (
 )
 
 // onKubernetes adds --on and its flags to a command that can be split.
-func (a *app) onKubernetes(c *cobra.Command) *cobra.Command {
+func onKubernetes(a *app, c *cobra.Command) *cobra.Command {
 	f, here := newKubeFlags(c), c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !slices.ContainsFunc(kubeFlagNames, c.Flags().Changed) {
@@ -33,7 +35,7 @@ func (a *app) onKubernetes(c *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(f.check(c, line), a.checkShardable(c)); err != nil {
+		if err := cmp.Or(f.check(c, line), checkShardable(c)); err != nil {
 			return err
 		}
 		r := &remote{app: a, flags: f, line: line, jobs: int(*c.Flags().Lookup("jobs").Value.(*count)), progress: a.newProgressLine(false)}
@@ -89,7 +91,7 @@ func (r *remote) run(ctx context.Context) error {
 		}
 		return problem
 	}
-	err := a.runSplit(ctx, split, r.line.shared, outputs)
+	err := runSplit(ctx, a, split, r.line.shared, outputs)
 	switch {
 	case errors.Is(problem, errPrinted):
 		return nil
@@ -146,7 +148,7 @@ func (r *remote) attach(ctx context.Context) error {
 		return fmt.Errorf("--attach: the Job %s was started by a different command: fauxkube %s", job.Name(), layout.Command(r.bundle.Args...))
 	}
 	r.job = job
-	r.app.readFrom(r.bundle)
+	readFrom(r.app, r.bundle)
 	return nil
 }
 
@@ -156,7 +158,7 @@ func (r *remote) spec() (s *kubejob.Spec, err error) {
 	inputs.Record(nil)
 	host, _ := os.Hostname() // Without it, the folder alone tells users apart.
 	s = &kubejob.Spec{
-		Command: r.line.shared[0], Origin: host + " " + absolute("."), Image: f.image, Build: batch.Build(),
+		Command: r.line.shared[0], Origin: host + " " + listing.Absolute("."), Image: f.image, Build: batch.Build(),
 		Shards: int(f.shards), Parallelism: int(f.parallelism), Jobs: r.jobs, CPU: f.cpu.value, Memory: f.memory.value,
 		Deadline: time.Duration(f.deadline),
 	}
@@ -265,7 +267,7 @@ func (r *remote) giveUp(ctx context.Context, parts []*batch.Part) error {
 		if err := cmp.Or(os.MkdirAll(folder, 0o700), p.Write(&data)); err != nil {
 			return fmt.Errorf("the parts of the other shards cannot be saved: %w", err)
 		}
-		if err := os.WriteFile(filepath.Join(folder, fmt.Sprintf("%d.part", p.Shard.Number)), data.Bytes(), privateMode); err != nil {
+		if err := os.WriteFile(filepath.Join(folder, fmt.Sprintf("%d.part", p.Shard.Number)), data.Bytes(), outfile.PrivateMode); err != nil {
 			return fmt.Errorf("the parts of the other shards cannot be saved: %w", err)
 		}
 	}

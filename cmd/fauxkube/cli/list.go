@@ -1,9 +1,8 @@
 package cli
 
 import (
-	"fmt"
+	"io"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim/rare"
 )
 
-func (a *app) listCommand() *cobra.Command {
+func listCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "List the scenarios that ship with Fauxkube",
@@ -25,18 +24,18 @@ NAME prints one, as a starting point for your own.`,
 		Example: "  fauxkube list\n  fauxkube show quickstart > mine.yaml",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+			var rows [][]string
 			for _, entry := range library.List() {
-				fmt.Fprintf(w, "%s\t%s\n", entry.Name, entry.Description)
+				rows = append(rows, []string{entry.Name, entry.Description})
 			}
-			return w.Flush()
+			return printColumns(a.out, rows)
 		},
 	}
-	c.AddCommand(a.listMetricsCommand(), a.listSettingsCommand(), a.listBugsCommand(), a.listRareCommand())
+	c.AddCommand(listMetricsCommand(a), listSettingsCommand(a), listBugsCommand(a), listRareCommand(a))
 	return c
 }
 
-func (a *app) listSettingsCommand() *cobra.Command {
+func listSettingsCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "settings",
 		Short: "List the settings of Kubernetes' components that can be changed",
@@ -49,18 +48,18 @@ pool. See help settings.`,
 		Example: "  fauxkube list settings | grep node\n  fauxkube run quickstart --set controllerManager.node-monitor-grace-period=20s",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+			var rows [][]string
 			for _, c := range settings.Components() {
 				componentsettings.Flags(c.Defaults).VisitAll(func(f *pflag.Flag) {
-					fmt.Fprintf(w, "%s.%s\t%s\t%s\n", c.Name, f.Name, f.Value, f.Usage)
+					rows = append(rows, []string{c.Name + "." + f.Name, f.Value.String(), f.Usage})
 				})
 			}
-			return w.Flush()
+			return printColumns(a.out, rows)
 		},
 	}
 }
 
-func (a *app) listMetricsCommand() *cobra.Command {
+func listMetricsCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "metrics",
 		Short: "List the metrics that scenarios can limit and read",
@@ -69,20 +68,20 @@ those without a star, as in metric('apiserver_request_total', 'verb=LIST'). See 
 		Example: "  fauxkube list metrics | grep scheduler",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+			var rows [][]string
 			for _, m := range measures.Metrics() {
 				star := ""
 				if m.OnlyMeasure {
 					star = "*"
 				}
-				fmt.Fprintf(w, "%s%s\t%s\t%s\n", m.Name, star, strings.Join(m.Labels, ","), m.What)
+				rows = append(rows, []string{m.Name + star, strings.Join(m.Labels, ","), m.What})
 			}
-			return w.Flush()
+			return printColumns(a.out, rows)
 		},
 	}
 }
 
-func (a *app) listBugsCommand() *cobra.Command {
+func listBugsCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "bugs",
 		Short: "List the bugs of Kubernetes and etcd that can be planted",
@@ -91,16 +90,16 @@ Plant one with hunt --plant BUG to see it found, or with spec.bugs in a scenario
 		Example: "  fauxkube list bugs | grep scheduler\n  fauxkube hunt quickstart --plant replicaset/creates-twice",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+			var rows [][]string
 			for _, b := range cluster.Bugs() {
-				fmt.Fprintf(w, "%s\t%s\t%s\n", b.Name, b.Issue, b.What)
+				rows = append(rows, []string{b.Name, b.Issue, b.What})
 			}
-			return w.Flush()
+			return printColumns(a.out, rows)
 		},
 	}
 }
 
-func (a *app) listRareCommand() *cobra.Command {
+func listRareCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rare",
 		Short: "List rare behaviours of components that a scenario can turn on",
@@ -109,11 +108,16 @@ spec.rare happen often. A hunt turns on a random selection for each seed.`,
 		Example: "  fauxkube list rare",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+			var rows [][]string
 			for _, e := range rare.Events() {
-				fmt.Fprintf(w, "%s\t%s\n", e.Name, e.What)
+				rows = append(rows, []string{e.Name, e.What})
 			}
-			return w.Flush()
+			return printColumns(a.out, rows)
 		},
 	}
+}
+
+func printColumns(w io.Writer, rows [][]string) error {
+	_, err := io.WriteString(w, columns("", rows))
+	return err
 }

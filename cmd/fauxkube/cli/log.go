@@ -22,7 +22,7 @@ type logFlags struct {
 	why, perfetto       string
 }
 
-func (a *app) logCommand() *cobra.Command {
+func logCommand(a *app) *cobra.Command {
 	f := &logFlags{}
 	c := &cobra.Command{
 		Use:   "log (SCENARIO | -f MANIFEST...)",
@@ -42,7 +42,7 @@ To debug Fauxkube itself, use trace, which shows every event of the simulator.`,
   fauxkube log quickstart --why 'pod/shop/web-*' --to 2m30s
   fauxkube log -f app.yaml --nodes 10`,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.log(c, f, args) },
+		RunE:              func(c *cobra.Command, args []string) error { return printLog(a, c, f, args) },
 	}
 	f.addSource(c)
 	flags := c.Flags()
@@ -58,7 +58,7 @@ To debug Fauxkube itself, use trace, which shows every event of the simulator.`,
 	return c
 }
 
-func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
+func printLog(a *app, c *cobra.Command, f *logFlags, args []string) error {
 	s, _, err := f.selection(c, checkObject)
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
 	if s.To != nil {
 		until = scenarios.At(max(*s.To, 0))
 	}
-	r, err := a.record(c.Context(), jobs[0], until, f.output)
+	r, err := recordLog(c.Context(), a, jobs[0], until, f.output)
 	if err != nil {
 		return err
 	}
@@ -87,9 +87,9 @@ func (a *app) log(c *cobra.Command, f *logFlags, args []string) error {
 	case file != nil:
 		return errors.Join(r.WritePerfetto(file, s), file.commit())
 	case why != nil:
-		return r.WriteWhy(a.out, why, s, a.logWidth())
+		return r.WriteWhy(a.out, why, s, logWidth(a))
 	}
-	return r.WriteText(a.out, s, a.logWidth())
+	return r.WriteText(a.out, s, logWidth(a))
 }
 
 // checkObject finds the mistakes in a pattern that show before the run. The run may define its kind.
@@ -125,8 +125,8 @@ func (f *logFlags) selection(c *cobra.Command, parseObject func(string) (*runlog
 	return s, why, errors.Join(problems...)
 }
 
-// record runs one job up to a moment and returns its log.
-func (a *app) record(ctx context.Context, j job, until scenarios.Moment, withOutput bool) (*runlog.Recorder, error) {
+// recordLog runs one job up to a moment and returns its log.
+func recordLog(ctx context.Context, a *app, j job, until scenarios.Moment, withOutput bool) (*runlog.Recorder, error) {
 	r := &runlog.Recorder{}
 	var breakdowns []reports.Finding
 	j.options.Configure = r.Configure
@@ -142,12 +142,12 @@ func (a *app) record(ctx context.Context, j job, until scenarios.Moment, withOut
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}
-	a.warnOfBreakdowns(breakdowns)
+	warnOfBreakdowns(a, breakdowns)
 	return r, err
 }
 
 // logWidth is the terminal's width; 0, which breaks no line, for whoever searches the log.
-func (a *app) logWidth() int {
+func logWidth(a *app) int {
 	if term.IsTerminal(int(a.out.file.Fd())) {
 		return a.out.width()
 	}

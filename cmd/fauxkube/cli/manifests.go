@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -100,10 +101,10 @@ func (s source) isOfManifests() bool {
 
 // manifestSource makes a scenario of what -f, -k and --chart name.
 func (a *app) manifestSource(f *runFlags) ([]source, error) {
-	return a.loaded(func() ([]source, error) { return a.loadManifests(f) })
+	return a.loaded(func() ([]source, error) { return loadManifests(a, f) })
 }
 
-func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
+func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
@@ -128,7 +129,7 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 	if len(f.charts) > 0 {
 		options.Chart = f.charts[0]
 		options.RenderChart = func(apiVersions []string) (data []byte, err error) {
-			data, notes, err = a.renderChart(f, apiVersions)
+			data, notes, err = renderChart(a, f, apiVersions)
 			return data, err
 		}
 	}
@@ -137,7 +138,7 @@ func (a *app) loadManifests(f *runFlags) (_ []source, err error) {
 		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
 	s.AddNote(notes...)
-	a.warnOfNodes(s)
+	warnOfNodes(a, s)
 	if err := f.changes.apply(s); err != nil {
 		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")
 	}
@@ -175,7 +176,7 @@ func looksLikeValues(path string) bool {
 }
 
 // adviseManifests adds to the error about a scenario the flag for what the path seems to be instead.
-func (a *app) adviseManifests(path string, err error) error {
+func adviseManifests(a *app, path string, err error) error {
 	info, missing := os.Stat(path)
 	if err == nil || missing != nil || a.command == nil || a.command.Flags().Lookup("chart") == nil {
 		return err
@@ -191,7 +192,7 @@ func (a *app) adviseManifests(path string, err error) error {
 		advice = "for a folder of manifests use -f"
 	case info.Mode().IsRegular():
 		data, _ := format.ReadFile(path)
-		if saysScenario.Match(data) || looksLikeScenario(data) || !bytes.Contains(data, []byte("apiVersion")) || bytes.Contains(data, []byte("chaos-mesh.org/")) {
+		if listing.IsScenario(data) || !bytes.Contains(data, []byte("apiVersion")) || bytes.Contains(data, []byte("chaos-mesh.org/")) {
 			return err
 		}
 		advice = "for a manifest use -f"
@@ -208,7 +209,7 @@ const (
 )
 
 // renderChart prints helm's warnings, which stay out of reports because they can quote values.
-func (a *app) renderChart(f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
+func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
 	result, err := renderShipped(a.ctx, helm.Release{
 		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
 		KubeVersion: api.KubernetesVersion, APIVersions: apiVersions,
@@ -236,7 +237,7 @@ func (a *app) renderChart(f *runFlags, apiVersions []string) (data []byte, notes
 
 // adviseSkipping adds to an error the flags that leave out objects of kinds that are not served. It does so only if the command has
 // these flags, and if the run would still test what the user means without any of the objects.
-func (a *app) adviseSkipping(err error) error {
+func adviseSkipping(a *app, err error) error {
 	skippable, others := countUnserved(err)
 	if skippable == 0 || others > 0 || a.command == nil || a.command.Flags().Lookup("skip-unknown-kinds") == nil {
 		return err

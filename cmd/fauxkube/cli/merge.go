@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -17,34 +18,33 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// mergeFlag is a flag that changes no run, but only what is made of the runs. merge passes it on to the command of the parts.
-type mergeFlag struct {
-	name, short string
-	isSwitch    bool
-	usage       string
-}
-
-var mergeFlags = []mergeFlag{
-	{name: "json", usage: "write the command's JSON to `FILE`"},
-	{name: "junit", usage: "write JUnit XML to `FILE`"},
-	{name: "findings", usage: findingsUsage},
-	{name: "html", usage: "write the command's self-contained page to `FILE`"},
-	{name: "markdown", usage: "write a Markdown summary to `FILE` (run, test, compare)"},
-	{name: "csv", usage: "write all values as CSV to `FILE` (run, test)"},
-	{name: "baseline", usage: "compare with the earlier reports in `FILE`, and fail if something is worse (test)"},
-	{name: "threshold", usage: "with --baseline: fail if a metric is worse by more than this `PERCENT` (test)"},
-	{name: "out", usage: "`FOLDER` for the scenarios and stories of the findings (hunt; default fauxkube-hunt)"},
-	{name: "stories", usage: "`NUMBER` of findings to shrink and explain (hunt; default 10)"},
-	{name: "fresh", isSwitch: true, usage: "forget what an earlier hunt in --out has tried (hunt)"},
-	{name: "quiet", short: "q", isSwitch: true, usage: "print less (run, test, compare)"},
-	{name: "verbose", short: "v", isSwitch: true, usage: "print more (run, test, drill)"},
-}
+// mergeFlags are the flags, beside those of results, that change no run but only what is made of the runs. merge passes them on to the
+// command of the parts.
+var mergeFlags = []string{"baseline", "threshold", "out", "stories", "fresh"}
 
 func isMergeFlag(name string) bool {
-	return slices.ContainsFunc(mergeFlags, func(f mergeFlag) bool { return f.name == name })
+	return slices.Contains(mergeFlags, name) || slices.Contains(resultFlagNames(), name)
 }
 
-func (a *app) mergeCommand() *cobra.Command {
+// addMergeFlags copies mergeFlags from the commands that can be split. Those check the values.
+func addMergeFlags(flags *pflag.FlagSet) {
+	for _, row := range commandTable() {
+		if row.spread&byParts == 0 {
+			continue
+		}
+		row.build(&app{}).Flags().VisitAll(func(f *pflag.Flag) {
+			switch usage := row.path + ": " + f.Usage; {
+			case !slices.Contains(mergeFlags, f.Name) || flags.Lookup(f.Name) != nil:
+			case f.NoOptDefVal != "":
+				flags.Bool(f.Name, false, usage)
+			default:
+				flags.String(f.Name, "", usage)
+			}
+		})
+	}
+}
+
+func mergeCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "merge PART...",
 		Short: "Combine the shards of a test, run, hunt, drill or comparison into one result",
@@ -62,21 +62,15 @@ Exit status: that of the whole command; 2 if the parts are incomplete or do not 
 		Example: `  fauxkube test scenarios/... --seeds 1-100 --shard 1/2 --part 1.part
   fauxkube test scenarios/... --seeds 1-100 --shard 2/2 --part 2.part
   fauxkube merge 1.part 2.part --junit junit.xml --html report.html`,
-		RunE: a.merge,
+		RunE: func(c *cobra.Command, files []string) error { return mergeFiles(a, c, files) },
 	}
-	for _, f := range mergeFlags {
-		if f.isSwitch {
-			c.Flags().BoolP(f.name, f.short, false, f.usage)
-		} else {
-			c.Flags().StringP(f.name, f.short, "", f.usage)
-		}
-	}
+	addMergeFlags(c.Flags())
 	c.Flags().Var(new(count), "jobs", "`NUMBER` of parallel runs while the findings of a hunt are shrunk (default: one for each processor)")
 	return c
 }
 
-// merge is the verb.
-func (a *app) merge(c *cobra.Command, files []string) error {
+// mergeFiles is the verb.
+func mergeFiles(a *app, c *cobra.Command, files []string) error {
 	line, err := a.commandLine(c)
 	if err != nil {
 		return err
@@ -84,11 +78,11 @@ func (a *app) merge(c *cobra.Command, files []string) error {
 	parts, others, problems := readParts(files)
 	switch {
 	case len(files) == 0:
-		return a.abortMerge(line.outputs, errors.New("merge requires the FILES that the shards wrote; see `fauxkube merge --help`"))
+		return abortMerge(a, errors.New("merge requires the FILES that the shards wrote; see `fauxkube merge --help`"))
 	case len(others) == len(files):
-		return a.mergeComparison(line.outputs, others)
+		return mergeComparison(a, line.outputs, others)
 	case len(parts) == 0:
-		return a.abortMerge(line.outputs, errors.Join(slices.DeleteFunc(problems, func(err error) bool { return errors.Is(err, batch.ErrNoPart) })...))
+		return abortMerge(a, errors.Join(slices.DeleteFunc(problems, func(err error) bool { return errors.Is(err, batch.ErrNoPart) })...))
 	}
 	for _, word := range line.outputs { // The command of the parts does not know that they are read.
 		name := flagName(word)
@@ -96,7 +90,7 @@ func (a *app) merge(c *cobra.Command, files []string) error {
 			return fmt.Errorf("--%s: %s is read: name another file", name, path)
 		}
 	}
-	return a.mergeParts(c.Context(), parts, append(line.outputs, only(line.local, "jobs")...), problems...)
+	return mergeParts(c.Context(), a, parts, append(line.outputs, only(line.local, "jobs")...), problems...)
 }
 
 // readParts returns the parts among files, the files that are something else, and an error for each file that is no part.
@@ -120,16 +114,16 @@ func readParts(files []string) (parts []*batch.Part, others []mergedFile, proble
 
 // mergeParts runs the command of at least one part with the results of all, and with flags of merge. problems are the reasons why further
 // parts are missing.
-func (a *app) mergeParts(ctx context.Context, parts []*batch.Part, flags []string, problems ...error) error {
+func mergeParts(ctx context.Context, a *app, parts []*batch.Part, flags []string, problems ...error) error {
 	split, shared, problem := batch.NewMerge(parts, errors.Join(problems...))
-	if !a.isShared(shared) {
+	if !isShared(a, shared) {
 		at := slices.IndexFunc(parts, func(p *batch.Part) bool { return slices.Equal(p.Command, shared) })
-		return a.abortMerge(flags, errors.Join(problem, fmt.Errorf("%s has a command that this build cannot merge: %s", parts[at], layout.Command(shared...))))
+		return abortMerge(a, errors.Join(problem, fmt.Errorf("%s has a command that this build cannot merge: %s", parts[at], layout.Command(shared...))))
 	}
-	if problem == nil && !slices.Contains(flags, "--quiet=true") {
+	if problem == nil && isTerminal(a.err.file) && !slices.Contains(flags, "--quiet=true") {
 		fmt.Fprintf(a.err, "merging %s of: fauxkube %s\n", layout.Count(len(parts), "shard"), layout.Command(shared...))
 	}
-	err := a.runSplit(ctx, split, shared, flags)
+	err := runSplit(ctx, a, split, shared, flags)
 	if status(err) == statusBadInput && problem == nil && !split.Matched() {
 		err = errors.Join(errors.New("merge reads the inputs of the shards again, from the current folder; see `fauxkube help shards`"), err)
 	}
@@ -137,39 +131,33 @@ func (a *app) mergeParts(ctx context.Context, parts []*batch.Part, flags []strin
 }
 
 // isShared reports whether a shard could have recorded a command line. A part must not name files for the merge to write.
-func (a *app) isShared(words []string) bool {
-	c := a.splitCommand(words[0])
+func isShared(a *app, words []string) bool {
+	c := splitCommand(a, words[0])
 	if c == nil {
 		return false
 	}
 	line, err := sortWords(c, words)
-	return err == nil && len(line.outputs)+len(line.local) == 0 && c.ParseFlags(words[1:]) == nil && a.checkShardable(c) == nil
+	return err == nil && len(line.outputs)+len(line.local) == 0 && c.ParseFlags(words[1:]) == nil && checkShardable(c) == nil
 }
 
-// abortMerge writes an error to the files of --findings and --junit among flags, and returns it.
-func (a *app) abortMerge(flags []string, problem error) error {
-	var f summaryFlags
-	own := &cobra.Command{}
-	f.add(own.Flags())
-	if err := own.ParseFlags(only(flags, "findings", "junit")); err != nil {
-		return errors.Join(problem, err)
-	}
-	files, err := f.create(a)
+// abortMerge writes an error to the files of the running command, and returns it.
+func abortMerge(a *app, problem error) error {
+	w, err := openResult(a)
 	if err != nil {
 		return errors.Join(problem, err)
 	}
-	defer files.discard()
-	return errors.Join(problem, files.write(aborted(a.newSummary(), problem)))
+	defer w.discard()
+	return w.abort(a.newSummary(), problem)
 }
 
 // mergeComparison merges the JSON files of the shards of a comparison.
-func (a *app) mergeComparison(flags []string, files []mergedFile) error {
+func mergeComparison(a *app, flags []string, files []mergedFile) error {
 	d, problem := mergeDocuments(files)
 	var f comparisonFiles
 	own := &cobra.Command{}
 	f.addFlags(own)
 	if err := own.ParseFlags(flags); err != nil {
-		return a.abortMerge(flags, cmp.Or(problem, fmt.Errorf("%w for the JSON of comparisons", err)))
+		return abortMerge(a, cmp.Or(problem, fmt.Errorf("%w for the JSON of comparisons", err)))
 	}
 	outputs, err := f.create(a)
 	if err != nil {

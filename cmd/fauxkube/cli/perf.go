@@ -3,39 +3,23 @@ package cli
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
-	"hash"
-	"io"
-	"os"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/perf"
 )
 
 // perfFlags are the flags of perf.
 type perfFlags struct {
-	tests, workloads, labels []string
-	topic                    string
-	seed                     oneSeed
-	list, skip               bool
+	scheduler perf.Scheduler
+	list      bool
 	toolFlags
 	// unwritten says which files of --report-dir could not be written.
 	unwritten error
-	// inputs is a hash of all files that were read.
-	inputs hash.Hash
 }
 
-func (a *app) perfCommand() *cobra.Command {
+func perfCommand(a *app) *cobra.Command {
 	f := &perfFlags{}
 	c := &cobra.Command{
 		Use:   "perf CONFIG...",
@@ -58,7 +42,7 @@ Workloads that need Go code, such as those for dynamic resource allocation, are 
 
 Each workload gets two throughputs. Simulated pods per second follow from the cost model, and repeat with the seed. Host
 pods per second are the speed of the simulator on your machine. Upstream's thresholds are shown next to the host figure,
-for information only.
+for information only. --json writes the figures as DataItems for perf-dash.
 
 Exit status: 0 everything ran and held; 1 something did not, or was not checked; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube perf clusterloader2/testing/load/config.yaml --nodes 100 --report-dir results
@@ -73,208 +57,74 @@ Exit status: 0 everything ran and held; 1 something did not, or was not checked;
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) error { return a.perf(c.Context(), f, args) },
+		RunE: func(c *cobra.Command, args []string) error { return runPerf(c.Context(), a, f, args) },
 	}
-	if err := f.seed.Set("1"); err != nil {
-		panic(err)
-	}
+	f.seeds = seeds{1}
 	flags := c.Flags()
-	f.addTools(c, a.perfTools())
+	f.addTools(c, perfTools(a))
 	f.own(flags, schedulerPerf, func() {
-		flags.StringSliceVar(&f.tests, "test", nil, "run only the test cases with these `NAMES`; * is a wildcard")
-		flags.StringSliceVar(&f.workloads, "workload", nil, "run only the workloads with these `NAMES`; * is a wildcard")
-		flags.StringSliceVar(&f.labels, "label", nil, "run only the workloads with these `LABELS`; a leading - excludes a label")
-		flags.StringVar(&f.topic, "topic", "", "`NAME` under which upstream runs this folder, which selects the thresholds (default: the folder's name)")
+		flags.StringSliceVar(&f.scheduler.Tests, "test", nil, "run only the test cases with these `NAMES`; * is a wildcard")
+		flags.StringSliceVar(&f.scheduler.Workloads, "workload", nil, "run only the workloads with these `NAMES`; * is a wildcard")
+		flags.StringSliceVar(&f.scheduler.Labels, "label", nil, "run only the workloads with these `LABELS`; a leading - excludes a label")
+		flags.StringVar(&f.scheduler.Topic, "topic", "", "`NAME` under which upstream runs this folder, which selects the thresholds (default: the folder's name)")
 		flags.BoolVar(&f.list, "list", false, "list the workloads and their labels instead of running them")
-		flags.BoolVar(&f.skip, "skip-refused", false, "skip the workloads that Fauxkube cannot run, and say why")
+		flags.BoolVar(&f.scheduler.SkipRefused, "skip-refused", false, "skip the workloads that Fauxkube cannot run, and say why")
 	})
-	flags.Var(&f.seed, "seed", "`SEED` of all runs")
+	flags.Var(&f.seeds, "seeds", "")
 	flags.Var(&f.batch.shard, "shard", shardUsage)
 	f.batch.addJournal(flags)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not show progress")
-	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
-	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	return c
 }
 
-// perfJob is a workload to run.
-type perfJob struct {
-	config   string
-	testCase *schedulerperf.Case
-	workload *schedulerperf.Workload
-	run      *schedulerperf.Run
-}
-
-func (j perfJob) name() string { return j.testCase.Name + "/" + j.workload.Name }
-
-// perf is the verb. The kind of file decides how it goes on.
-func (a *app) perf(ctx context.Context, f *perfFlags, configs []string) error {
+// runPerf is the verb. The kind of file decides how it goes on.
+func runPerf(ctx context.Context, a *app, f *perfFlags, configs []string) error {
 	tool, files, err := f.toolOf(configs)
 	if err == nil {
 		err = f.checkOwners(a.command.Flags(), tool, configs[0])
 	}
 	if tool != nil && err == nil {
-		return a.perfWithTool(ctx, f, tool, files)
+		return perfWithTool(ctx, a, f, tool, files)
 	}
-	return a.perfScheduler(ctx, f, configs, err)
+	return perfScheduler(ctx, a, f, configs, err)
 }
 
 // perfScheduler runs cases of scheduler_perf, unless the command line was refused. The findings are written whatever happens.
-func (a *app) perfScheduler(ctx context.Context, f *perfFlags, configs []string, refusal error) error {
+func perfScheduler(ctx context.Context, a *app, f *perfFlags, configs []string, refusal error) error {
+	if f.scheduler.Configs, f.scheduler.Seed = configs, f.seeds[0]; refusal == nil && len(f.seeds) > 1 {
+		refusal = errors.New("--seeds: scheduler_perf takes one seed: choose it with --seed N")
+	}
 	if f.list && refusal == nil {
-		jobs, err := f.find(configs)
+		rows, err := f.scheduler.List()
 		if err != nil {
 			return err
 		}
-		return a.listPerf(jobs)
+		return printColumns(a.out, rows)
 	}
-	files, err := (&summaryFlags{findings: f.results.findings, junit: f.results.junit}).create(a)
+	w, err := openResult(a)
 	if err != nil {
 		return err
 	}
-	defer files.discard()
-	file, err := a.create("--json", f.results.json)
-	if err != nil {
-		return err
-	}
-	defer file.discard()
+	defer w.discard()
 	summary := a.newSummary()
-	var results []*schedulerperf.Result
-	if err = refusal; err == nil {
-		results, err = a.runPerf(ctx, f, configs, summary)
+	if refusal != nil {
+		return w.abort(summary, refusal)
 	}
-	if ctx.Err() != nil {
+	progress := a.newProgressLine(isQuiet(a.command))
+	r, err := f.scheduler.Run(ctx, f.batch.options(), func(workload string) { progress.draw(func() string { return "running " + workload }) })
+	if progress.clear(); ctx.Err() != nil {
 		err = errInterrupted
 	}
-	if err != nil {
+	if r == nil {
+		return w.abort(summary, err)
+	}
+	r.Notes = append(r.Notes, a.seedWarning(f.seeds)...)
+	if summary.Tallies, summary.Notes = append(summary.Tallies, r.Tallies...), r.Notes; err != nil {
 		aborted(summary, err)
 	}
-	if len(results) > 0 {
-		err = errors.Join(err, presentPerf(a.out, results), file.write(schedulerperf.JSON(results...)))
+	if !r.HasFigures() { // Earlier figures stay in their file.
+		w.files["json"].discard()
+		delete(w.files, "json")
 	}
-	a.printNotes(slices.DeleteFunc(slices.Clone(summary.Notes), func(n reports.Note) bool { return n.Code == codeWorkloadRefused }))
-	return cmp.Or(f.batch.saved(errors.Join(err, files.write(summary))), verdictError(summary))
-}
-
-// find reads the configurations and selects workloads.
-func (f *perfFlags) find(configs []string) ([]perfJob, error) {
-	var jobs []perfJob
-	f.inputs = sha256.New()
-	read := func(name string) ([]byte, error) {
-		data, err := format.ReadFile(filepath.FromSlash(name))
-		fmt.Fprintf(f.inputs, "%q %q\n", name, data)
-		return data, err
-	}
-	for _, config := range configs {
-		if info, err := os.Stat(config); err == nil && info.IsDir() {
-			config = filepath.Join(config, "performance-config.yaml")
-		}
-		cases, err := schedulerperf.Load(filepath.ToSlash(config), read)
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range cases {
-			for i := range c.Workloads {
-				w := &c.Workloads[i]
-				if matchesAny(f.tests, c.Name) && matchesAny(f.workloads, w.Name) && c.Selected(w, f.labels) {
-					jobs = append(jobs, perfJob{config: config, testCase: c, workload: w})
-				}
-			}
-		}
-	}
-	if len(jobs) == 0 {
-		return nil, errors.New("no workload of that test, name and label; --list without them names all")
-	}
-	return jobs, nil
-}
-
-// matchesAny reports whether a name is one of the patterns; no patterns match every name.
-func matchesAny(patterns []string, name string) bool {
-	for _, p := range patterns {
-		parts := strings.Split(p, "*")
-		for i := range parts {
-			parts[i] = regexp.QuoteMeta(parts[i])
-		}
-		if regexp.MustCompile("^" + strings.Join(parts, ".*") + "$").MatchString(name) {
-			return true
-		}
-	}
-	return len(patterns) == 0
-}
-
-func (a *app) listPerf(jobs []perfJob) error {
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "TEST\tWORKLOAD\tLABELS")
-	for _, j := range jobs {
-		labels := append(append([]string{}, j.testCase.Labels...), j.workload.Labels...)
-		fmt.Fprintf(w, "%s\t%s\t%s\n", j.testCase.Name, j.workload.Name, strings.Join(labels, ","))
-	}
-	return w.Flush()
-}
-
-// presentPerf prints a line for each measurement.
-func presentPerf(out io.Writer, results []*schedulerperf.Result) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "\tSIMULATED pods/s\t\t\tHOST pods/s\t\t\tTHRESHOLD")
-	fmt.Fprintln(w, "MEASUREMENT\tAVERAGE\tP50\tP99\tAVERAGE\tP50\tP99\t(host clock, informative)")
-	for _, r := range results {
-		for _, item := range r.Items {
-			if item.Labels["Metric"] != schedulerperf.SimulatedThroughput {
-				continue
-			}
-			name := item.Labels["Name"]
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", strings.TrimPrefix(name, schedulerperf.NamePrefix), figures(item.Data), figures(hostFigures(r, name)), verdictOf(r, name))
-		}
-	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintln(out, `
-SIMULATED: the virtual clock, by the cost model; repeats with the seed. HOST: what this simulator takes on this machine.
-Thresholds are upstream's, for host throughput on its own machines: information, no run fails by them.`)
-	return err
-}
-
-func hostFigures(r *schedulerperf.Result, name string) map[string]float64 {
-	for _, item := range r.Items {
-		if item.Labels["Metric"] == schedulerperf.Throughput && item.Labels["Name"] == name {
-			return item.Data
-		}
-	}
-	return nil
-}
-
-func figures(data map[string]float64) string {
-	if len(data) == 0 {
-		return "-\t-\t-"
-	}
-	return fmt.Sprintf("%.0f\t%.0f\t%.0f", data["Average"], data["Perc50"], data["Perc99"])
-}
-
-func verdictOf(r *schedulerperf.Result, name string) string {
-	var words []string
-	for _, v := range r.Verdicts {
-		if v.Name != name {
-			continue
-		}
-		sign, word := ">", "met"
-		if v.ExpectLower {
-			sign = "<"
-		}
-		switch {
-		case v.Missing != "":
-			word = v.Missing
-		case !v.Met():
-			word = "not met"
-		}
-		what := fmt.Sprintf("%s %g: %s", sign, v.Threshold, word)
-		if v.Metric != schedulerperf.Throughput || v.Bucket != "Average" {
-			what = v.Metric + " " + v.Bucket + " " + what
-		}
-		words = append(words, what)
-	}
-	if len(words) == 0 {
-		return "-"
-	}
-	return strings.Join(words, "; ")
+	found := result{sheet: r.Sheet(), summary: summary, json: r.WriteJSON}
+	return cmp.Or(errors.Join(f.batch.saved(errors.Join(err, w.save(found))), printSheet(a, found.sheet)), verdictError(summary))
 }

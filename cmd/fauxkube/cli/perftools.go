@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/perf"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -34,19 +34,17 @@ type perfTool interface {
 }
 
 // perfTools returns all tools. A file that none of them recognizes is scheduler_perf's.
-func (a *app) perfTools() []perfTool {
+func perfTools(a *app) []perfTool {
 	return []perfTool{&clusterLoader{app: a}, &burnerTool{app: a}}
 }
 
 // toolFlags are the flags of perf that go with every perfTool.
 type toolFlags struct {
 	runFlags
-	stages, reportDir, baseline string
-	threshold                   share
-	kubeProxies                 count
-	skipStages, acceptUnchecked []string
-	// keptStages are those of --stages without those of --skip-stages. It is nil without that flag.
-	keptStages *stages.Set
+	simulated           perf.Nodes
+	reportDir, baseline string
+	threshold           share
+	acceptUnchecked     []string
 
 	tools []perfTool
 	// owners has the name of the tool for each flag that goes with only one, and anyTool for those that go with all but scheduler_perf.
@@ -73,25 +71,19 @@ func (f *toolFlags) own(flags *pflag.FlagSet, owner string, add func()) {
 func (f *toolFlags) addTools(c *cobra.Command, tools []perfTool) {
 	flags := c.Flags()
 	f.tools, f.threshold, f.owners = tools, baseline.DefaultThreshold, map[string]string{}
-	f.results.add(flags)
-	flags.Lookup("json").Usage = "write the report as JSON to `FILE`; for scheduler_perf, the figures as DataItems for perf-dash"
-	flags.Lookup("junit").Usage = "write JUnit XML to `FILE`"
-	f.owners["html"], f.owners["markdown"], f.owners["csv"] = anyTool, anyTool, anyTool
 	f.own(flags, anyTool, func() {
-		flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes (default %d)", defaultPerfNodes))
-		flags.StringVar(&f.stages, "stages", "", "`FILE` with KWOK Stages that simulate the nodes instead of kubelets")
-		flags.StringSliceVar(&f.skipStages, "skip-stages", nil, "`NAMES` of Stages in the file of --stages to leave out, such as pod-complete")
-		f.kubeProxies = defaultKubeProxies
-		flags.Var(&f.kubeProxies, "kube-proxies", "`NUMBER` of nodes that run kube-proxy; each needs memory for all Services")
+		flags.Var(&f.nodes, "nodes", fmt.Sprintf("`NUMBER` of nodes (default %d)", perf.DefaultNodes))
+		flags.StringVar(&f.simulated.Stages, "stages", "", "`FILE` with KWOK Stages that simulate the nodes instead of kubelets")
+		flags.StringSliceVar(&f.simulated.SkipStages, "skip-stages", nil, "`NAMES` of Stages in the file of --stages to leave out, such as pod-complete")
+		f.simulated.KubeProxies = perf.DefaultKubeProxies
+		flags.Var((*count)(&f.simulated.KubeProxies), "kube-proxies", "`NUMBER` of nodes that run kube-proxy; each needs memory for all Services")
 		f.addSettings(flags)
 		flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS`, although no simulated component acts on them")
 		flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECTS` that may be unready when the run ends, such as deployment/default/web")
 		flags.StringSliceVar(&f.acceptUnchecked, "accept-unchecked", nil, "let the run hold although these `CHECKS` of the tool are not simulated, such as alerts,hooks, or all")
-		flags.Var(&f.seeds, "seeds", "`SEEDS` to run, such as 1-5")
 		flags.StringVar(&f.reportDir, "report-dir", "", "write the results into `FOLDER`, in the tool's own formats")
 		flags.StringVar(&f.baseline, "baseline", "", "compare with the earlier reports in `FILE`, and fail if something is worse")
 		addThreshold(c, &f.threshold)
-		flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
 	})
 	for _, tool := range f.tools {
 		f.own(flags, tool.name(), func() { tool.addFlags(flags) })
@@ -142,7 +134,10 @@ func (f *toolFlags) checkOwners(flags *pflag.FlagSet, tool perfTool, config stri
 }
 
 // perfWithTool runs the configurations of a tool. The files are written whatever happens.
-func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, configs []string) error {
+func perfWithTool(ctx context.Context, a *app, f *perfFlags, tool perfTool, configs []string) error {
+	c := a.command
+	f.quiet, f.verbose = isQuiet(c), isVerbose(c)
+	f.results = resultFlags{flagValue(c, "json"), flagValue(c, "junit"), flagValue(c, "markdown"), flagValue(c, "html"), flagValue(c, "csv"), flagValue(c, "findings")}
 	files, err := f.results.create(a)
 	if err != nil {
 		return err
@@ -151,11 +146,11 @@ func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, con
 	earlier, err := a.readBaseline(f.baseline)
 	var jobs []job
 	if err == nil {
-		jobs, err = a.toolJobs(f, tool, configs)
+		jobs, err = toolJobs(a, f, tool, configs)
 	}
 	if err != nil {
 		runs := nothingRan(configs, err)
-		runs[0].Repeat = layout.Command(slices.Concat([]string{"fauxkube", "perf"}, configs, a.toolWords(&f.toolFlags, tool))...) // Without secrets.
+		runs[0].Repeat = layout.Command(slices.Concat([]string{"fauxkube", "perf"}, configs, toolWords(a, &f.toolFlags, tool))...) // Without secrets.
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	warnings := a.seedWarning(f.seeds)
@@ -182,8 +177,8 @@ func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, con
 }
 
 // toolJobs reads and checks all configurations, and returns a job for each benchmark and seed.
-func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []job, err error) {
-	sources, err := a.loaded(func() ([]source, error) { return a.toolSources(f, tool, configs) })
+func toolJobs(a *app, f *perfFlags, tool perfTool, configs []string) (jobs []job, err error) {
+	sources, err := a.loaded(func() ([]source, error) { return toolSources(a, f, tool, configs) })
 	if err != nil {
 		return nil, err
 	}
@@ -191,9 +186,6 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 		if err := os.MkdirAll(f.reportDir, 0o777); err != nil {
 			return nil, fmt.Errorf("--report-dir: %s cannot be created: %w", f.reportDir, reason(err))
 		}
-	}
-	if len(f.seeds) == 0 {
-		f.seeds = seeds(f.seed)
 	}
 	for i, s := range sources {
 		for _, seed := range f.seeds {
@@ -205,10 +197,10 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 				folder = filepath.Join(folder, "seed-"+uintText(seed))
 			}
 			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
-			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.changeTopology}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.simulated.ChangeTopology}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
-					f.unwritten = errors.Join(f.unwritten, a.writeToolFiles(folder, run.BenchmarkFiles(report)))
+					f.unwritten = errors.Join(f.unwritten, writeToolFiles(a, folder, run.BenchmarkFiles(report)))
 				}
 				return report, err
 			}})
@@ -217,8 +209,8 @@ func (a *app) toolJobs(f *perfFlags, tool perfTool, configs []string) (jobs []jo
 	return jobs, nil
 }
 
-func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (sources []source, err error) {
-	cluster, err := a.perfCluster(&f.toolFlags)
+func toolSources(a *app, f *perfFlags, tool perfTool, configs []string) (sources []source, err error) {
+	cluster, err := perfCluster(a, &f.toolFlags)
 	if err != nil {
 		return nil, err
 	}
@@ -226,8 +218,8 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 	if err != nil {
 		return nil, err
 	}
-	f.noteKubeProxies(cluster, nodes)
-	if err := f.leaveOutStages(cluster); err != nil {
+	f.simulated.NoteKubeProxies(cluster, nodes)
+	if err := f.simulated.LeaveOutStages(cluster); err != nil {
 		return nil, err
 	}
 	for _, path := range configs {
@@ -236,8 +228,8 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 			return nil, err
 		}
 		for _, b := range all {
-			b.Inputs = sim.Mix(b.Inputs, uint64(min(int(f.kubeProxies), nodes))) // The scenario has no field for it.
-			for _, name := range f.skipStages {
+			b.Inputs = sim.Mix(b.Inputs, uint64(min(f.simulated.KubeProxies, nodes))) // The scenario has no field for it.
+			for _, name := range f.simulated.SkipStages {
 				b.Inputs = sim.Mix(b.Inputs, sim.HashString(name))
 			}
 			for _, name := range f.acceptUnchecked {
@@ -247,14 +239,14 @@ func (a *app) toolSources(f *perfFlags, tool perfTool, configs []string) (source
 			if err := scenarios.Check(s); err != nil {
 				return nil, err
 			}
-			sources = append(sources, source{s, slices.Concat([]string{path}, a.toolWords(&f.toolFlags, tool))})
+			sources = append(sources, source{s, slices.Concat([]string{path}, toolWords(a, &f.toolFlags, tool))})
 		}
 	}
 	return sources, nil
 }
 
 // toolWords returns the flags on which a run depends.
-func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
+func toolWords(a *app, f *toolFlags, tool perfTool) (words []string) {
 	a.command.Flags().Visit(func(flag *pflag.Flag) {
 		if f.owners[flag.Name] != tool.name() && !slices.Contains([]string{"nodes", "stages", "skip-stages", "kube-proxies", "accept-unchecked"}, flag.Name) {
 			return
@@ -269,23 +261,23 @@ func (a *app) toolWords(f *toolFlags, tool perfTool) (words []string) {
 			}
 		}
 	})
-	return slices.Concat(words, a.folderFlags(), f.changes.words())
+	return slices.Concat(words, folderFlags(a), f.changes.words())
 }
 
 // writeToolFiles writes a benchmark's results below a folder.
-func (a *app) writeToolFiles(folder string, files []benchmark.File) error {
+func writeToolFiles(a *app, folder string, files []benchmark.File) error {
 	for _, file := range files {
 		name := filepath.FromSlash(file.Name)
 		if !filepath.IsLocal(name) {
 			return fmt.Errorf("--report-dir: the result %q would be outside of the folder", file.Name)
 		}
-		o := &output{path: filepath.Join(folder, name)}
-		err := os.MkdirAll(filepath.Dir(o.path), 0o777)
-		if err == nil {
-			err = o.open(a)
+		path := filepath.Join(folder, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return fmt.Errorf("--report-dir: %s cannot be written: %w", path, reason(err))
 		}
+		o, err := openOutput(a, path)
 		if err != nil {
-			return fmt.Errorf("--report-dir: %s cannot be written: %w", o.path, reason(err))
+			return fmt.Errorf("--report-dir: %w", err)
 		}
 		if err := o.write(file.Data); err != nil {
 			return err
@@ -302,4 +294,26 @@ func plainFileName(name string) string {
 		}
 		return '-'
 	}, name)
+}
+
+// perfCluster returns a scenario without steps that has the cluster on which a tool's benchmarks run.
+func perfCluster(a *app, f *toolFlags) (*scenarios.Scenario, error) {
+	given, err := a.clusterOf(&f.runFlags)
+	if err != nil {
+		return nil, err
+	}
+	s := &scenarios.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Folders: slices.Clone(a.folders)}
+	s.Spec.AcceptInactive, s.Spec.AcceptUnready = f.acceptInactive, f.acceptUnready
+	switch {
+	case given != nil && f.simulated.Stages != "":
+		err = errors.New("both --stages and --cluster: the cluster's file says what simulates its nodes; give one of them")
+	case given != nil:
+		scenarios.UseCluster(s, given)
+	default:
+		err = perf.UseScalabilityCluster(s, int(cmp.Or(f.nodes, perf.DefaultNodes)), f.simulated.Stages)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s, f.changes.apply(s)
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/docs"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/manual"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
@@ -60,20 +62,20 @@ func TestReadmeIsShort(t *testing.T) {
 
 // The README lists every page of the manual with its title.
 func TestEveryPageIsIndexed(t *testing.T) {
-	pages, err := manual()
+	pages, err := manual.Read(docs.Pages)
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("%d pages: %v", len(pages), err)
 	}
 	readme := string(read(t, repository+"/README.md"))
 	for _, p := range pages {
-		if !strings.HasPrefix(p.text, "# ") {
-			t.Errorf("%s.md does not begin with a title", p.topic)
+		if !strings.HasPrefix(p.Text, "# ") {
+			t.Errorf("%s.md does not begin with a title", p.Topic)
 		}
-		if row := fmt.Sprintf("| [%s](cmd/fauxkube/docs/%[1]s.md) | %s |\n", p.topic, p.title); !strings.Contains(readme, row) {
+		if row := fmt.Sprintf("| [%s](cmd/fauxkube/docs/%[1]s.md) | %s |\n", p.Topic, p.Title); !strings.Contains(readme, row) {
 			t.Errorf("README.md lacks this row in its table of the manual:\n%s", row)
 		}
-		if rows := strings.Count(readme, "\n| ["+p.topic+"]("); rows > 1 {
-			t.Errorf("README.md has %d rows for %s", rows, p.topic)
+		if rows := strings.Count(readme, "\n| ["+p.Topic+"]("); rows > 1 {
+			t.Errorf("README.md has %d rows for %s", rows, p.Topic)
 		}
 	}
 }

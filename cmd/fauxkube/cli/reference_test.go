@@ -138,8 +138,8 @@ func tableCell(text string) string { return strings.ReplaceAll(text, "|", `\|`) 
 
 // The manual describes every command and every flag.
 func TestReferenceOfFlags(t *testing.T) {
-	type meaning struct{ name, usage string }
-	users, rows := map[meaning][]string{}, map[meaning]string{}
+	type meaning struct{ purpose, name, spelling, usage string }
+	users := map[meaning][]string{}
 	text := "\n## Commands\n\n| command | purpose |\n| --- | --- |\n"
 	root := newApp(nil, os.Stdout, os.Stderr).rootCommand()
 	for _, c := range visibleCommands(root) {
@@ -155,21 +155,30 @@ func TestReferenceOfFlags(t *testing.T) {
 				t.Errorf("%s --%s needs a usage that explains it, has %q", command, f.Name, f.Usage)
 			}
 			spelling, usage := describeFlag(f)
-			m, user := meaning{f.Name, spelling + usage}, command
+			usage, _, _ = strings.Cut(usage, " (default") // It differs between the commands that share a flag.
+			if verb, own, _ := strings.Cut(usage, ": "); isMergeFlag(f.Name) && rowAt(verb).build != nil {
+				usage = own
+			}
+			m, user := meaning{purposeOf(c, f.Name), f.Name, spelling, usage}, command
 			if c == root && root.PersistentFlags().Lookup(f.Name) != nil {
 				user = "all"
 			} else if c == root {
 				user = "none"
 			}
 			users[m] = append(users[m], user)
-			rows[m] = fmt.Sprintf("| `%s` | %s | %s |\n", spelling, strings.Join(users[m], ", "), tableCell(usage))
 		})
 	}
-	text += "\n## Flags\n\n| flag | commands | meaning |\n| --- | --- | --- |\n"
-	for _, m := range slices.SortedFunc(maps.Keys(rows), func(a, b meaning) int {
+	sorted := slices.SortedFunc(maps.Keys(users), func(a, b meaning) int {
 		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(users[a][0], users[b][0]))
-	}) {
-		text += rows[m]
+	})
+	text += "\n## Flags\n\nThe help of each command shows its defaults.\n"
+	for _, p := range flagPurposes() {
+		text += "\n### " + p.title + "\n\n| flag | commands | meaning |\n| --- | --- | --- |\n"
+		for _, m := range sorted {
+			if m.purpose == p.title {
+				text += fmt.Sprintf("| `%s` | %s | %s |\n", m.spelling, strings.Join(users[m], ", "), tableCell(m.usage))
+			}
+		}
 	}
 	checkGenerated(t, "flags.md", text+"\n")
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/pflag"
 
@@ -134,45 +133,4 @@ func adviseRun(path string) error {
 		return nil
 	}
 	return err
-}
-
-// verifyWithControllers runs the real controllers twice, and then compares two replays of them. So a race of a controller is not taken for a
-// bug of Fauxkube. It reports whether the controllers repeat.
-func (a *app) verifyWithControllers(ctx context.Context, f *verifyFlags, j job) (bool, error) {
-	if len(foreign.Images()) == 0 {
-		return true, a.verifySeed(ctx, f, j)
-	}
-	folder, err := os.MkdirTemp("", "fauxkube-verify-")
-	if err != nil {
-		return false, err
-	}
-	defer func() { _ = os.RemoveAll(folder) }() // It is only a temporary one.
-	path, first := filepath.Join(folder, "recording"), j
-	first.options.SecondRun = true
-	first.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
-		report, err := run.Finish(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return report, run.SaveRecording(path)
-	}
-	report, err := a.execute(ctx, first)
-	switch {
-	case ctx.Err() != nil:
-		return false, errInterrupted
-	case err != nil:
-		return false, err
-	case report.Repeating == nil:
-		return true, a.verifySeed(ctx, f, j)
-	}
-	for _, n := range report.AllNotes() {
-		if n.Code == reports.CodeControllerRepeats || n.Code == reports.CodeControllerDiffers {
-			text := fmt.Sprintf("%s seed %d: %s", j.scenario.Metadata.Name, j.options.Seed, n.Message)
-			for _, line := range layout.Wrap(text, "", "  ", a.out.width()) {
-				fmt.Fprintln(a.out, line)
-			}
-		}
-	}
-	j.options.Replay = path
-	return !report.Repeating.MayDiffer(), a.verifySeed(ctx, f, j)
 }

@@ -2,16 +2,17 @@ package cli
 
 import (
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 )
 
-const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock: etcd, API servers, scheduler,
-controllers and kubelets, on machines, disks and a network that can fail. One seed decides everything, so every run can
-be repeated exactly. To get started, see fauxkube help tutorial.
+const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock, with machines, disks
+and a network that can fail. One seed decides everything, so every run can be repeated exactly.
+To get started, see fauxkube help tutorial.
 
-Exit status: 0 everything held; 1 something did not hold or never became ready; 2 bad files or flags;
-3 a bug of Fauxkube; 130 interrupted.`
+Exit status: 0 everything held; 1 something did not hold or never became ready; 2 bad files or
+flags; 3 a bug of Fauxkube; 130 interrupted.`
 
 // rootCommand puts the verbs together.
 func (a *app) rootCommand() *cobra.Command {
@@ -21,10 +22,7 @@ func (a *app) rootCommand() *cobra.Command {
 		Long:  rootLong,
 		Example: `  fauxkube run quickstart                 an example: deploy, lose a node, roll out
   fauxkube run -f app.yaml --nodes 10     check that your manifests become ready on ten nodes
-  fauxkube hunt -f app.yaml               find faults that break them
-  fauxkube init -f app.yaml               write a first scenario for them
-  fauxkube test scenarios/...             run every scenario in a folder, for CI
-  fauxkube verify quickstart              check that a run repeats exactly`,
+  fauxkube hunt -f app.yaml               find faults that break them`,
 		Args:          unknownCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		SilenceUsage:  true,
@@ -34,7 +32,7 @@ func (a *app) rootCommand() *cobra.Command {
 			return a.profile.start(a)
 		},
 	}
-	root.SetHelpCommand(a.helpCommand())
+	root.SetHelpCommand(helpCommand(a))
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
@@ -46,11 +44,17 @@ func (a *app) rootCommand() *cobra.Command {
 	a.profile.addFlags(root.PersistentFlags())
 	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
 		"let scenarios read and write files below `FOLDER`, in addition to their own folder and the current one; can be repeated")
-	root.AddCommand(a.runCommand(), a.importCommand(), a.drillCommand(), a.fitCommand(), a.huntCommand(), a.huntWorkerCommand(), a.podCommand(), a.testCommand(), a.verifyCommand(), a.childCommand(), a.traceCommand(), a.logCommand(),
-		a.getCommand(), a.describeCommand(), a.listCommand(), a.showCommand(), a.schemaCommand(), a.serveCommand(), a.clockCommand(), a.replayCommand(), a.envtestCommand(), a.versionCommand(), a.compareCommand(), a.tuneCommand(), a.mergeCommand(), a.explainCommand(), a.etcdCommand(), a.perfCommand(), a.calibrateCommand(), a.reportCommand())
-	root.AddCommand(a.initCommand(), a.strictCommand())
-	a.addVersionFlag(root)
-	a.addCompletions(root)
+	for _, row := range commandTable() {
+		if row.build != nil {
+			root.AddCommand(row.newCommand(a))
+		}
+	}
+	root.SetUsageFunc(func(c *cobra.Command) error {
+		_, err := io.WriteString(c.OutOrStderr(), usageText(c, a.out.width()))
+		return err
+	})
+	addVersionFlag(a, root)
+	addCompletions(a, root)
 	return root
 }
 

@@ -6,7 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-func (a *app) schemaCommand() *cobra.Command {
+func schemaCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "schema",
 		Short: "Print the JSON Schema of scenario files",

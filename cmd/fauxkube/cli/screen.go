@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // stream is the output of a command. It keeps the first write error, so that commands need not check for errors, but still fail
@@ -140,12 +141,12 @@ func sameFile(a, b string) bool {
 }
 
 // taken refuses to write what the command line names for something else: another output, or a file that is read.
-func (a *app) taken(flag, path string) error {
+func taken(a *app, flag, path string) error {
 	if a.command == nil { // A test calls the verb.
 		return nil
 	}
 	// A new scenario may have its natural name, and some commands replace only files that they have written.
-	checksItsFile := flag == "--output" && slices.Contains([]string{"fit", "tune", "calibrate"}, a.command.Name())
+	checksItsFile := flag == "--output" && rowOf(a.command).guardsOutput
 	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && !checksItsFile {
 		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
 	}
@@ -158,7 +159,7 @@ func (a *app) taken(flag, path string) error {
 			return
 		}
 		for _, value := range values(f) {
-			if a.sameOutput(path, value) {
+			if sameOutput(a, path, value) {
 				problem = fmt.Errorf("%s is given to --%s as well: name another file", path, f.Name)
 			}
 		}
@@ -178,7 +179,7 @@ func values(f *pflag.Flag) []string {
 }
 
 // sameOutput also compares files that do not exist yet.
-func (a *app) sameOutput(path, other string) bool {
+func sameOutput(a *app, path, other string) bool {
 	if a.isStandardOutput(path) && a.isStandardOutput(other) || sameFile(path, other) {
 		return true
 	}
@@ -191,4 +192,9 @@ func (a *app) sameOutput(path, other string) bool {
 	}
 	two, err := filepath.Abs(other)
 	return err == nil && one == two
+}
+
+// printSheet prints the verdict of a command that writes it to no file.
+func printSheet(a *app, s *sheet.Sheet) error {
+	return s.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command))))
 }

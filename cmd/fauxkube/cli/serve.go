@@ -61,7 +61,7 @@ func (s *speed) Set(text string) error {
 	return err
 }
 
-func (a *app) serveCommand() *cobra.Command {
+func serveCommand(a *app) *cobra.Command {
 	f := &serveFlags{speed: speed{Rate: 1}}
 	c := &cobra.Command{
 		Use:   "serve [SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER]",
@@ -85,7 +85,7 @@ Exit status: 0 after an interrupt; 1 a guarantee was violated; 2 bad files or fl
   fauxkube serve quickstart
   fauxkube serve -f app.yaml --nodes 10 --speed max`,
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.serve(c.Context(), f, args) },
+		RunE:              func(c *cobra.Command, args []string) error { return runServer(c.Context(), a, f, args) },
 	}
 	flags := c.Flags()
 	f.addManifests(flags)
@@ -100,8 +100,8 @@ Exit status: 0 after an interrupt; 1 a guarantee was violated; 2 bad files or fl
 	return c
 }
 
-// serve is the verb.
-func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err error) {
+// runServer is the verb.
+func runServer(ctx context.Context, a *app, f *serveFlags, args []string) (err error) {
 	began := time.Now()
 	if f.kubeconfig == "" {
 		if f.kubeconfig, err = defaultKubeconfig(); err != nil {
@@ -117,7 +117,7 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 	}
 	defer recording.discard()
 	f.inline = recording != nil // The recording then needs no manifests.
-	j, err := a.serveJob(f, args)
+	j, err := serveJob(a, f, args)
 	if err != nil {
 		return err
 	}
@@ -140,13 +140,13 @@ func (a *app) serve(ctx context.Context, f *serveFlags, args []string) (err erro
 		return err
 	}
 	defer remove()
-	return a.serveUntilInterrupt(ctx, server, f.kubeconfig, recording, began)
+	return serveUntilInterrupt(ctx, a, server, f.kubeconfig, recording, began)
 }
 
 // manifestsHeadStart is more than most manifests take to become ready.
 const manifestsHeadStart = 2 * time.Minute
 
-func (a *app) serveUntilInterrupt(ctx context.Context, server *serve.Server, kubeconfig string, recording *output, began time.Time) error {
+func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, kubeconfig string, recording *output, began time.Time) error {
 	if err := recording.publish(); err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (a *app) serveUntilInterrupt(ctx context.Context, server *serve.Server, kub
 			a.printNotes(twin.Notes)
 		}
 	}
-	a.welcome(kubeconfig, server, time.Since(began))
+	welcome(a, kubeconfig, server, time.Since(began))
 	select {
 	case <-ctx.Done():
 	case <-server.Done():
@@ -191,7 +191,7 @@ func defaultKubeconfig() (string, error) {
 }
 
 // welcome says how to use the cluster.
-func (a *app) welcome(kubeconfig string, server *serve.Server, took time.Duration) {
+func welcome(a *app, kubeconfig string, server *serve.Server, took time.Duration) {
 	fmt.Fprintf(a.out, `Kubernetes %s on %s is ready after %v. In another terminal:
 
   export KUBECONFIG=%s
@@ -209,7 +209,7 @@ func (a *app) welcome(kubeconfig string, server *serve.Server, took time.Duratio
 }
 
 // serveJob prepares the run that the cluster comes from: an empty one without a scenario and manifests.
-func (a *app) serveJob(f *serveFlags, args []string) (job, error) {
+func serveJob(a *app, f *serveFlags, args []string) (job, error) {
 	var sources []source
 	var err error
 	switch {

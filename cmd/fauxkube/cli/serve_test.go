@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/envtest"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
@@ -94,7 +95,7 @@ func TestServeWithProblems(t *testing.T) {
 }
 
 func TestStandInForEtcdIsForThisMachine(t *testing.T) {
-	if err := new(app).standInEtcd([]string{"--listen-client-urls=http://192.0.2.1:2379"}); err == nil || !strings.Contains(err.Error(), "loopback") {
+	if _, err := new(envtest.StandIn).Run("etcd", []string{"--listen-client-urls=http://192.0.2.1:2379"}); err == nil || !strings.Contains(err.Error(), "loopback") {
 		t.Error(err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,23 +13,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
-
-// splitCommand returns a new command that takes --part, or nil if a verb does not.
-func (a *app) splitCommand(verb string) *cobra.Command {
-	switch verb {
-	case "run":
-		return a.runCommand()
-	case "test":
-		return a.testCommand()
-	case "hunt":
-		return a.huntCommand()
-	case "drill":
-		return a.drillCommand()
-	case "compare":
-		return a.compareCommand()
-	}
-	return nil
-}
 
 // shardable adds --part to a command that has --shard. The command must pass app.split on to its batches, and in a shard end after them.
 func (a *app) shardable(c *cobra.Command) *cobra.Command {
@@ -39,19 +23,19 @@ func (a *app) shardable(c *cobra.Command) *cobra.Command {
 		if !c.Flags().Changed("part") {
 			return whole(c, args)
 		}
-		return a.shard(c, part)
+		return writePart(a, c, part)
 	}
-	return a.onKubernetes(c)
+	return onKubernetes(a, c)
 }
 
 // checkShardable refuses the flags of a command that make no sense if its runs are on several machines.
-func (a *app) checkShardable(c *cobra.Command) error {
-	flags := c.Flags()
+func checkShardable(c *cobra.Command) error {
+	flags, ofOneRun := c.Flags(), rowOf(c).ofOneRun
 	switch {
 	case flags.Changed("fail-fast"):
 		return errors.New("--fail-fast does not work across shards: a shard is merged only if it has done all its runs")
-	case c.Name() == "run" && (flags.Changed("trace") || flags.Changed("openmetrics")):
-		return errors.New("--trace and --openmetrics record one run, which cannot be split into shards")
+	case slices.ContainsFunc(ofOneRun, flags.Changed):
+		return fmt.Errorf("--%s record one run, which cannot be split into shards", strings.Join(ofOneRun, " and --"))
 	case flags.Changed("record") || flags.Changed("replay"):
 		return errors.New("--record and --replay are about one run, which cannot be split into shards")
 	}
@@ -59,7 +43,7 @@ func (a *app) checkShardable(c *cobra.Command) error {
 }
 
 // shardLine checks the flags of a shard.
-func (a *app) shardLine(c *cobra.Command, path string) (line commandLine, shard batch.Shard, err error) {
+func shardLine(a *app, c *cobra.Command, path string) (line commandLine, shard batch.Shard, err error) {
 	if line, err = a.commandLine(c); err != nil {
 		return line, shard, err
 	}
@@ -74,14 +58,14 @@ func (a *app) shardLine(c *cobra.Command, path string) (line commandLine, shard 
 	case len(line.outputs) > 0:
 		err = fmt.Errorf("--%s does not go with --part, because a shard has no verdict: give it to fauxkube merge", flagName(line.outputs[0]))
 	default:
-		err = a.checkShardable(c)
+		err = checkShardable(c)
 	}
 	return line, shard, err
 }
 
-// shard runs a shard of a command, and writes its part if it is complete.
-func (a *app) shard(c *cobra.Command, path string) error {
-	line, shard, err := a.shardLine(c, path)
+// writePart runs a shard of a command, and writes its part if it is complete.
+func writePart(a *app, c *cobra.Command, path string) error {
+	line, shard, err := shardLine(a, c, path)
 	if err != nil {
 		return err
 	}
@@ -103,7 +87,7 @@ func (a *app) shard(c *cobra.Command, path string) error {
 	split.Progress = func(runs int) {
 		progress.draw(func() string { return fmt.Sprintf("shard %s: %s", shard, layout.Count(runs, "run")) })
 	}
-	err = a.runSplit(c.Context(), split, line.shared, only(line.local, "jobs", "timeout"))
+	err = runSplit(c.Context(), a, split, line.shared, only(line.local, "jobs", "timeout"))
 	progress.clear()
 	if a.command = c; c.Context().Err() != nil {
 		err = errInterrupted
@@ -115,12 +99,12 @@ func (a *app) shard(c *cobra.Command, path string) error {
 		err = file.fill(split.Part().Write)
 	}
 	if a.printNotes(split.JournalNotes()); err == nil {
-		a.concludeShard(split.Part(), file.path)
+		concludeShard(a, split.Part(), file.path)
 	}
 	return errors.Join(err, split.End(err == nil))
 }
 
-func (a *app) concludeShard(p *batch.Part, path string) {
+func concludeShard(a *app, p *batch.Part, path string) {
 	runs, withError := p.Runs()
 	if withError > 0 {
 		a.printNotes([]reports.Note{{Kind: reports.Remark, Code: batch.CodeShard, Message: layout.Count(withError, "run") + " ended with an error, which the merge repeats and reports"}})
@@ -129,8 +113,8 @@ func (a *app) concludeShard(p *batch.Part, path string) {
 }
 
 // runSplit runs a shared command line as a shard or as the merge, with further flags.
-func (a *app) runSplit(ctx context.Context, split *batch.Split, shared, flags []string) error {
-	c := a.splitCommand(shared[0])
+func runSplit(ctx context.Context, a *app, split *batch.Split, shared, flags []string) error {
+	c := splitCommand(a, shared[0])
 	for _, word := range flags {
 		if c.Flags().Lookup(flagName(word)) == nil {
 			return fmt.Errorf("the parts are of %s, which has no flag --%s", c.Name(), flagName(word))

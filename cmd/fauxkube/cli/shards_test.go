@@ -124,7 +124,7 @@ func TestEachFlagOfASplitCommandHasASide(t *testing.T) {
 	a := newApp(nil, os.Stdout, os.Stderr)
 	refused := []string{"fail-fast", "openmetrics", "record", "replay"} // See checkShardable.
 	for _, c := range a.rootCommand().Commands() {
-		if takesPart := c.Flags().Lookup("part") != nil; takesPart != (a.splitCommand(c.Name()) != nil) {
+		if takesPart := c.Flags().Lookup("part") != nil; takesPart != (splitCommand(a, c.Name()) != nil) {
 			t.Errorf("splitCommand does not agree with the flags of %s", c.Name())
 		} else if takesPart {
 			c.Flags().VisitAll(func(f *pflag.Flag) {

@@ -15,7 +15,7 @@ import (
 var stdinKey = inputs.Key{Kind: inputs.Stdin}
 
 // readFrom makes the command read what a bundle has.
-func (a *app) readFrom(b inputs.Bundle) {
+func readFrom(a *app, b inputs.Bundle) {
 	inputs.Replay(b.Set)
 	a.in = bytes.NewReader(b.Set[stdinKey])
 }
@@ -53,18 +53,6 @@ func readSharedInputs(args []string) error {
 	}
 	b, err := inputs.Decode(data)
 	inputs.Replay(b.Set)
-	return err
-}
-
-// addShipped is add. Only the list is shipped to pods, and not the other files that were opened to make it.
-func (l *listing) addShipped(argument string) error {
-	type names struct{ Scenarios, Hidden, Others []string }
-	found, err := inputs.Derive(inputs.Key{Kind: inputs.Suite, Name: argument}, func() (names, error) {
-		var own listing
-		err := own.add(argument)
-		return names{own.scenarios, own.hidden, own.others}, err
-	})
-	l.scenarios, l.hidden, l.others = append(l.scenarios, found.Scenarios...), append(l.hidden, found.Hidden...), append(l.others, found.Others...)
 	return err
 }
 

@@ -12,7 +12,7 @@ import (
 // exampleCluster is the name by which show prints the example of an imported cluster.
 const exampleCluster = "example-cluster"
 
-func (a *app) showCommand() *cobra.Command {
+func showCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show NAME",
 		Short:   "Print a scenario of the library, or the example of an imported cluster",

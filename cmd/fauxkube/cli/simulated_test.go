@@ -76,14 +76,14 @@ func claim(fields string) string {
 // What the tables list as not simulated makes a run fail.
 func TestNotSimulatedIsRefused(t *testing.T) {
 	for _, g := range gaps {
-		if said := result(t, g.example); !strings.Contains(said, g.refusal) {
+		if said := outcomeOf(t, g.example); !strings.Contains(said, g.refusal) {
 			t.Errorf("%s: want an error with %q, got %q. If it is simulated now, remove it from gaps.", g.what, g.refusal, said)
 		}
 	}
 }
 
-// result runs an example and returns the error or the findings.
-func result(t *testing.T, example string) string {
+// outcomeOf runs an example and returns the error or the findings.
+func outcomeOf(t *testing.T, example string) string {
 	t.Helper()
 	s, err := scenarios.FromManifests([]string{"a.yaml"}, scenarios.ManifestOptions{Read: func(string) ([]byte, error) { return []byte(example), nil }})
 	if !strings.HasPrefix(example, "{") {

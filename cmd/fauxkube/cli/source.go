@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -112,7 +112,7 @@ func (a *app) load(argument string, l changes) ([]source, error) {
 	if argument == "" && l.cluster != "" {
 		return a.clusterSource(&runFlags{changes: l}, leftAlone)
 	}
-	return a.loaded(func() ([]source, error) { return a.loadOne(argument, l) })
+	return a.loaded(func() ([]source, error) { return loadOne(a, argument, l) })
 }
 
 // loaded waits for what f loads, unless it is told to stop: a file may hold thousands of expressions to compile.
@@ -122,14 +122,14 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 		return nil, errInterrupted
 	}
 	if err == nil {
-		err = a.refuseCopies(sources)
+		err = refuseCopies(a, sources)
 	}
-	return sources, a.adviseSkipping(err)
+	return sources, adviseSkipping(a, err)
 }
 
 // refuseCopies refuses --set replicas for a workload in a file if the command makes further scenarios, which would read the original.
-func (a *app) refuseCopies(sources []source) error {
-	if a.command == nil || !slices.Contains([]string{"hunt", "drill"}, a.command.Name()) {
+func refuseCopies(a *app, sources []source) error {
+	if !rowOf(a.command).derivesScenarios {
 		return nil
 	}
 	for _, s := range sources {
@@ -142,13 +142,13 @@ func (a *app) refuseCopies(sources []source) error {
 	return nil
 }
 
-func (a *app) loadOne(argument string, l changes) ([]source, error) {
+func loadOne(a *app, argument string, l changes) ([]source, error) {
 	if argument == "-" && l.cluster == "-" {
 		return nil, errStdinTwice
 	}
-	found, err := a.read(argument)
+	found, err := readScenarios(a, argument)
 	if err != nil {
-		return nil, a.adviseManifests(argument, err)
+		return nil, adviseManifests(a, argument, err)
 	}
 	cluster, err := a.readCluster(l.cluster)
 	if err != nil {
@@ -167,12 +167,12 @@ func (a *app) loadOne(argument string, l changes) ([]source, error) {
 			return nil, err
 		}
 		problems = append(problems, scenarios.Check(s))
-		sources = append(sources, source{s, slices.Concat([]string{argument}, a.folderFlags(), l.words())})
+		sources = append(sources, source{s, slices.Concat([]string{argument}, folderFlags(a), l.words())})
 	}
 	return sources, errors.Join(problems...)
 }
 
-func (a *app) read(argument string) ([]*scenarios.Scenario, error) {
+func readScenarios(a *app, argument string) ([]*scenarios.Scenario, error) {
 	if argument == "-" {
 		data, err := format.ReadAll("standard input", a.in)
 		if err != nil {
@@ -180,7 +180,7 @@ func (a *app) read(argument string) ([]*scenarios.Scenario, error) {
 		}
 		return scenarios.Decode("standard input", data)
 	}
-	if isPath(argument) {
+	if listing.IsPath(argument) {
 		return scenarios.Load(argument)
 	}
 	if slices.Contains(library.Names(), argument) {
@@ -195,29 +195,12 @@ func (a *app) read(argument string) ([]*scenarios.Scenario, error) {
 }
 
 // folderFlags are the flags that open the same folders to scenarios.
-func (a *app) folderFlags() []string {
+func folderFlags(a *app) []string {
 	var flags []string
 	for _, folder := range a.folders {
 		flags = append(flags, "--allow-files", folder)
 	}
 	return flags
-}
-
-func isPath(argument string) bool {
-	return strings.ContainsRune(argument, '/') || strings.ContainsRune(argument, filepath.Separator) || isYAML(argument)
-}
-
-func isYAML(path string) bool {
-	extension := filepath.Ext(path)
-	return extension == ".yaml" || extension == ".yml"
-}
-
-// explicit keeps a path from being taken for a name of the library.
-func explicit(path string) string {
-	if isPath(path) {
-		return path
-	}
-	return "." + string(filepath.Separator) + path
 }
 
 // completeScenarios offers the library's names, and files.

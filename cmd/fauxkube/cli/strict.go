@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-func (a *app) strictCommand() *cobra.Command {
+func strictCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "strict FOLDER",
 		Short: "Write a build overlay with which real controllers repeat exactly",
@@ -28,14 +28,14 @@ The copies are made from the go on your PATH, which is not changed. Write them a
 Exit status: 0 the overlay is written; 2 there is no go, or its sources are not as expected.`,
 		Example: `  fauxkube strict /tmp/strict`,
 		Args:    exactly(1, "a FOLDER for the overlay"),
-		RunE:    func(c *cobra.Command, args []string) error { return a.strict(c.Context(), args[0]) },
+		RunE:    func(c *cobra.Command, args []string) error { return writeOverlay(c.Context(), a, args[0]) },
 	}
 }
 
 // installedGo has the fields of go env.
 type installedGo struct{ GOROOT, GOVERSION, GOMODCACHE string }
 
-func (a *app) strict(ctx context.Context, folder string) error {
+func writeOverlay(ctx context.Context, a *app, folder string) error {
 	if folder == "" {
 		return errors.New("strict requires the name of a FOLDER")
 	}

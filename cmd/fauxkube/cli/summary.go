@@ -106,7 +106,6 @@ func (a *app) printNotes(notes []reports.Note) {
 const (
 	codeBadInput    reports.Code = "bad-input"
 	codeOneSeed     reports.Code = "one-seed"
-	codeFileSkipped reports.Code = "file-skipped"
 	codeNotSelected reports.Code = "not-selected"
 )
 

@@ -18,7 +18,7 @@ var traceFormats = map[string]func(*trace.Reader, io.Writer) error{
 	"perfetto": trace.WritePerfetto,
 }
 
-func (a *app) traceCommand() *cobra.Command {
+func traceCommand(a *app) *cobra.Command {
 	form, path := "text", ""
 	c := &cobra.Command{
 		Use:   "trace FILE",
@@ -34,7 +34,7 @@ Traces are for debugging Fauxkube itself. To see what happened in the cluster an
   fauxkube trace quickstart.trace | less
   fauxkube trace quickstart.trace --format perfetto -o quickstart.json`,
 		Args: exactly(1, "a trace FILE"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.convert(args[0], form, path) },
+		RunE: func(_ *cobra.Command, args []string) error { return convertTrace(a, args[0], form, path) },
 	}
 	c.Flags().Var(newChoice(&form, "text", "perfetto"), "format", "output `FORMAT`: text or perfetto")
 	c.Flags().StringVarP(&path, "output", "o", "", "write to `FILE` instead of standard output")
@@ -42,8 +42,8 @@ Traces are for debugging Fauxkube itself. To see what happened in the cluster an
 	return c
 }
 
-func (a *app) convert(from, form, to string) error {
-	in, err := a.open(from)
+func convertTrace(a *app, from, form, to string) error {
+	in, err := openTrace(a, from)
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,8 @@ func (a *app) convert(from, form, to string) error {
 	return out.commit()
 }
 
-// open opens a file for reading, or standard input for -.
-func (a *app) open(path string) (io.ReadCloser, error) {
+// openTrace opens a file for reading, or standard input for -.
+func openTrace(a *app, path string) (io.ReadCloser, error) {
 	if path == "-" {
 		return io.NopCloser(a.in), nil
 	}

@@ -3,28 +3,28 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"strings"
-	"text/tabwriter"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 const gigabyte = 1_000_000_000
 
 func printTable(out io.Writer, results []result) error {
-	lines := []string{"ROW\t" + releaseName + "\tNOW\tRATIO\tLIMIT\tRESULT"}
+	rows := [][]string{{"ROW", releaseName, "NOW", "RATIO", "LIMIT", "RESULT"}}
 	for _, r := range results {
-		lines = append(lines, r.line())
+		rows = append(rows, r.cells())
 	}
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	if _, err := fmt.Fprintln(w, strings.Join(lines, "\n")); err != nil {
-		return err
-	}
-	return w.Flush()
+	_, err := fmt.Fprintln(out, strings.Join(layout.Table(rows, nil, math.MaxInt32), "\n"))
+	return err
 }
 
-// line has the figures of the last attempt, and the ratios of all.
-func (r result) line() string {
+// cells returns the figures of the last attempt, and the ratios of all.
+func (r result) cells() []string {
+	limit := fmt.Sprintf("%.2f", r.limit)
 	if len(r.attempts) == 0 {
-		return fmt.Sprintf("%s\t-\t-\t-\t%.2f\tFAILED", r.name, r.limit)
+		return []string{r.name, "-", "-", "-", limit, "FAILED"}
 	}
 	var ratios []string
 	for _, a := range r.attempts {
@@ -34,7 +34,7 @@ func (r result) line() string {
 	if r.err != nil {
 		verdict = "TOO SLOW"
 	}
-	return fmt.Sprintf("%s\t%s\t%s\t%s\t%.2f\t%s", r.name, last.release, last.program, strings.Join(ratios, ", "), r.limit, verdict)
+	return []string{r.name, last.release.String(), last.program.String(), strings.Join(ratios, ", "), limit, verdict}
 }
 
 func (u usage) String() string {

@@ -1,7 +1,8 @@
-package cli
+// Package perf has what the command perf adds to the packages of the three tools: the cluster on which ClusterLoader2 and kube-burner
+// run, and the selection, runs and result of scheduler_perf's workloads.
+package perf
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -15,11 +16,11 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// defaultPerfNodes is the size of SIG Scalability's smallest regular job.
-const defaultPerfNodes = 100
+// DefaultNodes is the size of SIG Scalability's smallest regular job.
+const DefaultNodes = 100
 
-// defaultKubeProxies keeps the 8000 Services of the load test with 5000 nodes within the memory of a laptop.
-const defaultKubeProxies = 100
+// DefaultKubeProxies keeps the 8000 Services of the load test with 5000 nodes within the memory of a laptop.
+const DefaultKubeProxies = 100
 
 // Codes of the notes about perf's cluster.
 const (
@@ -28,45 +29,56 @@ const (
 	codeStages      reports.Code = "stages-left-out"
 )
 
-// changeTopology applies the flags for which scenarios have no field.
-func (f *toolFlags) changeTopology(t *cluster.Topology) {
-	if t.MaxKubeProxies = int(f.kubeProxies); f.keptStages != nil {
+// Nodes says how the nodes of a benchmark are simulated.
+type Nodes struct {
+	KubeProxies int
+	// Stages is a file with KWOK's Stages, or empty for kubelets. SkipStages names those to leave out.
+	Stages     string
+	SkipStages []string
+	// kept is nil without SkipStages.
+	kept *stages.Set
+}
+
+// ChangeTopology applies the flags for which scenarios have no field.
+func (n *Nodes) ChangeTopology(t *cluster.Topology) {
+	if t.MaxKubeProxies = n.KubeProxies; n.kept != nil {
 		t.NodePools = slices.Clone(t.NodePools)
-		t.NodePools[0].Stages = f.keptStages // With --stages, there is one pool.
+		t.NodePools[0].Stages = n.kept // With --stages, there is one pool.
 	}
 }
 
-// leaveOutStages sets keptStages.
-func (f *toolFlags) leaveOutStages(s *scenarios.Scenario) error {
-	if len(f.skipStages) == 0 {
+// LeaveOutStages checks SkipStages and adds their note. Call it before ChangeTopology.
+func (n *Nodes) LeaveOutStages(s *scenarios.Scenario) error {
+	if len(n.SkipStages) == 0 {
 		return nil
 	}
-	if f.stages == "" {
+	if n.Stages == "" {
 		return errors.New("--skip-stages goes with --stages")
 	}
-	data, err := format.ReadFile(f.stages)
+	data, err := format.ReadFile(n.Stages)
 	if err != nil {
 		return err
 	}
 	set, err := stages.Load(data)
 	if err != nil {
-		return fmt.Errorf("%s: %w", f.stages, err)
+		return fmt.Errorf("%s: %w", n.Stages, err)
 	}
-	for _, name := range f.skipStages {
+	for _, name := range n.SkipStages {
 		if !slices.ContainsFunc(slices.Concat(set.Pods, set.Nodes), func(c *stages.Compiled) bool { return c.Name == name }) {
-			return fmt.Errorf("--skip-stages: %s has no Stage called %q", f.stages, name)
+			return fmt.Errorf("--skip-stages: %s has no Stage called %q", n.Stages, name)
 		}
 	}
-	skipped := func(c *stages.Compiled) bool { return slices.Contains(f.skipStages, c.Name) }
-	f.keptStages = &stages.Set{Pods: slices.DeleteFunc(set.Pods, skipped), Nodes: slices.DeleteFunc(set.Nodes, skipped)}
-	s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeStages, Message: "Stages that were left out: " + strings.Join(f.skipStages, ", ")})
+	skipped := func(c *stages.Compiled) bool { return slices.Contains(n.SkipStages, c.Name) }
+	n.kept = &stages.Set{Pods: slices.DeleteFunc(set.Pods, skipped), Nodes: slices.DeleteFunc(set.Nodes, skipped)}
+	s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeStages, Message: "Stages that were left out: " + strings.Join(n.SkipStages, ", ")})
 	return nil
 }
 
-func (f *toolFlags) noteKubeProxies(s *scenarios.Scenario, nodes int) {
-	if nodes > int(f.kubeProxies) && f.stages == "" {
+// NoteKubeProxies adds a note if some nodes have no kube-proxy.
+func (n *Nodes) NoteKubeProxies(s *scenarios.Scenario, nodes int) {
+	if nodes > n.KubeProxies && n.Stages == "" {
 		s.AddNote(reports.Note{Kind: reports.Skipped, Code: codeKubeProxies, Message: fmt.Sprintf(
-			"at most %d of %d nodes run kube-proxy, so the API server lacks the load of the others' watches; --kube-proxies sets the number", f.kubeProxies, nodes)})
+			"at most %d of %d nodes run kube-proxy, so the API server lacks the load of the others' watches; --kube-proxies sets the number", n.KubeProxies, nodes)})
 	}
 }
 
@@ -79,31 +91,9 @@ var scalabilitySettings = []string{
 	"etcd.quota-backend-bytes=8589934592",
 }
 
-// perfCluster returns a scenario without steps that has the cluster on which a tool's benchmarks run.
-func (a *app) perfCluster(f *toolFlags) (*scenarios.Scenario, error) {
-	given, err := a.clusterOf(&f.runFlags)
-	if err != nil {
-		return nil, err
-	}
-	s := &scenarios.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Folders: slices.Clone(a.folders)}
-	s.Spec.AcceptInactive, s.Spec.AcceptUnready = f.acceptInactive, f.acceptUnready
-	switch {
-	case given != nil && f.stages != "":
-		err = errors.New("both --stages and --cluster: the cluster's file says what simulates its nodes; give one of them")
-	case given != nil:
-		scenarios.UseCluster(s, given)
-	default:
-		err = useScalabilityCluster(s, int(cmp.Or(f.nodes, defaultPerfNodes)), f.stages)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return s, f.changes.apply(s)
-}
-
-// useScalabilityCluster describes a cluster like those of SIG Scalability's jobs, whose script has one control-plane host and nodes of the type
+// UseScalabilityCluster describes a cluster like those of SIG Scalability's jobs, whose script has one control-plane host and nodes of the type
 // e2-standard-2 in three zones.
-func useScalabilityCluster(s *scenarios.Scenario, nodes int, stages string) error {
+func UseScalabilityCluster(s *scenarios.Scenario, nodes int, stages string) error {
 	if nodes > format.MaxNodes {
 		return fmt.Errorf("--nodes: %d nodes: want at most %d", nodes, format.MaxNodes)
 	}

@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
+)
+
+// commandRow describes a command. Shared flags follow from it, and shared code asks it instead of the command's name.
+type commandRow struct {
+	// path is the words after "fauxkube". build is nil for a subcommand, which its parent builds.
+	path  string
+	build func(*app) *cobra.Command
+	// group is empty for subcommands and hidden commands.
+	group   helpGroup
+	inputs  inputKinds
+	seeds   seeding
+	spread  spreading
+	outputs outputKind
+
+	// defaultSeeds says which seeds run without a flag, unless the constructor's flag says so.
+	defaultSeeds string
+	// noCluster says why a command that could be expected to take --cluster does not.
+	noCluster string
+	// ofOneRun are the flags that record one run, which cannot be split.
+	ofOneRun []string
+	// derivesScenarios is true if the command makes further scenarios, which read the user's files again.
+	derivesScenarios bool
+	// guardsOutput is true if --output may name a YAML file, because the command replaces only files that it has written.
+	guardsOutput bool
+}
+
+// helpGroup is a heading in the list of commands.
+type helpGroup string
+
+const (
+	groupSuites     helpGroup = "Run suites in CI"
+	groupFaults     helpGroup = "Find bugs with faults"
+	groupSchedulers helpGroup = "Compare schedulers"
+	groupReports    helpGroup = "Make performance reports"
+	groupCluster    helpGroup = "Your cluster"
+	groupOperators  helpGroup = "Clients and operators"
+	groupInspect    helpGroup = "Look into a run"
+	groupReference  helpGroup = "Reference"
+)
+
+// inputKinds is a set of what a command reads through shared flags.
+type inputKinds uint8
+
+const (
+	readsCluster inputKinds = 1 << iota
+	readsSettings
+	readsManifests
+	readsCharts
+
+	readsScenarios = readsCluster | readsSettings
+	readsAll       = readsScenarios | readsManifests | readsCharts
+)
+
+// seeding says how many seeds a command runs.
+type seeding uint8
+
+const (
+	noSeeds seeding = iota
+	singleSeed
+	manySeeds
+)
+
+// spreading is a set of the ways in which a command spreads its runs.
+type spreading uint8
+
+const (
+	byJobs   spreading = 1 << iota // --jobs
+	byShards                       // --shard
+	byParts                        // --part and merge, and --on
+
+	everyWay = byJobs | byShards | byParts
+)
+
+// outputKind says what a command prints.
+type outputKind uint8
+
+const (
+	printsText    outputKind = iota
+	printsObjects            // what happened in a run, without a report that could have notes
+	printsVerdict            // a sheet about the files that it has written: -q and -v
+	printsResult             // a sheet, which it also writes in each of resultFormats
+)
+
+// commandTable has the commands in the order of the help. It is a function because merge, which it lists, reads it.
+func commandTable() []commandRow {
+	const own, first = "the scenario's", "the scenario's first"
+	return []commandRow{
+		{path: "run", build: (*app).runCommand, group: groupSuites, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
+			defaultSeeds: own, ofOneRun: []string{"trace", "openmetrics"}},
+		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict},
+		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult, defaultSeeds: own},
+		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult},
+
+		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay, outputs: printsResult,
+			defaultSeeds: "1", derivesScenarios: true},
+		{path: "hunt", build: (*app).huntCommand, group: groupFaults, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
+			defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true},
+
+		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult},
+		{path: "tune", build: (*app).tuneCommand, group: groupSchedulers, inputs: readsScenarios, seeds: singleSeed, spread: byJobs, outputs: printsResult,
+			defaultSeeds: "1", guardsOutput: true},
+		{path: "explain", build: explainCommand, group: groupSchedulers,
+			noCluster: "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"},
+
+		{path: "perf", build: perfCommand, group: groupReports, inputs: readsScenarios, seeds: manySeeds, spread: byShards, outputs: printsResult, defaultSeeds: "1"},
+		{path: "report", build: (*app).reportCommand, group: groupReports},
+		{path: "report diff", outputs: printsResult},
+		{path: "report trend", outputs: printsResult},
+		{path: "calibrate", build: calibrateCommand, group: groupReports, outputs: printsResult, noCluster: "it reads scrapes of metrics", guardsOutput: true},
+
+		{path: "import", build: importCommand, group: groupCluster, outputs: printsVerdict, noCluster: "--context names a live cluster, and --from a dump"},
+		{path: "fit", build: (*app).fitCommand, group: groupCluster, inputs: readsAll, seeds: singleSeed, spread: byJobs, outputs: printsResult,
+			defaultSeeds: "1", guardsOutput: true},
+
+		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first},
+		{path: "clock", build: clockCommand, group: groupOperators},
+		{path: "replay", build: (*app).replayCommand, group: groupOperators, noCluster: "a recording contains its cluster"},
+		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
+		{path: "strict", build: strictCommand, group: groupOperators},
+
+		{path: "get", build: getCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
+		{path: "describe", build: describeCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
+		{path: "log", build: logCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
+		{path: "trace", build: traceCommand, group: groupInspect},
+		{path: "verify", build: verifyCommand, group: groupInspect, inputs: readsAll, seeds: manySeeds, outputs: printsResult, defaultSeeds: own},
+		{path: "etcd", build: etcdCommand, group: groupInspect},
+		{path: "etcd snapshot save", inputs: readsCluster, seeds: singleSeed, defaultSeeds: first},
+		{path: "etcd snapshot restore", inputs: readsAll, seeds: manySeeds, spread: byJobs | byShards, outputs: printsResult, defaultSeeds: own},
+
+		{path: "list", build: listCommand, group: groupReference},
+		{path: "show", build: showCommand, group: groupReference},
+		{path: "schema", build: schemaCommand, group: groupReference},
+		{path: "version", build: versionCommand, group: groupReference},
+
+		{path: huntWorkerVerb, build: (*app).huntWorkerCommand},
+		{path: kubejob.PodVerb, build: podCommand},
+		{path: childVerb, build: childCommand},
+	}
+}
+
+// rowAt returns the row with a path, or else one to which nothing applies.
+func rowAt(path string) commandRow {
+	for _, row := range commandTable() {
+		if row.path == path {
+			return row
+		}
+	}
+	return commandRow{}
+}
+
+// rowOf returns the row of a command, which may be nil or lack the root.
+func rowOf(c *cobra.Command) commandRow {
+	if c == nil {
+		return commandRow{}
+	}
+	return rowAt(strings.TrimPrefix(c.CommandPath(), "fauxkube "))
+}
+
+// newCommand builds the command with all its flags.
+func (row commandRow) newCommand(a *app) *cobra.Command {
+	c := row.build(a)
+	addSharedFlags(c)
+	return c
+}
+
+// splitCommand returns a new command that takes --part, or nil if a verb does not.
+func splitCommand(a *app, verb string) *cobra.Command {
+	if row := rowAt(verb); row.spread&byParts != 0 {
+		return row.newCommand(a)
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package importer
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+)
+
+const (
+	codeNoNodes    reports.Code = "import-no-nodes"
+	codeNoUsage    reports.Code = "import-no-usage"
+	codeOldCluster reports.Code = "import-old-cluster"
+)
+
+// Notes says what a twin of the dump will lack. Call it before Scrub, so that the user sees the real names.
+func Notes(d *dump.Dump) []reports.Note {
+	notes := slices.Clone(d.Notes())
+	add := func(code reports.Code, message string) {
+		notes = append(notes, reports.Note{Kind: reports.Remark, Code: code, Message: message})
+	}
+	if countOf(d, api.Nodes) == 0 {
+		add(codeNoNodes, "there are no nodes in the file, so no twin can start from it")
+	}
+	if len(d.Usage) == 0 {
+		add(codeNoUsage, "metrics.k8s.io gave no usage, so the twin does not know what containers use")
+	}
+	if v, err := version.ParseGeneric(d.ServerVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		add(codeOldCluster, "the cluster is older than v1.30, and the twin behaves like v1.36")
+	}
+	return notes
+}
+
+// Sheet says what was written to path. isFile is true if other commands can read it from there.
+func Sheet(d *dump.Dump, notes []reports.Note, path string, isFile bool) *sheet.Sheet {
+	nodes, pods, hosts := countOf(d, api.Nodes), countOf(d, api.Pods), 0
+	for _, o := range d.Objects {
+		if _, is := o.GetLabels()["node-role.kubernetes.io/control-plane"]; is && api.ResourceOf(o) == api.Nodes {
+			hosts++
+		}
+	}
+	s := &sheet.Sheet{Status: sheet.Done, Subject: path, Reason: layout.Count(nodes-hosts, "node")}
+	if hosts > 0 {
+		s.Reason += ", " + layout.Count(hosts, "control-plane host")
+	}
+	s.Reason += fmt.Sprintf(", %s and %s of %s", layout.Count(pods, "pod"), layout.Count(len(d.Objects)+len(d.Custom)-nodes-pods, "other object"), d.Source)
+	if d.ServerVersion != "" {
+		s.Reason += " (" + d.ServerVersion + ")"
+	}
+	privacy := "Free text is hashed unless the simulation reads it, as it does the paths of volumes, Ingresses and webhooks. " +
+		"Names, keys, labels, images and addresses are kept too: --anonymize replaces all of these."
+	if d.Anonymized {
+		privacy = "Free text is hashed and names are replaced. The numbers and sizes of nodes and pods are the real ones."
+	}
+	s.Next = []sheet.Fact{{Label: "privacy", Text: privacy}}
+	if isFile && nodes > 0 {
+		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: layout.Command("fauxkube", "drill", "--cluster", path, "--html", "drill.html"), Command: true})
+	}
+	reports.AddNotes(s, notes...)
+	return s
+}
+
+func countOf(d *dump.Dump, r *api.Resource) (n int) {
+	for _, o := range d.Objects {
+		if api.ResourceOf(o) == r {
+			n++
+		}
+	}
+	return n
+}

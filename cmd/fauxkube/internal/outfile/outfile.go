@@ -1,0 +1,250 @@
+// Package outfile writes the files that flags name, so that a reader sees a whole file or the earlier one.
+package outfile
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+)
+
+// File is what a flag such as --json writes to. A plain file appears under its name when it is whole, or not at all:
+// until then it has another name in the same folder. What a symbolic link names is written, not the link. Devices, pipes
+// and sockets are written as they are.
+type File struct {
+	to io.WriteCloser
+	// path is the name that the user gave.
+	path string
+	// plain is the file to replace, and temporary what it is called until then; empty where there is nothing to replace.
+	plain, temporary string
+	// err is the first error of a write.
+	err  error
+	done bool
+}
+
+// Open begins to write a path. On a nil File, all methods but Write and Err do nothing.
+func Open(path string) (*File, error) {
+	o := &File{path: path}
+	if err := o.open(); err != nil {
+		return nil, fmt.Errorf("%s cannot be written: %w", path, Reason(err))
+	}
+	return o, nil
+}
+
+// To returns a File that writes to a stream, and leaves it open. name is for errors.
+func To(name string, w io.Writer) *File { return &File{path: name, to: keepOpen{w}} }
+
+// Err returns the first error of a write, which Commit reports.
+func (o *File) Err() error { return o.err }
+
+func (o *File) open() error {
+	info, err := os.Stat(o.path)
+	switch {
+	case err == nil && info.Mode()&os.ModeSocket != 0:
+		o.to, err = net.Dial("unix", o.path)
+		return err
+	case err == nil && !info.Mode().IsRegular():
+		o.to, err = os.OpenFile(o.path, os.O_WRONLY, 0)
+		return err
+	case err == nil:
+		return o.replace(info.Mode().Perm())
+	case errors.Is(err, os.ErrNotExist):
+		return o.replace(0)
+	}
+	return err
+}
+
+// replace begins a file that takes a plain file's place. mode is that file's; 0 where there is none.
+func (o *File) replace(mode os.FileMode) error {
+	path, err := linked(o.path)
+	if err != nil {
+		return err
+	}
+	if mode != 0 { // A file that may not be written must not be replaced either.
+		file, err := os.OpenFile(path, os.O_WRONLY, 0)
+		if err != nil {
+			return err
+		}
+		if err := file.Close(); err != nil {
+			return err
+		}
+	}
+	name := fmt.Sprintf(".%s.%d", filepath.Base(path), os.Getpid())
+	o.plain, o.temporary = path, filepath.Join(filepath.Dir(path), name)
+	file, err := os.OpenFile(o.temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil && mode != 0 { // The folder is closed, its file is not.
+		o.temporary = filepath.Join(os.TempDir(), name)
+		file, err = os.OpenFile(o.temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	}
+	if err != nil {
+		return err
+	}
+	o.to = file
+	if mode != 0 {
+		err = file.Chmod(mode)
+	}
+	if err != nil {
+		o.Discard()
+	}
+	return err
+}
+
+// maxLinks is how many symbolic links may follow one another, as in Linux.
+const maxLinks = 40
+
+// linked follows symbolic links to the file, which need not exist.
+func linked(path string) (string, error) {
+	for range maxLinks {
+		target, err := os.Readlink(path)
+		if err != nil {
+			return path, nil // It is no link.
+		}
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(path), target)
+		}
+		path = target
+	}
+	return "", errors.New("too many symbolic links")
+}
+
+// Replaces reports whether this is a plain file.
+func (o *File) Replaces() bool { return o != nil && o.plain != "" }
+
+// keepOpen lets others go on writing.
+type keepOpen struct{ io.Writer }
+
+func (keepOpen) Close() error { return nil }
+
+// Reason is what the system said, without the names of temporary files.
+func Reason(err error) error {
+	var pathError *os.PathError
+	var linkError *os.LinkError
+	switch {
+	case errors.As(err, &pathError):
+		return pathError.Err
+	case errors.As(err, &linkError):
+		return linkError.Err
+	}
+	return err
+}
+
+// Write implements io.Writer. An error is kept for commit, so that it cannot be missed.
+func (o *File) Write(data []byte) (int, error) {
+	if o.err != nil {
+		return 0, o.err
+	}
+	n, err := o.to.Write(data)
+	o.err = err
+	return n, err
+}
+
+// Fill has the whole content rendered and gives the file its name.
+func (o *File) Fill(render func(io.Writer) error) error {
+	if o == nil {
+		return nil
+	}
+	if err := render(o); err != nil && o.err == nil {
+		o.err = err
+	}
+	return o.Commit()
+}
+
+// Commit ends the output, and gives the file its name.
+func (o *File) Commit() error {
+	if o == nil || o.done {
+		return nil
+	}
+	if o.err != nil {
+		o.Discard()
+		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(o.err))
+	}
+	o.done = true
+	err := o.to.Close()
+	if err == nil && o.plain != "" && os.Rename(o.temporary, o.plain) != nil {
+		err = o.copy() // Its folder is closed, or it is mounted on its own, as a container's files may be.
+	}
+	if err != nil {
+		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
+	}
+	return nil
+}
+
+// Restrict lets only the owner read a plain file, because it will contain the values of Secrets.
+func (o *File) Restrict() error {
+	if !o.Replaces() {
+		return nil
+	}
+	if err := os.Chmod(o.temporary, 0o600); err != nil {
+		o.err = err // Nothing is written then.
+		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
+	}
+	return nil
+}
+
+// Publish gives a plain file its name before it is whole, so that it outlasts a kill or a bug. Only its owner may read it.
+func (o *File) Publish() error {
+	if !o.Replaces() {
+		return nil
+	}
+	if err := o.Restrict(); err != nil {
+		return err
+	}
+	if os.Rename(o.temporary, o.plain) == nil { // Otherwise commit copies it.
+		o.plain, o.temporary = "", ""
+	}
+	return nil
+}
+
+// copy writes the content into the file that is there.
+func (o *File) copy() error {
+	defer func() { _ = o.remove() }()
+	from, err := os.Open(o.temporary)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	to, err := os.OpenFile(o.plain, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(to, from)
+	return errors.Join(err, to.Close())
+}
+
+// Discard leaves no file behind; after commit it does nothing.
+func (o *File) Discard() {
+	if o == nil || o.done {
+		return
+	}
+	o.done = true
+	_ = o.to.Close()
+	_ = o.remove()
+}
+
+func (o *File) remove() error {
+	if o.plain == "" {
+		return nil
+	}
+	return os.Remove(o.temporary)
+}
+
+// PrivateMode is the mode of files that can contain the values of Secrets.
+const PrivateMode = 0o600
+
+// CommitPrivate is commit. It first restricts an existing file, because commit copies into a file that it cannot replace.
+func (o *File) CommitPrivate() error {
+	if o.Replaces() {
+		err := os.Chmod(o.plain, PrivateMode)
+		if errors.Is(err, os.ErrNotExist) {
+			err = nil
+		}
+		if err != nil && os.Rename(o.temporary, o.plain) != nil {
+			return fmt.Errorf("%s can contain Secrets, but others cannot be kept from reading it: %w", o.path, Reason(err))
+		} else if err != nil { // It belonged to another user, and is replaced now.
+			o.plain, o.temporary = "", ""
+		}
+	}
+	return o.Commit()
+}
