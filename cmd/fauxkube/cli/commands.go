@@ -21,7 +21,7 @@ type commandRow struct {
 	spread  spreading
 	outputs outputKind
 
-	// defaultSeeds says which seeds run without a flag, unless the constructor's flag says so.
+	// defaultSeeds says which seeds run without a flag.
 	defaultSeeds string
 	// noCluster says why a command that could be expected to take --cluster does not.
 	noCluster string
@@ -105,7 +105,8 @@ func commandTable() []commandRow {
 		{path: "hunt", build: (*app).huntCommand, group: groupFaults, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
 			defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true},
 
-		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult},
+		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
+			defaultSeeds: "depends on what is compared"},
 		{path: "tune", build: (*app).tuneCommand, group: groupSchedulers, inputs: readsScenarios, seeds: singleSeed, spread: byJobs, outputs: printsResult,
 			defaultSeeds: "1", guardsOutput: true},
 		{path: "explain", build: explainCommand, group: groupSchedulers,

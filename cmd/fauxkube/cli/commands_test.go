@@ -53,6 +53,9 @@ func TestHelpHasEachCommandAndFlag(t *testing.T) {
 	overview := commandOverview(root)
 	for _, row := range commandTable() {
 		c := commandAt(t, row.path)
+		if row.seeds != noSeeds && row.defaultSeeds == "" {
+			t.Errorf("%s does not say which seeds it runs by default", row.path)
+		}
 		if row.build != nil && !c.Hidden && !regexp.MustCompile(`(?m)(  |, )`+row.path+`(  |,|$)`).MatchString(overview) {
 			t.Errorf("the help does not list %s", row.path)
 		}

@@ -7,9 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // addSharedFlags gives a command and its subcommands the flags that follow from their rows.
@@ -62,17 +59,13 @@ func addSeedFlags(c *cobra.Command, row commandRow) {
 	}
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	one, many := c.Flag("seed"), c.Flag("seeds")
-	usual := row.defaultSeeds
-	if all, err := format.ParseSeeds(many.DefValue); usual == "" && err == nil {
-		usual = layout.Numbers(all)
-	}
 	one.Usage, many.Usage = "use this `SEED` for all random choices", "run each of these `SEEDS`, such as 1-20"
 	one.DefValue, many.DefValue = "", ""
 	main := many
 	if row.seeds == singleSeed {
 		main, many.Hidden = one, true // It only accepts what --seed says more clearly.
 	}
-	main.Usage += " (default: " + usual + ")"
+	main.Usage += " (default: " + row.defaultSeeds + ")"
 }
 
 // addSpelling adds a flag that sets another one, and that excludes the same flags.
