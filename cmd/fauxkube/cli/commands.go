@@ -106,7 +106,7 @@ func commandTable() []commandRow {
 			defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true},
 
 		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
-			defaultSeeds: "depends on what is compared"},
+			defaultSeeds: "1-10; for openb, 42-51"},
 		{path: "tune", build: (*app).tuneCommand, group: groupSchedulers, inputs: readsScenarios, seeds: singleSeed, spread: byJobs, outputs: printsResult,
 			defaultSeeds: "1", guardsOutput: true},
 		{path: "explain", build: explainCommand, group: groupSchedulers,
