@@ -1,4 +1,4 @@
-# The manual of this action is cmd/fauxkube/docs/action.md. Inputs reach the script only as environment variables.
+# The manual of this action is in cmd/fauxkube/docs/ci.md. Inputs reach the script only as environment variables.
 name: Fauxkube
 description: Run fauxkube test or fauxkube drill, compare with the baseline of the default branch, and upload the page.
 inputs:

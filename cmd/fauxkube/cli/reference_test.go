@@ -204,9 +204,8 @@ func describeFlag(f *pflag.Flag) (spelling, usage string) {
 // A row in the reference is not enough for the fields that most users need. The page of their topic explains them too.
 func TestFieldsAreExplainedInTheirTopic(t *testing.T) {
 	for page, values := range map[string][]any{
-		"expectations.md": {format.Expectation{}},
-		"measures.md":     {format.Measure{}},
-		"images.md":       {format.Image{}, format.Hook{}, format.Lists{}},
+		"expectations.md": {format.Expectation{}, format.Measure{}},
+		"scenarios.md":    {format.Image{}, format.Hook{}, format.Lists{}},
 		"traffic.md":      {format.Application{}, format.Call{}, scenarios.Requests{}},
 		"autoscaling.md":  {format.Autoscaling{}},
 		"faults.md": {

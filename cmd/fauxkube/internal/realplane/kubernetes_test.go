@@ -68,7 +68,7 @@ func newJobCluster(t *testing.T) *jobCluster {
 	check(t, err)
 	c := &jobCluster{plane: realPlane(t), t: t, self: self, folder: t.TempDir()}
 	ctx, rbac, create := t.Context(), c.client.RbacV1(), metav1.CreateOptions{}
-	page, err := docs.Pages.ReadFile("kubernetes.md")
+	page, err := docs.Pages.ReadFile("ci.md")
 	check(t, err)
 	var role rbacv1.Role
 	check(t, yaml.UnmarshalStrict(regexp.MustCompile("(?s)```yaml\n(apiVersion: rbac.*?)```").FindSubmatch(page)[1], &role))
