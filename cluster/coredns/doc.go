@@ -15,6 +15,9 @@
 // A query takes the CPU time of coredns.query, within the container's limit, and holds memory until it is answered. An overloaded
 // server therefore answers late, then drops queries, or is killed if its memory limit is reached first.
 //
+// The forward plugin skips a server that has failed three health checks, until it responds again. If all have failed, it makes one attempt
+// of 2 s. A SERVFAIL from a server is cached for 5 s, but one that results from a time-out is not.
+//
 // Not modelled: TXT, NS and SOA records, truncation and TCP, and the capacity of caches. The objects leave out the
 // ClusterRole and its binding, which are among the default roles of the API server.
 package coredns

@@ -21,6 +21,10 @@
 // The proxy connects to pods directly, not through kube-proxy, and keeps its connections. Requests are GETs without headers or
 // a query. There is no TLS: all HTTP and HTTPS listeners of all Gateways share the controller's address and ports.
 //
+// A default backend serves the hosts that its Ingress was the first to name, or all other hosts if that Ingress has no rules. use-regex, or
+// a rewrite-target other than the path, turns all paths of the host into case-insensitive regular expressions. A canary's weight applies to
+// all paths to the primary Ingress's Service, and only while both Services have endpoints.
+//
 // The proxy charges CPU time for ingress.request.
 //
 // An Inspector serves runs of plain manifests. Installing the controller for these was rejected: its pods would take part in drills and

@@ -80,6 +80,47 @@ func TestEveryPageIsIndexed(t *testing.T) {
 	}
 }
 
+// A written page begins with a command and its output, which other tests run and compare.
+func TestEveryPageBeginsWithASample(t *testing.T) {
+	generated := []string{"codes.md", "fields.md", "flags.md"}
+	paths, err := filepath.Glob(repository + "/cmd/fauxkube/docs/*.md")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no pages: %v", err)
+	}
+	for _, path := range paths {
+		if name := filepath.Base(path); !slices.Contains(generated, name) && !beginsWithSample(string(read(t, path))) {
+			t.Errorf("%s has no console block with a command and its output before its first section", name)
+		}
+	}
+}
+
+// beginsWithSample reports whether a page shows a command and at least one line of its output before its first section.
+func beginsWithSample(text string) bool {
+	beginning, _, _ := strings.Cut(text, "\n## ")
+	for _, block := range blocks(beginning, "console") {
+		for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
+			if _, shown := command(sample); strings.Trim(shown, ".\n") != "" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func TestOnlyCheckedOutputCountsAsASample(t *testing.T) {
+	for text, want := range map[string]bool{
+		"```console\n$ fauxkube run x\nheld\n```\n## Next": true,
+		"## Next\n```console\n$ fauxkube run x\nheld\n```": false,
+		"```console\n$ fauxkube run x\n...\n```":           false,
+		"```console\n$ fauxkube run x\n```":                false,
+		"```sh\n$ fauxkube run x\nheld\n```":               false,
+	} {
+		if got := beginsWithSample("# Title\n" + text); got != want {
+			t.Errorf("%q counts as a sample: %v, want %v", text, got, want)
+		}
+	}
+}
+
 // Scenarios in the documentation hold. One that needs other files is a file itself, in scenarios/examples/.
 func TestDocumentedScenariosHold(t *testing.T) {
 	examples, err := filepath.Glob(repository + "/scenarios/examples/*.yaml")
