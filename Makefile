@@ -128,7 +128,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# Compares the default rows of cmd/fauxkube/docs/speed.md, or ROWS, with the release f030d107, and fails beyond the limit of a row.
+# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release f030d107, and fails beyond the limit of a row.
 # The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
@@ -193,7 +193,7 @@ lint-controllers:
 	$(GO) vet -C cmd/fauxkube-controllers -tags long,fauxkube_mutexes,$(TAGS) ./...
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
-# Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/latency.md.
+# Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/accuracy.md.
 # It fails if an error exceeds the documented one, or if the fitted table does worse than the median real run.
 ACCURACY_TEST = $(VERBOSE_TEST) ./cmd/fauxkube/internal/realplane/accuracy
 accuracy:

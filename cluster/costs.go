@@ -18,7 +18,7 @@ import (
 // follow from token buckets, workers and periods.
 //
 // Where a row says "fitted", it comes from the loads in cmd/fauxkube/internal/realplane/accuracy (`make refit`), which ran on another
-// machine, and was scaled to the first one. So were the costs per byte. docs/latency.md has the method and the errors.
+// machine, and was scaled to the first one. So were the costs per byte. docs/accuracy.md has the method and the errors.
 var costTable = map[string]host.Cost{
 	"apiserver.decode":        {Fixed: 260 * time.Microsecond, PerUnit: 10, Source: "measured: HTTP/2, authentication, routing, decoding"},
 	"apiserver.admission":     {Fixed: 680 * time.Microsecond, PerUnit: 15, Source: "measured: admission, strategy, validation, storage encoding"},

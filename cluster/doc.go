@@ -27,4 +27,80 @@
 //
 // Most users need only New, Topology, Cluster, Node and Store. The exported API of this package and of those below it stays
 // compatible, except in folders named internal.
+//
+// # Steady periods
+//
+// Heartbeats are left out in steady periods (steady.go). Their timers still run, and readers see the time of the last renewal. Node status
+// reports, compactions and the restarts of watches are always simulated.
+//
+// A steady period begins when none of the following has happened for 12 s. Any of them ends it at once:
+//
+//   - a fault that can affect heartbeats, a process that ends, or a change of etcd's leader or members;
+//   - a request that takes more than 250 ms, gets no answer, or is rejected for load;
+//   - a change of an object. During the boot, in hunts and in drills of imported clusters, where nobody measures latencies, only changes
+//     count that can make a heartbeat fail or wait: those of Leases, namespaces, permissions, admission and flow control;
+//   - a control-plane host that uses half of its cores (a quarter, while heartbeats are left out). An overloaded control plane therefore
+//     gets every heartbeat;
+//   - etcd being so full that ten minutes of renewals could bring it to half of its quota.
+//
+// After a change of a workload, 2 s are enough, because it cannot make a heartbeat fail. Workloads are pods, Events, endpoints, disruption
+// budgets, horizontal autoscalers, custom objects, and the objects of the groups apps and batch. The 12 s still apply to the parameters of
+// admission policies, and to all objects once a webhook has been called for a Lease. The request that ends a period does not compete with
+// heartbeats, so it can be slightly too fast.
+//
+// No period begins while a fault affects the network, a clock, a watch or a control-plane host, or after serve has begun to accept clients.
+// None begins once an admission policy has been evaluated for a Lease, or once a match condition that names object has decided about one.
+// None begins once a Lease has passed a webhook that runs in a pod or does not give the default response. A cluster with a webhook for all
+// resources is therefore as slow as with --all-heartbeats.
+//
+// A real controller prevents steady periods only while it watches Leases. A Lease that it reads shows the time of the last renewal. It
+// still sends its own renewals. One that changes only renewTime is answered without an API server, after the time that the last real one
+// took, and keeps its resourceVersion. A renewal is simulated in full if a real controller has read or written the Lease since the last
+// one, or while a fault of controllers is in place. So a candidate for leader gets the usual conflicts.
+//
+// The holder itself can miss a conflict, because its copies of the Lease have the same version. An update from an old copy conflicts only
+// if the copy has its managedFields and is from an earlier second. A patch or a deletion that names the version does not conflict, nor does
+// the same update once the Lease has been read after the conflict. A holder that puts the current resourceVersion into an old copy can get
+// a conflict that a real API server would not give.
+//
+// No heartbeat is left out if the scenario could observe it, which means that it has:
+//
+//   - an expression that reads Leases;
+//   - an expression or measure of a metric apiserver_*, etcd_*, rest_client_* or store_*, or of a metric whose name is computed. Objectives
+//     change nothing. Nor do measures of the two latencies that are estimated, except in hunts and drills of imported clusters, and for API
+//     calls if the scenario begins with more than 100 nodes, or sets the network's latency or a distribution of CPU times;
+//   - a planted bug.
+//
+// There are also no steady periods if the scenario:
+//
+//   - changes etcd-compaction-interval, or the timing of etcd's or the components' elections;
+//   - sets a cost or latency that exceeds 100 ms once in 20,000 times, other than the rows *.gc;
+//   - has a disk on which one flush in ten takes 10 ms.
+//
+// Reports add these estimates for what was left out:
+//
+//   - API requests: each request that was left out.
+//   - CPU times of the control plane and its clients: the cost table's times for these requests and for the background work.
+//   - CPU time of the kubelets: the cost table's times for the probes and periodic syncs of idle pods.
+//   - fsyncs, etcd_disk_wal_fsync_duration_seconds: one flush for each write and member, from the disk's distribution. A busy etcd would
+//     join some of them.
+//   - apiserver_request_sli_duration_seconds: the latencies of the heartbeats that were simulated in the calm time before steady periods.
+//     The slowest 2 % of the flushes, and the waits behind them, come from the disk's distribution.
+//
+// Even if work and messages take no time, runs with and without heartbeats can differ:
+//
+//   - Events of one instant can change their order, such as the probes of two pods that started together.
+//   - etcd's logs lack the revisions of renewals, so a watch cache can be current where it would have had to ask etcd for progress. After a
+//     fault of a control-plane host, an API server can then notice a broken connection later (29 s in one case), a leader can be elected
+//     later, and checks can pause for longer.
+//
+// # Costs
+//
+// Requests, responses and events also cost by their size. The scheduler divides some work among its parallelism workers, up to the number
+// of cores. That is all loops of spreading and affinity, except for merging their results, and half of the other work on nodes. This share
+// was fitted on two cores; nothing was measured on more.
+//
+// If a scenario sets scheduler.filter, scheduler.score, scheduler.preempt or apiserver.list to zero, the rows whose names begin with it are
+// free too, unless the scenario sets them. In the same way, a zero for scheduler.cycle makes the scheduler's rows for plugins and garbage collection free, and one
+// for apiserver.decode makes apiserver.gc free.
 package cluster

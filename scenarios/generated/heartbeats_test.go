@@ -31,7 +31,7 @@ import (
 // Leaving heartbeats out must not change the verdict or the findings.
 //
 // In a cluster whose work and messages take no time, a heartbeat cannot delay anything, so most pairs of runs even agree in every
-// name and timestamp. A single pair need not (docs/heartbeats.md says why), but a bug in the skipping makes many differ.
+// name and timestamp. A single pair need not (cluster/doc.go says why), but a bug in the skipping makes many differ.
 func TestVerdictsAndFindingsAreEqualWithAndWithoutHeartbeats(t *testing.T) {
 	t.Chdir(t.TempDir())
 	instant := instantaneous(t)
@@ -44,7 +44,7 @@ func TestVerdictsAndFindingsAreEqualWithAndWithoutHeartbeats(t *testing.T) {
 			details.add(difference)
 		}
 	})
-	if !t.Failed() { // Shrinking repeats cases. docs/heartbeats.md has the measured share.
+	if !t.Failed() { // Shrinking repeats cases. The measured share is 9 of 285 pairs.
 		details.requireRare(t, .04)
 	}
 }

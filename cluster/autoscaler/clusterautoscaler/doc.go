@@ -17,4 +17,25 @@
 //	drain.go         evictions
 //
 // cmd/fauxkube/docs/autoscaling.md lists what differs from upstream.
+//
+// # Decisions
+//
+// With the default arguments:
+//
+//   - scans: every 10 s, when a pod becomes unschedulable, and at once after a scale-up or scale-down. Nothing happens while more than 3
+//     nodes and 45 % of all are not ready.
+//   - adds nodes: to one group in each scan, for pods that fit on no existing or upcoming node. It waits until at least one of these pods
+//     is 2 s old (30 s with GPUs), and honours pod-scale-up-delay.
+//   - new nodes: are expected to look like a healthy node of their group, with its labels, taints and DaemonSets, but without startup and
+//     status taints.
+//   - upcoming nodes: are nodes that it has requested; it waits up to 15 minutes for them. When a group replaces a lost instance by itself,
+//     that node does not count as upcoming, so the lost pods can cause a second launch.
+//   - expanders: least-waste, least-nodes, most-pods, random, and priority, which reads the ConfigMap
+//     kube-system/cluster-autoscaler-priority-expander.
+//   - stock-out, time-out: it avoids the group for 5 to 30 minutes.
+//   - removes nodes: that have had at most 50 % utilization for 10 minutes (20 if not ready), if their pods fit on existing nodes; not
+//     within 10 minutes of a scale-up, and not with scale-down-disabled.
+//   - taints: DeletionCandidateOfClusterAutoscaler while a node is unneeded, then ToBeDeletedByClusterAutoscaler.
+//   - drains: one node at a time. It honours enable-ds-eviction and delay-deletion annotations. If an eviction is refused for 2 minutes,
+//     the node stays; other nodes are not delayed.
 package clusterautoscaler

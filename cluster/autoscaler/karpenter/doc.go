@@ -19,4 +19,22 @@
 // Upstream narrows sets of requirements while it packs pods. This package narrows a list of concrete nodes instead, so that it can share
 // the simulation of scheduling with the cluster autoscaler. NodeClaims are not API objects. notes.go says what a run assumed, and
 // cmd/fauxkube/docs/autoscaling.md lists what else differs from upstream.
+//
+// # Decisions
+//
+// With the default settings:
+//
+//   - adds nodes: for pending pods and for evictable pods on draining nodes, after collecting them for 1 to 10 s. It prefers spot, and then
+//     the cheapest type that fits. It first treats preferences as requirements, and drops them one at a time if nothing fits. Pods that
+//     still wait are placed again in each batch, on the starting nodes in a random order, which can cause one more launch.
+//   - stock-out: it takes the next offering, and avoids the failed one for 3 minutes.
+//   - removes nodes: in this order, within the budgets: empty nodes, drifted ones, groups of nodes whose pods fit elsewhere or on one
+//     cheaper node, and then single such nodes. It begins with the nodes that save the most relative to the priority and pod-deletion-cost
+//     of their pods. Nodes older than expireAfter are removed regardless of budgets.
+//   - consolidation: moves no pod to a node whose consolidateAfter has not passed yet. If a replacement is allowed to be a spot instance,
+//     it must be one. After a search in vain, it searches again only when a pod is bound or deleted, a node or a NodePool changes, or 5
+//     minutes have passed.
+//   - is blocked by: PodDisruptionBudgets, and karpenter.sh/do-not-disrupt with "true" or a duration. If the NodePool has a
+//     terminationGracePeriod, these do not stop the replacement of a drifted node, and a drain ends after that period.
+//   - taints: karpenter.sh/disrupted.
 package karpenter

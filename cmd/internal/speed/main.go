@@ -1,4 +1,4 @@
-// Command speed prints the table of cmd/fauxkube/docs/speed.md. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
+// Command speed measures the rows that README.md lists. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
 // the release f030d107, and compares their processor time. `make bench` runs it in the root of the repository.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]

@@ -1,2 +1,2 @@
-// Package speed has benchmarks of runs with real controllers. cmd/fauxkube/docs/speed.md has their results.
+// Package speed has benchmarks of runs with real controllers. cmd/internal/speed/README.md has their results.
 package speed

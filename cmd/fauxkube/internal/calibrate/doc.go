@@ -7,4 +7,8 @@
 //
 // scrape.go reads files, and history.go orders them. components.go says which series stand for which rows, and solve.go finds the
 // factors. fsync.go is about the one row that is read from a histogram. calibrate.go puts these together.
+//
+// A group gets its own factor if the data determines it within 20 %. A fit is rejected if it is off by more than 35 % in an average
+// interval, or needs a factor beyond 20. The pods that spreading over hosts examines are estimated from scheduler_cache_size, assuming that
+// half of all pods are in the new pod's namespace.
 package calibrate

@@ -74,7 +74,7 @@ func calibratedCosts(t *testing.T, fitting []Recording) map[string]host.Cost {
 	return costs
 }
 
-// The limits are the errors that docs/latency.md states. When the model improves, lower both.
+// The limits are the errors that docs/accuracy.md states. When the model improves, lower both.
 func TestAccuracy(t *testing.T) {
 	if !*compare {
 		t.Skip("compares only for make accuracy")
