@@ -37,15 +37,8 @@ func (d *Document) challengers(scenario string) []string {
 	return slices.DeleteFunc(d.Ranked(scenario), func(s string) bool { return s == baseline })
 }
 
-// standing says how a candidate does against the baseline.
-type standing struct {
-	Text string
-	// Class is the style of the sentence in a page.
-	Class string
-}
-
 // standings returns a sentence for each candidate other than the baseline.
-func (d *Document) standings(scenario string) (all []standing) {
+func (d *Document) standings(scenario string) (all []string) {
 	baseline, m := d.baseline(scenario), d.first(scenario)
 	if baseline == "" {
 		return nil
@@ -59,12 +52,12 @@ func (d *Document) standings(scenario string) (all []standing) {
 			continue
 		}
 		text := fmt.Sprintf("%s cannot be compared with %s: not all of its runs have measured %s.", s, baseline, m.Title)
-		all = append(all, standing{text, "failing"})
+		all = append(all, text)
 	}
 	return all
 }
 
-func (d *Document) standingOf(scenario, candidate, baseline string) standing {
+func (d *Document) standingOf(scenario, candidate, baseline string) string {
 	m := d.first(scenario)
 	v := d.pair(scenario, m.Name, candidate, baseline)
 	amount := layout.OneLine(m.amount(v.Difference))
@@ -77,32 +70,24 @@ func (d *Document) standingOf(scenario, candidate, baseline string) standing {
 	own, theirs := d.whyExcluded(scenario, candidate), d.whyExcluded(scenario, baseline)
 	switch word := v.word(); {
 	case own != "":
-		return standing{fmt.Sprintf("%s cannot win, because it %s. Against %s in %s: %s.", candidate, own, baseline, m.Title, amount), "failing"}
+		return fmt.Sprintf("%s cannot win, because it %s. Against %s in %s: %s.", candidate, own, baseline, m.Title, amount)
 	case theirs != "":
-		return standing{fmt.Sprintf("%s can win and %s cannot, because it %s. Against it in %s: %s.", candidate, baseline, theirs, m.Title, amount), "better"}
+		return fmt.Sprintf("%s can win and %s cannot, because it %s. Against it in %s: %s.", candidate, baseline, theirs, m.Title, amount)
 	case word == "better":
-		return standing{fmt.Sprintf("%s is better than %s in %s: %s.", candidate, baseline, m.Title, amount), "better"}
+		return fmt.Sprintf("%s is better than %s in %s: %s.", candidate, baseline, m.Title, amount)
 	case word == "worse":
-		return standing{fmt.Sprintf("%s is worse than %s in %s: %s.", candidate, baseline, m.Title, amount), "failing"}
+		return fmt.Sprintf("%s is worse than %s in %s: %s.", candidate, baseline, m.Title, amount)
 	case v.Decision == Equal:
-		return standing{fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title), "level"}
+		return fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title)
 	}
-	return standing{fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, layout.Count(v.Pairs, "seed")), "level"}
+	return fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, layout.Count(v.Pairs, "seed"))
 }
 
 // reservations says in which other metrics each candidate is worse than the baseline, and whether verdicts may be chance.
 func (d *Document) reservations(scenario string) (lines []string) {
 	baseline := d.baseline(scenario)
 	for _, s := range d.challengers(scenario) {
-		var worse []string
-		for _, m := range d.judged() {
-			if v := d.pair(scenario, m.Name, s, baseline); m != d.first(scenario) && v.word() == "worse" {
-				worse = append(worse, m.Title+m.point())
-			}
-		}
-		if len(worse) > 0 {
-			lines = append(lines, fmt.Sprintf("In other metrics, %s is worse than %s in: %s.", s, baseline, strings.Join(worse, "; ")))
-		}
+		lines = append(lines, d.losses(scenario, s, baseline)...)
 	}
 	if baseline == "" {
 		return nil
@@ -113,11 +98,23 @@ func (d *Document) reservations(scenario string) (lines []string) {
 	return lines
 }
 
+// losses returns a sentence with the other metrics in which a is worse than b, if there are any.
+func (d *Document) losses(scenario, a, b string) []string {
+	var worse []string
+	for _, m := range d.judged() {
+		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
+			worse = append(worse, m.Title+m.point())
+		}
+	}
+	if len(worse) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("In other metrics, %s is worse than %s in: %s.", a, b, strings.Join(worse, "; "))}
+}
+
 // answer returns the standings, followed by the conclusion about all candidates.
 func (d *Document) answer(scenario string) (lines []string) {
-	for _, s := range d.standings(scenario) {
-		lines = append(lines, s.Text)
-	}
+	lines = d.standings(scenario)
 	if text := d.furtherConclusion(scenario); text != "" {
 		lines = append(lines, text)
 	}

@@ -10,6 +10,39 @@ import (
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
+// charts returns the charts for a scenario: the ranking, the differences, and the curves.
+func (d *Document) charts(scenario string) []template.HTML {
+	order := d.Ranked(scenario)
+	if len(order) == 0 {
+		return nil
+	}
+	charts := []template.HTML{d.intervalChart(scenario, d.listed(scenario))}
+	if len(order) > 1 {
+		charts = append(charts, d.differenceChart(scenario))
+	}
+	for i := range d.Metrics {
+		if m := &d.Metrics[i]; m.Chart {
+			charts = append(charts, d.curveChart(scenario, order, m))
+		}
+	}
+	return charts
+}
+
+// overviews returns a chart of all metrics for each candidate, if there are many metrics.
+func (d *Document) overviews(scenario string) (charts []template.HTML) {
+	if len(d.judged()) <= glanceFrom {
+		return nil
+	}
+	for _, s := range d.challengers(scenario) {
+		charts = append(charts, d.glanceChart(scenario, s, d.baseline(scenario)))
+	}
+	return charts
+}
+
+func (d *Document) color(scheduler string) chart.Color {
+	return chart.Nth(slices.Index(d.Schedulers, scheduler))
+}
+
 // intervalChart shows each scheduler's values, their median, and its confidence interval.
 func (d *Document) intervalChart(scenario string, order []string) template.HTML {
 	m := d.first(scenario)

@@ -2,6 +2,7 @@ package comparison
 
 import (
 	"bytes"
+	"html"
 	"strings"
 	"testing"
 )
@@ -23,7 +24,7 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := append(d.conclusions("shop", "").lines, d.evidence("shop")...)
+	lines := append(d.conclusions("shop"), d.evidence("shop")...)
 	if want := `Only dear passes every check of the scenario. cheap has the best median of all in cost, but fails "few are lost" on 6 of 6 seeds.`; lines[2] != want {
 		t.Errorf("it says\n%s, want\n%s", lines[2], want)
 	}
@@ -31,8 +32,8 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 	if err := d.WriteHTML(&page); err != nil {
 		t.Fatal(err)
 	}
-	all := strings.Join(lines, "\n") + page.String()
-	for _, want := range []string{`middle cannot win: it fails "few are lost" on 1 of 6 seeds.`, "cheap against dear in cost does not count", `class="conclusion failing"`} {
+	all := strings.Join(lines, "\n") + html.UnescapeString(page.String())
+	for _, want := range []string{`middle cannot win, because it fails "few are lost" on 1 of 6 seeds.`, "cheap against dear in cost does not count", ">only dear passes every check, with", "2 autoscalers cannot win"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("no %q in %q", want, lines)
 		}

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // manyMetrics returns a comparison of complete clusters. It has several metrics, of which the scenario selects one, a
@@ -45,7 +47,7 @@ func manyMetrics(seeds int) *Document {
 // The conclusion is based on the metric that the scenario selects. The other metrics show the costs.
 func TestScenarioSaysWhatDecides(t *testing.T) {
 	d := manyMetrics(6)
-	leading := append(d.conclusions("small", "").lines, d.evidence("small")...)
+	leading := append(d.conclusions("small"), d.evidence("small")...)
 	if want := "pack is better than spread in cost: 4.00 $ an hour less (50 %)."; leading[0] != want {
 		t.Errorf("it says\n%s, want\n%s", leading[0], want)
 	}
@@ -67,7 +69,7 @@ func TestAssumedCostsAreMarked(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`\| latency, p99, ms \| 20 \[20, 20\] assumed cost \| 20 \[20, 20\] \|`, `- pack: packs. Its simulated scheduling latency is an assumed cost`, `(?m)^- spread: spreads.$`,
+		`\| latency, p99, ms \| 20 assumed \| 20 \|`, `- pack: packs. Its simulated scheduling latency is an assumed cost`, `(?m)^- spread: spreads.$`,
 	} {
 		if !regexp.MustCompile(want).Match(b.Bytes()) {
 			t.Errorf("no %s in\n%s", want, b.String())
@@ -93,17 +95,12 @@ func TestChartsOfWholeClusters(t *testing.T) {
 	}
 }
 
-// With many schedulers, the terminal shows only medians. Other formats include the intervals.
-func TestWideTablesAreNarrowedOnATerminal(t *testing.T) {
-	d := made(10, "good", "bad", "noisy", "twin", "other", "another")
-	var terminal, markdown bytes.Buffer
-	if d.WriteTerminal(&terminal, 118, false) != nil || d.WriteMarkdown(&markdown) != nil {
-		t.Fatal("not rendered")
-	}
-	if text := terminal.String(); !strings.Contains(text, "intervals are in --json") || strings.Contains(text, "90.20 [") {
-		t.Errorf("it says\n%s", text)
-	}
-	if !strings.Contains(markdown.String(), "90.20 [") {
-		t.Errorf("it says\n%s", markdown.String())
+func TestIntervalsOfMediansAreDetails(t *testing.T) {
+	s := made(10, "good", "bad", "noisy", "twin", "other", "another").Sheet()
+	for _, verbose := range []bool{false, true} {
+		var b strings.Builder
+		if err := s.WriteTerminal(&b, sheet.Screen{Verbose: verbose}); err != nil || strings.Contains(b.String(), "90.20  [") != verbose {
+			t.Errorf("%v:\n%s", err, &b)
+		}
 	}
 }

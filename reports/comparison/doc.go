@@ -12,10 +12,8 @@
 // distributed over several machines and merged, therefore produces an identical document. The only exceptions are the
 // keys `host` and `host_runs`, which contain measurements of the machines.
 //
-// Every output begins with how each candidate does against the baseline (baseline.go).
-//
-// The terminal, Markdown and HTML outputs contain the same sections (sections.go). HTML also contains charts, and does
-// not load any external resources.
+// Every output for people is a rendering of Document.Sheet. It begins with the winner (headline.go), and with a table of how each
+// candidate does against the baseline. The evidence and the method (sections.go) need a verbose terminal.
 //
 // # When a scheduler is better
 //

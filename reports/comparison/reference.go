@@ -21,10 +21,12 @@ func (d *Document) againstReference(scenario string) []string {
 	after := d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median
 	change := "the same"
 	if difference := after - before.Median; !m.nothing(math.Abs(difference)) {
-		if change = m.amount(difference); before.Median != 0 && m.Difference != "points" {
-			change += ", " + percent(100*math.Abs(difference/before.Median))
+		direction := " more"
+		if difference < 0 {
+			direction = " less"
 		}
+		change = m.margin(&Verdict{Difference: difference, MedianB: before.Median}) + direction
 	}
-	return []string{fmt.Sprintf("%s: %s%s in the cluster as it was imported, and %s with %s (%s).",
-		capital(m.Title), m.value(before.Median), m.unit(), m.value(after), eligible[0], change)}
+	return []string{fmt.Sprintf("%s: %s%s in the cluster as it was imported, and %s with %s: %s.",
+		capital(m.Title), m.Figure(before.Median), m.unit(), m.Figure(after), eligible[0], change)}
 }

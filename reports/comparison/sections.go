@@ -6,38 +6,82 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // section is a part of the report: some lines of text and a table.
 type section struct {
-	title string
-	lines []string
-	// bold is the number of lines at the beginning that are emphasised.
-	bold int
-	// commands are the indices of the lines that must not be wrapped.
-	commands []int
-	// header and rows form a table. The first column contains names, the others numbers or single words.
+	title  string
+	lines  []string
 	header []string
 	rows   [][]string
-	// narrow contains alternative rows for narrow screens, and narrowTitle the title for them.
-	narrow      [][]string
-	narrowTitle string
 }
 
-// sections returns all sections of the report, starting with the conclusions.
-func (d *Document) sections() []section {
-	var all []section
-	for _, s := range d.Scenarios {
-		suffix := ""
-		if len(d.Scenarios) > 1 {
-			suffix = ", " + s.Name
-		}
-		all = append(all, d.saturationSection(s.Name, suffix), d.conclusions(s.Name, suffix), section{title: "Evidence" + suffix, lines: d.evidence(s.Name)})
-		all = append(all, d.failureSection(s.Name, suffix), d.noteSection(s.Name, suffix))
-		all = append(all, d.curves(s.Name, suffix), d.medians(s.Name, suffix), d.differences(s.Name, suffix))
+func (s section) shown(where sheet.Shown) sheet.Section {
+	return sheet.Section{Title: s.title, Shown: where, Lines: sheet.Lines(s.lines...), Table: sheet.Table(s.header, s.rows)}
+}
+
+// One screen has room for the rankings of so many scenarios, and for the columns of so many candidates.
+const mostRankings, mostColumns = 3, 7
+
+// sections returns the sections of a scenario, starting with the ranking.
+func (d *Document) sections(scenario string, drawn bool) []sheet.Section {
+	suffix, medians := "", sheet.Everywhere
+	if len(d.Scenarios) > 1 {
+		suffix = ", " + scenario
 	}
-	all = append(all, d.host(), d.method())
-	return slices.DeleteFunc(all, func(s section) bool { return len(s.lines) == 0 && len(s.rows) == 0 })
+	if len(d.Scenarios) > 1 || len(d.Schedulers) > mostColumns || d.Partial != "" || !d.Decided() {
+		medians = sheet.Verbose
+	}
+	all := []sheet.Section{d.ranking(scenario, suffix), {Shown: sheet.EvenQuiet, Lines: d.remarks(scenario)}}
+	if len(d.Scenarios) > mostRankings || d.Partial != "" {
+		all[0].Shown, all[1].Shown = sheet.Verbose, sheet.Verbose
+	}
+	if drawn {
+		all = append(all, sheet.Section{Shown: sheet.InPage, Charts: d.charts(scenario)}, sheet.Section{Shown: sheet.InPage, Charts: d.overviews(scenario)})
+	}
+	evidence := section{title: "Evidence" + suffix, lines: slices.Concat(d.conclusions(scenario), d.evidence(scenario))}
+	all = append(all, d.curves(scenario, suffix).shown(sheet.Verbose), d.medians(scenario, suffix).shown(medians), evidence.shown(sheet.Verbose))
+	for _, s := range d.challengers(scenario) {
+		all = append(all, d.differences(scenario, s, suffix).shown(sheet.Verbose))
+	}
+	return append(all, d.intervals(scenario, suffix).shown(sheet.Folded))
+}
+
+// ranking has a row for each candidate, with the deciding metric and how it does against the baseline.
+func (d *Document) ranking(scenario, suffix string) sheet.Section {
+	m, baseline := d.first(scenario), d.baseline(scenario)
+	if baseline == "" || len(d.listed(scenario)) < 2 {
+		return sheet.Section{}
+	}
+	s := sheet.Section{Title: fmt.Sprintf("%s (%s is better)%s", capital(m.rowTitle()), m.Better, suffix)}
+	s.Table = [][]sheet.Cell{sheet.Cells(d.noun(), "median", "minus "+baseline, "95 % interval", "verdict")}
+	for _, name := range d.listed(scenario) {
+		x := d.Summary(scenario, name, m.Name, m.JudgedAt)
+		if x == nil {
+			continue
+		}
+		v, difference, interval := d.pair(scenario, m.Name, name, baseline), "", ""
+		if v.Pairs > 0 {
+			difference, interval = m.signed(v.Difference), "-"
+		}
+		if v.Pairs > 1 {
+			interval = m.signed(v.Low) + " to " + m.signed(v.High)
+		}
+		verdict := sheet.Cell{Text: v.word(), Status: map[string]sheet.Status{"better": sheet.Held, "worse": sheet.Failed}[v.word()]}
+		switch {
+		case d.exclusion(scenario, name, m).Code != "":
+			verdict = sheet.Cell{Text: "cannot win", Status: sheet.Failed}
+		case name == baseline:
+			verdict.Text = "baseline"
+		case v.Pairs == 0:
+			verdict.Text = "for reference"
+		case v.Excluded != "": // It is behind a baseline that cannot win.
+			verdict.Text = "can win"
+		}
+		s.Table = append(s.Table, append(sheet.Cells(name, m.Figure(x.Median), difference, interval), verdict))
+	}
+	return s
 }
 
 // heading returns a one-line description of the comparison.
@@ -71,16 +115,18 @@ func (d *Document) noun() string {
 }
 
 // conclusions says how each candidate does against the baseline and which is best.
-func (d *Document) conclusions(scenario, suffix string) section {
-	answer := d.answer(scenario)
-	return section{title: "Verdict" + suffix, lines: slices.Concat(answer, d.remarks(scenario)), bold: max(len(answer)-1, 1)}
+func (d *Document) conclusions(scenario string) []string {
+	return slices.Concat(d.answer(scenario), d.reservations(scenario))
 }
 
-// remarks returns the sentences that belong beside the conclusion.
-func (d *Document) remarks(scenario string) []string {
-	lines := slices.Concat(d.reservations(scenario), d.againstReference(scenario), d.warnings(scenario))
-	if order := d.Ranked(scenario); len(order) > 0 {
-		lines = append(lines, d.reach(scenario, order[0])...)
+// remarks says what the leader's gain costs, and how it compares with the reference and the bounds.
+func (d *Document) remarks(scenario string) (lines []sheet.Line) {
+	order := d.eligible(scenario)
+	if len(order) == 0 {
+		return nil
+	}
+	for _, text := range slices.Concat(d.losses(scenario, order[0], d.baseline(scenario)), d.againstReference(scenario), d.reach(scenario, order[0])) {
+		lines = append(lines, sheet.Line{Text: d.prefix(scenario) + text})
 	}
 	return lines
 }
@@ -206,33 +252,42 @@ func (d *Document) meanCells(scenario, scheduler string, m *Metric, at *float64,
 	return cells
 }
 
-// medians contains a row for each metric with verdicts.
+// medians has a row for each further metric with verdicts. Those in which the candidates differ come first.
 func (d *Document) medians(scenario, suffix string) section {
-	if len(d.complete(scenario)) == 0 {
-		return section{}
-	}
-	s := section{
-		title:  fmt.Sprintf("Medians over %s, with 95 %% intervals%s", layout.Count(len(d.complete(scenario)), "seed"), suffix),
-		header: append([]string{"metric"}, d.labels(scenario, d.listed(scenario))...),
-
-		narrowTitle: fmt.Sprintf("Medians over %s (the 95 %% intervals are in --json, --markdown and --html)%s", layout.Count(len(d.complete(scenario)), "seed"), suffix),
-	}
+	listed := d.listed(scenario)
+	s := section{title: "Medians of the other metrics" + suffix, header: append([]string{"metric"}, d.labels(scenario, listed)...)}
+	var equal [][]string
 	for _, m := range d.judged() {
-		row, narrow, measured := []string{m.rowTitle()}, []string{m.rowTitle()}, false
-		for _, scheduler := range d.listed(scenario) {
-			cell, short := "-", "-"
+		row, measured := []string{m.rowTitle()}, false
+		for _, scheduler := range listed {
+			cell := "-"
 			if x := d.Summary(scenario, scheduler, m.Name, m.JudgedAt); x != nil {
-				short = m.value(x.Median)
-				cell = short + " [" + d.interval(x.Seeds, "%s, %s", m.value(x.Low), m.value(x.High)) + "]"
-				if m.Simulated && d.assumesCost(scheduler) {
-					cell, short = cell+" assumed cost", short+" (assumed)"
+				if cell, measured = m.Figure(x.Median), true; m.Simulated && d.assumesCost(scheduler) {
+					cell += " assumed"
 				}
-				measured = true
 			}
-			row, narrow = append(row, cell), append(narrow, short)
+			row = append(row, cell)
 		}
-		if measured {
-			s.rows, s.narrow = append(s.rows, row), append(s.narrow, narrow)
+		switch {
+		case !measured, m == d.first(scenario):
+		case len(slices.Compact(slices.Clone(row[1:]))) == 1:
+			equal = append(equal, row)
+		default:
+			s.rows = append(s.rows, row)
+		}
+	}
+	s.rows = append(s.rows, equal...)
+	return s
+}
+
+// intervals has all medians with their intervals.
+func (d *Document) intervals(scenario, suffix string) section {
+	s := section{title: "All medians, with 95 % intervals" + suffix, header: []string{d.noun() + " and metric", "median", "interval"}}
+	for _, m := range d.judged() {
+		for _, name := range d.listed(scenario) {
+			if x := d.Summary(scenario, name, m.Name, m.JudgedAt); x != nil {
+				s.rows = append(s.rows, []string{name + ": " + m.rowTitle(), m.value(x.Median), d.interval(x.Seeds, "[%s, %s]", m.value(x.Low), m.value(x.High))})
+			}
 		}
 	}
 	return s
@@ -248,26 +303,19 @@ func (d *Document) assumesCost(scheduler string) bool {
 	return slices.ContainsFunc(d.Details, func(x Detail) bool { return x.Name == scheduler && x.AssumedCost })
 }
 
-// differences contains the differences between each candidate and the baseline, for all metrics with verdicts.
-func (d *Document) differences(scenario, suffix string) section {
-	order := d.Ranked(scenario)
-	if len(order) < 2 {
-		return section{}
-	}
+// differences contains the differences between a candidate and the baseline, for all metrics with verdicts.
+func (d *Document) differences(scenario, candidate, suffix string) section {
 	baseline := d.baseline(scenario)
 	s := section{
-		title:  fmt.Sprintf("Each minus %s on the same seed: median, 95 %% interval, signed-rank test%s", baseline, suffix),
-		header: []string{"metric", "candidate", "difference", "interval", "ahead", "p", "corrected", "effect", "verdict"},
+		title:  fmt.Sprintf("%s minus %s on the same seed: median, 95 %% interval, signed-rank test%s", candidate, baseline, suffix),
+		header: []string{"metric", "median", "interval", "ahead", "p", "corrected", "effect", "verdict"},
 	}
-	for i := range d.Metrics {
-		m := &d.Metrics[i]
-		for _, other := range d.challengers(scenario) {
-			if v := d.pair(scenario, m.Name, other, baseline); v.Pairs > 0 {
-				s.rows = append(s.rows, []string{
-					m.Title + m.point(), v.A, m.signed(v.Difference), d.interval(v.Pairs, "[%s, %s]", m.signed(v.Low), m.signed(v.High)),
-					fmt.Sprintf("%d of %d", v.Ahead, v.Pairs), probability(v.P), probability(v.Corrected), fmt.Sprintf("%.2f", v.Effect), v.word(),
-				})
-			}
+	for _, m := range d.judged() {
+		if v := d.pair(scenario, m.Name, candidate, baseline); v.Pairs > 0 {
+			s.rows = append(s.rows, []string{
+				m.rowTitle(), m.signed(v.Difference), d.interval(v.Pairs, "[%s, %s]", m.signed(v.Low), m.signed(v.High)),
+				fmt.Sprintf("%d of %d", v.Ahead, v.Pairs), probability(v.P), probability(v.Corrected), fmt.Sprintf("%.2f", v.Effect), v.word(),
+			})
 		}
 	}
 	return s
@@ -292,7 +340,7 @@ func (v *Verdict) word() string {
 }
 
 func (m *Metric) signed(x float64) string {
-	text := m.value(x)
+	text := m.Figure(x)
 	if x > 0 && strings.Trim(text, "0.") != "" {
 		return "+" + text
 	}
@@ -301,8 +349,11 @@ func (m *Metric) signed(x float64) string {
 
 func (d *Document) host() section {
 	s := section{
-		title:  fmt.Sprintf("Host CPU per decision on the machines that ran this, µs (%s): not simulated, and no part of the verdict", d.HostCost),
+		title:  "Host CPU per decision on the machines that ran this, µs: not simulated, and no part of the verdict",
 		header: []string{"scheduler", "least", "median", "runs"},
+	}
+	if d.HostCost != "" {
+		s.title += " (" + d.HostCost + ")"
 	}
 	for _, h := range d.Host {
 		s.rows = append(s.rows, []string{h.Scheduler, fmt.Sprintf("%.1f", h.Least/1000), fmt.Sprintf("%.1f", h.Median/1000), fmt.Sprint(h.Runs)})
@@ -315,6 +366,7 @@ func (d *Document) host() section {
 
 func (d *Document) method() section {
 	s := section{title: "How to read this", lines: []string{
+		d.heading() + ".",
 		d.tieRule() + ".",
 		d.pairing(),
 		"better: the 95 % bootstrap interval of the median difference leaves out zero, and p of Wilcoxon's signed-rank test is below 0.05. Anything less: the data can't tell.",
@@ -322,7 +374,7 @@ func (d *Document) method() section {
 		"p: two-sided, exact up to 100 seeds; seeds without a difference are left out, equal differences share their mean rank.",
 		"corrected: p after Holm, for all pairs of the metric at once. Metrics are not corrected for one another: the first verdict is the answer, the others look for reasons.",
 		"effect: matched-pairs rank-biserial correlation, 1 if all ranks speak for the first named, -1 if all speak against it.",
-		"Outcome " + d.Outcome + ": equal outcomes, equal values in every run.",
+		"digest: equal digests mean equal values in every run. In JSON, it is called outcome.",
 	}}
 	if slices.ContainsFunc(d.Verdicts, func(v Verdict) bool { return v.Excluded != "" }) {
 		s.lines = append(s.lines, notCounted+": the "+d.noun()+" that is ahead cannot win, because its runs fail or it leaves more pods without a node.")
@@ -338,9 +390,6 @@ func (d *Document) method() section {
 		if x.CostTable != "" {
 			s.lines = append(s.lines, "Cost table of "+x.Name+": "+x.CostTable+".")
 		}
-	}
-	if d.Partial != "" {
-		s.lines = append([]string{"PARTIAL: " + d.Partial}, s.lines...)
 	}
 	return s
 }

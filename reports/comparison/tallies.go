@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 const (
@@ -124,59 +123,12 @@ func (d *Document) warnings(scenario string) []string {
 	return lines
 }
 
-// failureSection lists the findings of all runs in a scenario, each kind once for each scheduler.
-func (d *Document) failureSection(scenario, suffix string) section {
-	s := section{title: "Findings" + suffix}
-	for _, scheduler := range d.candidates() {
-		all := d.tally(scenario, scheduler).Findings
-		for _, f := range all {
-			s.lines = append(s.lines, fmt.Sprintf("%s, %s: %s", scheduler, seedList(f.Seeds), strings.Join(append([]string{f.Finding.String()}, f.Details...), "; ")))
-		}
-		if len(all) > 0 && all[0].Repeat != "" {
-			s.commands, s.lines = append(s.commands, len(s.lines)), append(s.lines, "repeat with: "+all[0].Repeat)
-		}
-	}
-	return s
-}
-
-// noteSection lists the notes of all runs in a scenario that have no other place.
-func (d *Document) noteSection(scenario, suffix string) section {
-	return section{title: "Notes" + suffix, lines: d.noteLines(scenario, "")}
-}
-
-// saturationSection says what the control plane ran out of, which may matter more than the candidates.
-func (d *Document) saturationSection(scenario, suffix string) section {
-	return section{title: "Saturation" + suffix, lines: d.noteLines(scenario, reports.CodeSaturated)}
-}
-
 // noteLines returns the notes with CodeNeverActed or reports.CodeSaturated, or all others if code is empty.
-// A note that only some schedulers have begins with their names.
 func (d *Document) noteLines(scenario string, code reports.Code) (lines []string) {
-	var texts []string
-	owners := map[string][]string{}
-	for _, s := range d.candidates() {
-		for _, n := range d.tally(scenario, s).Notes {
-			if apart := n.Code == CodeNeverActed || n.Code == reports.CodeSaturated; n.Code != code && (apart || code != "") {
-				continue
-			}
-			if owners[n.Message] == nil {
-				texts = append(texts, n.Message)
-			}
-			owners[n.Message] = append(owners[n.Message], s)
+	for _, n := range d.runNotes(scenario) {
+		if n.Code == code || code == "" && n.Code != CodeNeverActed && n.Code != reports.CodeSaturated {
+			lines = append(lines, n.Message)
 		}
-	}
-	for _, text := range texts {
-		if len(owners[text]) < len(d.candidates()) {
-			text = strings.Join(owners[text], ", ") + ": " + text
-		}
-		lines = append(lines, text)
 	}
 	return lines
-}
-
-func seedList(seeds []uint64) string {
-	if len(seeds) == 1 {
-		return "seed " + layout.Numbers(seeds)
-	}
-	return "seeds " + layout.Numbers(seeds)
 }

@@ -269,6 +269,9 @@ func is(probability string) string {
 }
 
 func (m *Metric) value(x float64) string {
+	if math.Abs(x) >= 1000 {
+		return layout.Number(x)
+	}
 	text := fmt.Sprintf("%.*f", m.Digits, x)
 	if strings.Trim(text, "-0.") == "" {
 		return strings.TrimPrefix(text, "-")

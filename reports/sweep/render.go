@@ -4,63 +4,90 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/internal/sheet"
+	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// WriteTerminal writes the answer, what breaks where, and the main curves as tables.
+// WriteTerminal writes the Sheet for a terminal.
 func (d *Document) WriteTerminal(w io.Writer, s reports.Screen) error {
-	return d.sheet().WriteTerminal(w, s)
+	return d.Sheet().WriteTerminal(w, sheet.Screen(s))
 }
 
-// WriteMarkdown writes the same as WriteTerminal.
-func (d *Document) WriteMarkdown(w io.Writer) error { return d.sheet().WriteMarkdown(w) }
+// WriteMarkdown writes the Sheet in Markdown.
+func (d *Document) WriteMarkdown(w io.Writer) error { return d.Sheet().WriteMarkdown(w) }
 
-// WriteHTML writes a self-contained page with charts.
-func (d *Document) WriteHTML(w io.Writer) error { return d.sheet().WriteHTML(w) }
+// WriteHTML writes the Page.
+func (d *Document) WriteHTML(w io.Writer) error { return d.Page().WriteHTML(w) }
 
-func (d *Document) sheet() *sheet.Sheet {
+// Sheet returns the result for people, without charts.
+func (d *Document) Sheet() *sheet.Sheet { return d.sheet(false) }
+
+// Page returns the Sheet with charts.
+func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
+
+func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	s := &sheet.Sheet{
-		Heading: fmt.Sprintf("%s with %s=%s; %s each", d.Scenario, d.Name, strings.Join(d.Values, ", "), layout.Count(len(d.Seeds), "seed")),
-		Answer:  d.Scenario + " " + d.describeRange(d.Whole) + ".", Verdict: d.Verdict,
+		Status: d.Verdict.Status(), Subject: d.Scenario, Reason: d.describeRange(d.Whole), Question: d.Question, Findings: d.causes(),
+		Extent:   fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
+		Sections: []sheet.Section{d.overview()},
 	}
-	s.Question = d.Question
 	if d.VariesNothing {
-		s.Answer = d.flatText()
+		s.Reason = d.Name + " changes nothing in this scenario, so it has not been tested"
+		s.Next = []sheet.Fact{{Label: "try", Text: "values that are further apart, or a scenario that depends on " + d.Name}}
+	} else if drawn {
+		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.InPage, Charts: d.charts(curves.IsShown)})
 	}
-	saturation, notes := d.noteLines()
-	broken := d.brokenLines()
-	shown := min(len(broken), linesBeforeCharts)
-	s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: slices.Concat(broken[:shown], saturation)}}
-	if !d.VariesNothing {
-		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.InPage, Charts: d.charts(sheet.IsShown)})
+	s.Sections = append(s.Sections, d.checkTable())
+	for _, c := range curves.InText(d.Curves) {
+		s.Sections = append(s.Sections, d.curveTable(c))
 	}
-	s.Sections = append(s.Sections, sheet.Section{Title: "What else does not hold", Shown: sheet.EvenQuiet, Lines: broken[shown:]}, d.checkTable(), d.heldChecks())
-	for _, c := range sheet.InText(d.Curves) {
-		if !d.VariesNothing {
-			s.Sections = append(s.Sections, d.curveTable(c))
-		}
-	}
-	s.Sections = append(s.Sections, sheet.Section{Title: "Notes", Lines: append(notes, sheet.Line{Text: method})}, d.findings(), d.allCurves())
+	s.Sections = append(s.Sections, d.findings(), d.allCurves())
+	reports.AddNotes(s, d.notes()...)
+	s.Notes = append(s.Notes, sheet.Note{Text: method})
 	return s
 }
 
-// linesBeforeCharts leaves room for charts on the first screen.
-const linesBeforeCharts = 2
+// mostColumns is the number of values that fit side by side.
+const mostColumns = 6
+
+// overview has the verdict and the main figures at the values around the one at which the scenario breaks, or else at the last ones.
+func (d *Document) overview() sheet.Section {
+	end := len(d.Values)
+	if i := d.valueToExplain(d.Whole); i >= 0 {
+		end = min(end, max(i+mostColumns/2, mostColumns))
+	}
+	first := max(end-mostColumns, 0)
+	rows := [][]string{{"verdict"}}
+	for _, r := range d.Whole.Results[first:end] {
+		rows[0] = append(rows[0], string(r.Verdict.Status()))
+	}
+	for _, c := range curves.InText(d.Curves) {
+		row := []string{c.Title}
+		for _, p := range c.Points[first:end] {
+			row = append(row, c.Median(p)+d.share(p))
+		}
+		rows = append(rows, row)
+	}
+	s := sheet.Section{Shown: sheet.AsText, Table: sheet.Table(append([]string{d.Name}, d.Values[first:end]...), rows)}
+	if len(d.Values) > mostColumns {
+		s.Title = fmt.Sprintf("%d of the %d values", mostColumns, len(d.Values))
+	}
+	return s
+}
 
 const method = "Figures are medians over the seeds, with their intervals. A check holds at a value if it holds with every seed. " +
 	"Nothing is known between two values."
 
-// brokenLines explains each check that does not always hold. Those that break where the whole run does come first, and of
+// broken returns the checks that do not always hold. Those that break where the whole run does come first, and of
 // these the ones whose cause is known.
-func (d *Document) brokenLines() (lines []sheet.Line) {
+func (d *Document) broken() []*Check {
 	first := max(d.valueToExplain(d.Whole), 0)
 	rank := func(c *Check) int {
 		r := c.Results[first]
@@ -71,68 +98,57 @@ func (d *Document) brokenLines() (lines []sheet.Line) {
 	}
 	broken := slices.DeleteFunc(slices.Clone(d.Checks), func(c *Check) bool { return d.valueToExplain(c) < 0 })
 	slices.SortStableFunc(broken, func(a, b *Check) int { return rank(a) - rank(b) })
-	repeated := ""
-	for _, c := range broken {
-		i := d.valueToExplain(c)
-		r := c.Results[i]
-		line := sheet.Line{Text: c.Title + ": " + d.describeRange(c), Verdict: r.Verdict}
-		if r.Finding != nil {
-			line.Details = resultAndCause(fmt.Sprintf("at %s=%s it %s; seed %d: ", d.Name, d.Values[i], d.seeds(r), r.run.Seed), c.Title, r.run.AnswerTo(r.Finding))
-		}
-		if r.Repeat != repeated {
-			line.Command, repeated = r.Repeat, r.Repeat
-		}
-		lines = append(lines, line)
-	}
-	return lines
+	return broken
 }
 
-// resultAndCause says what a run has seen, and why.
-func resultAndCause(prefix, title string, a reports.Answer) []string {
-	a.Text = strings.TrimPrefix(a.Text, title+": ") //wording:allow The line above has the title.
-	if a.Cause == "" {
-		return []string{prefix + a.Text}
+// causes explains the broken checks. Those that break at the same value for the same known cause share a finding.
+func (d *Document) causes() (all []sheet.Finding) {
+	known, repeated := map[string]int{}, ""
+	for _, c := range d.broken() {
+		i := d.valueToExplain(c)
+		r, at, affected := c.Results[i], fmt.Sprintf("at %s=%s", d.Name, d.Values[i]), c.Title
+		if own := d.describeRange(c); own != d.describeRange(d.Whole) {
+			affected += " (" + own + ")"
+		}
+		f, key := sheet.Finding{Text: at + ", some checks are not decided", Affects: []string{affected}}, at
+		if r.Finding != nil {
+			a := r.run.AnswerTo(r.Finding)
+			f.Text = fmt.Sprintf("%s it %s: %s", at, d.seeds(r), strings.TrimPrefix(a.Text, c.Title+": ")) //wording:allow Affects has the title.
+			if f.Facts, key = []sheet.Fact{{Label: "cause", Text: a.Cause}}, f.Text; a.Established {
+				key = at + a.Cause
+			}
+		}
+		if j, found := known[key]; found {
+			all[j].Affects = append(all[j].Affects, affected)
+			continue
+		}
+		if r.Repeat != repeated {
+			f.Facts, repeated = append(f.Facts, sheet.Repeat(r.Repeat)), r.Repeat
+		}
+		known[key], all = len(all), append(all, f)
 	}
-	return []string{prefix + a.Text, "cause: " + a.Cause}
+	return all
 }
 
 func (d *Document) checkTable() sheet.Section {
-	s := sheet.Section{Title: "Checks", Shown: sheet.InPage, Table: [][]sheet.Cell{sheet.Cells(append([]string{d.Name}, d.Values...)...)}}
+	s := sheet.Section{Title: "Checks", Shown: sheet.Verbose, Table: [][]sheet.Cell{sheet.Cells(append([]string{d.Name}, d.Values...)...)}}
 	for _, c := range append(slices.Clone(d.Checks), d.Whole) {
 		row := sheet.Cells(c.Title)
 		for _, r := range c.Results {
-			row = append(row, sheet.Cell{Text: d.seeds(r), Verdict: r.Verdict})
+			row = append(row, sheet.Cell{Text: d.seeds(r), Status: r.Verdict.Status()})
 		}
 		s.Table = append(s.Table, row)
 	}
 	return s
 }
 
-func (d *Document) heldChecks() sheet.Section {
-	s := sheet.Section{Title: "What holds at every value", Shown: sheet.AsText}
-	for _, c := range d.Checks {
-		if d.valueToExplain(c) < 0 {
-			s.Lines = append(s.Lines, sheet.Line{Text: c.Title})
-		}
-	}
-	return s
-}
-
-// barWidth is the length of the longest bar in a table.
-const barWidth = 16
-
 func (d *Document) curveTable(c *baseline.Curve) sheet.Section {
-	s := sheet.Section{Title: c.Title, Shown: sheet.AsText, Table: [][]sheet.Cell{sheet.Cells("value", "median", "interval", "")}}
+	s := sheet.Section{Title: c.Title, Shown: sheet.Verbose, Table: [][]sheet.Cell{sheet.Cells(d.Name, "median", "interval")}}
 	if bound := c.Bound(); bound != "" {
 		s.Title += " (wanted: " + bound + ")"
 	}
-	highest := sheet.Highest(c)
 	for i, p := range c.Points {
-		bar := ""
-		if p != nil && p.Median > 0 && !p.Median.Never() {
-			bar = strings.Repeat("█", int(math.Round(float64(p.Median)/highest*barWidth)))
-		}
-		s.Table = append(s.Table, sheet.Cells(d.Values[i], c.Median(p)+d.share(p), c.Interval(p), bar))
+		s.Table = append(s.Table, sheet.Cells(d.Values[i], c.Median(p)+d.share(p), c.Interval(p)))
 	}
 	return s
 }
@@ -150,7 +166,7 @@ func (d *Document) allCurves() sheet.Section {
 	for _, c := range d.Curves {
 		row := sheet.Cells(c.Title)
 		for _, p := range c.Points {
-			row = append(row, sheet.Cell{Text: sheet.WithInterval(c, p) + d.share(p)})
+			row = append(row, sheet.Cell{Text: curves.WithInterval(c, p) + d.share(p)})
 		}
 		s.Table = append(s.Table, row)
 	}
@@ -168,9 +184,9 @@ func (d *Document) findings() sheet.Section {
 	return s
 }
 
-// noteLines returns each note once, with the values that have it. Its text is that at the value at which the scenario breaks, if
+// notes returns each note once, with the values that have it. Its text is that at the value at which the scenario breaks, if
 // that value has it.
-func (d *Document) noteLines() (saturation, others []sheet.Line) {
+func (d *Document) notes() []reports.Note {
 	type key struct {
 		code    reports.Code
 		subject string
@@ -186,30 +202,24 @@ func (d *Document) noteLines() (saturation, others []sheet.Line) {
 			values[k], texts[k] = append(values[k], d.Values[i]), append(texts[k], n.Message)
 		}
 	}
-	for _, n := range d.Notes {
-		others = append(others, sheet.Line{Text: n.Message})
-	}
+	all := slices.Clone(d.Notes)
 	for _, k := range keys {
 		i := max(slices.Index(values[k], d.Values[max(d.valueToExplain(d.Whole), 0)]), 0)
-		line := sheet.Line{Text: texts[k][i]}
+		text := texts[k][i]
 		if len(slices.Compact(slices.Clone(texts[k]))) > 1 {
-			line.Text = fmt.Sprintf("at %s=%s: %s; similarly at %s",
-				d.Name, values[k][i], line.Text, strings.Join(slices.Delete(slices.Clone(values[k]), i, i+1), ", "))
+			text = fmt.Sprintf("at %s=%s: %s; similarly at %s",
+				d.Name, values[k][i], text, strings.Join(slices.Delete(slices.Clone(values[k]), i, i+1), ", "))
 		} else if len(values[k]) < len(d.Values) {
-			line.Text = fmt.Sprintf("at %s=%s: %s", d.Name, strings.Join(values[k], ", "), line.Text)
+			text = fmt.Sprintf("at %s=%s: %s", d.Name, strings.Join(values[k], ", "), text)
 		}
-		if k.code == reports.CodeSaturated {
-			saturation = append(saturation, line)
-		} else {
-			others = append(others, line)
-		}
+		all = append(all, reports.Note{Code: k.code, Message: text})
 	}
-	return saturation, others
+	return all
 }
 
 func (d *Document) charts(selected func(*baseline.Curve) bool) (all []template.HTML) {
 	x, places := d.axis()
-	for _, family := range sheet.Families(d.Curves, selected) {
+	for _, family := range curves.Families(d.Curves, selected) {
 		c := family.Chart(x, places)
 		c.Unordered = d.Numbers == nil
 		all = append(all, c.HTML())
@@ -224,7 +234,7 @@ const (
 	longestTick = 10
 )
 
-func (d *Document) axis() (x chart.Axis, places []sheet.Place) {
+func (d *Document) axis() (x chart.Axis, places []curves.Place) {
 	last := len(d.Values) - 1
 	switch {
 	case d.Numbers == nil:
@@ -236,7 +246,7 @@ func (d *Document) axis() (x chart.Axis, places []sheet.Place) {
 	}
 	numbered := slices.ContainsFunc(d.Values, func(v string) bool { return layout.Width(v) > longestTick }) || d.Numbers == nil && last > 2
 	for i, v := range d.Values {
-		p := sheet.Place{At: float64(i), Label: d.Name + "=" + v, Failed: d.Whole.Results[i].Verdict == reports.Failed}
+		p := curves.Place{At: float64(i), Label: d.Name + "=" + v, Failed: d.Whole.Results[i].Verdict == reports.Failed}
 		if d.Numbers != nil {
 			p.At = d.Numbers[i]
 		}

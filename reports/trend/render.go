@@ -12,43 +12,58 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/internal/sheet"
+	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// WriteTerminal writes the answer, what has happened in each scenario, and its main figures.
+// WriteTerminal writes the Sheet for a terminal.
 func (d *Document) WriteTerminal(w io.Writer, s reports.Screen) error {
-	return d.sheet().WriteTerminal(w, s)
+	return d.Sheet().WriteTerminal(w, sheet.Screen(s))
 }
 
-// WriteMarkdown writes the same as WriteTerminal.
-func (d *Document) WriteMarkdown(w io.Writer) error { return d.sheet().WriteMarkdown(w) }
+// WriteMarkdown writes the Sheet in Markdown.
+func (d *Document) WriteMarkdown(w io.Writer) error { return d.Sheet().WriteMarkdown(w) }
 
-// WriteHTML writes a self-contained page with charts.
-func (d *Document) WriteHTML(w io.Writer) error { return d.sheet().WriteHTML(w) }
+// WriteHTML writes the Page.
+func (d *Document) WriteHTML(w io.Writer) error { return d.Page().WriteHTML(w) }
 
-func (d *Document) sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Heading: d.heading()}
-	s.Answer, s.Verdict = d.answer()
-	lead := d.lead()
-	for _, text := range d.unusable() {
-		lead = append(lead, sheet.Line{Text: "not drawn: " + text, Verdict: reports.NotSeen})
-	}
-	s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: lead}}
+// Sheet returns the result for people, without charts.
+func (d *Document) Sheet() *sheet.Sheet { return d.sheet(false) }
+
+// Page returns the Sheet with charts.
+func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
+
+// shownScenarios is the number of scenarios whose figures fit one screen.
+const shownScenarios = 2
+
+func (d *Document) sheet(drawn bool) *sheet.Sheet {
+	s := &sheet.Sheet{Status: d.Verdict.Status(), Reason: d.answer(), Findings: d.findings()}
+	s.Extent = layout.Count(len(d.Scenarios), "scenario") + " in " + layout.Count(len(d.Reports), "report")
 	// The scenario that has had trouble most recently comes first.
-	for _, scenario := range slices.SortedStableFunc(slices.Values(d.Scenarios), func(a, b *Scenario) int { return b.lastTrouble() - a.lastTrouble() }) {
-		s.Sections = append(s.Sections, d.sections(scenario)...)
+	for i, scenario := range slices.SortedStableFunc(slices.Values(d.Scenarios), func(a, b *Scenario) int { return b.lastTrouble() - a.lastTrouble() }) {
+		figures := scenario.figureTable()
+		history, all := d.history(scenario, drawn)
+		if i >= shownScenarios {
+			figures.Shown = sheet.Verbose
+		}
+		if i >= shownScenarios || len(s.Findings) > 0 {
+			history.Shown = sheet.Verbose
+		}
+		if drawn {
+			s.Sections = append(s.Sections, sheet.Section{Title: scenario.Name, Shown: sheet.InPage, Charts: d.charts(scenario, curves.IsShown)})
+		}
+		s.Sections = append(s.Sections, figures, history, all)
 	}
-	s.Sections = append(s.Sections, sheet.Section{Title: "Notes", Lines: d.notes()}, d.reportTable())
+	s.Sections = append(s.Sections, d.reportTable())
+	if !d.comparesLastReport() {
+		s.Next = []sheet.Fact{{Label: "next", Text: "store another report of the same scenarios in the folder"}}
+	}
+	reports.AddNotes(s, d.Warnings()...)
+	for _, text := range d.method() {
+		s.Notes = append(s.Notes, sheet.Note{Text: text})
+	}
 	return s
-}
-
-func (d *Document) heading() string {
-	text := layout.Count(len(d.Scenarios), "scenario") + " in " + layout.Count(len(d.Reports), "report")
-	if len(d.Reports) > 1 {
-		text += ", from " + d.title(0) + " to " + d.title(len(d.Reports)-1)
-	}
-	return text
 }
 
 // commitLength is how much of a commit's hash is shown.
@@ -90,16 +105,13 @@ func (s *Scenario) lastTrouble() int {
 	return -1
 }
 
-// answer returns the headline and its colour.
-func (d *Document) answer() (text string, color reports.Verdict) {
+// answer returns the headline.
+func (d *Document) answer() string {
 	var bad, lost []string
 	stillWorse := ""
 	for _, s := range d.Scenarios {
 		if stillWorse == "" && len(s.SinceFirst) > 0 {
-			shift := &s.SinceFirst[0]
-			c := shift.curve
-			stillWorse = fmt.Sprintf("%s became worse in report %d, and has not recovered: %s is %s, and was %s.",
-				s.Name, s.firstWorsening(c).Report+1, c.Title, c.Format(shift.After), c.Format(shift.Before))
+			stillWorse = fmt.Sprintf("nothing new, but %s became worse in report %d, and has not recovered", s.Name, s.firstWorsening(s.SinceFirst[0].curve).Report+1)
 		}
 		if s.last().isBad() {
 			bad = append(bad, s.Name)
@@ -109,19 +121,19 @@ func (d *Document) answer() (text string, color reports.Verdict) {
 	}
 	switch unusable := len(d.unusable()); {
 	case len(bad) > 0:
-		return "The last report of " + abridge(bad) + " " + d.trouble() + ".", d.Verdict
+		return "the last report of " + abridge(bad) + " " + d.trouble()
 	case len(lost) > 0:
-		return "The last report lacks some or all figures of " + abridge(lost) + ".", d.Verdict
+		return "the last report lacks some or all figures of " + abridge(lost)
 	case unusable > 0:
-		return fmt.Sprintf("The trend is incomplete: %s cannot be used.", layout.Count(unusable, "file")), d.Verdict
+		return fmt.Sprintf("the trend is incomplete: %s cannot be used", layout.Count(unusable, "file"))
 	case !d.comparesLastReport():
-		return "There is no trend yet for the last report: none of its scenarios is in an earlier one.", d.Verdict
+		return "no trend yet for the last report: none of its scenarios is in an earlier one"
 	case stillWorse != "":
-		return stillWorse, reports.NotSeen
+		return stillWorse
 	case d.lastTrouble() >= 0:
-		return fmt.Sprintf("The last report is no worse than the first. Report %d of %d was the last with a failed run or a worse figure.", d.lastTrouble()+1, len(d.Reports)), ""
+		return fmt.Sprintf("the last report is no worse than the first; report %d of %d had a failed run or a worse figure", d.lastTrouble()+1, len(d.Reports))
 	}
-	return fmt.Sprintf("No run has failed, and no figure has become worse by more than %s.", d.threshold()), d.Verdict
+	return fmt.Sprintf("no run has failed, and no figure has become worse by more than %s", d.threshold())
 }
 
 // firstWorsening returns the entry since which a figure has been worse than in the first one, according to its marks. If it has none,
@@ -157,37 +169,6 @@ func (d *Document) lastTrouble() int {
 	return latest
 }
 
-// lead returns what the answer is about: the trouble of the last reports, else what is still worse than at first, else the latest trouble.
-func (d *Document) lead() []sheet.Line {
-	var now, still, earlier []sheet.Line
-	for _, s := range d.Scenarios {
-		for _, e := range s.Entries {
-			isNow := e == s.last() && (e.isBad() || s.hasJustLost())
-			if !isNow && (!e.isBad() || e.Report != d.lastTrouble()) {
-				continue
-			}
-			line := d.entryLine(s, e, shiftsInLead)
-			if line.Text = s.Name + ", " + line.Text; isNow {
-				now = append(now, line)
-			} else {
-				earlier = append(earlier, line)
-			}
-		}
-		if len(s.SinceFirst) > 0 {
-			line := d.entryLine(s, s.firstWorsening(s.SinceFirst[0].curve), shiftsInLead)
-			line.Text = s.Name + ", " + line.Text
-			still = append(still, line)
-		}
-	}
-	switch {
-	case len(now) > 0:
-		return now
-	case len(still) > 0:
-		return still
-	}
-	return earlier
-}
-
 // trouble continues a sentence about the last reports.
 func (d *Document) trouble() string {
 	var clauses []string
@@ -209,7 +190,7 @@ const shiftsInLead, shiftsInList = 2, 4
 func (d *Document) entryLine(s *Scenario, e *Entry, shifts int) sheet.Line {
 	line := sheet.Line{Text: "report " + d.title(e.Report)}
 	if e.isBad() {
-		line.Verdict = reports.Failed
+		line.Status = sheet.Failed
 	}
 	line.Details = s.sentences(e.Shifts, shifts)
 	for _, event := range e.Events {
@@ -245,9 +226,10 @@ func (s *Scenario) sentence(shift *Shift) string {
 	return text
 }
 
-func (d *Document) sections(s *Scenario) []sheet.Section {
-	history := sheet.Section{Title: s.Name + ": what has changed, the newest first"}
-	all := sheet.Section{Title: s.Name + ": all changed figures", Shown: sheet.Folded}
+// history returns the main changes of a scenario, and all of them.
+func (d *Document) history(s *Scenario, drawn bool) (history, all sheet.Section) {
+	history = sheet.Section{Title: s.Name + ": what has changed, the newest first"}
+	all = sheet.Section{Title: s.Name + ": all changed figures", Shown: sheet.Folded}
 	shifted := map[*baseline.Curve]bool{}
 	var edited []string
 	for _, e := range slices.Backward(s.Entries) {
@@ -269,20 +251,22 @@ func (d *Document) sections(s *Scenario) []sheet.Section {
 	if len(history.Lines) == 0 {
 		history.Lines = sheet.Lines("nothing, in " + layout.Count(len(s.Entries), "report"))
 	}
-	all.Charts = d.charts(s, func(c *baseline.Curve) bool { return shifted[c] && !sheet.IsShown(c) })
-	return []sheet.Section{{Title: s.Name, Shown: sheet.InPage, Charts: d.charts(s, sheet.IsShown)}, history, s.figureTable(), all}
+	if drawn {
+		all.Charts = d.charts(s, func(c *baseline.Curve) bool { return shifted[c] && !curves.IsShown(c) })
+	}
+	return history, all
 }
 
 // sparkLength is the number of reports that a table draws.
 const sparkLength = 20
 
 func (s *Scenario) figureTable() sheet.Section {
-	table := sheet.Section{Shown: sheet.AsText}
-	for _, c := range sheet.InText(s.Curves) {
+	table := sheet.Section{Title: s.Name, Shown: sheet.AsText}
+	for _, c := range curves.InText(s.Curves) {
 		if table.Table == nil {
 			table.Table = [][]sheet.Cell{sheet.Cells("figure", "course", "last")}
 		}
-		levels, spark, highest := []rune("▁▂▃▄▅▆▇█"), "", sheet.Highest(c)
+		levels, spark, highest := []rune("▁▂▃▄▅▆▇█"), "", curves.Highest(c)
 		for _, p := range c.Points[max(len(c.Points)-sparkLength, 0):] {
 			switch {
 			case p == nil:
@@ -306,15 +290,15 @@ const namedMarks = 6
 // charts draws the selected curves. Those with the most recent shift come first.
 func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []template.HTML {
 	x := chart.Around(float64(s.Entries[0].Report+1), float64(s.last().Report+1), "report")
-	var places []sheet.Place
+	var places []curves.Place
 	for _, e := range s.Entries {
 		at := float64(e.Report + 1)
-		places = append(places, sheet.Place{At: at, Label: "report " + d.title(e.Report), Failed: len(e.Failed) > 0})
+		places = append(places, curves.Place{At: at, Label: "report " + d.title(e.Report), Failed: len(e.Failed) > 0})
 		x.Ticks = append(x.Ticks, chart.Tick{At: at, Label: d.tick(e.Report)})
 	}
 	var charts []*chart.Lines
 	latest := map[*chart.Lines]int{}
-	for _, family := range sheet.Families(s.Curves, selected) {
+	for _, family := range curves.Families(s.Curves, selected) {
 		c := family.Chart(x, places)
 		for i, e := range s.Entries {
 			j := slices.IndexFunc(e.Shifts, func(shift Shift) bool { return slices.Contains(family, shift.curve) })
@@ -339,7 +323,7 @@ func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []te
 	return all
 }
 
-func (d *Document) notes() []sheet.Line {
+func (d *Document) method() []string {
 	order := "Reports are in the order in which they were written. Times are UTC."
 	if d.Order == ByName {
 		order = "Reports are in the order of their files' names."
@@ -349,9 +333,6 @@ func (d *Document) notes() []sheet.Line {
 	}
 	notes := []string{order, fmt.Sprintf("Figures are medians over the seeds. One is marked if it differs from the report of its last mark, or else from "+
 		"the first report, by more than %s and by more than chance explains.", d.threshold())}
-	if slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
-		notes = append(notes, fmt.Sprintf("Some reports have fewer than %d seeds. Their marks may be chance, and most times are marked only if they change by a second or more.", baseline.MinSeeds))
-	}
 	var skipped []string
 	for _, l := range d.LeftOut {
 		if !l.Unusable {
@@ -361,7 +342,7 @@ func (d *Document) notes() []sheet.Line {
 	if len(skipped) > 0 {
 		notes = append(notes, "Skipped: "+abridge(skipped)+".")
 	}
-	return sheet.Lines(notes...)
+	return notes
 }
 
 func (s *Scenario) hasFewSeeds() bool {

@@ -52,6 +52,9 @@ func TestWhatIsNewInTheLastReport(t *testing.T) {
 		c.Add("8.json", runs(nil))
 		c.Add("9.json", runs(nil))
 		d := c.Document(ByTime, .1)
+		if got := (&reports.Summary{Tallies: d.Tallies()}).Verdict(); got != test.verdict {
+			t.Errorf("%s: the findings say %s, want %s", test.want, got, test.verdict)
+		}
 		var terminal, markdown, page, data bytes.Buffer
 		if err := errors.Join(d.WriteTerminal(&terminal, reports.Screen{Width: 200}), d.WriteMarkdown(&markdown), d.WriteHTML(&page), d.WriteJSON(&data)); err != nil {
 			t.Fatal(err)
@@ -73,8 +76,8 @@ func TestAnOldWorseningStaysInTheAnswer(t *testing.T) {
 	c.Add("2.json", runs(slow))
 	c.Add("3.json", runs(slow))
 	d := c.Document(ByName, .1)
-	if text, color := d.answer(); d.Verdict != reports.Held || color == reports.Held || !strings.Contains(text, "shop became worse in report 2, and has not recovered") {
-		t.Errorf("%s, shown as %s: %s", d.Verdict, color, text)
+	if s := d.Sheet(); d.Verdict != reports.Held || len(s.Findings) == 0 || !strings.Contains(s.Reason, "shop became worse in report 2, and has not recovered") {
+		t.Errorf("%s: %s, with %v", d.Verdict, s.Reason, s.Findings)
 	}
 }
 

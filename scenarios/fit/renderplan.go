@@ -3,72 +3,98 @@ package fit
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// WriteTerminal prints the answer, the pools, what was required, and the notes. A verbose screen also lists the candidates.
+// WriteTerminal writes the Sheet for a terminal.
 func (p *Plan) WriteTerminal(w io.Writer, screen reports.Screen) error {
-	wrap := func(text string) []string { return layout.Wrap(text, "", "", screen.Width) }
-	var lines []string
+	return p.Sheet().WriteTerminal(w, sheet.Screen(screen))
+}
+
+// Sheet returns the answer, the pools, and why they are not smaller.
+func (p *Plan) Sheet() *sheet.Sheet {
 	if len(p.Findings) > 0 {
-		lines = wrap("Today's cluster is not ready in the simulation, so nothing could be compared with it:")
-		for _, f := range p.Findings {
-			lines = append(lines, layout.Wrap(f.String(), "  ", "    ", screen.Width)...)
+		return p.refusal()
+	}
+	s := &sheet.Sheet{Status: sheet.Done, Reason: p.headline(), Next: p.next(), Extent: p.effort()}
+	s.Sections = []sheet.Section{{Table: p.table()}, p.limits(), p.candidates()}
+	if p.PendingPods > 0 {
+		reports.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + layout.Count(p.PendingPods, "pending pod")})
+	}
+	reports.AddNotes(s, p.Notes...)
+	s.Notes = append(s.Notes, sheet.Note{Text: p.requirement()})
+	return s
+}
+
+// refusal says why nothing was searched, with one finding for each kind of problem.
+func (p *Plan) refusal() *sheet.Sheet {
+	s := &sheet.Sheet{Status: sheet.Undecided, Reason: "today's cluster is not ready in the simulation, so nothing could be compared with it"}
+	index := map[reports.Key]int{}
+	for _, f := range p.Findings {
+		if !f.Undecided {
+			s.Status = sheet.Failed
 		}
-	} else {
-		lines = paragraph(paragraph(wrap(p.headline()+p.caveats()), p.table(screen.Width)), p.limits(screen.Width))
-		lines = paragraph(paragraph(lines, wrap(p.requirement())), wrap(p.effort()))
+		if i, known := index[f.Key()]; known {
+			same := &s.Findings[i]
+			same.Affects, same.Details = append(same.Affects, f.Object), append(same.Details, f.String())
+			continue
+		}
+		index[f.Key()] = len(s.Findings)
+		s.Findings = append(s.Findings, sheet.Finding{Text: f.String(), Affects: []string{f.Object}, Details: slices.Clone(f.Details)})
 	}
-	if screen.Verbose {
-		lines = paragraph(lines, p.candidates(screen.Width))
-	}
-	saturation, notes := reports.SaturationLines(p.Notes, screen.Width)
-	return writeLines(w, append(saturation, paragraph(lines, reports.NoteLines(notes, "", screen.Width))...))
+	s.Findings[0].Facts = []sheet.Fact{{Label: "see", Text: "fauxkube run with the same --cluster, and fauxkube help twin"}}
+	reports.AddNotes(s, p.Notes...)
+	return s
 }
 
 func (p *Plan) headline() string {
 	switch {
 	case !p.Smaller && p.Exhausted:
-		return fmt.Sprintf("Nothing smaller than today's %s has passed before the search ended.", layout.Count(p.Today.Nodes, "node"))
+		return fmt.Sprintf("nothing smaller than today's %s has passed before the search ended", layout.Count(p.Today.Nodes, "node"))
 	case !p.Smaller:
-		return fmt.Sprintf("Today's cluster of %s is already the smallest that was found.", layout.Count(p.Today.Nodes, "node"))
+		return fmt.Sprintf("today's cluster of %s is already the smallest that was found", layout.Count(p.Today.Nodes, "node"))
 	}
-	text := fmt.Sprintf("%s in place of %d can carry today's pods.", layout.Count(p.Found.Nodes, "node"), p.Today.Nodes)
+	text := fmt.Sprintf("%s in place of %d can carry today's pods", layout.Count(p.Found.Nodes, "node"), p.Today.Nodes)
 	if p.Found.Nodes == p.Today.Nodes {
-		text = fmt.Sprintf("%s of other types can carry today's pods.", layout.Count(p.Found.Nodes, "node"))
+		text = fmt.Sprintf("%s of other types can carry today's pods", layout.Count(p.Found.Nodes, "node"))
 	}
 	switch {
 	case p.SavedPerMonth == nil:
-		return text + fmt.Sprintf(" That is %s CPUs and %s GiB in place of %s and %s.", p.Found.cpus(), p.Found.gibibytes(), p.Today.cpus(), p.Today.gibibytes())
+		return text + fmt.Sprintf(": %s CPUs and %s GiB in place of %s and %s", p.Found.cpus(), p.Found.gibibytes(), p.Today.cpus(), p.Today.gibibytes())
 	case p.Today.PerMonth != nil:
-		return text + fmt.Sprintf(" That saves %s of %s a month.", dollars(p.SavedPerMonth), dollars(p.Today.PerMonth))
+		return text + fmt.Sprintf(", which saves %s of %s a month", dollars(p.SavedPerMonth), dollars(p.Today.PerMonth))
 	}
-	return text + fmt.Sprintf(" That saves %s a month in the pools whose prices are known.", dollars(p.SavedPerMonth))
+	return text + fmt.Sprintf(", which saves %s a month in the pools whose prices are known", dollars(p.SavedPerMonth))
 }
 
-func (p *Plan) caveats() (text string) {
+// next says what to do before the answer is used.
+func (p *Plan) next() (all []sheet.Fact) {
 	if p.Smaller {
-		text = " The nodes are sized by the pods' requests: check that the pods use no more."
+		all = append(all, sheet.Fact{Label: "check", Text: "that the pods use no more than they request, because the nodes are sized by requests"})
 	}
-	if p.PendingPods > 0 {
-		text += fmt.Sprintf(" No room is provided for %s.", layout.Count(p.PendingPods, "pending pod"))
+	if p.PlaceAfresh {
+		all = append(all, sheet.Fact{Label: "requires", Text: "that all pods are scheduled anew: draining the removed nodes alone leaves some without room"})
 	}
-	return text
+	if p.Exhausted {
+		all = append(all, sheet.Fact{Label: "try", Text: "a higher --tries, which may find a better result"})
+	}
+	return all
 }
 
 func dollars(amount *float64) string {
 	if amount == nil {
 		return "?"
 	}
-	return fmt.Sprintf("$%.0f", *amount)
+	return "$" + layout.Grouped(int64(math.Round(*amount)))
 }
 
-func (s Size) cpus() string      { return strconv.FormatFloat(float64(s.MilliCPU)/1000, 'f', -1, 64) }
+func (s Size) cpus() string      { return layout.Number(float64(s.MilliCPU) / 1000) }
 func (s Size) gibibytes() string { return fmt.Sprintf("%.0f", float64(s.MemoryBytes)/(1<<30)) }
 
 func (s Size) nodes() string {
@@ -78,14 +104,14 @@ func (s Size) nodes() string {
 	return fmt.Sprintf("%d x %s", s.Nodes, s.InstanceType)
 }
 
-func (p *Plan) table(width int) []string {
+func (p *Plan) table() [][]sheet.Cell {
 	change := func(today, found string) string {
 		if today == found {
 			return today
 		}
 		return today + " -> " + found
 	}
-	rows := [][]string{{"POOL", "TODAY", "FOUND", "CPUS", "GIB", "A MONTH"}}
+	rows := [][]string{{"pool", "today", "found", "CPUs", "GiB", "a month"}}
 	for _, pool := range p.Pools {
 		today, found, name := pool.Today, pool.Found, pool.Name
 		if pool.Spot && name != "spot" {
@@ -100,19 +126,17 @@ func (p *Plan) table(width int) []string {
 			rows[i] = rows[i][:len(rows[i])-1]
 		}
 	}
-	return layout.Table(rows, func(int) bool { return false }, width)
+	return sheet.Table(rows[0], rows[1:])
 }
 
-func (p *Plan) limits(width int) (lines []string) {
+func (p *Plan) limits() sheet.Section {
+	s := sheet.Section{Title: "Why not fewer"}
 	for _, pool := range p.Pools {
 		if pool.Limit != "" {
-			lines = append(lines, layout.Wrap(pool.Name+": "+pool.Limit, "  ", "    ", width)...)
+			s.Lines = append(s.Lines, sheet.Line{Text: pool.Name + ": " + pool.Limit})
 		}
 	}
-	if len(lines) > 0 {
-		return slices.Insert(lines, 0, "Why not fewer:")
-	}
-	return nil
+	return s
 }
 
 func (p *Plan) requirement() string {
@@ -133,24 +157,18 @@ func (p *Plan) requirement() string {
 	}
 	text += fmt.Sprintf("%s the loss of %s, one at a time, in %s. Upgrades, roll-outs and losses of pools were not tried.",
 		who, strings.Join(lost, " and of "), layout.Count(p.Trials.Runs, "run"))
-	if p.PlaceAfresh {
-		text += " All pods must be scheduled anew: draining the removed nodes alone leaves some without room."
-	}
 	return text
 }
 
 func (p *Plan) effort() string {
 	if len(p.Candidates) == 0 {
-		return "No trial was run, because the pods' requests and constraints rule out all cheaper nodes that were considered."
+		return "no trial was run: the pods' requests and constraints rule out all cheaper nodes that were considered"
 	}
-	text := fmt.Sprintf("This is the best result of simulating %s, not a proven optimum.", layout.Count(len(p.Candidates), "candidate"))
-	if p.Exhausted {
-		text += " A higher --tries may find a better one."
-	}
-	return text
+	return fmt.Sprintf("the best of %s, not a proven optimum", layout.Count(len(p.Candidates), "simulated candidate"))
 }
 
-func (p *Plan) candidates(width int) (lines []string) {
+func (p *Plan) candidates() sheet.Section {
+	s := sheet.Section{Title: "Candidates", Shown: sheet.Verbose}
 	for _, c := range p.Candidates {
 		var pools []string
 		for i, size := range c.Pools {
@@ -160,7 +178,7 @@ func (p *Plan) candidates(width int) (lines []string) {
 		if c.Finding != nil {
 			text += ": " + c.Finding.String()
 		}
-		lines = append(lines, layout.Wrap(text, "", "  ", width)...)
+		s.Lines = append(s.Lines, sheet.Line{Text: text})
 	}
-	return lines
+	return s
 }

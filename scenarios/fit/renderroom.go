@@ -9,52 +9,34 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// shownNodes is the number of nodes that the terminal shows unless it is verbose.
-const shownNodes = 12
-
-// WriteTerminal prints the number, what stops the next replica, where the replicas go, and the notes.
+// WriteTerminal writes the Sheet for a terminal.
 func (r *Room) WriteTerminal(w io.Writer, screen reports.Screen) error {
-	lines := layout.Wrap(r.headline(), "", "", screen.Width)
-	var requests []string
-	for _, name := range api.SortedKeys(r.Requests) {
-		if q := r.Requests[name]; !q.IsZero() {
-			requests = append(requests, string(name)+" "+q.String())
-		}
-	}
-	if len(requests) > 0 {
-		lines = append(lines, layout.Wrap("Each requests "+strings.Join(requests, ", ")+".", "", "", screen.Width)...)
-	}
-	lines = paragraph(lines, r.stopLines(screen.Width))
-	if r.More > 0 {
-		lines = paragraph(paragraph(lines, r.poolTable(screen.Width)), r.nodeTable(screen))
-	}
-	saturation, notes := reports.SaturationLines(r.Notes, screen.Width)
-	return writeLines(w, append(saturation, paragraph(lines, reports.NoteLines(notes, "", screen.Width))...))
+	return r.Sheet().WriteTerminal(w, sheet.Screen(screen))
 }
 
-// paragraph appends more lines after an empty one, if there are any.
-func paragraph(lines, more []string) []string {
-	if len(more) == 0 {
-		return lines
+// Sheet returns the number, what stops the next replica, and where the replicas go.
+func (r *Room) Sheet() *sheet.Sheet {
+	s := &sheet.Sheet{Status: sheet.Done, Reason: r.headline(), Findings: r.obstacle()}
+	if r.Stop.Cause == StopLimit {
+		s.Next = []sheet.Fact{{Label: "try", Text: "a higher --limit, at which counting has stopped"}}
 	}
-	return append(append(lines, ""), more...)
-}
-
-func writeLines(w io.Writer, lines []string) error {
-	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
-	return err
+	s.Sections = []sheet.Section{
+		{Table: r.poolTable()}, {Table: r.nodeTable(true)}, {Title: "Nodes that get no replica", Shown: sheet.Verbose, Table: r.nodeTable(false)},
+	}
+	reports.AddNotes(s, r.Notes...)
+	return s
 }
 
 func (r *Room) headline() string {
 	number, more, verb := strconv.Itoa(r.More), " more", "fit"
 	switch {
 	case r.Stop.Cause == StopLimit:
-		number = "At least " + number
+		number = "at least " + number
 	case r.More == 0:
-		number = "No"
+		number = "no"
 	}
 	if r.Replicas == 0 {
 		more = ""
@@ -68,57 +50,55 @@ func (r *Room) headline() string {
 		text += fmt.Sprintf(" beside today's %d", r.Replicas)
 	}
 	if r.Short() {
-		text += fmt.Sprintf(". That is too few for the %d that the manifests want", r.Wanted)
+		text += fmt.Sprintf(", too few for the %d that the manifests want", r.Wanted)
 	}
-	return text + "."
+	return text
 }
 
-func (r *Room) stopLines(width int) []string {
-	switch stop := &r.Stop; {
-	case stop.Cause == StopLimit:
-		return []string{"Counting stopped there; --limit raises that number."}
-	case stop.Cause == StopAdmission:
-		return layout.Wrap("The API server refuses the next one: "+stop.Message, "", "  ", width)
-	case len(stop.Reasons) == 0:
-		return layout.Wrap("What stops the next one: "+stop.Message, "", "  ", width)
-	}
-	lines := []string{fmt.Sprintf("The scheduler finds no node for the next one among %s:", layout.Count(len(r.Nodes), "node"))}
-	digits := len(strconv.Itoa(r.Stop.Reasons[0].Nodes))
+// obstacle says what stops the next replica.
+func (r *Room) obstacle() []sheet.Finding {
+	var reasons, requests []string
 	for _, reason := range r.Stop.Reasons {
-		first := fmt.Sprintf("  %*d ", digits, reason.Nodes)
-		lines = append(lines, layout.Wrap(reason.Reason, first, strings.Repeat(" ", len(first)), width)...)
+		reasons = append(reasons, fmt.Sprintf("%d %s", reason.Nodes, reason.Reason))
 	}
-	return lines
+	for _, name := range api.SortedKeys(r.Requests) {
+		if q := r.Requests[name]; !q.IsZero() {
+			requests = append(requests, string(name)+" "+q.String())
+		}
+	}
+	f := sheet.Finding{Text: "what stops the next one: " + r.Stop.Message, Facts: []sheet.Fact{{Label: "each requests", Text: strings.Join(requests, ", ")}}}
+	switch {
+	case r.Stop.Cause == StopLimit:
+		return nil
+	case r.Stop.Cause == StopAdmission:
+		f.Text = "the API server refuses the next one: " + r.Stop.Message
+	case len(reasons) > 0:
+		f.Text = "the scheduler finds no node for the next one: " + strings.Join(reasons, ", ")
+		f.Facts = append(f.Facts, sheet.Fact{Label: "for more", Text: "add nodes that meet the pod's requests and constraints"})
+	}
+	return []sheet.Finding{f}
 }
 
-func (r *Room) poolTable(width int) []string {
-	if len(r.Pools) < 2 {
+func (r *Room) poolTable() [][]sheet.Cell {
+	if len(r.Pools) < 2 || r.More == 0 {
 		return nil
 	}
-	rows := [][]string{{"POOL", "NODES", "MORE"}}
-	for _, p := range r.Pools {
+	var rows [][]string
+	for _, p := range slices.SortedStableFunc(slices.Values(r.Pools), func(a, b PoolRoom) int { return b.More - a.More }) {
 		rows = append(rows, []string{orDash(p.Name), strconv.Itoa(p.Nodes), strconv.Itoa(p.More)})
 	}
-	return layout.Table(rows, func(column int) bool { return column > 0 }, width)
+	return sheet.Table([]string{"pool", "nodes", "more"}, rows)
 }
 
-// nodeTable lists the nodes that get replicas, those with most first. A verbose screen shows all nodes.
-func (r *Room) nodeTable(screen reports.Screen) []string {
-	nodes := slices.DeleteFunc(slices.Clone(r.Nodes), func(n NodeRoom) bool { return n.More == 0 && !screen.Verbose })
-	slices.SortStableFunc(nodes, func(a, b NodeRoom) int { return b.More - a.More })
-	shown := len(nodes)
-	if !screen.Verbose {
-		shown = min(shown, shownNodes)
+// nodeTable lists the nodes that get replicas, those with most first, or else the others.
+func (r *Room) nodeTable(withReplicas bool) [][]sheet.Cell {
+	var rows [][]string
+	for _, n := range slices.SortedStableFunc(slices.Values(r.Nodes), func(a, b NodeRoom) int { return b.More - a.More }) {
+		if (n.More > 0) == withReplicas {
+			rows = append(rows, []string{n.Name, orDash(n.Pool), orDash(n.Zone), strconv.Itoa(n.More), orDash(strings.Join(n.Reasons, ", "))})
+		}
 	}
-	rows := [][]string{{"NODE", "POOL", "ZONE", "MORE", "THEN"}}
-	for _, n := range nodes[:shown] {
-		rows = append(rows, []string{n.Name, orDash(n.Pool), orDash(n.Zone), strconv.Itoa(n.More), orDash(strings.Join(n.Reasons, ", "))})
-	}
-	lines := layout.Table(rows, func(column int) bool { return column == 3 }, screen.Width)
-	if shown < len(nodes) {
-		lines = append(lines, fmt.Sprintf("and %d more; -v lists all nodes", len(nodes)-shown))
-	}
-	return lines
+	return sheet.Table([]string{"node", "pool", "zone", "more", "then"}, rows)
 }
 
 func orDash(text string) string {

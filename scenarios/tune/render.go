@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // WriteJSON writes the result as JSON.
@@ -38,51 +39,77 @@ func (r *Result) WriteConfiguration(w io.Writer) error {
 	return err
 }
 
-// WriteTerminal writes the result for a terminal with a number of columns, beginning with the conclusion.
+// WriteTerminal writes the Sheet for a terminal with a number of columns.
 func (r *Result) WriteTerminal(w io.Writer, width int) error {
-	lines, notes := reports.SaturationLines(r.Notes, width)
-	add := func(first, text string) {
-		lines = append(lines, layout.Wrap(layout.OneLine(text), first, strings.Repeat(" ", len(first)), width)...)
-	}
-	add("", r.Conclusion)
-	lines = append(lines, "")
-	add("today's:  ", r.Candidates[0].String())
-	if r.Winner != nil {
-		add("tuned:    ", r.Winner.String())
-	}
-	add("search:   ", fmt.Sprintf("%s on %s, %s", layout.Count(len(r.Candidates), "configuration"), r.Scenario, layout.Count(r.Runs, "run")))
-	if r.Confirmation != nil {
-		if v := r.verdict(r.Goal.Name); v != nil {
-			add("test:     ", v.Sentence)
-		}
-		for _, c := range r.Checks {
-			held := "holds"
-			if !c.Held {
-				held = "does not hold"
-			}
-			add("requires: ", fmt.Sprintf("%s %s: within the limit on %d of %d seeds", c.Constraint, held, c.Within, c.Seeds))
-		}
-		for _, f := range r.Findings {
-			add("fails:    ", fmt.Sprintf("seed %d: %s", f.Seeds[0], f.Finding))
-		}
-		rows := r.medians()
-		lines = slices.Concat(lines, []string{""}, layout.Table(rows, func(column int) bool { return column > 0 && column < len(rows[0])-1 }, width))
-	}
-	if len(notes) > 0 {
-		lines = slices.Concat(lines, []string{""}, reports.NoteLines(notes, "", width))
-	}
-	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
-	return err
+	return r.Sheet().WriteTerminal(w, sheet.Screen{Width: width})
 }
 
-// medians returns a table of all metrics of the confirmation, so that it shows what the gain costs.
-func (r *Result) medians() [][]string {
+// Sheet returns the result for people.
+func (r *Result) Sheet() *sheet.Sheet {
+	s := &sheet.Sheet{Status: sheet.Failed, Subject: r.Scenario, Extent: layout.Count(len(r.Candidates), "configuration") + " in " + layout.Count(r.Runs, "run")}
+	switch r.Outcome {
+	case Improved:
+		v := r.verdict(r.Goal.Name)
+		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned beats %s: %s instead of %s in %s", r.Today, r.Goal.Figure(v.MedianA), amount(&r.Goal, v.MedianB), r.Goal.Title)
+		if losses := r.losses(); len(losses) > 0 {
+			s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: sheet.Lines("It is worse in " + strings.Join(losses, ", ") + ".")}}
+		}
+	case NothingBetter:
+		s.Reason = fmt.Sprintf("nothing is better than today's scheduler (%s) in %s", r.Today, r.Goal.Title)
+		s.Findings = []sheet.Finding{{
+			Text:  "no other configuration gets ahead, passes every run and keeps the constraints",
+			Facts: []sheet.Fact{{Label: "next", Text: "keep today's scheduler, or search with a higher --budget"}},
+		}}
+	case NotConfirmed:
+		s.Reason = "keep " + r.Today + ": the best configuration of the search is not confirmed"
+		s.Findings = []sheet.Finding{{Text: "on new seeds, " + r.objection()}}
+		for _, f := range r.Findings {
+			s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: layout.SeedRanges(f.Seeds[:1]), Text: f.Finding.String()})
+		}
+	default:
+		s.Status, s.Reason = sheet.Undecided, "the search was stopped, and nothing is confirmed"
+	}
+	var scorings sheet.Section
+	if len(r.Candidates) > 0 {
+		scorings.Lines = sheet.Lines("today's: " + r.Candidates[0].String())
+	}
+	if r.Winner != nil {
+		scorings.Lines = append(scorings.Lines, sheet.Line{Text: "tuned: " + r.Winner.String()})
+	}
+	if r.Confirmation != nil {
+		s.Extent += ", the best one tested on the new " + layout.SeedRanges(r.Confirmation.Seeds)
+		s.Sections = append(s.Sections, sheet.Section{Table: r.medians()})
+	}
+	s.Sections = append(s.Sections, scorings, r.evidence(), sheet.Section{Title: "Configuration", Shown: sheet.Verbose, Code: r.Configuration})
+	reports.AddNotes(s, r.Notes...)
+	return s
+}
+
+// evidence has the test of the winner, and its constraints.
+func (r *Result) evidence() sheet.Section {
+	lines := []string{r.Conclusion}
+	if r.Confirmation != nil && r.verdict(r.Goal.Name) != nil {
+		lines = append(lines, r.verdict(r.Goal.Name).Sentence)
+	}
+	var rows [][]string
+	for _, c := range r.Checks {
+		status := sheet.Held
+		if !c.Held {
+			status = sheet.Failed
+		}
+		rows = append(rows, []string{c.Constraint, string(status), fmt.Sprintf("%d of %d seeds", c.Within, c.Seeds)})
+	}
+	return sheet.Section{Title: "Evidence", Shown: sheet.Verbose, Lines: sheet.Lines(lines...), Table: sheet.Table([]string{"constraint", "verdict", "within the limit"}, rows)}
+}
+
+// medians returns a table of all metrics of the confirmation, so that it shows what the gain costs. Those that have changed come first.
+func (r *Result) medians() [][]sheet.Cell {
 	d := r.Confirmation
 	schedulers, header := []string{r.Today, tunedName}, []string{"medians", "today's", tunedName, "tuned is"}
 	if d.Reference != "" {
 		schedulers, header = slices.Insert(schedulers, 0, d.Reference), slices.Insert(header, 1, d.Reference)
 	}
-	rows := [][]string{header}
+	rows := map[string][][]string{}
 	for i := range d.Metrics {
 		m := &d.Metrics[i]
 		v := r.verdict(m.Name)
@@ -96,12 +123,12 @@ func (r *Result) medians() [][]string {
 		}
 		for _, name := range schedulers {
 			if row = append(row, "-"); d.Summary(r.Scenario, name, m.Name, m.JudgedAt) != nil {
-				row[len(row)-1] = number(m, d.Summary(r.Scenario, name, m.Name, m.JudgedAt).Median)
+				row[len(row)-1] = m.Figure(d.Summary(r.Scenario, name, m.Name, m.JudgedAt).Median)
 			}
 		}
-		rows = append(rows, append(row, word(v)))
+		rows[word(v)] = append(rows[word(v)], append(row, word(v)))
 	}
-	return rows
+	return sheet.Table(header, slices.Concat(rows[better], rows[worse], rows[unclear], rows[equal]))
 }
 
 // verdict returns the winner's verdict against today's in a metric, or nil.
@@ -112,23 +139,21 @@ func (r *Result) verdict(metric string) *comparison.Verdict {
 	return nil
 }
 
-const better, worse = "better", "worse"
+const better, worse, unclear, equal = "better", "worse", "can't tell", "equal"
 
 // word says how the winner did in a verdict, which may be nil.
 func word(v *comparison.Verdict) string {
 	switch {
 	case v == nil || v.Decision == comparison.Undecided:
-		return "can't tell"
+		return unclear
 	case v.Decision == comparison.Equal:
-		return "equal"
+		return equal
 	case v.Effect > 0:
 		return better
 	}
 	return worse
 }
 
-func number(m *comparison.Metric, value float64) string { return fmt.Sprintf("%.*f", m.Digits, value) }
-
 func amount(m *comparison.Metric, value float64) string {
-	return strings.TrimSpace(number(m, value) + " " + m.Unit)
+	return strings.TrimSpace(m.Figure(value) + " " + m.Unit)
 }

@@ -121,19 +121,12 @@ func (s *search) decide(r *Result, winner *candidate, d *comparison.Document) {
 	for i := range s.constraints {
 		r.Checks = append(r.Checks, s.constraints[i].check(runs, today))
 	}
-	broken := slices.IndexFunc(r.Checks, func(c Check) bool { return !c.Held })
-	why := ""
-	switch v := r.verdict(s.goal.Name); {
-	case len(r.Findings) > 0:
-		why = "some of its runs fail"
-	case broken >= 0:
-		why = "it breaks " + r.Checks[broken].Constraint
-	case word(v) != better:
-		why = "it is not shown to be better in " + s.goal.Title
-	default:
+	why := r.objection()
+	if why == "" {
+		v := r.verdict(s.goal.Name)
 		r.Outcome = Improved
 		r.Conclusion = fmt.Sprintf("A configuration is better than today's (%s) in %s: %s instead of %s, on %d seeds that the search has not seen.",
-			r.Today, s.goal.Title, number(&s.goal, v.MedianA), amount(&s.goal, v.MedianB), v.Pairs)
+			r.Today, s.goal.Title, s.goal.Figure(v.MedianA), amount(&s.goal, v.MedianB), v.Pairs)
 		if losses := r.losses(); len(losses) > 0 {
 			r.Conclusion += " It is worse in " + strings.Join(losses, ", ") + "."
 		}
@@ -143,12 +136,25 @@ func (s *search) decide(r *Result, winner *candidate, d *comparison.Document) {
 	r.Conclusion = fmt.Sprintf("The best configuration of the search is not confirmed: on %d new seeds, %s. Keep today's (%s).", len(runs), why, r.Today)
 }
 
+// objection says why the confirmation rejects the winner, or returns "".
+func (r *Result) objection() string {
+	switch broken := slices.IndexFunc(r.Checks, func(c Check) bool { return !c.Held }); {
+	case len(r.Findings) > 0:
+		return "some of its runs fail"
+	case broken >= 0:
+		return "it breaks " + r.Checks[broken].Constraint
+	case word(r.verdict(r.Goal.Name)) != better:
+		return "it is not shown to be better in " + r.Goal.Title
+	}
+	return ""
+}
+
 // losses names the metrics in which the winner is worse than today's.
 func (r *Result) losses() (all []string) {
 	for i := range r.Confirmation.Metrics {
 		m := &r.Confirmation.Metrics[i]
 		if v := r.verdict(m.Name); word(v) == worse {
-			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, number(m, v.MedianA), amount(m, v.MedianB)))
+			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, m.Figure(v.MedianA), amount(m, v.MedianB)))
 		}
 	}
 	return all

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -26,8 +27,6 @@ type compareFlags struct {
 	seeds   seedCount
 	shard   batch.Shard
 	jobs    count
-	quiet   bool
-	files   comparisonFiles
 	args    []string
 	// given are the flags that only some kinds take and that are there.
 	given []string
@@ -55,7 +54,7 @@ func (a *app) compareCommand() *cobra.Command {
 					f.given = append(f.given, name)
 				}
 			}
-			return a.compare(c.Context(), f, args)
+			return runComparison(c.Context(), a, f, args)
 		},
 	}
 	var known, ties []string
@@ -70,7 +69,7 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.StringSliceVar(&f.options.Schedulers, "scheduler", nil, "`SCHEDULERS` to compare: names, or files with a KubeSchedulerConfiguration; FILE#PROFILE chooses a profile")
 	flags.StringArrayVar(&f.autoscalers, "autoscaler", nil, "node `AUTOSCALER` to compare, as [LABEL=]NAME[:SETTING=VALUE,...]; repeat the flag")
 	flags.StringSliceVar(&f.policies, "policy", nil, "`FILES` with manifests to compare, such as Kueue's queues; each replaces the scenario's step policy")
-	flags.Var(&f.seeds, "seeds", "run the seeds 1 to `N`, or a set such as 42-51 or 1-3,7")
+	flags.Var(&f.seeds, "seeds", "`SEEDS` to run, such as 1-20 or 1-3,7")
 	flags.Var((*oneSeed)(&f.seeds), "seed", "run only this `SEED`")
 	flags.StringVar(&f.options.Ties, "ties", "", "`RULE` for choosing among nodes with equal scores: upstream, random or name")
 	flags.StringVar(&f.options.Decides, "metric", "", "`METRIC` by which the candidates are ranked")
@@ -83,8 +82,7 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes in the synthetic cluster")
 	f.twin.add(c)
 	addShard(flags, &f.jobs, &f.shard)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only the verdict and the notes, without a progress bar")
-	f.files.addFlags(c)
+	addResultFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "ties")
@@ -102,7 +100,7 @@ func (a *app) compareCommand() *cobra.Command {
 
 const compareExample = `  fauxkube compare
   fauxkube compare packing --scheduler default,most-allocated,bin-packing
-  fauxkube compare packing zone-spread --scheduler default,my-scheduler.yaml --seeds 20 --html report.html
+  fauxkube compare packing zone-spread --scheduler default,my-scheduler.yaml --seeds 1-20 --html report.html
   fauxkube compare --cluster cluster.json.gz --place one-by-one --today mine.yaml
   fauxkube compare costly-consolidation --autoscaler karpenter --autoscaler idle=karpenter:disruption.consolidationPolicy=WhenEmpty
   fauxkube compare synthetic --load 85,95,105 --process bursty --scheduler fgd,bestfit
@@ -114,8 +112,8 @@ const compareExample = `  fauxkube compare
 // compareLong is the help, with what the table of kinds says.
 func compareLong() string {
 	var b strings.Builder
-	b.WriteString(`Run every scheduler with every seed, in parallel, and compare the results seed by seed. The verdict says which scheduler
-is better and by how much, or that the data shows no difference. Tables, confidence intervals and tests follow.
+	b.WriteString(`Run every scheduler with every seed, in parallel, and compare the results seed by seed. The first line names the
+winner and its margin, or says why there is none. A ranking follows. --verbose adds all intervals and tests, and the method.
 
 The argument says what to compare them on:
 `)
@@ -164,32 +162,35 @@ func indented(text string) string {
 	return "  " + strings.Join(lines, "\n  ")
 }
 
-// compare is the verb.
-func (a *app) compare(ctx context.Context, f *compareFlags, args []string) error {
+// runComparison is the verb.
+func runComparison(ctx context.Context, a *app, f *compareFlags, args []string) error {
 	f.options.Load = func(argument string) ([]*scenarios.Scenario, error) { return f.twin.load(a, argument) }
 	f.options.Today, f.options.Placement = f.twin.today, f.twin.placement()
 	f.options.Started = a.started
 	f.options.Stopwatch = func() *scheduler.Stopwatch { return &scheduler.Stopwatch{Now: hostClock} }
-	outputs, err := f.files.create(a)
+	outputs, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer outputs.discard()
+	if f.shard.Of > 0 && flagValue(a.command, "json") == "" {
+		return outputs.abort(a.newSummary(), errors.New("--shard requires --json FILE or --part FILE: the shards are merged from their files"))
+	}
 	subject, err := f.subject(args)
 	if err != nil {
-		return outputs.abort(err)
+		return outputs.abort(a.newSummary(), err)
 	}
 	if a.split.OfOtherBuild() {
 		subject = withCostsOfParts{subject, a.split.Inputs()}
 	}
 	if err := a.beginSplit(nil, comparisonInputs(subject.Header())...); err != nil {
-		return outputs.abort(err)
+		return outputs.abort(a.newSummary(), err)
 	}
 	if a.split.Sharding() {
 		_, err := compare.Run(ctx, subject, compare.RunOptions{Jobs: int(f.jobs), Split: a.split, ThreadClock: hostClock})
 		return err
 	}
-	return a.compareOn(ctx, f, subject, outputs)
+	return compareOn(ctx, a, f, subject, outputs)
 }
 
 // comparisonInputs returns what a comparison has read.
@@ -220,62 +221,57 @@ func (s withCostsOfParts) Header() comparison.Header {
 }
 
 // compareOn runs what has not been run, and renders all of it.
-func (a *app) compareOn(ctx context.Context, f *compareFlags, subject compare.Subject, outputs *comparisonOutputs) error {
+func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Subject, outputs *resultWriter) error {
 	var bar *progressBar
 	var failure error
+	var r result
+	var resumed int
+	summary := a.newSummary()
 	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Split: a.split, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
-	if outputs.json.replaces() {
-		o.Journal = f.files.json + ".runs"
+	if outputs.files["json"].replaces() {
+		o.Journal = flagValue(a.command, "json") + ".runs"
 	}
 	o.Begin = func(start compare.Start) {
-		header := subject.Header()
-		outputs.summary.Notes = a.announceComparison(start, header.Hopeless(), f.quiet)
-		bar = a.newProgressBar(start.Runs, start.Runs-start.Resumed, f.quiet)
+		summary.Notes, resumed = append(a.split.BuildNotes(), replacedJournalNotes(start)...), start.Resumed
+		bar = a.newProgressBar(start.Runs, start.Runs-start.Resumed, isQuiet(a.command))
 	}
 	o.Save = func(d *comparison.Document, ended error) error {
 		bar.stop()
 		if ended != nil && ctx.Err() != nil && !errors.As(ended, new(*batch.Bug)) {
 			ended = errInterrupted
 		}
-		failure = errors.Join(ended, outputs.write(d, ended))
+		r = comparisonResult(outputs, summary, d, ended)
+		failure = errors.Join(ended, outputs.save(r))
 		return failure
 	}
 	d, err := compare.Run(ctx, subject, o)
 	if d == nil {
-		return outputs.abort(err)
+		return outputs.abort(a.newSummary(), err)
 	}
 	if failure != nil { // It names an interrupt as the other commands do.
 		err = failure
 	}
-	err = errors.Join(err, a.presentComparison(d, f.quiet || f.shard.Of > 1 || err != nil && ctx.Err() == nil))
+	if resumed > 0 {
+		r.sheet.Extent += ", resumed after " + layout.Count(resumed, "run")
+	}
+	err = errors.Join(err, r.sheet.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command)))))
 	if err != nil {
 		return err
 	}
-	return verdictError(outputs.summary)
+	return verdictError(summary)
 }
 
-// announceComparison says what a user should know before the runs begin. It returns what the summary should keep of that.
-func (a *app) announceComparison(start compare.Start, hopeless string, quiet bool) (notes []reports.Note) {
-	notes = a.split.BuildNotes()
-	for _, n := range notes {
-		fmt.Fprintln(a.err, "note: "+layout.OneLine(n.Message))
+// replacedJournalNotes says that the runs of a journal could not be used, if that is so.
+func replacedJournalNotes(start compare.Start) []reports.Note {
+	old, whose := start.Replaced, "another comparison"
+	if old == nil {
+		return nil
 	}
-	if old := start.Replaced; old != nil {
-		whose := "another comparison"
-		if old.Head.Build != batch.Build() {
-			whose = "another build (" + old.Head.Build + ")"
-		}
-		text := fmt.Sprintf("not resumed: the journal had %s of %s; it is now %s", layout.Count(len(old.Lines), "finished run"), whose, old.Path)
-		notes = append(notes, reports.Note{Kind: reports.Remark, Code: batch.CodeJournalReplaced, Message: text})
-		fmt.Fprintln(a.err, "note: "+text)
+	if old.Head.Build != batch.Build() {
+		whose = "another build (" + old.Head.Build + ")"
 	}
-	if start.Resumed > 0 && !quiet {
-		fmt.Fprintf(a.err, "resuming: %d of %d runs are there\n", start.Resumed, start.Runs)
-	}
-	if hopeless != "" && start.Resumed < start.Runs && !quiet {
-		fmt.Fprintln(a.err, "note: "+hopeless)
-	}
-	return notes
+	text := fmt.Sprintf("not resumed: the journal had %s of %s; it is now %s", layout.Count(len(old.Lines), "finished run"), whose, old.Path)
+	return []reports.Note{{Kind: reports.Remark, Code: batch.CodeJournalReplaced, Message: text}}
 }
 
 // subject is what the arguments name.
@@ -292,9 +288,6 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 		if !slices.Contains(kind.Flags, name) {
 			return nil, fmt.Errorf("--%s says nothing about %s; see `fauxkube compare --help`", name, cmp.Or(strings.Join(args, " "), f.twin.cluster, kind.Name))
 		}
-	}
-	if f.shard.Of > 0 && f.files.json == "" {
-		return nil, errors.New("--shard requires --json FILE or --part FILE: the shards are merged from their files")
 	}
 	if len(f.seeds) == 0 {
 		if err := f.seeds.Set(kind.Seeds); err != nil {

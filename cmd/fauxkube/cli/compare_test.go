@@ -36,13 +36,13 @@ func comparingApp(out *os.File) *app {
 	return a
 }
 
-func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Subject) error {
-	outputs, err := f.files.create(a)
+func openAndCompare(ctx context.Context, a *app, f *compareFlags, subject compare.Subject) error {
+	outputs, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer outputs.discard()
-	return a.compareOn(ctx, f, subject, outputs)
+	return compareOn(ctx, a, f, subject, outputs)
 }
 
 func traceFolder(t *testing.T) string {
@@ -66,50 +66,53 @@ func traceFolder(t *testing.T) string {
 // without the interruption.
 func TestInterruptedComparisonResumes(t *testing.T) {
 	folder, results := traceFolder(t), t.TempDir()
-	flags := func(name string) *compareFlags {
-		return &compareFlags{
-			options: compare.Options{Trace: folder, Pods: []string{"pods.csv"}, Schedulers: []string{"fgd", "bestfit"}},
-			seeds:   seedCount{1, 2, 3, 4, 5, 6}, jobs: 1, quiet: true, files: comparisonFiles{json: filepath.Join(results, name)},
-		}
-	}
 	out, err := os.Create(filepath.Join(results, "out"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer out.Close()
 	a := comparingApp(out)
-	if err := a.compare(t.Context(), flags("whole.json"), []string{"openb"}); err != nil {
+	flags := func(name string) *compareFlags {
+		if err := a.command.Flags().Set("json", filepath.Join(results, name)); err != nil {
+			t.Fatal(err)
+		}
+		return &compareFlags{
+			options: compare.Options{Trace: folder, Pods: []string{"pods.csv"}, Schedulers: []string{"fgd", "bestfit"}},
+			seeds:   seedCount{1, 2, 3, 4, 5, 6}, jobs: 1,
+		}
+	}
+	if err := runComparison(t.Context(), a, flags("whole.json"), []string{"openb"}); err != nil {
 		t.Fatal(err)
 	}
 
 	ctx, interrupt := context.WithCancel(t.Context())
-	f := flags("resumed.json")
+	f, resumed := flags("resumed.json"), filepath.Join(results, "resumed.json")
 	subject, err := f.subject([]string{"openb"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = compareOn(ctx, a, f, &slowly{subject, 5, interrupt})
+	err = openAndCompare(ctx, a, f, &slowly{subject, 5, interrupt})
 	if !errors.Is(err, errInterrupted) {
 		t.Fatalf("interrupted: %v", err)
 	}
-	partial := read(t, f.files.json)
+	partial := read(t, resumed)
 	if !bytes.Contains(partial, []byte(`"partial": "interrupted after 5 of 12 runs; the same command resumes it"`)) {
 		t.Errorf("what is left says %s", partial[:min(len(partial), 600)])
 	}
-	if kept := read(t, f.files.json+".runs"); bytes.Count(kept, []byte("\n")) != 5 { // The run that ended after the interrupt is not kept.
+	if kept := read(t, resumed+".runs"); bytes.Count(kept, []byte("\n")) != 5 { // The run that ended after the interrupt is not kept.
 		t.Errorf("a header and 4 runs are kept as %d lines", bytes.Count(kept, []byte("\n")))
 	}
 	counted := &slowly{subject, 1 << 30, nil}
-	if err := compareOn(t.Context(), a, f, counted); err != nil {
+	if err := openAndCompare(t.Context(), a, f, counted); err != nil {
 		t.Fatal(err)
 	}
 	if done := 1<<30 - counted.after; done != 8 {
 		t.Errorf("%d runs are done after 4 of 12 were there", done)
 	}
-	if a, b := withoutHost(t, f.files.json), withoutHost(t, flags("whole.json").files.json); a != b {
+	if a, b := withoutHost(t, resumed), withoutHost(t, filepath.Join(results, "whole.json")); a != b {
 		t.Error("the resumed comparison differs from the whole one")
 	}
-	if _, err := os.Stat(f.files.json + ".runs"); !os.IsNotExist(err) {
+	if _, err := os.Stat(resumed + ".runs"); !os.IsNotExist(err) {
 		t.Errorf("the list of finished runs: %v", err)
 	}
 }
@@ -158,7 +161,7 @@ func TestPanicInAComparisonIsABug(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer null.Close()
-	err = compareOn(t.Context(), comparingApp(null), f, panicking{subject})
+	err = openAndCompare(t.Context(), comparingApp(null), f, panicking{subject})
 	if status(err) != statusBug || !strings.Contains(err.Error(), "scenario pods, scheduler fgd, seed 2") || !strings.Contains(err.Error(), "fauxkube compare openb --trace") {
 		t.Errorf("status %d: %v", status(err), err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fit"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -28,8 +29,7 @@ const codeTooFewFit reports.Code = "too-few-fit"
 // fitFlags are the flags of fit.
 type fitFlags struct {
 	runFlags
-	json, output                string
-	summary                     summaryFlags
+	output                      string
 	atLeast, limit, tries, jobs count
 	keepTypes                   bool
 }
@@ -52,7 +52,7 @@ addition to today's, even if the manifests ask for another number.
 
 Without a workload: search for the cheapest number and type of nodes for each pool. The nodes must run today's pods, and
 survive the loss of a node or a zone as well as today's nodes do. Print them, and what they save. A drill confirms the
-answer, but it is not a proven optimum.
+answer, but it is not a proven optimum. --verbose lists the candidates.
 
 Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, or today's cluster could not be drilled;
 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
@@ -65,7 +65,9 @@ Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, 
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) error { return a.fit(c.Context(), f, strings.Join(args, "")) },
+		RunE: func(c *cobra.Command, args []string) error {
+			return fitAndWrite(c.Context(), a, f, strings.Join(args, ""))
+		},
 	}
 	flags := c.Flags()
 	f.addManifests(flags)
@@ -79,46 +81,42 @@ Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, 
 	flags.BoolVar(&f.keepTypes, "keep-types", false, "change only the numbers of nodes, not their types")
 	flags.Var(&f.tries, "tries", "`NUMBER` of candidates to simulate (default 6 to 40, fewer for a larger cluster)")
 	flags.VarP(&f.jobs, "jobs", "j", "`NUMBER` of parallel runs (default: one for each processor)")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "list all nodes, or all candidates")
-	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
-	f.summary.add(flags)
+	addResultFlags(c)
 	return c
 }
 
 // fitResult is a *fit.Room or a *fit.Plan.
 type fitResult interface {
 	WriteJSON(io.Writer) error
-	WriteTerminal(io.Writer, reports.Screen) error
+	Sheet() *sheet.Sheet
 }
 
-// fit is the verb. The findings are written whatever happens.
-func (a *app) fit(ctx context.Context, f *fitFlags, workload string) error {
-	files, err := f.summary.create(a)
+// fitAndWrite is the verb. The findings are written whatever happens.
+func fitAndWrite(ctx context.Context, a *app, f *fitFlags, workload string) error {
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer files.discard()
-	out, err := a.create("--json", f.json)
-	if err != nil {
-		return err
-	}
-	defer out.discard()
 	summary, tally := a.newSummary(), &reports.Tally{Runs: 1, Findings: []*reports.Tallied{}}
-	result, err := a.runFit(ctx, f, workload, tally)
+	answer, err := runFit(ctx, a, f, workload, tally)
 	if ctx.Err() != nil {
 		err = errInterrupted
 	}
 	if err != nil {
-		return errors.Join(err, files.write(aborted(summary, err)))
+		return files.abort(summary, err)
 	}
 	summary.Tallies = append(summary.Tallies, tally)
-	err = errors.Join(files.write(summary), out.fill(result.WriteJSON), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
+	s := answer.Sheet()
+	if f.atLeast > 0 {
+		s.Status = summary.Verdict().Status()
+	}
 	for _, finding := range tally.Findings {
 		if finding.Code == codeTooFewFit {
-			_, _ = fmt.Fprintln(a.out, "\nfailed: "+finding.String())
+			s.Subject, s.Reason = finding.Object, finding.Message
 		}
 	}
-	return cmp.Or(err, verdictError(summary))
+	return cmp.Or(files.write(result{sheet: s, summary: summary, json: answer.WriteJSON}), verdictError(summary))
 }
 
 // check refuses flags that do not go with the question.
@@ -141,7 +139,7 @@ func (f *fitFlags) check(c *cobra.Command, ofReplicas bool) error {
 }
 
 // runFit answers the question, and adds the findings and notes to tally.
-func (a *app) runFit(ctx context.Context, f *fitFlags, workload string, tally *reports.Tally) (fitResult, error) {
+func runFit(ctx context.Context, a *app, f *fitFlags, workload string, tally *reports.Tally) (fitResult, error) {
 	ofReplicas := workload != "" || f.hasManifests()
 	if err := f.check(a.command, ofReplicas); err != nil {
 		return nil, err
@@ -164,7 +162,7 @@ func (a *app) runFit(ctx context.Context, f *fitFlags, workload string, tally *r
 	words = slices.Concat(slices.DeleteFunc(words, func(word string) bool { return word == "" }), sources[0].words, []string{"--seed", fmt.Sprint(seed)})
 	o := fit.Options{Seed: seed, Repeat: layout.Command(words...)}
 	if tally.Name = s.Metadata.Name; !ofReplicas {
-		return a.fitNodes(ctx, f, s, o, tally)
+		return fitNodes(ctx, a, f, s, o, tally)
 	}
 	o.Limit = int(cmp.Or(f.limit, max(fit.DefaultLimit, f.atLeast)))
 	room, err := fit.Replicas(ctx, s, workload, o)
@@ -184,7 +182,7 @@ func (a *app) runFit(ctx context.Context, f *fitFlags, workload string, tally *r
 	return room, nil
 }
 
-func (a *app) fitNodes(ctx context.Context, f *fitFlags, s *scenarios.Scenario, o fit.Options, tally *reports.Tally) (fitResult, error) {
+func fitNodes(ctx context.Context, a *app, f *fitFlags, s *scenarios.Scenario, o fit.Options, tally *reports.Tally) (fitResult, error) {
 	if old, err := os.Stat(f.output); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(f.output) {
 		if data, _ := format.ReadFile(f.output); !bytes.HasPrefix(data, []byte(fit.ClusterHeading)) {
 			return nil, fmt.Errorf("--output: %s exists, and fit has not written it: name another file", f.output)
@@ -195,7 +193,7 @@ func (a *app) fitNodes(ctx context.Context, f *fitFlags, s *scenarios.Scenario, 
 		return nil, err
 	}
 	defer answer.discard()
-	line := a.newProgressLine(false)
+	line := a.newProgressLine(isQuiet(a.command))
 	defer line.clear()
 	o.KeepTypes, o.Tries, o.Jobs = f.keepTypes, int(f.tries), cmp.Or(int(f.jobs), runtime.GOMAXPROCS(0))
 	if line != nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -30,30 +31,37 @@ type sweepRuns struct {
 
 // sweep is run with --vary.
 func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
-	files, err := f.results.create(a)
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer files.discard()
-	s, err := a.prepareSweep(f, args)
+	s, err := prepareSweep(a, f, args)
 	if err == nil && a.split.Sharding() {
 		return a.executeShard(ctx, f.batch.options(), s.jobs)
 	}
 	var runs [][]*reports.Report
 	var notes []reports.Note
 	if err == nil {
-		runs, notes, err = a.executeSweep(ctx, f, s)
+		runs, notes, err = executeSweep(ctx, a, f, s)
 	}
 	if runs == nil {
 		none := nothingRan(append(args, f.inputs()...), err)
-		return errors.Join(err, files.write(a.summarize(none, nil), none, nil))
+		return errors.Join(err, files.save(result{
+			sheet: &sheet.Sheet{Status: sheet.Undecided, Subject: none[0].Scenario.Name, Reason: none[0].Partial}, summary: a.summarize(none, nil),
+			junit: func(w io.Writer) error { return reports.WriteJUnit(w, none) },
+			csv:   func(w io.Writer) error { return reports.WriteCSV(w, none) },
+			json: func(w io.Writer) error {
+				_, err := w.Write(none[0].JSON())
+				return err
+			},
+		}))
 	}
 	d := sweep.New(s.plan, s.seeds, runs, append(a.seedWarning(f.seeds), notes...))
 	summary := a.newSummary()
 	summary.Notes, summary.Tallies = d.Notes, d.Subjects()
-	written := errors.Join(files.findings.fill(summary.WriteJSON), files.junit.fill(summary.WriteJUnit), files.json.fill(d.WriteJSON),
-		files.markdown.fill(d.WriteMarkdown), files.html.fill(d.WriteHTML), files.csv.fill(func(w io.Writer) error { return s.writeCSV(w, runs) }))
-	if err := errors.Join(err, f.batch.saved(written), d.WriteTerminal(a.out, a.layout(f.quiet, f.verbose))); err != nil {
+	r := result{sheet: drawnIfWanted(files, d), summary: summary, json: d.WriteJSON, csv: func(w io.Writer) error { return s.writeCSV(w, runs) }}
+	if err := errors.Join(err, f.batch.saved(files.write(r))); err != nil {
 		return err
 	}
 	if err = verdictError(summary); err != nil && ctx.Err() != nil {
@@ -63,7 +71,7 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 }
 
 // prepareSweep loads and checks the scenario with every value before anything runs.
-func (a *app) prepareSweep(f *runFlags, args []string) (*sweepRuns, error) {
+func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 	plan, err := f.sweepPlan()
 	if err != nil {
 		return nil, err
@@ -149,10 +157,10 @@ func sweepSeeds(s source, asked seeds) (all []uint64) {
 }
 
 // executeSweep returns a report for each value and seed, also for runs that broke down or never began. It returns nil if none began.
-func (a *app) executeSweep(ctx context.Context, f *runFlags, s *sweepRuns) (runs [][]*reports.Report, notes []reports.Note, err error) {
+func executeSweep(ctx context.Context, a *app, f *runFlags, s *sweepRuns) (runs [][]*reports.Report, notes []reports.Note, err error) {
 	ended := make([]*reports.Report, len(s.jobs))
 	var broken []error
-	bar := a.newProgressBar(len(s.jobs), len(s.jobs), f.quiet)
+	bar := a.newProgressBar(len(s.jobs), len(s.jobs), isQuiet(a.command))
 	notes, err = a.executeAll(ctx, f.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {
 		bar.step()
 		ended[i], broken = r, append(broken, err)

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,8 +25,6 @@ import (
 type trendFlags struct {
 	threshold share
 	order     string
-	results   resultFlags
-	verbose   bool
 }
 
 func (a *app) reportTrendCommand() *cobra.Command {
@@ -35,7 +34,8 @@ func (a *app) reportTrendCommand() *cobra.Command {
 		Short: "Draw stored reports over time, and mark where a figure has changed",
 		Long: `Read the reports that run --json or test --json wrote into a folder and the folders below it, and follow each figure of each
 scenario through them. A figure is marked where it has changed by more than the threshold, and by more than chance explains.
-Failed runs, other inputs, other cost tables and files that cannot be read are listed too. See help trend.
+Failed runs, other inputs, other cost tables and files that cannot be read are listed too. --verbose shows the history
+of all scenarios. See help trend.
 
 Exit status: 0 nothing is worse in the last report; 1 it has a failed run or a worse figure, something is missing from it, a
 file cannot be read, or there is nothing to compare yet; 2 bad flags, or no report.`,
@@ -45,24 +45,48 @@ file cannot be read, or there is nothing to compare yet; 2 bad flags, or no repo
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return nil, cobra.ShellCompDirectiveFilterDirs
 		},
-		RunE: func(_ *cobra.Command, args []string) error { return a.trend(f, args[0]) },
+		RunE: func(_ *cobra.Command, args []string) error { return writeTrend(a, f, args[0]) },
 	}
 	flags, orders := c.Flags(), []string{string(trend.ByTime), string(trend.ByName)}
 	flags.Var(&f.threshold, "threshold", "mark a figure if it changes by more than this `PERCENT`")
 	flags.Var(newChoice(&f.order, orders...), "order", "`ORDER` of the reports: time sorts by when they were written, and name by their file names")
-	flags.StringVar(&f.results.html, "html", "", "write a self-contained page with charts to `FILE`")
-	flags.StringVar(&f.results.json, "json", "", "write all curves and marks as JSON to `FILE`")
-	flags.StringVar(&f.results.markdown, "markdown", "", "write the result as Markdown to `FILE`")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every figure that has changed, and list the reports")
+	addResultFlags(c)
 	completeChoices(c, "order", orders...)
 	return c
 }
 
-// trend is the verb. It reads before it creates its files, which may be in the folder.
-func (a *app) trend(f *trendFlags, folder string) error {
-	found, err := a.collectReports(folder)
+// writeTrend is the verb. It reads before it creates its files, which may be in the folder.
+func writeTrend(a *app, f *trendFlags, folder string) error {
+	d, problem := f.read(a.ctx, folder)
+	for _, r := range d.Reports {
+		for _, output := range resultFormats {
+			if path := flagValue(a.command, output.flag); path != "" && sameFile(path, filepath.Join(folder, r.File)) {
+				return fmt.Errorf("%s is one of the reports: name another file", path)
+			}
+		}
+	}
+	files, err := openResult(a)
 	if err != nil {
 		return err
+	}
+	defer files.discard()
+	summary := a.newSummary()
+	if problem != nil {
+		return files.abort(summary, problem)
+	}
+	summary.Notes, summary.Tallies = d.Warnings(), d.Tallies()
+	err = files.write(result{sheet: drawnIfWanted(files, d), summary: summary, json: d.WriteJSON})
+	if err == nil && d.Verdict != reports.Held {
+		return errFailed
+	}
+	return err
+}
+
+// read returns a document even with an error.
+func (f *trendFlags) read(ctx context.Context, folder string) (*trend.Document, error) {
+	found, err := collectReports(ctx, folder)
+	if err != nil {
+		return &trend.Document{}, err
 	}
 	d := found.Document(trend.Order(f.order), float64(f.threshold))
 	if len(d.Reports) == 0 {
@@ -70,39 +94,23 @@ func (a *app) trend(f *trendFlags, folder string) error {
 		for _, l := range d.LeftOut {
 			problems = append(problems, fmt.Errorf("%s: %s", l.File, l.Why))
 		}
-		return errors.Join(problems...)
+		return d, errors.Join(problems...)
 	}
-	for _, r := range d.Reports {
-		for _, path := range []string{f.results.json, f.results.html, f.results.markdown} {
-			if path != "" && sameFile(path, filepath.Join(folder, r.File)) {
-				return fmt.Errorf("%s is one of the reports: name another file", path)
-			}
-		}
-	}
-	files, err := f.results.create(a)
-	if err != nil {
-		return err
-	}
-	defer files.discard()
-	err = errors.Join(files.json.fill(d.WriteJSON), files.html.fill(d.WriteHTML), files.markdown.fill(d.WriteMarkdown), d.WriteTerminal(a.out, a.layout(false, f.verbose)))
-	if err == nil && d.Verdict != reports.Held {
-		return errFailed
-	}
-	return err
+	return d, nil
 }
 
 // maxTrendFiles limits the files below a folder.
 const maxTrendFiles = 10_000
 
 // collectReports reads the files below a folder. It does not follow links to other folders.
-func (a *app) collectReports(folder string) (*trend.Collection, error) {
+func collectReports(ctx context.Context, folder string) (*trend.Collection, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
 		return nil, fmt.Errorf("%s is not a folder: want the one into which run --json or test --json wrote reports", folder)
 	}
 	found, files := &trend.Collection{}, 0
 	return found, fs.WalkDir(os.DirFS(folder), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch files++; {
-		case a.ctx.Err() != nil:
+		case ctx.Err() != nil:
 			return errInterrupted
 		case files > maxTrendFiles:
 			return fmt.Errorf("%s has more than %d files: name a folder with fewer", folder, maxTrendFiles)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/tune"
@@ -17,12 +19,11 @@ import (
 
 // tuneFlags are the flags of tune.
 type tuneFlags struct {
-	options      tune.Options
-	twin         twinFlags
-	seed         seeds
-	jobs         count
-	output, json string
-	summary      summaryFlags
+	options tune.Options
+	twin    twinFlags
+	seed    seeds
+	jobs    count
+	output  string
 }
 
 func (a *app) tuneCommand() *cobra.Command {
@@ -33,7 +34,7 @@ func (a *app) tuneCommand() *cobra.Command {
 		Long: `Search scoring strategies, resource weights and plugin weights of kube-scheduler for the best value of a metric, on
 the nodes and pods of your cluster or on a scenario. The winner is then compared with today's configuration on seeds
 that the search has not seen. Its KubeSchedulerConfiguration is written only if it is also better on those seeds and
-meets the constraints.
+meets the constraints. -o writes it to a file, and --verbose prints it.
 
 A constraint is METRIC<=LIMIT or METRIC>=LIMIT. The limit is a number, today, today+N or today+N%. A configuration never
 wins if it fails a run or leaves more pods without a node than today's. On an imported cluster, the
@@ -47,7 +48,7 @@ configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interru
   fauxkube tune packing --today mine.yaml --maximize packing_density --budget 600`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeOneScenario,
-		RunE:              func(c *cobra.Command, args []string) error { return a.tune(c.Context(), f, args) },
+		RunE:              func(c *cobra.Command, args []string) error { return tuneAndWrite(c.Context(), a, f, args) },
 	}
 	flags := c.Flags()
 	f.twin.add(c)
@@ -58,64 +59,57 @@ configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interru
 	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED` of the search, and the first seed of its runs (default 1)")
 	flags.Var(&f.jobs, "jobs", "`NUMBER` of parallel runs (default: one for each processor)")
 	flags.StringVarP(&f.output, "output", "o", "", "write the confirmed KubeSchedulerConfiguration to `FILE`, or - for standard output")
-	flags.StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
-	f.summary.add(flags)
+	addResultFlags(c)
 	c.MarkFlagsMutuallyExclusive("minimize", "maximize")
 	return c
 }
 
-// tune is the verb. The findings are written whatever happens.
-func (a *app) tune(ctx context.Context, f *tuneFlags, args []string) error {
-	files, err := f.summary.create(a)
+// tuneAndWrite is the verb. The findings are written whatever happens.
+func tuneAndWrite(ctx context.Context, a *app, f *tuneFlags, args []string) error {
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer files.discard()
 	summary := a.newSummary()
-	if err = a.tuneAndWrite(ctx, f, args, summary); err != nil {
-		aborted(summary, err)
-	}
-	if err = errors.Join(err, files.write(summary)); err != nil {
-		return err
-	}
-	return verdictError(summary)
-}
-
-func (a *app) tuneAndWrite(ctx context.Context, f *tuneFlags, args []string, summary *reports.Summary) error {
-	json, err := a.create("--json", f.json)
-	if err != nil {
-		return err
-	}
-	defer json.discard()
 	if err := mayReplaceConfiguration(f.output); err != nil {
-		return err
+		return files.abort(summary, err)
 	}
 	configuration, err := a.create("--output", f.output)
 	if err != nil {
-		return err
+		return files.abort(summary, err)
 	}
 	defer configuration.discard()
-	result, err := a.runTune(ctx, f, args)
+	found, err := runTune(ctx, a, f, args)
 	if err != nil && ctx.Err() != nil && !errors.As(err, new(*batch.Bug)) {
 		err = errInterrupted
 	}
-	if result == nil {
-		return err
+	if found == nil {
+		return files.abort(summary, err)
 	}
-	summary.Tallies = append(summary.Tallies, tuningTally(result))
-	err = errors.Join(err, json.fill(result.WriteJSON), result.WriteTerminal(a.out, a.out.width()))
-	switch improved := result.Outcome == tune.Improved; {
-	case improved && configuration == nil:
-		fmt.Fprintf(a.out, "\n-o FILE writes this configuration:\n\n%s", result.Configuration)
+	summary.Tallies = append(summary.Tallies, tuningTally(found))
+	s := found.Sheet()
+	if err = errors.Join(err, saveConfiguration(configuration, found, s)); err != nil {
+		s.Status = sheet.Undecided
+		aborted(summary, err)
+	}
+	return cmp.Or(errors.Join(err, files.write(result{sheet: s, summary: summary, json: found.WriteJSON})), verdictError(summary))
+}
+
+// saveConfiguration writes a confirmed configuration to a file, which may be nil, and says so in the sheet.
+func saveConfiguration(file *output, r *tune.Result, s *sheet.Sheet) error {
+	switch improved := r.Outcome == tune.Improved; {
+	case improved && file == nil:
+		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: "-o FILE writes the configuration"})
 	case improved:
-		if failure := configuration.fill(result.WriteConfiguration); failure != nil {
-			return errors.Join(err, failure)
+		if err := file.fill(r.WriteConfiguration); err != nil {
+			return err
 		}
-		fmt.Fprintf(a.out, "\nThe configuration was written to %s.\n", configuration.path)
-	case configuration != nil:
-		fmt.Fprintf(a.out, "\nNothing was written to %s.\n", configuration.path)
+		s.Next = append(s.Next, sheet.Fact{Text: "the configuration was written to " + file.path})
+	case file != nil:
+		s.Next = append(s.Next, sheet.Fact{Text: "nothing was written to " + file.path})
 	}
-	return err
+	return nil
 }
 
 // mayReplaceConfiguration refuses a YAML file that tune has not written: it may be a manifest, or today's configuration.
@@ -139,7 +133,7 @@ func tuningTally(r *tune.Result) *reports.Tally {
 	return t
 }
 
-func (a *app) runTune(ctx context.Context, f *tuneFlags, args []string) (*tune.Result, error) {
+func runTune(ctx context.Context, a *app, f *tuneFlags, args []string) (*tune.Result, error) {
 	if args = f.twin.arguments(args); len(args) == 0 {
 		return nil, errors.New("tune requires --cluster FILE or a SCENARIO; see `fauxkube tune --help`")
 	}
@@ -155,7 +149,7 @@ func (a *app) runTune(ctx context.Context, f *tuneFlags, args []string) (*tune.R
 		return nil, fmt.Errorf("--budget: want at least %d runs", tune.MinBudget)
 	}
 	o.Today, o.Placement, o.Seed, o.Jobs, o.Started = f.twin.today, f.twin.placement(), append(f.seed, 1)[0], int(f.jobs), a.started
-	bar := a.newProgressBar(o.Budget, o.Budget, false)
+	bar := a.newProgressBar(o.Budget, o.Budget, isQuiet(a.command))
 	defer bar.stop()
 	o.Ended = bar.step
 	return tune.Run(ctx, found[0], o)

@@ -1,4 +1,5 @@
-package sheet
+// Package curves selects and draws the curves of sweeps and trends.
+package curves
 
 import (
 	"fmt"

@@ -1,0 +1,117 @@
+package comparison
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// Figure writes a value without its unit. It has three significant digits, and no more decimals than the metric.
+func (m *Metric) Figure(x float64) string {
+	rounded, _ := strconv.ParseFloat(m.value(x), 64) // value has written a number.
+	return layout.Number(rounded)
+}
+
+// margin writes the size of a verdict's difference, such as "4.79 s (33 %)".
+func (m *Metric) margin(v *Verdict) string {
+	text := strings.TrimSpace(m.Figure(math.Abs(v.Difference)) + " " + m.Difference)
+	if v.MedianB != 0 && m.Difference != "points" && !m.nothing(v.Difference) {
+		text += " (" + percent(100*math.Abs(v.Difference/v.MedianB)) + ")"
+	}
+	return text
+}
+
+// rivals returns the candidates that can win, and that the first of them is not shown to beat.
+func (d *Document) rivals(scenario string) (all []string) {
+	eligible := d.eligible(scenario)
+	for i := 1; i < len(eligible); i++ {
+		if v := d.pair(scenario, d.first(scenario).Name, eligible[0], eligible[i]); v.word() != "better" {
+			all = append(all, eligible[i])
+		}
+	}
+	return all
+}
+
+// headline names the winner of a scenario and its margin, or says why there is none.
+func (d *Document) headline(scenario string) string {
+	m, eligible := d.first(scenario), d.eligible(scenario)
+	passing := slices.DeleteFunc(d.candidates(), func(s string) bool { return d.exclusion(scenario, s, m).Code == CodeRunsFail })
+	switch {
+	case len(d.complete(scenario)) == 0:
+		return "nothing to compare: no seed has been run by every " + d.noun()
+	case len(passing) == 0:
+		return "no " + d.noun() + " passes every check of the scenario, so none wins"
+	case len(eligible) == 0:
+		return fmt.Sprintf("no %s that can win has been measured in %s", d.noun(), m.Title+m.point())
+	case len(eligible) > 1:
+		return d.contest(scenario, eligible)
+	}
+	value := m.Figure(d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median) + m.unit() + " in " + m.Title + m.point()
+	switch {
+	case len(d.candidates()) == 1:
+		return eligible[0] + " reaches " + value
+	case len(passing) == 1:
+		return "only " + eligible[0] + " passes every check, with " + value
+	}
+	return "only " + eligible[0] + " can win, with " + value
+}
+
+// contest is the headline if several candidates can win. The margin is that over the baseline, or else over the second.
+func (d *Document) contest(scenario string, eligible []string) string {
+	m, leader, other, rivals := d.first(scenario), eligible[0], d.baseline(scenario), d.rivals(scenario)
+	if !slices.Contains(eligible[1:], other) {
+		other = eligible[1]
+	}
+	v, title := d.pair(scenario, m.Name, leader, other), m.Title+m.point()
+	beats := fmt.Sprintf("beats %s by %s in %s", other, m.margin(&v), title)
+	switch {
+	case len(rivals) == 0 && len(eligible) > 2:
+		return leader + " wins, and " + beats
+	case len(rivals) == 0:
+		return leader + " " + beats
+	case v.word() == "better":
+		return fmt.Sprintf("%s %s, but has no clear lead over %s", leader, beats, list(rivals))
+	case v.word() == "worse":
+		return fmt.Sprintf("no winner: %s has the best median in %s, but seed by seed it is behind %s", leader, title, other)
+	case v.Decision == Equal:
+		return fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)
+	}
+	return fmt.Sprintf("no winner: %s can't tell %s from %s in %s", layout.Count(v.Pairs, "seed"), leader, other, title)
+}
+
+// score is the headline of several scenarios.
+func (d *Document) score() string {
+	var parts, lost []string
+	wins, open := map[string]int{}, 0
+	for _, s := range d.Scenarios {
+		switch eligible := d.eligible(s.Name); {
+		case len(eligible) == 0:
+			lost = append(lost, s.Name)
+		case len(d.rivals(s.Name)) > 0:
+			open++
+		default:
+			wins[eligible[0]]++
+		}
+	}
+	candidates := d.candidates()
+	switch {
+	case len(lost) > 0:
+		return "no " + d.noun() + " can win in " + list(lost)
+	case len(candidates) == 1:
+		return candidates[0] + " passes every check"
+	}
+	slices.SortStableFunc(candidates, func(a, b string) int { return wins[b] - wins[a] })
+	for _, s := range candidates {
+		if wins[s] > 0 {
+			parts = append(parts, fmt.Sprintf("%s wins in %d", s, wins[s]))
+		}
+	}
+	if open > 0 {
+		parts = append(parts, fmt.Sprintf("no single winner in %d", open))
+	}
+	return strings.Join(parts, ", ")
+}

@@ -1,0 +1,197 @@
+package comparison
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// WriteTerminal writes the Sheet for a terminal with a number of columns.
+func (d *Document) WriteTerminal(w io.Writer, width int, color bool) error {
+	return d.Sheet().WriteTerminal(w, sheet.Screen{Width: width, Color: color})
+}
+
+// WriteMarkdown writes the Sheet in Markdown.
+func (d *Document) WriteMarkdown(w io.Writer) error { return d.Sheet().WriteMarkdown(w) }
+
+// WriteHTML writes the Page.
+func (d *Document) WriteHTML(w io.Writer) error { return d.Page().WriteHTML(w) }
+
+// Sheet returns the comparison for people, without charts.
+func (d *Document) Sheet() *sheet.Sheet { return d.sheet(false) }
+
+// Page returns the Sheet with charts.
+func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
+
+func (d *Document) sheet(drawn bool) *sheet.Sheet {
+	s := &sheet.Sheet{Status: d.status(), Subject: layout.Count(len(d.Scenarios), "scenario"), Reason: d.score(), Digest: d.Outcome}
+	s.Extent = layout.Count(len(d.named()), d.noun()) + ", " + layout.SeedRanges(d.Seeds)
+	if len(d.Scenarios) == 1 {
+		s.Subject, s.Reason = d.Scenarios[0].Name, d.headline(d.Scenarios[0].Name)
+	} else if d.Partial == "" {
+		each := sheet.Section{Shown: sheet.EvenQuiet}
+		for _, x := range d.Scenarios {
+			each.Lines = append(each.Lines, sheet.Line{Text: d.prefix(x.Name) + d.headline(x.Name)})
+		}
+		s.Sections = append(s.Sections, each)
+	}
+	if d.Partial != "" {
+		s.Reason = d.Partial
+	} else if d.Decided() {
+		s.Next = d.next()
+	}
+	for _, x := range d.Scenarios {
+		s.Findings = append(s.Findings, d.findings(x.Name)...)
+		s.Sections = append(s.Sections, d.sections(x.Name, drawn)...)
+	}
+	s.Sections = append(s.Sections, d.host().shown(sheet.Verbose), d.method().shown(sheet.Verbose))
+	reports.AddNotes(s, d.notes()...)
+	return s
+}
+
+func (d *Document) status() sheet.Status {
+	switch {
+	case d.Partial != "":
+		return sheet.Undecided
+	case d.Decided():
+		return sheet.Done
+	case (&reports.Summary{Tallies: d.Tallies()}).Verdict() == reports.Failed:
+		return sheet.Failed
+	}
+	return sheet.Undecided
+}
+
+// prefix begins a sentence about one of several scenarios.
+func (d *Document) prefix(scenario string) string {
+	if len(d.Scenarios) == 1 {
+		return ""
+	}
+	return scenario + ": "
+}
+
+// next says how to get a winner, if there is none.
+func (d *Document) next() []sheet.Fact {
+	if len(d.candidates()) == 1 {
+		return []sheet.Fact{{Label: "next", Text: "name another " + d.noun() + " to compare it with"}}
+	}
+	for _, x := range d.Scenarios {
+		for _, rival := range d.rivals(x.Name) {
+			if d.pair(x.Name, d.first(x.Name).Name, d.eligible(x.Name)[0], rival).Decision != Undecided {
+				continue
+			}
+			text := fmt.Sprintf("--seeds 1-%d", max(2*len(d.Seeds), seedsFor(1)))
+			if why := d.Hopeless(); why != "" {
+				text += ", because " + why
+			}
+			return []sheet.Fact{{Label: "try", Text: text}}
+		}
+	}
+	return nil
+}
+
+// findings says why candidates cannot win. Those whose runs fail in the same way share a finding.
+func (d *Document) findings(scenario string) []sheet.Finding {
+	var failing, others []sheet.Finding
+	var keys []reports.Key
+	names := map[reports.Key][]string{}
+	for _, s := range d.candidates() {
+		if all := d.tally(scenario, s).Findings; len(all) > 0 {
+			key := all[0].Key()
+			if names[key] = append(names[key], s); len(names[key]) == 1 {
+				keys = append(keys, key)
+			}
+		} else if why := d.whyExcluded(scenario, s); why != "" {
+			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: it " + why})
+		} else if measured := d.Ranked(scenario); len(measured) > 0 && !slices.Contains(measured, s) {
+			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: not all of its runs have measured " + d.first(scenario).Title})
+		}
+	}
+	for _, key := range keys {
+		failing = append(failing, d.failureOf(scenario, names[key]))
+	}
+	return append(failing, others...)
+}
+
+func (d *Document) failureOf(scenario string, candidates []string) sheet.Finding {
+	f := sheet.Finding{Text: d.prefix(scenario) + candidates[0] + " cannot win: it " + d.fails(scenario, candidates[0])}
+	if len(candidates) > 1 {
+		f.Text, f.Affects = d.prefix(scenario)+layout.Count(len(candidates), d.noun())+" cannot win: their runs fail in the same way", candidates
+	}
+	const told = 2
+	first := d.tally(scenario, candidates[0]).Findings
+	for _, x := range first[:min(len(first), told)] {
+		f.Facts = append(f.Facts, sheet.Fact{Label: layout.SeedRanges(x.Seeds[:1]), Text: x.Finding.String()})
+	}
+	f.Facts = append(f.Facts, sheet.Repeat(first[0].Repeat))
+	for _, s := range candidates {
+		for _, x := range d.tally(scenario, s).Findings {
+			f.Details = append(append(f.Details, fmt.Sprintf("%s, %s: %s", s, layout.SeedRanges(x.Seeds), x.Finding)), x.Details...)
+		}
+	}
+	return f
+}
+
+// codeManyPairs is the code of the note that the leader's verdicts do not hold with Holm's correction.
+const codeManyPairs reports.Code = "many-pairs"
+
+// notes returns the notes of all scenarios. One that only some scenarios have begins with their names.
+func (d *Document) notes() []reports.Note {
+	var all sharedNotes
+	for _, x := range d.Scenarios {
+		all.add(x.Name, d.runNotes(x.Name)...)
+		for _, s := range d.candidates() {
+			if text := d.sameBehaviorNote(x.Name, s); text != "" {
+				all.add(x.Name, reports.Note{Code: CodeNoDifference, Message: text})
+			}
+		}
+		if order := d.eligible(x.Name); len(order) > 1 && d.caution(x.Name, order[0]) != "" {
+			text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds",
+				layout.Count(len(d.Ranked(x.Name)), d.noun()), order[0], max(2*len(d.Seeds), seedsFor(len(order)*(len(order)-1)/2)))
+			all.add(x.Name, reports.Note{Code: codeManyPairs, Message: text})
+		}
+	}
+	return all.named(len(d.Scenarios))
+}
+
+// runNotes returns the notes of a scenario's runs. One that only some candidates have begins with their names.
+func (d *Document) runNotes(scenario string) []reports.Note {
+	var all sharedNotes
+	for _, s := range d.candidates() {
+		all.add(s, d.tally(scenario, s).Notes...)
+	}
+	return all.named(len(d.candidates()))
+}
+
+// sharedNotes has each note once, with the candidates or scenarios that have it.
+type sharedNotes struct {
+	notes  []reports.Note
+	owners map[string][]string // by message
+}
+
+func (s *sharedNotes) add(owner string, notes ...reports.Note) {
+	if s.owners == nil {
+		s.owners = map[string][]string{}
+	}
+	for _, n := range notes {
+		if s.owners[n.Message] == nil {
+			s.notes = append(s.notes, n)
+		}
+		s.owners[n.Message] = append(s.owners[n.Message], owner)
+	}
+}
+
+// named returns the notes. Those with fewer than a number of owners name them.
+func (s *sharedNotes) named(owners int) (all []reports.Note) {
+	for _, n := range s.notes {
+		if names := s.owners[n.Message]; len(names) < owners {
+			n.Message = strings.Join(names, ", ") + ": " + n.Message
+		}
+		all = append(all, n)
+	}
+	return all
+}

@@ -1,0 +1,92 @@
+package trend
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// The codes of findings and notes that are no events.
+const (
+	codeWorse    reports.Code = "trend-worse"
+	codeUnusable reports.Code = "report-unusable"
+	codeNoTrend  reports.Code = "no-trend"
+	codeFewSeeds reports.Code = "few-seeds"
+)
+
+// findings returns the trouble of the last reports, the files that cannot be used, and what is still worse than at first.
+func (d *Document) findings() []sheet.Finding {
+	var bad, incomplete, still []sheet.Finding
+	for _, s := range d.Scenarios {
+		switch {
+		case s.last().isBad():
+			bad = append(bad, d.finding(s, s.last(), s.last().Shifts))
+		case s.hasJustLost():
+			incomplete = append(incomplete, d.finding(s, s.last(), s.last().Shifts))
+		case len(s.SinceFirst) > 0:
+			still = append(still, d.finding(s, s.firstWorsening(s.SinceFirst[0].curve), s.SinceFirst))
+		}
+	}
+	for _, text := range d.unusable() {
+		incomplete = append(incomplete, sheet.Finding{Text: "not drawn: " + text, Facts: []sheet.Fact{{Label: "try", Text: "write it again, or move it out of the folder"}}})
+	}
+	return slices.Concat(bad, incomplete, still)
+}
+
+func (d *Document) finding(s *Scenario, e *Entry, shifts []Shift) sheet.Finding {
+	f := sheet.Finding{Text: s.Name + ", report " + d.title(e.Report)}
+	for i := range shifts[:min(len(shifts), shiftsInLead)] {
+		f.Facts = append(f.Facts, sheet.Fact{Text: s.sentence(&shifts[i])})
+	}
+	var events []string
+	for _, event := range e.Events {
+		events = append(events, event.Message)
+	}
+	f.Facts = append(f.Facts, sheet.Fact{Text: strings.Join(events, "; ")})
+	if i := slices.Index(s.Entries, e); i > 0 {
+		f.Facts = append(f.Facts, sheet.Fact{Label: "check", Text: "what was changed after report " + d.title(s.Entries[i-1].Report)})
+	}
+	return f
+}
+
+// Warnings returns the reasons why the verdict may be wrong.
+func (d *Document) Warnings() []reports.Note {
+	if !slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
+		return nil
+	}
+	text := fmt.Sprintf("some reports have fewer than %d seeds: their marks may be chance, and most times are marked only if they change by a second or more", baseline.MinSeeds)
+	return []reports.Note{{Kind: reports.Remark, Code: codeFewSeeds, Message: text}}
+}
+
+// Tallies returns a subject for each scenario and one for the folder, with the findings that lead to the Verdict.
+func (d *Document) Tallies() (all []*reports.Tally) {
+	add := func(t *reports.Tally, code reports.Code, message string, undecided bool) {
+		f := reports.Finding{Source: reports.SourceRun, Code: code, Object: t.Name, Subject: t.Name, Message: message, Undecided: undecided}
+		t.Findings = append(t.Findings, &reports.Tallied{Finding: f})
+	}
+	for _, s := range d.Scenarios {
+		e := s.last()
+		t := &reports.Tally{Name: s.Name, Runs: e.Runs, Findings: []*reports.Tallied{}}
+		switch text := strings.Join(d.entryLine(s, e, len(e.Shifts)).Details, "; "); {
+		case len(e.Failed) > 0:
+			add(t, CodeFailed, text, false)
+		case e.isBad():
+			add(t, codeWorse, text, false)
+		case s.hasJustLost():
+			add(t, CodeFiguresGone, text, true)
+		}
+		all = append(all, t)
+	}
+	folder := &reports.Tally{Name: "reports", Findings: []*reports.Tallied{}}
+	for _, text := range d.unusable() {
+		add(folder, codeUnusable, text, true)
+	}
+	if !d.comparesLastReport() {
+		add(folder, codeNoTrend, "no scenario of the last report is in an earlier one", true)
+	}
+	return append(all, folder)
+}
