@@ -109,7 +109,7 @@ func (p plant) check(t rapid.TB, folder string, drawn plantedRun) {
 	ofRuns := []string{"--json", "--junit", "--markdown", "--html"}
 	expectEverywhere(t, folder, want, ofRuns, "run", file, "--verbose")
 	expectEverywhere(t, folder, want, ofRuns, "test", file, "--verbose")
-	expectEverywhere(t, folder, want, ofRuns, "compare", file, "--scheduler", "default,most-allocated", "--seed", seed)
+	expectEverywhere(t, folder, want, ofRuns, "compare", file, "--scheduler", "default,most-allocated", "--seed", seed, "--verbose")
 	if p.source != reports.SourcePromise { // A hunt plants bugs only in its trials, which have other seeds.
 		expectEverywhere(t, folder, want, []string{"--json", "--junit", "--html"}, "hunt", file, "--seeds", "1", "--stories", "0", "--jobs", "1", "--fresh")
 	}

@@ -153,24 +153,24 @@ func abortMerge(a *app, problem error) error {
 // mergeComparison merges the JSON files of the shards of a comparison.
 func mergeComparison(a *app, flags []string, files []mergedFile) error {
 	d, problem := mergeDocuments(files)
-	var f comparisonFiles
 	own := &cobra.Command{}
-	f.addFlags(own)
+	addResultFlags(own)
 	if err := own.ParseFlags(flags); err != nil {
 		return abortMerge(a, cmp.Or(problem, fmt.Errorf("%w for the JSON of comparisons", err)))
 	}
-	outputs, err := f.create(a)
+	outputs, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer outputs.discard()
+	summary := a.newSummary()
 	if problem != nil {
-		return outputs.abort(problem)
+		return outputs.abort(summary, problem)
 	}
-	if err := errors.Join(outputs.write(d, nil), a.presentComparison(d, false)); err != nil {
+	if err := outputs.write(comparisonResult(outputs, summary, d, nil)); err != nil {
 		return err
 	}
-	return verdictError(outputs.summary)
+	return verdictError(summary)
 }
 
 // mergedFile is the content of an argument of merge, which may be a pipe that can be read only once.
