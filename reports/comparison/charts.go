@@ -54,7 +54,7 @@ func (d *Document) intervalChart(scenario string, order []string) template.HTML 
 			continue
 		}
 		row := chart.Row{
-			Name: d.label(scenario, name), Note: m.value(s.Median), Color: d.color(name), Low: s.Low, Middle: s.Median, High: s.High,
+			Name: d.label(scenario, name), Note: m.Figure(s.Median), Color: d.color(name), Low: s.Low, Middle: s.Median, High: s.High,
 			Tip: fmt.Sprintf("%s: median %s, %s", name, m.value(s.Median), d.interval(s.Seeds, "95 %% interval %s to %s", m.value(s.Low), m.value(s.High))),
 		}
 		for j, x := range d.values(scenario, name, m.Name, m.JudgedAt) {

@@ -16,9 +16,40 @@ func (m *Metric) Figure(x float64) string {
 	return layout.Number(rounded)
 }
 
+// Amount writes a value like Figure, with its unit.
+func (m *Metric) Amount(x float64) string { return m.withUnit(x, m.Unit) }
+
+func (m *Metric) withUnit(x float64, unit string) string {
+	if unit == "ms" && math.Abs(x) >= 1000 {
+		return layout.Seconds(x / 1000)
+	}
+	return strings.TrimSpace(m.Figure(x) + " " + unit)
+}
+
+// MedianRow returns a row of a table: the name and unit of a metric, and its median for each scheduler, or "-".
+func (d *Document) MedianRow(scenario string, m *Metric, schedulers []string) []string {
+	shown, scale := *m, 1.0
+	for _, name := range schedulers {
+		if x := d.Summary(scenario, name, m.Name, m.JudgedAt); x != nil && m.Unit == "ms" && x.Median >= 1000 {
+			shown.Unit, shown.Digits, scale = "s", m.Digits+3, 1000
+		}
+	}
+	row := []string{shown.rowTitle()}
+	for _, name := range schedulers {
+		cell := "-"
+		if x := d.Summary(scenario, name, m.Name, m.JudgedAt); x != nil {
+			if cell = shown.Figure(x.Median / scale); m.Simulated && d.assumesCost(name) {
+				cell += " assumed"
+			}
+		}
+		row = append(row, cell)
+	}
+	return row
+}
+
 // margin writes the size of a verdict's difference, such as "4.79 s (33 %)".
 func (m *Metric) margin(v *Verdict) string {
-	text := strings.TrimSpace(m.Figure(math.Abs(v.Difference)) + " " + m.Difference)
+	text := m.withUnit(math.Abs(v.Difference), m.Difference)
 	if v.MedianB != 0 && m.Difference != "points" && !m.nothing(v.Difference) {
 		text += " (" + percent(100*math.Abs(v.Difference/v.MedianB)) + ")"
 	}
@@ -50,7 +81,7 @@ func (d *Document) headline(scenario string) string {
 	case len(eligible) > 1:
 		return d.contest(scenario, eligible)
 	}
-	value := m.Figure(d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median) + m.unit() + " in " + m.Title + m.point()
+	value := m.Amount(d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median) + " in " + m.Title + m.point()
 	switch {
 	case len(d.candidates()) == 1:
 		return eligible[0] + " reaches " + value
@@ -60,12 +91,17 @@ func (d *Document) headline(scenario string) string {
 	return "only " + eligible[0] + " can win, with " + value
 }
 
-// contest is the headline if several candidates can win. The margin is that over the baseline, or else over the second.
-func (d *Document) contest(scenario string, eligible []string) string {
-	m, leader, other, rivals := d.first(scenario), eligible[0], d.baseline(scenario), d.rivals(scenario)
-	if !slices.Contains(eligible[1:], other) {
-		other = eligible[1]
+// opponent returns the candidate with which the headline compares the first of several: the baseline, or else the second.
+func (d *Document) opponent(scenario string, eligible []string) string {
+	if baseline := d.baseline(scenario); slices.Contains(eligible[1:], baseline) {
+		return baseline
 	}
+	return eligible[1]
+}
+
+// contest is the headline if several candidates can win.
+func (d *Document) contest(scenario string, eligible []string) string {
+	m, leader, other, rivals := d.first(scenario), eligible[0], d.opponent(scenario, eligible), d.rivals(scenario)
 	v, title := d.pair(scenario, m.Name, leader, other), m.Title+m.point()
 	beats := fmt.Sprintf("beats %s by %s in %s", other, m.margin(&v), title)
 	switch {
@@ -109,6 +145,9 @@ func (d *Document) score() string {
 		if wins[s] > 0 {
 			parts = append(parts, fmt.Sprintf("%s wins in %d", s, wins[s]))
 		}
+	}
+	if len(parts) == 0 {
+		return "none has a single winner"
 	}
 	if open > 0 {
 		parts = append(parts, fmt.Sprintf("no single winner in %d", open))

@@ -55,7 +55,7 @@ func (d *Document) ranking(scenario, suffix string) sheet.Section {
 		return sheet.Section{}
 	}
 	s := sheet.Section{Title: fmt.Sprintf("%s (%s is better)%s", capital(m.rowTitle()), m.Better, suffix)}
-	s.Table = [][]sheet.Cell{sheet.Cells(d.noun(), "median", "minus "+baseline, "95 % interval", "verdict")}
+	s.Table = [][]sheet.Cell{sheet.Cells(d.noun(), "median", "minus "+baseline+" by seed", "95 % interval", "verdict")}
 	for _, name := range d.listed(scenario) {
 		x := d.Summary(scenario, name, m.Name, m.JudgedAt)
 		if x == nil {
@@ -258,18 +258,8 @@ func (d *Document) medians(scenario, suffix string) section {
 	s := section{title: "Medians of the other metrics" + suffix, header: append([]string{"metric"}, d.labels(scenario, listed)...)}
 	var equal [][]string
 	for _, m := range d.judged() {
-		row, measured := []string{m.rowTitle()}, false
-		for _, scheduler := range listed {
-			cell := "-"
-			if x := d.Summary(scenario, scheduler, m.Name, m.JudgedAt); x != nil {
-				if cell, measured = m.Figure(x.Median), true; m.Simulated && d.assumesCost(scheduler) {
-					cell += " assumed"
-				}
-			}
-			row = append(row, cell)
-		}
-		switch {
-		case !measured, m == d.first(scenario):
+		switch row := d.MedianRow(scenario, m, listed); {
+		case !slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "-" }), m == d.first(scenario):
 		case len(slices.Compact(slices.Clone(row[1:]))) == 1:
 			equal = append(equal, row)
 		default:

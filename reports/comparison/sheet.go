@@ -43,7 +43,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	if d.Partial != "" {
 		s.Reason = d.Partial
 	} else if d.Decided() {
-		s.Next = d.next()
+		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.EvenQuiet, Lines: d.next()}) // It must not be lost below the tables.
 	}
 	for _, x := range d.Scenarios {
 		s.Findings = append(s.Findings, d.findings(x.Name)...)
@@ -75,9 +75,9 @@ func (d *Document) prefix(scenario string) string {
 }
 
 // next says how to get a winner, if there is none.
-func (d *Document) next() []sheet.Fact {
+func (d *Document) next() []sheet.Line {
 	if len(d.candidates()) == 1 {
-		return []sheet.Fact{{Label: "next", Text: "name another " + d.noun() + " to compare it with"}}
+		return sheet.Lines("next: name another " + d.noun() + " to compare it with")
 	}
 	for _, x := range d.Scenarios {
 		for _, rival := range d.rivals(x.Name) {
@@ -88,7 +88,7 @@ func (d *Document) next() []sheet.Fact {
 			if why := d.Hopeless(); why != "" {
 				text += ", because " + why
 			}
-			return []sheet.Fact{{Label: "try", Text: text}}
+			return sheet.Lines("try: " + text)
 		}
 	}
 	return nil
@@ -149,7 +149,7 @@ func (d *Document) notes() []reports.Note {
 				all.add(x.Name, reports.Note{Code: CodeNoDifference, Message: text})
 			}
 		}
-		if order := d.eligible(x.Name); len(order) > 1 && d.caution(x.Name, order[0]) != "" {
+		if order := d.eligible(x.Name); len(order) > 1 && d.caution(x.Name, order[0]) != "" && !slices.Contains(d.rivals(x.Name), d.opponent(x.Name, order)) {
 			text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds",
 				layout.Count(len(d.Ranked(x.Name)), d.noun()), order[0], max(2*len(d.Seeds), seedsFor(len(order)*(len(order)-1)/2)))
 			all.add(x.Name, reports.Note{Code: codeManyPairs, Message: text})

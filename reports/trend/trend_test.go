@@ -36,7 +36,7 @@ func TestWhatIsNewInTheLastReport(t *testing.T) {
 		want    string
 	}{
 		{runs(nil), reports.Held, "no figure has become worse by more than 10 %"},
-		{runs(slow), reports.Failed, "worse: start-up time of pods p99 is 4.007 s, and was 2.003 s in report 1"},
+		{runs(slow), reports.Failed, "worse: start-up time of pods p99 is 4.01 s, and was 2 s in report 1"},
 		{runs(func(r *reports.Report) { r.Latencies[0].P99 /= 2 }), reports.Held, "better: start-up time of pods p99"},
 		{runs(func(r *reports.Report) { slow(r); r.CostTable.Fingerprint = "2" }), reports.Failed, "another cost table"},
 		{runs(func(r *reports.Report) { r.Scenario.Inputs = "2" }), reports.Held, "other inputs, but no figure is marked: report 3"},

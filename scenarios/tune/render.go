@@ -50,7 +50,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 	switch r.Outcome {
 	case Improved:
 		v := r.verdict(r.Goal.Name)
-		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned beats %s: %s instead of %s in %s", r.Today, r.Goal.Figure(v.MedianA), amount(&r.Goal, v.MedianB), r.Goal.Title)
+		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned beats %s: %s instead of %s in %s", r.Today, r.Goal.Amount(v.MedianA), r.Goal.Amount(v.MedianB), r.Goal.Title)
 		if losses := r.losses(); len(losses) > 0 {
 			s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: sheet.Lines("It is worse in " + strings.Join(losses, ", ") + ".")}}
 		}
@@ -77,7 +77,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		scorings.Lines = append(scorings.Lines, sheet.Line{Text: "tuned: " + r.Winner.String()})
 	}
 	if r.Confirmation != nil {
-		s.Extent += ", the best one tested on the new " + layout.SeedRanges(r.Confirmation.Seeds)
+		s.Extent += ", final test on " + layout.SeedRanges(r.Confirmation.Seeds)
 		s.Sections = append(s.Sections, sheet.Section{Table: r.medians()})
 	}
 	s.Sections = append(s.Sections, scorings, r.evidence(), sheet.Section{Title: "Configuration", Shown: sheet.Verbose, Code: r.Configuration})
@@ -116,16 +116,7 @@ func (r *Result) medians() [][]sheet.Cell {
 		if v == nil {
 			continue
 		}
-		unit, _, _ := strings.Cut(m.Unit, " of ")
-		row := []string{strings.TrimSuffix(m.Title+", "+unit, ", ")}
-		if m.JudgedAt != nil {
-			row[0] += fmt.Sprintf(", p%g", *m.JudgedAt)
-		}
-		for _, name := range schedulers {
-			if row = append(row, "-"); d.Summary(r.Scenario, name, m.Name, m.JudgedAt) != nil {
-				row[len(row)-1] = m.Figure(d.Summary(r.Scenario, name, m.Name, m.JudgedAt).Median)
-			}
-		}
+		row := d.MedianRow(r.Scenario, m, schedulers)
 		rows[word(v)] = append(rows[word(v)], append(row, word(v)))
 	}
 	return sheet.Table(header, slices.Concat(rows[better], rows[worse], rows[unclear], rows[equal]))
@@ -152,8 +143,4 @@ func word(v *comparison.Verdict) string {
 		return better
 	}
 	return worse
-}
-
-func amount(m *comparison.Metric, value float64) string {
-	return strings.TrimSpace(m.Figure(value) + " " + m.Unit)
 }

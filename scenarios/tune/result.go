@@ -126,7 +126,7 @@ func (s *search) decide(r *Result, winner *candidate, d *comparison.Document) {
 		v := r.verdict(s.goal.Name)
 		r.Outcome = Improved
 		r.Conclusion = fmt.Sprintf("A configuration is better than today's (%s) in %s: %s instead of %s, on %d seeds that the search has not seen.",
-			r.Today, s.goal.Title, s.goal.Figure(v.MedianA), amount(&s.goal, v.MedianB), v.Pairs)
+			r.Today, s.goal.Title, s.goal.Amount(v.MedianA), s.goal.Amount(v.MedianB), v.Pairs)
 		if losses := r.losses(); len(losses) > 0 {
 			r.Conclusion += " It is worse in " + strings.Join(losses, ", ") + "."
 		}
@@ -154,7 +154,7 @@ func (r *Result) losses() (all []string) {
 	for i := range r.Confirmation.Metrics {
 		m := &r.Confirmation.Metrics[i]
 		if v := r.verdict(m.Name); word(v) == worse {
-			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, m.Figure(v.MedianA), amount(m, v.MedianB)))
+			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, m.Amount(v.MedianA), m.Amount(v.MedianB)))
 		}
 	}
 	return all
@@ -206,5 +206,5 @@ func (s *search) mean(c *candidate) string {
 	if values == nil {
 		return "unknown value"
 	}
-	return "mean of " + amount(&s.goal, statistics.Mean(values))
+	return "mean of " + s.goal.Amount(statistics.Mean(values))
 }
