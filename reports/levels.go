@@ -33,7 +33,7 @@ var levels = map[Level][]Code{
 		"external-names", "nfs-assumed", "assumed-namespace", "fit-prices", "fit-by-requests", "fit-no-preemption", "fit-order-matters",
 		"nodes-not-removed", "cost-includes-delay", "stability-unchecked",
 		// What the user has asked for or accepted.
-		"settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "not-ready", "inactive", "keeps-writing",
+		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "not-ready", "inactive", "keeps-writing",
 		"end-state-differs", "fault-idle", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without",
 		"hunt-faults", "judged-in-part", "hunt-judged-in-part",
 		// Input that a real cluster would not use either.

@@ -103,14 +103,14 @@ func (d *Document) opponent(scenario string, eligible []string) string {
 func (d *Document) contest(scenario string, eligible []string) string {
 	m, leader, other, rivals := d.first(scenario), eligible[0], d.opponent(scenario, eligible), d.rivals(scenario)
 	v, title := d.pair(scenario, m.Name, leader, other), m.Title+m.point()
-	beats := fmt.Sprintf("beats %s by %s in %s", other, m.margin(&v), title)
+	lead := fmt.Sprintf("better than %s by %s in %s", other, m.margin(&v), title)
 	switch {
 	case len(rivals) == 0 && len(eligible) > 2:
-		return leader + " wins, and " + beats
+		return leader + " is best, and " + lead
 	case len(rivals) == 0:
-		return leader + " " + beats
+		return leader + " is " + lead
 	case v.word() == "better":
-		return fmt.Sprintf("%s %s, but has no clear lead over %s", leader, beats, list(rivals))
+		return fmt.Sprintf("%s is %s, but has no clear lead over %s", leader, lead, list(rivals))
 	case v.word() == "worse":
 		return fmt.Sprintf("no winner: %s has the best median in %s, but seed by seed it is behind %s", leader, title, other)
 	case v.Decision == Equal:

@@ -82,13 +82,14 @@ func TestEveryPageIsIndexed(t *testing.T) {
 
 // A written page begins with a command and its output, which other tests run and compare.
 func TestEveryPageBeginsWithASample(t *testing.T) {
-	generated := []string{"codes.md", "fields.md", "flags.md"}
+	// The first three are generated. The command of serve.md does not end, and that of go.md needs a module of the reader's.
+	exempt := []string{"codes.md", "fields.md", "flags.md", "serve.md", "go.md"}
 	paths, err := filepath.Glob(repository + "/cmd/fauxkube/docs/*.md")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
 	for _, path := range paths {
-		if name := filepath.Base(path); !slices.Contains(generated, name) && !beginsWithSample(string(read(t, path))) {
+		if name := filepath.Base(path); !slices.Contains(exempt, name) && !beginsWithSample(string(read(t, path))) {
 			t.Errorf("%s has no console block with a command and its output before its first section", name)
 		}
 	}
@@ -348,6 +349,7 @@ func (p *sampledPage) compare(t *testing.T, line, shown, output string) {
 	if !onlyFigures || os.Getenv("UPDATE_SCRIPTS") == "" {
 		t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", p.path, line, shown, printed)
 	}
+	printed = regexp.MustCompile(`(?m)^digest: .*`).ReplaceAllString(printed, "...")
 	p.text, p.changed = strings.Replace(p.text, line+"\n"+shown, line+"\n"+printed, 1), true
 }
 
