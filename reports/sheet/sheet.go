@@ -98,6 +98,7 @@ const (
 	InPage           // only in a page
 	Folded           // closed in a page, and in a terminal only if that is verbose
 	Verbose          // open in a page and in Markdown, and in a terminal only if that is verbose
+	Requested        // everywhere and in full, because the user has asked for it; it does not count towards Height
 )
 
 // Line is a sentence with what explains it.

@@ -39,6 +39,8 @@ type limits struct {
 	rows, warning int
 }
 
+var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited}
+
 // shorter are tried in order until a sheet fits.
 var shorter = []limits{
 	{5, 4, 3, 3, 24, 5}, {5, 4, 3, 3, 12, 4}, {5, 3, 2, 3, 8, 3}, {5, 2, 2, 3, 5, 3}, {5, 2, 2, 3, 3, 2}, {5, 1, 2, 3, 0, 2}, {5, 1, 1, 2, 0, 2},
@@ -50,16 +52,27 @@ func (s *Sheet) WriteTerminal(w io.Writer, screen Screen) error {
 	screen.Width = cmp.Or(screen.Width, 100)
 	tries := shorter
 	if screen.Verbose {
-		tries = []limits{{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited}}
+		tries = []limits{whole}
 	}
 	var t terminal
 	for _, l := range tries {
 		t = terminal{Screen: screen, limits: l, text: min(screen.Width, widestText)}
-		if t.sheet(s); len(t.out) <= Height {
+		if t.sheet(s); len(t.out)-t.requested <= Height {
 			break
 		}
 	}
 	_, err := io.WriteString(w, strings.Join(t.out, "\n")+"\n")
+	return err
+}
+
+// WriteSections writes sections in full for a terminal, for output that has no verdict.
+func WriteSections(w io.Writer, sections []Section, screen Screen) error {
+	screen.Width = cmp.Or(screen.Width, 100)
+	t := terminal{Screen: screen, limits: whole, text: min(screen.Width, widestText)}
+	for i := range sections {
+		t.section(&sections[i])
+	}
+	_, err := io.WriteString(w, strings.Join(append(t.out, ""), "\n"))
 	return err
 }
 
@@ -69,6 +82,8 @@ type terminal struct {
 	limits
 	text int // the width of sentences
 	out  []string
+	// requested counts the lines of sections that are shown in full.
+	requested int
 	// apart is true if the next line begins a paragraph, and omitted if --verbose has more to show.
 	apart, omitted bool
 }
@@ -196,6 +211,10 @@ func (t *terminal) fact(f Fact, indent string, lines int) {
 func (t *terminal) section(s *Section) {
 	if !s.hasText() || s.Shown == InPage || t.Quiet && s.Shown != EvenQuiet {
 		return
+	}
+	if s.Shown == Requested {
+		defer func(l limits, before int) { t.limits, t.requested = l, t.requested+len(t.out)-before }(t.limits, len(t.out))
+		t.limits = whole
 	}
 	if t.rows == 0 || !t.Verbose && (s.Shown == Folded || s.Shown == Verbose) {
 		t.omitted = true
