@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -261,7 +262,7 @@ func (a Answer) Lines(indent string, s Screen) []string {
 	}
 	height := answerHeight
 	if s.Verbose {
-		height = everything
+		height = math.MaxInt
 	}
 	text := a.Text
 	if a.When != "" {
@@ -275,16 +276,4 @@ func (a Answer) Lines(indent string, s Screen) []string {
 	return slices.Concat(
 		layout.Limit(layout.Wrap(text, indent+"result: ", hanging, s.text()), height, s.text()),
 		layout.Limit(layout.Wrap(a.Cause, indent+label, hanging, s.text()), height, s.text()))
-}
-
-// questionLines returns the scenario's description for a terminal.
-func (r *Report) questionLines(indent string, s Screen) []string {
-	if strings.TrimSpace(r.Scenario.Description) == "" {
-		return nil
-	}
-	lines := layout.Wrap(r.Scenario.Description, indent, indent, s.text())
-	if s.Verbose {
-		return lines
-	}
-	return layout.Limit(lines, 2, s.text())
 }

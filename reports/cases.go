@@ -37,16 +37,6 @@ func (g *group) hostSeconds() (sum float64) {
 	return sum
 }
 
-func (g *group) failing() []uint64 {
-	var seeds []uint64
-	for _, r := range g.runs {
-		if !r.Held() {
-			seeds = append(seeds, r.Seed)
-		}
-	}
-	return seeds
-}
-
 // remarks returns the notes of all runs without duplicates, except those about saturation, and what became of their requests.
 func (g *group) remarks() []string {
 	all := g.traffic()

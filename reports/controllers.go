@@ -91,12 +91,11 @@ func (r *Report) ControllerTime() string {
 	return text
 }
 
-// controllerLines has a line for each controller.
-func controllerLines(all []Controller, indent string, width int) (lines []string) {
+func controllerSentences(all []Controller) (texts []string) {
 	for i := range all {
-		lines = append(lines, layout.Wrap(all[i].String(), indent, indent+"  ", width)...)
+		texts = append(texts, all[i].String())
 	}
-	return lines
+	return texts
 }
 
 // controllers returns the starts and requests of each controller, summed over all runs.
@@ -117,27 +116,13 @@ func (g *group) controllers() (sums []Controller) {
 	return sums
 }
 
-// markdownControllers is a table of the controllers of all scenarios. It is empty if none ran.
-func markdownControllers(all []*group) string {
-	var b strings.Builder
-	for _, g := range all {
-		for _, c := range g.controllers() {
-			fmt.Fprintf(&b, "| %s | %s | %d | %d | %d |\n", layout.Markdown(g.name), layout.Markdown(c.Image), c.Starts, c.Requests, c.Refused)
-		}
-	}
-	if b.Len() == 0 {
-		return ""
-	}
-	return "\n| scenario | real controller | starts | requests | refused |\n|---|---|---|---|---|\n" + b.String()
-}
-
-// controllers prints the table of --verbose.
-func (p *printer) controllers(r *Report) {
+// controllers adds the table of --verbose.
+func (t *tables) controllers(r *Report) {
 	var rows [][]string
 	for _, c := range r.Controllers {
 		rows = append(rows, []string{c.Image, fmt.Sprint(c.Starts), fmt.Sprint(c.Requests), fmt.Sprint(c.Writes), fmt.Sprint(c.Refused), strings.Join(c.Handles, ", ")})
 	}
-	p.table("Real controllers", []string{"image", "starts", "requests", "writes", "refused", "handles"}, rows)
+	t.folded("Real controllers", []string{"image", "starts", "requests", "writes", "refused", "handles"}, rows)
 }
 
 func (c *figureList) controllers() {

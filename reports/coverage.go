@@ -53,8 +53,8 @@ func pausedChecks(all []CheckCoverage) []CheckCoverage {
 // judgedPercent rounds down, so that a check that paused never shows 100 %.
 func judgedPercent(share float64) string { return fmt.Sprintf("%.0f %%", math.Floor(100*share)) }
 
-// checks prints the checks that were paused.
-func (p *printer) checks(r *Report) {
+// checks adds the checks that were paused.
+func (t *tables) checks(r *Report) {
 	var rows [][]string
 	for _, c := range pausedChecks(r.Checks) {
 		var pauses []string
@@ -63,5 +63,5 @@ func (p *printer) checks(r *Report) {
 		}
 		rows = append(rows, []string{string(c.Guarantee), judgedPercent(c.JudgedShare), strings.Join(pauses, ", ")})
 	}
-	p.table("Checks that paused", []string{"guarantee", "judged", "paused"}, rows)
+	t.folded("Checks that paused", []string{"guarantee", "judged", "paused"}, rows)
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // Decision explains a scheduling attempt for a pod.
@@ -44,9 +46,9 @@ type Score struct {
 
 // WriteDecisions writes explanations for a terminal.
 func WriteDecisions(w io.Writer, decisions []Decision, s Screen) error {
-	p := &printer{w: w, screen: s}
-	p.decisions(decisions)
-	return p.err
+	var t tables
+	t.decisions(decisions)
+	return sheet.WriteSections(w, t.sections, sheet.Screen(s))
 }
 
 // Maximum numbers of rows in a decision's tables.
@@ -56,7 +58,7 @@ const (
 	namedNodes    = 3
 )
 
-func (p *printer) decisions(decisions []Decision) {
+func (t *tables) decisions(decisions []Decision) {
 	for i := range decisions {
 		d := &decisions[i]
 		outcome := "chose " + d.Node
@@ -65,14 +67,14 @@ func (p *printer) decisions(decisions []Decision) {
 		} else if d.Message != "" {
 			outcome += " (" + d.Message + ")"
 		}
-		p.printf("\nPod %s, attempt %d at %s: %s %s\n", d.Pod, d.Attempt, at(d.At), d.Scheduler, outcome)
-		p.scores(d)
-		p.refusals(d)
+		t.sentences("", sheet.Requested, fmt.Sprintf("Pod %s, attempt %d at %s: %s %s", d.Pod, d.Attempt, at(d.At), d.Scheduler, outcome))
+		t.scores(d)
+		t.refusals(d)
 	}
 }
 
 // scores shows the nodes that were scored, best first.
-func (p *printer) scores(d *Decision) {
+func (t *tables) scores(d *Decision) {
 	var compared []*DecisionNode
 	for i := range d.Nodes {
 		if len(d.Nodes[i].Scores) > 0 {
@@ -95,11 +97,11 @@ func (p *printer) scores(d *Decision) {
 		}
 		rows = append(rows, row)
 	}
-	p.table(fmt.Sprintf("Scores (raw) of the best %d of %d nodes that were compared", len(rows), len(compared)), header, rows)
+	t.add(fmt.Sprintf("Scores (raw) of the best %d of %d nodes that were compared", len(rows), len(compared)), sheet.Requested, header, rows)
 }
 
 // refusals shows each reason once, with the number of nodes.
-func (p *printer) refusals(d *Decision) {
+func (t *tables) refusals(d *Decision) {
 	type group struct {
 		plugin, why string
 		nodes       []string
@@ -125,5 +127,5 @@ func (p *printer) refusals(d *Decision) {
 		}
 		rows = append(rows, []string{fmt.Sprint(len(g.nodes)), g.plugin, g.why, names})
 	}
-	p.table("Refusals", []string{"nodes", "plugin", "reason", ""}, rows)
+	t.add("Refusals", sheet.Requested, []string{"nodes", "plugin", "reason", "names"}, rows)
 }

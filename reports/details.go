@@ -1,90 +1,128 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// details prints the tables of --verbose.
-func (p *printer) details(r *Report) {
-	p.timeline(r)
-	p.expectations(r)
-	p.measures(r)
-	p.checks(r)
-	p.traffic(r)
-	p.latencies(r)
-	p.requests(r)
-	p.controllers(r)
-	p.storeLoad(r)
-	p.costs(r)
-	if r.CostTable != nil {
-		p.printf("cost table: %s\n", layout.OneLine(r.CostTable.String()))
+// tables collects the sections of a sheet, and leaves out empty ones.
+type tables struct{ sections []sheet.Section }
+
+func (t *tables) add(title string, shown sheet.Shown, header []string, rows [][]string) {
+	if len(rows) == 0 {
+		return
 	}
+	table := sheet.Table(header, rows)
+	if column := slices.Index(header, "verdict"); column >= 0 {
+		for _, row := range table[1:] {
+			row[column].Status = Verdict(row[column].Text).Status()
+		}
+	}
+	t.sections = append(t.sections, sheet.Section{Title: title, Shown: shown, Table: table})
+}
+
+func (t *tables) folded(title string, header []string, rows [][]string) {
+	t.add(title, sheet.Folded, header, rows)
+}
+
+func (t *tables) sentences(title string, shown sheet.Shown, texts ...string) {
+	if len(texts) > 0 {
+		t.sections = append(t.sections, sheet.Section{Title: title, Shown: shown, Lines: sheet.Lines(texts...)})
+	}
+}
+
+func milliseconds(v float64) string { return layout.Seconds(v / 1000) }
+
+// details adds the tables of --verbose.
+func (t *tables) details(r *Report) {
+	t.timeline(r)
+	t.expectations(r)
+	t.measures(r)
+	t.checks(r)
+	t.traffic(r)
+	t.latencies(r)
+	t.requests(r)
+	t.controllers(r)
+	t.storeLoad(r)
+	t.costs(r)
+	if r.Digest != "" {
+		t.store(r)
+		t.simulation(r)
+	}
+}
+
+func (t *tables) store(r *Report) {
 	s := r.Store
-	p.printf("\nstore: revision %d, %d keys, %d leader changes, %d fsyncs\n", s.Revision, s.Keys, s.LeaderChanges, s.Fsyncs)
+	t.folded("Store", []string{"revision", "keys", "leader changes", "fsyncs"},
+		[][]string{{fmt.Sprint(s.Revision), layout.Grouped(s.Keys), layout.Grouped(s.LeaderChanges), layout.Grouped(s.Fsyncs)}})
 	if b := r.Boot; b != nil {
-		p.printf("boot, not counted above: %.1f s, %d requests with a p99 of %s ms, %.3f s of CPU, %d fsyncs\n", b.Seconds, b.Requests, ms(b.APICallP99), b.CPUSeconds, b.Fsyncs)
+		t.folded("Boot, not counted above", []string{"duration", "requests", "p99", "CPU", "fsyncs"},
+			[][]string{{layout.Seconds(b.Seconds), fmt.Sprint(b.Requests), milliseconds(b.APICallP99), layout.Seconds(b.CPUSeconds), fmt.Sprint(b.Fsyncs)}})
 	}
-	if s.SteadySeconds > 0 {
+}
+
+func (t *tables) simulation(r *Report) {
+	var texts []string
+	if r.CostTable != nil {
+		texts = append(texts, "cost table: "+r.CostTable.String())
+	}
+	if s := r.Store; s.SteadySeconds > 0 {
 		effect := "their latencies and CPU times are estimated"
 		if r.Definitions == 0 {
 			effect = "counts and CPU times lack them"
 		}
-		p.printf("heartbeats: left out for %.0f s, with %d requests; %s, unless you give --all-heartbeats\n", s.SteadySeconds, s.SkippedRequests, effect)
+		texts = append(texts, fmt.Sprintf("heartbeats: left out for %s, with %d requests; %s, unless you give --all-heartbeats",
+			layout.Seconds(s.SteadySeconds), s.SkippedRequests, effect))
 	}
 	if text := r.ControllerTime(); text != "" {
-		p.printf("%s\n", text)
+		texts = append(texts, text)
 	}
-	p.printf("%s events a second\noutcome: %s\n", thousands(r.Host.EventsPerSecond), r.Outcome)
+	t.sentences("Simulation", sheet.Folded, append(texts, layout.Grouped(int64(r.Host.EventsPerSecond))+" events a second", "outcome: "+r.Outcome)...)
 }
 
-func (p *printer) timeline(r *Report) {
+func (t *tables) timeline(r *Report) {
 	var rows [][]string
 	for _, s := range r.Timeline {
-		name, text := s.ID, cmp.Or(s.Error, s.What)
-		if s.Unnamed {
-			name, text = "", strings.TrimSuffix(s.What+": "+s.Error, ": ")
-		}
-		rows = append(rows, []string{string(s.Verdict), at(s.Started), at(s.Ended), at(s.Convergence), name, text})
+		rows = append(rows, []string{s.description(), string(s.Verdict), at(s.Started), at(s.Ended), at(s.Convergence)})
 	}
-	p.table("Steps", []string{"", "began", "ended", "converged after", "step", ""}, rows)
+	t.folded("Steps", []string{"step", "verdict", "began", "ended", "converged after"}, rows)
 }
 
-func (p *printer) expectations(r *Report) {
+func (t *tables) expectations(r *Report) {
 	var rows [][]string
 	for _, e := range r.Expectations {
-		rows = append(rows, []string{string(e.Verdict), at(e.At), e.Kind, e.ID, e.Text})
+		rows = append(rows, []string{e.Title(), string(e.Verdict), at(e.At), e.Kind + ": " + e.Text})
 	}
-	p.table("Expectations", []string{"", "at", "", "what", ""}, rows)
+	t.folded("Expectations", []string{"expectation", "verdict", "at", "condition"}, rows)
 }
 
-func (p *printer) measures(r *Report) {
+func (t *tables) measures(r *Report) {
 	var rows [][]string
 	for _, m := range r.Measures {
-		rows = append(rows, []string{string(m.Verdict), m.Metric, figure(m.Value), m.Bound, m.Message})
+		rows = append(rows, []string{r.NameSteps(m.Metric), string(m.Verdict), m.amount(), m.Bound})
 	}
-	p.table("Measures", []string{"", "metric", "value", "bound", ""}, rows)
+	t.folded("Measures", []string{"metric", "verdict", "value", "bound"}, rows)
 }
 
-func (p *printer) latencies(r *Report) {
+func (t *tables) latencies(r *Report) {
 	var rows [][]string
 	for _, l := range r.Latencies {
 		name := l.Name
 		if l.Labels != "" {
 			name += "{" + l.Labels + "}"
 		}
-		rows = append(rows, []string{name, fmt.Sprint(l.Count), ms(l.P50), ms(l.P90), ms(l.P99), ms(l.Max)})
+		rows = append(rows, []string{name, fmt.Sprint(l.Count), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
 	}
-	p.table("Simulated latency, ms", []string{"", "count", "p50", "p90", "p99", "max"}, rows)
+	t.folded("Simulated latency", []string{"latency", "count", "p50", "p90", "p99", "max"}, rows)
 }
 
 // requests sums the requests of each client over verbs, resources and codes. The JSON output contains the individual
 // numbers.
-func (p *printer) requests(r *Report) {
+func (t *tables) requests(r *Report) {
 	type sum struct {
 		client               string
 		reads, writes, fails int64
@@ -109,22 +147,23 @@ func (p *printer) requests(r *Report) {
 	for _, s := range sums {
 		rows = append(rows, []string{s.client, fmt.Sprint(s.reads), fmt.Sprint(s.writes), fmt.Sprint(s.fails)})
 	}
-	p.table("API requests", []string{"client", "reads", "writes", "refused"}, rows)
+	t.folded("API requests", []string{"client", "reads", "writes", "refused"}, rows)
 }
 
 // storeLoad shows throughput, latency, leader changes and faults in one table.
-func (p *printer) storeLoad(r *Report) {
+func (t *tables) storeLoad(r *Report) {
 	if r.StoreLoad == nil {
 		return
 	}
 	var rows [][]string
 	for _, w := range r.StoreLoad.Windows {
 		rows = append(rows, []string{
-			seconds(w.At), fmt.Sprintf("%.1f", w.PerSecond), fmt.Sprint(w.Failed), ms(w.WriteP50), ms(w.WriteP99), ms(w.ReadP50), ms(w.ReadP99),
+			seconds(w.At), layout.Number(w.PerSecond), fmt.Sprint(w.Failed),
+			milliseconds(w.WriteP50), milliseconds(w.WriteP99), milliseconds(w.ReadP50), milliseconds(w.ReadP99),
 			strings.Join(w.Leaders, ", "), strings.Join(w.Faults, ", "),
 		})
 	}
-	p.table("The store under load", []string{"from", "answers/s", "failed", "write p50, ms", "p99", "read p50, ms", "p99", "new leader", "faults"}, rows)
+	t.folded("The store under load", []string{"from", "answers/s", "failed", "write p50", "p99", "read p50", "p99", "new leader", "faults"}, rows)
 	rows = nil
 	for _, e := range r.StoreLoad.Exits {
 		times := ""
@@ -133,20 +172,20 @@ func (p *printer) storeLoad(r *Report) {
 		}
 		rows = append(rows, []string{seconds(e.At), e.Host, e.Why, times})
 	}
-	p.table("Members that ended themselves", []string{"at", "host", "why", ""}, rows)
+	t.folded("Members that ended themselves", []string{"at", "host", "why", "repeated"}, rows)
 }
 
-// shownCosts is the number of rows of the cost model that the terminal shows.
+// shownCosts is the number of rows of the cost model that a sheet has.
 const shownCosts = 8
 
-func (p *printer) costs(r *Report) {
+func (t *tables) costs(r *Report) {
 	var rows [][]string
 	for _, c := range r.Costs[:min(len(r.Costs), shownCosts)] {
 		operation := c.Operation
 		if c.Assumed {
 			operation += " (assumed cost)"
 		}
-		rows = append(rows, []string{operation, fmt.Sprint(c.Count), fmt.Sprintf("%.3f", c.CPUSeconds), fmt.Sprintf("%.1f %%", 100*c.Share)})
+		rows = append(rows, []string{operation, fmt.Sprint(c.Count), layout.Seconds(c.CPUSeconds), layout.Percent(c.Share)})
 	}
-	p.table("Simulated CPU, the largest rows", []string{"operation", "count", "CPU s", "share"}, rows)
+	t.folded("Simulated CPU, the largest rows", []string{"operation", "count", "CPU", "share"}, rows)
 }

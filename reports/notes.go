@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -135,34 +134,3 @@ type noteKey struct {
 }
 
 func (n *Note) key() noteKey { return noteKey{n.Code, n.Subject} }
-
-// isGeneral reports whether a note belongs in the general list. The others are printed first, or with the requests or the measures.
-func isGeneral(n Note) bool {
-	return !n.Traffic && n.Code != CodeRequestsSent && !isNotMeasured(n) && !isSaturation(n)
-}
-
-// shorten returns the notes to print if there is room for the given number, one of which is needed to count the omitted ones.
-// Notes about what was skipped or accepted are the last to be omitted. Those about hashes get room of their own.
-func shorten(notes []Note, room int) (shown []Note, omitted int) {
-	for _, n := range notes {
-		if n.IsAboutHashes() && room < len(notes) {
-			room++
-		}
-	}
-	if len(notes) <= room {
-		return notes, 0
-	}
-	rank := func(n Note) int {
-		switch {
-		case n.Code == CodeAcceptAll, n.Code == CodeControllerForbidden, n.Code == CodeControllersUnused:
-			return 0
-		case n.IsAboutHashes():
-			return -1
-		case n.Kind == Skipped, n.Kind == Accepted:
-			return 1
-		}
-		return 2
-	}
-	shown = slices.SortedStableFunc(slices.Values(notes), func(a, b Note) int { return cmp.Compare(rank(a), rank(b)) })
-	return shown[:room-1], len(notes) - room + 1
-}

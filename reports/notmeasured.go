@@ -1,11 +1,7 @@
 package reports
 
 import (
-	"fmt"
 	"slices"
-	"strings"
-
-	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // CodeNotMeasured is the code of a note about a measurement that a benchmark asks for and that was not made. Its subject is the
@@ -27,17 +23,4 @@ func isNotMeasured(n Note) bool { return n.Code == CodeNotMeasured }
 // NotMeasured returns the notes about measurements that were not made.
 func (r *Report) NotMeasured() []Note {
 	return slices.DeleteFunc(r.AllNotes(), func(n Note) bool { return !isNotMeasured(n) })
-}
-
-// notMeasuredLines names all measurements that were not made, however many there are. With verbose, each has its reason.
-func notMeasuredLines(notes []Note, indent string, width int, verbose bool) (lines []string) {
-	var names []string
-	for _, n := range notes {
-		names = append(names, n.Subject)
-		lines = append(lines, layout.Wrap(n.Message, indent, indent+"  ", width)...)
-	}
-	if verbose || len(notes) == 0 {
-		return lines
-	}
-	return layout.Wrap(fmt.Sprintf("not measured (--verbose says why): %s", strings.Join(names, ", ")), indent, indent+"  ", width)
 }

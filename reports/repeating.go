@@ -126,18 +126,6 @@ func (r *Repeating) Note(controllers []string) Note {
 	return n
 }
 
-// repeatingLines returns the lines of the notes that Repeating.Note has made, which a terminal always shows in full, and the other notes.
-func repeatingLines(notes []Note, indent string, width int) (lines []string, others []Note) {
-	for _, n := range notes {
-		if n.Code == CodeControllerRepeats || n.Code == CodeReplayed || n.MayDiffer() {
-			lines = append(lines, layout.Wrap(n.Message, indent+"note: ", indent+"  ", width)...)
-		} else {
-			others = append(others, n)
-		}
-	}
-	return lines, others
-}
-
 // MayDiffer reports whether the note says that a real controller does not repeat, or was not checked.
 func (n *Note) MayDiffer() bool {
 	return n.Code == CodeControllerDiffers || n.Code == CodeRepeatUnchecked

@@ -37,6 +37,8 @@ type Report struct {
 	Partial string `json:"partial,omitempty"`
 	// PartialProblem has the code for Partial. If the run broke down, its Reason is the function in which that happened.
 	PartialProblem *Problem `json:"partialProblem,omitempty"`
+	// MoreNotRun is the number of further seeds that did not run, like this one, and that have no report.
+	MoreNotRun int `json:"-"`
 	// Notes contains information that is important for interpreting the verdict, such as assumptions and omissions.
 	// Each note is a sentence.
 	Notes []string `json:"notes,omitempty"`
@@ -73,7 +75,7 @@ type Report struct {
 	// Traffic has an entry for each step that sends requests, and Applications one for each that the scenario describes.
 	Traffic      []Traffic     `json:"traffic,omitempty"`
 	Applications []Application `json:"applications,omitempty"`
-	// TrafficNotes say what the requests have not tested. Unlike Notes, they are never left out or shortened.
+	// TrafficNotes say what the requests have not tested.
 	TrafficNotes []string `json:"trafficNotes,omitempty"`
 	// TrafficHistory has the requests of all steps over time. It is nil without any.
 	TrafficHistory *History `json:"trafficHistory,omitempty"`

@@ -1,125 +1,203 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// WriteRuns writes runs with several seeds for a terminal: one line per scenario, and for failures the properties, the
-// seeds, and the findings of the first failing run.
+// WriteRuns writes the sheet of several runs for a terminal.
 func WriteRuns(w io.Writer, runs []*Report, s Screen) error {
-	p := &printer{w: w, screen: s}
-	for _, g := range groups(runs) {
-		if failing := g.failing(); len(failing) > 0 || !s.Quiet {
-			p.group(g, len(failing))
-		}
-	}
-	return p.err
+	return SuiteSheet(runs).WriteTerminal(w, sheet.Screen(s))
 }
 
-// shownCases is the maximum number of failing properties to list per scenario.
-const shownCases = 5
+// WriteMarkdown writes the sheet of several runs in Markdown, for example as a job summary.
+func WriteMarkdown(w io.Writer, runs []*Report) error { return SuiteSheet(runs).WriteMarkdown(w) }
 
-func (p *printer) group(g *group, failing int) {
-	var simulated float64
+// SuiteSheet returns the result of any number of scenarios and seeds for people. A cause that several seeds share is one finding.
+func SuiteSheet(runs []*Report) *sheet.Sheet {
+	all := groups(runs)
+	for i, name := range uniqueNames(all, func(g *group) (string, string) { return g.name, g.runs[0].Scenario.File }) {
+		all[i].name = name
+	}
+	worstFirst := []Verdict{Failed, NotSeen, Held}
+	slices.SortStableFunc(all, func(a, b *group) int {
+		return slices.Index(worstFirst, countRuns(a.runs).verdict()) - slices.Index(worstFirst, countRuns(b.runs).verdict())
+	})
+	total := countRuns(runs)
+	s := &sheet.Sheet{Status: total.verdict().Status(), Reason: suiteReason(all, total), Findings: suiteFindings(all)}
+	s.Extent = fmt.Sprintf("%s, %s simulated", layout.Count(total.all-total.notRun, "run"), layout.Seconds(total.simulated))
+	if len(all) == 1 {
+		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
+	}
+	var rows [][]string
+	var traffic, controllers []string
+	for _, g := range all {
+		prefix, n := "", countRuns(g.runs)
+		if len(all) > 1 {
+			prefix = g.name + ": "
+		}
+		rows = append(rows, []string{g.name, string(n.verdict()), n.String(), layout.Seconds(n.simulated), layout.Seconds(g.hostSeconds())})
+		for _, note := range g.sheetNotes() {
+			note.Message = prefix + note.Message
+			AddNotes(s, note)
+		}
+		for _, text := range g.traffic() {
+			traffic = append(traffic, prefix+text)
+		}
+		for _, text := range controllerSentences(g.controllers()) {
+			controllers = append(controllers, prefix+text)
+		}
+	}
+	var t tables
+	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated", "real time"}, rows)
+	t.sentences("Requests", sheet.Everywhere, traffic...)
+	t.sentences("Controllers", sheet.Everywhere, controllers...)
+	t.sentences("Cost table", sheet.Verbose, costTables(runs)...)
+	s.Sections = t.sections
+	return s
+}
+
+// runCounts divides runs by their results.
+type runCounts struct {
+	all, held, failed, undecided, notRun int
+	simulated                            float64
+}
+
+func countRuns(runs []*Report) (n runCounts) {
+	for _, r := range runs {
+		n.all, n.simulated = n.all+1+r.MoreNotRun, n.simulated+r.SimulatedSeconds
+		switch v := r.Verdict(); {
+		case r.PartialProblem != nil && r.PartialProblem.Code == CodeNotRun:
+			n.notRun += 1 + r.MoreNotRun
+		case v == Held:
+			n.held++
+		case v == Failed:
+			n.failed++
+		default:
+			n.undecided++
+		}
+	}
+	return n
+}
+
+func (n runCounts) verdict() Verdict {
+	switch {
+	case n.failed > 0:
+		return Failed
+	case n.held < n.all, n.all == 0:
+		return NotSeen
+	}
+	return Held
+}
+
+// String lists the counts that are not zero.
+func (n runCounts) String() string {
+	var parts []string
+	words := []string{" held", " failed", " not decided", " did not run"}
+	for i, count := range []int{n.held, n.failed, n.undecided, n.notRun} {
+		if count > 0 {
+			parts = append(parts, layout.Grouped(int64(count))+words[i])
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// suiteReason counts what held, and says what went wrong in the first scenario, which is the worst.
+func suiteReason(all []*group, total runCounts) string {
+	held, saturated := 0, ""
+	for _, g := range all {
+		if countRuns(g.runs).verdict() == Held {
+			held++
+		}
+		if len(g.saturation()) > 0 {
+			saturated = whileSaturated
+		}
+	}
+	text := fmt.Sprintf("%s%d of %d scenarios held", saturated, held, len(all))
+	if len(all) == 1 {
+		text = fmt.Sprintf("%s%d of %s held", saturated, total.held, layout.Count(total.all, "run"))
+	}
+	if total.notRun > 0 {
+		text += fmt.Sprintf(", %s did not run", layout.Count(total.notRun, "seed"))
+	}
+	if held == len(all) {
+		return text
+	}
+	switch c := all[0].causes()[0][0]; {
+	case c.findings[0].Source == SourceRun:
+		return text
+	case len(all) > 1:
+		return fmt.Sprintf("%s; in %s, %s", text, all[0].name, c.run.shortfall(&c.findings[0]))
+	default:
+		return text + "; " + c.run.shortfall(&c.findings[0])
+	}
+}
+
+// causes returns each cause of a scenario with all its occurrences, by harm and then by their number.
+func (g *group) causes() (all [][]runCause) {
+	index := map[CauseKey]int{}
 	for _, r := range g.runs {
-		simulated += r.SimulatedSeconds
-	}
-	word, verdict, seeds := "ok  ", Held, layout.Count(len(g.runs), "seed")
-	if failing > 0 {
-		word, verdict = "FAIL", Failed
-	}
-	if failing > 0 && len(g.runs) > 1 {
-		seeds = fmt.Sprintf("%d of %s failed", failing, seeds)
-	}
-	width := p.screen.text()
-	names := min(max(width-56, 20), 32)
-	name := layout.Cut(layout.OneLine(g.name), names)
-	line := fmt.Sprintf("%s  %s  %s simulated in %s", name+strings.Repeat(" ", names-layout.Width(name)), seeds, seconds(simulated), seconds(g.hostSeconds()))
-	p.printf("%s  %s\n", p.screen.colored(word, verdict), layout.Cut(line, width-6))
-	lines := slices.Concat(saturationLines(g.saturation(), "      ", p.screen), g.answerLines("      ", p.screen), g.trafficLines("      ", p.screen))
-	lines = append(lines, notMeasuredLines(g.notes(isNotMeasured, false), "      ", width, p.screen.Verbose)...)
-	lines = append(lines, controllerLines(g.controllers(), "      ", width)...)
-	if failing == 0 || p.screen.Verbose {
-		lines = append(lines, g.noteLines(width, p.screen.Verbose)...)
-	}
-	if failing > 0 {
-		lines = append(lines, g.failures(width, p.screen.Verbose)...)
-	}
-	for _, line := range lines {
-		p.printf("%s\n", line)
-	}
-}
-
-// answerLines has the question, and the answer of the first failing run.
-func (g *group) answerLines(indent string, s Screen) []string {
-	i := slices.IndexFunc(g.runs, func(r *Report) bool { return !r.Held() })
-	if i < 0 {
-		return nil
-	}
-	answer := g.runs[i].Answer()
-	if len(g.runs) > 1 {
-		answer.Text = fmt.Sprintf("with seed %d, %s", g.runs[i].Seed, answer.Text)
-	}
-	return append(g.runs[i].questionLines(indent, s), answer.Lines(indent, s)...)
-}
-
-// shownNotes is the maximum number of notes to print without Verbose.
-const shownNotes = 3
-
-// noteLines lists the general notes of all seeds.
-func (g *group) noteLines(width int, verbose bool) (lines []string) {
-	const indent = "      "
-	room, length := shownNotes, longNote
-	if verbose {
-		room, length = everything, everything
-	}
-	lines, notes := repeatingLines(g.notes(isGeneral, verbose), indent, width)
-	notes, omitted := shorten(notes, room)
-	for _, n := range notes {
-		lines = append(lines, layout.Abridge(n.Message, indent+"note: ", indent+"  ", width, length)...)
-	}
-	if omitted > 0 {
-		lines = append(lines, fmt.Sprintf("%s%d more notes; --verbose shows all", indent, omitted))
-	}
-	return lines
-}
-
-// failures lists the failing properties with their seeds, and the findings of the first failing seed.
-func (g *group) failures(width int, verbose bool) (lines []string) {
-	const indent = "      "
-	room := maxLines - 4
-	if verbose {
-		room = everything
-	}
-	if len(g.runs) > 1 {
-		var blocks [][]string
-		for _, c := range g.cases() {
-			seeds := "seeds " + strings.Trim(fmt.Sprint(c.seeds), "[]")
-			if len(c.seeds) == len(g.runs) {
-				seeds = "all seeds"
+		for _, c := range r.rankedCauses(r.Findings()) {
+			i, known := index[c.key()]
+			if !known {
+				i, index[c.key()], all = len(all), len(all), append(all, nil)
 			}
-			if len(c.seeds) > 0 {
-				blocks = append(blocks, layout.Limit(layout.Wrap(layout.Shorten(c.name, max(width/2, minName-len(indent)))+": failed with "+seeds, indent, indent+"  ", width), 1, width))
+			all[i] = append(all[i], c)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b []runCause) int {
+		return cmp.Or(cmp.Compare(a[0].findings[0].harm(), b[0].findings[0].harm()), cmp.Compare(len(b), len(a)))
+	})
+	return all
+}
+
+// suiteFindings begins with the worst cause of each scenario, so that one scenario does not hide the others. It ends with one finding for
+// all seeds that did not run.
+func suiteFindings(all []*group) []sheet.Finding {
+	var worst, others, notRun []sheet.Finding
+	repeated := map[*Report]bool{}
+	for _, g := range all {
+		for i, same := range g.causes() {
+			c := same[0]
+			if c.findings[0].Code == CodeNotRun {
+				if notRun == nil {
+					notRun = []sheet.Finding{{Text: "seeds " + c.run.Partial}}
+				}
+				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", layout.Count(countRuns(g.runs).notRun, "seed"), g.name))
+				continue
+			}
+			f := overSeeds(g.name, same, len(worst) == 0)
+			if !repeated[c.run] {
+				repeated[c.run], f.Facts = true, append(f.Facts, sheet.Repeat(c.run.Repeat))
+			}
+			if i == 0 {
+				worst = append(worst, f)
+			} else {
+				others = append(others, f)
 			}
 		}
-		lines = fit(blocks, min(room, shownCases), indent, width)
 	}
-	for _, r := range g.runs {
-		if r.Held() {
-			continue
-		}
-		deeper := indent
-		if len(g.runs) > 1 {
-			lines = append(lines, fmt.Sprintf("%sseed %d:", indent, r.Seed))
-			deeper += "  "
-		}
-		lines = append(lines, r.failure(deeper, room-len(lines), width)...)
-		return append(lines, indent+"repeat with: "+r.Repeat)
+	return slices.Concat(worst, others, notRun)
+}
+
+// overSeeds describes a cause by its first occurrence. The details have all of them.
+func overSeeds(scenario string, same []runCause, inHeadline bool) sheet.Finding {
+	f := same[0].describe(inHeadline)
+	f.Details = nil
+	var seeds []uint64
+	for _, c := range same {
+		seeds, f.Details = append(seeds, c.run.Seed), append(f.Details, c.details(fmt.Sprintf("seed %d: ", c.run.Seed))...)
 	}
-	return lines
+	also := ""
+	if seeds = slices.Compact(seeds); len(seeds) > 1 {
+		also = " (also " + layout.Numbers(seeds[1:]) + ")"
+	}
+	f.Text = fmt.Sprintf("%s, seed %d%s: %s", scenario, seeds[0], also, f.Text)
+	return f
 }

@@ -184,18 +184,6 @@ func SaturationLines(notes []Note, width int) (lines []string, others []Note) {
 	return lines, others
 }
 
-// saturationLines wraps messages. Without Verbose, all but the first are cut, so that there is room for the findings.
-func saturationLines(saturation []string, indent string, s Screen) (lines []string) {
-	for i, text := range saturation {
-		block := layout.Wrap(text, indent, indent+"  ", s.text())
-		if i > 0 && !s.Verbose {
-			block = layout.Limit(block, max(3-i, 1), s.text())
-		}
-		lines = append(lines, block...)
-	}
-	return lines
-}
-
 // saturation returns a message for each resource that ran out in any run of a scenario.
 func (g *group) saturation() []string { return messages(g.notes(isSaturation, false)) }
 

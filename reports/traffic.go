@@ -3,10 +3,10 @@ package reports
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // Traffic is what became of the requests of a step.
@@ -113,36 +113,6 @@ func (r *Report) namedTraffic(i int) *Traffic {
 	return &t
 }
 
-// shownTraffic is the number of steps with requests that a terminal shows without Verbose.
-const shownTraffic = 6
-
-// trafficLines has a sentence for each step with requests, and the notes about them.
-func (r *Report) trafficLines(s Screen) []string {
-	return (&group{runs: []*Report{r}}).trafficLines("  ", s)
-}
-
-// trafficLines has a sentence for each step with requests, which sums up all seeds, and the notes about them.
-func (g *group) trafficLines(indent string, s Screen) (lines []string) {
-	all := g.traffic()
-	for i, text := range all {
-		if i == shownTraffic && !s.Verbose {
-			lines = append(lines, fmt.Sprintf("%sand %d more; --verbose shows all", indent, len(all)-i))
-			break
-		}
-		lines = append(lines, layout.Wrap(text, indent, indent+"  ", s.text())...)
-	}
-	room := everything
-	if len(g.runs) > 1 && !s.Verbose {
-		room = shownNotes + 1
-	}
-	notes, omitted := shorten(g.notes(func(n Note) bool { return n.Traffic }, s.Verbose), room)
-	lines = append(lines, NoteLines(notes, indent, s.text())...)
-	if omitted > 0 {
-		lines = append(lines, fmt.Sprintf("%s%s about requests; --verbose shows all", indent, layout.Count(omitted, "more note")))
-	}
-	return lines
-}
-
 // trafficOverSeeds is the requests of a step in several runs.
 type trafficOverSeeds struct {
 	sum  Traffic // of the counts
@@ -188,33 +158,31 @@ func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {
 	}
 }
 
-func (p *printer) traffic(r *Report) {
+func (t *tables) traffic(r *Report) {
 	var steps, applications [][]string
-	losses := []string{"Lost requests"}
-	number := func(n int64) string { return strconv.FormatInt(n, 10) }
+	var losses []string
+	number := layout.Grouped
 	for i := range r.Traffic {
-		t := r.namedTraffic(i)
+		sent := r.namedTraffic(i)
 		steps = append(steps, []string{
-			t.Step, number(t.Sent), number(t.Failed), t.SuccessRate(), number(t.Retries),
-			ms(t.P50 * 1000), ms(t.P90 * 1000), ms(t.P99 * 1000), ms(t.P999 * 1000),
+			sent.Step, number(sent.Sent), number(sent.Failed), sent.SuccessRate(), number(sent.Retries),
+			layout.Seconds(sent.P50), layout.Seconds(sent.P90), layout.Seconds(sent.P99), layout.Seconds(sent.P999),
 		})
-		for _, l := range t.Losses {
-			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", t.Step, layout.Grouped(l.Count), l.When, l.Cause, seconds(l.First), seconds(l.Last))
+		for _, l := range sent.Losses {
+			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", sent.Step, layout.Grouped(l.Count), l.When, l.Cause, layout.Seconds(l.First), layout.Seconds(l.Last))
 			if l.After != "" {
 				text += ", after step " + l.After
 			}
 			text += "; the first: " + l.Example
-			losses = append(losses, layout.Wrap(text, "", "  ", p.screen.text())...)
+			losses = append(losses, text)
 		}
 	}
 	for _, a := range r.Applications {
 		applications = append(applications, []string{
-			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries), seconds(a.CPU), seconds(a.Throttled),
+			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries), layout.Seconds(a.CPU), layout.Seconds(a.Throttled),
 		})
 	}
-	p.table("Traffic, with latencies in ms", []string{"step", "sent", "lost", "success", "retries", "p50", "p90", "p99", "p99.9"}, steps)
-	if len(losses) > 1 {
-		p.lines(losses)
-	}
-	p.table("Applications", []string{"", "received", "rejected", "failed", "abandoned", "retries", "CPU", "throttled"}, applications)
+	t.folded("Traffic", []string{"step", "sent", "lost", "success", "retries", "p50", "p90", "p99", "p99.9"}, steps)
+	t.sentences("Lost requests", sheet.Folded, losses...)
+	t.folded("Applications", []string{"application", "received", "rejected", "failed", "abandoned", "retries", "CPU", "throttled"}, applications)
 }

@@ -116,9 +116,9 @@ func (m *Metric) amount(value float64) string {
 	case m.Unit == unitRequests:
 		return fmt.Sprintf("%.0f %s", value, m.Unit)
 	case m.Unit == "":
-		return fmt.Sprintf("%.4g", value)
+		return layout.Number(value)
 	}
-	return fmt.Sprintf("%.4g %s", value, m.Unit)
+	return layout.Number(value) + " " + m.Unit
 }
 
 // percent formats a share.
