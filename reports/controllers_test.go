@@ -25,7 +25,7 @@ func TestEveryOutputNamesRealControllers(t *testing.T) {
 	for text, want := range map[string]string{
 		one.String():      "controller example.com/op: 2 starts, 40 requests, 3 refused",
 		several.String():  "controller example.com/op: 4 starts, 80 requests, 6 refused",
-		markdown.String(): "| 2 | 40 | 3 |",
+		markdown.String(): "2 starts, 40 requests, 3 refused",
 	} {
 		if !strings.Contains(text, want) || !strings.Contains(text, "main.reconcile") {
 			t.Errorf("want %q and the stack in:\n%s", want, text)

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // texts are what names and messages are made of: among them everything that an output could take for its own markup.
@@ -60,7 +61,7 @@ func anyReport(t *rapid.T, seed uint64) (r *Report, wrong int) {
 func TestOutputsAgree(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var runs []*Report
-		var told []string // What the JSON says, as JUnit and Markdown have to.
+		var told []string // What the JSON says, as JUnit has to.
 		for seed := range rapid.IntRange(1, 3).Draw(t, "runs") {
 			r, wrong := anyReport(t, uint64(seed))
 			runs = append(runs, r)
@@ -73,13 +74,11 @@ func TestOutputsAgree(t *testing.T) {
 		if got := inJUnit(t, runs); !slices.Equal(got, told) {
 			t.Errorf("JUnit says\n%q\nJSON says\n%q", got, told)
 		}
-		if got := inMarkdown(t, runs); !slices.Equal(got, told) {
-			t.Errorf("Markdown says\n%q\nJSON says\n%q", got, told)
-		}
+		checkMarkdown(t, runs)
 	})
 }
 
-// The terminal counts all findings in its first line, shows what there is room for, and with Verbose every word.
+// The terminal has the verdict in its first line, shows what there is room for, and with Verbose every word.
 func TestTerminalTellsTheSame(t *testing.T) {
 	blanks := strings.NewReplacer(" ", "", "\n", "")
 	rapid.Check(t, func(t *rapid.T) {
@@ -95,15 +94,15 @@ func TestTerminalTellsTheSame(t *testing.T) {
 			t.Fatal(err)
 		}
 		lines := strings.Split(strings.TrimSuffix(brief.String(), "\n"), "\n")
-		if len(lines) > maxLines {
+		if len(lines) > sheet.Height {
 			t.Errorf("%d lines:\n%s", len(lines), brief.String())
 		}
 		for _, line := range lines {
-			if layout.Width(line) > s.Width && !strings.HasPrefix(line, "repeat with: ") {
+			if layout.Width(line) > s.Width && !strings.HasPrefix(line, "   repeat with: ") {
 				t.Errorf("%d columns in a terminal of %d: %s", layout.Width(line), s.Width, line)
 			}
 		}
-		if strings.HasPrefix(lines[0], "held") != (wrong == 0) || wrong > 0 && !strings.HasSuffix(lines[0], ": "+layout.Count(wrong, "finding")) {
+		if strings.HasPrefix(lines[0], "held") != (wrong == 0) || !strings.HasPrefix(lines[0], string(r.Verdict())) {
 			t.Errorf("%d findings, and the first line is %s", wrong, lines[0])
 		}
 		for _, f := range r.Findings() {
@@ -149,7 +148,7 @@ func inJSON(t *rapid.T, r *Report) []string {
 	return all
 }
 
-// atMargin is where a finding begins in JUnit and Markdown.
+// atMargin is where a finding begins in JUnit.
 var atMargin = regexp.MustCompile(`(?m)^seed `)
 
 func findingsOf(text string) (all []string) {
@@ -189,23 +188,33 @@ func inJUnit(t *rapid.T, runs []*Report) (all []string) {
 	return all
 }
 
-func inMarkdown(t *rapid.T, runs []*Report) (all []string) {
+// checkMarkdown looks for every finding of every seed in the code blocks.
+func checkMarkdown(t *rapid.T, runs []*Report) {
 	var out bytes.Buffer
 	if err := WriteMarkdown(&out, runs); err != nil {
 		t.Fatal(err)
 	}
-	rest := out.String()
+	blocks, rest := "", out.String()
 	for {
 		fence := regexp.MustCompile("(?m)^````*$").FindString(rest)
 		if fence == "" {
-			slices.Sort(all)
-			return all
+			break
 		}
 		parts := strings.SplitN(rest, "\n"+fence+"\n", 3)
 		if len(parts) != 3 {
 			t.Fatalf("a code block does not end:\n%s", rest)
 		}
-		all, rest = append(all, findingsOf(parts[1])...), parts[2]
+		blocks, rest = blocks+" "+layout.OneLine(parts[1]), parts[2]
+	}
+	for _, r := range runs {
+		for _, f := range r.Findings() {
+			if want := layout.OneLine(fmt.Sprintf("seed %d: %s %s", r.Seed, f, strings.Join(f.Details, " "))); !strings.Contains(blocks, want) {
+				t.Errorf("%q is not in\n%s", want, &out)
+			}
+		}
+	}
+	if held := !slices.ContainsFunc(runs, func(r *Report) bool { return !r.Held() }); strings.HasPrefix(out.String(), "## held") != held || held && blocks != "" {
+		t.Errorf("held is %t, and Markdown says\n%s", held, &out)
 	}
 }
 

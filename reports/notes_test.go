@@ -44,8 +44,8 @@ func TestVerboseShowsAllNotesAndShortListsKeepOmissions(t *testing.T) {
 		first, want := noted(1, c.verdict)
 		second, _ := noted(2, c.verdict)
 		if !c.verbose {
-			want = []string{"Widget", "may fail", "no requests", "more notes"}
-			for i := range maxLines { // More than a report has room for.
+			want = []string{"Widget", "may fail", "no requests", "99 more like it"}
+			for i := range 100 { // More than a report has room for.
 				first.AddNote(Note{Kind: Remark, Code: "filler", Subject: fmt.Sprint(i), Message: fmt.Sprint("filler ", i)})
 			}
 		}

@@ -81,7 +81,7 @@ func TestTerminal(t *testing.T) {
 	}
 }
 
-// Several seeds take a line, and the first failing one shows what it found.
+// Seeds that fail for the same cause share a finding.
 func TestTerminalOfSeveralSeeds(t *testing.T) {
 	var out bytes.Buffer
 	if err := WriteRuns(&out, []*Report{sample(1, Held), sample(2, Held)}, Screen{Width: 80}); err != nil {
@@ -150,5 +150,25 @@ func TestReportsComeBackFromJSON(t *testing.T) {
 		if _, err := ParseAll([]byte(text)); err == nil {
 			t.Errorf("%s was taken for a report", text)
 		}
+	}
+}
+
+func TestSeedsThatDidNotRunAreNotCalledFailed(t *testing.T) {
+	held := sample(1, Held)
+	rest := &Report{Scenario: held.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &Problem{Code: CodeNotRun}, MoreNotRun: 98}
+	s := SuiteSheet([]*Report{held, rest})
+	if want := "1 of 100 runs held, 99 seeds did not run"; s.Status != NotSeen.Status() || s.Reason != want {
+		t.Errorf("got %s, %q; want no verdict, %q", s.Status, s.Reason, want)
+	}
+}
+
+func TestASheetHasOneFindingForEachCause(t *testing.T) {
+	r := sample(1, Held)
+	for i, secret := range []string{"first", "rare", "common", "common"} {
+		cause := &RootCause{Kind: CauseMissing, Object: Ref{Kind: "Secret", Name: secret}, Text: secret}
+		r.Add(Finding{Code: CodeNotReady, Object: fmt.Sprint("pod ", i), Cause: cause})
+	}
+	if all := r.Sheet().Findings; len(all) != 3 || all[1].Text != "common" || len(all[1].Affects) != 2 {
+		t.Errorf("got %+v", all)
 	}
 }

@@ -33,7 +33,8 @@ func onTerminal(t *testing.T, r *Report) string {
 
 func TestNotesKeepTheirEnds(t *testing.T) {
 	r := sample(1, Held)
-	r.Notes = []string{strings.Repeat("word ", 50) + "UDP port 53", strings.Repeat("name, ", 500) + "the last one"}
+	r.Notes = []string{strings.Repeat("word ", 50) + "UDP port 53"}
+	r.AddNote(Note{Code: "names", Message: strings.Repeat("name, ", 500) + "the last one"})
 	says(t, onTerminal(t, r), r.Notes[0], "name, the last one")
 }
 
@@ -68,7 +69,7 @@ func TestLossesAreSummedOverSeeds(t *testing.T) {
 	if err := WriteRuns(&b, runs, Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	says(t, b.String(), "in 3 runs, step c lost 8 of 3,000 requests; a run lost 1 to 5, most with seed 2", "note: always", "note: seed 2: once", "note: seed 3: idle")
+	says(t, b.String(), "in 3 runs, step c lost 8 of 3,000 requests; a run lost 1 to 5, most with seed 2", "warning: always; seed 2: once; seed 3: idle")
 }
 
 func TestTheSuccessRateIncludesUnsentRequests(t *testing.T) {

@@ -89,7 +89,7 @@ func TestRegressions(t *testing.T) {
 		{"a client in a longer run", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[0].Count, r.SimulatedSeconds = 1300, 130 }), nil},
 		{"a client with few requests", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[1].Count = 10 }), nil},
 		{"a roll-out that never ends", runs(8, nil), runs(8, func(r *reports.Report) { r.Timeline[0].Convergence = nil }), []string{
-			`shop: convergence after rollout is worse than in the baseline: never, was 20.35 s (8 seeds), since step rollout`,
+			`shop: convergence after rollout is worse than in the baseline: never, was 20.4 s (8 seeds), since step rollout`,
 		}},
 		{"what takes longer since its step", runs(8, expected(40, 83)), runs(8, expected(40, 133)), []string{
 			"shop: time until: it is up is 116 % worse than in the baseline: 93 s, was 43 s (8 seeds)",
@@ -189,23 +189,24 @@ func TestWhatWasNotCompared(t *testing.T) {
 	failed := runs(3, func(r *reports.Report) { r.Partial = "stopped" })[2]
 	r := Compare(append(runs(2, nil), failed, other[0]), append(runs(5, nil)[1:], fresh[0]), DefaultThreshold)
 	var text strings.Builder
-	if err := r.WriteTerminal(&text, 200, Regressions); err != nil {
+	if err := r.WriteTerminal(&text, 200, Everything); err != nil {
 		t.Fatal(err)
 	}
-	want := `Baseline: all simulated metrics of 1 run are equal
-  note: shop: only the baseline has seed 1
-  note: shop: the baseline lacks seeds 4 5
-  note: shop: failed in the baseline, and not compared: seed 3
-  note: new: not in the baseline, and not compared
-  note: old: only in the baseline, and not compared
-  note: host time: 1 run, too few to compare it
+	want := `held  baseline: all simulated metrics of 1 run are equal
+
+warning: shop: only the baseline has seed 1
+warning: shop: the baseline lacks seeds 4 5
+warning: shop: failed in the baseline, and not compared: seed 3
+warning: new: not in the baseline, and not compared
+warning: old: only in the baseline, and not compared
+note: host time: 1 run, too few to compare it
 `
 	if text.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", text.String(), want)
 	}
 }
 
-func TestMarkdownHasTenLines(t *testing.T) {
+func TestMarkdownBeginsWithTheRegressions(t *testing.T) {
 	var before, after []*reports.Report
 	for _, name := range strings.Fields("a b c d e f g h i j k") {
 		rename := func(r *reports.Report) { r.Scenario.Name = name }
@@ -216,7 +217,7 @@ func TestMarkdownHasTenLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
-	if len(lines) != 10 || lines[0] != "### ❌ Baseline: 11 regressions" || !strings.HasPrefix(lines[2], "- a: scheduling p50 is 100 % worse") {
+	if lines[0] != "## failed: baseline: 11 regressions" || !strings.HasPrefix(lines[2], "### 1. a: scheduling p50 is 100 % worse") {
 		t.Errorf("the summary has %d lines:\n%s", len(lines), text.String())
 	}
 }

@@ -29,7 +29,8 @@ func TestAnotherCostTableIsSaidFirst(t *testing.T) {
 		}
 		first, _, _ := strings.Cut(terminal.String(), "\n")
 		notes := result.Tally().Notes
-		if strings.Contains(first, now.Fingerprint) != c.other || (len(notes) > 0 && notes[0].Code == codeOtherCosts) != c.other {
+		if strings.Contains(first, "another cost table") != c.other || strings.Contains(terminal.String(), now.Fingerprint) != c.other ||
+			(len(notes) > 0 && notes[0].Code == codeOtherCosts) != c.other {
 			t.Errorf("%s: the first line is %q, and the notes are %v", c.name, first, notes)
 		}
 	}

@@ -103,7 +103,7 @@ func TestStoreChaosReport(t *testing.T) {
 	if err := r.WriteTerminal(&text, reports.Screen{Width: 100, Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"The store under load", "answers/s", "write p50, ms", "p99", "new leader", "blackout", "etcd_disk_wal_fsync_duration_seconds"} {
+	for _, want := range []string{"The store under load", "answers/s", "write p50", "p99", "new leader", "blackout", "etcd_disk_wal_fsync_duration_seconds"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("the report does not show %q", want)
 		}

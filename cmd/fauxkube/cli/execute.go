@@ -126,11 +126,12 @@ func didNotRun(jobs []job, why error) (all []*reports.Report) {
 			same = other
 		}
 		for n := range min(same, reportedSeeds) {
-			text := fmt.Sprintf("did not run: %v", why)
+			r := unfinished(jobs[i+n], reports.Problem{Code: reports.CodeNotRun}, fmt.Sprintf("did not run: %v", why))
 			if more := same - reportedSeeds; more > 0 && n == reportedSeeds-1 {
-				text += fmt.Sprintf("; nor did %d more seeds", more)
+				r.MoreNotRun = more
+				r.Partial += fmt.Sprintf("; nor did %d more seeds", more)
 			}
-			all = append(all, unfinished(jobs[i+n], reports.Problem{Code: reports.CodeNotRun}, text))
+			all = append(all, r)
 		}
 		i += same
 	}

@@ -159,7 +159,6 @@ func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, con
 		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
 	}
 	warnings := a.seedWarning(f.seeds)
-	a.printNotes(warnings)
 	runs, notes, err := a.runEach(ctx, jobs, &f.runFlags)
 	summary := a.summarize(runs, append(warnings, notes...))
 	var compared *baseline.Result
@@ -167,13 +166,10 @@ func (a *app) perfWithTool(ctx context.Context, f *perfFlags, tool perfTool, con
 		compared = baseline.Compare(earlier, runs, float64(f.threshold))
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
-	if err = errors.Join(err, f.batch.saved(errors.Join(f.unwritten, files.write(summary, runs, compared)))); err != nil {
-		return err
+	if err == nil {
+		err = printRuns(a, runs, summary.Notes, compared)
 	}
-	err = a.conclude(runs, notes, &f.runFlags)
-	if compared != nil {
-		err = errors.Join(err, compared.WriteTerminal(a.out, a.out.width(), baseline.Regressions))
-	}
+	err = errors.Join(err, f.batch.saved(errors.Join(f.unwritten, files.write(summary, runs, compared))))
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
 		verdict = errInterrupted

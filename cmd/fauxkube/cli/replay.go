@@ -1,15 +1,19 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
@@ -41,52 +45,89 @@ build did not repeat, which is a bug of Fauxkube.`,
 			case bodies:
 				return errors.New("--bodies goes with --list")
 			}
-			return a.replay(c.Context(), args[0], scenario)
+			return replaySession(c.Context(), a, args[0], scenario)
 		},
 	}
 	c.Flags().StringVar(&scenario, "scenario", "", "write the session as a scenario to `FILE`, or - for standard output (then the rest goes to standard error)")
 	c.Flags().BoolVar(&list, "list", false, "print what is in a recording of controllers, without replaying it")
 	c.Flags().BoolVar(&bodies, "bodies", false, "with --list: also print the bodies of requests and answers; they can contain Secrets")
 	c.MarkFlagsMutuallyExclusive("list", "scenario")
+	addResultFlags(c)
+	for _, f := range resultFormats {
+		c.MarkFlagsMutuallyExclusive("list", f.flag)
+	}
 	return c
 }
 
-func (a *app) replay(ctx context.Context, path, scenario string) error {
+func replaySession(ctx context.Context, a *app, path, scenario string) error {
+	files, err := openResult(a)
+	if err != nil {
+		return err
+	}
+	defer files.discard()
 	out, err := a.createPrivate("--scenario", scenario)
 	if err != nil {
 		return err
 	}
 	defer out.discard()
+	recording, replayed, err := replayFile(ctx, path)
+	if err != nil {
+		return files.abort(a.newSummary(), err)
+	}
+	s := sessionSheet(nil, replayed.Report)
+	s.Extent, s.Digest = fmt.Sprintf("%d requests repeated, until %v since the steps began", replayed.Requests, replayed.Until), replayed.Report.Digest
+	if opening := replayed.Opening; opening != nil {
+		for _, f := range opening.SheetFindings(findingsNotIn(replayed.Report, opening.Findings())) {
+			f.Text = "before clients connected: " + f.Text
+			s.Findings = append(s.Findings, f)
+		}
+		reports.AddNotes(s, opening.AllNotes()...)
+	}
+	notes, leftOut := uncompared(recording), replayed.Refused
+	if out != nil {
+		var unexported []string
+		if unexported, err = exportSession(out, replayed); err == nil {
+			s.Next = append(s.Next, sheet.Fact{Text: fmt.Sprintf("The scenario is written to %s. %s", out.path, out.secretsWarning())})
+		}
+		leftOut = slices.Concat(leftOut, unexported)
+	}
+	for _, request := range leftOut {
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRequestLeftOut, Subject: request, Message: "left out: " + request})
+	}
+	reports.AddNotes(s, notes...)
+	summary := a.summarize([]*reports.Report{replayed.Report}, notes)
+	for _, f := range summary.Tallies[0].Findings {
+		if !failsSession(f.Finding) {
+			f.Excuse = leftByClients
+		}
+	}
+	return cmp.Or(errors.Join(err, files.write(result{sheet: s, summary: summary})), verdictError(summary))
+}
+
+// Codes of the notes of replay.
+const (
+	codeRequestLeftOut   reports.Code = "request-left-out"
+	codeDigestUncompared reports.Code = "digest-not-compared"
+)
+
+// leftByClients excuses the findings that do not fail a session.
+const leftByClients reports.Excuse = "left-by-clients"
+
+func replayFile(ctx context.Context, path string) (*session.Recording, *serve.Replayed, error) {
 	if err := adviseRun(path); err != nil {
-		return err
+		return nil, nil, err
 	}
 	recording, err := readRecording(path)
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return nil, nil, fmt.Errorf("%s: %w", path, err)
 	}
 	replayed, err := serve.Replay(ctx, recording, layout.Command("fauxkube", "replay", path))
-	switch {
-	case ctx.Err() != nil:
-		return errInterrupted
-	case status(err) == statusBug:
-		return err
-	case err != nil:
-		return fmt.Errorf("%s: %w", path, err)
+	if ctx.Err() != nil {
+		err = errInterrupted
+	} else if err != nil && status(err) != statusBug {
+		err = fmt.Errorf("%s: %w", path, err)
 	}
-	a.printOpening(replayed.Opening)
-	verdict := a.printClosing(replayed.Opening, replayed.Report)
-	fmt.Fprintf(a.out, "%d requests repeated, until %v since the steps began\n", replayed.Requests, replayed.Until)
-	a.explainUncompared(recording)
-	for _, request := range replayed.Refused {
-		fmt.Fprintln(a.err, "left out: "+layout.OneLine(request))
-	}
-	if out != nil {
-		if err := a.exportSession(out, replayed); err != nil {
-			return err
-		}
-	}
-	fmt.Fprintf(a.out, "digest: %s\n", replayed.Report.Digest)
-	return verdict
+	return recording, replayed, err
 }
 
 func readRecording(path string) (*session.Recording, error) {
@@ -98,32 +139,22 @@ func readRecording(path string) (*session.Recording, error) {
 	return session.ReadRecording(file)
 }
 
-// explainUncompared says why the digest of a recording was not compared, if it was not.
-func (a *app) explainUncompared(r *session.Recording) {
-	switch {
-	case !r.IsOfThisBuild():
-		other := r.Build
-		if other == "" {
-			other = "an older one, which the recording does not name"
-		}
-		fmt.Fprintf(a.err, "fauxkube: the recording is of another build (%s; this is %s): it was replayed by time, and its digest was not compared\n",
-			layout.OneLine(other), batch.Build())
-	case r.Digest == "":
-		fmt.Fprintln(a.err, "fauxkube: the recording was cut off: it has no digest to compare with")
+// uncompared says why the digest of a recording was not compared, if it was not.
+func uncompared(r *session.Recording) []reports.Note {
+	text := "the recording was cut off: it has no digest to compare with"
+	if !r.IsOfThisBuild() {
+		text = fmt.Sprintf("the recording is of another build (%s; this is %s): it was replayed by time, and its digest was not compared",
+			cmp.Or(r.Build, "an older one, which the recording does not name"), batch.Build())
+	} else if r.Digest != "" {
+		return nil
 	}
+	return []reports.Note{{Kind: reports.Skipped, Code: codeDigestUncompared, Message: text}}
 }
 
-// exportSession writes a scenario with the steps of the session after its own.
-func (a *app) exportSession(out *output, replayed *serve.Replayed) error {
+// exportSession writes a scenario with the steps of the session after its own, and returns the requests that it lacks.
+func exportSession(out *output, replayed *serve.Replayed) ([]string, error) {
 	scenario, leftOut := replayed.Scenario()
-	for _, request := range leftOut {
-		fmt.Fprintln(a.err, "left out: "+layout.OneLine(request))
-	}
 	_, _ = io.WriteString(out, "# Exported from a recorded session. This file can contain the values of Secrets.\n") // commit returns the error.
 	_, _ = out.Write(format.Encode(scenario))
-	if err := out.commitPrivate(); err != nil {
-		return err
-	}
-	fmt.Fprintf(a.out, "The scenario is written to %s. %s\n", out.path, out.secretsWarning())
-	return nil
+	return leftOut, out.commitPrivate()
 }

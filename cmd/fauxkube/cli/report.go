@@ -25,7 +25,7 @@ func (a *app) reportCommand() *cobra.Command {
 }
 
 func (a *app) reportDiffCommand() *cobra.Command {
-	threshold, verbose, markdown := share(baseline.DefaultThreshold), false, ""
+	threshold := share(baseline.DefaultThreshold)
 	c := &cobra.Command{
 		Use:   "diff BASELINE REPORT",
 		Short: "Show what has become worse since earlier runs",
@@ -38,39 +38,36 @@ Exit status: 0 nothing is worse; 1 something is, or nothing could be compared; 2
   fauxkube report diff main.json branch.json --threshold 25%`,
 		Args: exactly(2, "the BASELINE and the REPORT to compare with it"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			file, err := a.create("--markdown", markdown)
-			if err != nil {
-				return err
-			}
-			defer file.discard()
-			return a.diffReports(args[0], args[1], float64(threshold), verbose, file)
+			return diffReports(a, args[0], args[1], float64(threshold))
 		},
 	}
 	addThreshold(c, &threshold)
-	c.Flags().StringVar(&markdown, "markdown", "", "write the result in ten lines of Markdown to `FILE`")
-	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print every metric that has changed")
+	addResultFlags(c)
 	return c
 }
 
 // diffReports is the verb.
-func (a *app) diffReports(before, after string, threshold float64, verbose bool, markdown *output) error {
-	earlier, err := readReports(before)
+func diffReports(a *app, before, after string, threshold float64) error {
+	files, err := openResult(a)
 	if err != nil {
 		return err
+	}
+	defer files.discard()
+	summary := a.newSummary()
+	earlier, err := readReports(before)
+	if err != nil {
+		return files.abort(summary, err)
 	}
 	later, err := readReports(after)
 	if err != nil {
+		return files.abort(summary, err)
+	}
+	compared := baseline.Compare(earlier, later, threshold)
+	summary.Tallies = append(summary.Tallies, compared.Tally())
+	if err := files.write(result{sheet: compared.Sheet(), summary: summary}); err != nil {
 		return err
 	}
-	detail := baseline.ClearChanges
-	if verbose {
-		detail = baseline.Everything
-	}
-	result := baseline.Compare(earlier, later, threshold)
-	if err := errors.Join(result.WriteTerminal(a.out, a.layout(false, false).Width, detail), markdown.fill(result.WriteMarkdown)); err != nil {
-		return err
-	}
-	if result.Regressed() {
+	if compared.Regressed() {
 		return errFailed
 	}
 	return nil

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -14,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/reports/page"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // resultFlags name the files that a verb writes about its runs.
@@ -66,13 +65,58 @@ func (r *results) discard() {
 
 // write renders the runs into all files, with their comparison with a baseline unless that is nil.
 func (r *results) write(summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
+	files := map[string]*output{"json": r.json, "junit": r.junit, "markdown": r.markdown, "html": r.html, "csv": r.csv, "findings": r.findings}
+	return saveRuns(&resultWriter{files: files}, sheetOfRuns(runs, summary.Notes, compared), summary, runs, compared)
+}
+
+// sheetOfRuns returns the sheet of one run or of several, with the notes of the command. compared may be nil.
+func sheetOfRuns(runs []*reports.Report, notes []reports.Note, compared *baseline.Result) (s *sheet.Sheet) {
+	if len(runs) == 1 {
+		s = runs[0].Sheet()
+	} else {
+		s = reports.SuiteSheet(runs)
+		s.Digest = commonDigest(runs)
+	}
+	if compared != nil {
+		compared.AddTo(s)
+	}
+	reports.AddNotes(s, notes...)
+	return s
+}
+
+// saveRuns writes the files about runs, whose sheet is s.
+func saveRuns(files *resultWriter, s *sheet.Sheet, summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
+	if files.wantsPage() {
+		illustrate(s, runs, compared)
+	}
 	runs = withNotes(runs, summary.Notes)
-	return errors.Join(r.findings.fill(summary.WriteJSON),
-		r.json.fill(func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs, summary.Build))); return err }),
-		r.junit.fill(func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) }),
-		r.markdown.fill(func(w io.Writer) error { return writeMarkdown(w, runs, compared) }),
-		r.html.fill(func(w io.Writer) error { return page.Write(w, runs, compared) }),
-		r.csv.fill(func(w io.Writer) error { return reports.WriteCSV(w, runs) }))
+	return files.save(result{
+		sheet: s, summary: summary,
+		json:  func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs, summary.Build))); return err },
+		junit: func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) },
+		csv:   func(w io.Writer) error { return reports.WriteCSV(w, runs) },
+	})
+}
+
+// illustrate adds what only a page shows.
+func illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Result) {}
+
+// printRuns prints the sheet of runs. With --verbose, it has the tables of each run.
+func printRuns(a *app, runs []*reports.Report, notes []reports.Note, compared *baseline.Result) error {
+	s := sheetOfRuns(runs, notes, compared)
+	if len(runs) > 1 && isVerbose(a.command) {
+		for _, r := range runs {
+			own := r.Sheet()
+			s.Sections = append(s.Sections, sheet.Section{Title: own.Subject, Lines: sheet.Lines(string(own.Status)+": "+own.Reason, "digest: "+own.Digest)})
+			s.Sections = append(s.Sections, own.Sections...)
+		}
+	}
+	return showSheet(a, s)
+}
+
+// showSheet prints a sheet as --quiet and --verbose say.
+func showSheet(a *app, s *sheet.Sheet) error {
+	return s.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command))))
 }
 
 // withNotes returns the runs with the notes about a whole command added to the first. The formats of reports have no other place for them.
@@ -108,14 +152,4 @@ func reportsJSON(runs []*reports.Report) []byte {
 		panic(fmt.Sprintf("reports cannot be encoded: %v", err))
 	}
 	return append(data, '\n')
-}
-
-// writeMarkdown writes the comparison first: the summary of many failures is long.
-func writeMarkdown(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
-	if compared != nil {
-		if err := compared.WriteMarkdown(w); err != nil {
-			return err
-		}
-	}
-	return reports.WriteMarkdown(w, runs)
 }

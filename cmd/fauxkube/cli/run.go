@@ -72,8 +72,8 @@ latency and convergence, and the value at which each expectation and measure bre
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
 no simulated component acts, such as an operator's custom object, unless --accept-inactive names its kind.
 
-The report goes to standard output. Its last line is the digest, a hash of everything that happened. Runs with equal
-digests are identical. An interrupt stops the run and prints the report so far, marked as partial.
+The output begins with the verdict, followed by one finding for each cause. Its last line is the digest, a hash of
+everything that happened. Runs with equal digests are identical. An interrupt stops the run and prints the result so far.
 
 Exit status: 0 everything held; 1 something did not hold, or never became ready; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,
@@ -89,6 +89,8 @@ Fauxkube; 130 interrupted.`,
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(f.vary) > 0 {
+				f.quiet, f.verbose = isQuiet(c), isVerbose(c)
+				f.results = resultFlags{flagValue(c, "json"), flagValue(c, "junit"), flagValue(c, "markdown"), flagValue(c, "html"), flagValue(c, "csv"), flagValue(c, "findings")}
 				return a.sweep(c.Context(), f, args)
 			}
 			return a.run(c.Context(), f, args)
@@ -108,16 +110,13 @@ Fauxkube; 130 interrupted.`,
 func (f *runFlags) add(c *cobra.Command) {
 	f.addSource(c)
 	flags := c.Flags()
-	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 7, 1-20 or 1-3,7")
-	f.results.add(flags)
+	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 1-20 or 1-3,7")
+	addResultFlags(c)
 	f.batch.add(flags)
 	flags.Lookup("jobs").Usage = "`NUMBER` of parallel runs (default: 1; with --vary, one for each processor)"
 	flags.StringVar(&f.trace, "trace", "", "write every event of the simulator to `FILE`; see trace")
 	flags.StringVar(&f.metrics, "openmetrics", "", "write all metrics to `FILE` every 15 simulated seconds, for import into Prometheus; see help reports")
 	flags.StringArrayVar(&f.explain, "explain", nil, "explain every scheduling decision about this `POD`: NAMESPACE/NAME, or a pattern such as web-*; can be repeated")
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print only what did not hold, and the digest")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that was measured")
-	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("journal", "trace")
 	c.MarkFlagsMutuallyExclusive("journal", "openmetrics")
@@ -157,7 +156,7 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 // run is the verb: find, prepare, run, render. The files are written whatever happens: an old one, or none, could be taken
 // for a success.
 func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
-	files, err := f.results.create(a)
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
@@ -180,7 +179,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
 		runs := nothingRan(append(args, f.inputs()...), err)
-		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	if a.split.Sharding() {
 		return a.executeShard(ctx, f.batch.options(), jobs)
@@ -195,17 +194,16 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	if metricsFile != nil {
 		recorder = jobs[0].scrape()
 	}
-	warnings := a.seedWarning(f.seeds)
-	a.printNotes(warnings)
 	runs, notes, err := a.runEach(ctx, jobs, f)
-	if f.results.html != "" {
+	if files.wantsPage() {
 		a.explainFailures(ctx, jobs, runs)
 	}
-	summary := a.summarize(runs, append(warnings, notes...))
-	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), f.batch.saved(files.write(summary, runs, nil))); err != nil {
-		return err
+	summary := a.summarize(runs, append(a.seedWarning(f.seeds), notes...))
+	if err == nil {
+		err = printRuns(a, runs, summary.Notes, nil)
 	}
-	if err := a.conclude(runs, notes, f); err != nil {
+	saved := f.batch.saved(saveRuns(files, sheetOfRuns(runs, summary.Notes, nil), summary, runs, nil))
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), saved); err != nil {
 		return err
 	}
 	if err = verdictError(summary); err != nil && ctx.Err() != nil {
@@ -314,11 +312,11 @@ func seedsOf(s source, asked seeds) []uint64 {
 }
 
 // runEach runs jobs, one after the other unless --jobs says otherwise. It ends early if a run breaks down or is interrupted; the
-// remaining runs get reports that say so. A single report, and every verbose one, is printed as soon as those before it are.
+// remaining runs get reports that say so.
 func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*reports.Report, notes []reports.Note, err error) {
 	o := f.batch.options()
 	o.Jobs = cmp.Or(o.Jobs, 1)
-	line := a.newProgressLine(f.quiet || o.Jobs > 1)
+	line := a.newProgressLine(isQuiet(a.command) || o.Jobs > 1)
 	var part []int
 	for i := range jobs {
 		jobs[i].options.Progress = line.of(jobs[i])
@@ -326,13 +324,10 @@ func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*rep
 			part = append(part, i)
 		}
 	}
-	ended, printed := make([]*reports.Report, len(jobs)), 0
+	ended := make([]*reports.Report, len(jobs))
 	notes, err = a.executeAll(ctx, o, jobs, func(i int, r *reports.Report, err error) error {
 		line.clear()
 		ended[i] = r
-		for ; err == nil && (len(part) == 1 || f.verbose) && printed < len(part) && ended[part[printed]] != nil; printed++ {
-			err = a.present(ended[part[printed]], f, len(part) > 1)
-		}
 		return err
 	})
 	if errors.Is(err, context.Cause(ctx)) {
@@ -358,30 +353,6 @@ func (a *app) present(r *reports.Report, f *runFlags, several bool) error {
 		_, err = fmt.Fprintln(a.out)
 	}
 	return err
-}
-
-// conclude prints the notes about the batch, and sums several runs up.
-func (a *app) conclude(runs []*reports.Report, notes []reports.Note, f *runFlags) error {
-	if len(runs) == 1 {
-		for _, line := range reports.NoteLines(notes, "", a.layout(false, false).Width) {
-			fmt.Fprintln(a.err, line) // The digest remains the last line of the output.
-		}
-		return nil
-	}
-	if !f.verbose {
-		if err := reports.WriteRuns(a.out, runs, a.layout(f.quiet, false)); err != nil {
-			return err
-		}
-	}
-	a.printNotes(notes)
-	held := 0
-	for _, r := range runs {
-		if r.Held() {
-			held++
-		}
-	}
-	fmt.Fprintf(a.out, "%d of %d runs held\ndigest: %s\n", held, len(runs), commonDigest(runs))
-	return nil
 }
 
 // commonDigest is a single run's digest, or the hash over those of several.

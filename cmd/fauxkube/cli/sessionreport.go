@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // printOpening prints the findings and notes that a scenario had before clients connected. opening is nil if there was no scenario.
@@ -13,57 +14,59 @@ func (a *app) printOpening(opening *reports.Report) {
 	if opening == nil {
 		return
 	}
-	findings, notes := opening.Findings(), opening.AllNotes()
-	if len(findings) > 0 {
-		fmt.Fprintf(a.out, "Not everything held before clients connected (repeat with: %s):\n", layout.OneLine(opening.Repeat))
-	}
-	a.printFindings(findings, notes)
+	s := &sheet.Sheet{Status: opening.Verdict().Status(), Subject: "before clients connected", Reason: opening.Sheet().Reason}
+	s.Findings = opening.SheetFindings(opening.Findings())
+	reports.AddNotes(s, opening.AllNotes()...)
+	printInFull(a, s)
+	fmt.Fprintln(a.out)
 }
 
-// printClosing prints the findings and notes that were not in the opening report. It returns errFailed if a guarantee was broken or a real
-// controller broke down. Other findings do not change the exit status, because clients may leave the cluster in any state.
+// printClosing prints the result of a session, without what the opening report had. It returns errFailed if the session has failed.
 func (a *app) printClosing(opening, closing *reports.Report) error {
-	findings, notes := closing.Findings(), closing.AllNotes()
-	broken := slices.ContainsFunc(findings, func(f reports.Finding) bool {
-		return f.Source == reports.SourcePromise || f.Source == reports.SourceController
-	})
-	if opening != nil {
-		known, knownNotes := opening.Findings(), opening.AllNotes()
-		findings = slices.DeleteFunc(findings, func(f reports.Finding) bool {
-			return slices.ContainsFunc(known, func(k reports.Finding) bool { return k.Key() == f.Key() && k.Object == f.Object })
-		})
-		notes = slices.DeleteFunc(notes, func(n reports.Note) bool {
-			return slices.ContainsFunc(knownNotes, func(k reports.Note) bool { return k.Message == n.Message }) //wording:allow The same text was already printed.
-		})
-	}
-	if len(findings)+len(notes) > 0 {
-		fmt.Fprintln(a.out, "\nAt the end of the session:")
-	}
-	a.printFindings(findings, notes)
-	if broken {
+	s := sessionSheet(opening, closing)
+	fmt.Fprintln(a.out)
+	if printInFull(a, s); s.Status == sheet.Failed {
 		return errFailed
 	}
 	return nil
 }
 
-// printFindings prints findings and notes in full, and an empty line after them.
-func (a *app) printFindings(findings []reports.Finding, notes []reports.Note) {
-	const maxWidth = 120 // As in the report of run.
-	wrap := func(text, first, others string) {
-		for _, line := range layout.Wrap(layout.OneLine(text), first, others, min(a.out.width(), maxWidth)) {
-			fmt.Fprintln(a.out, line)
-		}
+// printInFull leaves nothing out, because a session cannot be run again to see more.
+func printInFull(a *app, s *sheet.Sheet) {
+	_ = s.WriteTerminal(a.out, sheet.Screen(a.layout(false, true))) // The screen keeps the error.
+}
+
+// failsSession reports whether a guarantee was violated or a real controller broke down. Other findings do not change the exit status,
+// because clients may leave the cluster in any state.
+func failsSession(f reports.Finding) bool {
+	return f.Source == reports.SourcePromise || f.Source == reports.SourceController
+}
+
+// sessionSheet returns the result of a session, without the findings and notes of a report that was already shown. That may be nil.
+func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
+	s := &sheet.Sheet{Status: sheet.Done, Subject: "session", Reason: "no guarantee was violated"}
+	findings, notes := closing.Findings(), closing.AllNotes()
+	if slices.ContainsFunc(findings, failsSession) {
+		s.Status, s.Reason = sheet.Failed, closing.Sheet().Reason
+	} else if len(findings) > 0 {
+		s.Reason += "; it ended with " + layout.Count(len(findings), "other finding")
 	}
-	for _, f := range findings {
-		wrap(f.String(), "  ", "    ")
-		for _, detail := range f.Details {
-			wrap(detail, "      ", "        ")
-		}
+	if shown != nil {
+		findings = findingsNotIn(shown, findings)
+		known := shown.AllNotes()
+		notes = slices.DeleteFunc(notes, func(n reports.Note) bool {
+			return slices.ContainsFunc(known, func(k reports.Note) bool { return k.Message == n.Message }) //wording:allow The same text was already printed.
+		})
 	}
-	for _, n := range notes {
-		wrap(n.Message, "note: ", "  ")
-	}
-	if len(findings)+len(notes) > 0 {
-		fmt.Fprintln(a.out)
-	}
+	s.Findings = closing.SheetFindings(findings)
+	reports.AddNotes(s, notes...)
+	return s
+}
+
+// findingsNotIn removes the findings that a report has.
+func findingsNotIn(r *reports.Report, findings []reports.Finding) []reports.Finding {
+	known := r.Findings()
+	return slices.DeleteFunc(findings, func(f reports.Finding) bool {
+		return slices.ContainsFunc(known, func(k reports.Finding) bool { return k.Key() == f.Key() && k.Object == f.Object })
+	})
 }

@@ -6,22 +6,21 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // maxStepSummary is the size from which GitHub drops the whole summary of a step.
 const maxStepSummary = 1 << 20
 
 // writeStepSummary adds the Markdown summary to the file that GitHub Actions shows, where there is one.
-func (a *app) writeStepSummary(runs []*reports.Report, compared *baseline.Result) error {
+func writeStepSummary(a *app, s *sheet.Sheet) error {
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {
 		return nil
 	}
 	var summary bytes.Buffer
-	if err := writeMarkdown(&summary, runs, compared); err != nil {
+	if err := s.WriteMarkdown(&summary); err != nil {
 		return err
 	}
 	return a.appendStepSummary(path, summary.Bytes())

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -24,8 +26,9 @@ type suite struct {
 	cancel context.CancelCauseFunc
 
 	size, ended, failed int
-	printed             int
 	errors              []error
+	// stopped is why the suite ended early, or nil.
+	stopped error
 	// notes are about the suite as a whole.
 	notes []reports.Note
 }
@@ -36,7 +39,6 @@ type suiteGroup struct {
 	// jobs are indices in suite.jobs, in ascending order. reports has an entry for each.
 	jobs    []int
 	reports []*reports.Report
-	missing int
 }
 
 func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *suite {
@@ -49,9 +51,9 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 				g.jobs = append(g.jobs, len(s.jobs)-1)
 			}
 		}
-		if g.missing = len(g.jobs); g.missing > 0 {
-			g.reports = make([]*reports.Report, g.missing)
-			s.groups, s.size = append(s.groups, g), s.size+g.missing
+		if len(g.jobs) > 0 {
+			g.reports = make([]*reports.Report, len(g.jobs))
+			s.groups, s.size = append(s.groups, g), s.size+len(g.jobs)
 		}
 	}
 	return s
@@ -83,8 +85,7 @@ func (s *suite) execute(ctx context.Context) error {
 		s.errors = append(s.errors, err)
 		s.cancel(err)
 	}
-	s.fillGaps(ctx)
-	s.printGroups()
+	s.stopped = context.Cause(ctx)
 	return nil
 }
 
@@ -104,30 +105,14 @@ func (s *suite) done(ctx context.Context, i int, r *reports.Report, err error) {
 		}
 	}
 	s.put(i, r)
-	s.line.clear()
-	s.printGroups()
-	s.line.draw(func() string { return fmt.Sprintf("%d of %d runs, %d failed", s.ended, s.size, s.failed) })
+	s.line.draw(func() string { return fmt.Sprintf("%d of %d runs, %d did not hold", s.ended, s.size, s.failed) })
 }
 
 func (s *suite) put(i int, r *reports.Report) {
 	for _, g := range s.groups {
 		if at, found := slices.BinarySearch(g.jobs, i); found {
 			g.reports[at] = r
-			g.missing--
 		}
-	}
-}
-
-// fillGaps accounts for the runs that never began or were cut off. After a first failure they are left out; after a
-// time-out or an interrupt they count as failed.
-func (s *suite) fillGaps(ctx context.Context) {
-	why := context.Cause(ctx)
-	for _, g := range s.groups {
-		if left := s.left(g); len(left) > 0 && why != nil && !errors.Is(why, errFirstFailure) {
-			g.reports = append(ran(g.reports), didNotRun(left, why)...)
-			s.failed += len(left)
-		}
-		g.missing = 0
 	}
 }
 
@@ -146,57 +131,33 @@ func ran(all []*reports.Report) []*reports.Report {
 	return slices.DeleteFunc(slices.Clone(all), func(r *reports.Report) bool { return r == nil })
 }
 
-// printGroups prints, in order, the scenarios of which all runs have ended.
-func (s *suite) printGroups() {
-	for s.printed < len(s.groups) && s.groups[s.printed].missing == 0 {
-		s.printGroup(s.groups[s.printed])
-		s.printed++
-	}
-}
-
-func (s *suite) printGroup(g *suiteGroup) {
-	runs := ran(g.reports)
-	if len(runs) == 0 {
-		fmt.Fprintf(s.app.out, "skip  %-32s  %v\n", g.scenario.Metadata.Name, errFirstFailure)
-		return
-	}
-	_ = reports.WriteRuns(s.app.out, runs, s.app.layout(s.flags.quiet, s.flags.verbose)) // The screen keeps the error.
-}
-
-// all lists the reports in order, including those of seeds that did not run because of --fail-fast.
+// all lists the reports in order, including those of seeds that did not run.
 func (s *suite) all() (all []*reports.Report) {
 	for _, g := range s.groups {
 		all = append(all, ran(g.reports)...)
 		if len(ran(g.reports)) < len(g.reports) {
-			all = append(all, didNotRun(s.left(g), errFirstFailure)...)
+			all = append(all, didNotRun(s.left(g), s.stopped)...)
 		}
 	}
 	return all
 }
 
-// conclude prints the notes and the totals.
-func (s *suite) conclude() {
-	s.app.printNotes(s.notes)
-	held := 0
-	for _, g := range s.groups {
-		if g.held() {
-			held++
-		}
+// sheet returns the result of the suite. compared may be nil.
+func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.Sheet {
+	shown := reports.SuiteSheet(runs)
+	if errors.Is(s.stopped, errOutOfTime) && len(shown.Findings) > 0 {
+		shown.Findings[0].Facts = append(shown.Findings[0].Facts, sheet.Fact{Label: "to run all", Text: "give a longer --timeout, or spread the runs with --shard"})
 	}
-	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
+	if compared != nil {
+		compared.AddTo(shown)
+	}
+	reports.AddNotes(shown, s.notes...)
+	extent := layout.Seconds(time.Since(s.began).Seconds())
 	if shards := s.app.split.Merged(); shards > 0 {
 		extent = layout.Count(shards, "shard")
 	} else if s.size < len(s.jobs) {
-		extent += ", of shard " + s.flags.batch.shard.String() + " only"
+		shown.Reason += ", of shard " + s.flags.batch.shard.String() + " only"
 	}
-	fmt.Fprintf(s.app.out, "%d of %d scenarios held, %s in %s\n", held, len(s.groups), layout.Count(s.ended, "run"), extent)
-}
-
-func (g *suiteGroup) held() bool {
-	for _, r := range g.reports {
-		if r == nil || !r.Held() {
-			return false
-		}
-	}
-	return true
+	shown.Extent += " in " + extent
+	return shown
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -28,9 +29,6 @@ type testFlags struct {
 	// baseline is a file with the reports of earlier runs.
 	baseline  string
 	threshold share
-	results   resultFlags
-	quiet     bool
-	verbose   bool
 }
 
 func (a *app) testCommand() *cobra.Command {
@@ -41,8 +39,10 @@ func (a *app) testCommand() *cobra.Command {
 		Long: `Run scenarios with all their seeds, on all processors. A PATH is a scenario file, a folder with scenarios (FOLDER and
 FOLDER/... mean the same), or the name of a scenario in the library.
 
-Each scenario gets one line with its result. A failure is followed by what did not hold, and the command that repeats
-it. All files are read before anything runs, and a mistake in any of them ends the command with status 2. A note names
+The verdict is followed by one finding for each cause, with its seeds and the command that repeats it, and a table of
+the scenarios.
+
+All files are read before anything runs, and a mistake in any of them ends the command with status 2. A warning names
 the files in a folder that are neither run nor read by a scenario.
 
 On GitHub Actions, the step summary is written automatically, unless --markdown names another file.
@@ -64,16 +64,13 @@ Fauxkube; 130 interrupted.`,
 	f.batch.add(flags)
 	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenarios' own, such as 1-20 or 1-3,7")
 	flags.Var(&f.mode, "mode", modeUsage)
-	flags.Var(&f.timeout, "timeout", "limit of real `TIME` for all runs together; runs that are unfinished then fail")
+	flags.Var(&f.timeout, "timeout", "limit of real `TIME` for all runs together; if any is unfinished then, the exit status is 1")
 	flags.BoolVar(&f.failFast, "fail-fast", false, "stop at the first failure")
 	flags.StringVar(&f.baseline, "baseline", "", "compare with the earlier reports in `FILE`, and fail if something is worse")
 	addThreshold(c, &f.threshold)
 	f.addSettings(flags)
 	a.addSecondRuns(flags)
-	f.results.add(flags)
-	flags.BoolVarP(&f.quiet, "quiet", "q", false, "print failing scenarios only")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print everything that the first failing seed found")
-	c.MarkFlagsMutuallyExclusive("quiet", "verbose")
+	addResultFlags(c)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 	return a.shardable(c)
 }
@@ -83,15 +80,15 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	if a.split.Sharding() {
 		return a.testShard(ctx, f, args)
 	}
-	files, err := f.results.create(a)
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer files.discard()
-	write := func(summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
-		err := files.write(summary, runs, compared)
-		if files.markdown == nil {
-			err = errors.Join(err, a.writeStepSummary(withNotes(runs, summary.Notes), compared))
+	write := func(s *sheet.Sheet, summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
+		err := saveRuns(files, s, summary, runs, compared)
+		if flagValue(a.command, "markdown") == "" {
+			err = errors.Join(err, writeStepSummary(a, s))
 		}
 		return err
 	}
@@ -105,10 +102,10 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	}
 	if err != nil {
 		runs := nothingRan(args, err)
-		return errors.Join(err, write(a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, write(reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	runs := s.all()
-	if f.results.html != "" {
+	if files.wantsPage() {
 		a.explainFailures(ctx, s.jobs, runs)
 	}
 	summary := a.summarize(runs, s.notes)
@@ -117,11 +114,8 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		compared = baseline.Compare(earlier, runs, float64(f.threshold))
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
-	s.conclude()
-	err = errors.Join(append(s.errors, f.batch.saved(write(summary, runs, compared)))...)
-	if compared != nil {
-		err = errors.Join(err, compared.WriteTerminal(a.out, a.out.width(), baseline.Regressions))
-	}
+	shown := s.sheet(runs, compared)
+	err = errors.Join(append(s.errors, showSheet(a, shown), f.batch.saved(write(shown, summary, runs, compared)))...)
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
 		verdict = errInterrupted
