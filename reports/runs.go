@@ -36,16 +36,17 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
 	}
 	var rows [][]string
+	var notes []Note
 	var traffic, controllers []string
 	for _, g := range all {
 		prefix, n := "", countRuns(g.runs)
 		if len(all) > 1 {
 			prefix = g.name + ": "
 		}
-		rows = append(rows, []string{g.name, string(n.verdict()), n.String(), layout.Seconds(n.simulated), layout.Seconds(g.hostSeconds())})
+		rows = append(rows, []string{g.name, string(n.verdict()), n.String(), layout.Seconds(n.simulated)})
 		for _, note := range g.sheetNotes() {
 			note.Message = prefix + note.Message
-			AddNotes(s, note)
+			notes = append(notes, note)
 		}
 		for _, text := range g.traffic() {
 			traffic = append(traffic, prefix+text)
@@ -54,8 +55,9 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 			controllers = append(controllers, prefix+text)
 		}
 	}
+	addNotesOfRuns(s, notes)
 	var t tables
-	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated", "real time"}, rows)
+	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated"}, rows)
 	t.sentences("Requests", sheet.Everywhere, traffic...)
 	t.sentences("Controllers", sheet.Everywhere, controllers...)
 	t.sentences("Cost table", sheet.Verbose, costTables(runs)...)

@@ -39,7 +39,7 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 	}
 	findings = slices.SortedStableFunc(slices.Values(findings), func(a, b Finding) int { return cmp.Compare(order(a), order(b)) })
 	for _, g := range GroupByCause(findings) {
-		if code := g.Findings[0].Code; code == CodeStepNotStarted || code == CodeExpectationUndecided {
+		if f := &g.Findings[0]; f.Code == CodeStepNotStarted || f.Code == CodeExpectationUndecided || f.Code == CodeStepUnfinished && r.Partial != "" {
 			if i := slices.IndexFunc(all, runCause.isAboutTheEnd); i >= 0 {
 				all[i].findings = append(all[i].findings, g.Findings...)
 				continue
@@ -81,6 +81,9 @@ func (c runCause) key() CauseKey {
 func (c runCause) describe(inHeadline bool) sheet.Finding {
 	r, f := c.run, &c.findings[0]
 	answer, seen := r.AnswerTo(f), r.NameSteps(f.String())
+	if f.Source == SourceStep { // The error of a step without a name may begin with the same command.
+		seen = strings.Replace(seen, f.Object+": "+f.Object+": ", f.Object+": ", 1)
+	}
 	out := sheet.Finding{Text: seen}
 	fact := func(label, text string) {
 		if text != "" {
@@ -88,6 +91,7 @@ func (c runCause) describe(inHeadline bool) sheet.Finding {
 		}
 	}
 	switch traced := f.Cause != nil && f.Cause.Kind != CauseUntraced; {
+	case traced && f.Source == SourceObject && f.Cause.Kind != CauseNode && slices.Contains(f.Objects, f.Cause.Witness): // It says the cause itself.
 	case traced && answer.Established:
 		out.Text = answer.Cause
 	case traced:
@@ -101,7 +105,10 @@ func (c runCause) describe(inHeadline bool) sheet.Finding {
 	if out.Text != seen {
 		fact("seen", seen)
 	}
-	if reading := r.ReadingOf(f); reading != nil && !inHeadline && !f.Undecided && f.Source != SourceMeasure {
+	if last := c.lastObject(); last != nil && !slices.Contains(last.Objects, last.Cause.Witness) {
+		fact("at the end", last.String())
+	}
+	if reading := r.ReadingOf(f); reading != nil && out.Text == seen && !inHeadline && !f.Undecided && f.Source != SourceMeasure {
 		fact("result", r.NameSteps(reading.String()))
 	}
 	if f.Source == SourceExpectation {
@@ -113,10 +120,20 @@ func (c runCause) describe(inHeadline bool) sheet.Finding {
 	if len(c.findings) > 1 {
 		out.Affects = c.affected()
 	}
-	if len(c.findings) > 1 || len(f.Details) > 0 {
+	if len(c.findings) > 1 || len(f.Details) > 0 || seen != f.String() {
 		out.Details = c.details("")
 	}
 	return out
+}
+
+// lastObject returns the last further finding about an object, or nil. Workloads come after their pods.
+func (c runCause) lastObject() *Finding {
+	for i := len(c.findings) - 1; i > 0; i-- {
+		if c.findings[i].Source == SourceObject && c.findings[i].Cause != nil {
+			return &c.findings[i]
+		}
+	}
+	return nil
 }
 
 // affected names what the findings are about.
@@ -183,7 +200,7 @@ func (f *Finding) remedy() string {
 	case c.Kind == CauseScheduling && c.Field != "":
 		return fmt.Sprintf("check the pods' %s, or add nodes that suit them", c.Field)
 	case c.Kind == CauseScheduling:
-		return "run with --explain POD, which shows why each node was refused"
+		return "run --explain POD, which shows why each node was refused"
 	case c.Kind == CauseNode:
 		return "spread replicas over more nodes, or allow the time that it takes to replace pods"
 	case c.Kind == CauseQuota:
@@ -195,9 +212,9 @@ func (f *Finding) remedy() string {
 	case c.Field != "":
 		return fmt.Sprintf("check the pods' %s", c.Field)
 	case f.Code == CodeMeasureOutOfBounds:
-		return "run with --verbose for all latencies, or with --html FILE for charts"
+		return "--verbose for all latencies, or --html FILE for charts"
 	case c.Kind == CauseState, f.Code == CodeExpectationViolated, f.Code == CodeExpectationOverdue:
-		return "run with --html FILE for a timeline of what led to it"
+		return "run --html FILE, whose timeline shows what led to it"
 	}
 	return ""
 }

@@ -17,7 +17,7 @@ func (r *Report) Sheet() *sheet.Sheet {
 		Question: r.Scenario.Description, Findings: r.SheetFindings(r.Findings()), Extent: r.extent(), Digest: r.Digest,
 	}
 	g := &group{runs: []*Report{r}}
-	AddNotes(s, g.sheetNotes()...)
+	addNotesOfRuns(s, g.sheetNotes())
 	var t tables
 	t.whatHeld(r)
 	t.sentences("Requests", sheet.Everywhere, g.traffic()...)
@@ -50,7 +50,11 @@ func (r *Report) checked() string {
 		parts = append(parts, layout.Count(n, "expectation")+" met")
 	}
 	if n := len(r.Measures); n > 0 {
-		parts = append(parts, layout.Count(n, "measure")+" within bounds")
+		state := " within bounds"
+		if slices.ContainsFunc(r.Measures, func(m Measure) bool { return m.isUnbounded() }) {
+			state = " taken"
+		}
+		parts = append(parts, layout.Count(n, "measure")+state)
 	}
 	if len(parts) == 0 {
 		parts = append(parts, layout.Count(len(r.Timeline), "step")+" done")
@@ -83,9 +87,9 @@ func (r *Report) shortfall(f *Finding) string {
 	case f.Source == SourceExpectation:
 		return "“" + name + "” was not met"
 	case f.Source == SourceMeasure:
-		return "a measure has no value"
+		return "a measure could not be taken"
 	case f.Code == CodeNotReady:
-		return name + " is not ready"
+		return "not ready at the end: " + name
 	case f.Code == CodeInactive:
 		return "nothing simulated acts on " + name
 	}
@@ -97,7 +101,7 @@ func (r *Report) extent() string {
 	if r.Partial != "" && r.Digest == "" {
 		return ""
 	}
-	text := fmt.Sprintf("%s simulated in %s, ", layout.Seconds(r.SimulatedSeconds), layout.Seconds(r.Host.Seconds))
+	text := fmt.Sprintf("%s simulated in %s, ", layout.Seconds(r.SimulatedSeconds), seconds(r.Host.Seconds))
 	if l := r.StoreLoad; l != nil {
 		return text + fmt.Sprintf("%s, %s and %s of watches checked", layout.Count(r.Cluster.EtcdMembers, "store member"),
 			layout.Count(int(l.Answered+l.Failed+l.Refused), "answer"), layout.Count(int(l.Events), "event"))
@@ -119,6 +123,17 @@ func (g *group) sheetNotes() []Note {
 		return notes
 	}
 	return slices.Insert(notes, slices.IndexFunc(notes, isNotMeasured), Note{Code: CodeNotMeasured, Message: "not measured: " + strings.Join(names, ", ")})
+}
+
+// addNotesOfRuns is AddNotes with the advice before the other facts, where a short form does not leave it out.
+func addNotesOfRuns(s *sheet.Sheet, notes []Note) {
+	if len(s.Findings) == 0 {
+		AddNotes(s, notes...)
+		return
+	}
+	first, own := &s.Findings[0], len(s.Findings[0].Facts)
+	AddNotes(s, notes...)
+	first.Facts = slices.Concat(first.Facts[own:], first.Facts[:own])
 }
 
 // whatHeld lists the expectations and measures that held, or the steps of a successful run that has neither.
@@ -164,11 +179,13 @@ func (m *Measure) amount() string {
 	switch {
 	case m.Value == nil:
 		return "-"
-	case (m.Bound == LowerIsBetter || m.Bound == HigherIsBetter) && inSeconds.MatchString(m.Metric):
+	case m.isUnbounded() && inSeconds.MatchString(m.Metric):
 		return layout.Seconds(*m.Value)
 	}
 	return m.Reading().Value
 }
 
+func (m *Measure) isUnbounded() bool { return m.Bound == LowerIsBetter || m.Bound == HigherIsBetter }
+
 // inSeconds matches a metric in seconds, or one of its statistics that has the same unit.
-var inSeconds = regexp.MustCompile(`_seconds(\{.*\})?( p[\d.]+| max| mean)?$`)
+var inSeconds = regexp.MustCompile(`_seconds(\{.*\})?(( \w+)? (?i:p[\d.]+|max|mean|avg))?$`)

@@ -15,6 +15,7 @@ var notFigures = map[string]string{
 	".Seed":                    "it identifies the run",
 	".Steps":                   "the kernel's steps are work of the simulator, and depend on the build like the digest",
 	".Host":                    "it is measured on the host, and differs between runs",
+	".MoreNotRun":              "it counts runs, and is not stored",
 	".PartialProblem":          "it is part of a finding; findings are matched by their keys",
 	".Timeline.Problem":        "it is part of a finding",
 	".Expectations.Problem":    "it is part of a finding",

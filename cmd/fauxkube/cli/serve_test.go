@@ -161,7 +161,7 @@ func TestSessionsReportLikeRunAndKeepSecrets(t *testing.T) {
 	if err := os.WriteFile(exported, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	replayed, err := exec.Command(s.program, "replay", s.recording, "--scenario", exported).CombinedOutput()
+	replayed, err := exec.Command(s.program, "replay", s.recording, "-v", "--scenario", exported).CombinedOutput()
 	if err != nil {
 		t.Fatalf("replay: %v\n%s", err, replayed)
 	}

@@ -21,7 +21,7 @@ import (
 func checkStoredInputs(t *testing.T, s programFolder) {
 	s.expect(t, 0, "run init.yaml --seed 1", "held")
 	s.expect(t, statusFailed, "run found.yaml", "all nodes stay ready")
-	s.expect(t, 0, "run scenario.yaml --cost-table costs.yaml", "the cost table is prod")
+	s.expect(t, 0, "run scenario.yaml --cost-table costs.yaml -v", "the cost table is prod")
 	s.expect(t, 0, "get deployment web --cluster cluster.json", "web 2/2")
 	s.expect(t, 0, "get nodes --cluster nodes.yaml", "worker-0")
 	s.expect(t, 0, "replay session.jsonl --scenario -", "3 requests repeated", "replayed by time", "greeting")

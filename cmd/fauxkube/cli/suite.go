@@ -152,7 +152,7 @@ func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.
 		compared.AddTo(shown)
 	}
 	reports.AddNotes(shown, s.notes...)
-	extent := layout.Seconds(time.Since(s.began).Seconds())
+	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
 	if shards := s.app.split.Merged(); shards > 0 {
 		extent = layout.Count(shards, "shard")
 	} else if s.size < len(s.jobs) {
