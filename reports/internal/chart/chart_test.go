@@ -3,6 +3,7 @@ package chart
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -70,6 +71,36 @@ func TestGapsBreakACurveAndTextIsEscaped(t *testing.T) {
 	for _, part := range []string{"<b>", "NaN", "Inf", "%!"} {
 		if all := lines + string(rows.HTML()); strings.Contains(all, part) {
 			t.Errorf("%s in %s", part, all)
+		}
+	}
+}
+
+func TestNoCurveHidesAnother(t *testing.T) {
+	sizes := regexp.MustCompile(` (?:stroke-width|stroke-dasharray|r)="([^"]+)"`)
+	for _, each := range []struct {
+		name   string
+		values [][]float64
+		want   string // widths and dashes of the curves, then radii of the dots
+	}{
+		{"apart", [][]float64{{1, 2}, {5, 6}}, "2.2,2.2,4.5,4.5,4.5,4.5"},
+		{"crossing", [][]float64{{1, 9}, {9, 1}}, "2.2,2.2,4.5,4.5,4.5,4.5"},
+		{"equal", [][]float64{{1, 2}, {1, 2}, {1, 2.01}}, "5.8,4.0,12 6,2.2,6 12,8.1,8.1,6.3,6.3,4.5,4.5"},
+		{"equal at first", [][]float64{{1, 1, 1}, {1, 1, 9}}, "4.0,2.2,6 6,6.3,6.3,4.5,4.5,4.5,4.5"},
+		{"single points", [][]float64{{1}, {1}}, "7.6,4.0,6.3,4.5"},
+	} {
+		c := Lines{X: Axis{To: 2}, Y: Axis{To: 10}}
+		for i, values := range each.values {
+			c.Series = append(c.Series, Series{Color: Nth(i)})
+			for x, y := range values {
+				c.Series[i].Points = append(c.Series[i].Points, Point{X: float64(x), Y: y, Low: y, High: y, Tip: "a dot"})
+			}
+		}
+		var got []string
+		for _, m := range sizes.FindAllStringSubmatch(string(c.HTML()), -1) {
+			got = append(got, m[1])
+		}
+		if strings.Join(got, ",") != each.want {
+			t.Errorf("%s: %q, want %s", each.name, got, each.want)
 		}
 	}
 }

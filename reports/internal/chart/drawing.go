@@ -74,7 +74,7 @@ func (g *drawing) line(x1, y1, x2, y2 float64, class string, color Color, tip st
 }
 
 func (g *drawing) dot(x, y, radius float64, class string, color Color, tip string) {
-	g.shape("circle", class, color, tip, fmt.Sprintf(`cx="%.2f%%" cy="%.2f%%" r="%g"`, x, y, radius))
+	g.shape("circle", class, color, tip, fmt.Sprintf(`cx="%.2f%%" cy="%.2f%%" r="%.3g"`, x, y, radius))
 }
 
 // verticals draws the grid and the rules of a horizontal axis.

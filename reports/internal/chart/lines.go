@@ -40,6 +40,8 @@ type Point struct {
 
 func (p Point) isGap() bool { return math.IsNaN(p.Y) || math.IsInf(p.Y, 0) }
 
+func (p Point) hasDot() bool { return p.Tip != "" && !math.IsNaN(p.Y) }
+
 // HTML returns the chart as a figure.
 func (c *Lines) HTML() template.HTML {
 	g := &drawing{}
@@ -60,15 +62,15 @@ func (c *Lines) HTML() template.HTML {
 		g.explain("line", s.Color, s.Name)
 	}
 	g.verticals(&c.X, c.Marks)
+	for i, stroke := range c.strokes() {
+		c.curve(g, i, stroke)
+	}
 	for _, r := range c.Levels {
 		g.line(0, c.top(r.At), 100, c.top(r.At), "rule", r.Color, r.Tip)
 		g.explain("dashes", r.Color, r.Name)
 	}
-	for _, s := range c.Series {
-		c.curve(g, s)
-	}
-	for _, s := range c.Series {
-		c.dots(g, s)
+	for i := range c.Series {
+		c.dots(g, i)
 	}
 	g.add(`</svg></div>`)
 	g.ticks(&c.X)
@@ -80,7 +82,8 @@ func (c *Lines) HTML() template.HTML {
 func (c *Lines) top(y float64) float64 { return 100 - c.Y.Percent(y) }
 
 // curve draws a line and a band for each stretch between gaps, and a bar for a point that has no neighbour.
-func (c *Lines) curve(g *drawing, s Series) {
+func (c *Lines) curve(g *drawing, i int, stroke string) {
+	s := c.Series[i]
 	for rest := s.Points; len(rest) > 0; {
 		n := slices.IndexFunc(rest, Point.isGap)
 		switch {
@@ -93,16 +96,18 @@ func (c *Lines) curve(g *drawing, s Series) {
 			n = len(rest)
 		}
 		if p := rest[0]; n == 1 {
-			g.line(c.X.Percent(p.X), c.top(p.Low), c.X.Percent(p.X), c.top(p.High), "bar", s.Color, "")
+			width := barWidth + 2*c.growth(i, func(q Point) bool { return !q.isGap() && q.X == p.X && q.Low <= p.High && p.Low <= q.High })
+			g.shape("line", "bar", s.Color, "", fmt.Sprintf(`x1="%.2f%%" x2="%.2[1]f%%" y1="%.2f%%" y2="%.2f%%" stroke-width="%.1f"`,
+				c.X.Percent(p.X), c.top(p.Low), c.top(p.High), width))
 		} else {
-			c.stretch(g, rest[:n], s.Color)
+			c.stretch(g, rest[:n], s.Color, stroke)
 		}
 		rest = rest[n:]
 	}
 }
 
 // stretch uses an inner image, because polygons cannot have positions in percent.
-func (c *Lines) stretch(g *drawing, points []Point, color Color) {
+func (c *Lines) stretch(g *drawing, points []Point, color Color, stroke string) {
 	var middle, band strings.Builder
 	for _, p := range points {
 		fmt.Fprintf(&middle, "%.2f,%.2f ", c.X.Percent(p.X), c.top(p.Y))
@@ -113,26 +118,29 @@ func (c *Lines) stretch(g *drawing, points []Point, color Color) {
 	}
 	g.add(`<svg viewBox="0 0 100 100" preserveAspectRatio="none">`)
 	g.shape("polygon", "band", color, "", `points="`+band.String()+`"`)
-	g.shape("polyline", "curve", color, "", `points="`+middle.String()+`"`)
+	g.shape("polyline", "curve", color, "", `points="`+middle.String()+`" `+stroke)
 	g.add(`</svg>`)
 }
 
 // crowded is the number of points from which dots are small.
 const crowded = 40
 
-func (c *Lines) dots(g *drawing, s Series) {
-	radius := 4.5
-	if len(s.Points) >= crowded {
-		radius = 2.5
+func (c *Lines) dots(g *drawing, i int) {
+	s, least := c.Series[i], 4.5
+	if slices.ContainsFunc(c.Series, func(s Series) bool { return len(s.Points) >= crowded && slices.ContainsFunc(s.Points, Point.hasDot) }) {
+		least = 2.5
 	}
 	for _, p := range s.Points {
-		switch {
-		case p.Tip == "" || math.IsNaN(p.Y):
-		case p.Ring != "":
-			g.dot(c.X.Percent(p.X), c.top(p.Y), radius, "ring", p.Ring, p.Tip)
+		if !p.hasDot() {
+			continue
+		}
+		at := c.spot(p)
+		radius := least + c.growth(i, func(q Point) bool { return q.hasDot() && at.isNear(c.spot(q)) })
+		if p.Ring != "" {
+			g.dot(at.x, at.y, radius, "ring", p.Ring, p.Tip)
 			g.explain("ring", p.Ring, p.Meaning)
-		default:
-			g.dot(c.X.Percent(p.X), c.top(p.Y), radius, "point", s.Color, p.Tip)
+		} else {
+			g.dot(at.x, at.y, radius, "point", s.Color, p.Tip)
 		}
 	}
 }
