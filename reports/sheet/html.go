@@ -11,7 +11,24 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
+// Page has sections by their place in a page. Each figure element in a page gets a button that saves it as SVG.
+type Page struct {
+	// Overview follows the findings and the warnings. Beside is next to all these, so that it is on the first screen.
+	Overview, Beside []Section
+	// Before and After surround the sections of the sheet.
+	Before, After []Section
+}
+
+const (
+	// openFindings is the number of findings that a page does not fold.
+	openFindings = 5
+	// longReason is the width, about two lines, above which the reason gets smaller letters.
+	longReason = 130
+)
+
 var (
+	//go:embed page.js
+	pageScript template.JS
 	//go:embed page.html
 	pageText string
 	//go:embed page.css
@@ -20,7 +37,11 @@ var (
 
 var page = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("page").Funcs(template.FuncMap{
-		"style":    func() template.CSS { return layout.Style + layout.AnswerStyle + chart.Style + pageStyle },
+		"style":    func() template.CSS { return layout.Style + layout.AnswerStyle + pageStyle + chart.Style },
+		"script":   func() template.JS { return pageScript },
+		"open":     func(all []Finding) int { return min(len(all), openFindings) },
+		"next":     func(n int) int { return n + 1 },
+		"long":     func(reason string) bool { return layout.Width(reason) > longReason },
 		"text":     layout.OneLine,
 		"exact":    layout.Printable,
 		"count":    layout.Count,

@@ -29,6 +29,8 @@ type Sheet struct {
 	// Extent says how much was tried. Digest is the last line in a terminal.
 	Extent, Digest string
 
+	// Page has sections that no other rendering has.
+	Page Page
 	// Parts follow in a page, such as the runs of a suite. ID is the anchor of a part.
 	Parts []*Sheet
 	ID    string
