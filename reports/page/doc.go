@@ -1,5 +1,5 @@
-// Package page writes the report of a run, or of a suite, as one self-contained HTML page.
+// Package page adds to the sheet of a run, or of a suite, what only its HTML page has.
 //
-// The first screen answers what failed, by how much, and why: the scenario's question, the answer with value and bound, the cause, the
-// objectives, and one timeline. Revisions, expressions and everything else are below, in sections that can be closed.
+// The objectives and one timeline stand beside the answer, on the first screen. The chain of causes and the charts of latencies follow.
+// Objects, events and long tables are at the end, in closed sections.
 package page

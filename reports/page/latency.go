@@ -92,7 +92,7 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s (%s): p50 %s, p99 %s", l.Title, layout.Grouped(l.Count), layout.Seconds(l.P50), layout.Seconds(l.P99)),
+		Caption: fmt.Sprintf("%s (%s measured): p50 %s, p99 %s", l.Title, layout.Grouped(l.Count), layout.Seconds(l.P50), layout.Seconds(l.P99)),
 		Y:       chart.Axis{To: 1, Ticks: []chart.Tick{{At: 0, Label: "0"}, {At: .5, Label: "50 %"}, {At: 1, Label: "100 %"}}},
 	}
 	least, most := math.Inf(1), 0.0

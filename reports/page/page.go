@@ -7,170 +7,130 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"time"
+	"strings"
+	"sync"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 var (
-	//go:embed page.html
-	pageText string
-	//go:embed run.html
-	runText string
-	//go:embed timeline.html
-	timelineText string
+	//go:embed drawings.html
+	drawingsText string
 	//go:embed page.css
 	pageStyle template.CSS
 	//go:embed page.js
 	pageScript template.JS
 )
 
-var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"style":  func() template.CSS { return layout.Style + layout.AnswerStyle + chart.Style + pageStyle },
-	"script": func() template.JS { return pageScript },
-	// A short cell stays in one line, so that a number keeps its unit.
-	"wrapping": func(text string) string {
-		return map[bool]string{true: "word", false: "words"}[layout.Width(text) <= 16]
-	},
-	"moment": layout.Moment, "grouped": layout.Grouped, "count": layout.Count,
-	"seconds": func(seconds float64) string { return layout.Seconds(seconds) },
-	"at": func(seconds *float64) string {
-		if seconds == nil {
-			return ""
-		}
-		return clock(*seconds)
-	},
-	"simulated": func(r *runData) string {
-		return time.Duration(r.SimulatedSeconds * float64(time.Second)).Round(time.Second).String()
-	},
-	"ms": func(ms float64) string {
-		if ms >= 1000 {
-			return fmt.Sprintf("%.0f", ms)
-		}
-		return fmt.Sprintf("%.4g", ms)
-	},
-	"clock": clock,
-	"milli": func(seconds float64) float64 { return seconds * 1000 },
-}).Parse(pageText + runText + timelineText))
+var drawings = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("drawings").Funcs(template.FuncMap{
+		// A short cell stays in one line, so that a number keeps its unit.
+		"wrapping": func(text string) string {
+			return map[bool]string{true: "word", false: "words"}[layout.Width(text) <= 16]
+		},
+		"moment": layout.Moment, "count": layout.Count,
+	}).Parse(drawingsText))
+})
 
-// pageData is the whole page.
-type pageData struct {
-	Title string
-	State string // of all runs together
-	// Baseline says what has become worse, if the runs were compared with earlier ones.
-	Baseline  []string
-	Regressed bool
-	// OtherCosts goes before it.
-	OtherCosts []string
-	// Summary has a line for each scenario, where there are several.
-	Summary []*group
-	Runs    []*runData
+// render executes a template of drawings.html.
+func render[T any](name string, data T) template.HTML {
+	var b strings.Builder
+	if err := drawings().ExecuteTemplate(&b, name, data); err != nil {
+		panic(fmt.Sprintf("page: %v", err))
+	}
+	return template.HTML(b.String()) //nolint:gosec // The template has escaped all text.
+}
+
+// Write writes the page of runs. compared is the comparison with a baseline, or nil.
+func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
+	s := runs[0].Sheet()
+	Illustrate(s, runs, compared)
+	return s.WriteHTML(w)
+}
+
+// maxRuns is the number of parts from which on scenarios that held get none.
+const maxRuns = 12
+
+// Illustrate adds to the finished sheet of runs what only a page has. Of several runs, the first failure of each scenario, or its first run,
+// becomes a part. compared is the comparison with a baseline, or nil.
+func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Result) {
+	s.Style, s.Script = s.Style+pageStyle, s.Script+pageScript
+	groups := byScenario(runs, compared)
+	if len(runs) == 1 {
+		groups[0].illustrate(s, compared)
+		return
+	}
+	for i, g := range groups {
+		if i >= maxRuns && g.state == "held" {
+			break
+		}
+		part := g.shown.Sheet()
+		if part.ID = fmt.Sprint("run-", slices.Index(runs, g.shown)+1); g.state == "worse" {
+			part.Status, part.Reason = sheet.Failed, "everything held, but it has become worse: "+compared.Worse(g.shown)
+		}
+		g.illustrate(part, compared)
+		if len(groups) == 1 { // The drawings of the only scenario belong on the first screen.
+			s.Page.Beside, part.Page.Beside = append(s.Page.Beside, part.Page.Beside...), nil
+			s.Page.Overview = append(s.Page.Overview, g.spreadSection())
+		} else {
+			part.Page.Beside = append(part.Page.Beside, g.spreadSection())
+		}
+		s.Parts, g.link = append(s.Parts, part), "#"+part.ID
+	}
 }
 
 // group is the runs of a scenario.
 type group struct {
-	Name, File, State, Headline string
-	Rest                        string // of a long headline
-	ID                          string // of the run that is shown in full
-	Held, Of                    int
-	Seed                        uint64 // of the run that Headline is about
-	Failed                      []uint64
-	Seeds                       string // describes Failed
-	Answer                      reports.Answer
-	// Saturated is the first sentence about saturation in any of the runs.
-	Saturated string
-
 	runs []*reports.Report
+	// shown is the first run with the worst state: failed, undecided, worse (than the baseline), or held.
+	shown *reports.Report
+	state string
+	// link leads to its part, if it has one.
+	link string
 }
 
-// maxRuns limits the successful runs that are shown in full.
-const maxRuns = 12
-
-// Write writes the page. It shows in full the first failed run of each scenario, or its first run. compared is the comparison with a
-// baseline, or nil.
-func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
-	data := pageData{}
-	if compared != nil {
-		data.OtherCosts, data.Baseline, data.Regressed = compared.OtherCosts, compared.Lines()[len(compared.OtherCosts):], compared.Regressed()
-	}
-	for i, r := range runs {
-		d := newRun(r)
-		d.ID = fmt.Sprintf("run-%d", i+1)
-		if r.Held() {
-			if worse := compared.Worse(r); worse != "" {
-				d.State, d.Headline, d.Rest = "worse", "everything held, but it has become worse", worse
-			}
+// byScenario groups runs, the worst scenario first.
+func byScenario(runs []*reports.Report, compared *baseline.Result) (all []*group) {
+	for _, r := range runs {
+		state := stateOf(r.Verdict())
+		if r.Held() && compared.Worse(r) != "" {
+			state = "worse"
 		}
-		data.add(d)
+		i := slices.IndexFunc(all, func(g *group) bool {
+			return g.shown.Scenario.Name == r.Scenario.Name && g.shown.Scenario.File == r.Scenario.File
+		})
+		if i < 0 {
+			i, all = len(all), append(all, &group{shown: r, state: state})
+		}
+		g := all[i]
+		if g.runs = append(g.runs, r); order(state) < order(g.state) {
+			g.shown, g.state = r, state
+		}
 	}
-	data.sumUp(len(runs))
-	data.Runs = slices.DeleteFunc(data.Runs, func(d *runData) bool { return d.Group.ID != d.ID })
-	if len(data.Summary) == 1 {
-		data.Title, data.Summary = data.Runs[0].Scenario.Name+": "+data.Runs[0].Headline, nil
-	}
-	slices.SortStableFunc(data.Runs, func(a, b *runData) int { return order(a.State) - order(b.State) })
-	slices.SortStableFunc(data.Summary, func(a, b *group) int { return order(a.State) - order(b.State) })
-	for _, d := range data.Runs {
-		d.draw(compared)
-	}
-	return page.Execute(w, data)
+	slices.SortStableFunc(all, func(a, b *group) int { return order(a.state) - order(b.state) })
+	return all
 }
 
-// sumUp sets the suite's title and state, which is that of its worst scenario.
-func (p *pageData) sumUp(runs int) {
-	p.State = "held"
-	for _, g := range p.Summary {
-		if order(g.State) < order(p.State) {
-			p.State = g.State
+// failedSeeds says with which seeds the scenario failed, or is empty.
+func (g *group) failedSeeds() string {
+	var seeds []uint64
+	for _, r := range g.runs {
+		if r.Verdict() == reports.Failed {
+			seeds = append(seeds, r.Seed)
 		}
 	}
-	count := 0
-	for _, g := range p.Summary {
-		if g.State == p.State {
-			count++
-		}
-		if len(g.Failed) == 1 {
-			g.Seeds = fmt.Sprint("with seed ", g.Failed[0])
-		} else if len(g.Failed) == g.Of {
-			g.Seeds = "with all seeds"
-		} else if len(g.Failed) > 0 {
-			g.Seeds = "with seeds " + layout.Numbers(g.Failed)
-		}
+	switch len(seeds) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprint("with seed ", seeds[0])
+	case len(g.runs):
+		return "with all seeds"
 	}
-	what := map[string]string{"held": "held", "failed": "failed", "undecided": "were not decided", "worse": "became worse"}[p.State]
-	p.Title = fmt.Sprintf("%d of %s %s, in %s", count, layout.Count(len(p.Summary), "scenario"), what, layout.Count(runs, "run"))
-}
-
-// add adds a run to its scenario's group.
-func (p *pageData) add(d *runData) {
-	i := slices.IndexFunc(p.Summary, func(g *group) bool { return g.Name == d.Scenario.Name && g.File == d.Scenario.File })
-	if i < 0 {
-		i, p.Summary = len(p.Summary), append(p.Summary, &group{Name: d.Scenario.Name, File: d.Scenario.File})
-	}
-	g := p.Summary[i]
-	d.Group, g.runs = g, append(g.runs, d.Report)
-	if saturated := d.Saturated(); g.Saturated == "" && len(saturated) > 0 {
-		g.Saturated = fmt.Sprintf("seed %d: %s", d.Seed, saturated[0])
-	}
-	if g.Of++; d.Held() {
-		g.Held++
-	} else {
-		g.Failed = append(g.Failed, d.Seed)
-	}
-	worse := g.State != "" && order(d.State) < order(g.State)
-	if g.ID == "" && (d.State != "held" || len(p.Runs) < maxRuns) || worse {
-		g.ID = d.ID
-		p.Runs = append(p.Runs, d)
-	}
-	if g.State == "" || worse {
-		g.Seed, g.State, g.Headline, g.Rest, g.Answer = d.Seed, d.State, d.Headline, d.Rest, d.Answer
-		if d.State == "worse" {
-			g.Headline, g.Rest = d.Rest, ""
-		}
-	}
+	return "with seeds " + layout.Numbers(seeds)
 }
 
 // cause is something that led to the failure.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // spread shows a figure for all seeds of a scenario, on an axis from Low to High.
@@ -124,6 +125,19 @@ func spreads(runs []*reports.Report) []*spread {
 	all := slices.DeleteFunc(list.all, func(s *spread) bool { return rank(s) == 2 && s.Low == s.High })
 	slices.SortStableFunc(all, func(a, b *spread) int { return rank(a) - rank(b) })
 	return all
+}
+
+// spreadSection draws the figures of all seeds of a scenario.
+func (g *group) spreadSection() sheet.Section {
+	all := spreads(g.runs)
+	if len(all) == 0 {
+		return sheet.Section{}
+	}
+	return sheet.Section{HTML: render("spreads", struct {
+		Seeds  int
+		Failed string
+		Rows   folded[*spread]
+	}{len(g.runs), g.failedSeeds(), fold(all, shownSpreads)})}
 }
 
 func (s *spread) draw(runs int) {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // part is a share of a whole, in percent.
@@ -16,45 +18,39 @@ type part struct {
 	Index      int
 }
 
-// row is a line of a table with a bar.
-type row struct {
-	Name  string
-	Cells []string
-	Share float64
-}
-
 var stageTexts = map[string]string{"queue": "scheduler queue", "scheduling": "scheduling", "images": "image pull", "containers": "container start", "readiness": "until ready"}
 
 // starts says where the time of a pod's start went.
-func starts(stages []reports.Stage) (parts []part, text string) {
+func starts(stages []reports.Stage) sheet.Section {
 	total := 0.0
 	for _, s := range stages {
 		total += s.Mean
 	}
 	if total == 0 {
-		return nil, ""
+		return sheet.Section{}
 	}
+	var parts []part
 	for i, s := range stages {
-		parts = append(parts, part{Name: stageTexts[s.Name], Text: duration(s.Mean), Share: 100 * s.Mean / total, Index: i})
+		parts = append(parts, part{Name: stageTexts[s.Name], Text: layout.Seconds(s.Mean / 1000), Share: 100 * s.Mean / total, Index: i})
 	}
-	return parts, fmt.Sprintf("%d pods, %s on average", stages[0].Pods, duration(total))
+	return sheet.Section{HTML: render("starts", struct {
+		Parts []part
+		Text  string
+	}{parts, fmt.Sprintf("%s, %s on average", layout.Count(int(stages[0].Pods), "pod"), layout.Seconds(total/1000))})}
 }
 
-func duration(ms float64) string {
-	if ms < 1000 {
-		return fmt.Sprintf("%.0f ms", ms)
-	}
-	return fmt.Sprintf("%.2f s", ms/1000)
+func foldedTable(title string, rows [][]string, header ...string) sheet.Section {
+	return sheet.Section{Title: title, Shown: sheet.Folded, Table: sheet.Table(header, rows)}
 }
 
 // clients sums requests by client and verb, in descending order.
-func clients(requests []reports.Requests) (rows []row) {
+func clients(requests []reports.Requests) sheet.Section {
 	type sum struct {
 		client, verb  string
 		count, failed int64
 	}
 	var sums []*sum
-	most := int64(1)
+	var total int64
 	for _, q := range requests {
 		i := slices.IndexFunc(sums, func(s *sum) bool { return s.client == q.Client && s.verb == q.Verb })
 		if i < 0 {
@@ -64,17 +60,18 @@ func clients(requests []reports.Requests) (rows []row) {
 		if q.Code >= 400 {
 			sums[i].failed += q.Count
 		}
-		most = max(most, sums[i].count)
+		total += q.Count
 	}
 	slices.SortStableFunc(sums, func(a, b *sum) int { return int(b.count - a.count) })
+	var rows [][]string
 	for _, s := range sums {
-		rows = append(rows, row{Name: s.client, Cells: []string{s.verb, fmt.Sprint(s.count), fmt.Sprint(s.failed)}, Share: 100 * float64(s.count) / float64(most)})
+		rows = append(rows, []string{s.client, s.verb, layout.Grouped(s.count), layout.Grouped(s.failed), layout.Percent(float64(s.count) / float64(max(total, 1)))})
 	}
-	return rows
+	return foldedTable("API requests by verb", rows, "client", "verb", "requests", "refused", "share")
 }
 
 // components sums CPU time by component, the first word of an operation's name.
-func components(costs []reports.Cost) (rows []row) {
+func components(costs []reports.Cost) sheet.Section {
 	var names []string
 	sums := map[string]float64{}
 	total := 0.0
@@ -87,8 +84,87 @@ func components(costs []reports.Cost) (rows []row) {
 		total += c.CPUSeconds
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(sums[b], sums[a]) })
+	var rows [][]string
 	for _, name := range names {
-		rows = append(rows, row{Name: name, Cells: []string{fmt.Sprintf("%.3f", sums[name])}, Share: 100 * sums[name] / max(total, 1e-9)})
+		rows = append(rows, []string{name, layout.Seconds(sums[name]), layout.Percent(sums[name] / max(total, 1e-9))})
 	}
-	return rows
+	return foldedTable("Simulated CPU by component", rows, "component", "CPU time", "share")
+}
+
+func events(r *reports.Report) sheet.Section {
+	var rows [][]string
+	for _, e := range r.Events {
+		rows = append(rows, []string{e.Type, e.Reason, layout.Grouped(e.Count), e.Object, e.Message})
+	}
+	s := foldedTable("Events", rows, "type", "reason", "times", "object", "message")
+	for i, e := range r.Events {
+		if e.Type == "Warning" {
+			s.Table[i+1][0].Status = sheet.Failed
+		}
+	}
+	return s
+}
+
+func settings(r *reports.Report) sheet.Section {
+	var rows [][]string
+	for _, s := range r.Cluster.Settings {
+		rows = append(rows, []string{s.Component, s.Name, s.Value, s.Default})
+	}
+	return foldedTable(layout.Count(len(rows), "changed setting"), rows, "component", "setting", "value", "default")
+}
+
+func outputs(r *reports.Report) sheet.Section {
+	var texts []string
+	for i := range r.Timeline {
+		if s := &r.Timeline[i]; s.Output != "" {
+			texts = append(texts, "# "+r.StepTitle(s.ID)+"\n"+strings.TrimSpace(s.Output))
+		}
+	}
+	return sheet.Section{Title: "Output of steps", Shown: sheet.Folded, Code: strings.Join(texts, "\n\n")}
+}
+
+// circumstances has the single facts that the tables of a sheet lack.
+func circumstances(r *reports.Report) sheet.Section {
+	rows := [][]string{
+		{"file", r.Scenario.File}, {"Kubernetes", r.Cluster.Kubernetes}, {"pods at the end", layout.Grouped(int64(r.Cluster.PodsAtEnd))},
+		{"size of the store", layout.Number(float64(r.Store.Bytes)/(1<<20)) + " MiB"},
+	}
+	for i := range r.Traffic {
+		t := &r.Traffic[i]
+		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step), layout.Grouped(t.Unsent) + " not sent, " + layout.Grouped(t.Aggregated) + " aggregated"})
+	}
+	for i := range r.Controllers {
+		c := &r.Controllers[i]
+		rows = append(rows, []string{"real " + c.String() + "; it handles", strings.Join(c.Handles, ", ")})
+	}
+	return foldedTable("Scenario and cluster", slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" }), "what", "value")
+}
+
+// exhibit is an object at a moment of the run.
+type exhibit struct{ Name, When, Text, Look string }
+
+// exhibits shows the objects of the findings, and those of steps.
+func exhibits(r *reports.Report) (all []sheet.Section) {
+	var ofFindings, ofSteps []exhibit
+	for _, o := range r.Objects {
+		if o.Step != "" {
+			ofSteps = append(ofSteps, exhibit{o.Name, "after step " + r.NameSteps(o.Step), o.Text, o.Look})
+			continue
+		}
+		when := "at the end"
+		if i := slices.IndexFunc(r.Expectations, func(e reports.Expectation) bool { return e.ID == o.Expectation }); i >= 0 {
+			when = "when it failed: " + r.Expectations[i].Title()
+		}
+		ofFindings = append(ofFindings, exhibit{o.Name, when, o.Text, o.Look})
+	}
+	if len(ofFindings) > 0 {
+		all = append(all, sheet.Section{Title: "Objects of the findings", Shown: sheet.Folded, HTML: render("exhibits", ofFindings)})
+	}
+	if len(ofSteps) > 0 {
+		all = append(all, sheet.Section{
+			Title: "Objects after steps", Shown: sheet.Folded, HTML: render("exhibits", ofSteps),
+			Lines: sheet.Lines("With another --at, the commands show other moments: 1m10s, or the name of a step."),
+		})
+	}
+	return all
 }

@@ -13,6 +13,7 @@ import (
 // timeline is a run over time: what was done to the cluster as bars, and charts of the histories. Positions are in percent of the width.
 type timeline struct {
 	*axis
+	Title  string
 	Bars   []bar
 	Faults []bar // shaded in the charts, including those without a bar
 	More   int   // steps that are not shown
@@ -54,7 +55,7 @@ const longestLabel = 60
 
 // newTimeline draws a run. focus is the name of the part to show first, or "".
 func newTimeline(r *reports.Report, focus string) *timeline {
-	t := &timeline{axis: newAxis(r), LeftOut: r.BreakdownsLeftOut}
+	t := &timeline{axis: newAxis(r), Title: fmt.Sprint("Timeline of seed ", r.Seed), LeftOut: r.BreakdownsLeftOut}
 	if at := failedAt(r); at != nil {
 		t.Failed, t.FailedText = t.at(*at), "failed at "+layout.Moment(*at)
 	}

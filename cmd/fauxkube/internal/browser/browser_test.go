@@ -105,6 +105,7 @@ func (b *tab) check(t *testing.T, file string, s screen, first []string, picture
 	}
 	b.checkText(t, first)
 	if s.scheme == "light" {
+		b.checkFigures(t, pictures)
 		b.checkKeyboard(t)
 	}
 	// One more message and one more page mark the ends of the two streams.
@@ -144,6 +145,24 @@ func (b *tab) checkText(t *testing.T, first []string) {
 		b.report("a step is shown by its hash: " + hash)
 	}
 	b.report(call[[]string](t, b, "layout()")...)
+}
+
+// checkFigures saves each figure as SVG. It keeps the first files if pictures is not empty.
+func (b *tab) checkFigures(t *testing.T, pictures string) {
+	t.Helper()
+	saved := run(t, b, chromedp.Evaluate[struct {
+		Files    []string `json:"files"`
+		Problems []string `json:"problems"`
+	}]("inspect.saved()", chromedp.EvalAwaitPromise))
+	if b.report(saved.Problems...); pictures == "" {
+		return
+	}
+	const kept = 4
+	for i, file := range saved.Files[:min(len(saved.Files), kept)] {
+		if err := os.WriteFile(fmt.Sprintf("%s-%d.svg", pictures, i+1), []byte(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 var stepHash = regexp.MustCompile(`step-[0-9a-f]{8}`)
@@ -196,6 +215,8 @@ func (b *tab) checkKeyboard(t *testing.T) {
 // Each check fails for a page that is broken in its way, and none for a sound page.
 func TestBrokenPagesFail(t *testing.T) {
 	const head = `<!doctype html><meta charset="utf-8"><title>t</title><body style="background:#fff;color:#000"><h1>the answer</h1>`
+	const saves = `<figure><p style="background:#eee">a label</p><button class="save" onclick="URL.createObjectURL(new Blob(['%s']));
+		Object.assign(document.createElement('a'), {download: 'a.svg'}).click()">save</button></figure>`
 	b := newTab(t)
 	for i, c := range []struct{ body, want string }{
 		{`<details><summary>more</summary>text</details>`, ""},
@@ -213,6 +234,10 @@ func TestBrokenPagesFail(t *testing.T) {
 		{`<button style="outline:none">a button</button>`, "does not show the focus"},
 		{`<details><summary onclick="return false">more</summary>text</details>`, "Enter does nothing"},
 		{`<select><option>a<option>b</select>`, "the keys do nothing"},
+		{`<figure>a chart</figure>`, "cannot be saved"},
+		{fmt.Sprintf(saves, "<svg>"), "is not plain SVG"},
+		{fmt.Sprintf(saves, "<svg/>"), "lacks the text"},
+		{fmt.Sprintf(saves, "<svg><text>a label</text></svg>"), "lacks the colour"},
 		{`<p>step-0123abcd</p>`, "by its hash"},
 		{`<style>h1 { margin-top: 900px }</style>`, "the first screen lacks"},
 	} {

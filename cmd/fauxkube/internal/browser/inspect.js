@@ -76,6 +76,37 @@ const inspect = {
     return [...problems];
   },
 
+  // saved presses the button of each figure, and returns the files with what is wrong with them. Nothing is downloaded.
+  async saved() {
+    const files = [], problems = [], texts = this.texts(), letters = text => text.replace(/\s/g, '');
+    let blob, name;
+    URL.createObjectURL = content => { blob = content; return ''; };
+    HTMLAnchorElement.prototype.click = function () { name = this.download; };
+    for (const figure of [...document.querySelectorAll('figure')].filter(e => e.checkVisibility())) {
+      blob = name = undefined;
+      figure.querySelector('.save')?.click();
+      if (!blob || !name?.endsWith('.svg')) {
+        problems.push(`${this.name(figure)} cannot be saved`);
+        continue;
+      }
+      const file = await blob.text(), svg = new DOMParser().parseFromString(file, 'image/svg+xml');
+      files.push(file);
+      if (svg.querySelector('parsererror, foreignObject, script') || /var\(--|="(NaN|undefined|currentcolor)/i.test(file)) problems.push(`${name} is not plain SVG`);
+      const written = letters([...svg.querySelectorAll('text')].map(e => e.textContent).join(''));
+      for (const { node, element } of texts.filter(t => figure.contains(t.node) && !t.element.matches('.save'))) {
+        if (!written.includes(letters(node.data))) problems.push(`${name} lacks the text ${this.name(element)}`);
+      }
+      for (const e of [...figure.querySelectorAll(':not(select, option, .save)')].filter(e => e.checkVisibility({ visibilityProperty: true }))) {
+        const style = getComputedStyle(e);
+        const colors = e instanceof SVGGeometryElement ? [style.fill, style.stroke] : [style.backgroundColor, parseFloat(style.borderTopWidth) ? style.borderTopColor : ''];
+        if (colors.some(c => c.startsWith('rgb(') && !file.includes(c))) problems.push(`${name} lacks the colour of ${this.name(e)}`);
+        const outline = e.getAttribute('d') ?? e.getAttribute('points');
+        if (outline && !file.includes(outline)) problems.push(`${name} lacks the shape ${this.name(e)}`);
+      }
+    }
+    return { files, problems };
+  },
+
   unfold() { document.querySelectorAll('details').forEach(d => d.open = true); },
 
   // controls are the elements that Tab has to reach. Of a group whose members the arrow keys reach, one is enough.
