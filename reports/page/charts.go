@@ -80,6 +80,9 @@ func (a *axis) view(name string, h *reports.History) *view {
 		if wanted != nil {
 			drawn.Wanted = s.path(wanted.High)
 		}
+		if c.line == reports.LineLatency {
+			drawn.Range = between(layout.Seconds(float64(low)/1000), layout.Seconds(float64(high)/1000))
+		}
 		if c.counts {
 			drawn.Range += " in " + layout.Moment(h.Width)
 		}

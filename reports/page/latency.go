@@ -92,14 +92,14 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s (%s measured): p50 %s, p99 %s", l.Title, layout.Grouped(l.Count), layout.Seconds(l.P50), layout.Seconds(l.P99)),
+		Caption: fmt.Sprintf("%s: the share of %s within a time", l.Title, layout.Grouped(l.Count)),
 		Y:       chart.Axis{To: 1, Ticks: []chart.Tick{{At: 0, Label: "0"}, {At: .5, Label: "50 %"}, {At: 1, Label: "100 %"}}},
 	}
 	least, most := math.Inf(1), 0.0
 	for i, each := range append(others, *l) {
 		s := chart.Series{Color: chart.Faint, Name: "other seeds"}
 		if i == len(others) {
-			s = chart.Series{}
+			s = chart.Series{Name: "p50 " + layout.Seconds(l.P50) + ", p99 " + layout.Seconds(l.P99)}
 		}
 		for _, q := range each.quantiles {
 			point := chart.Point{X: q.seconds, Y: q.share, Low: q.share, High: q.share}

@@ -59,7 +59,7 @@ func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 	if len(main) == 0 {
 		main, others = others, nil
 	}
-	p.Before = append(p.Before, sheet.Section{Title: "Latencies: the share that took at most a given time, with dots at p50 and p99", Charts: main}, starts(r.Starts))
+	p.Before = append(p.Before, sheet.Section{Title: "Latencies, with dots at p50 and p99", Charts: main}, starts(r.Starts))
 	p.After = slices.Concat(p.After, exhibits(r), []sheet.Section{
 		outputs(r), events(r), {Title: "Latency charts of components", Shown: sheet.Folded, Charts: others},
 		clients(r.Requests), components(r.Costs), circumstances(r),

@@ -133,10 +133,6 @@ func circumstances(r *reports.Report) sheet.Section {
 		t := &r.Traffic[i]
 		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step), layout.Grouped(t.Unsent) + " not sent, " + layout.Grouped(t.Aggregated) + " aggregated"})
 	}
-	for i := range r.Controllers {
-		c := &r.Controllers[i]
-		rows = append(rows, []string{"real " + c.String() + "; it handles", strings.Join(c.Handles, ", ")})
-	}
 	return foldedTable("Scenario and cluster", slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" }), "what", "value")
 }
 

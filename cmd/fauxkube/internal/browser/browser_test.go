@@ -215,7 +215,7 @@ func (b *tab) checkKeyboard(t *testing.T) {
 // Each check fails for a page that is broken in its way, and none for a sound page.
 func TestBrokenPagesFail(t *testing.T) {
 	const head = `<!doctype html><meta charset="utf-8"><title>t</title><body style="background:#fff;color:#000"><h1>the answer</h1>`
-	const saves = `<figure><p style="background:#eee">a label</p><button class="save" onclick="URL.createObjectURL(new Blob(['%s']));
+	const saves = `<figure><p style="background:#eee">a label</p><button class="save" onclick="window.URL.createObjectURL(new Blob(['%s']));
 		Object.assign(document.createElement('a'), {download: 'a.svg'}).click()">save</button></figure>`
 	b := newTab(t)
 	for i, c := range []struct{ body, want string }{
