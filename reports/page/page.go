@@ -46,7 +46,13 @@ func render[T any](name string, data T) template.HTML {
 
 // Write writes the page of runs. compared is the comparison with a baseline, or nil.
 func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error {
-	s := runs[0].Sheet()
+	s := reports.SuiteSheet(runs)
+	if len(runs) == 1 {
+		s = runs[0].Sheet()
+	}
+	if compared != nil {
+		compared.AddTo(s)
+	}
 	Illustrate(s, runs, compared)
 	return s.WriteHTML(w)
 }
@@ -74,11 +80,40 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		g.illustrate(part, compared)
 		if len(groups) == 1 { // The drawings of the only scenario belong on the first screen.
 			s.Page.Beside, part.Page.Beside = append(s.Page.Beside, part.Page.Beside...), nil
-			s.Page.Overview = append(s.Page.Overview, g.spreadSection())
-		} else {
-			part.Page.Beside = append(part.Page.Beside, g.spreadSection())
+			s.Page.Overview = append(s.Page.Overview, timing(s, g.shown))
 		}
 		s.Parts, g.link = append(s.Parts, part), "#"+part.ID
+	}
+	linkScenarios(s, groups)
+}
+
+// linkScenarios gives the page its own table of scenarios, with links to the parts.
+func linkScenarios(s *sheet.Sheet, groups []*group) {
+	i := slices.IndexFunc(s.Sections, func(s sheet.Section) bool { return len(s.Table) > 0 && s.Table[0][0].Text == "scenario" })
+	if i < 0 {
+		return
+	}
+	linked := sheet.Section{Title: s.Sections[i].Title, Table: slices.Clone(s.Sections[i].Table)}
+	s.Sections[i].Shown = sheet.AsText
+	verdict := slices.Index(linked.Table[0], sheet.Cell{Text: "verdict"})
+	for j, row := range linked.Table[1:] {
+		k := slices.IndexFunc(groups, func(g *group) bool { return g.isCalled(row[0].Text) })
+		if k < 0 {
+			continue
+		}
+		g, row := groups[k], slices.Clone(row)
+		if row[0].Link = g.link; g.link == "" && g.shown.Scenario.Description != "" { // No part has its question.
+			row[0].Text += ": " + g.shown.Scenario.Description
+		}
+		if g.state == "worse" && verdict >= 0 {
+			row[verdict] = sheet.Cell{Text: g.state, Status: sheet.Failed}
+		}
+		linked.Table[j+1] = row
+	}
+	if len(groups) > 1 && len(s.Findings) > 0 {
+		s.Page.Beside = append(s.Page.Beside, linked)
+	} else {
+		s.Page.Overview = append(s.Page.Overview, linked)
 	}
 }
 
@@ -90,6 +125,12 @@ type group struct {
 	state string
 	// link leads to its part, if it has one.
 	link string
+}
+
+// isCalled reports whether a table means this scenario by a name. Scenarios of the same name have their files after it.
+func (g *group) isCalled(name string) bool {
+	s := &g.shown.Scenario
+	return name == layout.OneLine(s.Name) || name == layout.OneLine(s.Name+" ("+s.File+")")
 }
 
 // byScenario groups runs, the worst scenario first.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 func seconds(s float64) *float64 { return &s }
@@ -43,22 +44,28 @@ func written(t *testing.T, runs ...*reports.Report) string {
 	return b.String()
 }
 
+// firstScreen returns a page up to the end of its first timeline, without what is folded.
+func firstScreen(text string) string {
+	first, _, _ := strings.Cut(text[strings.Index(text, "<body>"):], "</figure>")
+	return regexp.MustCompile(`(?s)<details.*?</details>`).ReplaceAllString(first, "")
+}
+
 // The first screen says what failed, when, and how to repeat it, and draws the fault and the dip where they were.
 func TestFirstScreen(t *testing.T) {
 	text := written(t, failing())
-	first, _, _ := strings.Cut(text, "<details")
+	first := firstScreen(text)
 	if !strings.Contains(text, `style="width:75%"`) {
 		t.Error("the page does not show where the time of a pod's start went")
 	}
 	for _, want := range []string{
-		"always three: was false at 20s</h1>", "below 3 for 10s", "shop &lt;&amp;&gt;, seed 7", "fauxkube run shop --seed 7",
+		"“always three” was not met</h1>", "was false at 20s", "below 3 for 10s", "shop &lt;&amp;&gt;, seed 7", "fauxkube run shop --seed 7",
 		`class="bar fault" style="left:25%;width:50%"`,
 		`class="when" style="left:50%"`, // 20 s of 40
 		"M0 4.0H500.0V35.3H750.0V4.0H1000",
 		"2 to 3",
 	} {
 		if !strings.Contains(first, want) {
-			t.Errorf("the first screen lacks %q:\n%s", want, first[strings.Index(first, "<body>"):])
+			t.Errorf("the first screen lacks %q:\n%s", want, first)
 		}
 	}
 }
@@ -70,7 +77,7 @@ func TestSuites(t *testing.T) {
 	other := failing()
 	other.Scenario.Name, other.Expectations = "other", nil
 	text := written(t, other, held, failing())
-	for _, want := range []string{"1 of 2 scenarios failed, in 3 runs</h1>", "1 of 2</td>", "with seed 7", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
+	for _, want := range []string{"1 of 2 scenarios held", "3 runs", "1 held, 1 failed</td>", "seed 7: ", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -92,8 +99,8 @@ func TestBaseline(t *testing.T) {
 	if err := Write(&b, run(15), baseline.Compare(run(10), run(15), baseline.DefaultThreshold)); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Baseline: 1 regression", "pod_startup p95 is 50 % worse", "change from baseline: 50 % more, was 10 s<",
-		`<span class="badge worse">worse</span>`, `<h1 class="worse">everything held, but it has become worse</h1>`} {
+	for _, want := range []string{"baseline: 1 regression", "pod_startup p95 is 50 % worse", "change from baseline: 50 % more, was 10 s<",
+		`<span class="badge failed">failed</span>`} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -101,7 +108,7 @@ func TestBaseline(t *testing.T) {
 	if strings.Contains(b.String(), `badge held`) {
 		t.Error("a run is called held beside a regression")
 	}
-	if _, body, _ := strings.Cut(written(t, run(15)...), "<body>"); strings.Contains(body, "baseline") {
+	if _, body, _ := strings.Cut(strings.Split(written(t, run(15)...), "</main>")[0], "<body>"); strings.Contains(body, "baseline") {
 		t.Error("a page without a baseline speaks of one")
 	}
 }
@@ -132,7 +139,7 @@ func TestLastingFaults(t *testing.T) {
 	r := failing()
 	r.Timeline[1].FaultEnded, r.Timeline[1].FaultLasts, r.Planted = nil, true, []string{"kind/name: it is wrong"}
 	text := written(t, r)
-	for _, want := range []string{`class="bar fault" style="left:25%;width:75%"`, "</h1>\n<p><b>This bug was planted:</b> kind/name: it is wrong</p>"} {
+	for _, want := range []string{`class="bar fault" style="left:25%;width:75%"`, "This bug was planted", "kind/name: it is wrong"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -157,9 +164,9 @@ func TestFirstScreenSaysWhy(t *testing.T) {
 	r := failing()
 	r.Expectations[0].Sides, r.Unready = []string{"replicas is 2"}, map[string][]string{"always three": {"pod web: no room"}}
 	r.History.Lines[0].High = reports.Numbers{9, 9, 9, 9}
-	first, _, _ := strings.Cut(written(t, r, &reports.Report{}), "<details")
+	first := firstScreen(written(t, r, &reports.Report{}))
 	const known = "not established; at that time, pod web: no room"
-	for _, want := range []string{`class="cause open"><b>Why</b> <span>` + known, "Why: " + known, "<span>2 to 3<"} {
+	for _, want := range []string{"<dt>cause</dt><dd>" + known, "<span>2 to 3<"} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q", want)
 		}
@@ -185,7 +192,7 @@ func TestRequestsOverTime(t *testing.T) {
 	r.Timeline = append(r.Timeline, reports.Step{ID: "ask", Verdict: reports.Held, Started: seconds(4), Ended: seconds(4)})
 	r.Traffic, r.TrafficNotes = []reports.Traffic{{Step: "ask", Sent: 100, Failed: 7, Ended: seconds(12)}}, []string{"a pod received nothing"}
 	r.TrafficHistory = &reports.History{Width: 4, Lines: []reports.Line{{Name: reports.LineLost, Low: lost, High: lost}}}
-	first, _, _ := strings.Cut(written(t, r), "<details")
+	first := firstScreen(written(t, r))
 	for _, want := range []string{
 		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
 		"requests lost</b><span>0 to 7 in 4s", "M0 98.0H200.0V4.0H300.0V98.0H1000",
@@ -196,7 +203,7 @@ func TestRequestsOverTime(t *testing.T) {
 	}
 }
 
-// Question, answer and cause come first, in that order, and expressions and revisions only after the first screen.
+// Question, answer and cause come first, in that order, and expressions and revisions only after the answer.
 func TestAnswerComesFirst(t *testing.T) {
 	r := failing()
 	r.Scenario.Description = "Do we survive?"
@@ -205,15 +212,15 @@ func TestAnswerComesFirst(t *testing.T) {
 	e.Reading = &reports.Reading{Subject: "web", Seen: "2 were available", Wanted: "3 were wanted", Value: "2", Bound: "at least 3"}
 	r.Explanations = []reports.Explanation{{Source: reports.SourceExpectation, Object: e.ID, Text: "a node was down", Established: true, Focus: "node b"}}
 	r.Breakdowns = []reports.Breakdown{{Name: "node a"}, {Name: "node b"}}
-	_, body, _ := strings.Cut(written(t, r), "<body>")
-	first, rest, _ := strings.Cut(body, "<details")
-	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="cause">.*a node was down.*>at least 3<.*<option selected="">node b<`
+	first := firstScreen(written(t, r))
+	answer, rest, _ := strings.Cut(written(t, r), "</h1>")
+	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="findings">.*a node was down.*>at least 3<.*<option selected="">node b<`
 	if !regexp.MustCompile(order).MatchString(first) {
 		t.Errorf("the first screen is %s", first)
 	}
 	for _, detail := range []string{"revision 17", "replicas &gt;= 3"} {
-		if strings.Contains(first, detail) || !strings.Contains(rest, detail) {
-			t.Errorf("%q is not below the first screen", detail)
+		if strings.Contains(answer, detail) || !strings.Contains(rest, detail) {
+			t.Errorf("%q is not below the answer", detail)
 		}
 	}
 }
@@ -243,7 +250,7 @@ func TestSpreadOverSeeds(t *testing.T) {
 	}
 	text := written(t, runs...)
 	for _, want := range []string{
-		"1 of 3 seeds did not hold", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
+		"2 of 3 runs held", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
 		`class="dot" style="left:25%" title="seed 1: 6 s"`, `class="dot failed" style="left:100%"`,
 	} {
 		if !strings.Contains(text, want) {
@@ -260,5 +267,45 @@ func TestStepsAreNotShownByHashes(t *testing.T) {
 	r.Causes = []reports.Cause{{Text: "step " + id + " begins: node web-0 crashes"}}
 	if text := written(t, r, r); strings.Contains(text, id) {
 		t.Errorf("the page has the hash: %s", text[strings.Index(text, id)-100:][:200])
+	}
+}
+
+// Commands write all formats from one sheet, so asking for a page must not change the others.
+func TestOnlyThePageIsIllustrated(t *testing.T) {
+	r := failing()
+	r.Traffic = []reports.Traffic{{Step: "outage", Sent: 100, Failed: 7}}
+	for i, s := range []*sheet.Sheet{r.Sheet(), reports.SuiteSheet([]*reports.Report{r, r})} {
+		text := func() string {
+			var b strings.Builder
+			if err := errors.Join(s.WriteMarkdown(&b), s.WriteTerminal(&b, sheet.Screen{Width: 100})); err != nil {
+				t.Fatal(err)
+			}
+			return b.String()
+		}
+		before := text()
+		if Illustrate(s, []*reports.Report{r, r}[:i+1], nil); text() != before {
+			t.Errorf("%s\nbecame\n%s", before, text())
+		}
+	}
+}
+
+func TestFindingsAfterTheFifthAreFolded(t *testing.T) {
+	r := failing()
+	for i := range 7 {
+		r.Add(reports.Finding{Source: reports.SourceObject, Object: fmt.Sprint("pod ", i), Message: "is broken"})
+	}
+	open, rest, _ := strings.Cut(written(t, r), `<summary>3 more findings</summary><ol class="findings" start="6">`)
+	if strings.Count(open, "<li><b>") != 5 || strings.Count(rest, "<li><b>") != 3 {
+		t.Errorf("the findings are not divided into 5 and 3:\n%s", firstScreen(open))
+	}
+}
+
+func TestScenariosOfOneNameHaveTheirOwnLinks(t *testing.T) {
+	a, b := failing(), failing()
+	a.Scenario, b.Scenario = reports.Scenario{Name: "shop", File: "a.yaml"}, reports.Scenario{Name: "shop", File: "b.yaml"}
+	for _, want := range []string{`"#run-1">shop (a.yaml)`, `"#run-2">shop (b.yaml)`} {
+		if !strings.Contains(written(t, a, b), want) {
+			t.Errorf("the page lacks %q", want)
+		}
 	}
 }

@@ -39,10 +39,12 @@ const (
 func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 	r, p := g.shown, &s.Page
 	t := newTimeline(r, r.Answer().Focus)
-	p.Beside = append(p.Beside, sheet.Section{HTML: render("timeline", t)})
+	p.Beside = append(p.Beside, sheet.Section{HTML: render("timeline", t)}, g.spreadSection())
+	p.Overview = append(p.Overview, sheet.Section{Title: "This bug was planted", Lines: sheet.Lines(r.Planted...)}, timing(s, r))
 	if all := objectives(r, compared); len(all) > 0 {
 		p.Overview = append(p.Overview, sheet.Section{Title: "Objectives", HTML: render("objectives", fold(all, shownObjectives))})
 	}
+	raise(s)
 	p.Overview = append(p.Overview, settings(r))
 	if lead := r.Lead(); lead != nil {
 		p.Before = append(p.Before, chainOfCauses(r), sheet.Section{Title: "Not ready when it failed", Lines: sheet.Lines(r.Unready[lead.Object]...)})
@@ -64,6 +66,29 @@ func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 		outputs(r), events(r), {Title: "Latency charts of components", Shown: sheet.Folded, Charts: others},
 		clients(r.Requests), components(r.Costs), circumstances(r),
 	})
+}
+
+// raise puts what every rendering shows above the drawings of the page. Tables get the whole width.
+func raise(s *sheet.Sheet) {
+	for i, section := range s.Sections {
+		if section.Shown != sheet.Everywhere {
+			continue
+		}
+		if s.Sections[i].Shown = sheet.AsText; len(section.Table) > 0 {
+			s.Page.Before = append(s.Page.Before, section)
+		} else {
+			s.Page.Overview = append(s.Page.Overview, section)
+		}
+	}
+}
+
+// timing is the breakdown of a time that was too long, unless the first finding has it.
+func timing(s *sheet.Sheet, r *reports.Report) sheet.Section {
+	a := r.Answer()
+	if !a.Timing || len(s.Findings) > 0 && slices.ContainsFunc(s.Findings[0].Facts, func(f sheet.Fact) bool { return f.Text == a.Cause }) {
+		return sheet.Section{}
+	}
+	return sheet.Section{Title: a.Label(), Lines: sheet.Lines(a.Cause)}
 }
 
 func chainOfCauses(r *reports.Report) sheet.Section {

@@ -116,8 +116,8 @@ func settings(r *reports.Report) sheet.Section {
 func outputs(r *reports.Report) sheet.Section {
 	var texts []string
 	for i := range r.Timeline {
-		if s := &r.Timeline[i]; s.Output != "" {
-			texts = append(texts, "# "+r.StepTitle(s.ID)+"\n"+strings.TrimSpace(s.Output))
+		if s := &r.Timeline[i]; s.Output+s.Error != "" {
+			texts = append(texts, "# "+r.StepTitle(s.ID)+"\n"+strings.TrimSpace(s.Output+"\n"+s.Error))
 		}
 	}
 	return sheet.Section{Title: "Output of steps", Shown: sheet.Folded, Code: strings.Join(texts, "\n\n")}

@@ -9,6 +9,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	devtools "github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/chromedp"
 )
 
 var (
@@ -32,13 +36,13 @@ var pages = []struct {
 	first []string
 }{
 	{name: "run", commands: []command{{1, "run sale.yaml --html PAGE"}}, first: []string{
-		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `Why .*overloaded.* deployment default/api`,
+		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `overloaded.* deployment default/api`, `Timeline`,
 	}},
-	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`everything held`}},
-	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Why .*Insufficient cpu`}},
+	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`^held .*no built-in check failed`, `Timeline`}},
+	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Insufficient cpu`}},
 	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
-	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 seeds did not hold`, `was wanted`, `Where the time went .*tolerationSeconds`}},
-	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`2 of 3 scenarios failed`, `wanted .*Why: `}},
+	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 runs held`, `was wanted`, `time .*tolerationSeconds`}},
+	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`^failed .*1 of 3 scenarios held`, `wanted .*seed \d`}},
 	{name: "baseline", commands: []command{
 		{0, "run scale-up --seeds 1-2 --json before.json"},
 		{1, "test scale-up --seeds 1-2 --baseline before.json --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --html PAGE"},
@@ -135,4 +139,20 @@ func TestPages(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestPages intercepts downloads. This one shows that the page's security policy lets a file reach the disk.
+func TestAFigureIsDownloaded(t *testing.T) {
+	b, folder := newTab(t), t.TempDir()
+	if _, err := chromedp.Call(b.ctx, devtools.SetDownloadBehavior, devtools.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: folder}); err != nil {
+		t.Fatal(err)
+	}
+	run(t, b, chromedp.Navigate("file://"+write(t, []command{{0, "run quickstart --html PAGE"}}, "")))
+	run(t, b, chromedp.Evaluate[chromedp.Void]("document.querySelector('.timeline .save').click()"))
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		if data, _ := os.ReadFile(filepath.Join(folder, "timeline-of-seed-1.svg")); strings.HasSuffix(string(data), "</svg>") {
+			return
+		}
+	}
+	t.Error("the timeline was not saved")
 }
