@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/page"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -87,7 +88,7 @@ func sheetOfRuns(runs []*reports.Report, notes []reports.Note, compared *baselin
 // saveRuns writes the files about runs, whose sheet is s.
 func saveRuns(files *resultWriter, s *sheet.Sheet, summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
 	if files.wantsPage() {
-		illustrate(s, runs, compared)
+		page.Illustrate(s, runs, compared)
 	}
 	runs = withNotes(runs, summary.Notes)
 	return files.save(result{
@@ -97,9 +98,6 @@ func saveRuns(files *resultWriter, s *sheet.Sheet, summary *reports.Summary, run
 		csv:   func(w io.Writer) error { return reports.WriteCSV(w, runs) },
 	})
 }
-
-// illustrate adds what only a page shows.
-func illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Result) {}
 
 // printRuns prints the sheet of runs. With --verbose, it has the tables of each run.
 func printRuns(a *app, runs []*reports.Report, notes []reports.Note, compared *baseline.Result) error {
