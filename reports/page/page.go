@@ -64,6 +64,7 @@ const maxRuns = 12
 // becomes a part. compared is the comparison with a baseline, or nil.
 func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Result) {
 	s.Style, s.Script = s.Style+pageStyle, s.Script+pageScript
+	shortenFindings(s)
 	groups := byScenario(runs, compared)
 	if len(runs) == 1 {
 		groups[0].illustrate(s, compared)
@@ -77,6 +78,7 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		if part.ID = fmt.Sprint("run-", slices.Index(runs, g.shown)+1); g.state == "worse" {
 			part.Status, part.Reason = sheet.Failed, "everything held, but it has become worse: "+compared.Worse(g.shown)
 		}
+		shortenFindings(part)
 		g.illustrate(part, compared)
 		if len(groups) == 1 { // The drawings of the only scenario belong on the first screen.
 			s.Page.Beside, part.Page.Beside = append(s.Page.Beside, part.Page.Beside...), nil
@@ -85,6 +87,17 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		s.Parts, g.link = append(s.Parts, part), "#"+part.ID
 	}
 	linkScenarios(s, groups)
+}
+
+// shortenFindings leaves out of the page the advice to write a page, and the facts without a label, which are excerpts of the details.
+func shortenFindings(s *sheet.Sheet) {
+	for _, f := range s.Findings {
+		f.Facts = slices.DeleteFunc(slices.Clone(f.Facts), func(fact sheet.Fact) bool {
+			isExcerpt := fact.Label == "" && len(f.Details) > 0
+			return isExcerpt || fact.Label == "try" && strings.Contains(fact.Text, "--html FILE") //wording:allow only shortens what is shown
+		})
+		s.Page.Findings = append(s.Page.Findings, f)
+	}
 }
 
 // linkScenarios gives the page its own table of scenarios, with links to the parts.

@@ -213,6 +213,9 @@ func TestAnswerComesFirst(t *testing.T) {
 	r.Explanations = []reports.Explanation{{Source: reports.SourceExpectation, Object: e.ID, Text: "a node was down", Established: true, Focus: "node b"}}
 	r.Breakdowns = []reports.Breakdown{{Name: "node a"}, {Name: "node b"}}
 	first := firstScreen(written(t, r))
+	if strings.Contains(first, "replicas &gt;= 3") || strings.Contains(first, "--html") {
+		t.Errorf("the first screen has the expression, or advises a page: %s", first)
+	}
 	answer, rest, _ := strings.Cut(written(t, r), "</h1>")
 	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="findings">.*a node was down.*>at least 3<.*<option selected="">node b<`
 	if !regexp.MustCompile(order).MatchString(first) {

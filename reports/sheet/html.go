@@ -13,6 +13,8 @@ import (
 
 // Page has sections by their place in a page. Each figure element in a page gets a button that saves it as SVG.
 type Page struct {
+	// Findings, if there are any, take the place of those of the sheet.
+	Findings []Finding
 	// Overview follows the findings and the warnings. Beside is next to all these, so that it is on the first screen.
 	Overview, Beside []Section
 	// Before and After surround the sections of the sheet.
