@@ -2,7 +2,6 @@ package page
 
 import (
 	"cmp"
-	_ "embed"
 	"html/template"
 	"io"
 
@@ -10,15 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
 )
-
-//go:embed hunt.html
-var huntText string
-
-var huntPage = template.Must(template.New("hunt").Funcs(template.FuncMap{
-	"style": func() template.CSS { return layout.Style + layout.AnswerStyle },
-	"clock": layout.Clock,
-	"share": func(value, most float64) float64 { return 100 * value / max(most, 1e-9) },
-}).Parse(huntText))
 
 // Hunt is what a hunt has found and measured.
 type Hunt struct {
@@ -133,4 +123,4 @@ func (h *Hunt) Longest() (most float64) {
 }
 
 // WriteHTML writes the hunt as a self-contained page.
-func (h *Hunt) WriteHTML(w io.Writer) error { return huntPage.Execute(w, h) }
+func (h *Hunt) WriteHTML(w io.Writer) error { return h.Sheet().WriteHTML(w) }

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-//go:embed page.html
+//go:embed drawings.html
 var pageText string
 
 // ChartStyle is the CSS that the result of TimelineHTML needs.
@@ -20,9 +20,7 @@ var pageText string
 var ChartStyle template.CSS
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"clock":      layout.Clock,
-	"style":      func() template.CSS { return layout.Style + layout.AnswerStyle },
-	"chartStyle": func() template.CSS { return ChartStyle },
+	"clock": layout.Clock,
 	"sign": func(line string) string {
 		switch {
 		case strings.HasPrefix(line, "+"):
@@ -37,11 +35,10 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 // pageData is the story with what is drawn.
 type pageData struct {
 	*Story
-	Inevitability string
-	Bands         []band
-	Ticks         []tick
-	Points        []point
-	Broke         float64
+	Bands  []band
+	Ticks  []tick
+	Points []point
+	Broke  float64
 }
 
 // band is a step or a fault in the timeline. X and Width are in percent.
@@ -72,13 +69,17 @@ const leastWidth = .5
 const longestLabel = 100
 
 // WriteHTML writes the story as a self-contained page.
-func (s *Story) WriteHTML(w io.Writer) error { return page.Execute(w, s.draw()) }
+func (s *Story) WriteHTML(w io.Writer) error { return s.Sheet().WriteHTML(w) }
 
 // TimelineHTML draws the steps and faults for another page.
-func (s *Story) TimelineHTML() (template.HTML, error) {
+func (s *Story) TimelineHTML() (template.HTML, error) { return drawing("timeline", s.draw()), nil }
+
+func drawing[T pageData | Change](name string, data T) template.HTML {
 	var b strings.Builder
-	err := page.ExecuteTemplate(&b, "timeline", s.draw())
-	return template.HTML(b.String()), err
+	if err := page.ExecuteTemplate(&b, name, data); err != nil {
+		panic(err) // The template does not fit its data.
+	}
+	return template.HTML(b.String())
 }
 
 func (s *Story) draw() pageData {
@@ -88,7 +89,7 @@ func (s *Story) draw() pageData {
 	}
 	end = max(end, time.Millisecond)
 	x := func(d time.Duration) float64 { return 100 * float64(min(max(d, 0), end)) / float64(end) }
-	data := pageData{Story: s, Inevitability: s.inevitability(), Broke: x(s.At)}
+	data := pageData{Story: s, Broke: x(s.At)}
 	for i := range s.Timeline {
 		e := &s.Timeline[i]
 		b := band{X: min(x(e.At), 100-leastWidth), Text: layout.Cut(e.Text, longestLabel), Fault: e.Fault}

@@ -28,7 +28,7 @@ func TestForms(t *testing.T) {
 		wants []string
 	}{
 		{"text", func(w io.Writer) error { return s.WriteText(w, 80) }, []string{"a pod is <never> lost", "node web-1 crashed (until 1m00.000s)", "+  phase: Failed"}},
-		{"markdown", s.WriteMarkdown, []string{"## a pod is &lt;never&gt; lost", `kubectl apply -f - \| a`, "```diff\n status:", "kind: Scenario"}},
+		{"markdown", s.WriteMarkdown, []string{"## failed: a pod is &lt;never&gt; lost", `kubectl apply -f - \| a`, "```\n status:", "kind: Scenario"}},
 		{"html", s.WriteHTML, []string{">a pod is &lt;never&gt; lost</h1>", `class="added">&#43;  phase: Failed`, "kind: Scenario"}},
 	} {
 		var b strings.Builder

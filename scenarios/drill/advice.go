@@ -34,7 +34,7 @@ func (w *Workload) advise() {
 		if w.reach[corev1.LabelHostname] == 1 && w.pinnedBy() != "" {
 			add(w.podField(w.pinnedBy()), "Only one node can run its pods, so a replacement would stay Pending: add such a node, or loosen it.")
 		}
-		add("Node", "A StatefulSet does not replace a pod on a lost node, which might still run: once its machine is off, taint the Node with node.kubernetes.io/out-of-service. If the Node is deleted instead, the new pod waits 6 more minutes for its volumes.")
+		add("Node", "Once its machine is off, taint the Node with node.kubernetes.io/out-of-service. If the Node is deleted instead, the new pod waits 6 more minutes for its volumes. A StatefulSet does not replace a pod on a lost node, which might still run.")
 	}
 	w.adviseOnRest(add)
 	w.adviseOnRollOut(add)
@@ -220,6 +220,8 @@ func (w *Workload) adviseOnRest(add func(field, reason string, args ...any)) {
 	remedy := ""
 	if w.isImported() && field == requestsField {
 		remedy = " The nodes on which it can run need spare room: add some, or request less."
+	} else if slices.Contains([]string{"affinity", "nodeSelector", "topologySpreadConstraints"}, o.cause.Field) {
+		remedy = " Add a node that satisfies this rule, or loosen the rule."
 	}
 	add(w.podField(field), "It does not recover from %s (%s): %s.%s", o.Trial, o.Target, cmp.Or(o.Reason, "not all replicas are ready again"), remedy)
 }

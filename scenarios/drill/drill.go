@@ -59,6 +59,9 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if o.Batch.Split.Sharding() {
 		return nil, err
 	}
+	if result != nil {
+		result.unfinished = err != nil
+	}
 	return result, err
 }
 
@@ -88,7 +91,7 @@ func newDrill(s *scenarios.Scenario, o Options) *drill {
 	return &drill{
 		scenario: s, options: o, result: &Result{
 			Version: Version, name: s.Metadata.Name, repeat: o.Repeat, partial: o.Batch.Shard.Of > 1,
-			trials: map[*reports.Tallied]TrialKind{}, reasons: map[*reports.Tallied]string{},
+			trials: map[*reports.Tallied]TrialKind{}, reasons: map[*reports.Tallied]string{}, outcomes: map[*reports.Tallied]Outcome{},
 		},
 		byTrial: map[string]*reports.Tally{}, tally: reports.Tally{Findings: []*reports.Tallied{}}, used: map[*acceptance]bool{},
 	}

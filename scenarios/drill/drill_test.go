@@ -146,7 +146,7 @@ func TestNeverReady(t *testing.T) {
 	if err := r.WriteTerminal(&out, reports.Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	if !r.Failed() || r.Trials > 0 || !strings.HasPrefix(out.String(), "The application never became ready") || !strings.Contains(out.String(), "Insufficient cpu") {
+	if !r.Failed() || r.Trials > 0 || !strings.Contains(out.String(), ": the application never became ready") || !strings.Contains(out.String(), "Insufficient cpu") {
 		t.Errorf("%+v\n%s", r, &out)
 	}
 }
@@ -166,26 +166,26 @@ func TestWhatIsTried(t *testing.T) {
 		{"a Deployment in kube-system", inSystem, []string{"deployment/kube-system/web", "drain of a node"}, false},
 		{"a DaemonSet in kube-system", agent, []string{"1 trial on 3 nodes", "daemonset/kube-system/agent  roll-out          2 of 3"}, false},
 		{"only a Job", "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}}}",
-			[]string{"Nothing was tried", "job/a: it keeps no fixed number"}, true},
+			[]string{"nothing was tried", "job/a: it keeps no fixed number"}, true},
 		{"only a Pod that ends", "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}",
-			[]string{"Nothing was tried", "pod/a: it has ended"}, true},
+			[]string{"nothing was tried", "pod/a: it has ended"}, true},
 		{"two budgets for the same pods", deployment("replicas: 3", "", probe) + fmt.Sprintf(budget, "maxUnavailable: 1") +
 			strings.Replace(fmt.Sprintf(budget, "maxUnavailable: 1"), "name: web", "name: web2", 1),
 			[]string{"drain blocked", "PodDisruptionBudget web: The budget web2 selects the same pods"}, true},
 		{"a quota without room", deployment("replicas: 3", "", probe) + quota, []string{"2 of 3  not in 10m", "ResourceQuota three: It leaves no room"}, true},
 		{"a roll-out that never finishes", deployment("replicas: 3", apart, probe), []string{"3 of 3  never finishes"}, true},
-		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"The application became ready, but", "ingress default/web", "Service default/web does not exist"}, true},
+		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"the application became ready, but", "ingress default/web", "Service default/web does not exist"}, true},
 		{"an object that no component handles", deployment("replicas: 2", "", probe) + class,
-			[]string{"No component handles some", "--accept-inactive DeviceClass.", "deviceclass gpu", "repeat with: fauxkube drill -f app.yaml\n"}, true},
+			[]string{"no component handles some", "--accept-inactive DeviceClass", "deviceclass gpu", "repeat with: fauxkube drill -f app.yaml\n"}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := try(t, c.manifest, 3)
 			var out bytes.Buffer
-			if err := r.WriteTerminal(&out, reports.Screen{Width: 120}); err != nil {
+			if err := r.WriteTerminal(&out, reports.Screen{Width: 120, Verbose: true}); err != nil {
 				t.Fatal(err)
 			}
 			for _, want := range c.want {
-				if !strings.Contains(out.String(), want) {
+				if !strings.Contains(layout.OneLine(out.String()), layout.OneLine(want)) {
 					t.Errorf("%q is missing", want)
 				}
 			}

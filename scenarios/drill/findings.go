@@ -92,7 +92,8 @@ func (d *drill) addWeakness(w weakness, f reports.Tallied) {
 		f.Excuse = reports.AcceptedByUser
 	}
 	d.addOfTrial(w.outcome.Trial, f)
-	d.result.reasons[d.tally.Findings[len(d.tally.Findings)-1]] = w.verdict
+	added := d.tally.Findings[len(d.tally.Findings)-1]
+	d.result.reasons[added], d.result.outcomes[added] = w.verdict, *w.outcome
 }
 
 func (w *Workload) finding(o Outcome, code reports.Code) reports.Finding {

@@ -125,7 +125,7 @@ func (d *dumped) drill(t *testing.T, change string, o Options, kinds ...TrialKin
 func checkShown(t *testing.T, r *Result, texts ...string) {
 	t.Helper()
 	var b bytes.Buffer
-	if err := r.WriteTerminal(&b, reports.Screen{Width: 120}); err != nil {
+	if err := r.WriteTerminal(&b, reports.Screen{Width: 120, Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
 	words := strings.Join(strings.Fields(b.String()), " ")
@@ -152,7 +152,7 @@ func checkFindings(t *testing.T, r *Result, want ...string) {
 
 func TestFullClusterInOneZone(t *testing.T) {
 	r := new(dumped).node("a", "north", "main", "").node("b", "north", "main", "").deployment("till", podSpec("1500m", ""), "a", "b").drill(t, "", Options{})
-	checkShown(t, r, "5 trials on 2 nodes, which stand for 6", "loss of a node (1 for 2) 1 of 2 never", "loss of a zone 0 of 2 never", "loss of a pool 0 of 2 never",
+	checkShown(t, r, "5 trials on 2 nodes (6 with their equivalents)", "loss of a node (1 for 2) 1 of 2 never", "loss of a zone 0 of 2 never", "loss of a pool 0 of 2 never",
 		"upgrade of a pool 1 of 2 after", "roll-out 2 of 2 never finishes", "the loss of the zone north takes every workload down",
 		"the upgrade of the pool main (2 nodes, surge 1) takes 2m", "Insufficient cpu", "lost nodes stay down",
 		`- {workload: "deployment/till", trial: NodeLoss, harm: degraded, lowest: 1, reason: WHY}`)
@@ -176,7 +176,7 @@ func TestLossRanksWorkloadsAndNamesSinglePoints(t *testing.T) {
 	checkFindings(t, r, "deployment/pinned not-recovered NodeLoss", "deployment/together all-replicas-lost NodeLoss")
 	checkShown(t, r, "topologySpreadConstraints: All replicas were in one node, a,", "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
 		"the loss of the node b takes all replicas of deployment/pinned, deployment/single, and those of deployment/pinned for good", "0 of 1 never (fails)",
-		"The drill fails: deployment/pinned, deployment/together", "!None selects these pods", "the loss of the node a takes all replicas of deployment/together")
+		"1. deployment/pinned", "2. deployment/together", "!None selects these pods", "the loss of the node a takes all replicas of deployment/together")
 	if v := r.Cluster.Trials[0].Victims[0]; len(v.Moves) != 2 || v.Moves[0].From != "a" || v.Moves[0].To != "b" {
 		t.Errorf("the pods of %s moved like this: %+v", v.Workload, v.Moves)
 	}

@@ -10,11 +10,6 @@ function element(tag, className, ...children) {
   return e;
 }
 
-byId('filter')?.addEventListener('input', event => {
-  const wanted = event.target.value.trim().toLowerCase();
-  for (const row of document.querySelectorAll('#workloads tbody')) row.hidden = !row.querySelector('b').textContent.toLowerCase().includes(wanted);
-});
-
 if (byId('data')) explore(JSON.parse(byId('data').textContent));
 
 function explore({nodes, trials, texts, harms, compared}) {

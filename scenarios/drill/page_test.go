@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -53,12 +55,13 @@ func TestPageVerdict(t *testing.T) {
 		change          func(*Result)
 		state, headline string
 	}{
-		"a workload fails": {func(*Result) {}, "failed", "The drill fails for 1 of 2 workloads"},
-		"manifests":        {func(r *Result) { r.Cluster = nil }, "failed", "The drill fails for 1 of 2 workloads"},
-		"all survive":      {withoutDB, "held", "Every workload that was tried survives"},
-		"interrupted":      {func(r *Result) { withoutDB(r); r.partial = true }, "incomplete", "Not all trials were run"},
-		"no trial":         {func(r *Result) { withoutDB(r); r.Trials = 0 }, "failed", "Nothing was tried"},
-		"not ready":        {func(r *Result) { withoutDB(r); r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
+		"a workload fails": {func(*Result) {}, "failed", "1 of 2 workloads failed"},
+		"manifests":        {func(r *Result) { r.Cluster = nil }, "failed", "1 of 2 workloads failed"},
+		"all survive":      {withoutDB, "held", "every workload that was tried survives"},
+		"a shard":          {func(r *Result) { withoutDB(r); r.partial = true }, "held", "not all trials were run"},
+		"interrupted":      {func(r *Result) { withoutDB(r); r.partial, r.unfinished = true, true }, "undecided", "not all trials were run"},
+		"no trial":         {func(r *Result) { r.Trials = 0 }, "failed", "nothing was tried"},
+		"not ready":        {func(r *Result) { r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
 		"accepted":         {func(r *Result) { r.Findings[0].Excuse = reports.AcceptedByUser }, "held", "harm to 1 of 2 is accepted or not counted"},
 		"an operator": {func(r *Result) {
 			withoutDB(r)
@@ -66,16 +69,16 @@ func TestPageVerdict(t *testing.T) {
 		}, "held", "the recovery of 1 of 1 is not simulated"},
 		"another finding": {func(r *Result) {
 			withoutDB(r)
-			r.Findings = []*reports.Tallied{{Finding: reports.Finding{Code: CodeSingleZone, Object: "zone a", Message: "all nodes are in it"}}}
-		}, "failed", "all nodes are in it"},
+			r.Findings = []*reports.Tallied{{Finding: reports.Finding{Code: CodeSingleZone, Reason: reports.Reason(ZoneLoss), Object: "zone a", Message: "all nodes are in it"}}}
+		}, "failed", "the loss of the only zone"},
 		"a harmful change": {func(r *Result) {
 			r.Cluster.Compared, r.Workloads[0].Outcomes[0].Worse = true, true
-		}, "failed", "The change makes 1 of 2 workloads worse"},
-		"a harmless change": {func(r *Result) { r.Cluster.Compared, r.Findings = true, nil }, "held", "The change makes none of 2 workloads worse"},
+		}, "failed", "the change makes 1 of 2 workloads worse"},
+		"a harmless change": {func(r *Result) { r.Cluster.Compared, r.Findings = true, nil }, "held", "the change makes none of 2 workloads worse"},
 	} {
 		r := pageResult("")
 		c.change(r)
-		got := regexp.MustCompile(`<h1 class="(\w+)">(.*)</h1>`).FindStringSubmatch(pageOf(t, r))
+		got := regexp.MustCompile(`<h1 class="(\w+)[^"]*">(.*)</h1>`).FindStringSubmatch(pageOf(t, r))
 		if got == nil || got[1] != c.state || !strings.Contains(got[2], c.headline) {
 			t.Errorf("%s: the headline is %q, want %s: %s", name, got, c.state, c.headline)
 		}
@@ -83,16 +86,21 @@ func TestPageVerdict(t *testing.T) {
 }
 
 func TestPageShowsConclusionsAndNotes(t *testing.T) {
-	page := pageOf(t, pageResult(""))
+	r := pageResult("")
+	for _, w := range r.Workloads {
+		w.object = &corev1.Pod{}
+	}
+	(&clusterDrill{drill: &drill{result: r}}).noteConclusions()
+	page := pageOf(t, r)
 	for _, want := range []string{
-		"1 trial, which stand", "1 of 2</b> workloads are harmed", "1 down for good", "0 of 1, never", "1 of 2, after 5m50s", `<a href="#trial-0">node a</a>`,
-		"allows nothing", "blocked at 1 node; otherwise 6m40s", "advice", "an assumption", "a note of a new kind",
+		"2 with their equivalents", "1 of 2</b> workloads are harmed", "1 down for good", "0 of 1, never", "1 of 2, after 5m50s", `<a href="#trial-0">loss of a node`, "the loss of the node a takes",
+		"allows nothing", "blocked at 1 node; it would otherwise take 6m40s", "advice", "an assumption", "a note of a new kind",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	if external := regexp.MustCompile(`(src|href)="[^#]|url\(|@import`).FindString(page); external != "" {
+	if external := regexp.MustCompile(`(src|href)="[^#]|url\([^#]|@import`).FindString(page); external != "" {
 		t.Errorf("the page refers to another file: %s", external)
 	}
 }
@@ -116,7 +124,7 @@ func TestPageDoesNotClearBudgetsThatWereNotTried(t *testing.T) {
 func TestPageCountsTheWorstHarmEvenIfAccepted(t *testing.T) {
 	r := pageResult("")
 	r.Workloads[0].Outcomes[0] = Outcome{Trial: nodeLoss, Trials: 1, Lowest: 1, Recovered: true}
-	if got := newPage(r).Cards[0]; got.Survivors != 1 || !slices.Equal(got.Harms, []harmCount{{HarmDown, 1}}) {
+	if got := newOverview(r).Cards[0]; got.Survivors != 1 || !slices.Equal(got.Harms, []harmCount{{HarmDown, 1}}) {
 		t.Errorf("the card is %+v", got)
 	}
 }
@@ -124,7 +132,7 @@ func TestPageCountsTheWorstHarmEvenIfAccepted(t *testing.T) {
 func TestPageKeepsUsersTextAsText(t *testing.T) {
 	const hostile = `"'></script><img src=x onerror=alert(1)><!--`
 	page := pageOf(t, pageResult(hostile))
-	if strings.Contains(page, "<img") || strings.Contains(page, "<!--") || strings.Count(page, "</script>") != 2 {
+	if strings.Contains(page, "<img") || strings.Contains(page, "<!--") || strings.Count(page, "</script>") != strings.Count(pageOf(t, pageResult("")), "</script>") {
 		t.Error("a text has become markup")
 	}
 	if strings.Contains(string(pageScript), "HTML") {

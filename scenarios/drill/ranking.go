@@ -1,24 +1,20 @@
 package drill
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// The terminal shows this much of an imported cluster, unless it is verbose.
+// A table of up to fewRows is shown in full. Otherwise it is folded, after the worst trial of each of the worstWorkloads.
 const (
-	// fewWorkloads is the number up to which the table has all rows of all workloads.
-	fewWorkloads   = 6
-	shownWorkloads = 12
-	shownAdvice    = 3
-	shownLines     = 6
-	noteHeight     = 4
+	fewRows        = 10
+	worstWorkloads = 5
 )
 
 // section is a list of notes of one code under a heading.
@@ -29,26 +25,16 @@ type section struct {
 
 func sections() []section {
 	return []section{
-		{"Single points of failure:", CodeSinglePoint}, {"Volumes that pods cannot take elsewhere:", CodeTiedVolume},
-		{"Budgets that block an upgrade:", CodeBlockingBudget}, {"Upgrades:", CodeUpgradeDuration},
+		{"Single points of failure", CodeSinglePoint}, {"Volumes that pods cannot take elsewhere", CodeTiedVolume},
+		{"Budgets that block an upgrade", CodeBlockingBudget}, {"Upgrades", CodeUpgradeDuration},
 	}
 }
 
-// clusterLines is the terminal output for an imported cluster.
-func (r *Result) clusterLines(screen reports.Screen) []string {
-	if r.Trials == 0 {
-		return slices.Concat([]string{"Nothing was tried."}, r.otherFindings(screen), r.noteLines(screen))
+// conclusions returns the lists about an imported cluster.
+func (r *Result) conclusions() (all []sheet.Section) {
+	if r.Cluster == nil || r.Trials == 0 {
+		return nil
 	}
-	heading := fmt.Sprintf("%s on %s", layout.Count(r.Trials, "trial"), layout.Count(r.Nodes, "node"))
-	if c := r.Cluster; c.Covered > len(c.Trials) {
-		heading += fmt.Sprintf(", which stand for %d: equivalent trials ran once", c.Covered)
-	}
-	lines := []string{heading}
-	for _, sentence := range append([]string{r.tally()}, r.warnings()...) {
-		lines = append(lines, layout.Wrap(sentence, "", "  ", screen.Width)...)
-	}
-	table, shown := r.ranking(screen)
-	lines = slices.Concat(lines, r.answer().Lines("  ", screen), table, r.otherFindings(screen))
 	for _, s := range sections() {
 		var texts []string
 		for _, n := range r.Notes {
@@ -56,85 +42,30 @@ func (r *Result) clusterLines(screen reports.Screen) []string {
 				texts = append(texts, n.Message)
 			}
 		}
-		if len(texts) > shownLines+1 && !screen.Verbose {
-			texts = append(texts[:shownLines], fmt.Sprintf("and %d more", len(texts)-shownLines))
+		if s.code == CodeBlockingBudget {
+			texts = append(texts, r.aboutBudgets()...)
 		}
-		lines = append(lines, list(s.heading, texts, screen.Width)...)
+		all = append(all, sheet.Section{Title: s.heading, Shown: sheet.Folded, Lines: sheet.Lines(texts...)})
 	}
-	if len(shown) > fewWorkloads && !screen.Verbose {
-		shown = shown[:shownAdvice]
-	}
-	lines = append(lines, adviceLines(shown, screen.Width)...)
-	if len(r.toAccept) > 0 {
-		lines = append(lines, "", "To accept a known weakness, put it in a file for --accept:", "  accept:")
-		for i, entry := range r.toAccept {
-			if i == shownWorkloads && !screen.Verbose {
-				lines = append(lines, fmt.Sprintf("  # and %d more; --verbose shows all", len(r.toAccept)-i))
-				break
-			}
-			lines = append(lines, "  "+layout.Printable(entry.String()))
-		}
-	}
-	return slices.Concat(lines, r.noteLines(screen), []string{""}, layout.Wrap(r.verdict(), "", "  ", screen.Width))
+	return all
 }
 
-// verdict is the last line, which agrees with the exit status.
-func (r *Result) verdict() string {
-	var failing []string
-	for _, f := range r.Findings {
-		if name := cmp.Or(f.Object, f.Message); f.Excuse == "" && !slices.Contains(failing, name) {
-			failing = append(failing, name)
-		}
-	}
+const codeTwinWithoutBudgets reports.Code = "twin-without-budgets"
+
+// aboutBudgets says whether the list of blocking budgets can be trusted.
+func (r *Result) aboutBudgets() []string {
 	switch {
-	case len(failing) > 0:
-		return "The drill fails: " + abridge(failing)
-	case r.partial:
-		return "Nothing fails the drill in the trials that were run."
+	case slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeTwinWithoutBudgets }):
+		return []string{"Not known: the dump may lack budgets."}
+	case len(r.Cluster.Upgrades) == 0:
+		return []string{"Not known: no upgrade was tried."}
+	case len(r.Cluster.Blockers) == 0 && !r.Cluster.Compared:
+		return []string{"None found."}
 	}
-	return "Nothing fails the drill."
+	return nil
 }
 
-// tally counts the workloads by what happened to them.
-func (r *Result) tally() string {
-	failing, known, worse, byHarm := 0, map[string]bool{}, map[string]bool{}, map[Harm]int{}
-	for _, w := range r.Workloads {
-		if w.NotSimulated && w.Harm == HarmOutage { // It is not known for how long.
-			byHarm[HarmUnknown]++
-		} else {
-			byHarm[w.Harm]++
-		}
-		if w.fails() {
-			failing++
-		}
-		if w.isWorse() {
-			worse[w.Name] = true
-		}
-		known[w.Name] = true
-	}
-	for _, f := range r.Findings {
-		if f.Code == CodeHarmedByChange {
-			worse[f.Object], known[f.Object] = true, true
-		}
-	}
-	all := layout.Count(len(known), "workload")
-	switch {
-	case r.Cluster.Compared && len(worse) == 0:
-		return "The change makes none of " + all + " worse. What was weak before is not shown."
-	case r.Cluster.Compared:
-		return fmt.Sprintf("The change makes %d of %s worse. What was weak before is not shown.", len(worse), all)
-	}
-	var parts []string
-	for _, harm := range slices.Backward(slices.SortedFunc(maps.Keys(byHarm), compareHarms)) {
-		parts = append(parts, fmt.Sprintf("%d %s", byHarm[harm], harm.words()))
-	}
-	if i := slices.IndexFunc(r.Cluster.Trials, func(t Trial) bool { return t.Total && t.Kind != PoolLoss }); i >= 0 {
-		return fmt.Sprintf("%s, all lost with the only %s. Their worst harm in the other trials: %s.", all, placeOf(r.Cluster.Trials[i].Kind), strings.Join(parts, ", "))
-	}
-	return fmt.Sprintf("%s, %d failing. Their worst harm: %s.", all, failing, strings.Join(parts, ", "))
-}
-
-// warnings are sentences about serious outcomes that the tally does not count.
+// warnings are sentences about serious outcomes that the verdict does not count.
 func (r *Result) warnings() (sentences []string) {
 	var stopping, unhealthy []string
 	for _, p := range r.Cluster.SinglePoints {
@@ -165,52 +96,80 @@ func (r *Result) warnings() (sentences []string) {
 	return sentences
 }
 
-// ranking returns the table, and the workloads in it.
-func (r *Result) ranking(screen reports.Screen) (lines []string, shown []*Workload) {
-	compared, all := r.Cluster.Compared, screen.Verbose || len(r.Workloads) <= fewWorkloads
-	rows := [][]string{{"WORKLOAD", "TRIAL (WORST OF)", "LOWEST", "RECOVERED"}}
-	if compared {
-		rows[0] = append(rows[0], "BEFORE")
+// tables has a row for each workload and kind of trial. After a change it has only what is worse.
+func (v *overview) tables() []sheet.Section {
+	header := sheet.Cells("workload", "trial (worst of)", "fewest serving", "recovered")
+	all := sheet.Section{Title: "Workloads"}
+	if v.Compared {
+		header, all.Title = append(header, sheet.Cell{Text: "before"}), "What the change makes worse"
 	}
-	hidden, marked := 0, false
-	for _, w := range r.Workloads {
-		outcomes := slices.DeleteFunc(slices.Clone(w.Outcomes), func(o Outcome) bool {
-			return compared && !o.Worse || !all && harmsOf(o, w.Replicas)[0].rank() <= HarmInterrupted.rank()
-		})
-		switch {
-		case len(outcomes) == 0:
-			continue
-		case len(shown) == shownWorkloads && !screen.Verbose:
-			hidden++
-			continue
-		}
-		shown = append(shown, w)
-		name := w.Name
-		for _, o := range outcomes {
-			row := o.row(name, w.Replicas)
-			switch {
-			case o.fails && !o.Unavoidable:
-				row[3] += " (fails)"
-			case o.Accepted != "":
-				row[3] += " (accepted)"
-			case o.Unavoidable && harmsOf(o, w.Replicas)[0].rank() > HarmInterrupted.rank():
-				row[3], marked = row[3]+" *", true
+	all.Table = [][]sheet.Cell{header}
+	worst := sheet.Section{Title: "The worst workloads", Table: [][]sheet.Cell{header}}
+	for _, w := range v.Workloads {
+		for _, c := range w.Cells {
+			if c == nil || v.Compared && !c.Worse {
+				continue
 			}
-			if compared {
-				row = append(row, o.Before)
+			row := c.cells(w.Workload)[:len(header)]
+			if all.Table = append(all.Table, row); c == w.Worst && len(worst.Table) <= worstWorkloads {
+				worst.Table = append(worst.Table, row)
 			}
-			rows, name = append(rows, row), ""
 		}
 	}
-	if len(shown) == 0 {
-		return nil, nil
+	switch rows := len(all.Table) - 1; {
+	case rows == 0:
+		return nil
+	case rows <= fewRows:
+		return []sheet.Section{all}
 	}
-	lines = slices.Concat([]string{""}, layout.Table(rows, func(int) bool { return false }, screen.Width))
-	if hidden > 0 {
-		lines = append(lines, fmt.Sprintf("and %s; --verbose shows all", layout.Count(hidden, "more workload")))
+	all.Title, all.Shown = all.Title+", with each kind of trial", sheet.Folded
+	return []sheet.Section{worst, all}
+}
+
+func (c *cell) cells(w *Workload) []sheet.Cell {
+	row := sheet.Cells(append(c.row(w.Name, w.Replicas), c.Before)...)
+	row[1].Link = c.Link
+	switch recovery := &row[3]; {
+	case c.fails:
+		recovery.Text, recovery.Status = recovery.Text+" (fails)", sheet.Failed
+	case c.Accepted != "":
+		recovery.Text += " (accepted)"
+	case c.Unavoidable && c.Harm.isSerious():
+		recovery.Text += " (not counted)"
 	}
-	if marked {
-		lines = append(lines, layout.Wrap("* not counted against the workload: a whole pool or all nodes are lost, or its pods were unhealthy before", "", "  ", screen.Width)...)
+	return row
+}
+
+// row is an outcome's row of the table. "(12 for 50)" says that 12 trials stand for 50.
+func (o Outcome) row(workload string, replicas int) []string {
+	trial := o.Trial
+	if o.Covered > o.Trials {
+		trial += fmt.Sprintf(" (%d for %d)", o.Trials, o.Covered)
+	} else if o.Trials > 1 {
+		trial += fmt.Sprintf(" (%d)", o.Trials)
 	}
-	return lines, shown
+	return []string{workload, trial, fmt.Sprintf("%d of %d", o.Lowest, replicas), o.Recovery(replicas)}
+}
+
+// Recovery returns the words of the table's last column. replicas is that of the outcome's workload.
+func (o Outcome) Recovery(replicas int) string {
+	switch {
+	case o.Blocked:
+		return "drain blocked"
+	case !o.Recovered && o.Trial == rollOut:
+		return "never finishes"
+	case o.NotSimulated:
+		return "not simulated"
+	case o.Never:
+		return "never"
+	case !o.Recovered && o.Missing > 0:
+		return "not in 1h" // watchLimit
+	case !o.Recovered && o.watched < time.Minute:
+		return "not in " + o.watched.Truncate(time.Second).String()
+	case !o.Recovered:
+		return "not in " + strings.TrimSuffix(o.watched.Truncate(time.Minute).String(), "0s")
+	case o.Lowest >= replicas:
+		return "not affected"
+	}
+	return "after " + time.Duration(o.RecoverySeconds*float64(time.Second)).Round(time.Second).String()
 }

@@ -42,6 +42,10 @@ type Result struct {
 	name, repeat string
 	// partial is true if trials were not run because of an error or a shard.
 	partial bool
+	// unfinished is true if the drill ended with an error.
+	unfinished bool
+	// outcomes has the outcome that a finding is about.
+	outcomes map[*reports.Tallied]Outcome
 	// changed is true if NotReady is about a change of an imported cluster.
 	changed bool
 	// reasons has what Options.Accept says about a finding.

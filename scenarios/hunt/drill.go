@@ -57,12 +57,20 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		n.Message = "the drill: " + n.Message
 		o.Notes = append(o.Notes, n)
 	}
+	var failing []*reports.Tallied
 	for _, f := range result.Findings {
 		if f.Code == drill.CodeNothingTried {
 			o.Notes = append(o.Notes, skipped(f.Code, "", "the drill: %s", f.Message))
-		} else {
-			o.Findings = append(o.Findings, o.foundByDrill(f, result.TrialOf(f)))
+			continue
 		}
+		found := o.foundByDrill(f, result.TrialOf(f))
+		if o.Findings = append(o.Findings, found); found.Excuse == "" {
+			failing = append(failing, f)
+		}
+	}
+	if len(failing) > 0 {
+		result.Findings = failing
+		o.drillCauses = result.Sheet().Findings
 	}
 	return err
 }
@@ -97,7 +105,7 @@ func (o *Outcome) noteOutages(result *drill.Result) {
 
 // foundByDrill applies the hunt's budget and filters to a finding of the drill.
 func (o *Outcome) foundByDrill(t *reports.Tallied, trial drill.TrialKind) *Found {
-	f, g, kind := &Found{Tallied: *t, Title: t.String()}, o.Hunt.ground, drillKinds[trial]
+	f, g, kind := &Found{Tallied: *t, Title: t.String(), drilled: true}, o.Hunt.ground, drillKinds[trial]
 	class := cmp.Or(drillClasses[t.Code], classOf(&t.Finding))
 	switch beyond := g.exceeds(kind.takes, span{}, o.Hunt.budget); {
 	case f.Excuse != "":

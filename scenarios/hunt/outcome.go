@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 )
 
@@ -45,6 +46,8 @@ type Outcome struct {
 	options Options
 	folder  *folder
 	err     error
+	// drillCauses are the findings of the drill that fail the hunt, by cause.
+	drillCauses []sheet.Finding
 }
 
 // Found is a finding with everything that the hunt knows about it.
@@ -65,6 +68,8 @@ type Found struct {
 	Remarks []string
 
 	group *Group
+	// drilled is true for the findings of the drill.
+	drilled bool
 }
 
 // Tally returns the findings and notes in the form that all commands share.

@@ -78,9 +78,9 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 	case f.group != nil:
 		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
 	case o.Hunt != nil && o.Drilled == 0 && o.options.Split.OfOtherBuild():
-		row.Count = "found by this build, without faults"
+		row.Count = "a run of this build without faults"
 	case o.Hunt != nil:
-		row.Count, row.Cause = "found by the drill", strings.TrimSuffix(strings.Join(f.Details, "; "), ".")
+		row.Count, row.Cause = "the drill", strings.TrimSuffix(strings.Join(f.Details, "; "), ".")
 	}
 	if small := f.Shrunk; small != nil && !small.Unsure {
 		row.Size = small.Size()
@@ -103,7 +103,7 @@ func (o *Outcome) writePage() error {
 	if o.folder == nil {
 		return nil
 	}
-	if err := writePage(o.folder.pagePath(), o.Page().WriteHTML); err != nil {
+	if err := writePage(o.folder.pagePath(), o.sheet(true).WriteHTML); err != nil {
 		return err
 	}
 	o.PagePath = o.folder.pagePath()

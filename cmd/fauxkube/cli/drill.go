@@ -22,11 +22,8 @@ import (
 // drillFlags are the flags of drill.
 type drillFlags struct {
 	runFlags
-	json    string
-	html    string
-	accept  string
-	surge   count
-	summary summaryFlags
+	accept string
+	surge  count
 }
 
 func (a *app) drillCommand() *cobra.Command {
@@ -38,12 +35,12 @@ func (a *app) drillCommand() *cobra.Command {
 the application, of each zone and of etcd's leader, a drain of each node, and a roll-out of each workload. Each trial
 is a separate run from the same start.
 
-The table shows the worst trial of each kind: the lowest number of replicas that could serve at a time, and when all
-could serve again. Below it are the fields to change, with the reasons. A workload that --accept-unready names is tried and
-shown, but fails the drill only if it blocks a drain.
+Each finding names a cause, the workloads that it harms, and the field to change. The table shows the lowest number of
+replicas that could serve at a time, and when all could serve again. --verbose adds all workloads and all advice. A workload
+that --accept-unready names is tried and shown, but fails the drill only if it blocks a drain.
 
 With --cluster, the workloads of that cluster are tried where they run: each node, zone and pool is lost, each pool is
-upgraded node by node, and each workload is rolled out. The result ranks the workloads by harm, and names the single points
+upgraded node by node, and each workload is rolled out. --html draws a map of the nodes; --verbose lists the single points
 of failure and the budgets that block an upgrade. With manifests as well, they are applied first, and only what they make
 worse is shown and fails the drill.
 
@@ -59,12 +56,9 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 	f.addManifests(c.Flags())
 	f.addNamespace(c.Flags())
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
-	c.Flags().StringVar(&f.json, "json", "", "write the result as JSON to `FILE`, or - for standard output")
-	c.Flags().StringVar(&f.html, "html", "", "write the result to `FILE` as a self-contained HTML page; with --cluster, it has a map of the nodes")
 	c.Flags().StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, which are shown but do not fail the drill")
 	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
-	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "show all workloads and all advice, with --cluster")
-	f.summary.add(c.Flags())
+	addResultFlags(c)
 	f.batch.add(c.Flags())
 	return a.shardable(c)
 }
@@ -72,49 +66,42 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 // drill is the verb. The findings are written whatever happens.
 func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	if a.split.Sharding() {
-		_, _, err := a.runDrill(ctx, f)
+		_, _, err := runDrill(ctx, a, f)
 		return err
 	}
-	files, err := f.summary.create(a)
-	if err != nil {
-		return err
-	}
-	defer files.discard()
-	out, err := a.create("--json", f.json)
+	out, err := openResult(a)
 	if err != nil {
 		return err
 	}
 	defer out.discard()
-	page, err := a.create("--html", f.html)
-	if err != nil {
-		return err
-	}
-	defer page.discard()
 	summary := a.newSummary()
-	name, result, err := a.runDrill(ctx, f)
+	name, found, err := runDrill(ctx, a, f)
 	if ctx.Err() != nil {
 		err = errInterrupted
 	}
-	if result != nil {
-		summary.Tallies = append(summary.Tallies, &reports.Tally{Name: name, Runs: result.Trials + 1, Findings: result.Findings, Notes: result.Notes})
+	if found == nil {
+		return f.batch.saved(out.abort(summary, err))
 	}
+	summary.Tallies = append(summary.Tallies, &reports.Tally{Name: name, Runs: found.Trials + 1, Findings: found.Findings, Notes: found.Notes})
 	if err != nil {
 		aborted(summary, err)
 	}
-	err = errors.Join(err, files.write(summary))
-	if result != nil {
-		err = errors.Join(err, out.fill(result.WriteJSON), page.fill(result.WriteHTML), result.WriteTerminal(a.out, a.layout(false, f.verbose)))
+	s := found.Sheet()
+	if out.wantsPage() {
+		page, drawErr := found.Page()
+		s, err = cmp.Or(page, s), errors.Join(err, drawErr)
 	}
+	err = errors.Join(err, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}))
 	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }
 
 // runDrill returns the name of the scenario, and what drill.Run returns.
-func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Result, error) {
+func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result, error) {
 	accepted, err := readAccepted(f.accept)
 	if err != nil {
 		return "", nil, err
 	}
-	sources, err := a.drillSources(f)
+	sources, err := drillSources(a, f)
 	if err != nil {
 		return "", nil, err
 	}
@@ -153,7 +140,7 @@ func (a *app) runDrill(ctx context.Context, f *drillFlags) (string, *drill.Resul
 }
 
 // drillSources returns what is to be drilled. If that is a change of a cluster's workloads, the cluster without the change follows.
-func (a *app) drillSources(f *drillFlags) (sources []source, err error) {
+func drillSources(a *app, f *drillFlags) (sources []source, err error) {
 	switch {
 	case f.hasManifests():
 		sources, err = a.manifestSource(&f.runFlags)

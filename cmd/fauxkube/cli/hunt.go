@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -32,9 +33,6 @@ type huntFlags struct {
 	faults  []string
 	fresh   bool
 	stories uint
-	html    string
-	json    string
-	summary summaryFlags
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -50,7 +48,7 @@ lost leaders) and operations (roll-outs, drains, scaling). After all faults have
 desired state and stay there.
 
 Failures are grouped, shrunk and explained. For each finding, the folder of --out gets a scenario that reproduces it
-(.yaml), and the story of what led to it (.md, .html).
+(.yaml), and the story of what led to it (.md, .html). --verbose adds the times to recover and the rare states reached.
 
 The budget says how many simultaneous failures must be survived: by default one node, and a minority of the control
 plane's hosts. One plan in ten exceeds the budget. What such a plan breaks is reported, but does not fail the hunt. Late
@@ -72,21 +70,19 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 		Example: `  fauxkube hunt quickstart
   fauxkube hunt -f app.yaml --nodes 6 --for 30m
   fauxkube hunt quickstart --plant replicaset/creates-twice
-  fauxkube hunt my-scenario.yaml --seeds 5000 --budget nodes=2 --shard 2/8 --part 2.part`,
+  fauxkube hunt my-scenario.yaml --seeds 1-5000 --budget nodes=2 --shard 2/8 --part 2.part`,
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(c *cobra.Command, args []string) error { return a.hunt(c.Context(), f, args) },
 	}
 	flags := c.Flags()
 	f.addManifests(flags)
 	f.addNamespace(flags)
-	flags.Var((*seedCount)(&f.seeds), "seeds", fmt.Sprintf("`NUMBER` of seeds, or a set such as 5,7-9 (default %d)", defaultHuntSeeds))
+	flags.Var((*seedCount)(&f.seeds), "seeds", fmt.Sprintf("`SEEDS` to try, such as 1-20 or 5,7-9 (default 1-%d)", defaultHuntSeeds))
 	flags.Var(&f.lasts, "for", "hunt for this much real `TIME` instead of a number of seeds")
 	addShard(flags, &f.jobs, &f.shard)
 	flags.Lookup("shard").Value = stringFlag{&f.shard}
-	f.summary.add(flags)
-	flags.StringVar(&f.json, "json", "", "write the same as --findings to `FILE`, or - for standard output")
+	addResultFlags(c)
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for the scenarios and stories of the findings")
-	flags.StringVar(&f.html, "html", "", "also write the page of the hunt to `FILE`")
 	flags.StringVar(&f.budget, "budget", "", "how many simultaneous failures must be survived, as `nodes=N,hosts=N,zones=N`; hosts are those of the control plane")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "known `BUGS` of Kubernetes or etcd to put into the simulation; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash, controller")
@@ -133,97 +129,88 @@ func (f *huntFlags) options() (hunt.Options, error) {
 // hunt is the verb. It writes the files of its flags however the hunts end.
 func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 	if a.split.Sharding() {
-		return a.huntShard(ctx, f, args)
+		return huntShard(ctx, a, f, args)
 	}
-	files, err := f.summary.create(a)
+	out, err := openResult(a)
 	if err != nil {
 		return err
 	}
-	defer files.discard()
-	json, err := a.create("--json", f.json)
-	if err != nil {
-		return err
-	}
-	defer json.discard()
+	defer out.discard()
 	summary := a.newSummary()
-	if err = a.huntAll(ctx, f, args, summary); ctx.Err() != nil {
+	outcomes, err := huntAll(ctx, a, f, args, summary)
+	if ctx.Err() != nil {
 		err = errInterrupted
 	}
+	if err != nil && len(outcomes) == 0 { // Unlike abort, this writes --json too: a hunt's JSON is its summary.
+		s := &sheet.Sheet{Status: sheet.Undecided, Subject: "hunt", Reason: err.Error()}
+		return errors.Join(err, out.save(result{sheet: s, summary: aborted(summary, err)}))
+	}
+	s := hunt.SheetOf(outcomes)
+	reports.AddNotes(s, summary.Notes...)
 	if err != nil {
-		aborted(summary, err)
+		if aborted(summary, err); s.Status == sheet.Held {
+			s.Status, s.Reason = sheet.Undecided, "the hunt did not finish: "+err.Error()
+		}
 	} else {
 		err = verdictError(summary)
 	}
-	return errors.Join(err, files.write(summary), json.fill(summary.WriteJSON))
+	return errors.Join(err, out.write(result{sheet: s, summary: summary}))
 }
 
 // huntShard runs a shard of the hunts. Its folder only passes an imported cluster to the workers.
-func (a *app) huntShard(ctx context.Context, f *huntFlags, args []string) (err error) {
+func huntShard(ctx context.Context, a *app, f *huntFlags, args []string) (err error) {
 	if f.out, err = os.MkdirTemp("", "fauxkube-hunt-"); err != nil {
 		return err
 	}
-	err = a.huntAll(ctx, f, args, a.newSummary())
+	_, err = huntAll(ctx, a, f, args, a.newSummary())
 	return errors.Join(err, os.RemoveAll(f.out))
 }
 
 // huntAll hunts in each scenario, and adds the outcomes to a summary.
-func (a *app) huntAll(ctx context.Context, f *huntFlags, args []string, summary *reports.Summary) error {
+func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *reports.Summary) (outcomes []*hunt.Outcome, err error) {
 	o, err := f.options()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	o.Application = o.Application || f.cluster != "" && len(args) == 0
-	sources, err := a.huntSources(f, args, summary)
+	sources, err := huntSources(a, f, args, summary)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := checkHuntNames(sources, o.Folder); err != nil {
-		return err
+		return nil, err
 	}
-	if f.html != "" && len(sources) > 1 {
-		return errors.New("--html takes the page of one scenario; --out gets a page for each")
-	}
-	html, err := a.create("--html", f.html)
-	if err != nil {
-		return err
-	}
-	defer html.discard()
-	if err := a.beginHunts(sources, o); err != nil {
-		return err
+	if err := beginHunts(a, sources, o); err != nil {
+		return nil, err
 	}
 	workerArgs, remove, err := shareInputs()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer remove()
 	workers := newHuntWorkers(workerArgs)
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {
-		printer := &huntPrinter{app: a, line: a.newProgressLine(false)}
-		o.Origin, o.Commands, o.Progress = s.origin(o.Folder), f.commands(s), printer.progress
-		if a.split.Sharding() {
-			o.Progress = nil
-			if _, err := hunt.Run(ctx, s.scenario, o); err != nil {
-				return err
-			}
-			continue
+		line := a.newProgressLine(false)
+		if o.Origin, o.Commands = s.origin(o.Folder), f.commands(s); !a.split.Sharding() {
+			o.Progress = huntProgress(line)
 		}
 		outcome, err := hunt.Run(ctx, s.scenario, o)
+		line.clear()
 		summary.Tallies = append(summary.Tallies, outcome.Tally())
-		standalone := outcome.Page() // It has no links, because it is passed on without the other files.
-		for i := range standalone.Findings {
-			standalone.Findings[i].Story = ""
+		if err == nil || outcome.Hunt != nil {
+			outcomes = append(outcomes, outcome)
 		}
-		if err := errors.Join(err, printer.outcome(outcome, err == nil), html.fill(standalone.WriteHTML)); err != nil {
-			return err
+		if err != nil {
+			return outcomes, err
 		}
 	}
-	return nil
+	return outcomes, nil
 }
 
 // beginHunts is beginSplit for hunts. It checks --out first, because beginSplit may wait for the shards all night.
-func (a *app) beginHunts(sources []source, o hunt.Options) error {
+func beginHunts(a *app, sources []source, o hunt.Options) error {
 	if a.split == nil {
 		return nil
 	}
@@ -236,7 +223,7 @@ func (a *app) beginHunts(sources []source, o hunt.Options) error {
 	return a.beginSplit(jobsOf(sources))
 }
 
-func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary) ([]source, error) {
+func huntSources(a *app, f *huntFlags, args []string, summary *reports.Summary) ([]source, error) {
 	var sources []source
 	var err error
 	switch {
@@ -254,7 +241,6 @@ func (a *app) huntSources(f *huntFlags, args []string, summary *reports.Summary)
 			return nil, err
 		}
 		sources, summary.Notes, err = a.loadAll(args, f.changes)
-		a.printNotes(summary.Notes)
 	}
 	for _, s := range sources {
 		s.scenario.Spec.Bugs = append(s.scenario.Spec.Bugs, f.bugs...)

@@ -20,7 +20,7 @@ import (
 // The bug shows with few seeds, and only after a fault.
 func TestHuntInShardsWithOneKilled(t *testing.T) {
 	args := strings.Fields("hunt growing.yaml --seeds 200 --plant replicaset/stops-waiting")
-	outputs := strings.Fields("--out out/found --stories 2 --findings out/findings --junit out/junit --html out/html")
+	outputs := strings.Fields("-v --out out/found --stories 2 --findings out/findings --junit out/junit --html out/html")
 	whole := outputsOf(t, slices.Concat(args, outputs)...)
 	if whole["status"] != "1" || !strings.Contains(whole["stdout"], "shrunk to") || !strings.Contains(whole["stdout"], "follow up on earlier") {
 		t.Fatalf("the hunt should vary plans, and find and shrink the bug:\n%s", whole["stdout"])

@@ -43,12 +43,12 @@ var pages = []struct {
 		{0, "run scale-up --seeds 1-2 --json before.json"},
 		{1, "test scale-up --seeds 1-2 --baseline before.json --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --html PAGE"},
 	}, first: []string{`regression`}},
-	{name: "hunt", commands: []command{{1, "hunt fragile.yaml --seeds 6 --jobs 1 --stories 1 --out hunt"}}, written: "hunt/fragile.html", first: []string{`were wanted`, `Why .*it broke after`}},
+	{name: "hunt", commands: []command{{1, "hunt fragile.yaml --seeds 6 --jobs 1 --stories 1 --out hunt"}}, written: "hunt/fragile.html", first: []string{`were wanted`, `cause\s.*it broke after`}},
 	{name: "story", commands: []command{{1, "hunt fragile.yaml --seeds 2 --jobs 1 --stories 1 --plant replicaset/creates-twice --out story"}}, written: "story/fragile-1-*.html", first: []string{
-		`a ReplicaSet never creates`, `This bug was planted`,
+		`a ReplicaSet never creates`, `this bug was planted`,
 	}},
-	{name: "drill", commands: []command{{1, "drill -f spread.yaml --html PAGE"}}, first: []string{`fails for 1 of 2 workloads`, `does not recover.* 2 of 3 replicas`, `Why .*anti-affinity`}},
-	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{`fails for \d+ of \d+ workloads`, `Why`}},
+	{name: "drill", commands: []command{{1, "drill -f spread.yaml --html PAGE"}}, first: []string{`1 of 2 workloads failed`, `does not recover.* 2 of 3 replicas`, `anti-affinity`}},
+	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{`\d+ of \d+ workloads failed`, `change`}},
 	{name: "comparison", commands: []command{{0, "compare packing --scheduler default,most-allocated --seeds 1-6 --html PAGE"}}, first: []string{`most-allocated`}},
 	{name: "sweep", commands: []command{{1, "run scale-up --vary nodes=1,2,10 --seeds 1-2 --html PAGE"}}, first: []string{`breaks at nodes=1`}},
 	{name: "trend", commands: []command{

@@ -7,6 +7,34 @@ import (
 	"strings"
 )
 
+// overview arranges the outcomes by workload and kind of trial, for the tables and the drawings.
+type overview struct {
+	Compared  bool
+	Cards     []*card
+	Workloads []*workloadRow
+	// Map and Taken, which says when the cluster was read, are set only for a page.
+	Map   *clusterMap
+	Taken string
+
+	result *Result
+	// links has the fragments that show trials on the map.
+	links map[trialID]string
+}
+
+type trialID struct{ name, target string }
+
+func newOverview(r *Result) *overview {
+	v := &overview{result: r, links: map[trialID]string{}}
+	if c := r.Cluster; c != nil {
+		v.Compared = c.Compared
+		for i, t := range c.Trials {
+			v.links[trialID{t.Name, t.Target}] = fmt.Sprint("#trial-", i)
+		}
+	}
+	v.addWorkloads()
+	return v
+}
+
 // card sums up one kind of trial on the page.
 type card struct {
 	Trial, Title string
@@ -26,8 +54,8 @@ type harmCount struct {
 	Workloads int
 }
 
-// pageWorkload is a row of the page's table of workloads.
-type pageWorkload struct {
+// workloadRow is a workload with its outcomes.
+type workloadRow struct {
 	*Workload
 	Fails bool
 	// Cells has an entry for each card, which is nil if the workload had no such trial. Worst is the one that stands for the workload.
@@ -37,12 +65,12 @@ type pageWorkload struct {
 	gravest Harm
 }
 
-// cell is an Outcome in words.
+// cell is an Outcome with its harm, and the link to its trial on the map.
 type cell struct {
 	Outcome
-	Harm             Harm
-	Text, Mark, Link string
-	fails            bool
+	Harm  Harm
+	Link  string
+	fails bool
 }
 
 // words describes a harm to a workload.
@@ -74,11 +102,11 @@ func outcomeMark(o Outcome, harm Harm) string {
 	return ""
 }
 
-func (p *page) addWorkloads() {
-	r := p.result
-	for _, name := range []string{nodeLoss, zoneLoss, poolLoss, leaderLoss, drain, poolUpgrade, webhookLoss, rollOut} {
+func (v *overview) addWorkloads() {
+	r := v.result
+	for _, name := range trialOrder {
 		if slices.ContainsFunc(r.Workloads, func(w *Workload) bool { return w.outcomeOf(name) != nil }) {
-			p.Cards = append(p.Cards, &card{Trial: name, Title: strings.ToUpper(name[:1]) + name[1:]})
+			v.Cards = append(v.Cards, &card{Trial: name, Title: strings.ToUpper(name[:1]) + name[1:]})
 		}
 	}
 	failing, gravest := map[trialID]bool{}, map[trialID]Harm{} // by kind of trial and workload
@@ -89,31 +117,32 @@ func (p *page) addWorkloads() {
 	}
 	if r.Cluster != nil {
 		for _, t := range r.Cluster.Trials {
-			for _, v := range t.Victims {
-				gravest[trialID{t.Name, v.Workload}] = worseHarm(gravest[trialID{t.Name, v.Workload}], v.Harm)
+			for _, hit := range t.Victims {
+				id := trialID{t.Name, hit.Workload}
+				gravest[id] = worseHarm(gravest[id], hit.Harm)
 			}
 		}
 	}
 	for _, w := range r.Workloads {
-		row := &pageWorkload{Workload: w, Cells: make([]*cell, len(p.Cards))}
-		for i, c := range p.Cards {
+		row := &workloadRow{Workload: w, Cells: make([]*cell, len(v.Cards))}
+		for i, c := range v.Cards {
 			o := w.outcomeOf(c.Trial)
 			if o == nil {
 				continue
 			}
 			harm := w.shown(slices.MaxFunc(harmsOf(*o, w.Replicas), compareHarms))
 			row.add(i, &cell{
-				Outcome: *o, Harm: harm, Text: outcomeText(*o, w.Replicas), Mark: outcomeMark(*o, harm), Link: p.link(o.Trial, o.Target),
+				Outcome: *o, Harm: harm, Link: v.links[trialID{o.Trial, o.Target}],
 				fails: failing[trialID{string(trialKinds[o.Trial]), w.Name}],
 			})
 			harm = worseHarm(harm, w.shown(gravest[trialID{c.Trial, w.Name}])) // The outcome that fails the drill need not be the worst.
 			row.gravest = worseHarm(row.gravest, harm)
 			c.add(*o, harm)
 		}
-		p.Workloads = append(p.Workloads, row)
+		v.Workloads = append(v.Workloads, row)
 	}
-	p.rankWorkloads()
-	p.addWarnings()
+	v.rankWorkloads()
+	v.addWarnings()
 }
 
 // shown returns the harm that the page names. It does not say that an outage ends if the operator that would end it is not simulated.
@@ -126,7 +155,7 @@ func (w *Workload) shown(h Harm) Harm {
 
 func worseHarm(a, b Harm) Harm { return slices.MaxFunc([]Harm{a, b}, compareHarms) }
 
-func (w *pageWorkload) add(column int, c *cell) {
+func (w *workloadRow) add(column int, c *cell) {
 	w.Cells[column], w.Fails = c, w.Fails || c.fails
 	if w.Worst == nil || cmp.Or(compareBools(c.fails, w.Worst.fails), compareBools(c.Worse, w.Worst.Worse),
 		compareBools(w.Worst.Unavoidable, c.Unavoidable), compareHarms(c.Harm, w.Worst.Harm)) > 0 {
@@ -153,30 +182,22 @@ func (c *card) add(o Outcome, harm Harm) {
 	c.Harms[i].Workloads++
 }
 
-// rankWorkloads chooses the workloads for the first screen. Those of an imported cluster are in order already.
-func (p *page) rankWorkloads() {
-	var harmed []*pageWorkload
-	for _, w := range p.Workloads {
-		if c := w.Worst; c != nil && (c.Worse || !p.Compared && !c.Unavoidable && c.Harm.rank() > HarmInterrupted.rank()) {
-			harmed = append(harmed, w)
-		}
-	}
-	if p.result.Cluster == nil {
-		slices.SortStableFunc(harmed, func(a, b *pageWorkload) int {
-			return cmp.Or(compareBools(b.Fails, a.Fails), compareHarms(b.Worst.Harm, a.Worst.Harm))
+// rankWorkloads puts the worst first. Those of an imported cluster are in order already.
+func (v *overview) rankWorkloads() {
+	if v.result.Cluster == nil {
+		slices.SortStableFunc(v.Workloads, func(a, b *workloadRow) int {
+			return cmp.Or(compareBools(b.Fails, a.Fails), compareHarms(b.gravest, a.gravest))
 		})
 	}
-	p.Worst = harmed[:min(len(harmed), pageWorkloads)]
-	p.MoreHarmed = len(harmed) - len(p.Worst)
 }
 
 // addWarnings adds to the cards what trials did to the cluster itself.
-func (p *page) addWarnings() {
-	cluster := p.result.Cluster
+func (v *overview) addWarnings() {
+	cluster := v.result.Cluster
 	if cluster == nil {
 		return
 	}
-	for _, c := range p.Cards {
+	for _, c := range v.Cards {
 		if slices.ContainsFunc(cluster.Trials, func(t Trial) bool { return t.Name == c.Trial && t.ControlPlaneDown }) {
 			c.Warning = "the control plane stops"
 		}

@@ -1,0 +1,95 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// WriteText writes the story for a terminal, in lines of at most width columns.
+func (s *Story) WriteText(to io.Writer, width int) error {
+	return s.Sheet().WriteTerminal(to, sheet.Screen{Width: width, Verbose: true})
+}
+
+// WriteMarkdown writes the story for an issue or a pull request.
+func (s *Story) WriteMarkdown(to io.Writer) error { return s.Sheet().WriteMarkdown(to) }
+
+// Sheet returns the whole story with its drawings.
+func (s *Story) Sheet() *sheet.Sheet {
+	found, data := sheet.Finding{Text: cmp.Or(s.Answer, s.Seen(), s.Title), Facts: []sheet.Fact{{Label: "cause", Text: s.Cause}}}, s.draw()
+	if s.Answer != "" {
+		found.Facts = append(found.Facts, sheet.Fact{Label: "seen", Text: s.Seen()})
+	}
+	for _, bug := range s.Planted {
+		found.Facts = append(found.Facts, sheet.Fact{Label: "this bug was planted", Text: bug})
+	}
+	found.Facts = append(found.Facts, sheet.Repeat(s.Repeat))
+	doc := &sheet.Sheet{Status: sheet.Failed, Reason: s.Title, Findings: []sheet.Finding{found}, Extent: "it broke at " + layout.Clock(s.At), Style: ChartStyle}
+	for _, text := range s.Saturated {
+		doc.Notes = append(doc.Notes, sheet.Note{Code: "saturated", Text: text, Warning: true})
+	}
+	doc.Sections = []sheet.Section{
+		{HTML: drawing("timeline", data)}, {Title: "What happened", Table: table(s.Timeline, false)}, {Title: "What led to it", Table: table(s.Causes, false)},
+	}
+	for _, c := range s.Changes {
+		title := fmt.Sprintf("%s, from %s to %s", c.Object, layout.Clock(c.From), layout.Clock(s.At))
+		doc.Sections = append(doc.Sections, sheet.Section{Title: title, Shown: sheet.AsText, Code: strings.Join(c.Lines, "\n")},
+			sheet.Section{Title: title, Shown: sheet.InPage, HTML: drawing("change", c)})
+	}
+	if text := s.inevitability(); text != "" {
+		var rows [][]string
+		for _, c := range s.Chances {
+			rows = append(rows, []string{layout.Clock(c.At), fmt.Sprintf("%d of %d", c.Failed, c.Of)})
+		}
+		doc.Sections = append(doc.Sections, sheet.Section{
+			Title: "When did it become inevitable?", Lines: sheet.Lines(text), Table: sheet.Table([]string{"other luck from", "runs that failed"}, rows), HTML: drawing("chances", data),
+		})
+	}
+	doc.Sections = append(doc.Sections, sheet.Section{Title: "Notes", Lines: sheet.Lines(s.Notes...)}, sheet.Section{Title: "The scenario", Code: s.Scenario})
+	return doc
+}
+
+// Seen returns the message with its object, or "" if there is no message.
+func (s *Story) Seen() string {
+	if s.Message == "" || s.Object == "" {
+		return s.Message
+	}
+	return s.Object + ": " + s.Message
+}
+
+// Outline returns the timeline and the main causes, for the page of a hunt. That needs ChartStyle.
+func (s *Story) Outline(title string) sheet.Section {
+	return sheet.Section{
+		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + layout.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true), HTML: drawing("timeline", s.draw()),
+	}
+}
+
+// A short chain of causes has so many events of its beginning and of its end, and the key events between them.
+const causesBegin, causesEnd = 3, 9
+
+func table(events []Event, short bool) [][]sheet.Cell {
+	var rows [][]string
+	left := 0
+	for i, e := range events {
+		if short && i >= causesBegin && i < len(events)-causesEnd && !e.Key {
+			left++
+			continue
+		}
+		if left > 0 {
+			rows, left = append(rows, []string{"", layout.Count(left, "more event")}), 0
+		}
+		rows = append(rows, []string{layout.Clock(e.At), e.text()})
+	}
+	return sheet.Table([]string{"time", "event"}, rows)
+}
+
+func (e *Event) text() string {
+	if e.Until > 0 {
+		return fmt.Sprintf("%s (until %s)", e.Text, layout.Clock(e.Until))
+	}
+	return e.Text
+}

@@ -1,0 +1,221 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// WriteTerminal prints the result's sheet.
+func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
+	return r.Sheet().WriteTerminal(w, sheet.Screen(screen))
+}
+
+// Sheet returns the result for people. Page adds the drawings.
+func (r *Result) Sheet() *sheet.Sheet {
+	if r.NotReady != nil {
+		return r.notReadySheet()
+	}
+	v := newOverview(r)
+	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.causes(), Extent: r.extent()}
+	if s.Reason = v.reason(); r.unfinished {
+		s.Reason = "the drill did not finish; " + s.Reason
+	}
+	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), r.adviceSections(), r.conclusions())
+	for _, n := range r.Notes {
+		if !slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code }) {
+			reports.AddNotes(s, n)
+		}
+	}
+	if len(r.toAccept) > 0 {
+		entries := []string{"accept:"}
+		for _, entry := range r.toAccept {
+			entries = append(entries, entry.String())
+		}
+		s.Sections = append(s.Sections, sheet.Section{Title: "To accept a known weakness, put it in a file for --accept", Shown: sheet.Folded, Code: strings.Join(entries, "\n")})
+		s.Next = append(s.Next, sheet.Fact{Label: "hint", Text: "--accept FILE excuses known weaknesses; --verbose shows the entries for it"})
+	}
+	s.Sections = append(s.Sections, sheet.Section{Title: "To repeat this drill", Shown: sheet.InPage, Code: r.repeat})
+	return s
+}
+
+func (r *Result) status() sheet.Status {
+	decided := slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse == "" && !f.Undecided })
+	switch {
+	case decided, r.Version == "" && r.Failed():
+		return sheet.Failed
+	case r.Failed(), r.unfinished:
+		return sheet.Undecided
+	}
+	return sheet.Held
+}
+
+// notReadySheet is the sheet of the first run, with the reason why no trial has followed.
+func (r *Result) notReadySheet() *sheet.Sheet {
+	s, found := r.NotReady.Sheet(), r.NotReady.Findings()
+	why := "the application never became ready"
+	switch {
+	case len(r.Inactive) > 0:
+		why = "no component handles some of the objects"
+		s.Next = append(s.Next, sheet.Fact{Label: "to try the rest, add", Text: "--accept-inactive " + strings.Join(r.Inactive, ","), Command: true})
+	case len(found) > 0 && found[0].Source == reports.SourceController:
+		why = "a controller broke down"
+	case len(found) > 0 && found[0].Source == reports.SourcePromise:
+		why = "a guarantee of the cluster was violated"
+	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }):
+		why = "the application became ready, but some of its objects do not work"
+	case r.changed:
+		why = "the change never became ready"
+	}
+	s.Status, s.Reason, s.Digest = r.status(), why+", so nothing was tried", ""
+	return s
+}
+
+// reason is the reason for the verdict.
+func (v *overview) reason() string {
+	r := v.result
+	switch {
+	case r.Trials == 0:
+		return "nothing was tried"
+	case r.Failed():
+		return r.whyFailed()
+	case r.partial || r.Cluster != nil && r.Cluster.LeftOut > 0:
+		return "not all trials were run, and none of those that were has failed"
+	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
+		return "all that the change makes worse is accepted"
+	case v.Compared:
+		return "the change makes none of " + layout.Count(len(v.Workloads), "workload") + " worse"
+	}
+	harmed, unknown := 0, 0
+	for _, w := range v.Workloads {
+		if w.gravest.isSerious() {
+			harmed++
+		} else if w.gravest == HarmUnknown {
+			unknown++
+		}
+	}
+	switch outage := r.longestOutage(); {
+	case outage != "" && len(r.Findings) == 0 && r.Cluster == nil:
+		return "all recover, but " + outage
+	case harmed > 0:
+		return fmt.Sprintf("no workload fails, but harm to %d of %d is accepted or not counted", harmed, len(v.Workloads))
+	case unknown > 0:
+		return fmt.Sprintf("no workload fails, but the recovery of %d of %d is not simulated", unknown, len(v.Workloads))
+	}
+	return "every workload that was tried survives"
+}
+
+func (r *Result) whyFailed() string {
+	failing, known, other := map[string]bool{}, map[string]bool{}, ""
+	for _, w := range r.Workloads {
+		known[w.Name] = true
+	}
+	for _, f := range r.Findings {
+		switch {
+		case f.Excuse != "":
+		case isTotal(f):
+			return "no workload survives the loss of the only " + placeOf(TrialKind(f.Reason))
+		case isOutcome(f) || f.Code == CodeHarmedByChange:
+			failing[f.Object], known[f.Object] = true, true
+		default:
+			other = cmp.Or(other, f.String())
+		}
+	}
+	share := fmt.Sprintf("%d of %s", len(failing), layout.Count(len(known), "workload"))
+	switch failures := r.failures(); {
+	case len(failing) > 0 && r.Cluster != nil && r.Cluster.Compared:
+		return "the change makes " + share + " worse"
+	case len(failures) > 0:
+		return fmt.Sprintf("%s failed; worst: %s", share, failures[0].summary())
+	}
+	return cmp.Or(other, "not every workload survives")
+}
+
+// longestOutage is about the workload with a single replica that was down longest, if there is one.
+func (r *Result) longestOutage() (text string) {
+	longest := 0.0
+	for _, w := range r.Workloads {
+		for _, o := range w.Outcomes {
+			if w.Replicas == 1 && o.Lowest == 0 && o.Recovered && o.Trial != webhookLoss && o.RecoverySeconds > longest {
+				longest, text = o.RecoverySeconds, fmt.Sprintf("%s has one replica and is down for up to %s", w.Name, layout.Moment(o.RecoverySeconds))
+			}
+		}
+	}
+	return text
+}
+
+func (r *Result) extent() string {
+	c, hosts, zones := cmp.Or(r.Cluster, &Cluster{}), 0, map[string]bool{}
+	for _, n := range c.Nodes {
+		if zones[n.Zone] = true; n.ControlPlane {
+			hosts++
+		}
+	}
+	text := layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
+	if hosts > 0 {
+		text += " and " + layout.Count(hosts, "control-plane host")
+	}
+	if delete(zones, ""); len(zones) > 1 {
+		text += " in " + layout.Count(len(zones), "zone")
+	}
+	if c.Covered > len(c.Trials) {
+		text += fmt.Sprintf(" (%d with their equivalents)", c.Covered)
+	}
+	return text
+}
+
+// uncounted lists serious harm that fails nothing.
+func (r *Result) uncounted() sheet.Section {
+	var texts []string
+	for _, f := range r.Findings {
+		if f.Excuse != "" {
+			texts = append(texts, strings.TrimSuffix("accepted: "+f.String()+": "+r.reasons[f], ": "))
+		}
+	}
+	if r.Cluster != nil {
+		texts = append(r.warnings(), texts...)
+	}
+	return sheet.Section{Title: "Other harm", Lines: sheet.Lines(texts...)}
+}
+
+// adviceSections has a line for each field that no finding names, and then all advice for each workload.
+func (r *Result) adviceSections() []sheet.Section {
+	type key struct{ workload, field string }
+	given := map[key]bool{}
+	for _, f := range r.failures() {
+		given[key{f.workload.Name, f.remedy.Field}] = true
+	}
+	all := sheet.Section{Title: "All advice", Shown: sheet.Folded}
+	var fields []string
+	names := map[string][]string{}
+	for _, w := range r.Workloads {
+		if len(w.Advice) == 0 || r.Cluster != nil && r.Cluster.Compared && !w.isWorse() {
+			continue
+		}
+		line := sheet.Line{Text: w.Name}
+		for _, a := range w.Advice {
+			line.Details = append(line.Details, a.text())
+			field := strings.TrimPrefix(a.Field, "spec.template.spec.")
+			if given[key{w.Name, a.Field}] || slices.Contains(names[field], w.Name) {
+				continue
+			}
+			if names[field] = append(names[field], w.Name); len(names[field]) == 1 {
+				fields = append(fields, field)
+			}
+		}
+		all.Lines = append(all.Lines, line)
+	}
+	short := sheet.Section{Title: "Also worth changing (--verbose says how and why)", Shown: sheet.AsText}
+	for _, field := range fields {
+		short.Lines = append(short.Lines, sheet.Line{Text: field + ": " + abridge(names[field])})
+	}
+	return []sheet.Section{short, all}
+}
+
+func (a Advice) text() string { return a.Field + ": " + a.Reason }

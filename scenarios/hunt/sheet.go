@@ -1,0 +1,164 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+)
+
+// Sheet returns the outcome for people. It names the files of the hunt but has no links, so that its page can be passed on alone.
+func (o *Outcome) Sheet() *sheet.Sheet {
+	s := o.sheet(false)
+	if o.Hunt == nil {
+		return s
+	}
+	s.Sections = append(s.Sections, sheet.Section{Title: "Earlier hunts", Shown: sheet.AsText, Lines: sheet.Lines(o.history()...)})
+	if o.PlanPath != "" {
+		s.Next = append(s.Next, sheet.Fact{Label: "the run of this seed", Text: layout.Command("fauxkube", "run", o.PlanPath), Command: true})
+	}
+	if o.err != nil {
+		s.Next = append(s.Next, sheet.Fact{Label: "not finished", Text: "the same command goes on from here, and explains what was found"})
+	}
+	s.Next = append(s.Next, sheet.Fact{Label: "everything on a page", Text: o.PagePath, Command: true})
+	return s
+}
+
+// sheet has links to the stories if it is for the hunt's folder.
+func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
+	if o.Hunt == nil && len(o.Findings) > 0 {
+		s := o.Survey.Sheet()
+		s.Reason, s.Digest = "it fails without any fault; make it hold with fauxkube run first", ""
+		return s
+	}
+	p := o.Page()
+	rows, stories := p.Findings, []string{}
+	p.Findings = nil
+	for i, f := range o.Findings {
+		if f.drilled && f.Excuse == "" {
+			continue
+		}
+		path := ""
+		if !inFolder && f.Story != nil {
+			path, rows[i].Story = f.Path+".html", ""
+		}
+		if p.Findings = append(p.Findings, rows[i]); f.Excuse == "" {
+			stories = append(stories, path)
+		}
+	}
+	s := p.Sheet()
+	for i := range s.Findings {
+		s.Findings[i].Facts = append(s.Findings[i].Facts, sheet.Fact{Label: "story", Text: stories[i], Command: true})
+	}
+	for i, f := range o.drillCauses {
+		f.Facts = append(slices.Clone(f.Facts), sheet.Repeat(o.options.Commands.Drill))
+		s.Findings = slices.Insert(s.Findings, i, f)
+	}
+	tally := o.Tally()
+	s.Status, s.Reason, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), o.String(), nil
+	if o.err != nil && s.Status == sheet.Held {
+		s.Status = sheet.Undecided
+	}
+	if len(s.Findings) > 0 && o.err == nil && o.Idle == nil {
+		s.Reason = o.whyFailed(len(s.Findings))
+	}
+	if seeds := o.options.Seeds; len(seeds) > 0 {
+		s.Extent = seedsText(seeds) + ": " + s.Extent
+	}
+	if o.Hunt != nil && o.Hunt.Varied > 0 {
+		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
+	}
+	reports.AddNotes(s, tally.Notes...)
+	return s
+}
+
+// whyFailed counts the findings that are shown, and names the faults that they need.
+func (o *Outcome) whyFailed(findings int) string {
+	var kinds []string
+	for _, f := range o.Findings {
+		if f.Excuse == "" && f.Shrunk != nil && !f.Shrunk.Unsure {
+			kinds = append(kinds, f.Shrunk.Triggers()...)
+		}
+	}
+	text := count(findings, "thing") + " broke in " + count(o.Tally().Runs, "run")
+	if o.options.Shards > 0 {
+		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
+	}
+	if slices.Sort(kinds); len(kinds) > 0 && len(o.drillCauses) == 0 {
+		text += ", after " + strings.Join(slices.Compact(kinds), ", ")
+	}
+	return text
+}
+
+// seedsText says which seeds were asked for, so that a number of seeds cannot be taken for one seed.
+func seedsText(seeds []uint64) string {
+	first, last := seeds[0], seeds[len(seeds)-1]
+	switch {
+	case len(seeds) == 1:
+		return fmt.Sprint("seed ", first)
+	case slices.IsSorted(seeds) && last-first == uint64(len(seeds)-1):
+		return fmt.Sprintf("seeds %d-%d", first, last)
+	}
+	return "seeds " + layout.Numbers(seeds)
+}
+
+// history says what earlier hunts have to do with this one.
+func (o *Outcome) history() (texts []string) {
+	if e := o.Earlier; e != nil {
+		why := "scenario or options are not those of the last hunt"
+		if e.Build != batch.Build() {
+			why = fmt.Sprintf("the last hunt was done by another build (%s)", e.Build)
+		}
+		texts = append(texts, why+": beginning anew", fmt.Sprintf("its journal has %s with %s, and is kept as %s", count(e.Runs, "run"), count(e.Findings, "finding"), e.Path))
+	}
+	if o.Resumed > 0 {
+		texts = append(texts, "going on after "+count(o.Resumed, "run")+" with these seeds; --fresh begins anew")
+	}
+	if n := o.Hunt.Others(); n > 0 {
+		texts = append(texts, count(n, "run")+" of earlier hunts with other seeds do not count here")
+	}
+	if o.EarlierFolder != "" {
+		texts = append(texts, "what earlier hunts found is in "+o.EarlierFolder)
+	}
+	return texts
+}
+
+// SheetOf returns one sheet for the hunts in one or more scenarios.
+func SheetOf(outcomes []*Outcome) *sheet.Sheet {
+	if len(outcomes) == 1 {
+		return outcomes[0].Sheet()
+	}
+	all := &sheet.Sheet{Status: sheet.Held, Subject: "hunt"}
+	table, held, runs := [][]sheet.Cell{sheet.Cells("scenario", "verdict", "reason", "page")}, [][]sheet.Cell{}, 0
+	for i, o := range outcomes {
+		s := o.Sheet()
+		s.ID, all.Parts, runs = fmt.Sprint("hunt-", i+1), append(all.Parts, s), runs+o.Tally().Runs
+		if s.Style != "" {
+			all.Style = s.Style
+		}
+		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Status}, {Text: s.Reason}, {Text: o.PagePath}}
+		if s.Status == sheet.Held {
+			held = append(held, row)
+		} else if table = append(table, row); all.Status != sheet.Failed {
+			all.Status = s.Status
+		}
+		for _, f := range s.Findings {
+			f.Text = o.Scenario + ": " + f.Text
+			all.Findings = append(all.Findings, f)
+		}
+		for _, n := range s.Notes {
+			n.Text = o.Scenario + ": " + n.Text
+			all.Notes = append(all.Notes, n)
+		}
+		if all.Extent = count(runs, "run"); len(o.options.Seeds) > 0 {
+			all.Extent = seedsText(o.options.Seeds) + ": " + all.Extent
+		}
+	}
+	all.Reason = fmt.Sprintf("%d of %d scenarios held under faults", len(held), len(outcomes))
+	all.Sections = []sheet.Section{{Table: append(table, held...)}}
+	return all
+}
