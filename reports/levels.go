@@ -31,7 +31,7 @@ var levels = map[Level][]Code{
 		"images-assumed", "exits-assumed", "twin-images", "drill-assumes", "perf-cluster", "image-preloaded", "service-reachability",
 		"burner-service-check", "webhook-certificate", "instance-types-seen", "imported-control-plane", "allocatable-kept", "enough-partitions",
 		"external-names", "nfs-assumed", "assumed-namespace", "fit-prices", "fit-by-requests", "fit-no-preemption", "fit-order-matters",
-		"nodes-not-removed", "cost-includes-delay", "stability-unchecked",
+		"nodes-not-removed", "cost-includes-delay", "stability-unchecked", "faults-never-drawn", "outside-budget",
 		// What the user has asked for or accepted.
 		"settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "not-ready", "inactive", "keeps-writing",
 		"end-state-differs", "fault-idle", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without",
