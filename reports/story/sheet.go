@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -32,9 +33,7 @@ func (s *Story) Sheet() *sheet.Sheet {
 	for _, text := range s.Saturated {
 		doc.Notes = append(doc.Notes, sheet.Note{Code: "saturated", Text: text, Warning: true})
 	}
-	doc.Sections = []sheet.Section{
-		{HTML: drawing("timeline", data)}, {Title: "What happened", Table: table(s.Timeline, false)}, {Title: "What led to it", Table: table(s.Causes, false)},
-	}
+	doc.Sections = slices.Concat([]sheet.Section{{HTML: drawing("timeline", data)}}, list("What happened", s.Timeline), list("What led to it", s.Causes))
 	for _, c := range s.Changes {
 		title := fmt.Sprintf("%s, from %s to %s", c.Object, layout.Clock(c.From), layout.Clock(s.At))
 		doc.Sections = append(doc.Sections, sheet.Section{Title: title, Shown: sheet.AsText, Code: strings.Join(c.Lines, "\n")},
@@ -66,6 +65,15 @@ func (s *Story) Outline(title string) sheet.Section {
 	return sheet.Section{
 		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + layout.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true), HTML: drawing("timeline", s.draw()),
 	}
+}
+
+// list has a table for a page, and lines for a terminal, which would cut long cells.
+func list(title string, events []Event) []sheet.Section {
+	text := sheet.Section{Title: title, Shown: sheet.AsText}
+	for _, e := range events {
+		text.Lines = append(text.Lines, sheet.Line{Text: layout.Clock(e.At) + " " + e.text()})
+	}
+	return []sheet.Section{text, {Title: title, Shown: sheet.InPage, Table: table(events, false)}}
 }
 
 // A short chain of causes has so many events of its beginning and of its end, and the key events between them.

@@ -299,7 +299,7 @@ func TestTableFitsTheScreen(t *testing.T) {
 			t.Errorf("too wide: %s", line)
 		}
 	}
-	if !strings.Contains(out.String(), "deployment/web  loss of a node              0 of 1  after 5m") {
+	if !strings.Contains(out.String(), "deployment/web  loss of a node              0 of 1          after 5m") {
 		t.Error(out.String())
 	}
 }

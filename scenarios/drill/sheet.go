@@ -29,7 +29,9 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), r.adviceSections(), r.conclusions())
 	for _, n := range r.Notes {
-		if !slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code }) {
+		// The trials judge the volumes of claims, but not the loss of a hostPath's data.
+		unjudged := n.Code == CodeTiedVolume && len(n.Objects) > 0 && n.Objects[0].Kind != "PersistentVolumeClaim"
+		if unjudged || !slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code }) {
 			reports.AddNotes(s, n)
 		}
 	}
@@ -211,7 +213,7 @@ func (r *Result) adviceSections() []sheet.Section {
 		}
 		all.Lines = append(all.Lines, line)
 	}
-	short := sheet.Section{Title: "Also worth changing (--verbose says how and why)", Shown: sheet.AsText}
+	short := sheet.Section{Title: "Fields to review (--verbose has the advice)", Shown: sheet.AsText}
 	for _, field := range fields {
 		short.Lines = append(short.Lines, sheet.Line{Text: field + ": " + abridge(names[field])})
 	}

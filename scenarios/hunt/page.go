@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -47,7 +48,7 @@ func (o *Outcome) Page() *page.Hunt {
 
 func (o *Outcome) addFigures(p *page.Hunt) {
 	h := o.Hunt
-	simulated := strings.TrimSuffix(seconds(h.Simulated).Round(time.Minute).String(), "0s")
+	simulated := cmp.Or(strings.TrimSuffix(seconds(h.Simulated).Round(time.Minute).String(), "0s"), layout.Seconds(h.Simulated))
 	p.Summary = fmt.Sprintf("%s in %v, %s simulated", count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
 	if o.Resumed > 0 {
 		p.Summary = count(o.Resumed, "earlier run") + " and " + p.Summary

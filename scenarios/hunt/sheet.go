@@ -158,7 +158,10 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			all.Extent = seedsText(o.options.Seeds) + ": " + all.Extent
 		}
 	}
-	all.Reason = fmt.Sprintf("%d of %d scenarios held under faults", len(held), len(outcomes))
+	all.Reason = fmt.Sprintf("all %d scenarios held under faults", len(held))
+	if n := len(outcomes) - len(held); n > 0 {
+		all.Reason = fmt.Sprintf("%d of %d scenarios did not hold", n, len(outcomes))
+	}
 	all.Sections = []sheet.Section{{Table: append(table, held...)}}
 	return all
 }
