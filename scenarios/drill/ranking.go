@@ -45,7 +45,11 @@ func (r *Result) conclusions() (all []sheet.Section) {
 		if s.code == CodeBlockingBudget {
 			texts = append(texts, r.aboutBudgets()...)
 		}
-		all = append(all, sheet.Section{Title: s.heading, Shown: sheet.Folded, Lines: sheet.Lines(texts...)})
+		shown := sheet.Folded
+		if s.code == CodeUpgradeDuration { // No finding and no table has it.
+			shown = sheet.Everywhere
+		}
+		all = append(all, sheet.Section{Title: s.heading, Shown: shown, Lines: sheet.Lines(texts...)})
 	}
 	return all
 }
