@@ -25,7 +25,7 @@ var levels = map[Level][]Code{
 	Advice: {"accept-all", "missing-namespace", "missing-secrets", "webhook-retry"},
 	Detail: {
 		// How the simulator and its checks have worked.
-		"checks-paused", "control-plane-sized", "cost-table", "controller-repeats", "controller-heartbeat", "controller-uninspected", "recorded",
+		"checks-paused", "control-plane-sized", "cost-table", "controller-repeats", "controller-heartbeat", "controller-uninspected",
 		"resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared", "turnover-unjudged", "left-alone",
 		// Assumptions that the manual states for every input.
 		"images-assumed", "exits-assumed", "twin-images", "drill-assumes", "perf-cluster", "image-preloaded", "service-reachability",

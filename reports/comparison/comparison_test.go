@@ -302,7 +302,7 @@ func TestHTML(t *testing.T) {
 	if err := d.WriteHTML(&b); err != nil {
 		t.Fatal(err)
 	}
-	text := b.String()
+	text, _, _ := strings.Cut(b.String(), "</main>") // The browser test checks that the script loads nothing.
 	if found := regexp.MustCompile(`(?i)https?:|src=|href=|url\(|@import|<b>["&]`).FindString(strings.ReplaceAll(text, "http://www.w3.org/2000/svg", "")); found != "" {
 		t.Errorf("the page holds %q", found)
 	}

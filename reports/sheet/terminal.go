@@ -43,7 +43,7 @@ var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimi
 
 // shorter are tried in order until a sheet fits.
 var shorter = []limits{
-	{5, 4, 3, 3, 24, 5}, {5, 4, 3, 3, 12, 4}, {5, 3, 2, 3, 8, 3}, {5, 2, 2, 3, 5, 3}, {5, 2, 2, 3, 3, 2}, {5, 1, 2, 3, 0, 2}, {5, 1, 1, 2, 0, 2},
+	{5, 4, 3, 4, 24, 5}, {5, 4, 3, 3, 12, 4}, {5, 3, 2, 3, 8, 3}, {5, 2, 2, 3, 5, 3}, {5, 2, 2, 3, 3, 2}, {5, 1, 2, 3, 0, 2}, {5, 1, 1, 2, 0, 2},
 	{5, 0, 1, 2, 0, 1},
 }
 

@@ -25,6 +25,8 @@ type commandRow struct {
 	defaultSeeds string
 	// noCluster says why a command that could be expected to take --cluster does not.
 	noCluster string
+	// noResultWith is a flag with which the command prints something else than its result.
+	noResultWith string
 	// ofOneRun are the flags that record one run, which cannot be split.
 	ofOneRun []string
 	// derivesScenarios is true if the command makes further scenarios, which read the user's files again.
@@ -124,7 +126,8 @@ func commandTable() []commandRow {
 
 		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first},
 		{path: "clock", build: clockCommand, group: groupOperators},
-		{path: "replay", build: (*app).replayCommand, group: groupOperators, noCluster: "a recording contains its cluster"},
+		{path: "replay", build: (*app).replayCommand, group: groupOperators, outputs: printsResult, noResultWith: "list",
+			noCluster: "a recording contains its cluster"},
 		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
 		{path: "strict", build: strictCommand, group: groupOperators},
 
@@ -169,6 +172,9 @@ func rowOf(c *cobra.Command) commandRow {
 // newCommand builds the command with all its flags.
 func (row commandRow) newCommand(a *app) *cobra.Command {
 	c := row.build(a)
+	if row.spread&byParts != 0 {
+		c = a.shardable(c)
+	}
 	addSharedFlags(c)
 	return c
 }

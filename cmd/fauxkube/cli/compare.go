@@ -82,7 +82,6 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes in the synthetic cluster")
 	f.twin.add(c)
 	addShard(flags, &f.jobs, &f.shard)
-	addResultFlags(c)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "ties")
@@ -95,7 +94,7 @@ func (a *app) compareCommand() *cobra.Command {
 	completeChoices(c, "ties", slices.Compact(ties)...)
 	completeChoices(c, "scheduler", known...)
 	completeChoices(c, "process", compare.Processes()...)
-	return a.shardable(c)
+	return c
 }
 
 const compareExample = `  fauxkube compare

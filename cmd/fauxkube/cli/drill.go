@@ -58,9 +58,8 @@ finished a roll-out, or lost all of several replicas at once, or nothing was tri
 	c.Flags().Var((*oneSeed)(&f.seeds), "seed", "`SEED` of all runs (default 1)")
 	c.Flags().StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, which are shown but do not fail the drill")
 	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
-	addResultFlags(c)
 	f.batch.add(c.Flags())
-	return a.shardable(c)
+	return c
 }
 
 // drill is the verb. The findings are written whatever happens.

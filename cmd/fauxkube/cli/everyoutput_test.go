@@ -111,7 +111,7 @@ func (p plant) check(t rapid.TB, folder string, drawn plantedRun) {
 	expectEverywhere(t, folder, want, ofRuns, "test", file, "--verbose")
 	expectEverywhere(t, folder, want, ofRuns, "compare", file, "--scheduler", "default,most-allocated", "--seed", seed, "--verbose")
 	if p.source != reports.SourcePromise { // A hunt plants bugs only in its trials, which have other seeds.
-		expectEverywhere(t, folder, want, []string{"--json", "--junit", "--html"}, "hunt", file, "--seeds", "1", "--stories", "0", "--jobs", "1", "--fresh")
+		expectEverywhere(t, folder, want, []string{"--json", "--junit", "--html"}, "hunt", "-v", file, "--seeds", "1", "--stories", "0", "--jobs", "1", "--fresh")
 	}
 	if p.source != "" && p.source != reports.SourceObject { // Manifests can have no other finding.
 		return
@@ -121,7 +121,7 @@ func (p plant) check(t rapid.TB, folder string, drawn plantedRun) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expectEverywhere(t, folder, reportOf(t, s, drawn.seed), []string{"--json", "--junit", "--html"}, "drill", "-f", manifest, "--accept-inactive", "NetworkPolicy", "--seed", seed)
+	expectEverywhere(t, folder, reportOf(t, s, drawn.seed), []string{"--json", "--junit", "--html"}, "drill", "-v", "-f", manifest, "--accept-inactive", "NetworkPolicy", "--seed", seed)
 }
 
 func reportOf(t rapid.TB, s *scenarios.Scenario, seed uint64) *reports.Report {

@@ -81,7 +81,6 @@ Exit status: 0 the question was answered; 1 fewer replicas fit than --at-least, 
 	flags.BoolVar(&f.keepTypes, "keep-types", false, "change only the numbers of nodes, not their types")
 	flags.Var(&f.tries, "tries", "`NUMBER` of candidates to simulate (default 6 to 40, fewer for a larger cluster)")
 	flags.VarP(&f.jobs, "jobs", "j", "`NUMBER` of parallel runs (default: one for each processor)")
-	addResultFlags(c)
 	return c
 }
 

@@ -100,8 +100,7 @@ func (w *resultWriter) save(r result) (err error) {
 
 // write writes the files and prints the result.
 func (w *resultWriter) write(r result) error {
-	a := w.app
-	return errors.Join(w.save(r), r.sheet.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command)))))
+	return errors.Join(w.save(r), printSheet(w.app, r.sheet))
 }
 
 // abort saves the error that left a command without a result, and returns it. An older file, or none, could be taken for a success. The

@@ -81,7 +81,6 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.Var(&f.lasts, "for", "hunt for this much real `TIME` instead of a number of seeds")
 	addShard(flags, &f.jobs, &f.shard)
 	flags.Lookup("shard").Value = stringFlag{&f.shard}
-	addResultFlags(c)
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for the scenarios and stories of the findings")
 	flags.StringVar(&f.budget, "budget", "", "how many simultaneous failures must be survived, as `nodes=N,hosts=N,zones=N`; hosts are those of the control plane")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "known `BUGS` of Kubernetes or etcd to put into the simulation; see list bugs")
@@ -91,7 +90,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written without shrinking")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
-	return a.shardable(c)
+	return c
 }
 
 // options turns the flags into those of a hunt.

@@ -135,10 +135,7 @@ func (f *toolFlags) checkOwners(flags *pflag.FlagSet, tool perfTool, config stri
 
 // perfWithTool runs the configurations of a tool. The files are written whatever happens.
 func perfWithTool(ctx context.Context, a *app, f *perfFlags, tool perfTool, configs []string) error {
-	c := a.command
-	f.quiet, f.verbose = isQuiet(c), isVerbose(c)
-	f.results = resultFlags{flagValue(c, "json"), flagValue(c, "junit"), flagValue(c, "markdown"), flagValue(c, "html"), flagValue(c, "csv"), flagValue(c, "findings")}
-	files, err := f.results.create(a)
+	files, err := openResult(a)
 	if err != nil {
 		return err
 	}
@@ -151,7 +148,7 @@ func perfWithTool(ctx context.Context, a *app, f *perfFlags, tool perfTool, conf
 	if err != nil {
 		runs := nothingRan(configs, err)
 		runs[0].Repeat = layout.Command(slices.Concat([]string{"fauxkube", "perf"}, configs, toolWords(a, &f.toolFlags, tool))...) // Without secrets.
-		return errors.Join(err, files.write(a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, saveRuns(files, sheetOfRuns(runs, nil, nil), a.summarize(runs, nil), runs, nil))
 	}
 	warnings := a.seedWarning(f.seeds)
 	runs, notes, err := a.runEach(ctx, jobs, &f.runFlags)
@@ -164,7 +161,7 @@ func perfWithTool(ctx context.Context, a *app, f *perfFlags, tool perfTool, conf
 	if err == nil {
 		err = printRuns(a, runs, summary.Notes, compared)
 	}
-	err = errors.Join(err, f.batch.saved(errors.Join(f.unwritten, files.write(summary, runs, compared))))
+	err = errors.Join(err, f.batch.saved(errors.Join(f.unwritten, saveRuns(files, sheetOfRuns(runs, summary.Notes, compared), summary, runs, compared))))
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
 		verdict = errInterrupted

@@ -52,10 +52,6 @@ build did not repeat, which is a bug of Fauxkube.`,
 	c.Flags().BoolVar(&list, "list", false, "print what is in a recording of controllers, without replaying it")
 	c.Flags().BoolVar(&bodies, "bodies", false, "with --list: also print the bodies of requests and answers; they can contain Secrets")
 	c.MarkFlagsMutuallyExclusive("list", "scenario")
-	addResultFlags(c)
-	for _, f := range resultFormats {
-		c.MarkFlagsMutuallyExclusive("list", f.flag)
-	}
 	return c
 }
 

@@ -42,7 +42,6 @@ Exit status: 0 nothing is worse; 1 something is, or nothing could be compared; 2
 		},
 	}
 	addThreshold(c, &threshold)
-	addResultFlags(c)
 	return c
 }
 

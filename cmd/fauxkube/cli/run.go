@@ -33,7 +33,6 @@ type runFlags struct {
 	mode     mode
 
 	batch   batchFlags
-	results resultFlags
 	trace   string
 	metrics string
 	explain []string
@@ -41,8 +40,6 @@ type runFlags struct {
 	record  string
 	replay  string
 	vary    []string
-	quiet   bool
-	verbose bool
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -89,8 +86,6 @@ Fauxkube; 130 interrupted.`,
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(f.vary) > 0 {
-				f.quiet, f.verbose = isQuiet(c), isVerbose(c)
-				f.results = resultFlags{flagValue(c, "json"), flagValue(c, "junit"), flagValue(c, "markdown"), flagValue(c, "html"), flagValue(c, "csv"), flagValue(c, "findings")}
 				return a.sweep(c.Context(), f, args)
 			}
 			return a.run(c.Context(), f, args)
@@ -103,7 +98,7 @@ Fauxkube; 130 interrupted.`,
 	a.addSecondRuns(c.Flags())
 	c.MarkFlagsMutuallyExclusive("vary", "record", "replay")
 	c.MarkFlagsMutuallyExclusive("journal", "record", "replay")
-	return a.shardable(c)
+	return c
 }
 
 // add adds the flags that run shares with etcd snapshot restore.
@@ -111,7 +106,6 @@ func (f *runFlags) add(c *cobra.Command) {
 	f.addSource(c)
 	flags := c.Flags()
 	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 1-20 or 1-3,7")
-	addResultFlags(c)
 	f.batch.add(flags)
 	flags.Lookup("jobs").Usage = "`NUMBER` of parallel runs (default: 1; with --vary, one for each processor)"
 	flags.StringVar(&f.trace, "trace", "", "write every event of the simulator to `FILE`; see trace")
@@ -344,15 +338,6 @@ func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*rep
 		runs = nothingRan([]string{jobs[0].scenario.Metadata.Name}, err)
 	}
 	return runs, notes, err
-}
-
-// present prints one run's report.
-func (a *app) present(r *reports.Report, f *runFlags, several bool) error {
-	err := r.WriteTerminal(a.out, a.layout(f.quiet, f.verbose))
-	if err == nil && several {
-		_, err = fmt.Fprintln(a.out)
-	}
-	return err
 }
 
 // commonDigest is a single run's digest, or the hash over those of several.

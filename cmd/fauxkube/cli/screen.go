@@ -194,7 +194,7 @@ func sameOutput(a *app, path, other string) bool {
 	return err == nil && one == two
 }
 
-// printSheet prints the verdict of a command that writes it to no file.
+// printSheet prints a sheet as --quiet and --verbose say.
 func printSheet(a *app, s *sheet.Sheet) error {
 	return s.WriteTerminal(a.out, sheet.Screen(a.layout(isQuiet(a.command), isVerbose(a.command))))
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,10 +17,15 @@ func addSharedFlags(c *cobra.Command) {
 	if row.spread&byJobs != 0 {
 		setShorthand(flags, "jobs", "j")
 	}
-	switch declared := slices.ContainsFunc(resultFlagNames(), func(name string) bool { return flags.Lookup(name) != nil }); {
-	case row.outputs == printsResult && !declared:
+	switch row.outputs {
+	case printsResult:
 		addResultFlags(c)
-	case row.outputs == printsVerdict:
+		for _, f := range resultFormats {
+			if row.noResultWith != "" {
+				c.MarkFlagsMutuallyExclusive(row.noResultWith, f.flag)
+			}
+		}
+	case printsVerdict:
 		var all cobra.Command
 		addResultFlags(&all)
 		flags.AddFlag(all.Flag("quiet"))

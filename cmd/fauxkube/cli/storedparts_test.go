@@ -17,7 +17,7 @@ const buildOfStoredParts = "commit f030d1078caa"
 // mergeStored merges two parts, and returns the number of runs and the codes of the findings without an excuse.
 func mergeStored(t *testing.T, s programFolder, name string, status int, texts ...string) string {
 	t.Helper()
-	s.expect(t, status, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part --findings merged.json --html merged.html", name), append(texts, buildOfStoredParts)...)
+	s.expect(t, status, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part -v --findings merged.json --html merged.html", name), append(texts, buildOfStoredParts)...)
 	var summary reports.Summary
 	data := read(t, s.path("merged.json"))
 	if err := json.Unmarshal(data, &summary); err != nil || summary.Build != buildOfStoredParts || !bytes.Contains(data, []byte(batch.CodeOtherBuild)) {

@@ -5,50 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/spf13/pflag"
-
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
-
-// summaryFlags name the files to which a command writes its findings and notes. Every command that runs scenarios has them.
-type summaryFlags struct {
-	findings, junit string
-}
-
-func (f *summaryFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&f.findings, "findings", "", findingsUsage)
-	flags.StringVar(&f.junit, "junit", "", "write findings and notes to `FILE`, as JUnit XML")
-}
-
-const findingsUsage = "write findings and notes to `FILE`, in a JSON format that all commands share"
-
-// summaryFiles are the files of summaryFlags.
-type summaryFiles struct {
-	findings, junit *output
-}
-
-// create opens the files before anything runs, so that a mistake shows at once.
-func (f *summaryFlags) create(a *app) (files summaryFiles, err error) {
-	if files.findings, err = a.create("--findings", f.findings); err != nil {
-		return files, err
-	}
-	if files.junit, err = a.create("--junit", f.junit); err != nil {
-		files.discard()
-	}
-	return files, err
-}
-
-func (f summaryFiles) discard() {
-	f.findings.discard()
-	f.junit.discard()
-}
-
-// write must also be called if the command ends with an error: an older file, or none, could be taken for a success. See aborted.
-func (f summaryFiles) write(s *reports.Summary) error {
-	return errors.Join(f.findings.fill(s.WriteJSON), f.junit.fill(s.WriteJUnit))
-}
 
 // newSummary returns an empty summary of the running command.
 func (a *app) newSummary() *reports.Summary {

@@ -70,9 +70,8 @@ Fauxkube; 130 interrupted.`,
 	addThreshold(c, &f.threshold)
 	f.addSettings(flags)
 	a.addSecondRuns(flags)
-	addResultFlags(c)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
-	return a.shardable(c)
+	return c
 }
 
 // test is the verb: find, prepare, run, render.
@@ -115,7 +114,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	shown := s.sheet(runs, compared)
-	err = errors.Join(append(s.errors, showSheet(a, shown), f.batch.saved(write(shown, summary, runs, compared)))...)
+	err = errors.Join(append(s.errors, printSheet(a, shown), f.batch.saved(write(shown, summary, runs, compared)))...)
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
 		verdict = errInterrupted

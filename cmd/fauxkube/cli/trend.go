@@ -50,7 +50,6 @@ file cannot be read, or there is nothing to compare yet; 2 bad flags, or no repo
 	flags, orders := c.Flags(), []string{string(trend.ByTime), string(trend.ByName)}
 	flags.Var(&f.threshold, "threshold", "mark a figure if it changes by more than this `PERCENT`")
 	flags.Var(newChoice(&f.order, orders...), "order", "`ORDER` of the reports: time sorts by when they were written, and name by their file names")
-	addResultFlags(c)
 	completeChoices(c, "order", orders...)
 	return c
 }

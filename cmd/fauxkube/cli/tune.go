@@ -59,7 +59,6 @@ configuration is written; 2 bad files or flags; 3 a bug of Fauxkube; 130 interru
 	flags.Var((*oneSeed)(&f.seed), "seed", "`SEED` of the search, and the first seed of its runs (default 1)")
 	flags.Var(&f.jobs, "jobs", "`NUMBER` of parallel runs (default: one for each processor)")
 	flags.StringVarP(&f.output, "output", "o", "", "write the confirmed KubeSchedulerConfiguration to `FILE`, or - for standard output")
-	addResultFlags(c)
 	c.MarkFlagsMutuallyExclusive("minimize", "maximize")
 	return c
 }
