@@ -25,6 +25,7 @@ var levels = map[Level][]Code{
 	Advice: {"accept-all", "missing-namespace", "missing-secrets", "webhook-retry"},
 	Detail: {
 		// How the simulator and its checks have worked.
+		"faults-untried", "budget-exhausted",
 		"checks-paused", "control-plane-sized", "cost-table", "controller-repeats", "controller-heartbeat", "controller-uninspected",
 		"resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared", "turnover-unjudged", "left-alone",
 		// Assumptions that the manual states for every input.
@@ -36,6 +37,8 @@ var levels = map[Level][]Code{
 		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "not-ready", "inactive", "keeps-writing",
 		"end-state-differs", "fault-idle", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without",
 		"hunt-faults", "judged-in-part", "hunt-judged-in-part",
+		// What the verdict's own line says.
+		"availability-unchecked",
 		// Input that a real cluster would not use either.
 		"server-fields-dropped", "left-out-owned", "left-out-system", "hooks-not-run", "settings-ignored", "dump-files-skipped",
 		// What has happened, and was judged.
@@ -43,6 +46,12 @@ var levels = map[Level][]Code{
 		"objects-matched", "upgrade-duration", "writes-without-effect", "member-lost", "no-gpus", "threshold-missed", "other-build", "seeds-twice",
 		"seeds-twice-in-baseline", "candidate-excluded",
 	},
+}
+
+// topics joins the codes of warnings that describe one gap.
+var topics = map[Code]string{
+	"twin-custom-objects": "not simulated", "twin-unmanaged-pods": "not simulated", "twin-autoscalers-held": "not simulated",
+	"twin-broken": "not judged", "not-tried": "not judged",
 }
 
 // Level returns the level of the notes that have the code.
@@ -64,7 +73,7 @@ func AddNotes(s *sheet.Sheet, notes ...Note) {
 	for _, n := range notes {
 		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == CodeAcceptAll} // That flag is only useful as a whole.
 		if level := n.Code.Level(); level != Advice {
-			s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message, Warning: level == Warning})
+			s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: topics[n.Code]})
 		} else if !slices.Contains(*next, advice) {
 			*next = append(*next, advice)
 		}

@@ -14,7 +14,7 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	m.block("## "+string(s.Status)+": %s", s.headline())
 	m.block("> %s", s.Question)
 	for _, same := range s.warnings() {
-		m.block("**Warning:** %s", strings.Join(same, "; "))
+		m.block("**Warning:** %s", strings.Join(same.Texts, "; "))
 	}
 	for i := range s.Findings {
 		f := &s.Findings[i]

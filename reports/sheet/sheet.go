@@ -74,6 +74,8 @@ func Repeat(command string) Fact { return Fact{Label: "repeat with", Text: comma
 type Note struct {
 	Code, Text string
 	Warning    bool
+	// Topic, if not empty, is equal for codes that describe one gap. A terminal prints their warnings as one.
+	Topic string
 }
 
 // Section has sentences, a table, preformatted text and drawings, in this order. Each part may be missing.
@@ -155,19 +157,33 @@ func (s *Sheet) headline() string {
 	return s.Subject + ": " + s.Reason
 }
 
-// warnings returns the distinct texts of the warnings, in a list for each code.
-func (s *Sheet) warnings() (all [][]string) {
-	index, seen := map[string]int{}, map[Note]bool{}
+// warning has the distinct texts of one code.
+type warning struct {
+	Texts       []string
+	code, topic string
+	// continues is true if the warning before it has the same topic.
+	continues bool
+}
+
+// warnings returns one warning for each code. Those of one topic follow each other.
+func (s *Sheet) warnings() (all []warning) {
+	seen := map[Note]bool{}
 	for _, n := range s.Notes {
 		if !n.Warning || seen[n] {
 			continue
 		}
 		seen[n] = true
-		if i, known := index[n.Code]; known {
-			all[i] = append(all[i], n.Text)
-		} else {
-			index[n.Code], all = len(all), append(all, []string{n.Text})
+		if i := slices.IndexFunc(all, func(w warning) bool { return w.code == n.Code }); i >= 0 {
+			all[i].Texts = append(all[i].Texts, n.Text)
+			continue
 		}
+		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic}, len(all)
+		for i := range all {
+			if n.Topic != "" && all[i].topic == n.Topic {
+				w.continues, at = true, i+1
+			}
+		}
+		all = slices.Insert(all, at, w)
 	}
 	return all
 }

@@ -29,39 +29,22 @@ const (
 	unlimited  = 1 << 20
 )
 
-// limits say how much of each part is shown.
-type limits struct {
-	findings int
-	// facts and lines apply to the findings after the first: the number of their facts, and the lines of each text. first is the lines of
-	// each text of the first one.
-	facts, lines, first int
-	// rows are those of each section, and warning the lines of each warning.
-	rows, warning int
-}
-
-var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited}
-
-// shorter are tried in order until a sheet fits.
-var shorter = []limits{
-	{5, 4, 3, 4, 24, 5}, {5, 4, 3, 3, 12, 4}, {5, 3, 2, 3, 8, 3}, {5, 2, 2, 3, 5, 3}, {5, 2, 2, 3, 3, 2}, {5, 1, 2, 3, 0, 2}, {5, 1, 1, 2, 0, 2},
-	{5, 0, 1, 2, 0, 1},
-}
-
 // WriteTerminal writes the sheet in lines that fit the screen, except for commands.
 func (s *Sheet) WriteTerminal(w io.Writer, screen Screen) error {
 	screen.Width = cmp.Or(screen.Width, 100)
-	tries := shorter
-	if screen.Verbose {
-		tries = []limits{whole}
+	render := func(l limits) *terminal {
+		t := &terminal{Screen: screen, limits: l, text: min(screen.Width, widestText)}
+		t.sheet(s)
+		return t
 	}
-	var t terminal
-	for _, l := range tries {
-		t = terminal{Screen: screen, limits: l, text: min(screen.Width, widestText)}
-		if t.sheet(s); len(t.out)-t.requested <= Height {
-			break
-		}
+	chosen := whole
+	if !screen.Verbose {
+		chosen = roomiest(func(l limits) bool {
+			t := render(l)
+			return len(t.out)-t.requested <= Height
+		})
 	}
-	_, err := io.WriteString(w, strings.Join(t.out, "\n")+"\n")
+	_, err := io.WriteString(w, strings.Join(render(chosen).out, "\n")+"\n")
 	return err
 }
 
@@ -125,18 +108,13 @@ func (t *terminal) add(lines ...string) {
 	t.out, t.apart = append(t.out, lines...), false
 }
 
-// wrap adds at most n lines. Texts often end with what to do, so it leaves out their middle.
+// wrap adds at most n lines.
 func (t *terminal) wrap(text, first, others string, n int) {
-	if text == "" {
-		return
+	if text != "" {
+		lines := layout.Wrap(text, first, others, t.text)
+		t.omitted = t.omitted || len(lines) > n
+		t.add(layout.Limit(lines, n, t.text)...)
 	}
-	lines := layout.Wrap(text, first, others, t.text)
-	if len(lines) > n {
-		if t.omitted, lines = true, layout.Limit(lines, n, t.text); n > 1 {
-			lines = layout.Abridge(text, first, others, t.text, n)
-		}
-	}
-	t.add(lines...)
 }
 
 var colors = map[Status]string{Held: "32", Done: "32", Failed: "31"}
@@ -157,18 +135,21 @@ func (t *terminal) verdict(s *Sheet) {
 
 func (t *terminal) finding(i int, f *Finding) {
 	const indent = "   "
-	lines, room := t.lines, t.facts
+	title, lines, room := t.title, t.lines, t.facts
 	if i == 0 {
-		lines, room = t.first, max(room, 4)
+		title, lines, room = t.first, t.first, max(room, 4)
 	}
-	t.apart = lines > 1
-	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, lines)
+	t.apart = i == 0 || t.spaced
+	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, title)
 	for _, fact := range f.facts() {
 		if fact.Label == affects && !t.Verbose && len(f.Affects) > 0 {
 			fact.Text = t.some(f.Affects, t.text-len(indent+affects+": "))
 		}
 		if !fact.Command {
-			if room--; room < 0 {
+			if fact.Label != affects || room == 0 {
+				room--
+			}
+			if room < 0 {
 				t.omitted = true
 				continue
 			}
@@ -269,17 +250,20 @@ func (t *terminal) countRest(n int) {
 }
 
 // warn adds the warnings of one code as one: all their texts if they fit, and otherwise the first.
-func (t *terminal) warn(same []string) {
-	const label = "warning: "
+func (t *terminal) warn(w warning) {
+	label := "warning: "
 	if t.Verbose {
-		for _, text := range same {
+		for _, text := range w.Texts {
 			t.wrap(text, label, "  ", unlimited)
 		}
 		return
 	}
-	text := strings.Join(same, "; ")
-	if len(same) > 1 && len(layout.Wrap(text, label, "  ", t.text)) > t.warning {
-		t.omitted, text = true, fmt.Sprintf("%s (and %d more like it)", same[0], len(same)-1)
+	if w.continues {
+		label = "  also: "
+	}
+	text := strings.Join(w.Texts, "; ")
+	if len(w.Texts) > 1 && len(layout.Wrap(text, label, "  ", t.text)) > t.warning {
+		t.omitted, text = true, fmt.Sprintf("(1 of %d) %s", len(w.Texts), w.Texts[0])
 	}
 	t.wrap(text, label, "  ", t.warning)
 }

@@ -195,7 +195,7 @@ func (r *Result) adviceSections() []sheet.Section {
 	}
 	all := sheet.Section{Title: "All advice", Shown: sheet.Folded}
 	var fields []string
-	names := map[string][]string{}
+	names, reasons := map[string][]string{}, map[string]string{}
 	for _, w := range r.Workloads {
 		if len(w.Advice) == 0 || r.Cluster != nil && r.Cluster.Compared && !w.isWorse() {
 			continue
@@ -208,14 +208,18 @@ func (r *Result) adviceSections() []sheet.Section {
 				continue
 			}
 			if names[field] = append(names[field], w.Name); len(names[field]) == 1 {
-				fields = append(fields, field)
+				fields, reasons[field] = append(fields, field), a.Reason
 			}
 		}
 		all.Lines = append(all.Lines, line)
 	}
-	short := sheet.Section{Title: "Fields to review (--verbose has the advice)", Shown: sheet.AsText}
+	short := sheet.Section{Title: "Further advice", Shown: sheet.AsText}
 	for _, field := range fields {
-		short.Lines = append(short.Lines, sheet.Line{Text: field + ": " + abridge(names[field])})
+		reason := reasons[field]
+		if len(names[field]) > 1 {
+			reason = "For " + names[field][0] + ": " + reason
+		}
+		short.Lines = append(short.Lines, sheet.Line{Text: field + ": " + abridge(names[field]), Details: []string{reason}})
 	}
 	return []sheet.Section{short, all}
 }
