@@ -44,7 +44,7 @@ func TestVerboseShowsAllNotesAndShortListsKeepOmissions(t *testing.T) {
 		first, want := noted(1, c.verdict)
 		second, _ := noted(2, c.verdict)
 		if !c.verbose {
-			want = []string{"Widget", "may fail", "no requests", "99 more like it"}
+			want = []string{"Widget", "may fail", "no requests", "(1 of 100)"}
 			for i := range 100 { // More than a report has room for.
 				first.AddNote(Note{Kind: Remark, Code: "filler", Subject: fmt.Sprint(i), Message: fmt.Sprint("filler ", i)})
 			}

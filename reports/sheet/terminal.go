@@ -265,6 +265,11 @@ func (t *terminal) warn(w warning) {
 	if len(w.Texts) > 1 && len(layout.Wrap(text, label, "  ", t.text)) > t.warning {
 		t.omitted, text = true, fmt.Sprintf("(1 of %d) %s", len(w.Texts), w.Texts[0])
 	}
+	if t.warning > 2 && len(layout.Wrap(text, label, "  ", t.text)) > t.warning { // Warnings often end with what they are about.
+		t.add(layout.Abridge(text, label, "  ", t.text, t.warning)...)
+		t.omitted = true
+		return
+	}
 	t.wrap(text, label, "  ", t.warning)
 }
 

@@ -32,7 +32,7 @@ func (s *slowly) Run(ctx context.Context, c compare.Cell) (comparison.Run, error
 
 func comparingApp(out *os.File) *app {
 	a := newApp(nil, out, out)
-	a.command = a.compareCommand()
+	a.command = rowAt("compare").newCommand(a)
 	return a
 }
 
