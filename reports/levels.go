@@ -25,33 +25,44 @@ var levels = map[Level][]Code{
 	Advice: {"accept-all", "missing-namespace", "missing-secrets", "webhook-retry"},
 	Detail: {
 		// How the simulator and its checks have worked.
-		"faults-untried", "budget-exhausted",
-		"checks-paused", "control-plane-sized", "cost-table", "controller-repeats", "controller-heartbeat", "controller-uninspected",
-		"resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared", "turnover-unjudged", "left-alone",
+		"budget-exhausted", "checks-paused", "follow-ups", "host-time", "many-pairs", "control-plane-sized", "cost-table", "controller-repeats",
+		"controller-heartbeat", "controller-uninspected", "resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared",
+		"left-alone",
 		// Assumptions that the manual states for every input.
-		"images-assumed", "exits-assumed", "twin-images", "drill-assumes", "perf-cluster", "image-preloaded", "service-reachability",
-		"burner-service-check", "webhook-certificate", "instance-types-seen", "imported-control-plane", "allocatable-kept", "enough-partitions",
-		"external-names", "nfs-assumed", "assumed-namespace", "fit-prices", "fit-by-requests", "fit-no-preemption", "fit-order-matters",
-		"nodes-not-removed", "cost-includes-delay", "stability-unchecked", "faults-never-drawn", "outside-budget",
+		"images-assumed", "twin-images", "drill-assumes", "perf-cluster", "image-preloaded", "service-reachability", "burner-service-check",
+		"webhook-certificate", "instance-types-seen", "imported-control-plane", "allocatable-kept", "enough-partitions", "external-names",
+		"assumed-namespace", "fit-prices", "fit-by-requests", "fit-no-preemption", "fit-order-matters", "nodes-not-removed",
+		"cost-includes-delay", "faults-never-drawn", "outside-budget",
 		// What the user has asked for or accepted.
-		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "not-ready", "inactive", "keeps-writing",
-		"end-state-differs", "fault-idle", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without",
-		"hunt-faults", "judged-in-part", "hunt-judged-in-part",
-		// What the verdict's own line says.
-		"availability-unchecked",
+		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "keeps-writing",
+		"end-state-differs", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without", "hunt-faults",
+		"judged-in-part",
 		// Input that a real cluster would not use either.
 		"server-fields-dropped", "left-out-owned", "left-out-system", "hooks-not-run", "settings-ignored", "dump-files-skipped",
 		// What has happened, and was judged.
 		"requests-sent", "autoscaling", "expectation-note", "schedule-fired", "node-failures", "route-reaches-pods", "cronjob-run-once",
-		"objects-matched", "upgrade-duration", "writes-without-effect", "member-lost", "no-gpus", "threshold-missed", "other-build", "seeds-twice",
-		"seeds-twice-in-baseline", "candidate-excluded",
+		"objects-matched", "upgrade-duration", "writes-without-effect", "member-lost", "no-gpus", "threshold-missed", "other-build",
+		"seeds-twice", "seeds-twice-in-baseline", "candidate-excluded",
 	},
 }
 
-// topics joins the codes of warnings that describe one gap.
-var topics = map[Code]string{
-	"twin-custom-objects": "not simulated", "twin-unmanaged-pods": "not simulated", "twin-autoscalers-held": "not simulated",
-	"twin-broken": "not judged", "not-tried": "not judged",
+// topics has the codes of warnings that describe one gap, and are printed together.
+var topics = [][]Code{
+	// What stands in for parts of a real cluster.
+	{"twin-custom-objects", "twin-unmanaged-pods", "twin-autoscalers-held", "unmanaged-pods-moved", "scheduler-assumed", "prices-estimated", "fit-no-prices"},
+	// What the verdict leaves out.
+	{
+		"twin-broken", "not-tried", "fit-others-pending", "fit-weak-today", "not-ready", "inactive", "faults-untried", "availability-unchecked",
+		"passing-states-unchecked", "stability-unchecked", "measures-unchecked", "hunt-judged-in-part", "hunt-never-judged",
+	},
+}
+
+// topic returns the first code of a code's topic, or "".
+func (c Code) topic() string {
+	if i := slices.IndexFunc(topics, func(all []Code) bool { return slices.Contains(all, c) }); i >= 0 {
+		return string(topics[i][0])
+	}
+	return ""
 }
 
 // Level returns the level of the notes that have the code.
@@ -73,7 +84,7 @@ func AddNotes(s *sheet.Sheet, notes ...Note) {
 	for _, n := range notes {
 		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == CodeAcceptAll} // That flag is only useful as a whole.
 		if level := n.Code.Level(); level != Advice {
-			s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: topics[n.Code]})
+			s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: n.Code.topic()})
 		} else if !slices.Contains(*next, advice) {
 			*next = append(*next, advice)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// WriteCSV writes the verdict, the findings, all tables and the notes, a value in each row. The columns are section, row, column and value.
+// WriteCSV writes the verdict, the findings, all sections and the notes, a value in each row. The columns are section, row, column and value.
 func (s *Sheet) WriteCSV(w io.Writer) error {
 	rows := [][]string{{"section", "row", "column", "value"}}
 	add := func(section, row, column, value string) {
@@ -26,12 +26,20 @@ func (s *Sheet) WriteCSV(w io.Writer) error {
 		}
 	}
 	for i := range s.Sections {
+		for n, l := range s.Sections[i].Lines {
+			for _, text := range append([]string{l.Text}, l.Details...) {
+				add(s.Sections[i].Title, strconv.Itoa(n+1), "text", text)
+			}
+		}
 		table := s.Sections[i].Table
 		for r := 1; r < len(table); r++ {
 			for c := 1; c < min(len(table[0]), len(table[r])); c++ {
 				add(s.Sections[i].Title, table[r][0].Text, table[0][c].Text, table[r][c].Text)
 			}
 		}
+	}
+	for _, f := range filled(s.Next) {
+		add("result", s.Subject, f.Label, f.Text)
 	}
 	for _, n := range s.Notes {
 		level := "detail"

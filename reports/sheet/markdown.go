@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"strings"
 
@@ -23,15 +24,17 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 		m.code(strings.Join(f.Details, "\n"))
 	}
 	for i := range s.Sections {
-		if part := &s.Sections[i]; part.hasText() && part.Shown != InPage && part.Shown != Folded {
+		switch part := &s.Sections[i]; {
+		case !part.hasText(), part.Shown == InPage:
+		case part.Shown == Folded:
+			m.folded(*part)
+		default:
 			m.section(part)
 		}
 	}
 	m.facts(filled(s.Next))
 	if details := s.details(); len(details) > 0 {
-		m.block("<details><summary>%s</summary>", layout.Count(len(details), "detail"))
-		m.section(&Section{Lines: Lines(details...)})
-		m.WriteString("</details>\n\n")
+		m.folded(Section{Title: layout.Count(len(details), "detail"), Lines: Lines(details...)})
 	}
 	m.block("%s", s.Extent)
 	_, err := io.WriteString(w, m.String())
@@ -65,6 +68,13 @@ func (m *markdown) facts(all []Fact) {
 	if len(all) > 0 {
 		m.WriteByte('\n')
 	}
+}
+
+func (m *markdown) folded(s Section) {
+	fmt.Fprintf(m, "<details><summary>%s</summary>\n\n", html.EscapeString(layout.OneLine(s.Title)))
+	s.Title = ""
+	m.section(&s)
+	m.WriteString("</details>\n\n")
 }
 
 func (m *markdown) section(s *Section) {

@@ -100,7 +100,7 @@ const (
 	EvenQuiet        // also in a quiet terminal
 	AsText           // in a terminal and in Markdown, in place of charts
 	InPage           // only in a page
-	Folded           // closed in a page, and in a terminal only if that is verbose
+	Folded           // closed in a page and in Markdown, and in a terminal only if that is verbose
 	Verbose          // open in a page and in Markdown, and in a terminal only if that is verbose
 	Requested        // everywhere and in full, because the user has asked for it; it does not count towards Height
 )

@@ -28,7 +28,7 @@ func TestTheShapeOfAResult(t *testing.T) {
 	s := &Sheet{
 		Status: Failed, Subject: "shop", Reason: "checkout is down", Extent: "31 trials", Digest: "1",
 		Findings: []Finding{{Text: "both replicas run on node-2", Affects: []string{"checkout", "shop"}, Facts: []Fact{Repeat("fauxkube drill")}}},
-		Sections: []Section{{Table: Table([]string{"workload", "outage"}, [][]string{{"cart", "5 s"}})}},
+		Sections: []Section{{Table: Table([]string{"workload", "outage"}, [][]string{{"cart", "5 s"}})}, {Shown: Folded, Lines: Lines("folded")}},
 		Notes:    []Note{{"a", "one", true, "gap"}, {"c", "other", true, ""}, {"d", "related", true, "gap"}, {"b", "hidden", false, ""}, {"a", "two", true, ""}},
 	}
 	const want = `failed  shop: checkout is down
@@ -43,7 +43,7 @@ func TestTheShapeOfAResult(t *testing.T) {
 warning: one; two
   also: related
 warning: other
-31 trials; --verbose shows 1 detail
+31 trials; --verbose shows more, and 1 detail
 digest: 1
 `
 	if got := onScreen(t, s, Screen{Width: 100}); got != want {
@@ -53,7 +53,7 @@ digest: 1
 		t.Error(got)
 	}
 	for _, got := range []string{onScreen(t, s, Screen{Verbose: true}), render(t, s.WriteMarkdown), render(t, s.WriteHTML), render(t, s.WriteCSV)} {
-		for _, part := range []string{"failed", "checkout is down", "node-2", "fauxkube drill", "5 s", "two", "hidden"} {
+		for _, part := range []string{"failed", "checkout is down", "node-2", "fauxkube drill", "5 s", "two", "hidden", "folded"} {
 			if !strings.Contains(got, part) {
 				t.Errorf("%q is missing in\n%s", part, got)
 			}

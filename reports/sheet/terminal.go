@@ -190,7 +190,7 @@ func (t *terminal) fact(f Fact, indent string, lines int) {
 }
 
 func (t *terminal) section(s *Section) {
-	if !s.hasText() || s.Shown == InPage || t.Quiet && s.Shown != EvenQuiet {
+	if !s.hasText() || s.Shown == InPage || t.Quiet && s.Shown != EvenQuiet && s.Shown != Requested {
 		return
 	}
 	if s.Shown == Requested {

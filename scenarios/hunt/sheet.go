@@ -28,8 +28,6 @@ func (o *Outcome) Sheet() *sheet.Sheet {
 	return s
 }
 
-const onlyRecovery = "; availability during random faults was not checked"
-
 // sheet has links to the stories if it is for the hunt's folder.
 func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt == nil && len(o.Findings) > 0 {
@@ -64,9 +62,6 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	s.Status, s.Reason, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), o.String(), nil
 	if o.err != nil && s.Status == sheet.Held {
 		s.Status = sheet.Undecided
-	}
-	if s.Status == sheet.Held && slices.ContainsFunc(tally.Notes, func(n reports.Note) bool { return n.Code == "availability-unchecked" }) {
-		s.Reason += onlyRecovery
 	}
 	if len(s.Findings) > 0 && o.err == nil && o.Idle == nil {
 		s.Reason = o.whyFailed(len(s.Findings))
