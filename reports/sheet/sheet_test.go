@@ -85,6 +85,13 @@ func TestAnySheetFitsAScreenAndKeepsItsWarnings(t *testing.T) {
 	})
 }
 
+func TestALongErrorIsWholeWhereThereIsRoom(t *testing.T) {
+	s := &Sheet{Status: Failed, Findings: []Finding{{Text: strings.Repeat("word ", 200) + "pathType"}}}
+	if got := onScreen(t, s, Screen{}); !strings.Contains(got, "pathType") {
+		t.Error(got)
+	}
+}
+
 func TestTextStaysText(t *testing.T) {
 	const x = "=<img src=x>\x1b[2J"
 	s := &Sheet{

@@ -137,7 +137,7 @@ func (t *terminal) finding(i int, f *Finding) {
 	const indent = "   "
 	title, lines, room := t.title, t.lines, t.facts
 	if i == 0 {
-		title, lines, room = t.first, t.first, max(room, 4)
+		title, lines, room = max(t.first, t.lead), t.first, max(room, 4)
 	}
 	t.apart = i == 0 || t.spaced
 	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, title)

@@ -59,5 +59,5 @@ spec:
       - name: manager
         image: registry.example.com/wiki-operator:1
         args: [--leader-elect]
-        ports: [{containerPort: 9443}]
+        ports: [{containerPort: 9443}, {containerPort: 8081}]
         readinessProbe: {httpGet: {path: /readyz, port: 8081}}
