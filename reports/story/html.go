@@ -14,7 +14,7 @@ import (
 //go:embed drawings.html
 var pageText string
 
-// ChartStyle is the CSS that the result of TimelineHTML needs.
+// ChartStyle is the CSS that the result of Outline needs.
 //
 //go:embed chart.css
 var ChartStyle template.CSS
@@ -72,6 +72,8 @@ const longestLabel = 100
 func (s *Story) WriteHTML(w io.Writer) error { return s.Sheet().WriteHTML(w) }
 
 // TimelineHTML draws the steps and faults for another page.
+//
+// Deprecated: Use Outline, whose HTML is the same drawing.
 func (s *Story) TimelineHTML() (template.HTML, error) { return drawing("timeline", s.draw()), nil }
 
 func drawing[T pageData | Change](name string, data T) template.HTML {

@@ -22,7 +22,7 @@ func (s *Story) WriteMarkdown(to io.Writer) error { return s.Sheet().WriteMarkdo
 // Sheet returns the whole story with its drawings.
 func (s *Story) Sheet() *sheet.Sheet {
 	found, data := sheet.Finding{Text: cmp.Or(s.Answer, s.Seen(), s.Title), Facts: []sheet.Fact{{Label: "cause", Text: s.Cause}}}, s.draw()
-	if s.Answer != "" {
+	if s.Answer != "" && !strings.Contains(s.Answer, s.Message) { //wording:allow it only avoids saying the same twice
 		found.Facts = append(found.Facts, sheet.Fact{Label: "seen", Text: s.Seen()})
 	}
 	for _, bug := range s.Planted {

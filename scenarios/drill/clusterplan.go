@@ -67,6 +67,12 @@ func (r *Result) leaveOutAll(names []string, prefix, why string) {
 	if len(names) > 0 {
 		r.leaveOut(prefix+abridge(names), why)
 	}
+	if len(names) > 1 {
+		if r.briefly == nil {
+			r.briefly = map[string]string{}
+		}
+		r.briefly[prefix+abridge(names)] = fmt.Sprintf("%s%s and %d more", prefix, names[0], len(names)-1)
+	}
 }
 
 func (d *clusterDrill) newTrial(kind, target string, lost []string) clusterTrial {

@@ -81,13 +81,13 @@ func (w *Workload) hostData() string {
 func (w *Workload) adviseOnDependencies() {
 	advised := slices.ContainsFunc(w.Advice, func(a Advice) bool { return a.Field == "webhook "+w.gate.webhook })
 	if w.gate.webhook != "" && !advised && slices.ContainsFunc(w.Outcomes, func(o Outcome) bool { return o.Lowest == 0 && !o.Unavoidable && o.Trial != webhookLoss }) {
-		remedy := "run several replicas in different zones"
+		remedy := "Run several replicas in different zones"
 		if w.gate.own {
 			remedy += ", and exclude its own namespace with namespaceSelector, or it cannot come back"
 		}
-		w.Advice = slices.Insert(w.Advice, 0, Advice{"webhook " + w.gate.webhook, "Its failurePolicy is Fail, so the pods that it checks cannot be created while no replica serves: " + remedy + "."})
+		w.Advice = slices.Insert(w.Advice, 0, Advice{"webhook " + w.gate.webhook, remedy + ". Its failurePolicy is Fail, so the pods that it checks cannot be created while no replica serves."})
 	}
 	if path := w.hostData(); path != "" {
-		w.Advice = append(w.Advice, Advice{w.podField("volumes"), fmt.Sprintf("What it writes to the hostPath %s stays on its node, and the trials assume that it starts without that: if it needs the data, use a PersistentVolumeClaim.", path)})
+		w.Advice = append(w.Advice, Advice{w.podField("volumes"), fmt.Sprintf("If it needs its data, use a PersistentVolumeClaim. What it writes to the hostPath %s stays on its node, and the trials assume that it starts without that.", path)})
 	}
 }

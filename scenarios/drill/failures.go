@@ -78,7 +78,7 @@ func (w *Workload) remedyFor(o Outcome) Advice {
 	add(!o.Recovered, "webhook "+o.cause.Webhook, "ResourceQuota "+o.cause.Quota, "kind")
 	add(o.Trial == rollOut, "spec.strategy", "spec.updateStrategy", "spec.strategy.rollingUpdate.maxUnavailable")
 	add(!o.Recovered || o.Blocked, w.podField(o.cause.Field), pin)
-	add(!o.Recovered && !evicts && o.Trial != rollOut, "Node")
+	add(!o.Recovered && !evicts && o.Trial != rollOut, lostNodeField)
 	add(o.Lowest == 0 && !o.Blocked, pin, w.podField("topologySpreadConstraints"))
 	add(o.Lowest == 0 && evicts, "PodDisruptionBudget")
 	add(o.Lowest == 0 && o.Recovered && !o.Blocked, "spec.replicas")
@@ -90,11 +90,13 @@ func (w *Workload) remedyFor(o Outcome) Advice {
 	return Advice{}
 }
 
-// event names what has caused the failure: a budget, a trial with its target, or the same field in roll-outs.
+// event names what has caused the failure: a budget, a node that StatefulSets wait for, a trial with its target, or the same field in roll-outs.
 func (f *failure) event() (name, field string) {
 	switch o := f.outcome; {
 	case o.Blocked && len(f.workload.budgets) > 0:
 		return "the PodDisruptionBudget " + f.workload.budgets[0].Namespace + "/" + f.workload.budgets[0].Name, ""
+	case f.remedy.Field == lostNodeField:
+		return "waiting for a lost node", ""
 	case o.Trial == rollOut:
 		return "a roll-out", cmp.Or(f.remedy.Field, f.Subject)
 	default:
@@ -196,19 +198,33 @@ func (r *Result) cause(group []failure) sheet.Finding {
 		if f.remedy.Field == "" || slices.Contains(fields, f.remedy.Field) {
 			continue
 		}
-		if fields = append(fields, f.remedy.Field); len(names) > 1 {
-			add("change", f.Subject+", "+f.remedy.text())
-		} else {
-			add("change", f.remedy.text())
-		}
+		fields = append(fields, f.remedy.Field)
+		add("change", f.change(len(names) > 1))
 	}
-	if !strings.Contains(worst.remedy.Reason, worst.outcome.Reason) { //wording:allow it only avoids saying the same twice
-		add("cause", worst.outcome.Reason)
-	} else if len(fields) == 0 {
-		add("cause", "not established; no pod reports a reason")
-	}
+	_, why := worst.remedy.parts()
+	add("cause", cmp.Or(worst.outcome.Reason, why, "not established; no pod reports a reason"))
 	add("not accepted", r.reasons[worst.Tallied])
-	add("before the change", worst.outcome.Before)
+	add("before the change", worst.outcome.beforeInWords())
 	add("also in", strings.Join(trials[1:], ", "))
 	return found
+}
+
+// change says what to do, and then where: a terminal cuts the end.
+func (f *failure) change(withWorkload bool) string {
+	action, _ := f.remedy.parts()
+	switch {
+	case f.remedy.Field == lostNodeField:
+		return action
+	case withWorkload:
+		return fmt.Sprintf("%s (%s, %s)", action, f.Subject, f.remedy.shortField())
+	}
+	return fmt.Sprintf("%s (%s)", action, f.remedy.shortField())
+}
+
+// beforeInWords returns Before for a place without the table's header.
+func (o Outcome) beforeInWords() string {
+	if serving, recovery, ok := strings.Cut(o.Before, ", "); ok {
+		return serving + " replicas served at worst; recovery: " + recovery
+	}
+	return o.Before
 }

@@ -174,7 +174,7 @@ func TestLossRanksWorkloadsAndNamesSinglePoints(t *testing.T) {
 		t.Errorf("ranking: got %q, want %q", ranking, want)
 	}
 	checkFindings(t, r, "deployment/pinned not-recovered NodeLoss", "deployment/together all-replicas-lost NodeLoss")
-	checkShown(t, r, "topologySpreadConstraints: All replicas were in one node, a,", "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
+	checkShown(t, r, "topologySpreadConstraints: Spread the replicas over kubernetes.io/hostname. All replicas were in one node, a,", "database/db loss of a node (2) 1 of 2 not simulated", "deployment/limping loss of a node (2) 1 of 2 after",
 		"the loss of the node b takes all replicas of deployment/pinned, deployment/single, and those of deployment/pinned for good", "0 of 1 never (fails)",
 		"1. deployment/pinned", "2. deployment/together", "!None selects these pods", "the loss of the node a takes all replicas of deployment/together")
 	if v := r.Cluster.Trials[0].Victims[0]; len(v.Moves) != 2 || v.Moves[0].From != "a" || v.Moves[0].To != "b" {
@@ -190,7 +190,7 @@ func TestUpgradeFindsAllBudgetsThatBlock(t *testing.T) {
 	checkFindings(t, r, "deployment/first drain-blocked PoolUpgrade", "deployment/last drain-blocked PoolUpgrade")
 	checkShown(t, r, "the budget default/first of deployment/first blocks the upgrade of the pool main at a", "the budget default/last of deployment/last blocks the upgrade of the pool main at b",
 		"the budget default/sick of deployment/sick blocks", "deployment/fine upgrade of a pool 1 of 2 after", "database/db upgrade of a pool 1 of 2 not simulated",
-		"!budget default/db", "Not counted: an upgrade is blocked while pods of deployment/sick are unhealthy", "is blocked at 2 nodes; it would otherwise take 2m", "replace minAvailable by maxUnavailable: 1")
+		"!budget default/db", "Not counted: an upgrade is blocked while pods of deployment/sick are unhealthy", "is blocked at 2 nodes; it would otherwise take 2m", "Replace minAvailable by maxUnavailable: 1")
 }
 
 // A roll-out that never finishes must not take the room that the next one needs.

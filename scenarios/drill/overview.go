@@ -158,10 +158,13 @@ func worseHarm(a, b Harm) Harm { return slices.MaxFunc([]Harm{a, b}, compareHarm
 func (w *workloadRow) add(column int, c *cell) {
 	w.Cells[column], w.Fails = c, w.Fails || c.fails
 	if w.Worst == nil || cmp.Or(compareBools(c.fails, w.Worst.fails), compareBools(c.Worse, w.Worst.Worse),
-		compareBools(w.Worst.Unavoidable, c.Unavoidable), compareHarms(c.Harm, w.Worst.Harm)) > 0 {
+		compareBools(w.Worst.Unavoidable, c.Unavoidable), compareHarms(c.Harm, w.Worst.Harm),
+		w.Worst.Lowest-c.Lowest, cmp.Compare(c.RecoverySeconds, w.Worst.RecoverySeconds)) > 0 {
 		w.Worst = c
 	}
 }
+
+func (w *workloadRow) recoverySeconds() float64 { return cmp.Or(w.Worst, &cell{}).RecoverySeconds }
 
 func (c *card) add(o Outcome, harm Harm) {
 	c.Workloads++
@@ -186,7 +189,7 @@ func (c *card) add(o Outcome, harm Harm) {
 func (v *overview) rankWorkloads() {
 	if v.result.Cluster == nil {
 		slices.SortStableFunc(v.Workloads, func(a, b *workloadRow) int {
-			return cmp.Or(compareBools(b.Fails, a.Fails), compareHarms(b.gravest, a.gravest))
+			return cmp.Or(compareBools(b.Fails, a.Fails), compareHarms(b.gravest, a.gravest), cmp.Compare(b.recoverySeconds(), a.recoverySeconds()))
 		})
 	}
 }

@@ -62,7 +62,7 @@ func TestPageVerdict(t *testing.T) {
 		"interrupted":      {func(r *Result) { withoutDB(r); r.partial, r.unfinished = true, true }, "undecided", "not all trials were run"},
 		"no trial":         {func(r *Result) { r.Trials = 0 }, "failed", "nothing was tried"},
 		"not ready":        {func(r *Result) { r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
-		"accepted":         {func(r *Result) { r.Findings[0].Excuse = reports.AcceptedByUser }, "held", "harm to 1 of 2 is accepted or not counted"},
+		"accepted":         {func(r *Result) { r.Findings[0].Excuse = reports.AcceptedByUser }, "held", "harm to 1 of 2 is accepted"},
 		"an operator": {func(r *Result) {
 			withoutDB(r)
 			r.Workloads[0].Outcomes[0].NotSimulated = true

@@ -37,6 +37,9 @@ type Result struct {
 	// Cluster is nil unless the drill was of an imported cluster. Workloads are then ranked by harm, the worst first.
 	Cluster *Cluster `json:"cluster,omitempty"`
 
+	// briefly has short forms of the subjects of notes about what was not tried.
+	briefly map[string]string
+
 	trials map[*reports.Tallied]TrialKind
 	// name is that of the scenario, and repeat is Options.Repeat.
 	name, repeat string

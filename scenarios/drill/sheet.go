@@ -28,7 +28,14 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Reason = "the drill did not finish; " + s.Reason
 	}
 	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), r.adviceSections(), r.conclusions())
+	reports.AddNotes(s, r.notTried()...)
 	for _, n := range r.Notes {
+		if n.Code == CodeNotTried {
+			if len(r.NotTried) > 1 {
+				s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message})
+			}
+			continue
+		}
 		// The trials judge the volumes of claims, but not the loss of a hostPath's data.
 		unjudged := n.Code == CodeTiedVolume && len(n.Objects) > 0 && n.Objects[0].Kind != "PersistentVolumeClaim"
 		if unjudged || !slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code }) {
@@ -45,6 +52,19 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	s.Sections = append(s.Sections, sheet.Section{Title: "To repeat this drill", Shown: sheet.InPage, Code: r.repeat})
 	return s
+}
+
+// notTried returns one warning that names all that was not tried, or none. The reasons of several are details.
+func (r *Result) notTried() []reports.Note {
+	all := slices.DeleteFunc(slices.Clone(r.Notes), func(n reports.Note) bool { return n.Code != CodeNotTried })
+	if len(all) < 2 {
+		return all
+	}
+	var names []string
+	for _, n := range all {
+		names = append(names, cmp.Or(r.briefly[n.Subject], n.Subject))
+	}
+	return []reports.Note{{Code: CodeNotTried, Message: "not tried: " + strings.Join(names, "; ")}}
 }
 
 func (r *Result) status() sheet.Status {
@@ -106,7 +126,7 @@ func (v *overview) reason() string {
 	case outage != "" && len(r.Findings) == 0 && r.Cluster == nil:
 		return "all recover, but " + outage
 	case harmed > 0:
-		return fmt.Sprintf("no workload fails, but harm to %d of %d is accepted or not counted", harmed, len(v.Workloads))
+		return fmt.Sprintf("no workload fails, but harm to %d of %d is %s", harmed, len(v.Workloads), v.excuses())
 	case unknown > 0:
 		return fmt.Sprintf("no workload fails, but the recovery of %d of %d is not simulated", unknown, len(v.Workloads))
 	}
@@ -139,17 +159,51 @@ func (r *Result) whyFailed() string {
 	return cmp.Or(other, "not every workload survives")
 }
 
-// longestOutage is about the workload with a single replica that was down longest, if there is one.
-func (r *Result) longestOutage() (text string) {
-	longest := 0.0
-	for _, w := range r.Workloads {
-		for _, o := range w.Outcomes {
-			if w.Replicas == 1 && o.Lowest == 0 && o.Recovered && o.Trial != webhookLoss && o.RecoverySeconds > longest {
-				longest, text = o.RecoverySeconds, fmt.Sprintf("%s has one replica and is down for up to %s", w.Name, layout.Moment(o.RecoverySeconds))
+// excuses says why serious harm fails nothing.
+func (v *overview) excuses() string {
+	var all []string
+	if slices.ContainsFunc(v.result.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }) {
+		all = append(all, "accepted")
+	}
+	for _, w := range v.Workloads {
+		for _, c := range w.Cells {
+			switch {
+			case c == nil || !c.Harm.isSerious():
+			case c.Accepted != "":
+				all = append(all, "accepted")
+			case c.Unavoidable && c.Blocked:
+				all = append(all, "due to pods that were unhealthy before")
+			case c.Unavoidable:
+				all = append(all, "unavoidable in the "+c.Trial)
+			case c.Harm == HarmOutage && w.Replicas == 1:
+				all = append(all, "the restart of a single replica")
 			}
 		}
 	}
-	return text
+	slices.Sort(all)
+	return cmp.Or(strings.Join(slices.Compact(all), ", or "), "not counted")
+}
+
+// longestOutage is about the workloads with a single replica that were down, if there are any.
+func (r *Result) longestOutage() string {
+	longest, worst, down := 0.0, "", map[string]bool{}
+	for _, w := range r.Workloads {
+		for _, o := range w.Outcomes {
+			if w.Replicas != 1 || o.Lowest > 0 || !o.Recovered || o.Trial == webhookLoss || o.RecoverySeconds == 0 {
+				continue
+			}
+			if down[w.Name] = true; o.RecoverySeconds > longest {
+				longest, worst = o.RecoverySeconds, w.Name
+			}
+		}
+	}
+	switch len(down) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("%s has one replica and is down for up to %s", worst, layout.Moment(longest))
+	}
+	return fmt.Sprintf("%d of %d workloads have one replica and are down for up to %s", len(down), len(r.Workloads), layout.Moment(longest))
 }
 
 func (r *Result) extent() string {
@@ -203,7 +257,7 @@ func (r *Result) adviceSections() []sheet.Section {
 		line := sheet.Line{Text: w.Name}
 		for _, a := range w.Advice {
 			line.Details = append(line.Details, a.text())
-			field := strings.TrimPrefix(a.Field, "spec.template.spec.")
+			field := a.shortField()
 			if given[key{w.Name, a.Field}] || slices.Contains(names[field], w.Name) {
 				continue
 			}
@@ -225,3 +279,11 @@ func (r *Result) adviceSections() []sheet.Section {
 }
 
 func (a Advice) text() string { return a.Field + ": " + a.Reason }
+
+func (a Advice) shortField() string { return strings.TrimPrefix(a.Field, "spec.template.spec.") }
+
+// parts returns what to do, and why.
+func (a Advice) parts() (action, why string) {
+	action, why, _ = strings.Cut(a.Reason, ". ") //wording:allow it only lays the text out
+	return action, why
+}

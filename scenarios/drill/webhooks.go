@@ -174,10 +174,10 @@ func (a *attempt) loseWebhook(ctx context.Context) error {
 func (w *Workload) adviseOnWebhooks(add func(field, reason string, args ...any)) {
 	i := slices.IndexFunc(w.Outcomes, func(o Outcome) bool { return o.cause.Webhook != "" && o.Trial == webhookLoss && o.Lowest == 0 })
 	if i >= 0 {
-		add("webhook "+w.Outcomes[i].cause.Webhook, "It must admit the pods that serve it, so once all are gone it refuses everything that it checks until somebody deletes its configuration: "+
-			"exclude its own namespace with namespaceSelector, or set failurePolicy: Ignore.")
+		add("webhook "+w.Outcomes[i].cause.Webhook, "Exclude its own namespace with namespaceSelector, or set failurePolicy: Ignore. "+
+			"It must admit the pods that serve it, so once all are gone it refuses everything that it checks until somebody deletes its configuration.")
 	} else if i = slices.IndexFunc(w.Outcomes, func(o Outcome) bool { return o.cause.Webhook != "" }); i >= 0 && w.gate.webhook == "" {
 		o := &w.Outcomes[i]
-		add("webhook "+o.cause.Webhook, "It keeps this workload from recovering from %s (%s): %s.", o.Trial, o.Target, o.Reason)
+		add("webhook "+o.cause.Webhook, "Check the webhook. It keeps this workload from recovering from %s (%s): %s.", o.Trial, o.Target, o.Reason)
 	}
 }

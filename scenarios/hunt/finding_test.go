@@ -15,7 +15,7 @@ func TestFindingsAreClassified(t *testing.T) {
 		what    string
 		title   string
 	}{
-		{reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"}, Promise, "reads are linearizable", "broken: reads are linearizable"},
+		{reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"}, Promise, "reads are linearizable", "violated: the guarantee that reads are linearizable"},
 		{reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"}, Expectation, "three-ready", "not met: three-ready"},
 		{reports.Finding{Source: reports.SourceStep, Object: "up", Message: "kubectl create deployment web --image=web:1: no leader"}, Step, "up fails: no leader", "step up fails: no leader"},
 		{

@@ -116,8 +116,8 @@ func (h *Hunt) notes() (notes []reports.Note) {
 	}
 	note(reports.Accepted, "hunt-ignores", "not checked (spec.hunt.ignore)", spec.Hunt.Ignore)
 	note(reports.Accepted, "hunt-accepts-unready", "may stay unready (spec.hunt.acceptUnready)", spec.Hunt.AcceptUnready)
-	note(reports.Skipped, "passing-states-unchecked", "not checked, because faults can hide a state that does not last", passing)
-	note(reports.Skipped, "stability-unchecked", "not checked: that these stay true during faults, only that they are true again afterwards", afterwards)
+	note(reports.Skipped, "passing-states-unchecked", "brief states are not checked", passing)
+	note(reports.Skipped, "stability-unchecked", "checked only after faults", afterwards)
 	if len(spec.Measure) > 0 {
 		notes = append(notes, skipped("measures-unchecked", "", "not checked: the bounds in spec.measure"))
 	}
@@ -127,7 +127,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 		notes = append(notes, skipped("availability-unchecked", "", "not checked: availability during faults, except in the trials of the drill"))
 	} else if !g.storeAlone && !slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
 		notes = append(notes, skipped("availability-unchecked", "",
-			"not checked: availability during faults, only recovery from them; add an expectation with always, or see fauxkube drill"))
+			"not checked: availability during faults; add an always expectation, or use fauxkube drill"))
 	}
 	note(reports.Skipped, "hunt-without", "not tried (spec.hunt.without)", spec.Hunt.Without)
 	note(reports.Skipped, "hunt-faults", "only these faults and operations were tried (--faults, spec.hunt.faults)", spec.Hunt.Faults)
@@ -206,7 +206,7 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 	}
 	if untried := h.untried(); len(untried) > 0 {
 		notes = append(notes, skipped("faults-untried", "",
-			"not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 3)])))
+			"not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 2)])))
 	}
 	for _, k := range h.Figures() {
 		// Now and then, one fault keeps another from taking place.

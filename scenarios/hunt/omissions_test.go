@@ -168,7 +168,7 @@ func TestStabilityIsNotPromised(t *testing.T) {
 	g.scenario = decoded(t, small+"  expect: [{name: stays, eventually: 'true', within: 1s, stable: 1m}, {finally: 'true'}]\n")
 	h := New(g, Options{})
 	h.Done(&Trial{}, &Result{})
-	for _, want := range []string{`true again afterwards: "stays"`, "availability during faults", "the loss of a node"} {
+	for _, want := range []string{`checked only after faults: "stays"`, "availability during faults", "the loss of a node"} {
 		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s", want, notes)
 		}

@@ -166,7 +166,7 @@ func (h *Hunt) judgedNotes() (notes []reports.Note) {
 				of = "requests"
 			}
 			n.Code = codeJudgedInPart
-			n.Message = fmt.Sprintf("judged in %d of %d runs, in which faults and their recovery left %d %% of its %s on average: %q", j.trials, h.withExpectations, j.millionths/j.trials/1e4, of, e.ID)
+			n.Message = fmt.Sprintf("judged in %d of %d runs, for %d %% of its %s: %q", j.trials, h.withExpectations, j.millionths/j.trials/1e4, of, e.ID)
 		}
 		notes = append(notes, n)
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,7 +33,8 @@ func (o *Outcome) Sheet() *sheet.Sheet {
 func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt == nil && len(o.Findings) > 0 {
 		s := o.Survey.Sheet()
-		s.Reason, s.Digest = "it fails without any fault; make it hold with fauxkube run first", ""
+		s.Reason, s.Digest = o.String(), ""
+		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: "make it hold with fauxkube run, and then hunt again"})
 		return s
 	}
 	p := o.Page()
@@ -67,7 +69,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 		s.Reason = o.whyFailed(len(s.Findings))
 	}
 	if seeds := o.options.Seeds; len(seeds) > 0 {
-		s.Extent = seedsText(seeds) + ": " + s.Extent
+		s.Extent = layout.SeedRanges(seeds) + ": " + s.Extent
 	}
 	if o.Hunt != nil && o.Hunt.Varied > 0 {
 		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
@@ -76,10 +78,17 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	return s
 }
 
-// whyFailed counts the findings that are shown, and names the faults that they need.
+// whyFailed counts the findings that are shown, and names what they are about and the faults that they need.
 func (o *Outcome) whyFailed(findings int) string {
-	var kinds []string
+	var kinds, names []string
 	for _, f := range o.Findings {
+		name := cmp.Or(f.Object, f.Title)
+		if f.Source == reports.SourcePromise {
+			name = "a guarantee about " + cmp.Or(f.Object, "the cluster")
+		}
+		if f.Excuse == "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 		if f.Excuse == "" && f.Shrunk != nil && !f.Shrunk.Unsure {
 			kinds = append(kinds, f.Shrunk.Triggers()...)
 		}
@@ -88,22 +97,16 @@ func (o *Outcome) whyFailed(findings int) string {
 	if o.options.Shards > 0 {
 		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
 	}
+	if len(names) > 0 {
+		text += ": " + names[0]
+	}
+	if len(names) > 1 {
+		text += " and more"
+	}
 	if slices.Sort(kinds); len(kinds) > 0 && len(o.drillCauses) == 0 {
 		text += ", after " + strings.Join(slices.Compact(kinds), ", ")
 	}
 	return text
-}
-
-// seedsText says which seeds were asked for, so that a number of seeds cannot be taken for one seed.
-func seedsText(seeds []uint64) string {
-	first, last := seeds[0], seeds[len(seeds)-1]
-	switch {
-	case len(seeds) == 1:
-		return fmt.Sprint("seed ", first)
-	case slices.IsSorted(seeds) && last-first == uint64(len(seeds)-1):
-		return fmt.Sprintf("seeds %d-%d", first, last)
-	}
-	return "seeds " + layout.Numbers(seeds)
 }
 
 // history says what earlier hunts have to do with this one.
@@ -150,12 +153,18 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			f.Text = o.Scenario + ": " + f.Text
 			all.Findings = append(all.Findings, f)
 		}
+		for _, next := range s.Next {
+			if s.Status != sheet.Held && next.Text != o.PagePath { // The table has the page.
+				next.Label = strings.TrimSuffix(o.Scenario+": "+next.Label, ": ")
+				all.Next = append(all.Next, next)
+			}
+		}
 		for _, n := range s.Notes {
 			n.Text = o.Scenario + ": " + n.Text
 			all.Notes = append(all.Notes, n)
 		}
 		if all.Extent = count(runs, "run"); len(o.options.Seeds) > 0 {
-			all.Extent = seedsText(o.options.Seeds) + ": " + all.Extent
+			all.Extent = layout.SeedRanges(o.options.Seeds) + ": " + all.Extent
 		}
 	}
 	all.Reason = fmt.Sprintf("all %d scenarios held under faults", len(held))

@@ -90,8 +90,6 @@ func answer(report *reports.Report, t *Trial, f *Finding, timeline []story.Event
 	if i := slices.IndexFunc(all, func(other reports.Finding) bool { return other.Key() == f.reported().Key() }); i >= 0 {
 		if report.ReadingOf(&all[i]) != nil {
 			text = report.AnswerTo(&all[i]).Text
-		} else if f.Class == Promise && f.Message != "" { // The title is the guarantee, which alone reads like good news.
-			text = "a guarantee was broken: " + strings.TrimPrefix(f.Object+": ", ": ") + f.Message
 		}
 		if why := report.ExplanationOf(&all[i]); why.Established {
 			cause = why.Text + "; "

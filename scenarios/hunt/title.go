@@ -34,7 +34,7 @@ func (f *Finding) describe() {
 func (f *Finding) String() string {
 	switch f.Class {
 	case Promise:
-		return "broken: " + f.What
+		return "violated: the guarantee that " + f.What
 	case Unsettled:
 		return f.exactly(f.Object + ": ")
 	case Controller:

@@ -82,15 +82,12 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		return f.batch.saved(out.abort(summary, err))
 	}
 	summary.Tallies = append(summary.Tallies, &reports.Tally{Name: name, Runs: found.Trials + 1, Findings: found.Findings, Notes: found.Notes})
-	if err != nil {
-		aborted(summary, err)
-	}
 	s := found.Sheet()
 	if out.wantsPage() {
 		page, drawErr := found.Page()
 		s, err = cmp.Or(page, s), errors.Join(err, drawErr)
 	}
-	err = errors.Join(err, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}))
+	err = errors.Join(err, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}.endedBy(err)))
 	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }
 

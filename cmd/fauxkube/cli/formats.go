@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +17,22 @@ type result struct {
 	summary *reports.Summary
 	// json, junit and csv are the command's own formats. Without them, the first two have the summary, and CSV the sheet.
 	json, junit, csv func(io.Writer) error
+}
+
+// endedBy records in the summary and the sheet the error, if any, that has ended the command. A failure stays one, and any other result is
+// not decided.
+func (r result) endedBy(err error) result {
+	if err == nil {
+		return r
+	}
+	aborted(r.summary, err)
+	switch s, why := r.sheet, err.Error(); {
+	case s.Status != sheet.Failed && s.Status != sheet.Undecided:
+		s.Status, s.Reason = sheet.Undecided, why
+	case !strings.Contains(s.Reason, why): //wording:allow it only avoids saying the same twice
+		s.Reason += "; " + why
+	}
+	return r
 }
 
 // resultFormat is a file that every command with a result can write.
@@ -108,6 +125,10 @@ func (w *resultWriter) write(r result) error {
 func (w *resultWriter) abort(summary *reports.Summary, err error) error {
 	w.files["json"].discard()
 	delete(w.files, "json")
-	s := &sheet.Sheet{Status: sheet.Undecided, Subject: summary.Command, Reason: err.Error()}
-	return errors.Join(err, w.save(result{sheet: s, summary: aborted(summary, err)}))
+	return w.saveError(summary, err)
+}
+
+// saveError is abort for a command whose JSON is its summary.
+func (w *resultWriter) saveError(summary *reports.Summary, err error) error {
+	return errors.Join(err, w.save(result{sheet: &sheet.Sheet{Subject: summary.Command}, summary: summary}.endedBy(err)))
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -140,20 +140,12 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 	if ctx.Err() != nil {
 		err = errInterrupted
 	}
-	if err != nil && len(outcomes) == 0 { // Unlike abort, this writes --json too: a hunt's JSON is its summary.
-		s := &sheet.Sheet{Status: sheet.Undecided, Subject: "hunt", Reason: err.Error()}
-		return errors.Join(err, out.save(result{sheet: s, summary: aborted(summary, err)}))
+	if err != nil && len(outcomes) == 0 {
+		return out.saveError(summary, err)
 	}
 	s := hunt.SheetOf(outcomes)
 	reports.AddNotes(s, summary.Notes...)
-	if err != nil {
-		if aborted(summary, err); s.Status == sheet.Held {
-			s.Status, s.Reason = sheet.Undecided, "the hunt did not finish: "+err.Error()
-		}
-	} else {
-		err = verdictError(summary)
-	}
-	return errors.Join(err, out.write(result{sheet: s, summary: summary}))
+	return cmp.Or(errors.Join(err, out.write(result{sheet: s, summary: summary}.endedBy(err))), verdictError(summary))
 }
 
 // huntShard runs a shard of the hunts. Its folder only passes an imported cluster to the workers.

@@ -88,11 +88,8 @@ func tuneAndWrite(ctx context.Context, a *app, f *tuneFlags, args []string) erro
 	}
 	summary.Tallies = append(summary.Tallies, tuningTally(found))
 	s := found.Sheet()
-	if err = errors.Join(err, saveConfiguration(configuration, found, s)); err != nil {
-		s.Status = sheet.Undecided
-		aborted(summary, err)
-	}
-	return cmp.Or(errors.Join(err, files.write(result{sheet: s, summary: summary, json: found.WriteJSON})), verdictError(summary))
+	err = errors.Join(err, saveConfiguration(configuration, found, s))
+	return cmp.Or(errors.Join(err, files.write(result{sheet: s, summary: summary, json: found.WriteJSON}.endedBy(err))), verdictError(summary))
 }
 
 // saveConfiguration writes a confirmed configuration to a file, which may be nil, and says so in the sheet.
