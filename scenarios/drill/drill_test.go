@@ -171,8 +171,8 @@ func TestWhatIsTried(t *testing.T) {
 			[]string{"nothing was tried", "pod/a: it has ended"}, true},
 		{"two budgets for the same pods", deployment("replicas: 3", "", probe) + fmt.Sprintf(budget, "maxUnavailable: 1") +
 			strings.Replace(fmt.Sprintf(budget, "maxUnavailable: 1"), "name: web", "name: web2", 1),
-			[]string{"drain blocked", "PodDisruptionBudget web: The budget web2 selects the same pods"}, true},
-		{"a quota without room", deployment("replicas: 3", "", probe) + quota, []string{"2 of 3  not in 10m", "ResourceQuota three: It leaves no room"}, true},
+			[]string{"drain blocked", "PodDisruptionBudget web: Delete one of the budgets. The budget web2 selects the same pods"}, true},
+		{"a quota without room", deployment("replicas: 3", "", probe) + quota, []string{"2 of 3  not in 10m", "ResourceQuota three: Raise the quota. It leaves no room"}, true},
 		{"a roll-out that never finishes", deployment("replicas: 3", apart, probe), []string{"3 of 3  never finishes"}, true},
 		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"the application became ready, but", "ingress default/web", "Service default/web does not exist"}, true},
 		{"an object that no component handles", deployment("replicas: 2", "", probe) + class,

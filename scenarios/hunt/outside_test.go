@@ -110,7 +110,7 @@ func TestTrialsWithoutExpectationsAreNotCountedAsUnjudged(t *testing.T) {
 	h.Done(h.Plan(1), &Result{Judged: map[string]float64{"none is lost": 0.5}})
 	h.Done(h.Plan(2), &Result{})
 	h.Done(&Trial{id: id{Seed: 2, Alone: 1}}, &Result{})
-	if notes := h.judgedNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "in 1 of 2 runs, in which faults and their recovery left 50 %") {
+	if notes := h.judgedNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "in 1 of 2 runs, for 50 %") {
 		t.Errorf("the notes are %v", notes)
 	}
 }
