@@ -49,7 +49,10 @@ var levels = map[Level][]Code{
 // topics has the codes of warnings that describe one gap, and are printed together.
 var topics = [][]Code{
 	// What stands in for parts of a real cluster.
-	{"twin-custom-objects", "twin-unmanaged-pods", "twin-autoscalers-held", "unmanaged-pods-moved", "scheduler-assumed", "prices-estimated", "fit-no-prices"},
+	{
+		"twin-custom-objects", "twin-unmanaged-pods", "twin-autoscalers-held", "unmanaged-pods-moved", "scheduler-assumed", "prices-estimated", "fit-no-prices",
+		"usage-assumed", "fit-no-autoscaler", "fit-pod-autoscaler", "fit-spot",
+	},
 	// What the verdict leaves out.
 	{
 		"twin-broken", "not-tried", "fit-others-pending", "fit-weak-today", "not-ready", "inactive", "faults-untried", "availability-unchecked",

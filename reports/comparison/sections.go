@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // section is a part of the report: some lines of text and a table.
@@ -65,7 +66,7 @@ func (d *Document) ranking(scenario, suffix string) sheet.Section {
 		if v.Pairs > 0 {
 			difference, interval = m.signed(v.Difference), "-"
 		}
-		if v.Pairs > 1 {
+		if v.Pairs >= statistics.LeastForInterval {
 			interval = m.signed(v.Low) + " to " + m.signed(v.High)
 		}
 		verdict := sheet.Cell{Text: v.word(), Status: map[string]sheet.Status{"better": sheet.Held, "worse": sheet.Failed}[v.word()]}

@@ -3,6 +3,7 @@ package comparison
 import (
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -97,13 +98,13 @@ func (d *Document) next() []sheet.Line {
 // findings says why candidates cannot win. Those whose runs fail in the same way share a finding.
 func (d *Document) findings(scenario string) []sheet.Finding {
 	var failing, others []sheet.Finding
-	var keys []reports.Key
-	names := map[reports.Key][]string{}
+	var groups [][]string
 	for _, s := range d.candidates() {
 		if all := d.tally(scenario, s).Findings; len(all) > 0 {
-			key := all[0].Key()
-			if names[key] = append(names[key], s); len(names[key]) == 1 {
-				keys = append(keys, key)
+			if i := slices.IndexFunc(groups, func(g []string) bool { return failAlike(all, d.tally(scenario, g[0]).Findings) }); i >= 0 {
+				groups[i] = append(groups[i], s)
+			} else {
+				groups = append(groups, []string{s})
 			}
 		} else if why := d.whyExcluded(scenario, s); why != "" {
 			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: it " + why})
@@ -111,10 +112,22 @@ func (d *Document) findings(scenario string) []sheet.Finding {
 			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: not all of its runs have measured " + d.first(scenario).Title})
 		}
 	}
-	for _, key := range keys {
-		failing = append(failing, d.failureOf(scenario, names[key]))
+	for _, names := range groups {
+		failing = append(failing, d.failureOf(scenario, names))
 	}
 	return append(failing, others...)
+}
+
+// failAlike reports whether each finding of one candidate is also a finding of the other.
+func failAlike(a, b []*reports.Tallied) bool {
+	keys := func(all []*reports.Tallied) map[reports.Key]bool {
+		set := map[reports.Key]bool{}
+		for _, f := range all {
+			set[f.Key()] = true
+		}
+		return set
+	}
+	return maps.Equal(keys(a), keys(b))
 }
 
 func (d *Document) failureOf(scenario string, candidates []string) sheet.Finding {
@@ -122,10 +135,17 @@ func (d *Document) failureOf(scenario string, candidates []string) sheet.Finding
 	if len(candidates) > 1 {
 		f.Text, f.Affects = d.prefix(scenario)+layout.Count(len(candidates), d.noun())+" cannot win: their runs fail in the same way", candidates
 	}
-	const told = 2
 	first := d.tally(scenario, candidates[0]).Findings
-	for _, x := range first[:min(len(first), told)] {
-		f.Facts = append(f.Facts, sheet.Fact{Label: layout.SeedRanges(x.Seeds[:1]), Text: x.Finding.String()})
+	for i, x := range first {
+		sameCause := func(y *reports.Tallied) bool {
+			return x.Cause != nil && y.Cause != nil && x.Cause.Key() == y.Cause.Key()
+		}
+		if !slices.ContainsFunc(first[:i], sameCause) {
+			f.Facts = append(f.Facts, sheet.Fact{Label: layout.SeedRanges(x.Seeds[:1]), Text: x.Finding.String()})
+		}
+	}
+	if len(d.eligible(scenario)) == 0 {
+		f.Facts = slices.Insert(f.Facts, 1, sheet.Fact{Label: "try", Text: "correct the " + d.noun() + ", or the scenario if that fails with any " + d.noun()})
 	}
 	f.Facts = append(f.Facts, sheet.Repeat(first[0].Repeat))
 	for _, s := range candidates {

@@ -50,6 +50,11 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	}
 	s.Sections = append(s.Sections, d.findings(), d.allCurves())
 	reports.AddNotes(s, d.notes()...)
+	for i, n := range s.Notes {
+		if n.Code == string(CodeFewSeeds) { // No verdict depends on the intervals, and they are shown only together with details.
+			s.Notes[i].Warning = false
+		}
+	}
 	s.Notes = append(s.Notes, sheet.Note{Text: method})
 	return s
 }
@@ -103,19 +108,30 @@ func (d *Document) broken() []*Check {
 
 // causes explains the broken checks. Those that break at the same value for the same known cause share a finding.
 func (d *Document) causes() (all []sheet.Finding) {
-	known, repeated := map[string]int{}, ""
+	type place struct {
+		text  string
+		cause reports.CauseKey
+	}
+	known, repeated := map[place]int{}, ""
 	for _, c := range d.broken() {
 		i := d.valueToExplain(c)
 		r, at, affected := c.Results[i], fmt.Sprintf("at %s=%s", d.Name, d.Values[i]), c.Title
 		if own := d.describeRange(c); own != d.describeRange(d.Whole) {
 			affected += " (" + own + ")"
 		}
-		f, key := sheet.Finding{Text: at + ", some checks are not decided", Affects: []string{affected}}, at
+		f, key := sheet.Finding{Text: at + ", some checks are not decided", Affects: []string{affected}}, place{text: at}
 		if r.Finding != nil {
 			a := r.run.AnswerTo(r.Finding)
-			f.Text = fmt.Sprintf("%s it %s: %s", at, d.seeds(r), strings.TrimPrefix(a.Text, c.Title+": ")) //wording:allow Affects has the title.
-			if f.Facts, key = []sheet.Fact{{Label: "cause", Text: a.Cause}}, f.Text; a.Established {
-				key = at + a.Cause
+			seen := strings.TrimPrefix(strings.TrimPrefix(a.Text, c.Title+": "), "not decided: ") //wording:allow Affects and seeds say both.
+			f.Text = fmt.Sprintf("%s it %s: %s", at, d.seeds(r), seen)
+			f.Facts = []sheet.Fact{{Label: "cause", Text: a.Cause}, d.advice(r)}
+			switch cause := r.Finding.Cause; {
+			case cause != nil && cause.Kind != reports.CauseUntraced:
+				key.cause = cause.Key()
+			case a.Established:
+				key.text += a.Cause
+			default:
+				key.text = f.Text
 			}
 		}
 		if j, found := known[key]; found {
@@ -128,6 +144,19 @@ func (d *Document) causes() (all []sheet.Finding) {
 		known[key], all = len(all), append(all, f)
 	}
 	return all
+}
+
+// advice says what to do about a result that has a finding.
+func (d *Document) advice(r *Result) sheet.Fact {
+	for _, f := range r.run.SheetFindings([]reports.Finding{*r.Finding})[0].Facts {
+		if f.Label == "try" {
+			return f
+		}
+	}
+	if slices.ContainsFunc(d.Whole.Results, func(r *Result) bool { return r.Verdict == reports.Held }) {
+		return sheet.Fact{Label: "try", Text: "keep " + d.Name + " at a value that holds, or repeat this run to see what to change"}
+	}
+	return sheet.Fact{Label: "try", Text: "other values of " + d.Name + ", or repeat this run to see what to change"}
 }
 
 func (d *Document) checkTable() sheet.Section {

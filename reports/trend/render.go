@@ -216,7 +216,7 @@ func (s *Scenario) sentence(shift *Shift) string {
 	switch size := shift.size(); {
 	case math.IsInf(size, 0) || math.IsNaN(size) || shift.After == 0:
 	case size >= 2:
-		text += fmt.Sprintf(" (%.1f times)", shift.After/shift.Before)
+		text += " (" + layout.Number(float64(shift.After/shift.Before)) + " times)"
 	default:
 		text += fmt.Sprintf(" (%+.0f %%)", math.Copysign(100*size, float64(shift.After-shift.Before)))
 	}

@@ -57,8 +57,11 @@ func (r *Result) Sheet() *sheet.Sheet {
 	case NothingBetter:
 		s.Reason = fmt.Sprintf("nothing is better than today's scheduler (%s) in %s", r.Today, r.Goal.Title)
 		s.Findings = []sheet.Finding{{
-			Text:  "no other configuration gets ahead, passes every run and keeps the constraints",
-			Facts: []sheet.Fact{{Label: "next", Text: "keep today's scheduler, or search with a higher --budget"}},
+			Text: "no other configuration gets ahead, passes every run and keeps the constraints",
+			Facts: []sheet.Fact{
+				{Label: "status", Text: "the search has failed because it has no configuration to write"},
+				{Label: "next", Text: "keep today's scheduler, or search with a higher --budget"},
+			},
 		}}
 	case NotConfirmed:
 		s.Reason = "keep " + r.Today + ": the best configuration of the search is not confirmed"

@@ -85,7 +85,7 @@ func fitCostTable(a *app, files []string, path string, o calibrate.Options) (res
 	if table == nil {
 		r.sheet.Reason += "; -o FILE writes them"
 	} else if r.sheet.Reason += " and written to " + table.path; table.replaces() {
-		r.sheet.Question = "Use it with " + layout.Command("--cost-table", table.path)
+		r.sheet.Question = layout.Command("--cost-table", table.path) + " selects it. Rely on it only where the error of the fit is known and small; more scrapes, under varied load, show that error."
 	}
 	return r, table.write(fitted.File())
 }

@@ -49,7 +49,7 @@ func warnOfNodes(a *app, s *scenarios.Scenario) {
 	}
 	for _, n := range s.AllNotes() {
 		if n.Code == kubectl.CodeNodesLeftOut {
-			_, _ = fmt.Fprintln(a.err, "note: "+n.Message)
+			warn(a, a.err, n)
 		}
 	}
 }

@@ -132,3 +132,14 @@ func (w *resultWriter) abort(summary *reports.Summary, err error) error {
 func (w *resultWriter) saveError(summary *reports.Summary, err error) error {
 	return errors.Join(err, w.save(result{sheet: &sheet.Sheet{Subject: summary.Command}, summary: summary}.endedBy(err)))
 }
+
+// warn prints the warnings among some notes, for output that has no sheet.
+func warn(a *app, w io.Writer, notes ...reports.Note) {
+	var warnings sheet.Section
+	for _, n := range notes {
+		if n.Code.Level() == reports.Warning {
+			warnings.Lines = append(warnings.Lines, sheet.Line{Text: "warning: " + n.Message})
+		}
+	}
+	_ = sheet.WriteSections(w, []sheet.Section{warnings}, sheet.Screen(a.layout(false, false)))
+}

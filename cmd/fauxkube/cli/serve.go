@@ -158,7 +158,7 @@ func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, kube
 	a.printOpening(server.Opening())
 	if a.cluster != nil && server.Opening() == nil {
 		if twin, _ := scenarios.TwinOf(a.cluster); twin != nil { // It has been checked.
-			a.printNotes(twin.Notes)
+			warn(a, a.out, twin.Notes...)
 		}
 	}
 	welcome(a, kubeconfig, server, time.Since(began))

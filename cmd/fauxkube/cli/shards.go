@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -98,18 +99,27 @@ func writePart(a *app, c *cobra.Command, path string) error {
 	if err == nil {
 		err = file.fill(split.Part().Write)
 	}
-	if a.printNotes(split.JournalNotes()); err == nil {
-		concludeShard(a, split.Part(), file.path)
+	saved := err == nil
+	if saved {
+		err = printSheet(a, shardSheet(split, file.path))
 	}
-	return errors.Join(err, split.End(err == nil))
+	return errors.Join(err, split.End(saved))
 }
 
-func concludeShard(a *app, p *batch.Part, path string) {
+func shardSheet(split *batch.Split, path string) *sheet.Sheet {
+	p := split.Part()
 	runs, withError := p.Runs()
-	if withError > 0 {
-		a.printNotes([]reports.Note{{Kind: reports.Remark, Code: batch.CodeShard, Message: layout.Count(withError, "run") + " ended with an error, which the merge repeats and reports"}})
+	s := &sheet.Sheet{
+		Status: sheet.Done, Subject: fmt.Sprintf("shard %s", p.Shard), Reason: layout.Count(runs, "run") + " written to " + path,
+		Next: []sheet.Fact{{Label: "no verdict", Text: "give the parts of all shards to " + layout.Command("fauxkube", "merge")}},
 	}
-	fmt.Fprintf(a.out, "shard %s: %s written to %s\nno verdict: give the parts of all shards to %s\n", p.Shard, layout.Count(runs, "run"), path, layout.Command("fauxkube", "merge"))
+	for _, n := range split.JournalNotes() {
+		s.Next = append(s.Next, sheet.Fact{Label: "journal", Text: n.Message})
+	}
+	if withError > 0 {
+		reports.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: layout.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
+	}
+	return s
 }
 
 // runSplit runs a shared command line as a shard or as the merge, with further flags.

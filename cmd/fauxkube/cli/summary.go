@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"errors"
-	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -53,13 +52,6 @@ func findingOf(err error) reports.Finding {
 		f.Code = reports.CodeStopped
 	}
 	return f
-}
-
-// printNotes prints notes about a command as a whole.
-func (a *app) printNotes(notes []reports.Note) {
-	for _, line := range reports.NoteLines(notes, "", a.layout(false, false).Width) {
-		fmt.Fprintln(a.out, line)
-	}
 }
 
 // The codes of findings and notes about a command as a whole.

@@ -108,7 +108,7 @@ func (b *builder) noteBroken() {
 		}
 	}
 	if len(parts) > 0 {
-		n.Message = "broken at import, and no finding of later steps; " + strings.Join(parts, "; ")
+		n.Message = "already broken, so not judged; " + strings.Join(parts, "; ")
 		b.Notes = append(b.Notes, n)
 	}
 }

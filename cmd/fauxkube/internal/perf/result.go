@@ -3,6 +3,7 @@ package perf
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -35,20 +36,40 @@ func (r *Result) WriteJSON(w io.Writer) error {
 func (r *Result) Sheet() *sheet.Sheet {
 	ran := layout.Count(len(r.Tallies), "workload")
 	s := &sheet.Sheet{Status: sheet.Held, Subject: fmt.Sprintf("scheduler_perf, seed %d", r.seed), Reason: ran + " ran to the end", Sections: r.throughputs()}
-	notes := slices.Clone(r.Notes)
+	notes, failed := slices.Clone(r.Notes), 0
 	for _, t := range r.Tallies {
-		for _, f := range t.Findings {
-			s.Findings = append(s.Findings, sheet.Finding{Text: t.File + ": " + f.Message, Facts: []sheet.Fact{sheet.Repeat(f.Repeat)}})
-		}
+		failed += min(len(t.Findings), 1)
 		notes = append(notes, t.Notes...)
 	}
-	if len(s.Findings) > 0 {
-		s.Status, s.Reason = sheet.Failed, fmt.Sprintf("%d of %s did not run to the end", len(s.Findings), ran)
+	if s.Findings = r.causes(); failed > 0 {
+		s.Status, s.Reason = sheet.Failed, fmt.Sprintf("%d of %s did not run to the end", failed, ran)
 	} else if r.stopped {
 		s.Status, s.Reason = sheet.Undecided, "stopped after "+ran
 	}
 	reports.AddNotes(s, notes...)
 	return s
+}
+
+// particulars matches what differs between workloads that fail for one cause: counts, and the name of a pod.
+var particulars = regexp.MustCompile(`\bpod \S+ is|\b[0-9]+[ /]`)
+
+// causes returns a finding for each way in which an operation of a file has failed.
+func (r *Result) causes() (all []sheet.Finding) {
+	known := map[string]int{}
+	for _, t := range r.Tallies {
+		for _, f := range t.Findings {
+			key := t.File + particulars.ReplaceAllString(strings.TrimPrefix(f.Message, t.Name), "") //wording:allow A workload's error has only a text.
+			if i, found := known[key]; found {
+				all[i].Affects, all[i].Details = append(all[i].Affects, t.Name), append(all[i].Details, f.Message)
+				continue
+			}
+			known[key] = len(all)
+			all = append(all, sheet.Finding{Text: t.File + ": " + f.Message, Affects: []string{t.Name}, Facts: []sheet.Fact{
+				{Label: "try", Text: "check that operation's counts and templates against the nodes that the workload creates"}, sheet.Repeat(f.Repeat),
+			}})
+		}
+	}
+	return all
 }
 
 // throughputs returns a table for each clock, with a row for each measurement.
