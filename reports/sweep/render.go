@@ -113,6 +113,7 @@ func (d *Document) causes() (all []sheet.Finding) {
 		cause reports.CauseKey
 	}
 	known, repeated := map[place]int{}, ""
+	failedStep := map[int]int{} // For each value, the finding of a failed step. Checks that are not decided go with it.
 	for _, c := range d.broken() {
 		i := d.valueToExplain(c)
 		r, at, affected := c.Results[i], fmt.Sprintf("at %s=%s", d.Name, d.Values[i]), c.Title
@@ -134,7 +135,17 @@ func (d *Document) causes() (all []sheet.Finding) {
 				key.text = f.Text
 			}
 		}
-		if j, found := known[key]; found {
+		j, found := known[key]
+		if !found && r.Verdict != reports.Failed {
+			j, found = failedStep[i]
+		}
+		if !found {
+			j = len(all)
+		}
+		if c.Source == reports.SourceStep && r.Verdict == reports.Failed {
+			failedStep[i] = j
+		}
+		if found {
 			all[j].Affects = append(all[j].Affects, affected)
 			continue
 		}
@@ -149,7 +160,7 @@ func (d *Document) causes() (all []sheet.Finding) {
 // advice says what to do about a result that has a finding.
 func (d *Document) advice(r *Result) sheet.Fact {
 	for _, f := range r.run.SheetFindings([]reports.Finding{*r.Finding})[0].Facts {
-		if f.Label == "try" {
+		if f.Label == "try" && !strings.HasPrefix(f.Text, "run --") { //wording:allow The flags of one run do not apply to a sweep.
 			return f
 		}
 	}
