@@ -33,6 +33,7 @@ var levels = map[Level][]Code{
 		"webhook-certificate", "instance-types-seen", "imported-control-plane", "allocatable-kept", "enough-partitions", "external-names",
 		"assumed-namespace", "fit-prices", "fit-by-requests", "fit-no-preemption", "fit-order-matters", "nodes-not-removed",
 		"cost-includes-delay", "faults-never-drawn", "outside-budget",
+		"end-state-masked",
 		// What the user has asked for or accepted.
 		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "keeps-writing",
 		"end-state-differs", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without", "hunt-faults",
@@ -56,7 +57,8 @@ var topics = [][]Code{
 	// What the verdict leaves out.
 	{
 		"twin-broken", "not-tried", "fit-others-pending", "fit-weak-today", "not-ready", "inactive", "faults-untried", "availability-unchecked",
-		"passing-states-unchecked", "stability-unchecked", "measures-unchecked", "hunt-judged-in-part", "hunt-never-judged",
+		"passing-states-unchecked", "stability-unchecked", "measures-unchecked", "hunt-judged-in-part", "hunt-never-judged", "turnover-unjudged",
+		"state-not-judged", "ended-before", "stale-restart-impossible", "end-state-unchecked", "end-state-varies",
 	},
 }
 
