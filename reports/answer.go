@@ -97,13 +97,16 @@ func (r *Report) Answer() Answer {
 }
 
 // Lead returns the finding that Answer is about, or nil if there is none. What the scenario asks for comes before the objects that
-// explain it, and a workload before its pods.
+// explain it, and a workload before its pods. An early end comes before the measures that it has left without a value.
 func (r *Report) Lead() *Finding {
 	all := r.Findings()
 	if len(all) == 0 {
 		return nil
 	}
 	i := slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && f.Source != SourceObject })
+	if end := slices.IndexFunc(all, Finding.showsEarlyEnd); end >= 0 && i >= 0 && all[i].Code == CodeMeasureMissing {
+		return &all[end]
+	}
 	if i < 0 && all[0].Code == CodeNotReady {
 		i = slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && r.ExplanationOf(&f).Established })
 	}

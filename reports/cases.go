@@ -93,6 +93,8 @@ type testCase struct {
 	name   string
 	seeds  []uint64
 	repeat string
+	// failing are those of the seeds that have a verdict.
+	failing []uint64
 	// answer is that of the first failure, if it says more than the finding.
 	answer      string
 	failures    []string
@@ -100,7 +102,18 @@ type testCase struct {
 }
 
 func (c *testCase) summary() string {
-	return fmt.Sprintf("failing seeds: %s; repeat with: %s", strings.Trim(fmt.Sprint(c.seeds), "[]"), c.repeat)
+	list := func(label string, seeds []uint64) string {
+		if len(seeds) == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%s: %s; ", label, strings.Trim(fmt.Sprint(seeds), "[]"))
+	}
+	failing := slices.Sorted(slices.Values(c.failing))
+	open := slices.DeleteFunc(slices.Clone(c.seeds), func(seed uint64) bool {
+		_, found := slices.BinarySearch(failing, seed)
+		return found
+	})
+	return list("failing seeds", slices.Compact(failing)) + list("seeds without a verdict", open) + "repeat with: " + c.repeat
 }
 
 // fail records a finding of a run. Continuation lines are indented, so that only the first line of a finding starts at
@@ -186,6 +199,9 @@ func (g *group) cases() []*testCase {
 				}
 			}
 			c.fail(r, message, f.Details)
+			if !f.Undecided {
+				c.failing = append(c.failing, r.Seed)
+			}
 		}
 	}
 	for _, c := range list.all {

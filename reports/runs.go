@@ -12,6 +12,8 @@ import (
 )
 
 // WriteRuns writes the sheet of several runs for a terminal.
+//
+// Deprecated: Use SuiteSheet.
 func WriteRuns(w io.Writer, runs []*Report, s Screen) error {
 	return SuiteSheet(runs).WriteTerminal(w, sheet.Screen(s))
 }
@@ -30,24 +32,33 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		return slices.Index(worstFirst, countRuns(a.runs).verdict()) - slices.Index(worstFirst, countRuns(b.runs).verdict())
 	})
 	total := countRuns(runs)
-	s := &sheet.Sheet{Status: total.verdict().Status(), Reason: suiteReason(all, total), Findings: suiteFindings(all)}
+	findings, worstOf := suiteFindings(all)
+	s := &sheet.Sheet{Status: total.verdict().Status(), Reason: suiteReason(all, total), Findings: findings}
 	s.Extent = fmt.Sprintf("%s, %s simulated", layout.Count(total.all-total.notRun, "run"), layout.Seconds(total.simulated))
 	if len(all) == 1 {
 		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
 	}
 	var rows [][]string
-	var notes []Note
 	var traffic, controllers []string
 	for _, g := range all {
 		prefix, n := "", countRuns(g.runs)
 		if len(all) > 1 {
 			prefix = g.name + ": "
 		}
-		rows = append(rows, []string{g.name, string(n.verdict()), n.String(), layout.Seconds(n.simulated)})
-		for _, note := range g.sheetNotes() {
-			note.Message = prefix + note.Message
-			notes = append(notes, note)
+		seeds := n.String()
+		if n.all == 1 && g.runs[0].Seed > 1 { // "seeds: 3" is easily taken for three seeds.
+			seeds += fmt.Sprintf(" (only seed %d)", g.runs[0].Seed)
 		}
+		rows = append(rows, []string{g.name, string(n.verdict()), seeds, layout.Seconds(n.simulated)})
+		notes := g.sheetNotes()
+		for i := range notes {
+			notes[i].Message = prefix + notes[i].Message
+		}
+		finding, found := worstOf[g]
+		if !found {
+			finding = len(findings)
+		}
+		addNotesOfRuns(s, finding, notes)
 		for _, text := range g.traffic() {
 			traffic = append(traffic, prefix+text)
 		}
@@ -55,7 +66,6 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 			controllers = append(controllers, prefix+text)
 		}
 	}
-	addNotesOfRuns(s, notes)
 	var t tables
 	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated"}, rows)
 	t.sentences("Requests", sheet.Everywhere, traffic...)
@@ -110,25 +120,35 @@ func (n runCounts) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// suiteReason counts what held, and says what went wrong in the first scenario, which is the worst.
+// share counts what failed and what is open, or what held if nothing failed.
+func (n runCounts) share(noun string) string {
+	if n.failed == 0 {
+		return fmt.Sprintf("%d of %s held", n.held, layout.Count(n.all, noun))
+	}
+	text := fmt.Sprintf("%d of %s failed", n.failed, layout.Count(n.all, noun))
+	if n.undecided > 0 {
+		text += fmt.Sprintf(", %d not decided", n.undecided)
+	}
+	return text
+}
+
+// suiteReason counts the results, and says what went wrong in the first scenario, which is the worst.
 func suiteReason(all []*group, total runCounts) string {
-	held, saturated := 0, ""
+	scenarios, saturated := map[Verdict]int{}, ""
 	for _, g := range all {
-		if countRuns(g.runs).verdict() == Held {
-			held++
-		}
+		scenarios[countRuns(g.runs).verdict()]++
 		if len(g.saturation()) > 0 {
 			saturated = whileSaturated
 		}
 	}
-	text := fmt.Sprintf("%s%d of %d scenarios held", saturated, held, len(all))
+	text := saturated + runCounts{all: len(all), held: scenarios[Held], failed: scenarios[Failed], undecided: scenarios[NotSeen]}.share("scenario")
 	if len(all) == 1 {
-		text = fmt.Sprintf("%s%d of %s held", saturated, total.held, layout.Count(total.all, "run"))
+		text = saturated + total.share("run")
 	}
 	if total.notRun > 0 {
 		text += fmt.Sprintf(", %s did not run", layout.Count(total.notRun, "seed"))
 	}
-	if held == len(all) {
+	if scenarios[Held] == len(all) {
 		return text
 	}
 	switch c := all[0].causes()[0][0]; {
@@ -154,14 +174,16 @@ func (g *group) causes() (all [][]runCause) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b []runCause) int {
-		return cmp.Or(cmp.Compare(a[0].findings[0].harm(), b[0].findings[0].harm()), cmp.Compare(len(b), len(a)))
+		return cmp.Or(cmp.Compare(a[0].harm(), b[0].harm()), cmp.Compare(len(b), len(a)))
 	})
 	return all
 }
 
 // suiteFindings begins with the worst cause of each scenario, so that one scenario does not hide the others. It ends with one finding for
-// all seeds that did not run.
-func suiteFindings(all []*group) []sheet.Finding {
+// all seeds that did not run, unless they go with a run that was stopped. worstOf has the index of each scenario's worst cause.
+func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]int) {
+	worstOf = map[*group]int{}
+	stopped := -1
 	var worst, others, notRun []sheet.Finding
 	repeated := map[*Report]bool{}
 	for _, g := range all {
@@ -174,23 +196,30 @@ func suiteFindings(all []*group) []sheet.Finding {
 				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", layout.Count(countRuns(g.runs).notRun, "seed"), g.name))
 				continue
 			}
-			f := overSeeds(g.name, same, len(worst) == 0)
+			f := overSeeds(g.name, same)
 			if !repeated[c.run] {
 				repeated[c.run], f.Facts = true, append(f.Facts, sheet.Repeat(c.run.Repeat))
 			}
 			if i == 0 {
-				worst = append(worst, f)
+				if stopped < 0 && c.findings[0].Code == CodeStopped {
+					stopped = len(worst)
+				}
+				worstOf[g], worst = len(worst), append(worst, f)
 			} else {
 				others = append(others, f)
 			}
 		}
 	}
-	return slices.Concat(worst, others, notRun)
+	if stopped >= 0 && notRun != nil {
+		left := sheet.Fact{Label: "did not run", Text: strings.Join(notRun[0].Affects, ", ")}
+		worst[stopped].Facts, notRun = slices.Insert(worst[stopped].Facts, 0, left), nil
+	}
+	return slices.Concat(worst, others, notRun), worstOf
 }
 
 // overSeeds describes a cause by its first occurrence. The details have all of them.
-func overSeeds(scenario string, same []runCause, inHeadline bool) sheet.Finding {
-	f := same[0].describe(inHeadline)
+func overSeeds(scenario string, same []runCause) sheet.Finding {
+	f := same[0].describe()
 	f.Details = nil
 	var seeds []uint64
 	for _, c := range same {

@@ -173,6 +173,8 @@ func (r *Report) Saturated() []string {
 }
 
 // SaturationLines returns the notes with CodeSaturated for a terminal, followed by an empty line if there are any, and all other notes.
+//
+// Deprecated: Use AddNotes, which puts them on a sheet.
 func SaturationLines(notes []Note, width int) (lines []string, others []Note) {
 	saturation, others := SplitSaturation(notes)
 	for _, text := range saturation {

@@ -6,13 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // SheetFindings returns an entry for each cause of some of the run's findings, the most harmful first.
 func (r *Report) SheetFindings(findings []Finding) (all []sheet.Finding) {
 	for i, c := range r.rankedCauses(findings) {
-		f := c.describe(i == 0)
+		f := c.describe()
 		if i == 0 {
 			f.Facts = append(f.Facts, c.commands()...)
 		}
@@ -28,7 +29,7 @@ type runCause struct {
 }
 
 // rankedCauses groups findings by cause. That of the run's Lead comes first, and the others follow by harm and by number of findings.
-// Steps and expectations that the run did not reach go with what has ended it.
+// Steps, expectations and measures that the run did not reach go with what has ended it.
 func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 	lead := r.Lead()
 	order := func(f Finding) int {
@@ -38,7 +39,13 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 		return f.harm()
 	}
 	findings = slices.SortedStableFunc(slices.Values(findings), func(a, b Finding) int { return cmp.Compare(order(a), order(b)) })
+	endedEarly := slices.ContainsFunc(findings, Finding.showsEarlyEnd)
+	var unmeasured []Finding
 	for _, g := range GroupByCause(findings) {
+		if endedEarly && g.Findings[0].Code == CodeMeasureMissing {
+			unmeasured = append(unmeasured, g.Findings...)
+			continue
+		}
 		if f := &g.Findings[0]; f.Code == CodeStepNotStarted || f.Code == CodeExpectationUndecided || f.Code == CodeStepUnfinished && r.Partial != "" {
 			if i := slices.IndexFunc(all, runCause.isAboutTheEnd); i >= 0 {
 				all[i].findings = append(all[i].findings, g.Findings...)
@@ -46,6 +53,9 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 			}
 		}
 		all = append(all, runCause{r, g.Findings})
+	}
+	if i := slices.IndexFunc(all, func(c runCause) bool { return slices.ContainsFunc(c.findings, Finding.showsEarlyEnd) }); i >= 0 {
+		all[i].findings = append(all[i].findings, unmeasured...)
 	}
 	slices.SortStableFunc(all, func(a, b runCause) int {
 		return cmp.Or(cmp.Compare(order(a.findings[0]), order(b.findings[0])), cmp.Compare(len(b.findings), len(a.findings)))
@@ -62,10 +72,21 @@ func (f *Finding) harm() int {
 	return n
 }
 
+// harm is that of the worst finding.
+func (c runCause) harm() int {
+	worst := slices.MinFunc(c.findings, func(a, b Finding) int { return a.harm() - b.harm() })
+	return worst.harm()
+}
+
+// showsEarlyEnd reports whether the run was stopped, or ended before its steps did.
+func (f Finding) showsEarlyEnd() bool {
+	return f.Source == SourceRun || slices.Contains([]Code{CodeBootFailed, CodeStepUnfinished, CodeStepNotStarted}, f.Code)
+}
+
 // isAboutTheEnd reports whether the cause says that the run ended too early.
 func (c runCause) isAboutTheEnd() bool {
 	f := &c.findings[0]
-	return f.Source == SourceRun || slices.Contains([]Code{CodeBootFailed, CodeStepUnfinished, CodeStepNotStarted, CodeExpectationUndecided}, f.Code)
+	return f.showsEarlyEnd() || f.Code == CodeExpectationUndecided
 }
 
 // key is equal for the same cause with other seeds.
@@ -77,13 +98,28 @@ func (c runCause) key() CauseKey {
 	return CauseKey{Kind: CauseKind(f.Source), Code: f.Code, Reason: f.Reason, Subject: f.Object}
 }
 
-// describe returns the cause without commands. inHeadline says that the sheet's first line has the value that was seen.
-func (c runCause) describe(inHeadline bool) sheet.Finding {
-	r, f := c.run, &c.findings[0]
-	answer, seen := r.AnswerTo(f), r.NameSteps(f.String())
-	if f.Source == SourceStep { // The error of a step without a name may begin with the same command.
-		seen = strings.Replace(seen, f.Object+": "+f.Object+": ", f.Object+": ", 1)
+// inWords returns a finding as its reading has it, or else with its message.
+func (r *Report) inWords(f *Finding) string {
+	name := layout.OneLine(r.NameSteps(f.name()))
+	if layout.Width(name) > longestName {
+		name = layout.Shorten(name, shortName)
 	}
+	worded := *f
+	if reading := r.ReadingOf(f); reading != nil && reading.Seen != "" && !f.Undecided {
+		worded.Message = reading.String()
+		if reading.When != "" {
+			worded.Message += " (" + reading.When + ")"
+		}
+	} else if f.Source == SourceStep { // The error of a step without a name may begin with the same command.
+		worded.Message = strings.TrimPrefix(f.Message, f.Object+": ") //wording:allow It only avoids saying the same twice.
+	}
+	return r.NameSteps(worded.called(name))
+}
+
+// describe returns the cause without commands.
+func (c runCause) describe() sheet.Finding {
+	r, f := c.run, &c.findings[0]
+	answer, seen := r.AnswerTo(f), r.inWords(f)
 	out := sheet.Finding{Text: seen}
 	fact := func(label, text string) {
 		if text != "" {
@@ -92,7 +128,7 @@ func (c runCause) describe(inHeadline bool) sheet.Finding {
 	}
 	switch traced := f.Cause != nil && f.Cause.Kind != CauseUntraced; {
 	case traced && f.Source == SourceObject && f.Cause.Kind != CauseNode && slices.Contains(f.Objects, f.Cause.Witness): // It says the cause itself.
-	case traced && answer.Established:
+	case answer.Established:
 		out.Text = answer.Cause
 	case traced:
 		out.Text = r.NameSteps(f.Cause.Text)
@@ -106,16 +142,13 @@ func (c runCause) describe(inHeadline bool) sheet.Finding {
 		fact("seen", seen)
 	}
 	if last := c.lastObject(); last != nil && !slices.Contains(last.Objects, last.Cause.Witness) {
-		fact("at the end", last.String())
+		fact("at the end", r.inWords(last))
 	}
-	if reading := r.ReadingOf(f); reading != nil && out.Text == seen && !inHeadline && !f.Undecided && f.Source != SourceMeasure {
-		fact("result", r.NameSteps(reading.String()))
-	}
-	if f.Source == SourceExpectation {
-		fact("", strings.Join(f.Details, "; "))
-	} else {
+	if f.Source != SourceExpectation {
 		const shown = 3 // A stack or a history can be long.
 		fact("", strings.Join(f.Details[:min(len(f.Details), shown)], "; "))
+	} else if reading := r.ReadingOf(f); reading == nil || reading.Subject == "" || f.Undecided { // Only the expression says what was read.
+		fact("", strings.Join(f.Details, "; "))
 	}
 	if len(c.findings) > 1 {
 		out.Affects = c.affected()
@@ -211,6 +244,8 @@ func (f *Finding) remedy() string {
 		return fmt.Sprintf("check that the webhook %s has ready pods, and that it allows this object", c.Subject)
 	case c.Field != "":
 		return fmt.Sprintf("check the pods' %s", c.Field)
+	case f.Code == CodeStepUnfinished && f.Reason == ReasonTimedOut:
+		return "if the step only needs more time, allow it with run --duration or the scenario's timeout"
 	case f.Code == CodeMeasureOutOfBounds:
 		return "--verbose for all latencies, or --html FILE for charts"
 	case c.Kind == CauseState, f.Code == CodeExpectationViolated, f.Code == CodeExpectationOverdue:

@@ -16,8 +16,11 @@ func (r *Report) Sheet() *sheet.Sheet {
 		Status: r.Verdict().Status(), Subject: fmt.Sprintf("%s, seed %d", r.Scenario.Name, r.Seed), Reason: r.reason(),
 		Question: r.Scenario.Description, Findings: r.SheetFindings(r.Findings()), Extent: r.extent(), Digest: r.Digest,
 	}
+	if n := len(s.Findings); n > 2 { // Two are seen at a glance.
+		s.Reason = fmt.Sprintf("%d causes; %s", n, s.Reason)
+	}
 	g := &group{runs: []*Report{r}}
-	addNotesOfRuns(s, g.sheetNotes())
+	addNotesOfRuns(s, 0, g.sheetNotes())
 	var t tables
 	t.whatHeld(r)
 	t.sentences("Requests", sheet.Everywhere, g.traffic()...)
@@ -57,7 +60,7 @@ func (r *Report) checked() string {
 		parts = append(parts, layout.Count(n, "measure")+state)
 	}
 	if len(parts) == 0 {
-		parts = append(parts, layout.Count(len(r.Timeline), "step")+" done")
+		parts = append(parts, layout.Count(len(r.stepsAfterBoot()), "step")+" done")
 	}
 	if n := len(r.NotMeasured()); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d not measured", n))
@@ -65,10 +68,12 @@ func (r *Report) checked() string {
 	return strings.Join(parts, ", ") + ", and no built-in check failed"
 }
 
+// shortName is the width of a name that leaves room for a message in the same line.
+const shortName = 50
+
 // shortfall says what went wrong in a finding, without the cause.
 func (r *Report) shortfall(f *Finding) string {
-	const longest = 50
-	name := layout.Shorten(layout.OneLine(r.NameSteps(f.name())), longest)
+	name := layout.Shorten(layout.OneLine(r.NameSteps(f.name())), shortName)
 	switch {
 	case !f.Undecided && r.ReadingOf(f) != nil:
 		return r.AnswerTo(f).Text
@@ -76,6 +81,8 @@ func (r *Report) shortfall(f *Finding) string {
 		return "it did not run"
 	case f.Source == SourceRun:
 		return "the run did not reach its end"
+	case f.Code == CodeStepUnfinished:
+		return "the run ended during " + name
 	case f.Undecided:
 		return "no verdict on " + name
 	case f.Source == SourcePromise:
@@ -101,7 +108,11 @@ func (r *Report) extent() string {
 	if r.Partial != "" && r.Digest == "" {
 		return ""
 	}
-	text := fmt.Sprintf("%s simulated in %s, ", layout.Seconds(r.SimulatedSeconds), seconds(r.Host.Seconds))
+	text := layout.Seconds(r.SimulatedSeconds) + " simulated"
+	if r.Host.Seconds > 0 {
+		text += " in " + seconds(r.Host.Seconds)
+	}
+	text += ", "
 	if l := r.StoreLoad; l != nil {
 		return text + fmt.Sprintf("%s, %s and %s of watches checked", layout.Count(r.Cluster.EtcdMembers, "store member"),
 			layout.Count(int(l.Answered+l.Failed+l.Refused), "answer"), layout.Count(int(l.Events), "event"))
@@ -110,9 +121,11 @@ func (r *Report) extent() string {
 }
 
 // sheetNotes returns the notes of all runs, except what the section about requests says. Measurements that were not made are named together
-// first, because a terminal may have room for only one note of a code.
+// first, because a terminal may have room for only one note of a code. Of a detail, the first seed's text stands for all.
 func (g *group) sheetNotes() []Note {
-	notes := g.notes(func(n Note) bool { return n.Code != CodeRequestsSent }, true)
+	notes := slices.Concat(
+		g.notes(func(n Note) bool { return n.Code.Level() != Detail }, true),
+		g.notes(func(n Note) bool { return n.Code.Level() == Detail && n.Code != CodeRequestsSent }, false))
 	var names []string
 	for _, n := range notes {
 		if isNotMeasured(n) && !slices.Contains(names, n.Subject) {
@@ -125,45 +138,64 @@ func (g *group) sheetNotes() []Note {
 	return slices.Insert(notes, slices.IndexFunc(notes, isNotMeasured), Note{Code: CodeNotMeasured, Message: "not measured: " + strings.Join(names, ", ")})
 }
 
-// addNotesOfRuns is AddNotes with the advice before the other facts, where a short form does not leave it out.
-func addNotesOfRuns(s *sheet.Sheet, notes []Note) {
-	if len(s.Findings) == 0 {
-		AddNotes(s, notes...)
-		return
+// addNotesOfRuns is AddNotes with the advice before the other facts of a finding, where a short form does not leave it out. If there is no
+// finding with that index, the advice goes with what to do next.
+func addNotesOfRuns(s *sheet.Sheet, finding int, notes []Note) {
+	var added sheet.Sheet
+	AddNotes(&added, notes...)
+	s.Notes = append(s.Notes, added.Notes...)
+	if finding < len(s.Findings) {
+		s.Findings[finding].Facts = slices.Concat(added.Next, s.Findings[finding].Facts)
+	} else {
+		s.Next = append(s.Next, added.Next...)
 	}
-	first, own := &s.Findings[0], len(s.Findings[0].Facts)
-	AddNotes(s, notes...)
-	first.Facts = slices.Concat(first.Facts[own:], first.Facts[:own])
 }
+
+// heldAs says what it means that an expectation of a kind has held.
+var heldAs = map[string]string{"always": "throughout", "never": "throughout", "finally": "at the end"}
 
 // whatHeld lists the expectations and measures that held, or the steps of a successful run that has neither.
 func (t *tables) whatHeld(r *Report) {
-	var rows [][]string
+	var rows, measured [][]string
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
-		result := e.Kind
+		result, title := heldAs[e.Kind], e.Title()
+		if e.Kind == "never" && derivedID.MatchString(e.ID) { // The title is the expression, which was false.
+			title = "never " + title
+		}
 		if e.Kind == "eventually" {
 			result = "after " + at(e.At)
 		} else if e.Reading != nil && e.Reading.Number != nil {
 			result = e.Reading.Value
 		}
 		if e.Verdict == Held {
-			rows = append(rows, []string{e.Title(), result})
+			rows = append(rows, []string{title, result})
 		}
 	}
 	for i := range r.Measures {
-		if m := &r.Measures[i]; m.Verdict == Held {
+		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() {
+			measured = append(measured, []string{r.NameSteps(m.Metric), m.amount()})
+		} else if m.Verdict == Held {
 			rows = append(rows, []string{r.NameSteps(m.Metric) + ", " + m.Bound, m.amount()})
 		}
 	}
 	header := []string{"what held", "result"}
-	if len(rows) == 0 && r.Held() {
+	if len(rows)+len(measured) == 0 && r.Held() {
 		header = []string{"step", "done after"}
-		for i := range r.Timeline {
-			rows = append(rows, []string{r.Timeline[i].description(), at(r.Timeline[i].Ended)})
+		for _, s := range r.stepsAfterBoot() {
+			rows = append(rows, []string{s.description(), at(s.Ended)})
 		}
 	}
 	t.add("", sheet.AsText, header, rows)
+	t.add("", sheet.AsText, []string{"measured, without a threshold", "value"}, measured)
+}
+
+// stepsAfterBoot leaves out the boot, at whose end the time of steps begins.
+func (r *Report) stepsAfterBoot() []Step {
+	if len(r.Timeline) > 0 && r.Timeline[0].ID == "boot" {
+		return r.Timeline[1:]
+	}
+	return r.Timeline
 }
 
 // description returns what a step does, after its name if it has one.

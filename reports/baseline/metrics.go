@@ -152,7 +152,10 @@ func starts(r *reports.Report) (all []Metric) {
 			continue // In older reports this stage includes the queue.
 		}
 		name := reports.StageName(s.Name)
-		all = append(all, Metric{Name: name + " mean", Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true})
+		all = append(all, Metric{
+			Name: name + " mean", title: "mean time of starting pods in the " + s.Name + " stage",
+			Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true,
+		})
 	}
 	return all
 }

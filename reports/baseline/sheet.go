@@ -2,7 +2,7 @@ package baseline
 
 import (
 	"cmp"
-	"strings"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -23,7 +23,11 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Findings = append(s.Findings, scenario.regressionsByStep()...)
 	}
 	for _, problem := range r.Problems {
-		s.Findings = append(s.Findings, sheet.Finding{Text: problem})
+		if r.broke() { // That is why.
+			s.Findings[0].Details = append(s.Findings[0].Details, problem)
+		} else {
+			s.Findings = append(s.Findings, sheet.Finding{Text: problem})
+		}
 	}
 	if r.Regressed() {
 		advice := "find what has changed since the baseline; if it is intended, write a new one with --json"
@@ -42,6 +46,9 @@ func (r *Result) Sheet() *sheet.Sheet {
 // AddTo adds the comparison to the sheet of the runs that were compared, which gets the worse of the two verdicts.
 func (r *Result) AddTo(s *sheet.Sheet) {
 	own := r.Sheet()
+	if len(s.Findings) > 0 {
+		r.tabulateFailures(own)
+	}
 	if reason := own.Subject + ": " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
 		s.Status, s.Reason = own.Status, reason+"; otherwise "+s.Reason
 	} else {
@@ -51,6 +58,25 @@ func (r *Result) AddTo(s *sheet.Sheet) {
 		s.Status = sheet.Failed
 	}
 	s.Findings, s.Sections, s.Notes = append(s.Findings, own.Findings...), append(s.Sections, own.Sections...), append(s.Notes, own.Notes...)
+}
+
+// tabulateFailures replaces the findings about runs that no longer hold by a table, since the sheet of those runs has their causes.
+func (r *Result) tabulateFailures(s *sheet.Sheet) {
+	var rows [][]string
+	told := map[string]bool{}
+	for _, scenario := range r.Scenarios {
+		for i, f := range scenario.findings {
+			if f.Code == codeFailedNow {
+				told[scenario.Name+" "+scenario.Problems[i]], rows = true, append(rows, []string{scenario.Name, seedList(f.Seeds)})
+			}
+		}
+	}
+	if len(rows) > 0 {
+		s.Findings = slices.DeleteFunc(s.Findings, func(f sheet.Finding) bool { return told[f.Text] })
+		s.Sections = slices.Insert(s.Sections, 0, sheet.Section{
+			Title: "Held in the baseline, but not now, so no metrics were compared", Shown: sheet.EvenQuiet, Table: sheet.Table([]string{"scenario", "seeds"}, rows),
+		})
+	}
 }
 
 // regressionsByStep has one finding for the metrics that have been worse since the same step. The worst speaks for them.
@@ -97,9 +123,5 @@ func (r *Result) changes() (sections []sheet.Section) {
 }
 
 func (c *Change) row(scenario string) []string {
-	change, _, found := strings.Cut(c.text(), ", was")
-	if !found {
-		change = ""
-	}
-	return []string{c.shownName(), scenario, c.amount(c.Before), c.amount(c.After), change}
+	return []string{c.shownName(), scenario, c.amount(c.Before), c.amount(c.After), c.relative()}
 }

@@ -92,6 +92,14 @@ func (c *Change) evidence() string {
 
 // text says in a few words how a metric has changed, for beside its value.
 func (c *Change) text() string {
+	if change := c.relative(); change != "" {
+		return change + ", was " + c.amount(c.Before)
+	}
+	return "was " + c.amount(c.Before)
+}
+
+// relative returns the change as a share or a factor, or "" if it has none.
+func (c *Change) relative() string {
 	word := "more"
 	if c.Difference < 0 {
 		word = "less"
@@ -99,11 +107,11 @@ func (c *Change) text() string {
 	share := math.Abs(c.share(c.Difference))
 	switch {
 	case share == 0 || math.IsInf(share, 0) || math.IsNaN(share):
-		return "was " + c.amount(c.Before)
+		return ""
 	case share >= manyTimes:
-		return fmt.Sprintf("%.0f times, was %s", share+1, c.amount(c.Before))
+		return fmt.Sprintf("%.0f times", share+1)
 	}
-	return fmt.Sprintf("%s %s, was %s", percent(share), word, c.amount(c.Before))
+	return percent(share) + " " + word
 }
 
 // amount formats a value with its unit.

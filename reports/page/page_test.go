@@ -77,7 +77,7 @@ func TestSuites(t *testing.T) {
 	other := failing()
 	other.Scenario.Name, other.Expectations = "other", nil
 	text := written(t, other, held, failing())
-	for _, want := range []string{"1 of 2 scenarios held", "3 runs", "1 held, 1 failed</td>", "seed 7: ", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
+	for _, want := range []string{"1 of 2 scenarios failed", "3 runs", "1 held, 1 failed</td>", "seed 7: ", `<a href="#run-3">shop`, `<a href="#run-1">other`} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -216,14 +216,14 @@ func TestAnswerComesFirst(t *testing.T) {
 	if strings.Contains(first, "replicas &gt;= 3") || strings.Contains(first, "--html") {
 		t.Errorf("the first screen has the expression, or advises a page: %s", first)
 	}
-	answer, rest, _ := strings.Cut(written(t, r), "</h1>")
+	_, rest, _ := strings.Cut(written(t, r), "<details")
 	order := `(?s)Do we survive\?.*>2 were available; 3 were wanted</h1>.*class="findings">.*a node was down.*>at least 3<.*<option selected="">node b<`
 	if !regexp.MustCompile(order).MatchString(first) {
 		t.Errorf("the first screen is %s", first)
 	}
 	for _, detail := range []string{"revision 17", "replicas &gt;= 3"} {
-		if strings.Contains(answer, detail) || !strings.Contains(rest, detail) {
-			t.Errorf("%q is not below the answer", detail)
+		if strings.Contains(first, detail) || !strings.Contains(rest, detail) {
+			t.Errorf("%q is not below the first screen", detail)
 		}
 	}
 }
@@ -253,7 +253,7 @@ func TestSpreadOverSeeds(t *testing.T) {
 	}
 	text := written(t, runs...)
 	for _, want := range []string{
-		"2 of 3 runs held", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
+		"1 of 3 runs failed", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
 		`class="dot" style="left:25%" title="seed 1: 6 s"`, `class="dot failed" style="left:100%"`,
 	} {
 		if !strings.Contains(text, want) {

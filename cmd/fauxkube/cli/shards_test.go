@@ -148,8 +148,8 @@ func TestMergedShardsEqualTheWholeCommand(t *testing.T) {
 		shards []int
 		cheap  bool
 	}{
-		{"test", "test suite --seeds 1-2", "--markdown out/md --csv out/csv", "1 of 2 scenarios held", []int{3, 1, 2, 5}, true},
-		{"run", "run suite/fails.yaml --seeds 1-3", "--markdown out/md --csv out/csv", "0 of 3 runs held", []int{2, 4}, false},
+		{"test", "test suite --seeds 1-2", "--markdown out/md --csv out/csv", "1 of 2 scenarios failed", []int{3, 1, 2, 5}, true},
+		{"run", "run suite/fails.yaml --seeds 1-3", "--markdown out/md --csv out/csv", "3 of 3 runs failed", []int{2, 4}, false},
 		{"sweep", "run small.yaml --vary nodes=1,2 --seeds 1-2", "--markdown out/md --csv out/csv", "nodes", []int{3, 5}, false},
 		{"compare", "compare small.yaml --scheduler default,bin-packing --seeds 2", "--markdown out/md", "2 schedulers, seeds 1-2", []int{3, 2, 5}, false},
 		{"drill", "drill -f web.yaml --nodes 2 --external-control-plane", "", "drain", []int{2, 3, 7}, false},

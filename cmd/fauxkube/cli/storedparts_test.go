@@ -44,7 +44,7 @@ func checkStoredParts(t *testing.T, s programFolder) {
 	}{
 		{"run", 0, "2 []", "digest: cbcda84bcf8be13b"},
 		{"sweep", 0, "2 []", "nodes"},
-		{"test", statusFailed, "2 [expectation-violated not-ready not-ready not-ready not-ready]", "1 of 2 scenarios held"},
+		{"test", statusFailed, "2 [expectation-violated not-ready not-ready not-ready not-ready]", "1 of 2 scenarios failed"},
 		{"compare", 0, "4 []", "built-in (92253ffe)"},
 		{"drill", 0, "10 []", "deployment/web"},
 		{"cluster", statusFailed, "8 [single-zone]", "takes 2m32s"},

@@ -19,6 +19,9 @@ import (
 // exceeded is how the API server refuses a pod for which a quota has no room.
 var exceeded = regexp.MustCompile(`exceeded quota: ([^,]+),`)
 
+// noAccount is how it refuses a pod whose ServiceAccount does not exist.
+var noAccount = regexp.MustCompile(`serviceaccount "([^"]+)" not found`)
+
 // failedCreations returns the messages of the events about pods that controllers could not create.
 func failedCreations(store *cluster.Store) map[types.UID][]string {
 	all := map[types.UID][]string{}
@@ -30,8 +33,8 @@ func failedCreations(store *cluster.Store) map[types.UID][]string {
 	return all
 }
 
-// fullQuota returns the name of the quota that refuses the pods of a workload, or "". events has its failed creations.
-func fullQuota(o api.Object, events []string) string {
+// refusedFor returns the name that a pattern finds in the refusals of a workload's pods, or "". events has its failed creations.
+func refusedFor(pattern *regexp.Regexp, o api.Object, events []string) string {
 	var refusals []string
 	switch o := o.(type) {
 	case *appsv1.ReplicaSet:
@@ -45,8 +48,8 @@ func fullQuota(o api.Object, events []string) string {
 	default: // Other workloads have no condition for it.
 		refusals = events
 	}
-	if quota := exceeded.FindStringSubmatch(strings.Join(refusals, "\n")); quota != nil {
-		return quota[1]
+	if name := pattern.FindStringSubmatch(strings.Join(refusals, "\n")); name != nil {
+		return name[1]
 	}
 	return ""
 }

@@ -32,8 +32,14 @@ func (r *rootFinder) of(s *suspect, f *reports.Finding) reports.RootCause {
 	case *corev1.Pod:
 		return r.ofPod(o, f.Reason)
 	}
-	if name := fullQuota(s.object, r.creations[s.object.GetUID()]); name != "" {
+	if name := refusedFor(exceeded, s.object, r.creations[s.object.GetUID()]); name != "" {
 		return reports.RootCause{Kind: reports.CauseQuota, Reason: "FailedCreate", Object: refs.To(api.ResourceQuotas, api.Key(s.object.GetNamespace(), name))}
+	}
+	if name := refusedFor(noAccount, s.object, r.creations[s.object.GetUID()]); name != "" {
+		key := api.Key(s.object.GetNamespace(), name)
+		if _, exists := r.store.Get(api.ServiceAccounts, key); !exists { // An event may be older than the account.
+			return reports.RootCause{Kind: reports.CauseMissing, Reason: "FailedCreate", Object: refs.To(api.ServiceAccounts, key)}
+		}
 	}
 	return stateOf(r.store, s.object, f.Reason)
 }

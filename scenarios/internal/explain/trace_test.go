@@ -54,6 +54,9 @@ func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 			ready + `, {after: a, within: 100s, eventually: "ready(get('Service', 'default/a')) && ` +
 				`list('EndpointSlice', 'default', 'kubernetes.io/service-name=a').exists(s, s.endpoints.exists(e, e.conditions.ready))"}`, "state a",
 		},
+		"one ServiceAccount": {
+			strings.ReplaceAll(deploy("a", "image: web")+deploy("b", "image: web"), "containers:", "serviceAccountName: robot, containers:"), ready, "missing robot",
+		},
 		"equal crashes": {deploy("a", crash) + deploy("b", crash), "", "state a; state b"},
 		"no room":       {deploy("a", large) + deploy("b", large), ready, "scheduling Insufficient cpu, node(s) had untolerated taint(s)"},
 		"one Secret":    {deploy("a", secret) + deploy("b", secret), ready, "missing db"},

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/page"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -99,7 +100,7 @@ func TestEveryOutputHasTheCauseBeforeTheFindings(t *testing.T) {
 	summary.Tallies[0].AddRun(r)
 	for name, write := range map[string]func(io.Writer) error{
 		"terminal":    func(w io.Writer) error { return r.WriteTerminal(w, reports.Screen{Width: 100}) },
-		"runs":        func(w io.Writer) error { return reports.WriteRuns(w, runs, reports.Screen{Width: 100}) },
+		"runs":        func(w io.Writer) error { return reports.SuiteSheet(runs).WriteTerminal(w, sheet.Screen{Width: 100}) },
 		"JSON":        func(w io.Writer) error { _, err := w.Write(r.JSON()); return err },
 		"Markdown":    func(w io.Writer) error { return reports.WriteMarkdown(w, runs) },
 		"JUnit":       func(w io.Writer) error { return reports.WriteJUnit(w, runs) },

@@ -41,8 +41,8 @@ var pages = []struct {
 	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`^held .*no built-in check failed`, `Timeline`}},
 	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Insufficient cpu`}},
 	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
-	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 runs held`, `was wanted`, `time .*tolerationSeconds`}},
-	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`^failed .*1 of 3 scenarios held`, `wanted .*seed \d`}},
+	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 runs failed`, `was wanted`, `time .*tolerationSeconds`}},
+	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`^failed .*2 of 3 scenarios failed`, `wanted .*seed \d`}},
 	{name: "baseline", commands: []command{
 		{0, "run scale-up --seeds 1-2 --json before.json"},
 		{1, "test scale-up --seeds 1-2 --baseline before.json --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --html PAGE"},

@@ -1,0 +1,51 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestStoppedSuiteHasOneFinding(t *testing.T) {
+	stopped := sample(1, Held)
+	stopped.Partial, stopped.PartialProblem = "stopped", &Problem{Code: CodeStopped}
+	stopped.Measures = []Measure{{ID: "m", Verdict: NotSeen, Message: "did not converge", Problem: &Problem{Code: CodeMeasureMissing}}}
+	runs := []*Report{stopped, {Scenario: stopped.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &Problem{Code: CodeNotRun}}}
+	if all := SuiteSheet(runs).Findings; len(all) != 1 || all[0].Text != "shop, seed 1: stopped" || all[0].Facts[0].Text != "1 seed of shop" {
+		t.Errorf("the findings are %+v", all)
+	}
+	cases := groups(runs)[0].cases()
+	if got := cases[len(cases)-1].summary(); !strings.HasPrefix(got, "seeds without a verdict: 1 2;") {
+		t.Errorf("JUnit says %q", got)
+	}
+}
+
+func TestAdviceStaysWithItsScenario(t *testing.T) {
+	a, b := sample(1, Failed), sample(3, Failed)
+	b.Scenario.Name = "other"
+	b.AddNote(Note{Kind: Remark, Code: "missing-namespace", Message: "create it"})
+	s := SuiteSheet([]*Report{a, b})
+	if strings.Contains(fmt.Sprint(s.Findings[0]), "create it") || s.Findings[1].Facts[0].Text != "other: create it" {
+		t.Errorf("the findings are %+v", s.Findings)
+	}
+	if got := s.Sections[0].Table[2][2].Text; got != "1 failed (only seed 3)" {
+		t.Errorf("the seeds are %q", got)
+	}
+}
+
+func TestOnlyChecksAreSaidToHold(t *testing.T) {
+	r := sample(1, Held)
+	r.Host, r.Expectations[0].Kind = Host{}, "never"
+	r.Measures = []Measure{{Metric: "pods", Value: new(3.0), Bound: HigherIsBetter, Verdict: Held}}
+	s := r.Sheet()
+	if held := s.Sections[0].Table; len(held) != 2 || held[1][1].Text != "throughout" || s.Sections[1].Table[1][0].Text != "pods" {
+		t.Errorf("the tables are %+v", s.Sections[:2])
+	}
+	if strings.Contains(s.Extent, " in ") {
+		t.Errorf("%q has a host time", s.Extent)
+	}
+	r.Expectations, r.Measures, r.Timeline = nil, nil, []Step{{ID: "boot", Verdict: Held}, r.Timeline[0]}
+	if steps := r.Sheet().Sections[0].Table; len(steps) != 2 {
+		t.Errorf("the steps are %+v", steps)
+	}
+}
