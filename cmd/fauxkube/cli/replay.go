@@ -71,7 +71,8 @@ func replaySession(ctx context.Context, a *app, path, scenario string) error {
 		return files.abort(a.newSummary(), err)
 	}
 	s := sessionSheet(nil, replayed.Report)
-	s.Extent, s.Digest = fmt.Sprintf("%d requests repeated, until %v since the steps began", replayed.Requests, replayed.Until), replayed.Report.Digest
+	s.Digest = replayed.Report.Digest
+	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began", replayed.Requests, layout.Seconds(replayed.Until.Seconds()))
 	if opening := replayed.Opening; opening != nil {
 		for _, f := range opening.SheetFindings(findingsNotIn(replayed.Report, opening.Findings())) {
 			f.Text = "before clients connected: " + f.Text
