@@ -187,7 +187,7 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 	var worst, others, notRun []sheet.Finding
 	repeated := map[*Report]bool{}
 	for _, g := range all {
-		for i, same := range g.causes() {
+		for _, same := range g.causes() {
 			c := same[0]
 			if c.findings[0].Code == CodeNotRun {
 				if notRun == nil {
@@ -200,7 +200,7 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 			if !repeated[c.run] {
 				repeated[c.run], f.Facts = true, append(f.Facts, sheet.Repeat(c.run.Repeat))
 			}
-			if i == 0 {
+			if _, found := worstOf[g]; !found {
 				if stopped < 0 && c.findings[0].Code == CodeStopped {
 					stopped = len(worst)
 				}

@@ -11,11 +11,13 @@ func TestStoppedSuiteHasOneFinding(t *testing.T) {
 	stopped.Partial, stopped.PartialProblem = "stopped", &Problem{Code: CodeStopped}
 	stopped.Measures = []Measure{{ID: "m", Verdict: NotSeen, Message: "did not converge", Problem: &Problem{Code: CodeMeasureMissing}}}
 	runs := []*Report{stopped, {Scenario: stopped.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &Problem{Code: CodeNotRun}}}
-	if all := SuiteSheet(runs).Findings; len(all) != 1 || all[0].Text != "shop, seed 1: stopped" || all[0].Facts[0].Text != "1 seed of shop" {
+	runs = append(runs, new(*runs[1])) // Most seeds did not run.
+	runs[2].Seed = 3
+	if all := SuiteSheet(runs).Findings; len(all) != 1 || all[0].Text != "shop, seed 1: stopped" || all[0].Facts[0].Text != "2 seeds of shop" {
 		t.Errorf("the findings are %+v", all)
 	}
 	cases := groups(runs)[0].cases()
-	if got := cases[len(cases)-1].summary(); !strings.HasPrefix(got, "seeds without a verdict: 1 2;") {
+	if got := cases[len(cases)-1].summary(); !strings.HasPrefix(got, "seeds without a verdict: 1 2 3;") {
 		t.Errorf("JUnit says %q", got)
 	}
 }
