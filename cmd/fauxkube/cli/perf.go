@@ -118,13 +118,11 @@ func perfScheduler(ctx context.Context, a *app, f *perfFlags, configs []string, 
 		return w.abort(summary, err)
 	}
 	r.Notes = append(r.Notes, a.seedWarning(f.seeds)...)
-	if summary.Tallies, summary.Notes = append(summary.Tallies, r.Tallies...), r.Notes; err != nil {
-		aborted(summary, err)
-	}
+	summary.Tallies, summary.Notes = append(summary.Tallies, r.Tallies...), r.Notes
 	if !r.HasFigures() { // Earlier figures stay in their file.
 		w.files["json"].discard()
 		delete(w.files, "json")
 	}
-	found := result{sheet: r.Sheet(), summary: summary, json: r.WriteJSON}
+	found := result{sheet: r.Sheet(), summary: summary, json: r.WriteJSON}.endedBy(err)
 	return cmp.Or(errors.Join(f.batch.saved(errors.Join(err, w.save(found))), printSheet(a, found.sheet)), verdictError(summary))
 }
