@@ -103,6 +103,9 @@ func (r *Report) Lead() *Finding {
 	if len(all) == 0 {
 		return nil
 	}
+	if end := onlyCutOff(all); end >= 0 {
+		return &all[end]
+	}
 	i := slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && f.Source != SourceObject })
 	if end := slices.IndexFunc(all, Finding.showsEarlyEnd); end >= 0 && i >= 0 && all[i].Code == CodeMeasureMissing {
 		return &all[end]

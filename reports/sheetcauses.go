@@ -39,6 +39,9 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 		return f.harm()
 	}
 	findings = slices.SortedStableFunc(slices.Values(findings), func(a, b Finding) int { return cmp.Compare(order(a), order(b)) })
+	if onlyCutOff(findings) >= 0 {
+		return []runCause{{r, findings}}
+	}
 	endedEarly := slices.ContainsFunc(findings, Finding.showsEarlyEnd)
 	var unmeasured []Finding
 	for _, g := range GroupByCause(findings) {
@@ -81,6 +84,19 @@ func (c runCause) harm() int {
 // showsEarlyEnd reports whether the run was stopped, or ended before its steps did.
 func (f Finding) showsEarlyEnd() bool {
 	return f.Source == SourceRun || slices.Contains([]Code{CodeBootFailed, CodeStepUnfinished, CodeStepNotStarted}, f.Code)
+}
+
+// onlyCutOff returns the index of a finding about the early end of a run, if all others only say that something was not done yet.
+// Otherwise it returns -1.
+func onlyCutOff(all []Finding) int {
+	isEnd := func(f Finding) bool { return f.Undecided && (f.showsEarlyEnd() || f.Code == CodeExpectationUndecided) }
+	saysMore := func(f Finding) bool {
+		return !isEnd(f) && f.Code != CodeMeasureMissing && (f.Code != CodeNotReady || f.Reason != "NotReady")
+	}
+	if slices.ContainsFunc(all, saysMore) {
+		return -1
+	}
+	return slices.IndexFunc(all, isEnd)
 }
 
 // isAboutTheEnd reports whether the cause says that the run ended too early.
@@ -176,6 +192,9 @@ func (c runCause) affected() (names []string) {
 		name := c.run.NameSteps(f.name())
 		if f.Source == SourceExpectation {
 			name = "“" + name + "”"
+		}
+		if m := slices.IndexFunc(c.run.Measures, func(m Measure) bool { return m.ID == f.Subject }); m >= 0 && f.Source == SourceMeasure {
+			name = c.run.Measures[m].Title()
 		}
 		if f.Undecided {
 			name += " (not decided)"

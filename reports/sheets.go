@@ -18,6 +18,8 @@ func (r *Report) Sheet() *sheet.Sheet {
 	}
 	if n := len(s.Findings); n > 2 { // Two are seen at a glance.
 		s.Reason = fmt.Sprintf("%d causes; %s", n, s.Reason)
+	} else if unmet := len(slices.DeleteFunc(slices.Clone(r.Expectations), func(e Expectation) bool { return e.Verdict != Failed })); unmet > 2 {
+		s.Reason = fmt.Sprintf("%d expectations failed; %s", unmet, s.Reason)
 	}
 	g := &group{runs: []*Report{r}}
 	addNotesOfRuns(s, 0, g.sheetNotes())
@@ -35,7 +37,9 @@ func (r *Report) Sheet() *sheet.Sheet {
 func (r *Report) reason() string {
 	text := r.checked()
 	if lead := r.Lead(); lead != nil {
-		text = r.shortfall(lead)
+		if text = r.shortfall(lead); lead.Code == CodeExpectationUndecided && r.Verdict() == Failed {
+			text = "the run ended before everything was ready"
+		}
 	}
 	if len(r.Saturated()) > 0 {
 		return whileSaturated + text

@@ -250,7 +250,7 @@ webhooks:
 	}
 	r := d.drill(t, "", Options{}, NodeLoss)
 	checkFindings(t, r, "deployment/policy not-recovered NodeLoss")
-	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks", "Exclude its own namespace", "deployment/files writes to the hostPath /data")
+	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks", "exclude its own namespace", "deployment/files writes to the hostPath /data")
 }
 
 func TestHarmWhileAChangeIsAppliedFails(t *testing.T) {

@@ -181,7 +181,10 @@ func (v *overview) excuses() string {
 		}
 	}
 	slices.Sort(all)
-	return cmp.Or(strings.Join(slices.Compact(all), ", or "), "not counted")
+	if all = slices.Compact(all); len(all) > 1 {
+		return "partly " + strings.Join(all, ", partly ")
+	}
+	return cmp.Or(strings.Join(all, ""), "not counted")
 }
 
 // longestOutage is about the workloads with a single replica that were down, if there are any.

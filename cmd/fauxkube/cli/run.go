@@ -128,6 +128,12 @@ func (f *runFlags) addSource(c *cobra.Command) {
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 }
 
+// addAccepted adds the flags that excuse objects.
+func (l *changes) addAccepted(flags *pflag.FlagSet) {
+	flags.StringSliceVar(&l.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS` without simulating or checking them, such as NetworkPolicy,Ingress")
+	flags.StringSliceVar(&l.acceptUnready, "accept-unready", nil, "`OBJECTS` that may be unready when the run ends, such as deployment/default/web,pod/default/job-*")
+}
+
 // addNamespace is apart from addManifests because get and describe have kubectl's --namespace.
 func (f *runFlags) addNamespace(flags *pflag.FlagSet) {
 	flags.StringVarP(&f.namespace, "namespace", "n", "", "`NAMESPACE` of the manifests' objects, with -f")
@@ -142,8 +148,7 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.externalControlPlane, "external-control-plane", false, "simulate a managed control plane, whose hosts are not Nodes, as on EKS, GKE and AKS")
 	flags.StringSliceVar(&f.csiDrivers, "csi-drivers", nil, "`NAMES` of the CSI drivers that your StorageClasses need, such as ebs.csi.aws.com")
 	flags.BoolVar(&f.skipUnknownKinds, "skip-unknown-kinds", false, "leave out objects of kinds that the simulated API server does not know, and list them")
-	flags.StringSliceVar(&f.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS` without simulating or checking them, such as NetworkPolicy,Ingress")
-	flags.StringSliceVar(&f.acceptUnready, "accept-unready", nil, "`OBJECTS` that may be unready when the run ends, such as deployment/default/web,pod/default/job-*")
+	f.addAccepted(flags)
 	f.addSettings(flags)
 }
 

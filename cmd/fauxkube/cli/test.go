@@ -69,6 +69,7 @@ Fauxkube; 130 interrupted.`,
 	flags.StringVar(&f.baseline, "baseline", "", "compare with the earlier reports in `FILE`, and fail if something is worse")
 	addThreshold(c, &f.threshold)
 	f.addSettings(flags)
+	f.addAccepted(flags)
 	a.addSecondRuns(flags)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 	return c
