@@ -101,9 +101,9 @@ func execute(t *testing.T, folder, line, shown string) {
 	}
 }
 
-// withoutNumbers returns the lines of a text, with # for each word that has a digit.
+// withoutNumbers returns the lines of a text, with # for each word that has a digit, and for the random names of backups.
 func withoutNumbers(text string) (lines []string) {
-	for line := range strings.Lines(regexp.MustCompile(`\S*\d\S*`).ReplaceAllString(text, "#")) {
+	for line := range strings.Lines(regexp.MustCompile(`\S*(\d|-backup-[a-z]{5})\S*`).ReplaceAllString(text, "#")) {
 		lines = append(lines, strings.Join(strings.Fields(line), " "))
 	}
 	return lines

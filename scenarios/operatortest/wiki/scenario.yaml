@@ -5,6 +5,8 @@ metadata:
   annotations: {description: "a Wiki is created, deleted, and created again with another host name"}
 spec:
   controllers: [wiki-operator]
+  cluster:
+    images: {"registry.example.com/wiki-backup:1": {runFor: 1s}}
   steps:
   - name: install
     kubectl:
