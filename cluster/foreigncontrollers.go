@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/internal/child"
 	"github.com/fauxkube/fauxkube/cluster/internal/gate"
 	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
@@ -149,11 +150,12 @@ func (k *realController) start(pod *corev1.Pod) *turns.Start {
 }
 
 func (c *Cluster) startGuest(s *turns.Start, log io.Writer) (turns.Guest, error) {
+	file := foreign.ProgramFile(s.Controller)
 	return c.recordedGuest(s, func(second bool) (turns.Guest, error) {
 		if second {
-			return child.Start(s, child.Options{})
+			return child.Start(s, child.Options{Executable: file})
 		}
-		return child.Start(s, child.Options{Log: log, CPU: &c.controllers.activity.cpu})
+		return child.Start(s, child.Options{Executable: file, Log: log, CPU: &c.controllers.activity.cpu})
 	})
 }
 
@@ -178,3 +180,6 @@ func (k *realController) Terminate() {
 	k.Terminated = true
 	k.gate.Terminate()
 }
+
+// isBuilt reports whether the controller is a program from fauxkube build, or was one when it was recorded.
+func (k *realController) isBuilt() bool { return foreign.ProgramFile(k.Controller) != "" }

@@ -35,13 +35,15 @@ type Controller struct {
 var registry struct {
 	sync.Mutex
 	controllers []Controller
+	// programs are the files of the built ones, by image.
+	programs map[string]string
 }
 
 // Register adds controllers. In the process of one of them, it runs that controller and does not return. It panics if a controller has
 // no function, if an image is empty or has a tag, or if an image is registered twice.
 func Register(controllers ...Controller) {
 	for _, c := range controllers {
-		if err := add(c); err != nil {
+		if err := add(c, ""); err != nil {
 			panic("foreign.Register: " + err.Error())
 		}
 		if c.Image == guest.Wanted() {
@@ -50,18 +52,22 @@ func Register(controllers ...Controller) {
 	}
 }
 
-func add(c Controller) error {
+func add(c Controller, file string) error {
 	registry.Lock()
 	defer registry.Unlock()
 	switch {
 	case c.Image == "" || strings.ContainsAny(c.Image[strings.LastIndexByte(c.Image, '/')+1:], ":@"):
 		return fmt.Errorf("image %q: want a repository without tag and digest", c.Image)
-	case c.Run == nil:
+	case c.Run == nil && file == "":
 		return fmt.Errorf("image %q has no function Run", c.Image)
 	case slices.ContainsFunc(registry.controllers, func(other Controller) bool { return other.Image == c.Image }):
 		return fmt.Errorf("image %q is registered twice", c.Image)
 	}
 	registry.controllers = append(registry.controllers, c)
+	if registry.programs == nil {
+		registry.programs = map[string]string{}
+	}
+	registry.programs[c.Image] = file
 	return nil
 }
 

@@ -131,7 +131,7 @@ func (p *Process) start(s *turns.Start, executable string) (err error) {
 	}
 	p.command = &exec.Cmd{Path: executable, Args: s.Args, Dir: p.folder.root(), Stdin: theirIn, Stdout: theirOut, Stderr: stderr, SysProcAttr: attributes()}
 	p.command.Env = slices.Concat(p.folder.environment(s), []string{
-		turns.Variable + "=" + s.Controller, "GOMAXPROCS=1", "GODEBUG=randautoseed=0,randseednop=0", "GOTRACEBACK=single",
+		turns.Variable + "=" + s.Controller, "GOMAXPROCS=1", "GODEBUG=randautoseed=0,randseednop=0,asynctimerchan=0", "GOTRACEBACK=single",
 	})
 	started := make(chan error)
 	go p.attend(started)

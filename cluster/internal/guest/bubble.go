@@ -19,6 +19,12 @@ import (
 type Bubble struct {
 	// Webhooks answers the calls that reach the guest.
 	Webhooks *http.ServeMux
+	// Receivers take the inputs other than answers and SIGTERM. They must not block.
+	Receivers map[turns.InputKind]func(*turns.Input)
+	// Wake, if not nil, is called when all goroutines are blocked. It reports whether it has woken one.
+	Wake func() bool
+	// Panicked reports a panic, from the deferred function that recovers from it. Only a child process has it.
+	Panicked func(value any)
 
 	seed      uint64
 	began     time.Time
@@ -36,7 +42,7 @@ type Bubble struct {
 	sent    []sent
 	exit    *turns.Exit
 	unready bool
-	outside []string // see refuse
+	outside []string // see Refuse
 	waiting []waiter // see AwaitTurn
 }
 
@@ -49,11 +55,11 @@ type sent struct {
 	rank     uint64
 }
 
-// New moves the bubble's clock forward to a time of day, which is then the guest's start.
-func New(seed uint64, start time.Time) *Bubble {
-	replaceErrorPause()
+// newBubble moves the bubble's clock forward to a time of day, which is then the guest's start.
+func newBubble(seed uint64, start time.Time) *Bubble {
 	time.Sleep(time.Until(start))
 	b := &Bubble{Webhooks: http.NewServeMux(), seed: seed, began: time.Now(), timers: findTimers(), exchanges: map[uint64]*exchange{}}
+	b.Receivers = map[turns.InputKind]func(*turns.Input){}
 	b.ctx, b.terminate = context.WithCancel(context.Background())
 	return b
 }
@@ -113,12 +119,17 @@ func (b *Bubble) deliver(in *turns.Input) {
 				delete(b.exchanges, in.ID)
 			}
 		}
-	case turns.Call:
-		go b.answer(in)
 	case turns.Terminate:
 		b.terminate()
+	default:
+		if receive := b.Receivers[in.Kind]; receive != nil {
+			receive(in)
+		}
 	}
 }
+
+// Send passes an output that is no request to the simulation. Any goroutine may call it.
+func (b *Bubble) Send(o turns.Output) { b.send(o, nil) }
 
 // send passes an output to the simulation, and reports whether the guest still runs. Any goroutine may call it.
 func (b *Bubble) send(o turns.Output, e *exchange) bool {
@@ -135,7 +146,7 @@ func (b *Bubble) send(o turns.Output, e *exchange) bool {
 
 // collect waits until all goroutines are blocked, and adds what they have sent to a reply.
 func (b *Bubble) collect(r *turns.Reply) {
-	for synctest.Wait(); b.wakeNext(); {
+	for synctest.Wait(); b.wakeNext() || b.Wake != nil && b.Wake(); {
 		synctest.Wait()
 	}
 	b.mutex.Lock()

@@ -5,7 +5,6 @@ package guest
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"runtime"
@@ -14,8 +13,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/traceback"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
@@ -48,8 +45,7 @@ const maxStackBytes = 128 << 20
 func newInspector(b *Bubble) *inspector {
 	i := &inspector{bubble: b, places: map[runtime.StackRecord]*place{}}
 	debug.SetMaxStack(maxStackBytes)
-	// controller-runtime recovers from the panics of reconcilers and webhooks, and calls these handlers.
-	utilruntime.PanicHandlers = append(utilruntime.PanicHandlers, i.panicked)
+	b.Panicked = i.panicked
 	return i
 }
 
@@ -76,7 +72,7 @@ func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 }
 
 // panicked is called by a deferred function.
-func (i *inspector) panicked(_ context.Context, value any) {
+func (i *inspector) panicked(value any) {
 	g := traceback.Parse(string(debug.Stack()))[0]
 	found := turns.Breakdown{
 		Failure: turns.Panicked, Reason: g.Site().Name(), Stack: g.Lines(), Message: "panicked and recovered: " + traceback.Message(fmt.Sprint(value)),

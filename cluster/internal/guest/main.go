@@ -1,5 +1,4 @@
 //sim:allow goroutine a real controller runs in a bubble of synctest
-//sim:allow channel one global channel is made again in the bubble
 //sim:allow environment a variable makes the process a guest
 
 package guest
@@ -14,8 +13,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"k8s.io/apimachinery/pkg/util/wait"
-
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
@@ -29,8 +26,8 @@ func IdleMutexes() { idleMutexes() }
 // Wanted returns the controller that this process was started for, or nothing if it is no guest.
 func Wanted() string { return os.Getenv(turns.Variable) }
 
-// Main runs a controller in a child process of the simulation, and ends the process.
-func Main(run func(context.Context, *Bubble, *turns.Start) error) {
+// Serve runs a controller in a child process of the simulation, and ends the process. prepare runs in the bubble before the first turn.
+func Serve(prepare func(*Bubble, *turns.Start) error, run func(context.Context, *Bubble, *turns.Start) error) {
 	endWithParent()
 	in, out, err := takeStandardFiles()
 	if err != nil {
@@ -48,9 +45,10 @@ func Main(run func(context.Context, *Bubble, *turns.Start) error) {
 	seedGlobals(start.Seed)
 	// The testing package is the only way into a bubble. It needs nothing of its T as long as the function does not return.
 	synctest.Test(&testing.T{}, func(*testing.T) {
-		wait.NeverStop = make(chan struct{}) // A wait for a channel from outside would stop the clock.
-		b := New(start.Seed, start.Time)
-		if err := b.takeNetwork(); err != nil {
+		b := newBubble(start.Seed, start.Time)
+		b.ownsProcess = true
+		forbidSockets()
+		if err := prepare(b, start); err != nil {
 			leave(err)
 		}
 		leave(serve(b, pipe, func(ctx context.Context) error { return run(ctx, b, start) }))

@@ -6,13 +6,11 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
 	"reflect"
-	"slices"
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
@@ -20,8 +18,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
-
-var errNoNetwork = errors.New("a controller in Fauxkube reaches only the simulated API, not the host's network")
 
 // Config returns the configuration of clients that lead into the simulation. It sets WrapTransport because client-go refuses a Transport
 // beside TLS options.
@@ -35,18 +31,16 @@ func (b *Bubble) Config() *rest.Config {
 
 // takeNetwork makes the whole process reach the simulated API and nothing else.
 func (b *Bubble) takeNetwork() error {
-	b.ownsProcess = true
 	t, ok := http.DefaultTransport.(*http.Transport)
 	if !ok {
 		t = &http.Transport{}
 		http.DefaultTransport = t
 	}
 	t.Proxy, t.TLSNextProto = nil, map[string]func(string, *tls.Conn) http.RoundTripper{}
-	t.DialContext = func(_ context.Context, _, address string) (net.Conn, error) { return nil, b.refuse(address) }
+	t.DialContext = func(_ context.Context, _, address string) (net.Conn, error) { return nil, b.Refuse(address) }
 	t.RegisterProtocol("https", b)
 	net.DefaultResolver.PreferGo = true
-	net.DefaultResolver.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, b.refuse("another host") }
-	forbidSockets()
+	net.DefaultResolver.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, b.Refuse("another host") }
 	return errors.Join(setProxy(), rest.RegisterAuthProviderPlugin(turns.AuthProvider,
 		func(string, map[string]string, rest.AuthProviderConfigPersister) (rest.AuthProvider, error) {
 			return provider{b}, nil
@@ -68,19 +62,6 @@ func setProxy() (err error) {
 	}
 	_, unread := http.ProxyFromEnvironment(&http.Request{URL: &url.URL{}})
 	return errors.Join(err, unread)
-}
-
-// maxOutside is how many addresses a guest reports.
-const maxOutside = 8
-
-// refuse returns the error for an address outside of the simulation, and tells the simulation.
-func (b *Bubble) refuse(address string) error {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	if len(b.outside) < maxOutside && !slices.Contains(b.outside, address) {
-		b.outside = append(b.outside, address)
-	}
-	return fmt.Errorf("no connection to %s: %w", address, errNoNetwork)
 }
 
 // provider is the rest.AuthProvider of a guest's kubeconfig.

@@ -32,7 +32,7 @@ func (b *Bubble) outputOf(r *http.Request) (o turns.Output, err error) {
 		err = errors.Join(err, r.Body.Close())
 	}
 	if err == nil && r.URL.Hostname() != turns.ServerName {
-		err = b.refuse(r.URL.Host)
+		err = b.Refuse(r.URL.Host)
 	}
 	return o, err
 }

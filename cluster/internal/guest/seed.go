@@ -11,9 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
-	utilrand "k8s.io/apimachinery/pkg/util/rand"
-
 	"github.com/fauxkube/fauxkube/cluster/internal/strict"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
@@ -23,11 +20,9 @@ import (
 func seedGlobals(seed uint64) {
 	strict.Seed(seed)
 	rand.Seed(int64(seed)) //nolint:staticcheck // It works with GODEBUG=randseednop=0, which package child sets.
-	utilrand.Seed(int64(seed))
 	var key [32]byte
 	binary.LittleEndian.PutUint64(key[:], seed)
 	cryptorand.Reader = &lockedSource{source: randv2.NewChaCha8(key)}
-	uuid.SetRand(cryptorand.Reader)
 }
 
 type lockedSource struct {

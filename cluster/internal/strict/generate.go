@@ -38,24 +38,36 @@ func (e *PlaceError) Error() string {
 // Generate writes the overlay for the Go that is installed in goroot into a folder, and returns the path of its file. variable is the
 // environment variable that only a controller's process has. If a place is not found, it writes nothing and returns a *PlaceError.
 func Generate(goroot, variable, folder string) (string, error) {
-	source := filepath.Join(goroot, "src")
-	files, err := changedFiles(source)
+	files, err := strictFiles(filepath.Join(goroot, "src"), variable, edits)
 	if err != nil {
 		return "", err
 	}
-	files["runtime/fauxkube_strict.go"] = runtimeAddition + fmt.Sprintf("\nconst strictVariable = %q\n", variable)
-	files["internal/runtime/maps/fauxkube_strict.go"] = mapsAddition
-	if folder, err = filepath.Abs(folder); err != nil {
+	return WriteOverlay(folder, Below(goroot, files))
+}
+
+// Below returns files of the standard library by their paths.
+func Below(goroot string, files map[string]string) map[string]string {
+	all := map[string]string{}
+	for name, text := range files { //sim:unordered it fills a map
+		all[filepath.Join(goroot, "src", name)] = text
+	}
+	return all
+}
+
+// WriteOverlay writes an overlay that gives files, by their paths, other texts. It returns the path of the file for go build -overlay.
+func WriteOverlay(folder string, files map[string]string) (string, error) {
+	folder, err := filepath.Abs(folder)
+	if err != nil {
 		return "", err
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
+	for i, name := range slices.Sorted(maps.Keys(files)) {
 		// The extension keeps the go command from taking the folder for packages of the user's module.
-		path := filepath.Join(folder, strings.ReplaceAll(name, "/", "_")+".txt")
+		path := filepath.Join(folder, fmt.Sprintf("%d_%s.txt", i, filepath.Base(name)))
 		if err := write(path, []byte(files[name])); err != nil {
 			return "", err
 		}
-		overlay.Replace[filepath.Join(source, name)] = path
+		overlay.Replace[name] = path
 	}
 	data, err := json.MarshalIndent(overlay, "", "  ")
 	if err != nil {
@@ -72,9 +84,12 @@ func write(path string, data []byte) error {
 	return os.WriteFile(path, data, 0o666)
 }
 
-// changedFiles applies all edits, and returns the texts by the files' names.
-func changedFiles(source string) (map[string]string, error) {
-	files := map[string]string{}
+// strictFiles applies edits, adds the files of strict mode, and returns the texts by the files' names.
+func strictFiles(source, variable string, edits []edit) (map[string]string, error) {
+	files := map[string]string{
+		"runtime/fauxkube_strict.go":               runtimeAddition + fmt.Sprintf("\nconst strictVariable = %q\n", variable),
+		"internal/runtime/maps/fauxkube_strict.go": mapsAddition,
+	}
 	for _, e := range edits {
 		text, known := files[e.file]
 		if !known {

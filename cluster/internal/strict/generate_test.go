@@ -12,11 +12,12 @@ import (
 // If this fails with a new version of Go, compare edits.go with its sources, and run the test with the tag long.
 func TestEveryPlaceIsFoundInThisVersionOfGo(t *testing.T) {
 	source := filepath.Join(goRoot(t), "src")
-	files, err := changedFiles(source)
+	files, err := strictFiles(source, "VARIABLE", edits)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range files {
+	for _, e := range edits {
+		name, text := e.file, files[e.file]
 		original, err := os.ReadFile(filepath.Join(source, name))
 		if err != nil || text == string(original) || strings.Count(text, "\n") != strings.Count(string(original), "\n") {
 			t.Errorf("%s is unchanged, or has other line numbers: %v", name, err)

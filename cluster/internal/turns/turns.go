@@ -59,6 +59,8 @@ const (
 	Call
 	// Terminate is SIGTERM.
 	Terminate
+	// Remount gives a built program the new files of a volume.
+	Remount
 )
 
 // Input is something that arrives at the guest.

@@ -42,6 +42,7 @@ func (a *app) rootCommand() *cobra.Command {
 		return fmt.Errorf("%w; see `%s --help`", err, c.CommandPath())
 	})
 	a.profile.addFlags(root.PersistentFlags())
+	root.PersistentFlags().Var(programFlag{}, "program", "`IMAGE=FILE`: run a program from fauxkube build in the containers of an image; can be repeated")
 	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
 		"let scenarios read and write files below `FOLDER`, in addition to their own folder and the current one; can be repeated")
 	for _, row := range commandTable() {

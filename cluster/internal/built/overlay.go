@@ -1,0 +1,52 @@
+package built
+
+import (
+	_ "embed"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/internal"
+	"github.com/fauxkube/fauxkube/cluster/internal/strict"
+	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+)
+
+var (
+	//go:embed glue/glue.go.txt
+	glueSource string
+	//go:embed glue/unix.go.txt
+	unixSource string
+)
+
+// guestFolder is where the guest's packages are added to the standard library. So they need nothing of the program's go.mod.
+const guestFolder = "fauxguest/"
+
+// registeredOnly are the guest's files that import Kubernetes' modules.
+var registeredOnly = []string{"guest/registered.go", "guest/network.go", "guest/errorhandlers.go", "guest/mutexes.go", "guest/webhooks.go"}
+
+var guestImports = strings.NewReplacer(
+	"\t\"github.com/fauxkube/fauxkube/cluster/internal/", "\t\""+guestFolder,
+	"import \"github.com/fauxkube/fauxkube/cluster/internal/", "import \""+guestFolder,
+	`"golang.org/x/sys/unix"`, `"`+guestFolder+`unix"`,
+)
+
+// overlayFiles returns the texts of all changed and added files by their paths. main is the folder of the main package.
+func overlayFiles(goroot, language, main string) (map[string]string, error) {
+	standard, err := strict.ProgramFiles(goroot, language, turns.Variable)
+	if err != nil {
+		return nil, err
+	}
+	standard[guestFolder+"glue/glue.go"], standard[guestFolder+"unix/unix.go"] = glueSource, unixSource
+	err = fs.WalkDir(internal.GuestSources, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || strings.HasSuffix(name, "_test.go") || slices.Contains(registeredOnly, name) {
+			return err
+		}
+		text, err := internal.GuestSources.ReadFile(name)
+		standard[guestFolder+name] = guestImports.Replace(string(text))
+		return err
+	})
+	files := strict.Below(goroot, standard)
+	files[filepath.Join(main, "zz_fauxkube.go")] = "package main\n\nimport _ \"" + guestFolder + "glue\"\n"
+	return files, err
+}

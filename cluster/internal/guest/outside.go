@@ -1,0 +1,22 @@
+package guest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+var errNoNetwork = errors.New("a controller in Fauxkube reaches only the simulated API, not the host's network")
+
+// maxOutside is how many addresses a guest reports.
+const maxOutside = 8
+
+// Refuse returns the error for an address outside of the simulation, and tells the simulation.
+func (b *Bubble) Refuse(address string) error {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if len(b.outside) < maxOutside && !slices.Contains(b.outside, address) {
+		b.outside = append(b.outside, address)
+	}
+	return fmt.Errorf("no connection to %s: %w", address, errNoNetwork)
+}

@@ -1,0 +1,44 @@
+package pod
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"syscall"
+	"unsafe"
+)
+
+// Library is what the changed standard library offers.
+type Library struct {
+	// Program runs the init functions outside of the standard library, and then main.
+	Program func()
+	// Signal delivers a signal, and reports whether the program handles or ignores it.
+	Signal  func(syscall.Signal) bool
+	Install func(Hooks)
+}
+
+// Hooks are what the changed standard library uses. Package strict has the places. A nil function leaves its place as it was.
+type Hooks struct {
+	Hostname string
+	CPUs     int
+	// Random is the source of generated keys.
+	Random io.Reader
+	// Recovered is called by recover, when that ends a panic.
+	Recovered func(value any)
+
+	// Path translates the path of a system call of package syscall. Await is called before a file is read.
+	Path  func(string) string
+	Await func(*os.File)
+	// Calls replace system calls by their numbers, also those of golang.org/x/sys. They make their own with syscall.RawSyscall6.
+	Calls map[uintptr]SystemCall
+
+	Dial   func(ctx context.Context, d *net.Dialer, network, address string) (net.Conn, error)
+	Listen func(network, address string) (net.Listener, error)
+	// Route returns what sends a request in place of a transport, or nil.
+	Route func(*http.Transport, *http.Request) http.RoundTripper
+}
+
+// SystemCall is one whose second argument is a pointer.
+type SystemCall = func(a1 uintptr, a2 unsafe.Pointer, a3, a4 uintptr) (r1, r2 uintptr, err syscall.Errno)

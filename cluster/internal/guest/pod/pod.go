@@ -1,0 +1,51 @@
+//sim:allow environment the variables are the container's
+//sim:allow random the guest has seeded crypto/rand
+//sim:allow goroutine main runs beside the wait for SIGTERM
+//sim:allow channel main runs beside the wait for SIGTERM
+//sim:allow select main runs beside the wait for SIGTERM
+
+// Package pod is what a built program finds around it: files, a network, a host name and signals. It is compiled into that program as a
+// part of the standard library, so it imports no module.
+package pod
+
+import (
+	"context"
+	"crypto/rand"
+	"os"
+	"syscall"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/guest"
+	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+)
+
+// cpus is the result of runtime.NumCPU, so that a run is the same on every host.
+const cpus = 4
+
+// Main runs the program as a guest, and ends the process.
+func Main(l Library) {
+	guest.Serve(l.prepare, l.run)
+}
+
+func (l Library) prepare(b *guest.Bubble, s *turns.Start) error {
+	h := Hooks{Hostname: os.Getenv("HOSTNAME"), CPUs: cpus, Random: rand.Reader}
+	useNetwork(&h, b, useListeners(&h, b, s), s)
+	err := useFiles(&h, b, s)
+	l.Install(h)
+	return err
+}
+
+func (l Library) run(ctx context.Context, _ *guest.Bubble, _ *turns.Start) error {
+	ended := make(chan struct{})
+	go func() {
+		l.Program()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+	case <-ctx.Done():
+		if l.Signal(syscall.SIGTERM) {
+			<-ended
+		}
+	}
+	return nil
+}

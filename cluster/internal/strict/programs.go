@@ -1,0 +1,99 @@
+package strict
+
+import (
+	"embed"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// programAdditions declare the variables that programEdits use. A file a_b.go.txt belongs to package a/b.
+//
+//go:embed additions/programs/*.go.txt
+var programAdditions embed.FS
+
+const (
+	signalFile  = "os/signal/signal_unix.go"
+	syscallFile = "syscall/syscall_linux.go"
+	ownCall     = "if trap < uintptr(len(FauxkubeCalls)) && FauxkubeCalls[trap] != nil { return FauxkubeCalls[trap](a1, unsafe.Pointer(a2), a3, %s) }"
+)
+
+// programEdits are what a built program needs beside strict mode, by the version of Go.
+var programEdits = map[string][]edit{
+	"go1.26": {
+		// The program's init functions and main run in the bubble.
+		{procFile, "main", "doInit(m.inittasks)", "initStandardLibrary(m.inittasks)", 1},
+		{procFile, "main", "fn := main_main ", "fn := FauxkubeMain ", 1},
+		after("runtime/panic.go", "gorecover", "p.recovered = true", "if gp.bubble != nil && FauxkubeRecovered != nil { FauxkubeRecovered(p.arg) }"),
+
+		// Finalizers would run outside of the bubble, and when the garbage collector chooses.
+		first("runtime/mfinal.go", "SetFinalizer", "if getg().bubble != nil { return }"),
+		first("runtime/mcleanup.go", "AddCleanup[T, S any]", "if getg().bubble != nil { return Cleanup{} }"),
+
+		// The machine and the signals are the pod's.
+		first("runtime/debug.go", "NumCPU", "if FauxkubeCPUs > 0 { return FauxkubeCPUs }"),
+		first("os/sys.go", "Hostname", `if FauxkubeHostname != "" { return FauxkubeHostname, nil }`),
+		first(signalFile, "enableSignal", "if FauxkubeSimulated { return }"),
+		first(signalFile, "disableSignal", "if FauxkubeSimulated { return }"),
+
+		// Files are the container's, and a wait for their changes does not stop the clock.
+		first("syscall/syscall.go", "BytePtrFromString", "if FauxkubePath != nil { s = FauxkubePath(s) }"),
+		{"os/tempfile.go", "", "runtime.strictHostRand", "runtime.strictRand", 1},
+		first("os/file_posix.go", "(f *File) read", "if FauxkubeAwait != nil { FauxkubeAwait(f) }"),
+		first(syscallFile, "Syscall", fmt.Sprintf(ownCall, "0")),
+		first(syscallFile, "Syscall6", fmt.Sprintf(ownCall, "a4")),
+
+		// The network is the simulated one.
+		first("net/dial.go", "(d *Dialer) DialContext", "if FauxkubeDial != nil { return FauxkubeDial(ctx, d, network, address) }"),
+		first("net/dial.go", "(lc *ListenConfig) Listen", "if FauxkubeListen != nil { return FauxkubeListen(network, address) }"),
+		first("net/http/roundtrip.go", "(t *Transport) RoundTrip",
+			"if FauxkubeRoute != nil { if other := FauxkubeRoute(t, req); other != nil { return other.RoundTrip(req) } }"),
+	},
+}
+
+// ProgramFiles returns the changed and added files of the standard library for a built program, by their names below GOROOT/src. language
+// is a version of Go such as go1.26.
+func ProgramFiles(goroot, language, variable string) (map[string]string, error) {
+	more, known := programEdits[language]
+	if !known {
+		return nil, fmt.Errorf("%s is not supported", language)
+	}
+	source := filepath.Join(goroot, "src")
+	files, err := strictFiles(source, variable, slices.Concat(edits, more))
+	if err != nil {
+		return nil, err
+	}
+	err = fs.WalkDir(programAdditions, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := programAdditions.ReadFile(name)
+		files[strings.ReplaceAll(strings.TrimSuffix(d.Name(), ".go.txt"), "_", "/")+"/fauxkube_program.go"] = string(text)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	standard, err := standardPackages(source)
+	files["runtime/fauxkube_program.go"] += fmt.Sprintf("\nvar standardPackages = %#v\n", standard)
+	return files, err
+}
+
+// standardPackages lists the folders of the standard library. The name of a package does not say whether it is in there: a module's path
+// needs no dot.
+func standardPackages(source string) (all []string, err error) {
+	err = fs.WalkDir(os.DirFS(source), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil || !d.IsDir() || name == ".":
+			return err
+		case name == "cmd" || d.Name() == "testdata":
+			return fs.SkipDir
+		}
+		all = append(all, name)
+		return nil
+	})
+	return all, err
+}
