@@ -182,4 +182,4 @@ func (k *realController) Terminate() {
 }
 
 // isBuilt reports whether the controller is a program from fauxkube build, or was one when it was recorded.
-func (k *realController) isBuilt() bool { return foreign.ProgramFile(k.Controller) != "" }
+func (k *realController) isBuilt() bool { return isProgram(k.cluster.topology.Replay, k.Controller) }

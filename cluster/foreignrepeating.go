@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"io"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/internal/recording"
@@ -43,6 +44,14 @@ func (c *Cluster) controllerImages() []string {
 	return foreign.Images()
 }
 
+// isProgram reports whether the controller of a registered image is a built program. replay may be nil.
+func isProgram(replay *Recording, image string) bool {
+	if replay != nil {
+		return slices.Contains(replay.Programs, image)
+	}
+	return foreign.ProgramFile(image) != ""
+}
+
 // recordedGuest starts a controller by calling start once or twice, or takes it from a recording.
 func (c *Cluster) recordedGuest(s *turns.Start, start func(second bool) (turns.Guest, error)) (g turns.Guest, err error) {
 	if r := c.topology.Replay; r != nil {
@@ -74,11 +83,13 @@ func (c *Cluster) StrictControllers() bool {
 	if r := c.topology.Replay; r != nil {
 		return r.Strict
 	}
-	return strict.Built()
+	starts := c.controllers.starts
+	return strict.Built() || len(starts) > 0 && !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
 }
 
-// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images and Strict.
+// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs and Strict.
 func (c *Cluster) WriteRecording(w io.Writer, h RecordingHeader) error {
 	h.Images, h.Strict = c.controllers.images, c.StrictControllers()
+	h.Programs = slices.DeleteFunc(slices.Clone(h.Images), func(image string) bool { return !isProgram(c.topology.Replay, image) })
 	return c.controllers.recorder.Save(w, h)
 }

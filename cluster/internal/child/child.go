@@ -4,8 +4,8 @@
 
 // Package child runs a real controller in a process of its own, as a turns.Guest.
 //
-// The process is this program once more. Its main function registers the same controllers, and package guest takes over. Each start of
-// a container is a new process, so it has fresh global variables, and a fatal error ends only that container.
+// The process is a built program, or this program once more, whose main function registers the same controllers. Package guest takes over.
+// Each start of a container is a new process, so it has fresh global variables, and a fatal error ends only that container.
 //
 // Files: watchdog.go (hangs and memory), folder.go (its files), host_*.go (what the system says about a process), tail.go and drain_linux.go (its
 // output), quiet.go (turns that it need not take) and death.go (why it has ended).
@@ -52,6 +52,8 @@ type Process struct {
 	// drained, if not nil, is closed when log has all that the process has printed.
 	drained <-chan struct{}
 	closed  bool
+	// built says that the program is not this one.
+	built bool
 }
 
 // registerFirst is the remedy for a process that does not become a guest.
@@ -62,7 +64,7 @@ func Start(s *turns.Start, o Options) (*Process, error) {
 	if os.Getenv(turns.Variable) != "" {
 		return nil, errors.New("a controller's process runs a simulation: " + registerFirst)
 	}
-	p := &Process{cpu: o.CPU, ended: make(chan struct{})}
+	p := &Process{cpu: o.CPU, built: o.Executable != "", ended: make(chan struct{})}
 	p.log = tail{copy: o.Log, watchdog: &p.watchdog}
 	var err error
 	if p.watchdog.limits, err = readLimits(o.Patience); err != nil {
@@ -101,6 +103,9 @@ func (p *Process) neverRegistered(controller string) error {
 		if line := traceback.Message(p.log.firstLine()); line != "" {
 			what += " (" + line + ")"
 		}
+	}
+	if p.built {
+		return fmt.Errorf("%s, the program of %s, %s before it reached main: build it again with fauxkube build", p.command.Path, controller, what)
 	}
 	return fmt.Errorf("this program was started again for controller %s, and %s before it registered that: %s", controller, what, registerFirst)
 }

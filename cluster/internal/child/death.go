@@ -25,7 +25,7 @@ func (p *Process) lastReply() *turns.Reply {
 	case failure != nil && *failure == turns.Swelled:
 		return brokeDown(exitKilled, swelled(all, p.watchdog.memoryBytes))
 	case failure != nil:
-		return brokeDown(exitKilled, hung(all, p.watchdog.limits))
+		return brokeDown(exitKilled, hung(all, p.watchdog.limits, p.built))
 	case !state.Exited() || crashed && p.log.opening == quitOpening:
 		return brokeDown(exitKilled, turns.Breakdown{Failure: turns.Killed, Message: fmt.Sprintf("was killed on the host, perhaps for lack of memory (%v)", state)})
 	case !crashed && state.ExitCode() != 0:
@@ -78,8 +78,15 @@ var blocks = []struct {
 			"build with -tags fauxkube_mutexes -ldflags=-checklinkname=0"},
 }
 
+// blocksOfPrograms replace the messages of blocks for a built program, whose listeners and signals are simulated.
+var blocksOfPrograms = map[string]string{
+	turns.HangNetwork:    "waits for a pipe or a device of the host, which stops the simulated clock; use io.Pipe in place of os.Pipe, and run no other programs",
+	turns.HangSystemCall: "waits in a system call, which stops the simulated clock; run no other programs",
+	turns.HangOutside:    "waits for something that Go's runtime or standard library made before main, which stops the simulated clock",
+}
+
 // hung finds the goroutine that keeps a turn from ending.
-func hung(all []traceback.Goroutine, l limits) turns.Breakdown {
+func hung(all []traceback.Goroutine, l limits, built bool) turns.Breakdown {
 	loop := turns.Breakdown{
 		Failure: turns.Hung, Reason: turns.HangLoop,
 		Message: fmt.Sprintf("computes without end: it did not wait for anything in %v of CPU time; %s sets that limit", l.patience, patienceVariable),
@@ -90,6 +97,9 @@ func hung(all []traceback.Goroutine, l limits) turns.Breakdown {
 	}
 	for _, block := range blocks {
 		if g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && !g.Durable && block.is(g) }); g != nil {
+			if message, differs := blocksOfPrograms[block.reason]; built && differs {
+				block.message = message
+			}
 			return turns.Breakdown{Failure: turns.Hung, Reason: block.reason, Message: block.message, Stack: g.Lines()}
 		}
 	}

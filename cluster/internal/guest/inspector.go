@@ -62,6 +62,9 @@ func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 	if err != nil {
 		return nil, err
 	}
+	if process != nil {
+		r.Exit = process.exit.Load()
+	}
 	if runtime.NumGoroutine() >= i.most+max(leastRise, i.most/50) {
 		i.census()
 	}
@@ -125,7 +128,7 @@ func (i *inspector) multiplied() (all []turns.Breakdown) {
 	for record, p := range i.places { //sim:unordered sorted below
 		if p.rises >= leastRises {
 			g := traceback.FromCallers(record.Stack())
-			if isIdleWorker(g.Site()) && p.slowRises < leastRises {
+			if g.IsGuests() || isIdleWorker(g.Site()) && p.slowRises < leastRises {
 				continue
 			}
 			all = append(all, turns.Breakdown{
@@ -153,16 +156,16 @@ const windDown = 2 * time.Minute
 // last sends SIGTERM, lets each request fail within a second, and looks at what remains.
 func (i *inspector) last() (*turns.Reply, error) {
 	b, found := i.bubble, i.multiplied()
+	if process != nil {
+		hangs, err := process.stop(b)
+		return &turns.Reply{Breakdowns: append(found, hangs...)}, err
+	}
 	b.terminate()
 	r, from := &turns.Reply{}, time.Since(b.began)
 	lastOutput := from
 	for at := from; at <= from+windDown; at += time.Second {
-		t := &turns.Turn{At: at}
-		for _, id := range slices.Sorted(maps.Keys(b.exchanges)) {
-			t.Inputs = append(t.Inputs, turns.Input{Kind: turns.Answer, ID: id, End: true, Error: errClosed.Error()})
-		}
 		var err error
-		if r, err = b.Step(t); err != nil {
+		if r, err = failRequests(b, at); err != nil {
 			return nil, err
 		}
 		if r.Exit != nil {
@@ -181,15 +184,23 @@ func (i *inspector) last() (*turns.Reply, error) {
 	case r.Exit != nil:
 		found = append(found, leaked(remaining)...)
 	case len(locked) == 0:
-		found = append(found, unreturned(remaining, isSilent))
+		found = append(found, unreturned(remaining, isSilent, "Run had not returned 2 minutes after its context had ended"))
 	}
 	return &turns.Reply{Breakdowns: found}, nil
 }
 
-// unreturned says why Run has not returned. That is a hang unless the controller sleeps or waits for the API to come back.
-func unreturned(remaining []traceback.Goroutine, isSilent bool) turns.Breakdown {
+// failRequests takes a turn in which all open requests fail.
+func failRequests(b *Bubble, at time.Duration) (*turns.Reply, error) {
+	t := &turns.Turn{At: at}
+	for _, id := range slices.Sorted(maps.Keys(b.exchanges)) {
+		t.Inputs = append(t.Inputs, turns.Input{Kind: turns.Answer, ID: id, End: true, Error: errClosed.Error()})
+	}
+	return b.Step(t)
+}
+
+// unreturned says why Run or main has not returned. That is a hang unless the controller sleeps or waits for the API to come back.
+func unreturned(remaining []traceback.Goroutine, isSilent bool, late string) turns.Breakdown {
 	isOwn := func(g *traceback.Goroutine) bool { return g.Site().Origin() == traceback.Own }
-	const late = "Run had not returned 2 minutes after its context had ended"
 	if !isSilent {
 		return turns.Breakdown{Failure: turns.Lingered, Message: late + ", and it still sent requests"}
 	}
@@ -211,7 +222,7 @@ func goroutines() []traceback.Goroutine {
 		n = runtime.Stack(text, true)
 	}
 	all := slices.DeleteFunc(traceback.Parse(string(text[:n])), func(g traceback.Goroutine) bool {
-		return !g.InBubble || g.State == "synctest.Run" // That one has made the bubble.
+		return !g.InBubble || g.IsGuests() || g.State == "synctest.Run" // That one has made the bubble.
 	})
 	slices.SortStableFunc(all, func(a, b traceback.Goroutine) int { return traceback.Compare(&a, &b) })
 	return all

@@ -79,12 +79,18 @@ func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
 	}
 }
 
+// exitProcess is replaced in a built program.
+var exitProcess = os.Exit
+
 // leave ends the process. The end of the input means that the simulation has ended.
 func leave(err error) {
+	if process != nil {
+		process.Release()
+	}
 	removeFolder()
 	if errors.Is(err, io.EOF) {
-		os.Exit(0)
+		exitProcess(0)
 	}
 	fmt.Fprintln(os.Stderr, "the connection to the simulation has failed:", err)
-	os.Exit(1)
+	exitProcess(1)
 }

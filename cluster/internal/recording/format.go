@@ -26,6 +26,8 @@ type Header struct {
 	// Images are those of all registered controllers. Strict says that they ran in strict mode.
 	Images []string `json:"images"`
 	Strict bool     `json:"strict"`
+	// Programs are those of the images whose controllers were built programs.
+	Programs []string `json:"programs,omitempty"`
 	// Digest and Outcome are those of the report.
 	Digest  string `json:"digest"`
 	Outcome string `json:"outcome"`

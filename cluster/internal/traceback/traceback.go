@@ -33,10 +33,28 @@ type Goroutine struct {
 	Frames []Frame
 	// Creator is its go statement.
 	Creator Frame
+
+	number string
+}
+
+// Is reports whether two stacks that one process has printed are those of the same goroutine.
+func (g *Goroutine) Is(other Goroutine) bool { return g.number == other.number }
+
+// GuestFolder is where the guest's packages are in the standard library of a built program.
+const GuestFolder = "fauxguest/"
+
+// IsGuests reports whether the guest of a built program has started the goroutine, and it runs none of the program's code.
+func (g *Goroutine) IsGuests() bool {
+	isGuests := func(f Frame) bool { return strings.HasPrefix(f.Function, GuestFolder) }
+	outermost := len(g.Frames) - 1
+	if outermost > 0 && g.Frames[outermost].Function == "runtime.goexit" {
+		outermost--
+	}
+	return (isGuests(g.Creator) || outermost >= 0 && isGuests(g.Frames[outermost])) && g.Site().Origin() <= Standard
 }
 
 var (
-	header  = regexp.MustCompile(`^goroutine \d+ (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[(.*)\]:$`)
+	header  = regexp.MustCompile(`^goroutine (\d+) (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[(.*)\]:$`)
 	place   = regexp.MustCompile(`^\t(.*):(\d+)(?: |$)`)
 	creator = regexp.MustCompile(`^created by (\S+)`)
 )
@@ -51,8 +69,9 @@ func Parse(text string) (all []Goroutine) {
 			g = nil
 		case strings.HasPrefix(line, "goroutine "):
 			if m := header.FindStringSubmatch(line); m != nil {
-				all = append(all, withState(m[1]))
+				all = append(all, withState(m[2]))
 				g = &all[len(all)-1]
+				g.number = m[1]
 			}
 		case g != nil && line[0] == '\t':
 			g.add(previous, line)
@@ -103,7 +122,7 @@ const (
 
 // machinery are the beginnings of the names of functions that are on the stacks of all controllers.
 var machinery = []string{
-	"runtime.", "runtime/debug.", "internal/", "testing.", "testing/synctest.", "sync.runtime_",
+	"runtime.", "runtime/debug.", "internal/", "testing.", "testing/synctest.", "sync.runtime_", GuestFolder,
 	"github.com/fauxkube/fauxkube/cluster/internal/guest.", "github.com/fauxkube/fauxkube/cluster/foreign.",
 	"github.com/fauxkube/fauxkube/scenarios/operatortest/internal/informers.",
 }
@@ -115,6 +134,11 @@ var standardFolder = sync.OnceValue(func() string {
 	return file[:max(strings.LastIndex(file, "strconv/"), 0)]
 })
 
+// standardRoots are the top folders of the standard library. With -trimpath, only they tell it from a module whose path has no dot.
+var standardRoots = strings.Fields(`archive arena bufio builtin bytes cmp compress container context crypto database debug embed encoding errors expvar
+	flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime simd slices sort strconv strings
+	structs sync syscall testing text time unicode unique unsafe vendor weak`)
+
 var mainModule = sync.OnceValue(func() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return info.Main.Path
@@ -122,7 +146,8 @@ var mainModule = sync.OnceValue(func() string {
 	return ""
 })
 
-// Origin says whose code the function is. The parent of a controller's process can ask too, because it is the same program.
+// Origin says whose code the function is. The parent of a controller's process can ask too: the process is the same program, or
+// was built with -trimpath.
 func (f Frame) Origin() Origin {
 	first, _, _ := strings.Cut(f.File, "/")
 	switch folder := standardFolder(); {
@@ -136,7 +161,7 @@ func (f Frame) Origin() Origin {
 		return Own
 	case strings.Contains(f.File, "@v"):
 		return Library
-	case folder == "" && !strings.Contains(first, "."):
+	case slices.Contains(standardRoots, first):
 		return Standard
 	}
 	return Own

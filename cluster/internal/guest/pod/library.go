@@ -17,6 +17,8 @@ type Library struct {
 	// Signal delivers a signal, and reports whether the program handles or ignores it.
 	Signal  func(syscall.Signal) bool
 	Install func(Hooks)
+	// BeforeExit makes os.Exit call a function first, which may block for ever.
+	BeforeExit func(func())
 }
 
 // Hooks are what the changed standard library uses. Package strict has the places. A nil function leaves its place as it was.

@@ -11,6 +11,7 @@ package pod
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"os"
 	"syscall"
 
@@ -23,18 +24,28 @@ const cpus = 4
 
 // Main runs the program as a guest, and ends the process.
 func Main(l Library) {
-	guest.Serve(l.prepare, l.run)
+	if guest.Wanted() == "" {
+		fmt.Fprintf(os.Stderr, "this program runs only in a simulation: fauxkube run SCENARIO --program IMAGE=%s\n", os.Args[0])
+		os.Exit(2)
+	}
+	p := &guest.Process{Main: l.run, Release: func() { l.Install(Hooks{}) }}
+	l.BeforeExit(p.Exiting)
+	p.Serve(l.prepare)
 }
 
 func (l Library) prepare(b *guest.Bubble, s *turns.Start) error {
-	h := Hooks{Hostname: os.Getenv("HOSTNAME"), CPUs: cpus, Random: rand.Reader}
+	h := Hooks{Hostname: os.Getenv("HOSTNAME"), CPUs: cpus, Random: rand.Reader, Recovered: crashesTo(func(value any) { b.Panicked(value) })}
 	useNetwork(&h, b, useListeners(&h, b, s), s)
 	err := useFiles(&h, b, s)
 	l.Install(h)
 	return err
 }
 
-func (l Library) run(ctx context.Context, _ *guest.Bubble, _ *turns.Start) error {
+// exitUnhandled is the exit code after a SIGTERM without a handler. A signal does not kill the first process of a container, so
+// dieFromSignal in Go's runtime/signal_unix.go reaches its call of exit.
+const exitUnhandled = 2
+
+func (l Library) run(ctx context.Context) int32 {
 	ended := make(chan struct{})
 	go func() {
 		l.Program()
@@ -43,9 +54,10 @@ func (l Library) run(ctx context.Context, _ *guest.Bubble, _ *turns.Start) error
 	select {
 	case <-ended:
 	case <-ctx.Done():
-		if l.Signal(syscall.SIGTERM) {
-			<-ended
+		if !l.Signal(syscall.SIGTERM) {
+			return exitUnhandled
 		}
+		<-ended
 	}
-	return nil
+	return 0
 }
