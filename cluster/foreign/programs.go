@@ -2,19 +2,36 @@ package foreign
 
 import (
 	"context"
+	"io"
 	"path/filepath"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/built"
 )
 
 // BuildRequest says what Build builds.
-type BuildRequest = built.Request
+type BuildRequest struct {
+	// Folder is where the go command runs. By default it is the current one. Package and Output are relative to it.
+	Folder string
+	// Package is a main package, such as ./cmd or ./cmd/main.go.
+	Package string
+	// Output is the file for the program.
+	Output string
+	// Flags are further flags of go build, such as -tags or -ldflags.
+	Flags []string
+	// Log gets the progress and the compiler's messages. If it is nil, those messages are in the error.
+	Log io.Writer
+}
 
-// Build does what "fauxkube build" does.
-func Build(ctx context.Context, r BuildRequest) error { return built.Build(ctx, r) }
+// Build does what "fauxkube build" does: it builds an unchanged main package, in its own module, as a program for [RegisterProgram]. It
+// needs Linux and the go command. The first build takes minutes, and later ones use Go's cache.
+func Build(ctx context.Context, r BuildRequest) error { return built.Build(ctx, built.Request(r)) }
 
-// RegisterProgram makes each container of an image run a file from Build, in every simulation of the process.
+// RegisterProgram makes each container of an image run a file from [Build], in every simulation of the process. The image has the form of
+// Controller.Image. It is an error if the image is registered already, or if the file was not built for this simulator and machine.
 func RegisterProgram(image, file string) error {
+	if err := built.Check(file); err != nil {
+		return err
+	}
 	file, err := filepath.Abs(file)
 	if err != nil {
 		return err
@@ -22,7 +39,7 @@ func RegisterProgram(image, file string) error {
 	return add(Controller{Image: image}, file)
 }
 
-// ProgramFile returns the file that is registered for an image, or nothing.
+// ProgramFile returns the absolute path of the file that is registered for an image, or nothing.
 func ProgramFile(image string) string {
 	registry.Lock()
 	defer registry.Unlock()

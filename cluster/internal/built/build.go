@@ -1,69 +1,89 @@
-//sim:allow environment the go command gets the user's environment
-
 // Package built makes an unchanged main package a guest, by building it with an overlay of the standard library.
+//
+// The overlay has the edits of package strict, the guest's packages, and one more file for the main package, which imports them. So the
+// program's module needs nothing of Fauxkube, and may use any version of client-go.
+//
+// Files: toolchain.go (the go command), flags.go (its flags), overlay.go, and marker.go (how a built program is recognised).
 package built
 
 import (
 	"context"
-	"go/version"
+	"errors"
+	"fmt"
 	"io"
 	"os"
-	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/strict"
 )
 
-// Request says what to build.
+// Request says what to build: see foreign.BuildRequest.
 type Request struct {
-	// Folder is where the go command runs, Package is the main package, and Output the program's file.
 	Folder, Package, Output string
-	// Flags are passed to go build.
-	Flags []string
-	// Log gets what the go command prints.
-	Log io.Writer
-}
-
-// unoptimised are generated packages. They take most of a build's time, and little of a run's.
-var unoptimised = []string{
-	"k8s.io/api/...", "k8s.io/client-go/applyconfigurations/...", "k8s.io/client-go/kubernetes/...", "k8s.io/client-go/informers/...",
-	"k8s.io/client-go/listers/...",
+	Flags                   []string
+	Log                     io.Writer
 }
 
 // Build builds a program.
 func Build(ctx context.Context, r Request) error {
-	env, err := r.command(ctx, "env", "GOROOT", "GOVERSION").Output()
+	if err := r.check(); err != nil {
+		return err
+	}
+	temporary, err := os.MkdirTemp("", "fauxkube-build-")
 	if err != nil {
 		return err
 	}
-	goroot, release, _ := strings.Cut(strings.TrimSpace(string(env)), "\n")
-	main, err := r.command(ctx, slices.Concat([]string{"list", "-find", "-f", "{{.Dir}}"}, r.Flags, []string{r.Package})...).Output()
-	if err != nil {
-		return err
+	defer func() { _ = os.RemoveAll(temporary) }() // The program is complete without it.
+	if err = r.build(ctx, temporary); err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
 	}
-	files, err := overlayFiles(goroot, version.Lang(release), strings.TrimSpace(string(main)))
-	if err != nil {
-		return err
-	}
-	folder, err := os.MkdirTemp("", "fauxkube-build-")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(folder) }() // The program is complete without it.
-	overlay, err := strict.WriteOverlay(folder, files)
-	if err != nil {
-		return err
-	}
-	args := []string{"build", "-overlay", overlay, "-o", r.Output, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-gcflags=all=-dwarf=false"}
-	for _, packages := range unoptimised {
-		args = append(args, "-gcflags="+packages+"=-dwarf=false -N -l")
-	}
-	return r.command(ctx, slices.Concat(args, r.Flags, []string{r.Package})...).Run()
+	return err
 }
 
-func (r Request) command(ctx context.Context, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, "go", args...)
-	c.Dir, c.Stderr, c.Env = r.Folder, r.Log, append(os.Environ(), "CGO_ENABLED=0")
-	return c
+func (r Request) check() error {
+	if r.Package == "" || r.Package[0] == '-' || r.Output == "" {
+		return errors.New("a build needs a main package, such as ./cmd, and a file for the program")
+	}
+	path := r.Output
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(r.Folder, path)
+	}
+	if info, err := os.Stat(path); err == nil && info.IsDir() || strings.HasSuffix(r.Output, "/") {
+		return fmt.Errorf("%s is a folder: name a file for the program", r.Output)
+	}
+	return nil
+}
+
+func (r Request) build(ctx context.Context, temporary string) error {
+	g, err := findGo(ctx, r.Folder, temporary)
+	if err != nil {
+		return err
+	}
+	flags, err := buildFlags(g.GOFLAGS, r.Flags)
+	if err != nil {
+		return err
+	}
+	main, err := g.mainFolder(ctx, flags, r.Package)
+	if err != nil {
+		return err
+	}
+	files, err := overlayFiles(g.GOROOT, g.language(), main)
+	if err != nil {
+		return err
+	}
+	overlay, err := strict.WriteOverlay(temporary, files)
+	if err != nil {
+		return err
+	}
+	args := slices.Concat([]string{"build", "-overlay", overlay, "-o", r.Output}, flags, []string{r.Package})
+	if folder, name := filepath.Split(r.Package); strings.HasSuffix(name, ".go") && filepath.Base(main) != name {
+		args = append(args, folder+addedFile) // The go command compiles only the named files.
+	}
+	if r.Log != nil {
+		_, _ = fmt.Fprintf(r.Log, "Building %s with %s. The first build takes a few minutes.\n", r.Package, g.GOVERSION) // A log that fails ends no build.
+	}
+	_, err = g.run(ctx, r.Log, args...)
+	return err
 }

@@ -4,11 +4,12 @@ import (
 	_ "embed"
 	"io/fs"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/internal"
 	"github.com/fauxkube/fauxkube/cluster/internal/strict"
+	"github.com/fauxkube/fauxkube/cluster/internal/traceback"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
@@ -20,10 +21,13 @@ var (
 )
 
 // guestFolder is where the guest's packages are added to the standard library. So they need nothing of the program's go.mod.
-const guestFolder = "fauxguest/"
+const guestFolder = traceback.GuestFolder
 
-// registeredOnly are the guest's files that import Kubernetes' modules.
-var registeredOnly = []string{"guest/registered.go", "guest/network.go", "guest/errorhandlers.go", "guest/mutexes.go", "guest/webhooks.go"}
+// addedFile is the file that the main package gains.
+const addedFile = "zz_fauxkube.go"
+
+// importsKubernetes matches the guest's files that only registered controllers need. A standard package cannot import a module.
+var importsKubernetes = regexp.MustCompile(`(?m)^(import |\t)(\w+ )?"k8s\.io/[^"]+"\s*(//.*)?$`)
 
 var guestImports = strings.NewReplacer(
 	"\t\"github.com/fauxkube/fauxkube/cluster/internal/", "\t\""+guestFolder,
@@ -39,14 +43,16 @@ func overlayFiles(goroot, language, main string) (map[string]string, error) {
 	}
 	standard[guestFolder+"glue/glue.go"], standard[guestFolder+"unix/unix.go"] = glueSource, unixSource
 	err = fs.WalkDir(internal.GuestSources, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || strings.HasSuffix(name, "_test.go") || slices.Contains(registeredOnly, name) {
+		if err != nil || d.IsDir() || strings.HasSuffix(name, "_test.go") {
 			return err
 		}
 		text, err := internal.GuestSources.ReadFile(name)
-		standard[guestFolder+name] = guestImports.Replace(string(text))
+		if !importsKubernetes.Match(text) {
+			standard[guestFolder+name] = guestImports.Replace(string(text))
+		}
 		return err
 	})
 	files := strict.Below(goroot, standard)
-	files[filepath.Join(main, "zz_fauxkube.go")] = "package main\n\nimport _ \"" + guestFolder + "glue\"\n"
+	files[filepath.Join(main, addedFile)] = "package main\n\nimport _ \"" + guestFolder + "glue\"\n"
 	return files, err
 }

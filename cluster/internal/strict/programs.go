@@ -4,6 +4,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -53,6 +54,9 @@ var programEdits = map[string][]edit{
 			"if FauxkubeRoute != nil { if other := FauxkubeRoute(t, req); other != nil { return other.RoundTrip(req) } }"),
 	},
 }
+
+// ProgramLanguages lists the versions of Go that ProgramFiles knows.
+func ProgramLanguages() []string { return slices.Sorted(maps.Keys(programEdits)) }
 
 // ProgramFiles returns the changed and added files of the standard library for a built program, by their names below GOROOT/src. language
 // is a version of Go such as go1.26.

@@ -10,8 +10,12 @@ import (
 // Variable is the environment variable that makes a process a guest. Its value is Start.Controller.
 const Variable = "FAUXKUBE_CONTROLLER"
 
+// Version is that of the protocol. A built program carries it, and a simulator with another one refuses the program. After a release, raise
+// it with each change of the messages or of their meaning.
+const Version = "3"
+
 // greeting is the first line of a guest. What a program prints before it is not part of the protocol.
-const greeting = "fauxkube guest 2\n"
+const greeting = "fauxkube guest " + Version + "\n"
 
 // Pipe carries messages between two processes: the greeting, a Start, and then a Turn and a Reply in turn. Each has its length before it.
 type Pipe struct {

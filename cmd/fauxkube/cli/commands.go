@@ -124,6 +124,7 @@ func commandTable() []commandRow {
 		{path: "fit", build: (*app).fitCommand, group: groupCluster, inputs: readsAll, seeds: singleSeed, spread: byJobs, outputs: printsResult,
 			defaultSeeds: "1", guardsOutput: true},
 
+		{path: "build", build: buildCommand, group: groupOperators},
 		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first},
 		{path: "clock", build: clockCommand, group: groupOperators},
 		{path: "replay", build: (*app).replayCommand, group: groupOperators, outputs: printsResult, noResultWith: "list",

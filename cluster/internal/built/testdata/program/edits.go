@@ -1,0 +1,142 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"sync/atomic"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+var (
+	initialised = time.Now()
+	errHook     = errors.New("from the hook")
+)
+
+// edits has a row for each edit of the standard library, with its file and function. A test of package strict looks for them.
+var edits = []struct {
+	place, behaviour string
+	holds            func() bool
+}{
+	{"runtime/proc.go main", "init functions see the virtual clock", func() bool { return initialised.Year() == 2001 }},
+	{"runtime/proc.go main", "main sees the virtual clock", func() bool { return time.Now().Year() == 2001 }},
+	{"runtime/panic.go gorecover", "recover reports panics, and nothing else", func() bool {
+		var seen []any
+		defer set(&runtime.FauxkubeRecovered, func(value any) { seen = append(seen, value) })()
+		func() { defer func() { recover(); recover() }(); panic(errHook) }()
+		return len(seen) == 1 && seen[0] == errHook
+	}},
+	{"runtime/mfinal.go SetFinalizer", "finalizers do not run", func() bool {
+		return neverRuns(func(f func()) { runtime.SetFinalizer(new([64]byte), func(*[64]byte) { f() }) })
+	}},
+	{"runtime/mcleanup.go AddCleanup[T, S any]", "cleanups do not run", func() bool {
+		return neverRuns(func(f func()) { runtime.AddCleanup(new([64]byte), func(int) { f() }, 0) })
+	}},
+	{"runtime/debug.go NumCPU", "the processors are the pod's", func() bool {
+		defer set(&runtime.FauxkubeCPUs, 1001)()
+		return runtime.NumCPU() == 1001
+	}},
+	{"os/sys.go Hostname", "the host name is the pod's", func() bool {
+		defer set(&os.FauxkubeHostname, "pod-1")()
+		name, _ := os.Hostname()
+		return name == "pod-1"
+	}},
+	{"os/signal/signal_unix.go enableSignal", "Notify takes no signal from the host", func() bool {
+		before := caughtSignals()
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGTTIN) // The runtime catches it only after Notify.
+		return before != "" && caughtSignals() == before
+	}},
+	{"os/signal/signal_unix.go disableSignal", "Reset changes no signal of the host", func() bool {
+		signal.Ignore(syscall.SIGTTOU) // The runtime would restore the default for it.
+		before := caughtSignals()
+		signal.Reset(syscall.SIGTTOU)
+		return before != "" && caughtSignals() == before
+	}},
+	{"syscall/syscall.go BytePtrFromString", "paths are translated", func() bool {
+		defer set(&syscall.FauxkubePath, func(string) string { return "." })()
+		info, err := os.Stat("/no/such/folder")
+		return err == nil && info.IsDir()
+	}},
+	{"os/tempfile.go ", "the seed names temporary files", func() bool {
+		name, err := os.MkdirTemp("", "")
+		fmt.Println(filepath.Base(name)) // The test compares the output of two processes.
+		return err == nil
+	}},
+	{"os/file_posix.go (f *File) read", "a read waits for the hook", func() bool {
+		var awaited *os.File
+		defer set(&os.FauxkubeAwait, func(f *os.File) { awaited = f })()
+		os.Stdin.Read(make([]byte, 1))
+		return awaited == os.Stdin
+	}},
+	{"syscall/syscall_linux.go Syscall", "a call with three arguments is replaced", func() bool {
+		defer set(&syscall.FauxkubeCalls[syscall.SYS_GETPID], sum)()
+		r, _, err := syscall.Syscall(syscall.SYS_GETPID, 1, 0, 2)
+		return r == 3 && err == syscall.EDOM
+	}},
+	{"syscall/syscall_linux.go Syscall6", "a call with six arguments is replaced", func() bool {
+		defer set(&syscall.FauxkubeCalls[syscall.SYS_GETPID], sum)()
+		r, _, err := syscall.Syscall6(syscall.SYS_GETPID, 1, 0, 2, 4, 0, 0)
+		return r == 7 && err == syscall.EDOM
+	}},
+	{"net/dial.go (d *Dialer) DialContext", "connections come from the hook", func() bool {
+		defer set(&net.FauxkubeDial, func(context.Context, *net.Dialer, string, string) (net.Conn, error) { return nil, errHook })()
+		_, err := net.Dial("none", "")
+		return err == errHook
+	}},
+	{"net/dial.go (lc *ListenConfig) Listen", "listeners come from the hook", func() bool {
+		defer set(&net.FauxkubeListen, func(string, string) (net.Listener, error) { return nil, errHook })()
+		_, err := net.Listen("none", "")
+		return err == errHook
+	}},
+	{"net/http/roundtrip.go (t *Transport) RoundTrip", "the requests of any transport are routed", func() bool {
+		defer set(&http.FauxkubeRoute, func(*http.Transport, *http.Request) http.RoundTripper { return route{} })()
+		_, err := new(http.Transport).RoundTrip(&http.Request{})
+		return err == errHook
+	}},
+}
+
+func checkEdits() {
+	for _, e := range edits {
+		fmt.Printf("%s: %v\n", e.behaviour, e.holds())
+	}
+}
+
+func set[T any](variable *T, value T) (restore func()) {
+	before := *variable
+	*variable = value
+	return func() { *variable = before }
+}
+
+func neverRuns(attach func(func())) bool {
+	var ran atomic.Bool
+	attach(func() { ran.Store(true) })
+	for range 3 {
+		runtime.GC()
+		runtime.Gosched()
+	}
+	return !ran.Load()
+}
+
+// caughtSignals returns the signals that the process ignores and catches.
+func caughtSignals() string {
+	defer set(&syscall.FauxkubePath, nil)()
+	status, _ := os.ReadFile("/proc/self/status")
+	return string(regexp.MustCompile(`SigIgn:.*\nSigCgt:.*`).Find(status))
+}
+
+func sum(a uintptr, _ unsafe.Pointer, c, d uintptr) (uintptr, uintptr, syscall.Errno) {
+	return a + c + d, 0, syscall.EDOM
+}
+
+type route struct{}
+
+func (route) RoundTrip(*http.Request) (*http.Response, error) { return nil, errHook }

@@ -1,0 +1,85 @@
+// This program does what its arguments name, one after the other. It compiles only with the overlay.
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+
+	"operator/work"
+)
+
+var version = "unset"
+
+var actions = map[string]func(){
+	"edits":   checkEdits,
+	"version": func() { fmt.Println(version) },
+	"await":   await,
+	"ignore":  func() { signal.Ignore(syscall.SIGTERM) },
+	"block":   block,
+	"leave":   func() { go block() },
+	"exit":    func() { os.Exit(7) },
+	"fatal":   func() { go func() { await(); log.Fatal("stopped") }() },
+	"crash":   work.Crash,
+	"recover": func() { defer func() { _ = recover() }(); work.Crash() },
+	"serve":   func() { serve(work.Crash) },
+	"abort":   func() { serve(func() { panic(http.ErrAbortHandler) }) },
+	"multiply": func() {
+		go func() {
+			for range time.Tick(100 * time.Millisecond) {
+				go block()
+			}
+		}()
+	},
+	"deadlock": func() { mutex.Lock(); go func() { mutex.Lock() }() },
+	"contend": func() {
+		go func() {
+			for {
+				mutex.Lock()
+				time.Sleep(250 * time.Millisecond)
+				mutex.Unlock()
+				time.Sleep(125 * time.Millisecond)
+			}
+		}()
+	},
+}
+
+var mutex sync.Mutex
+
+func main() {
+	for _, name := range os.Args[1:] {
+		actions[name]()
+	}
+}
+
+func block() { select {} }
+
+func await() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	<-ctx.Done()
+}
+
+type listener chan net.Conn
+
+func (l listener) Accept() (net.Conn, error) { return <-l, nil }
+func (listener) Close() error                { return nil }
+func (listener) Addr() net.Addr              { return &net.TCPAddr{} }
+
+// serve lets a server of net/http call a function.
+func serve(f func()) {
+	l := make(listener)
+	go http.Serve(l, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { f() }))
+	client, server := net.Pipe()
+	l <- server
+	fmt.Fprint(client, "GET / HTTP/1.0\r\n\r\n")
+	io.ReadAll(client)
+}

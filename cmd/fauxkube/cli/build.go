@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+func buildCommand(a *app) *cobra.Command {
+	var r foreign.BuildRequest
+	c := &cobra.Command{
+		Use:   "build PACKAGE -o FILE [-- GO BUILD FLAGS]",
+		Short: "Build a Go operator or scheduler so that it runs in a simulated pod",
+		Long: `Build an unchanged main package as a program that runs on the virtual clock. Run this command in the package's module,
+whose files it does not change. Other commands then take the program with --program IMAGE=FILE. See help controllers.
+
+It needs Linux and Go 1.26. The first build takes a few minutes. Flags after -- are passed to go build.
+
+Exit status: 0 the program is written; 2 it cannot be built.`,
+		Example: `  fauxkube build ./cmd -o manager`,
+		Args: func(c *cobra.Command, args []string) error {
+			if dash := c.ArgsLenAtDash(); dash >= 0 {
+				args = args[:dash]
+			}
+			return exactly(1, "a main PACKAGE, such as ./cmd")(c, args)
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			if r.Output == "" || r.Output == "-" {
+				return errors.New("build requires -o FILE, the file for the program")
+			}
+			r.Package, r.Flags, r.Log = args[0], args[1:], a.err
+			if err := foreign.Build(c.Context(), r); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(a.out, "Wrote %s. Next, with your manifests and the IMAGE that they name:\n  %s\n", r.Output,
+				layout.Command("fauxkube", "hunt", "-k", "config/default", "--program", "IMAGE="+r.Output))
+			return err
+		},
+	}
+	c.Flags().StringVarP(&r.Output, "output", "o", "", "write the program to `FILE`")
+	return c
+}
