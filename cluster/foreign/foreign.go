@@ -1,5 +1,12 @@
 // Package foreign runs real controllers in a simulated cluster: ordinary Go programs with goroutines, timers and client-go.
 //
+// [Build] makes a program of an unchanged main package in any module, and [RegisterProgram] names it for an image. The manual describes
+// such programs: see "fauxkube help controllers".
+//
+// # Registered controllers
+//
+// A controller can also be a function of the simulating program. That works outside Linux too, but it must use Kubernetes' modules v0.36.
+//
 //	func TestMain(m *testing.M) {
 //		foreign.Register(foreign.Controller{Image: "example.com/operator", Run: run})
 //		os.Exit(m.Run())
@@ -10,6 +17,25 @@
 //
 // Each start of a container is a child process: this program once more, in which Register runs the controller and does not return. So
 // Register belongs at the beginning of main or TestMain, and a controller shares no variables with the simulation.
+//
+// # Limits of registered controllers
+//
+//   - Absolute paths name files of the host: translate them with [Container.Path]. ConfigMaps and Secrets are never updated. HOME, TMPDIR
+//     and KUBECONFIG point to a private folder. Use HOSTNAME in place of os.Hostname.
+//   - Container.Config and clientcmd work, but rest.InClusterConfig does not. A config from the kubeconfig cannot have both TLS options and
+//     a wrapped transport. Set controller-runtime's LeaderElectionNamespace to Container.Namespace.
+//   - Only the API is reachable. On Linux no socket opens, so switch off listeners. This is no sandbox.
+//   - Webhook calls go to Container.Webhooks without TLS, so do not wait for or watch certificate files. Probes succeed, except that a
+//     webhook's pod is ready only once it has a handler or a watch; see also [Container.SetReady].
+//   - Goroutines of its own code that remain after Run has returned fail the run.
+//   - Waiting for a mutex stops the clock, so the controller hangs if the holder waits for the API, as the recorder of controller-runtime's
+//     GetEventRecorder does. Build with -tags fauxkube_mutexes -ldflags=-checklinkname=0, or use strict mode.
+//   - A finalizer that uses a channel, as in patrickmn/go-cache, is a fatal error. Keep such objects in a global variable.
+//   - Init functions and their goroutines see the host's clock.
+//   - math/rand, crypto/rand.Reader and UUIDs are seeded, but not math/rand/v2, generated keys, or the order of maps and goroutines. Runs
+//     may then be random samples, so use at least 8 seeds for baselines. See [Container.AwaitTurn], [Container.Rank] and [WriteStrictOverlay].
+//   - With a version of Go whose timers have an unknown layout in memory, the controller is woken every 50 ms, which is slower.
+//   - Outside Linux, a hang takes 60 s to detect, and memory has no limit.
 package foreign
 
 import (

@@ -1,4 +1,4 @@
-//go:build long
+//go:build long && linux
 
 package operatortest_test
 
@@ -25,6 +25,9 @@ func TestTheTutorialWorks(t *testing.T) {
 	must(t, err)
 	folder := t.TempDir()
 	must(t, os.Symlink(clone, filepath.Join(folder, "fauxkube")))
+	installed := t.TempDir()
+	execute(t, clone, "go build -o '"+installed+"' ./cmd/fauxkube", "")
+	t.Setenv("PATH", installed+string(os.PathListSeparator)+os.Getenv("PATH"))
 	for _, block := range regexp.MustCompile("(?ms)^```(\\w+)\n(.*?)^```").FindAllStringSubmatch(string(text), -1) {
 		switch language, content := block[1], block[2]; language {
 		case "go":

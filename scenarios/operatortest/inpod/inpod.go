@@ -8,6 +8,12 @@
 //
 // The manager opens no socket. It therefore serves no metrics, and its health and readiness checks are not run. Its webhooks are called in
 // memory, without TLS. The seed decides the order in which its cache lists objects and calls event handlers.
+// Handlers run one at a time, so races between them do not show. Other informers are not ordered, and neither are lists across the
+// namespaces of a cache that is limited to several.
+//
+// A main function that returns an error is called after [Redirect]. Go cannot import package main, so the function must be in another one.
+// This module raises an operator to controller-runtime v0.24.1, and does not compile with v0.25. Package foreign lists further limits of
+// registered controllers. A program from "fauxkube build" does not need this package.
 package inpod
 
 import (

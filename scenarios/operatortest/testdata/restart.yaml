@@ -5,6 +5,7 @@ metadata:
   annotations: {description: "the operator is killed, and finds Wikis that were created and deleted before it leads again"}
 spec:
   controllers: [wiki-operator]
+  assumeAddOns: true
   steps:
   - kubectl:
     - apply -R -f ../wiki/config

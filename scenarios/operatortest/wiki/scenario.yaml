@@ -5,6 +5,7 @@ metadata:
   annotations: {description: "a Wiki is created, deleted, and created again with another host name"}
 spec:
   controllers: [wiki-operator]
+  assumeAddOns: true                # cert-manager writes the webhook's certificate
   cluster:
     images: {"registry.example.com/wiki-backup:1": {runFor: 1s}}
   steps:

@@ -46,6 +46,19 @@ spec:
   selector: {app: wiki-operator}
   ports: [{port: 443, targetPort: 9443}]
 ---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata: {name: self-signed, namespace: wiki-system}
+spec: {selfSigned: {}}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {name: webhook, namespace: wiki-system}
+spec:
+  dnsNames: [wiki-operator.wiki-system.svc]
+  issuerRef: {name: self-signed}
+  secretName: webhook-certificate
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: wiki-operator, namespace: wiki-system}
@@ -61,3 +74,5 @@ spec:
         args: [--leader-elect]
         ports: [{containerPort: 9443}, {containerPort: 8081}]
         readinessProbe: {httpGet: {path: /readyz, port: 8081}}
+        volumeMounts: [{name: certificate, mountPath: /tmp/k8s-webhook-server/serving-certs}]
+      volumes: [{name: certificate, secret: {secretName: webhook-certificate}}]

@@ -1,6 +1,8 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
-metadata: {name: wiki-operator}
+metadata:
+  name: wiki-operator
+  annotations: {cert-manager.io/inject-ca-from: wiki-system/webhook}
 webhooks:
 - name: wikis.validation.example.com
   admissionReviewVersions: [v1]
