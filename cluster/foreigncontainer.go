@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/tokens"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/internal/gate"
+	"github.com/fauxkube/fauxkube/cluster/internal/keypair"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -39,6 +40,9 @@ func (k *realController) describe(s *turns.Start, pod *corev1.Pod) {
 	c := k.cluster
 	l := c.kubeletOf(pod.Spec.NodeName).Launch(pod, k.Container, k.server.IP(), c.store)
 	s.Args, s.Env = l.Args, l.Env
+	if _, has := l.Files[tokenFile]; has && k.isBuilt() {
+		l.Files["/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"] = keypair.Authority()
+	}
 	for _, name := range api.SortedKeys(l.Files) {
 		s.Files = append(s.Files, turns.File{Path: name, Data: l.Files[name]})
 	}
