@@ -106,6 +106,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	c.startDNS()
 	c.startTraffic()
 	c.installDefinitions()
+	publishAuthentication(c)
 	c.installProviders()
 	c.startKEDA()
 	for _, pool := range t.NodePools {

@@ -13,14 +13,16 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/tokens"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/internal/gate"
-	"github.com/fauxkube/fauxkube/cluster/internal/keypair"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
 // surroundings are what a real controller has of its container and its pod.
 type surroundings struct {
-	pod *corev1.Pod // as it was at the start
+	pod       *corev1.Pod // as it was at the start
+	container *corev1.Container
+	// volumes are those that a built program has now.
+	volumes []mountedVolume
 	// mounted are the ConfigMaps and Secrets in its files, and stale those of them that have changed since.
 	mounted, stale []string
 	// unset names the variables whose source is not simulated.
@@ -39,15 +41,17 @@ const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token"
 func (k *realController) describe(s *turns.Start, pod *corev1.Pod) {
 	c := k.cluster
 	l := c.kubeletOf(pod.Spec.NodeName).Launch(pod, k.Container, k.server.IP(), c.store)
-	s.Args, s.Env = l.Args, l.Env
-	if _, has := l.Files[tokenFile]; has && k.isBuilt() {
-		l.Files["/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"] = keypair.Authority()
+	_, hasToken := l.Files[tokenFile]
+	_, container := k.spec()
+	var volumes []mountedVolume
+	if k.isBuilt() {
+		volumes = builtContainer{k}.complete(&l, pod, container)
 	}
+	s.Args, s.Env = l.Args, l.Env
 	for _, name := range api.SortedKeys(l.Files) {
 		s.Files = append(s.Files, turns.File{Path: name, Data: l.Files[name]})
 	}
-	_, hasToken := l.Files[tokenFile]
-	k.surroundings = surroundings{pod: pod, mounted: l.Mounted, unset: l.Unset, hasToken: hasToken}
+	k.surroundings = surroundings{pod: pod, container: container, volumes: volumes, mounted: l.Mounted, unset: l.Unset, hasToken: hasToken}
 	if len(l.Mounted) > 0 && !c.controllers.followsFiles {
 		c.controllers.followsFiles = true
 		c.store.OnCommit(c.noteStaleFiles)

@@ -26,6 +26,8 @@ type ControllerLimits struct {
 	Policies []string
 	// MissedStep says that the clock of its node has jumped, and its own has not.
 	MissedStep bool
+	// Probes names the probes that a built program does not answer itself.
+	Probes []string
 }
 
 // ControllerLimits returns the limits that each registered controller has met.
@@ -41,6 +43,9 @@ func (c *Cluster) ControllerLimits() (all []ControllerLimits) {
 			if k.Controller == image {
 				l.Outside, l.Stale, l.Unset = union(l.Outside, state.Outside), union(l.Stale, k.stale), union(l.Unset, k.unset)
 				l.Policies, l.MissedStep = union(l.Policies, c.egressPolicies(k.pod)), l.MissedStep || state.MissedStep
+				if k.isBuilt() {
+					l.Probes = union(l.Probes, assumedProbes(k.container))
+				}
 			}
 		}
 		all = append(all, l)

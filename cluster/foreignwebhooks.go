@@ -15,12 +15,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
-// Ready implements runtime.Program. The controller serves no probes, so this stands in for them. Behind a webhook's Service it becomes
+// Ready implements runtime.Program. A registered controller serves no probes, so this stands in for them. Behind a webhook's Service it becomes
 // ready when it has a handler or starts its first watch: a manager of controller-runtime serves its probes after it has got its handlers,
 // and before it starts its caches.
 func (k *realController) Ready() bool {
-	if k.gate == nil {
-		return false
+	if k.gate == nil || k.isBuilt() {
+		return k.isBuilt()
 	}
 	s := k.gate.State()
 	k.wasReady = k.wasReady || s.Listening || s.Watches || !k.servesWebhooks()

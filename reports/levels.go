@@ -26,7 +26,7 @@ var levels = map[Level][]Code{
 	Detail: {
 		// How the simulator and its checks have worked.
 		"budget-exhausted", "checks-paused", "follow-ups", "host-time", "many-pairs", "control-plane-sized", "cost-table", "controller-repeats",
-		"controller-heartbeat", "controller-uninspected", "resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared",
+		"controller-heartbeat", "controller-probes", "controller-uninspected", "resumed", "seeds-of-shards", "equivalent-trials", "aimed-faults", "end-state-compared",
 		"left-alone",
 		// Assumptions that the manual states for every input.
 		"images-assumed", "twin-images", "drill-assumes", "perf-cluster", "image-preloaded", "service-reachability", "burner-service-check",

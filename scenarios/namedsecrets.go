@@ -53,7 +53,7 @@ func (w *secretWriter) commit(c *cluster.Commit) {
 	}
 }
 
-// write creates a Secret, or adds the keys that it lacks. The values are empty.
+// write creates a Secret, or adds the keys that it lacks. The values are empty, except for certificates that a built program may read.
 func (w *secretWriter) write(t *sim.Task, s *manifests.NamedSecret) (err error) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Source.GetNamespace(), Name: s.Name}}
 	stored, exists := w.cluster.Store().Get(api.Secrets, s.Key())
@@ -61,8 +61,12 @@ func (w *secretWriter) write(t *sim.Task, s *manifests.NamedSecret) (err error) 
 		secret = api.Shallow(stored.(*corev1.Secret))
 	}
 	data := map[string][]byte{}
+	var values map[string][]byte
+	if s.IsCertificate {
+		values = cluster.CertificateData(w.cluster, s.Key(), s.Hosts)
+	}
 	for _, key := range s.Keys {
-		data[key] = []byte{}
+		data[key] = append([]byte{}, values[key]...)
 	}
 	maps.Copy(data, secret.Data)
 	if !w.hasSource(s) || exists && len(data) == len(secret.Data) || !exists && s.Merges {

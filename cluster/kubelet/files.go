@@ -110,6 +110,7 @@ func (w *worker) writeFiles(v *corev1.Volume) {
 		w.kubelet.machine.files[w.uid] = files
 	}
 	files.volumes[v.Name] = next
+	w.kubelet.runtime.Remount(w.pod, v.Name)
 }
 
 // freeze keeps the files that a container has mounted with a subPath.

@@ -269,24 +269,27 @@ func (n *probeWorker) ask(status *corev1.PodStatus) result {
 		n.wait(status).travel(trip, status)
 		return unknown
 	}
-	r, complaint, busy := n.answer(status)
-	if busy != nil {
-		n.wait(status).queue(busy)
+	r, complaint, later := n.answer(status)
+	if later != nil {
+		later(n.wait(status))
 	} else if r == failure {
 		n.reportFailure(complaint)
 	}
 	return r
 }
 
-// answer returns what the container answers to a probe that has reached it, or the application in whose queue the probe has to wait.
-// TCP probes never wait there: the kernel accepts them.
-func (n *probeWorker) answer(status *corev1.PodStatus) (r result, complaint string, busy runtime.Application) {
+// answer returns what the container answers to a probe that has reached it, or a function that waits for the answer.
+// TCP probes never wait: the kernel accepts them.
+func (n *probeWorker) answer(status *corev1.PodStatus) (r result, complaint string, later func(*waitingProbe)) {
 	k, id := n.kubelet, n.id[len(podstatus.ContainerID("")):]
 	if !k.runtime.Answers(n.key.pod, id, n.key.kind) {
 		return failure, n.complaint(status, id), nil
 	}
+	if c := k.runtime.Handle(n.key.pod, id); c.Built() != nil {
+		return n.askBuilt(c, status)
+	}
 	if a := k.runtime.Application(n.key.pod, id); a != nil && a.Overloaded() && (n.spec.HTTPGet != nil || n.spec.GRPC != nil) {
-		return unknown, "", a
+		return unknown, "", func(p *waitingProbe) { p.queue(a) }
 	}
 	return success, "", nil
 }
@@ -322,7 +325,10 @@ func (n *probeWorker) timedOut(status *corev1.PodStatus) string {
 
 // complaint returns the error message of a failed probe, which depends on its handler.
 func (n *probeWorker) complaint(status *corev1.PodStatus, id string) string {
-	listening := n.kubelet.runtime.Listens(n.key.pod, id)
+	return n.complaintIf(n.kubelet.runtime.Listens(n.key.pod, id), status)
+}
+
+func (n *probeWorker) complaintIf(listening bool, status *corev1.PodStatus) string {
 	h := &n.spec.ProbeHandler
 	switch {
 	case h.HTTPGet != nil && listening:
@@ -368,15 +374,7 @@ func portAddress(c *corev1.Container, host, podIP string, port intstr.IntOrStrin
 	if host == "" {
 		host = podIP
 	}
-	number := port.IntVal
-	if port.Type == intstr.String {
-		for _, p := range c.Ports {
-			if p.Name == port.StrVal {
-				number = p.ContainerPort
-			}
-		}
-	}
-	return fmt.Sprintf("%s:%d", host, number)
+	return fmt.Sprintf("%s:%d", host, portNumber(c, port))
 }
 
 // tally counts consecutive equal results.

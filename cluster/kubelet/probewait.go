@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
-// waitingProbe is a probe that waits for a faulty network or in the queue of an application. As in prober/worker.go, the worker starts no
+// waitingProbe is a probe that waits for a faulty network, an application or a built program. As in prober/worker.go, the worker starts no
 // other probe meanwhile, and starts one at once afterwards if one became due.
 type waitingProbe struct {
 	worker      *probeWorker
@@ -70,8 +70,8 @@ func (p *waitingProbe) travel(trip runtime.ProbeTrip, status *corev1.PodStatus) 
 	trip(n.spec.TCPSocket != nil, after, func() {
 		if p.over || !p.isCurrent() {
 			p.end(unknown, "")
-		} else if r, complaint, busy := n.answer(status); busy != nil {
-			p.queue(busy)
+		} else if r, complaint, later := n.answer(status); later != nil {
+			later(p)
 		} else {
 			p.end(r, complaint)
 		}

@@ -111,10 +111,16 @@ func (c *connection) carry(direction, bytes int) network.Fate {
 	return all
 }
 
+// closed reports whether the server has closed the connection. A built program is taken to do that together with its listener.
+func (c *connection) closed() bool {
+	s, inPod := c.server.(*runtime.Server)
+	return c.server.Closed() || inPod && s.Refuses(c.Port)
+}
+
 // seenClosed reports whether the client knows that the server has closed the connection. A machine that has lost power or is cut off
 // cannot tell it.
 func (c *connection) seenClosed() bool {
-	return c.server.Closed() && c.To.responds() && c.To.process.Incarnation() == c.boot && !c.carry(back, synBytes).Lost
+	return c.closed() && c.To.responds() && c.To.process.Incarnation() == c.boot && !c.carry(back, synBytes).Lost
 }
 
 // idleTimeout is how long unused connections are kept (IdleConnTimeout of Go's http.DefaultTransport).

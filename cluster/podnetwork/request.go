@@ -206,7 +206,7 @@ func (c *Call) receive() {
 			c.timer = c.host.process.At(c.request.Timeout, 0, c.host.segment, expires, c)
 		}
 		c.send(requestSent, c.request.Bytes)
-	case c.stage == requestSent && c.reused && n.server.Closed():
+	case c.stage == requestSent && c.reused && n.closed():
 		c.send(resetSent, synBytes)
 	case c.stage == requestSent && c.request.Hold > 0:
 		c.stage = beingServed
@@ -279,6 +279,9 @@ func (c *Call) Timeout() error {
 
 // Content implements runtime.Exchange.
 func (c *Call) Content() any { return c.request.Payload }
+
+// TargetPort returns the port at which a call that is being served has arrived.
+func (c *Call) TargetPort() int32 { return c.connection.Port }
 
 // Reply implements runtime.Exchange. A machine that has restarted knows nothing of its earlier connections, and stays silent.
 func (c *Call) Reply(answer any, sizeBytes int, err error) {

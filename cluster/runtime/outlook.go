@@ -55,5 +55,8 @@ func (h Handle) PassesIn(probe Probe) (time.Duration, bool) {
 	if n == nil || n.State != Running || n.image.Idle || n.image.fails(probe) {
 		return 0, false
 	}
+	if probe != Readiness && n.server != nil && n.server.failed[probe] { // A built program that is not ready may still become so.
+		return 0, false
+	}
 	return max(n.started.Add(n.image.ReadyIn).Sub(n.runtime.shims.Monotonic()), 0), true
 }

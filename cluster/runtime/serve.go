@@ -107,6 +107,12 @@ func (p *pod) listener(port int32) (*container, error) {
 	var candidate *container
 	for _, n := range p.containers {
 		vacant := candidate == nil || candidate.toCompletion && candidate.State == Exited
+		if b := n.built(); b != nil && b.ListensAt(port) {
+			candidate = n
+			break
+		} else if b != nil && !vacant && candidate.Name != n.Name && names(candidate.ports, port, corev1.ProtocolTCP) {
+			continue
+		}
 		if names(n.ports, port, corev1.ProtocolTCP) || n.program != nil || assumed && (vacant || candidate.Name == n.Name || n.image.Program != nil) {
 			candidate = n // The newest one of its name.
 		}
@@ -116,7 +122,7 @@ func (p *pod) listener(port int32) (*container, error) {
 		return nil, refuse(Starting, "has not started")
 	case candidate == nil:
 		return nil, refuse(Connecting, fmt.Sprintf("has no container with port %d", port))
-	case candidate.killAt != 0 && candidate.image.Drains,
+	case candidate.killAt != 0 && (candidate.image.Drains || candidate.refuses(port)),
 		candidate.killAt != 0 && candidate.program == nil && !candidate.image.IgnoreSIGTERM && (candidate.application() == nil || candidate.server.closed):
 		return nil, refuse(Terminating, "is terminating")
 	case candidate.State == Exited:
@@ -125,6 +131,8 @@ func (p *pod) listener(port int32) (*container, error) {
 		return nil, refuse(Connecting, "runs an image that listens nowhere")
 	case !candidate.listens():
 		return nil, refuse(Starting, "has not started")
+	case candidate.refuses(port):
+		return nil, refuse(Connecting, fmt.Sprintf("does not listen at port %d", port))
 	}
 	if assumed && candidate.program == nil {
 		candidate.runtime.config.Catalogue.use(candidate.Image).AssumedPort = port

@@ -78,6 +78,7 @@ type Server struct {
 	// waiting counts the requests that wait for the CPU time of runtime.serve.
 	waiting   int
 	reception Reception
+	failed    [Startup + 1]bool // see Handle.Probed
 }
 
 // pending is a request over TCP that the container's program has not answered.
@@ -230,6 +231,12 @@ func (s *Server) serveProgram(e Exchange) {
 		err, _ := answer.(error)
 		if e.Reply(answer, sizeBytes, err); s.closed {
 			s.drain()
+		}
+	}
+	if b := s.container.built(); b != nil {
+		if connected, ok := e.(interface{ TargetPort() int32 }); ok {
+			b.ServeAt(connected.TargetPort(), e.Content(), reply)
+			return
 		}
 	}
 	proxy, ok := s.container.program.(Proxy)

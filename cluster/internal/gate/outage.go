@@ -106,7 +106,7 @@ func (g *Program) holdsInput(in *turns.Input) bool {
 // holdsOutput reports whether an outage keeps an output from the API.
 func (g *Program) holdsOutput(out *turns.Output) bool {
 	o, id := g.outage, out.ID
-	if o == nil || out.Kind == turns.Response {
+	if o == nil || out.Kind == turns.Response || out.Kind == turns.Ports {
 		g.state.connected = g.state.connected || out.Kind == turns.Request
 		return false
 	}

@@ -126,6 +126,8 @@ func (g *Program) handle(o *turns.Output) {
 		g.cancel(o.ID)
 	case turns.Response:
 		g.respond(o)
+	case turns.Ports:
+		g.state.setPorts(o)
 	}
 }
 

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
@@ -17,7 +18,10 @@ type State struct {
 	Outside []string
 	// MissedStep says that its machine's clock has jumped, which the guest's cannot do.
 	MissedStep bool
+	// Ports are those at which others can reach a built program, in decimal.
+	Ports []string
 
+	portsID   uint64
 	connected bool
 	// origin is the time of day at the start, by the machine's clock at the last turn.
 	origin sim.Wall
@@ -28,6 +32,12 @@ const leastStep = 100 * time.Millisecond
 
 // State returns what is known after the last turn.
 func (g *Program) State() State { return g.state }
+
+func (s *State) setPorts(o *turns.Output) {
+	if o.ID > s.portsID {
+		s.Ports, s.portsID = strings.Fields(string(o.Body)), o.ID
+	}
+}
 
 func (g *Program) learn(r *turns.Reply) {
 	s, origin := &g.state, g.process.Wall()-sim.Wall(g.now())

@@ -164,7 +164,7 @@ func (b *Bubble) collect(r *turns.Reply) {
 				continue
 			}
 			delete(b.exchanges, s.ID)
-		case turns.Response:
+		case turns.Response, turns.Ports:
 		}
 		r.Outputs = append(r.Outputs, s.Output)
 	}

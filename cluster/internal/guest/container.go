@@ -24,7 +24,8 @@ func Kubeconfig() string { return filepath.Join(folder, turns.Kubeconfig) }
 // removeFolder is for a simulation that was killed. Otherwise the simulation removes the folder.
 func removeFolder() {
 	if strings.HasPrefix(filepath.Base(folder), turns.FolderPrefix) {
-		_, _ = os.Chdir(filepath.Dir(folder)), os.RemoveAll(folder) // Nobody is left to be told of a failure.
+		// In a built program, only paths that begin with the folder lead to the host.
+		_, _ = os.Chdir(folder+"/.."), os.RemoveAll(filepath.Base(folder)) // Nobody is left to be told of a failure.
 	}
 }
 

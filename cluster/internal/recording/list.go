@@ -68,6 +68,10 @@ func (l listing) reply(who string, r *turns.Reply) {
 			l.line("%s sends request %d: %s %s", who, o.ID, o.Method, o.URL)
 		case o.Kind == turns.Cancel:
 			l.line("%s cancels request %d", who, o.ID)
+		case o.Kind == turns.Ports:
+			l.line("%s listens at the ports [%s]", who, o.Body)
+		case o.URL != "":
+			l.line("%s answers the probe %s with status %d", who, o.URL, o.Status)
 		case o.Status == 0:
 			l.line("%s panics in webhook call %d", who, o.ID)
 		default:

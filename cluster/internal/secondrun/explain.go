@@ -85,7 +85,12 @@ func title(o *turns.Output) string {
 	case turns.Request:
 		path, _, _ := strings.Cut(o.URL, "?")
 		return o.Method + " " + path
+	case turns.Ports:
+		return "the list of its ports"
 	case turns.Response:
+		if o.URL != "" {
+			return "the answer to the probe " + o.URL
+		}
 		return "the answer of a webhook"
 	default:
 		return "the cancellation of a request"

@@ -22,6 +22,12 @@ const (
 	Kubeconfig = "kubeconfig"
 )
 
+// AddressVariable is the environment variable with the IP address of a built program's pod.
+const AddressVariable = "FAUXKUBE_POD_IP"
+
+// VolumeData is the folder in a mounted volume in which the Start of a built program has the files that Remount can replace.
+const VolumeData = "..data"
+
 // Cause says how a connection has failed.
 type Cause uint8
 

@@ -55,12 +55,14 @@ type InputKind uint8
 const (
 	// Answer is the next part of the answer to the request ID: a head if Status is not 0, then Data, then the end if End is set.
 	Answer InputKind = iota
-	// Call is a POST of Data to the URL of one of the guest's webhooks.
+	// Call is a POST of Data to the URL of one of the guest's webhooks. For a built program, Status is the port.
 	Call
 	// Terminate is SIGTERM.
 	Terminate
-	// Remount gives a built program the new files of a volume.
+	// Remount gives a built program the new files of the volume at the path URL. Header has their names and contents.
 	Remount
+	// Probe is a GET of a URL of a built program, with a time-out of Status seconds.
+	Probe
 )
 
 // Input is something that arrives at the guest.
@@ -118,8 +120,10 @@ const (
 	Request OutputKind = iota
 	// Cancel gives up the request ID.
 	Cancel
-	// Response answers the call ID. Without a Status, the handler has panicked, and Body says how.
+	// Response answers the call or probe ID. Without a Status it has failed, and Body says how. That of a probe repeats the URL.
 	Response
+	// Ports lists in Body, with spaces, the ports at which others can reach a built program. The list with the highest ID is valid.
+	Ports
 )
 
 // Output is something that the guest sends.

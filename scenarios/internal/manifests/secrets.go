@@ -23,6 +23,9 @@ type NamedSecret struct {
 	Open bool
 	// Merges says that the keys are added to a Secret that something else creates.
 	Merges bool
+	// IsCertificate says that it has a key pair for Hosts.
+	IsCertificate bool
+	Hosts         []string
 }
 
 // Key returns the namespace and name of the Secret.
@@ -98,7 +101,8 @@ func externalSecret(name string, spec fields) []NamedSecret {
 
 // certificate has the keys that setValues writes in cert-manager's issuing/internal/secret.go.
 func certificate(namespace string, spec fields, objects []kubectl.Manifest) NamedSecret {
-	s := NamedSecret{Name: spec.text("secretName"), Keys: []string{corev1.TLSCertKey, corev1.TLSPrivateKeyKey}}
+	s := NamedSecret{Name: spec.text("secretName"), Keys: []string{corev1.TLSCertKey, corev1.TLSPrivateKeyKey}, IsCertificate: true}
+	s.Hosts, _, _ = unstructured.NestedStringSlice(spec, "dnsNames")
 	hasCA := !isACME(cmp.Or(spec.at("issuerRef").text("kind"), "Issuer"), namespace, spec.at("issuerRef").text("name"), objects)
 	if hasCA {
 		s.Keys = append(s.Keys, "ca.crt")

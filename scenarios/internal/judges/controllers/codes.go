@@ -28,6 +28,7 @@ var Codes = []judges.Code{
 	{Code: "rest-unchecked", Meaning: "the run ended before it could check that controllers stop writing"},
 	{Code: "controller-network", Meaning: "a controller tried to reach something other than the simulated API"},
 	{Code: "controller-files", Meaning: "a controller missed changes of its files"},
+	{Code: "controller-probes", Meaning: "a program is assumed to pass a probe"},
 	{Code: "controller-variables", Meaning: "a controller lacks variables with `fileKeyRef`"},
 	{Code: "controller-egress", Meaning: "a controller is assumed to reach the API despite egress rules"},
 	{Code: "controller-clock", Meaning: "a controller missed a jump of its node's clock"},

@@ -238,6 +238,7 @@ func (j *Judge) NoteContainers(found *judges.Found) {
 		}
 		note(len(l.Outside) > 0, "controller-network", "reaches only the simulated API, and got an error for: "+format.Abridge(l.Outside))
 		note(len(l.Stale) > 0, "controller-files", "keeps the files that it had at its start, and has missed changes of: "+format.Abridge(l.Stale))
+		note(len(l.Probes) > 0, "controller-probes", "is assumed to pass probes that run a command, name a host, or reach its gRPC port: "+format.Abridge(l.Probes))
 		note(len(l.Unset) > 0, "controller-variables", "lacks variables with fileKeyRef, which is not simulated: "+format.Abridge(l.Unset))
 		note(len(l.Policies) > 0, "controller-egress", "is assumed to reach the API despite the egress rules of NetworkPolicy "+format.Abridge(l.Policies))
 		note(l.MissedStep, "controller-clock", "has not noticed that the clock of its node has jumped: its own clock cannot")

@@ -1,0 +1,56 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/internal/keypair"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// parsesCertificates reports whether a cluster has a built program. Nothing else reads certificates.
+func parsesCertificates(c *Cluster) bool {
+	return slices.ContainsFunc(c.controllers.images, func(image string) bool {
+		return (&realController{ControllerStart: ControllerStart{Controller: image}, cluster: c}).isBuilt()
+	})
+}
+
+// CertificateData returns the values that cert-manager would write into a Secret for some hosts. They follow from the arguments, so they
+// protect nothing. It returns nil for a cluster without built programs.
+func CertificateData(c *Cluster, secret string, hosts []string) map[string][]byte {
+	if !parsesCertificates(c) {
+		return nil
+	}
+	return keypair.Files(secret, hosts)
+}
+
+// publishAuthentication creates the ConfigMap that servers of k8s.io/apiserver, such as kube-scheduler's, read at their start. The values are
+// kubeadm's arguments for kube-apiserver.
+func publishAuthentication(c *Cluster) {
+	if !parsesCertificates(c) || c.Kubectl() == nil {
+		return
+	}
+	authority := string(keypair.Authority())
+	c.Operator().Go("authentication", func(t *sim.Task) {
+		for {
+			_, err := client.Create(t, c.Kubectl(), api.ConfigMaps, &corev1.ConfigMap{
+				ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "extension-apiserver-authentication"},
+				Data: map[string]string{
+					"client-ca-file": authority, "requestheader-client-ca-file": authority, "requestheader-allowed-names": `["front-proxy-client"]`,
+					"requestheader-username-headers": `["X-Remote-User"]`, "requestheader-group-headers": `["X-Remote-Group"]`,
+					"requestheader-extra-headers-prefix": `["X-Remote-Extra-"]`,
+				},
+			})
+			if err == nil || apierrors.IsAlreadyExists(err) {
+				return
+			}
+			t.Sleep(time.Second)
+		}
+	})
+}

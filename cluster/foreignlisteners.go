@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
+	"github.com/fauxkube/fauxkube/cluster/internal/gate"
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+)
+
+// builtContainer implements runtime.Built.
+type builtContainer struct{ *realController }
+
+// Built returns nil for a registered controller.
+func (k *realController) Built() runtime.Built {
+	if !k.isBuilt() {
+		return nil
+	}
+	return builtContainer{k}
+}
+
+func (k builtContainer) ListensAt(port int32) bool {
+	return k.gate != nil && slices.Contains(k.gate.State().Ports, strconv.Itoa(int(port)))
+}
+
+// ServeAt passes the calls of webhooks to the program. Other requests only need its listener.
+func (k builtContainer) ServeAt(port int32, request any, reply func(answer any, sizeBytes int)) {
+	switch r, _ := request.(*podnetwork.HTTP); {
+	case !k.ListensAt(port):
+		reply(&runtime.Failure{Err: runtime.ErrReset, Moment: runtime.Terminating, Pod: k.Pod, What: fmt.Sprint("has stopped listening at port ", port)}, 0)
+	case r == nil || r.Review == nil:
+		reply(nil, runtime.AnswerBytes)
+	default:
+		k.gate.CallAt(port, r.Review.URL, r.Review.Body, func(a gate.Response) {
+			reply(&webhook.Response{Code: a.Status, ContentType: a.ContentType, Body: a.Body, Err: a.Err()}, len(a.Body))
+		})
+	}
+}
+
+func (k builtContainer) Get(url string, header http.Header, timeout time.Duration, done func(status int, err error)) {
+	k.gate.Probe(url, header, timeout, func(a gate.Response) { done(a.Status, a.Err()) })
+}
+
+// assumedProbes names the probes of a container that a built program does not answer itself.
+func assumedProbes(c *corev1.Container) (names []string) {
+	for i, p := range []*corev1.Probe{c.StartupProbe, c.ReadinessProbe, c.LivenessProbe} {
+		if p != nil && (p.HTTPGet == nil || p.HTTPGet.Host != "") && (p.TCPSocket == nil || p.TCPSocket.Host != "") {
+			names = append(names, []string{"startupProbe", "readinessProbe", "livenessProbe"}[i])
+		}
+	}
+	return names
+}

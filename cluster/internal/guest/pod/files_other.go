@@ -1,0 +1,10 @@
+//go:build !linux
+
+package pod
+
+import "github.com/fauxkube/fauxkube/cluster/internal/guest"
+
+// Programs are built only for Linux.
+func useSystemCalls(*Hooks, *guest.Bubble) {}
+
+func workingFolder() string { return "" }

@@ -1,0 +1,77 @@
+package kubelet
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+)
+
+// askBuilt is answer for a built program. Commands, and probes of other hosts, are assumed to pass.
+func (n *probeWorker) askBuilt(c runtime.Handle, status *corev1.PodStatus) (r result, complaint string, later func(*waitingProbe)) {
+	var port int32
+	switch h := &n.spec.ProbeHandler; {
+	case h.HTTPGet != nil && h.HTTPGet.Host == "":
+		port = portNumber(n.container, h.HTTPGet.Port)
+	case h.TCPSocket != nil && h.TCPSocket.Host == "":
+		port = portNumber(n.container, h.TCPSocket.Port)
+	case h.GRPC != nil:
+		port = h.GRPC.Port
+	default:
+		return success, "", nil
+	}
+	listens := c.Built().ListensAt(port)
+	switch c.Probed(n.key.kind, listens && n.spec.HTTPGet == nil); {
+	case !listens:
+		return failure, n.complaintIf(false, status), nil
+	case n.spec.HTTPGet == nil:
+		return success, "", nil
+	}
+	return unknown, "", func(p *waitingProbe) { p.get(c, status) }
+}
+
+// get sends an HTTP probe, as pkg/probe/http does.
+func (p *waitingProbe) get(c runtime.Handle, status *corev1.PodStatus) {
+	n, process := p.worker, p.worker.kubelet.process
+	get, incarnation := n.spec.HTTPGet, process.Incarnation()
+	url := strings.ToLower(string(cmp.Or(get.Scheme, corev1.URISchemeHTTP))) + "://" + n.address("", status.PodIP, get.Port) + "/" + strings.TrimPrefix(get.Path, "/")
+	header := http.Header{}
+	for _, h := range get.HTTPHeaders {
+		header.Add(h.Name, h.Value)
+	}
+	for _, h := range []corev1.HTTPHeader{{Name: "User-Agent", Value: "kube-probe/1.36"}, {Name: "Accept", Value: "*/*"}} {
+		if header[h.Name] == nil {
+			header.Set(h.Name, h.Value)
+		}
+	}
+	c.Built().Get(url, header, n.timeout(), func(code int, err error) {
+		r, complaint := success, ""
+		switch {
+		case process.Incarnation() != incarnation || p.over:
+			return
+		case err != nil:
+			r, complaint = failure, fmt.Sprintf("Get %q: %v", url, err)
+		case code < http.StatusOK || code >= http.StatusBadRequest:
+			r, complaint = failure, fmt.Sprint("HTTP probe failed with statuscode: ", code)
+		}
+		c.Probed(n.key.kind, r == success)
+		process.After(0, func() { p.end(r, complaint) })
+	})
+}
+
+func portNumber(c *corev1.Container, port intstr.IntOrString) int32 {
+	number := port.IntVal
+	if port.Type == intstr.String {
+		for _, p := range c.Ports {
+			if p.Name == port.StrVal {
+				number = p.ContainerPort
+			}
+		}
+	}
+	return number
+}

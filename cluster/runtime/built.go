@@ -1,0 +1,56 @@
+package runtime
+
+import (
+	"net/http"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// Built is a real program with listeners and files of its own. A Main offers it with a method Built, which may return nil.
+type Built interface {
+	// ListensAt reports whether it accepts connections from outside of its pod at a TCP port.
+	ListensAt(port int32) bool
+	// ServeAt replaces Program.Serve for requests on a connection.
+	ServeAt(port int32, request any, reply func(answer any, sizeBytes int))
+	// Get sends it an HTTP probe. done is called at most once, in the program's process.
+	Get(url string, header http.Header, timeout time.Duration, done func(status int, err error))
+	// Remount says that the kubelet has written a volume.
+	Remount(pod *corev1.Pod, volume string)
+}
+
+func (n *container) built() Built {
+	if m, ok := n.program.(interface{ Built() Built }); ok {
+		return m.Built()
+	}
+	return nil
+}
+
+// refuses reports whether the container has a built program that does not listen at a port.
+func (n *container) refuses(port int32) bool {
+	b := n.built()
+	return b != nil && !b.ListensAt(port)
+}
+
+// Refuses reports whether the container has a built program that does not listen at a port.
+func (s *Server) Refuses(port int32) bool { return s.container.refuses(port) }
+
+// Built returns the container's program if it is a built one.
+func (h Handle) Built() Built {
+	if h.container == nil {
+		return nil
+	}
+	return h.container.built()
+}
+
+// Probed records whether a built program has passed the latest probe that reached it.
+func (h Handle) Probed(probe Probe, passed bool) { h.container.server.failed[probe] = !passed }
+
+// Remount tells the built programs of a pod that a volume has been written.
+func (r *Runtime) Remount(pod *corev1.Pod, volume string) {
+	for _, s := range r.slots {
+		if n := s.container; n != nil && n.uid == pod.UID && n.built() != nil {
+			n.built().Remount(pod, volume)
+		}
+	}
+}

@@ -1,0 +1,163 @@
+//go:build linux
+
+package programs_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/runlog"
+)
+
+const podScenario = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: pod}
+spec:
+  assumeAddOns: true
+  cluster: {controlPlane: {apiservers: 1, etcd: 1}, nodePools: [{name: worker, count: 1}]}
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: RoleBinding
+      metadata: {name: operator, namespace: kube-system}
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: extension-apiserver-authentication-reader}
+      subjects: [{kind: ServiceAccount, name: default, namespace: default}]
+      ---
+      {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: old, b: other}}
+      ---
+      {apiVersion: v1, kind: Service, metadata: {name: operator}, spec: {selector: {app: operator}, ports: [{port: 443, targetPort: %d}]}}
+      ---
+      {apiVersion: cert-manager.io/v1, kind: Certificate, metadata: {name: serving}, spec: {secretName: serving, issuerRef: {name: own}, dnsNames: [operator.default.svc]}}
+      ---
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingWebhookConfiguration
+      metadata: {name: operator}
+      webhooks:
+      - name: secrets.example.com
+        clientConfig: {service: {namespace: default, name: operator, path: /admit}}
+        rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [secrets]}]
+        matchConditions: [{name: checked, expression: "object.metadata.name == 'checked'"}]
+        sideEffects: None
+        admissionReviewVersions: [v1]
+      ---
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: operator}
+      spec:
+        selector: {matchLabels: {app: operator}}
+        template:
+          metadata: {labels: {app: operator}}
+          spec:
+            containers:
+            - {name: main, image: %s, command: [/manager], %s, volumeMounts: [
+                {name: settings, mountPath: /settings}, {name: settings, mountPath: /single, subPath: a}, {name: late, mountPath: /late},
+                {name: both, mountPath: /both}, {name: serving, mountPath: /serving}]}
+            volumes:
+            - {name: settings, configMap: {name: settings}}
+            - {name: late, secret: {secretName: late, optional: true}}
+            - {name: serving, secret: {secretName: serving}}
+            - name: both
+              projected: {sources: [{configMap: {name: settings}}, {downwardAPI: {items: [{path: colour, fieldRef: {fieldPath: "metadata.labels['colour']"}}]}}]}
+  - {at: 40s, kubectl: [%s]}
+  - {at: 3m, kubectl: scale deployment/operator --replicas=0}
+`
+
+type podCase struct {
+	name, container, commands string
+	targetPort                int
+	// want and never are texts in what the program prints, in Events, and in the report.
+	want, never []string
+}
+
+const (
+	podAdmission = "create secret generic checked"
+	podChange    = `'patch configmap settings -p ''{"data": {"a": "new", "b": null}}''', create secret generic late --from-literal=key=here`
+)
+
+var podCases = []podCase{
+	{name: "files", container: "args: [look], workingDir: /work", want: []string{
+		"held true", "API 200 default", "folders /work /tmp /home/nonroot nonroot /manager", "paths /etc old old ../../settings/a", "kernel 0::/ 52 max 100000",
+		"names true search default.svc.cluster.local svc.cluster.local cluster.local nameserver 10.96.0.10 options ndots:5", "host paths false", "got SIGTERM",
+	}},
+	{name: "volumes follow at the next sync", container: "args: [watch]", commands: podChange, never: []string{"controller-files"}, want: []string{
+		"held true", "event ..data new old ..data/a open /settings/b: no such file", "epoll 0 1 here", "projected new", "got SIGTERM",
+	}},
+	{name: "labels follow", container: "args: [watch]", commands: podChange + ", label pods -l app=operator colour=red", want: []string{"projected new red"}},
+	{
+		name: "webhook and probes", commands: podAdmission, never: []string{"Liveness probe failed", "controller-probes"},
+		container: "args: [serve], startupProbe: {tcpSocket: {port: 8081}, periodSeconds: 1}, readinessProbe: {httpGet: {path: /ready, port: 8081}}, " +
+			"livenessProbe: {httpGet: {path: /slow, port: 9443, scheme: HTTPS}, timeoutSeconds: 3}",
+		want: []string{"held true", "Readiness probe failed: HTTP probe failed with statuscode: 503", "admits for operator.default.svc", "got SIGTERM"},
+	},
+	{name: "webhook on loopback", container: "args: [serve]", commands: podAdmission, targetPort: 8080, want: []string{"held false", "connection refused"}},
+	{name: "webhook without TLS", container: "args: [serve]", commands: podAdmission, targetPort: 8081, want: []string{"held false", "HTTP response to HTTPS client"}},
+	{name: "slow probe", container: "args: [serve], livenessProbe: {httpGet: {path: /slow, port: 8081}}", want: []string{"context deadline exceeded", "failed liveness probe"}},
+	{
+		name: "probes without a listener", container: "args: [serve], readinessProbe: {tcpSocket: {port: 8080}}, livenessProbe: {grpc: {port: 1}}",
+		want: []string{":8080: connect: connection refused", "failed to connect service"},
+	},
+	{name: "command as probe", container: "args: [serve], readinessProbe: {exec: {command: [check]}}", commands: podAdmission, want: []string{"held true", "controller-probes"}},
+}
+
+func TestPodSurroundsAProgram(t *testing.T) {
+	folder := t.TempDir()
+	file, image := filepath.Join(folder, "pod"), strings.ToLower(filepath.Base(filepath.Dir(folder))) // An image can be registered only once.
+	if err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/pod", Package: ".", Output: file, Log: t.Output()}); err != nil {
+		t.Fatal(err)
+	}
+	if err := foreign.RegisterProgram(image, file); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range podCases {
+		t.Run(c.name, func(t *testing.T) {
+			got := c.play(t, image)
+			for i, text := range append(c.want, c.never...) {
+				if want := i < len(c.want); strings.Contains(got, text) != want {
+					t.Fatalf("%q appears: %t, want %t, in:\n%s", text, !want, want, got)
+				}
+			}
+		})
+	}
+}
+
+func (c podCase) play(t *testing.T, image string) string {
+	all, err := scenarios.Decode("pod.yaml", fmt.Appendf(nil, podScenario, cmp.Or(c.targetPort, 9443), image, c.container, cmp.Or(c.commands, "create configmap other")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var log runlog.Recorder
+	run, err := scenarios.Start(all[0], scenarios.Options{Seed: 1, Configure: log.Configure})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer run.Close()
+	run.Cluster().LogControllerOutput()
+	var lines, got strings.Builder
+	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(lines.String()) {
+		if strings.Contains(line, ": prints ") {
+			got.WriteString(line)
+		}
+	}
+	for _, e := range api.Items[*corev1.Event](run.Cluster().Store().List(api.Events, "default", nil)) {
+		fmt.Fprintln(&got, e.Message)
+	}
+	report := run.Report()
+	fmt.Fprintln(&got, "held", report.Held(), report.Findings())
+	for _, n := range report.AllNotes() {
+		fmt.Fprintln(&got, n.Code)
+	}
+	return got.String()
+}
