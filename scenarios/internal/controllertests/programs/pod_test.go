@@ -69,7 +69,7 @@ spec:
             - name: both
               projected: {sources: [{configMap: {name: settings}}, {downwardAPI: {items: [{path: colour, fieldRef: {fieldPath: "metadata.labels['colour']"}}]}}]}
   - {at: 40s, kubectl: [%s]}
-  - {at: 3m, kubectl: scale deployment/operator --replicas=0}
+  - {at: 3m, kubectl: [delete validatingwebhookconfiguration operator, scale deployment/operator --replicas=0]}
 `
 
 type podCase struct {
