@@ -30,6 +30,26 @@ func (k builtContainer) ListensAt(port int32) bool {
 	return k.gate != nil && slices.Contains(k.gate.State().Ports, strconv.Itoa(int(port)))
 }
 
+// ProgramPorts returns the ports at which the containers of an image listened last, and whether they run a built program.
+func ProgramPorts(c *Cluster, image string) (ports []runtime.Port, built bool) {
+	name := c.ControllerOf(image)
+	for _, k := range c.controllers.starts {
+		if k.Controller != name || !k.isBuilt() {
+			continue
+		}
+		state := k.last
+		if built = true; k.gate != nil {
+			state = k.gate.State()
+		}
+		for _, text := range state.Ports {
+			if number, err := strconv.ParseInt(text, 10, 32); err == nil {
+				ports = append(ports, runtime.Port{Number: int32(number), Protocol: corev1.ProtocolTCP})
+			}
+		}
+	}
+	return ports, built
+}
+
 // ServeAt passes the calls of webhooks to the program. Other requests only need its listener.
 func (k builtContainer) ServeAt(port int32, request any, reply func(answer any, sizeBytes int)) {
 	switch r, _ := request.(*podnetwork.HTTP); {

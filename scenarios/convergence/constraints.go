@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -94,6 +95,9 @@ func (s *selectors) podDoubts(o api.Object) (doubts []reports.Note) {
 	}
 	for i := range spec.Containers {
 		c := &spec.Containers[i]
+		if _, built := cluster.ProgramPorts(s.running, c.Image); built { // It answers its probes itself.
+			continue
+		}
 		for _, probe := range []struct {
 			name string
 			*corev1.Probe

@@ -65,7 +65,7 @@ func objectName(r *api.Resource, o api.Object) string {
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
 func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
 	i := &Inactive{cluster: c, traffic: c.Topology().Traffic}
-	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}}
+	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}, c}
 	return i
 }
 

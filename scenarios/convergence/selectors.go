@@ -40,6 +40,8 @@ type selectors struct {
 	skipped []string
 	// gone are the labels of the pods of workloads that were deleted, by namespace and labels.
 	gone map[string]labels.Set
+	// running knows the ports of built programs.
+	running *cluster.Cluster
 }
 
 // candidate is a pod, or a workload whose template says what its pods are.
@@ -216,7 +218,8 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 		var ports []runtime.Port
 		for _, c := range selected {
 			for j := range c.spec.Containers {
-				ports = append(ports, runtime.PortsOf(&c.spec.Containers[j])...)
+				open, _ := cluster.ProgramPorts(s.running, c.spec.Containers[j].Image)
+				ports = slices.Concat(ports, runtime.PortsOf(&c.spec.Containers[j]), open)
 			}
 		}
 		if listens, _ := runtime.Listens(ports, port.TargetPort.IntVal, port.Protocol); !listens && port.TargetPort.IntVal != 0 {

@@ -57,7 +57,14 @@ func (a *Answers) Notes(c *cluster.Cluster) (all []reports.Note) {
 	}
 	list(reports.Assumed, CodeAssumed, "webhooks that spec.cluster.webhooks does not describe are assumed to allow every request unchanged: ", assumed)
 	list(reports.Assumed, CodeDirect, "webhooks without simulated pods are assumed to be reachable: ", direct)
-	list(reports.Assumed, CodeReal, "real controllers answer without TLS, so the certificate, caBundle and port are assumed to be right for: ", slices.Clone(answered))
+	unchecked := "the certificate and caBundle"
+	if slices.ContainsFunc(c.ControllerStarts(), func(s cluster.ControllerStart) bool {
+		_, built := cluster.ProgramPorts(c, s.Controller)
+		return !built
+	}) {
+		unchecked = "real controllers answer without TLS, so the certificate, caBundle and port"
+	}
+	list(reports.Assumed, CodeReal, unchecked+" are assumed to be right for: ", slices.Clone(answered))
 	list(reports.Skipped, CodeIdle, "no request has matched these webhooks since they were configured: ", idle(c))
 	var unused, replaced []string
 	for _, e := range a.entries {

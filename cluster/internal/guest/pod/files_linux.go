@@ -1,6 +1,5 @@
 //sim:allow channel a wait for a file is a wait in the bubble
 //sim:allow select a wait for a file is a wait in the bubble
-//sim:allow goroutine the program's goroutines share the list of waits
 //sim:allow clock the clock is that of the bubble
 
 package pod

@@ -1,5 +1,4 @@
 //sim:allow channel a listener waits in the bubble
-//sim:allow goroutine the program's goroutines share the listeners
 
 package pod
 

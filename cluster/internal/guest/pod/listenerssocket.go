@@ -1,4 +1,3 @@
-//sim:allow goroutine the two ends wait for each other in the bubble
 //sim:allow clock the clock is that of the bubble
 
 package pod

@@ -69,7 +69,7 @@ spec:
             - name: both
               projected: {sources: [{configMap: {name: settings}}, {downwardAPI: {items: [{path: colour, fieldRef: {fieldPath: "metadata.labels['colour']"}}]}}]}
   - {at: 40s, kubectl: [%s]}
-  - {at: 3m, kubectl: [delete validatingwebhookconfiguration operator, scale deployment/operator --replicas=0]}
+  - {at: 3m, kubectl: [delete validatingwebhookconfiguration operator, delete pods -l app=operator]}
 `
 
 type podCase struct {
@@ -94,8 +94,8 @@ var podCases = []podCase{
 	}},
 	{name: "labels follow", container: "args: [watch]", commands: podChange + ", label pods -l app=operator colour=red", want: []string{"projected new red"}},
 	{
-		name: "webhook and probes", commands: podAdmission, never: []string{"Liveness probe failed", "controller-probes"},
-		container: "args: [serve], startupProbe: {tcpSocket: {port: 8081}, periodSeconds: 1}, readinessProbe: {httpGet: {path: /ready, port: 8081}}, " +
+		name: "webhook and probes", commands: podAdmission, never: []string{"Liveness probe failed", "controller-probes", "probe-port", "undeclared-port", "without TLS"},
+		container: "args: [serve], ports: [{containerPort: 1}], startupProbe: {tcpSocket: {port: 8081}, periodSeconds: 1}, readinessProbe: {httpGet: {path: /ready, port: 8081}}, " +
 			"livenessProbe: {httpGet: {path: /slow, port: 9443, scheme: HTTPS}, timeoutSeconds: 3}",
 		want: []string{"held true", "Readiness probe failed: HTTP probe failed with statuscode: 503", "admits for operator.default.svc", "got SIGTERM"},
 	},
@@ -157,7 +157,7 @@ func (c podCase) play(t *testing.T, image string) string {
 	report := run.Report()
 	fmt.Fprintln(&got, "held", report.Held(), report.Findings())
 	for _, n := range report.AllNotes() {
-		fmt.Fprintln(&got, n.Code)
+		fmt.Fprintln(&got, n.Code, n.Message)
 	}
 	return got.String()
 }
