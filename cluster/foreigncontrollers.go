@@ -46,6 +46,8 @@ type controllers struct {
 	followsFiles, logsOutput bool
 	repeating
 	proxy proxy.Proxy
+	// unanswered has the calls of built programs by their registered images.
+	unanswered map[string][]UnansweredCall
 
 	activity activity
 }
@@ -118,6 +120,7 @@ func (k *realController) Begin() {
 		defer via.Close()
 		k.gate = gate.Start(k.process, gate.Config{
 			Guest: g, Front: via.Front, Proxy: via, Authenticate: k.authenticator(), Exited: k.exited, Failed: c.simulation.Stop, Observer: k.observe(),
+			Network: k.outgoing(via.Front),
 		})
 		defer func() { k.last = k.gate.State() }()
 		k.followNetwork()

@@ -26,12 +26,14 @@ type ControllerLimits struct {
 	Policies []string
 	// MissedStep says that the clock of its node has jumped, and its own has not.
 	MissedStep bool
+	// Unanswered lists its first calls to pods for which the scenario has no answer.
+	Unanswered []UnansweredCall
 }
 
 // ControllerLimits returns the limits that each registered controller has met.
 func (c *Cluster) ControllerLimits() (all []ControllerLimits) {
 	for _, image := range c.controllers.images {
-		l := ControllerLimits{Controller: image}
+		l := ControllerLimits{Controller: image, Unanswered: c.controllers.unanswered[image]}
 		union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
 		for _, k := range c.controllers.starts {
 			state := k.last

@@ -80,6 +80,10 @@ func (c Code) Level() Level {
 	return Warning
 }
 
+// CodeUnansweredCall is the warning that a controller has called a pod whose image has no answer. All lines of its message but the first
+// are YAML for the scenario.
+const CodeUnansweredCall Code = "controller-unanswered"
+
 // AddNotes adds notes to a sheet, each by its level. Advice goes with the first finding, so add the findings first.
 func AddNotes(s *sheet.Sheet, notes ...Note) {
 	next := &s.Next
@@ -89,7 +93,9 @@ func AddNotes(s *sheet.Sheet, notes ...Note) {
 	for _, n := range notes {
 		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == CodeAcceptAll} // That flag is only useful as a whole.
 		if level := n.Code.Level(); level != Advice {
-			s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: n.Code.topic()})
+			s.Notes = append(s.Notes, sheet.Note{
+				Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: n.Code.topic(), Listing: n.Code == CodeUnansweredCall,
+			})
 		} else if !slices.Contains(*next, advice) {
 			*next = append(*next, advice)
 		}

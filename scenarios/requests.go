@@ -60,7 +60,7 @@ type Bursts struct {
 	Every  format.Duration `json:"every" jsonschema_description:"The mean time between the beginnings of two bursts."`
 }
 
-// sendsRequests reports whether a step sends requests. Only such scenarios have CoreDNS.
+// sendsRequests reports whether a step sends requests. Only such scenarios, and those whose images answer HTTP, have CoreDNS.
 func sendsRequests(steps []format.Step) bool {
 	return slices.ContainsFunc(steps, func(s format.Step) bool {
 		_, sends := s.Do.(Requests)

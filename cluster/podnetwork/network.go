@@ -106,6 +106,12 @@ func (n *Network) owner(address string) *Host {
 	return nil
 }
 
+// Has reports whether an address is that of a node, or in the range of a node's pods.
+func (n *Network) Has(address string) bool {
+	h := n.owner(address)
+	return h != nil && h.Runtime != nil
+}
+
 // reach returns the host to which packets from the client on h get for an address, nil if they are lost. Answers must find their way
 // back, too.
 func (h *Host) reach(client, address string) *Host {

@@ -292,3 +292,11 @@ func (c *Call) Reply(answer any, sizeBytes int, err error) {
 func (c *Call) Abandoned() bool {
 	return c.over || !c.host.process.IsUp() || c.host.process.Incarnation() != c.boot
 }
+
+// ServerPort returns the port to which the call's connection leads, after any Service has translated it; 0 without a connection.
+func (c *Call) ServerPort() int32 {
+	if c.connection == nil {
+		return 0
+	}
+	return c.connection.Port
+}

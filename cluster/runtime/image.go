@@ -57,6 +57,10 @@ type Image struct {
 	// Writes are lines that each start appends to files, by absolute path. $HOSTNAME is the pod's name.
 	Writes map[string]string
 
+	// Exec and HTTP are the answers to calls of built programs. The first that matches is given.
+	Exec []ExecAnswer
+	HTTP []HTTPAnswer
+
 	// PostStart and PreStop define lifecycle hooks that run a command or send a request.
 	PostStart, PreStop Hook
 

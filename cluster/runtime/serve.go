@@ -104,10 +104,12 @@ func (p *pod) listener(port int32) (*container, error) {
 		ports = append(ports, n.ports...)
 	}
 	_, assumed := Listens(ports, port, corev1.ProtocolTCP)
+	declared := names(ports, port, corev1.ProtocolTCP)
 	var candidate *container
 	for _, n := range p.containers {
 		vacant := candidate == nil || candidate.toCompletion && candidate.State == Exited
-		if names(n.ports, port, corev1.ProtocolTCP) || n.program != nil || assumed && (vacant || candidate.Name == n.Name || n.image.Program != nil) {
+		if names(n.ports, port, corev1.ProtocolTCP) || !declared && n.answersAt(port) || n.program != nil ||
+			assumed && (vacant || candidate.Name == n.Name || n.image.Program != nil) {
 			candidate = n // The newest one of its name.
 		}
 	}
@@ -126,7 +128,7 @@ func (p *pod) listener(port int32) (*container, error) {
 	case !candidate.listens():
 		return nil, refuse(Starting, "has not started")
 	}
-	if assumed && candidate.program == nil {
+	if assumed && candidate.program == nil && !candidate.answersAt(port) {
 		candidate.runtime.config.Catalogue.use(candidate.Image).AssumedPort = port
 	}
 	return candidate, nil

@@ -194,9 +194,12 @@ func (s *Server) Serve(e Exchange) {
 			all.Reached(s)
 		}
 	}
+	call, _ := e.Content().(*HTTPCall)
 	switch n := s.container; {
 	case s.closed:
 		e.Reply(nil, 0, &Failure{ErrReset, n.ending(Terminating), s.pod.key, "has closed the connection"})
+	case call != nil:
+		s.answerHTTP(e, call)
 	case s.application != nil:
 		s.application.Serve(e)
 	case n.program != nil:

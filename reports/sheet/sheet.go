@@ -76,6 +76,8 @@ type Note struct {
 	Warning    bool
 	// Topic, if not empty, is equal for codes that describe one gap. A terminal prints their warnings as one.
 	Topic string
+	// Listing says that all lines of a warning but the first are for copying. A terminal neither wraps nor shortens them.
+	Listing bool
 }
 
 // Section has sentences, a table, preformatted text and drawings, in this order. Each part may be missing.
@@ -163,6 +165,7 @@ type warning struct {
 	code, topic string
 	// continues is true if the warning before it has the same topic.
 	continues bool
+	listing   bool
 }
 
 // warnings returns one warning for each code. Those of one topic follow each other.
@@ -177,7 +180,7 @@ func (s *Sheet) warnings() (all []warning) {
 			all[i].Texts = append(all[i].Texts, n.Text)
 			continue
 		}
-		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic}, len(all)
+		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
 		for i := range all {
 			if n.Topic != "" && all[i].topic == n.Topic {
 				w.continues, at = true, i+1

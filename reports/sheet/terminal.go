@@ -252,6 +252,16 @@ func (t *terminal) countRest(n int) {
 // warn adds the warnings of one code as one: all their texts if they fit, and otherwise the first.
 func (t *terminal) warn(w warning) {
 	label := "warning: "
+	if w.listing {
+		for _, text := range w.Texts {
+			lines := strings.Split(text, "\n")
+			t.wrap(lines[0], label, "  ", unlimited)
+			for _, line := range lines[1:] {
+				t.add("      " + layout.Printable(line))
+			}
+		}
+		return
+	}
 	if t.Verbose {
 		for _, text := range w.Texts {
 			t.wrap(text, label, "  ", unlimited)

@@ -278,6 +278,8 @@ type Image struct {
 	PostStart     Hook              `json:"postStart,omitempty" jsonschema_description:"How the containers' postStart hooks behave."`
 	PreStop       Hook              `json:"preStop,omitempty" jsonschema_description:"How the containers' preStop hooks behave."`
 	Lists         *Lists            `json:"lists,omitempty" jsonschema_description:"Make each container list a resource repeatedly, which puts load on the API servers."`
+	Exec          []ExecAnswer      `json:"exec,omitempty" jsonschema_description:"The results of commands that built programs run in the containers. The first match applies."`
+	HTTP          []HTTPAnswer      `json:"http,omitempty" jsonschema_description:"The responses to HTTP and HTTPS requests of built programs. The first match applies."`
 }
 
 // Hook is what a lifecycle hook does that runs a command or sends a request.

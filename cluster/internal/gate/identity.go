@@ -35,10 +35,13 @@ func (g *Program) read(o *turns.Output) (*rest.Call, *rest.Reply) {
 
 // userOf returns the guest's user, with the one that a request impersonates. API servers decide whether it may.
 func (g *Program) userOf(fields turns.Header) (user *api.User, err error) {
-	if user = g.User; g.Authenticate != nil {
-		if user, err = g.Authenticate(); err != nil {
-			return nil, apierrors.NewUnauthorized(err.Error())
-		}
+	if i := slices.IndexFunc(fields, func(f turns.Field) bool { return f.Name == "Authorization" }); i >= 0 && g.Network != nil {
+		user, err = g.Network.Identify(fields[i].Value)
+	} else if user = g.User; g.Authenticate != nil {
+		user, err = g.Authenticate()
+	}
+	if err != nil {
+		return nil, apierrors.NewUnauthorized(err.Error())
 	}
 	if !slices.ContainsFunc(fields, func(f turns.Field) bool { return strings.HasPrefix(f.Name, "Impersonate-") }) {
 		return user, nil

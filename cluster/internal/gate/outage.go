@@ -72,7 +72,7 @@ func (g *Program) Reconnect() {
 
 func (g *Program) loseConnection() {
 	o := g.outage
-	open := slices.Sorted(maps.Keys(g.requests))
+	open := slices.DeleteFunc(slices.Sorted(maps.Keys(g.requests)), func(id uint64) bool { return g.requests[id].direct })
 	for _, id := range open {
 		g.cancel(id)
 	}
@@ -96,7 +96,7 @@ func (g *Program) breakOff(id uint64, err error) {
 
 // holdsInput reports whether an outage keeps an input from the guest.
 func (g *Program) holdsInput(in *turns.Input) bool {
-	if g.outage == nil || in.Kind != turns.Answer {
+	if g.outage == nil || in.Kind != turns.Answer || g.requests[in.ID] != nil && g.requests[in.ID].direct {
 		return false
 	}
 	g.outage.answers = append(g.outage.answers, *in)
@@ -108,6 +108,9 @@ func (g *Program) holdsOutput(out *turns.Output) bool {
 	o, id := g.outage, out.ID
 	if o == nil || out.Kind == turns.Response {
 		g.state.connected = g.state.connected || out.Kind == turns.Request
+		return false
+	}
+	if g.isDirect(out) {
 		return false
 	}
 	if out.Kind == turns.Cancel {

@@ -24,6 +24,8 @@ type Config struct {
 	Authenticate func() (*api.User, error)
 	// Proxy, if not nil, carries the requests to Front.
 	Proxy *proxy.Connection
+	// Network is nil unless the guest is a built program.
+	Network Network
 	// Exited is called when the guest has ended by itself, and Failed when the run cannot go on. No turn follows either.
 	Exited func(*turns.Exit)
 	Failed func(error)

@@ -13,6 +13,8 @@ type request struct {
 	id      uint64
 	stop    func()
 	watches bool
+	// direct says that it passes no API server, so that an outage does not affect it.
+	direct bool
 	// observed is nil if no API server is asked.
 	observed *observed
 	// head is what has arrived of an answer that is delivered as a whole.
@@ -25,6 +27,9 @@ const documentDelay = time.Millisecond
 func (g *Program) send(o *turns.Output) {
 	r := &request{program: g, id: o.ID}
 	g.requests[o.ID] = r
+	if g.callPod(o, r) {
+		return
+	}
 	call, reply := g.read(o)
 	if reply != nil {
 		timer := g.process.After(documentDelay, func() {
@@ -78,8 +83,8 @@ func (r *request) End(err error) {
 	if r.head.End = true; err != nil {
 		r.head.Error, r.head.Cause = err.Error(), causeOf(err)
 	}
-	delete(r.program.requests, r.id)
 	r.flush()
+	delete(r.program.requests, r.id)
 }
 
 func (r *request) flush() {

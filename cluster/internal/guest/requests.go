@@ -31,8 +31,8 @@ func (b *Bubble) outputOf(r *http.Request) (o turns.Output, err error) {
 		o.Body, err = io.ReadAll(r.Body)
 		err = errors.Join(err, r.Body.Close())
 	}
-	if err == nil && r.URL.Hostname() != turns.ServerName {
-		err = b.Refuse(r.URL.Host)
+	if r.URL.Hostname() != turns.ServerName {
+		o.URL = r.URL.Scheme + "://" + r.URL.Host + o.URL
 	}
 	return o, err
 }

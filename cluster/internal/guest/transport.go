@@ -16,8 +16,19 @@ import (
 
 var errClosed = errors.New("the simulated cluster has ended")
 
-// RoundTrip implements http.RoundTripper.
+// RoundTrip implements http.RoundTripper. It reaches only the API.
 func (b *Bubble) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Hostname() == turns.ServerName {
+		return b.Exchange(r)
+	}
+	if r.Body != nil {
+		_ = r.Body.Close() // The refusal is the error that matters.
+	}
+	return nil, b.Refuse(r.URL.Host)
+}
+
+// Exchange passes a request for any host to the simulation.
+func (b *Bubble) Exchange(r *http.Request) (*http.Response, error) {
 	o, err := b.outputOf(r)
 	if err != nil {
 		return nil, err

@@ -78,6 +78,7 @@ func (b *Builder) AddedPool(t *cluster.Topology, n *format.NodePool) (cluster.No
 // Topology turns the file's description of a cluster into the cluster's own. traffic says whether steps send requests.
 func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 	c := &b.scenario.Spec.Cluster
+	traffic = traffic || answersHTTP(c.Images)
 	t := cluster.Topology{
 		ControlPlane: cluster.ControlPlane{
 			APIServers: c.ControlPlane.APIServers, EtcdMembers: c.ControlPlane.Etcd, Zones: c.ControlPlane.Zones, Cores: c.ControlPlane.CPU,
@@ -211,7 +212,7 @@ func images(given map[string]format.Image) (map[string]runtime.Image, error) {
 		image := runtime.Image{
 			Bytes: int64(i.Size), Startup: i.Startup.Duration(), ReadyIn: i.ReadyAfter.Duration(), StopAfter: i.Termination.Duration(),
 			RunFor: i.RunFor.Duration(), ExitCode: int32(i.ExitCode), IgnoreSIGTERM: i.IgnoreSigterm, PullError: i.PullError,
-			Writes: i.Writes, PostStart: hookOf(i.PostStart), PreStop: hookOf(i.PreStop),
+			Writes: i.Writes, PostStart: hookOf(i.PostStart), PreStop: hookOf(i.PreStop), Exec: execAnswers(i.Exec), HTTP: httpAnswers(i.HTTP),
 			CPU: amounts.Course(i.Usage.CPU), Memory: amounts.Course(i.Usage.Memory), Processes: amounts.Course(i.Usage.Processes),
 			WritableLayer: amounts.Course(i.Usage.WritableLayer), Logs: amounts.Course(i.Usage.Logs), Files: amounts.Course(i.Usage.Files),
 		}

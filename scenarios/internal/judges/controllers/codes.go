@@ -26,6 +26,8 @@ var Codes = []judges.Code{
 	{Code: "controller-heartbeat", Meaning: "a controller at rest writes timestamps"},
 	{Code: "writes-without-effect", Meaning: "the last writes of controllers changed nothing, or were refused"},
 	{Code: "rest-unchecked", Meaning: "the run ended before it could check that controllers stop writing"},
+	{Code: reports.CodeUnansweredCall, Meaning: "a controller called a pod whose image has no answer"},
+	{Code: "controller-protocol", Meaning: "a controller used a protocol other than HTTP"},
 	{Code: "controller-network", Meaning: "a controller tried to reach something other than the simulated API"},
 	{Code: "controller-files", Meaning: "a controller missed changes of its files"},
 	{Code: "controller-variables", Meaning: "a controller lacks variables with `fileKeyRef`"},

@@ -1,0 +1,216 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/tokens"
+	"github.com/fauxkube/fauxkube/cluster/client/rest"
+	"github.com/fauxkube/fauxkube/cluster/coredns"
+	"github.com/fauxkube/fauxkube/cluster/dns"
+	"github.com/fauxkube/fauxkube/cluster/internal/gate"
+	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim/network"
+)
+
+// UnansweredCall is a call of a built program for which the scenario has no answer. It has a Command, a Method or an Address.
+type UnansweredCall struct {
+	// Image is the name under which the answer belongs in Topology.Images. It is empty if the call could not be routed.
+	Image        string
+	Command      string
+	Port         int32
+	Method, Path string
+	// Address is where the program has used a protocol other than HTTP.
+	Address string
+}
+
+const (
+	// maxUnanswered is how many different calls are kept for each controller.
+	maxUnanswered = 12
+	// callDialTimeout is that of Go's http.DefaultTransport and of kube-apiserver's connections to nodes.
+	callDialTimeout = 30 * time.Second
+	// callTimeout is about when Linux gives up a silent connection (tcp_retries2).
+	callTimeout = 15 * time.Minute
+)
+
+// outgoing is the gate.Network of a built program.
+type outgoing struct {
+	*realController
+	front *rest.Front
+}
+
+func (k *realController) outgoing(front *rest.Front) gate.Network {
+	if !k.isBuilt() {
+		return nil
+	}
+	return outgoing{k, front}
+}
+
+// Identify implements gate.Network.
+func (o outgoing) Identify(authorization string) (*api.User, error) {
+	scheme, token, _ := strings.Cut(authorization, " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		u := api.NewUser("system:anonymous", "system:unauthenticated")
+		u.Restricted = true
+		return u, nil
+	}
+	u, _, err := tokens.Parse(token).Authenticate(nil, o.cluster.simulation.World().Wall().Time(), storedPermissions{o.cluster})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", http.StatusText(http.StatusUnauthorized), err)
+	}
+	return u, nil
+}
+
+func (o outgoing) noteUnanswered(u UnansweredCall) {
+	all := &o.cluster.controllers
+	u.Image = runtime.Plain(u.Image)
+	if _, described := o.cluster.topology.Images[u.Image]; !described {
+		u.Image = runtime.Repository(u.Image)
+	}
+	if all.unanswered == nil {
+		all.unanswered = map[string][]UnansweredCall{}
+	}
+	if known := all.unanswered[o.Controller]; len(known) < maxUnanswered && !slices.Contains(known, u) {
+		all.unanswered[o.Controller] = append(known, u)
+	}
+}
+
+// Send implements gate.Network.
+func (o outgoing) Send(c *gate.PodCall) {
+	if c.URL.Scheme == turns.SchemeTalk {
+		o.noteUnanswered(UnansweredCall{Address: c.URL.Host})
+		c.Fail(network.ErrReset)
+		return
+	}
+	from, name := o.cluster.podHosts[o.process.Machine().Name()], c.URL.Hostname()
+	client := cmp.Or(o.server.IP(), from.IP)
+	o.resolve(from, client, name, func(addresses []string, err error) {
+		missing, looksUp := errors.Is(err, dns.ErrNotFound), c.URL.Scheme == turns.SchemeLookup
+		outside := missing && !o.isClusterName(name) || err == nil && !o.isClusterAddress(addresses[0])
+		if outside {
+			c.NoteOutside()
+		}
+		switch {
+		case !c.Open():
+		case missing && looksUp:
+			c.Answer(&rest.Reply{Status: http.StatusNotFound})
+		case outside:
+			c.Fail(fmt.Errorf("no connection to %s: a program in Fauxkube reaches only the simulated cluster", c.URL.Host))
+		case missing:
+			c.Fail(fmt.Errorf("dial tcp: lookup %s on %s:%d: no such host", name, dns.ClusterIP, dns.Port))
+		case err != nil:
+			c.Fail(fmt.Errorf("dial tcp: lookup %s: %w", name, err))
+		case looksUp:
+			c.Answer(&rest.Reply{Status: http.StatusOK, Body: []byte(strings.Join(addresses, "\n"))})
+		default:
+			r := podnetwork.Request{Client: client, Address: addresses[0], Port: portOrDefault(c.URL.Scheme, c.URL.Port()), ConnectOnly: c.URL.Scheme == turns.SchemeDial}
+			o.request(c, from, r, c.URL.RequestURI(), c.Fail)
+		}
+	})
+}
+
+// portOrDefault returns 0 for a port that is no number.
+func portOrDefault(scheme, port string) int32 {
+	if scheme == "https" {
+		port = cmp.Or(port, "443")
+	}
+	number, _ := strconv.ParseUint(cmp.Or(port, "80"), 10, 16)
+	return int32(number)
+}
+
+// resolve asks CoreDNS, or the store if the cluster runs none.
+func (o outgoing) resolve(from *podnetwork.Host, client, name string, done func([]string, error)) {
+	if address, found := dns.InHostsFile(o.pod, client, name); found {
+		name = address
+	}
+	dns.ForPod(o.pod).Resolve(name, func(server string, q dns.Question, timeout time.Duration, answered func(*dns.Response, error)) {
+		if !o.cluster.topology.HasDNS() {
+			answered(coredns.AnswerFrom(storedPermissions{o.cluster}, q), nil)
+			return
+		}
+		dns.AskFrom(from, client)(server, q, timeout, func(r *dns.Response, err error) { o.server.Resume(func() { answered(r, err) }) })
+	}, done)
+}
+
+// isClusterName reports whether a name that was not found is meant for a Service or a pod.
+func (o outgoing) isClusterName(name string) bool {
+	name = strings.ToLower(strings.TrimSuffix(name, "."))
+	last, objects := name[strings.LastIndexByte(name, '.')+1:], storedPermissions{o.cluster}
+	return last == name || last == "svc" || dns.InZone(name, dns.ClusterDomain) ||
+		objects.Get(api.Namespaces, "", last) != nil || objects.Get(api.Services, o.pod.Namespace, last) != nil
+}
+
+// clusterRanges are those of pods, Services and load balancers. A program may still call an address whose owner is gone.
+var clusterRanges = []netip.Prefix{netip.MustParsePrefix("10.128.0.0/9"), netip.MustParsePrefix("10.96.0.0/12"), netip.MustParsePrefix("198.18.0.0/15")}
+
+func (o outgoing) isClusterAddress(address string) bool {
+	ip, _ := netip.ParseAddr(address) // No range contains an invalid one.
+	return slices.ContainsFunc(clusterRanges, func(p netip.Prefix) bool { return p.Contains(ip) }) || o.cluster.pods.Has(address) ||
+		slices.ContainsFunc(o.cluster.store.List(api.Services, "", nil), func(s api.Object) bool { return s.(*corev1.Service).Spec.ClusterIP == address })
+}
+
+// request sends a call from a host on a new connection, and passes the response to the program.
+func (o outgoing) request(c *gate.PodCall, from *podnetwork.Host, r podnetwork.Request, target string, fail func(error)) {
+	path, _, _ := strings.Cut(target, "?")
+	if t := &o.cluster.topology; t.Existing != nil && !t.Traffic.Enabled && from.Runtime != nil { // Its nodes get a kube-proxy with the first answer.
+		o.noteUnanswered(UnansweredCall{Port: r.Port, Method: c.Method, Path: path})
+	}
+	var sent *podnetwork.Call
+	r.Payload = &runtime.HTTPCall{Method: c.Method, Target: target, Port: func() int32 { return sent.ServerPort() }}
+	r.Bytes, r.Timeout, r.ConnectTimeout = c.Bytes, callTimeout, callDialTimeout
+	sent = from.Do(r, func(answer any, err error) {
+		if image := o.imageWithoutAnswer(err); image != "" && !r.ConnectOnly {
+			o.noteUnanswered(UnansweredCall{Image: image, Port: sent.ServerPort(), Method: c.Method, Path: path})
+		}
+		o.server.Resume(func() {
+			if err != nil {
+				fail(asSocketError(err))
+				return
+			}
+			reply := &rest.Reply{Status: http.StatusOK}
+			if a, ok := answer.(*runtime.HTTPAnswer); ok {
+				reply = &rest.Reply{Status: a.Status, Header: http.Header{"Content-Type": {a.ContentType}}, Body: []byte(a.Body)}
+			}
+			c.Answer(reply)
+		})
+	})
+}
+
+// imageWithoutAnswer returns the image whose description would prevent an error, or nothing.
+func (o outgoing) imageWithoutAnswer(err error) string {
+	if u, ok := errors.AsType[*runtime.Undescribed](err); ok {
+		return u.Image
+	}
+	if f, ok := errors.AsType[*runtime.Failure](err); ok && f.Moment == runtime.Connecting { // No container has the port.
+		stored, _ := o.cluster.store.Get(api.Pods, f.Pod)
+		if pod, exists := stored.(*corev1.Pod); exists && api.IsPodReady(pod) && pod.DeletionTimestamp == nil {
+			return pod.Spec.Containers[0].Image
+		}
+	}
+	return ""
+}
+
+// asSocketError returns the error by which the gate chooses the one that the program sees.
+func asSocketError(err error) error {
+	switch {
+	case errors.Is(err, podnetwork.ErrRefused), errors.Is(err, podnetwork.ErrNoEndpoints):
+		return network.ErrRefused
+	case errors.Is(err, podnetwork.ErrReset):
+		return network.ErrReset
+	case errors.Is(err, podnetwork.ErrTimeout):
+		return network.ErrTimeout
+	}
+	return err
+}
