@@ -5,5 +5,5 @@ import "embed"
 
 // GuestSources has a folder for each package.
 //
-//go:embed guest turns/*.go traceback/*.go strict/strict.go
+//go:embed guest keypair/keypair.go turns/*.go traceback/*.go strict/strict.go
 var GuestSources embed.FS

@@ -8,6 +8,8 @@ type ExecAnswer struct {
 	Stderr   string   `json:"stderr,omitempty" jsonschema_description:"The standard error, with the same variables."`
 	ExitCode int      `json:"exitCode,omitempty" jsonschema:"minimum=0,maximum=255" jsonschema_description:"The exit code of the command. Default: 0."`
 	Takes    Duration `json:"takes,omitempty" jsonschema_description:"How long the command runs. Default: 0s."`
+
+	Line int `json:"-"`
 }
 
 // HTTPAnswer is a container's response to a request.
@@ -20,4 +22,6 @@ type HTTPAnswer struct {
 	Body        string   `json:"body,omitempty" jsonschema_description:"The body of the response. $HOSTNAME, $POD_NAMESPACE and $POD_IP stand for the pod's name, namespace and address."`
 	ContentType string   `json:"contentType,omitempty" jsonschema_description:"The type of the body. Default: application/json if it is JSON, otherwise text/plain."`
 	Takes       Duration `json:"takes,omitempty" jsonschema_description:"How long the container takes to respond. Default: 0s."`
+
+	Line int `json:"-"`
 }

@@ -9,6 +9,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"math/big"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -25,8 +26,13 @@ func Files(name string, hosts []string) map[string][]byte {
 	c, key := template(name)
 	c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	c.DNSNames = slices.DeleteFunc(slices.Clone(hosts), func(host string) bool {
-		return strings.ContainsFunc(host, func(r rune) bool { return r > unicode.MaxASCII })
+		return net.ParseIP(host) != nil || strings.ContainsFunc(host, func(r rune) bool { return r > unicode.MaxASCII })
 	})
+	for _, host := range hosts {
+		if ip := net.ParseIP(host); ip != nil {
+			c.IPAddresses = append(c.IPAddresses, ip)
+		}
+	}
 	der := must(x509.MarshalPKCS8PrivateKey(key))
 	public, private := sign(c, key), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})
 	return map[string][]byte{"tls.crt": public, "tls.key": private, "ca.crt": Authority(), "key.der": der, "tls-combined.pem": slices.Concat(private, public)}

@@ -71,7 +71,7 @@ var components = []component{
 	{"cluster/internal/strict", nil},
 	{"cluster/internal/recording", []string{"cluster/internal/turns"}},
 	{"cluster/internal/secondrun", []string{"cluster/internal/turns"}},
-	{"cluster/internal/guest", []string{"cluster/internal/strict", "cluster/internal/traceback", "cluster/internal/turns"}},
+	{"cluster/internal/guest", []string{"cluster/internal/keypair", "cluster/internal/strict", "cluster/internal/traceback", "cluster/internal/turns"}},
 	{"cluster/internal/child", []string{"cluster/internal/traceback", "cluster/internal/turns"}},
 	{"cluster/internal/proxy", nil},
 	{"cluster/internal/gate", []string{"cluster/internal/proxy", "cluster/internal/turns"}},

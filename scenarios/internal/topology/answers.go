@@ -3,7 +3,6 @@ package topology
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -27,19 +26,21 @@ func answersHTTP(images map[string]format.Image) bool {
 var httpMethods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete, http.MethodOptions}
 
 // checkAnswers calls note for each answer that could match no call.
-func checkAnswers(images map[string]format.Image, note func(field string, err error)) {
+func checkAnswers(file string, images map[string]format.Image, note func(field string, err error)) {
 	for _, name := range slices.Sorted(maps.Keys(images)) {
-		check := func(ok bool, list string, i int, field, problem string) {
+		check := func(ok bool, list string, i, line int, field, problem string) {
 			if !ok {
-				note(fmt.Sprintf("spec.cluster.images.%s.%s[%d].%s", name, list, i, field), errors.New(problem))
+				field = fmt.Sprintf("spec.cluster.images.%s.%s[%d].%s", name, list, i, field)
+				note(field, &format.Error{File: file, Line: line, Field: field, What: problem})
 			}
 		}
 		for i, a := range images[name].Exec {
-			check(a.Command != "", "exec", i, "command", `is empty: write "*" for all commands`)
+			check(a.Command != "", "exec", i, a.Line, "command", `is empty: write "*" for all commands`)
 		}
 		for i, a := range images[name].HTTP {
-			check(a.Method == "" || slices.Contains(httpMethods, a.Method), "http", i, "method", fmt.Sprintf("%q is not one of %s", a.Method, strings.Join(httpMethods, ", ")))
-			check(a.Path == "" || a.Path[0] == '/' || a.Path[0] == '*', "http", i, "path", fmt.Sprintf("%q must begin with / or *", a.Path))
+			check(a.Port != 0, "http", i, a.Line, "port", "is missing")
+			check(a.Method == "" || slices.Contains(httpMethods, a.Method), "http", i, a.Line, "method", fmt.Sprintf("%q is not one of %s", a.Method, strings.Join(httpMethods, ", ")))
+			check(a.Path == "" || a.Path[0] == '/' || a.Path[0] == '*', "http", i, a.Line, "path", fmt.Sprintf("%q must begin with / or *", a.Path))
 		}
 	}
 }

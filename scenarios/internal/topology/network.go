@@ -45,7 +45,7 @@ func (b *Builder) network(t *cluster.Topology, traffic bool, note func(field str
 	var err error
 	t.Traffic.Ingress, err = b.ingress(c.Ingress)
 	note("spec.cluster.ingress.classes", err)
-	checkAnswers(c.Images, note)
+	checkAnswers(b.scenario.File, c.Images, note)
 	t.Listers, err = listers(c.Images)
 	note("spec.cluster.images", err)
 }

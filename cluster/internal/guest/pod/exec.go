@@ -12,13 +12,14 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster/internal/guest/authority"
+	"github.com/fauxkube/fauxkube/cluster/internal/keypair"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
 // serveAPI answers one request of a client that dials the API for itself, as the executors of client-go's remotecommand do.
 func (n *clusterNetwork) serveAPI(plain net.Conn) error {
-	certificate, err := tls.X509KeyPair(authority.Issue(n.apiNames...))
+	files := keypair.Files("kube-apiserver", n.apiNames)
+	certificate, err := tls.X509KeyPair(files["tls.crt"], files["tls.key"])
 	if err != nil {
 		return err
 	}
