@@ -47,11 +47,12 @@ spec:
         template:
           metadata: {labels: {app: db}}
           spec: {nodeSelector: {for: db}, containers: [{name: db, image: "example.com/db:1", ports: [{containerPort: 8008}]}]}
-  - kubectl: [apply -f -, wait --for=condition=Ready pod/caller]
+  - name: started
+    kubectl: [apply -f -, wait --for=condition=Ready pod/caller]
     manifest: |
       {apiVersion: v1, kind: Pod, metadata: {name: caller}, spec: {nodeSelector: {for: caller}, containers: [{name: c, image: test/calls, args: [%s]}]}}
   %s
-  - wait: 1m
+  - {after: started+1m, wait: "true"}
 `
 
 const callsAnswers = `example.com/db:
