@@ -129,7 +129,7 @@ func callsAreAnswered(t *testing.T) {
 		{"GET http://db-0.peers:8008/role?a=b", "200 db-0 leads in default"},
 		{"GET https://db-1.peers.default.svc.cluster.local:8008/role", "503 follows"},
 		{"POST http://db/jobs/a/b", "200 done"},
-		{"GET http://db/slow", "Client.Timeout"},
+		{"GET http://db/slow", "deadline exceeded"},
 		{"GET http://db-0.peers:9000", "200 undeclared"},
 		{"GET http://db-7.peers", "no such host"},
 		{"GET http://outside.invalid", "reaches only the simulated cluster"},
@@ -170,10 +170,10 @@ func callsAreSuggested(t *testing.T) {
 func callsMeetFaults(t *testing.T) {
 	const role = "exec default/pods/db-0/exec?command=role+show"
 	apply := func(object string) string { return fmt.Sprintf("- {kubectl: apply -f -, manifest: %q}", object) }
-	callsTable{{"sleep 10s", ""}, {"GET http://db/role", "Client.Timeout"}, {role, "db-0 leads"}}.check(t, callsAnswers,
+	callsTable{{"sleep 10s", ""}, {"GET http://db/role", "deadline exceeded"}, {role, "db-0 leads"}}.check(t, callsAnswers,
 		apply("{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}}}"))
 	callsTable{{"exec default/pods/db-0/exec?command=slow", "exit code: 137"}}.check(t, callsAnswers, "- kubectl: delete pod db-0")
-	callsTable{{"sleep 10s", ""}, {"GET http://db/role", "Client.Timeout"}, {role, "error dialing backend"}}.check(t, callsAnswers,
+	callsTable{{"sleep 10s", ""}, {"GET http://db/role", "deadline exceeded"}, {role, "error dialing backend"}}.check(t, callsAnswers,
 		"- chaos: {kind: NodeChaos, spec: {action: crash, mode: all, selector: {nodes: [a-*]}}}")
 }
 
