@@ -168,11 +168,11 @@ func (o outgoing) request(c *gate.PodCall, from *podnetwork.Host, r podnetwork.R
 		o.noteUnanswered(UnansweredCall{Port: r.Port, Method: c.Method, Path: path})
 	}
 	var sent *podnetwork.Call
-	r.Payload = &runtime.HTTPCall{Method: c.Method, Target: target, Port: func() int32 { return sent.ServerPort() }}
+	r.Payload = &runtime.HTTPCall{Method: c.Method, Target: target, Port: func() int32 { return sent.TargetPort() }}
 	r.Bytes, r.Timeout, r.ConnectTimeout = c.Bytes, callTimeout, callDialTimeout
 	sent = from.Do(r, func(answer any, err error) {
 		if image := o.imageWithoutAnswer(err); image != "" && !r.ConnectOnly {
-			o.noteUnanswered(UnansweredCall{Image: image, Port: sent.ServerPort(), Method: c.Method, Path: path})
+			o.noteUnanswered(UnansweredCall{Image: image, Port: sent.TargetPort(), Method: c.Method, Path: path})
 		}
 		o.server.Resume(func() {
 			if err != nil {

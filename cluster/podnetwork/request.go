@@ -206,7 +206,7 @@ func (c *Call) receive() {
 			c.timer = c.host.process.At(c.request.Timeout, 0, c.host.segment, expires, c)
 		}
 		c.send(requestSent, c.request.Bytes)
-	case c.stage == requestSent && c.reused && n.server.Closed():
+	case c.stage == requestSent && c.reused && n.closed():
 		c.send(resetSent, synBytes)
 	case c.stage == requestSent && c.request.Hold > 0:
 		c.stage = beingServed
@@ -293,8 +293,8 @@ func (c *Call) Abandoned() bool {
 	return c.over || !c.host.process.IsUp() || c.host.process.Incarnation() != c.boot
 }
 
-// ServerPort returns the port to which the call's connection leads, after any Service has translated it; 0 without a connection.
-func (c *Call) ServerPort() int32 {
+// TargetPort returns the port to which the call's connection leads, after any Service has translated it; 0 without a connection.
+func (c *Call) TargetPort() int32 {
 	if c.connection == nil {
 		return 0
 	}
