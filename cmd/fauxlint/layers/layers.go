@@ -68,6 +68,7 @@ var components = []component{
 	// These connect real controllers.
 	{"cluster/internal/turns", nil},
 	{"cluster/internal/traceback", nil},
+	{"cluster/internal/keypair", nil},
 	{"cluster/internal/strict", nil},
 	{"cluster/internal/recording", []string{"cluster/internal/turns"}},
 	{"cluster/internal/secondrun", []string{"cluster/internal/turns"}},

@@ -3,7 +3,9 @@ package controllers
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -12,6 +14,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
+
+// plainImage matches names that need no quotes. Between quotes, a name is redacted if a Secret has it as a value, such as type: rabbitmq.
+var plainImage = regexp.MustCompile(`^\w[\w./:@-]*$`)
 
 // noteUnanswered warns of a controller's calls that have failed only because its pods are simulated.
 func noteUnanswered(found *judges.Found, controller string, calls []cluster.UnansweredCall) {
@@ -32,7 +37,11 @@ func noteUnanswered(found *judges.Found, controller string, calls []cluster.Unan
 	}
 	var lines strings.Builder
 	for _, image := range api.SortedKeys(byImage) {
-		fmt.Fprintf(&lines, "\n%q: {%s}", cmp.Or(image, "IMAGE"), answersTo(byImage[image]))
+		key := cmp.Or(image, "IMAGE")
+		if !plainImage.MatchString(key) {
+			key = strconv.Quote(key)
+		}
+		fmt.Fprintf(&lines, "\n%s: {%s}", key, answersTo(byImage[image]))
 	}
 	if lines.Len() > 0 {
 		note(reports.CodeUnansweredCall, "got errors for calls that its pods have no answer to. Add the answers below spec.cluster.images "+
