@@ -280,9 +280,6 @@ func (c *Call) Timeout() error {
 // Content implements runtime.Exchange.
 func (c *Call) Content() any { return c.request.Payload }
 
-// TargetPort returns the port at which a call that is being served has arrived.
-func (c *Call) TargetPort() int32 { return c.connection.Port }
-
 // Reply implements runtime.Exchange. A machine that has restarted knows nothing of its earlier connections, and stays silent.
 func (c *Call) Reply(answer any, sizeBytes int, err error) {
 	if n := c.connection; n.server == nil || n.boot == n.To.process.Incarnation() {
@@ -294,4 +291,12 @@ func (c *Call) Reply(answer any, sizeBytes int, err error) {
 // Abandoned implements runtime.Exchange.
 func (c *Call) Abandoned() bool {
 	return c.over || !c.host.process.IsUp() || c.host.process.Incarnation() != c.boot
+}
+
+// TargetPort returns the port to which the call's connection leads, after any Service has translated it; 0 without a connection.
+func (c *Call) TargetPort() int32 {
+	if c.connection == nil {
+		return 0
+	}
+	return c.connection.Port
 }

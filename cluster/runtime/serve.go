@@ -104,6 +104,7 @@ func (p *pod) listener(port int32) (*container, error) {
 		ports = append(ports, n.ports...)
 	}
 	_, assumed := Listens(ports, port, corev1.ProtocolTCP)
+	declared := names(ports, port, corev1.ProtocolTCP)
 	var candidate *container
 	for _, n := range p.containers {
 		vacant := candidate == nil || candidate.toCompletion && candidate.State == Exited
@@ -113,7 +114,8 @@ func (p *pod) listener(port int32) (*container, error) {
 		} else if b != nil && !vacant && candidate.Name != n.Name && names(candidate.ports, port, corev1.ProtocolTCP) {
 			continue
 		}
-		if names(n.ports, port, corev1.ProtocolTCP) || n.program != nil || assumed && (vacant || candidate.Name == n.Name || n.image.Program != nil) {
+		if names(n.ports, port, corev1.ProtocolTCP) || !declared && n.answersAt(port) || n.program != nil ||
+			assumed && (vacant || candidate.Name == n.Name || n.image.Program != nil) {
 			candidate = n // The newest one of its name.
 		}
 	}
@@ -134,7 +136,7 @@ func (p *pod) listener(port int32) (*container, error) {
 	case candidate.refuses(port):
 		return nil, refuse(Connecting, fmt.Sprintf("does not listen at port %d", port))
 	}
-	if assumed && candidate.program == nil {
+	if assumed && candidate.program == nil && !candidate.answersAt(port) {
 		candidate.runtime.config.Catalogue.use(candidate.Image).AssumedPort = port
 	}
 	return candidate, nil
