@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"reflect"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
@@ -59,6 +62,28 @@ func (c *Cluster) OnControllerEvent(f func(*ControllerEvent)) { c.controllers.pr
 
 // IsRoutine reports whether objects are written regardless of what a program is doing: Leases and Events.
 func IsRoutine(r *api.Resource) bool { return proxy.IsRoutine(r) }
+
+// IsRoutine reports whether the change is of a Lease or an Event, or only takes or renews a leader's lock in a ConfigMap or Endpoints.
+func (c *Change) IsRoutine() bool {
+	return IsRoutine(c.Resource) || proxy.IsOldLock(c.Resource, c.New) && reflect.DeepEqual(besidesLock(c.Old), besidesLock(c.New))
+}
+
+// lockContent is what an object can contain that also serves as a lock.
+type lockContent struct {
+	data    map[string]string
+	binary  map[string][]byte
+	subsets []corev1.EndpointSubset //nolint:staticcheck // Old controllers use Endpoints.
+}
+
+func besidesLock(o api.Object) lockContent {
+	switch o := o.(type) {
+	case *corev1.ConfigMap:
+		return lockContent{data: o.Data, binary: o.BinaryData}
+	case *corev1.Endpoints: //nolint:staticcheck // As above.
+		return lockContent{subsets: o.Subsets}
+	}
+	return lockContent{}
+}
 
 // AcceptsAnyVersion reports whether a request is a list that an API server may answer from a cache, however far behind that is.
 func AcceptsAnyVersion(r *api.Request) bool { return proxy.AcceptsAnyVersion(r) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
+	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -35,7 +36,7 @@ type ControllerActivity struct {
 	Starting sim.Time
 	// Leaderless is since when it has asked for a Lease without holding one, or 0.
 	Leaderless sim.Time
-	// Wrote is the time of its last write, except those of Leases and Events.
+	// Wrote is the time of its last write, except those of locks and Events.
 	Wrote sim.Time
 
 	scopes []scope
@@ -170,7 +171,7 @@ func (o observer) Answered(r *api.Request, status int) (ended func()) {
 	}
 	lists := r.Verb == api.VerbList || r.Verb == api.VerbWatch
 	switch {
-	case r.Resource == api.Leases && !lists && r.Namespace != corev1.NamespaceNodeLease:
+	case !lists && o.isAboutLock(r):
 		o.elect(r.Verb.Writes() && !refused, now)
 	case lists && (status == http.StatusForbidden || status == http.StatusNotFound):
 		o.Starting = now
@@ -181,6 +182,15 @@ func (o observer) Answered(r *api.Request, status int) (ended func()) {
 		return o.use(r, lists)
 	}
 	return nil
+}
+
+// isAboutLock reports whether a request reads or writes the lock of a leader election.
+func (o observer) isAboutLock(r *api.Request) bool {
+	if r.Resource != api.ConfigMaps && r.Resource != api.Endpoints {
+		return r.Resource == api.Leases && r.Namespace != corev1.NamespaceNodeLease
+	}
+	stored, _ := o.start.cluster.store.Get(r.Resource, api.Key(r.Namespace, r.Name))
+	return proxy.IsOldLock(r.Resource, r.Object) || proxy.IsOldLock(r.Resource, stored)
 }
 
 // elect follows leader election. A replica that stands by while another leads does not wait.

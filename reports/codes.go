@@ -65,6 +65,8 @@ const (
 	CodeKeepsWriting    Code = "keeps-writing"     // it never stops writing an object
 	CodeEndStateDiffers Code = "end-state-differs" // what it has written is not as in a run without faults
 
+	CodeDeletedUnderFault Code = "deleted-under-fault" // it deletes an object that it keeps in a run without faults
+
 	// Finding.Subject is a component.
 	CodeComponentStopped Code = "component-stopped"
 	CodeComponentBlind   Code = "component-blind" // a fault still holds back its watches

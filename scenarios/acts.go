@@ -32,6 +32,10 @@ func (f faultRun) Acts() func(*fault.Injected) {
 		a.fault = done
 		f.step.acts, f.step.touched = append(f.step.acts, a), append(f.step.touched, done.Objects...)
 		f.run.lastFault = f.run.simulation.Now()
+		if f.step.isOver() { // The fault has waited for its moment, so the recovery begins now.
+			f.run.disturbed.Begin(f.step.ID, f.step.Disturbance)
+			f.run.disturbed.End(f.step.ID)
+		}
 		f.run.judge.FaultActed(f.run.settling.Detection(done.Objects, done.Lasts()))
 	}
 }

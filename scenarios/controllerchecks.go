@@ -31,6 +31,8 @@ func (p *plan) checkControllerFields() error {
 		switch slashes := strings.Count(want.Object, "/"); {
 		case slashes < 1 || slashes > 2 || want.Object != strings.ToLower(want.Object[:1])+want.Object[1:]:
 			refuse("object", "want kind/namespace/name or kind/name, with the kind in lower case, such as configmap/default/web-*")
+		case want.MaxDeletions != nil && (want.Field != "" || want.Count > 0):
+			refuse("maxDeletions", "not valid with field or count")
 		case want.Field == "" && len(want.Values) > 0:
 			refuse("values", "only valid with field")
 		case want.Field != "" && want.Count > 0:

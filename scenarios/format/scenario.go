@@ -96,6 +96,8 @@ type ObjectState struct {
 	Field  string   `json:"field,omitempty" jsonschema_description:"A path such as spec.containers[].image or status.conditions[Ready]."`
 	Values []string `json:"values,omitempty" jsonschema_description:"All values of the field in these objects, in any order. Default: the field must not be set."`
 
+	MaxDeletions *int `json:"maxDeletions,omitempty" jsonschema:"minimum=0,maximum=10000000" jsonschema_description:"In place of count and field: how often such objects may be deleted in all, if a real controller deletes any."`
+
 	Line int `json:"-"`
 }
 

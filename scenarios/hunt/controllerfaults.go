@@ -145,10 +145,14 @@ func (g *Ground) aim() []aimed {
 	for _, w := range c.windows(c.writesIn) {
 		add(aimed{frozenWatch, w.from, lasting("freeze-watch", w, 0), nil})
 	}
-	for _, w := range c.windows(func(_ controllerResource, b burst) bool { return b.deletes }) {
+	bursts := c.windows(func(_ controllerResource, b burst) bool { return b.deletes })
+	for _, w := range distinct(interleave(bursts, c.overwrittenSpecs())) {
 		add(aimed{missedChanges, w.from, lasting("miss-changes", w, 0), nil})
 		add(aimed{killedBehind, w.from, lasting("freeze-watch", w, w.to-w.from), c.chaos("kill", controllerResource{image: w.image})})
-		if c.listsAnyVersion {
+	}
+	if c.listsAnyVersion {
+		first, others := c.staleStates()
+		for _, w := range distinct(append(first, interleave(bursts, others)...)) {
 			spec := lasting("stale-restart", w, takeOver)
 			spec.Delay = format.Duration(w.to - w.from)
 			add(aimed{staleRestart, w.from, spec, nil})
@@ -169,6 +173,17 @@ type window struct {
 	span
 }
 
+// distinct keeps the first of equal windows.
+func distinct(all []window) (kept []window) {
+	seen := map[window]bool{}
+	for _, w := range all {
+		if !seen[w] {
+			seen[w], kept = true, append(kept, w)
+		}
+	}
+	return kept
+}
+
 // writesIn reports whether the controller writes a resource in a burst. The answer comes a little after the change.
 func (c *controllers) writesIn(of controllerResource, b burst) bool {
 	return slices.ContainsFunc(c.writes, func(w controllerWrite) bool {
@@ -183,7 +198,7 @@ func (c *controllers) windows(promising func(controllerResource, burst) bool) []
 		var early, late []window
 		for i, first := range w.bursts {
 			for n, last := range w.bursts[i:min(i+2, len(w.bursts))] {
-				around := window{w.controllerResource, span{max(first.from-beforeChanges, 0).Truncate(second), (last.to + afterChanges).Truncate(second)}}
+				around := w.around(first.from, last.to)
 				switch {
 				case last.to-first.from > longestAimed:
 				case n == 0 && promising(w.controllerResource, first):
@@ -216,6 +231,7 @@ func (p *plan) disturbsOnlyControllers(g *Ground, seed uint64, d draws) bool {
 		lasts := a.spec.Duration.Duration()
 		name := p.add(g, a.kind, entry{nothing, "", span{a.at, a.at + lasts}})
 		p.window, p.ends = g.window(), a.at+lasts
+		p.aimed = a.kind == staleRestart // With another seed, the state would be at another time.
 		if p.inject(name, a.at, a.spec); a.then != nil {
 			p.inject(name+thenOf, a.at+lasts/2, a.then)
 		}

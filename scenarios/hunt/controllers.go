@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -26,18 +28,24 @@ type controllers struct {
 	// reference is nil if end states cannot be compared. noReference then says why.
 	reference   *controllercheck.Reference
 	noReference string
+	deletions   controllercheck.History
 }
 
 // controllerResource is a resource, such as widgets.example.com, of one controller.
 type controllerResource struct{ image, resource string }
 
-// controllerWrite is a successful write, other than of a Lease or an Event.
+// controllerWrite is a successful write, other than of a lock or an Event.
 type controllerWrite struct {
 	controllerResource
-	at time.Duration
+	// at is when it was answered.
+	sent, at time.Duration
 	// number counts the controller's writes of the resource from 1.
 	number int
 	sort   sortOfWrite
+}
+
+func (w controllerWrite) deletes() bool {
+	return w.sort.verb == api.VerbDelete || w.sort.verb == api.VerbDeleteCollection
 }
 
 // sortOfWrite is what writes have in common that probably come from one line of code.
@@ -50,7 +58,9 @@ type sortOfWrite struct {
 // watched is a resource that a controller watches, with the times at which its objects change.
 type watched struct {
 	controllerResource
-	bursts []burst
+	bursts  []burst
+	changes []change
+	custom  bool
 }
 
 // burst is a time in which objects of a resource change. deletes says that one of them is deleted.
@@ -67,7 +77,7 @@ const (
 // followControllers returns where the run's controllers will be described.
 func followControllers(run *scenarios.Execution) *controllers {
 	c := &controllers{}
-	numbers := map[controllerResource]int{}
+	numbers, sent := map[controllerResource]int{}, map[*api.Request]time.Duration{}
 	run.Cluster().OnControllerEvent(func(e *cluster.ControllerEvent) {
 		r := e.Request
 		if len(c.images) == 0 {
@@ -76,19 +86,22 @@ func followControllers(run *scenarios.Execution) *controllers {
 		if !slices.Contains(c.images, e.Image) {
 			c.images = append(c.images, e.Image)
 		}
-		if r == nil || cluster.IsRoutine(r.Resource) {
+		if r == nil || e.IsRoutine() {
 			return
 		}
 		of := controllerResource{e.Image, r.Resource.GroupResource().String()}
 		switch {
 		case e.What == cluster.WriteAnswered && e.Status < 300:
 			numbers[of]++
-			c.writes = append(c.writes, controllerWrite{of, run.Now(), numbers[of], sortOfWrite{of, r.Verb, r.Subresource, r.Namespace}})
+			c.writes = append(c.writes, controllerWrite{of, sent[r], run.Now(), numbers[of], sortOfWrite{of, r.Verb, r.Subresource, r.Namespace}})
+			delete(sent, r)
 		case e.What != cluster.RequestSent:
+		case r.Verb.Writes():
+			sent[r] = run.Now()
 		case cluster.AcceptsAnyVersion(r):
 			c.listsAnyVersion = true
 		case r.Verb == api.VerbWatch && !slices.ContainsFunc(c.watched, func(w *watched) bool { return w.controllerResource == of }):
-			c.watched = append(c.watched, &watched{controllerResource: of})
+			c.watched = append(c.watched, &watched{controllerResource: of, custom: r.Resource.Custom})
 		}
 	})
 	return c
@@ -96,7 +109,13 @@ func followControllers(run *scenarios.Execution) *controllers {
 
 func (c *controllers) addChanges(commit *cluster.Commit, at time.Duration) {
 	for i := range commit.Changes {
-		resource := commit.Changes[i].Resource.GroupResource().String()
+		x := &commit.Changes[i]
+		if x.IsRoutine() {
+			continue
+		}
+		deletes := x.New == nil || x.New.GetDeletionTimestamp() != nil
+		edits := !deletes && x.Old != nil && x.Old.GetGeneration() != x.New.GetGeneration()
+		resource := x.Resource.GroupResource().String()
 		for _, w := range c.watched {
 			switch last := len(w.bursts) - 1; {
 			case w.resource != resource:
@@ -106,7 +125,8 @@ func (c *controllers) addChanges(commit *cluster.Commit, at time.Duration) {
 			default:
 				w.bursts = append(w.bursts, burst{span: span{at, at}})
 			}
-			if commit.Changes[i].New == nil {
+			w.changes = append(w.changes, change{at, x.Key, edits, deletes})
+			if x.New == nil {
 				w.bursts[len(w.bursts)-1].deletes = true
 			}
 		}
@@ -128,6 +148,7 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 			w.isController = w.isController || run.Cluster().ControllerOf(container.Image) != ""
 		}
 	}
+	g.excuseKills()
 	if len(c.writes) > 0 { // Faults are to cover the controller's work, which can go on long after the last step.
 		g.steps = max(g.steps, c.writes[len(c.writes)-1].at)
 	}
@@ -136,7 +157,28 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 	return g.findReference(ctx, report.Seed, state, watch)
 }
 
-// inOrderOfNovelty returns the writes, with one of each sort before any second one, and so on.
+// ofOwnReplicas matches an expression that only compares the number of a workload's working replicas.
+var ofOwnReplicas = regexp.MustCompile(`^\s*get\(['"](\w+)['"], *['"]([^'"]+)['"]\)\.status\.(?:available|ready)Replicas *[<>=!]+ *\d+\s*$`)
+
+// restartTime is how long a killed controller may take to be ready again. A kubelet's back-off takes up to five minutes.
+const restartTime = 6 * minute
+
+// excuseKills gives outsideFaults to the expectations that a controller's own workload stays available, since the hunt kills all its replicas.
+func (g *Ground) excuseKills() {
+	s := *g.scenario
+	s.Source, s.Spec.Expect = nil, slices.Clone(s.Spec.Expect)
+	for i := range s.Spec.Expect {
+		e := &s.Spec.Expect[i]
+		m := ofOwnReplicas.FindStringSubmatch(e.Always + e.Never)
+		if m != nil && e.OutsideFaults == nil && slices.ContainsFunc(g.workloads, func(w workload) bool {
+			return w.isController && w.resource.Kind == m[1] && api.Key(w.namespace, w.name) == m[2]
+		}) {
+			e.OutsideFaults, g.scenario = &format.OutsideFaults{Recovery: new(format.Duration(restartTime))}, &s
+		}
+	}
+}
+
+// inOrderOfNovelty returns the writes, with one of each sort before any second one, and so on. Deletions lead each round.
 func (c *controllers) inOrderOfNovelty() []controllerWrite {
 	var lists [][]controllerWrite
 	places := map[sortOfWrite]int{}
@@ -146,10 +188,15 @@ func (c *controllers) inOrderOfNovelty() []controllerWrite {
 		}
 		lists[places[w.sort]] = append(lists[places[w.sort]], w)
 	}
-	for i := range lists {
-		lists[i] = fromBothEnds(lists[i])
+	var deletions, others [][]controllerWrite
+	for _, list := range lists {
+		if list[0].deletes() {
+			deletions = append(deletions, fromBothEnds(list))
+		} else {
+			others = append(others, fromBothEnds(list))
+		}
 	}
-	return interleave(lists...)
+	return interleave(append(deletions, others...)...)
 }
 
 // fromBothEnds returns the last element, the first, the last but one, and so on. The last comes first because later steps can remove what

@@ -161,7 +161,7 @@ func TestALostAnswerCanFailLate(t *testing.T) {
 func TestTheLikeliestFaultsAreAimedFirst(t *testing.T) {
 	of := controllerResource{"operator", "jobs.batch"}
 	at := func(minutes int) span { return span{time.Duration(minutes) * minute, time.Duration(minutes) * minute} }
-	c := &controllers{watched: []*watched{{of, []burst{{span: at(1)}, {span: at(2)}, {span: at(3), deletes: true}, {span: at(4)}}}}}
+	c := &controllers{watched: []*watched{{controllerResource: of, bursts: []burst{{span: at(1)}, {span: at(2)}, {span: at(3), deletes: true}, {span: at(4)}}}}}
 	for n, minutes := range []int{1, 2} {
 		c.writes = append(c.writes, controllerWrite{controllerResource: of, at: at(minutes).to, number: n + 1})
 	}

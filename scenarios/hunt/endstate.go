@@ -39,12 +39,14 @@ type EndStateCheck struct {
 	Commands []command `json:"commands,omitempty"`
 	// HitsPods says that a fault or an operation can end pods.
 	HitsPods bool `json:"hitsPods,omitempty"`
+	// History is nil unless all faults are those of controllers. A deletion can be the right answer to any other.
+	History controllercheck.History `json:"history,omitempty"`
 }
 
 // findReference runs the scenario without faults with other seeds. One of these runs goes on for as long as trials do, so that what depends
 // on time differs too. first is the end state of the survey.
 func (g *Ground) findReference(ctx context.Context, seed uint64, first *controllercheck.State, watch func(*sim.Simulation)) error {
-	states := []*controllercheck.State{first}
+	states, courses := []*controllercheck.State{first}, []controllercheck.Course{courseOf(first, g.commands)}
 	for n, lasts := range []time.Duration{0, 0, max(g.window(), longestWindow) + 5*minute} {
 		other := seed + 1_000_000 + uint64(n)
 		s, err := g.apply(&plan{steps: []format.Step{g.waitUntil(lasts)}}, other)
@@ -56,13 +58,14 @@ func (g *Ground) findReference(ctx context.Context, seed uint64, first *controll
 			return err
 		}
 		if report.Held() {
-			states = append(states, state)
+			states, courses = append(states, state), append(courses, courseOf(state, commandsOf(s, report, nil)))
 		}
 	}
 	if c := g.controllers; len(states) < leastReferences {
 		c.noReference = "the scenario fails without faults with other seeds"
 	} else {
 		c.reference = controllercheck.NewReference(states, g.scenario.Spec.Hunt.AcceptDifferences)
+		c.deletions = controllercheck.NewHistory(c.reference, courses)
 	}
 	return nil
 }
@@ -139,6 +142,9 @@ func (g *Ground) endStateCheck(p *plan, added []string) (check *EndStateCheck, w
 		}
 		check.HitsPods = check.HitsPods || !isOfController(i.kind)
 	}
+	if !check.HitsPods {
+		check.History = c.deletions
+	}
 	return check, ""
 }
 
@@ -161,11 +167,8 @@ func (c *EndStateCheck) judge(ctx context.Context, s *scenarios.Scenario, state 
 		return others, podsSpared, nil
 	}
 	// The same seed without faults, up to when the trial began to wait for its end state.
-	bare := *s
-	bare.Source, bare.Spec.Steps = nil, slices.DeleteFunc(slices.Clone(s.Spec.Steps), func(step format.Step) bool { return slices.Contains(c.Added, step.Name) })
 	waited := max(seconds(*all[slices.IndexFunc(all, isOtherEndState)].At)-convergence, 0)
-	bare.Spec.Steps = append(bare.Spec.Steps, (&Ground{scenario: s}).waitUntil(waited.Truncate(second)))
-	_, control, err := runToEnd(ctx, &bare, report.Seed, c.Reference, watch)
+	_, control, err := runToEnd(ctx, c.withoutFaults(s, waited), report.Seed, c.Reference, watch)
 	if err != nil {
 		return nil, "", err
 	}
@@ -173,6 +176,14 @@ func (c *EndStateCheck) judge(ctx context.Context, s *scenarios.Scenario, state 
 		return others, differsAnyway, nil
 	}
 	return all, "", nil
+}
+
+// withoutFaults returns the scenario of a trial without what the hunt has added. It lasts at least until a time.
+func (c *EndStateCheck) withoutFaults(s *scenarios.Scenario, until time.Duration) *scenarios.Scenario {
+	bare := *s
+	bare.Source, bare.Spec.Steps = nil, slices.DeleteFunc(slices.Clone(s.Spec.Steps), func(step format.Step) bool { return slices.Contains(c.Added, step.Name) })
+	bare.Spec.Steps = append(bare.Spec.Steps, (&Ground{scenario: s}).waitUntil(until.Truncate(second)))
+	return &bare
 }
 
 // stating returns a trial whose scenario itself says what a finding about the end state needs. It returns t for other findings.

@@ -109,7 +109,7 @@ func classOf(f *reports.Finding) Class {
 		return Promise
 	case f.Code == drill.CodeAllReplicasLost, f.Code == drill.CodeMajorityLost, f.Code == drill.CodeDependencyDown:
 		return Outage
-	case f.Source == reports.SourceController, f.Code == reports.CodeKeepsWriting, f.Code == reports.CodeEndStateDiffers,
+	case f.Source == reports.SourceController, f.Code == reports.CodeKeepsWriting, isComparative(f),
 		f.Code == reports.CodeControllerExits, f.Code == reports.CodeControllerDenied:
 		return Controller
 	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):

@@ -204,7 +204,8 @@ func (h *Hunt) trial(which id) *Trial {
 	p, seed := h.aimer.plan(which.Seed), which.Seed
 	if p == nil {
 		p = g.plan(seed, h.budget)
-	} else {
+	}
+	if p.aimed {
 		seed = g.history.seed
 	}
 	if which.Variation > 0 {

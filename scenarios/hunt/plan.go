@@ -54,7 +54,7 @@ type plan struct {
 	beyond string
 	// nodes are those with an operation, with whether it deletes them.
 	nodes map[string]bool
-	// aimed says that the plan counts on pods being where they were in the run without faults.
+	// aimed says that the plan counts on the places of pods and the times of changes in the run without faults.
 	aimed bool
 }
 

@@ -29,6 +29,8 @@ type deed struct {
 	object string
 	// sent is when a write was sent, which is its time in the run's log.
 	sent time.Duration
+	// deletes is set for a deletion that has succeeded.
+	deletes bool
 }
 
 const (
@@ -44,15 +46,15 @@ func followDeeds(run *scenarios.Execution) *deeds {
 	sent := map[*api.Request]time.Duration{}
 	run.Cluster().OnControllerEvent(func(e *cluster.ControllerEvent) {
 		add := func(object, format string, args ...any) {
-			d.all = append(d.all, deed{run.Now(), e.Image + " " + fmt.Sprintf(format, args...), object, sent[e.Request]})
+			d.all = append(d.all, deed{run.Now(), e.Image + " " + fmt.Sprintf(format, args...), object, sent[e.Request], object != "" && e.Request.Verb == api.VerbDelete && e.Status < 300})
 		}
 		switch r := e.Request; e.What {
 		case cluster.RequestSent:
-			if r.Verb.Writes() && !cluster.IsRoutine(r.Resource) {
+			if r.Verb.Writes() && !e.IsRoutine() {
 				sent[r] = run.Now()
 			}
 		case cluster.WriteAnswered:
-			if name := writtenObject(e); !cluster.IsRoutine(r.Resource) {
+			if name := writtenObject(e); !e.IsRoutine() {
 				add(name, "%s: %d", fault.DescribeWrite(e), e.Status)
 				// A watch can be faster than the answer.
 				if n := len(d.all); n > 1 && len(withheld) > 0 && withheld[len(withheld)-1] == name && d.all[n-2].object == "" && run.Now()-d.all[n-2].at < 100*time.Millisecond {
@@ -69,7 +71,7 @@ func followDeeds(run *scenarios.Execution) *deeds {
 		case cluster.AnswerLost:
 			add("", "gets no answer: the connection is reset")
 		case cluster.ChangeWithheld:
-			if name := r.Resource.ObjectName(e.Object.GetNamespace(), e.Object.GetName()); len(withheld) < mostWithheld && !slices.Contains(withheld, name) {
+			if name := r.Resource.ObjectName(e.Object.GetNamespace(), e.Object.GetName()); len(withheld) < mostWithheld && !e.IsRoutine() && !slices.Contains(withheld, name) {
 				withheld = append(withheld, name)
 				add("", "is not told that %s %s", name, changeOf(run.Cluster().Store(), r.Resource, e.Object))
 			}
@@ -135,6 +137,7 @@ func (d *deeds) tell(f *Finding) (told []story.Event) {
 		matches, _ := path.Match(f.Object, d.object) // What is no pattern matches nothing.
 		return isWrite(d) && matches
 	})
+	choose(len(all)-1, -1, writesOfFinding, func(d *deed) bool { return d.deletes && d.object == f.Object })
 	for i := range all {
 		if chosen[i] {
 			told = append(told, story.Event{At: all[i].at, Text: all[i].text, Key: true})

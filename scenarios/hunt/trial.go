@@ -12,7 +12,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
@@ -93,7 +92,7 @@ type Result struct {
 	Scheduling float64 `json:"scheduling,omitempty"`
 	// Paused is the share of the time in which a check did not judge, for each check that paused.
 	Paused map[reports.Guarantee]float64 `json:"paused,omitempty"`
-	// Vanished are the notes about pods and Jobs that Kubernetes removed for good.
+	// Vanished are the notes about pods and Jobs that Kubernetes removed for good, and about what a controller deleted only under a fault.
 	Vanished []reports.Note `json:"vanished,omitempty"`
 	// Excused are the workloads with an outage that spec.keepServing does not hold against them.
 	Excused []string `json:"excused,omitempty"`
@@ -190,24 +189,22 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	if err != nil {
 		return err
 	}
-	findings := report.Findings()
-	var stated []format.ObjectState
+	compared := comparison{findings: report.Findings()}
 	if t.EndState != nil {
-		var state *controllercheck.State
-		state, stated = run.EndState()
-		if findings, result.Uncompared, err = t.EndState.judge(ctx, s, state, report, watch); err != nil {
+		if compared, err = t.EndState.compare(ctx, s, run, report, watch); err != nil {
 			return err
 		}
 	}
-	result.read(report, findings, t.Only)
+	result.read(report, compared.findings, t.Only)
+	result.Uncompared, result.Vanished = compared.uncompared, append(result.Vanished, compared.warnings...)
 	t.record(run, result)
 	result.Judged = judgedShares(s, report)
 	for _, f := range append([]*Finding{result.Finding}, result.Later...) {
 		if f != nil && len(s.Spec.Bugs) == 0 {
 			f.Upstream = upstreamBugOf(f, result.Marks)
 		}
-		if f != nil && len(stated) > 0 && isOtherEndState(*f.Reported) { // It is the first of its class.
-			f.EndState = &stated[0]
+		if f != nil && len(compared.stated) > 0 && isComparative(f.Reported) { // It is the first of its class.
+			f.EndState = &compared.stated[0]
 		}
 	}
 	return nil

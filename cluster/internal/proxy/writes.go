@@ -57,7 +57,7 @@ func (w *write) Begin(status int, header http.Header) {
 	var kills, loses bool
 	var delay time.Duration
 	for _, f := range c.proxy.faults {
-		if status < http.StatusMultipleChoices && !c.closed && w.isDue(f) {
+		if status < http.StatusMultipleChoices && !c.closed && !IsOldLock(w.request.Resource, w.result) && w.isDue(f) {
 			f.strike(c, e)
 			kills, loses, delay = kills || f.Action == KillAfterWrite, true, max(delay, f.Delay)
 		}

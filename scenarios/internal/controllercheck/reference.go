@@ -96,6 +96,9 @@ func commonWords(states []*State) map[string]bool {
 		for i := range s.stored {
 			names = append(names, s.stored[i].name)
 		}
+		for i := range s.deleted {
+			names = append(names, s.deleted[i].ref.String())
+		}
 		own := map[string]bool{}
 		for _, w := range word().FindAllString(strings.Join(names, "/"), -1) {
 			if common == nil || common[w] {
@@ -107,27 +110,29 @@ func commonWords(states []*State) map[string]bool {
 	return common
 }
 
+// general replaces the generated parts of a name.
+func (r *Reference) general(s *State, name string) string {
+	kind, key, _ := strings.Cut(name, "/")
+	if s.joined[key[strings.LastIndexByte(key, '/')+1:]] {
+		key = serial().ReplaceAllString(key, "-*")
+	}
+	return kind + "/" + word().ReplaceAllStringFunc(key, func(w string) string {
+		if r.Words[w] {
+			return w
+		}
+		return "*"
+	})
+}
+
 // group sorts the objects of a state into groups, and says which of these controllers have written. Those may be empty.
 func (r *Reference) group(s *State) (groups map[string][]stored, written map[string]bool) {
-	general := func(name string) string {
-		kind, key, _ := strings.Cut(name, "/")
-		if s.joined[key[strings.LastIndexByte(key, '/')+1:]] {
-			key = serial().ReplaceAllString(key, "-*")
-		}
-		return kind + "/" + word().ReplaceAllStringFunc(key, func(w string) string {
-			if r.Words[w] {
-				return w
-			}
-			return "*"
-		})
-	}
 	groups, written = map[string][]stored{}, map[string]bool{}
 	for _, name := range sortedKeys(s.objects) {
-		name = general(name)
+		name = r.general(s, name)
 		groups[name], written[name] = nil, true
 	}
 	for _, o := range s.stored {
-		name := general(o.name)
+		name := r.general(s, o.name)
 		groups[name] = append(groups[name], o)
 	}
 	return groups, written

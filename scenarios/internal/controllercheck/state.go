@@ -3,6 +3,7 @@ package controllercheck
 import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -19,6 +20,9 @@ type Writes struct {
 	objects, paths map[string]bool
 	// joined has the Nodes that were created during the run.
 	joined map[string]bool
+	// created and deleted are what Record has seen.
+	created map[types.UID]moment
+	deleted lives
 
 	lostPods, failedAttempts int
 }
@@ -27,7 +31,7 @@ type Writes struct {
 func NewWrites(store *cluster.Store) *Writes {
 	return &Writes{
 		store: store, flattener: flattener{essence: true, nodes: map[string]bool{}, places: map[string]bool{}},
-		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{},
+		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{}, created: map[types.UID]moment{},
 	}
 }
 

@@ -40,6 +40,9 @@ type Stated []format.ObjectState
 // Differences implements Judge.
 func (all Stated) Differences(s *State) (found []Difference) {
 	for _, want := range all {
+		if want.MaxDeletions != nil {
+			continue
+		}
 		m := matcher(want.Object)
 		objects := slices.DeleteFunc(slices.Clone(s.stored), func(o stored) bool { return !m.MatchString(o.name) })
 		if want.Field == "" {

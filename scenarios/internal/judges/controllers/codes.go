@@ -17,6 +17,7 @@ var Codes = []judges.Code{
 	{Code: reports.CodeControllerAbsent, Meaning: "a controller never started, or has no leader"},
 	{Code: reports.CodeKeepsWriting, Meaning: "a controller does not stop writing"},
 	{Code: reports.CodeEndStateDiffers, Meaning: "the objects do not end in the expected state"},
+	{Code: reports.CodeDeletedUnderFault, Meaning: "a controller deletes an object only under a fault"},
 	{Code: reports.CodeControllerForbidden, Meaning: "a controller got 403 Forbidden"},
 	{Code: codeControllerExited, Meaning: "a controller exited with an error"},
 	{Code: codeControllerRejected, Meaning: "the API refused writes of a controller"},

@@ -57,7 +57,7 @@ func (j *Writes) Subscribe() {
 			if as := e.Request.User.As; as != nil { // Commits name this one.
 				j.images[as.Name] = e.Image
 			}
-		case e.What == cluster.WriteAnswered && j.Closing() && !cluster.IsRoutine(e.Request.Resource):
+		case e.What == cluster.WriteAnswered && j.Closing() && !e.IsRoutine():
 			j.rest.Answered()
 		}
 	})
@@ -71,11 +71,12 @@ func (j *Writes) checkControllers(commit cluster.Commit) {
 	}
 	for i := range commit.Changes {
 		change := &commit.Changes[i]
-		if cluster.IsRoutine(change.Resource) {
+		if change.IsRoutine() {
 			continue
 		}
 		if j.writes != nil {
 			j.writes.Change(change, image != "")
+			j.writes.Record(change, image != "", *j.Seconds(commit.At))
 		}
 		isNodeReport := image == "" && change.Resource == api.Nodes && change.Old != nil && change.New != nil
 		switch {
@@ -138,7 +139,8 @@ func (j *Writes) CheckEndState(found *judges.Found) {
 	if j.endState == nil || j.Failed() || j.Broken() {
 		return
 	}
-	j.differences = j.endState.Differences(j.writes.State())
+	state := j.writes.State()
+	j.differences = append(controllercheck.Stated(j.Scenario.Spec.EndState).Losses(state), j.endState.Differences(state)...)
 	j.differences = j.differences[:min(len(j.differences), mostDifferences)]
 	for _, d := range j.differences {
 		found.Add(d.Finding)
