@@ -22,6 +22,7 @@ func firstSeeds(n uint64) (seeds format.Seeds) {
 
 func TestEachFaultOfControllersFindsItsMistake(t *testing.T) {
 	for _, c := range []struct{ mistake, kind, subject, told string }{
+		{"replaces", staleRestart, "secret", "deletes secret/default/a-copy: 200"},
 		{"two-steps", killedAfterWrite, "secret", "is killed before it gets the answer"},
 		{"two-steps", lostAnswer, "secret", "gets no answer"},
 		{"trusts-cache", frozenWatch, "secret", "is not told that secret/default/a-"},
@@ -36,7 +37,11 @@ func TestEachFaultOfControllersFindsItsMistake(t *testing.T) {
 				t.Fatalf("%v, %v, with the notes %v", o, err, o.Notes)
 			}
 			f := o.Findings[0]
-			if f.Code != reports.CodeEndStateDiffers || f.Subject != c.subject || !slices.Equal(f.Shrunk.Triggers(), []string{c.kind}) {
+			code := reports.CodeEndStateDiffers
+			if c.mistake == "replaces" {
+				code = reports.CodeDeletedUnderFault
+			}
+			if f.Code != code || f.Subject != c.subject || !slices.Equal(f.Shrunk.Triggers(), []string{c.kind}) {
 				t.Errorf("found %+v after %v", f.Finding, f.Shrunk.Triggers())
 			}
 			var text strings.Builder

@@ -107,6 +107,7 @@ func TestAControllerAtRestStopsWriting(t *testing.T) {
 		note          reports.Code
 	}{
 		{mistake: "correct"},
+		{mistake: "locks"},
 		{mistake: "counts", fails: true},
 		{mistake: "polls", fails: true},
 		{mistake: "polls", more: "  acceptWrites: [ConfigMap.metadata.annotations.other]\n", fails: true},

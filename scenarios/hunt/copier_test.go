@@ -33,6 +33,9 @@ var copiers = []string{
 	"counts",       // counts its rounds in the ConfigMap, which causes the next one
 	"polls",        // counts every 30 s
 	"heartbeat",    // writes the time every 30 s
+	"replaces",     // deletes a Secret by name if its cache shows another value, and creates it again
+	"tidies",       // is trusts-cache, but deletes its duplicates
+	"locks",        // renews a leader's lock in a ConfigMap every 30 s
 	"moody",        // is two-steps, but a third of its processes look into the cache too
 }
 
@@ -145,6 +148,9 @@ func (c *copier) copy(ctx context.Context, source *anyObject) error {
 	exists := false
 	for _, key := range slices.Sorted(maps.Keys(c.secrets.objects)) {
 		if secret := c.secrets.objects[key]; secret.GetLabels()["copy"] == name {
+			if c.mistake == "tidies" && exists || c.mistake == "replaces" && secret.GetAnnotations()["value"] != value {
+				return c.secrets.Delete(ctx, key, metav1.DeleteOptions{})
+			}
 			exists = true
 			if secret.GetAnnotations()["value"] != value && (c.mistake != "edges" || c.changed[name]) {
 				if err := c.secrets.annotate(ctx, secret, "value", value); err != nil {
@@ -171,7 +177,7 @@ func (c *copier) copy(ctx context.Context, source *anyObject) error {
 	secret := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "Secret"}}
 	secret.SetLabels(map[string]string{"copy": name})
 	secret.SetAnnotations(map[string]string{"value": value})
-	if inTwoSteps || c.mistake == "trusts-cache" {
+	if inTwoSteps || c.mistake == "trusts-cache" || c.mistake == "tidies" {
 		secret.SetGenerateName(name + "-")
 	} else {
 		secret.SetName(name + "-copy")
@@ -191,6 +197,13 @@ func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 		if err := c.secrets.Delete(ctx, "precious", metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
 			return err
 		}
+	case c.mistake == "locks" && !c.changed["round "+round]:
+		c.changed["round "+round] = true
+		lock := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+		lock.SetName("lock")
+		lock.SetAnnotations(map[string]string{"control-plane.alpha.kubernetes.io/leader": round})
+		_, err := c.sources.Apply(ctx, "lock", lock, metav1.ApplyOptions{FieldManager: "copier"})
+		return err
 	case c.mistake == "counts":
 		return c.sources.annotate(ctx, source, "rounds", source.GetResourceVersion())
 	case c.mistake == "polls" && source.GetAnnotations()["rounds"] != round:

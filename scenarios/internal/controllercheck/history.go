@@ -224,7 +224,7 @@ func newLoss(want format.ObjectState, own lives, got, usual int) Difference {
 	}
 	last := own[len(own)-1]
 	return Difference{Stated: want, Finding: reports.Finding{
-		Source: reports.SourceController, Code: reports.CodeDeletedUnderFault, Subject: kindOf(want.Object), Object: last.ref.String(),
+		Source: reports.SourceObject, Code: reports.CodeDeletedUnderFault, Subject: kindOf(want.Object), Object: last.ref.String(),
 		Objects: []reports.Ref{last.ref}, At: &last.ended.at, Message: "the controller deletes it at " + some(times) + ", " + text,
 	}}
 }
