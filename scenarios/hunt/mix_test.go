@@ -19,7 +19,7 @@ func richField(t *testing.T) *Ground {
 	g.traffic, g.disks, g.members, g.changing = true, true, 3, []string{"pods"}
 	g.workloads[0].mounts, g.workloads[0].image = []corev1.VolumeMount{{MountPath: "/data"}}, "shop/web:1"
 	widgets := controllerResource{"operator", "widgets.example.com"}
-	g.controllers = &controllers{writes: []controllerWrite{{controllerResource: widgets}}, watched: []*watched{{widgets, []burst{{span: span{0, second}}}}}, listsAnyVersion: true}
+	g.controllers = &controllers{writes: []controllerWrite{{controllerResource: widgets}}, watched: []*watched{{controllerResource: widgets, bursts: []burst{{span: span{0, second}}}}}, listsAnyVersion: true}
 	return g
 }
 
