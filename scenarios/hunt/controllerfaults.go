@@ -116,6 +116,26 @@ type aimed struct {
 	spec, then *fault.ControllerChaos
 }
 
+// needsExactTime reports whether the fault would miss its aim with another seed than that of the run without faults.
+func (a *aimed) needsExactTime() bool {
+	return a.kind == staleRestart || a.spec.AfterWrites > 0 && a.at > 0
+}
+
+// locate returns when a fault of a write begins, and the number of the write from then on. A count from the start can hit a neighbour,
+// since conflicts change the number of updates. A deletion must not be missed, so its fault begins just before it.
+func (c *controllers) locate(w controllerWrite) (at time.Duration, number int) {
+	if !w.deletes() {
+		return 0, w.number
+	}
+	previous := max(w.at-beforeChanges, 0)
+	for _, other := range c.writes {
+		if other.controllerResource == w.controllerResource && other.number < w.number {
+			previous = max(previous, other.at)
+		}
+	}
+	return max((previous+w.at)/2, 0).Truncate(time.Microsecond), 1
+}
+
 const (
 	// A fault of watches begins so long before the changes that it aims at, and ends so long after them. Other seeds have them at
 	// slightly different times.
@@ -131,9 +151,9 @@ func (g *Ground) aim() []aimed {
 	add := func(a aimed) { byKind[a.kind] = append(byKind[a.kind], a) }
 	for _, w := range c.inOrderOfNovelty() {
 		for _, k := range [][2]string{{killedAfterWrite, "kill-after-write"}, {lostAnswer, "lose-answer"}} {
-			spec := c.chaos(k[1], w.controllerResource)
-			spec.AfterWrites = w.number
-			add(aimed{kind: k[0], spec: spec})
+			a := aimed{kind: k[0], spec: c.chaos(k[1], w.controllerResource)}
+			a.at, a.spec.AfterWrites = c.locate(w)
+			add(a)
 		}
 	}
 	lasting := func(action string, w window, more time.Duration) *fault.ControllerChaos {
@@ -231,7 +251,7 @@ func (p *plan) disturbsOnlyControllers(g *Ground, seed uint64, d draws) bool {
 		lasts := a.spec.Duration.Duration()
 		name := p.add(g, a.kind, entry{nothing, "", span{a.at, a.at + lasts}})
 		p.window, p.ends = g.window(), a.at+lasts
-		p.aimed = a.kind == staleRestart // With another seed, the state would be at another time.
+		p.aimed = a.needsExactTime()
 		if p.inject(name, a.at, a.spec); a.then != nil {
 			p.inject(name+thenOf, a.at+lasts/2, a.then)
 		}
