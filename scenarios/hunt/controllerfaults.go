@@ -116,11 +116,6 @@ type aimed struct {
 	spec, then *fault.ControllerChaos
 }
 
-// needsExactTime reports whether the fault would miss its aim with another seed than that of the run without faults.
-func (a *aimed) needsExactTime() bool {
-	return a.kind == staleRestart || a.spec.AfterWrites > 0 && a.at > 0
-}
-
 // locate returns when a fault of a write begins, and the number of the write from then on. A count from the start can hit a neighbour,
 // since conflicts change the number of updates. A deletion must not be missed, so its fault begins just before it.
 func (c *controllers) locate(w controllerWrite) (at time.Duration, number int) {
@@ -137,8 +132,8 @@ func (c *controllers) locate(w controllerWrite) (at time.Duration, number int) {
 }
 
 const (
-	// A fault of watches begins so long before the changes that it aims at, and ends so long after them. Other seeds have them at
-	// slightly different times.
+	// A fault of watches begins so long before the changes that it aims at, and ends so long after them. A controller that does
+	// not repeat has them at slightly different times.
 	beforeChanges, afterChanges = 2 * second, 10 * second
 	// longestAimed limits the time from one burst of changes to the end of the next, if a fault is to cover both.
 	longestAimed = 10 * minute
@@ -251,7 +246,7 @@ func (p *plan) disturbsOnlyControllers(g *Ground, seed uint64, d draws) bool {
 		lasts := a.spec.Duration.Duration()
 		name := p.add(g, a.kind, entry{nothing, "", span{a.at, a.at + lasts}})
 		p.window, p.ends = g.window(), a.at+lasts
-		p.aimed = a.needsExactTime()
+		p.aimed = a.at > 0 // With another seed, what it aims at would be at another time.
 		if p.inject(name, a.at, a.spec); a.then != nil {
 			p.inject(name+thenOf, a.at+lasts/2, a.then)
 		}

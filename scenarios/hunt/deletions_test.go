@@ -74,7 +74,7 @@ func TestFaultsAimAtDeletionsAndAtStatesWithinBursts(t *testing.T) {
 	for _, a := range (&Ground{scenario: decoded(t, small), controllers: c}).aim() {
 		byKind[a.kind] = append(byKind[a.kind], a)
 	}
-	if a := byKind[killedAfterWrite][0]; a.spec.AfterWrites != 1 || a.at <= second || a.at > minute || !a.needsExactTime() {
+	if a := byKind[killedAfterWrite][0]; a.spec.AfterWrites != 1 || a.at <= second || a.at > minute {
 		t.Errorf("the first kill follows write %d from %v on, want the deletion", a.spec.AfterWrites, a.at)
 	}
 	if a := byKind[staleRestart][0]; a.at != minute+5*ms || a.at+a.spec.Delay.Duration() < 2*minute {
