@@ -1,13 +1,13 @@
 package proxy
 
-import (
-	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
-)
+import "github.com/fauxkube/fauxkube/cluster/api"
+
+// leaderAnnotation is client-go's resourcelock.LeaderElectionRecordAnnotationKey.
+const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader"
 
 // IsOldLock reports whether an object, which may be nil, is a ConfigMap or Endpoints that a leader election uses in place of a Lease.
 func IsOldLock(r *api.Resource, o api.Object) bool {
-	return (r == api.ConfigMaps || r == api.Endpoints) && o != nil && endpointutil.IsLock(o)
+	return (r == api.ConfigMaps || r == api.Endpoints) && o != nil && o.GetAnnotations()[leaderAnnotation] != ""
 }
 
 // IsRoutine reports whether the event is about an Event or the lock of a leader election.
