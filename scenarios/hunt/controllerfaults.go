@@ -116,9 +116,24 @@ type aimed struct {
 	spec, then *fault.ControllerChaos
 }
 
+// locate returns when a fault of a write begins, and the number of the write from then on. A count from the start can hit a neighbour,
+// since conflicts change the number of updates. A deletion must not be missed, so its fault begins just before it.
+func (c *controllers) locate(w controllerWrite) (at time.Duration, number int) {
+	if !w.deletes() {
+		return 0, w.number
+	}
+	previous := max(w.at-beforeChanges, 0)
+	for _, other := range c.writes {
+		if other.controllerResource == w.controllerResource && other.number < w.number {
+			previous = max(previous, other.at)
+		}
+	}
+	return max((previous+w.at)/2, 0).Truncate(time.Microsecond), 1
+}
+
 const (
-	// A fault of watches begins so long before the changes that it aims at, and ends so long after them. Other seeds have them at
-	// slightly different times.
+	// A fault of watches begins so long before the changes that it aims at, and ends so long after them. A controller that does
+	// not repeat has them at slightly different times.
 	beforeChanges, afterChanges = 2 * second, 10 * second
 	// longestAimed limits the time from one burst of changes to the end of the next, if a fault is to cover both.
 	longestAimed = 10 * minute
@@ -131,9 +146,9 @@ func (g *Ground) aim() []aimed {
 	add := func(a aimed) { byKind[a.kind] = append(byKind[a.kind], a) }
 	for _, w := range c.inOrderOfNovelty() {
 		for _, k := range [][2]string{{killedAfterWrite, "kill-after-write"}, {lostAnswer, "lose-answer"}} {
-			spec := c.chaos(k[1], w.controllerResource)
-			spec.AfterWrites = w.number
-			add(aimed{kind: k[0], spec: spec})
+			a := aimed{kind: k[0], spec: c.chaos(k[1], w.controllerResource)}
+			a.at, a.spec.AfterWrites = c.locate(w)
+			add(a)
 		}
 	}
 	lasting := func(action string, w window, more time.Duration) *fault.ControllerChaos {
@@ -145,10 +160,14 @@ func (g *Ground) aim() []aimed {
 	for _, w := range c.windows(c.writesIn) {
 		add(aimed{frozenWatch, w.from, lasting("freeze-watch", w, 0), nil})
 	}
-	for _, w := range c.windows(func(_ controllerResource, b burst) bool { return b.deletes }) {
+	bursts := c.windows(func(_ controllerResource, b burst) bool { return b.deletes })
+	for _, w := range distinct(interleave(bursts, c.overwrittenSpecs())) {
 		add(aimed{missedChanges, w.from, lasting("miss-changes", w, 0), nil})
 		add(aimed{killedBehind, w.from, lasting("freeze-watch", w, w.to-w.from), c.chaos("kill", controllerResource{image: w.image})})
-		if c.listsAnyVersion {
+	}
+	if c.listsAnyVersion {
+		first, others := c.staleStates()
+		for _, w := range distinct(append(first, interleave(bursts, others)...)) {
 			spec := lasting("stale-restart", w, takeOver)
 			spec.Delay = format.Duration(w.to - w.from)
 			add(aimed{staleRestart, w.from, spec, nil})
@@ -169,6 +188,17 @@ type window struct {
 	span
 }
 
+// distinct keeps the first of equal windows.
+func distinct(all []window) (kept []window) {
+	seen := map[window]bool{}
+	for _, w := range all {
+		if !seen[w] {
+			seen[w], kept = true, append(kept, w)
+		}
+	}
+	return kept
+}
+
 // writesIn reports whether the controller writes a resource in a burst. The answer comes a little after the change.
 func (c *controllers) writesIn(of controllerResource, b burst) bool {
 	return slices.ContainsFunc(c.writes, func(w controllerWrite) bool {
@@ -183,7 +213,7 @@ func (c *controllers) windows(promising func(controllerResource, burst) bool) []
 		var early, late []window
 		for i, first := range w.bursts {
 			for n, last := range w.bursts[i:min(i+2, len(w.bursts))] {
-				around := window{w.controllerResource, span{max(first.from-beforeChanges, 0).Truncate(second), (last.to + afterChanges).Truncate(second)}}
+				around := w.around(first.from, last.to)
 				switch {
 				case last.to-first.from > longestAimed:
 				case n == 0 && promising(w.controllerResource, first):
@@ -216,6 +246,7 @@ func (p *plan) disturbsOnlyControllers(g *Ground, seed uint64, d draws) bool {
 		lasts := a.spec.Duration.Duration()
 		name := p.add(g, a.kind, entry{nothing, "", span{a.at, a.at + lasts}})
 		p.window, p.ends = g.window(), a.at+lasts
+		p.aimed = a.at > 0 // With another seed, what it aims at would be at another time.
 		if p.inject(name, a.at, a.spec); a.then != nil {
 			p.inject(name+thenOf, a.at+lasts/2, a.then)
 		}
