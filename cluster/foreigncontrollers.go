@@ -59,9 +59,12 @@ func (c *Cluster) ControllerStarts() (all []ControllerStart) {
 }
 
 // ControllerOf returns the registered image that an image stands for, or nothing. The longest one wins.
-func (c *Cluster) ControllerOf(image string) (found string) {
+func (c *Cluster) ControllerOf(image string) string { return MatchImage(image, c.controllers.images) }
+
+// MatchImage is ControllerOf for any names of controllers.
+func MatchImage(image string, names []string) (found string) {
 	repository := "/" + runtime.Repository(runtime.Canonical(image))
-	for _, name := range c.controllers.images {
+	for _, name := range names {
 		if strings.HasSuffix(repository, "/"+runtime.Plain(name)) && len(name) > len(found) {
 			found = name
 		}

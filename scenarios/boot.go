@@ -18,6 +18,10 @@ func (r *run) boot() {
 			r.fail("%v", err)
 			return
 		}
+		if err := setUp(r, t); err != nil {
+			r.fail("%v", err)
+			return
+		}
 		r.begin()
 	})
 }

@@ -16,11 +16,12 @@ func (p *plan) requireControllers(c *cluster.Cluster) error {
 		if c.ControllerOf(image) != "" {
 			continue
 		}
-		others := "run the scenario with a program that does; see fauxkube help controllers"
+		others := ""
 		if all := c.RegisteredControllers(); len(all) > 0 {
-			others = "it has " + strings.Join(all, ", ")
+			others = "; there are programs for " + strings.Join(all, ", ")
 		}
-		return p.problem(0, fmt.Sprintf("spec.controllers[%d]", i), fmt.Errorf("this program registers no controller for the image %q: %s", image, others))
+		return p.problem(0, fmt.Sprintf("spec.controllers[%d]", i), fmt.Errorf(
+			"the image %q has no program: make one with `fauxkube build`, and give it with --program %s=FILE%s", image, image, others))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	resourcev1 "k8s.io/api/resource/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -31,6 +32,8 @@ type Jobs struct {
 	// Table, if it is not nil, is replayed in place of the file. Trace is then only its name.
 	Table *jobs.Table `json:"-"`
 	Line  int         `json:"-"`
+	// scheduler is nil unless WithScheduler has set it.
+	scheduler *replay.Scheduler
 }
 
 // Field implements format.Action.
@@ -78,14 +81,21 @@ func (j Jobs) prepare(p *plan, step *plannedStep) (operation, error) {
 	if err := jobs.CheckGPUs(j.Table.Jobs, nodes, gpuDriver(p)); err != nil {
 		return nil, problem("", err)
 	}
+	rounded := 0
+	if j.scheduler != nil {
+		j.Table, rounded = replay.WholeGPUs(j.Table)
+	}
 	needs := jobs.NeedsOf(j.Table.Jobs, nodes)
+	if j.scheduler != nil && needs.Devices {
+		return nil, problem("", errors.New("an installed scheduler needs nodes that count their GPUs as nvidia.com/gpu"))
+	}
 	needs.Gangs = needs.Gangs && !j.WithoutPodGroups
 	for _, gate := range replay.GangGates {
 		if on, set := spec.Scheduler.FeatureGates[gate]; needs.Gangs && set && !on {
 			return nil, problem("", fmt.Errorf("jobs with several members need the feature gate %s, which is switched off: set withoutPodGroups", gate))
 		}
 	}
-	return &replayedJobs{Jobs: j, needs: needs}, nil
+	return &replayedJobs{Jobs: j, needs: needs, rounded: rounded}, nil
 }
 
 // gpuDriver returns the first DRA driver of the cluster that has "gpu" in its name, or "".
@@ -131,6 +141,8 @@ func (j Jobs) read(p *plan, o traces.Options) (*jobs.Table, error) {
 type replayedJobs struct {
 	Jobs
 	needs jobs.Needs
+	// rounded counts the jobs that replay.WholeGPUs has changed.
+	rounded int
 	// player is nil until the step begins.
 	player *replay.Player
 }
@@ -158,7 +170,7 @@ func (j *replayedJobs) perform(r *run, t *sim.Task, s *step) (string, error) {
 		imported = replay.Imported{Nodes: from.Nodes, Pods: from.Pods}
 	}
 	j.player = replay.NewPlayer(r.cluster, jobLedger(r), replay.Config{
-		Jobs: rows, Imported: imported, PodGroups: j.needs.Gangs, Kueue: j.Kueue,
+		Jobs: rows, Imported: imported, PodGroups: j.needs.Gangs, Kueue: j.Kueue, Scheduler: api.Deref(j.scheduler, replay.Scheduler{}),
 		NodesAreAdded: slices.ContainsFunc(r.steps, func(other *step) bool {
 			adder, ok := other.Do.(format.NodeAdder)
 			return ok && adder.AddedNodes() != nil && !other.hasEnded && !awaitsJobs(r, other)
@@ -196,7 +208,18 @@ func (j *replayedJobs) notes() (all []reports.Note) {
 	for _, text := range j.Table.Assumptions {
 		add(reports.Assumed, "trace-assumed", text)
 	}
-	if j.needs.Gangs {
+	installed := api.Deref(j.scheduler, replay.Scheduler{})
+	if installed.Name != "" {
+		add(reports.Assumed, "decision-time-assumed", "the time of "+installed.Name+" for a decision is assumed to be 0: only its requests, rate limits and timers take simulated time")
+	}
+	if j.rounded > 0 {
+		add(reports.Assumed, "gpus-rounded", "with every candidate, jobs that ask for a share or a model of GPU get whole ones of any model, "+
+			"because an installed scheduler sees only nvidia.com/gpu; this raises the load")
+	}
+	if j.needs.Gangs && installed.Name != "" && installed.Groups == "" {
+		add(reports.Skipped, "gangs-not-mapped", installed.Name+" gets the members of a job one by one: its manifests define neither the PodGroups of Volcano nor those of scheduler-plugins")
+	}
+	if j.needs.Gangs && installed.Name == "" {
 		add(reports.Assumed, "jobs-need-gangs", "jobs with several members are PodGroups, so the feature gates GenericWorkload and GangScheduling are on")
 	}
 	if j.needs.Devices {
@@ -226,7 +249,11 @@ func jobFigures(steps []*step) (all []reports.ReplayedJobs) {
 func equipForJobs(p *plan, t *cluster.Topology) error {
 	for _, s := range p.steps {
 		if j, ok := s.operation.(*replayedJobs); ok {
-			if err := replay.Equip(t, j.needs); err != nil {
+			err := replay.Equip(t, j.needs)
+			if err == nil && j.scheduler != nil {
+				err = j.scheduler.Equip(t)
+			}
+			if err != nil {
 				return p.problem(s.Line, s.Field+".jobs", err)
 			}
 		}

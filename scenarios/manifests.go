@@ -47,6 +47,8 @@ type ManifestOptions struct {
 	// Retry applies the manifests again while a webhook cannot be called, for at most Within. An operator's manifests can then be followed
 	// by objects that its webhooks check.
 	Retry bool
+	// Programs are images that run built programs. Custom objects in files of their own are applied once these are ready.
+	Programs []string
 }
 
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts

@@ -163,6 +163,9 @@ func newRun(p *plan, o Options) (*run, error) {
 		return nil, err
 	}
 	for _, planned := range p.steps {
+		if planned.Setup {
+			continue
+		}
 		s := &step{plannedStep: planned}
 		r.steps = append(r.steps, s)
 		r.byID[planned.ID] = s

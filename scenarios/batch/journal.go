@@ -26,6 +26,9 @@ type Head struct {
 
 // NewHead returns the head of a journal that this build writes.
 func NewHead(command, subject, inputs string) Head {
+	for _, p := range Programs() {
+		inputs += " " + p.Name + "=" + p.Hash
+	}
 	return Head{Version: JournalVersion, Command: command, Subject: subject, Inputs: inputs, Build: Build()}
 }
 

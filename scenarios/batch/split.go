@@ -68,7 +68,7 @@ func (s *Split) Begin(inputs []Input) (err error) {
 	if s == nil {
 		return nil
 	}
-	s.begun = true
+	s.begun, inputs = true, slices.Concat(inputs, Programs())
 	if !s.Sharding() {
 		if s.problem == nil {
 			s.problem = checkInputs(s.parts, inputs)

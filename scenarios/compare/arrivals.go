@@ -136,6 +136,9 @@ func (a *Arrivals) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	if err != nil {
 		return comparison.Run{}, cmp.Or(ctx.Err(), fmt.Errorf("%s: %w", c, err))
 	}
+	if candidate.source.installed != nil && result.Placed == 0 && len(run.Findings) > 0 {
+		return run, nil // There is nothing to measure.
+	}
 	if t.openb != nil {
 		run.Measures = append(run.Measures, arrivalMeasures(result, t.warmUp())...)
 	}
@@ -173,7 +176,11 @@ func (a *Arrivals) runAlone(ctx context.Context, c Cell, table *jobs.Table, cand
 
 // runWhole returns the result in the form of a run of the scheduler alone, without gauges.
 func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, candidate *resolved) (comparison.Run, *alone.Result, error) {
-	e, err := scenarios.Start(scenarioOfTable(table, a.timeline(c.Scenario).cluster), scenarios.Options{Seed: c.Seed, Topology: func(t *cluster.Topology) {
+	s, err := a.options.scenarioFor(candidate, scenarioOfTable(table, a.timeline(c.Scenario).cluster))
+	if err != nil {
+		return comparison.Run{}, nil, err
+	}
+	e, err := scenarios.Start(s, scenarios.Options{Seed: c.Seed, SecondRun: c.Seed == a.options.Seeds[0], Topology: func(t *cluster.Topology) {
 		t.Scheduler, t.Costs = candidate.config, candidate.withCosts(t.Costs)
 	}, Configure: candidate.configureKernel})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/library"
@@ -80,7 +81,10 @@ func newClusters(o Options) (Subject, error) {
 			return nil, err
 		}
 		for _, scenario := range s.scenarios {
-			if _, err := r.over(s.base(scenario)); err != nil {
+			if _, err = r.over(s.base(scenario)); err == nil {
+				_, err = o.scenarioFor(r, scenario)
+			}
+			if err != nil {
 				return nil, fmt.Errorf("scenario %s: %w", scenario.Metadata.Name, err)
 			}
 		}
@@ -159,12 +163,15 @@ func (s *Clusters) check(i int) error {
 	return nil
 }
 
-// inputsHash covers a scenario and its files, so that runs with different manifests are neither resumed nor merged.
+// inputsHash covers a scenario, its files and the built programs, so that runs with different manifests are neither resumed nor merged.
 func inputsHash(source []byte, files map[string][]byte) string {
 	h := fnv.New64a()
 	_, _ = h.Write(source) // Never fails.
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		fmt.Fprintf(h, "%q %q\n", path, files[path])
+	}
+	for _, program := range batch.Programs() {
+		fmt.Fprintln(h, program)
 	}
 	return fmt.Sprintf("%016x", h.Sum64())
 }
@@ -334,6 +341,9 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	if s.onTwins() {
 		run.Notes = append(s.twinNotes(s.twins[c.Scenario]), slices.DeleteFunc(run.Notes, s.twins[c.Scenario].repeatsStale)...)
 	}
+	if candidate.source.installed != nil { // The rest is about the simulated scheduler.
+		return run, nil
+	}
 	run.Notes = append(run.Notes, unusedProfiles(candidate, c.Seed, used)...)
 	if c.Seed == s.options.Seeds[0] {
 		idle, err := s.idleElements(ctx, c, candidate, &run, used)
@@ -350,7 +360,11 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 
 // simulate is one attempt of measure. It ends with errUnseenGPUs as soon as a pod asks for GPUs that the candidate does not see.
 func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, watch *scheduler.Stopwatch) (comparison.Run, map[string]bool, error) {
-	execution, err := scenarios.Start(s.scenario(c.Scenario), scenarios.Options{Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], EndWhenQuiet: s.onOwnPods(), Topology: func(t *cluster.Topology) {
+	scenario, err := s.options.scenarioFor(candidate, s.scenario(c.Scenario))
+	if err != nil {
+		return comparison.Run{}, nil, err
+	}
+	execution, err := scenarios.Start(scenario, scenarios.Options{Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], EndWhenQuiet: s.onOwnPods(), Topology: func(t *cluster.Topology) {
 		t.Scheduler, t.Stopwatch = candidate.config, watch
 		t.Costs = candidate.withCosts(t.Costs)
 	}, Configure: candidate.configureKernel})

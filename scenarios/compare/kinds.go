@@ -59,6 +59,7 @@ type Options struct {
 
 	defaultSchedulers bool
 	defaultTies       bool
+	hasInstalled      bool
 }
 
 // Kind is one way to compare schedulers. The command line knows no more of it than this.

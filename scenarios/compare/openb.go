@@ -48,6 +48,8 @@ func newOpenb(o Options) (Subject, error) {
 		return nil, fmt.Errorf("compare openb takes no scenarios, got %q: --pods names what it runs", strings.Join(o.Scenarios, " "))
 	case o.Trace == "":
 		return nil, errors.New("compare openb requires --trace FOLDER: where the openb traces are; see `fauxkube compare --help` for where they come from")
+	case o.hasInstalled && !o.Arrivals:
+		return nil, errors.New("an installed scheduler needs --arrivals: the protocol runs only policies")
 	case len(o.Pods) == 0:
 		return nil, errors.New("name at least one list of pods")
 	}

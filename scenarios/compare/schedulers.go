@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/ideas"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -36,6 +37,8 @@ type Scheduler struct {
 	policy string
 	// idea is true for an expression or a program, whose configuration the user has not written.
 	idea bool
+	// installed, if it is not nil, gets the jobs of tables in place of the simulated scheduler.
+	installed *scenarios.InstalledScheduler
 }
 
 // registered are those of Register.
@@ -135,7 +138,7 @@ type resolved struct {
 
 // resolve reads the configuration; name stands before complaints.
 func (s *Scheduler) resolve(name, ties string) (*resolved, error) {
-	own := len(s.Plugins) > 0 // whose cost nobody has measured; policies declare theirs
+	own := len(s.Plugins) > 0 || s.installed != nil // whose cost nobody has measured; policies declare theirs
 	r := &resolved{name: name, about: s.About, costs: s.Costs, assumed: own && len(s.Costs) == 0, source: *s}
 	text := s.Configuration
 	if text == "" {

@@ -135,7 +135,7 @@ func (i *Inactive) overlooked(o api.Object, reason string) string {
 	}
 	switch {
 	case len(i.cluster.ControllerActivities()) == 0:
-		return "no controller handles it: no container has started with a registered image (" + strings.Join(registered, ", ") + ")"
+		return "no controller handles it: no container has started with the image of a real controller (" + strings.Join(registered, ", ") + ")"
 	case i.cluster.IsHandled(o):
 		return "no controller handles it: the one for its kind has not listed or watched it since it was created"
 	case i.isHandledKind(api.ResourceOf(o).Stored()):

@@ -64,7 +64,9 @@ func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodConditio
 	switch {
 	case unbound.found() && unbound.reason != "WaitForFirstConsumer" && unbound.reason != "WaitForPodScheduled": // With those, the claim waits for the pod.
 		return causef("UnboundClaim", "waits for claim %s to be bound; %s", api.KeyOf(claim), unbound.text)
-	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName):
+	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) > 0 && scheduled == nil:
+		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s, which its spec.schedulerName names, has answered", pod.Spec.SchedulerName)
+	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) == 0:
 		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
 	case scheduled != nil && scheduled.Message != "":
 		return cause{cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), "cannot be scheduled: " + d.tracker.whyNoNewNode(pod) + scheduled.Message + withWarning(d.missingTopologyOf(pod))}

@@ -87,9 +87,9 @@ func parseControllerChaos(d *document) (Spec, error) {
 func (c *ControllerChaos) inject(i *injection) error {
 	switch images := i.Cluster.RegisteredControllers(); {
 	case len(images) == 0:
-		return errors.New("no controller is registered in this program; see fauxkube help controllers")
+		return errors.New("no real controller runs without --program; see fauxkube help controllers")
 	case c.Image != "" && !slices.Contains(images, c.Image):
-		return fmt.Errorf("no controller is registered as %q: want one of %s", c.Image, strings.Join(images, ", "))
+		return fmt.Errorf("no real controller has the image %q: want one of %s", c.Image, strings.Join(images, ", "))
 	case c.is(cluster.StaleRestart) && len(i.Cluster.APIServerProcesses()) < 2:
 		return errors.New("there is only one API server, so none can be behind what the controller has seen")
 	}

@@ -70,7 +70,7 @@ type Spec struct {
 	Timeout Duration    `json:"timeout,omitempty" jsonschema_description:"The longest simulated time that the run may take. Steps and expectations that are unfinished then fail. Default: 30m, and up to 6h while the verdict is open and something makes progress or is due."`
 	Cluster ClusterSpec `json:"cluster,omitempty" jsonschema_description:"The cluster to simulate. Default: three control-plane hosts and three nodes."`
 	// Controllers are required, not registered: see package cluster/foreign.
-	Controllers []string `json:"controllers,omitempty" jsonschema_description:"Images of real controllers that the scenario is about. A program that has not registered one refuses the scenario, and a run fails if one never starts."`
+	Controllers []string `json:"controllers,omitempty" jsonschema_description:"Images of real controllers that the scenario is about. Each needs its --program, and a run fails if one never starts."`
 	// AcceptInactive is the same as the flag --accept-inactive.
 	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"Kinds, such as NetworkPolicy, whose objects are allowed although no simulated component acts on them. Such objects of other kinds fail the run."`
 	// AssumeAddOns is what the flag -f sets.
@@ -83,8 +83,8 @@ type Spec struct {
 	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"Limits on metrics, which are checked when the run ends."`
 	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
 
-	AcceptWrites []string      `json:"acceptWrites,omitempty" jsonschema_description:"Kinds and fields that a registered controller may keep writing when it is at rest, such as Widget or Widget.status.probes."`
-	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a registered controller may lack permissions, such as secrets or pods/exec."`
+	AcceptWrites []string      `json:"acceptWrites,omitempty" jsonschema_description:"Kinds and fields that a real controller may keep writing when it is at rest, such as Widget or Widget.status.probes."`
+	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a real controller may lack permissions, such as secrets or pods/exec."`
 	EndState     []ObjectState `json:"endState,omitempty" jsonschema_description:"How objects must be when the run ends. A hunt writes this from runs without faults. The run waits up to 20 minutes for it."`
 	KeepServing  []string      `json:"keepServing,omitempty" jsonschema_description:"Workloads, as KIND/NAMESPACE/NAME with * for any part, that must not lose all replicas or a needed majority because roll-outs and drains take more than they must. hunt -f writes this."`
 }
@@ -105,7 +105,7 @@ type Hunt struct {
 	AcceptUnready []string `json:"acceptUnready,omitempty" jsonschema_description:"Like spec.acceptUnready, but only for hunts."`
 	Without       []string `json:"without,omitempty" jsonschema_description:"Kinds of faults and operations that the hunt must not add, such as roll-out or node crash."`
 
-	Faults            []string `json:"faults,omitempty" jsonschema_description:"The only kinds of faults and operations that the hunt may add. The word controller stands for all faults of registered controllers."`
+	Faults            []string `json:"faults,omitempty" jsonschema_description:"The only kinds of faults and operations that the hunt may add. The word controller stands for all faults of real controllers."`
 	AcceptDifferences []string `json:"acceptDifferences,omitempty" jsonschema_description:"Kinds and fields whose end state may differ from that without faults, such as Widget or Widget.status.attempts."`
 }
 

@@ -20,6 +20,8 @@ type Step struct {
 	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"Repeat steps for each of these nodes, one node after another. It is a name, a glob pattern, a list of those, or a mapping."`
 	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"With forEach: the steps to repeat. $node stands for the node's name, which is also appended to their names, as in drain node-0. The name of the outer step refers to all of them."`
 
+	// Setup marks a kubectl command or a wait that is done before time 0, and is not in the report. It can only follow others of its kind.
+	Setup bool `json:"-"`
 	// HasAt distinguishes at: 0s from a step without at.
 	HasAt bool `json:"-"`
 	// ID is Name, or derived from the content.

@@ -178,7 +178,7 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
 	for _, image := range r.Controllers {
 		if !slices.Contains(foreign.Images(), image) {
-			return nil, options, fmt.Errorf("the session was recorded by a program with the controller %q, which this one does not register", image)
+			return nil, options, fmt.Errorf("the session was recorded with the controller %q: give its program with --program IMAGE=FILE", image)
 		}
 	}
 	all, err := scenarios.Decode("recording", []byte(r.Header.Scenario))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
@@ -138,7 +139,7 @@ func (u *Usage) Commit(c cluster.Commit) {
 func (u *Usage) setNode(name string, node *corev1.Node) {
 	n := u.node(name)
 	u.change(n, func() {
-		n.object, n.known = node, node != nil && !isControlPlane(node)
+		n.object, n.known = node, node != nil && !isControlPlane(node) && name != jobs.SchedulerNode
 		if n.known {
 			n.capacity = u.gpus.capacityOf(node)
 			n.rate = rateOf(node, n.capacity)
@@ -288,7 +289,7 @@ func (u *Usage) waited(p *podUse, until sim.Time) {
 // IsBackground reports whether a pod comes with its node: a static pod, or one of a DaemonSet.
 func IsBackground(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
-	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && owner.Kind == "DaemonSet"
+	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && owner.Kind == "DaemonSet" || pod.Spec.NodeName == jobs.SchedulerNode
 }
 
 // IsPreempted reports whether the scheduler has preempted a pod.

@@ -60,6 +60,8 @@ type app struct {
 	profile profiles
 	// folders are open to scenarios beside their own.
 	folders []string
+	// programs are those that each run must start.
+	programs builtPrograms
 	// cluster is what --cluster names, once it has been read.
 	cluster *scenarios.Scenario
 	// words are those of the command line, after the program's name.

@@ -33,7 +33,14 @@ type commandRow struct {
 	derivesScenarios bool
 	// guardsOutput is true if --output may name a YAML file, because the command replaces only files that it has written.
 	guardsOutput bool
+	// simulates is true if the command runs clusters although it takes no seed.
+	simulates bool
+	// ofSuite is true if the command runs scenarios that need not all be about the same programs.
+	ofSuite bool
 }
+
+// runsClusters reports whether the command takes --program.
+func (row commandRow) runsClusters() bool { return row.seeds != noSeeds || row.simulates }
 
 // helpGroup is a heading in the list of commands.
 type helpGroup string
@@ -98,9 +105,10 @@ func commandTable() []commandRow {
 	return []commandRow{
 		{path: "run", build: (*app).runCommand, group: groupSuites, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
 			defaultSeeds: own, ofOneRun: []string{"trace", "openmetrics"}},
-		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict},
-		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult, defaultSeeds: own},
-		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult},
+		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict, simulates: true},
+		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
+			defaultSeeds: own, ofSuite: true},
+		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult, simulates: true},
 
 		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay, outputs: printsResult,
 			defaultSeeds: "1", derivesScenarios: true},
@@ -127,7 +135,7 @@ func commandTable() []commandRow {
 		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first},
 		{path: "clock", build: clockCommand, group: groupOperators},
 		{path: "replay", build: (*app).replayCommand, group: groupOperators, outputs: printsResult, noResultWith: "list",
-			noCluster: "a recording contains its cluster"},
+			noCluster: "a recording contains its cluster", simulates: true},
 		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
 		{path: "strict", build: strictCommand, group: groupOperators},
 
@@ -145,9 +153,9 @@ func commandTable() []commandRow {
 		{path: "schema", build: schemaCommand, group: groupReference},
 		{path: "version", build: versionCommand, group: groupReference},
 
-		{path: huntWorkerVerb, build: (*app).huntWorkerCommand},
+		{path: huntWorkerVerb, build: (*app).huntWorkerCommand, simulates: true},
 		{path: kubejob.PodVerb, build: podCommand},
-		{path: childVerb, build: childCommand},
+		{path: childVerb, build: childCommand, simulates: true},
 	}
 }
 

@@ -33,9 +33,10 @@ type compareFlags struct {
 	// autoscalers are compared instead of schedulers.
 	autoscalers []string
 	// policies are files that are compared instead of schedulers.
-	policies []string
-	programs schedulerPrograms
-	twin     twinFlags
+	policies  []string
+	programs  schedulerPrograms
+	installed installedSchedulers
+	twin      twinFlags
 }
 
 // sometimes are the flags that only some kinds of comparison take.
@@ -85,6 +86,7 @@ func (a *app) compareCommand() *cobra.Command {
 	flags.IntVar(&f.options.Nodes, "nodes", 0, "`NUMBER` of nodes in the synthetic cluster: 300, or 30 if compare has no argument")
 	f.twin.add(c)
 	f.programs.addFlag(c)
+	f.installed.addFlag(c)
 	flags.String("jobs-csv", "", "write a row for each job, candidate and seed to `FILE` as CSV")
 	addShard(flags, &f.jobs, &f.shard)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
@@ -184,6 +186,12 @@ func runComparison(ctx context.Context, a *app, f *compareFlags, args []string) 
 	}
 	if err := f.programs.addCandidates(&f.options, a.split); err != nil {
 		return outputs.abort(a.newSummary(), err)
+	}
+	if err := f.installed.addCandidates(a, &f.options); err != nil {
+		return outputs.abort(a.newSummary(), err)
+	}
+	if kind, _ := compare.KindOf(f.twin.arguments(args)); len(a.programs) > 0 && (kind.Name != "" || f.ofTable(args)) {
+		return outputs.abort(a.newSummary(), fmt.Errorf("--program %s: no --scheduler-manifests has this image", a.programs[0].image))
 	}
 	subject, err := f.load(ctx, a, args)
 	if err != nil {
@@ -404,5 +412,9 @@ func (f *compareFlags) repeat(c compare.Cell) string {
 	if f.options.Ties != "" {
 		words = append(words, "--ties", f.options.Ties)
 	}
-	return layout.Command(append(words, f.programs.flagOf(c.Scheduler), c.Scheduler, "--seed", fmt.Sprint(c.Seed))...)
+	installed, isInstalled := f.installed.words(c.Scheduler)
+	if words = append(words, installed...); !isInstalled {
+		words = append(words, f.programs.flagOf(c.Scheduler), c.Scheduler)
+	}
+	return layout.Command(append(words, "--seed", fmt.Sprint(c.Seed))...)
 }

@@ -58,7 +58,7 @@ plane's hosts. One random plan in ten exceeds the budget. What such a plan break
 watches, stale caches and restarts of schedulers and controller managers are drawn with any budget, unless the scenario
 excludes them in spec.hunt.without.
 
-If a registered controller runs, half of the seeds aim one fault each at its writes and watches, and the end state must be
+If a real controller runs, half of the seeds aim one fault each at its writes and watches, and the end state must be
 that of the run without faults.
 
 With -f, the hunt begins with the trials of fauxkube drill, and at least half of its faults hit nodes, pods and volumes.
@@ -89,7 +89,7 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	flags.StringSliceVar(&f.bugs, "plant", nil, "known `BUGS` of Kubernetes or etcd to put into the simulation; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash, controller, outage")
 	flags.StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, as for drill, which are shown but do not fail the hunt")
-	flags.StringSliceVar(&f.faults, "faults", nil, "the only `KINDS` of faults and operations to add, such as \"node crash\"; controller stands for all faults of registered controllers")
+	flags.StringSliceVar(&f.faults, "faults", nil, "the only `KINDS` of faults and operations to add, such as \"node crash\"; controller stands for all faults of real controllers")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; can be repeated")
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written without shrinking")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
@@ -187,7 +187,7 @@ func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *
 		return nil, err
 	}
 	defer remove()
-	workers := newHuntWorkers(workerArgs)
+	workers := newHuntWorkers(append(workerArgs, a.programs.words()...))
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {

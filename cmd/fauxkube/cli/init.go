@@ -78,7 +78,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 
 // writeStarter writes the first of scenarios.Starters that holds.
 func writeStarter(ctx context.Context, a *app, f *initFlags) error {
-	starters, err := f.starters()
+	starters, err := f.starters(a.programs.images())
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func refuseStarter(a *app, f *initFlags, report *reports.Report) error {
 	return errors.Join(printSheet(a, report.Sheet()), why, errFailed)
 }
 
-func (f *initFlags) starters() ([]*scenarios.Scenario, error) {
+func (f *initFlags) starters(programs []string) ([]*scenarios.Scenario, error) {
 	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (f *initFlags) starters() ([]*scenarios.Scenario, error) {
 	}
 	starters, err := scenarios.Starters(f.manifests, scenarios.ManifestOptions{
 		Nodes: int(f.nodes), AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready, Namespace: f.namespace,
-		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry,
+		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: programs,
 	}, filepath.Dir(f.output))
 	if skippable, others := countUnserved(err); skippable > 0 && others == 0 {
 		return nil, fmt.Errorf("%w; if the application works without such objects, --accept-inactive KIND leaves them out", err)

@@ -118,7 +118,7 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 	options := scenarios.ManifestOptions{
 		Cluster: cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
-		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry,
+		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
 	}
 	if slices.Contains(f.manifests, "-") {
 		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {

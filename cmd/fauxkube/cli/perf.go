@@ -93,6 +93,9 @@ func perfScheduler(ctx context.Context, a *app, f *perfFlags, configs []string, 
 	if f.scheduler.Configs, f.scheduler.Seed = configs, f.seeds[0]; refusal == nil && len(f.seeds) > 1 {
 		refusal = errors.New("--seeds: scheduler_perf takes one seed: choose it with --seed N")
 	}
+	if refusal == nil && len(a.programs) > 0 {
+		refusal = errors.New("--program: scheduler_perf runs no containers")
+	}
 	if f.list && refusal == nil {
 		rows, err := f.scheduler.List()
 		if err != nil {

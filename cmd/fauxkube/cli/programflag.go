@@ -1,19 +1,131 @@
 package cli
 
 import (
+	"fmt"
+	"os"
+	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// programFlag is --program.
-type programFlag struct{}
+// builtProgram is a value of --program. The image has no tag.
+type builtProgram struct{ image, file string }
 
-func (programFlag) String() string { return "" }
+func (p builtProgram) words() []string { return []string{"--program", p.image + "=" + p.file} }
 
-func (programFlag) Type() string { return "stringArray" }
+// isNamedBy reports whether a scenario has the image in spec.controllers.
+func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return cluster.MatchImage(image, []string{p.image}) != "" })
+}
 
-func (programFlag) Set(value string) error {
-	image, file, _ := strings.Cut(value, "=")
-	return foreign.RegisterProgram(image, file)
+// builtPrograms are the programs of a command. In a replay without --program, they have no files.
+type builtPrograms []builtProgram
+
+// registerPrograms registers the values of --program, and adds them to the commands that are printed.
+func registerPrograms(c *cobra.Command) (all builtPrograms, _ error) {
+	if !rowOf(c).runsClusters() {
+		return nil, nil
+	}
+	values, err := c.Flags().GetStringArray("program")
+	if err != nil {
+		return nil, err
+	}
+	if replay := c.Flag("replay"); !c.Flag("program").Changed {
+		if replay != nil && replay.Changed {
+			all = recordedPrograms(replay.Value.String())
+		}
+		return all, nil
+	}
+	if len(values) == 0 { // pflag drops a single empty value.
+		values = []string{""}
+	}
+	if all, err = parsePrograms(values); err != nil {
+		return nil, err
+	}
+	for _, p := range all {
+		if _, err := os.Stat(p.file); err != nil {
+			return nil, fmt.Errorf("--program %s: %s cannot be read: %w; `fauxkube build` makes such a file", p.image, p.file, reason(err))
+		}
+		if err := foreign.RegisterProgram(p.image, p.file); err != nil {
+			return nil, fmt.Errorf("--program %s: %w", p.image, err)
+		}
+	}
+	for _, row := range commandTable() {
+		if row.runsClusters() {
+			layout.SetFlags(row.path, all.words()...)
+		}
+	}
+	return all, nil
+}
+
+func parsePrograms(values []string) (all builtPrograms, _ error) {
+	for _, value := range values {
+		image, file, _ := strings.Cut(value, "=")
+		switch image = runtime.Plain(runtime.Repository(image)); {
+		case image == "" || file == "":
+			return nil, fmt.Errorf("--program %q: want IMAGE=FILE, such as controller=manager", value)
+		case slices.Contains(all.images(), image):
+			return nil, fmt.Errorf("--program: the image %s is given twice; all its tags run one program", image)
+		}
+		all = append(all, builtProgram{image, file})
+	}
+	slices.SortFunc(all, func(a, b builtProgram) int { return strings.Compare(a.image, b.image) })
+	return all, nil
+}
+
+// recordedPrograms returns the images that the command of a recording gave to --program, because they shape its scenario.
+func recordedPrograms(path string) (all builtPrograms) {
+	r, err := cluster.OpenRecording(path)
+	if err != nil {
+		return nil // The run reports it.
+	}
+	defer r.Close()
+	words, _ := kubectl.Split(r.Command) // A recording of a Go test has no command.
+	for i, word := range words {
+		if image, _, _ := strings.Cut(word, "="); i > 0 && words[i-1] == "--program" {
+			all = append(all, builtProgram{image: image})
+		}
+	}
+	return all
+}
+
+func (all builtPrograms) images() (images []string) {
+	for _, p := range all {
+		images = append(images, p.image)
+	}
+	return images
+}
+
+func (all builtPrograms) words() (words []string) {
+	for _, p := range all {
+		words = append(words, p.words()...)
+	}
+	return words
+}
+
+// requireIn makes the runs of a scenario fail unless each program starts.
+func (all builtPrograms) requireIn(s *scenarios.Scenario) {
+	for _, p := range all {
+		if !p.isNamedBy(s) {
+			s.Spec.Controllers = append(slices.Clip(s.Spec.Controllers), p.image)
+		}
+	}
+}
+
+// requireInSuite is requireIn for all jobs, except that a program which some scenarios name is meant only for those.
+func (all builtPrograms) requireInSuite(jobs []job) {
+	for _, p := range all {
+		isNamed := slices.ContainsFunc(jobs, func(j job) bool { return p.isNamedBy(j.scenario) })
+		for i := 0; i < len(jobs) && !isNamed; i++ {
+			builtPrograms{p}.requireIn(jobs[i].scenario)
+		}
+	}
 }

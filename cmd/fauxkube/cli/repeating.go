@@ -84,7 +84,7 @@ func (a *app) simulateInBatch(ctx context.Context, j job) (*reports.Report, erro
 // createRecording opens the file of run --record.
 func (a *app) createRecording(f *runFlags) (*output, error) {
 	if f.record != "" && len(foreign.Images()) == 0 {
-		return nil, errors.New("--record records real controllers, and this program has none: without them the seed repeats a run; see `fauxkube help repeating`")
+		return nil, errors.New("--record records real controllers, and this program has none without --program: the seed alone repeats a run; see `fauxkube help repeating`")
 	}
 	return a.createPrivate("--record", f.record)
 }

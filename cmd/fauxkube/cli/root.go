@@ -27,8 +27,11 @@ func (a *app) rootCommand() *cobra.Command {
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
+		PersistentPreRunE: func(c *cobra.Command, _ []string) (err error) {
 			a.command = c
+			if a.programs, err = registerPrograms(c); err != nil {
+				return err
+			}
 			return a.profile.start(a)
 		},
 	}
@@ -42,7 +45,6 @@ func (a *app) rootCommand() *cobra.Command {
 		return fmt.Errorf("%w; see `%s --help`", err, c.CommandPath())
 	})
 	a.profile.addFlags(root.PersistentFlags())
-	root.PersistentFlags().Var(programFlag{}, "program", "`IMAGE=FILE`: run a program from fauxkube build in the containers of an image; can be repeated")
 	root.PersistentFlags().StringArrayVar(&a.folders, "allow-files", nil,
 		"let scenarios read and write files below `FOLDER`, in addition to their own folder and the current one; can be repeated")
 	for _, row := range commandTable() {

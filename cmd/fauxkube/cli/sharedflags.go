@@ -14,6 +14,9 @@ func addSharedFlags(c *cobra.Command) {
 	if row.seeds != noSeeds {
 		addSeedFlags(c, row)
 	}
+	if row.runsClusters() {
+		flags.StringArray("program", nil, "`IMAGE=FILE`: run a program from fauxkube build in the containers of an image; can be repeated")
+	}
 	if row.spread&byJobs != 0 {
 		setShorthand(flags, "jobs", "j")
 	}

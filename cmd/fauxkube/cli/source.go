@@ -124,6 +124,11 @@ func (a *app) loaded(f func() ([]source, error)) ([]source, error) {
 	if err == nil {
 		err = refuseCopies(a, sources)
 	}
+	if err == nil && !rowOf(a.command).ofSuite {
+		for _, s := range sources {
+			a.programs.requireIn(s.scenario)
+		}
+	}
 	return sources, adviseSkipping(a, err)
 }
 

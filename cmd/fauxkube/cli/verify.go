@@ -127,7 +127,7 @@ func verifySeed(ctx context.Context, a *app, j job, r *verify.Result) (err error
 			words = append(words, "--replay", path)
 		}
 	}
-	seed.Equal, err = verify.Compare(ctx, append([]string{childVerb}, words...), r.GOMAXPROCS, j.label())
+	seed.Equal, err = verify.Compare(ctx, slices.Concat([]string{childVerb}, words, a.programs.words()), r.GOMAXPROCS, j.label())
 	if err != nil && (ctx.Err() != nil || !errors.As(err, &seed.Difference)) {
 		return err
 	}

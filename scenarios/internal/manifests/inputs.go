@@ -12,6 +12,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -40,6 +41,10 @@ type inputs struct {
 	// plain are the objects of files and kustomizations.
 	plain []kubectl.Manifest
 	chart chart
+	// programs are Options.Programs. samples wait for them, and come from those of origins that have samplePaths.
+	programs, samplePaths []string
+	samples               []kubectl.Manifest
+	origins               []origin
 	// skipped are the objects that were left out because their kind is not served.
 	skipped []skippedObject
 }
@@ -52,7 +57,7 @@ type skippedObject struct {
 
 // all returns the objects in the order in which they are created.
 func (in *inputs) all() []kubectl.Manifest {
-	return slices.Concat(in.plain, objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after))
+	return slices.Concat(in.plain, objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
 }
 
 // lasting returns the objects that exist from the end of the step "apply" on.
@@ -72,7 +77,7 @@ type reader struct {
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
 func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
-	r := &reader{scenario: s, resources: api.NewTable(), namespace: o.Namespace}
+	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace}
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}
@@ -145,7 +150,7 @@ func (r *reader) decodePlain(sources []folders.File) {
 			}
 			earlier[key] = place{source.Path, m.Object()}
 		}
-		r.plain = append(r.plain, objects...)
+		r.plain, r.origins = append(r.plain, objects...), append(r.origins, origin{source.Path, objects})
 	}
 }
 

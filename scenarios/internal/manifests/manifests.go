@@ -40,6 +40,7 @@ type Options struct {
 	RenderChart          func(apiVersions []string) ([]byte, error)
 	Cluster              *format.Scenario
 	Retry                bool
+	Programs             []string
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.
@@ -97,15 +98,20 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
+	s.AddNote(in.idleNotes()...)
+	in.holdBackSamples()
 	if err := in.install(s, o, run); err != nil {
 		return nil, nil, err
 	}
-	if o.Retry {
+	if o.Retry || len(in.programsOf(in.all()...)) > 0 {
 		retryApplying(s, within)
 	}
-	steps, notes := programSecrets(in.all(), within, run)
+	steps, notes := programSecrets(in.all(), in.programs, within, run)
 	in.addSecretSteps(s, steps)
 	s.AddNote(notes...)
+	if err := in.addSamples(s, o, within, run); err != nil {
+		return nil, nil, err
+	}
 	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
 	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
 	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })

@@ -33,11 +33,11 @@ import (
 //
 // It is created when a container of such a workload has started. Notes tell the user about each, and about those that a workload may
 // create, but probably does not.
-func programSecrets(objects []kubectl.Manifest, within time.Duration, run Runner) (steps []format.Step, notes []reports.Note) {
+func programSecrets(objects []kubectl.Manifest, programs []string, within time.Duration, run Runner) (steps []format.Step, notes []reports.Note) {
 	missing := missingSecrets(objects, NamedSecrets(objects))
 	for _, namespace := range slices.Sorted(maps.Keys(missing)) {
 		maps.DeleteFunc(missing[namespace], func(_ string, s *corev1.Secret) bool { return run.Cluster.object(refOf(s)) != nil })
-		creators := secretCreators(objects, namespace, missing[namespace])
+		creators := secretCreators(objects, programs, namespace, missing[namespace])
 		var accounts, able, names, texts, others []string
 		var assumed, lacking []reports.Ref
 		for _, c := range creators {
@@ -187,7 +187,7 @@ type secretCreator struct {
 }
 
 // secretCreators returns the workloads in a namespace that may create the missing Secrets, sorted by service account.
-func secretCreators(objects []kubectl.Manifest, namespace string, missing map[string]*corev1.Secret) []secretCreator {
+func secretCreators(objects []kubectl.Manifest, programs []string, namespace string, missing map[string]*corev1.Secret) []secretCreator {
 	var creators []secretCreator
 	var all []api.Object
 	for _, m := range objects {
@@ -198,7 +198,9 @@ func secretCreators(objects []kubectl.Manifest, namespace string, missing map[st
 		if pod == nil || m.Object().GetNamespace() != namespace || startsNoPods(m.Object()) || !startsWithout(pod, missing) {
 			continue
 		}
-		if slices.ContainsFunc(slices.Concat(pod.InitContainers, pod.Containers), func(c corev1.Container) bool { return cluster.IsRegistered(c.Image) }) {
+		if slices.ContainsFunc(imagesOf(m), func(image string) bool {
+			return cluster.IsRegistered(image) || cluster.MatchImage(image, programs) != ""
+		}) {
 			continue // It really runs.
 		}
 		rules := convergence.RulesFor(all, namespace, pod.ServiceAccountName)

@@ -12,6 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -34,6 +35,13 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	if err != nil {
 		return nil, err
 	}
+	samples := o
+	files, sampleFiles := in.splitSamplePaths(files)
+	o.Kustomizations, samples.Kustomizations = in.splitSamplePaths(o.Kustomizations)
+	sampleLines, err := applyLines(sampleFiles, samples, folder)
+	if err != nil {
+		return nil, err
+	}
 	lines, err := applyLines(files, o, folder)
 	if err != nil {
 		return nil, err
@@ -47,7 +55,13 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
 	// Known bugs of Kubernetes are not the application's.
 	s.Spec.Hunt.Ignore = []string{"stale-endpoints", "leaked-replicaset"}
-	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "definitions" || step.Name == "policies" })
+	s.AddNote(in.idleNotes()...)
+	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool {
+		return step.Name == "definitions" || step.Name == "policies" || step.Name == samplesStep && len(sampleLines) == 0
+	})
+	if at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == samplesStep }); at >= 0 {
+		steps[at].Do, steps[at].Manifest = run.Kubectl(sampleLines...), ""
+	}
 	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
 	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...), Retry: steps[at].Retry, Within: steps[at].Within}
 	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
@@ -135,6 +149,9 @@ func withRestart(s *format.Scenario, objects []kubectl.Manifest, rolloutTime tim
 			continue
 		}
 		restarts, waits = append(restarts, "rollout restart "+target), append(waits, "rollout status "+target)
+		if slices.ContainsFunc(imagesOf(m), cluster.IsRegistered) {
+			continue // A hunt kills it, and it exits when it loses its Lease.
+		}
 		if keepsReplica {
 			spec.Expect = append(spec.Expect, format.Expectation{
 				Name: kind + " " + api.KeyOf(o) + " stays available", From: format.After{Step: "ready"},

@@ -122,6 +122,9 @@ func (l *Ledger) node(name string) int32 {
 
 // nodeChanged follows a change. node is nil if it was deleted.
 func (l *Ledger) nodeChanged(name string, node *corev1.Node) {
+	if name == jobs.SchedulerNode {
+		return
+	}
 	i, has := l.node(name), int64(0)
 	if node != nil {
 		l.nodes[i], has = node, l.gpus.OfNode(node)
@@ -165,7 +168,7 @@ func (e *entry) setRequest(a jobs.Amounts) {
 
 // jobChanged follows a change. job is nil if it was deleted.
 func (l *Ledger) jobChanged(key string, old, job *batchv1.Job) {
-	if old == nil {
+	if old == nil && job.Spec.Template.Spec.NodeName != jobs.SchedulerNode {
 		l.jobCreated(key, job)
 	}
 	e := l.byUID[cmp.Or(job, old).UID]

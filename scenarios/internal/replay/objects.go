@@ -62,12 +62,21 @@ func (p *Player) objects(a *attempt) (all []api.Object) {
 			all = append(all, &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: pod.PriorityClassName}, Value: row.Priority})
 		}
 	}
-	if p.hasGroup(a) {
+	pod.SchedulerName = p.config.Scheduler.Name
+	switch kind := p.groupKind(a); kind {
+	case api.PodGroups:
 		group := jobs.PodGroup(int(a.index), row)
 		group.ObjectMeta, pod.SchedulingGroup.PodGroupName = meta, api.Ptr(a.name)
 		all = append(all, group)
-	} else {
+	case nil:
 		pod.SchedulingGroup = nil
+	default:
+		together := int32(1)
+		if p.config.PodGroups {
+			together = a.Job.Members
+		}
+		pod.SchedulingGroup = nil
+		all = append(all, p.config.Scheduler.group(kind, meta, together, &job.Spec.Template))
 	}
 	if p.config.Kueue {
 		job.Labels, job.Spec.Suspend = map[string]string{queueLabel: localQueue(row.Queue)}, api.Ptr(true)
@@ -75,7 +84,16 @@ func (p *Player) objects(a *attempt) (all []api.Object) {
 	return append(all, job)
 }
 
-func (p *Player) hasGroup(a *attempt) bool { return p.config.PodGroups && a.Job.Members > 1 }
+// groupKind returns the kind of an attempt's PodGroup, or nil if it has none. Volcano schedules no pod without one.
+func (p *Player) groupKind(a *attempt) *api.Resource {
+	switch s, isGang := p.config.Scheduler, p.config.PodGroups && a.Job.Members > 1; {
+	case s.Groups == volcanoGroups || isGang && s.Groups != "":
+		return api.TableOf(p.cluster.Simulation()).ForName(s.Groups)
+	case isGang && s.Name == "":
+		return api.PodGroups
+	}
+	return nil
+}
 
 var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 
@@ -90,8 +108,8 @@ func (p *Player) remove(t *sim.Task, a *attempt) {
 	if p.ledger.expected[a.key()] == nil { // Otherwise it was not created, and a Job of that name is somebody else's.
 		kinds = append(kinds, api.Jobs)
 	}
-	if p.hasGroup(a) {
-		kinds = append(kinds, api.PodGroups)
+	if kind := p.groupKind(a); kind != nil {
+		kinds = append(kinds, kind)
 	}
 	options := &metav1.DeleteOptions{PropagationPolicy: api.Ptr(metav1.DeletePropagationBackground)}
 	for _, kind := range kinds {

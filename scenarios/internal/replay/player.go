@@ -32,6 +32,7 @@ type Config struct {
 	Imported Imported
 	// PodGroups makes a gang of each job with several members. Kueue submits suspended Jobs with the label of their queue.
 	PodGroups, Kueue bool
+	Scheduler        Scheduler
 	// NodesAreAdded means that the scenario adds nodes later, so that any job may come to fit.
 	NodesAreAdded bool
 	// MayChange reports whether a step or the end of a fault is still due.
@@ -174,6 +175,8 @@ func (p *Player) memberChanged(a *attempt, pod *corev1.Pod, deleted bool) {
 	i := slices.IndexFunc(a.running, func(other *corev1.Pod) bool { return other.UID == pod.UID })
 	leaves := deleted || pod.DeletionTimestamp != nil
 	switch runs := !leaves && pod.Status.Phase == corev1.PodRunning; {
+	case pod.Spec.NodeName == jobs.SchedulerNode:
+		p.fail(a, fmt.Errorf("it was bound to %s, whose taint it does not tolerate", jobs.SchedulerNode))
 	case runs && i < 0:
 		if a.running = append(a.running, pod); a.phase == gathering && len(a.running) == int(a.Job.Members) {
 			a.phase, a.Start = computing, p.now()

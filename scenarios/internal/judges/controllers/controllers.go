@@ -71,7 +71,7 @@ func (j *Judge) findAbsentControllers(found *judges.Found) {
 		if !slices.ContainsFunc(j.Figures(), func(c reports.Controller) bool { return c.Image == name }) {
 			found.Add(reports.Finding{
 				Code: reports.CodeControllerAbsent, Reason: "NeverStarted", Subject: name, Object: "controller " + name, Undecided: failed || j.Broken(),
-				Message: "no container with its image has started, although spec.controllers names it",
+				Message: "no container with its image has started, although --program or spec.controllers names it" + presentImages(j.Cluster),
 			})
 		}
 	}

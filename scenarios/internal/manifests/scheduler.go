@@ -1,0 +1,90 @@
+package manifests
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// Installation installs a scheduler, and waits until its programs are ready.
+type Installation struct {
+	Steps []format.Step
+	// Programs are those of Options.Programs that it runs. Definitions are the names of its custom resources.
+	Programs, Definitions []string
+}
+
+// Scheduler returns the installation of a scheduler whose pods take no room from jobs.
+func Scheduler(files []string, o Options, run Runner) (*Installation, error) {
+	const within = 10 * time.Minute
+	o.Inline, o.CreateNamespaces = true, true
+	s := &format.Scenario{}
+	in, err := readInputs(s, files, o, nil)
+	if err != nil {
+		return nil, err
+	}
+	result := &Installation{Programs: in.programsOf(in.all()...)}
+	if len(result.Programs) == 0 {
+		return nil, fmt.Errorf("no --program IMAGE=FILE names one of its images (%s); `fauxkube build` makes the file", strings.Join(imagesOf(in.all()...), ", "))
+	}
+	for _, objects := range [][]kubectl.Manifest{in.plain, in.chart.objects} {
+		for i := range objects {
+			err = errors.Join(err, moveAside(&objects[i]))
+		}
+	}
+	for _, hooks := range [][]hook{in.chart.before, in.chart.after} {
+		for i := range hooks {
+			err = errors.Join(err, moveAside(&hooks[i].Manifest))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	addNamespaces(s, in, o, run)
+	if err := in.install(s, o, run); err != nil {
+		return nil, err
+	}
+	retryApplying(s, within)
+	steps, _ := programSecrets(in.all(), in.programs, within, run)
+	in.addSecretSteps(s, steps)
+	s.Spec.Steps = append(s.Spec.Steps, in.awaitPrograms(o, run)...)
+	result.Steps = s.Spec.Steps
+	definitions, _ := splitDefinitions(in.all())
+	for _, d := range definitions {
+		result.Definitions = append(result.Definitions, d.Object().GetName())
+	}
+	return result, nil
+}
+
+// moveAside makes the pods of an object request nothing. Except for a DaemonSet's, it puts them on jobs.SchedulerNode.
+func moveAside(m *kubectl.Manifest) (err error) {
+	if api.PodSpecOf(m.Object()) == nil {
+		return nil
+	}
+	*m, err = m.Edited(func(spec map[string]any) {
+		for _, field := range []string{"spec", "jobTemplate", "spec", "template", "spec"} {
+			if inner, ok := spec[field].(map[string]any); ok {
+				spec = inner
+			}
+		}
+		delete(spec, "resources")
+		for _, field := range []string{"initContainers", "containers"} {
+			containers, _ := spec[field].([]any)
+			for _, item := range containers {
+				container, _ := item.(map[string]any)
+				delete(container, "resources")
+			}
+		}
+		if m.Resource() != api.DaemonSets {
+			spec["nodeName"] = jobs.SchedulerNode
+			delete(spec, "nodeSelector")
+			delete(spec, "affinity")
+		}
+	})
+	return err
+}
