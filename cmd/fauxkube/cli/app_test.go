@@ -123,9 +123,11 @@ var longScripts bool
 
 // The scripts are the specification of the command line: every verb, every kind of bad input, with exit status and
 // message. `exits N command...` runs a command and wants that status.
-func TestScripts(t *testing.T) {
-	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+func TestScripts(t *testing.T) { testscript.Run(t, scriptsIn("testdata/script")) }
+
+func scriptsIn(folder string, variables ...string) testscript.Params {
+	return testscript.Params{
+		Dir: folder,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": func(ts *testscript.TestScript, neg bool, args []string) {
 				if neg || len(args) < 2 {
@@ -145,6 +147,7 @@ func TestScripts(t *testing.T) {
 			return longScripts, nil
 		},
 		Setup: func(e *testscript.Env) error {
+			e.Vars = append(e.Vars, variables...)
 			e.Setenv("TMPDIR", e.WorkDir)
 			e.Setenv("GITHUB_STEP_SUMMARY", "")
 			testdata, err := filepath.Abs("testdata")
@@ -152,7 +155,7 @@ func TestScripts(t *testing.T) {
 			return err
 		},
 		UpdateScripts: os.Getenv("UPDATE_SCRIPTS") != "",
-	})
+	}
 }
 
 func exitStatus(err error) string {

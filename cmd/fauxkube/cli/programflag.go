@@ -124,8 +124,12 @@ func (all builtPrograms) requireIn(s *scenarios.Scenario) {
 func (all builtPrograms) requireInSuite(jobs []job) {
 	for _, p := range all {
 		isNamed := slices.ContainsFunc(jobs, func(j job) bool { return p.isNamedBy(j.scenario) })
-		for i := 0; i < len(jobs) && !isNamed; i++ {
-			builtPrograms{p}.requireIn(jobs[i].scenario)
+		for i := range jobs {
+			if j := &jobs[i]; !isNamed {
+				builtPrograms{p}.requireIn(j.scenario)
+			} else if !p.isNamedBy(j.scenario) { // Alone, the run would require it.
+				j.options.Repeat = strings.Replace(j.options.Repeat, " "+layout.Command(p.words()...), "", 1)
+			}
 		}
 	}
 }

@@ -1,0 +1,27 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+)
+
+// In these scripts, $PROGRAM is a built scheduler, and $REBUILT the same with other bytes.
+func TestScriptsWithABuiltProgram(t *testing.T) {
+	program, rebuilt := filepath.Join(t.TempDir(), "firstfit"), filepath.Join(t.TempDir(), "firstfit")
+	if err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/programs/firstfit", Package: ".", Output: program, Log: t.Output()}); err != nil {
+		t.Fatal(err)
+	}
+	data, err := os.ReadFile(program)
+	if err == nil {
+		err = os.WriteFile(rebuilt, append(data, 0), 0o700)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	testscript.Run(t, scriptsIn("testdata/programs", "PROGRAM="+program, "REBUILT="+rebuilt))
+}
