@@ -286,7 +286,7 @@ func (u *Usage) waited(p *podUse, until sim.Time) {
 	u.result.Waits = append(u.result.Waits, until.Duration()-p.created.Duration())
 }
 
-// IsBackground reports whether a pod comes with its node: a static pod, or one of a DaemonSet.
+// IsBackground reports whether a pod comes with its node: a static pod, one of a DaemonSet, or one of an installed scheduler.
 func IsBackground(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && owner.Kind == "DaemonSet" || pod.Spec.NodeName == jobs.SchedulerNode
