@@ -48,10 +48,18 @@ var programEdits = map[string][]edit{
 		first(syscallFile, "Syscall6", fmt.Sprintf(ownCall, "a4")),
 
 		// The network is the simulated one.
-		first("net/dial.go", "(d *Dialer) DialContext", "if FauxkubeDial != nil { return FauxkubeDial(ctx, d, network, address) }"),
-		first("net/dial.go", "(lc *ListenConfig) Listen", "if FauxkubeListen != nil { return FauxkubeListen(network, address) }"),
+		first("net/dial.go", "(d *Dialer) DialContext", "if FauxkubeDial != nil { return typedConn(FauxkubeDial(ctx, d, network, address)) }"),
+		first("net/dial.go", "(lc *ListenConfig) Listen", "if FauxkubeListen != nil { return typedListener(FauxkubeListen(network, address)) }"),
+		before("net/tcpsock.go", "ListenTCP", "sl := &sysListener", "if FauxkubeListen != nil { return asTCPListener(FauxkubeListen(network, laddr.String())) }"),
 		first("net/http/roundtrip.go", "(t *Transport) RoundTrip",
 			"if FauxkubeRoute != nil { if other := FauxkubeRoute(t, req); other != nil { return other.RoundTrip(req) } }"),
+
+		// Listeners and connections in memory have the types of real ones.
+		after("net/fd_posix.go", "", "pfd poll.FD", "memory inMemory"),
+		first("net/fd_posix.go", "(fd *netFD) Close", "if fd.memory != nil { return fd.memory.Close() }"),
+		first("net/tcpsock_posix.go", "(ln *TCPListener) accept", "if ln.fd.memory != nil { return asTCPConn(ln.fd.memory.(Listener).Accept()) }"),
+		first("net/tcpsock_posix.go", "(c *TCPConn) readFrom", "if c.fd.memory != nil { return genericReadFrom(c, r) }"),
+		first("internal/poll/sockopt.go", "(fd *FD) SetsockoptInt", "if fd.Sysfd < 0 { return nil }"),
 	},
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -97,11 +98,52 @@ var edits = []struct {
 		_, err := net.Listen("none", "")
 		return err == errHook
 	}},
+	{"net/tcpsock.go ListenTCP", "ListenTCP listens in memory", func() bool {
+		defer set(&net.FauxkubeListen, func(string, string) (net.Listener, error) { return nil, errHook })()
+		_, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		return err == errHook
+	}},
+	{"net/tcpsock_posix.go (ln *TCPListener) accept", "a TCPListener accepts", func() bool {
+		client, server := connected()
+		return server.RemoteAddr().String() == client.LocalAddr().String()
+	}},
+	{"net/fd_posix.go ", "a TCPConn carries data", func() bool {
+		client, server := connected()
+		_, err := (&net.Buffers{{7}}).WriteTo(client)
+		got := []byte{0}
+		_, _ = server.Read(got)
+		return err == nil && got[0] == 7
+	}},
+	{"net/fd_posix.go (fd *netFD) Close", "the other end sees Close", func() bool {
+		client, server := connected()
+		closed := client.Close()
+		_, err := server.Read([]byte{0})
+		return closed == nil && err == io.EOF
+	}},
+	{"net/tcpsock_posix.go (c *TCPConn) readFrom", "one connection is copied to another", func() bool {
+		client, server := connected()
+		_, _ = client.Write([]byte{7})
+		n, err := server.ReadFrom(io.LimitReader(server, 1))
+		return n == 1 && err == nil
+	}},
+	{"internal/poll/sockopt.go (fd *FD) SetsockoptInt", "options of a connection are accepted", func() bool {
+		client, _ := connected()
+		return client.SetKeepAlive(true) == nil
+	}},
 	{"net/http/roundtrip.go (t *Transport) RoundTrip", "the requests of any transport are routed", func() bool {
 		defer set(&http.FauxkubeRoute, func(*http.Transport, *http.Request) http.RoundTripper { return route{} })()
 		_, err := new(http.Transport).RoundTrip(&http.Request{})
 		return err == errHook
 	}},
+}
+
+// connected returns the two ends of a connection. An error ends in a panic.
+func connected() (client, server *net.TCPConn) {
+	l, _ := net.Listen("tcp", "127.0.0.1:0")
+	defer l.Close()
+	c, _ := net.Dial("tcp", l.Addr().String())
+	server, _ = l.(*net.TCPListener).AcceptTCP()
+	return c.(*net.TCPConn), server
 }
 
 func checkEdits() {
