@@ -49,6 +49,9 @@ func (p *waitingProbe) get(c runtime.Handle, status *corev1.PodStatus) {
 			header.Set(h.Name, h.Value)
 		}
 	}
+	if header.Get("Accept") == "" {
+		header.Del("Accept")
+	}
 	c.Built().Get(url, header, n.timeout(), func(code int, err error) {
 		r, complaint := success, ""
 		switch {

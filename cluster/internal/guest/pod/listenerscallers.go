@@ -28,7 +28,7 @@ const (
 	probeBytes, mostRedirects = 10 << 10, 10
 )
 
-// callers are the HTTP clients of API servers and of the kubelet. They keep their connections, and verify no certificates.
+// callers are the HTTP clients of API servers and of the kubelet. Only API servers keep their connections. Neither verifies certificates.
 type callers struct {
 	own     *listeners
 	mutex   sync.Mutex
@@ -64,7 +64,7 @@ func (c *callers) ask(in *turns.Input, out *turns.Output) error {
 	timeout, _ := time.ParseDuration(r.URL.Query().Get("timeout"))
 	port := strconv.Itoa(in.Status)
 	if in.Kind == turns.Probe {
-		r.Method, port, timeout = http.MethodGet, r.URL.Port(), time.Duration(in.Status)*time.Second
+		r.Method, r.Close, port, timeout = http.MethodGet, true, r.URL.Port(), time.Duration(in.Status)*time.Second
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), cmp.Or(timeout, longestWebhook))
 	defer cancel()

@@ -95,9 +95,13 @@ var podCases = []podCase{
 	{name: "labels follow", container: "args: [watch]", commands: podChange + ", label pods -l app=operator colour=red", want: []string{"projected new red"}},
 	{
 		name: "webhook and probes", commands: podAdmission, never: []string{"Liveness probe failed", "controller-probes", "probe-port", "undeclared-port", "without TLS"},
-		container: "args: [serve], ports: [{containerPort: 1}], startupProbe: {tcpSocket: {port: 8081}, periodSeconds: 1}, readinessProbe: {httpGet: {path: /ready, port: 8081}}, " +
+		container: "args: [serve], ports: [{containerPort: 1}], startupProbe: {tcpSocket: {port: 8081}, periodSeconds: 1}, " +
+			"readinessProbe: {httpGet: {path: /ready, port: 8081, httpHeaders: [{name: Accept, value: ''}]}}, " +
 			"livenessProbe: {httpGet: {path: /slow, port: 9443, scheme: HTTPS}, timeoutSeconds: 3}",
-		want: []string{"held true", "Readiness probe failed: HTTP probe failed with statuscode: 503", "admits for operator.default.svc", "got SIGTERM"},
+		want: []string{
+			"held true", "Readiness probe failed: HTTP probe failed with statuscode: 503", "admits for operator.default.svc", "got SIGTERM",
+			"probed by kube-probe/1.36 closes true accepts 0",
+		},
 	},
 	{name: "webhook on loopback", container: "args: [serve]", commands: podAdmission, targetPort: 8080, want: []string{"held false", "connection refused"}},
 	{name: "webhook without TLS", container: "args: [serve]", commands: podAdmission, targetPort: 8081, want: []string{"held false", "HTTP response to HTTPS client"}},

@@ -99,7 +99,8 @@ func watch(ctx context.Context) {
 func serve(ctx context.Context) {
 	began := time.Now()
 	http.HandleFunc("/slow", func(http.ResponseWriter, *http.Request) { time.Sleep(2 * time.Second) })
-	http.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
+	http.HandleFunc("/ready", func(w http.ResponseWriter, r *http.Request) {
+		fmt.Println("probed by", r.UserAgent(), "closes", r.Close, "accepts", len(r.Header["Accept"]))
 		config := trusting()
 		config.ServerName = "operator.default.svc"
 		if check(must(tls.Dial("tcp", ":9443", config)).Close()); time.Since(began) < 5*time.Second {
