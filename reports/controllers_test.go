@@ -32,3 +32,17 @@ func TestEveryOutputNamesRealControllers(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnexplainedFailurePointsToTheControllersLog(t *testing.T) {
+	for _, controllers := range [][]Controller{nil, {{Image: "example.com/op", Starts: 1}}} {
+		r := &Report{Version: Version, Timeline: []Step{{ID: "boot", Verdict: Held}}, Controllers: controllers}
+		r.Add(Finding{Code: CodeNotReady, Object: "db default/a", Message: "is not ready", Cause: &RootCause{Kind: CauseState}})
+		var text strings.Builder
+		if err := r.WriteTerminal(&text, Screen{Width: 80}); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(text.String(), "try: log --controller-output") != (controllers != nil) {
+			t.Errorf("with %d controllers:\n%s", len(controllers), &text)
+		}
+	}
+}

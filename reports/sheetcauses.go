@@ -153,7 +153,7 @@ func (c runCause) describe() sheet.Finding {
 	default:
 		fact("cause", answer.Cause)
 	}
-	fact("try", f.remedy())
+	fact("try", f.remedy(r))
 	if out.Text != seen {
 		fact("seen", seen)
 	}
@@ -240,7 +240,7 @@ func (c runCause) commands() (facts []sheet.Fact) {
 }
 
 // remedy says what to do about a finding. It is empty where the messages say so themselves.
-func (f *Finding) remedy() string {
+func (f *Finding) remedy(r *Report) string {
 	c := cmp.Or(f.Cause, &RootCause{})
 	switch {
 	case c.Kind == CauseMissing:
@@ -268,6 +268,9 @@ func (f *Finding) remedy() string {
 	case f.Code == CodeMeasureOutOfBounds:
 		return "--verbose for all latencies, or --html FILE for charts"
 	case c.Kind == CauseState, f.Code == CodeExpectationViolated, f.Code == CodeExpectationOverdue:
+		if len(r.Controllers) > 0 {
+			return "log --controller-output for the errors that the controller prints, or run --html FILE for a timeline"
+		}
 		return "run --html FILE, whose timeline shows what led to it"
 	}
 	return ""
