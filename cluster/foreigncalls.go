@@ -87,6 +87,32 @@ func (o outgoing) noteUnanswered(u UnansweredCall) {
 	}
 }
 
+// noteOutcome keeps the last error of calls to an address, until one of them succeeds.
+func (o outgoing) noteOutcome(address string, err error) {
+	all := &o.cluster.controllers
+	if all.outcomes == nil {
+		all.outcomes = map[string]callOutcomes{}
+	}
+	if all.outcomes[o.Controller] == nil {
+		all.outcomes[o.Controller] = callOutcomes{}
+	}
+	if before, called := all.outcomes[o.Controller][address]; !called || before != nil {
+		all.outcomes[o.Controller][address] = err
+	}
+}
+
+// callOutcomes has errors by address, and nil for an address that was reached.
+type callOutcomes map[string]error
+
+func (all callOutcomes) unreached() (texts []string) {
+	for _, address := range api.SortedKeys(all) {
+		if err := all[address]; err != nil {
+			texts = append(texts, fmt.Sprintf("%s (%v)", address, err))
+		}
+	}
+	return texts
+}
+
 // Send implements gate.Network.
 func (o outgoing) Send(c *gate.PodCall) {
 	if c.URL.Scheme == turns.SchemeTalk {
@@ -101,6 +127,8 @@ func (o outgoing) Send(c *gate.PodCall) {
 		outside := missing && !o.isClusterName(name) || err == nil && !o.isClusterAddress(addresses[0])
 		if outside {
 			c.NoteOutside()
+		} else if err != nil && !looksUp {
+			o.noteOutcome(c.URL.Host, err)
 		}
 		switch {
 		case !c.Open():
@@ -116,7 +144,7 @@ func (o outgoing) Send(c *gate.PodCall) {
 			c.Answer(&rest.Reply{Status: http.StatusOK, Body: []byte(strings.Join(addresses, "\n"))})
 		default:
 			r := podnetwork.Request{Client: client, Address: addresses[0], Port: portOrDefault(c.URL.Scheme, c.URL.Port()), ConnectOnly: c.URL.Scheme == turns.SchemeDial}
-			o.request(c, from, r, c.URL.RequestURI(), c.Fail)
+			o.request(c, from, r, c.URL.Host, c.URL.RequestURI(), c.Fail)
 		}
 	})
 }
@@ -161,8 +189,8 @@ func (o outgoing) isClusterAddress(address string) bool {
 		slices.ContainsFunc(o.cluster.store.List(api.Services, "", nil), func(s api.Object) bool { return s.(*corev1.Service).Spec.ClusterIP == address })
 }
 
-// request sends a call from a host on a new connection, and passes the response to the program.
-func (o outgoing) request(c *gate.PodCall, from *podnetwork.Host, r podnetwork.Request, target string, fail func(error)) {
+// request sends a call from a host on a new connection, and passes the response to the program. address is its name in notes.
+func (o outgoing) request(c *gate.PodCall, from *podnetwork.Host, r podnetwork.Request, address, target string, fail func(error)) {
 	path, _, _ := strings.Cut(target, "?")
 	if t := &o.cluster.topology; t.Existing != nil && !t.Traffic.Enabled && from.Runtime != nil { // Its nodes get a kube-proxy with the first answer.
 		o.noteUnanswered(UnansweredCall{Port: r.Port, Method: c.Method, Path: path})
@@ -173,6 +201,8 @@ func (o outgoing) request(c *gate.PodCall, from *podnetwork.Host, r podnetwork.R
 	sent = from.Do(r, func(answer any, err error) {
 		if image := o.imageWithoutAnswer(err); image != "" && !r.ConnectOnly {
 			o.noteUnanswered(UnansweredCall{Image: image, Port: sent.TargetPort(), Method: c.Method, Path: path})
+		} else {
+			o.noteOutcome(address, err)
 		}
 		o.server.Resume(func() {
 			if err != nil {

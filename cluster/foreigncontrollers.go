@@ -46,8 +46,9 @@ type controllers struct {
 	followsFiles, logsOutput bool
 	repeating
 	proxy proxy.Proxy
-	// unanswered has the calls of built programs by their registered images.
+	// unanswered and outcomes have the calls of built programs by their registered images.
 	unanswered map[string][]UnansweredCall
+	outcomes   map[string]callOutcomes
 
 	activity activity
 }

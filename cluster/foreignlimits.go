@@ -30,12 +30,14 @@ type ControllerLimits struct {
 	Probes []string
 	// Unanswered lists its first calls to pods for which the scenario has no answer.
 	Unanswered []UnansweredCall
+	// Unreached lists the addresses in the cluster at which all its calls have failed, each with the last error.
+	Unreached []string
 }
 
 // ControllerLimits returns the limits that each registered controller has met.
 func (c *Cluster) ControllerLimits() (all []ControllerLimits) {
 	for _, image := range c.controllers.images {
-		l := ControllerLimits{Controller: image, Unanswered: c.controllers.unanswered[image]}
+		l := ControllerLimits{Controller: image, Unanswered: c.controllers.unanswered[image], Unreached: c.controllers.outcomes[image].unreached()}
 		union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
 		for _, k := range c.controllers.starts {
 			state := k.last

@@ -99,7 +99,7 @@ func (o outgoing) proxy(c *gate.PodCall, to api.Object, server *host.Process, sc
 		return
 	}
 	o.whileUp(c, server, func() bool { return true })
-	o.request(c, via.host, r, target, func(err error) {
+	o.request(c, via.host, r, fmt.Sprint(api.KeyOf(to), ":", r.Port), target, func(err error) {
 		c.Refuse(apierrors.NewServiceUnavailable("error trying to reach service: " + err.Error()))
 	})
 }

@@ -153,6 +153,11 @@ func callsAreAnswered(t *testing.T) {
 	if notes[reports.CodeUnansweredCall] != "" || !strings.HasSuffix(notes["controller-network"], ": outside.invalid") || !strings.HasSuffix(notes["controller-protocol"], ": db:80") {
 		t.Errorf("the notes are %q", notes)
 	}
+	for address, want := range map[string]bool{"db-7.peers": true, "db-0.peers:1": true, "db": false, "db:80": false, "outside.invalid": false} {
+		if got := notes["controller-unreached"]; strings.Contains(got, " "+address+" (") != want {
+			t.Errorf("%s is unreached: want %t in %q", address, want, got)
+		}
+	}
 }
 
 func callsAreSuggested(t *testing.T) {

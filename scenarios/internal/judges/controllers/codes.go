@@ -29,6 +29,7 @@ var Codes = []judges.Code{
 	{Code: "rest-unchecked", Meaning: "the run ended before it could check that controllers stop writing"},
 	{Code: reports.CodeUnansweredCall, Meaning: "a controller called a pod whose image has no answer"},
 	{Code: "controller-protocol", Meaning: "a controller used a protocol other than HTTP"},
+	{Code: "controller-unreached", Meaning: "a controller's calls to an address all failed"},
 	{Code: "controller-network", Meaning: "a controller tried to reach something other than the simulated API"},
 	{Code: "controller-files", Meaning: "a controller missed changes of its files"},
 	{Code: "controller-probes", Meaning: "a program is assumed to pass a probe"},

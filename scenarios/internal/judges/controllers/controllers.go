@@ -241,6 +241,7 @@ func (j *Judge) NoteContainers(found *judges.Found) {
 		note(len(l.Probes) > 0, "controller-probes", "is assumed to pass probes that run a command, name a host, or reach its gRPC port: "+format.Abridge(l.Probes))
 		note(len(l.Unset) > 0, "controller-variables", "lacks variables with fileKeyRef, which is not simulated: "+format.Abridge(l.Unset))
 		note(len(l.Policies) > 0, "controller-egress", "is assumed to reach the API despite the egress rules of NetworkPolicy "+format.Abridge(l.Policies))
+		note(len(l.Unreached) > 0, "controller-unreached", "got an error for every call to: "+format.Abridge(l.Unreached))
 		noteUnanswered(found, l.Controller, l.Unanswered)
 		note(l.MissedStep, "controller-clock", "has not noticed that the clock of its node has jumped: its own clock cannot")
 	}
