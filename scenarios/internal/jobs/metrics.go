@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 )
@@ -167,14 +169,19 @@ func resourceHours(milli int64, d time.Duration) float64 {
 	return float64(milli) * d.Hours() / gpu.Whole
 }
 
+func reservesForControlPlane(t corev1.Taint) bool {
+	return t.Key == "node-role.kubernetes.io/control-plane" && t.Effect != corev1.TaintEffectPreferNoSchedule
+}
+
 func (m *measures) addWork(o *Outcome, span period, gpus bool) {
 	var useful, usefulCPU, offeredCPU, lostGPU, lostCPU float64
 	lose := func(a Amounts, members int64, d time.Duration) {
 		lostGPU += resourceHours(a.GPU*members, d)
 		lostCPU += resourceHours(a.CPU*members, d)
 	}
-	listed := make([]bool, len(o.Records))
+	listed, worked := make([]bool, len(o.Records)), make([]bool, len(o.Nodes))
 	for s := range o.stays {
+		worked[s.Node] = worked[s.Node] || s.Record != NoJob
 		switch d := span.clip(s.To) - span.clip(s.From); {
 		case s.Record == NoJob:
 		case s.Useful:
@@ -191,8 +198,10 @@ func (m *measures) addWork(o *Outcome, span period, gpus bool) {
 		}
 	}
 	m.add("lost_cpu_hours", lostCPU)
-	for _, n := range o.Nodes {
-		offeredCPU += resourceHours(n.Status.Allocatable.Cpu().MilliValue(), span.to-span.from)
+	for i, n := range o.Nodes {
+		if worked[i] || !slices.ContainsFunc(n.Spec.Taints, reservesForControlPlane) {
+			offeredCPU += resourceHours(n.Status.Allocatable.Cpu().MilliValue(), span.to-span.from)
+		}
 	}
 	if offeredCPU > 0 {
 		m.add("cpu_use", 100*usefulCPU/offeredCPU)

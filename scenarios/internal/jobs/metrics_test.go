@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"pgregory.net/rapid"
 )
 
@@ -27,6 +28,24 @@ func TestOnlyJobsThatFitAreMeasured(t *testing.T) {
 	} {
 		if math.Abs(got[name]-want) > 1e-9 {
 			t.Errorf("%s is %v, want %v", name, got[name], want)
+		}
+	}
+}
+
+func TestCPUUseCountsTheControlPlaneOnlyIfJobsRunThere(t *testing.T) {
+	worker := &corev1.Node{Status: corev1.NodeStatus{Allocatable: corev1.ResourceList{"cpu": resource.MustParse("4")}}}
+	host := worker.DeepCopy()
+	host.Spec.Taints = []corev1.Taint{{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}}
+	job := &Job{Duration: time.Hour, Members: 1, Each: Resources{MilliCPU: 4000}}
+	for node, want := range []float64{100, 50} {
+		got := map[string]float64{}
+		for _, m := range Measure(&Outcome{
+			Nodes: []*corev1.Node{worker, host}, Records: []Record{{Job: job, State: Finished, End: time.Hour, Nodes: []int32{int32(node)}}},
+		}) {
+			got[m.Metric] = m.Value
+		}
+		if got["cpu_use"] != want {
+			t.Errorf("with the job on node %d, cpu_use is %v, want %v", node, got["cpu_use"], want)
 		}
 	}
 }
