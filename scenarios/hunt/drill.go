@@ -66,6 +66,10 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		o.Notes = append(o.Notes, n)
 	}
 	for _, f := range result.Findings {
+		if err != nil && f.Code == reports.CodeStopped { // The error fails the hunt, and is not the application's.
+			o.Notes = append(o.Notes, skipped(f.Code, "", "%s", f.Message))
+			continue
+		}
 		o.addDrillFinding(result, f)
 	}
 	o.Hunt.dropRepeats()

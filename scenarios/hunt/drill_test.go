@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,6 +47,23 @@ func TestApplicationHuntsFindWhatADrillFinds(t *testing.T) {
 		if shown := out.Sheet().Findings; x.want == "" && (len(shown) != 1 || strings.Count(shown[0].Text, "the loss of a node") != 1) {
 			t.Errorf("%s: want one cause with its effect, got %+v", x.name, shown)
 		}
+	}
+}
+
+func TestAnInterruptedDrillIsNoBugOfTheApplication(t *testing.T) {
+	s, err := scenarios.FromManifests([]string{"db.yaml"}, scenarios.ManifestOptions{Inline: true, Read: func(string) ([]byte, error) { return []byte(database), nil }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	out, err := Run(ctx, s, Options{Application: true, Seeds: seedsUpTo(1), Progress: func(p Phase, _ *Outcome) {
+		if p == Drilling {
+			cancel()
+		}
+	}})
+	if shown := out.Sheet(); err == nil || !out.Failed() || len(out.Findings)+len(shown.Findings) > 0 || !hasNote(out.Notes, reports.CodeStopped) {
+		t.Errorf("%v: %+v", err, shown)
 	}
 }
 
