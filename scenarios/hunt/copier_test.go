@@ -35,6 +35,7 @@ var copiers = []string{
 	"heartbeat",    // writes the time every 30 s
 	"replaces",     // deletes a Secret by name if its cache shows another value, and creates it again
 	"tidies",       // is trusts-cache, but deletes its duplicates
+	"resets",       // deletes the ConfigMap scratch once in each process, and creates it again
 	"locks",        // renews a leader's lock in a ConfigMap every 30 s
 	"moody",        // is two-steps, but a third of its processes look into the cache too
 }
@@ -203,6 +204,15 @@ func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 		lock.SetName("lock")
 		lock.SetAnnotations(map[string]string{"control-plane.alpha.kubernetes.io/leader": round})
 		_, err := c.sources.Apply(ctx, "lock", lock, metav1.ApplyOptions{FieldManager: "copier"})
+		return err
+	case c.mistake == "resets" && !c.changed["scratch"]:
+		if err := c.sources.Delete(ctx, "scratch", metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+			return err
+		}
+		scratch := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+		scratch.SetName("scratch")
+		_, err := c.sources.Create(ctx, scratch, metav1.CreateOptions{})
+		c.changed["scratch"] = err == nil
 		return err
 	case c.mistake == "counts":
 		return c.sources.annotate(ctx, source, "rounds", source.GetResourceVersion())

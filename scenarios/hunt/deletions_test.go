@@ -3,11 +3,13 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 func surveyedCopier(t *testing.T, mistake, more string) *Hunt {
@@ -34,6 +36,16 @@ func TestAStaleRestartMakesAControllerDeleteASuccessor(t *testing.T) {
 	}
 	if check, _ := h.ground.endStateCheck(&plan{items: []item{{kind: staleRestart}, {kind: "node crash"}}}, nil); check.History != nil {
 		t.Error("deletions are compared although a node crashes")
+	}
+}
+
+func TestADeletionOfAnotherKindIsAWarning(t *testing.T) {
+	o := mustRun(t, copyingWith(t, "resets", ""), Options{Seeds: []uint64{1, 3}})
+	notes := o.Sheet().Notes
+	if o.Failed() || !slices.ContainsFunc(notes, func(n sheet.Note) bool {
+		return n.Warning && n.Code == string(reports.CodeDeletedUnderFault) && strings.Contains(n.Text, "configmap/default/scratch")
+	}) {
+		t.Errorf("%v, with the notes %v", o, notes)
 	}
 }
 
