@@ -113,7 +113,7 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 		return nil, nil
 	}
 	if only := s.Spec.Hunt.Faults; ground.controllers == nil && slices.ContainsFunc(only, func(k string) bool { return k == allOfControllers || isOfController(k) }) {
-		return nil, fmt.Errorf("%s: --faults or spec.hunt.faults names faults of a registered controller, but none runs in this scenario", o.Scenario)
+		return nil, fmt.Errorf("%s: --faults or spec.hunt.faults names faults of a real controller, but none runs in this scenario; --program IMAGE=FILE adds one", o.Scenario)
 	}
 	if err := ground.Fits(o.options.Budget); err != nil {
 		return nil, fmt.Errorf("--budget: %s: %w", o.Scenario, err)

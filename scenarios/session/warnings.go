@@ -14,7 +14,7 @@ import (
 
 const (
 	warnWebhook    = "Fauxkube runs no programs: once a call reaches a pod of webhook %s, the request is allowed unchanged, unless a scenario describes the answers"
-	warnRegistered = "calls of webhook %s that reach a pod without a registered controller are allowed unchanged, unless a scenario describes the answers"
+	warnRegistered = "calls of webhook %s that reach a pod without a real controller are allowed unchanged, unless a scenario describes the answers"
 	warnExits      = "Fauxkube runs no programs: unless a scenario describes the image, a container that should end succeeds after 1s, if its command is not as plain as exit 1 or sleep 30"
 )
 

@@ -184,7 +184,7 @@ func (r *Rest) Report(now sim.Time) (findings []reports.Finding, notes []reports
 		note(reports.Remark, codeHeartbeat, "a controller at rest writes times, which is taken for a heartbeat: %s", some(sortedKeys(r.heartbeats)))
 	}
 	if r.inVain >= manyInVain {
-		note(reports.Remark, codeInVain, "the last %d writes of registered controllers changed nothing, or were refused", r.inVain)
+		note(reports.Remark, codeInVain, "the last %d writes of real controllers changed nothing, or were refused", r.inVain)
 	}
 	return findings, notes
 }
@@ -192,7 +192,7 @@ func (r *Rest) Report(now sim.Time) (findings []reports.Finding, notes []reports
 // NeverAtRest is the note of a run that ended before the check could decide.
 func NeverAtRest() reports.Note {
 	return reports.Note{
-		Kind: reports.Skipped, Code: codeRestUnknown, Message: "not checked: that the registered controllers stop writing, because the run ended before the cluster was at rest",
+		Kind: reports.Skipped, Code: codeRestUnknown, Message: "not checked: that the real controllers stop writing, because the run ended before the cluster was at rest",
 	}
 }
 

@@ -10,5 +10,5 @@ var Codes = []judges.Code{
 	{Code: codeComponentForbidden, Meaning: "a component of Kubernetes lacked a permission"},
 	{Code: "default-roles-reduced", Meaning: "default permissions were taken away"},
 	{Code: "permissions-not-checked", Meaning: "roles are bound to programs that do not run"},
-	{Code: reports.CodeControllersUnused, Meaning: "no container has started with a registered image"},
+	{Code: reports.CodeControllersUnused, Meaning: "no container has started with a real controller's image"},
 }

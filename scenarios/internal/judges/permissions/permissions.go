@@ -106,7 +106,7 @@ func (j *Judge) noteUnusedControllers(found *judges.Found) {
 	}
 	found.AddNote(reports.Note{
 		Kind: reports.Skipped, Code: reports.CodeControllersUnused,
-		Message: "no real controller ran, because no container has started with a registered image (" + strings.Join(images, ", ") + "); spec.controllers makes that a failure",
+		Message: "no real controller ran, because no container has started with the image of one (" + strings.Join(images, ", ") + "); spec.controllers makes that a failure",
 	})
 }
 
