@@ -18,4 +18,19 @@
 // Between the documents of a file, comments and logs are skipped, kubectl's warnings are listed in a note, and other text is an error.
 //
 // The values of Secrets are replaced while they are read, and errors quote no values.
+//
+// # The file of fauxkube import
+//
+// It is one JSON object with these fields:
+//
+//   - apiVersion and kind: fauxkube.dev/v1alpha1 and ClusterDump.
+//   - formatVersion: 1. Readers refuse an unknown version, and ignore unknown fields.
+//   - time and serverVersion: when the cluster was read, and the version of its API server.
+//   - hashed, anonymized and partial: whether values were hashed, names were replaced, and unknown namespaces were left out.
+//   - listed: the kinds that were read, such as Deployment.apps. One that has neither items nor gaps has no objects in the cluster.
+//   - gaps: the lists that failed, each with group, kind, forbidden, and namespace if only one namespace is affected.
+//   - skippedFiles, skippedText, ambiguous and redacted: the files, lines and objects that the notes about the original input name.
+//     With --anonymize, only their number is kept.
+//   - usage: the CPU and memory that containers used, by namespace/pod/container.
+//   - items: the objects, without managedFields.
 package dump
