@@ -136,7 +136,21 @@ func (c *copier) follow(ctx context.Context, v *view, updates chan<- func()) {
 	}
 }
 
+func (c *copier) reset(ctx context.Context) error {
+	if err := c.sources.Delete(ctx, "scratch", metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+		return err
+	}
+	scratch := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+	scratch.SetName("scratch")
+	_, err := c.sources.Create(ctx, scratch, metav1.CreateOptions{})
+	c.changed["scratch"] = err == nil
+	return err
+}
+
 func (c *copier) reconcile(ctx context.Context) (err error) {
+	if c.mistake == "resets" && !c.changed["scratch"] {
+		err = c.reset(ctx)
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.sources.objects)) {
 		err = errors.Join(err, c.copy(ctx, c.sources.objects[name]), c.indulge(ctx, c.sources.objects[name]))
 	}
@@ -204,15 +218,6 @@ func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 		lock.SetName("lock")
 		lock.SetAnnotations(map[string]string{"control-plane.alpha.kubernetes.io/leader": round})
 		_, err := c.sources.Apply(ctx, "lock", lock, metav1.ApplyOptions{FieldManager: "copier"})
-		return err
-	case c.mistake == "resets" && !c.changed["scratch"]:
-		if err := c.sources.Delete(ctx, "scratch", metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
-			return err
-		}
-		scratch := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
-		scratch.SetName("scratch")
-		_, err := c.sources.Create(ctx, scratch, metav1.CreateOptions{})
-		c.changed["scratch"] = err == nil
 		return err
 	case c.mistake == "counts":
 		return c.sources.annotate(ctx, source, "rounds", source.GetResourceVersion())

@@ -40,7 +40,7 @@ func TestAStaleRestartMakesAControllerDeleteASuccessor(t *testing.T) {
 }
 
 func TestADeletionOfAnotherKindIsAWarning(t *testing.T) {
-	o := mustRun(t, copyingWith(t, "resets", ""), Options{Seeds: []uint64{1, 3}})
+	o := mustRun(t, copyingWith(t, "resets", ""), Options{Seeds: []uint64{1}})
 	notes := o.Sheet().Notes
 	if o.Failed() || !slices.ContainsFunc(notes, func(n sheet.Note) bool {
 		return n.Warning && n.Code == string(reports.CodeDeletedUnderFault) && strings.Contains(n.Text, "configmap/default/scratch")

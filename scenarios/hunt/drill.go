@@ -53,9 +53,14 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	if err != nil {
 		err = fmt.Errorf("the drill: %w", err)
 	}
-	if result == nil {
-		return err
+	if result != nil {
+		o.addDrill(result, err)
 	}
+	return err
+}
+
+// addDrill takes in the result of a drill. err is what has cut it short, if anything.
+func (o *Outcome) addDrill(result *drill.Result, err error) {
 	o.Drilled = result.Trials
 	o.noteOutages(result)
 	for _, n := range result.Notes { // Tally drops those that the run without faults has too.
@@ -73,7 +78,6 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 		o.addDrillFinding(result, f)
 	}
 	o.Hunt.dropRepeats()
-	return err
 }
 
 func (o *Outcome) addDrillFinding(result *drill.Result, f *reports.Tallied) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 )
 
@@ -57,13 +58,13 @@ func TestAnInterruptedDrillIsNoBugOfTheApplication(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	out, err := Run(ctx, s, Options{Application: true, Seeds: seedsUpTo(1), Progress: func(p Phase, _ *Outcome) {
-		if p == Drilling {
-			cancel()
-		}
-	}})
-	if shown := out.Sheet(); err == nil || !out.Failed() || len(out.Findings)+len(shown.Findings) > 0 || !hasNote(out.Notes, reports.CodeStopped) {
-		t.Errorf("%v: %+v", err, shown)
+	result, err := drill.Run(ctx, s, drill.Options{Seed: 1, Batch: batch.Options{Jobs: 1}, Progress: func(int, int) { cancel() }})
+	if result == nil || err == nil {
+		t.Fatal(result, err)
+	}
+	out := mustRun(t, s, Options{Seeds: seedsUpTo(1), Runner: scripted(func(*Trial) []reports.Finding { return nil })})
+	if out.addDrill(result, err); len(out.Findings)+len(out.drillCauses) > 0 || !hasNote(out.Notes, reports.CodeStopped) {
+		t.Errorf("%v, with the notes %v", out.drillCauses, out.Notes)
 	}
 }
 
