@@ -57,6 +57,8 @@ type Player struct {
 	computing    int
 	progress     time.Duration
 	firstFailure error
+	// taints is nil unless the scheduler is an installed one.
+	taints lastingTaints
 }
 
 // batch counts what is submitted at one instant. last is the index of its last job.
@@ -99,6 +101,12 @@ func NewPlayer(c *cluster.Cluster, l *Ledger, config Config) *Player {
 			p.batches[job.Submit] = batch{b.jobs + 1, b.pods + int(job.Members), int(e.index)}
 		}
 		p.entries = append(p.entries, e)
+	}
+	if config.Scheduler.Name != "" {
+		p.taints = lastingTaints{}
+		for _, node := range api.Items[*corev1.Node](c.Store().List(api.Nodes, "", nil)) {
+			p.taints.follow(node.Name, node)
+		}
 	}
 	c.Store().OnCommit(p.commit)
 	return p
@@ -150,6 +158,10 @@ func (p *Player) Run(t *sim.Task) error {
 func (p *Player) commit(c cluster.Commit) {
 	for i := range c.Changes {
 		switch change := &c.Changes[i]; change.Resource {
+		case api.Nodes:
+			if node, _ := change.New.(*corev1.Node); p.taints != nil {
+				p.taints.follow(change.Key, node)
+			}
 		case api.Jobs:
 			job, _ := change.New.(*batchv1.Job)
 			switch a := p.attempts[change.Key]; {
@@ -177,6 +189,8 @@ func (p *Player) memberChanged(a *attempt, pod *corev1.Pod, deleted bool) {
 	switch runs := !leaves && pod.Status.Phase == corev1.PodRunning; {
 	case pod.Spec.NodeName == jobs.SchedulerNode:
 		p.fail(a, fmt.Errorf("it was bound to %s, whose taint it does not tolerate", jobs.SchedulerNode))
+	case p.taints.against(pod) != nil:
+		p.fail(a, fmt.Errorf("it was bound to %s, whose taint %s it does not tolerate", pod.Spec.NodeName, p.taints.against(pod).ToString()))
 	case runs && i < 0:
 		if a.running = append(a.running, pod); a.phase == gathering && len(a.running) == int(a.Job.Members) {
 			a.phase, a.Start = computing, p.now()
