@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -30,6 +31,8 @@ type life struct {
 	owner        types.UID
 	precious     bool
 	began, ended moment
+	// withOwner says that a controller has deleted it by deleting an owner.
+	withOwner bool
 }
 
 func (w *Writes) lifeOf(ref reports.Ref, o api.Object, ended moment) life {
@@ -42,9 +45,13 @@ func (w *Writes) lifeOf(ref reports.Ref, o api.Object, ended moment) life {
 
 func (l *life) spans(at float64) bool { return l.began.at <= at && at < l.ended.at }
 
-// duplicates reports whether a controller has made both objects for one purpose, and the other one has outlived this one.
+// burstSeconds is the time within which objects count as made together, so that either may be deleted as the duplicate.
+const burstSeconds = 1
+
+// duplicates reports whether a controller has made both objects for one purpose, and the other one is no younger and has outlived this one.
 func (l *life) duplicates(other *life) bool {
 	return l.began.byController && other.began.byController && other.spans(l.ended.at) && l.ref != other.ref && l.owner == other.owner &&
+		other.began.at <= l.began.at+burstSeconds &&
 		maps.EqualFunc(l.labels, other.labels, func(a, b string) bool { return a == b || a == l.ref.Name && b == other.ref.Name })
 }
 
@@ -61,6 +68,11 @@ func (w *Writes) Record(c *cluster.Change, byController bool, at float64) {
 	case c.Old.GetDeletionTimestamp() == nil && (c.New == nil || c.New.GetDeletionTimestamp() != nil):
 		l := w.lifeOf(refs.To(c.Resource, c.Key), c.Old, moment{at, byController})
 		l.precious = isPrecious(c.Resource)
+		l.withOwner = !byController && slices.ContainsFunc(c.Old.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return w.removed[o.UID] })
+		if byController || l.withOwner {
+			w.removed[c.Old.GetUID()] = true
+		}
+		l.ended.byController = byController || l.withOwner && l.precious // Other dependents would only repeat what is said of the owner.
 		w.deleted = append(w.deleted, l)
 	}
 }
@@ -222,9 +234,12 @@ func newLoss(want format.ObjectState, own lives, got, usual int) Difference {
 	if usual > 0 {
 		text = fmt.Sprintf("so it is deleted %s, but only %s without faults", layout.Count(got, "time"), layout.Count(usual, "time"))
 	}
-	last := own[len(own)-1]
+	last, how := own[len(own)-1], "the controller deletes it at "
+	if last.withOwner {
+		how = "the controller deletes it through its owner at "
+	}
 	return Difference{Stated: want, Finding: reports.Finding{
 		Source: reports.SourceObject, Code: reports.CodeDeletedUnderFault, Subject: kindOf(want.Object), Object: last.ref.String(),
-		Objects: []reports.Ref{last.ref}, At: &last.ended.at, Message: "the controller deletes it at " + some(times) + ", " + text,
+		Objects: []reports.Ref{last.ref}, At: &last.ended.at, Message: how + some(times) + ", " + text,
 	}}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -14,7 +15,7 @@ import (
 )
 
 // played returns the course of a script. The controller creates +NAME or +NAME:LABEL, and deletes -NAME. Somebody else deletes !NAME.
-// A | is a command. A ? in a name is replaced by suffix.
+// A | is a command. A ? in a name is replaced by suffix. A label that names an object makes that the owner.
 func played(r *api.Resource, script, suffix string) Course {
 	c, objects := Course{State: &State{Writes: NewWrites(nil)}}, map[string]api.Object{}
 	for at, word := range strings.Fields(strings.ReplaceAll(script, "?", suffix)) {
@@ -30,6 +31,9 @@ func played(r *api.Resource, script, suffix string) Course {
 			o.SetName(name)
 			o.SetUID(types.UID(fmt.Sprint(at)))
 			o.SetLabels(map[string]string{"role": label})
+			if owner := objects[label]; owner != nil {
+				o.SetOwnerReferences([]metav1.OwnerReference{{UID: owner.GetUID()}})
+			}
 			objects[name], change.New = o, o
 		}
 		c.State.Record(change, word[0] != '!', float64(at))
@@ -50,8 +54,12 @@ func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
 		{"once more", "+a | -a +a", "+a | -a +a -a +a", "", 1},
 		{"the successor", "+a | !a | +a", "+a | !a | +a -a +a", "", 1},
 		{"before the clean-up", "+a | -a", "+a -a +a | -a", "", 1},
+		{"with its owner", "+a +b:a +c:b", "+a +b:a +c:b !a !b !c +a +b:a +c:b", "", 0},
 		{"a generated name", "+a-?", "+a-? -a-? +a-?2", "", 1},
 		{"one of two roles", "+a-?:x +a-?2:y", "+a-?:x +a-?2:y -a-? +a-?3:x", "", 1},
+		{"the original, after its copy", "+a-? +b", "+a-? +b +a-?2 -a-?", "", 1},
+		{"the first of a burst", "+a-?", "+a-? +a-?2 -a-?", "", 0},
+		{"a late duplicate", "+a-? +b", "+a-? +b +a-?2 -a-?2", "", 0},
 		{"as usual", "+a-? | -a-? +a-?2", "+a-? | -a-? +a-?2", "", 0},
 		{"late", "+a | -a | +a", "+a | | -a +a", "", 0},
 		{"a duplicate", "+a-?", "+a-? +a-?2 -a-?2", "", 0},
@@ -79,5 +87,15 @@ func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
 				t.Errorf("%s: an accepted kind is compared", c.name)
 			}
 		}
+	}
+}
+
+func TestDependentsAreLostWithTheirOwner(t *testing.T) {
+	const chain = "+a +b:a +c:b"
+	usual := played(api.Secrets, chain, "")
+	r := NewReference([]*State{usual.State, usual.State}, nil)
+	found, err := NewHistory(r, []Course{usual}).Losses(r, played(api.Secrets, chain+" -a !b !c "+chain, ""), func(float64) (*State, error) { return usual.State, nil })
+	if err != nil || len(found) != 3 || !strings.Contains(found[2].Message, "through its owner") {
+		t.Errorf("got %v, %v", found, err)
 	}
 }

@@ -23,6 +23,8 @@ type Writes struct {
 	// created and deleted are what Record has seen.
 	created map[types.UID]moment
 	deleted lives
+	// removed has what controllers have deleted, directly or through owners.
+	removed map[types.UID]bool
 
 	lostPods, failedAttempts int
 }
@@ -31,7 +33,7 @@ type Writes struct {
 func NewWrites(store *cluster.Store) *Writes {
 	return &Writes{
 		store: store, flattener: flattener{essence: true, nodes: map[string]bool{}, places: map[string]bool{}},
-		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{}, created: map[types.UID]moment{},
+		objects: map[string]bool{}, paths: map[string]bool{}, joined: map[string]bool{}, created: map[types.UID]moment{}, removed: map[types.UID]bool{},
 	}
 }
 
