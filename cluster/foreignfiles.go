@@ -25,7 +25,7 @@ type mountedVolume struct {
 // complete adds to a launch what only a built program finds, and returns the volumes that follow changes.
 func (k builtContainer) complete(l *kubelet.Launch, pod *corev1.Pod, c *corev1.Container) []mountedVolume {
 	ip := cmp.Or(k.server.IP(), k.cluster.podHosts[pod.Spec.NodeName].IP)
-	l.Env = append(l.Env, turns.AddressVariable+"="+ip, "PWD="+path.Join("/", c.WorkingDir))
+	l.Env = append(l.Env, turns.AddressVariable+"="+ip, turns.MountsVariable+"="+mountTable(pod, c), "PWD="+path.Join("/", c.WorkingDir))
 	volumes := takeVolumes(l.Files, pod, c)
 	for _, v := range volumes {
 		folder := path.Join(v.path, turns.VolumeData) + "/"
@@ -65,9 +65,7 @@ func takeVolumes(files map[string][]byte, pod *corev1.Pod, c *corev1.Container) 
 	names := api.SortedKeys(files)
 	for i := range c.VolumeMounts {
 		m := &c.VolumeMounts[i]
-		if m.SubPath != "" || m.SubPathExpr != "" || !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-			return v.Name == m.Name && (v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil)
-		}) {
+		if m.SubPath != "" || m.SubPathExpr != "" || !kubeletWrites(pod, m.Name) {
 			continue
 		}
 		v := mountedVolume{name: m.Name, path: path.Join("/", m.MountPath)}
@@ -80,6 +78,28 @@ func takeVolumes(files map[string][]byte, pod *corev1.Pod, c *corev1.Container) 
 		all = append(all, v)
 	}
 	return all
+}
+
+// kubeletWrites reports whether the files of a volume come from the API. Such a volume is always mounted read-only.
+func kubeletWrites(pod *corev1.Pod, volume string) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.Name == volume && (v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil)
+	})
+}
+
+// mountTable returns the value of turns.MountsVariable.
+func mountTable(pod *corev1.Pod, c *corev1.Container) string {
+	line := func(at string, readOnly bool) string {
+		if readOnly {
+			return turns.MountReadOnly + " " + path.Join("/", at)
+		}
+		return turns.MountWritable + " " + path.Join("/", at)
+	}
+	lines := []string{line("/", c.SecurityContext != nil && api.Deref(c.SecurityContext.ReadOnlyRootFilesystem, false)), line("/dev", false)}
+	for _, m := range c.VolumeMounts {
+		lines = append(lines, line(m.MountPath, m.ReadOnly || kubeletWrites(pod, m.Name)))
+	}
+	return strings.Join(lines, "\n")
 }
 
 func hostsFile(pod *corev1.Pod, ip string) []byte {

@@ -25,6 +25,15 @@ const (
 // AddressVariable is the environment variable with the IP address of a built program's pod.
 const AddressVariable = "FAUXKUBE_POD_IP"
 
+// MountsVariable is the environment variable with a line for each mount of a built program: a mode, a space and the path.
+const MountsVariable = "FAUXKUBE_MOUNTS"
+
+// The modes in MountsVariable.
+const (
+	MountReadOnly = "ro"
+	MountWritable = "rw"
+)
+
 // VolumeData is the folder in a mounted volume in which the Start of a built program has the files that Remount can replace.
 const VolumeData = "..data"
 

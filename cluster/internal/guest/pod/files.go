@@ -28,8 +28,12 @@ func useFiles(h *Hooks, b *guest.Bubble, s *turns.Start) error {
 	}
 	h.Path = paths{root: folder, private: filepath.Dir(guest.Root()), process: "/proc/" + strconv.Itoa(os.Getpid()), working: workingFolder}.onHost
 	useSystemCalls(h, b)
+	access := &mounts{root: folder, table: os.Getenv(turns.MountsVariable)}
+	access.protect(h)
 	mounted := volumes{root: root, current: map[string]version{}}
 	b.Receivers[turns.Remount] = func(in *turns.Input) {
+		access.updating.Store(true)
+		defer access.updating.Store(false)
 		if err := mounted.write(in.URL, in.Header); err != nil {
 			panic("the volume at " + in.URL + " cannot be updated: " + err.Error())
 		}

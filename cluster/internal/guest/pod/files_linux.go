@@ -32,11 +32,7 @@ func useSystemCalls(h *Hooks, b *guest.Bubble) {
 		h.Calls[epollWaitAMD64] = w.epoll
 	}
 	h.Calls[syscall.SYS_INOTIFY_ADD_WATCH] = func(fd uintptr, name unsafe.Pointer, mask, _ uintptr) (uintptr, uintptr, syscall.Errno) {
-		length := 0
-		for *(*byte)(unsafe.Add(name, length)) != 0 {
-			length++
-		}
-		translated := []byte(onHost(string(unsafe.Slice((*byte)(name), length))) + "\x00")
+		translated := []byte(onHost(stringAt(name)) + "\x00")
 		return syscall.RawSyscall(syscall.SYS_INOTIFY_ADD_WATCH, fd, uintptr(unsafe.Pointer(&translated[0])), mask)
 	}
 	// After this error, os.Getwd walks up to "/", and so finds the container's path.

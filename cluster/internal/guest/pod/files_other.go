@@ -8,3 +8,5 @@ import "github.com/fauxkube/fauxkube/cluster/internal/guest"
 func useSystemCalls(*Hooks, *guest.Bubble) {}
 
 func workingFolder() string { return "" }
+
+func (*mounts) protect(*Hooks) {}

@@ -1,0 +1,73 @@
+package pod
+
+import (
+	"path"
+	"strconv"
+	"strings"
+	"syscall"
+	"unsafe"
+)
+
+// openPath is O_PATH, which package syscall lacks on amd64.
+const openPath = 0x200000
+
+// protect makes the calls that write, create, remove and rename files fail on read-only mounts.
+func (m *mounts) protect(h *Hooks) {
+	guard := func(call uintptr, refuses func(folder uintptr, name string, a3, a4 uintptr) bool) {
+		h.Calls[call] = func(folder uintptr, name unsafe.Pointer, a3, a4 uintptr) (uintptr, uintptr, syscall.Errno) {
+			if refuses(folder, stringAt(name), a3, a4) {
+				return ^uintptr(0), 0, syscall.EROFS
+			}
+			return syscall.RawSyscall6(call, folder, uintptr(name), a3, a4, 0, 0)
+		}
+	}
+	guard(syscall.SYS_OPENAT, func(folder uintptr, name string, flags, _ uintptr) bool {
+		const writes = syscall.O_WRONLY | syscall.O_RDWR | syscall.O_TRUNC
+		if flags&(writes|syscall.O_CREAT) == 0 {
+			return false
+		}
+		if file := resolved(folder, name); file != "" {
+			return flags&writes != 0 && flags&syscall.O_EXCL == 0 && m.isReadOnly(file)
+		}
+		return flags&syscall.O_CREAT != 0 && m.inReadOnlyFolder(folder, name)
+	})
+	guard(syscall.SYS_MKDIRAT, func(folder uintptr, name string, _, _ uintptr) bool {
+		return resolved(folder, name) == "" && m.inReadOnlyFolder(folder, name)
+	})
+	guard(syscall.SYS_UNLINKAT, func(folder uintptr, name string, _, _ uintptr) bool { return m.inReadOnlyFolder(folder, name) })
+	guard(syscall.SYS_RENAMEAT, func(folder uintptr, name string, newFolder, newName uintptr) bool {
+		// The new name is on the heap, and Syscall6 keeps it alive.
+		return m.inReadOnlyFolder(folder, name) || m.inReadOnlyFolder(newFolder, stringAt(*(*unsafe.Pointer)(unsafe.Pointer(&newName))))
+	})
+}
+
+func (m *mounts) inReadOnlyFolder(folder uintptr, name string) bool {
+	parent, _ := path.Split(strings.TrimRight(name, "/"))
+	return m.isReadOnly(resolved(folder, parent+"."))
+}
+
+// resolved returns the host's path without links for a name in an open folder, or nothing if there is no such file.
+func resolved(folder uintptr, name string) string {
+	text := []byte(name + "\x00")
+	fd, _, failure := syscall.RawSyscall(syscall.SYS_OPENAT, folder, uintptr(unsafe.Pointer(&text[0])), openPath|syscall.O_CLOEXEC)
+	if failure != 0 {
+		return ""
+	}
+	var target [syscall.PathMax]byte
+	link := []byte("/proc/self/fd/" + strconv.Itoa(int(fd)) + "\x00")
+	length, _, failure := syscall.RawSyscall6(syscall.SYS_READLINKAT, 0, uintptr(unsafe.Pointer(&link[0])), uintptr(unsafe.Pointer(&target)), uintptr(len(target)), 0, 0)
+	_ = syscall.Close(int(fd)) // Nothing was written.
+	if failure != 0 {
+		return ""
+	}
+	return string(target[:length])
+}
+
+// stringAt returns the bytes before the first zero.
+func stringAt(p unsafe.Pointer) string {
+	length := 0
+	for p != nil && *(*byte)(unsafe.Add(p, length)) != 0 {
+		length++
+	}
+	return string(unsafe.Slice((*byte)(p), length))
+}
