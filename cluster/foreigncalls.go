@@ -76,6 +76,9 @@ func (o outgoing) Identify(authorization string) (*api.User, error) {
 func (o outgoing) noteUnanswered(u UnansweredCall) {
 	all := &o.cluster.controllers
 	u.Image = runtime.Plain(u.Image)
+	if _, ofFault := runtime.PauseImages()[u.Image]; ofFault {
+		return
+	}
 	if _, described := o.cluster.topology.Images[u.Image]; !described {
 		u.Image = runtime.Repository(u.Image)
 	}

@@ -46,3 +46,13 @@ func TestAnUnexplainedFailurePointsToTheControllersLog(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedWaitPointsToTheControllersLog(t *testing.T) {
+	for _, code := range []Code{CodeStepFailed, CodeStepUnfinished} {
+		f := Finding{Code: code, Reason: ReasonTimedOut}
+		with, without := f.remedy(&Report{Controllers: []Controller{{}}}), f.remedy(&Report{})
+		if !strings.Contains(with, "--controller-output") || strings.Contains(without, "--controller-output") {
+			t.Errorf("%s: got %q with a controller, and %q without", code, with, without)
+		}
+	}
+}

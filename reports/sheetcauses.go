@@ -241,6 +241,7 @@ func (c runCause) commands() (facts []sheet.Fact) {
 
 // remedy says what to do about a finding. It is empty where the messages say so themselves.
 func (f *Finding) remedy(r *Report) string {
+	const controllerLog = "log --controller-output for the errors that the controller prints"
 	c := cmp.Or(f.Cause, &RootCause{})
 	switch {
 	case c.Kind == CauseMissing:
@@ -263,15 +264,19 @@ func (f *Finding) remedy(r *Report) string {
 		return fmt.Sprintf("check that the webhook %s has ready pods, and that it allows this object", c.Subject)
 	case c.Field != "":
 		return fmt.Sprintf("check the pods' %s", c.Field)
+	case f.Code == CodeStepUnfinished && f.Reason == ReasonTimedOut && len(r.Controllers) > 0:
+		return controllerLog + ", or run --duration if the step only needs more time"
 	case f.Code == CodeStepUnfinished && f.Reason == ReasonTimedOut:
 		return "if the step only needs more time, allow it with run --duration or the scenario's timeout"
 	case f.Code == CodeMeasureOutOfBounds:
 		return "--verbose for all latencies, or --html FILE for charts"
 	case c.Kind == CauseState, f.Code == CodeExpectationViolated, f.Code == CodeExpectationOverdue:
 		if len(r.Controllers) > 0 {
-			return "log --controller-output for the errors that the controller prints, or run --html FILE for a timeline"
+			return controllerLog + ", or run --html FILE for a timeline"
 		}
 		return "run --html FILE, whose timeline shows what led to it"
+	case (f.Code == CodeStepFailed || f.Code == CodeStepUnfinished) && len(r.Controllers) > 0:
+		return controllerLog
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
@@ -31,10 +32,12 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for i := range statuses {
 			if c := d.containerCause(pod, &statuses[i]); c.found() {
-				if exit := lastExit(d.tracker.cluster, pod, statuses[i].Name); exit != "" && c.reason == reasonCrashLoop {
+				deaths := d.tracker.repeatedDeaths(pod, statuses[i].Name)
+				byProbe := deaths != nil && (deaths.Last.Ending == runtime.EndedByLivenessProbe || deaths.Last.Ending == runtime.EndedByStartupProbe)
+				if exit := lastExit(d.tracker.cluster, pod, statuses[i].Name); exit != "" && c.reason == reasonCrashLoop && !byProbe {
 					return cause{c.reason, fmt.Sprintf("container %s ends again and again (CrashLoopBackOff)%s", statuses[i].Name, exit)}
 				}
-				if deaths := d.tracker.repeatedDeaths(pod, statuses[i].Name); deaths != nil && c.reason == health.ReasonOf(deaths.Last) {
+				if deaths != nil && c.reason == health.ReasonOf(deaths.Last) {
 					return cause{c.reason, restarts.Describe(deaths)}
 				}
 				return cause{c.reason, c.text + withWarning(warning)}

@@ -3,6 +3,7 @@ package child
 import (
 	"fmt"
 	"strings"
+	"syscall"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -26,6 +27,8 @@ func (p *Process) lastReply() *turns.Reply {
 		return brokeDown(exitKilled, swelled(all, p.watchdog.memoryBytes))
 	case failure != nil:
 		return brokeDown(exitKilled, hung(all, p.watchdog.limits, p.built))
+	case !state.Exited() && state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL:
+		return brokeDown(exitKilled, turns.Breakdown{Failure: turns.Killed, Message: fmt.Sprintf("was killed on the host, or sent itself a signal, which is not simulated (%v)", state)})
 	case !state.Exited() || crashed && p.log.opening == quitOpening:
 		return brokeDown(exitKilled, turns.Breakdown{Failure: turns.Killed, Message: fmt.Sprintf("was killed on the host, perhaps for lack of memory (%v)", state)})
 	case !crashed && state.ExitCode() != 0:

@@ -180,6 +180,11 @@ func callsMeetFaults(t *testing.T) {
 	callsTable{{"exec default/pods/db-0/exec?command=slow", "exit code: 137"}}.check(t, callsAnswers, "- kubectl: delete pod db-0")
 	callsTable{{"sleep 10s", ""}, {"GET http://db/role", "deadline exceeded"}, {role, "error dialing backend"}}.check(t, callsAnswers,
 		"- chaos: {kind: NodeChaos, spec: {action: crash, mode: all, selector: {nodes: [a-*]}}}")
+	notes := callsTable{{"sleep 20s", ""}, {"GET http://db/role", "refused"}, {role, ""}}.check(t, callsAnswers,
+		"- chaos: {kind: PodChaos, spec: {action: pod-failure, mode: all, duration: 40s, selector: {labelSelectors: {app: db}}}}")
+	if advice := notes[reports.CodeUnansweredCall]; advice != "" {
+		t.Error(advice)
+	}
 }
 
 func TestCallsWithBadAnswersAreRefused(t *testing.T) {

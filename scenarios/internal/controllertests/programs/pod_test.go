@@ -61,11 +61,12 @@ spec:
             containers:
             - {name: main, image: %s, command: [/manager], %s, volumeMounts: [
                 {name: settings, mountPath: /settings}, {name: settings, mountPath: /single, subPath: a}, {name: late, mountPath: /late},
-                {name: both, mountPath: /both}, {name: serving, mountPath: /serving}]}
+                {name: both, mountPath: /both}, {name: serving, mountPath: /serving}, {name: scratch, mountPath: /scratch}]}
             volumes:
             - {name: settings, configMap: {name: settings}}
             - {name: late, secret: {secretName: late, optional: true}}
             - {name: serving, secret: {secretName: serving}}
+            - {name: scratch, emptyDir: {}}
             - name: both
               projected: {sources: [{configMap: {name: settings}}, {downwardAPI: {items: [{path: colour, fieldRef: {fieldPath: "metadata.labels['colour']"}}]}}]}
   - {at: 40s, kubectl: [%s]}
@@ -92,6 +93,11 @@ var podCases = []podCase{
 	{name: "volumes follow at the next sync", container: "args: [watch]", commands: podChange, never: []string{"controller-files"}, want: []string{
 		"held true", "event ..data new old ..data/a open /settings/b: no such file", "epoll 0 1 here", "projected new", "got SIGTERM",
 	}},
+	{name: "read-only volumes", container: "args: [write]", want: []string{"/tmp ....", "/settings RRRR", "/scratch ...."}},
+	{name: "read-only root", container: "args: [write], securityContext: {readOnlyRootFilesystem: true}", want: []string{"/tmp RRRR", "/scratch ....", "/dev/shm ...."}},
+	{name: "signal to itself", container: "args: [signal]", want: []string{"sent itself a signal"}},
+	{name: "file of the image", container: "args: [miss]", want: []string{"only mounted files"}},
+	{name: "killed by a probe", container: "args: [look], livenessProbe: {tcpSocket: {port: 1}, periodSeconds: 1}", want: []string{"fails its livenessProbe"}, never: []string{"; it exited"}},
 	{name: "labels follow", container: "args: [watch]", commands: podChange + ", label pods -l app=operator colour=red", want: []string{"projected new red"}},
 	{
 		name: "webhook and probes", commands: podAdmission, never: []string{"Liveness probe failed", "controller-probes", "probe-port", "undeclared-port", "without TLS"},

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -21,7 +22,7 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	map[string]func(context.Context){"look": look, "watch": watch, "serve": serve}[os.Args[1]](ctx)
+	map[string]func(context.Context){"look": look, "watch": watch, "serve": serve, "write": write, "signal": signalItself, "miss": miss}[os.Args[1]](ctx)
 	<-ctx.Done()
 	fmt.Println("got SIGTERM")
 }
@@ -121,4 +122,27 @@ func serve(ctx context.Context) {
 	<-ctx.Done()
 	check(secure.Shutdown(context.Background()))
 	check(plain.Shutdown(context.Background()))
+}
+
+// write prints R for each change that a read-only mount refuses, and a dot for each that succeeds.
+func write(context.Context) {
+	for _, folder := range []string{"/tmp", "/settings", "/scratch", "/dev/shm"} {
+		check(os.Chdir(folder))
+		results := ""
+		for _, err := range []error{os.WriteFile(folder+"/a", nil, 0o600), os.MkdirAll("x/y", 0o700), os.Rename("a", "b"), os.Remove("b")} {
+			if errors.Is(err, syscall.EROFS) {
+				results += "R"
+			} else if err == nil {
+				results += "."
+			}
+		}
+		fmt.Println(folder, results)
+	}
+}
+
+func signalItself(context.Context) { check(syscall.Kill(os.Getpid(), syscall.SIGTERM)) }
+
+func miss(context.Context) {
+	fmt.Println(read("/templates/a"))
+	os.Exit(1)
 }
