@@ -54,7 +54,7 @@ func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
 		{"once more", "+a | -a +a", "+a | -a +a -a +a", "", 1},
 		{"the successor", "+a | !a | +a", "+a | !a | +a -a +a", "", 1},
 		{"before the clean-up", "+a | -a", "+a -a +a | -a", "", 1},
-		{"with its owner", "+a +b:a +c:b", "+a +b:a +c:b !a !b !c +a +b:a +c:b", "", 0},
+		{"with an owner that somebody else deletes", "+a +b:a +c:b", "+a +b:a +c:b !a !b !c +a +b:a +c:b", "", 0},
 		{"a generated name", "+a-?", "+a-? -a-? +a-?2", "", 1},
 		{"one of two roles", "+a-?:x +a-?2:y", "+a-?:x +a-?2:y -a-? +a-?3:x", "", 1},
 		{"the original, after its copy", "+a-? +b", "+a-? +b +a-?2 -a-?", "", 1},
@@ -95,7 +95,7 @@ func TestDependentsAreLostWithTheirOwner(t *testing.T) {
 	usual := played(api.Secrets, chain, "")
 	r := NewReference([]*State{usual.State, usual.State}, nil)
 	found, err := NewHistory(r, []Course{usual}).Losses(r, played(api.Secrets, chain+" -a !b !c "+chain, ""), func(float64) (*State, error) { return usual.State, nil })
-	if err != nil || len(found) != 3 || !strings.Contains(found[2].Message, "through its owner") {
+	if err != nil || len(found) != 3 || !strings.Contains(found[2].Finding.Message, "through its owner") {
 		t.Errorf("got %v, %v", found, err)
 	}
 }
