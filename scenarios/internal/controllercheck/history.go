@@ -48,10 +48,9 @@ func (l *life) spans(at float64) bool { return l.began.at <= at && at < l.ended.
 // burstSeconds is the time within which objects count as made together, so that either may be deleted as the duplicate.
 const burstSeconds = 1
 
-// duplicates reports whether a controller has made both objects for one purpose, and the other one is no younger and has outlived this one.
+// duplicates reports whether a controller has made both objects for one purpose, and the other one has outlived this one.
 func (l *life) duplicates(other *life) bool {
 	return l.began.byController && other.began.byController && other.spans(l.ended.at) && l.ref != other.ref && l.owner == other.owner &&
-		other.began.at <= l.began.at+burstSeconds &&
 		maps.EqualFunc(l.labels, other.labels, func(a, b string) bool { return a == b || a == l.ref.Name && b == other.ref.Name })
 }
 
@@ -96,11 +95,18 @@ func (s *State) deletionsOf(pattern string) lives {
 	return slices.DeleteFunc(s.lives(), func(l life) bool { return !m.MatchString(l.ref.String()) }).deletions()
 }
 
-// deletions returns the lives that have ended, in that order, without those of duplicates.
+// deletions returns the lives that have ended, in that order, without those of duplicates that are not the original.
 func (all lives) deletions() lives {
 	return slices.DeleteFunc(slices.Clone(all), func(l life) bool {
-		return math.IsInf(l.ended.at, 1) || l.began.byController && slices.ContainsFunc(all, func(other life) bool { return l.duplicates(&other) })
+		return math.IsInf(l.ended.at, 1) || l.began.byController && slices.ContainsFunc(all, func(other life) bool {
+			return l.duplicates(&other) && other.began.at <= l.began.at+burstSeconds
+		})
 	})
+}
+
+// isIrreplaceable is false for an original that leaves a copy behind, because a correct controller may keep any of its duplicates.
+func (all lives) isIrreplaceable(l life) bool {
+	return l.precious && !slices.ContainsFunc(all, func(other life) bool { return l.duplicates(&other) })
 }
 
 func (all lives) existAt(at float64) bool {
@@ -175,7 +181,7 @@ func NewHistory(r *Reference, courses []Course) History {
 // Loss is an object that a controller has deleted only under a fault.
 type Loss struct {
 	Difference
-	// Precious says that its kind makes this a finding, and not a warning.
+	// Precious says that this is a finding, and not a warning.
 	Precious bool
 }
 
@@ -203,7 +209,7 @@ func (h History) Losses(r *Reference, c Course, control func(until float64) (*St
 		}
 		if len(bareGroups[name].deletions()) == f.Deletions {
 			want := format.ObjectState{Object: name, MaxDeletions: new(len(bare.deletionsOf(name)))}
-			found = append(found, Loss{newLoss(want, own, len(deletions), f.Deletions), own[0].precious})
+			found = append(found, Loss{newLoss(want, own, len(deletions), f.Deletions), slices.ContainsFunc(own, groups[name].isIrreplaceable)})
 		}
 	}
 	return found, nil

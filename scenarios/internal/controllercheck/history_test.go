@@ -46,6 +46,7 @@ func played(r *api.Resource, script, suffix string) Course {
 }
 
 func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
+	const onlyWarns = "the original, after its copy"
 	for _, c := range []struct {
 		name, usual, disturbed, longer string
 		losses                         int
@@ -57,7 +58,7 @@ func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
 		{"with an owner that somebody else deletes", "+a +b:a +c:b", "+a +b:a +c:b !a !b !c +a +b:a +c:b", "", 0},
 		{"a generated name", "+a-?", "+a-? -a-? +a-?2", "", 1},
 		{"one of two roles", "+a-?:x +a-?2:y", "+a-?:x +a-?2:y -a-? +a-?3:x", "", 1},
-		{"the original, after its copy", "+a-? +b", "+a-? +b +a-?2 -a-?", "", 1},
+		{onlyWarns, "+a-? +b", "+a-? +b +a-?2 -a-?", "", 1},
 		{"the first of a burst", "+a-?", "+a-? +a-?2 -a-?", "", 0},
 		{"a late duplicate", "+a-? +b", "+a-? +b +a-?2 -a-?2", "", 0},
 		{"as usual", "+a-? | -a-? +a-?2", "+a-? | -a-? +a-?2", "", 0},
@@ -79,7 +80,7 @@ func TestOnlyDeletionsThatAFaultAddsAreLosses(t *testing.T) {
 				t.Errorf("%s: got %v, %v, want %d", c.name, found, err, c.losses)
 			}
 			for _, l := range found {
-				if stated := (Stated{l.Stated}); l.Precious != (kind != api.ConfigMaps) || len(stated.Losses(disturbed.State)) != 1 || len(stated.Losses(bare)) != 0 {
+				if stated := (Stated{l.Stated}); l.Precious != (kind != api.ConfigMaps && c.name != onlyWarns) || len(stated.Losses(disturbed.State)) != 1 || len(stated.Losses(bare)) != 0 {
 					t.Errorf("%s: %+v has the wrong level, or spec.endState does not repeat it", c.name, l)
 				}
 			}
