@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -30,6 +31,8 @@ type life struct {
 	owner        types.UID
 	precious     bool
 	began, ended moment
+	// withOwner says that a controller has deleted it by deleting an owner.
+	withOwner bool
 }
 
 func (w *Writes) lifeOf(ref reports.Ref, o api.Object, ended moment) life {
@@ -41,6 +44,9 @@ func (w *Writes) lifeOf(ref reports.Ref, o api.Object, ended moment) life {
 }
 
 func (l *life) spans(at float64) bool { return l.began.at <= at && at < l.ended.at }
+
+// burstSeconds is the time within which objects count as made together, so that either may be deleted as the duplicate.
+const burstSeconds = 1
 
 // duplicates reports whether a controller has made both objects for one purpose, and the other one has outlived this one.
 func (l *life) duplicates(other *life) bool {
@@ -61,6 +67,11 @@ func (w *Writes) Record(c *cluster.Change, byController bool, at float64) {
 	case c.Old.GetDeletionTimestamp() == nil && (c.New == nil || c.New.GetDeletionTimestamp() != nil):
 		l := w.lifeOf(refs.To(c.Resource, c.Key), c.Old, moment{at, byController})
 		l.precious = isPrecious(c.Resource)
+		l.withOwner = !byController && slices.ContainsFunc(c.Old.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return w.removed[o.UID] })
+		if byController || l.withOwner {
+			w.removed[c.Old.GetUID()] = true
+		}
+		l.ended.byController = byController || l.withOwner && l.precious // Other dependents would only repeat what is said of the owner.
 		w.deleted = append(w.deleted, l)
 	}
 }
@@ -84,11 +95,18 @@ func (s *State) deletionsOf(pattern string) lives {
 	return slices.DeleteFunc(s.lives(), func(l life) bool { return !m.MatchString(l.ref.String()) }).deletions()
 }
 
-// deletions returns the lives that have ended, in that order, without those of duplicates.
+// deletions returns the lives that have ended, in that order, without those of duplicates that are not the original.
 func (all lives) deletions() lives {
 	return slices.DeleteFunc(slices.Clone(all), func(l life) bool {
-		return math.IsInf(l.ended.at, 1) || l.began.byController && slices.ContainsFunc(all, func(other life) bool { return l.duplicates(&other) })
+		return math.IsInf(l.ended.at, 1) || l.began.byController && slices.ContainsFunc(all, func(other life) bool {
+			return l.duplicates(&other) && other.began.at <= l.began.at+burstSeconds
+		})
 	})
+}
+
+// isIrreplaceable is false for an original that leaves a copy behind, because a correct controller may keep any of its duplicates.
+func (all lives) isIrreplaceable(l life) bool {
+	return l.precious && !slices.ContainsFunc(all, func(other life) bool { return l.duplicates(&other) })
 }
 
 func (all lives) existAt(at float64) bool {
@@ -163,7 +181,7 @@ func NewHistory(r *Reference, courses []Course) History {
 // Loss is an object that a controller has deleted only under a fault.
 type Loss struct {
 	Difference
-	// Precious says that its kind makes this a finding, and not a warning.
+	// Precious says that this is a finding, and not a warning.
 	Precious bool
 }
 
@@ -191,7 +209,7 @@ func (h History) Losses(r *Reference, c Course, control func(until float64) (*St
 		}
 		if len(bareGroups[name].deletions()) == f.Deletions {
 			want := format.ObjectState{Object: name, MaxDeletions: new(len(bare.deletionsOf(name)))}
-			found = append(found, Loss{newLoss(want, own, len(deletions), f.Deletions), own[0].precious})
+			found = append(found, Loss{newLoss(want, own, len(deletions), f.Deletions), slices.ContainsFunc(own, groups[name].isIrreplaceable)})
 		}
 	}
 	return found, nil
@@ -222,9 +240,12 @@ func newLoss(want format.ObjectState, own lives, got, usual int) Difference {
 	if usual > 0 {
 		text = fmt.Sprintf("so it is deleted %s, but only %s without faults", layout.Count(got, "time"), layout.Count(usual, "time"))
 	}
-	last := own[len(own)-1]
+	last, how := own[len(own)-1], "the controller deletes it at "
+	if last.withOwner {
+		how = "the controller deletes it through its owner at "
+	}
 	return Difference{Stated: want, Finding: reports.Finding{
 		Source: reports.SourceObject, Code: reports.CodeDeletedUnderFault, Subject: kindOf(want.Object), Object: last.ref.String(),
-		Objects: []reports.Ref{last.ref}, At: &last.ended.at, Message: "the controller deletes it at " + some(times) + ", " + text,
+		Objects: []reports.Ref{last.ref}, At: &last.ended.at, Message: how + some(times) + ", " + text,
 	}}
 }
