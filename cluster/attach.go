@@ -91,6 +91,8 @@ func (*testWatches) Sent()                     {}
 func (*testWatches) BrokeDown(turns.Breakdown) {}
 func (*testWatches) Uninspected(string)        {}
 
+func (*testWatches) Explained(*api.Request, int, []byte) {}
+
 func (w *testWatches) Answered(r *api.Request, status int) (ended func()) {
 	if r.Verb == api.VerbWatch && r.Resource.Custom && status < http.StatusBadRequest && !w.cover(r.Resource, r.Namespace) {
 		*w = append(*w, scope{resource: r.Resource.Stored(), namespace: r.Namespace})

@@ -1,11 +1,14 @@
 package cluster
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
@@ -65,6 +68,11 @@ type Rejection struct {
 	Resource *api.Resource
 	Status   int
 	Count    int64
+	// Message is the API's reason for the latest one.
+	Message string
+	// InARow counts those since the API last accepted a write of the resource, without dry runs. First and Last are their times.
+	InARow      int64
+	First, Last sim.Time
 }
 
 // ControllerBreakdown is a fault in the code of a real controller.
@@ -169,6 +177,11 @@ func (o observer) Answered(r *api.Request, status int) (ended func()) {
 	if status == http.StatusForbidden && !o.deny(r) || status == http.StatusBadRequest || status == http.StatusUnprocessableEntity {
 		o.reject(r, status)
 	}
+	for i := range o.Rejections {
+		if x := &o.Rejections[i]; !refused && x.Resource == r.Resource && proxy.Stores(r) {
+			x.InARow = 0
+		}
+	}
 	lists := r.Verb == api.VerbList || r.Verb == api.VerbWatch
 	switch {
 	case !lists && o.isAboutLock(r):
@@ -242,11 +255,33 @@ func (o observer) reject(r *api.Request, status int) {
 	if !r.Verb.Writes() || r.Resource == api.Events || r.Resource == api.EventsV1 {
 		return
 	}
-	i := slices.IndexFunc(o.Rejections, func(x Rejection) bool { return x.Verb == r.Verb && x.Resource == r.Resource && x.Status == status })
+	i := o.indexOfRejection(r, status)
 	if i < 0 {
 		i, o.Rejections = len(o.Rejections), append(o.Rejections, Rejection{Verb: r.Verb, Resource: r.Resource, Status: status})
 	}
-	o.Rejections[i].Count++
+	x := &o.Rejections[i]
+	if x.Count++; !proxy.Stores(r) {
+		return
+	}
+	if x.InARow, x.Last = x.InARow+1, o.start.cluster.simulation.Now(); x.InARow == 1 {
+		x.First = x.Last
+	}
+}
+
+func (o observer) indexOfRejection(r *api.Request, status int) int {
+	return slices.IndexFunc(o.Rejections, func(x Rejection) bool { return x.Verb == r.Verb && x.Resource == r.Resource && x.Status == status })
+}
+
+// Explained implements gate.Observer.
+func (o observer) Explained(r *api.Request, status int, body []byte) {
+	i := o.indexOfRejection(r, status)
+	if i < 0 {
+		return
+	}
+	var answer metav1.Status
+	if _, _, err := protobuf.NewSerializer(api.Scheme, api.Scheme).Decode(body, nil, &answer); err == nil || json.Unmarshal(body, &answer) == nil {
+		o.Rejections[i].Message = answer.Message
+	}
 }
 
 // Goroutines that have become more are a leak if they exceed goroutinesPerObject for each object of the kinds that the controller watches,

@@ -58,7 +58,7 @@ var topics = [][]Code{
 	{
 		"twin-broken", "not-tried", "fit-others-pending", "fit-weak-today", "not-ready", "inactive", "faults-untried", "availability-unchecked",
 		"passing-states-unchecked", "stability-unchecked", "measures-unchecked", "hunt-judged-in-part", "hunt-never-judged", "turnover-unjudged",
-		"state-not-judged", "ended-before", "stale-restart-impossible", "end-state-unchecked", "end-state-varies",
+		"state-not-judged", "ended-before", "stale-restart-impossible", "end-state-unchecked",
 	},
 }
 

@@ -33,6 +33,8 @@ func (p *plan) checkControllerFields() error {
 			refuse("object", "want kind/namespace/name or kind/name, with the kind in lower case, such as configmap/default/web-*")
 		case want.MaxDeletions != nil && (want.Field != "" || want.Count > 0):
 			refuse("maxDeletions", "not valid with field or count")
+		case want.Unique && (want.Field != "" || want.Count > 0 || want.MaxDeletions != nil):
+			refuse("unique", "not valid with field, count or maxDeletions")
 		case want.Field == "" && len(want.Values) > 0:
 			refuse("values", "only valid with field")
 		case want.Field != "" && want.Count > 0:

@@ -146,9 +146,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 			}
 			if err != nil {
 				if !s.Retry && r.plan.scenario.FromCluster && apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed {
-					s.notes = append(s.notes, reports.Note{
-						Kind: reports.Remark, Code: "webhook-retry", Message: "if the webhook's pods were still starting, --retry applies the manifests again until they answer",
-					})
+					s.notes = append(s.notes, webhookAdvice(len(r.cluster.RegisteredControllers()) > 0))
 				}
 				reason, objects := s.progress.Problem(err)
 				if reason == reports.ReasonUnknown && t.Err() != nil {
@@ -299,4 +297,12 @@ func unanswered(err error, repeatable bool) bool {
 		}
 	}
 	return true
+}
+
+func webhookAdvice(hasPrograms bool) reports.Note {
+	text := "if the webhook's pods were still starting, --retry applies the manifests again until they answer"
+	if !hasPrograms {
+		text += "; to run an operator's own code, use fauxkube build and --program IMAGE=FILE"
+	}
+	return reports.Note{Kind: reports.Remark, Code: "webhook-retry", Message: text}
 }

@@ -107,9 +107,12 @@ func (i *Inactive) isHandledKind(r *api.Resource) bool {
 const codeOnlyExpectations reports.Code = "state-not-judged"
 
 // unjudged returns a note about the kinds with objects that a real controller handles, and whose status does not say whether they are ready.
-func (i *Inactive) unjudged() []reports.Note {
+func (i *Inactive) unjudged() (notes []reports.Note) {
 	var names []string
 	for _, r := range i.store.Resources() {
+		if r.Custom && i.isHandledKind(r) {
+			notes = append(notes, degraded(r, i.store.List(r, "", nil))...)
+		}
 		if r.Custom && i.isHandledKind(r) && slices.ContainsFunc(i.store.List(r, "", nil), func(o api.Object) bool {
 			_, judged := customState(o.(*api.Custom))
 			return !judged && i.cluster.IsHandled(o)
@@ -118,13 +121,34 @@ func (i *Inactive) unjudged() []reports.Note {
 		}
 	}
 	if len(names) == 0 {
-		return nil
+		return notes
 	}
 	slices.Sort(names)
-	return []reports.Note{{
+	return append(notes, reports.Note{
 		Kind: reports.Skipped, Code: codeOnlyExpectations,
 		Message: "only expectations judge objects that ended without a condition Ready or status.observedGeneration: " + strings.Join(names, ", "),
-	}}
+	})
+}
+
+// degraded warns of the first object whose condition Degraded is true. That is no finding: the operator of kubebuilder's tutorial
+// sets it after a harmless error too.
+func degraded(r *api.Resource, objects []api.Object) []reports.Note {
+	for _, o := range objects {
+		value, _, _ := unstructured.NestedFieldNoCopy(o.(*api.Custom).Fields, "status", "conditions")
+		conditions, _ := value.([]any)
+		for _, item := range conditions {
+			if c, _ := item.(map[string]any); c["type"] == "Degraded" && c["status"] == string(corev1.ConditionTrue) {
+				text := objectName(r, o) + " ended with Degraded=True"
+				for _, field := range []string{"reason", "message"} {
+					if detail, _ := c[field].(string); detail != "" {
+						text += ": " + detail
+					}
+				}
+				return []reports.Note{{Kind: reports.Remark, Code: "ended-degraded", Subject: r.Kind, Message: text}}
+			}
+		}
+	}
+	return nil
 }
 
 // overlooked says why no real controller acts on a custom object. It returns "" if the program has none, or another reason applies.

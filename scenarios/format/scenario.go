@@ -84,7 +84,7 @@ type Spec struct {
 	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
 
 	AcceptWrites []string      `json:"acceptWrites,omitempty" jsonschema_description:"Kinds and fields that a real controller may keep writing when it is at rest, such as Widget or Widget.status.probes."`
-	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a real controller may lack permissions, such as secrets or pods/exec."`
+	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a real controller may lack permissions or send invalid writes, such as secrets or pods/exec."`
 	EndState     []ObjectState `json:"endState,omitempty" jsonschema_description:"How objects must be when the run ends. A hunt writes this from runs without faults. The run waits up to 20 minutes for it."`
 	KeepServing  []string      `json:"keepServing,omitempty" jsonschema_description:"Workloads, as KIND/NAMESPACE/NAME with * for any part, that must not lose all replicas or a needed majority because roll-outs and drains take more than they must. hunt -f writes this."`
 }
@@ -97,6 +97,7 @@ type ObjectState struct {
 	Values []string `json:"values,omitempty" jsonschema_description:"All values of the field in these objects, in any order. Default: the field must not be set."`
 
 	MaxDeletions *int `json:"maxDeletions,omitempty" jsonschema:"minimum=0,maximum=10000000" jsonschema_description:"In place of count and field: how often such objects may be deleted in all, if a real controller deletes any."`
+	Unique       bool `json:"unique,omitempty" jsonschema_description:"In place of count and field: a real controller must keep no two that differ only in their generated names."`
 
 	Line int `json:"-"`
 }

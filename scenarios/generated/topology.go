@@ -32,7 +32,7 @@ func (d *draft) topology() {
 		spec.KeepServing = []string{"deployment/kube-system/*"}
 		spec.AcceptDenied = []string{"secrets", "pods/exec"}
 		spec.EndState = []format.ObjectState{{Object: "namespace/default", Count: 1}, {Object: "namespace/default", Field: "status.phase", Values: []string{"Active"}}}
-		spec.EndState = append(spec.EndState, format.ObjectState{Object: "namespace/default", MaxDeletions: new(1)})
+		spec.EndState = append(spec.EndState, format.ObjectState{Object: "namespace/default", MaxDeletions: new(1)}, format.ObjectState{Object: "job/default/*", Unique: true})
 	}
 	network, costs := d.network(), d.costs()
 	if d.rarely() {

@@ -293,7 +293,11 @@ func (h *Hunt) controllerNotes() (notes []reports.Note) {
 		notes = append(notes, reports.Note{Kind: reports.Remark, Code: "aimed-faults", Message: text})
 	}
 	if !c.listsAnyVersion && !h.ground.excludes(staleRestart) {
-		notes = append(notes, skipped("stale-restart-impossible", "", "not tried: a restart with a stale cache, which needs two API servers and a controller that lists with resourceVersion=0"))
+		why := "cannot happen to this controller: it never lists with resourceVersion=0"
+		if c.lacksServer {
+			why = "needs a second API server: set spec.cluster.controlPlane.apiservers"
+		}
+		notes = append(notes, skipped("stale-restart-impossible", "", "not tried: a restart with a stale cache, which %s", why))
 	}
 	return append(notes, h.endStateNotes()...)
 }

@@ -22,6 +22,8 @@ type controllers struct {
 	watched []*watched
 	// listsAnyVersion says that a controller lists with resourceVersion=0, which a stale cache may answer.
 	listsAnyVersion bool
+	// lacksServer says that it does, but that there is no second API server to be stale.
+	lacksServer bool
 	// aimed are the faults that are tried one by one, in their order.
 	aimed []aimed
 
@@ -139,6 +141,7 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 		return nil
 	}
 	c.watched = slices.DeleteFunc(c.watched, func(w *watched) bool { return len(w.bursts) == 0 })
+	c.lacksServer = c.listsAnyVersion && g.apiServers <= 1
 	c.listsAnyVersion = c.listsAnyVersion && g.apiServers > 1
 	g.controllers = c
 	for i := range g.workloads {

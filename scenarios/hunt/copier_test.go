@@ -37,6 +37,8 @@ var copiers = []string{
 	"tidies",       // is trusts-cache, but deletes its duplicates
 	"resets",       // deletes the ConfigMap scratch once in each process, and creates it again
 	"locks",        // renews a leader's lock in a ConfigMap every 30 s
+	"periodic",     // creates a ConfigMap with a generated name every minute, and again after an error
+	"invalid",      // keeps creating a Secret with an invalid name
 	"moody",        // is two-steps, but a third of its processes look into the cache too
 }
 
@@ -192,7 +194,7 @@ func (c *copier) copy(ctx context.Context, source *anyObject) error {
 // indulge does what has nothing to do with copying.
 func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 	value, _, _ := unstructured.NestedString(source.Object, "data", "value")
-	round := strconv.Itoa(c.rounds)
+	round, period := strconv.Itoa(c.rounds), time.Now().UTC().Format("1504")
 	switch {
 	case c.mistake == "purges" && value == "purge":
 		if err := c.secrets.Delete(ctx, "precious", metav1.DeleteOptions{}); !apierrors.IsNotFound(err) {
@@ -213,6 +215,17 @@ func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 		scratch.SetName("scratch")
 		_, err := c.sources.Create(ctx, scratch, metav1.CreateOptions{})
 		c.changed["scratch"] = err == nil
+		return err
+	case c.mistake == "periodic" && !c.changed[period]:
+		backup := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+		backup.SetGenerateName("backup-" + period + "-")
+		_, err := c.sources.Create(ctx, backup, metav1.CreateOptions{})
+		c.changed[period] = err == nil
+		return err
+	case c.mistake == "invalid":
+		secret := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "Secret"}}
+		secret.SetName("Hello_X")
+		_, err := c.secrets.Create(ctx, secret, metav1.CreateOptions{})
 		return err
 	case c.mistake == "counts":
 		return c.sources.annotate(ctx, source, "rounds", source.GetResourceVersion())

@@ -58,8 +58,12 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	}
 	o.Drilled = result.Trials
 	o.noteOutages(result)
-	for _, n := range result.Notes { // Tally drops those that the run without faults has too.
+	for _, n := range result.Notes {
 		if n.Code == drill.CodeAllReplicasLost { // See noteOutages.
+			continue
+		}
+		if slices.ContainsFunc(o.Notes, func(known reports.Note) bool { return known.Code == n.Code && known.Subject == n.Subject }) {
+			o.Notes = append(o.Notes, n) // Tally merges them, and a prefix would count as another detail.
 			continue
 		}
 		n.Message = "the drill: " + n.Message

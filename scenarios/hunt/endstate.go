@@ -232,8 +232,32 @@ func (h *Hunt) endStateNotes() (notes []reports.Note) {
 		}
 		notes = append(notes, skipped("end-state-varies", "", "not compared, because they differ between runs without faults: %s", text))
 	}
+	for _, pair := range c.reference.Duplicated {
+		notes = append(notes, skipped("end-state-varies", pair, "the controller sometimes creates an object twice even without faults: %s", pair))
+	}
 	if accepted := h.ground.scenario.Spec.Hunt.AcceptDifferences; len(accepted) > 0 {
 		notes = append(notes, reports.Note{Kind: reports.Accepted, Code: reports.CodeEndStateDiffers, Message: "may end differently (spec.hunt.acceptDifferences): " + quoted(accepted)})
 	}
 	return notes
+}
+
+// endStateGap says what the verdict must admit about the controller's objects, or returns "".
+func (h *Hunt) endStateGap() string {
+	if h == nil || h.ground.controllers == nil {
+		return ""
+	}
+	switch r := h.ground.controllers.reference; {
+	case r == nil:
+		return "the controller's objects were not compared"
+	case len(r.Duplicated) > 0:
+		return "the controller creates duplicates even without faults"
+	case len(r.VaryingKinds()) > 0:
+		return "some of the controller's objects were not compared (" + strings.Join(r.VaryingKinds(), ", ") + ")"
+	}
+	return ""
+}
+
+// isPeriodic reports whether controllers keep replacing objects without faults. Their work then cannot be told from a recovery.
+func (c *controllers) isPeriodic() bool {
+	return c != nil && c.reference != nil && len(c.reference.VaryingKinds()) > 0
 }

@@ -392,7 +392,7 @@ func (h *Hunt) measure(t *Trial, r *Result) {
 		k.Count++
 		h.tookNode = h.tookNode || i.class != nothing && i.class != aHost
 		seconds, settled := r.Convergence[i.step]
-		if !settled {
+		if !settled || h.ground.controllers.isPeriodic() {
 			continue
 		}
 		k.Settled++

@@ -136,8 +136,8 @@ func (o *Outcome) String() string {
 		text += ", and the hunt did not finish: " + o.err.Error()
 	} else if o.Idle != nil {
 		text += ", but " + o.Idle.Error()
-	} else if o.Outage != "" && by[""] == 0 {
-		text += ", but " + o.Outage
+	} else if gaps := slices.DeleteFunc([]string{o.Hunt.endStateGap(), o.Outage}, func(s string) bool { return s == "" }); len(gaps) > 0 && by[""] == 0 {
+		text += ", but " + strings.Join(gaps, ", and ")
 	}
 	return text
 }

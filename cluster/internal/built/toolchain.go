@@ -84,7 +84,7 @@ func (g *toolchain) mainFolder(ctx context.Context, flags []string, pattern stri
 	case err != nil:
 		return "", err
 	case found != 1:
-		return "", fmt.Errorf("%s names %d packages: name one main package", pattern, found)
+		return "", fmt.Errorf("%s names %d packages: name one main package, such as ./cmd", pattern, found)
 	case name != "main":
 		return "", fmt.Errorf("%s is package %s: name a main package, such as ./cmd", pattern, name)
 	case g.inModuleCache(folder):

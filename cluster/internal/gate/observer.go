@@ -18,6 +18,8 @@ type Observer interface {
 	// that answer ends or is cancelled.
 	Sent()
 	Answered(r *api.Request, status int) (ended func())
+	// Explained follows Answered with the body of an answer that refuses a write.
+	Explained(r *api.Request, status int, body []byte)
 	// BrokeDown is called before Config.Exited.
 	BrokeDown(turns.Breakdown)
 	// Uninspected says why the last turn has failed.
@@ -105,6 +107,7 @@ type observed struct {
 	rest.Answer
 	program *Program
 	request *api.Request
+	status  int
 	// entry is the request's in the log, and cause what has led to it. Both are zero without a log.
 	entry, cause sim.Cause
 	// ended is what the Observer has returned, until it is called.
@@ -158,7 +161,7 @@ func (o *observed) shown() api.Object {
 // Begin implements rest.Answer.
 func (o *observed) Begin(status int, header http.Header) {
 	g := o.program
-	if g.Observer != nil {
+	if o.status = status; g.Observer != nil {
 		o.ended = g.Observer.Answered(o.request, status)
 	}
 	if o.entry != 0 {
@@ -181,6 +184,9 @@ func (o *observed) Write(data []byte) {
 	if g, shown := o.program, o.shown(); shown != nil && o.request.Verb == api.VerbWatch && shown.GetName() != "" {
 		cause := g.process.Log().Marked(api.RevisionMark(shown.GetResourceVersion()))
 		g.woke = &waking{cause, o.request.Resource.ObjectName(shown.GetNamespace(), shown.GetName())}
+	}
+	if g := o.program; g.Observer != nil && o.status >= http.StatusBadRequest && o.request.Verb.Writes() {
+		g.Observer.Explained(o.request, o.status, data)
 	}
 	o.Answer.Write(data)
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -36,11 +37,25 @@ Exit status: 0 the program is written; 2 it cannot be built.`,
 			if err := foreign.Build(c.Context(), r); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(a.out, "Wrote %s. Next, with your manifests and the IMAGE that they name:\n  %s\n", r.Output,
-				layout.Command("fauxkube", "hunt", "-k", "config/default", "--program", "IMAGE="+r.Output))
+			_, err := fmt.Fprintf(a.out, "Wrote %s. Next, with your manifests and the IMAGE that they name:\n  %s\n", r.Output, firstHunt(r.Output))
 			return err
 		},
 	}
 	c.Flags().StringVarP(&r.Output, "output", "o", "", "write the program to `FILE`")
 	return c
+}
+
+// firstHunt returns a command that hunts with a program. It names the folders of a kubebuilder project that exist.
+func firstHunt(program string) string {
+	exists := func(path string) bool { _, err := os.Stat(path); return err == nil }
+	words := []string{"fauxkube", "hunt", "-f", "MANIFESTS"}
+	if exists("config/default") {
+		words = append(words[:2], "-k", "config/default")
+	}
+	if exists("config/samples/kustomization.yaml") {
+		words = append(words, "-k", "config/samples")
+	} else if exists("config/samples") {
+		words = append(words, "-f", "config/samples")
+	}
+	return layout.Command(append(words, "--program", "IMAGE="+program)...)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -193,7 +195,7 @@ func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *
 	for _, s := range sources {
 		line := a.newProgressLine(false)
 		if o.Origin, o.Commands = s.origin(o.Folder), f.commands(s); !a.split.Sharding() {
-			o.Progress, o.Found = huntProgress(line), printFound(a.err, line, s.scenario.Metadata.Name)
+			o.Progress, o.Found = warnOfIdleOperator(a.err, huntProgress(line)), printFound(a.err, line, s.scenario.Metadata.Name)
 		}
 		outcome, err := hunt.Run(ctx, s.scenario, o)
 		line.clear()
@@ -263,4 +265,16 @@ func checkHuntNames(sources []source, folder string) error {
 		origins[name] = s.origin(folder)
 	}
 	return nil
+}
+
+// warnOfIdleOperator says before the trials that they will show little.
+func warnOfIdleOperator(w io.Writer, progress func(hunt.Phase, *hunt.Outcome)) func(hunt.Phase, *hunt.Outcome) {
+	return func(phase hunt.Phase, o *hunt.Outcome) {
+		progress(phase, o)
+		for _, n := range o.Notes {
+			if phase == hunt.Resumed && n.Code == "operator-idle" {
+				fmt.Fprintln(w, layout.OneLine("warning: "+n.Message))
+			}
+		}
+	}
 }

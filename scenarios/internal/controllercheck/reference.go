@@ -25,6 +25,10 @@ type Reference struct {
 	Varying Exemptions `json:"varying,omitempty"`
 	// Open are the kinds whose objects differ between the runs, and the fields whose keys do. Further ones are no difference.
 	Open map[string]bool `json:"open,omitempty"`
+	// Unique are the open kinds of which controllers create one object after another, and never the same twice.
+	Unique map[string]bool `json:"unique,omitempty"`
+	// Duplicated describes the exceptions in the open kinds of which most objects are created only once.
+	Duplicated []string `json:"duplicated,omitempty"`
 	// Accepted is what the user has exempted.
 	Accepted Exemptions `json:"accepted,omitempty"`
 	// LostPods is the highest State.LostPods of the runs.
@@ -84,6 +88,7 @@ func NewReference(states []*State, accepted Exemptions) *Reference {
 			r.learnVarying(kindOf(name), runs)
 		}
 	}
+	r.learnUnique(states)
 	slices.Sort(r.Varying)
 	r.Varying = slices.Compact(r.Varying)
 	return r
@@ -192,7 +197,7 @@ func (r *Reference) Differences(s *State) []Difference {
 			}
 		}
 	}
-	return append(ofCounts, ofFields...)
+	return slices.Concat(r.duplicates(s), ofCounts, ofFields)
 }
 
 func isResponsible(paths map[string]bool, kind, path string) bool {

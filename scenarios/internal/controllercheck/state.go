@@ -25,6 +25,8 @@ type Writes struct {
 	deleted lives
 
 	lostPods, failedAttempts int
+
+	generated generated
 }
 
 // NewWrites returns an observer that has seen no write.
@@ -48,6 +50,7 @@ func (w *Writes) Change(c *cluster.Change, byController bool) {
 	if job, ok := c.New.(*batchv1.Job); ok && c.Old != nil {
 		w.failedAttempts += int(job.Status.Failed - c.Old.(*batchv1.Job).Status.Failed)
 	}
+	w.generated.follow(c, byController)
 	if !byController {
 		if w.losesPod(c) {
 			w.lostPods++

@@ -44,6 +44,12 @@ func (all Stated) Differences(s *State) (found []Difference) {
 			continue
 		}
 		m := matcher(want.Object)
+		if want.Unique {
+			if i := slices.IndexFunc(s.generated.duplicates, func(d duplicate) bool { return m.MatchString(d.second.String()) }); i >= 0 {
+				found = append(found, s.generated.duplicates[i].difference(want.Object))
+			}
+			continue
+		}
 		objects := slices.DeleteFunc(slices.Clone(s.stored), func(o stored) bool { return !m.MatchString(o.name) })
 		if want.Field == "" {
 			if len(objects) != want.Count {
@@ -66,9 +72,10 @@ func matcher(pattern string) *regexp.Regexp {
 
 // Reasons of findings with the code reports.CodeEndStateDiffers.
 const (
-	reasonMissing reports.Reason = "MissingObject"
-	reasonSurplus reports.Reason = "SurplusObject"
-	reasonField   reports.Reason = "OtherValue"
+	reasonMissing   reports.Reason = "MissingObject"
+	reasonSurplus   reports.Reason = "SurplusObject"
+	reasonDuplicate reports.Reason = "DuplicateObject"
+	reasonField     reports.Reason = "OtherValue"
 )
 
 // mostNamed is how many objects or values a message names.

@@ -164,11 +164,10 @@ func noteController(found *judges.Found, c *reports.Controller, a *cluster.Contr
 	}
 	var rejected, exits []string
 	for _, x := range a.Rejections {
-		rejected = append(rejected, fmt.Sprintf("%s %s (%d %s, %s)", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), layout.Count(int(x.Count), "time")))
+		rejected = append(rejected, describeRejection(x))
 	}
 	if len(rejected) > 0 {
-		found.AddNote(controllerNote(reports.Remark, codeControllerRejected, c, "sent writes that the API refused: "+format.Abridge(rejected)+
-			"; log --controller-output shows the reasons if it prints them"))
+		found.AddNote(controllerNote(reports.Remark, codeControllerRejected, c, "sent writes that the API refused: "+format.Abridge(rejected)))
 	}
 	for _, e := range c.Exits {
 		exits = append(exits, strings.TrimSuffix(fmt.Sprintf("%s with code %d: %s", layout.Count(e.Times, "time"), e.Code, e.Message), ": "))
@@ -179,6 +178,11 @@ func noteController(found *judges.Found, c *reports.Controller, a *cluster.Contr
 	if a.Uninspected != "" {
 		found.AddNote(controllerNote(reports.Skipped, codeControllerUninspected, c, "was not checked for leaks and deadlocks: "+a.Uninspected))
 	}
+}
+
+func describeRejection(x cluster.Rejection) string {
+	text := fmt.Sprintf("%s %s (%d %s, %s): %s", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), layout.Count(int(x.Count), "time"), x.Message)
+	return strings.TrimSuffix(text, ": ")
 }
 
 // lacking says which permissions a controller has lacked.
@@ -224,6 +228,9 @@ func figuresOf(a *cluster.ControllerActivity, starts []cluster.ControllerStart) 
 			i, c.Exits = len(c.Exits), append(c.Exits, reports.ControllerExit{Code: int(s.Exit.Code)})
 		}
 		c.Exits[i].Times, c.Exits[i].Message = c.Exits[i].Times+1, s.Exit.Message
+		if s.Terminated && s.Exit.Message == "" {
+			c.Exits[i].Message = "after SIGTERM"
+		}
 	}
 	return c
 }

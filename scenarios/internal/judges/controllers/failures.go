@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +21,8 @@ import (
 const (
 	// leastExits is the number of failed starts, and leastDenials that of forbidden requests, that is no accident.
 	leastExits, leastDenials = 2, 3
+	// leastInvalid writes in a row, over at least shortestInvalid, are no accident either.
+	leastInvalid, shortestInvalid = 5, 10 * time.Second
 	// statusLag is how long the pod of a container that has exited may still look ready.
 	statusLag = 5 * time.Second
 )
@@ -76,6 +79,7 @@ func (j *Judge) findFailingControllers(found *judges.Found) {
 	}
 	for _, a := range j.Cluster.ControllerActivities() {
 		j.findDenials(found, a)
+		j.findInvalidWrites(found, a)
 	}
 }
 
@@ -107,4 +111,22 @@ func (j *Judge) findDenials(found *judges.Found, a *cluster.ControllerActivity) 
 			Details: []string{"if that is intended, write spec.acceptDenied: [" + list(resources) + "]"},
 		})
 	}
+}
+
+// findInvalidWrites finds the writes that the API keeps refusing as invalid.
+func (j *Judge) findInvalidWrites(found *judges.Found, a *cluster.ControllerActivity) {
+	for _, x := range a.Rejections {
+		if staysInvalid(x, j.Simulation.Now()) && !slices.Contains(j.Scenario.Spec.AcceptDenied, x.Resource.Name) {
+			found.Add(reports.Finding{
+				Code: codeControllerRejected, Subject: a.Controller, Object: "controller " + a.Controller, Message: "keeps failing to " + describeRejection(x),
+				Details: []string{"if that is intended, write spec.acceptDenied: [" + x.Resource.Name + "]"},
+			})
+		}
+	}
+}
+
+// staysInvalid reports whether a controller still repeats an invalid write. A back-off that doubles pauses for about as long as it has lasted.
+func staysInvalid(x cluster.Rejection, now sim.Time) bool {
+	lasted := x.Last.Sub(x.First)
+	return x.Status == http.StatusUnprocessableEntity && x.InARow >= leastInvalid && lasted >= shortestInvalid && now.Sub(x.Last) <= lasted+shortestInvalid
 }

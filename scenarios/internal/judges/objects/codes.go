@@ -22,6 +22,7 @@ var Codes = []judges.Code{
 	{Code: reports.CodeAcceptAll, Meaning: "the flag that accepts all inactive objects"},
 	{Code: "accepted-in-vain", Meaning: "nothing was unready that an accepted name matches"},
 	{Code: "state-not-judged", Meaning: "only expectations judge a custom object"},
+	{Code: "ended-degraded", Meaning: "a custom object has `Degraded=True`"},
 	{Code: "turnover-unjudged", Meaning: "short-lived objects were not checked"},
 	{Code: "imported-inactive", Meaning: "imported objects are not simulated, or only in part"},
 	{Code: "add-on-assumed", Meaning: "an add-on is assumed to be installed"},
