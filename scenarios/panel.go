@@ -42,7 +42,7 @@ func newPanel(r *run) panel {
 	view, from := viewOf(r), r.plan.imported
 	p := panel{
 		admission:   &admission.Judge{Run: view, Webhooks: r.plan.webhooks},
-		controllers: &controllers.Judge{Run: view, InTwin: from != nil && len(from.Pods) > 0},
+		controllers: &controllers.Judge{Run: view, InTwin: from != nil && len(from.Pods) > 0, LastStep: runProgress{r}.lastStep},
 		definitions: &definitions.Judge{Run: view, Read: func() []*api.Resource { return r.plan.customReads }},
 		lasting:     &effects.Lasting{Run: view, Operations: func() []effects.Operation { return lastingOperations(r.steps) }},
 		permissions: &permissions.Judge{Run: view, Asked: func() bool { return r.plan.asksPermissions }, OnlyImported: r.plan.isImportedAndNotApplied},
@@ -113,6 +113,13 @@ func viewOf(r *run) judges.Run {
 type runProgress struct{ r *run }
 
 func (v runProgress) StepsDone() bool { return v.r.stepsDone() }
+
+func (v runProgress) lastStep() (ended sim.Time) {
+	for _, s := range v.r.steps {
+		ended = max(ended, s.ended)
+	}
+	return ended
+}
 
 func (v runProgress) Failed() bool {
 	_, failed := v.r.judge.FirstFailure()

@@ -26,6 +26,8 @@ type Judge struct {
 	judges.Run
 	// InTwin is true if the run began with the pods of a dump.
 	InTwin bool
+	// LastStep returns when a step last ended.
+	LastStep func() sim.Time
 	// firstClosing is when the run first began to close.
 	firstClosing sim.Time
 }

@@ -1,9 +1,11 @@
 package controllers
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
@@ -31,4 +33,15 @@ func TestEndStateIsAwaitedLastAndThenFound(t *testing.T) {
 	judgetest.Want(t, j, "end-state-differs", "")
 	w.Progress = judgetest.Broken()
 	judgetest.Want(t, j, "", "")
+}
+
+func TestALongBackOffHidesNoInvalidWrite(t *testing.T) {
+	const minute = sim.Time(time.Minute)
+	x := cluster.Rejection{Status: http.StatusUnprocessableEntity, InARow: 18, First: minute, Last: 5 * minute}
+	if !staysInvalid(x, 2*minute, 11*minute) {
+		t.Error("a write after the last step does not count")
+	}
+	if staysInvalid(x, 6*minute, 11*minute) {
+		t.Error("writes count although they stopped before the last step")
+	}
 }

@@ -116,7 +116,7 @@ func (j *Judge) findDenials(found *judges.Found, a *cluster.ControllerActivity) 
 // findInvalidWrites finds the writes that the API keeps refusing as invalid.
 func (j *Judge) findInvalidWrites(found *judges.Found, a *cluster.ControllerActivity) {
 	for _, x := range a.Rejections {
-		if staysInvalid(x, j.Simulation.Now()) && !slices.Contains(j.Scenario.Spec.AcceptDenied, x.Resource.Name) {
+		if staysInvalid(x, max(j.LastStep(), j.LastFault()), j.Simulation.Now()) && !slices.Contains(j.Scenario.Spec.AcceptDenied, x.Resource.Name) {
 			found.Add(reports.Finding{
 				Code: codeControllerRejected, Subject: a.Controller, Object: "controller " + a.Controller, Message: "keeps failing to " + describeRejection(x),
 				Details: []string{"if that is intended, write spec.acceptDenied: [" + x.Resource.Name + "]"},
@@ -125,8 +125,10 @@ func (j *Judge) findInvalidWrites(found *judges.Found, a *cluster.ControllerActi
 	}
 }
 
-// staysInvalid reports whether a controller still repeats an invalid write. A back-off that doubles pauses for about as long as it has lasted.
-func staysInvalid(x cluster.Rejection, now sim.Time) bool {
+// staysInvalid reports whether a controller has repeated an invalid write after the last step or fault, or may still do so: a back-off
+// that doubles pauses for about as long as it has lasted.
+func staysInvalid(x cluster.Rejection, disturbed, now sim.Time) bool {
 	lasted := x.Last.Sub(x.First)
-	return x.Status == http.StatusUnprocessableEntity && x.InARow >= leastInvalid && lasted >= shortestInvalid && now.Sub(x.Last) <= lasted+shortestInvalid
+	goesOn := x.Last > disturbed.Add(shortestInvalid) || now.Sub(x.Last) <= lasted+shortestInvalid
+	return x.Status == http.StatusUnprocessableEntity && x.InARow >= leastInvalid && lasted >= shortestInvalid && goesOn
 }
