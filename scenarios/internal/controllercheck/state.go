@@ -27,6 +27,8 @@ type Writes struct {
 	removed map[types.UID]bool
 
 	lostPods, failedAttempts int
+
+	generated generated
 }
 
 // NewWrites returns an observer that has seen no write.
@@ -50,6 +52,7 @@ func (w *Writes) Change(c *cluster.Change, byController bool) {
 	if job, ok := c.New.(*batchv1.Job); ok && c.Old != nil {
 		w.failedAttempts += int(job.Status.Failed - c.Old.(*batchv1.Job).Status.Failed)
 	}
+	w.generated.follow(c, byController)
 	if !byController {
 		if w.losesPod(c) {
 			w.lostPods++
