@@ -73,6 +73,8 @@ type Rejection struct {
 	// InARow counts those since the API last accepted a write of the resource, without dry runs. First and Last are their times.
 	InARow      int64
 	First, Last sim.Time
+	// LongestPause is the longest time between two of them.
+	LongestPause time.Duration
 }
 
 // ControllerBreakdown is a fault in the code of a real controller.
@@ -263,9 +265,11 @@ func (o observer) reject(r *api.Request, status int) {
 	if x.Count++; !proxy.Stores(r) {
 		return
 	}
-	if x.InARow, x.Last = x.InARow+1, o.start.cluster.simulation.Now(); x.InARow == 1 {
-		x.First = x.Last
+	now := o.start.cluster.simulation.Now()
+	if x.InARow++; x.InARow == 1 {
+		x.First, x.Last, x.LongestPause = now, now, 0
 	}
+	x.Last, x.LongestPause = now, max(x.LongestPause, now.Sub(x.Last))
 }
 
 func (o observer) indexOfRejection(r *api.Request, status int) int {

@@ -44,4 +44,10 @@ func TestALongBackOffHidesNoInvalidWrite(t *testing.T) {
 	if staysInvalid(x, 6*minute, 11*minute) {
 		t.Error("writes count although they stopped before the last step")
 	}
+	if x.LongestPause = 5 * time.Second; staysInvalid(x, 5*minute, 6*minute) {
+		t.Error("frequent writes count although a step has ended them")
+	}
+	if x.LongestPause = 2 * time.Minute; !staysInvalid(x, 5*minute, 6*minute) {
+		t.Error("a write whose next attempt is not yet due does not count")
+	}
 }

@@ -126,9 +126,9 @@ func (j *Judge) findInvalidWrites(found *judges.Found, a *cluster.ControllerActi
 }
 
 // staysInvalid reports whether a controller has repeated an invalid write after the last step or fault, or may still do so: a back-off
-// that doubles pauses for about as long as it has lasted.
+// doubles its pauses.
 func staysInvalid(x cluster.Rejection, disturbed, now sim.Time) bool {
 	lasted := x.Last.Sub(x.First)
-	goesOn := x.Last > disturbed.Add(shortestInvalid) || now.Sub(x.Last) <= lasted+shortestInvalid
+	goesOn := x.Last > disturbed.Add(shortestInvalid) || now.Sub(x.Last) <= 2*x.LongestPause+shortestInvalid
 	return x.Status == http.StatusUnprocessableEntity && x.InARow >= leastInvalid && lasted >= shortestInvalid && goesOn
 }
