@@ -76,7 +76,8 @@ var components = []component{
 	{"cluster/internal/child", []string{"cluster/internal/traceback", "cluster/internal/turns"}},
 	{"cluster/internal/proxy", nil},
 	{"cluster/internal/gate", []string{"cluster/internal/proxy", "cluster/internal/turns"}},
-	{"cluster/foreign", []string{"cluster/internal/guest", "cluster/internal/strict", "cluster/internal/turns"}},
+	{"cluster/internal/built", []string{"cluster/internal"}}, // It compiles the sources of the guest.
+	{"cluster/foreign", []string{"cluster/internal/built", "cluster/internal/guest", "cluster/internal/strict", "cluster/internal/turns"}},
 
 	// These observe the components.
 	{"cluster/watchcheck", []string{"cluster/apiserver"}},

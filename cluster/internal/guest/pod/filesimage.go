@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/internal/turns"
 )
 
-// home is that of the user in gcr.io/distroless/static:nonroot, on which kubebuilder's images are based.
-const home = "/home/nonroot"
+// home is the user's folder. The image, which could name another one, is not known.
+const home = "/"
 
 // writeImage adds what libraries read of an image and of the kernel, in the formats of proc(5) and cgroups(7). The figures are assumed. The
 // cgroup shows no limits, because libraries would change the settings of Go's runtime by them.
@@ -24,7 +24,7 @@ func writeImage(root *os.Root, s *turns.Start) {
 		command = s.Args[0]
 	}
 	program, standIn := path.Join("/", path.Base(command)), "This file stands for the program of "+s.Controller+".\n"
-	for _, folder := range []string{home, "/dev/shm", "/var/tmp", "/proc/1/fd"} {
+	for _, folder := range []string{"/dev/shm", "/var/tmp", "/proc/1/fd"} {
 		_ = root.MkdirAll(inRoot(folder), 0o755)
 	}
 	for _, f := range []struct{ name, text string }{

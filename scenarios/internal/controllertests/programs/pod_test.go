@@ -87,7 +87,7 @@ const (
 
 var podCases = []podCase{
 	{name: "files", container: "args: [look], workingDir: /work", want: []string{
-		"held true", "API 200 default", "folders /work /tmp /home/nonroot nonroot /manager", "paths /etc old old ../../settings/a", "kernel 0::/ 52 max 100000",
+		"held true", "API 200 default", "folders /work /tmp / nonroot /manager", "paths /etc old old ../../settings/a", "kernel 0::/ 52 max 100000",
 		"names true search default.svc.cluster.local svc.cluster.local cluster.local nameserver 10.96.0.10 options ndots:5", "host paths false", "got SIGTERM",
 	}},
 	{name: "volumes follow at the next sync", container: "args: [watch]", commands: podChange, never: []string{"controller-files"}, want: []string{
