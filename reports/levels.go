@@ -42,7 +42,7 @@ var levels = map[Level][]Code{
 		"server-fields-dropped", "left-out-owned", "left-out-system", "hooks-not-run", "settings-ignored", "dump-files-skipped",
 		// What has happened, and was judged.
 		"requests-sent", "autoscaling", "expectation-note", "schedule-fired", "node-failures", "route-reaches-pods", "cronjob-run-once",
-		"objects-matched", "upgrade-duration", "writes-without-effect", "member-lost", "no-gpus", "threshold-missed", "other-build",
+		"objects-matched", "release-upgraded", "upgrade-duration", "writes-without-effect", "member-lost", "no-gpus", "threshold-missed", "other-build",
 		"seeds-twice", "seeds-twice-in-baseline", "candidate-excluded", CodeFailpointFired,
 	},
 }

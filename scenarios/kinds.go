@@ -9,7 +9,7 @@ import (
 
 // stepKinds lists the kinds of steps. Each is a type with a file of its own, which decodes, validates and runs it. To add
 // one, implement action and add it here.
-var stepKinds = []format.Action{Kubectl{}, Nodes{}, Chaos{}, Workload{}, Jobs{}, Demand{}, Requests{}, Lookup{}, Etcd{}, Wait(""), ReplacePods("")}
+var stepKinds = []format.Action{Kubectl{}, Nodes{}, Chaos{}, Workload{}, Jobs{}, Demand{}, Requests{}, Lookup{}, Etcd{}, Wait(""), ReplacePods(""), Helm{}}
 
 // StepKinds returns a value of each kind of step.
 func StepKinds() []format.Action { return slices.Clone(stepKinds) }

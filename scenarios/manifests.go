@@ -42,6 +42,13 @@ type ManifestOptions struct {
 	// --include-crds prints for it. apiVersions are the values for helm's flag --api-versions.
 	Chart       string
 	RenderChart func(apiVersions []string) ([]byte, error)
+	// Helm, in place of RenderChart, deploys the chart as helm upgrade --install does. Its requests have Values and Release.
+	Helm    ChartRenderer
+	Values  []string
+	Release string
+	// Prune is a label selector, or "all". The objects of Cluster that it selects in the manifests' namespaces are deleted, if the
+	// manifests lack them and neither Helm nor a controller has made them.
+	Prune string
 	// Cluster is a result of FromCluster. The manifests are then applied to that cluster, and Nodes must be 0.
 	Cluster *Scenario
 	// Retry applies the manifests again while a webhook cannot be called, for at most Within. An operator's manifests can then be followed
@@ -56,15 +63,9 @@ type ManifestOptions struct {
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints
 // them. A file may also be a folder.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
-	var cluster *manifests.Cluster
-	if o.Cluster != nil {
-		_, from, err := withCluster(o.Cluster)
-		if err != nil {
-			return nil, err
-		}
-		if from != nil {
-			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed, Anonymized: from.anonymized}
-		}
+	cluster, err := manifestCluster(o.Cluster)
+	if err != nil {
+		return nil, err
 	}
 	return manifests.Scenario(files, manifests.Options(o), manifestRunner(cluster))
 }
@@ -72,7 +73,7 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 // Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of
 // containing their objects. The last one does what that of FromManifests does. If the manifests have workloads that can be restarted,
 // one before it also restarts them, and expects that they keep a replica; its notes name those that need not.
-// Charts, clusters and standard input are refused.
+// A chart becomes a helm step. Clusters and standard input are refused.
 func Starters(files []string, o ManifestOptions, folder string) ([]*Scenario, error) {
 	return manifests.Starters(files, manifests.Options(o), manifestRunner(nil), folder)
 }
@@ -81,6 +82,7 @@ func manifestRunner(cluster *manifests.Cluster) manifests.Runner {
 	return manifests.Runner{
 		Kubectl:    func(lines ...string) format.Action { return Kubectl{lines} },
 		Wait:       func(expression string) format.Action { return Wait(expression) },
+		Helm:       func(step manifests.ChartStep) format.Action { return Helm(step) },
 		Metrics:    externalMetrics,
 		UseCluster: UseCluster,
 		Cluster:    cluster,

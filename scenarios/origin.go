@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
@@ -33,6 +34,7 @@ type origin struct {
 type imported struct {
 	*topology.Imported
 	baseline *baseline.Baseline
+	deployed manifests.Deployed
 	// digest covers the files that were read.
 	digest []byte
 	// hashed and anonymized are as in dump.Dump.
@@ -100,12 +102,13 @@ func readOrigin(s *Scenario, path string, read folders.Read) (*origin, error) {
 		if err != nil {
 			return describedIn(path, r, err)
 		}
+		deployed := manifests.DeployedIn(d)
 		m, err := twin.Build(d)
 		if err != nil {
 			return nil, err
 		}
 		i := &imported{Imported: topology.Import(m), digest: r.hash.Sum(nil), hashed: d.Hashed, anonymized: d.Anonymized, secrets: d.SecretValues()}
-		i.baseline = baseline.Of(m, i.Autoscalers.Objects)
+		i.baseline, i.deployed = baseline.Of(m, i.Autoscalers.Objects), deployed
 		i.export = sync.OnceValues(func() ([]byte, error) { return r.export(path, i.digest) })
 		return &origin{imported: i}, nil
 	})

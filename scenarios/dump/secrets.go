@@ -42,7 +42,8 @@ func replaceSecrets(objects []api.Object) (short []*corev1.Secret) {
 		}
 		annotations := secret.Annotations
 		secret.StringData, secret.Annotations = nil, nil
-		for _, key := range []string{corev1.ServiceAccountNameKey, corev1.ServiceAccountUIDKey} {
+		for _, key := range []string{corev1.ServiceAccountNameKey, corev1.ServiceAccountUIDKey,
+			"meta.helm.sh/release-name", "meta.helm.sh/release-namespace", "helm.sh/resource-policy"} {
 			if value, ok := annotations[key]; ok {
 				secret.Annotations = api.With(secret.Annotations, key, value)
 			}

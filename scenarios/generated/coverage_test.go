@@ -26,6 +26,9 @@ var notDrawn = []string{"Spec.bugs", "Spec.controllers", "Spec.hunt", "Hunt.igno
 // scenarios/internal/controllertests and cmd/fauxkube-controllers use them.
 var needControllers = []string{"Jobs.kueue", "ClusterSpec.autoscaler external", "ClusterSpec.autoscaler real-karpenter"}
 
+// needHelm are the fields that need the program helm. They become kubectl and wait steps before a run.
+var needHelm = []string{"Step.helm", "Helm.chart", "Helm.values", "Helm.release", "Helm.namespace", "Helm.rollback"}
+
 // Whatever the format, the table of faults or that of kubectl's commands has, some scenario has it too. Where this fails for
 // something new, let the generator draw it.
 func TestEverythingIsDrawn(t *testing.T) {
@@ -36,7 +39,7 @@ func TestEverythingIsDrawn(t *testing.T) {
 		missing["Step."+kind.Field()] = true
 		wantFields(missing, reflect.TypeOf(kind), seen)
 	}
-	for _, name := range slices.Concat(notDrawn, needControllers) {
+	for _, name := range slices.Concat(notDrawn, needControllers, needHelm) {
 		delete(missing, name)
 	}
 	for _, a := range fault.Actions() {

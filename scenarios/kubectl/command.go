@@ -173,6 +173,8 @@ type Files struct {
 	Noted func(...reports.Note)
 	// Generated says that kustomize or helm wrote the text. Errors then name objects instead of lines.
 	Generated bool
+	// Lenient drops unknown fields with a note, as an installation by Helm 3 does.
+	Lenient bool
 	// Assumed, if set, allows the kinds of known add-ons without a definition. It gets each kind that is defined for that reason.
 	Assumed func(*addons.Kind)
 	// FromCluster takes objects as a cluster shows them: see the function of that name.

@@ -45,7 +45,7 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		}
 		m, err := e.decode(namespace, explicit, files.resources())
 		var unknown *api.ErrNotServed
-		if errors.As(err, &unknown) && files.assume(unknown) {
+		if errors.As(err, &unknown) && files.assume(unknown) || files.dropUnknownFields(e, err) {
 			m, err = e.decode(namespace, explicit, files.resources())
 		}
 		switch isUnknown := errors.As(err, &unknown); {

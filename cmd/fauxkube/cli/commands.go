@@ -63,10 +63,10 @@ const (
 	readsCluster inputKinds = 1 << iota
 	readsSettings
 	readsManifests
-	readsCharts
+	readsDeployments
 
 	readsScenarios = readsCluster | readsSettings
-	readsAll       = readsScenarios | readsManifests | readsCharts
+	readsAll       = readsScenarios | readsManifests | readsDeployments
 )
 
 // seeding says how many seeds a command runs.

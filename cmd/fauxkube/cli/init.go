@@ -29,7 +29,7 @@ type initFlags struct {
 func initCommand(a *app) *cobra.Command {
 	f := &initFlags{}
 	c := &cobra.Command{
-		Use:   "init (-f MANIFEST... | -k FOLDER | --examples)",
+		Use:   "init (-f MANIFEST... | -k FOLDER | --chart FOLDER | --examples)",
 		Short: "Write a first scenario for your manifests, or the examples of the manual",
 		Long: `Write a scenario that applies your manifests, waits until they are ready, and restarts
 each workload. It refers to your files, so it tests their current content. init runs
@@ -39,7 +39,7 @@ run are named in spec.controllers.
 ` + starter.SchemaFile + ` is written beside it. Editors with the YAML language server
 use that file to complete and check the scenario. No file is overwritten.
 
-For a Helm chart, save the output of helm template in a file, and give that to -f.
+With --chart, a helm step installs the chart. Add another one to test an upgrade.
 
 Exit status: 0 written; 1 the manifests do not become ready; 2 bad files or flags, or
 the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
@@ -67,7 +67,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 	f.addNamespace(ofRun)
 	for _, name := range []string{ // What a scenario can say in its file.
 		"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers", "accept-inactive",
-		"accept-unready",
+		"accept-unready", "chart", "values", "release",
 	} {
 		flags.AddFlag(ofRun.Lookup(name))
 		c.MarkFlagsMutuallyExclusive("examples", name)
@@ -78,7 +78,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 
 // writeStarter writes the first of scenarios.Starters that holds.
 func writeStarter(ctx context.Context, a *app, f *initFlags) error {
-	starters, err := f.starters(a.programs.images())
+	starters, err := f.starters(a)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func refuseStarter(a *app, f *initFlags, report *reports.Report) error {
 	return errors.Join(printSheet(a, report.Sheet()), why, errFailed)
 }
 
-func (f *initFlags) starters(programs []string) ([]*scenarios.Scenario, error) {
+func (f *initFlags) starters(a *app) ([]*scenarios.Scenario, error) {
 	if err := f.checkOrigins(); err != nil {
 		return nil, err
 	}
@@ -116,10 +116,12 @@ func (f *initFlags) starters(programs []string) ([]*scenarios.Scenario, error) {
 	case err == nil:
 		return nil, fmt.Errorf("%s exists, and init overwrites nothing; -o FILE names another file", f.output)
 	}
-	starters, err := scenarios.Starters(f.manifests, scenarios.ManifestOptions{
+	options := scenarios.ManifestOptions{
 		Nodes: int(f.nodes), AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready, Namespace: f.namespace,
-		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: programs,
-	}, filepath.Dir(f.output))
+		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
+	}
+	f.setDeployment(a, &options)
+	starters, err := scenarios.Starters(f.manifests, options, filepath.Dir(f.output))
 	if skippable, others := countUnserved(err); skippable > 0 && others == 0 {
 		return nil, fmt.Errorf("%w; if the application works without such objects, --accept-inactive KIND leaves them out", err)
 	}
@@ -138,6 +140,9 @@ func tryStarter(ctx context.Context, a *app, f *initFlags, text []byte) (*report
 	}
 	s := source{decoded[0], f.runWords()}
 	s.scenario.Folders = a.folders
+	if err := scenarios.ExpandCharts(s.scenario, chartRenderer(a)); err != nil {
+		return nil, err
+	}
 	if err := scenarios.Check(s.scenario); err != nil {
 		return nil, err
 	}

@@ -31,15 +31,17 @@ type manifestFlags struct {
 	charts         []string // At most one is allowed.
 	values         []string
 	release        string
+	prune          string
 }
 
 func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; can be repeated")
 	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the subfolders of a folder given with -f")
 	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; can be repeated")
-	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install; needs helm on the PATH")
+	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install or upgrade; needs helm on the PATH")
 	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; can be repeated")
 	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
+	flags.StringVar(&m.prune, "prune", "", "with --cluster: delete the objects that -f and -k lack in their namespaces, if they match this label `SELECTOR`, which can be all")
 }
 
 // origins returns the files and folders that -f, -k and --chart name.
@@ -67,6 +69,9 @@ func (m *manifestFlags) originWords() (words []string) {
 	if m.release != "" {
 		words = append(words, "--release", m.release)
 	}
+	if m.prune != "" {
+		words = append(words, "--prune", m.prune)
+	}
 	return words
 }
 
@@ -77,6 +82,8 @@ func (m *manifestFlags) checkOrigins() error {
 		return errors.New("-R goes with -f FOLDER")
 	case len(m.charts) == 0 && (len(m.values) > 0 || m.release != ""):
 		return errors.New("--values and --release go with --chart")
+	case m.prune != "" && len(m.manifests)+len(m.kustomizations) == 0:
+		return errors.New("--prune goes with -f or -k")
 	case len(m.charts) > 1:
 		return errors.New("--chart can be given only once: make the charts dependencies of one chart")
 	case slices.Contains(m.origins(), ""):
@@ -125,19 +132,11 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 			return nil, err
 		}
 	}
-	var notes []reports.Note
-	if len(f.charts) > 0 {
-		options.Chart = f.charts[0]
-		options.RenderChart = func(apiVersions []string) (data []byte, err error) {
-			data, notes, err = renderChart(a, f, apiVersions)
-			return data, err
-		}
-	}
+	f.setDeployment(a, &options)
 	s, err := scenarios.FromManifests(f.manifests, options)
 	if err != nil {
 		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
-	s.AddNote(notes...)
 	warnOfNodes(a, s)
 	if err := f.changes.apply(s); err != nil {
 		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")
@@ -220,7 +219,31 @@ const (
 	codeChartNotKept     reports.Code = "chart-not-kept"
 )
 
-// renderChart prints helm's warnings, which stay out of reports because they can quote values.
+// setDeployment gives the options what the flags say about the chart and about pruning.
+func (m *manifestFlags) setDeployment(a *app, o *scenarios.ManifestOptions) {
+	if o.Prune = m.prune; len(m.charts) > 0 {
+		o.Chart, o.Values, o.Release, o.Helm = m.charts[0], m.values, m.release, chartRenderer(a)
+	}
+}
+
+// chartRenderer renders the charts that Helm deploys.
+func chartRenderer(a *app) scenarios.ChartRenderer {
+	return func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
+		result, err := renderShipped(a.ctx, helm.Release{
+			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
+			Installed: r.Installed, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
+		})
+		if err != nil {
+			return scenarios.RenderedChart{}, err
+		}
+		if err := result.CheckSize(); err != nil {
+			return scenarios.RenderedChart{}, &format.Error{File: r.Chart, What: err.Error()}
+		}
+		return scenarios.RenderedChart{Manifests: []byte(result.Manifests), Release: result.Release, HelmMajor: result.Major, Notes: chartNotes(a, result)}, nil
+	}
+}
+
+// renderChart renders a chart without a release.
 func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
 	result, err := renderShipped(a.ctx, helm.Release{
 		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
@@ -229,6 +252,11 @@ func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes 
 	if err != nil {
 		return nil, nil, err
 	}
+	return []byte(result.Manifests), chartNotes(a, result), nil
+}
+
+// chartNotes prints helm's warnings, which stay out of reports because they can quote values.
+func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
 	if result.Warnings != "" {
 		_, _ = fmt.Fprintln(a.err, "helm: "+result.Warnings)
 	}
@@ -244,7 +272,7 @@ func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes 
 			Message: fmt.Sprintf("the rendered chart could not be kept, so its random values will differ when this command is repeated: %v", result.NotKept),
 		})
 	}
-	return []byte(result.Manifests), notes, nil
+	return notes
 }
 
 // adviseSkipping adds to an error the flags that leave out objects of kinds that are not served. It does so only if the command has

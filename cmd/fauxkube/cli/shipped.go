@@ -3,7 +3,10 @@ package cli
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
@@ -64,9 +67,17 @@ func isShipped(file string) bool {
 
 // renderShipped is helm.Render. The result is shipped to pods, which have no helm and must all get the same random values.
 func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
-	type rendered struct{ Manifests, RemoteSchema, NotKept string }
+	type rendered struct {
+		Manifests, RemoteSchema, NotKept, Release string
+		Major, RecordBytes                        int
+	}
+	request, err := json.Marshal(r)
+	if err != nil {
+		return nil, err
+	}
+	key := inputs.Key{Kind: inputs.Chart, Name: r.Chart, From: fmt.Sprintf("%x", sha256.Sum256(request))} // A chart can be rendered in several ways.
 	var warnings string
-	kept, err := inputs.Derive(inputs.Key{Kind: inputs.Chart, Name: r.Chart}, func() (kept rendered, err error) {
+	kept, err := inputs.Derive(key, func() (kept rendered, err error) {
 		result, err := helm.Render(ctx, r)
 		if err != nil {
 			return kept, err
@@ -75,9 +86,10 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 			kept.NotKept = result.NotKept.Error()
 		}
 		kept.Manifests, kept.RemoteSchema = result.Manifests, result.RemoteSchema
+		kept.Release, kept.Major, kept.RecordBytes = result.Release, result.Major, result.RecordBytes
 		return kept, nil
 	})
-	result := &helm.Result{Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema}
+	result := &helm.Result{Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema, Release: kept.Release, Major: kept.Major, RecordBytes: kept.RecordBytes}
 	if kept.NotKept != "" {
 		result.NotKept = errors.New(kept.NotKept)
 	}

@@ -171,6 +171,9 @@ func loadOne(a *app, argument string, l changes) ([]source, error) {
 		if err := l.apply(s); err != nil {
 			return nil, err
 		}
+		if err := scenarios.ExpandCharts(s, chartRenderer(a)); err != nil {
+			return nil, err
+		}
 		problems = append(problems, scenarios.Check(s))
 		sources = append(sources, source{s, slices.Concat([]string{argument}, folderFlags(a), l.words())})
 	}

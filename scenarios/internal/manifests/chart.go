@@ -20,12 +20,10 @@ import (
 )
 
 // A chart is installed as by helm install without --wait (pkg/action/install.go and hooks.go of Helm v4.2): definitions, the hooks
-// pre-install, the other objects, the hooks post-install. helm template has already sorted objects and hooks by kind.
+// pre-install, the other objects, the hooks post-install. helm template has already sorted objects and hooks by kind. Upgrades and
+// rollbacks run their own hooks, leave the folder crds alone, and remove objects: see release.go.
 
 const (
-	preInstall  = "pre-install"
-	postInstall = "post-install"
-
 	beforeCreation = "before-hook-creation"
 	hookSucceeded  = "hook-succeeded"
 
@@ -39,7 +37,17 @@ type chart struct {
 	objects []kubectl.Manifest
 	// before and after are the hooks in the order in which they run.
 	before, after []hook
+	// earlier are the hooks of earlier steps, which may still exist.
+	earlier   []hook
+	operation operation
+	// release is nil if the chart is only rendered, as by Argo CD.
+	release *release
+	// lenient says that unknown fields are dropped, as with Helm 3.
+	lenient bool
 }
+
+func (c *chart) preEvent() string  { return "pre-" + string(c.operation) }
+func (c *chart) postEvent() string { return "post-" + string(c.operation) }
 
 type hook struct {
 	kubectl.Manifest
@@ -63,8 +71,9 @@ func objectsOf(hooks []hook) (objects []kubectl.Manifest) {
 
 // head is what Helm looks at to sort a document.
 type head struct {
-	Kind     string
-	Metadata struct {
+	APIVersion string `yaml:"apiVersion"`
+	Kind       string
+	Metadata   struct {
 		Name        string
 		Annotations map[string]string
 	}
@@ -79,37 +88,77 @@ func (h *head) list(annotation string) (words []string, ok bool) {
 	return words, ok
 }
 
-// readChart renders the chart, and sorts its documents. Hooks that an installation does not run are not decoded.
-func (r *reader) readChart(o Options) {
-	if o.RenderChart == nil {
-		r.problems = append(r.problems, fmt.Errorf("%s: the options have a Chart and no RenderChart", o.Chart))
-		return
-	}
-	data, err := o.RenderChart(apiVersions(r.resources))
-	r.problems, data = append(r.problems, err), format.Text(data)
-	r.scenario.Source = append(r.scenario.Source, data...)
-	kubectl.ExpectDefinitions(data, r.resources)
-	var notRun, templated []string
-	isTemplate := false
-	for _, d := range stream.Split(data) {
+// chartDocument is a document of helm's output. Without a comment on its source, it is neither a template nor in the folder crds.
+type chartDocument struct {
+	text               []byte
+	chart              string
+	isTemplate, inCRDs bool
+}
+
+func chartDocuments(data []byte) (all []chartDocument) {
+	var last chartDocument
+	for _, d := range stream.Split(format.Text(data)) {
 		if source, ok := bytes.CutPrefix(d.Text, []byte("# Source: ")); ok { // Later documents of a file in crds have no such line.
 			source, _, _ = bytes.Cut(source, []byte("\n"))
-			name, _, _ := bytes.Cut(source, []byte("/"))
-			r.chart.name, isTemplate = string(name), bytes.Contains(source, []byte("/templates/"))
+			last.chart, _, _ = strings.Cut(string(source), "/")
+			last.isTemplate = bytes.Contains(source, []byte("/templates/"))
+			last.inCRDs = !last.isTemplate
 		}
+		last.text = d.Text
+		all = append(all, last)
+	}
+	return all
+}
+
+// readChart renders the chart, and sorts its documents.
+func (r *reader) readChart(o Options) {
+	if data, err := r.render(o); err != nil {
+		r.problems = append(r.problems, err)
+	} else {
+		r.decodeChart(o.Chart, data)
+	}
+}
+
+// decodeChart sorts the documents of a chart. Hooks that do not run are not decoded.
+func (r *reader) decodeChart(path string, data []byte) {
+	c := &r.chart
+	defer func() { c.lenient = false }() // Other inputs are decoded strictly.
+	r.scenario.Source = append(r.scenario.Source, format.Text(data)...)
+	// A dump without any definitions does not show which ones the installation has created.
+	defines := c.operation == installing || c.release.imported && len(r.target.definitions()) == 0
+	documents := slices.DeleteFunc(chartDocuments(data), func(d chartDocument) bool { return d.inCRDs && !defines })
+	for _, d := range documents {
+		kubectl.ExpectDefinitions(d.text, r.resources)
+	}
+	var notRun, templated []string
+	var owned []api.Object
+	for _, d := range documents {
+		c.name = d.chart
 		var h head
-		_ = yaml.Unmarshal(d.Text, &h) // Decoding the objects reports what is wrong.
+		_ = yaml.Unmarshal(d.text, &h) // Decoding the objects reports what is wrong.
 		events, isHook := h.list(helmHook)
-		if isHook && !slices.Contains(events, preInstall) && !slices.Contains(events, postInstall) {
+		if isHook && !slices.Contains(events, c.preEvent()) && !slices.Contains(events, c.postEvent()) {
 			notRun = append(notRun, fmt.Sprintf("%s %s (%s)", strings.ToLower(h.Kind), h.Metadata.Name, strings.Join(events, ", ")))
 			continue
 		}
-		for _, m := range r.decode(folders.File{Path: o.Chart, Data: d.Text}, false, true) {
-			r.chart.add(m, &h)
-			if isTemplate && m.Resource() == api.CustomResourceDefinitions {
+		r.defineFromDump(&h)
+		for _, m := range r.decode(folders.File{Path: path, Data: d.text}, false, true) {
+			if c.release != nil && !isHook && !d.inCRDs {
+				var err error
+				if m, err = c.release.own(m); err != nil {
+					r.problems = append(r.problems, err)
+					continue
+				}
+				owned = append(owned, m.Object())
+			}
+			c.add(m, &h)
+			if d.isTemplate && m.Resource() == api.CustomResourceDefinitions && c.operation == installing {
 				templated = append(templated, m.Object().GetName())
 			}
 		}
+	}
+	if c.release != nil {
+		r.replaceObjects(path, owned)
 	}
 	r.scenario.AddNote(r.chart.lateDefinitions(templated)...)
 	for _, hooks := range [][]hook{r.chart.before, r.chart.after} {
@@ -119,7 +168,7 @@ func (r *reader) readChart(o Options) {
 	}
 	if len(notRun) > 0 {
 		r.scenario.AddNote(reports.Note{
-			Kind: reports.Skipped, Code: codeHooksNotRun, Message: "hooks that are not run, because they are no part of an installation: " + strings.Join(notRun, ", "),
+			Kind: reports.Skipped, Code: codeHooksNotRun, Message: "hooks that are not run by helm " + string(c.operation) + ": " + strings.Join(notRun, ", "),
 		})
 	}
 }
@@ -154,10 +203,10 @@ func (c *chart) add(m kubectl.Manifest, h *head) {
 	if !given {
 		policies = []string{beforeCreation}
 	}
-	if slices.Contains(events, preInstall) {
+	if slices.Contains(events, c.preEvent()) {
 		c.before = append(c.before, hook{m, weight, policies})
 	}
-	if slices.Contains(events, postInstall) {
+	if slices.Contains(events, c.postEvent()) {
 		c.after = append(c.after, hook{m, weight, policies})
 	}
 }
@@ -176,17 +225,11 @@ func (i *installer) runHooks(event string, hooks []hook) {
 	var done []kubectl.Manifest
 	names := map[string]int{}
 	for _, h := range hooks {
-		name, lines := event+" "+identity(h.Manifest), []string{"create -f -"}
+		name := event + " " + identity(h.Manifest)
 		if names[name]++; names[name] > 1 {
 			name += " " + strconv.Itoa(names[name])
 		}
-		if i.created[identity(h.Manifest)] {
-			lines = []string{"apply -f -"} // Helm v4 creates with server-side apply, which also updates.
-			if h.isDeleted(beforeCreation) {
-				lines = []string{"delete --ignore-not-found -f -", "create -f -"}
-			}
-		}
-		i.add(name, []kubectl.Manifest{h.Manifest}, lines...)
+		i.add(name, []kubectl.Manifest{h.Manifest}, i.hookLines(h)...)
 		if h.runs() && !tolerates(i.scenario.Spec.AcceptUnready, h.Object()) {
 			i.await(name, h)
 		}
@@ -195,6 +238,25 @@ func (i *installer) runHooks(event string, hooks []hook) {
 		}
 	}
 	i.add("delete "+event+" hooks", done, "delete --ignore-not-found -f - --timeout="+hookTimeout.String())
+}
+
+// hookLines returns the commands that create a hook. Server-side apply also updates one that exists, whereas Helm 3 fails.
+func (i *installer) hookLines(h hook) []string {
+	create, isImported := "create -f -", slices.Contains(i.run.Cluster.roots(), i.run.Cluster.object(refOf(h.Object())))
+	isAssumed := !isImported && i.run.Cluster.object(refOf(h.Object())) != nil
+	exists := i.created[identity(h.Manifest)] || isImported
+	if i.release != nil && i.release.serverSide {
+		if create = applyAsHelm; isImported {
+			create += " --force-conflicts" // A dump has no managedFields.
+		}
+	}
+	switch {
+	case isAssumed, exists && h.isDeleted(beforeCreation):
+		return []string{"delete --ignore-not-found -f -", create}
+	case exists && i.release == nil:
+		return []string{"apply -f -"}
+	}
+	return []string{create}
 }
 
 func (i *installer) await(name string, h hook) {

@@ -23,6 +23,7 @@ import (
 
 // Cluster is an imported cluster to which manifests are applied. A nil one is empty.
 type Cluster struct {
+	Deployed
 	Baseline *baseline.Baseline
 	// Define adds its custom kinds to a table.
 	Define func(*api.Table)
@@ -154,7 +155,7 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 		return err
 	}
 	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
-	s.Spec.Steps = append(s.Spec.Steps, steps...)
+	s.Spec.Steps = slices.Concat(s.Spec.Steps, steps, in.chart.adoptData(run))
 	return err
 }
 

@@ -40,6 +40,8 @@ type inputs struct {
 	// plain are the objects of files and kustomizations.
 	plain []kubectl.Manifest
 	chart chart
+	// removed are the objects that an upgrade or pruning deletes.
+	removed []api.Object
 	// programs are Options.Programs. samples wait for them, and come from those of origins that have samplePaths.
 	programs, samplePaths []string
 	samples               []kubectl.Manifest
@@ -72,11 +74,14 @@ type reader struct {
 	resources *api.Table
 	namespace string
 	problems  []error
+	// target is the cluster that a chart is rendered for, with its releases.
+	target   *Cluster
+	releases releases
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
 func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
-	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace}
+	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster}
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}
@@ -202,6 +207,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 	s := r.scenario
 	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
+		Lenient: r.chart.lenient,
 		Skipped: func(file string, kind *api.ErrNotServed, raw map[string]any) {
 			r.skipped = append(r.skipped, skippedObject{file, kind, raw})
 		},

@@ -20,6 +20,8 @@ type installer struct {
 	run      Runner
 	// created are the objects of the steps so far, by kind and key.
 	created map[string]bool
+	// release is nil unless Helm writes the objects.
+	release *release
 	// after delays the next step.
 	after format.After
 	err   error
@@ -27,6 +29,10 @@ type installer struct {
 
 // install adds the steps that create the objects. The one for most of them is called "apply".
 func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
+	if run.namedChart != nil {
+		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.namedChart})
+		return nil
+	}
 	s.WithoutNamespace = map[reports.Ref]bool{}
 	for _, m := range in.all() {
 		if m.OmitsNamespace() {
@@ -35,7 +41,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	}
 	s.AddNote(tooLongNotes(in.plain)...)
 	policies := policiesAmong(slices.Concat(in.plain, in.chart.objects))
-	if !o.Inline && !o.generates() && in.generatedNames == 0 && !in.rewritten && len(policies) == 0 {
+	if !o.Inline && !o.generates() && in.generatedNames == 0 && !in.rewritten && len(policies)+len(in.removed) == 0 {
 		line := applyLine(in.paths, o.Namespace)
 		if o.Recursive {
 			line += " -R"
@@ -46,28 +52,30 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	if o.Inline {
 		s.FromCluster, s.Read = false, nil
 	}
-	i := &installer{scenario: s, run: run, created: map[string]bool{}}
+	i := &installer{scenario: s, run: run, created: map[string]bool{}, release: in.chart.release}
+	for _, h := range in.chart.earlier {
+		i.created[identity(h.Manifest)] = true
+	}
 	definitions, plain := splitDefinitions(in.plain)
 	ofChart, objects := splitDefinitions(in.chart.objects)
 	i.define(append(definitions, ofChart...))
-	line := applyLine([]string{"-"}, o.Namespace)
+	lines := []string{applyLine([]string{"-"}, o.Namespace)}
 	i.addPolicies(policies)
 	noteUnchecked(s, slices.Concat(definitions, ofChart, policies))
 	if o.Chart == "" {
 		objects = plain
 	} else {
-		i.add("manifests", plain, line)
-		i.runHooks(preInstall, in.chart.before)
-		if line = "apply -f -"; slices.ContainsFunc(objects, kubectl.Manifest.TooLongToApply) {
-			line += " --server-side" // Helm does not write kubectl's annotation.
-		}
+		i.add("manifests", plain, lines...)
+		i.runHooks(in.chart.preEvent(), in.chart.before)
+		lines = in.chart.applyLines(objects)
 	}
 	if len(objects) == 0 { // There are only definitions.
-		objects, line = append(definitions, ofChart...), "apply -f - --server-side"
+		objects, lines = append(definitions, ofChart...), []string{"apply -f - --server-side"}
 	}
-	i.add("apply", objects, line)
+	i.add("apply", objects, lines...)
 	i.addSkipped(in.skipped, o)
-	i.runHooks(postInstall, in.chart.after)
+	i.remove(in.removed)
+	i.runHooks(in.chart.postEvent(), in.chart.after)
 	return i.err
 }
 
@@ -111,7 +119,7 @@ func (i *installer) define(definitions []kubectl.Manifest) {
 		}
 	}
 	create := "create -f -"
-	if i.run.Cluster != nil { // It may have some of them.
+	if i.run.Cluster != nil || i.run.mayHaveDefinitions { // It may have some of them.
 		create = "apply -f - --server-side --force-conflicts"
 	}
 	i.add("definitions", distinct, create, "wait --for=condition=Established crd --all --timeout=60s")

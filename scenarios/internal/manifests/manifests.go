@@ -38,6 +38,10 @@ type Options struct {
 	Kustomizations       []string
 	Chart                string
 	RenderChart          func(apiVersions []string) ([]byte, error)
+	Helm                 ChartRenderer
+	Values               []string
+	Release              string
+	Prune                string
 	Cluster              *format.Scenario
 	Retry                bool
 	Programs             []string
@@ -59,6 +63,12 @@ type Runner struct {
 	Cluster *Cluster
 	// Ending is the longest time that a run continues after its last step.
 	Ending time.Duration
+	// Helm returns the action of a helm step.
+	Helm func(ChartStep) format.Action
+	// namedChart, if set, is a helm step that takes the place of the chart's installation.
+	namedChart format.Action
+	// mayHaveDefinitions says that earlier steps may have created custom resource definitions.
+	mayHaveDefinitions bool
 }
 
 // Scenario returns a scenario that applies the manifests and expects everything in them to become ready.
@@ -95,6 +105,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
 	activateScaledObjects(s, in.all(), run)
+	if err := in.prune(s, o.Prune, run.Cluster); err != nil {
+		return nil, nil, err
+	}
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
@@ -107,7 +120,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 		retryApplying(s, within)
 	}
 	steps, notes := programSecrets(in.all(), in.programs, within, run)
-	in.addSecretSteps(s, steps)
+	if run.namedChart == nil {
+		in.addSecretSteps(s, steps)
+	}
 	s.AddNote(notes...)
 	if err := in.addSamples(s, o, within, run); err != nil {
 		return nil, nil, err

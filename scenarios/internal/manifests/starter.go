@@ -27,10 +27,16 @@ const starterRecovery = 6 * time.Minute
 
 // Starters is documented in package scenarios.
 func Starters(files []string, o Options, run Runner, folder string) ([]*format.Scenario, error) {
-	if o.Chart != "" || o.Cluster != nil || slices.Contains(files, "-") {
+	if o.Cluster != nil || slices.Contains(files, "-") {
 		return nil, errors.New("a scenario can only name manifests that are in files: save them in one")
 	}
 	o.Inline = false
+	if o.Chart != "" {
+		if len(files)+len(o.Kustomizations) > 0 {
+			return nil, errors.New("a first scenario is for a chart or for manifests: give the chart, and add kubectl steps to the result")
+		}
+		return chartStarters(o, run, folder)
+	}
 	s, in, err := build(files, o, run)
 	if err != nil {
 		return nil, err
@@ -50,12 +56,7 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	if err != nil {
 		return nil, err
 	}
-	s.Metadata.Name = NameOf(first)                     // A folder's first file is often called deployment.yaml.
-	s.Notes = nil                                       // They are about how run -f applies the objects.
-	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
-	// Known bugs of Kubernetes are not the application's.
-	s.Spec.Hunt.Ignore = []string{"stale-endpoints", "leaked-replicaset"}
-	s.AddNote(in.idleNotes()...)
+	s.Metadata.Name = NameOf(first) // A folder's first file is often called deployment.yaml.
 	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool {
 		return step.Name == "definitions" || step.Name == "policies" || step.Name == samplesStep && len(sampleLines) == 0
 	})
@@ -65,16 +66,26 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
 	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...), Retry: steps[at].Retry, Within: steps[at].Within}
 	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
+	return in.starters(s, o, run), nil
+}
+
+// starters completes a scenario whose steps name their files.
+func (in *inputs) starters(s *format.Scenario, o Options, run Runner) []*format.Scenario {
+	s.Notes = nil                                       // They are about how run -f applies the objects.
+	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
+	// Known bugs of Kubernetes are not the application's.
+	s.Spec.Hunt.Ignore = []string{"stale-endpoints", "leaked-replicaset"}
+	s.AddNote(in.idleNotes()...)
 	if o.Within == 0 { // In a file, the defaults would be deadlines of the user's.
 		s.Spec.Timeout, s.TimeoutExtensible = 0, false
 		for i := range s.Spec.Expect {
 			s.Spec.Expect[i].Within, s.Spec.Expect[i].Extensible = 0, false
 		}
 	}
-	if restarting := withRestart(s, in.plain, o.Within, run); restarting != nil {
-		return []*format.Scenario{restarting, s}, nil
+	if restarting := withRestart(s, slices.Concat(in.plain, in.chart.objects), o.Within, run); restarting != nil {
+		return []*format.Scenario{restarting, s}
 	}
-	return []*format.Scenario{s}, nil
+	return []*format.Scenario{s}
 }
 
 // definingSteps returns the steps that establish the definitions of custom resources. As with the real kubectl, custom objects that are

@@ -31,6 +31,10 @@ type chart struct {
 	// present are the names of the charts below this one.
 	present      []string
 	remoteSchema string
+	// openSchema names a schema that refers to any other document, which may be a file outside of the chart.
+	openSchema string
+	// fileBytes is the size of all files.
+	fileBytes int64
 	// own is a hash of the files that helm renders, and others of those that a template can only read through .Files.
 	own, others hash.Hash
 	// usesFiles says that one of the former contains the word.
@@ -130,6 +134,7 @@ func (c *chart) addFile(file, name string) error {
 		return err
 	}
 	size, err := opened.Seek(0, io.SeekCurrent)
+	c.fileBytes += size
 	_, _ = fmt.Fprintf(sum, "%d %q\n", size, name)
 	return err
 }
@@ -151,6 +156,9 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 		var schema any
 		if json.Unmarshal(read(), &schema) == nil && refersToURL(schema, false) {
 			c.remoteSchema = name
+		}
+		if refersToURL(schema, true) {
+			c.openSchema = name
 		}
 	case path.Ext(name) == ".tgz" && path.Base(path.Dir(name)) == "charts":
 		c.inspectArchive(name, content, depth)

@@ -14,9 +14,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -32,6 +32,11 @@ type Release struct {
 	Namespace   string
 	KubeVersion string
 	APIVersions []string
+	// Installed are the releases in the namespace. One of them is rendered for an upgrade.
+	Installed []string
+	// Files, if not nil, has the files of Chart and Values, and helm reads no others.
+	Files    map[string][]byte
+	confined bool
 }
 
 // Result is a rendered chart.
@@ -39,6 +44,11 @@ type Result struct {
 	Manifests string `json:"manifests"`
 	// Warnings is what helm wrote to standard error.
 	Warnings string `json:"warnings,omitempty"`
+	// Release is the name of the release, and Major the version of helm, or 0.
+	Release string `json:"release"`
+	Major   int    `json:"major"`
+	// RecordBytes estimates the size of Helm's Secret for a large release.
+	RecordBytes int `json:"-"`
 	// RemoteSchema names a schema of values that refers to a URL. If there is one, the values were not validated.
 	RemoteSchema string `json:"-"`
 	// NotKept says why the result could not be kept, or is nil.
@@ -47,9 +57,18 @@ type Result struct {
 
 // Render renders a chart, or returns the result that was kept.
 func Render(ctx context.Context, r Release) (*Result, error) {
+	if r.Files != nil {
+		return renderFiles(ctx, r)
+	}
 	c, err := readChart(r.Chart)
 	if err != nil {
 		return nil, err
+	}
+	if r.confined {
+		c.remoteSchema = c.openSchema
+	}
+	if r.Name == "" {
+		r.Name = strings.ToLower(strings.ReplaceAll(c.Name, "_", "-"))
 	}
 	var values [][]byte
 	for _, path := range r.Values {
@@ -67,18 +86,20 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		return nil, err
 	}
 	arguments := r.arguments(c)
-	key := sha256.Sum256(fmt.Appendf(c.digest(values), "%q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
+	// The key begins with the version of Result.
+	key := sha256.Sum256(fmt.Appendf(c.digest(values), "2 %q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
 	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
 	if err != nil {
 		return nil, err
 	}
 	result.RemoteSchema = c.remoteSchema
+	result.RecordBytes = recordBytes(ctx, program, c, result.Manifests, values) // It also depends on files that the key leaves out.
 	return result, nil
 }
 
 const notDownloaded = "a run reads files only, so that it can be repeated: download it first"
 
-var errNoHelm = errors.New("--chart needs the program helm, which is not on the PATH: install it with your package manager, " +
+var errNoHelm = errors.New("a chart needs the program helm, which is not on the PATH: install it with your package manager, " +
 	"such as `brew install helm` or `snap install helm --classic`, or see https://helm.sh/docs/intro/install/")
 
 func find() (string, os.FileInfo, error) {
@@ -92,13 +113,12 @@ func find() (string, os.FileInfo, error) {
 
 // arguments returns those that follow the chart, except the files of values.
 func (r Release) arguments(c *chart) []string {
-	name := r.Name
-	if name == "" {
-		name = strings.ToLower(strings.ReplaceAll(c.Name, "_", "-"))
-	}
-	arguments := []string{"--name-template", name, "--namespace", r.Namespace, "--kube-version", r.KubeVersion}
+	arguments := []string{"--name-template", r.Name, "--namespace", r.Namespace, "--kube-version", r.KubeVersion}
 	for _, version := range r.APIVersions {
 		arguments = append(arguments, "--api-versions", version)
+	}
+	if slices.Contains(r.Installed, r.Name) {
+		arguments = append(arguments, "--is-upgrade")
 	}
 	if c.remoteSchema != "" {
 		arguments = append(arguments, "--skip-schema-validation") // helm would fetch the schema.
@@ -122,9 +142,8 @@ func (r Release) run(ctx context.Context, program string, c *chart, arguments []
 		arguments, names = append(arguments, "--values", path), append(names, path, r.Values[i])
 	}
 	var out, said bytes.Buffer
-	command := exec.CommandContext(ctx, program, append([]string{"template", c.path}, arguments...)...)
-	command.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false")
-	command.Stdout, command.Stderr, command.WaitDelay = &out, &said, time.Second
+	command := offline(ctx, program, append([]string{"template", c.path}, arguments...)...)
+	command.Stdout, command.Stderr = &out, &said
 	err = command.Run()
 	message := strings.TrimSpace(strings.NewReplacer(append(names, "--debug flag", "helm template --debug")...).Replace(said.String()))
 	switch {
@@ -138,5 +157,5 @@ func (r Release) run(ctx context.Context, program string, c *chart, arguments []
 	case out.Len() > format.MaxFileBytes:
 		return nil, &format.Error{File: r.Chart, What: fmt.Sprintf("the rendered chart is larger than %d MiB, which is the most that is read", format.MaxFileBytes>>20)}
 	}
-	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message}, nil
+	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message, Release: r.Name, Major: majorVersion(ctx, program)}, ctx.Err()
 }

@@ -37,6 +37,8 @@ var keptAnnotations = []struct {
 	{"deployment.kubernetes.io/", "revision-history", isNames},
 	{"endpoints.kubernetes.io/", "last-change-trigger-time", isTime},
 	{"fauxkube.dev/", "provisioning-time", isAmount},
+	{"helm.sh/", "resource-policy", oneOf("keep")},
+	{"meta.helm.sh/", "release-name release-namespace", isNames},
 	{"karpenter.sh/", "do-not-disrupt", isAmount},
 	{"kubernetes.io/", "config.hash config.mirror config.source ingress.class service-account.name service-account.uid", isNames},
 	{"kwok.x-k8s.io/", "node", oneOf("fake")},

@@ -1,0 +1,138 @@
+package helm
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+)
+
+// offline returns a command of helm that knows no cluster.
+func offline(ctx context.Context, program string, arguments ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, program, arguments...)
+	command.Env, command.WaitDelay = append(os.Environ(), "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false"), time.Second
+	return command
+}
+
+// majorVersion returns 0 if the program does not say.
+func majorVersion(ctx context.Context, program string) (major int) {
+	out, _ := offline(ctx, program, "version", "--short").Output()
+	_, _ = fmt.Sscanf(strings.TrimPrefix(string(out), "v"), "%d.", &major)
+	return major
+}
+
+// renderFiles renders a release whose files are in memory.
+func renderFiles(ctx context.Context, r Release) (*Result, error) {
+	folder, err := os.MkdirTemp("", "fauxkube-chart-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(folder) }()
+	for name, data := range r.Files {
+		if !filepath.IsLocal(name) {
+			return nil, fmt.Errorf("%s is outside of the chart", name)
+		}
+		path := filepath.Join(folder, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), privateFolder), os.WriteFile(path, data, privateFile)); err != nil {
+			return nil, err
+		}
+	}
+	copied := r
+	copied.Chart, copied.Values, copied.Files, copied.confined = filepath.Join(folder, r.Chart), nil, nil, true
+	for _, name := range r.Values {
+		copied.Values = append(copied.Values, filepath.Join(folder, name))
+	}
+	result, err := Render(ctx, copied)
+	if err != nil {
+		return nil, errors.New(strings.ReplaceAll(err.Error(), folder+string(filepath.Separator), "")) //wording:allow only shortens paths
+	}
+	return result, nil
+}
+
+// CheckSize returns an error if Helm could not store the release.
+func (r *Result) CheckSize() error {
+	if r.RecordBytes <= corev1.MaxSecretSize {
+		return nil
+	}
+	return fmt.Errorf("helm cannot store this release: its Secret would have about %d KiB, and the limit is 1 MiB; list large files in .helmignore", r.RecordBytes>>10)
+}
+
+// record has the large parts of what Helm stores about a release. Subcharts are not among them.
+type record struct {
+	Files     [][]byte
+	Values    []json.RawMessage
+	Manifests []string
+}
+
+// recordBytes estimates the result of encodeRelease in Helm's pkg/storage/driver. It returns 0 for a chart that is far below the limit.
+func recordBytes(ctx context.Context, program string, c *chart, manifests string, values [][]byte) int {
+	if c.fileBytes+c.unpackedBytes+int64(len(manifests)+len(bytes.Join(values, nil))) < corev1.MaxSecretSize/2 {
+		return 0
+	}
+	var r record
+	for document := range strings.SplitSeq(manifests, "# Source: ") {
+		if source, _, _ := strings.Cut(document, "\n"); strings.Contains(source, "/templates/") {
+			r.Manifests = append(r.Manifests, document)
+		}
+	}
+	for _, data := range values {
+		r.addValues(data)
+	}
+	r.addArchive(archiveOf(ctx, program, c.path))
+	var packed bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression)
+	_ = errors.Join(json.NewEncoder(w).Encode(r), w.Close()) // A buffer takes everything.
+	return base64.StdEncoding.EncodedLen(packed.Len())
+}
+
+func (r *record) addValues(data []byte) {
+	if values, err := yaml.YAMLToJSON(data); err == nil {
+		r.Values = append(r.Values, values)
+	}
+}
+
+// archiveOf returns a chart as a .tgz file, without what .helmignore lists. It returns nil if helm cannot pack it.
+func archiveOf(ctx context.Context, program, path string) (data []byte) {
+	if data, err := os.ReadFile(path); err == nil {
+		return data
+	}
+	folder, err := os.MkdirTemp("", "fauxkube-chart-")
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = os.RemoveAll(folder) }()
+	_ = offline(ctx, program, "package", path, "--destination", folder).Run()
+	if entries, _ := os.ReadDir(folder); len(entries) == 1 {
+		data, _ = os.ReadFile(filepath.Join(folder, entries[0].Name()))
+	}
+	return data
+}
+
+func (r *record) addArchive(data []byte) {
+	unpacked, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return
+	}
+	archive := tar.NewReader(io.LimitReader(unpacked, maxUnpackedBytes))
+	for header, err := archive.Next(); err == nil; header, err = archive.Next() {
+		content, _ := io.ReadAll(archive)
+		if _, name, _ := strings.Cut(header.Name, "/"); name == "values.yaml" {
+			r.addValues(content)
+		} else if !strings.HasPrefix(name, "charts/") {
+			r.Files = append(r.Files, content)
+		}
+	}
+}

@@ -1,0 +1,135 @@
+package manifests
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const codeObjectsRemoved reports.Code = "objects-removed"
+
+// Deployed is what only the dump says about deployments. A twin adds objects, and drops definitions and references to missing owners.
+type Deployed struct {
+	// Version is that of the API server, or empty.
+	Version string
+	// unowned are the objects that no controller has made.
+	unowned []reports.Ref
+	defined []*apiextensionsv1.CustomResourceDefinition
+}
+
+// DeployedIn reads a dump.
+func DeployedIn(d *dump.Dump) Deployed {
+	result := Deployed{Version: d.ServerVersion}
+	for _, o := range d.Objects {
+		if definition, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok {
+			result.defined = append(result.defined, definition)
+		} else if len(o.GetOwnerReferences()) == 0 {
+			result.unowned = append(result.unowned, refOf(o))
+		}
+	}
+	return result
+}
+
+// roots returns the objects of the twin that the dump has without an owner.
+func (c *Cluster) roots() (all []api.Object) {
+	if c == nil {
+		return nil
+	}
+	for _, ref := range c.unowned {
+		if o := c.object(ref); o != nil {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+func (c *Cluster) definitions() []*apiextensionsv1.CustomResourceDefinition {
+	if c == nil {
+		return nil
+	}
+	return c.defined
+}
+
+// prune finds what kubectl apply --prune -l would delete in the namespaces of the manifests.
+func (in *inputs) prune(s *format.Scenario, text string, c *Cluster) error {
+	if text == "" {
+		return nil
+	}
+	if c == nil || len(in.plain) == 0 {
+		return errors.New("--prune goes with -f or -k, and with a dump for --cluster")
+	}
+	selector, err := labels.Parse(text)
+	if err != nil || selector.Empty() {
+		return fmt.Errorf("--prune %q: want a label selector, such as app=shop, or the word all", text)
+	}
+	wanted, namespaces := map[reports.Ref]bool{}, map[string]bool{}
+	for _, m := range in.all() {
+		wanted[refOf(m.Object())] = true
+	}
+	for _, m := range in.plain {
+		namespaces[m.Object().GetNamespace()] = m.Resource().Namespaced
+	}
+	for _, o := range c.roots() {
+		if namespaces[o.GetNamespace()] && !wanted[refOf(o)] && isPrunable(o) && (text == "all" || selector.Matches(labels.Set(o.GetLabels()))) {
+			in.removed = append(in.removed, o)
+		}
+	}
+	if len(in.removed) == 0 {
+		s.AddNote(reports.Note{Kind: reports.Remark, Code: codeObjectsRemoved, Message: "--prune " + text + " removed nothing"})
+	}
+	s.Source = append(s.Source, "\n# prune "+text...)
+	return nil
+}
+
+// isPrunable reports whether an object without an owner came from a manifest. Server-side apply leaves no annotation, so that is only
+// required for the kinds that controllers create without owning them, often with copied labels.
+func isPrunable(o api.Object) bool {
+	madeByControllers := []string{"Endpoints", "EndpointSlice", "PersistentVolumeClaim", "Lease", "Secret", "ConfigMap", "ServiceAccount", "Pod"}
+	annotations, kind := o.GetAnnotations(), api.ResourceOf(o).Kind
+	if annotations[releaseName] != "" || annotations[helmHook] != "" || kind == "Service" && api.KeyOf(o) == "default/kubernetes" {
+		return false
+	}
+	return annotations[corev1.LastAppliedConfigAnnotation] != "" || !slices.Contains(madeByControllers, kind)
+}
+
+func titleOf(o api.Object) string {
+	return strings.ToLower(api.ResourceOf(o).Kind) + " " + api.KeyOf(o)
+}
+
+// targetOf returns the arguments with which kubectl names an object.
+func targetOf(o api.Object) string {
+	r := api.ResourceOf(o)
+	words := []string{strings.TrimSuffix(r.Name+"."+r.Group, "."), o.GetName()}
+	if r.Namespaced {
+		words = append(words, "-n", o.GetNamespace())
+	}
+	return layout.Command(words...)
+}
+
+// remove adds a step that deletes objects in the background, and a note that names them.
+func (i *installer) remove(objects []api.Object) {
+	if len(objects) == 0 {
+		return
+	}
+	note := reports.Note{Kind: reports.Remark, Code: codeObjectsRemoved}
+	var lines, names []string
+	for _, o := range objects {
+		lines = append(lines, "delete "+targetOf(o)+" --ignore-not-found --wait=false")
+		note.Objects, names = append(note.Objects, refOf(o)), append(names, titleOf(o))
+	}
+	note.Subject = format.Abridge(names)
+	note.Message = "removed, because the manifests no longer have them: " + note.Subject
+	i.scenario.AddNote(note)
+	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: "remove", Do: i.run.Kubectl(lines...)})
+}
