@@ -217,6 +217,7 @@ func adviseManifests(a *app, path string, err error) error {
 const (
 	codeValuesNotChecked reports.Code = "values-not-checked"
 	codeChartNotKept     reports.Code = "chart-not-kept"
+	codeNotAsUpgrade     reports.Code = "rendered-as-installation"
 )
 
 // setDeployment gives the options what the flags say about the chart and about pruning.
@@ -264,6 +265,12 @@ func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
 		notes = append(notes, reports.Note{
 			Kind: reports.Skipped, Code: codeValuesNotChecked,
 			Message: "the chart's values were not validated, because " + result.RemoteSchema + " refers to a URL and nothing is downloaded",
+		})
+	}
+	if result.NotAsUpgrade {
+		notes = append(notes, reports.Note{
+			Kind: reports.Assumed, Code: codeNotAsUpgrade,
+			Message: "the chart's templates refuse the upgrade, assumed to be because lookup finds nothing here; they were rendered without .Release.IsUpgrade",
 		})
 	}
 	if result.NotKept != nil {

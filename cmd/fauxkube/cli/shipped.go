@@ -70,6 +70,7 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 	type rendered struct {
 		Manifests, RemoteSchema, NotKept, Release string
 		Major, RecordBytes                        int
+		NotAsUpgrade                              bool
 	}
 	request, err := json.Marshal(r)
 	if err != nil {
@@ -86,10 +87,13 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 			kept.NotKept = result.NotKept.Error()
 		}
 		kept.Manifests, kept.RemoteSchema = result.Manifests, result.RemoteSchema
-		kept.Release, kept.Major, kept.RecordBytes = result.Release, result.Major, result.RecordBytes
+		kept.Release, kept.Major, kept.RecordBytes, kept.NotAsUpgrade = result.Release, result.Major, result.RecordBytes, result.NotAsUpgrade
 		return kept, nil
 	})
-	result := &helm.Result{Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema, Release: kept.Release, Major: kept.Major, RecordBytes: kept.RecordBytes}
+	result := &helm.Result{
+		Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema,
+		Release: kept.Release, Major: kept.Major, RecordBytes: kept.RecordBytes, NotAsUpgrade: kept.NotAsUpgrade,
+	}
 	if kept.NotKept != "" {
 		result.NotKept = errors.New(kept.NotKept)
 	}

@@ -39,6 +39,8 @@ type chart struct {
 	own, others hash.Hash
 	// usesFiles says that one of the former contains the word.
 	usesFiles bool
+	// usesLookup says that a template may read objects of the cluster.
+	usesLookup bool
 	// unpackedBytes is the size of the files in the archives that were inspected.
 	unpackedBytes int64
 }
@@ -163,7 +165,9 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 	case path.Ext(name) == ".tgz" && path.Base(path.Dir(name)) == "charts":
 		c.inspectArchive(name, content, depth)
 	default:
-		c.usesFiles = c.usesFiles || mentionsFiles(read())
+		data := read()
+		c.usesFiles = c.usesFiles || mentionsFiles(data)
+		c.usesLookup = c.usesLookup || bytes.Contains(data, []byte(`lookup "`))
 	}
 }
 

@@ -49,6 +49,8 @@ type Result struct {
 	Major   int    `json:"major"`
 	// RecordBytes estimates the size of Helm's Secret for a large release.
 	RecordBytes int `json:"-"`
+	// NotAsUpgrade says that an upgrade had to be rendered as an installation. Warnings has the reason.
+	NotAsUpgrade bool `json:"-"`
 	// RemoteSchema names a schema of values that refers to a URL. If there is one, the values were not validated.
 	RemoteSchema string `json:"-"`
 	// NotKept says why the result could not be kept, or is nil.
@@ -85,10 +87,19 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	arguments := r.arguments(c)
-	// The key begins with the version of Result.
-	key := sha256.Sum256(fmt.Appendf(c.digest(values), "2 %q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
-	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
+	render := func() (*Result, error) {
+		arguments := r.arguments(c)
+		// The key begins with the version of Result.
+		key := sha256.Sum256(fmt.Appendf(c.digest(values), "2 %q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
+		return kept(fmt.Sprintf("%x", key), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
+	}
+	result, err := render()
+	if refusal := err; refusal != nil && c.usesLookup && slices.Contains(r.Installed, r.Name) {
+		r.Installed = nil // Many charts refuse an upgrade unless lookup finds their passwords.
+		if result, err = render(); err == nil {
+			result.NotAsUpgrade, result.Warnings = true, refusal.Error()
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

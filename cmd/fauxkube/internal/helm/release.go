@@ -56,9 +56,11 @@ func renderFiles(ctx context.Context, r Release) (*Result, error) {
 		copied.Values = append(copied.Values, filepath.Join(folder, name))
 	}
 	result, err := Render(ctx, copied)
+	shorten := strings.NewReplacer(folder+string(filepath.Separator), "")
 	if err != nil {
-		return nil, errors.New(strings.ReplaceAll(err.Error(), folder+string(filepath.Separator), "")) //wording:allow only shortens paths
+		return nil, errors.New(shorten.Replace(err.Error()))
 	}
+	result.Warnings = shorten.Replace(result.Warnings)
 	return result, nil
 }
 
