@@ -5,8 +5,15 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
+
+// GitOpsOptions say where the sources of Argo CD and Flux are.
+type GitOpsOptions = gitops.Options
+
+// GitOpsChart is a chart that an Application or a HelmRelease names.
+type GitOpsChart = gitops.Chart
 
 // ManifestOptions say on what manifests are tried.
 type ManifestOptions struct {
@@ -36,6 +43,8 @@ type ManifestOptions struct {
 	Stdin []byte
 	// Recursive also reads the folders in a folder, as kubectl's -R does.
 	Recursive bool
+	// GitOps, if not nil, follows the objects of Argo CD and Flux to their sources, and keeps the order of Argo CD's hooks and waves.
+	GitOps *GitOpsOptions
 	// Kustomizations are folders that are built as by kubectl's -k.
 	Kustomizations []string
 	// Chart names a Helm chart that is installed after the other manifests. RenderChart must then return what helm template

@@ -27,6 +27,7 @@ const defaultNodes = 3
 type manifestFlags struct {
 	manifests      []string
 	recursive      bool
+	gitOps         gitOpsFlags
 	kustomizations []string
 	charts         []string // At most one is allowed.
 	values         []string
@@ -37,6 +38,7 @@ func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; can be repeated")
 	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the subfolders of a folder given with -f")
 	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; can be repeated")
+	m.gitOps.add(flags)
 	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install; needs helm on the PATH")
 	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; can be repeated")
 	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
@@ -64,6 +66,8 @@ func (m *manifestFlags) originWords() (words []string) {
 	add("-k", m.kustomizations)
 	add("--chart", m.charts)
 	add("--values", m.values)
+	add("--source", m.gitOps.folders)
+	add("--skip-source", m.gitOps.skipped)
 	if m.release != "" {
 		words = append(words, "--release", m.release)
 	}
@@ -77,6 +81,8 @@ func (m *manifestFlags) checkOrigins() error {
 		return errors.New("-R goes with -f FOLDER")
 	case len(m.charts) == 0 && (len(m.values) > 0 || m.release != ""):
 		return errors.New("--values and --release go with --chart")
+	case !m.hasManifests() && len(m.gitOps.folders)+len(m.gitOps.skipped) > 0:
+		return errors.New("--source and --skip-source go with -f, -k or --chart")
 	case len(m.charts) > 1:
 		return errors.New("--chart can be given only once: make the charts dependencies of one chart")
 	case slices.Contains(m.origins(), ""):
@@ -126,6 +132,9 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 		}
 	}
 	var notes []reports.Note
+	if options.GitOps, err = gitOpsOptions(a.ctx, &f.manifestFlags, &notes); err != nil {
+		return nil, err
+	}
 	if len(f.charts) > 0 {
 		options.Chart = f.charts[0]
 		options.RenderChart = func(apiVersions []string) (data []byte, err error) {
@@ -232,6 +241,10 @@ func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes 
 	if result.Warnings != "" {
 		_, _ = fmt.Fprintln(a.err, "helm: "+result.Warnings)
 	}
+	return []byte(result.Manifests), renderingNotes(result), nil
+}
+
+func renderingNotes(result *helm.Result) (notes []reports.Note) {
 	if result.RemoteSchema != "" {
 		notes = append(notes, reports.Note{
 			Kind: reports.Skipped, Code: codeValuesNotChecked,
@@ -244,7 +257,7 @@ func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes 
 			Message: fmt.Sprintf("the rendered chart could not be kept, so its random values will differ when this command is repeated: %v", result.NotKept),
 		})
 	}
-	return []byte(result.Manifests), notes, nil
+	return notes
 }
 
 // adviseSkipping adds to an error the flags that leave out objects of kinds that are not served. It does so only if the command has

@@ -21,7 +21,7 @@ func flagPurposes() []flagPurpose {
 		{"What to do", `anonymize arrivals at at-least autoscaler budget controllers duration examples faults for keep-types label limit list load
 			maximize metric minimize name place plant pods policy process require run scheduler scheduler-program surge test ties today topic tries until vary
 			no-fixes scheduler-manifests whole-cluster window workload compare:trace`},
-		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program recursive release report restore retry
+		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program recursive release report restore retry skip-source source
 			testoverrides user-data values import:from import:kubeconfig import:context`},
 		{"Simulated cluster", "all-heartbeats cluster cost-table csi-drivers external-control-plane instance-types kube-proxies no-repair nodes operators set skip-stages stages"},
 		{"What passes", "accept accept-inactive accept-unchecked accept-unready baseline ignore only skip-refused skip-unknown-kinds strict threshold"},

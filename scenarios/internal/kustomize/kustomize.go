@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -49,7 +50,10 @@ func Build(read folders.Read, folder string) ([]byte, error) {
 			return b.output, nil
 		}
 	}
-	output, err := run(files, folder)
+	output, err := run(files, folder, types.LoadRestrictionsRootOnly)
+	if err == nil && len(bytes.TrimSpace(output)) == 0 {
+		err = &format.Error{File: folder, What: "kustomize: the result has no objects"}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +61,14 @@ func Build(read folders.Read, folder string) ([]byte, error) {
 	return output, nil
 }
 
-func run(files *fileSystem, folder string) (output []byte, err error) {
+// BuildSource is Build for Argo CD and Flux. The result may be empty, and without restrictions only read confines the files.
+func BuildSource(read folders.Read, folder string, restrictions types.LoadRestrictions) ([]byte, error) {
+	builds.Lock()
+	defer builds.Unlock()
+	return run(newFileSystem(read), folder, restrictions)
+}
+
+func run(files *fileSystem, folder string, restrictions types.LoadRestrictions) (output []byte, err error) {
 	defer func() {
 		if r := recover(); r != nil { // The library panics on some malformed input.
 			err = fmt.Errorf("%v", r)
@@ -75,13 +86,11 @@ func run(files *fileSystem, folder string) (output []byte, err error) {
 		defer openapi.ResetOpenAPI()
 	}
 	options := krusty.MakeDefaultOptions()
+	options.LoadRestrictions = restrictions
 	options.Reorder = krusty.ReorderOptionUnspecified // The same order as kubectl's, without a warning if the kustomization sets one.
 	objects, err := krusty.MakeKustomizer(options).Run(files, inside(folder))
 	if err != nil {
 		return nil, err
 	}
-	if output, err = objects.AsYaml(); err == nil && len(bytes.TrimSpace(output)) == 0 {
-		err = errors.New("the result has no objects")
-	}
-	return output, err
+	return objects.AsYaml()
 }

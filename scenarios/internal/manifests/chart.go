@@ -210,7 +210,7 @@ func (i *installer) await(name string, h hook) {
 // addSecretSteps adds the result of programSecrets. A hook that creates a Secret may be gone before the next one starts, so with hooks
 // these steps run beside the installation. The steps that are added later still follow the installation.
 func (in *inputs) addSecretSteps(s *format.Scenario, steps []format.Step) {
-	if len(steps) == 0 || len(in.chart.before)+len(in.chart.after) == 0 {
+	if len(steps) == 0 || len(in.chart.before)+len(in.chart.after) == 0 && in.sync == nil {
 		s.Spec.Steps = append(s.Spec.Steps, steps...)
 		return
 	}

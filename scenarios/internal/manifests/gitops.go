@@ -76,7 +76,14 @@ func (in *inputs) orderNotes() (notes []reports.Note) {
 			notes = append(notes, n)
 		}
 	}
-	add("Helm's hooks", " (--chart runs them)", in.plain, helmHook)
-	add("Argo CD's hooks and sync waves", "", in.all(), argoHook, argoWave)
+	plain, all := in.plain, in.all()
+	if p := in.sync; p != nil {
+		if p.annotated {
+			return nil
+		}
+		plain, all = p.given, slices.Concat(p.given, in.chart.objects)
+	}
+	add("Helm's hooks", " (--chart runs them)", plain, helmHook)
+	add("Argo CD's hooks and sync waves", "", all, argoHook, argoWave)
 	return notes
 }

@@ -46,6 +46,8 @@ type inputs struct {
 	origins               []origin
 	// skipped are the objects that were left out because their kind is not served.
 	skipped []skippedObject
+	// sync is nil unless Argo CD or Flux decides the order of plain.
+	sync *syncPlan
 }
 
 type skippedObject struct {
@@ -56,7 +58,7 @@ type skippedObject struct {
 
 // all returns the objects in the order in which they are created.
 func (in *inputs) all() []kubectl.Manifest {
-	return slices.Concat(in.plain, objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
+	return slices.Concat(in.sync.around(in.plain), objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
 }
 
 // lasting returns the objects that exist from the end of the step "apply" on.
@@ -72,6 +74,7 @@ type reader struct {
 	resources *api.Table
 	namespace string
 	problems  []error
+	roots     *roots
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -79,6 +82,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace}
 	if cluster != nil {
 		cluster.Define(r.resources)
+	}
+	if o.follows() {
+		r.roots = &roots{}
 	}
 	sources := r.readFiles(paths, o)
 	for _, folder := range o.Kustomizations {
@@ -108,12 +114,16 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, err
 	}
 	r.plain = plain
-	s.AddNote(slices.Concat(nodeNotes(r.all()), notes, r.orderNotes())...)
+	s.AddNote(slices.Concat(nodeNotes(r.all()), notes)...)
 	if err := r.assumeReferences(ran, cluster); err != nil {
 		return nil, err
 	}
+	if err := r.follow(o, cluster); err != nil {
+		return nil, err
+	}
+	s.AddNote(r.orderNotes()...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
-	if len(r.plain)+len(r.chart.objects) == 0 {
+	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
 		what := "there is no object in it that is served"
 		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
 			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
@@ -200,6 +210,7 @@ func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
 // decode returns the objects of a file. explicit refuses those that name another namespace.
 func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.Manifest {
 	s := r.scenario
+	file.Data = r.roots.take(file, generated, s.Spec.AcceptInactive)
 	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
 		Skipped: func(file string, kind *api.ErrNotServed, raw map[string]any) {

@@ -33,6 +33,9 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 			s.WithoutNamespace[refOf(m.Object())] = true
 		}
 	}
+	if in.sync != nil {
+		return in.installSynced(s, o, run)
+	}
 	s.AddNote(tooLongNotes(in.plain)...)
 	policies := policiesAmong(slices.Concat(in.plain, in.chart.objects))
 	if !o.Inline && !o.generates() && in.generatedNames == 0 && !in.rewritten && len(policies) == 0 {

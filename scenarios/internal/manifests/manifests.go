@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -35,6 +36,7 @@ type Options struct {
 	Read                 func(path string) ([]byte, error)
 	Stdin                []byte
 	Recursive            bool
+	GitOps               *gitops.Options
 	Kustomizations       []string
 	Chart                string
 	RenderChart          func(apiVersions []string) ([]byte, error)

@@ -30,7 +30,7 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	if o.Chart != "" || o.Cluster != nil || slices.Contains(files, "-") {
 		return nil, errors.New("a scenario can only name manifests that are in files: save them in one")
 	}
-	o.Inline = false
+	o.Inline, o.GitOps = false, nil
 	s, in, err := build(files, o, run)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -27,6 +28,10 @@ type Release struct {
 	Chart string
 	// Values are files; a later one takes precedence.
 	Values []string
+	// Inline are values that follow those of the files.
+	Inline [][]byte
+	// Flags are further arguments of helm template.
+	Flags []string
 	// Name is the name of the release. It is the chart's if it is empty.
 	Name        string
 	Namespace   string
@@ -61,6 +66,9 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 			return nil, err
 		}
 		values = append(values, data)
+	}
+	for _, data := range r.Inline {
+		values, r.Values = append(values, data), append(slices.Clip(r.Values), "the values of "+r.Name)
 	}
 	program, info, err := find()
 	if err != nil {
@@ -100,6 +108,7 @@ func (r Release) arguments(c *chart) []string {
 	for _, version := range r.APIVersions {
 		arguments = append(arguments, "--api-versions", version)
 	}
+	arguments = append(arguments, r.Flags...)
 	if c.remoteSchema != "" {
 		arguments = append(arguments, "--skip-schema-validation") // helm would fetch the schema.
 	}

@@ -1,0 +1,89 @@
+package cli
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
+)
+
+// gitOpsFlags say where the sources of Argo CD and Flux are.
+type gitOpsFlags struct{ folders, skipped []string }
+
+func (g *gitOpsFlags) add(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&g.folders, "source", nil, "local copy of a repository or chart that Argo CD or Flux reads, as `SOURCE=FOLDER`; can be repeated")
+	flags.StringArrayVar(&g.skipped, "skip-source", nil, "`SOURCE` or application of Argo CD or Flux to leave out, or remote for all without a folder; can be repeated")
+}
+
+// gitOpsOptions returns the options that the flags ask for. Rendering a chart adds to notes.
+func gitOpsOptions(ctx context.Context, m *manifestFlags, notes *[]reports.Note) (*scenarios.GitOpsOptions, error) {
+	o := &scenarios.GitOpsOptions{
+		Sources: map[string]string{}, Skip: m.gitOps.skipped,
+		Checkout: sync.OnceValues(func() (string, []string) { return findCheckout(ctx, m.origins()[0]) }),
+		Render: func(c scenarios.GitOpsChart) ([]byte, error) {
+			key := inputs.Key{Kind: inputs.Chart, Name: fmt.Sprintf("%s %x", c.Path, sha256.Sum256(fmt.Appendf(nil, "%q", c)))}
+			r, err := inputs.Derive(key, func() (sourceChart, error) { return renderSourceChart(ctx, c) })
+			*notes = append(*notes, r.Notes...)
+			return []byte(r.Manifests), err
+		},
+	}
+	for _, value := range m.gitOps.folders {
+		name, folder, _ := strings.Cut(value, "=")
+		if name == "" || folder == "" {
+			return nil, fmt.Errorf("--source %s: want SOURCE=FOLDER, such as github.com/example/shop=../shop", value)
+		}
+		o.Sources[name] = folder
+	}
+	return o, nil
+}
+
+type sourceChart struct {
+	Manifests string
+	Notes     []reports.Note
+}
+
+func renderSourceChart(ctx context.Context, c scenarios.GitOpsChart) (chart sourceChart, err error) {
+	result, err := helm.Render(ctx, helm.Release{
+		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: api.KubernetesVersion, APIVersions: c.APIVersions,
+	})
+	if err != nil {
+		return chart, err
+	}
+	return sourceChart{result.Manifests, renderingNotes(result)}, nil
+}
+
+// findCheckout asks git for the root of the checkout that has a path, and for its remote URLs, from which it removes credentials.
+// Without git or a checkout, both are empty.
+func findCheckout(ctx context.Context, path string) (root string, remotes []string) {
+	type checkout struct {
+		Root    string
+		Remotes []string
+	}
+	found, _ := inputs.Derive(inputs.Key{Kind: inputs.Chart, Name: "checkout of " + path}, func() (c checkout, _ error) {
+		if info, err := os.Stat(path); err != nil || !info.IsDir() {
+			path = filepath.Dir(path)
+		}
+		if up, err := exec.CommandContext(ctx, "git", "-C", path, "rev-parse", "--show-cdup").Output(); err == nil {
+			c.Root = filepath.Join(path, strings.TrimSpace(string(up)))
+		}
+		lines, _ := exec.CommandContext(ctx, "git", "-C", path, "config", "--local", "--get-regexp", `^remote\..*\.url$`).Output()
+		for line := range strings.Lines(string(lines)) {
+			_, url, _ := strings.Cut(strings.TrimSpace(line), " ")
+			c.Remotes = append(c.Remotes, url[strings.LastIndex(url, "@")+1:])
+		}
+		return c, nil
+	})
+	return found.Root, found.Remotes
+}

@@ -1,0 +1,162 @@
+package gitops
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"text/template"
+
+	sprig "github.com/Masterminds/sprig/v3"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/yaml"
+)
+
+type setSpec struct {
+	Generators []struct {
+		List *struct {
+			Elements     []fields
+			ElementsYaml string
+		}
+		Git *gitGenerator
+	}
+	Template          fields
+	GoTemplate        bool
+	GoTemplateOptions []string
+
+	SyncPolicy, PreservedFields, IgnoreApplicationDifferences harmless
+}
+
+type gitGenerator struct {
+	RepoURL, Revision, PathParamPrefix string
+	Directories                        []struct {
+		Path    string
+		Exclude bool
+	}
+	Values              fields
+	RequeueAfterSeconds harmless
+}
+
+// applicationSet returns an Application for each set of parameters.
+func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
+	spec, err := readSpec[setSpec](f, u.Object)
+	if err != nil {
+		return nil, err
+	}
+	var sets []fields
+	for _, g := range spec.Generators {
+		var more []fields
+		switch {
+		case g.List != nil:
+			sets, err = append(sets, g.List.Elements...), yaml.Unmarshal([]byte(g.List.ElementsYaml), &more)
+		case g.Git != nil && len(g.Git.Directories) > 0:
+			more, err = f.directories(u, &spec, g.Git)
+		default:
+			err = errors.New("the generators that Fauxkube follows are list, and git with directories: give the output of argocd appset generate -o yaml to -f")
+		}
+		if err != nil && !errors.Is(err, errSkipped) {
+			return nil, u.Problem("spec.generators", "%v", err)
+		}
+		sets, u.Skipped = append(sets, more...), u.Skipped || err != nil
+	}
+	if len(sets) == 0 && !u.Skipped {
+		f.warn(CodeSkipped, "no Application is generated", u.String())
+	}
+	for _, parameters := range sets {
+		content, err := spec.fill(spec.Template, parameters)
+		if err != nil {
+			return nil, u.Problem("spec.template", "%v", err)
+		}
+		o := newObject(u.File, content)
+		o.SetGroupVersionKind(u.GroupVersionKind().GroupVersion().WithKind(Application))
+		o.SetNamespace(u.GetNamespace())
+		if slices.ContainsFunc(all, func(other Object) bool { return other.GetName() == o.GetName() }) {
+			return nil, u.Problem("spec.template.metadata.name", "two Applications are called %s", o.GetName())
+		}
+		all = append(all, o)
+	}
+	return all, nil
+}
+
+func (f *follower) directories(u *Unit, spec *setSpec, g *gitGenerator) (sets []fields, err error) {
+	t, err := f.open(u, source{url: g.RepoURL, revision: g.Revision})
+	if err != nil {
+		return nil, err
+	}
+	err = t.walk(t.root, "", func(name string, isFolder bool) (_ bool, err error) {
+		base := path.Base(name)
+		if !isFolder || strings.HasPrefix(base, ".") {
+			return false, nil
+		}
+		var included, excluded, deeper bool
+		for _, d := range g.Directories {
+			match, _ := path.Match(d.Path, name) // Argo CD passes over a malformed pattern.
+			included, excluded, deeper = included || match, excluded || match && d.Exclude, deeper || strings.Count(d.Path, "/") > strings.Count(name, "/")
+		}
+		if !included || excluded {
+			return deeper, nil
+		}
+		set := fields{"path": fields{"path": name, "basename": base, "basenameNormalized": normalize(base), "segments": strings.Split(name, "/")}}
+		if !spec.GoTemplate {
+			set = fields{"path": name, "path.basename": base, "path.basenameNormalized": normalize(base)}
+			for i, segment := range strings.Split(name, "/") {
+				set[fmt.Sprintf("path[%d]", i)] = segment
+			}
+		}
+		if g.PathParamPrefix != "" {
+			set = fields{g.PathParamPrefix: set}
+		}
+		set["values"], err = spec.fill(g.Values, set)
+		sets = append(sets, set)
+		return deeper, err
+	})
+	return sets, err
+}
+
+func normalize(name string) string {
+	return strings.Trim(regexp.MustCompile(`[^-a-z0-9.]`).ReplaceAllString(strings.ToLower(name), "-"), "-.")
+}
+
+// fill expands each key and string of a template.
+func (s *setSpec) fill(content, parameters fields) (filled fields, err error) {
+	data := regexp.MustCompile(`"(\\.|[^"\\])*"`).ReplaceAllFunc(encode(content), func(quoted []byte) []byte {
+		var text string
+		if err != nil || json.Unmarshal(quoted, &text) != nil || !strings.Contains(text, "{{") {
+			return quoted
+		}
+		text, err = s.expand(text, parameters)
+		return encode(text)
+	})
+	if err == nil {
+		err = utilyaml.Unmarshal(data, &filled)
+	}
+	return filled, err
+}
+
+func (s *setSpec) expand(text string, parameters fields) (string, error) {
+	if !s.GoTemplate {
+		return regexp.MustCompile(`{{.*?}}`).ReplaceAllStringFunc(text, func(tag string) string {
+			name := strings.Trim(tag, "{} ")
+			for _, keys := range [][]string{{name}, strings.SplitN(name, ".", 2)} {
+				if value, ok, _ := unstructured.NestedFieldNoCopy(parameters, keys...); ok {
+					return fmt.Sprint(value)
+				}
+			}
+			return tag
+		}), nil
+	}
+	t := template.New("").Funcs(sprig.HermeticTxtFuncMap()).Funcs(template.FuncMap{"normalize": normalize})
+	if slices.Contains(s.GoTemplateOptions, "missingkey=error") {
+		t.Option("missingkey=error")
+	}
+	var out strings.Builder
+	t, err := t.Parse(text)
+	if err == nil {
+		err = t.Execute(&out, parameters)
+	}
+	return out.String(), err
+}

@@ -1,0 +1,172 @@
+package gitops
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/kustomize/api/types"
+)
+
+// HelmAction is spec.install or spec.upgrade of a HelmRelease.
+type HelmAction struct {
+	DisableWait, DisableWaitForJobs, DisableHooks      bool
+	CreateNamespace, SkipCRDs, DisableSchemaValidation bool
+	CRDs                                               string
+	Timeout                                            metav1.Duration
+	Remediation, Strategy, CleanupOnFail, Replace      harmless
+}
+
+type releaseSpec struct {
+	fluxSpec
+	Chart struct {
+		Spec     chartSpec
+		Metadata harmless
+	}
+	ChartRef         *Reference
+	ReleaseName      string
+	Install, Upgrade HelmAction
+	Values           fields
+	ValuesFrom       []dataReference
+	PostRenderers    []struct{ Kustomize postRenderer }
+	Test             struct{ IgnoreFailures, Timeout harmless }
+
+	MaxHistory, StorageNamespace, Rollback, Uninstall, DriftDetection, PersistentClient harmless
+}
+
+type chartSpec struct {
+	Chart                    string
+	SourceRef                Reference
+	ValuesFiles              []string
+	IgnoreMissingValuesFiles bool
+
+	Version, Interval, ReconcileStrategy, Verify harmless
+}
+
+type postRenderer struct {
+	Patches []types.Patch
+	Images  []types.Image
+}
+
+func (f *follower) helmRelease(u *Unit) ([]Object, error) {
+	spec, err := readSpec[releaseSpec](f, u.Object)
+	if err != nil {
+		return nil, err
+	}
+	spec.configure(u)
+	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install, spec.Upgrade
+	if spec.Install.CreateNamespace {
+		u.createNamespace(metadata{})
+	}
+	c := Chart{Namespace: u.Target, Release: cmp.Or(spec.ReleaseName, strings.TrimPrefix(spec.TargetNamespace+"-"+u.GetName(), "-"))}
+	if len(c.Release) > 53 { // Helm's limit.
+		sum := sha256.Sum256([]byte(c.Release))
+		c.Release = fmt.Sprintf("%.40s-%x", c.Release, sum[:6])
+	}
+	t, err := f.findChart(u, &spec, &c)
+	if err != nil {
+		return nil, err
+	}
+	for _, ref := range spec.ValuesFrom {
+		if err := f.addValuesFrom(u, ref, &c); err != nil {
+			return nil, err
+		}
+	}
+	if c.Values = append(c.Values, encode(spec.Values)); spec.Install.DisableSchemaValidation {
+		c.Flags = append(c.Flags, "--skip-schema-validation")
+	}
+	if !f.lastTry && slices.ContainsFunc(f.units, func(other *Unit) bool {
+		return !other.expanded && slices.ContainsFunc(spec.DependsOn, func(ref Reference) bool { return ref.Name == other.GetName() })
+	}) { // Their definitions are among the chart's capabilities.
+		return nil, missingError{u.Problem("spec.dependsOn", "a dependency has not been read")}
+	}
+	objects, err := f.render(u, t, c, spec.Install.SkipCRDs || spec.Install.CRDs == "Skip")
+	for _, p := range spec.PostRenderers {
+		if err == nil {
+			objects, err = p.Kustomize.run(c.Path, objects)
+		}
+	}
+	spec.CommonMetadata.addTo(objects...)
+	return objects, err
+}
+
+// findChart sets the path of a chart and its first values.
+func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart) (t *tree, err error) {
+	chart := spec.Chart.Spec
+	if ref := spec.ChartRef; ref != nil {
+		ref.Namespace = cmp.Or(ref.Namespace, u.GetNamespace())
+		chart = chartSpec{SourceRef: *ref}
+		if o, ok := f.known[*ref]; ok && ref.Kind == "HelmChart" {
+			if chart, err = readSpec[chartSpec](f, o); err != nil {
+				return nil, err
+			}
+			chart.SourceRef.Namespace = ref.Namespace
+		}
+	}
+	if t, err = f.fluxSource(u, chart.SourceRef, chart.Chart); err != nil {
+		return nil, err
+	}
+	if c.Path = t.root; chart.SourceRef.Kind != "HelmRepository" {
+		c.Path = t.path(chart.Chart)
+	}
+	hasDefaults := len(chart.ValuesFiles) == 0
+	for _, name := range chart.ValuesFiles {
+		if err := c.addValues(t, t.path(name), chart.IgnoreMissingValuesFiles); err != nil {
+			return nil, u.Problem("spec.chart.spec.valuesFiles", "%v", err)
+		}
+		hasDefaults = hasDefaults || t.path(name) == filepath.Join(c.Path, "values.yaml")
+	}
+	if !hasDefaults {
+		f.warn(CodeNotFollowed, "the chart's values.yaml is used, although valuesFiles replace it", u.String())
+	}
+	return t, nil
+}
+
+func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
+	data, err := f.data(u, "spec.valuesFrom", ref)
+	if err != nil {
+		return err
+	}
+	key := cmp.Or(ref.ValuesKey, "values.yaml")
+	value, ok := data[key]
+	if data == nil || strings.Contains(value, "ENC[AES256_GCM,") {
+		value, ok = placeholder, true
+	}
+	switch unquoted := strings.Trim(value, `"'`); {
+	case !ok && ref.Optional:
+	case !ok:
+		return u.Problem("spec.valuesFrom", "%s %s has no key %s", ref.Kind, ref.Name, key)
+	case ref.TargetPath != "" && len(unquoted) == len(value)-2:
+		c.Flags = append(c.Flags, "--set-string="+ref.TargetPath+"="+unquoted)
+	case ref.TargetPath != "":
+		c.Flags = append(c.Flags, "--set="+ref.TargetPath+"="+value)
+	case value != placeholder:
+		c.Values = append(c.Values, []byte(value))
+	case data != nil:
+		f.warn(codeUnknown, "rendered without its encrypted values", u.String())
+	}
+	return nil
+}
+
+// run patches the objects of a chart, except its hooks.
+func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
+	var hooks []Object
+	var text []byte
+	for _, o := range objects {
+		if o.GetAnnotations()["helm.sh/hook"] != "" {
+			hooks = append(hooks, o)
+		} else {
+			text = fmt.Appendf(text, "---\n%s\n", encode(o.Object))
+		}
+	}
+	const file = "rendered.yaml"
+	t := &tree{root: chart, copies: map[string]string{filepath.Join(chart, file): file}, disk: func(string) ([]byte, error) { return text, nil }}
+	patched, err := build(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) {
+		k.Resources, k.Patches, k.Images = []string{file}, p.Patches, p.Images
+	})
+	return append(patched, hooks...), err
+}
