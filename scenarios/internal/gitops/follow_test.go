@@ -1,0 +1,112 @@
+package gitops
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+)
+
+const (
+	gitRef  = "sourceRef: {kind: GitRepository, name: flux-system}"
+	repoURL = "repoURL: 'https://example.com/shop'"
+	pod     = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: 'web:1'}]}\n"
+)
+
+func document(group, kind, spec string) string {
+	return fmt.Sprintf("apiVersion: %s/v1\nkind: %s\nmetadata: {name: a}\nspec: {%s}\n---\n", group, kind, spec)
+}
+func flux(spec string) string { return document("kustomize.toolkit.fluxcd.io", Kustomization, spec) }
+func argo(spec string) string { return document("argoproj.io", Application, spec) }
+
+func repository(t *testing.T) string {
+	root := filepath.Join(t.TempDir(), "repo")
+	for _, file := range [][2]string{
+		{"../outside.yaml", pod},
+		{"plain/deep/pod.yaml", pod},
+		{"plain/.sops.yaml", "creation_rules: []"},
+		{"built/pod.yaml", pod},
+		{"built/kustomization.yaml", "resources: [pod.yaml]"},
+		{"leaves/kustomization.yaml", "resources: [../../outside.yaml]"},
+		{"part/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnameSuffix: -part"},
+		{"self/all.yaml", flux(gitRef+", path: self") + pod},
+		{"apps/child.yaml", strings.Replace(argo("source: {path: built, "+repoURL+"}"), "name: a", "name: child", 1)},
+		{"secret/s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: '${A}-${B:=b}'}\nstringData: {key: 'ENC[x]'}\nsops: {mac: x}"},
+		{"chart/Chart.yaml", "name: chart"},
+		{"values.yaml", "from: file"},
+	} {
+		name := filepath.Join(root, file[0])
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(file[1]), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink("..", filepath.Join(root, "link")); err != nil {
+		t.Skip(err)
+	}
+	return root
+}
+
+// transcript returns the charts that were rendered, the notes, and then the error or the objects.
+func transcript(t *testing.T, root, text string) (out string) {
+	given, err := Parse(folders.File{Path: "in.yaml", Data: []byte(text)}, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := Environment{Read: folders.Disk, Exists: func(reports.Ref) bool { return false }, Note: func(n ...reports.Note) { out += n[0].Message }}
+	e.Checkout = func() (string, []string) { return root, []string{"git@example.com:shop.git"} }
+	e.Render = func(c Chart) ([]byte, error) {
+		out += fmt.Sprintf("%s in %s %s %s", c.Release, c.Namespace, c.Values, c.Flags)
+		return []byte(pod), nil
+	}
+	units, err := Follow(given, e)
+	if err != nil {
+		return out + err.Error()
+	}
+	for _, u := range units {
+		out += string(encode(u.Objects))
+	}
+	return out
+}
+
+func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
+	root := repository(t)
+	const values = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: v}\ndata: {A: x, values.yaml: 'from: map'}"
+	for _, c := range []struct{ name, given, want string }{
+		{"generated kustomization", flux(gitRef + ", path: plain, targetNamespace: shop, components: [../part], images: [{name: web, newTag: '2'}]"), `^\[.*"web-part","namespace":"shop".*web:2`},
+		{"patch", flux(gitRef + `, path: built, patches: [{target: {kind: Pod}, patch: '[{"op": "add", "path": "/spec/hostname", "value": "h"}]'}]`), `^\[.*"hostname":"h"`},
+		{"self-reference", flux(gitRef + ", path: self"), `^\[{"apiVersion":"v1","kind":"Pod"[^P]*$`},
+		{"variables and SOPS", flux(gitRef+", path: secret, postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}") + values, `SOPS.*"x-b"},"stringData":{"key":"redacted"}`},
+		{"missing variables", flux(gitRef + ", postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}"), `in.yaml:4.*configmap default/v is not in`},
+		{"missing dependency", flux(gitRef + ", path: built, dependsOn: [{name: b}]"), `kustomization default/b is not in`},
+		{"suspended", flux(gitRef + ", suspend: true"), `suspended.*null`},
+		{"other field", flux(gitRef + ", path: built, serviceAccountName: x"), `spec.serviceAccountName is not followed`},
+		{"wrong type", flux(gitRef + ", dependsOn: 3"), `in.yaml:4: spec.dependsOn: `},
+		{"path outside", flux(gitRef + ", path: .."), `leads out of its source`},
+		{"link outside", flux(gitRef + ", path: link"), `leads out of its source`},
+		{"resource outside", flux(gitRef + ", path: leaves"), `leads out of its source`},
+		{"artifact", flux("path: x, sourceRef: {kind: ExternalArtifact, name: e}") + document("source.extensions.fluxcd.io", "ArtifactGenerator",
+			"sources: [{alias: r, kind: GitRepository, name: flux-system}], artifacts: [{name: e, copy: [{from: '@r/built/**', to: '@artifact/x/'}]}]"), `^\[.*web:1`},
+		{"release", document("helm.toolkit.fluxcd.io", HelmRelease, "targetNamespace: shop, chart: {spec: {chart: chart, "+gitRef+"}}, values: {a: 1}, "+
+			"valuesFrom: [{kind: ConfigMap, name: v}, {kind: ConfigMap, name: v, valuesKey: A, targetPath: b.c}], "+
+			"postRenderers: [{kustomize: {images: [{name: web, newTag: '3'}]}}]") + values, `shop-a in shop \[from: map {"a":1}\] \[--set=b.c=x\]\[.*web:3`},
+		{"app of apps", argo("source: {path: apps, " + repoURL + "}"), `^null\[.*web:1`},
+		{"flat directory", argo("source: {path: plain, " + repoURL + "}"), `^null$`},
+		{"deep directory", argo("source: {path: plain, directory: {recurse: true, include: '{*.yml,*.yaml}'}, " + repoURL + "}"), `^\[.*web:1`},
+		{"kustomize options", argo("source: {path: built, kustomize: {namePrefix: x-, images: ['web=r:5000/w:2']}, " + repoURL + "}"), `^\[.*x-web.*r:5000/w:2`},
+		{"values of another source", argo("sources: [{ref: v, " + repoURL + "}, {path: chart, " + repoURL +
+			", helm: {valueFiles: [$v/values.yaml], values: 'a: 1', parameters: [{name: p, value: 'x,$ARGOCD_APP_NAME'}]}}]"), `\[from: file a: 1\] \[--set=p=x\\,a\]`},
+		{"list", document("argoproj.io", "ApplicationSet", "goTemplate: true, generators: [{list: {elements: [{p: BUILT}]}}], "+
+			"template: {metadata: {name: b}, spec: {source: {path: '{{lower .p}}', "+repoURL+"}}}"), `^null\[.*web:1`},
+		{"other generator", document("argoproj.io", "ApplicationSet", "generators: [{scmProvider: {}}]"), `spec.generators.*generators that Fauxkube follows`},
+	} {
+		if got := transcript(t, root, c.given); !regexp.MustCompile(c.want).MatchString(got) {
+			t.Errorf("%s: got %s, want a match of %s", c.name, got, c.want)
+		}
+	}
+}
