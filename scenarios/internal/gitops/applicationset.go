@@ -8,12 +8,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/template"
+	"time"
 
-	sprig "github.com/Masterminds/sprig/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api/templates"
 )
 
 type setSpec struct {
@@ -62,9 +63,6 @@ func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
 			return nil, u.Problem("spec.generators", "%v", err)
 		}
 		sets, u.Skipped = append(sets, more...), u.Skipped || err != nil
-	}
-	if len(sets) == 0 && !u.Skipped {
-		f.warn(CodeSkipped, "no Application is generated", u.String())
 	}
 	for _, parameters := range sets {
 		content, err := spec.fill(spec.Template, parameters)
@@ -149,14 +147,12 @@ func (s *setSpec) expand(text string, parameters fields) (string, error) {
 			return tag
 		}), nil
 	}
-	t := template.New("").Funcs(sprig.HermeticTxtFuncMap()).Funcs(template.FuncMap{"normalize": normalize})
-	if slices.Contains(s.GoTemplateOptions, "missingkey=error") {
-		t.Option("missingkey=error")
+	functions := templates.Sprig(templates.Env{Now: func() time.Time { return time.Unix(0, 0) }, Draw: func(int) int { return 0 }})
+	functions["normalize"] = normalize
+	t, err := templates.Parse(functions, !slices.Contains(s.GoTemplateOptions, "missingkey=error"), templates.Source{Name: "template", Text: text})
+	if err != nil {
+		return "", err
 	}
-	var out strings.Builder
-	t, err := t.Parse(text)
-	if err == nil {
-		err = t.Execute(&out, parameters)
-	}
-	return out.String(), err
+	out, err := t.Render(parameters)
+	return string(out), err
 }

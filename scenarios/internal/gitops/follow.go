@@ -155,6 +155,8 @@ func (f *follower) pass(lastTry bool) (progress bool) {
 			u.Skipped = true
 		case err != nil:
 			f.problems = append(f.problems, fmt.Errorf("%w (--skip-source %s leaves out this %s)", err, u.GetName(), u.GetKind()))
+		case len(objects) == 0 && !u.Skipped:
+			f.warn(CodeSkipped, "the source gives no objects", u.String())
 		}
 		u.expanded, progress = true, true
 		if f.add(u, objects); lastTry {

@@ -96,7 +96,7 @@ func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 			"valuesFrom: [{kind: ConfigMap, name: v}, {kind: ConfigMap, name: v, valuesKey: A, targetPath: b.c}], "+
 			"postRenderers: [{kustomize: {images: [{name: web, newTag: '3'}]}}]") + values, `shop-a in shop \[from: map {"a":1}\] \[--set=b.c=x\]\[.*web:3`},
 		{"app of apps", argo("source: {path: apps, " + repoURL + "}"), `^null\[.*web:1`},
-		{"flat directory", argo("source: {path: plain, " + repoURL + "}"), `^null$`},
+		{"flat directory", argo("source: {path: plain, " + repoURL + "}"), `gives no objects.*null$`},
 		{"deep directory", argo("source: {path: plain, directory: {recurse: true, include: '{*.yml,*.yaml}'}, " + repoURL + "}"), `^\[.*web:1`},
 		{"kustomize options", argo("source: {path: built, kustomize: {namePrefix: x-, images: ['web=r:5000/w:2']}, " + repoURL + "}"), `^\[.*x-web.*r:5000/w:2`},
 		{"values of another source", argo("sources: [{ref: v, " + repoURL + "}, {path: chart, " + repoURL +

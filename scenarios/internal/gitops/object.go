@@ -195,7 +195,9 @@ func readSpec[Spec any](f *follower, o Object) (spec Spec, err error) {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) {
 			field := "spec"
 			for name := range strings.FieldsFuncSeq(wrong.Field, func(r rune) bool { return r == '.' }) {
-				field += "." + strings.ToLower(name[:1]) + name[1:]
+				if first := strings.ToLower(name[:1]); first != name[:1] { // The others are embedded types.
+					field += "." + first + name[1:]
+				}
 			}
 			return spec, o.Problem(field, "a value of type %s is not valid here", wrong.Value)
 		}

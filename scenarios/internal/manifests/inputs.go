@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -75,6 +76,9 @@ type reader struct {
 	namespace string
 	problems  []error
 	roots     *roots
+	units     []*gitops.Unit
+	// undefined names what is left out with a skipped source.
+	undefined []string
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -100,6 +104,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	}
 	if o.generates() {
 		r.namespaces = []string{o.Namespace}
+	}
+	if err := r.readUnits(sources, o, cluster); err != nil {
+		return nil, errors.Join(append(r.problems, err)...)
 	}
 	r.decodePlain(sources)
 	if err := errors.Join(r.problems...); err != nil {
@@ -218,6 +225,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 		},
 		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
 	})
+	err = r.withoutUndefined(file.Path, err)
 	for i, m := range objects {
 		if needsName(m) && err == nil {
 			objects[i], err = r.named(m, file.Path)

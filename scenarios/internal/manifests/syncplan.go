@@ -76,6 +76,9 @@ func (w wave) compare(other wave) int {
 }
 
 func (w wave) String() string {
+	if w == (wave{}) {
+		return "Sync"
+	}
 	return strings.TrimSpace(fmt.Sprintf("%s wave %d %s", []string{"PreSync", "Sync", "PostSync"}[w.phase-preSync], w.number, w.name))
 }
 

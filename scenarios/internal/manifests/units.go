@@ -39,37 +39,50 @@ func (t *roots) take(file folders.File, generated bool, inactive []string) []byt
 	return rest
 }
 
-// units follows the objects that were taken out of the files.
-func (r *reader) units(o Options, cluster *Cluster) ([]*gitops.Unit, error) {
+// readUnits takes the objects of Argo CD and Flux out of the files, and follows them and those of the chart. It precedes the
+// decoding of the files, whose definitions may come from a source.
+func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (err error) {
 	t := r.roots
+	for i := range files {
+		files[i].Data = t.take(files[i], i >= len(r.files), o.AcceptInactive)
+	}
 	if r.roots = nil; t == nil || !t.found {
-		return nil, nil
+		return nil
 	}
 	r.rewritten = true
 	var given []gitops.Object
 	for i, file := range t.files {
 		objects, err := gitops.Parse(file, t.generated[i])
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, object := range objects {
 			object.SetNamespace(cmp.Or(object.GetNamespace(), o.Namespace))
 		}
 		given = append(given, objects...)
 	}
-	return gitops.Follow(given, gitops.Environment{
+	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 	})
+	for _, u := range r.units {
+		for _, object := range u.Objects {
+			file, _ := object.Text()
+			kubectl.ExpectDefinitions(file.Data, r.resources)
+			r.scenario.Source = append(r.scenario.Source, bytes.TrimSpace(file.Data)...)
+		}
+		r.scenario.Source = fmt.Appendf(r.scenario.Source, "\n# %s %v", u, u.UnstructuredContent()["spec"])
+	}
+	return err
 }
 
 // follow adds the objects of all units to plain, and plans their order. Files with Argo CD's annotations are one application.
 func (r *reader) follow(o Options, cluster *Cluster) error {
-	units, err := r.units(o, cluster)
+	units := r.units
 	annotated := o.GitOps != nil && o.Chart == "" &&
 		slices.ContainsFunc(r.plain, func(m kubectl.Manifest) bool { return hasAnnotation(m, argoHook) || hasAnnotation(m, argoWave) })
-	if err != nil || len(units) == 0 && !annotated {
-		return err
+	if len(units) == 0 && !annotated {
+		return nil
 	}
 	p := &syncPlan{cluster: cluster, tracks: map[*gitops.Unit]*track{}, units: units, annotated: annotated, given: r.plain}
 	objects := r.decodeUnits(units)
@@ -99,45 +112,49 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	return nil
 }
 
-// decodeUnits decodes the objects of each unit. If a source is skipped, so are the custom kinds that nothing defines.
+// decodeUnits decodes the objects of each unit.
 func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Manifest {
-	for _, u := range units {
-		for _, object := range u.Objects {
-			file, _ := object.Text()
-			kubectl.ExpectDefinitions(file.Data, r.resources)
-			r.scenario.Source = append(r.scenario.Source, bytes.TrimSpace(file.Data)...)
-		}
-		r.scenario.Source = fmt.Appendf(r.scenario.Source, "\n# %s %v", u, u.UnstructuredContent()["spec"])
-	}
 	defer func(namespace string) { r.namespace = namespace }(r.namespace)
-	incomplete := slices.ContainsFunc(units, func(u *gitops.Unit) bool { return u.Skipped })
 	all := map[*gitops.Unit][]kubectl.Manifest{}
-	var undefined []string
 	for _, u := range units {
 		r.namespace = u.Target
 		for _, object := range u.Objects {
 			file, generated := object.Text()
-			before := len(r.problems)
 			decoded := r.decode(file, false, generated)
-			if incomplete && errors.As(errors.Join(r.problems[before:]...), new(*api.ErrNotServed)) && mayBeDefined(object.GroupVersionKind().Group) {
-				r.problems, undefined = r.problems[:before], append(undefined, strings.ToLower(object.GetKind())+" "+object.GetName())
-			}
 			if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
 				r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
 			}
 			all[u] = append(all[u], decoded...)
 		}
 	}
-	if len(undefined) > 0 {
+	if len(r.undefined) > 0 {
 		r.scenario.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: gitops.CodeSkipped,
-			Message: "left out, because their definitions are assumed to come from a skipped source: " + format.Abridge(undefined),
+			Message: "left out, because their definitions are assumed to come from a skipped source: " + format.Abridge(slices.Compact(r.undefined)),
 		})
 	}
 	return all
 }
 
-// mayBeDefined reports whether a group can have custom kinds.
-func mayBeDefined(group string) bool {
+// withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
+func (r *reader) withoutUndefined(path string, err error) error {
+	var joined interface{ Unwrap() []error }
+	if !errors.As(err, &joined) || !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
+		return err
+	}
+	var others []error
+	for _, problem := range joined.Unwrap() {
+		if kind := new(api.ErrNotServed); errors.As(problem, &kind) && mayBeDefined(kind) {
+			r.undefined = append(r.undefined, fmt.Sprintf("%s (%s)", kind.Kind, path))
+		} else {
+			others = append(others, problem)
+		}
+	}
+	return errors.Join(others...)
+}
+
+// mayBeDefined reports whether the group of a kind can have custom kinds.
+func mayBeDefined(kind *api.ErrNotServed) bool {
+	group, _, _ := strings.Cut(kind.APIVersion, "/")
 	return strings.Contains(group, ".") && !slices.ContainsFunc(api.NewTable().Resources(), func(r *api.Resource) bool { return r.Group == group })
 }
