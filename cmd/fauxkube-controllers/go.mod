@@ -11,6 +11,11 @@ require (
 )
 
 require (
+	github.com/drone/envsubst v1.0.3 // indirect
+	github.com/gobwas/glob v0.2.3 // indirect
+)
+
+require (
 	cel.dev/expr v0.25.1 // indirect
 	dario.cat/mergo v1.0.1 // indirect
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0 // indirect
