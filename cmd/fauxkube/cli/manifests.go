@@ -27,6 +27,7 @@ const defaultNodes = 3
 type manifestFlags struct {
 	manifests      []string
 	recursive      bool
+	gitOps         gitOpsFlags
 	kustomizations []string
 	charts         []string // At most one is allowed.
 	values         []string
@@ -38,6 +39,7 @@ func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&m.manifests, "file", "f", nil, "`MANIFEST` to apply: a file, a folder, or - for standard input; can be repeated")
 	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the subfolders of a folder given with -f")
 	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; can be repeated")
+	m.gitOps.add(flags)
 	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install or upgrade; needs helm on the PATH")
 	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; can be repeated")
 	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
@@ -66,6 +68,8 @@ func (m *manifestFlags) originWords() (words []string) {
 	add("-k", m.kustomizations)
 	add("--chart", m.charts)
 	add("--values", m.values)
+	add("--source", m.gitOps.folders)
+	add("--skip-source", m.gitOps.skipped)
 	if m.release != "" {
 		words = append(words, "--release", m.release)
 	}
@@ -84,6 +88,8 @@ func (m *manifestFlags) checkOrigins() error {
 		return errors.New("--values and --release go with --chart")
 	case m.prune != "" && len(m.manifests)+len(m.kustomizations) == 0:
 		return errors.New("--prune goes with -f or -k")
+	case !m.hasManifests() && len(m.gitOps.folders)+len(m.gitOps.skipped) > 0:
+		return errors.New("--source and --skip-source go with -f, -k or --chart")
 	case len(m.charts) > 1:
 		return errors.New("--chart can be given only once: make the charts dependencies of one chart")
 	case slices.Contains(m.origins(), ""):
@@ -133,10 +139,15 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 		}
 	}
 	f.setDeployment(a, &options)
+	var notes []reports.Note
+	if options.GitOps, err = gitOpsOptions(a, &f.manifestFlags, &notes); err != nil {
+		return nil, err
+	}
 	s, err := scenarios.FromManifests(f.manifests, options)
 	if err != nil {
 		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
+	s.AddNote(notes...)
 	warnOfNodes(a, s)
 	if err := f.changes.apply(s); err != nil {
 		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -48,6 +49,8 @@ type inputs struct {
 	origins               []origin
 	// skipped are the objects that were left out because their kind is not served.
 	skipped []skippedObject
+	// sync is nil unless Argo CD or Flux decides the order of plain.
+	sync *syncPlan
 }
 
 type skippedObject struct {
@@ -58,7 +61,7 @@ type skippedObject struct {
 
 // all returns the objects in the order in which they are created.
 func (in *inputs) all() []kubectl.Manifest {
-	return slices.Concat(in.plain, objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
+	return slices.Concat(in.sync.around(in.plain), objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
 }
 
 // lasting returns the objects that exist from the end of the step "apply" on.
@@ -77,6 +80,10 @@ type reader struct {
 	// target is the cluster that a chart is rendered for, with its releases.
 	target   *Cluster
 	releases releases
+	roots    *roots
+	units    []*gitops.Unit
+	// undefined names what is left out with a skipped source.
+	undefined []string
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -84,6 +91,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster}
 	if cluster != nil {
 		cluster.Define(r.resources)
+	}
+	if o.follows() {
+		r.roots = &roots{}
 	}
 	sources := r.readFiles(paths, o)
 	for _, folder := range o.Kustomizations {
@@ -100,6 +110,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if o.generates() {
 		r.namespaces = []string{o.Namespace}
 	}
+	if err := r.readUnits(sources, o, cluster); err != nil {
+		return nil, errors.Join(append(r.problems, err)...)
+	}
 	r.decodePlain(sources)
 	if err := errors.Join(r.problems...); err != nil {
 		return nil, err
@@ -113,12 +126,16 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, err
 	}
 	r.plain = plain
-	s.AddNote(slices.Concat(nodeNotes(r.all()), notes, r.orderNotes())...)
+	s.AddNote(slices.Concat(nodeNotes(r.all()), notes)...)
 	if err := r.assumeReferences(ran, cluster); err != nil {
 		return nil, err
 	}
+	if err := r.follow(o, cluster); err != nil {
+		return nil, err
+	}
+	s.AddNote(r.orderNotes()...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
-	if len(r.plain)+len(r.chart.objects) == 0 {
+	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
 		what := "there is no object in it that is served"
 		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
 			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
@@ -205,6 +222,7 @@ func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
 // decode returns the objects of a file. explicit refuses those that name another namespace.
 func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.Manifest {
 	s := r.scenario
+	file.Data = r.roots.take(file, generated, s.Spec.AcceptInactive)
 	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
 		Lenient: r.chart.lenient,
@@ -213,6 +231,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 		},
 		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
 	})
+	err = r.withoutUndefined(file.Path, err)
 	for i, m := range objects {
 		if needsName(m) && err == nil {
 			objects[i], err = r.named(m, file.Path)

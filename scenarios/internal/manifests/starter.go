@@ -30,7 +30,7 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	if o.Cluster != nil || slices.Contains(files, "-") {
 		return nil, errors.New("a scenario can only name manifests that are in files: save them in one")
 	}
-	o.Inline = false
+	o.Inline, o.GitOps = false, nil
 	if o.Chart != "" {
 		if len(files)+len(o.Kustomizations) > 0 {
 			return nil, errors.New("a first scenario is for a chart or for manifests: give the chart, and add kubectl steps to the result")

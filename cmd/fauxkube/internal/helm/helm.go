@@ -27,6 +27,10 @@ type Release struct {
 	Chart string
 	// Values are files; a later one takes precedence.
 	Values []string
+	// Inline are values that follow those of the files.
+	Inline [][]byte
+	// Flags are further arguments of helm template.
+	Flags []string
 	// Name is the name of the release. It is the chart's if it is empty.
 	Name        string
 	Namespace   string
@@ -83,6 +87,9 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		}
 		values = append(values, data)
 	}
+	for _, data := range r.Inline {
+		values, r.Values = append(values, data), append(slices.Clip(r.Values), "the values of "+r.Name)
+	}
 	program, info, err := find()
 	if err != nil {
 		return nil, err
@@ -131,6 +138,7 @@ func (r Release) arguments(c *chart) []string {
 	if slices.Contains(r.Installed, r.Name) {
 		arguments = append(arguments, "--is-upgrade")
 	}
+	arguments = append(arguments, r.Flags...)
 	if c.remoteSchema != "" {
 		arguments = append(arguments, "--skip-schema-validation") // helm would fetch the schema.
 	}
