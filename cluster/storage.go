@@ -27,7 +27,11 @@ func (c *Cluster) addDisks() {
 		c.disks = append(c.disks, volume.NewDisks(volume.DefaultDriver))
 	}
 	for _, name := range c.topology.CSIDrivers {
-		c.disks = append(c.disks, volume.NewDisks(name))
+		disks := volume.NewDisks(name)
+		if attaches, applied := c.topology.AppliedCSIDrivers[name]; applied {
+			disks.WithoutAttach = !attaches
+		}
+		c.disks = append(c.disks, disks)
 	}
 }
 
@@ -48,7 +52,9 @@ func (c *Cluster) startStorage() {
 		c.startSidecar(machine, disks, provisioner.UserAgent, provisioner.New)
 		c.startSidecar(machine, disks, attacher.UserAgent, attacher.New)
 		c.startSidecar(machine, disks, resizer.UserAgent, resizer.New)
-		manifests = append(manifests, disks.Manifests()...)
+		if _, applied := c.topology.AppliedCSIDrivers[disks.Driver]; !applied {
+			manifests = append(manifests, disks.Manifests()...)
+		}
 	}
 	if len(manifests) > 0 {
 		c.workstation.createObjects(manifests)

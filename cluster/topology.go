@@ -75,6 +75,8 @@ type Topology struct {
 	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They behave like the default one, but known ones
 	// have their own topology keys.
 	CSIDrivers []string
+	// AppliedCSIDrivers are those of CSIDrivers whose CSIDriver objects the user creates, each with its attachRequired.
+	AppliedCSIDrivers map[string]bool
 	// Images describes container images by reference; what it does not name is 100 MiB, starts in 1 s, answers every
 	// probe and exits 1 s after SIGTERM.
 	Images map[string]runtime.Image

@@ -119,7 +119,7 @@ func compile(s *Scenario) (*plan, error) {
 	if s := p.withKarpenter(); s != nil {
 		return compile(s)
 	}
-	problems = append(problems, p.installAddOns(), p.describeWebhooks())
+	problems = append(problems, p.installAddOns(), p.describeWebhooks(), p.requireWorkload())
 	for i, name := range s.Spec.Bugs {
 		if all := bugNames(); !slices.Contains(all, name) {
 			problems = append(problems, p.problem(0, fmt.Sprintf("spec.bugs[%d]", i), unknown(name, "bug that can be planted", "bugs", all)))

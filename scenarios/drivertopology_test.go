@@ -62,7 +62,7 @@ func TestTopologiesThatTheClusterLacksAreExplained(t *testing.T) {
 		want             string
 	}{
 		{other, classIn(other, firstConsumer, "example.com/rack", "r1"), "UnboundClaim", "the labels that the driver disks.example.com sets on nodes are not simulated"},
-		{other, classIn(ebs, firstConsumer, ebsZone, "a"), "UnboundClaim", "the cluster has no CSI driver ebs.csi.aws.com"},
+		{other, classIn(ebs, firstConsumer, ebsZone, "a"), "UnboundClaim", "the simulated cluster has no CSI driver ebs.csi.aws.com"},
 		{ebs, classIn(ebs, "Immediate", ebsZone, "us-east-1a"), "UnboundClaim", "is us-east-1a, and the simulated nodes have a, b"},
 		{gce, volumeIn(gce, gceZone, "europe-west1-b"), "Unschedulable", "persistentvolume old needs a node whose label topology.gke.io/zone is europe-west1-b"},
 	} {

@@ -242,8 +242,8 @@ func TestManifestsThatCannotBeRead(t *testing.T) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
-	config := write("config.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n")
-	s, err := scenarios.FromManifests([]string{widget, config}, scenarios.ManifestOptions{SkipUnknownKinds: true})
+	pod := write("pod.yaml", barePod)
+	s, err := scenarios.FromManifests([]string{widget, pod}, scenarios.ManifestOptions{SkipUnknownKinds: true})
 	if err != nil {
 		t.Fatal(err)
 	}

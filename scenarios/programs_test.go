@@ -163,20 +163,20 @@ spec:
 			text: strings.Replace(set, "spec:\n", `spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: fast, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
 `, 1) + "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: example.com/disk}\n",
-			finding: "pod default/db-0: waits for claim default/data-db-0 to be bound; ExternalProvisioning: Waiting for a volume",
+			finding: "pod default/db-0: waits for claim default/data-db-0 to be bound; the simulated cluster has no CSI driver disk.example.com",
 		},
 		{
 			name: "a claim whose class came late",
 			text: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {storageClassName: fast, accessModes: [ReadWriteOnce], " +
 				"resources: {requests: {storage: 1Gi}}}}\n---\n" + set + "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: example.com/disk}\n",
-			finding: "ExternalProvisioning: Waiting for a volume",
+			finding: "the simulated cluster has no CSI driver disk.example.com",
 		},
 		{
-			name: "a claim that waits for the driver of a cloud",
+			name: "a claim that waits for a driver that is not well known",
 			text: strings.Replace(set, "spec:\n", `spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {storageClassName: fast, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
-`, 1) + "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: ebs.csi.aws.com}\n",
-			finding: "pod default/db-0: waits for claim default/data-db-0 to be bound; the cluster has no CSI driver ebs.csi.aws.com: name it in spec.cluster.csiDrivers, or with --csi-drivers",
+`, 1) + "---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: csi.example.com}\n",
+			finding: "pod default/db-0: waits for claim default/data-db-0 to be bound; the simulated cluster has no CSI driver csi.example.com: name it in spec.cluster.csiDrivers, or with --csi-drivers",
 		},
 		{
 			name: "pods without DNS names", text: set,
@@ -188,7 +188,7 @@ spec:
 			note: "horizontalpodautoscaler default/db: it is switched off, and no pod runs, since statefulset db has spec.replicas: 0",
 		},
 		{
-			name: "pods of an operator", text: "{apiVersion: example.com/v1, kind: Database, metadata: {name: db}}\n" + service("", "{port: 5432}"),
+			name: "pods of an operator", text: barePod + "\n---\n{apiVersion: example.com/v1, kind: Database, metadata: {name: db}}\n" + service("", "{port: 5432}"),
 			finding: "its pods may come from a controller of skipped objects (Database), which --accept-unready service/default/one accepts",
 		},
 		{

@@ -19,9 +19,10 @@ const (
 	traefik            Name = "Traefik"
 )
 
-// CanBeAssumed reports whether a run can do without the add-on: its objects neither start nor change pods.
+// CanBeAssumed reports whether a run can do without the add-on. Kind.Effect says what the run then lacks.
 func (n Name) CanBeAssumed() bool {
-	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, Aggregation, prometheusOperator, grafanaOperator, gke, azureMonitor, traefik}, n)
+	return slices.Contains([]Name{GatewayAPI, CertManager, ExternalSecrets, SealedSecrets, Aggregation, prometheusOperator, grafanaOperator, gke, azureMonitor, traefik}, n) ||
+		slices.ContainsFunc(unsimulatedKinds, func(k Kind) bool { return k.AddOn == n })
 }
 
 const (
@@ -56,7 +57,7 @@ var secretKinds = []Kind{
 	{AddOn: SealedSecrets, Group: "bitnami.com", Kind: "SealedSecret", Plural: "sealedsecrets", Versions: []string{"v1alpha1"}},
 }
 
-// monitoringKinds only configure monitoring. The kinds for which an operator starts pods, such as Prometheus itself, are not among them.
+// monitoringKinds only configure monitoring. The kinds for which an operator starts pods, such as Prometheus itself, are in unsimulatedKinds.
 var monitoringKinds = []Kind{
 	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "ServiceMonitor", Plural: "servicemonitors", Versions: []string{"v1"}, ShortNames: []string{"smon"}},
 	{AddOn: prometheusOperator, Group: monitoringGroup, Kind: "PodMonitor", Plural: "podmonitors", Versions: []string{"v1"}, ShortNames: []string{"pmon"}},

@@ -20,6 +20,8 @@ type Kind struct {
 	Versions      []string
 	ShortNames    []string
 	ClusterScoped bool
+	// Effect says what the add-on would do for such objects, if that is not simulated and may matter.
+	Effect string
 	// Columns are what kubectl get shows in addition to the name.
 	Columns []apiextensionsv1.CustomResourceColumnDefinition
 }
@@ -32,10 +34,14 @@ var all = [][]Kind{
 	secretKinds,
 	monitoringKinds,
 	proxyKinds,
+	unsimulatedKinds,
 }
 
 // Find returns the kind of a group, or nil if no add-on has it.
 func Find(group, kind string) *Kind {
+	if group == ConstraintGroup {
+		return constraint(kind)
+	}
 	for _, kinds := range all {
 		if i := slices.IndexFunc(kinds, func(k Kind) bool { return k.Group == group && k.Kind == kind }); i >= 0 {
 			return &kinds[i]
@@ -46,7 +52,10 @@ func Find(group, kind string) *Kind {
 
 // Of returns the add-on that a resource belongs to, or "".
 func Of(r *api.Resource) Name {
-	if k := Find(r.Group, r.Kind); k != nil && r.Custom {
+	if !r.Custom {
+		return ""
+	}
+	if k := Find(r.Group, r.Kind); k != nil {
 		return k.AddOn
 	}
 	return ""

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -66,31 +67,31 @@ func (d *disks) isAttached(volume corev1.UniqueVolumeName) bool {
 		slices.ContainsFunc(status.VolumesAttached, func(a corev1.AttachedVolume) bool { return a.Name == volume })
 }
 
-// resolve finds the volume of a claim. It answers with "" for a volume that need not be attached, or with a complaint.
-func (d *disks) resolve(namespace, claim string, done func(volume corev1.UniqueVolumeName, complaint string)) {
+// resolve finds the volume of a claim. It answers with its source, which is nil unless a CSI driver has it, or with a complaint.
+func (d *disks) resolve(namespace, claim string, done func(source *corev1.CSIPersistentVolumeSource, complaint string)) {
 	ref := reference{resource: api.PersistentVolumeClaims, name: claim}
 	d.kubelet.objects.get(namespace, ref, func(o api.Object, err error) {
 		if complaint := ref.complaint(namespace, o, err); complaint != "" {
-			done("", complaint)
+			done(nil, complaint)
 			return
 		}
 		name := o.(*corev1.PersistentVolumeClaim).Spec.VolumeName
 		d.kubelet.objects.get("", reference{resource: api.PersistentVolumes, name: name}, func(o api.Object, err error) {
-			switch {
-			case err != nil:
-				done("", fmt.Sprintf("error processing PVC %s/%s: failed to fetch PV %s from API server: %v", namespace, claim, name, err))
-			case !d.mustAttach(o.(*corev1.PersistentVolume).Spec.CSI):
-				done("", "")
-			default:
-				done(api.UniqueVolumeName(o.(*corev1.PersistentVolume).Spec.CSI), "")
+			if err != nil {
+				done(nil, fmt.Sprintf("error processing PVC %s/%s: failed to fetch PV %s from API server: %v", namespace, claim, name, err))
+				return
 			}
+			done(o.(*corev1.PersistentVolume).Spec.CSI, "")
 		})
 	})
 }
 
+// csiVolume returns the name of a CSI driver's volume, attached or not, or "".
+func (a *mountAttempt) csiVolume() corev1.UniqueVolumeName { return cmp.Or(a.disk, a.share) }
+
 // mustAttach reports whether a volume is attached to the node before it is mounted.
 func (d *disks) mustAttach(source *corev1.CSIPersistentVolumeSource) bool {
-	return source != nil && !slices.ContainsFunc(d.kubelet.config.Disks, func(d *volume.Disks) bool { return d.Driver == source.Driver && d.WithoutAttach })
+	return !slices.ContainsFunc(d.kubelet.config.Disks, func(d *volume.Disks) bool { return d.Driver == source.Driver && d.WithoutAttach })
 }
 
 // onNode is what a driver says of itself in the node's CSINode. On a node like an existing one, it has the same limit and topology.
@@ -172,7 +173,7 @@ const expandTime = 500 * time.Millisecond
 func (d *disks) expand(w *worker) {
 	for i := range w.pod.Spec.Volumes {
 		v := &w.pod.Spec.Volumes[i]
-		if a := w.volumes.attempts[v.Name]; a == nil || a.disk == "" {
+		if a := w.volumes.attempts[v.Name]; a == nil || a.csiVolume() == "" {
 			continue
 		}
 		name, _ := api.ClaimOf(w.pod, v)
@@ -227,10 +228,10 @@ func (d *disks) write(w *worker, c *corev1.Container) {
 		if m == nil || m.ReadOnly {
 			continue
 		}
-		if a := w.volumes.attempts[m.Name]; a != nil && a.disk != "" {
+		if a := w.volumes.attempts[m.Name]; a != nil && a.csiVolume() != "" {
 			inside := InVolume(m, file)
 			for _, disks := range d.kubelet.config.Disks {
-				disks.Append(disks.IDOf(a.disk), inside, strings.ReplaceAll(image.Writes[file], "$HOSTNAME", w.pod.Name))
+				disks.Append(disks.IDOf(a.csiVolume()), inside, strings.ReplaceAll(image.Writes[file], "$HOSTNAME", w.pod.Name))
 			}
 		}
 	}

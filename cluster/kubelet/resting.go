@@ -161,7 +161,7 @@ func (w *worker) settledReads() (watches []*watchedObject, settled bool) {
 	refs := w.pullSecrets()
 	for i := range w.pod.Spec.Volumes {
 		v := &w.pod.Spec.Volumes[i]
-		if a := w.volumes.attempts[v.Name]; a != nil && (a.disk != "" || a.delay > 0) {
+		if a := w.volumes.attempts[v.Name]; a != nil && (a.csiVolume() != "" || a.delay > 0) {
 			return nil, false
 		} else if a != nil && !w.keepsFiles && changes(v) {
 			refs = append(refs, slices.DeleteFunc(needs(v), func(r reference) bool { return r.name == rootCertificates })...)

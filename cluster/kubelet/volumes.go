@@ -50,6 +50,8 @@ type mountAttempt struct {
 	disk  corev1.UniqueVolumeName
 	delay time.Duration
 	next  moment
+	// share is a CSI volume that is mounted without being attached.
+	share corev1.UniqueVolumeName
 }
 
 // mounting is a sync that waits for the pod's volumes.
@@ -173,15 +175,17 @@ func (w *worker) mountFailed(a *mountAttempt, volume *corev1.Volume, message str
 func (m *mounting) tryClaim(a *mountAttempt, volume *corev1.Volume, claim string, next func()) {
 	w, k := m.worker, m.worker.kubelet
 	if a.disk == "" {
-		k.disks.resolve(w.pod.Namespace, claim, func(disk corev1.UniqueVolumeName, complaint string) {
+		k.disks.resolve(w.pod.Namespace, claim, func(source *corev1.CSIPersistentVolumeSource, complaint string) {
 			switch {
 			case complaint != "":
 				w.mountFailed(a, volume, complaint)
-			case disk == "":
+			case source == nil:
 				a.done = true
+			case !k.disks.mustAttach(source):
+				a.done, a.share = true, api.UniqueVolumeName(source)
 			case !m.ended:
-				a.disk = disk
-				k.disks.use(disk, w.uid)
+				a.disk = api.UniqueVolumeName(source)
+				k.disks.use(a.disk, w.uid)
 			}
 			next()
 		})

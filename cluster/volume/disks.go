@@ -21,6 +21,8 @@ type Disks struct {
 	byName map[string]*Disk
 	byID   map[string]*Disk
 	faults []*Fault
+	// adoptedShared means that an existing cluster has a volume of this driver for several nodes.
+	adoptedShared bool
 }
 
 // Reach is the set of nodes that can use a disk.
@@ -32,7 +34,7 @@ const (
 	InZone Reach = iota
 	// OnNode is that node alone.
 	OnNode
-	// Everywhere are all nodes. It is for clusters without zones.
+	// Everywhere are all nodes. It is for storage on the network, and for clusters without zones.
 	Everywhere
 )
 
@@ -51,7 +53,8 @@ type Disk struct {
 
 // NewDisks returns a driver without disks.
 func NewDisks(driver string) *Disks {
-	return &Disks{Driver: driver, byName: map[string]*Disk{}, byID: map[string]*Disk{}}
+	t := TraitsOf(driver)
+	return &Disks{Driver: driver, WithoutAttach: t.WithoutAttach, Reach: t.Reach, byName: map[string]*Disk{}, byID: map[string]*Disk{}}
 }
 
 // How long the cloud takes for a call. Assumed, after what AWS EBS and Google Persistent Disk take: a few seconds, sometimes
@@ -97,7 +100,15 @@ func (d *Disks) Create(t *sim.Task, p *host.Process, name string, bytes int64, z
 // Adopt adds a disk that was created before the simulation began. It has no files.
 func (d *Disks) Adopt(disk Disk) {
 	disk.Nodes, disk.Files = slices.Clone(disk.Nodes), map[string]string{}
-	d.byID[disk.ID] = &disk
+	d.byID[disk.ID], d.adoptedShared = &disk, d.adoptedShared || disk.Shared
+}
+
+// find returns a disk, or nil. A disk of a cloud's driver that was not created in the simulation is assumed to exist, and to be empty.
+func (d *Disks) find(id string) *Disk {
+	if d.byID[id] == nil && id != "" && d.Driver != DefaultDriver && !strings.HasPrefix(id, idPrefix) {
+		d.byID[id] = &Disk{ID: id, Files: map[string]string{}}
+	}
+	return d.byID[id]
 }
 
 // Delete deletes a disk; one that is gone already is no error.
@@ -108,22 +119,21 @@ func (d *Disks) Delete(t *sim.Task, p *host.Process, name, id string) error {
 	return nil
 }
 
-// Attach attaches a disk to a node and returns its device there. A disk that another node has is refused, unless shared is set,
-// which is a planted bug. A disk of a cloud's driver that was not created in the simulation is assumed to exist, and to be empty.
+// Attach attaches a disk to a node and returns its device there. A disk that another node has is refused, unless shared is set.
 func (d *Disks) Attach(t *sim.Task, p *host.Process, id, node string, shared bool) (device string, err error) {
 	wait(t, p, purposeAttach, attachTime)
 	if err := d.disturb(t, node, func(f *Fault) Trouble { return f.Attach }); err != nil {
 		return "", err
 	}
-	if d.byID[id] == nil && d.Driver != DefaultDriver && !strings.HasPrefix(id, idPrefix) {
-		d.byID[id] = &Disk{ID: id, Files: map[string]string{}}
-	}
-	disk := d.byID[id]
+	disk := d.find(id)
 	switch {
 	case disk == nil:
 		return "", fmt.Errorf("rpc error: code = NotFound desc = disk %s does not exist", id)
 	case slices.Contains(disk.Nodes, node):
 	case len(disk.Nodes) > 0 && !shared && !disk.Shared:
+		if !TraitsOf(d.Driver).Known {
+			return "", fmt.Errorf("disk %s is attached to node %s: %s", id, disk.Nodes[0], d.unknownSharing())
+		}
 		return "", fmt.Errorf("rpc error: code = FailedPrecondition desc = disk %s is attached to node %s", id, disk.Nodes[0])
 	default:
 		disk.Nodes = append(disk.Nodes, node)
@@ -146,7 +156,7 @@ func (d *Disks) Detach(t *sim.Task, p *host.Process, id, node string) error {
 // Expand makes a disk at least as large as the given size, and returns the new size. It never shrinks.
 func (d *Disks) Expand(t *sim.Task, p *host.Process, id string, bytes int64) (int64, error) {
 	wait(t, p, purposeExpand, expandTime)
-	disk := d.byID[id]
+	disk := d.find(id)
 	if disk == nil {
 		return 0, fmt.Errorf("rpc error: code = NotFound desc = disk %s does not exist", id)
 	}
@@ -159,7 +169,7 @@ func whole(bytes int64) int64 { return (max(bytes, 1) + gibibyte - 1) / gibibyte
 
 // Append writes a line to the end of a file on a disk.
 func (d *Disks) Append(id, path, line string) {
-	if disk := d.byID[id]; disk != nil {
+	if disk := d.find(id); disk != nil {
 		disk.Files[path] += line + "\n"
 	}
 }

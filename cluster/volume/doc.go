@@ -13,4 +13,5 @@
 // attached to one node at a time.
 //
 // Further drivers behave alike. Those of the well-known clouds have the topology keys of the real ones; topology.go names their versions.
+// drivers.go says which have volumes for several nodes.
 package volume

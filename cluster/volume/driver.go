@@ -26,7 +26,7 @@ const NodeLimit = 25
 // OnNode is what the driver says of itself in a node's CSINode.
 func (d *Disks) OnNode(node string) storagev1.CSINodeDriver {
 	t, _ := topologyOf(d.Driver)
-	if d.WithoutAttach {
+	if d.WithoutAttach || TraitsOf(d.Driver).Reach == Everywhere {
 		return storagev1.CSINodeDriver{Name: d.Driver, NodeID: node}
 	}
 	return storagev1.CSINodeDriver{
@@ -53,7 +53,7 @@ func (d *Disks) IDOf(name corev1.UniqueVolumeName) string {
 func (d *Disks) Manifests() []api.Object {
 	driver := &storagev1.CSIDriver{
 		ObjectMeta: metav1.ObjectMeta{Name: d.Driver},
-		Spec:       storagev1.CSIDriverSpec{AttachRequired: api.Ptr(true), PodInfoOnMount: api.Ptr(false)},
+		Spec:       storagev1.CSIDriverSpec{AttachRequired: api.Ptr(!d.WithoutAttach), PodInfoOnMount: api.Ptr(false)},
 	}
 	if d.Driver != DefaultDriver {
 		return []api.Object{driver}

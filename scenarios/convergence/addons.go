@@ -21,6 +21,8 @@ import (
 // their requests through the objects.
 func (i *Inactive) AssumeAddOns() { i.assumesAddOns = true }
 
+const codeAddOnNotSimulated reports.Code = "add-on-not-simulated"
+
 // excuse says why objects that no simulated component handles are no finding. All objects with one excuse share a note.
 type excuse struct {
 	kind reports.NoteKind
@@ -31,9 +33,15 @@ type excuse struct {
 // excuseFor returns the excuse for an object that no simulated component handles, or the zero value.
 func (i *Inactive) excuseFor(o api.Object) excuse {
 	r := api.ResourceOf(o)
-	switch {
+	switch kind := addons.Find(r.Group, r.Kind); {
+	case r == api.Pods && i.lacksOnlyNFS(o.(*corev1.Pod)):
+		return excuse{reports.Assumed, "nfs-assumed", "volumes of type nfs are assumed to mount"}
+	case kind.StartsPods() && len(i.cluster.RegisteredControllers()) > 0: // Its operator may be the one under test.
+		return excuse{}
 	case !i.assumesAddOns:
 		return excuse{}
+	case kind != nil && kind.Effect != "":
+		return excuse{reports.Skipped, codeAddOnNotSimulated, string(kind.AddOn) + " would " + kind.Effect}
 	case i.isRouting(r):
 		return excuse{code: codeRouteUnchecked}
 	}
@@ -49,10 +57,6 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 	case *networkingv1.NetworkPolicy:
 		if networkpolicy.Validate(o) == nil {
 			return excuse{reports.Skipped, "policies-not-enforced", "NetworkPolicies are checked only for Ingresses and routes, since pods send no requests here"}
-		}
-	case *corev1.Pod:
-		if i.lacksOnlyNFS(o) {
-			return excuse{reports.Assumed, "nfs-assumed", "volumes of type nfs are assumed to mount"}
 		}
 	case *corev1.Service:
 		if o.Spec.Type == corev1.ServiceTypeExternalName {
@@ -108,10 +112,27 @@ func (e *excused) add(i *Inactive, o api.Object) (added bool) {
 	return true
 }
 
+// joinAddOns gives the objects of all add-ons that are not simulated the same excuse.
+func (e excused) joinAddOns() {
+	var effects []string
+	for _, o := range e {
+		if o.code == codeAddOnNotSimulated && !slices.Contains(effects, o.text) {
+			effects = append(effects, o.text)
+		}
+	}
+	text := "add-ons do not run here (" + strings.Join(effects, "; ") + "), so these were accepted without effect"
+	for i := range e {
+		if e[i].code == codeAddOnNotSimulated {
+			e[i].text = text
+		}
+	}
+}
+
 // notes returns one note for each excuse. It counts the objects by kind.
 func (e excused) notes() (all []reports.Note) {
 	e = slices.DeleteFunc(slices.Clone(e), func(o excusedObject) bool { return o.text == "" })
 	slices.SortStableFunc(e, func(a, b excusedObject) int { return cmp.Or(cmp.Compare(a.code, b.code), cmp.Compare(a.text, b.text)) })
+	e.joinAddOns()
 	for i, o := range e {
 		if i == 0 || o.excuse != e[i-1].excuse {
 			all = append(all, reports.Note{Kind: o.kind, Code: o.code, Subject: o.text, Message: o.text})

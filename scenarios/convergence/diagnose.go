@@ -406,14 +406,19 @@ func nodeReason(n *corev1.Node, up bool) cause {
 	return cause{"NodeStatusNeverUpdated", "is not ready: its kubelet has not reported"}
 }
 
-// missingDriver says that nobody simulates the CSI driver from which a claim wants its volume, and how to change that.
+// missingDriver says that nobody simulates the CSI driver or the class from which a claim wants its volume, and how to change that.
 func (d *diagnosis) missingDriver(o api.Object) cause {
 	claim, ok := o.(*corev1.PersistentVolumeClaim)
 	if !ok || claim.Status.Phase == corev1.ClaimBound {
 		return cause{}
 	}
-	if driver := claim.Annotations[claims.Provisioner]; d.lacksDriver(driver) {
+	if driver := volume.DriverFor(claim.Annotations[claims.Provisioner]); d.lacksDriver(driver) {
 		return noDriver(driver)
+	}
+	if _, exists := d.store.Get(api.StorageClasses, claims.Class(claim)); !exists && d.tracker.cluster.Topology().Existing == nil {
+		if warning := d.lastWarning(api.PersistentVolumeClaims.Kind, claim); warning.reason == "ProvisioningFailed" {
+			return causef(warning.reason, "%s; Fauxkube assumes only the class %s: if your cluster has this one, add its manifest", warning.text, volume.DefaultClass)
+		}
 	}
 	return cause{}
 }
@@ -424,7 +429,7 @@ func (d *diagnosis) lacksDriver(driver string) bool {
 }
 
 func noDriver(driver string) cause {
-	return causef("MissingDriver", "the cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
+	return causef("MissingDriver", "the simulated cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
 }
 
 func withWarning(warning cause) string {

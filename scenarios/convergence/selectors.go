@@ -138,7 +138,12 @@ func (s *selectors) serviceReason(service *corev1.Service) cause {
 	}
 	selector := labels.SelectorFromSet(service.Spec.Selector)
 	selected := s.selected(service.Namespace, selector)
+	if len(selected) == 0 {
+		selected = s.assumedPods(service.Namespace, selector)
+	}
 	switch {
+	case slices.ContainsFunc(selected, func(c candidate) bool { return c.spec == nil }):
+		return cause{}
 	case len(selected) == 0 && s.matchesGone(service.Namespace, selector):
 		return cause{}
 	case len(selected) == 0:
@@ -202,6 +207,9 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 	selected := s.selected(service.Namespace, labels.SelectorFromSet(service.Spec.Selector))
 	reported := s.serviceReason(service).found()
 	if len(selected) == 0 && !reported && service.Spec.Type != corev1.ServiceTypeExternalName {
+		if pods := s.assumedPods(service.Namespace, labels.SelectorFromSet(service.Spec.Selector)); len(pods) > 0 {
+			return []reports.Note{assumption("pods-assumed", "", "assumed to reach the pods of %s, which do not run here", pods[0].name())}
+		}
 		return []reports.Note{remark("workload-deleted", "", "it has no endpoint any more, since the workload that it selects was deleted")}
 	}
 	if len(selected) == 0 || reported {
@@ -359,7 +367,7 @@ func portReason(port *corev1.ServicePort, selected []candidate) string {
 // customKinds are the custom kinds of which there are objects, and that no real controller handles.
 func (s *selectors) customKinds() (kinds []string) {
 	for _, r := range s.store.Resources() {
-		if r.Custom && s.store.Count(r) > 0 && !addons.Of(r).CanBeAssumed() && !s.isHandled(r) {
+		if r.Custom && s.store.Count(r) > 0 && (!addons.Of(r).CanBeAssumed() || addons.Find(r.Group, r.Kind).StartsPods()) && !s.isHandled(r) {
 			kinds = append(kinds, r.Kind)
 		}
 	}

@@ -16,6 +16,9 @@ func (f *Files) assume(e *api.ErrNotServed) bool {
 		slices.ContainsFunc(f.SkipKinds, func(k string) bool { return strings.EqualFold(k, e.Kind) }) {
 		return false
 	}
+	if f.SkipUnknownKinds && kind.Effect != "" {
+		return false
+	}
 	f.resources().Expect(kind.Definition())
 	f.Assumed(kind)
 	return true

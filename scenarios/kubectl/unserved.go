@@ -44,6 +44,8 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 		problem.What += fmt.Sprintf("; did you mean %s in version %s?", meant.Kind, meant.APIVersion())
 	case operators.CreatesPods(group, kind.Kind, e.raw):
 		problem.What += ": its controller is not simulated, so " + operators.Advice
+	case addons.Find(group, kind.Kind) == nil && format.Nearest(kind.Kind, addons.KindsOf(group)) != "":
+		problem.What += "; did you mean " + format.Nearest(kind.Kind, addons.KindsOf(group)) + "?"
 	default:
 		skippable = true
 	}

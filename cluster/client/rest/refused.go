@@ -65,6 +65,6 @@ func checkContentType(r *api.Request, contentType string) error {
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusUnsupportedMediaType, Reason: metav1.StatusReasonUnsupportedMediaType,
-		Message: fmt.Sprintf("CBOR is not supported: send %s, %s or %s", mediaJSON, mediaYAML, mediaProtobuf),
+		Message: fmt.Sprintf("CBOR is not supported by Fauxkube: send %s, %s or %s", mediaJSON, mediaYAML, mediaProtobuf),
 	}}
 }

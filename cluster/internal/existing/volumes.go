@@ -26,6 +26,9 @@ type Driver struct {
 
 // ReachOf returns where the new disks of a driver can be used. Drivers for the disks of nodes are recognised by their names.
 func (c *Cluster) ReachOf(driver string) volume.Reach {
+	if reach := volume.TraitsOf(driver).Reach; reach != volume.InZone {
+		return reach
+	}
 	if slices.ContainsFunc([]string{"local", "hostpath", "lvm", "zfs"}, func(word string) bool { return strings.Contains(driver, word) }) {
 		return volume.OnNode
 	}

@@ -190,7 +190,7 @@ func newExpression(e *ExpressionFrom) (*query, error) {
 	case e == nil:
 		return nil, nil
 	case e.CEL != nil:
-		return nil, fmt.Errorf("cel expressions are not supported, use jq")
+		return nil, fmt.Errorf("cel expressions are not simulated, use jq")
 	case e.JQ != nil:
 		return newQuery(e.JQ.Expression)
 	}

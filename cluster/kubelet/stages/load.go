@@ -55,13 +55,13 @@ func (set *Set) add(s *Stage) error {
 	}
 	switch ref := s.Spec.ResourceRef; {
 	case ref.APIGroup != "v1" && ref.APIGroup != "":
-		return fmt.Errorf("stages for %s %s are not supported, only for v1 Pod and Node", ref.APIGroup, ref.Kind)
+		return fmt.Errorf("stages for %s %s are not simulated, only for v1 Pod and Node", ref.APIGroup, ref.Kind)
 	case ref.Kind == "Pod":
 		set.Pods = append(set.Pods, c)
 	case ref.Kind == "Node":
 		set.Nodes = append(set.Nodes, c)
 	default:
-		return fmt.Errorf("stages for %s are not supported, only for v1 Pod and Node", ref.Kind)
+		return fmt.Errorf("stages for %s are not simulated, only for v1 Pod and Node", ref.Kind)
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func compileSteps(spec *Spec) ([]CompiledStep, error) {
 	out := make([]CompiledStep, len(steps))
 	for i, s := range steps {
 		if s.Apply != nil {
-			return nil, fmt.Errorf("step %d: apply is not supported", i+1)
+			return nil, fmt.Errorf("step %d: apply is not simulated", i+1)
 		}
 		out[i] = CompiledStep{Event: s.Event, Finalizers: s.Finalizers, Delete: s.Delete}
 		if s.Patch == nil {

@@ -181,7 +181,7 @@ func TestLoadNamesWhatIsWrong(t *testing.T) {
 	for _, c := range []struct{ data, want string }{
 		{doc("Stag", "{}"), "want kwok.x-k8s.io/v1alpha1 Stage"},
 		{doc("Stage", "{resourceRef: {kind: Pod}, typo: 1}"), "typo"},
-		{doc("Stage", "{resourceRef: {apiGroup: v1, kind: Service}, selector: {}}"), "stages for Service are not supported"},
+		{doc("Stage", "{resourceRef: {apiGroup: v1, kind: Service}, selector: {}}"), "stages for Service are not simulated"},
 		{doc("Stage", "{resourceRef: {kind: Pod}, selector: {matchExpressions: [{key: '.a[', operator: Exists}]}}"), "query"},
 		{doc("Stage", "{resourceRef: {kind: Pod}, selector: {matchExpressions: [{key: '.a', operator: In}]}}"), "needs values"},
 		{doc("Stage", "{resourceRef: {kind: Pod}, selector: {}, next: {statusTemplate: '{{ Nope }}'}}"), "Nope"},

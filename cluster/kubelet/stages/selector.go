@@ -94,7 +94,7 @@ type requirement struct {
 func newRequirement(e *MatchExpression) (*requirement, error) {
 	key, operator, values := e.Key, e.Operator, e.Values
 	if e.CEL != nil {
-		return nil, fmt.Errorf("matchExpressions: cel is not supported, use jq")
+		return nil, fmt.Errorf("matchExpressions: cel is not simulated, use jq")
 	}
 	if e.JQ != nil {
 		key, operator, values = e.JQ.Key, e.JQ.Operator, e.JQ.Values

@@ -29,10 +29,10 @@ func buildProfile(p *configv1.KubeSchedulerProfile, o Options) (scheduler.Profil
 	if p.Plugins != nil {
 		multiPoint = p.Plugins.MultiPoint
 		if s := p.Plugins.PlacementGenerate; len(s.Enabled) > 0 {
-			return profile, fmt.Errorf("profile %s: placementGenerate plugin %q: placements of pod groups are not supported", *p.SchedulerName, s.Enabled[0].Name)
+			return profile, fmt.Errorf("profile %s: placementGenerate plugin %q: placements of pod groups are not simulated", *p.SchedulerName, s.Enabled[0].Name)
 		}
 		if s := p.Plugins.PlacementScore; len(s.Enabled) > 0 {
-			return profile, fmt.Errorf("profile %s: placementScore plugin %q: placements of pod groups are not supported", *p.SchedulerName, s.Enabled[0].Name)
+			return profile, fmt.Errorf("profile %s: placementScore plugin %q: placements of pod groups are not simulated", *p.SchedulerName, s.Enabled[0].Name)
 		}
 	}
 	entries := entriesOf(p, merge(defaultPlugins(o), multiPoint))

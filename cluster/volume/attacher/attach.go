@@ -60,7 +60,7 @@ func (c *Controller) publish(t *sim.Task, a *storagev1.VolumeAttachment) (device
 			return "", fmt.Errorf("could not save VolumeAttachment: %w", err)
 		}
 	}
-	return c.disks.Attach(t, c.env.Process, pv.Spec.CSI.VolumeHandle, id, c.attachesTwice)
+	return c.disks.Attach(t, c.env.Process, pv.Spec.CSI.VolumeHandle, id, c.attachesTwice || c.disks.IsShared(&pv.Spec))
 }
 
 // nodeID is the driver's name for a node.

@@ -44,9 +44,8 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 		return nil // The scheduler chooses another node.
 	}
 	c.recorder.Eventf(claim, corev1.EventTypeNormal, "Provisioning", "External provisioner is provisioning volume for claim %q", key)
-	if why := unsupported(claim); why != "" {
-		c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed",
-			"Volume provisioning failed with infeasible error. Retries will be delayed. "+why)
+	if why := c.disks.Refusal(&claim.Spec); why != "" {
+		c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed", why)
 		c.claimQueue.AddAfter(key, lastRetry)
 		return nil
 	}
@@ -71,29 +70,15 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 
 // isMine reports whether the claim needs a volume, of this driver, now.
 func (c *Controller) isMine(claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) bool {
-	if claim.Spec.VolumeName != "" || claim.Annotations[claims.Provisioner] != c.disks.Driver || class == nil {
+	if claim.Spec.VolumeName != "" || volume.DriverFor(claim.Annotations[claims.Provisioner]) != c.disks.Driver || class == nil {
 		return false
 	}
 	// A class may still name the built-in provisioner whose work the driver has taken over.
-	if class.Provisioner != c.disks.Driver && !strings.HasPrefix(class.Provisioner, "kubernetes.io/") {
+	if volume.DriverFor(class.Provisioner) != c.disks.Driver {
 		return false
 	}
 	waits := api.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingWaitForFirstConsumer
 	return !waits || claim.Annotations[claims.SelectedNode] != ""
-}
-
-// unsupported says what the disks can't do for a claim: they are attached to one node at a time, so that only raw block volumes
-// may be shared.
-func unsupported(claim *corev1.PersistentVolumeClaim) string {
-	if claim.Spec.DataSource != nil {
-		return "rpc error: code = InvalidArgument desc = volume content source is not supported"
-	}
-	for _, mode := range claim.Spec.AccessModes {
-		if mode != corev1.ReadWriteOnce && mode != corev1.ReadWriteOncePod {
-			return fmt.Sprintf("rpc error: code = InvalidArgument desc = access mode %s is not supported: want ReadWriteOnce or ReadWriteOncePod", mode)
-		}
-	}
-	return ""
 }
 
 // nodeFor returns a node that must be able to reach the disk: the one that was chosen for the first pod, else one in any of the cluster's
@@ -200,7 +185,7 @@ func (c *Controller) persistentVolume(name string, claim *corev1.PersistentVolum
 	source := &corev1.CSIPersistentVolumeSource{
 		Driver: c.disks.Driver, VolumeHandle: disk.ID, VolumeAttributes: map[string]string{"storage.kubernetes.io/csiProvisionerIdentity": c.identity},
 	}
-	if api.Deref(claim.Spec.VolumeMode, corev1.PersistentVolumeFilesystem) == corev1.PersistentVolumeFilesystem {
+	if api.Deref(claim.Spec.VolumeMode, corev1.PersistentVolumeFilesystem) == corev1.PersistentVolumeFilesystem && !volume.TraitsOf(c.disks.Driver).WithoutAttach {
 		source.FSType = cmp.Or(class.Parameters["csi.storage.k8s.io/fstype"], "ext4")
 	}
 	pv.Spec.CSI = source

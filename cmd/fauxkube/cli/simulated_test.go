@@ -59,10 +59,9 @@ var gaps = []gap{
 		"allocation of devices for extended resources is not simulated",
 	},
 	{"network", "contents of HTTP requests", "chaos: {kind: HTTPChaos}", "contents of HTTP requests are not simulated"},
-	{"storage", "volumes for several nodes", claim("accessModes: [ReadWriteMany]"), "access mode ReadWriteMany is not supported"},
 	{
 		"storage", "snapshots and clones",
-		claim("accessModes: [ReadWriteOnce], dataSource: {kind: PersistentVolumeClaim, name: b}"), "volume content source is not supported",
+		claim("accessModes: [ReadWriteOnce], dataSource: {kind: PersistentVolumeClaim, name: b}"), "does not simulate volumes from snapshots or clones",
 	},
 }
 

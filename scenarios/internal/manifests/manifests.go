@@ -81,6 +81,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
+		return nil, nil, err
+	}
 	if o.Cluster != nil {
 		run.UseCluster(s, o.Cluster)
 	} else {

@@ -3,6 +3,7 @@
 package operators
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -11,6 +12,11 @@ import (
 
 // Advice is what a message says about such an object.
 const Advice = "the pods that it would create cannot be tested; give their workloads instead"
+
+// NoWorkloadLeft is the error for an input whose only workloads are such objects, which are left out.
+func NoWorkloadLeft(kind string) error {
+	return fmt.Errorf("no workload is left to test: the controller of %s is not simulated; give the workloads that it would create", kind)
+}
 
 // Reason is that of a finding about such an object.
 const Reason reports.Reason = "CreatesPods"

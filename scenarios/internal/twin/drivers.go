@@ -3,7 +3,6 @@ package twin
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -16,33 +15,6 @@ import (
 )
 
 const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class"
-
-// driverName returns the name of the simulated CSI driver that does the work of a provisioner, or "" if there is none. The drivers of the
-// plugins that were built in are those of k8s.io/csi-translation-lib.
-func driverName(provisioner string) string {
-	switch provisioner {
-	case claims.NoProvisioner:
-		return ""
-	case "kubernetes.io/aws-ebs":
-		return "ebs.csi.aws.com"
-	case "kubernetes.io/gce-pd":
-		return "pd.csi.storage.gke.io"
-	case "kubernetes.io/azure-disk":
-		return "disk.csi.azure.com"
-	case "kubernetes.io/azure-file":
-		return "file.csi.azure.com"
-	case "kubernetes.io/cinder":
-		return "cinder.csi.openstack.org"
-	case "kubernetes.io/vsphere-volume":
-		return "csi.vsphere.vmware.com"
-	case "kubernetes.io/portworx-volume":
-		return "pxd.portworx.com"
-	}
-	if domain, name, ok := strings.Cut(provisioner, "/"); ok { // such as rancher.io/local-path, which is no valid name for a driver
-		return strings.ToLower(name + "." + domain)
-	}
-	return provisioner
-}
 
 // migrate turns a volume of a plugin that was built in into one of its CSI driver. Only those are attached and detached in the twin.
 func migrate(pv *corev1.PersistentVolume) {
@@ -63,7 +35,7 @@ func migrate(pv *corev1.PersistentVolume) {
 	default:
 		return
 	}
-	pv.Spec.PersistentVolumeSource = corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: driverName("kubernetes.io/" + plugin), VolumeHandle: pv.Name}}
+	pv.Spec.PersistentVolumeSource = corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: volume.DriverFor("kubernetes.io/" + plugin), VolumeHandle: pv.Name}}
 	pv.Annotations = api.Without(pv.Annotations, corev1.MountOptionAnnotation) // A CSI volume with it could not be updated.
 	if pv.Annotations[claims.ProvisionedBy] != "" {
 		pv.Annotations = api.With(api.Without(pv.Annotations, claims.MigratedTo), claims.ProvisionedBy, pv.Spec.CSI.Driver)
@@ -75,7 +47,7 @@ func (b *builder) completeClasses() {
 	b.assumeClasses()
 	attached := map[string]bool{} // by driver: whether it may have volumes that only one node can use
 	for _, class := range all[*storagev1.StorageClass](b, api.StorageClasses) {
-		if driver := driverName(class.Provisioner); driver != "" {
+		if driver := volume.DriverFor(class.Provisioner); driver != "" {
 			class.Provisioner, attached[driver] = driver, true
 		}
 	}
@@ -88,6 +60,7 @@ func (b *builder) completeClasses() {
 	b.CSIDrivers = api.SortedKeys(attached)
 	for _, name := range b.CSIDrivers {
 		if b.objects[api.CSIDrivers][name] == nil {
+			attached[name] = attached[name] && !volume.TraitsOf(name).WithoutAttach
 			driver := add(b, &storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: storagev1.CSIDriverSpec{AttachRequired: api.Ptr(attached[name])}})
 			if name != volume.DefaultDriver {
 				b.note(assumedObjects, driver)

@@ -184,10 +184,13 @@ func (s *storage) volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.Persist
 	if node != nil && node.Labels[key] == "" {
 		key = corev1.LabelFailureDomainBetaZone
 	}
+	if volume.TraitsOf(volume.DriverFor(provisioner)).Reach == volume.Everywhere {
+		node = nil
+	}
 	if node != nil && (isLocal(provisioner) || provisioner == "" && isLocal(class)) {
 		key, pv.Spec.Local = corev1.LabelHostname, &corev1.LocalVolumeSource{Path: "/mnt/" + name}
 	} else {
-		pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: cmp.Or(driverName(provisioner), volume.DefaultDriver), VolumeHandle: name}
+		pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: cmp.Or(volume.DriverFor(provisioner), volume.DefaultDriver), VolumeHandle: name}
 	}
 	if node != nil && node.Labels[key] != "" && !isShared(claim.Spec.AccessModes) {
 		pv.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{

@@ -26,6 +26,8 @@ var Codes = []judges.Code{
 	{Code: "turnover-unjudged", Meaning: "short-lived objects were not checked"},
 	{Code: "imported-inactive", Meaning: "imported objects are not simulated, or only in part"},
 	{Code: "add-on-assumed", Meaning: "an add-on is assumed to be installed"},
+	{Code: "add-on-not-simulated", Meaning: "objects of add-ons that would change the run are accepted without effect"},
+	{Code: "pods-assumed", Meaning: "a Service selects pods of the system or of an add-on that do not run here"},
 	{Code: "apis-not-served", Meaning: "requests are not forwarded to the Services of APIServices"},
 	{Code: "policies-not-enforced", Meaning: "NetworkPolicies are checked only for Ingresses and routes"},
 	{Code: "nfs-assumed", Meaning: "NFS volumes are assumed to mount"},
