@@ -51,9 +51,7 @@ func (p *plan) installAddOns() error {
 	err := errors.Join(p.installKEDA(), p.installKarpenter())
 	if p.scenario.Spec.AssumeAddOns {
 		p.addOns.secrets = p.namedSecrets()
-		for _, note := range manifests.AssumeDrivers(&p.cluster, p.addOns.manifests) {
-			p.noteOnce(note)
-		}
+		p.noteOnce(manifests.AssumeDrivers(&p.cluster, p.addOns.manifests)...)
 	}
 	if p.scenario.SkipUnknownKinds { // The flag also covers objects of these kinds that cannot be simulated.
 		p.accepted = append(p.accepted, api.ServiceCIDRs, api.CSIStorageCapacities, api.VolumeAttributesClasses)

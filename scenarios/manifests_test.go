@@ -242,7 +242,7 @@ func TestManifestsThatCannotBeRead(t *testing.T) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
-	pod := write("pod.yaml", barePod)
+	pod := write("pod.yaml", anyPod)
 	s, err := scenarios.FromManifests([]string{widget, pod}, scenarios.ManifestOptions{SkipUnknownKinds: true})
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	barePod         = "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: c}]}}"
+	anyPod          = "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: c}]}}"
 	claimOnEachNode = `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: files}, spec: {accessModes: [ReadWriteMany], storageClassName: files, resources: {requests: {storage: 1Gi}}}}
 ---
 {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: cms}, spec: {selector: {matchLabels: {app: cms}}, template: {metadata: {labels: {app: cms}},
@@ -44,17 +44,16 @@ func TestVolumesForSeveralNodes(t *testing.T) {
 		{filesVolume("ebs.csi.aws.com"), "is attached to node"},
 		{filesClass("disk.csi.fauxkube"), "Fauxkube assumes that this StorageClass"},
 		{filesClass("nsf.csi.k8s.io"), "no CSI driver nsf.csi.k8s.io"},
-		{barePod, "Fauxkube assumes only the class standard"},
+		{anyPod, "Fauxkube assumes only the class standard"},
 	} {
 		wantFindingOrHeld(t, c[0], runManifests(t, scenarios.ManifestOptions{}, c[0], claimOnEachNode), c[1])
 	}
 }
 
 func TestSharedVolumesInScenarios(t *testing.T) {
-	nfs := strings.Replace(barePod, "spec: {", "spec: {volumes: [{name: v, nfs: {server: s, path: /}}], ", 1)
+	nfs := strings.Replace(anyPod, "spec: {", "spec: {volumes: [{name: v, nfs: {server: s, path: /}}], ", 1)
 	for _, storage := range []string{filesClass("efs.csi.aws.com"), filesVolume("efs.csi.aws.com") + "\n---\n" + filesClass("efs.csi.aws.com")} {
-		r := run(t, fmt.Sprintf(`  cluster: {csiDrivers: [efs.csi.aws.com], nodePools: [{name: w, count: 2}]}
-  images: {cms: {writes: {/v/log: x}}}
+		r := run(t, fmt.Sprintf(`  cluster: {csiDrivers: [efs.csi.aws.com], nodePools: [{name: w, count: 2}], images: {cms: {writes: {/v/log: x}}}}
   steps:
   - {kubectl: apply -f -, manifest: %q}
   - wait: ready(get('DaemonSet', 'default/cms'))
@@ -66,7 +65,7 @@ func TestSharedVolumesInScenarios(t *testing.T) {
 }
 
 func TestServicesForPodsThatAreNotSimulated(t *testing.T) {
-	objects := []string{barePod, "{apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {name: main}}"}
+	objects := []string{anyPod, "{apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {name: main}}"}
 	cases := []struct {
 		namespace, selector, port string
 		fails                     bool
@@ -93,7 +92,7 @@ func objectOfKind(version, kind string) string {
 }
 
 func TestAddOnsShareOneWarning(t *testing.T) {
-	r := runManifests(t, scenarios.ManifestOptions{}, barePod,
+	r := runManifests(t, scenarios.ManifestOptions{}, anyPod,
 		objectOfKind("networking.istio.io/v1", "VirtualService"), objectOfKind("networking.istio.io/v1alpha3", "Gateway"),
 		objectOfKind("autoscaling.k8s.io/v1", "VerticalPodAutoscaler"), objectOfKind("projectcalico.org/v3", "NetworkPolicy"),
 		objectOfKind("constraints.gatekeeper.sh/v1beta1", "K8sRequiredLabels"), objectOfKind("monitoring.coreos.com/v1", "Prometheus"))

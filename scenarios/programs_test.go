@@ -188,7 +188,7 @@ spec:
 			note: "horizontalpodautoscaler default/db: it is switched off, and no pod runs, since statefulset db has spec.replicas: 0",
 		},
 		{
-			name: "pods of an operator", text: barePod + "\n---\n{apiVersion: example.com/v1, kind: Database, metadata: {name: db}}\n" + service("", "{port: 5432}"),
+			name: "pods of an operator", text: anyPod + "\n---\n{apiVersion: example.com/v1, kind: Database, metadata: {name: db}}\n" + service("", "{port: 5432}"),
 			finding: "its pods may come from a controller of skipped objects (Database), which --accept-unready service/default/one accepts",
 		},
 		{

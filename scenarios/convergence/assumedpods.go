@@ -17,6 +17,9 @@ import (
 
 // assumedPods returns the matching pods that a real cluster would have and this one does not run. Their spec is nil if it is not known.
 func (s *selectors) assumedPods(namespace string, selector labels.Selector) []candidate {
+	if selector.Empty() {
+		return nil
+	}
 	all := s.monitoringPods(namespace)
 	if namespace == metav1.NamespaceSystem {
 		all = append(all, s.systemPods()...)

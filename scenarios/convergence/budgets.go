@@ -19,7 +19,7 @@ func (s *selectors) budgetReason(b *policyv1.PodDisruptionBudget) cause {
 		return cause{"NoSelector", "it protects nothing: it has no selector"}
 	}
 	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-	if err != nil || len(s.selected(b.Namespace, selector)) > 0 || s.matchesGone(b.Namespace, selector) {
+	if err != nil || len(s.selected(b.Namespace, selector)) > 0 || s.matchesGone(b.Namespace, selector) || len(s.assumedPods(b.Namespace, selector)) > 0 {
 		return cause{}
 	}
 	return cause{reasonNoMatch, "it protects nothing: " + s.unmatchedBy(b, metav1.FormatLabelSelector(b.Spec.Selector), b.Spec.Selector.MatchLabels)}

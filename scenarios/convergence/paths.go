@@ -105,6 +105,8 @@ func (t *trace) withoutEndpoints(p *ingress.Path) cause {
 		t.note(reports.Skipped, "its backend Service %s has no ready endpoint, so the rest of the way was not checked", key)
 	case slices.ContainsFunc(selected, func(c candidate) bool { return t.scalesFromZero(c.object) }):
 		t.note(reports.Skipped, "its backend Service %s has no ready endpoint, since KEDA has scaled its pods to zero; requests fail until it starts one", key)
+	case why == "" && len(selected) == 0 && len(t.assumedPods(p.Service.Namespace, labels.SelectorFromSet(p.Service.Spec.Selector))) > 0:
+		t.note(reports.Skipped, "the pods of its backend Service %s do not run here, so the rest of the way was not checked", key)
 	case why == "" && len(selected) == 0 && len(p.Service.Spec.Selector) > 0:
 		t.note(reports.Skipped, "its backend Service %s has no ready endpoint any more, since the workload that it selects was deleted", key)
 	case len(selected) > 0:
