@@ -219,7 +219,7 @@ func (d *disks) expanded(w *worker, claim *corev1.PersistentVolumeClaim) {
 // write has a container that has just started write what its image says, as far as it goes to a disk. Other files are gone with the
 // container or the pod, and nobody can read them.
 func (d *disks) write(w *worker, c *corev1.Container) {
-	if len(d.users) == 0 {
+	if len(d.users) == 0 && !slices.ContainsFunc(d.kubelet.config.Disks, func(d *volume.Disks) bool { return d.WithoutAttach }) {
 		return
 	}
 	image, _ := d.kubelet.config.Runtime.Catalogue.Lookup(c.Image)
