@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/sim"
@@ -35,6 +36,7 @@ type Cluster struct {
 	autoscaled autoscaledPods
 	loads      *load.Loads
 	keda       *keda.Operator
+	rollouts   *rollouts.Controller
 	disks      []*volume.Disks // by CSI driver
 	detector   *storage.Detector
 	violated   func(error)
@@ -109,6 +111,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	publishAuthentication(c)
 	c.installProviders()
 	c.startKEDA()
+	startRollouts(c)
 	for _, pool := range t.NodePools {
 		if err := c.AddPool(pool); err != nil {
 			return nil, err

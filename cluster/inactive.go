@@ -31,6 +31,9 @@ func (c *Cluster) Inactive(o api.Object) string {
 			return err.Error()
 		}
 	case *api.Custom:
+		if r := api.ResourceOf(o); addons.Of(r) == addons.ArgoRollouts && (c.rollouts != nil || !api.IsRollout(r)) {
+			return ""
+		}
 		if t.hasNodePools() && addons.Of(api.ResourceOf(o)) == addons.Karpenter {
 			return textOf(t.CheckKarpenter(o))
 		}

@@ -72,6 +72,8 @@ type Topology struct {
 	Definitions []*apiextensionsv1.CustomResourceDefinition
 	// KEDA runs a controller for ScaledObjects, once their kind is defined.
 	KEDA bool
+	// Rollouts runs a controller for the Rollouts of Argo, once their kind is defined.
+	Rollouts bool
 	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They behave like the default one, but known ones
 	// have their own topology keys.
 	CSIDrivers []string

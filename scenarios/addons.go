@@ -48,7 +48,7 @@ func (p *plan) installAddOns() error {
 	for _, kind := range p.addOns.assumed {
 		p.cluster.Definitions = append(p.cluster.Definitions, kind.Definition())
 	}
-	err := errors.Join(p.installKEDA(), p.installKarpenter())
+	err := errors.Join(p.installKEDA(), p.installRollouts(), p.installKarpenter())
 	if p.scenario.Spec.AssumeAddOns {
 		p.addOns.secrets = p.namedSecrets()
 	}

@@ -20,6 +20,8 @@ type Kind struct {
 	Versions      []string
 	ShortNames    []string
 	ClusterScoped bool
+	// Scale is nil for a kind without that subresource.
+	Scale *apiextensionsv1.CustomResourceSubresourceScale
 	// Columns are what kubectl get shows in addition to the name.
 	Columns []apiextensionsv1.CustomResourceColumnDefinition
 }
@@ -28,6 +30,7 @@ type Kind struct {
 var all = [][]Kind{
 	karpenterKinds,
 	kedaKinds,
+	rolloutKinds,
 	gatewayKinds,
 	secretKinds,
 	monitoringKinds,
@@ -69,7 +72,7 @@ func (k *Kind) Definition() *apiextensionsv1.CustomResourceDefinition {
 		d.Spec.Versions = append(d.Spec.Versions, apiextensionsv1.CustomResourceDefinitionVersion{
 			Name: version, Served: true, Storage: i == 0, AdditionalPrinterColumns: k.Columns,
 			Schema:       &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{Type: "object", XPreserveUnknownFields: api.Ptr(true)}},
-			Subresources: &apiextensionsv1.CustomResourceSubresources{Status: &apiextensionsv1.CustomResourceSubresourceStatus{}},
+			Subresources: &apiextensionsv1.CustomResourceSubresources{Status: &apiextensionsv1.CustomResourceSubresourceStatus{}, Scale: k.Scale},
 		})
 	}
 	return d

@@ -103,6 +103,9 @@ func (r *Resource) describe(d *apiextensionsv1.CustomResourceDefinition, v *apie
 	if v.Subresources != nil && v.Subresources.Scale != nil {
 		r.scale = customScale(v.Subresources.Scale)
 	}
+	if IsRollout(r) {
+		r.describeRollout()
+	}
 }
 
 // prefer chooses the version in which clients see the objects that did not ask for one.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -41,6 +42,13 @@ func assumptions(store *cluster.Store, known func(api.Object) bool) (all []repor
 		for _, o := range store.List(r, "", nil) {
 			for _, n := range podAssumptions(o) {
 				add(o, n)
+			}
+		}
+	}
+	for _, r := range rollouts.In(store.Resources()) {
+		for _, o := range store.List(r, "", nil) {
+			for _, text := range rollouts.Assumptions(o) {
+				add(o, assumption("rollout-assumed", text, "%s", text))
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
@@ -47,7 +48,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			}
 		}
 	}
-	for _, r := range workloadsFirst() {
+	for _, r := range t.workloadsFirst() {
 		for _, o := range d.store.List(r, "", nil) {
 			if !t.Desired(o) && !t.isInTurnover(o) && !(early && isUnobserved(o)) && !tolerated.excuses(o) {
 				d.undecided = d.owners[o.GetUID()]
@@ -65,7 +66,7 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 		}
 	}
 	for _, r := range d.store.Resources() {
-		if r.ReadyWhen != "" {
+		if r.ReadyWhen != "" || t.isSimulatedRollout(r) {
 			continue // These have been looked at.
 		}
 		for _, o := range d.store.List(r, "", nil) {
@@ -100,10 +101,10 @@ func (d *diagnosis) absorb(f reports.Finding) bool {
 }
 
 // workloadsFirst lists the kinds that have a state, except pods and nodes.
-func workloadsFirst() []*api.Resource {
+func (t *Tracker) workloadsFirst() []*api.Resource {
 	all := []*api.Resource{api.ReplicaSets, api.Deployments, api.StatefulSets, api.DaemonSets, api.Jobs}
-	for _, r := range api.Resources() {
-		if r.ReadyWhen != "" && r != api.Pods && r != api.Nodes && !slices.Contains(all, r) {
+	for _, r := range t.cluster.Store().Resources() {
+		if t.isSimulatedRollout(r) || r.ReadyWhen != "" && r != api.Pods && r != api.Nodes && !slices.Contains(all, r) {
 			all = append(all, r)
 		}
 	}
@@ -310,6 +311,8 @@ func replicaFailure(rs *appsv1.ReplicaSet) cause {
 // isUnobserved reports whether the controller of a workload has not seen its last change yet.
 func isUnobserved(o api.Object) bool {
 	switch o := o.(type) {
+	case *api.Custom:
+		return api.IsRollout(api.ResourceOf(o)) && rollouts.View(o).Status.ObservedGeneration != fmt.Sprint(o.Generation)
 	case *appsv1.Deployment:
 		return o.Status.ObservedGeneration < o.Generation
 	case *appsv1.ReplicaSet:
@@ -330,6 +333,10 @@ func stateText(r *api.Resource, o api.Object) string {
 	switch o := o.(type) {
 	case *appsv1.Deployment:
 		return deploymentText(o)
+	case *api.Custom:
+		if api.IsRollout(r) {
+			return rollouts.State(o)
+		}
 	case *appsv1.ReplicaSet:
 		text := replicasText(o.Status.AvailableReplicas, o.Status.Replicas, api.Deref(o.Spec.Replicas, 1))
 		return text + withWarning(replicaFailure(o))

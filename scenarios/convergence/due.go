@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -64,6 +65,7 @@ func (t *Tracker) objectsAhead(a *judges.Agenda) {
 	}
 	t.nodesAhead(a)
 	t.scaledObjectsAhead(a)
+	t.rolloutsAhead(a)
 	t.collectionAhead(a)
 }
 
@@ -93,6 +95,8 @@ func (t *Tracker) availabilityAhead(p *health.Replica, a *judges.Agenda) {
 	switch o := p.Workload.Object.(type) {
 	case *appsv1.Deployment:
 		seconds = o.Spec.MinReadySeconds
+	case *api.Custom:
+		seconds = rollouts.View(o).Spec.MinReadySeconds
 	case *appsv1.ReplicaSet:
 		seconds = o.Spec.MinReadySeconds
 	case *appsv1.StatefulSet:

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
@@ -63,6 +64,8 @@ func (t *Tracker) hasEnough(o api.Object) bool {
 	switch o := o.(type) {
 	case *appsv1.Deployment:
 		outdated = o.Status.Replicas - o.Status.UpdatedReplicas
+	case *api.Custom:
+		outdated = rollouts.Outdated(o)
 	case *appsv1.StatefulSet:
 		outdated = o.Status.Replicas - o.Status.UpdatedReplicas
 	case *appsv1.DaemonSet:

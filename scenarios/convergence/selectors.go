@@ -71,7 +71,7 @@ func (s *selectors) candidates(namespace string) []candidate {
 			continue
 		}
 		for _, o := range s.store.List(r, namespace, nil) {
-			if t := api.PodTemplate(o); !isSpokenFor(o) {
+			if t := api.PodTemplate(o); !isSpokenFor(o) && !s.isHistory(o) {
 				all = append(all, candidate{o, t.Labels, &t.Spec})
 			}
 		}
@@ -118,7 +118,7 @@ func (s *selectors) doubts(o api.Object) []reports.Note {
 		return s.claimDoubts(o)
 	case *appsv1.StatefulSet:
 		return slices.Concat(s.statefulSetDoubts(o), outdated(o), s.podDoubts(o))
-	case *appsv1.Deployment, *appsv1.DaemonSet:
+	case *appsv1.Deployment, *appsv1.DaemonSet, *api.Custom:
 		return append(outdated(o), s.podDoubts(o)...)
 	}
 	return s.podDoubts(o)
@@ -359,7 +359,7 @@ func portReason(port *corev1.ServicePort, selected []candidate) string {
 // customKinds are the custom kinds of which there are objects, and that no real controller handles.
 func (s *selectors) customKinds() (kinds []string) {
 	for _, r := range s.store.Resources() {
-		if r.Custom && s.store.Count(r) > 0 && !addons.Of(r).CanBeAssumed() && !s.isHandled(r) {
+		if r.Custom && s.store.Count(r) > 0 && addons.Of(r) != addons.ArgoRollouts && !addons.Of(r).CanBeAssumed() && !s.isHandled(r) {
 			kinds = append(kinds, r.Kind)
 		}
 	}

@@ -115,7 +115,7 @@ func controller(store *cluster.Store, o api.Object) api.Object {
 	if ref == nil {
 		return nil
 	}
-	r := api.ForKind(ref.APIVersion, ref.Kind)
+	r := cmp.Or(api.ForKind(ref.APIVersion, ref.Kind), health.WorkloadKind(store, ref))
 	if r == nil {
 		return nil
 	}

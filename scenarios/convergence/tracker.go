@@ -184,7 +184,7 @@ func (t *Tracker) up(node string) bool { return cluster.PowerOf(t.cluster, node)
 
 // Desired reports whether an object is as it should be; those of other kinds are.
 func (t *Tracker) Desired(o api.Object) bool {
-	if t.cluster.IsHandled(o) {
+	if t.cluster.IsHandled(o) && !t.isSimulatedRollout(api.ResourceOf(o)) {
 		return !t.customReason(o).found()
 	}
 	return t.desired(o) || t.baseline != nil && t.noWorse(o)
@@ -205,7 +205,7 @@ func (t *Tracker) desired(o api.Object) bool {
 	case *corev1.PersistentVolumeClaim:
 		return o.DeletionTimestamp == nil && (api.PersistentVolumeClaims.IsReady(o) && !t.isExpanding(o) || t.waitsForConsumer(o))
 	}
-	return o.GetDeletionTimestamp() == nil && api.ResourceOf(o).IsReady(o) || kinds.Inactive(o) != ""
+	return o.GetDeletionTimestamp() == nil && api.ResourceOf(o).IsReady(o) || kinds.Inactive(o) != "" && !t.isSimulatedRollout(api.ResourceOf(o))
 }
 
 // lacksOnlyDeadNodes reports whether a DaemonSet would be ready without its pods on machines that are down. Its controller does not notice

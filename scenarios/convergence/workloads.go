@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/keda"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -21,6 +22,8 @@ func outdated(o api.Object) []reports.Note {
 	switch o := o.(type) {
 	case *appsv1.Deployment:
 		old, field = o.Status.Replicas-o.Status.UpdatedReplicas, "spec.paused is true"
+	case *api.Custom:
+		old, field = rollouts.Outdated(o), "it is paused"
 	case *appsv1.StatefulSet:
 		old, field = o.Status.Replicas-o.Status.UpdatedReplicas, "spec.updateStrategy.rollingUpdate.partition excludes them"
 		if o.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {

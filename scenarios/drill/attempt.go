@@ -29,6 +29,8 @@ const (
 
 // attempt is one run of a trial.
 type attempt struct {
+	// updated is the Rollout whose update began last, or nil.
+	updated *Workload
 	*trial
 	run     *scenarios.Execution
 	cluster *cluster.Cluster

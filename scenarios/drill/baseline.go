@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 // baseline is the drill that another one is compared with. The methods that say so accept nil.
@@ -59,6 +60,8 @@ func shapeOf(w *Workload) shape {
 	switch o := w.object.(type) {
 	case *appsv1.Deployment:
 		placement = append(placement, fingerprint(o.Spec.Strategy))
+	case *api.Custom:
+		placement = append(placement, fingerprint(rollouts.View(o).Spec.Strategy))
 	case *appsv1.StatefulSet:
 		placement = append(placement, fingerprint(o.Spec.UpdateStrategy))
 	case *appsv1.DaemonSet:

@@ -58,7 +58,7 @@ func (d planner) planTrials() {
 func (d planner) noteUntried() {
 	r, inv := d.result, d.inventory
 	finite, idle := inv.named(func(w *Workload) bool { return w.finite }), []string{}
-	for _, resource := range api.Resources() {
+	for _, resource := range d.first.Store().Resources() {
 		if d.isImported() || resource != api.Pods && !resource.HasPodTemplate() {
 			continue
 		}

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // rollOut restarts the workloads one after another, and removes them from a.restarts. It returns early if the cluster is no longer as it was.
@@ -19,7 +21,7 @@ func (a *attempt) rollOut(ctx context.Context) error {
 		a.tracker.begin()
 		a.meter.Begin()
 		target := fmt.Sprintf("%s/%s -n %s", strings.ToLower(w.ref.Kind), w.ref.Name, w.ref.Namespace)
-		if _, err := a.run.Kubectl(ctx, "rollout restart "+target); err != nil {
+		if _, err := a.run.Kubectl(ctx, a.restartCommand(w, target)); err != nil {
 			return fmt.Errorf("restart %s: %w", w.Name, err)
 		}
 		finished := func() bool {
@@ -43,6 +45,9 @@ func (a *attempt) rollOut(ctx context.Context) error {
 		if finished() || len(a.restarts) == 0 {
 			continue
 		}
+		if a.updated == w { // kubectl cannot undo it.
+			return nil
+		}
 		if _, err := a.run.Kubectl(ctx, "rollout undo "+target); err != nil {
 			return context.Cause(ctx) // The next run begins with the cluster as it was.
 		}
@@ -53,9 +58,31 @@ func (a *attempt) rollOut(ctx context.Context) error {
 	return nil
 }
 
+// updateMark is the value of the annotation by which a drill updates a Rollout.
+const updateMark = "drill"
+
+// restartCommand returns the arguments of kubectl that replace the pods of a workload, and notes what a Rollout's update assumes.
+func (a *attempt) restartCommand(w *Workload, target string) string {
+	if !api.IsRollout(api.ResourceOf(w.object)) {
+		return "rollout restart " + target
+	}
+	a.updated = w
+	for _, text := range rollouts.Assumptions(w.object) {
+		a.result.Notes = append(a.result.Notes, reports.Note{Kind: reports.Assumed, Code: "rollout-assumed", Subject: text, Objects: []reports.Ref{w.ref}, Message: text})
+	}
+	return rollouts.UpdateCommand(w.object, updateMark)
+}
+
 // hasRolledOut reports whether a workload's own status says that all its pods are updated and available.
 func (a *attempt) hasRolledOut(i int) bool {
-	return a.drill.inventory.workloads[i].isReady(a.cluster.Store())
+	w := a.drill.inventory.workloads[i]
+	if a.updated == w { // The update of a workloadRef is no new generation.
+		_, o, exists := refs.Get(a.cluster.Store(), w.ref)
+		if exists && rollouts.View(o).Status.CurrentPodHash == rollouts.View(w.object).Status.CurrentPodHash {
+			return false
+		}
+	}
+	return w.isReady(a.cluster.Store())
 }
 
 // noteUnmovedVolume warns of a roll-out that has finished only because the new pod came to the node of the old one.

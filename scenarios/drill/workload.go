@@ -14,7 +14,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/repair"
 )
 
@@ -28,7 +30,8 @@ func (w *Workload) isBarePod() bool { return api.ResourceOf(w.object) == api.Pod
 
 // mayKeepState reports whether further replicas could be separate stores.
 func (w *Workload) mayKeepState() bool {
-	return api.ResourceOf(w.object) != api.Deployments || slices.ContainsFunc(api.PodSpecOf(w.object).Volumes, func(v corev1.Volume) bool {
+	r := api.ResourceOf(w.object)
+	return r != api.Deployments && !api.IsRollout(r) || slices.ContainsFunc(api.PodSpecOf(w.object).Volumes, func(v corev1.Volume) bool {
 		return v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil
 	})
 }
@@ -118,6 +121,10 @@ func heldBack(workload api.Object) string {
 		if o.Spec.Paused {
 			return "it is paused"
 		}
+	case *api.Custom:
+		if rollouts.View(o).Spec.Paused {
+			return "it is paused"
+		}
 	case *appsv1.StatefulSet:
 		if o.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
 			return "its strategy is OnDelete"
@@ -138,7 +145,7 @@ func heldBack(workload api.Object) string {
 // wanted is the number of pods that a workload had before the trial, or fewer if an autoscaler has since scaled it down.
 func (w *Workload) wanted(store *cluster.Store) int {
 	if w.autoscaler != "" {
-		if o, ok := store.Get(api.ResourceOf(w.object), api.KeyOf(w.object)); ok {
+		if o, ok := w.in(store); ok {
 			replicas, _ := api.ReplicasOf(o)
 			return min(w.Replicas, int(replicas.Desired))
 		}
@@ -156,9 +163,17 @@ func (w *Workload) serving(record *health.Record) int {
 
 // isReady reports whether a workload's own status says that all its pods are updated and available.
 func (w *Workload) isReady(store *cluster.Store) bool {
-	r := api.ResourceOf(w.object)
-	o, ok := store.Get(r, api.KeyOf(w.object))
-	return ok && r.IsReady(o)
+	o, ok := w.in(store)
+	return ok && api.ResourceOf(o).IsReady(o)
+}
+
+// in returns the workload's object in a run. Each run has its own resources for custom kinds.
+func (w *Workload) in(store *cluster.Store) (api.Object, bool) {
+	if r := api.ResourceOf(w.object); !r.Custom {
+		return store.Get(r, api.KeyOf(w.object))
+	}
+	_, o, exists := refs.Get(store, w.ref)
+	return o, exists
 }
 
 // pinnedBy is the field that limits the nodes to which pods can go, if there is one.

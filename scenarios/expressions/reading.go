@@ -97,7 +97,7 @@ func (p *Program) readReady(v View, e ast.Expr, want bool) *reports.Reading {
 func Unready(o api.Object) *reports.Reading {
 	resource := api.ResourceOf(o)
 	why := ""
-	if custom, ok := o.(*api.Custom); ok {
+	if custom, ok := o.(*api.Custom); ok && !api.IsRollout(resource) {
 		why = whyUnready(custom)
 	}
 	if resource == nil || resource.IsReady(o) && why == "" {

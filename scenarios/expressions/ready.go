@@ -28,6 +28,9 @@ func readyOverload(r *api.Resource, object *cel.Type) cel.FunctionOpt {
 
 func ready(value ref.Val) ref.Val {
 	if c, ok := value.(*customObject); ok && c.root != nil {
+		if r := api.ResourceOf(c.root); api.IsRollout(r) {
+			return types.Bool(r.IsReady(c.root))
+		}
 		// Otherwise "never ready" would hold for a kind that does not have this condition.
 		c.found.noteField(Lookup{Resource: c.resource, field: ".status.conditions[type=Ready]"}, readyCondition(c.root) != nil)
 		return types.Bool(whyUnready(c.root) == "")

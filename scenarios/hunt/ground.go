@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -98,6 +99,7 @@ type joiningNode struct {
 
 // workload is an object that keeps a number of pods, and exists at the end.
 type workload struct {
+	object          api.Object
 	resource        *api.Resource
 	namespace, name string
 	selector        metav1.LabelSelector
@@ -205,7 +207,7 @@ func followResizing(run *scenarios.Execution) map[types.UID]sim.Time {
 	resized := map[types.UID]sim.Time{}
 	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
 		for _, change := range c.Changes {
-			if change.New == nil || change.Resource != api.Deployments && change.Resource != api.StatefulSets {
+			if change.New == nil || change.Resource != api.Deployments && change.Resource != api.StatefulSets && !api.IsRollout(change.Resource) {
 				continue
 			}
 			if change.Old == nil || desiredReplicas(change.Old) != desiredReplicas(change.New) {
@@ -380,15 +382,16 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 		target := o.(*autoscalingv2.HorizontalPodAutoscaler).Spec.ScaleTargetRef
 		scaled[target.Kind+" "+api.Key(o.GetNamespace(), target.Name)] = true
 	}
-	for _, r := range []*api.Resource{api.Deployments, api.StatefulSets, api.DaemonSets} {
+	for _, r := range append([]*api.Resource{api.Deployments, api.StatefulSets, api.DaemonSets}, rollouts.In(c.Store().Resources())...) {
 		for _, o := range c.Store().List(r, "", nil) {
 			replicas, counts := api.ReplicasOf(o)
-			if o.GetNamespace() == "kube-system" || g.broken[refs.Of(o)] || health.OwnerOf(c.Store(), o).Ref != refs.Of(o) || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil {
+			if o.GetNamespace() == "kube-system" || g.broken[refs.Of(o)] || health.OwnerOf(c.Store(), o).Ref != refs.Of(o) || !counts || replicas.Desired == 0 || o.GetDeletionTimestamp() != nil ||
+				len(api.PodSpecOf(o).Containers) == 0 {
 				continue
 			}
 			g.workloads = append(g.workloads, workload{
-				claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
-				container: api.PodSpecOf(o).Containers[0].Name, image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused,
+				object: o, claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
+				container: api.PodSpecOf(o).Containers[0].Name, image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused || rollouts.View(o).Spec.Paused,
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
 				created: max(o.GetCreationTimestamp().Sub(origin), 0), scaled: scaled[r.Kind+" "+api.KeyOf(o)], operated: api.ControllerOf(api.Meta(o)) != nil,
 			})

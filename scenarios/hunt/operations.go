@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -44,12 +45,20 @@ func (o *drawnOperation) on() string {
 	return fmt.Sprintf("%v -n %s", o.workload, o.workload.namespace)
 }
 
+// restart returns the command that replaces the workload's pods.
+func (o *drawnOperation) restart() string {
+	if api.IsRollout(o.workload.resource) {
+		return rollouts.UpdateCommand(o.workload.object, fmt.Sprint(o.below("mark", 1_000_000)))
+	}
+	return "rollout restart " + o.on()
+}
+
 // Operations that a drill has too.
 const drain, rollOut = "drain", "roll-out"
 
 // operations is the table of operations.
 var operations = []operation{
-	{name: rollOut, suits: func(w *workload) bool { return !w.paused }, begin: func(o *drawnOperation) string { return "rollout restart " + o.on() }},
+	{name: rollOut, suits: func(w *workload) bool { return !w.paused }, begin: (*drawnOperation).restart},
 	{
 		name: "scale", resizes: true, suits: func(w *workload) bool { return w.resource != api.DaemonSets && !w.scaled && !w.isController }, longest: 2 * minute,
 		begin: func(o *drawnOperation) string {

@@ -71,6 +71,9 @@ func runSetImage(e *execution) error {
 	return e.each(isAssignment, func(t target, images []string) error {
 		changed := false
 		err := e.change(t, func(o api.Object) error {
+			if api.IsRollout(t.resource) {
+				return errSetOfRollout
+			}
 			spec := api.PodSpecOf(o)
 			if spec == nil {
 				return fmt.Errorf("%s has no pod template", t.title())

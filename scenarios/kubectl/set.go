@@ -86,10 +86,15 @@ func quantities(flag string, given map[string]string) (corev1.ResourceList, erro
 	return list, nil
 }
 
+var errSetOfRollout = errors.New("kubectl set knows only built-in kinds: change a Rollout with patch or apply")
+
 // changeContainers changes the containers of a pod template that --containers names.
 func (e *execution) changeContainers(t target, done string, change func(*corev1.Container)) error {
 	changed := false
 	err := e.change(t, func(o api.Object) error {
+		if api.IsRollout(t.resource) {
+			return errSetOfRollout
+		}
 		spec := api.PodSpecOf(o)
 		if spec == nil {
 			return fmt.Errorf("%s has no pod template", t.title())

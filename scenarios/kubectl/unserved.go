@@ -40,6 +40,12 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 	case kind.Served() != nil:
 	case addons.Find(group, kind.Kind) != nil && !slices.Contains(addons.Find(group, kind.Kind).Versions, strings.TrimPrefix(kind.APIVersion, group+"/")):
 		problem.What += fmt.Sprintf(": convert it to %s/%s", group, addons.Find(group, kind.Kind).Versions[0])
+	case meant != nil && meant.Kind == kind.Kind && meant.APIVersion() == kind.APIVersion && meant.Definition != nil:
+		if meant.Definition.Version.Served { // It is the kind of a twin's stand-ins.
+			problem.What = "changes to a " + kind.Kind + " cannot be tested, because its controller is not simulated: leave it out of the manifests"
+		} else {
+			problem.What += ": its CustomResourceDefinition does not serve this version"
+		}
 	case meant != nil:
 		problem.What += fmt.Sprintf("; did you mean %s in version %s?", meant.Kind, meant.APIVersion())
 	case operators.CreatesPods(group, kind.Kind, e.raw):

@@ -39,7 +39,7 @@ var podChecks = sync.OnceValue(func() policy.Evaluator {
 
 // securesPods reports whether the plugin checks objects of this resource.
 func securesPods(r *api.Resource) bool {
-	return r == api.Pods || r == api.Namespaces || r == api.PodTemplates || r.HasPodTemplate()
+	return r == api.Pods || r == api.Namespaces || r == api.PodTemplates || r.HasPodTemplate() && !r.Custom
 }
 
 // podSecurity checks pods against the Pod Security Standard selected by their namespace's labels. For workloads, it

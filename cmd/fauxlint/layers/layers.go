@@ -61,6 +61,7 @@ var components = []component{
 	{"cluster/networkpolicy", nil},
 	{"cluster/ingress", []string{"cluster/podnetwork", "cluster/runtime"}}, // It runs in pods and sends requests from there.
 	{"cluster/keda", []string{"cluster/controller", "cluster/load"}},       // It is written like a controller, and loads feed its triggers.
+	{"cluster/rollouts", []string{"cluster/controller"}},
 	{"cluster/metricsserver", []string{"cluster/load", "cluster/runtime"}},
 	{"cluster/load", []string{"cluster/runtime"}},
 	{"cluster/volume", []string{"cluster/controller"}}, // The sidecars of CSI drivers are written like controllers.

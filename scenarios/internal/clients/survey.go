@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -127,6 +128,12 @@ func (s *surveyor) behind(service string) (found []reports.Ref) {
 	return refs.Distinct(found)
 }
 
+// isTrialService reports whether a Service is the canary or preview Service of a Rollout.
+func (s *surveyor) isTrialService(service *corev1.Service, owner reports.Ref) bool {
+	w := s.byRef[owner]
+	return w != nil && w.Object != nil && rollouts.TrialService(w.Object) == service.Name
+}
+
 // findTargets chooses for each Service the first port that has ready pods, a TCP port if possible.
 func (s *surveyor) findTargets() {
 	parts := slicesByService(s.store)
@@ -141,7 +148,7 @@ func (s *surveyor) findTargets() {
 				t = &target{key: key, port: port, workload: owner}
 			}
 		}
-		if t != nil {
+		if t != nil && !s.isTrialService(service, t.workload) {
 			s.byService[key], s.targets = t, append(s.targets, t)
 			s.Entries++
 		}

@@ -33,7 +33,7 @@ func OwnerOf(objects Objects, o api.Object) Owner {
 		if ref == nil {
 			break
 		}
-		if r := api.ForKind(ref.APIVersion, ref.Kind); r != nil && r.HasPodTemplate() {
+		if r := WorkloadKind(objects, ref); r != nil {
 			if next, exists := objects.Get(r, api.Key(o.GetNamespace(), ref.Name)); exists {
 				o = next
 				continue
@@ -76,6 +76,6 @@ type objectKey struct {
 type controllers map[objectKey]api.Object
 
 func (c controllers) Get(r *api.Resource, key string) (api.Object, bool) {
-	o, ok := c[objectKey{r, key}]
+	o, ok := c[keyOf(r, key)]
 	return o, ok
 }

@@ -55,7 +55,11 @@ type Lister interface {
 // Load records the objects that exist already.
 func (r *Record) Load(store Lister) {
 	var all cluster.Commit
-	for _, kind := range api.Resources() {
+	kinds := api.Resources()
+	if c, ok := store.(catalogue); ok {
+		kinds = c.Resources()
+	}
+	for _, kind := range kinds {
 		if kind == api.Pods || kind.HasPodTemplate() {
 			for _, o := range store.List(kind, "", nil) {
 				all.Changes = append(all.Changes, cluster.Change{Resource: kind, Key: api.KeyOf(o), New: o})
@@ -120,9 +124,9 @@ func (r *Record) Commit(c *cluster.Commit) {
 		switch change := &c.Changes[i]; {
 		case !change.Resource.HasPodTemplate():
 		case change.New == nil:
-			delete(r.controllers, objectKey{change.Resource, change.Key})
+			delete(r.controllers, keyOf(change.Resource, change.Key))
 		default:
-			r.controllers[objectKey{change.Resource, change.Key}] = change.New
+			r.controllers[keyOf(change.Resource, change.Key)] = change.New
 		}
 	}
 	for i := range c.Changes {

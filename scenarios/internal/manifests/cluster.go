@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -15,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
@@ -115,12 +117,18 @@ func replacedFields(o api.Object) fields {
 		return fields{"selector": o.Spec.Selector, "template": template(&o.Spec.Template), "updateStrategy": o.Spec.UpdateStrategy, "minReadySeconds": o.Spec.MinReadySeconds}
 	case *appsv1.DaemonSet:
 		return fields{"selector": o.Spec.Selector, "template": template(&o.Spec.Template), "updateStrategy": o.Spec.UpdateStrategy, "minReadySeconds": o.Spec.MinReadySeconds}
+	case *api.Custom:
+		if api.IsRollout(api.ResourceOf(o)) {
+			spec := maps.Clone(specOf(o))
+			delete(spec, "replicas")
+			return spec
+		}
 	case *corev1.Service:
 		ports := slices.Clone(o.Spec.Ports)
 		for i := range ports {
 			ports[i].NodePort = 0
 		}
-		return fields{"selector": o.Spec.Selector, "ports": ports}
+		return fields{"selector": api.Without(o.Spec.Selector, rollouts.HashLabel), "ports": ports}
 	case *batchv1.CronJob:
 		return fieldsOf(o.Spec)
 	case *policyv1.PodDisruptionBudget:

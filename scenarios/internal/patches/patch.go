@@ -17,6 +17,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -147,6 +148,9 @@ func (p Patch) merge(data []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if api.IsRollout(api.ResourceOf(p.original)) {
+		return strategicpatch.StrategicMergePatch(data, patch, rollouts.Rollout{})
+	}
 	return strategicpatch.StrategicMergePatch(data, patch, p.original)
 }
 
@@ -158,6 +162,12 @@ func (p Patch) applyTo(o api.Object) (api.Object, error) {
 	}
 	if data, err = p.merge(data); err != nil {
 		return nil, err
+	}
+	if custom, ok := o.(*api.Custom); ok {
+		custom = api.Shallow(custom)
+		err = custom.UnmarshalJSON(data)
+		custom.ObjectMeta = *api.Meta(o)
+		return custom, err
 	}
 	patched, r, err := api.Decode(data)
 	if err != nil {
@@ -184,6 +194,8 @@ func selectorOf(o api.Object) *metav1.LabelSelector {
 	switch o := o.(type) {
 	case *appsv1.Deployment:
 		return o.Spec.Selector
+	case *api.Custom:
+		return api.PodSelector(o)
 	case *appsv1.StatefulSet:
 		return o.Spec.Selector
 	case *appsv1.ReplicaSet:

@@ -19,7 +19,8 @@ import (
 func Sleep(workload api.Object, seconds int64) []Patch { return sleepIn(newest, workload, seconds) }
 
 func sleepIn(r release, workload api.Object, seconds int64) []Patch {
-	if selectorOf(workload) == nil && api.ResourceOf(workload) != api.DaemonSets {
+	if selectorOf(workload) == nil && api.ResourceOf(workload) != api.DaemonSets ||
+		api.ResourceOf(workload).Custom { // The patch of a custom object would replace its list of containers.
 		return nil
 	}
 	pod := &api.PodTemplate(workload).Spec

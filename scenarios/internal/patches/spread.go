@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 const podSpec = "spec.template.spec"
@@ -20,7 +21,7 @@ const podSpec = "spec.template.spec"
 func Spread(workload api.Object, keys ...string) []Patch { return spreadIn(newest, workload, keys) }
 
 func spreadIn(r release, workload api.Object, keys []string) []Patch {
-	if selectorOf(workload) == nil || len(keys) == 0 {
+	if selectorOf(workload) == nil || len(keys) == 0 || rollouts.View(workload).Spec.WorkloadRef != nil {
 		return nil
 	}
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
@@ -40,7 +41,7 @@ func spreadIn(r release, workload api.Object, keys []string) []Patch {
 	for _, c := range constraints {
 		list = append(list, c)
 	}
-	if len(t.Spec.TopologySpreadConstraints) > 0 {
+	if len(t.Spec.TopologySpreadConstraints) > 0 && !api.ResourceOf(workload).Custom { // The lists of custom objects are always replaced.
 		list = append(list, fields{"$patch": "replace"})
 	}
 	spec := fields{"topologySpreadConstraints": list}
@@ -80,7 +81,8 @@ func tighten(c *corev1.TopologySpreadConstraint, workload api.Object, r release)
 		c.NodeTaintsPolicy = api.Ptr(corev1.NodeInclusionPolicyHonor)
 	}
 	// The old pods of a Deployment must not count while the new ones are placed. A StatefulSet removes each old pod first.
-	if hash := appsv1.DefaultDeploymentUniqueLabelKey; r >= matchLabelKeysSince && api.ResourceOf(workload) == api.Deployments && !slices.Contains(c.MatchLabelKeys, hash) {
+	hash := map[string]string{api.Deployments.Kind: appsv1.DefaultDeploymentUniqueLabelKey, rollouts.Kind: rollouts.HashLabel}[api.ResourceOf(workload).Kind]
+	if r >= matchLabelKeysSince && hash != "" && !slices.Contains(c.MatchLabelKeys, hash) {
 		c.MatchLabelKeys = append(c.MatchLabelKeys, hash)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 // A dump has at most one sample of usage. An autoscaler that acted on it would scale down to its minimum if the sample is low or missing,
@@ -26,6 +27,8 @@ func (b *builder) holdAutoscalers() {
 		ref := h.Spec.ScaleTargetRef
 		if r := resourceOf(&metav1.OwnerReference{APIVersion: ref.APIVersion, Kind: ref.Kind}); r != nil && r.HasScale() {
 			target = get[api.Object](b, r, h.Namespace, ref.Name)
+		} else if ref.APIVersion == rollouts.APIVersion && ref.Kind == rollouts.Kind {
+			target = b.rollout(h.Namespace, ref.Name)
 		}
 		if target == nil {
 			b.remove(h)

@@ -78,6 +78,7 @@ func Build(d *dump.Dump) (*Model, error) {
 	b.recount()
 	b.indexWorkloads()
 	b.tryReplacements()
+	b.completeRollouts()
 	b.writeNotes()
 	b.shareParts()
 	for _, r := range api.Resources() {

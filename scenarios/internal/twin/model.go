@@ -14,6 +14,8 @@ import (
 
 // Model is a cluster as a simulation begins with it. It is immutable, and so are its objects: any number of runs can share it.
 type Model struct {
+	// HasRollouts is true if Objects has Rollouts of Argo.
+	HasRollouts bool
 	// Source is the path of the dump, and ServerVersion the version of the real API server, if it is known.
 	Source, ServerVersion string
 	// Time is the wall-clock time at which the simulation must begin. It is never zero.

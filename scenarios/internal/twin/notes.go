@@ -73,7 +73,7 @@ func (b *builder) writeNotes() {
 	for _, t := range []*topic{
 		reallyMissing, unmanagedPods, assumedNodes, assumedCapacity, podsNotDumped, assumedObjects, assumedVolumes, devicesLeftOut, webhooksLeftOut, webhookAnswers,
 		hashedConditions, policiesLeftOut, carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
-		autoscalersHeld, autoscalersLeftOut, finalizersRemoved,
+		autoscalersHeld, autoscalersLeftOut, finalizersRemoved, rolloutsHeld, strategyAssumed,
 	} {
 		if objects := refs.Distinct(b.noted[t]); len(objects) > 0 {
 			names := some(objects)
@@ -116,6 +116,9 @@ func (b *builder) noteBroken() {
 func (b *builder) noteCustom() {
 	kinds := b.leftOut
 	for _, u := range b.dump.Custom {
+		if isRollout(u) && b.rollout(u.GetNamespace(), u.GetName()) != nil {
+			continue
+		}
 		if group := u.GroupVersionKind().Group; group != "karpenter.sh" && !strings.HasPrefix(group, "karpenter.") { // They describe pools.
 			kinds[u.GetKind()] = true
 		}

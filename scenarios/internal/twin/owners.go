@@ -70,6 +70,7 @@ func groupByOwner[T api.Object](objects []T, pick func(T) *metav1.OwnerReference
 func (b *builder) linkOwners() {
 	b.findUnmanaged()
 	b.rebuildOwners()
+	b.claimForRollouts()
 	standIns := b.addStandIns()
 	for _, r := range api.Resources() {
 		for _, o := range all[api.Object](b, r) {

@@ -17,13 +17,14 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 )
 
 // The custom objects of a dump stay out of the store: nothing acts on them, and each kind costs every run a cache and informers. Only a
 // custom controller of pods or ReplicaSets matters. A drain treats its pods as managed, no Deployment may adopt its ReplicaSets, and a
-// budget may ask for its scale. It gets a stand-in with just a name and a number of replicas.
+// budget may ask for its scale. It gets a stand-in with just a name and a number of replicas. That of a Rollout is completed later.
 
 // addStandIns adds the stand-ins and their definitions.
 func (b *builder) addStandIns() map[reports.Ref]api.Object {
@@ -68,6 +69,9 @@ type standInKind struct {
 const usualReplicasPath = ".spec.replicas"
 
 func (b *builder) defineStandIn(table *api.Table, gvk schema.GroupVersionKind, groups []*group) *standInKind {
+	if gvk == schema.FromAPIVersionAndKind(rollouts.APIVersion, rollouts.Kind) {
+		return b.defineRollouts(table)
+	}
 	plural, _ := meta.UnsafeGuessKindToResource(gvk)
 	kind := addons.Kind{Group: gvk.Group, Kind: gvk.Kind, Plural: plural.Resource, Versions: []string{gvk.Version}}
 	path := usualReplicasPath

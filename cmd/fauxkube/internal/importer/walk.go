@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 // place says what a JSON value is.
@@ -61,6 +62,8 @@ func (s *scrubber) object(fields map[string]any) map[string]any {
 	at := place{t: reflect.TypeFor[metav1.PartialObjectMetadata]()}
 	if known := addons.Find(group, kind); known != nil && known.AddOn == addons.Karpenter {
 		at.within = karpenterKind
+	} else if group == rollouts.Group && kind == rollouts.Kind {
+		at.t = reflect.TypeFor[rollouts.Rollout]()
 	}
 	return s.mapping(fields, at)
 }

@@ -17,6 +17,7 @@ import (
 var Codes = []judges.Code{
 	{Code: "runtime-handler", Meaning: "every node is assumed to have the handler of a runtime class"},
 	{Code: "local-volume", Meaning: "nodes are assumed to have the path of a local volume"},
+	{Code: "rollout-assumed", Meaning: "an analysis or a promotion of a Rollout is assumed, or one of its fields is not simulated"},
 	{Code: "host-file", Meaning: "every node is assumed to have a file that pods need"},
 	{Code: "image-user", Meaning: "an image is assumed not to run as root"},
 	{Code: "volume-folder", Meaning: "a read-only volume is assumed to have a `subPath`"},

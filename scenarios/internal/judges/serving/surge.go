@@ -15,7 +15,7 @@ import (
 
 // surgeWouldKeep reports whether maxUnavailable 0 is possible, and would have kept a pod that does not share the node of another replica.
 func (w *workload) surgeWouldKeep(store *cluster.Store, pod *corev1.Pod) bool {
-	if w.Resource != api.Deployments || w.Desired < w.size || rollOutTakes(w.Object, w.size) == 0 || hasVolumeForOneNode(store, pod) {
+	if w.Resource != api.Deployments && !api.IsRollout(w.Resource) || w.Desired < w.size || rollOutTakes(w.Object, w.size) == 0 || hasVolumeForOneNode(store, pod) {
 		return false
 	}
 	used := map[string]bool{}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
@@ -125,6 +126,8 @@ func rollOutTakes(o api.Object, replicas int) int {
 			return replicas
 		}
 		limit = api.Deref(o.Spec.Strategy.RollingUpdate, appsv1.RollingUpdateDeployment{}).MaxUnavailable
+	case *api.Custom:
+		return int(rollouts.MaxUnavailable(o, int32(replicas)))
 	case *appsv1.StatefulSet:
 		limit = api.Deref(o.Spec.UpdateStrategy.RollingUpdate, appsv1.RollingUpdateStatefulSetStrategy{}).MaxUnavailable
 	case *appsv1.DaemonSet:

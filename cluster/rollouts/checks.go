@@ -1,0 +1,113 @@
+package rollouts
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// ActiveServiceField is the only required field that the controller can do without.
+const ActiveServiceField = "spec.strategy.blueGreen.activeService"
+
+// Validate returns the first problem of a Rollout's manifest, with its field.
+func Validate(o *api.Custom) (field string, err error) {
+	r, err := decode(o.Fields)
+	if err != nil {
+		return "spec", err
+	}
+	if b := r.Spec.Strategy.BlueGreen; b != nil && b.ActiveService == "" {
+		return ActiveServiceField, errors.New("must be set")
+	}
+	return r.Spec.validate()
+}
+
+func (s *spec) validate() (field string, err error) {
+	stable, next := s.roles()
+	switch ref := s.WorkloadRef; {
+	case s.replicas() < 0:
+		return "spec.replicas", errors.New("must not be negative")
+	case (s.Strategy.Canary == nil) == (s.Strategy.BlueGreen == nil):
+		return "spec.strategy", errors.New("want either canary or blueGreen")
+	case stable.service != "" && stable.service == next.service:
+		return "spec.strategy", errors.New("its two Services must differ")
+	case ref != nil && ref.Kind != "Deployment":
+		return "spec.workloadRef.kind", errors.New("only Deployment is simulated")
+	case (ref == nil) == (len(s.Template.Spec.Containers) == 0):
+		return "spec.template", errors.New("want either a template with containers or a workloadRef")
+	case ref == nil && (s.Selector == nil || !api.Selector(s.Selector).Matches(labels.Set(s.Template.Labels))):
+		return "spec.selector", errors.New("must match the labels of the template")
+	case s.Strategy.Canary != nil:
+		field, err = s.Strategy.Canary.validate()
+		return "spec.strategy.canary." + field, err
+	}
+	return "", nil
+}
+
+func (c *canary) validate() (field string, err error) {
+	switch surge, unavailable := scaled(c.MaxSurge, 100, true), scaled(c.MaxUnavailable, 100, true); {
+	case surge < 0:
+		return "maxSurge", errors.New("want a number of pods or a percentage")
+	case unavailable < 0:
+		return "maxUnavailable", errors.New("want a number of pods or a percentage")
+	case surge+unavailable == 0:
+		return "maxSurge", errors.New("must not be 0 if maxUnavailable is")
+	}
+	for i, s := range c.Steps {
+		switch at, weight := fmt.Sprintf("steps[%d]", i), api.Deref(s.SetWeight, 0); {
+		case reflect.ValueOf(s).IsZero():
+			return at, errors.New("is empty")
+		case weight < 0 || int64(weight) > c.fullWeight():
+			return at + ".setWeight", fmt.Errorf("want 0 to %d", c.fullWeight())
+		case s.Pause != nil && s.Pause.length() < 0:
+			return at + ".pause.duration", errors.New("want seconds, or a duration such as 10m")
+		case s.SetCanaryScale != nil && c.TrafficRouting == nil:
+			return at + ".setCanaryScale", errors.New("needs trafficRouting")
+		}
+	}
+	return "", nil
+}
+
+// scaled resolves maxSurge or maxUnavailable, whose default is 25% (utils/defaults). It is negative for an invalid one.
+func scaled(limit *intstr.IntOrString, replicas int32, roundUp bool) int32 {
+	value := api.Deref(limit, intstr.FromString("25%"))
+	if value.Type == intstr.String && intstr.Parse(value.StrVal).Type == intstr.Int { // Argo takes any string for a percentage.
+		value.StrVal += "%"
+	}
+	n, err := intstr.GetScaledValueFromIntOrPercent(&value, int(replicas), roundUp)
+	if err != nil {
+		return -1
+	}
+	return int32(n)
+}
+
+// Assumptions says in which ways the simulated updates of a Rollout may differ from real ones.
+func Assumptions(o api.Object) (all []string) {
+	s := View(o).Spec
+	c, b := api.Deref(s.Strategy.Canary, canary{}), api.Deref(s.Strategy.BlueGreen, blueGreen{})
+	has := func(is func(step) bool) bool { return slices.ContainsFunc(c.Steps, is) }
+	add := func(applies bool, text string) {
+		if applies {
+			all = append(all, text)
+		}
+	}
+	add(c.Analysis != nil || b.PrePromotionAnalysis != nil || b.PostPromotionAnalysis != nil || has(func(s step) bool { return s.Analysis != nil }),
+		"the analyses of Rollouts are assumed to pass at once")
+	add(has(func(s step) bool { return s.Experiment != nil || s.Plugin != nil }), "the experiments and plugins of Rollouts are assumed to pass at once, without pods")
+	add(!api.Deref(b.AutoPromotionEnabled, true) || has(func(s step) bool { return s.Pause != nil && s.Pause.Duration == nil }),
+		fmt.Sprintf("Rollouts that wait for a promotion are assumed to get it after %v", promotionDelay))
+	ignores := func(isSet bool, field string) { add(isSet, "the field "+field+" of Rollouts is not simulated") }
+	add(c.TrafficRouting != nil, "the trafficRouting of Rollouts decides their numbers of pods, but its weights and routes are not simulated")
+	ignores(c.PingPong != nil, "pingPong")
+	ignores(c.ReplicaProgressThreshold != nil, "replicaProgressThreshold")
+	ignores(s.shared().ScaleDownDelayRevisionLimit != nil, "scaleDownDelayRevisionLimit")
+	ignores(s.ProgressDeadlineAbort, "progressDeadlineAbort")
+	ignores(s.RollbackWindow != nil, "rollbackWindow")
+	ignores(s.RestartAt != nil, "restartAt")
+	return all
+}
