@@ -23,7 +23,7 @@ func State(o api.Object) string {
 	if r.Status.Phase == degraded {
 		return r.Status.Message
 	}
-	text := fmt.Sprintf("%d of %d replicas are available, and %d updated", r.Status.AvailableReplicas, r.Spec.replicas(), r.Status.UpdatedReplicas)
+	text := fmt.Sprintf("%d of %d replicas are available; pods with an earlier template: %d", r.Status.AvailableReplicas, r.Spec.replicas(), Outdated(o))
 	if c := r.Spec.Strategy.Canary; c != nil && r.Status.CurrentStepIndex < len(c.Steps) {
 		text += fmt.Sprintf("; it is at step %d of %d", r.Status.CurrentStepIndex+1, len(c.Steps))
 	}

@@ -51,6 +51,9 @@ func Apply(s *scenarios.Scenario, all []Patch) (*scenarios.Scenario, error) {
 				return nil, err
 			}
 			lines = append(lines, layout.Command("patch", strings.ToLower(p.Target.Kind), p.Target.Name, "-n", p.Target.Namespace, "-p", string(body)))
+			if api.ResourceOf(p.original).Custom {
+				lines[len(lines)-1] += " --type=merge"
+			}
 		default:
 			inPlace = append(inPlace, p)
 		}
