@@ -13,7 +13,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/history"
-	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 // amendment builds the result of Model.Amended.
@@ -86,7 +85,7 @@ func (a *amendment) passOn(workload api.Object, before, after *corev1.PodTemplat
 		switch o := o.(type) {
 		case *appsv1.ReplicaSet:
 			rs := api.Shallow(o)
-			if t := &rs.Spec.Template; sameTemplate(*t, *before) || rollouts.IsCurrent(workload, rs) {
+			if t := &rs.Spec.Template; sameTemplate(*t, *before) {
 				t.Spec, a.next[rs.UID] = after.Spec, rs
 				a.passOn(rs, before, after)
 			} else if sameTemplate(*t, *after) {
