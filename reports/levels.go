@@ -37,7 +37,7 @@ var levels = map[Level][]Code{
 		// What the user has asked for or accepted.
 		"accepted-in-vain", "settings", "set", "set-in-files", "benchmark-variables", "not-selected", "step-failed", "keeps-writing",
 		"end-state-differs", "optional-call-failed", "controller-denied", "hunt-ignores", "hunt-accepts-unready", "hunt-without", "hunt-faults",
-		"judged-in-part",
+		"judged-in-part", CodeKubernetesVersion, CodeGateDiffers,
 		// Input that a real cluster would not use either.
 		"server-fields-dropped", "left-out-owned", "left-out-system", "hooks-not-run", "settings-ignored", "dump-files-skipped",
 		// What has happened, and was judged.
@@ -86,6 +86,7 @@ const CodeUnansweredCall Code = "controller-unanswered"
 
 // AddNotes adds notes to a sheet, each by its level. Advice goes with the first finding, so add the findings first.
 func AddNotes(s *sheet.Sheet, notes ...Note) {
+	nameVersion(s, notes)
 	next := &s.Next
 	if len(s.Findings) > 0 {
 		next = &s.Findings[0].Facts

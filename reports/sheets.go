@@ -146,6 +146,7 @@ func (g *group) sheetNotes() []Note {
 // addNotesOfRuns is AddNotes with the advice before the other facts of a finding, where a short form does not leave it out. If there is no
 // finding with that index, the advice goes with what to do next.
 func addNotesOfRuns(s *sheet.Sheet, finding int, notes []Note) {
+	nameVersion(s, notes)
 	var added sheet.Sheet
 	AddNotes(&added, notes...)
 	s.Notes = append(s.Notes, added.Notes...)

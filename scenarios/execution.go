@@ -194,7 +194,7 @@ func (e *Execution) Kubectl(ctx context.Context, line string) (output string, er
 	if e.store != nil {
 		return "", errors.New("this scenario runs the store alone: there is no API server to ask")
 	}
-	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.readBinary, Resources: e.plan.resources})
+	c, err := kubectl.Parse(line, kubectl.Files{Read: e.plan.readBinary, Resources: e.plan.resources, Minor: e.plan.cluster.Minor})
 	if err != nil {
 		return "", err
 	}

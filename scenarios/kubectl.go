@@ -52,7 +52,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		stdin = nil
 	}
 	files := kubectl.Files{
-		Read: p.readBinary, Noted: p.noteOnce,
+		Read: p.readBinary, Noted: p.noteOnce, Minor: p.cluster.Minor,
 		Stdin: stdin, SkipUnknownKinds: p.scenario.SkipUnknownKinds, SkipKinds: p.scenario.Spec.AcceptInactive,
 		FromCluster: p.scenario.FromCluster, Resources: p.resources, Assumed: p.addOns.assume,
 		Skipped: func(file string, kind *api.ErrNotServed, document map[string]any) {

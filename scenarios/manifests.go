@@ -12,6 +12,8 @@ import (
 type ManifestOptions struct {
 	// Nodes is how many nodes the cluster has; 3 where it is 0.
 	Nodes int
+	// Kubernetes is the value of spec.kubernetes.
+	Kubernetes string
 	// SkipUnknownKinds leaves out objects whose kind is not served.
 	SkipUnknownKinds bool
 	// AcceptInactive lists kinds whose objects are accepted although no component handles them.
@@ -66,7 +68,11 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 			cluster = &manifests.Cluster{Baseline: from.baseline, Define: from.Define, Hashed: from.hashed, Anonymized: from.anonymized}
 		}
 	}
-	return manifests.Scenario(files, manifests.Options(o), manifestRunner(cluster))
+	run := manifestRunner(cluster)
+	if o.Cluster != nil {
+		run.Minor = minorOf(o.Cluster)
+	}
+	return manifests.Scenario(files, manifests.Options(o), run)
 }
 
 // Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of

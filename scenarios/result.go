@@ -9,7 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/coverage"
@@ -110,7 +109,7 @@ func (r *run) stored() []*api.Resource {
 // find adds what went wrong without the scenario having asked. Everything that can fail a run is found here, or is a
 // row of the report.
 func (r *run) find(report *reports.Report, sent *traffic.Judge) {
-	for _, n := range slices.Concat(r.plan.scenario.AllNotes(), r.moved.notes(r.started), r.plan.builder.Notes()) {
+	for _, n := range slices.Concat(r.plan.versionNotes(), r.plan.scenario.AllNotes(), r.moved.notes(r.started), r.plan.builder.Notes()) {
 		report.AddNote(n)
 	}
 	if changed := report.Cluster.Settings; len(changed) > 0 {
@@ -207,7 +206,7 @@ func (r *run) clusterFigures() reports.Cluster {
 		objects += r.cluster.Store().Count(resource)
 	}
 	figures := reports.Cluster{
-		Kubernetes: format.KubernetesVersion, APIServers: topology.ControlPlane.APIServers, EtcdMembers: topology.ControlPlane.EtcdMembers,
+		Kubernetes: r.plan.builder.Minor().Simulated().String(), APIServers: topology.ControlPlane.APIServers, EtcdMembers: topology.ControlPlane.EtcdMembers,
 		Nodes: len(r.cluster.Nodes()), PodsAtEnd: r.phases.Total(), Objects: objects,
 		Settings:      changedSettings(topology),
 		DefaultImages: judges.WithTags(r.cluster.DefaultImages()), AssumedExits: judges.WithTags(r.cluster.AssumedExits()),

@@ -26,6 +26,7 @@ const CodeSetInFiles reports.Code = "set-in-files"
 //	nodes                      the nodes that the cluster begins with; several pools keep their proportions
 //	replicas, replicas.NAME    those with which the only workload, or the named one, is created
 //	rate, rate.STEP            requests or arrivals in a second, of the only such step or the named one
+//	kubernetes-version         spec.kubernetes
 //	spec.PATH                  any field, such as spec.steps.grow.within
 //	LABEL:TEXT                 the word TEXT, wherever it stands in a value of the spec
 //	COMPONENT.NAME             a setting; see Scenario.Set
@@ -40,6 +41,8 @@ func Set(s *Scenario, text string) error {
 	switch {
 	case !hasValue:
 		return s.Set(text)
+	case name == reports.KubernetesSetting:
+		return setKubernetes(s, value)
 	case name == "nodes":
 		change = func(spec *yaml.Node) (err error) { told, err = edit.Nodes(spec, value); return err }
 	case head == "rate":

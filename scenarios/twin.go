@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Twin describes an imported cluster as its dump has it, without the changes of spec.cluster.importedPools other than prices. Its
@@ -113,7 +114,7 @@ func TwinOf(s *Scenario) (*Twin, error) {
 		return nil, err
 	}
 	t := &Twin{
-		Source: from.Source, ServerVersion: from.ServerVersion, Time: from.Time, Pods: len(from.Pods), Notes: from.Notes,
+		Source: from.Source, ServerVersion: from.ServerVersion, Time: from.Time, Pods: len(from.Pods),
 		HasWorkloads: len(from.Pods) > 0 || slices.ContainsFunc(from.Objects, func(o api.Object) bool { return api.ResourceOf(o).HasPodTemplate() }),
 		Autoscaler:   from.Autoscaler(&format.ClusterSpec{}), scenario: s, from: from,
 	}
@@ -123,6 +124,7 @@ func TwinOf(s *Scenario) (*Twin, error) {
 	for _, b := range from.Broken {
 		t.Broken = append(t.Broken, BrokenObject{b.Object, b.Reason, b.Workload, b.Ready, b.Desired, b.Detail})
 	}
+	t.Notes = slices.Concat(versions.Notes(minorOf(s), from.versionInput()), from.Notes)
 	t.AllBudgets = from.AllBudgets
 	for _, h := range from.PodWebhooks {
 		t.PodWebhooks = append(t.PodWebhooks, PodWebhook(h))
@@ -163,13 +165,15 @@ func (t *Twin) Usage() (all []PodUsage) {
 	return all
 }
 
-// builder returns one that describes the pools of a scenario, outside of a plan.
+// builder returns one that describes the pools of a scenario, outside of a plan. from may be nil.
 func (from *imported) builder(s *Scenario) *topology.Builder {
 	b := topology.NewBuilder(s, func(path string) ([]byte, error) {
 		data, err := read(s, path)
 		return format.Text(data), err
 	}, api.NewTable())
-	b.Use(from.Imported)
+	if from != nil {
+		b.Use(from.Imported)
+	}
 	return b
 }
 

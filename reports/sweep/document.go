@@ -61,7 +61,7 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 	alignUnnamed(groups, runs)
 	d.Curves = baseline.Join(groups)
 	d.judge(runs)
-	d.VariesNothing = d.isFlat(runs)
+	d.VariesNothing = p.Name != reports.KubernetesSetting && d.isFlat(runs) // That an upgrade changes nothing is an answer.
 	if len(seeds) < statistics.LeastForInterval {
 		text := fmt.Sprintf("with %s, intervals are only the range of the runs: a 95 %% interval takes %d seeds", layout.Count(len(seeds), "seed"), statistics.LeastForInterval)
 		d.Notes = append(d.Notes, reports.Note{Kind: reports.Remark, Code: CodeFewSeeds, Message: text})

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // MaxValues is the largest number of values in a sweep.
@@ -39,7 +42,11 @@ func Parse(text string) (Plan, error) {
 	case len(p.Values) > MaxValues:
 		return Plan{}, fmt.Errorf("want at most %d values", MaxValues)
 	}
-	for _, number := range []func(string) (float64, bool){asDuration, asQuantity} {
+	kinds := []func(string) (float64, bool){asDuration, asQuantity}
+	if name == reports.KubernetesSetting || name == "spec.kubernetes" {
+		p.Name, kinds = reports.KubernetesSetting, []func(string) (float64, bool){asMinorVersion}
+	}
+	for _, number := range kinds {
 		if p.sortBy(number) {
 			break
 		}
@@ -76,6 +83,14 @@ func (p *Plan) sortBy(number func(string) (float64, bool)) bool {
 func asDuration(text string) (float64, bool) {
 	d, err := time.ParseDuration(text)
 	return d.Seconds(), err == nil
+}
+
+func asMinorVersion(text string) (float64, bool) {
+	v, err := version.ParseGeneric(text)
+	if err != nil {
+		return 0, false
+	}
+	return float64(v.Minor()), true
 }
 
 // longestQuantity keeps an exponent from taking long to parse.

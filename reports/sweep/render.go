@@ -54,6 +54,9 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		if n.Code == string(CodeFewSeeds) { // No verdict depends on the intervals, and they are shown only together with details.
 			s.Notes[i].Warning = false
 		}
+		if n.Code == string(reports.CodeGateDiffers) && d.Name == reports.KubernetesSetting { // It may matter only in a later roll-out.
+			s.Notes[i].Warning = true
+		}
 	}
 	s.Notes = append(s.Notes, sheet.Note{Text: method})
 	return s

@@ -27,7 +27,7 @@ import (
 const DecidesAnnotation = "compare"
 
 // clusterFlags are the flags that change the clusters of scenarios.
-var clusterFlags = []string{"cluster", "place", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready", "all-heartbeats"}
+var clusterFlags = []string{"cluster", "place", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready", "all-heartbeats", "kubernetes-version"}
 
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{

@@ -29,7 +29,7 @@ import (
 var Tables = Kind{
 	About: "a table of jobs: SWF, the output of Slurm's sacct, or CSV. The nodes are those of --cluster, or else the trace's own. Only the " +
 		"scheduler is simulated, unless --whole-cluster is given. Each run lasts until the work is done. See fauxkube help jobs.",
-	Flags:   []string{"trace", "columns", "window", "load", "whole-cluster", "cluster", "set"},
+	Flags:   []string{"trace", "columns", "window", "load", "whole-cluster", "cluster", "set", "kubernetes-version"},
 	Default: Options{Schedulers: []string{"default", "fcfs", "easy", "sjf"}, Loads: []string{""}},
 	Seeds:   "1-10",
 	Ties:    []string{"upstream", "random", "name"},

@@ -47,7 +47,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"bad quantity", "  cluster: {nodePools: [{name: a, count: 1, capacity: {cpu: many}}]}\n", `small.yaml:5: spec.cluster.nodePools[0].capacity.cpu: "many" is not a quantity`},
 		{"seeds backwards", "  seeds: 9-1\n", `small.yaml:5: spec.seeds: the range of seeds 9-1 is reversed: write 1-9`},
 		{"bad taint", "  cluster: {nodePools: [{name: a, count: 1, taints: [{key: x, effect: Never}]}]}\n", `small.yaml:5: spec.cluster.nodePools[0].taints[0].effect: "Never" is not one of NoSchedule, PreferNoSchedule, NoExecute`},
-		{"another version", "  kubernetes: v1.20\n", `small.yaml:5: spec.kubernetes: version v1.20 is not supported: want v1.36`},
+		{"another version", "  kubernetes: v1.20\n", `small.yaml:5: spec.kubernetes: version v1.20 is not supported: want v1.32 or later`},
 		{"no YAML", "  steps: [\n", `small.yaml:5: this is not YAML: did not find expected node content`},
 		{"twice", "  timeout: 1m\n  timeout: 2m\n", `small.yaml:6: spec.timeout: duplicate field`},
 		{"nodes beside the store alone", "  store: {clients: 2}\n  cluster: {nodePools: [{name: a, count: 1}]}\n", `small.yaml:5: spec.cluster.nodePools: cannot be used with spec.store, which runs etcd without the rest of Kubernetes`},

@@ -9,7 +9,7 @@ import (
 const (
 	APIVersion = "fauxkube.dev/v1alpha1"
 	Kind       = "Scenario"
-	// KubernetesVersion is the line of Kubernetes that is imitated.
+	// KubernetesVersion is the line of Kubernetes that is imitated by default.
 	KubernetesVersion = "v1.36"
 )
 
@@ -57,7 +57,7 @@ type Metadata struct {
 
 // Spec is what a scenario does.
 type Spec struct {
-	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"The version of Kubernetes that is simulated. Only v1.36 is supported."`
+	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"The version of Kubernetes that is simulated, from v1.32 to v1.38. The default is that of the dump or of clusterConfiguration, or else v1.36."`
 	StartTime  Timestamp `json:"startTime,omitempty" jsonschema_description:"The date and time at which the simulation begins, in RFC 3339 format."`
 	Seeds      Seeds     `json:"seeds,omitempty" jsonschema_description:"The seeds to run: a number, a range such as 1-20, or a list such as 1-3,7. The scenario must hold with each."`
 	Mode       string    `json:"mode,omitempty" jsonschema:"enum=benchmark,enum=hunt" jsonschema_description:"The same as --mode. With benchmark, simultaneous events run in a fixed order. With hunt, they run in random order and some are delayed, which exposes races. Default: benchmark."`

@@ -20,8 +20,10 @@ func (d *decoder) validate(s *Scenario, n *yaml.Node) {
 		d.fail(orNode(child(n, "metadata"), n), "metadata.name", "invalid name %q: %s", s.Metadata.Name, problems[0])
 	}
 	spec := orNode(child(n, "spec"), n)
-	if v := s.Spec.Kubernetes; v != "" && v != KubernetesVersion {
-		d.fail(orNode(child(spec, "kubernetes"), spec), "spec.kubernetes", "version %s is not supported: want %s", v, KubernetesVersion)
+	if v := s.Spec.Kubernetes; v != "" {
+		if err := CheckKubernetes(v); err != nil {
+			d.fail(orNode(child(spec, "kubernetes"), spec), "spec.kubernetes", "%v", err)
+		}
 	}
 	d.validateCluster(&s.Spec.Cluster, orNode(child(spec, "cluster"), spec))
 	if d.nodes > MaxNodes {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -47,6 +48,9 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		var unknown *api.ErrNotServed
 		if errors.As(err, &unknown) && files.assume(unknown) {
 			m, err = e.decode(namespace, explicit, files.resources())
+		}
+		if runtime.IsStrictDecodingError(err) {
+			m, err = e.decodeNewer(err, namespace, explicit, &files)
 		}
 		switch isUnknown := errors.As(err, &unknown); {
 		case isUnknown && files.skips(unknown):

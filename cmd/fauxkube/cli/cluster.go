@@ -70,8 +70,9 @@ func (p *pathFlag) Set(text string) error {
 	return nil
 }
 
-// addCluster adds the flag --cluster. addSettings and addManifests include it.
+// addCluster adds the flags --cluster and --kubernetes-version. addSettings and addManifests include them.
 func (l *changes) addCluster(flags *pflag.FlagSet) {
+	l.kubernetes.add(flags)
 	flags.Var((*pathFlag)(&l.cluster), "cluster", "start from the cluster in this `FILE` or folder: the output of import or kubectl, or a scenario's cluster section; see help twin")
 }
 

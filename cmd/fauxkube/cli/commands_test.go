@@ -25,7 +25,8 @@ func TestFlagsAgreeWithTheRows(t *testing.T) {
 	for _, c := range visibleCommands(commandAt(t, "")) {
 		row := rowOf(c)
 		for names, applies := range map[string]bool{
-			"cluster": row.inputs&readsCluster != 0,
+			"kubernetes-version": row.inputs != 0,
+			"cluster":            row.inputs&readsCluster != 0,
 			"set all-heartbeats instance-types cost-table":                             row.inputs&readsSettings != 0,
 			"file f recursive R kustomize k namespace n create-namespaces retry nodes": row.inputs&readsManifests != 0,
 			"external-control-plane csi-drivers accept-inactive accept-unready":        row.inputs&readsManifests != 0,

@@ -41,7 +41,7 @@ type compareFlags struct {
 
 // sometimes are the flags that only some kinds of comparison take.
 var sometimes = []string{"trace", "pods", "arrivals", "load", "process", "whole-cluster", "nodes", "columns", "window",
-	"cluster", "place", "today", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready", "all-heartbeats"}
+	"cluster", "place", "today", "set", "instance-types", "cost-table", "accept-inactive", "accept-unready", "all-heartbeats", "kubernetes-version"}
 
 func (a *app) compareCommand() *cobra.Command {
 	f := &compareFlags{}
@@ -327,7 +327,7 @@ func (f *compareFlags) load(ctx context.Context, a *app, args []string) (compare
 		if f.options.Cluster, err = a.readCluster(f.twin.cluster); err != nil {
 			return nil, err
 		}
-		f.options.Settings = f.twin.settings
+		f.options.Settings = f.twin.allSettings()
 		return f.subject(args)
 	})
 	if errors.Is(err, batch.ErrAbandoned) {

@@ -40,7 +40,7 @@ These tests run in real time. The Go package scenarios/operatortest/envtest runs
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(a.out, "export KUBEBUILDER_ASSETS=%s\n%s%s", layout.Command(folder), cluster, hosts.forShell())
+			_, err = fmt.Fprintf(a.out, "export KUBEBUILDER_ASSETS=%s\n%s%s", layout.Command(folder), cluster, hosts.forShell()+f.kubernetes.forShell())
 			return err
 		},
 	}
@@ -84,7 +84,7 @@ func envtestCluster(a *app, path string, controllers bool) (string, error) {
 func standIn(a *app, name string, args []string) (status int, is bool) {
 	s := envtest.StandIn{Out: a.out, Load: func(cluster string, settings []string) (*scenarios.Scenario, error) {
 		f := &serveFlags{}
-		f.cluster, f.settings = cluster, settings
+		f.cluster, f.settings, f.kubernetes = cluster, settings, versionFlag(os.Getenv(versionVariable))
 		j, err := serveJob(a, f, nil)
 		return j.scenario, err
 	}}

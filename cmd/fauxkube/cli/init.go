@@ -67,7 +67,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 	f.addNamespace(ofRun)
 	for _, name := range []string{ // What a scenario can say in its file.
 		"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers", "accept-inactive",
-		"accept-unready",
+		"accept-unready", "kubernetes-version",
 	} {
 		flags.AddFlag(ofRun.Lookup(name))
 		c.MarkFlagsMutuallyExclusive("examples", name)
@@ -117,7 +117,7 @@ func (f *initFlags) starters(programs []string) ([]*scenarios.Scenario, error) {
 		return nil, fmt.Errorf("%s exists, and init overwrites nothing; -o FILE names another file", f.output)
 	}
 	starters, err := scenarios.Starters(f.manifests, scenarios.ManifestOptions{
-		Nodes: int(f.nodes), AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready, Namespace: f.namespace,
+		Kubernetes: f.version(), Nodes: int(f.nodes), AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready, Namespace: f.namespace,
 		CreateNamespaces: f.createNamespaces, Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: programs,
 	}, filepath.Dir(f.output))
 	if skippable, others := countUnserved(err); skippable > 0 && others == 0 {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports"
@@ -116,7 +115,8 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 		return nil, err
 	}
 	options := scenarios.ManifestOptions{
-		Cluster: cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
+		Kubernetes: f.version(),
+		Cluster:    cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
 		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
 	}
@@ -224,7 +224,7 @@ const (
 func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
 	result, err := renderShipped(a.ctx, helm.Release{
 		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
-		KubeVersion: api.KubernetesVersion, APIVersions: apiVersions,
+		KubeVersion: f.chartVersion(a.cluster), APIVersions: apiVersions,
 	})
 	if err != nil {
 		return nil, nil, err

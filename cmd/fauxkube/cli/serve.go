@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -157,11 +156,11 @@ func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, kube
 	}
 	a.printOpening(server.Opening())
 	if a.cluster != nil && server.Opening() == nil {
-		if twin, _ := scenarios.TwinOf(a.cluster); twin != nil { // It has been checked.
+		if twin, _ := scenarios.TwinOf(j.scenario); twin != nil { // It has been checked.
 			warn(a, a.out, twin.Notes...)
 		}
 	}
-	welcome(a, kubeconfig, server, time.Since(began))
+	welcome(a, scenarios.KubernetesOf(j.scenario), kubeconfig, server, time.Since(began))
 	select {
 	case <-ctx.Done():
 	case <-server.Done():
@@ -191,12 +190,12 @@ func defaultKubeconfig() (string, error) {
 }
 
 // welcome says how to use the cluster.
-func welcome(a *app, kubeconfig string, server *serve.Server, took time.Duration) {
+func welcome(a *app, version, kubeconfig string, server *serve.Server, took time.Duration) {
 	fmt.Fprintf(a.out, `Kubernetes %s on %s is ready after %v. In another terminal:
 
   export KUBECONFIG=%s
   kubectl get pods --all-namespaces
-`, api.KubernetesVersion, layout.Count(server.InitialNodes(), "node"), took.Round(time.Millisecond), layout.Command(kubeconfig))
+`, version, layout.Count(server.InitialNodes(), "node"), took.Round(time.Millisecond), layout.Command(kubeconfig))
 	if moments := server.Moments(); len(moments) > 0 {
 		example := moments[(len(moments)-1)/2]
 		names := slices.DeleteFunc(moments, func(name string) bool { return strings.HasPrefix(name, "before-") })

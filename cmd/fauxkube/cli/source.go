@@ -29,6 +29,7 @@ type source struct {
 type changes struct {
 	// cluster is the path of --cluster.
 	cluster          string
+	kubernetes       versionFlag
 	skipUnknownKinds bool
 	acceptInactive   []string
 	acceptUnready    []string
@@ -46,6 +47,9 @@ func (l changes) words() []string {
 	var words []string
 	if l.cluster != "" {
 		words = append(words, "--cluster", l.cluster)
+	}
+	if l.kubernetes != "" {
+		words = append(words, "--kubernetes-version", string(l.kubernetes))
 	}
 	if l.allHeartbeats {
 		words = append(words, "--all-heartbeats")
@@ -100,7 +104,7 @@ func (l changes) apply(s *scenarios.Scenario) error {
 	if l.costTable != "" {
 		problems = append(problems, s.UseCostTable(l.costTable))
 	}
-	for _, setting := range l.settings {
+	for _, setting := range l.allSettings() {
 		problems = append(problems, scenarios.Set(s, setting))
 	}
 	return errors.Join(problems...)

@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name that --set takes, such as nodes=100,500,1000; see help sweep"
+const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name that --set takes, such as nodes=100,500,1000 or kubernetes-version=1.34,1.37; see help sweep"
 
 // maxSweepRuns limits a sweep, all of whose reports are in memory at once.
 const maxSweepRuns = 10_000
@@ -84,14 +84,18 @@ func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 	for i := range plan.Values {
 		rewind()
 		one := *f
-		// Manifests have a flag of their own for the nodes, which the command that repeats a run always has.
-		if plan.Name != "nodes" || !f.hasManifests() || f.cluster != "" || one.nodes.Set(plan.Values[i]) != nil {
+		switch {
+		case isVersionSetting(plan.Name) && one.kubernetes.Set(plan.Values[i]) == nil:
+			// Manifests have a flag of their own for the nodes, which the command that repeats a run always has.
+		case plan.Name != "nodes" || !f.hasManifests() || f.cluster != "" || one.nodes.Set(plan.Values[i]) != nil:
 			one.settings = append(slices.Clone(f.settings), plan.Setting(i))
 		}
 		sources, err := a.runSources(&one, args)
 		if err != nil {
 			if refused := new(format.Error); errors.As(err, &refused) && slices.Contains([]string{"--set " + plan.Name, "--set " + plan.Setting(i)}, refused.Field) {
 				refused.Field = "--vary " + plan.Setting(i)
+			} else if isVersionSetting(plan.Name) {
+				err = errors.Join(err, fmt.Errorf("--vary: this is with %s", plan.Setting(i)))
 			}
 			return nil, err
 		}
@@ -125,6 +129,8 @@ func (f *runFlags) sweepPlan() (sweep.Plan, error) {
 		err = errors.New("--trace, --openmetrics and --explain are for one run: use --set with one of the values")
 	case f.batch.shard.Of > 1:
 		err = errors.New("--shard requires --part FILE, because a part of the runs gives no curves; see `fauxkube help shards`")
+	case isVersionSetting(plan.Name) && f.version() != "":
+		err = errors.New("the version is also given by another flag: give one of them")
 	case plan.Name == "nodes" && f.nodes > 0:
 		err = errors.New("--nodes is given as well: give one of them")
 	case slices.ContainsFunc(f.settings, func(s string) bool { return strings.HasPrefix(s, plan.Name+"=") }):

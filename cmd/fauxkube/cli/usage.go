@@ -23,7 +23,7 @@ func flagPurposes() []flagPurpose {
 			no-fixes scheduler-manifests whole-cluster window workload compare:trace`},
 		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program recursive release report restore retry
 			testoverrides user-data values import:from import:kubeconfig import:context`},
-		{"Simulated cluster", "all-heartbeats cluster cost-table csi-drivers external-control-plane instance-types kube-proxies no-repair nodes operators set skip-stages stages"},
+		{"Simulated cluster", "all-heartbeats cluster cost-table csi-drivers external-control-plane instance-types kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages"},
 		{"What passes", "accept accept-inactive accept-unchecked accept-unready baseline ignore only skip-refused skip-unknown-kinds strict threshold"},
 		{"Seeds and repeating", "gomaxprocs mode record replay second-runs seed seeds"},
 		{"Server", "port speed webhook-host serve:kubeconfig clock:kubeconfig"},

@@ -8,8 +8,10 @@ import (
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Gates are feature gates by name.
@@ -90,6 +92,7 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 	for _, s := range each {
 		row, known := t.find(s.Name)
 		switch value := boolean(s.Value); {
+		case row.class != simulated && r.takeVersionedGate(s, gates):
 		case !known && t.misspelt(s.Name) != "":
 			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s; did you mean %s?", format.KubernetesVersion, s.Name, t.misspelt(s.Name)))
 		case !known:
@@ -110,4 +113,27 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 		}
 	}
 	return rest, gates, errors.Join(problems...)
+}
+
+// takeVersionedGate handles a gate whose default depends on the version, if that is not v1.36. It returns false if the row for v1.36 applies.
+func (r *Reader) takeVersionedGate(s format.Setting, gates Gates) bool {
+	minor, value := r.Minor.Simulated(), boolean(s.Value)
+	if minor == versions.Default || value != "true" && value != "false" {
+		return false
+	}
+	switch g, on := versions.FindGate(s.Name), value == "true"; {
+	case g == nil:
+		return false
+	case slices.Contains(api.VersionedGates(), s.Name):
+		gates[s.Name] = on
+	case g.Class == versions.Irrelevant || on == g.On(minor):
+		r.ignore("feature gates", s)
+	case g.Class == versions.Simulated:
+		r.assume(s, s.Name+" has its default of "+minor.String())
+	case on == g.On(versions.Default):
+		r.ignore("feature gates", s)
+	default:
+		return false
+	}
+	return true
 }

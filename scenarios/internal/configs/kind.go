@@ -208,7 +208,7 @@ func (r *Reader) kubeadmVersion(image *format.Setting) string {
 	name, _, _ := strings.Cut(image.Value, "@")
 	v, err := version.ParseGeneric(name[strings.LastIndex(name, ":")+1:])
 	if err != nil {
-		r.add(assumption(format.Setting{File: image.File, Field: image.Field}, name+" is assumed to have Kubernetes "+format.KubernetesVersion))
+		r.add(assumption(format.Setting{File: image.File, Field: image.Field}, name+" is assumed to have Kubernetes "+r.Minor.Simulated().String()))
 		return kubeadmV1beta4
 	}
 	r.version(format.Setting{File: image.File, Field: image.Field, Value: "v" + v.String()})

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Cluster is what a file of kubeadm or kind says. The zero value says nothing.
@@ -219,10 +220,14 @@ func (r *Reader) clusterConfiguration(c *Cluster, d *document) error {
 	return errors.Join(problems...)
 }
 
-// version notes a version of Kubernetes that is not the simulated one.
+// version chooses the version of Kubernetes unless one has been chosen, and notes if another one is simulated.
 func (r *Reader) version(s format.Setting) {
-	if s.Value != "" && !strings.HasPrefix("v"+strings.TrimPrefix(s.Value, "v")+".", format.KubernetesVersion+".") {
-		r.assume(s, "the cluster behaves as "+format.KubernetesVersion+", with that version's defaults")
+	named := versions.Parse(strings.TrimPrefix(s.Value, "stable-"))
+	if r.Minor == 0 && named != 0 {
+		r.Minor = named.Simulated()
+	}
+	if s.Value != "" && named != r.Minor.Simulated() {
+		r.assume(s, "the cluster behaves as "+r.Minor.Simulated().String()+", with that version's defaults")
 	}
 }
 

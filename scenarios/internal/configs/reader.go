@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Codes of notes.
@@ -26,6 +27,8 @@ type Reader struct {
 	ManyProcesses bool
 	// SchedulerFile says that the scenario has the file that kube-scheduler's argument config names.
 	SchedulerFile bool
+	// Minor is the version of Kubernetes. If it is 0, the first file that names one sets it.
+	Minor versions.Minor
 
 	read  func(path string) ([]byte, error)
 	files []*file

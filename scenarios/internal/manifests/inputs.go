@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -206,6 +207,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 			r.skipped = append(r.skipped, skippedObject{file, kind, raw})
 		},
 		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
+		Minor:   int(versions.Parse(s.Spec.Kubernetes)),
 	})
 	for i, m := range objects {
 		if needsName(m) && err == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -24,6 +25,7 @@ const readyStable = 30 * time.Second
 // Options has the fields of scenarios.ManifestOptions, which documents them.
 type Options struct {
 	Nodes                int
+	Kubernetes           string
 	SkipUnknownKinds     bool
 	AcceptInactive       []string
 	AcceptUnready        []string
@@ -57,6 +59,8 @@ type Runner struct {
 	UseCluster func(s, from *format.Scenario)
 	// Cluster is the dump that Options.Cluster begins with, or nil.
 	Cluster *Cluster
+	// Minor is the version of Options.Cluster, or 0.
+	Minor versions.Minor
 	// Ending is the longest time that a run continues after its last step.
 	Ending time.Duration
 }
@@ -77,10 +81,14 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	}
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
 	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
+	if s.Spec.Kubernetes = o.Kubernetes; o.Kubernetes == "" && run.Minor != 0 {
+		s.Spec.Kubernetes = run.Minor.String()
+	}
 	in, err := readInputs(s, files, o, run.Cluster)
 	if err != nil {
 		return nil, nil, err
 	}
+	s.Spec.Kubernetes = o.Kubernetes // The cluster's version was needed for reading. A run takes it from the cluster again.
 	if o.Cluster != nil {
 		run.UseCluster(s, o.Cluster)
 	} else {

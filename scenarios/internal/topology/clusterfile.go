@@ -25,6 +25,7 @@ func (b *Builder) Notes() []reports.Note { return slices.Concat(b.notes, b.confi
 // readClusterFile reads spec.cluster.clusterConfiguration.
 func (b *Builder) readClusterFile(t *cluster.Topology) error {
 	c := &b.scenario.Spec.Cluster
+	b.configs.Minor = b.Minor()
 	b.configs.SchedulerFile = c.Scheduler.Config != ""
 	for _, image := range c.Images { //sim:unordered any one suffices
 		b.configs.ManyProcesses = b.configs.ManyProcesses || !reflect.ValueOf(image.Usage.Processes).IsZero()

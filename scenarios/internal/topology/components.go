@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/settings"
 )
 
@@ -46,7 +48,10 @@ func (b *Builder) components(t *cluster.Topology) error {
 		b.given[component.program], gates[component.program] = all, own
 		problems = append(problems, err, settings.Apply(component.program, component.settings, all))
 	}
-	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates)
+	if minor := b.Minor().Simulated(); minor != versions.Default {
+		t.Minor = int(minor)
+	}
+	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates, b.Minor().Simulated())
 	for _, name := range slices.Sorted(maps.Keys(c.Clients)) {
 		if rateSettings[name] == [2]string{} {
 			problems = append(problems, fmt.Errorf("clients: %q is not a client whose rate can be set: want one of %s", name, strings.Join(slices.Sorted(maps.Keys(rateSettings)), ", ")))
@@ -57,16 +62,23 @@ func (b *Builder) components(t *cluster.Topology) error {
 
 // featureGates returns the gates of the API and those of the scheduler, given those in the arguments of each program and those in
 // spec.cluster.scheduler.featureGates, which count for both.
-func featureGates(arguments map[string]configs.Gates, written map[string]bool) (forAPI, forScheduler map[string]bool) {
-	if len(arguments["kube-apiserver"])+len(arguments["kube-scheduler"]) == 0 {
+func featureGates(arguments map[string]configs.Gates, written map[string]bool, minor versions.Minor) (forAPI, forScheduler map[string]bool) {
+	if len(arguments["kube-apiserver"])+len(arguments["kube-scheduler"])+len(arguments["kube-controller-manager"]) == 0 {
 		return written, written
 	}
-	const maxUnavailable, workloads = "MaxUnavailableStatefulSet", "GenericWorkload"
+	const workloads = "GenericWorkload"
 	forAPI, forScheduler = map[string]bool{}, map[string]bool{}
 	maps.Copy(forScheduler, arguments["kube-scheduler"])
-	delete(forScheduler, maxUnavailable)
-	if arguments["kube-apiserver"][maxUnavailable] && arguments["kube-controller-manager"][maxUnavailable] {
-		forAPI[maxUnavailable] = true
+	for _, name := range api.VersionedGates() {
+		delete(forScheduler, name)
+		byDefault := api.Enabled(api.GatesOf(int(minor), nil), name)
+		isOff := func(program string) bool {
+			on, given := arguments[program][name]
+			return given && !on || !given && !byDefault
+		}
+		if on := !slices.ContainsFunc(programsOf(name), isOff); on != byDefault {
+			forAPI[name] = on
+		}
 	}
 	if arguments["kube-apiserver"][workloads] || forScheduler[workloads] {
 		forAPI[workloads] = true
@@ -74,6 +86,17 @@ func featureGates(arguments map[string]configs.Gates, written map[string]bool) (
 	maps.Copy(forAPI, written)
 	maps.Copy(forScheduler, written)
 	return forAPI, forScheduler
+}
+
+// programsOf returns the programs that must all have a gate on for its feature to work.
+func programsOf(gate string) []string {
+	switch gate {
+	case "MaxUnavailableStatefulSet", "StatefulSetRecreateStrategy":
+		return []string{"kube-apiserver", "kube-controller-manager"}
+	case "NodeControllerLeaseCircuitBreaker":
+		return []string{"kube-controller-manager"}
+	}
+	return []string{"kube-apiserver"}
 }
 
 // rateSettings are the settings that limit the API calls of a client: requests a second, and at once.

@@ -53,6 +53,7 @@ func Build(d *dump.Dump) (*Model, error) {
 		rebuilt: map[types.UID]bool{}, filled: map[types.UID]bool{}, statusless: map[types.UID]bool{}, leftOut: map[string]bool{},
 	}
 	b.exhaustive, b.Injected = isExhaustive(d), map[types.UID][]string{}
+	b.Minor = minorOf(d)
 	if b.Time.IsZero() {
 		b.Time = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // as in any other simulation
 	}

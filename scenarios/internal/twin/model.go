@@ -10,12 +10,15 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Model is a cluster as a simulation begins with it. It is immutable, and so are its objects: any number of runs can share it.
 type Model struct {
 	// Source is the path of the dump, and ServerVersion the version of the real API server, if it is known.
 	Source, ServerVersion string
+	// Minor is the version of the API server, or else of the newest kubelet. It is 0 if the dump has neither.
+	Minor versions.Minor
 	// Time is the wall-clock time at which the simulation must begin. It is never zero.
 	Time time.Time
 

@@ -71,6 +71,7 @@ func (b *builder) writeNotes() {
 	}
 	b.Notes = append(b.Notes, refused...)
 	for _, t := range []*topic{
+		objectsLeftOut, valuesReplaced,
 		reallyMissing, unmanagedPods, assumedNodes, assumedCapacity, podsNotDumped, assumedObjects, assumedVolumes, devicesLeftOut, webhooksLeftOut, webhookAnswers,
 		hashedConditions, policiesLeftOut, carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
 		autoscalersHeld, autoscalersLeftOut, finalizersRemoved,

@@ -33,7 +33,13 @@ func (b *builder) takeObjects() error {
 		if job, ok := o.(*batchv1.Job); ok {
 			selectOwnPods(job)
 		}
-		if problem := fatalProblem(o, original.GetCreationTimestamp().Time); problem != nil {
+		created := original.GetCreationTimestamp().Time
+		if created.IsZero() && b.dump.ServerVersion != "" { // A server has stored it, and a tool has removed the time.
+			created = o.GetCreationTimestamp().Time
+		}
+		if problem := fatalProblem(o, created); problem != nil && !created.IsZero() && !isDamage(problem) {
+			b.salvage(o)
+		} else if problem != nil {
 			file, line := b.dump.Where(original)
 			return &format.Error{File: file, Line: line, Field: problem.Field, What: r.Kind + " " + api.KeyOf(o) + ": " + problem.ErrorBody()}
 		}
@@ -103,9 +109,12 @@ func fatalProblem(o api.Object, created time.Time) *field.Error {
 		return nil
 	}
 	vital := []string{"spec.selector", "spec.replicas", "spec.template.metadata.labels", "spec.strategy", "spec.updateStrategy", "spec.metrics"}
-	for _, problem := range registry.For(r).Problems(o) {
-		isEmpty := problem.Type == field.ErrorTypeRequired && (problem.Field == "spec.template" || strings.HasSuffix(problem.Field, ".containers"))
-		if handWritten || isEmpty || slices.ContainsFunc(vital, func(path string) bool { return strings.HasPrefix(problem.Field, path) }) {
+	problems := registry.For(r).Problems(o)
+	if i := slices.IndexFunc(problems, isDamage); i >= 0 && !handWritten {
+		return problems[i]
+	}
+	for _, problem := range problems {
+		if handWritten || slices.ContainsFunc(vital, func(path string) bool { return strings.HasPrefix(problem.Field, path) }) {
 			return problem
 		}
 	}
@@ -121,10 +130,7 @@ func isPlausible(t time.Time) bool { return t.Year() >= 1970 && t.Year() <= 2150
 func badAmount(o api.Object) *field.Error {
 	check := func(list corev1.ResourceList, path ...string) (problem *field.Error) {
 		for name, q := range list { //sim:unordered the first by name is kept
-			most := 1e18
-			if name == corev1.ResourceCPU {
-				most = 1e9
-			}
+			most := largestAmount(name)
 			if q.Sign() >= 0 && q.AsApproximateFloat64() <= most {
 				continue
 			}

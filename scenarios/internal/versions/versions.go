@@ -1,4 +1,7 @@
-// Package versions converts objects from other versions of their API to the one that the simulated cluster serves. It follows the
+// Package versions knows how other versions of Kubernetes differ from v1.36. gates.txt has the feature gates whose defaults differ, and
+// Notes says which of them an input uses. DropNewerFields removes the fields that our types lack.
+//
+// Convert converts objects from other versions of their API to the one that the simulated cluster serves. It follows the
 // conversions in pkg/apis of Kubernetes v1.36, and the types of k8s.io/api for versions that are no longer served.
 package versions
 
@@ -29,6 +32,7 @@ func Convert(r *api.Resource, apiVersion string, fields map[string]any) bool {
 			delete(child(child(fields, "metadata"), "annotations"), "autoscaling.alpha.kubernetes.io/"+name)
 		}
 		return true
+	case r == api.PodMetrics && version == "v1": // Since v1.37, with the same fields.
 	case !strings.Contains(version, "beta"), r == api.CustomResourceDefinitions:
 		return false
 	case r == api.PodDisruptionBudgets:

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 const (
@@ -31,8 +32,8 @@ func Notes(d *dump.Dump) []reports.Note {
 	if len(d.Usage) == 0 {
 		add(codeNoUsage, "metrics.k8s.io gave no usage, so the twin does not know what containers use")
 	}
-	if v, err := version.ParseGeneric(d.ServerVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
-		add(codeOldCluster, "the cluster is older than v1.30, and the twin behaves like v1.36")
+	if v, err := version.ParseGeneric(d.ServerVersion); err == nil && v.LessThan(version.MajorMinor(1, format.OldestMinor)) {
+		add(codeOldCluster, fmt.Sprintf("the cluster is older than v1.%d, and the twin behaves like that version", format.OldestMinor))
 	}
 	return notes
 }
