@@ -1,0 +1,58 @@
+package versions
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
+	ofScheduler := []string{"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures"}
+	for _, g := range gates() {
+		if follows := slices.Contains(slices.Concat(api.VersionedGates(), ofScheduler), g.Name); follows != (g.Class == Simulated) {
+			t.Errorf("%s has the class %s, and the cluster follows it: %v", g.Name, g.Class, follows)
+		}
+	}
+	for _, name := range api.VersionedGates() {
+		for m := Oldest; m <= Newest; m++ {
+			if g := FindGate(name); g == nil || g.On(m) != api.Enabled(api.GatesOf(int(m), nil), name) {
+				t.Errorf("the table and the cluster disagree about %s in %s", name, m)
+			}
+		}
+	}
+}
+
+func TestAGateIsNamedOnlyIfTheInputUsesIt(t *testing.T) {
+	const git = "volumes: [{name: v, gitRepo: {repository: r}}]"
+	for _, c := range []struct {
+		minor            Minor
+		spec, step, want string
+	}{
+		{32, "containers: [{name: c, readinessProbe: {httpGet: {port: 80}}}], resources: {}", "kubectl delete pod p", ""},
+		{37, "hostUsers: false", "", ""},
+		{32, git, "", "gate-not-simulated GitRepoVolumeDriver"},
+		{33, git, "", ""},
+		{32, "hostUsers: false", "", "gate-differs UserNamespacesSupport"},
+		{32, "hostUsers: true", "", ""},
+		{33, "initContainers: [{name: c, startupProbe: {httpGet: {host: h}}}]", "", "gate-not-simulated ProbeHostPodSecurityStandards"},
+		{37, "containers: [{name: c, resources: {limits: {hugepages-2Mi: 2Mi}}}]", "", "gate-not-simulated HugepageAwareEviction"},
+		{32, "", "kubectl delete namespace shop", "gate-not-simulated OrderedNamespaceDeletion"},
+		{28, "", "", "version-approximated v1.28"},
+		{38, "", "", "version-approximated v1.38"},
+		{40, "", "", "version-approximated v1.40"},
+	} {
+		o, _, err := api.Decode([]byte("{apiVersion: apps/v1, kind: Deployment, metadata: {name: x}, spec: {template: {spec: {" + c.spec + "}}}}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, n := range Notes(c.minor, Input{[]api.Object{o}, []string{c.step}})[1:] {
+			got = append(got, string(n.Code)+" "+n.Subject)
+		}
+		if strings.Join(got, "; ") != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
