@@ -22,6 +22,7 @@ var newerFields = map[string][]string{
 	"KeyToPath":                          {"user"},
 	"NodeAllocatableResourceClaimStatus": {"mapping", "overhead"},
 	"NodeSpec":                           {"podPreemptionPolicy"},
+	"NodeSystemInfo":                     {"runningInUserNamespace"},
 	"PersistentVolumeClaimStatus":        {"healthStatus"},
 	"PodCertificateProjection":           {"user"},
 	"PodSpec":                            {"evictionResponders"},
