@@ -36,6 +36,8 @@ type Topology struct {
 	ControllerManager *manager.Settings
 	// Scheduler is a KubeSchedulerConfiguration with the schedulers' arguments; nil is the default one.
 	Scheduler *config.Configuration
+	// Minor is the minor version of Kubernetes; 0 means 36. It sets the defaults of the simulated feature gates, including the scheduler's.
+	Minor int
 	// Gates are the control plane's feature gates that are not at their default, as far as they concern the API. The scheduler has its own.
 	Gates map[string]bool
 	// Extenders are services that the scheduler's configuration may name by URL.
