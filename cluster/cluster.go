@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -77,6 +78,11 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	if err := t.Check(); err != nil {
 		return nil, err
 	}
+	t, err := t.withVersion()
+	if err != nil {
+		return nil, err
+	}
+	api.TableOf(s).SetMinor(t.Minor)
 	c := &Cluster{
 		simulation: s, topology: t, network: network.New(s, t.Network), store: newStore(s), metrics: metrics.NewRegistry(),
 		nodes: map[string]*Node{}, podHosts: map[string]*podnetwork.Host{}, loads: load.New(s), existingIPs: t.Existing.existingIPs(),

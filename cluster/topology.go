@@ -231,6 +231,9 @@ func (t Topology) Check() error {
 	if err := t.checkSettings(); err != nil {
 		return err
 	}
+	if err := t.checkVersion(); err != nil {
+		return err
+	}
 	seen := map[string]bool{}
 	for _, p := range t.NodePools {
 		if p.Name == "" || seen[p.Name] {

@@ -13,6 +13,7 @@ type Table struct {
 	// used and users: see Use.
 	used  PerResource[bool]
 	users []subscriber
+	minor int
 }
 
 // TableOf returns the table of a simulation, which the simulation or any of its processes leads to.

@@ -76,7 +76,7 @@ func localAPIServices(s *Server) (all []api.Object) {
 		})
 	}
 	for _, r := range slices.Concat(api.Resources(), api.Unlisted()) {
-		if v := r.GroupVersion(); !seen[v] && r.Served(s.config.Gates) {
+		if v := r.GroupVersion(); !seen[v] && r.Served(s.config.Gates) && r.ExistsIn(s.resources.Minor()) {
 			add(v, "onstart", groupPriority(v.Group), versionPriority(v))
 		}
 	}

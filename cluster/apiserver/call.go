@@ -93,7 +93,7 @@ func (c *call) arrive() {
 		c.finish(nil, err)
 		return
 	}
-	if !s.serves(c.request.Resource) {
+	if !s.serves(c.request.Resource) || s.createsNewerKind(c.request) {
 		c.finish(nil, cmp.Or(s.authorize(c.request), errNotServed(c.request)))
 		return
 	}
@@ -298,4 +298,10 @@ func (s *Server) expireQueued() {
 			q.reject("time-out")
 		}
 	}
+}
+
+// createsNewerKind reports whether a request could create an object of a kind that the version lacks. Such kinds can still be listed and
+// watched, because the simulated components do so in every version.
+func (s *Server) createsNewerKind(r *api.Request) bool {
+	return (r.Verb == api.VerbCreate || r.Verb == api.VerbPatch) && r.Subresource == "" && !r.Resource.ExistsIn(s.resources.Minor())
 }

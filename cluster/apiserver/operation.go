@@ -205,7 +205,7 @@ func (o *operation) decideNow() {
 	o.context = registry.Context{
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
 		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent, Bounded: o.request.Bounded,
-		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Bugs: s.bugs.registry,
+		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Minor: s.resources.Minor(), Bugs: s.bugs.registry,
 		Labels: &s.labels, RecentPatches: &s.patches,
 		Authorizer: s.authorizer, Dynamic: o.dynamic(), WantsWarnings: o.request.WantsWarnings, Patches: o.request.Verb == api.VerbPatch,
 	}

@@ -57,7 +57,7 @@ type nodeKeeper struct {
 func (n *nodeKeeper) prepare(k *Kubelet) {
 	*n = nodeKeeper{
 		kubelet: k, backoff: registerBackoff, dirty: true, fastSince: k.now(),
-		info: systemInfo(k.config.NodeName, k.machine.boots), allocates: k.allocatable(k.config.Capacity),
+		info: systemInfo(k.config.NodeName, k.machine.boots, api.TableOf(k.process).Minor()), allocates: k.allocatable(k.config.Capacity),
 	}
 	n.newMachine, k.machine.used = !k.machine.used, true
 	n.info = likeInfo(n.info, k.config.Like, k.config.Existing != nil && k.machine.boots == 1)

@@ -258,11 +258,11 @@ func imageList(images []runtime.ImageStatus, c *runtime.Catalogue) []corev1.Cont
 }
 
 // systemInfo describes a machine after a number of boots.
-func systemInfo(node string, boot uint32) corev1.NodeSystemInfo {
+func systemInfo(node string, boot uint32, minor int) corev1.NodeSystemInfo {
 	return corev1.NodeSystemInfo{
 		MachineID: machineID("machine/", node), SystemUUID: dashed(machineID("system/", node)), BootID: dashed(machineID("boot/", node, "/", boot)),
 		KernelVersion: kernelVersion, OSImage: osImage, ContainerRuntimeVersion: "containerd://" + runtime.Version,
-		KubeletVersion: kubeletVersion, OperatingSystem: "linux", Architecture: "amd64",
+		KubeletVersion: api.VersionOf(minor), OperatingSystem: "linux", Architecture: "amd64",
 	}
 }
 

@@ -131,7 +131,7 @@ func (t *Table) add(s *corev1.Service, port *corev1.ServicePort, parts []*discov
 // SourceRanges returns the addresses whose connections the load balancer of a Service accepts; none means all.
 func SourceRanges(s *corev1.Service) (ranges []netip.Prefix) {
 	for _, text := range s.Spec.LoadBalancerSourceRanges {
-		if r, err := netip.ParsePrefix(strings.TrimSpace(text)); err == nil { // The API server has checked them.
+		if r, err := api.ParseRange(strings.TrimSpace(text)); err == nil { // The API server has checked them.
 			ranges = append(ranges, r.Masked())
 		}
 	}

@@ -53,7 +53,7 @@ func (s *subject) matchesPeer(p networkingv1.NetworkPolicyPeer) bool {
 }
 
 func (s *subject) inRange(cidr string) bool {
-	block, err := netip.ParsePrefix(cidr)
+	block, err := api.ParseRange(cidr)
 	ip, _ := netip.ParseAddr(s.Peer) // No range contains an invalid address.
 	return err == nil && block.Contains(ip)
 }
@@ -111,7 +111,7 @@ func validatePeer(p networkingv1.NetworkPolicyPeer) error {
 	}
 	if p.IPBlock != nil {
 		for _, cidr := range append([]string{p.IPBlock.CIDR}, p.IPBlock.Except...) {
-			if _, err := netip.ParsePrefix(cidr); err != nil {
+			if _, err := api.ParseRange(cidr); err != nil {
 				return fmt.Errorf("%q is not a CIDR range", cidr)
 			}
 		}

@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
 )
 
 // Lookup reads other objects from the API server's cache, which may be slightly out of date, like upstream's informers.
@@ -52,6 +53,8 @@ type Context struct {
 	PodSecurity *PodSecurity
 	// Gates overrides the defaults of feature gates.
 	Gates map[string]bool
+	// Minor is the minor version of Kubernetes, or 0. Gates must include its defaults: see api.GatesOf.
+	Minor int
 	// Labels lets bound pods share their labels. It may be nil.
 	Labels *BoundLabels
 	// RecentPatches may be nil.

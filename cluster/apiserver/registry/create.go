@@ -4,10 +4,11 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // Create handles the creation of an object. namespace is the request's namespace. obj is the request's body and is not
@@ -135,7 +136,7 @@ func (e *Entry) checkNew(ctx *Context, obj api.Object) error {
 	if e.validateNew != nil {
 		errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.validateNew(obj) })...)
 	}
-	if errs = e.validateNewMeta(m, errs); len(errs) > 0 {
+	if errs = applyGates(ctx, e.validateNewMeta(m, errs), obj, nil); len(errs) > 0 {
 		return e.invalid(m.Name, errs)
 	}
 	e.addWarnings(ctx, "", obj, nil)

@@ -1,10 +1,10 @@
 package registry
 
 import (
-	"github.com/fauxkube/fauxkube/cluster/api"
-
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 func daemonSetEntry() *Entry {
@@ -104,7 +104,7 @@ func statefulSetEntry() *Entry {
 	}
 }
 
-// gateMaxUnavailable drops maxUnavailable unless the feature gate MaxUnavailableStatefulSet, which is off by default, is on or the
+// gateMaxUnavailable drops maxUnavailable unless the feature gate MaxUnavailableStatefulSet, which is off before v1.37, is on or the
 // field is in use. With the gate on, the default is 1.
 func gateMaxUnavailable(ctx *Context, s, old *appsv1.StatefulSet) {
 	r := s.Spec.UpdateStrategy.RollingUpdate

@@ -1,10 +1,10 @@
 package registry
 
 import (
-	"github.com/fauxkube/fauxkube/cluster/api"
-
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // defaultUtilization is the target CPU utilisation, in percent, of an autoscaler without metrics
@@ -18,10 +18,14 @@ func autoscalingEntries() []*Entry {
 		deep:     true,
 		name:     subdomainName,
 		defaults: fill(defaultAutoscaler),
-		prepareCreate: on(func(_ *Context, h *autoscalingv2.HorizontalPodAutoscaler) {
+		prepareCreate: on(func(ctx *Context, h *autoscalingv2.HorizontalPodAutoscaler) {
+			dropTolerances(ctx, h.Spec.Behavior, nil)
 			h.Status = autoscalingv2.HorizontalPodAutoscalerStatus{}
 		}),
-		prepareUpdate: pair(func(_ *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) { h.Status = old.Status }),
+		prepareUpdate: pair(func(ctx *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) {
+			dropTolerances(ctx, h.Spec.Behavior, old.Spec.Behavior)
+			h.Status = old.Status
+		}),
 		prepareStatus: pair(func(_ *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) { h.Spec = old.Spec }),
 		validateNew:   onCreate(validateAutoscaler),
 		update:        both(validateAutoscaler),

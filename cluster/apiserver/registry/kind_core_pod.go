@@ -62,6 +62,7 @@ func podField(obj api.Object, name string) string {
 }
 
 func preparePod(ctx *Context, pod *corev1.Pod) {
+	dropDisabledPodFields(ctx, &pod.Spec, nil) // Dropped resources do not count for the class.
 	pod.Generation = 1
 	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: pod.Status.QOSClass} // As upstream, the client's class is kept.
 	if pod.Status.QOSClass == "" {
@@ -73,7 +74,6 @@ func preparePod(ctx *Context, pod *corev1.Pod) {
 			Message: "Scheduling is blocked due to non-empty scheduling gates", LastTransitionTime: ctx.time(),
 		}}
 	}
-	dropDisabledPodFields(ctx, &pod.Spec, nil)
 	mergeLabelKeys(pod)
 	applyAppArmorAnnotations(ctx, pod)
 }
@@ -89,6 +89,7 @@ func dropDisabledTemplateFields(ctx *Context, t, old *corev1.PodTemplateSpec) {
 // dropDisabledPodFields removes the fields whose feature gates are off, unless old has them. old may be nil. It modifies the
 // containers, which defaultPodSpec has copied.
 func dropDisabledPodFields(ctx *Context, s, old *corev1.PodSpec) {
+	dropGatedFields(ctx, s, old)
 	if s.SchedulingGroup != nil && !ctx.Gates[api.PodGroups.Gate] && (old == nil || old.SchedulingGroup == nil) {
 		s.SchedulingGroup = nil
 	}

@@ -17,7 +17,7 @@ func (e *Entry) Defaulted(obj api.Object) api.Object {
 	return obj
 }
 
-// Problems returns the reasons for which any write of a defaulted object would be refused.
+// Problems returns the reasons for which any write of a defaulted object would be refused in every version.
 // An object without a creation time counts as new.
 func (e *Entry) Problems(obj api.Object) (errs field.ErrorList) {
 	if e.validate != nil {
@@ -28,7 +28,7 @@ func (e *Entry) Problems(obj api.Object) (errs field.ErrorList) {
 	} else if !isNew && e.update != nil {
 		errs = append(errs, e.update(obj, obj)...)
 	}
-	return errs
+	return applyGates(mostLenient, errs, obj, nil)
 }
 
 // QOSClass returns the class that a server gives a new pod.

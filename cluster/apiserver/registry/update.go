@@ -4,9 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 	appsv1 "k8s.io/api/apps/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -16,6 +13,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
 )
 
 // errModified is the error for an update based on an outdated resource version.
@@ -208,6 +209,9 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 		if e.update != nil {
 			errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.update(obj, old) })...)
 		}
+	}
+	if subresource != "status" || len(errs) > 0 { // No gate adds errors about a status.
+		errs = applyGates(ctx, errs, obj, old)
 	}
 	if len(errs) > 0 {
 		return e.invalid(api.Meta(old).Name, errs)

@@ -82,7 +82,7 @@ func validateSliceAddresses(addresses []string, t discoveryv1.AddressType, list 
 		var malformed field.ErrorList
 		switch at := list.Index(i); t {
 		case discoveryv1.AddressTypeIPv4:
-			malformed = checkNewIP(a, at)
+			malformed = keptIfSpecial(checkNewIP(a, at), a)
 		case discoveryv1.AddressTypeIPv6:
 			malformed = validation.IsValidIP(at, a)
 		case discoveryv1.AddressTypeFQDN:

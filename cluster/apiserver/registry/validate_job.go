@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
-
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // Limits of jobs (pkg/apis/batch/validation). A job with more than manyIndexes and a backoff limit for each may run and fail only fewIndexes.
@@ -174,19 +174,25 @@ func validateJobTemplateUpdate(t *corev1.PodTemplateSpec, old *batchv1.Job) fiel
 	if !api.Deref(old.Spec.Suspend, false) || !stopped || old.Status.Active != 0 {
 		return fixedField(t, &old.Spec.Template, "template")
 	}
-	now, allowed := &t.Spec, old.Spec.Template.Spec.DeepCopy()
+	now, allowed := &t.Spec, &withResourcesOf(&old.Spec.Template, t).Spec
 	allowed.NodeSelector, allowed.Tolerations, allowed.SchedulingGates = now.NodeSelector, now.Tolerations, now.SchedulingGates
 	affinity := api.Deref(allowed.Affinity, corev1.Affinity{})
 	affinity.NodeAffinity = api.Deref(now.Affinity, corev1.Affinity{}).NodeAffinity
 	if allowed.Affinity = nil; now.Affinity != nil || affinity != (corev1.Affinity{}) {
 		allowed.Affinity = &affinity
 	}
+	return fixedField(now, allowed, "template.spec")
+}
+
+// withResourcesOf returns a deep copy of a template whose containers have the resources of those in another.
+func withResourcesOf(t, other *corev1.PodTemplateSpec) *corev1.PodTemplateSpec {
+	t = t.DeepCopy()
 	resize := func(to, from []corev1.Container) {
 		for i := range min(len(to), len(from)) {
 			to[i].Resources = from[i].Resources
 		}
 	}
-	resize(allowed.Containers, now.Containers)
-	resize(allowed.InitContainers, now.InitContainers)
-	return fixedField(now, allowed, "template.spec")
+	resize(t.Spec.Containers, other.Spec.Containers)
+	resize(t.Spec.InitContainers, other.Spec.InitContainers)
+	return t
 }

@@ -122,7 +122,7 @@ func validateIPBlock(b *networkingv1.IPBlock, stored []string, at *field.Path) f
 	if b.CIDR == "" {
 		return field.ErrorList{field.Required(at.Child("cidr"), "")}
 	}
-	errs := validation.IsValidCIDRForLegacyField(at.Child("cidr"), b.CIDR, true, stored)
+	errs := checkLegacyCIDR(at.Child("cidr"), b.CIDR, stored)
 	_, outer, err := netutils.ParseCIDRSloppy(b.CIDR)
 	if err != nil {
 		return errs
@@ -130,7 +130,7 @@ func validateIPBlock(b *networkingv1.IPBlock, stored []string, at *field.Path) f
 	outerBits, _ := outer.Mask.Size()
 	for i, cidr := range b.Except {
 		path := at.Child("except").Index(i)
-		errs = append(errs, validation.IsValidCIDRForLegacyField(path, cidr, true, stored)...)
+		errs = append(errs, checkLegacyCIDR(path, cidr, stored)...)
 		if _, inner, err := netutils.ParseCIDRSloppy(cidr); err == nil {
 			if bits, _ := inner.Mask.Size(); bits <= outerBits || !outer.Contains(inner.IP) {
 				errs = append(errs, field.Invalid(path, cidr, "must be a strict subset of `cidr`"))

@@ -32,7 +32,7 @@ func validateNodeSpec(node *corev1.Node, known []string) field.ErrorList {
 	}
 	at := specPath.Child("podCIDRs")
 	for i, r := range ranges {
-		errs = append(errs, validation.IsValidCIDRForLegacyField(at.Index(i), r, true, nil)...)
+		errs = append(errs, checkLegacyCIDR(at.Index(i), r, nil)...)
 	}
 	if len(ranges) > 1 {
 		dual, err := netutils.IsDualStackCIDRStrings(ranges)

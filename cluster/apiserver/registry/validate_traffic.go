@@ -24,7 +24,7 @@ func validateTraffic(s, old *corev1.Service) field.ErrorList {
 	errs = append(errs, optionalOneOf(s.Spec.TrafficDistribution, distributions, specPath, "trafficDistribution")...)
 	for i, ip := range s.Spec.ExternalIPs {
 		at := specPath.Child("externalIPs").Index(i)
-		problems := validation.IsValidIPForLegacyField(at, ip, true, old.Spec.ExternalIPs)
+		problems := keptIfSpecial(validation.IsValidIPForLegacyField(at, ip, true, old.Spec.ExternalIPs), ip)
 		if len(problems) == 0 {
 			problems = checkEndpointIP(ip, at)
 		}
@@ -60,7 +60,7 @@ func validateLoadBalancer(s, old *corev1.Service) field.ErrorList {
 	for i, r := range s.Spec.LoadBalancerSourceRanges {
 		r = strings.TrimSpace(r)
 		if !slices.ContainsFunc(old.Spec.LoadBalancerSourceRanges, func(was string) bool { return strings.TrimSpace(was) == r }) {
-			errs = append(errs, validation.IsValidCIDRForLegacyField(specPath.Child("LoadBalancerSourceRanges").Index(i), r, true, nil)...)
+			errs = append(errs, checkLegacyCIDR(specPath.Child("LoadBalancerSourceRanges").Index(i), r, nil)...)
 		}
 	}
 	const key = corev1.AnnotationLoadBalancerSourceRangesKey
@@ -68,7 +68,7 @@ func validateLoadBalancer(s, old *corev1.Service) field.ErrorList {
 		errs = append(errs, forbiddenIf(!balanced, annotationsPath.Key(key), onlyLoadBalancer)...)
 		if ranges != old.Annotations[key] && strings.TrimSpace(ranges) != "" {
 			for r := range strings.SplitSeq(ranges, ",") {
-				errs = append(errs, validation.IsValidCIDRForLegacyField(annotationsPath.Key(key), strings.TrimSpace(r), true, nil)...)
+				errs = append(errs, checkLegacyCIDR(annotationsPath.Key(key), strings.TrimSpace(r), nil)...)
 			}
 		}
 	}

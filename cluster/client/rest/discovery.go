@@ -107,7 +107,7 @@ func (f *Front) groups(core bool) []*group {
 
 // served are the resources that the API servers serve, in the order in which kubectl get all prints them.
 func (f *Front) served() []*api.Resource {
-	all := slices.DeleteFunc(slices.Clone(f.resources.Resources()), func(r *api.Resource) bool { return !r.Served(f.Gates) })
+	all := slices.DeleteFunc(slices.Clone(f.resources.Resources()), func(r *api.Resource) bool { return !r.Served(f.Gates) || !r.ExistsIn(f.resources.Minor()) })
 	all = append(all, api.Unlisted()...)
 	slices.SortStableFunc(all, func(a, b *api.Resource) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name))

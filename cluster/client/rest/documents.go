@@ -3,6 +3,7 @@ package rest
 import (
 	"net/http"
 	"runtime"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/version"
@@ -15,7 +16,7 @@ func (f *Front) document(r *http.Request) *Reply {
 	path := strings.TrimSuffix(r.URL.Path, "/")
 	switch path {
 	case "/version":
-		return f.json(versionOf())
+		return f.json(versionOf(f.resources.Minor()))
 	case "/openapi/v2":
 		return f.openAPIV2(r)
 	case "/healthz", "/livez", "/readyz":
@@ -32,10 +33,11 @@ func (f *Front) json(shown any) *Reply {
 }
 
 // versionOf is the version that all simulated components have. There is no commit behind it.
-func versionOf() *version.Info {
+func versionOf(minor int) *version.Info {
+	text := strconv.Itoa(minor)
 	return &version.Info{
-		Major: "1", Minor: "36", EmulationMajor: "1", EmulationMinor: "36", MinCompatibilityMajor: "1", MinCompatibilityMinor: "35",
-		GitVersion: api.KubernetesVersion + "+fauxkube", GitTreeState: "clean", GoVersion: runtime.Version(), Compiler: runtime.Compiler,
+		Major: "1", Minor: text, EmulationMajor: "1", EmulationMinor: text, MinCompatibilityMajor: "1", MinCompatibilityMinor: strconv.Itoa(minor - 1),
+		GitVersion: api.VersionOf(minor) + "+fauxkube", GitTreeState: "clean", GoVersion: runtime.Version(), Compiler: runtime.Compiler,
 		Platform: "linux/amd64",
 	}
 }

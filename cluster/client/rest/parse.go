@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/yaml"
+	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
@@ -60,7 +61,7 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 			return nil, nil, err
 		}
 	}
-	warnings, err := readBody(request, r, query, body)
+	warnings, err := readBody(request, r, query, withoutNewerFields(resources, request.Resource, body))
 	return request, warnings, err
 }
 
@@ -315,4 +316,16 @@ func readDeleteOptions(r *api.Request, query url.Values, body []byte) error {
 	dry, err := dryRunOf(options.DryRun)
 	r.DryRun = r.DryRun || dry
 	return err
+}
+
+// withoutNewerFields applies Table.DropNewerFields to a body in JSON.
+func withoutNewerFields(resources *api.Table, r *api.Resource, body []byte) []byte {
+	if resources.Minor() <= api.DefaultMinor || !bytes.Contains(body, []byte(`"mode"`)) {
+		return body
+	}
+	var document map[string]any
+	if repeated, err := kjson.UnmarshalStrict(body, &document); err != nil || len(repeated) > 0 || !resources.DropNewerFields(r, document) {
+		return body
+	}
+	return encode(document)
 }

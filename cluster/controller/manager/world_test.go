@@ -43,11 +43,16 @@ func bootWith(t *testing.T, seed uint64, plane cluster.ControlPlane) *world {
 // bootManaged boots a cluster whose controller manager has other arguments than by default.
 func bootManaged(t *testing.T, seed uint64, plane cluster.ControlPlane, arguments *manager.Settings) *world {
 	t.Helper()
+	return bootVersion(t, seed, plane, arguments, 0)
+}
+
+func bootVersion(t *testing.T, seed uint64, plane cluster.ControlPlane, arguments *manager.Settings, minor int) *world {
+	t.Helper()
 	s := sim.New(sim.Config{Seed: seed})
 	t.Cleanup(s.Close)
 	plane.Headless = true
 	c, err := cluster.New(s, cluster.Topology{
-		ControlPlane: plane, DetectMutations: true, ControllerManager: arguments,
+		ControlPlane: plane, DetectMutations: true, ControllerManager: arguments, Minor: minor,
 		NodePools: []cluster.NodePool{{Name: "n", Count: 3, Zones: []string{"a", "b", "c"}}},
 	})
 	if err != nil {

@@ -28,6 +28,8 @@ type Controller struct {
 
 	nodes, leases, pods *client.Informer
 	heartbeats          *client.Heartbeats
+	// liveLeaseVersion is the newest version of a Lease that the informer was found to lack.
+	liveLeaseVersion uint64
 
 	nodeQueue *client.WorkQueue[string]
 	podQueue  *client.WorkQueue[types.NamespacedName]

@@ -34,6 +34,10 @@ func (c *Controller) monitor(t *sim.Task) {
 	nodes := api.Items[*corev1.Node](c.nodes.List("", nil))
 	c.env.Process.Compute(t, c.lookCost, int64(len(nodes)))
 	c.announce(t, nodes)
+	if c.leasesAreStale() {
+		c.handleDisruption(t, nil, nodes)
+		return
+	}
 	p := &monitorPass{Controller: c, zones: make(map[string]zoneCount)}
 	now := c.now()
 	for i, node := range nodes {
@@ -244,6 +248,9 @@ func (p *monitorPass) updateHealth(t *sim.Task, node *corev1.Node) (*corev1.Node
 		v := p.settings.look(p.health[node.Name], node, p.lease(node.Name), p.now())
 		err := error(nil)
 		if v.update != nil {
+			if !p.confirmSilence(t, node.Name) {
+				return node, v, false
+			}
 			p.logSilence(node, &v)
 			if _, err = client.UpdateStatus(t, p.client, api.Nodes, v.update); err == nil {
 				v.health.node, v.health.lease = v.update, p.lease(node.Name)

@@ -1,6 +1,7 @@
 package podautoscaler
 
 import (
+	"cmp"
 	"fmt"
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
@@ -139,6 +140,7 @@ func (s *pass) run() {
 func (s *pass) decide() (desired int32, reason string, metrics []autoscalingv2.MetricStatus, ok bool) {
 	lowest, highest := api.Deref(s.hpa.Spec.MinReplicas, 1), s.hpa.Spec.MaxReplicas
 	switch {
+	case s.current == 0 && s.scalesFromZero():
 	case s.current == 0:
 		s.setCondition(autoscalingv2.ScalingActive, corev1.ConditionFalse, "ScalingDisabled", "scaling is disabled since the replica count of the target is zero")
 		return 0, "", nil, true
@@ -161,7 +163,11 @@ func (s *pass) decide() (desired int32, reason string, metrics []autoscalingv2.M
 	if s.ignoresBounds {
 		lowest, highest = 0, highest+5
 	}
-	return s.limit(max(proposal, 0), lowest, highest), reason, metrics, true
+	desired = s.limit(max(proposal, 0), lowest, highest)
+	if s.current == 0 && desired < lowest {
+		desired, reason = lowest, cmp.Or(reason, "Current number of replicas below Spec.MinReplicas")
+	}
+	return desired, reason, metrics, true
 }
 
 // readScale finds the target's kind by its group, whatever the version, and reads its scale.
@@ -216,6 +222,7 @@ func (s *pass) rescale(desired int32, reason string) error {
 	}
 	s.setCondition(autoscalingv2.AbleToScale, corev1.ConditionTrue, "SucceededRescale", fmt.Sprintf("the HPA controller was able to update the target scale to %d", desired))
 	s.recorder.Eventf(s.hpa, corev1.EventTypeNormal, "SuccessfulRescale", "New size: %d; reason: %s", desired, reason)
+	s.recordZero(desired)
 	s.history.rescaled(s.hpa.Spec.Behavior, s.current, desired, s.env.Clock())
 	return nil
 }

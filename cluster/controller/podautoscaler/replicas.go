@@ -225,6 +225,9 @@ func containerRequests(pod *corev1.Pod, container string, name corev1.ResourceNa
 
 // wholeReplicas returns the number of replicas for a metric that doesn't belong to pods, and whose target is the value as a whole.
 func wholeReplicas(ratio float64, t tolerance, current int32, pods []*corev1.Pod) (int32, error) {
+	if current == 0 {
+		return ceil(ratio), nil
+	}
 	if t.ignores(ratio) {
 		return current, nil
 	}

@@ -85,6 +85,26 @@ func outdatedWithin(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision st
 	return out
 }
 
+// outdatedBrokenFirst is outdatedWithin for a parallel set from v1.37: old pods that are unavailable anyway always go.
+func outdatedBrokenFirst(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time) []*corev1.Pod {
+	var broken, working []*corev1.Pod
+	allowed := maxUnavailable(set)
+	for i, pod := range slices.Backward(replicas) {
+		unavailable := isUnavailable(set, pod, now)
+		if unavailable {
+			allowed--
+		}
+		switch {
+		case i < partition(set) || revisionOf(pod) == revision || isTerminating(pod):
+		case unavailable:
+			broken = append(broken, pod)
+		default:
+			working = append(working, pod)
+		}
+	}
+	return append(broken, working[:min(max(allowed, 0), len(working))]...)
+}
+
 // partition is the number of replicas, counted from the first, that a rolling update leaves alone.
 func partition(set *appsv1.StatefulSet) int {
 	if u := set.Spec.UpdateStrategy.RollingUpdate; u != nil {

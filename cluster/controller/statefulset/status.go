@@ -1,6 +1,7 @@
 package statefulset
 
 import (
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -45,11 +46,14 @@ func countPod(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus, pod *co
 
 // completeRollout makes the updated revision the current one once all replicas have it and are ready.
 func completeRollout(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus) {
-	want := *set.Spec.Replicas
-	if set.Spec.UpdateStrategy.Type == appsv1.RollingUpdateStatefulSetStrategyType &&
-		status.UpdatedReplicas == want && status.ReadyReplicas == want && status.Replicas == want {
+	if set.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType && isComplete(set, status) {
 		status.CurrentReplicas, status.CurrentRevision = status.UpdatedReplicas, status.UpdateRevision
 	}
+}
+
+func isComplete(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus) bool {
+	want := *set.Spec.Replicas
+	return status.UpdatedReplicas == want && status.ReadyReplicas == want && status.Replicas == want
 }
 
 // isCurrent reports whether the set's own status says the same. The collision count alone is no reason to write.
@@ -62,5 +66,6 @@ func isCurrent(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus) bool {
 		status.CurrentReplicas == old.CurrentReplicas &&
 		status.UpdatedReplicas == old.UpdatedReplicas &&
 		status.CurrentRevision == old.CurrentRevision &&
-		status.UpdateRevision == old.UpdateRevision
+		status.UpdateRevision == old.UpdateRevision &&
+		(!recreates(set) || slices.Equal(status.Conditions, old.Conditions))
 }

@@ -20,6 +20,11 @@ func (s *pass) update() error {
 	if s.set.DeletionTimestamp != nil {
 		return nil // The garbage collector deletes the pods.
 	}
+	if recreates(s.set) {
+		if stop, err := s.deleteOldPods(); stop {
+			return err
+		}
+	}
 	stop, err := s.forEach(s.replicas, s.isSettled, s.syncReplica)
 	if !stop {
 		stop, err = s.forEach(s.surplus, s.claimOwnersAreCurrent, s.syncSurplusClaims)
@@ -28,7 +33,7 @@ func (s *pass) update() error {
 		stop, err = s.forEach(s.surplus, isTerminating, s.removeSurplus)
 	}
 	count(s.set, &s.status, s.now, s.replicas, s.surplus)
-	if stop || s.set.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
+	if stop || recreates(s.set) || s.set.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
 		return err
 	}
 	return s.replaceOutdated()
@@ -38,6 +43,9 @@ func (s *pass) update() error {
 func (s *pass) planPods() error {
 	s.status = appsv1.StatefulSetStatus{
 		ObservedGeneration: s.set.Generation, CurrentRevision: s.current.Name, UpdateRevision: s.updated.Name, CollisionCount: &s.collisions,
+	}
+	if recreates(s.set) {
+		s.status.Conditions = s.set.Status.Conditions
 	}
 	count(s.set, &s.status, s.now, s.pods)
 	s.replicas, s.surplus = sortPods(s.set, s.pods)
@@ -75,7 +83,12 @@ func (s *pass) forEach(pods []*corev1.Pod, isSettled func(*corev1.Pod) bool, wor
 		}
 		return false, nil
 	}
-	_, err = controller.SlowStart(s.t, len(pods), maxBatchSize, func(i int, done func(error)) {
+	err = s.inBatches(pods, isSettled, work)
+	return err != nil, err
+}
+
+func (s *pass) inBatches(pods []*corev1.Pod, isSettled func(*corev1.Pod) bool, work func(*sim.Task, *corev1.Pod) (bool, error)) error {
+	_, err := controller.SlowStart(s.t, len(pods), maxBatchSize, func(i int, done func(error)) {
 		if isSettled(pods[i]) {
 			done(nil)
 			return
@@ -85,7 +98,7 @@ func (s *pass) forEach(pods []*corev1.Pod, isSettled func(*corev1.Pod) bool, wor
 			done(err)
 		})
 	})
-	return err != nil, err
+	return err
 }
 
 // isSettled reports whether syncReplica has nothing to write for a pod of a parallel set.
@@ -165,6 +178,9 @@ func (s *pass) replaceOutdated() error {
 	choose := outdated
 	if s.env.Gates["MaxUnavailableStatefulSet"] {
 		choose = outdatedWithin
+		if !s.isOrdered() && api.TableOf(s.env.Process).Minor() >= 37 {
+			choose = outdatedBrokenFirst
+		}
 	}
 	for _, pod := range choose(s.set, s.replicas, s.updated.Name, s.now) {
 		if err := s.deletePod(s.t, pod); err != nil {

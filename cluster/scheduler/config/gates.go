@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // gate is a feature gate of kube-scheduler: its default in v1.36 (pkg/features/kube_features.go), and whether the other
@@ -84,7 +86,7 @@ func checkGates(set map[string]bool) error {
 
 // enabled returns the value of a feature gate.
 func (o Options) enabled(name string) bool {
-	if value, set := o.Gates[name]; set {
+	if value, set := api.GatesOf(o.Minor, o.Gates)[name]; set {
 		return value
 	}
 	return gates[name].byDefault

@@ -55,6 +55,8 @@ func (c *Configuration) has(name string) bool {
 type Options struct {
 	// Gates contains feature gates.
 	Gates map[string]bool
+	// Minor is the minor version of Kubernetes, which sets the defaults of gates; 0 means 36.
+	Minor int
 	// OutOfTree contains the factories of additional plugins by name.
 	OutOfTree map[string]Factory
 	// Policy is a predefined configuration to use instead of a file; see Policies. A file can enable the policy's

@@ -97,6 +97,7 @@ func union[V any](base, own map[string]V) map[string]V {
 func inheritOptions(o *Options, base *Configuration) {
 	given := &base.source.options
 	o.Gates, o.OutOfTree = union(given.Gates, o.Gates), union(given.OutOfTree, o.OutOfTree)
+	orZero(&o.Minor, given.Minor)
 	if len(o.Workload) == 0 {
 		o.Workload = given.Workload
 	}
@@ -191,4 +192,16 @@ func inheritArguments(p *configv1.KubeSchedulerProfile, bases []configv1.PluginC
 		p.PluginConfig[i].Args = runtime.RawExtension{Raw: raw}
 	}
 	return nil
+}
+
+// ForVersion returns the configuration as the scheduler of a minor version of Kubernetes reads it.
+func (c *Configuration) ForVersion(minor int) (*Configuration, error) {
+	o := c.source.options
+	o.Minor = minor
+	other, err := finish(c.source.file.DeepCopy(), o)
+	if err != nil {
+		return nil, err
+	}
+	other.settings = c.settings
+	return other, nil
 }

@@ -29,6 +29,9 @@ type Handle struct {
 	// SynchronousPreemption makes the scheduling loop wait until victims are deleted (feature gate
 	// SchedulerAsyncPreemption disabled).
 	SynchronousPreemption bool
+	// ScoresResultingBalance makes NodeResourcesBalancedAllocation ignore the balance without the pod, as it did before v1.36
+	// (kubernetes/kubernetes pull request 135573).
+	ScoresResultingBalance bool
 	// Bugs selects planted bugs of plugins.
 	Bugs PluginBugs
 	// Now returns the time of the machine's wall clock.

@@ -10,15 +10,16 @@ import (
 // Balanced is the plugin NodeResourcesBalancedAllocation.
 type Balanced struct {
 	signedByRequests
-	columns []scoredColumn
-	state   framework.StateKey
+	columns   []scoredColumn
+	state     framework.StateKey
+	resulting bool // see Handle.ScoresResultingBalance
 }
 
 var skip = framework.NewStatus(framework.Skip)
 
 // NewBalanced returns the plugin. By default it considers CPU and memory.
 func NewBalanced(h *framework.Handle, resources []ResourceWeight) *Balanced {
-	return &Balanced{columns: columnsOf(h, resources), state: h.NewStateKey()}
+	return &Balanced{columns: columnsOf(h, resources), state: h.NewStateKey(), resulting: h.ScoresResultingBalance}
 }
 
 func (*Balanced) Name() string { return names.NodeResourcesBalancedAllocation }
@@ -48,7 +49,7 @@ func (b *Balanced) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *
 			without.add(requested, allocatable)
 		}
 	}
-	return improvement(with.evenness(), without.evenness()), nil
+	return b.score(with.evenness(), without.evenness()), nil
 }
 
 // ScoreSlots implements framework.ColumnScorer.
@@ -66,19 +67,26 @@ func (b *Balanced) ScoreSlots(c *framework.Cycle, slots []int32, scores []int64)
 	for i, slot := range slots {
 		ac, am := allocatableCPU[slot], allocatableMemory[slot]
 		if ac == 0 || am == 0 {
-			scores[i] = improvement(framework.MaxNodeScore, framework.MaxNodeScore)
+			scores[i] = b.score(framework.MaxNodeScore, framework.MaxNodeScore)
 			continue
 		}
 		rc, rm := requestedCPU[slot], requestedMemory[slot]
 		with := evennessOfTwo(fraction(rc+cpu, ac), fraction(rm+memory, am))
 		without := evennessOfTwo(fraction(rc, ac), fraction(rm, am))
-		scores[i] = improvement(with, without)
+		scores[i] = b.score(with, without)
 	}
 }
 
 // AppendLocalScoreClass implements framework.LocalScorer.
 func (b *Balanced) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
 	return framework.StateOf[scoreState](c, b.state).appendTo(key)
+}
+
+func (b *Balanced) score(with, without int64) int64 {
+	if b.resulting {
+		return with
+	}
+	return improvement(with, without)
 }
 
 // improvement maps the difference of two values between 50 and 100 to the same range.

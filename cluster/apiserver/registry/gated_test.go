@@ -1,0 +1,157 @@
+package registry
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+func contextOfVersion(minor int) *Context {
+	ctx := demo().context()
+	ctx.Minor, ctx.Gates = minor, api.GatesOf(minor, nil)
+	return ctx
+}
+
+func createFromText(t *testing.T, ctx *Context, text string) (api.Object, error) {
+	t.Helper()
+	o, r, err := api.Decode([]byte("{" + text + "}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.SetName(cmp.Or(o.GetName(), "x"))
+	out, err := For(r).Create(ctx, "demo", o)
+	return out.Object, err
+}
+
+func podText(container, spec string) string {
+	return "apiVersion: v1, kind: Pod, spec: {containers: [{name: c, image: i, " + container + "}], " + spec + "}"
+}
+
+const (
+	serviceText = "apiVersion: v1, kind: Service, spec: {ports: [{port: 80}], "
+	setText     = "apiVersion: apps/v1, kind: StatefulSet, spec: {selector: {matchLabels: {a: b}}, " +
+		"template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}, updateStrategy: "
+	scalerText = "apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, spec: {maxReplicas: 2, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: d}, "
+	rangeText  = "apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, spec: {ingress: [{from: [{ipBlock: {cidr: 192.0.2.10/24}}]}]}"
+)
+
+func TestValidationByVersion(t *testing.T) {
+	// want has a letter for each of v1.32 to v1.38: the text mark is kept (k) or dropped (d), or the object is refused (-).
+	for _, c := range []struct{ want, mark, text string }{
+		{"----kkk", "3d", serviceText + "}, metadata: {name: 3d}"},
+		{"----kkk", "3d", "apiVersion: networking.k8s.io/v1, kind: Ingress, spec: {defaultBackend: {service: {name: 3d, port: {number: 80}}}}"},
+		{"--kkkkk", "SameNode", serviceText + "trafficDistribution: PreferSameNode}"},
+		{"kkkk---", "10/24", rangeText},
+		{"-------", "", strings.Replace(rangeText, "/24", "/33", 1)},
+		{"kkkk---", "002", serviceText + "externalIPs: [192.0.002.1]}"},
+		{"-------", "", serviceText + "externalIPs: [127.0.00.1]}"},
+		{"kkkk---", "002", podText("", "hostAliases: [{ip: 192.0.002.1}]")},
+		{"-------", "", podText("", "hostAliases: [{ip: nowhere}]")},
+		{"-----kk", `"minReplicas":0`, scalerText + "minReplicas: 0, metrics: [{type: External, external: {metric: {name: q}, target: {type: Value, value: 1}}}]}"},
+		{"-------", "", scalerText + "minReplicas: 0}"},
+		{"dddkkkk", "tolerance", scalerText + "behavior: {scaleUp: {tolerance: 0.2}}}"},
+		{"dddddkk", "maxUnavailable", setText + "{rollingUpdate: {maxUnavailable: 2}}}"},
+		{"------k", "Recreate", setText + "{type: Recreate}}"},
+		{"-------", "", setText + "{type: Recreate, rollingUpdate: {partition: 1}}}"},
+		{"-------", "", setText + "{type: Other}}"},
+		{"---kkkk", "fileKeyRef", podText("env: [{name: A, valueFrom: {fileKeyRef: {volumeName: v, path: p, key: A}}}]", "volumes: [{name: v}]")},
+		{"--dkkkk", "Never", podText("restartPolicy: Never", "")},
+		{"kkkkkkk", `"restartPolicy":"Always"`, podText("", "restartPolicy: Never, initContainers: [{name: s, image: 'i:1', restartPolicy: Always}]")},
+		{"--d-kkk", "RestartAll", podText("restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [1]}}]", "")},
+		{"--dkkkk", "hostnameOverride", podText("", "hostnameOverride: h")},
+		{"dddkkkk", "model", podText("volumeMounts: [{name: model, mountPath: /m}]", "volumes: [{name: model, image: {reference: r}}]")},
+		{"ddkkkkk", "Burstable", podText("", "resources: {requests: {cpu: 1}}")},
+		{"dkkkkkk", "hostUsers", podText("", "hostUsers: false")},
+		{"dkkkkkk", "Unmasked", podText("securityContext: {procMount: Unmasked}", "hostUsers: false")},
+		{"dkkkkkk", "Strict", podText("", "securityContext: {supplementalGroupsPolicy: Strict}")},
+		{"dkkkkkk", "Recursive", podText("", "securityContext: {seLinuxChangePolicy: Recursive}")},
+		{"-kkkkkk", "sleep", podText("lifecycle: {preStop: {sleep: {seconds: 0}}}", "")},
+		{"-kkkkkk", "_a", podText("", "dnsConfig: {searches: [_a.test]}")},
+	} {
+		got := ""
+		for minor := 32; minor <= 38; minor++ {
+			o, err := createFromText(t, contextOfVersion(minor), c.text)
+			if err != nil {
+				got += "-"
+				continue
+			}
+			data, _ := api.Encode(o)
+			got += map[bool]string{true: "k", false: "d"}[strings.Contains(string(data), c.mark)]
+			if problems := For(api.ResourceOf(o)).Problems(o); len(problems) > 0 {
+				t.Errorf("what v1.%d has stored is unusable: %v", minor, problems)
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", c.text, got, c.want)
+		}
+	}
+}
+
+func TestAnExplicitGateOverridesTheVersion(t *testing.T) {
+	ctx := contextOfVersion(34)
+	ctx.WantsWarnings = true
+	if _, err := createFromText(t, ctx, rangeText); err != nil || len(ctx.Warnings) != 1 {
+		t.Errorf("error %v, warnings %q", err, ctx.Warnings)
+	}
+	ctx.Gates = api.GatesOf(34, map[string]bool{"StrictIPCIDRValidation": true})
+	if _, err := createFromText(t, ctx, rangeText); err == nil {
+		t.Error("the range was accepted")
+	}
+}
+
+func TestUpdatesKeepWhatAnotherVersionStored(t *testing.T) {
+	for _, text := range []string{setText + "{type: Recreate}}", serviceText + "}, metadata: {name: 3d}", podText("", "hostnameOverride: h")} {
+		old, err := createFromText(t, contextOfVersion(38), text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := For(api.ResourceOf(old)).Update(contextOfVersion(34), "", old, old); err != nil {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+func TestChangesOfSuspendedJobsByVersion(t *testing.T) {
+	for _, c := range []struct {
+		started, resized bool
+		from             int
+	}{{false, false, 32}, {true, false, 36}, {false, true, 36}} {
+		for _, minor := range []int{35, 36} {
+			ctx := contextOfVersion(minor)
+			o, err := createFromText(t, ctx, "apiVersion: batch/v1, kind: Job, spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}")
+			if err != nil {
+				t.Fatal(err)
+			}
+			old := o.(*batchv1.Job)
+			if c.started {
+				old.Status = batchv1.JobStatus{StartTime: new(ctx.time()), Conditions: []batchv1.JobCondition{{Type: batchv1.JobSuspended, Status: "True"}}}
+			}
+			next := old.DeepCopy()
+			if next.Spec.Template.Spec.NodeSelector = map[string]string{"a": "b"}; c.resized {
+				next.Spec.Template.Spec.Containers[0].Resources.Requests = api.Quantities("cpu", "1")
+			}
+			if _, err := For(api.Jobs).Update(ctx, "", old, next); (err == nil) != (minor >= c.from) {
+				t.Errorf("v1.%d, %+v: %v", minor, c, err)
+			}
+		}
+	}
+}
+
+func TestTheModeOfAnEmptyDirByVersion(t *testing.T) {
+	for _, c := range []struct {
+		minor int
+		mode  any
+		want  bool
+	}{{36, 0o755, false}, {37, 0o755, true}, {38, 1023.0, true}, {38, 1024, false}, {38, "7", false}} {
+		table, dir := api.NewTable(), map[string]any{"mode": c.mode}
+		table.SetMinor(c.minor)
+		got := table.DropNewerFields(api.Pods, map[string]any{"spec": map[string]any{"volumes": []any{map[string]any{"emptyDir": dir}}}})
+		if got != c.want || (len(dir) == 0) != c.want {
+			t.Errorf("%+v: got %v", c, dir)
+		}
+	}
+}
