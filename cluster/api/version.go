@@ -32,7 +32,6 @@ var enabledFrom = map[string]int{
 	"ProcMountType":                    33,
 	"RelaxedDNSSearchValidation":       33,
 	"SELinuxChangePolicy":              33,
-	"SchedulerAsyncPreemption":         33,
 	"SupplementalGroupsPolicy":         33,
 	"UserNamespacesSupport":            33,
 
@@ -44,11 +43,9 @@ var enabledFrom = map[string]int{
 	"HPAConfigurableTolerance": 35,
 	"HostnameOverride":         35,
 	"ImageVolume":              35,
-	"OpportunisticBatching":    35,
 
 	"MutablePodResourcesForSuspendedJobs":         36,
 	"MutableSchedulingDirectivesForSuspendedJobs": 36,
-	"NodeDeclaredFeatures":                        36,
 	"RelaxedServiceNameValidation":                36,
 	"RestartAllContainersOnContainerExits":        36,
 	"StrictIPCIDRValidation":                      36,
@@ -60,7 +57,7 @@ var enabledFrom = map[string]int{
 	"StatefulSetRecreateStrategy": 38,
 }
 
-// VersionedGates returns the sorted names of the simulated feature gates whose default depends on the version.
+// VersionedGates returns the sorted names of the simulated feature gates whose default depends on the version. The scheduler has its own.
 func VersionedGates() []string { return slices.Sorted(maps.Keys(enabledFrom)) }
 
 // GatesOf returns the feature gates in which a minor version differs from the default one, overridden by explicit.

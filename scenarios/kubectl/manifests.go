@@ -100,7 +100,6 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 		}
 	}
 	versions.ConvertAutoscaler(raw)
-	resources.DropNewerFields(api.ForKind(raw["apiVersion"].(string), raw["kind"].(string)), raw)
 	data, err := json.Marshal(raw)
 	if err != nil {
 		return Manifest{}, err

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/load"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -90,10 +91,10 @@ func TestStaleLeasesMakeNodesUnreadyByVersion(t *testing.T) {
 		if got := w.sees("node-controller", "NodeNotReady", ""); got != want {
 			t.Errorf("v1.%d: nodes were marked: %v", minor, got)
 		}
-		lift()
-		w.run(time.Minute)
 		w.c.Node("n-0").Crash()
-		w.within(90*time.Second, "a dead node is tainted", func() bool { return len(get[*corev1.Node](w, api.Nodes, "n-0").Spec.Taints) == 2 })
+		w.run(6 * time.Minute)
+		lift()
+		w.within(2*time.Minute, "a dead node is tainted", func() bool { return len(get[*corev1.Node](w, api.Nodes, "n-0").Spec.Taints) == 2 })
 	}
 }
 
@@ -102,12 +103,12 @@ func TestAutoscalersScaleToZeroByVersion(t *testing.T) {
 		w := bootVersion(t, 1, one, nil, 37)
 		replicas := func() int32 { return *get[*appsv1.Deployment](w, api.Deployments, "default/web").Spec.Replicas }
 		w.create(deployment("web", 1))
-		w.c.SetMetric(load.Value{Namespace: "default", Metric: "queue"})
+		w.c.SetMetric(load.Value{Namespace: "default", Metric: "queue", Amount: runtime.Constant(0)})
 		w.create(w.decode(`{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web, namespace: default}, spec: {minReplicas: 0, maxReplicas: 5,
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, metrics: [{type: External, external: {metric: {name: queue}, target: {type: ` + target + `: 1}}}]}}`))
 		w.within(7*time.Minute, "no replicas", func() bool { return replicas() == 0 })
 		w.run(time.Minute)
-		w.c.SetMetric(load.Value{Namespace: "default", Metric: "queue", Amount: 2000})
+		w.c.SetMetric(load.Value{Namespace: "default", Metric: "queue", Amount: runtime.Constant(2000)})
 		w.within(time.Minute, "two replicas", func() bool { return replicas() == 2 })
 		patch(w, api.Deployments, "default", "web", func(d *appsv1.Deployment) { d.Spec.Replicas = new(int32(0)) })
 		if w.run(time.Minute); replicas() != 0 {

@@ -175,3 +175,14 @@ func TestOutOfTree(t *testing.T) {
 		t.Error(at, got)
 	}
 }
+
+func TestBatchingByVersion(t *testing.T) {
+	for _, c := range []struct {
+		options config.Options
+		want    bool
+	}{{config.Options{Minor: 34}, false}, {config.Options{Minor: 35}, true}, {config.Options{Minor: 34, Gates: map[string]bool{"OpportunisticBatching": true}}, true}} {
+		if s, _ := built(t, "", c.options); s.WithoutBatching == c.want {
+			t.Errorf("%+v: want batching %v", c.options, c.want)
+		}
+	}
+}

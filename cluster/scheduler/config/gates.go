@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-
-	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // gate is a feature gate of kube-scheduler: its default in v1.36 (pkg/features/kube_features.go), and whether the other
@@ -66,6 +64,9 @@ var gates = map[string]gate{
 	"WorkloadAwarePreemption":                        {},
 }
 
+// enabledFrom has the first minor version in which a gate is on, for those that follow the version.
+var enabledFrom = map[string]int{"SchedulerAsyncPreemption": 33, "OpportunisticBatching": 35, "NodeDeclaredFeatures": 36}
+
 // checkGates rejects unknown feature gates and unsupported values.
 func checkGates(set map[string]bool) error {
 	for _, name := range slices.Sorted(maps.Keys(set)) {
@@ -86,8 +87,8 @@ func checkGates(set map[string]bool) error {
 
 // enabled returns the value of a feature gate.
 func (o Options) enabled(name string) bool {
-	if value, set := api.GatesOf(o.Minor, o.Gates)[name]; set {
+	if value, set := o.Gates[name]; set {
 		return value
 	}
-	return gates[name].byDefault
+	return gates[name].byDefault && (o.Minor == 0 || o.Minor >= enabledFrom[name])
 }
