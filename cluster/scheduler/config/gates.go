@@ -64,6 +64,9 @@ var gates = map[string]gate{
 	"WorkloadAwarePreemption":                        {},
 }
 
+// enabledFrom has the first minor version in which a gate is on, for those that follow the version.
+var enabledFrom = map[string]int{"SchedulerAsyncPreemption": 33, "OpportunisticBatching": 35, "NodeDeclaredFeatures": 36}
+
 // checkGates rejects unknown feature gates and unsupported values.
 func checkGates(set map[string]bool) error {
 	for _, name := range slices.Sorted(maps.Keys(set)) {
@@ -87,5 +90,5 @@ func (o Options) enabled(name string) bool {
 	if value, set := o.Gates[name]; set {
 		return value
 	}
-	return gates[name].byDefault
+	return gates[name].byDefault && (o.Minor == 0 || o.Minor >= enabledFrom[name])
 }
