@@ -139,7 +139,7 @@ func TestTheRolesOfAnOlderClusterAreUpgraded(t *testing.T) {
 // Each process reads the default roles once.
 func BenchmarkParseDefaults(b *testing.B) {
 	for b.Loop() {
-		parseDefaults(defaultsText, false)
+		parseDefaults(defaultsText)
 	}
 }
 

@@ -41,29 +41,40 @@ func nameOf(o api.Object) objectName {
 	return objectName{api.ResourceOf(o), o.GetNamespace(), o.GetName()}
 }
 
-// workloadGate is the only feature gate that can be changed and on which roles depend.
-const workloadGate = "GenericWorkload"
+// The simulated feature gates on which roles depend.
+const workloadGate, leaseGate = "GenericWorkload", "NodeControllerLeaseCircuitBreaker"
 
 var (
-	plainDefaults    = sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, false) })
-	workloadDefaults = sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, true) })
+	plainDefaults    = defaultsWith()
+	workloadDefaults = defaultsWith(workloadGate)
+	leaseDefaults    = defaultsWith(leaseGate)
+	fullDefaults     = defaultsWith(workloadGate, leaseGate)
 )
 
+func defaultsWith(gates ...string) func() *defaults {
+	return sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, gates...) })
+}
+
 func defaultsFor(gates map[string]bool) *defaults {
-	if gates[workloadGate] {
+	switch {
+	case gates[workloadGate] && gates[leaseGate]:
+		return fullDefaults()
+	case gates[workloadGate]:
 		return workloadDefaults()
+	case gates[leaseGate]:
+		return leaseDefaults()
 	}
 	return plainDefaults()
 }
 
 // parseDefaults reads the text of defaults.txt, which describes its format.
-func parseDefaults(text string, gated bool) *defaults {
+func parseDefaults(text string, gates ...string) *defaults {
 	d := &defaults{byName: make(map[objectName]api.Object, 160)}
 	var rules *[]rbacv1.PolicyRule // of the current role; nil if it is left out
 	parsed := map[string]rbacv1.PolicyRule{}
 	for line := range strings.Lines(text) {
-		line, hasGate := strings.CutSuffix(strings.TrimRight(line, "\r\n"), " if="+workloadGate)
-		switch leftOut := hasGate && !gated; {
+		line, gate, hasGate := strings.Cut(strings.TrimRight(line, "\r\n"), " if=")
+		switch leftOut := hasGate && !slices.Contains(gates, gate); {
 		case line == "" || line[0] == '#':
 		case line[0] == '\t':
 			if rules == nil || leftOut {
@@ -277,7 +288,7 @@ func Upgraded(o api.Object) api.Object {
 	if !Decides(api.ResourceOf(o)) || !strings.HasPrefix(o.GetName(), "system:") || strings.HasPrefix(o.GetName(), "system:aggregate-to-") {
 		return o
 	}
-	if wanted := workloadDefaults().byName[nameOf(o)]; wanted != nil {
+	if wanted := fullDefaults().byName[nameOf(o)]; wanted != nil {
 		return cmp.Or(Reconcile(o, wanted), o)
 	}
 	return o
