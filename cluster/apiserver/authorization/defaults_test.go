@@ -8,9 +8,9 @@ import (
 
 func TestDefaultsAreTheSameWithCRLF(t *testing.T) {
 	lf := strings.ReplaceAll(defaultsText, "\r\n", "\n")
-	for _, gated := range []bool{false, true} {
-		if !reflect.DeepEqual(parseDefaults(strings.ReplaceAll(lf, "\n", "\r\n"), gated), parseDefaults(lf, gated)) {
-			t.Errorf("with %s=%v, the roles depend on the line ends", workloadGate, gated)
+	for _, gate := range []string{"", workloadGate, leaseGate} {
+		if !reflect.DeepEqual(parseDefaults(strings.ReplaceAll(lf, "\n", "\r\n"), gate), parseDefaults(lf, gate)) {
+			t.Errorf("with the gate %q, the roles depend on the line ends", gate)
 		}
 	}
 }
