@@ -30,8 +30,8 @@ const (
 	kubeadmV1beta4 = "kubeadm.k8s.io/v1beta4"
 )
 
-// versions returns the API versions of a kind that Kubernetes v1.36 reads.
-func versions(kind string) []string {
+// apiVersions returns the API versions of a kind that Kubernetes v1.36 reads.
+func apiVersions(kind string) []string {
 	switch kind {
 	case kindCluster, kindInit, kindJoin:
 		return []string{kubeadmV1beta4, kubeadmV1beta3}
@@ -48,8 +48,8 @@ func versions(kind string) []string {
 }
 
 func checkVersion(kind string, version format.Setting) error {
-	if !slices.Contains(versions(kind), version.Value) {
-		return version.Errorf("%q is not a supported version of %s: want %s", version.Value, kind, strings.Join(versions(kind), " or "))
+	if !slices.Contains(apiVersions(kind), version.Value) {
+		return version.Errorf("%q is not a supported version of %s: want %s", version.Value, kind, strings.Join(apiVersions(kind), " or "))
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func parseValue(file string, n *yaml.Node) ([]*yaml.Node, error) {
 // unwrap returns the configurations in a ConfigMap, or in the answer of a kubelet's /configz. Any other document stays as it is.
 func unwrap(d *document) []*document {
 	if inner := child(d.root, "kubeletconfig"); inner != nil && d.kind == "" && len(d.root.Content) == 2 {
-		return []*document{{file: d.file, apiVersion: versions(kindKubelet)[0], kind: kindKubelet, root: inner}}
+		return []*document{{file: d.file, apiVersion: apiVersions(kindKubelet)[0], kind: kindKubelet, root: inner}}
 	}
 	data := child(d.root, "data")
 	if d.kind != "ConfigMap" || data == nil || data.Kind != yaml.MappingNode {
@@ -176,7 +176,7 @@ func (r *Reader) find(kind, path string) (*file, *document, error) {
 }
 
 func (f *file) lacks(kind string) error {
-	return &format.Error{File: f.path, What: fmt.Sprintf("holds no %s: want a document with apiVersion: %s and that kind", kind, versions(kind)[0])}
+	return &format.Error{File: f.path, What: fmt.Sprintf("holds no %s: want a document with apiVersion: %s and that kind", kind, apiVersions(kind)[0])}
 }
 
 // use checks the document's version, and marks it as used.

@@ -9,9 +9,12 @@ import (
 )
 
 func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
-	ofScheduler := []string{"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures"}
+	elsewhere := []string{
+		"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures", // of the scheduler
+		"MutatingAdmissionPolicy", "VolumeAttributesClass", "DynamicResourceAllocation", // kinds
+	}
 	for _, g := range gates() {
-		if follows := slices.Contains(slices.Concat(api.VersionedGates(), ofScheduler), g.Name); follows != (g.Class == Simulated) {
+		if follows := slices.Contains(slices.Concat(api.VersionedGates(), elsewhere), g.Name); follows != (g.Class == Simulated) {
 			t.Errorf("%s has the class %s, and the cluster follows it: %v", g.Name, g.Class, follows)
 		}
 	}
