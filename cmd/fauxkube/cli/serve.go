@@ -139,13 +139,13 @@ func runServer(ctx context.Context, a *app, f *serveFlags, args []string) (err e
 		return err
 	}
 	defer remove()
-	return serveUntilInterrupt(ctx, a, server, f.kubeconfig, recording, began)
+	return serveUntilInterrupt(ctx, a, server, j.scenario, f.kubeconfig, recording, began)
 }
 
 // manifestsHeadStart is more than most manifests take to become ready.
 const manifestsHeadStart = 2 * time.Minute
 
-func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, kubeconfig string, recording *output, began time.Time) error {
+func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, scenario *scenarios.Scenario, kubeconfig string, recording *output, began time.Time) error {
 	if err := recording.publish(); err != nil {
 		return err
 	}
@@ -156,11 +156,11 @@ func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, kube
 	}
 	a.printOpening(server.Opening())
 	if a.cluster != nil && server.Opening() == nil {
-		if twin, _ := scenarios.TwinOf(j.scenario); twin != nil { // It has been checked.
+		if twin, _ := scenarios.TwinOf(scenario); twin != nil { // It has been checked.
 			warn(a, a.out, twin.Notes...)
 		}
 	}
-	welcome(a, scenarios.KubernetesOf(j.scenario), kubeconfig, server, time.Since(began))
+	welcome(a, scenarios.KubernetesOf(scenario), kubeconfig, server, time.Since(began))
 	select {
 	case <-ctx.Done():
 	case <-server.Done():
