@@ -19,6 +19,8 @@ type GitOpsChart = gitops.Chart
 type ManifestOptions struct {
 	// Nodes is how many nodes the cluster has; 3 where it is 0.
 	Nodes int
+	// Kubernetes is the value of spec.kubernetes.
+	Kubernetes string
 	// SkipUnknownKinds leaves out objects whose kind is not served.
 	SkipUnknownKinds bool
 	// AcceptInactive lists kinds whose objects are accepted although no component handles them.
@@ -76,7 +78,11 @@ func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	return manifests.Scenario(files, manifests.Options(o), manifestRunner(cluster))
+	run := manifestRunner(cluster)
+	if o.Cluster != nil {
+		run.Minor = minorOf(o.Cluster)
+	}
+	return manifests.Scenario(files, manifests.Options(o), run)
 }
 
 // Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of

@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -230,6 +231,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 			r.skipped = append(r.skipped, skippedObject{file, kind, raw})
 		},
 		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
+		Minor:   int(versions.Parse(s.Spec.Kubernetes)),
 	})
 	err = r.withoutUndefined(file.Path, err)
 	for i, m := range objects {
