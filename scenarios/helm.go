@@ -67,6 +67,7 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 		return err
 	}
 	charts := &manifests.Charts{Scenario: s, Helm: render, Run: manifestRunner(cluster), Read: func(path string) ([]byte, error) { return read(s, path) }}
+	charts.Run.Minor = minorOf(s)
 	var steps, background []format.Step
 	lastOf := map[string]string{}
 	for i, step := range s.Spec.Steps {

@@ -187,7 +187,7 @@ func runComparison(ctx context.Context, a *app, f *compareFlags, args []string) 
 	if err := f.programs.addCandidates(&f.options, a.split); err != nil {
 		return outputs.abort(a.newSummary(), err)
 	}
-	if err := f.installed.addCandidates(a, &f.options); err != nil {
+	if err := f.installed.addCandidates(a, &f.options, f.twin.version()); err != nil {
 		return outputs.abort(a.newSummary(), err)
 	}
 	if kind, _ := compare.KindOf(f.twin.arguments(args)); len(a.programs) > 0 && (kind.Name != "" || f.ofTable(args)) {

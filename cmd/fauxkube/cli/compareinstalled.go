@@ -28,12 +28,12 @@ func (all *installedSchedulers) addFlag(c *cobra.Command) {
 }
 
 // addCandidates adds the schedulers to a comparison. It takes their programs out of those that every run must start.
-func (all *installedSchedulers) addCandidates(a *app, o *compare.Options) error {
+func (all *installedSchedulers) addCandidates(a *app, o *compare.Options, version string) error {
 	var used []string
 	for _, value := range *all {
 		names, paths, _ := strings.Cut(value, "=")
 		label, name, _ := strings.Cut(names, ":")
-		s, err := readScheduler(a, cmp.Or(name, label), paths)
+		s, err := readScheduler(a, cmp.Or(name, label), paths, version)
 		if err == nil {
 			err = o.AddInstalled(cmp.Or(label, name), s)
 		}
@@ -46,8 +46,9 @@ func (all *installedSchedulers) addCandidates(a *app, o *compare.Options) error 
 	return nil
 }
 
-func readScheduler(a *app, name, paths string) (*scenarios.InstalledScheduler, error) {
+func readScheduler(a *app, name, paths, version string) (*scenarios.InstalledScheduler, error) {
 	var f runFlags
+	f.kubernetes = versionFlag(version)
 	o := scenarios.ManifestOptions{Programs: a.programs.images()}
 	for path := range strings.SplitSeq(paths, ",") {
 		has := func(file string) bool { _, err := os.Stat(filepath.Join(path, file)); return err == nil }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -56,7 +55,7 @@ type sourceChart struct {
 
 func renderSourceChart(a *app, c scenarios.GitOpsChart) (chart sourceChart, err error) {
 	result, err := helm.Render(a.ctx, helm.Release{
-		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: api.KubernetesVersion, APIVersions: c.APIVersions,
+		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: c.KubeVersion, APIVersions: c.APIVersions,
 	})
 	if err != nil {
 		return chart, err

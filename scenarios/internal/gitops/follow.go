@@ -41,6 +41,7 @@ type Chart struct {
 	// Flags are further arguments of helm template, such as --set=a=b.
 	Flags       []string
 	APIVersions []string
+	KubeVersion string
 }
 
 // Environment is what a run adds to the options.
@@ -49,6 +50,8 @@ type Environment struct {
 	Read folders.Read
 	// APIVersions are those that the cluster serves at first.
 	APIVersions []string
+	// KubeVersion is the version that charts are rendered for.
+	KubeVersion string
 	// Exists reports whether the cluster already has an object.
 	Exists func(reports.Ref) bool
 	// Inactive are kinds that are not followed.
@@ -78,6 +81,16 @@ type Unit struct {
 	dependencies []Reference
 	server       string
 	expanded     bool
+}
+
+// MayDeployTo reports whether a unit whose source was not read is assumed to have objects in a namespace. An Application for its own
+// namespace usually applies other Applications.
+func (u *Unit) MayDeployTo(namespace string) bool {
+	target := cmp.Or(u.text("spec", "destination", "namespace"), u.text("spec", "targetNamespace"))
+	if u.GetKind() == HelmRelease {
+		return namespace == cmp.Or(target, u.GetNamespace())
+	}
+	return target == "" || target == namespace || u.GetKind() == Application && target == u.GetNamespace()
 }
 
 // Codes of notes.

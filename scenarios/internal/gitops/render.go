@@ -85,6 +85,7 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 		}
 	}
 	c.APIVersions = slices.Compact(slices.Sorted(slices.Values(append(c.APIVersions, f.APIVersions...))))
+	c.KubeVersion = f.KubeVersion
 	data, err := f.Render(c)
 	if err != nil {
 		return nil, err

@@ -45,6 +45,9 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	}
 	s := &format.Scenario{Spec: c.Scenario.Spec, SkipUnknownKinds: c.Scenario.SkipUnknownKinds}
 	s.Spec.Steps = nil
+	if s.Spec.Kubernetes == "" && c.Run.Minor != 0 {
+		s.Spec.Kubernetes = c.Run.Minor.String()
+	}
 	o := Options{Chart: cmp.Or(step.Chart, step.Release), Namespace: cmp.Or(step.Namespace, "default")}
 	o.Helm = func(request ChartRequest) (RenderedChart, error) { return c.render(step, request) }
 	r := &reader{scenario: s, resources: resources, namespace: o.Namespace, target: c.Run.Cluster, releases: c.releases}

@@ -124,6 +124,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
+	in.excuseSelectors(s, run.Cluster)
 	s.AddNote(in.idleNotes()...)
 	in.holdBackSamples()
 	if err := in.install(s, o, run); err != nil {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
@@ -36,6 +37,11 @@ func DeployedIn(d *dump.Dump) Deployed {
 			result.defined = append(result.defined, definition)
 		} else if len(o.GetOwnerReferences()) == 0 {
 			result.unowned = append(result.unowned, refOf(o))
+		}
+	}
+	for _, o := range d.Custom {
+		if o.GetAPIVersion() == rollouts.APIVersion && o.GetKind() == rollouts.Kind && len(o.GetOwnerReferences()) == 0 {
+			result.unowned = append(result.unowned, reports.Ref{Group: rollouts.Group, Kind: rollouts.Kind, Namespace: o.GetNamespace(), Name: o.GetName()})
 		}
 	}
 	return result
@@ -68,6 +74,9 @@ func (in *inputs) prune(s *format.Scenario, text string, c *Cluster) error {
 	}
 	if c == nil || len(in.plain) == 0 {
 		return errors.New("--prune goes with -f or -k, and with a dump for --cluster")
+	}
+	if skipped := in.sync.skippedUnits(); len(skipped) > 0 {
+		return skipped[0].Problem("", "it is skipped or suspended, so --prune would delete its objects: map its source with --source SOURCE=FOLDER, or leave out --prune")
 	}
 	selector, err := labels.Parse(text)
 	if err != nil || selector.Empty() {

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -127,7 +128,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 	}
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
-		KubeVersion: r.chartVersion(o), APIVersions: r.capabilities(),
+		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(),
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		if known := r.releases[key]; known.namespace == request.Namespace {
@@ -179,18 +180,16 @@ func repeatsVariable(o api.Object) bool {
 }
 
 // chartVersion returns the version that templates see. That of a dump keeps its suffix, such as -eks-1234, because charts test for it.
-func (r *reader) chartVersion(o Options) string {
-	chosen, known := r.scenario.Spec.Kubernetes, api.KubernetesVersion
-	if o.Cluster != nil {
-		chosen = cmp.Or(chosen, o.Cluster.Spec.Kubernetes)
+func (r *reader) chartVersion() string {
+	chosen := r.scenario.Spec.Kubernetes
+	minor := versions.Parse(chosen)
+	switch {
+	case strings.Count(chosen, ".") > 1:
+		return "v" + strings.TrimPrefix(chosen, "v")
+	case r.target != nil && r.target.Version != "" && (minor == 0 || minor == versions.Parse(r.target.Version)):
+		return r.target.Version
 	}
-	if r.target != nil {
-		known = cmp.Or(r.target.Version, known)
-	}
-	if chosen == "" || strings.HasPrefix(known, chosen+".") {
-		return known
-	}
-	return chosen + ".0"
+	return api.VersionOf(int(minor))
 }
 
 // capabilities also has the kinds of the dump that the twin does not serve.

@@ -372,6 +372,7 @@ func (p *syncPlan) notes() (notes []reports.Note) {
 			names = append(names, u.String())
 		}
 	}
-	add(gitops.CodeNotFollowed, "objects of the cluster are updated, but not pruned, replaced or exempted from changes, and charts are rendered as for an installation", names)
+	add(gitops.CodeNotFollowed, "objects of the cluster are updated, but not replaced, exempted from changes or, without --prune, pruned, "+
+		"and charts are rendered as for an installation", names)
 	return notes
 }

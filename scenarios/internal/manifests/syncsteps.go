@@ -48,7 +48,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		y.current[refOf(m.Object())] = m
 	}
 	if first := *in; o.Chart != "" {
-		first.sync, first.plain, first.skipped = nil, y.resolve(in.sync.given), nil
+		first.sync, first.plain, first.skipped, first.removed = nil, y.resolve(in.sync.given), nil, nil
 		if len(first.all()) > 0 {
 			y.err = first.install(s, o, run)
 		}
@@ -84,6 +84,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	steps[y.lastApply].Name, s.Spec.Steps = "apply", steps[:y.lastApply+1]
 	y.addSkipped(in.skipped, o) // It adds to the last step.
 	s.Spec.Steps = steps
+	y.remove(in.removed)
 	return y.err
 }
 
@@ -254,7 +255,8 @@ func (y *syncer) health(t *task) string {
 		o, r, isHook := m.Object(), m.Resource(), i < len(t.hooks)
 		object := fmt.Sprintf("get('%s', '%s')", r.Kind, api.KeyOf(o))
 		switch {
-		case r.ReadyWhen == "" || r == api.CronJobs || !acted(o) || tolerates(y.scenario.Spec.AcceptUnready, o) || !isHook && y.run.Cluster.wasBroken(o):
+		case !api.IsRollout(r) && (r.ReadyWhen == "" || r == api.CronJobs || !acted(o)):
+		case tolerates(y.scenario.Spec.AcceptUnready, o) || !isHook && y.run.Cluster.wasBroken(o):
 		case isHook && r == api.Pods:
 			all = append(all, object+".status.phase == 'Succeeded'")
 		case isHook && r != api.Jobs && t.unit != nil && t.unit.GetKind() == gitops.HelmRelease: // Helm waits only for Jobs and pods.

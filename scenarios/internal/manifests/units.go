@@ -63,7 +63,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 	}
 	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
-		Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
+		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 	})
 	for _, u := range r.units {
 		for _, object := range u.Objects {
@@ -105,10 +105,6 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	}
 	r.sync, r.plain = p, p.distinct(r.scenario)
 	r.scenario.AddNote(p.notes()...)
-	if i := slices.IndexFunc(units, func(u *gitops.Unit) bool { return u.Skipped }); i >= 0 &&
-		!slices.ContainsFunc(r.all(), func(m kubectl.Manifest) bool { return api.PodSpecOf(m.Object()) != nil }) {
-		return units[i].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
-	}
 	return nil
 }
 

@@ -3,6 +3,7 @@ package twin
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -73,6 +74,11 @@ func (b *builder) completeRollouts() {
 			maps.Copy(merged, spec)
 			maps.Copy(merged, o.Fields["spec"].(map[string]any))
 			o.Labels, o.Fields = u.GetLabels(), map[string]any{"spec": merged, "status": u.Object["status"]}
+			for _, key := range api.SortedKeys(u.GetAnnotations()) {
+				if strings.Contains(key, "helm.sh/") { // They say which release has it.
+					o.Annotations = api.With(o.Annotations, key, u.GetAnnotations()[key])
+				}
+			}
 		}
 	}
 	for _, o := range b.custom {
