@@ -137,6 +137,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	s.AddNote(r.orderNotes()...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
 	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
+		if len(r.sync.skippedUnits()) > 0 {
+			return nil, r.sync.nothingLeft()
+		}
 		what := "there is no object in it that is served"
 		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
 			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"

@@ -24,6 +24,11 @@ func (p *syncPlan) skippedUnits() []*gitops.Unit {
 	return slices.DeleteFunc(slices.Clone(p.units), func(u *gitops.Unit) bool { return !u.Skipped })
 }
 
+// nothingLeft is the error for a plan that has skipped units and no workload.
+func (p *syncPlan) nothingLeft() error {
+	return p.skippedUnits()[0].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
+}
+
 // excuseSelectors accepts, with a warning, the new Services and budgets that select no known pods where a skipped source may have some.
 func (in *inputs) excuseSelectors(s *format.Scenario, c *Cluster) {
 	skipped := in.sync.skippedUnits()

@@ -43,8 +43,8 @@ func (in *inputs) requireWorkload(o Options, onExisting bool) error {
 			first = &format.Error{File: s.file, What: operators.NoWorkloadLeft(s.kind.Kind).Error()}
 		}
 	}
-	if skipped := in.sync.skippedUnits(); len(skipped) > 0 {
-		return skipped[0].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
+	if len(in.sync.skippedUnits()) > 0 {
+		return in.sync.nothingLeft()
 	}
 	return first
 }
