@@ -105,6 +105,7 @@ type options struct {
 
 	serverSide        bool
 	forceConflicts    bool
+	dryRun            string
 	fieldManager      string
 	showManagedFields bool
 

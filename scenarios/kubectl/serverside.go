@@ -59,6 +59,8 @@ func (c *Command) checkManagerFlags() error {
 	switch o := &c.options; {
 	case o.forceConflicts && !o.serverSide:
 		return errors.New("--force-conflicts only works with --server-side")
+	case o.dryRun != "" && (o.dryRun != "server" || !o.serverSide):
+		return errors.New("--dry-run is only simulated as --dry-run=server with --server-side")
 	case c.verb.name == "apply" && o.subresource != "" && !o.serverSide:
 		return errors.New("--subresource only works with --server-side")
 	}
@@ -67,6 +69,9 @@ func (c *Command) checkManagerFlags() error {
 
 // applyServerSide sends a manifest as it is, for the API server to merge.
 func (e *execution) applyServerSide(m Manifest) error {
+	if e.options.dryRun != "" {
+		return e.tryServerSide(m)
+	}
 	send := func() (api.Object, error) {
 		body := &api.PatchBody{Type: types.ApplyYAMLPatchType, Data: m.encoded(), Force: e.options.forceConflicts}
 		return client.Patch[api.Object](e.task, e.client, m.resource, m.object.GetNamespace(), m.object.GetName(), body, e.options.subresource)
@@ -87,6 +92,18 @@ func (e *execution) applyServerSide(m Manifest) error {
 	}
 	e.printf("%s serverside-applied", title(m.resource, obj.GetName()))
 	return nil
+}
+
+// tryServerSide has the API server check a manifest without storing it.
+func (e *execution) tryServerSide(m Manifest) error {
+	_, err := e.client.Do(e.task, &api.Request{
+		Verb: api.VerbPatch, Resource: m.resource, Namespace: m.object.GetNamespace(), Name: m.object.GetName(), Subresource: e.options.subresource,
+		Patch: &api.PatchBody{Type: types.ApplyYAMLPatchType, Data: m.encoded(), Force: e.options.forceConflicts}, DryRun: true,
+	})
+	if err == nil {
+		e.printf("%s serverside-applied (server dry run)", title(m.resource, m.object.GetName()))
+	}
+	return err
 }
 
 // migrate hands the fields of client-side apply over to this command's manager. It reports whether there were any.

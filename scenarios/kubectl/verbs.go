@@ -121,6 +121,8 @@ func applyFlags(f *pflag.FlagSet, o *options) {
 	fileFlags(f, o)
 	f.BoolVar(&o.serverSide, "server-side", false, "")
 	f.BoolVar(&o.forceConflicts, "force-conflicts", false, "")
+	f.StringVar(&o.dryRun, "dry-run", "", "")
+	f.Lookup("dry-run").NoOptDefVal = "client"
 	f.StringVar(&o.subresource, "subresource", "", "")
 }
 

@@ -243,7 +243,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 	return func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
 		result, err := renderShipped(a.ctx, helm.Release{
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
-			Installed: r.Installed, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
+			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err
@@ -251,7 +251,9 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 		if err := result.CheckSize(); err != nil {
 			return scenarios.RenderedChart{}, &format.Error{File: r.Chart, What: err.Error()}
 		}
-		return scenarios.RenderedChart{Manifests: []byte(result.Manifests), Release: result.Release, HelmMajor: result.Major, Notes: chartNotes(a, result)}, nil
+		return scenarios.RenderedChart{
+			Manifests: []byte(result.Manifests), Release: result.Release, HelmMajor: result.Major, NoValues: result.NoValues, Notes: chartNotes(a, result),
+		}, nil
 	}
 }
 

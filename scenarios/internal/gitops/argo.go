@@ -19,6 +19,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
 )
 
+// ServerSideOption is the sync option of Argo CD for server-side apply.
+const ServerSideOption = "ServerSideApply=true"
+
 type applicationSpec struct {
 	Source      *argoSource
 	Sources     []argoSource
@@ -78,7 +81,7 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 	if err != nil {
 		return nil, err
 	}
-	u.Target = spec.Destination.Namespace
+	u.Target, u.ServerSide = spec.Destination.Namespace, slices.Contains(spec.SyncPolicy.SyncOptions, ServerSideOption)
 	if server := cmp.Or(spec.Destination.Server, spec.Destination.Name); server != "in-cluster" && !strings.HasPrefix(server, "https://kubernetes.default") {
 		u.server = server
 	}

@@ -77,6 +77,10 @@ type Unit struct {
 	Install, Upgrade HelmAction
 	Timeout          time.Duration
 	Skipped          bool
+	// ServerSide says that an Application syncs, or a HelmRelease installs, with server-side apply.
+	ServerSide bool
+	// UpgradeServerSide is spec.upgrade.serverSideApply of a HelmRelease.
+	UpgradeServerSide string
 
 	dependencies []Reference
 	server       string

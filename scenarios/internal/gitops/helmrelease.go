@@ -27,13 +27,20 @@ type releaseSpec struct {
 		Spec     chartSpec
 		Metadata harmless
 	}
-	ChartRef         *Reference
-	ReleaseName      string
-	Install, Upgrade HelmAction
-	Values           fields
-	ValuesFrom       []dataReference
-	PostRenderers    []struct{ Kustomize postRenderer }
-	Test             struct{ IgnoreFailures, Timeout harmless }
+	ChartRef    *Reference
+	ReleaseName string
+	Install     struct {
+		HelmAction
+		ServerSideApply *bool
+	}
+	Upgrade struct {
+		HelmAction
+		ServerSideApply string
+	}
+	Values        fields
+	ValuesFrom    []dataReference
+	PostRenderers []struct{ Kustomize postRenderer }
+	Test          struct{ IgnoreFailures, Timeout harmless }
 
 	MaxHistory, StorageNamespace, Rollback, Uninstall, DriftDetection, PersistentClient harmless
 }
@@ -58,7 +65,8 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		return nil, err
 	}
 	spec.configure(u)
-	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install, spec.Upgrade
+	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install.HelmAction, spec.Upgrade.HelmAction
+	u.ServerSide, u.UpgradeServerSide = spec.Install.ServerSideApply == nil || *spec.Install.ServerSideApply, spec.Upgrade.ServerSideApply
 	if spec.Install.CreateNamespace {
 		u.createNamespace(metadata{})
 	}

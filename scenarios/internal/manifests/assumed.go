@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -90,7 +91,7 @@ func (r *reader) assumeReferences(ran map[reports.Ref]bool, cluster *Cluster) er
 			if err != nil {
 				return err
 			}
-			parsed, err := kubectl.ParseManifests("assumed objects", text, metav1.NamespaceDefault, false, kubectl.Files{})
+			parsed, err := kubectl.ParseManifests("assumed objects", text, metav1.NamespaceDefault, false, kubectl.Files{Minor: int(versions.Parse(r.scenario.Spec.Kubernetes))})
 			if err != nil {
 				return err
 			}

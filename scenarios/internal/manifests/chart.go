@@ -95,16 +95,21 @@ type chartDocument struct {
 	isTemplate, inCRDs bool
 }
 
+// chartDocuments splits helm's output. A file in crds is printed as it is, so it can begin with a separator and have several documents.
 func chartDocuments(data []byte) (all []chartDocument) {
 	var last chartDocument
-	for _, d := range stream.Split(format.Text(data)) {
-		if source, ok := bytes.CutPrefix(d.Text, []byte("# Source: ")); ok { // Later documents of a file in crds have no such line.
-			source, _, _ = bytes.Cut(source, []byte("\n"))
-			last.chart, _, _ = strings.Cut(string(source), "/")
-			last.isTemplate = bytes.Contains(source, []byte("/templates/"))
-			last.inCRDs = !last.isTemplate
+	text := format.Text(data)
+	lines, next := bytes.Split(text, []byte("\n")), 0
+	for _, d := range stream.Split(text) {
+		// Split drops a document that has only the comment.
+		for _, line := range lines[min(next, d.Line-1):min(d.Line, len(lines))] {
+			if source, ok := bytes.CutPrefix(line, []byte("# Source: ")); ok {
+				last.chart, _, _ = strings.Cut(string(source), "/")
+				last.isTemplate = bytes.Contains(source, []byte("/templates/"))
+				last.inCRDs = !last.isTemplate
+			}
 		}
-		last.text = d.Text
+		last.text, next = d.Text, d.Line-1+bytes.Count(d.Text, []byte("\n"))
 		all = append(all, last)
 	}
 	return all

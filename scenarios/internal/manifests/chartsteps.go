@@ -108,7 +108,14 @@ func (c *Charts) render(step ChartStep, request ChartRequest) (RenderedChart, er
 	if err != nil {
 		return RenderedChart{}, err
 	}
-	return c.Helm(request)
+	rendered, err := c.Helm(request)
+	for _, name := range request.Values {
+		rendered.values = append(rendered.values, copies.files[name])
+	}
+	if rendered.NoValues {
+		rendered.values = request.Previous[rendered.Release]
+	}
+	return rendered, err
 }
 
 // These limits end a walk through symbolic links that form a loop. The size is MaxDecompressedChartSize of Helm.

@@ -70,6 +70,10 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	} else {
 		i.add("manifests", plain, lines...)
 		i.runHooks(in.chart.preEvent(), in.chart.before)
+		if large, others := splitLarge(objects); i.release != nil && i.release.imported && len(others) > 0 {
+			i.add("large objects", large, applyForced)
+			objects = others
+		}
 		lines = in.chart.applyLines(objects)
 	}
 	if len(objects) == 0 { // There are only definitions.
@@ -123,7 +127,7 @@ func (i *installer) define(definitions []kubectl.Manifest) {
 	}
 	create := "create -f -"
 	if i.run.Cluster != nil || i.run.mayHaveDefinitions { // It may have some of them.
-		create = "apply -f - --server-side --force-conflicts"
+		create = applyForced
 	}
 	i.add("definitions", distinct, create, "wait --for=condition=Established crd --all --timeout=60s")
 }

@@ -32,6 +32,7 @@ const (
 
 	codeReleaseUpgraded reports.Code = "release-upgraded"
 	codeReleaseGuessed  reports.Code = "release-guessed"
+	codeValuesUnknown   reports.Code = "release-values-unknown"
 )
 
 // ChartRequest says what helm is to render.
@@ -43,7 +44,9 @@ type ChartRequest struct {
 	// Release is empty for the name of the chart.
 	Release, Namespace string
 	// Installed are the releases in the namespace. If Release is among them, the chart is rendered for an upgrade.
-	Installed   []string
+	Installed []string
+	// Previous has the files of values of these releases, where they are known. An upgrade without values uses them again.
+	Previous    map[string][][]byte
 	KubeVersion string
 	APIVersions []string
 }
@@ -56,6 +59,10 @@ type RenderedChart struct {
 	// HelmMajor is the major version of helm, or 0 if that is unknown.
 	HelmMajor int
 	Notes     []reports.Note
+	// NoValues says that the Values of the request set nothing.
+	NoValues bool
+
+	values [][]byte
 }
 
 // ChartRenderer runs helm.
@@ -128,11 +135,14 @@ func (r *reader) render(o Options) ([]byte, error) {
 	}
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
-		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(),
+		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{},
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		if known := r.releases[key]; known.namespace == request.Namespace {
 			request.Installed = append(request.Installed, known.name)
+			if n := len(known.revisions); n > 0 {
+				request.Previous[known.name] = known.revisions[n-1].values
+			}
 		}
 	}
 	rendered, err := o.Helm(request)
@@ -247,6 +257,13 @@ func (r *reader) replaceObjects(path string, objects []api.Object) {
 	}
 	if key := api.Key(of.namespace, of.name); of.imported && len(of.revisions) == 1 {
 		r.scenario.AddNote(reports.Note{Kind: reports.Remark, Code: codeReleaseUpgraded, Subject: key, Message: "the cluster has the release " + key + ", so the chart upgrades it"})
+		if of.revisions[0].NoValues {
+			r.scenario.AddNote(reports.Note{
+				Kind: reports.Assumed, Code: codeValuesUnknown, Subject: key,
+				Message: "the release " + key + " gets the chart's default values; helm would reuse its previous ones, which a dump lacks: " +
+					"if it has any, give the output of helm get values -o yaml as a file of values",
+			})
+		}
 	}
 	of.objects = objects
 }
@@ -284,15 +301,14 @@ func (r *reader) checkOwnership(path string, wanted map[reports.Ref]bool) {
 
 // applyLines returns the commands that write the objects of the chart.
 func (c *chart) applyLines(objects []kubectl.Manifest) []string {
-	const forced = "apply -f - --server-side --force-conflicts"
 	serverSide := c.release != nil && c.release.serverSide
 	switch {
 	case serverSide && !c.release.imported:
 		return []string{applyAsHelm}
 	case slices.ContainsFunc(objects, kubectl.Manifest.TooLongToApply): // Helm does not write kubectl's annotation.
-		return []string{forced}
-	case serverSide: // A dump has no managedFields. The first command removes fields, and the second checks the rules of server-side apply.
-		return []string{"apply -f -", forced}
+		return []string{applyForced}
+	case serverSide:
+		return []string{"apply -f -", checkServerSide}
 	}
 	return []string{"apply -f -"}
 }

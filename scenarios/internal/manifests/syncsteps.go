@@ -65,7 +65,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		s.FromCluster, s.Read = false, nil
 	}
 	definitions, _ := splitDefinitions(in.plain)
-	y.add("definitions of sources", definitions, "apply -f - --server-side --force-conflicts", "wait --for=condition=Established crd --all --timeout=60s")
+	y.add("definitions of sources", definitions, applyForced, "wait --for=condition=Established crd --all --timeout=60s")
 	for _, t := range y.plan.tasks {
 		_, t.objects = splitDefinitions(y.resolve(t.objects))
 		y.needs[t] = t.needs()
@@ -192,13 +192,19 @@ func (y *syncer) apply(t *task) {
 		y.command(t.name+" policies", policies, "apply -f -")
 		y.after = format.After{Step: t.name + " policies", Pause: format.Duration(time.Second)} // As in addPolicies.
 	}
-	line := "apply -f -"
-	if slices.ContainsFunc(others, kubectl.Manifest.TooLongToApply) {
-		line += " --server-side --force-conflicts"
+	line, checked := "apply -f -", y.plan.serverSideAmong(t.unit, others)
+	imported := slices.ContainsFunc(others, func(m kubectl.Manifest) bool { return y.run.Cluster.object(refOf(m.Object())) != nil })
+	if !imported && len(checked) == len(others) {
+		line, checked = applyForced, nil
+	} else {
+		var large []kubectl.Manifest
+		large, others = splitLarge(others)
+		y.command(t.name+" large objects", large, applyForced)
 	}
 	if y.command(t.name, others, line); len(t.objects) > len(namespaces) {
 		y.lastApply = len(y.scenario.Spec.Steps) - 1
 	}
+	y.command(t.name+" server-side", checked, checkServerSide)
 }
 
 func (y *syncer) applyNamespaces(t *task, namespaces []kubectl.Manifest) {

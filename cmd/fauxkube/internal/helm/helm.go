@@ -38,6 +38,8 @@ type Release struct {
 	APIVersions []string
 	// Installed are the releases in the namespace. One of them is rendered for an upgrade.
 	Installed []string
+	// Previous has their values, which are used if Values set nothing (reuseValues in Helm's pkg/action).
+	Previous map[string][][]byte
 	// Files, if not nil, has the files of Chart and Values, and helm reads no others.
 	Files    map[string][]byte
 	confined bool
@@ -51,6 +53,8 @@ type Result struct {
 	// Release is the name of the release, and Major the version of helm, or 0.
 	Release string `json:"release"`
 	Major   int    `json:"major"`
+	// NoValues says that the files of Values set nothing.
+	NoValues bool `json:"-"`
 	// RecordBytes estimates the size of Helm's Secret for a large release.
 	RecordBytes int `json:"-"`
 	// NotAsUpgrade says that an upgrade had to be rendered as an installation. Warnings has the reason.
@@ -87,6 +91,10 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		}
 		values = append(values, data)
 	}
+	noValues := !slices.ContainsFunc(values, setsValues)
+	if noValues {
+		r.Inline = slices.Concat(r.Previous[r.Name], r.Inline)
+	}
 	for _, data := range r.Inline {
 		values, r.Values = append(values, data), append(slices.Clip(r.Values), "the values of "+r.Name)
 	}
@@ -110,7 +118,7 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	result.RemoteSchema = c.remoteSchema
+	result.RemoteSchema, result.NoValues = c.remoteSchema, noValues
 	result.RecordBytes = recordBytes(ctx, program, c, result.Manifests, values) // It also depends on files that the key leaves out.
 	return result, nil
 }

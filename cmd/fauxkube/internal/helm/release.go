@@ -13,11 +13,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // offline returns a command of helm that knows no cluster.
@@ -62,6 +65,14 @@ func renderFiles(ctx context.Context, r Release) (*Result, error) {
 	}
 	result.Warnings = shorten.Replace(result.Warnings)
 	return result, nil
+}
+
+// setsValues reports whether a file of values has a key in any document. It leaves errors to helm.
+func setsValues(data []byte) bool {
+	return slices.ContainsFunc(bytes.Split(format.Text(data), []byte("\n---")), func(document []byte) bool {
+		var values map[string]json.RawMessage
+		return yaml.Unmarshal(document, &values) != nil || len(values) > 0
+	})
 }
 
 // CheckSize returns an error if Helm could not store the release.
