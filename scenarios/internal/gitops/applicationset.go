@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -52,6 +53,8 @@ func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
 	for _, g := range spec.Generators {
 		var more []fields
 		switch {
+		case g.List != nil && !spec.GoTemplate && slices.ContainsFunc(g.List.Elements, hasNonString):
+			err = errors.New("without goTemplate, Argo CD accepts only strings in the elements of a list: quote numbers and booleans")
 		case g.List != nil:
 			sets, err = append(sets, g.List.Elements...), yaml.Unmarshal([]byte(g.List.ElementsYaml), &more)
 		case g.Git != nil && len(g.Git.Directories) > 0:
@@ -78,6 +81,12 @@ func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
 		all = append(all, o)
 	}
 	return all, nil
+}
+
+func hasNonString(element fields) bool {
+	rest := maps.Clone(element)
+	delete(rest, "values")
+	return json.Unmarshal(encode([]any{rest, element["values"]}), new([]map[string]string)) != nil
 }
 
 func (f *follower) directories(u *Unit, spec *setSpec, g *gitGenerator) (sets []fields, err error) {
@@ -119,6 +128,42 @@ func normalize(name string) string {
 	return strings.Trim(regexp.MustCompile(`[^-a-z0-9.]`).ReplaceAllString(strings.ToLower(name), "-"), "-.")
 }
 
+// slugify takes [LENGTH [WHOLE-WORDS]] NAME.
+func slugify(arguments ...any) string {
+	name, length, wholeWords := "", 50, true
+	for _, argument := range arguments {
+		switch value := argument.(type) {
+		case string:
+			name = normalize(value)
+		case int:
+			length = value
+		case bool:
+			wholeWords = value
+		}
+	}
+	if !wholeWords {
+		name = name[:min(len(name), max(length, 0))]
+	}
+	name = strings.Join(strings.FieldsFunc(name, func(r rune) bool { return r == '-' || r == '.' }), "-")
+	if length <= 0 || len(name) <= length {
+		return name
+	}
+	if end := strings.LastIndex(name[:length+1], "-"); end >= 0 {
+		length = end
+	}
+	return name[:length]
+}
+
+func toYAML(value any) (string, error) {
+	text, err := yaml.Marshal(value)
+	return strings.TrimSuffix(string(text), "\n"), err
+}
+
+func fromYAML[Value any](text string) (value Value, err error) {
+	err = yaml.Unmarshal([]byte(text), &value)
+	return value, err
+}
+
 // fill expands each key and string of a template.
 func (s *setSpec) fill(content, parameters fields) (filled fields, err error) {
 	data := regexp.MustCompile(`"(\\.|[^"\\])*"`).ReplaceAllFunc(encode(content), func(quoted []byte) []byte {
@@ -148,7 +193,8 @@ func (s *setSpec) expand(text string, parameters fields) (string, error) {
 		}), nil
 	}
 	functions := templates.Sprig(templates.Env{Now: func() time.Time { return time.Unix(0, 0) }, Draw: func(int) int { return 0 }})
-	functions["normalize"] = normalize
+	functions["normalize"], functions["slugify"] = normalize, slugify
+	functions["toYaml"], functions["fromYaml"], functions["fromYamlArray"] = toYAML, fromYAML[fields], fromYAML[[]any]
 	t, err := templates.Parse(functions, !slices.Contains(s.GoTemplateOptions, "missingkey=error"), templates.Source{Name: "template", Text: text})
 	if err != nil {
 		return "", err

@@ -3,11 +3,12 @@ package gitops
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -63,7 +64,8 @@ type argoKustomize struct {
 		Count intstr.IntOrString
 	}
 	LabelWithoutSelector, LabelIncludeTemplates bool
-	ForceCommonLabels, ForceCommonAnnotations   harmless
+	ForceCommonLabels, ForceCommonAnnotations   bool
+	CommonAnnotationsEnvsubst                   bool
 }
 
 type argoDirectory struct {
@@ -118,6 +120,11 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 	if s.Plugin != nil {
 		return nil, u.Problem("spec.source.plugin", "Fauxkube runs no plugins: give their output to -f")
 	}
+	d := cmp.Or(s.Directory, &argoDirectory{})
+	helm, kustomize, plain := isSet(s.Helm), isSet(s.Kustomize), d.Recurse || d.Include != "" || d.Exclude != ""
+	if helm && kustomize || plain && (helm || kustomize) {
+		return nil, u.Problem("spec.source", "Argo CD accepts only one of helm, kustomize and directory")
+	}
 	if s.Chart != "" {
 		return f.argoChart(u, s, t, t.root, refs)
 	}
@@ -128,36 +135,54 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 	if file := t.find(folder, ".argocd-source.yaml", ".argocd-source-"+u.GetName()+".yaml"); file != "" {
 		f.notFollowed(u.Object, file)
 	}
-	d := cmp.Or(s.Directory, &argoDirectory{})
-	switch plain := d.Recurse || d.Include != "" || d.Exclude != ""; {
-	case s.Helm != nil, !plain && s.Kustomize == nil && t.kustomizationIn(folder) == "" && t.find(folder, "Chart.yaml") != "":
+	switch {
+	case helm, !plain && !kustomize && t.kustomizationIn(folder) == "" && t.find(folder, "Chart.yaml") != "":
 		return f.argoChart(u, s, t, folder, refs)
 	case !plain && t.kustomizationIn(folder) != "":
 		restrictions := types.LoadRestrictionsRootOnly
 		if o, ok := f.known[Reference{"ConfigMap", u.GetNamespace(), "argocd-cm"}]; ok && strings.Contains(o.text("data", "kustomize.buildOptions"), "LoadRestrictionsNone") {
 			restrictions = types.LoadRestrictionsNone
 		}
-		return build(t, folder, restrictions, func(k *types.Kustomization) { cmp.Or(s.Kustomize, &argoKustomize{}).edit(k, t, folder) })
-	case s.Kustomize != nil && !reflect.ValueOf(*s.Kustomize).IsZero():
+		return build(t, folder, restrictions, func(k *types.Kustomization) error {
+			a := cmp.Or(s.Kustomize, &argoKustomize{})
+			a.substitute(f.buildEnvironment(u, s))
+			a.edit(k, t, folder)
+			return a.addMetadata(u, k)
+		})
+	case kustomize:
 		return nil, u.Problem("spec.source.kustomize", "%s is not read as a kustomization", folder)
 	}
 	return d.read(t, folder)
 }
 
-func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs map[string]*tree) ([]Object, error) {
-	h := cmp.Or(s.Helm, &argoHelm{})
-	c := Chart{Path: folder, Release: cmp.Or(h.ReleaseName, u.GetName()), Namespace: cmp.Or(h.Namespace, u.Target, "default"), APIVersions: h.APIVersions}
+// buildEnvironment returns the variables that Argo CD substitutes in the options of a source.
+func (f *follower) buildEnvironment(u *Unit, s argoSource) func(string) string {
 	variables := map[string]string{
 		"$": "$", "ARGOCD_APP_NAME": u.GetName(), "ARGOCD_APP_NAMESPACE": u.Target, "ARGOCD_APP_PROJECT_NAME": u.text("spec", "project"),
 		"ARGOCD_APP_SOURCE_PATH": s.Path, "ARGOCD_APP_SOURCE_REPO_URL": s.RepoURL, "ARGOCD_APP_SOURCE_TARGET_REVISION": s.TargetRevision,
 	}
-	variable := func(name string) string {
+	return func(name string) string {
 		if _, ok := variables[name]; !ok && (strings.HasPrefix(name, "ARGOCD_") || strings.HasPrefix(name, "KUBE_")) {
 			f.notFollowed(u.Object, "$"+name)
 			return placeholder
 		}
 		return variables[name]
 	}
+}
+
+// isSet reports whether options have any value. Argo CD drops those that have none (NormalizeSource).
+func isSet[Options any](options *Options) bool {
+	var values map[string]json.RawMessage
+	_ = json.Unmarshal(encode(options), &values) // It is an object or null.
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(values)), func(name string) bool {
+		return !slices.Contains([]string{"null", "false", `""`, "[]", "{}"}, string(values[name]))
+	})
+}
+
+func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs map[string]*tree) ([]Object, error) {
+	h := cmp.Or(s.Helm, &argoHelm{})
+	c := Chart{Path: folder, Release: cmp.Or(h.ReleaseName, u.GetName()), Namespace: cmp.Or(h.Namespace, u.Target, "default"), APIVersions: h.APIVersions}
+	variable := f.buildEnvironment(u, s)
 	for _, name := range h.ValueFiles {
 		from, base := t, folder
 		first, rest, _ := strings.Cut(name, "/")
@@ -197,12 +222,44 @@ func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs
 	return f.render(u, t, c, h.SkipCrds)
 }
 
+func (a *argoKustomize) substitute(variable func(string) string) {
+	for i, image := range a.Images {
+		a.Images[i] = os.Expand(image, variable)
+	}
+	expand := func(values map[string]string) {
+		for _, key := range slices.Sorted(maps.Keys(values)) {
+			values[key] = os.Expand(values[key], variable)
+		}
+	}
+	if expand(a.CommonLabels); a.CommonAnnotationsEnvsubst {
+		expand(a.CommonAnnotations)
+	}
+}
+
+// addMetadata follows kustomize edit add label and annotation.
+func (a *argoKustomize) addMetadata(u *Unit, k *types.Kustomization) error {
+	add := func(to *map[string]string, values map[string]string, what string, force bool) error {
+		for _, key := range slices.Sorted(maps.Keys(values)) {
+			if _, ok := (*to)[key]; ok && !force {
+				return u.Problem("spec.source.kustomize.common"+what, "the kustomization already has %s, which Argo CD refuses without forceCommon%s", key, what)
+			}
+		}
+		if len(values) > 0 {
+			*to = labels.Merge(*to, values)
+		}
+		return nil
+	}
+	to := &k.CommonLabels //nolint:staticcheck // kustomize edit writes this field.
+	if a.LabelWithoutSelector {
+		k.Labels = append(k.Labels, types.Label{IncludeTemplates: a.LabelIncludeTemplates})
+		to = &k.Labels[len(k.Labels)-1].Pairs
+	}
+	return cmp.Or(add(to, a.CommonLabels, "Labels", a.ForceCommonLabels), add(&k.CommonAnnotations, a.CommonAnnotations, "Annotations", a.ForceCommonAnnotations))
+}
+
 func (a *argoKustomize) edit(k *types.Kustomization, t *tree, folder string) {
 	a.apply(k, t, folder)
-	k.Namespace, k.CommonAnnotations = cmp.Or(a.Namespace, k.Namespace), labels.Merge(k.CommonAnnotations, a.CommonAnnotations)
-	if len(a.CommonLabels) > 0 {
-		k.Labels = append(k.Labels, types.Label{Pairs: a.CommonLabels, IncludeSelectors: !a.LabelWithoutSelector, IncludeTemplates: a.LabelIncludeTemplates})
-	}
+	k.Namespace = cmp.Or(a.Namespace, k.Namespace)
 	for _, r := range a.Replicas {
 		k.Replicas = append(k.Replicas, types.Replica{Name: r.Name, Count: int64(r.Count.IntValue())})
 	}

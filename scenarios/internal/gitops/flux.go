@@ -1,18 +1,17 @@
 package gitops
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"maps"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/drone/envsubst"
-	gitignore "github.com/monochromegane/go-gitignore"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -71,7 +70,9 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := variables{values: map[string]string{}}
+	v := variables{values: map[string]string{}, undefined: func(name string) {
+		f.warn(CodeNotFollowed, "undefined variables are left empty, but kustomize-controller refuses them since v1.9", "${"+name+"} in "+u.String())
+	}}
 	for _, ref := range spec.PostBuild.SubstituteFrom {
 		data, err := f.data(u, "spec.postBuild.substituteFrom", ref)
 		if err != nil {
@@ -89,12 +90,13 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	objects, err := build(t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) {
+	objects, err := build(t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) error {
 		k.Resources, k.Namespace = append(k.Resources, resources...), cmp.Or(spec.TargetNamespace, k.Namespace)
 		spec.apply(k, t, folder)
 		for _, image := range spec.Images {
-			setImage(k, image)
+			mergeImage(k, image)
 		}
+		return nil
 	})
 	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.marked("ssa", "ignore") || o.marked("reconcile", "disabled") })
 	for _, o := range objects {
@@ -123,13 +125,8 @@ func scan(t *tree, folder string) (resources []string, err error) {
 	if t.kustomizationIn(folder) != "" {
 		return nil, nil
 	}
-	rules, _ := t.read(t.path(".sourceignore")) // It is optional.
-	ignored := gitignore.NewGitIgnoreFromReader(t.root, strings.NewReader(notInArtifacts+string(rules)))
 	err = t.walk(folder, "", func(name string, isFolder bool) (bool, error) {
 		file := filepath.Join(folder, name)
-		if ignored.Match(file, isFolder) {
-			return false, nil
-		}
 		if isFolder && t.kustomizationIn(file) != "" || !isFolder && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") {
 			resources = append(resources, "./"+name)
 			return false, nil
@@ -139,8 +136,17 @@ func scan(t *tree, folder string) (resources []string, err error) {
 	return resources, err
 }
 
-// notInArtifacts are the YAML files that Flux leaves out of a repository by default.
-const notInArtifacts = ".github/\n.circleci/\n.travis.yml\n.gitlab-ci.yml\nappveyor.yml\n.drone.yml\ncloudbuild.yaml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml\n"
+// mergeImage keeps the fields that an override leaves empty. Tag and digest count as one field.
+func mergeImage(k *types.Kustomization, image types.Image) {
+	if i := slices.IndexFunc(k.Images, func(old types.Image) bool { return old.Name == image.Name }); i >= 0 {
+		old := k.Images[i]
+		image.NewName, image.TagSuffix = cmp.Or(image.NewName, old.NewName), old.TagSuffix
+		if image.NewTag == "" && image.Digest == "" {
+			image.NewTag, image.Digest = old.NewTag, old.Digest
+		}
+	}
+	setImage(k, image)
+}
 
 func (o Object) redact() {
 	delete(o.Object, "sops")
@@ -169,6 +175,8 @@ type variables struct {
 	values map[string]string
 	// incomplete says that a Secret that is not in the manifests has more.
 	incomplete bool
+	// undefined is called for a variable that has neither a value nor a default.
+	undefined func(name string)
 }
 
 func (v variables) substitute(o Object) error {
@@ -180,8 +188,11 @@ func (v variables) substitute(o Object) error {
 		return err
 	}
 	text, err := envsubst.Eval(string(data), func(name string) string {
-		if _, ok := v.values[name]; !ok && v.incomplete && bytes.Contains(data, []byte("${"+name+"}")) {
-			return placeholder
+		if _, ok := v.values[name]; !ok && usedWithoutDefault(name, data) {
+			if v.incomplete {
+				return placeholder
+			}
+			v.undefined(name)
 		}
 		return strings.ReplaceAll(v.values[name], "\n", "")
 	})
@@ -193,6 +204,10 @@ func (v variables) substitute(o Object) error {
 		o.SetUnstructuredContent(content)
 	}
 	return err
+}
+
+func usedWithoutDefault(name string, text []byte) bool {
+	return regexp.MustCompile(`[^$]\$\{#?` + regexp.QuoteMeta(name) + `([^-+=?:\w]|:[^-+=?])`).Match(text)
 }
 
 // data returns the values of a ConfigMap or Secret. They are nil for a Secret that is assumed to exist, as few are kept in git.

@@ -38,6 +38,9 @@ func repository(t *testing.T) string {
 		{"self/all.yaml", flux(gitRef+", path: self") + pod},
 		{"apps/child.yaml", strings.Replace(argo("source: {path: built, "+repoURL+"}"), "name: a", "name: child", 1)},
 		{"secret/s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: '${A}-${B:=b}'}\nstringData: {key: 'ENC[x]'}\nsops: {mac: x}"},
+		{"edited/kustomization.yaml", "resources: [../built]\ncommonLabels: {env: base}\nimages: [{name: web, newTag: v2}]"},
+		{"ignores/.sourceignore", "old/"},
+		{"ignores/old/pod.yml", strings.ReplaceAll(pod, "web", "old")},
 		{"chart/Chart.yaml", "name: chart"},
 		{"values.yaml", "from: file"},
 	} {
@@ -62,6 +65,9 @@ func transcript(t *testing.T, root, text string) (out string) {
 	e.Checkout = func() (string, []string) { return root, []string{"git@example.com:shop.git"} }
 	e.Render = func(c Chart) ([]byte, error) {
 		out += fmt.Sprintf("%s in %s %s %s", c.Release, c.Namespace, c.Values, c.Flags)
+		if c.Release == "hooked" {
+			return []byte(pod + "---\n" + strings.Replace(pod, "name: web", "name: hook, annotations: {helm.sh/hook: pre-install}", 1)), nil
+		}
 		return []byte(pod), nil
 	}
 	units, err := Follow(given, e)
@@ -107,6 +113,49 @@ func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 	} {
 		if got := transcript(t, root, c.given); !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("%s: got %s, want a match of %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestOptionsWorkAsInTheTools(t *testing.T) {
+	root := repository(t)
+	source := func(s string) string { return argo("source: {" + s + ", " + repoURL + "}") }
+	ignore := func(path, rules string) string {
+		return flux("sourceRef: {kind: GitRepository, name: a}, path: "+path) + document("source.toolkit.fluxcd.io", "GitRepository", `url: 'https://example.com/shop', ignore: "`+rules+`"`)
+	}
+	copies := func(rules string) string {
+		return flux("sourceRef: {kind: ExternalArtifact, name: e}") + document("source.extensions.fluxcd.io", "ArtifactGenerator",
+			"sources: [{alias: r, kind: GitRepository, name: flux-system}], artifacts: [{name: e, copy: [{from: '@r/built/kustomization.yaml', to: '@artifact/x/'}, "+
+				"{from: '@r/built/pod.yaml', to: '@artifact/x'}, "+rules+"]}]")
+	}
+	hooked := func(s string) string {
+		return document("helm.toolkit.fluxcd.io", HelmRelease, s+"releaseName: hooked, chart: {spec: {chart: chart, "+gitRef+"}}, postRenderers: [{kustomize: {images: [{name: web, newTag: '3'}]}}]")
+	}
+	set := func(s, path string) string {
+		return document("argoproj.io", "ApplicationSet", s+"generators: [{list: {elements: [{p: Built_here, count: 1}]}}], template: {metadata: {name: b}, spec: {source: {path: '"+path+"', "+repoURL+"}}}")
+	}
+	for _, c := range [][2]string{
+		{flux(gitRef + ", path: secret, postBuild: {substitute: {C: c}}"), `undefined variables.*: \${A} in kustomization default/a\[`},
+		{flux(gitRef + ", path: edited, images: [{name: web, newName: mirror/web}]"), `mirror/web:v2`},
+		{flux(gitRef + ", path: ignores"), `gives no objects`},
+		{ignore("ignores", "!*.yml"), `^\[.*old:1`},
+		{ignore("plain", `/*\n!/plain/**/pod.yaml`), `^\[.*web:1`},
+		{ignore("plain", `!/plain/\n/plain/*`), `gives no objects`},
+		{ignore("built", "pod.yaml"), `pod.yaml`},
+		{copies("{from: '@r/plain', to: '@artifact/', exclude: [deep]}, {from: '@r/ignores', to: '@artifact/'}"), `^\[[^P]*Pod[^P]*$`},
+		{hooked(""), `web:3.*web:3`},
+		{hooked("postRenderStrategy: separate, "), `web:3.*web:3`},
+		{hooked("postRenderStrategy: nohooks, "), `web:3.*web:1`},
+		{source("path: built, kustomize: {commonLabels: {app: '${ARGOCD_APP_NAME}'}, images: ['web:$ARGOCD_APP_NAME']}"), `"app":"a".*web:a`},
+		{source("path: edited, kustomize: {commonLabels: {env: prod}, forceCommonLabels: true}"), `"env":"prod"`},
+		{source("path: edited, kustomize: {commonLabels: {env: prod}}"), `in.yaml:4.*already has env`},
+		{source("path: built, helm: {valueFiles: []}"), `^\[.*web:1`},
+		{source("path: chart, helm: {releaseName: r}, directory: {recurse: true}"), `only one of`},
+		{set("", "built"), `only strings`},
+		{set("goTemplate: true, ", "{{(toYaml . | fromYaml).p | slugify 8}}"), `^null\[.*web:1`},
+	} {
+		if got := transcript(t, root, c[0]); !regexp.MustCompile(c[1]).MatchString(got) {
+			t.Errorf("%s: got %s, want a match of %s", c[0], got, c[1])
 		}
 	}
 }

@@ -27,13 +27,14 @@ type releaseSpec struct {
 		Spec     chartSpec
 		Metadata harmless
 	}
-	ChartRef         *Reference
-	ReleaseName      string
-	Install, Upgrade HelmAction
-	Values           fields
-	ValuesFrom       []dataReference
-	PostRenderers    []struct{ Kustomize postRenderer }
-	Test             struct{ IgnoreFailures, Timeout harmless }
+	ChartRef           *Reference
+	ReleaseName        string
+	Install, Upgrade   HelmAction
+	Values             fields
+	ValuesFrom         []dataReference
+	PostRenderStrategy string
+	PostRenderers      []struct{ Kustomize postRenderer }
+	Test               struct{ IgnoreFailures, Timeout harmless }
 
 	MaxHistory, StorageNamespace, Rollback, Uninstall, DriftDetection, PersistentClient harmless
 }
@@ -87,7 +88,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	objects, err := f.render(u, t, c, spec.Install.SkipCRDs || spec.Install.CRDs == "Skip")
 	for _, p := range spec.PostRenderers {
 		if err == nil {
-			objects, err = p.Kustomize.run(c.Path, objects)
+			objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects)
 		}
 	}
 	spec.CommonMetadata.addTo(objects...)
@@ -152,21 +153,42 @@ func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
 	return nil
 }
 
-// run patches the objects of a chart, except its hooks.
-func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
-	var hooks []Object
-	var text []byte
+// postRender patches the objects of a chart. By default that includes its hooks, as in helm-controller v1.6.
+func (f *follower) postRender(u *Unit, p postRenderer, strategy, chart string, objects []Object) ([]Object, error) {
+	switch strategy {
+	case "", "combined":
+		if patched, err := p.run(chart, objects); err == nil || strategy != "" {
+			return patched, err
+		}
+		f.warn(CodeNotFollowed, "post-rendered without hooks; with them it fails, so helm-controller v1.6 needs postRenderStrategy: nohooks", u.String())
+	case "nohooks", "separate":
+	default:
+		return nil, u.Problem("spec.postRenderStrategy", "want combined, separate or nohooks")
+	}
+	var hooks, others []Object
 	for _, o := range objects {
 		if o.GetAnnotations()["helm.sh/hook"] != "" {
 			hooks = append(hooks, o)
 		} else {
-			text = fmt.Appendf(text, "---\n%s\n", encode(o.Object))
+			others = append(others, o)
 		}
+	}
+	others, err := p.run(chart, others)
+	if err == nil && strategy == "separate" && len(hooks) > 0 {
+		hooks, err = p.run(chart, hooks)
+	}
+	return append(others, hooks...), err
+}
+
+func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
+	var text []byte
+	for _, o := range objects {
+		text = fmt.Appendf(text, "---\n%s\n", encode(o.Object))
 	}
 	const file = "rendered.yaml"
 	t := &tree{root: chart, copies: map[string]string{filepath.Join(chart, file): file}, disk: func(string) ([]byte, error) { return text, nil }}
-	patched, err := build(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) {
+	return build(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
 		k.Resources, k.Patches, k.Images = []string{file}, p.Patches, p.Images
+		return nil
 	})
-	return append(patched, hooks...), err
 }

@@ -42,7 +42,7 @@ func setImage(k *types.Kustomization, image types.Image) {
 }
 
 // build builds the kustomization of a folder, or an empty one, after an edit in memory.
-func build(t *tree, folder string, restrictions types.LoadRestrictions, edit func(*types.Kustomization)) ([]Object, error) {
+func build(t *tree, folder string, restrictions types.LoadRestrictions, edit func(*types.Kustomization) error) ([]Object, error) {
 	var k types.Kustomization
 	file := t.kustomizationIn(folder)
 	if file != "" {
@@ -54,7 +54,9 @@ func build(t *tree, folder string, restrictions types.LoadRestrictions, edit fun
 			return nil, &format.Error{File: file, What: "kustomize: " + err.Error(), Cause: err}
 		}
 	}
-	edit(&k)
+	if err := edit(&k); err != nil {
+		return nil, err
+	}
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
 	data, err := kustomize.BuildSource(func(path string) ([]byte, error) {
 		if path == cmp.Or(file, filepath.Join(folder, "kustomization.yaml")) {

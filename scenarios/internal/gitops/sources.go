@@ -101,7 +101,7 @@ func (f *follower) fluxSource(u *Unit, ref Reference, chart string) (*tree, erro
 	}
 	o, known := f.known[ref]
 	if !known {
-		return f.open(u, s)
+		o = newObject("", nil)
 	}
 	s.url = cmp.Or(o.text("spec", "url"), path.Join(o.text("spec", "endpoint"), o.text("spec", "bucketName")))
 	for _, field := range []string{"commit", "name", "semver", "tag", "branch"} {
@@ -111,12 +111,15 @@ func (f *follower) fluxSource(u *Unit, ref Reference, chart string) (*tree, erro
 	if err != nil {
 		return nil, err
 	}
-	for _, field := range []string{"include", "ignore", "sparseCheckout", "suspend"} {
+	for _, field := range []string{"include", "sparseCheckout", "suspend"} {
 		if value, _, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", field); value != nil && value != false {
 			f.notFollowed(o, "spec."+field)
 		}
 	}
-	return t, nil
+	if s.chart != "" {
+		return t, nil
+	}
+	return withoutIgnored(t, o.text("spec", "ignore")), nil
 }
 
 type generatorSpec struct {
@@ -185,16 +188,18 @@ func (c copyRule) copy(from *tree, pattern string, to *tree) error {
 	}
 	start, target := from.path(pattern), strings.TrimPrefix(c.To, "@artifact")
 	_, isFolder := folders.List(from.read, start)
-	if !contents && (isFolder || strings.HasSuffix(target, "/")) {
+	_, intoFolder := folders.List(to.read, to.path(target))
+	if !contents && (isFolder || intoFolder || strings.HasSuffix(target, "/")) {
 		target = path.Join(target, path.Base(pattern))
 	}
 	add := func(name string, isFolder bool) (_ bool, err error) {
-		if !isFolder && !slices.ContainsFunc(c.Exclude, func(p string) bool {
-			return matches(p, name, '/') || matches(p, path.Join(pattern, name), '/') || matches(strings.TrimPrefix(p, "**/"), path.Base(name), '/')
-		}) {
+		excluded := slices.ContainsFunc(c.Exclude, func(p string) bool {
+			return matches(p, name, '/') || matches(p, path.Join(pattern, name), '/') || matches(strings.TrimPrefix(p, "**/"), path.Base(path.Join(pattern, name)), '/')
+		})
+		if !isFolder && !excluded {
 			to.copies[to.path(path.Join(target, name))], err = from.locate(filepath.Join(start, name))
 		}
-		return true, err
+		return contents || !excluded, err // ** matches the files of an excluded folder by themselves.
 	}
 	if isFolder {
 		return from.walk(start, "", add)
