@@ -64,6 +64,16 @@ func TestSharedVolumesInScenarios(t *testing.T) {
 	}
 }
 
+func TestLocalPathsAreNotAttached(t *testing.T) {
+	class := filesClass("rancher.io/local-path, volumeBindingMode: WaitForFirstConsumer")
+	r := run(t, fmt.Sprintf(`  cluster: {csiDrivers: [local-path.rancher.io], nodePools: [{name: w, count: 1}]}
+  steps:
+  - {kubectl: apply -f -, manifest: %q}
+  - wait: ready(get('DaemonSet', 'default/cms')) && size(list('VolumeAttachment')) == 0
+`, "---\n"+class+"\n---\n"+strings.ReplaceAll(claimOnEachNode, "ReadWriteMany", "ReadWriteOnce")), scenarios.Options{})
+	wantFindingOrHeld(t, class, r, "")
+}
+
 func TestServicesForPodsThatAreNotSimulated(t *testing.T) {
 	objects := []string{anyPod, "{apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {name: main}}"}
 	cases := []struct {

@@ -26,7 +26,7 @@ const NodeLimit = 25
 // OnNode is what the driver says of itself in a node's CSINode.
 func (d *Disks) OnNode(node string) storagev1.CSINodeDriver {
 	t, _ := topologyOf(d.Driver)
-	if d.WithoutAttach || TraitsOf(d.Driver).Reach == Everywhere {
+	if reach := TraitsOf(d.Driver).Reach; d.WithoutAttach && reach != OnNode || reach == Everywhere {
 		return storagev1.CSINodeDriver{Name: d.Driver, NodeID: node}
 	}
 	return storagev1.CSINodeDriver{

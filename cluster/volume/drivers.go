@@ -26,6 +26,7 @@ var (
 	storagePool = Traits{Reach: Everywhere, sharesFiles: true, sharesDevices: true}
 )
 
+// Installers of CephFS differ, and Rook's attaches. Portworx does not, but here only an attachment keeps a disk to one node.
 var drivers = map[string]Traits{
 	DefaultDriver:                     {},
 	"csi.hetzner.cloud":               {},
@@ -36,7 +37,7 @@ var drivers = map[string]Traits{
 	"diskplugin.csi.alibabacloud.com": {sharesDevices: true},
 	"pd.csi.storage.gke.io":           {sharesDevices: true, sharesReading: true},
 	"csi.vsphere.vmware.com":          {sharesFiles: true},
-	"local-path.rancher.io":           {Reach: OnNode},
+	"local-path.rancher.io":           {WithoutAttach: true, Reach: OnNode},
 	"rbd.csi.ceph.com":                {Reach: Everywhere, sharesDevices: true, sharesReading: true},
 	"cephfs.csi.ceph.com":             {Reach: Everywhere, sharesFiles: true},
 	"driver.longhorn.io":              storagePool,
@@ -99,15 +100,14 @@ func (d *Disks) IsShared(pv *corev1.PersistentVolumeSpec) bool {
 		slices.Contains(pv.AccessModes, corev1.ReadOnlyMany) && TraitsOf(d.Driver).sharesReading
 }
 
-// Refusal says why no volume is created for a claim, or "". Only what the real driver refuses too is worded as its error.
+// Refusal says why no volume is created for a claim, or "". Each driver words its errors differently, so none is imitated.
 func (d *Disks) Refusal(claim *corev1.PersistentVolumeClaimSpec) string {
-	const invalid = "Volume provisioning failed with infeasible error. Retries will be delayed. rpc error: code = InvalidArgument desc = "
 	t, i := TraitsOf(d.Driver), slices.IndexFunc(claim.AccessModes, isForSeveralNodes)
 	switch {
 	case claim.DataSource != nil:
 		return "Fauxkube does not simulate volumes from snapshots or clones: remove spec.dataSource to test with an empty one"
 	case t.WithoutAttach && api.Deref(claim.VolumeMode, "") == corev1.PersistentVolumeBlock:
-		return invalid + "block volumes are not supported"
+		return "block volumes are not supported by " + d.Driver
 	case i < 0 || d.shares(claim.VolumeMode):
 		return ""
 	case d.Driver == DefaultDriver:
@@ -115,7 +115,7 @@ func (d *Disks) Refusal(claim *corev1.PersistentVolumeClaimSpec) string {
 	case !t.Known:
 		return d.unknownSharing()
 	}
-	return fmt.Sprintf(invalid+"access mode %s is not supported: want ReadWriteOnce or ReadWriteOncePod", claim.AccessModes[i])
+	return fmt.Sprintf("access mode %s is not supported by %s: want ReadWriteOnce or ReadWriteOncePod", claim.AccessModes[i], d.Driver)
 }
 
 func (d *Disks) unknownSharing() string {
