@@ -51,6 +51,7 @@ func (b *Builder) components(t *cluster.Topology) error {
 	if minor := b.Minor().Simulated(); minor != versions.Default {
 		t.Minor = int(minor)
 	}
+	b.addPatchGates(gates)
 	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates, b.Minor().Simulated())
 	for _, name := range slices.Sorted(maps.Keys(c.Clients)) {
 		if rateSettings[name] == [2]string{} {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
@@ -17,6 +18,21 @@ func (b *Builder) Minor() versions.Minor {
 		ofDump = b.imported.Minor
 	}
 	return cmp.Or(versions.Parse(b.scenario.Spec.Kubernetes), ofDump, b.configs.Minor)
+}
+
+// addPatchGates adds the defaults of a patch release to the gates that each program was given.
+func (b *Builder) addPatchGates(arguments map[string]configs.Gates) {
+	texts := []string{b.scenario.Spec.Kubernetes}
+	if b.imported != nil {
+		texts = append(texts, b.imported.FullVersion)
+	}
+	for name, on := range b.Minor().PatchGates(texts...) { //sim:unordered each by itself
+		for _, program := range programsOf(name) {
+			gates := configs.Gates{name: on}
+			maps.Copy(gates, arguments[program])
+			arguments[program] = gates
+		}
+	}
 }
 
 // ReadMinor is Minor for those who do not call Topology.

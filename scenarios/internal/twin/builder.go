@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // builder holds copies of the objects of a dump. It may set their fields, but what is behind pointers, slices and maps may be shared with
@@ -53,7 +54,8 @@ func Build(d *dump.Dump) (*Model, error) {
 		rebuilt: map[types.UID]bool{}, filled: map[types.UID]bool{}, statusless: map[types.UID]bool{}, leftOut: map[string]bool{},
 	}
 	b.exhaustive, b.Injected = isExhaustive(d), map[types.UID][]string{}
-	b.Minor = minorOf(d)
+	b.FullVersion = versionOf(d)
+	b.Minor = versions.Parse(b.FullVersion)
 	if b.Time.IsZero() {
 		b.Time = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC) // as in any other simulation
 	}

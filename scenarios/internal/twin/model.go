@@ -21,6 +21,8 @@ type Model struct {
 	Source, ServerVersion string
 	// Minor is the version of the API server, or else of the newest kubelet. It is 0 if the dump has neither.
 	Minor versions.Minor
+	// FullVersion is the text that Minor comes from.
+	FullVersion string
 	// Time is the wall-clock time at which the simulation must begin. It is never zero.
 	Time time.Time
 

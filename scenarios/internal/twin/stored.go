@@ -1,7 +1,6 @@
 package twin
 
 import (
-	"cmp"
 	"maps"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -21,15 +21,20 @@ var (
 	objectsLeftOut = &topic{reports.Skipped, "twin-objects-left-out", "these objects have a selector, metric or amount that is not simulated, and are left out"}
 )
 
-// minorOf returns the version of a dump's API server, or else of its newest kubelet, since no kubelet may be newer than the server.
-func minorOf(d *dump.Dump) versions.Minor {
-	var kubelets versions.Minor
+// versionOf returns the version of a dump's API server, or else of its newest kubelet, since no kubelet may be newer than the server.
+func versionOf(d *dump.Dump) (text string) {
+	if versions.Parse(d.ServerVersion) != 0 {
+		return d.ServerVersion
+	}
+	newest := version.MajorMinor(1, 0)
 	for _, o := range d.Objects {
 		if n, ok := o.(*corev1.Node); ok {
-			kubelets = max(kubelets, versions.Parse(n.Status.NodeInfo.KubeletVersion))
+			if v, err := version.ParseGeneric(n.Status.NodeInfo.KubeletVersion); err == nil && v.Major() == 1 && newest.LessThan(v) {
+				newest, text = v, n.Status.NodeInfo.KubeletVersion
+			}
 		}
 	}
-	return cmp.Or(versions.Parse(d.ServerVersion), kubelets)
+	return text
 }
 
 // isDamage reports whether no version of Kubernetes stores an object with a problem, so that the file must be wrong.

@@ -29,6 +29,20 @@ func Parse(text string) Minor {
 	return Minor(v.Minor())
 }
 
+// PatchGates returns the gates whose defaults differ from those of the last patch release of m. The first text that names a patch
+// release of m counts.
+func (m Minor) PatchGates(texts ...string) map[string]bool {
+	for _, text := range texts {
+		if v, err := version.ParseGeneric(text); err == nil && Parse(text) == m && len(v.Components()) > 2 {
+			if m == 35 && v.Patch() <= 3 { // pkg/features/kube_features.go of v1.35.3
+				return map[string]bool{"MaxUnavailableStatefulSet": true}
+			}
+			break
+		}
+	}
+	return nil
+}
+
 // Simulated returns the nearest version that can be simulated.
 func (m Minor) Simulated() Minor { return min(max(cmp.Or(m, Default), Oldest), Newest) }
 
