@@ -249,12 +249,13 @@ func (a *argoKustomize) addMetadata(u *Unit, k *types.Kustomization) error {
 		}
 		return nil
 	}
-	to := &k.CommonLabels //nolint:staticcheck // kustomize edit writes this field.
+	// Labels with selectors mean the same as commonLabels, about which the library prints a warning.
+	k.Labels, k.CommonLabels = append(k.Labels, types.Label{Pairs: k.CommonLabels, IncludeSelectors: true}), nil //nolint:staticcheck // Files still have it.
+	i := len(k.Labels) - 1
 	if a.LabelWithoutSelector {
-		k.Labels = append(k.Labels, types.Label{IncludeTemplates: a.LabelIncludeTemplates})
-		to = &k.Labels[len(k.Labels)-1].Pairs
+		k.Labels = slices.Insert(k.Labels, i, types.Label{IncludeTemplates: a.LabelIncludeTemplates})
 	}
-	return cmp.Or(add(to, a.CommonLabels, "Labels", a.ForceCommonLabels), add(&k.CommonAnnotations, a.CommonAnnotations, "Annotations", a.ForceCommonAnnotations))
+	return cmp.Or(add(&k.Labels[i].Pairs, a.CommonLabels, "Labels", a.ForceCommonLabels), add(&k.CommonAnnotations, a.CommonAnnotations, "Annotations", a.ForceCommonAnnotations))
 }
 
 func (a *argoKustomize) edit(k *types.Kustomization, t *tree, folder string) {

@@ -265,6 +265,9 @@ func (f *follower) checkDestinations() {
 		if len(u.Objects) == 0 {
 			continue
 		}
+		if u.server != "" {
+			f.warn(CodeNotFollowed, "deployed to another cluster (kubeConfig or destination), which here is the same as that of the given files", u.String())
+		}
 		if first = cmp.Or(first, u); u.server != first.server {
 			f.problems = append(f.problems, u.Problem("spec", "it is for another cluster than %s, and a run has one: leave out either with --skip-source NAME", first))
 		}

@@ -143,6 +143,7 @@ func TestOptionsWorkAsInTheTools(t *testing.T) {
 		{ignore("plain", `!/plain/\n/plain/*`), `gives no objects`},
 		{ignore("built", "pod.yaml"), `pod.yaml`},
 		{copies("{from: '@r/plain', to: '@artifact/', exclude: [deep]}, {from: '@r/ignores', to: '@artifact/'}"), `^\[[^P]*Pod[^P]*$`},
+		{flux(gitRef + ", path: built, kubeConfig: {secretRef: {name: spoke}}"), `another cluster.*web:1`},
 		{hooked(""), `web:3.*web:3`},
 		{hooked("postRenderStrategy: separate, "), `web:3.*web:3`},
 		{hooked("postRenderStrategy: nohooks, "), `web:3.*web:1`},
@@ -156,6 +157,21 @@ func TestOptionsWorkAsInTheTools(t *testing.T) {
 	} {
 		if got := transcript(t, root, c[0]); !regexp.MustCompile(c[1]).MatchString(got) {
 			t.Errorf("%s: got %s, want a match of %s", c[0], got, c[1])
+		}
+	}
+}
+
+func TestOtherDocumentsKeepTheirLines(t *testing.T) {
+	const app, other = `{"apiVersion": "argoproj.io/v1alpha1", "kind": "Application"}`, `{"kind": "Pod"}`
+	for _, c := range [][2]string{
+		{strings.TrimSuffix(argo(""), "\n---\n"), "\n\n\n\n"},
+		{argo("") + strings.TrimSpace(pod), "\n\n\n\n---\n" + pod},
+		{" \t\n" + pod + "---\n \n" + argo("") + pod, "\n" + pod + "---\n\n\n\n\n\n---\n" + pod},
+		{other + app + "\n" + other, other + "\n" + other},
+		{app + "\n---\n" + pod, "\n---\n" + pod},
+	} {
+		if got, found := Without(folders.File{Data: []byte(c[0])}, nil); !found || string(got) != c[1] {
+			t.Errorf("%q: got %q, want %q", c[0], got, c[1])
 		}
 	}
 }

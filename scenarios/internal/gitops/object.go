@@ -166,8 +166,10 @@ func Without(file folders.File, inactive []string) (rest []byte, found bool) {
 	if !mentions(text) {
 		return file.Data, false
 	}
+	line := 1
 	for _, d := range stream.Split(text) {
-		before, after, _ := bytes.Cut(text, d.Text)
+		before, after := around(text, line, d)
+		line = d.Line + bytes.Count(d.Text, []byte("\n"))
 		kept := d.Text
 		if mentions(d.Text) {
 			objects, _ := parseDocument(file.Path, d, false) // The reader of the rest reports errors.
@@ -184,6 +186,23 @@ func Without(file folders.File, inactive []string) (rest []byte, found bool) {
 		return file.Data, false
 	}
 	return rest, true
+}
+
+// around returns what precedes and follows a document in a text that begins on a line. YAML is found by its lines, because splitting
+// changes its white space.
+func around(text []byte, line int, d stream.Document) (before, after []byte) {
+	if d.JSON {
+		before, after, _ = bytes.Cut(text, d.Text)
+		return before, after
+	}
+	skip := func(text []byte, lines int) []byte {
+		for range lines {
+			_, text, _ = bytes.Cut(text, []byte("\n"))
+		}
+		return text
+	}
+	start := skip(text, d.Line-line)
+	return text[:len(text)-len(start)], skip(start, bytes.Count(d.Text, []byte("\n")))
 }
 
 // harmless is the type of a field that cannot change what a first, successful deployment applies.

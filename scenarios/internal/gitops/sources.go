@@ -81,6 +81,9 @@ func (f *follower) remoteError() error {
 	for _, address := range slices.Sorted(maps.Keys(f.remote)) {
 		lines = append(lines, fmt.Sprintf("  %s, for %s", address, format.Abridge(slices.Compact(f.remote[address]))))
 	}
+	if f.remote[bootstrap] != nil {
+		lines = append(lines, bootstrap+" is usually the repository of these manifests: give its top folder.")
+	}
 	return errors.New(strings.Join(lines, "\n"))
 }
 

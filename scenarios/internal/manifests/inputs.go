@@ -146,6 +146,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		}
 		return nil, &format.Error{File: strings.Join(names, ", "), What: what}
 	}
+	if len(r.units) > 0 && !o.generates() {
+		names = r.paths // The first file of a folder would name only one of its units.
+	}
 	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
 }

@@ -104,16 +104,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
 		return nil, nil, err
 	}
-	if o.Cluster != nil {
-		run.UseCluster(s, o.Cluster)
-	} else {
-		pool := format.DefaultPool
-		pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
-		pool.Zones = zonesFor(in.all(), pool.Zones)
-		s.Spec.Cluster.NodePools, s.DefaultNodes = []format.NodePool{pool}, o.Nodes == 0
-		s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
-	}
-	s.Spec.Cluster.ControlPlane.External = s.Spec.Cluster.ControlPlane.External || o.ExternalControlPlane
+	chooseCluster(s, in, o, run)
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
@@ -144,6 +135,9 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
 	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
 	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })
+	if in.sync != nil {
+		created = workloadsFirst(created)
+	}
 	s.Spec.Expect = readiness(created, within, o.AcceptUnready)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
@@ -152,6 +146,19 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 		s.Spec.Expect[i].Extensible = o.Within == 0
 	}
 	return s, in, nil
+}
+
+func chooseCluster(s *format.Scenario, in *inputs, o Options, run Runner) {
+	if o.Cluster != nil {
+		run.UseCluster(s, o.Cluster)
+	} else {
+		pool := format.DefaultPool
+		pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
+		pool.Zones = zonesFor(in.all(), pool.Zones)
+		s.Spec.Cluster.NodePools, s.DefaultNodes = []format.NodePool{pool}, o.Nodes == 0
+		s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
+	}
+	s.Spec.Cluster.ControlPlane.External = s.Spec.Cluster.ControlPlane.External || o.ExternalControlPlane
 }
 
 // addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
@@ -34,6 +35,8 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 		service, isService := m.Object().(*corev1.Service)
 		_, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
 		switch {
+		case api.IsRollout(m.Resource()) && addons.Of(m.Resource()) == addons.ArgoRollouts && !tolerates(unready, m.Object()):
+			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
 		case !acted(m.Object()):
 		case isClaim && !claims[key]: // It may wait for its first pod.
 			present = append(present, fmt.Sprintf("exists('%s', '%s')", kind, key))
@@ -55,6 +58,19 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 		all[len(all)-1].Within = 0 // It is true at once: it must stay so until the run ends, which need not wait for it.
 	}
 	return all
+}
+
+// workloadsFirst orders the many objects of a repository, so that an abridged report shows what has run.
+func workloadsFirst(objects []kubectl.Manifest) []kubectl.Manifest {
+	var workloads, others []kubectl.Manifest
+	for _, m := range objects {
+		if api.PodSpecOf(m.Object()) != nil {
+			workloads = append(workloads, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	return append(workloads, others...)
 }
 
 // usedClaims returns the keys of the claims that the pods of the objects mount.

@@ -129,7 +129,7 @@ func approximation(asked Minor) string {
 	case asked > Newest:
 		return fmt.Sprintf("Kubernetes %s is newer than Fauxkube knows, so %s is simulated, as far as that is known", asked, Newest)
 	case asked > Complete:
-		return fmt.Sprintf("Fauxkube knows only some changes of Kubernetes %s; everything else is simulated as in %s", asked, Complete)
+		return fmt.Sprintf("Fauxkube knows only some changes of Kubernetes %s; it is otherwise treated like %s", asked, Complete)
 	}
 	return ""
 }
