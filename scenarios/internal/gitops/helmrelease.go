@@ -27,9 +27,16 @@ type releaseSpec struct {
 		Spec     chartSpec
 		Metadata harmless
 	}
-	ChartRef           *Reference
-	ReleaseName        string
-	Install, Upgrade   HelmAction
+	ChartRef    *Reference
+	ReleaseName string
+	Install     struct {
+		HelmAction
+		ServerSideApply *bool
+	}
+	Upgrade struct {
+		HelmAction
+		ServerSideApply string
+	}
 	Values             fields
 	ValuesFrom         []dataReference
 	PostRenderStrategy string
@@ -59,7 +66,8 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		return nil, err
 	}
 	spec.configure(u)
-	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install, spec.Upgrade
+	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install.HelmAction, spec.Upgrade.HelmAction
+	u.ServerSide, u.UpgradeServerSide = spec.Install.ServerSideApply == nil || *spec.Install.ServerSideApply, spec.Upgrade.ServerSideApply
 	if spec.Install.CreateNamespace {
 		u.createNamespace(metadata{})
 	}
