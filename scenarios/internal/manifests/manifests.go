@@ -138,7 +138,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if in.sync != nil {
 		created = workloadsFirst(created)
 	}
-	s.Spec.Expect = readiness(created, within, o.AcceptUnready)
+	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)

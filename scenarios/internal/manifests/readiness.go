@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
@@ -19,7 +18,7 @@ import (
 
 // readiness is one expectation for each object that becomes ready. Those on which nobody acts are found by the run, and those
 // that match one of the patterns in unready need not become ready.
-func readiness(objects []kubectl.Manifest, within time.Duration, unready []string) []format.Expectation {
+func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Duration, unready []string) []format.Expectation {
 	acted := func(o api.Object) bool { return acted(o) && !tolerates(unready, o) }
 	var all []format.Expectation
 	add := func(name, expression string) {
@@ -35,7 +34,7 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 		service, isService := m.Object().(*corev1.Service)
 		_, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
 		switch {
-		case api.IsRollout(m.Resource()) && addons.Of(m.Resource()) == addons.ArgoRollouts && !tolerates(unready, m.Object()):
+		case api.IsRollout(m.Resource()) && !acceptsInactive(s, m.Resource()) && !tolerates(unready, m.Object()):
 			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
 		case !acted(m.Object()):
 		case isClaim && !claims[key]: // It may wait for its first pod.

@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -40,7 +41,8 @@ func activateScaledObjects(s *format.Scenario, objects []kubectl.Manifest, run R
 
 func acceptsInactive(s *format.Scenario, r *api.Resource) bool {
 	for _, name := range s.Spec.AcceptInactive {
-		if strings.EqualFold(name, r.Kind) || strings.EqualFold(name, r.Name) {
+		name, _, _ = strings.Cut(name, ".")
+		if strings.EqualFold(name, r.Kind) || strings.EqualFold(name, r.Name) || slices.Contains(r.ShortNames, name) {
 			return true
 		}
 	}
