@@ -18,7 +18,7 @@ import (
 
 // readiness is one expectation for each object that becomes ready. Those on which nobody acts are found by the run, and those
 // that match one of the patterns in unready need not become ready.
-func readiness(objects []kubectl.Manifest, within time.Duration, unready []string) []format.Expectation {
+func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Duration, unready []string) []format.Expectation {
 	acted := func(o api.Object) bool { return acted(o) && !tolerates(unready, o) }
 	var all []format.Expectation
 	add := func(name, expression string) {
@@ -34,6 +34,8 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 		service, isService := m.Object().(*corev1.Service)
 		_, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
 		switch {
+		case api.IsRollout(m.Resource()) && !acceptsInactive(s, m.Resource()) && !tolerates(unready, m.Object()):
+			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
 		case !acted(m.Object()):
 		case isClaim && !claims[key]: // It may wait for its first pod.
 			present = append(present, fmt.Sprintf("exists('%s', '%s')", kind, key))
@@ -55,6 +57,19 @@ func readiness(objects []kubectl.Manifest, within time.Duration, unready []strin
 		all[len(all)-1].Within = 0 // It is true at once: it must stay so until the run ends, which need not wait for it.
 	}
 	return all
+}
+
+// workloadsFirst orders the many objects of a repository, so that an abridged report shows what has run.
+func workloadsFirst(objects []kubectl.Manifest) []kubectl.Manifest {
+	var workloads, others []kubectl.Manifest
+	for _, m := range objects {
+		if api.PodSpecOf(m.Object()) != nil {
+			workloads = append(workloads, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	return append(workloads, others...)
 }
 
 // usedClaims returns the keys of the claims that the pods of the objects mount.
