@@ -23,6 +23,7 @@ var sameContent = cmp.Options{
 		field, ok := p.Last().(cmp.StructField)
 		return ok && (strings.HasSuffix(field.Name(), "Line") || field.Name() == "Source")
 	}, cmp.Ignore()),
+	cmp.AllowUnexported(scenarios.Jobs{}),
 	cmp.Comparer(func(a, b format.Raw) bool { return reflect.DeepEqual(plain(a), plain(b)) }),
 }
 

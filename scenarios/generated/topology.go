@@ -200,6 +200,10 @@ func (d *draft) images() map[string]format.Image {
 			set()
 		}
 	}
+	if d.number(0, 5) == 5 {
+		image.Exec = []format.ExecAnswer{{Command: "status *", Pod: "*-0", Stdout: "$HOSTNAME", Stderr: "late", ExitCode: 1, Takes: seconds(1)}}
+		image.HTTP = []format.HTTPAnswer{{Port: 8008, Method: "GET", Path: "/role", Pod: "*-0", Status: 503, Body: "none", ContentType: "text/plain", Takes: seconds(1)}}
+	}
 	return map[string]format.Image{pick(d, "app:2", "app:*", "app:1"): image}
 }
 
