@@ -84,7 +84,7 @@ func (c *census) find(name string) (*workload, error) {
 	switch {
 	case name != "":
 	case len(c.applied) == 0:
-		return nil, errors.New("the manifests add or change no workload: name one, as in deployment/NAMESPACE/NAME")
+		return nil, errors.New("the manifests add or change no workload of a built-in kind: name one, as in deployment/NAMESPACE/NAME")
 	case len(c.applied) > 1:
 		return nil, fmt.Errorf("the manifests have %d workloads: name one of %s", len(c.applied), format.Abridge(c.applied))
 	default:

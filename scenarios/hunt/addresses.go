@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -27,8 +26,8 @@ const isReady = "!has(p.metadata.deletionTimestamp) && p.status.conditions.exist
 
 // addressesAgree is what must be true of a Service's addresses: each ready pod is in one of its EndpointSlices, and nothing else is there
 // as ready. Endpoints are left out, since v1.36 does not repair them once 15 attempts in three minutes have failed (kubernetes 126578).
-const addressesAgree = `PODS.all(p, !(READY) || SLICES.filter(s, s.endpoints.exists(e, e.conditions.ready && e.targetRef.uid == p.metadata.uid)).size() == 1) &&
-SLICES.all(s, s.endpoints.all(e, !e.conditions.ready || PODS.exists(p, READY && p.metadata.uid == e.targetRef.uid)))`
+const addressesAgree = `[PODS].all(pods, pods.all(p, !(READY) || SLICES.filter(s, s.endpoints.exists(e, e.conditions.ready && e.targetRef.uid == p.metadata.uid)).size() == 1) &&
+SLICES.all(s, s.endpoints.all(e, !e.conditions.ready || pods.exists(p, READY && p.metadata.uid == e.targetRef.uid))))`
 
 // findServices has a step for each Service with pods, which waits at the end until its addresses are right. Nothing else would notice:
 // an application has its pods all the same.
@@ -38,8 +37,9 @@ func (g *Ground) findServices(c *cluster.Cluster) {
 		if s.Namespace == "kube-system" || len(s.Spec.Selector) == 0 || s.Spec.PublishNotReadyAddresses || len(s.Spec.IPFamilies) != 1 {
 			continue
 		}
+		selector := fmt.Sprintf("get('Service', '%s').spec.selector", api.KeyOf(s)) // Controllers change it, as Argo Rollouts does.
 		expression := strings.NewReplacer(
-			"PODS", fmt.Sprintf("list('Pod', '%s', '%s')", s.Namespace, labels.SelectorFromSet(s.Spec.Selector)),
+			"PODS", fmt.Sprintf("list('Pod', '%s', %s.map(k, k + '=' + %[2]s[k]).join(','))", s.Namespace, selector),
 			"SLICES", fmt.Sprintf("list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s')", s.Namespace, s.Name),
 			"READY", isReady, "\n", " ",
 		).Replace(addressesAgree)
