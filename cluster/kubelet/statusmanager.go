@@ -231,7 +231,7 @@ func (m *statusManager) compareAndPatch(e *statusEntry, version uint64, pod *cor
 		return
 	}
 	merged := podstatus.Merge(pod, &pod.Status, &e.status, k.mayRun(e.uid) && !k.bugs.endsEarly, k.wall())
-	if equality.Semantic.DeepEqual(&pod.Status, &merged) {
+	if api.Equal(&pod.Status, &merged) && api.Same(&pod.Status, &merged) { // Most differ, which their encodings show fastest.
 		m.sent(e, version, pod)
 		return
 	}
@@ -338,7 +338,7 @@ func patchSize(a, b *corev1.PodStatus) int {
 	if !equality.Semantic.DeepEqual(a.ContainerStatuses, b.ContainerStatuses) {
 		size += patchContainer * len(b.ContainerStatuses)
 	}
-	if !equality.Semantic.DeepEqual(a.InitContainerStatuses, b.InitContainerStatuses) {
+	if len(b.InitContainerStatuses) > 0 && !equality.Semantic.DeepEqual(a.InitContainerStatuses, b.InitContainerStatuses) {
 		size += patchContainer * len(b.InitContainerStatuses)
 	}
 	if a.PodIP != b.PodIP || a.HostIP != b.HostIP {

@@ -54,7 +54,7 @@ func withHints(s *discoveryv1.EndpointSlice, zones, nodes bool) (*discoveryv1.En
 			continue // Endpoints that get no traffic are left as they are.
 		}
 		want := hintsOf(e, zones, nodes)
-		if equality.Semantic.DeepEqual(e.Hints, want) {
+		if e.Hints == want || equality.Semantic.DeepEqual(e.Hints, want) {
 			continue
 		}
 		if !changed {
