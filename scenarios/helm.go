@@ -69,7 +69,7 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 	charts := &manifests.Charts{Scenario: s, Helm: render, Run: manifestRunner(cluster), Read: func(path string) ([]byte, error) { return read(s, path) }}
 	charts.Run.Minor = minorOf(s)
 	var steps, background []format.Step
-	lastOf := map[string]string{}
+	lastOf, expanded := map[string]string{}, 0
 	for i, step := range s.Spec.Steps {
 		step.After.Step = cmp.Or(lastOf[step.After.Step], step.After.Step)
 		if _, ok := step.Do.(Helm); !ok {
@@ -77,18 +77,20 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 			continue
 		}
 		step.Name = cmp.Or(step.Name, fmt.Sprint("helm-", i+1))
-		own, beside, err := expandChart(charts, step, slices.Concat(steps, background))
+		own, beside, err := expandChart(charts, step, slices.Concat(steps, background), expanded)
 		if err != nil {
 			return &format.Error{File: s.File, Line: step.Line, Field: fmt.Sprintf("spec.steps[%d].helm", i), What: err.Error(), Cause: err}
 		}
 		steps, background, lastOf[step.Name] = append(steps, own...), append(background, beside...), own[len(own)-1].Name
+		expanded = len(steps)
 	}
 	s.Spec.Steps = slices.Concat(steps, background)
 	s.Source = format.Encode(s)
 	return nil
 }
 
-func expandChart(charts *manifests.Charts, step format.Step, earlier []format.Step) (own, beside []format.Step, err error) {
+// expandChart expands one step. Those of earlier from the index since follow the last helm step.
+func expandChart(charts *manifests.Charts, step format.Step, earlier []format.Step, since int) (own, beside []format.Step, err error) {
 	if step.MayFail || step.Disturbance || step.Undoes != "" {
 		return nil, nil, errors.New("mayFail, disturbance and undoes are not valid with helm")
 	}
@@ -97,6 +99,11 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier []format.St
 	p, err := compile(&before) // Only its kinds and objects matter. Mistakes are reported for the whole scenario.
 	if p == nil {
 		return nil, nil, err
+	}
+	for _, m := range p.addOns.manifests {
+		if slices.Index(p.steps, p.addOns.steps[m.Object()]) >= since {
+			charts.Wrote(m)
+		}
 	}
 	if own, beside, err = charts.Steps(manifests.ChartStep(step.Do.(Helm)), p.resources, p.addOns.manifests); err != nil {
 		return nil, nil, err

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
@@ -32,10 +31,12 @@ func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.
 		Sources: map[string]string{}, Skip: m.gitOps.skipped,
 		Checkout: sync.OnceValues(func() (string, []string) { return findCheckout(a.ctx, m.origins()[0]) }),
 		Render: func(c scenarios.GitOpsChart) ([]byte, error) {
-			key := inputs.Key{Kind: inputs.Chart, Name: fmt.Sprintf("%s %x", c.Path, sha256.Sum256(fmt.Appendf(nil, "%q", c)))}
-			r, err := inputs.Derive(key, func() (sourceChart, error) { return renderSourceChart(a, c) })
-			*notes = append(*notes, r.Notes...)
-			return []byte(r.Manifests), err
+			result, err := renderShipped(a.ctx, sourceRelease(c))
+			if err != nil {
+				return nil, err
+			}
+			*notes = append(*notes, chartNotes(a, result)...)
+			return []byte(result.Manifests), nil
 		},
 	}
 	for _, value := range m.gitOps.folders {
@@ -48,19 +49,15 @@ func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.
 	return o, nil
 }
 
-type sourceChart struct {
-	Manifests string
-	Notes     []reports.Note
-}
-
-func renderSourceChart(a *app, c scenarios.GitOpsChart) (chart sourceChart, err error) {
-	result, err := helm.Render(a.ctx, helm.Release{
+func sourceRelease(c scenarios.GitOpsChart) helm.Release {
+	r := helm.Release{
 		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: c.KubeVersion, APIVersions: c.APIVersions,
-	})
-	if err != nil {
-		return chart, err
+		Objects: c.Objects, Placeholders: true,
 	}
-	return sourceChart{result.Manifests, chartNotes(a, result)}, nil
+	if c.Upgrade {
+		r.Installed = []string{c.Release}
+	}
+	return r
 }
 
 // findCheckout asks git for the root of the checkout that has a path, and for its remote URLs, from which it removes credentials.

@@ -228,7 +228,7 @@ func adviseManifests(a *app, path string, err error) error {
 const (
 	codeValuesNotChecked reports.Code = "values-not-checked"
 	codeChartNotKept     reports.Code = "chart-not-kept"
-	codeNotAsUpgrade     reports.Code = "rendered-as-installation"
+	codeNoLookup         reports.Code = "rendered-without-lookup"
 )
 
 // setDeployment gives the options what the flags say about the chart and about pruning.
@@ -244,6 +244,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 		result, err := renderShipped(a.ctx, helm.Release{
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
+			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders,
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err
@@ -280,11 +281,12 @@ func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
 			Message: "the chart's values were not validated, because " + result.RemoteSchema + " refers to a URL and nothing is downloaded",
 		})
 	}
-	if result.NotAsUpgrade {
-		notes = append(notes, reports.Note{
-			Kind: reports.Assumed, Code: codeNotAsUpgrade,
-			Message: "the chart's templates refuse the upgrade, assumed to be because lookup finds nothing here; they were rendered without .Release.IsUpgrade",
-		})
+	if result.NoLookup {
+		message := "helm failed with what is known about the cluster's objects, so " + result.Release + " was rendered as if lookup found nothing"
+		if result.NotAsUpgrade {
+			message += ", and without .Release.IsUpgrade"
+		}
+		notes = append(notes, reports.Note{Kind: reports.Assumed, Code: codeNoLookup, Subject: result.Release, Message: message})
 	}
 	if result.NotKept != nil {
 		notes = append(notes, reports.Note{

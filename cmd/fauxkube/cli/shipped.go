@@ -70,7 +70,7 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 	type rendered struct {
 		Manifests, RemoteSchema, NotKept, Release string
 		Major, RecordBytes                        int
-		NotAsUpgrade, NoValues                    bool
+		NoLookup, NotAsUpgrade, NoValues          bool
 	}
 	request, err := json.Marshal(r)
 	if err != nil {
@@ -86,12 +86,12 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 		if warnings = result.Warnings; result.NotKept != nil {
 			kept.NotKept = result.NotKept.Error()
 		}
-		kept.Manifests, kept.RemoteSchema, kept.NoValues = result.Manifests, result.RemoteSchema, result.NoValues
+		kept.Manifests, kept.RemoteSchema, kept.NoValues, kept.NoLookup = result.Manifests, result.RemoteSchema, result.NoValues, result.NoLookup
 		kept.Release, kept.Major, kept.RecordBytes, kept.NotAsUpgrade = result.Release, result.Major, result.RecordBytes, result.NotAsUpgrade
 		return kept, nil
 	})
 	result := &helm.Result{
-		Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema, NoValues: kept.NoValues,
+		Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema, NoValues: kept.NoValues, NoLookup: kept.NoLookup,
 		Release: kept.Release, Major: kept.Major, RecordBytes: kept.RecordBytes, NotAsUpgrade: kept.NotAsUpgrade,
 	}
 	if kept.NotKept != "" {

@@ -20,6 +20,7 @@ import (
 type Baseline struct {
 	byUID map[types.UID]api.Object
 	byRef objects
+	all   []api.Object
 	// broken are the objects that did not work.
 	broken map[types.UID]bool
 	// ready counts the ready pods of each topmost controller that lacked a pod or had a broken one.
@@ -32,9 +33,9 @@ type Baseline struct {
 func Of(m *twin.Model, more []api.Object) *Baseline {
 	b := &Baseline{
 		byUID: make(map[types.UID]api.Object, len(m.Objects)), byRef: make(map[reports.Ref]api.Object, len(m.Objects)),
-		broken: map[types.UID]bool{}, ready: map[types.UID]int32{},
+		broken: map[types.UID]bool{}, ready: map[types.UID]int32{}, all: slices.Concat(m.Objects, more),
 	}
-	for _, o := range slices.Concat(m.Objects, more) {
+	for _, o := range b.all {
 		b.byUID[o.GetUID()], b.byRef[refs.Of(o)] = o, o
 	}
 	for _, entry := range m.Broken {
@@ -89,6 +90,9 @@ func (b *Baseline) Named(ref reports.Ref) api.Object {
 	}
 	return b.byRef[ref]
 }
+
+// Objects returns a new list of the imported objects.
+func (b *Baseline) Objects() []api.Object { return slices.Clone(b.all) }
 
 // NamespacesOf returns the namespaces that have an imported object with the kind and the name of another, sorted.
 func (b *Baseline) NamespacesOf(ref reports.Ref) (namespaces []string) {

@@ -15,6 +15,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
@@ -42,6 +43,9 @@ type Chart struct {
 	Flags       []string
 	APIVersions []string
 	KubeVersion string
+	// Upgrade says that the cluster has the release, and Objects are those of a dump for the function lookup. Argo CD uses neither.
+	Upgrade bool
+	Objects []api.Object
 }
 
 // Environment is what a run adds to the options.
@@ -54,6 +58,9 @@ type Environment struct {
 	KubeVersion string
 	// Exists reports whether the cluster already has an object.
 	Exists func(reports.Ref) bool
+	// Stored are the objects of the cluster, and Releases its Helm releases as namespace/name.
+	Stored   []api.Object
+	Releases []string
 	// Inactive are kinds that are not followed.
 	Inactive []string
 	Note     func(...reports.Note)
@@ -73,6 +80,8 @@ type Unit struct {
 	// A unit of Flux is ready when all its objects are if Wait is set, and otherwise when those of HealthChecks are.
 	Wait         bool
 	HealthChecks []Reference
+	// Upgraded is the entry of Environment.Releases that a HelmRelease upgrades, or empty.
+	Upgraded string
 	// Install and Upgrade are those of a HelmRelease.
 	Install, Upgrade HelmAction
 	Timeout          time.Duration

@@ -76,6 +76,10 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		sum := sha256.Sum256([]byte(c.Release))
 		c.Release = fmt.Sprintf("%.40s-%x", c.Release, sum[:6])
 	}
+	action, key := u.Install, c.Namespace+"/"+c.Release
+	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key); c.Upgrade {
+		action, u.Upgraded = u.Upgrade, key
+	}
 	t, err := f.findChart(u, &spec, &c)
 	if err != nil {
 		return nil, err
@@ -85,7 +89,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 			return nil, err
 		}
 	}
-	if c.Values = append(c.Values, encode(spec.Values)); spec.Install.DisableSchemaValidation {
+	if c.Values = append(c.Values, encode(spec.Values)); action.DisableSchemaValidation {
 		c.Flags = append(c.Flags, "--skip-schema-validation")
 	}
 	if !f.lastTry && slices.ContainsFunc(f.units, func(other *Unit) bool {

@@ -163,7 +163,7 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 		return err
 	}
 	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
-	s.Spec.Steps = slices.Concat(s.Spec.Steps, steps, in.chart.adoptData(run))
+	s.Spec.Steps = slices.Concat(s.Spec.Steps, steps, in.adoptData(run))
 	return err
 }
 

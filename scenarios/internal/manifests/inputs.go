@@ -81,6 +81,7 @@ type reader struct {
 	// target is the cluster that a chart is rendered for, with its releases.
 	target   *Cluster
 	releases releases
+	written  written
 	roots    *roots
 	units    []*gitops.Unit
 	// undefined names what is left out with a skipped source.

@@ -49,6 +49,11 @@ type ChartRequest struct {
 	Previous    map[string][][]byte
 	KubeVersion string
 	APIVersions []string
+	// Revisions counts those that earlier steps have made. Random values must not be reused between requests that differ in it.
+	Revisions int
+	// Objects are what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
+	Objects      []api.Object
+	Placeholders bool
 }
 
 // RenderedChart is the answer to a ChartRequest.
@@ -136,8 +141,10 @@ func (r *reader) render(o Options) ([]byte, error) {
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
 		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{},
+		Objects: r.written.over(r.target), Placeholders: r.target != nil,
 	}
 	for _, key := range api.SortedKeys(r.releases) {
+		request.Revisions += len(r.releases[key].revisions)
 		if known := r.releases[key]; known.namespace == request.Namespace {
 			request.Installed = append(request.Installed, known.name)
 			if n := len(known.revisions); n > 0 {
@@ -242,6 +249,14 @@ func (r *release) own(m kubectl.Manifest) (kubectl.Manifest, error) {
 	})
 }
 
+// dropped returns the objects that Helm deletes when the next revision has the wanted ones.
+func (r *release) dropped(wanted map[reports.Ref]bool) []api.Object {
+	return slices.DeleteFunc(slices.Clone(r.objects), func(o api.Object) bool {
+		policy := o.GetAnnotations()[resourcePolicy]
+		return wanted[refOf(o)] || policy == "keep" || strings.HasPrefix(policy, dump.ValueHashPrefix)
+	})
+}
+
 // replaceObjects makes objects those of the release, and finds the ones that Helm removes.
 func (r *reader) replaceObjects(path string, objects []api.Object) {
 	of, wanted := r.chart.release, map[reports.Ref]bool{}
@@ -249,12 +264,7 @@ func (r *reader) replaceObjects(path string, objects []api.Object) {
 		wanted[refOf(o)] = true
 	}
 	r.checkOwnership(path, wanted)
-	for _, old := range of.objects {
-		policy := old.GetAnnotations()[resourcePolicy]
-		if !wanted[refOf(old)] && policy != "keep" && !strings.HasPrefix(policy, dump.ValueHashPrefix) {
-			r.removed = append(r.removed, old)
-		}
-	}
+	r.removed = append(r.removed, of.dropped(wanted)...)
 	if key := api.Key(of.namespace, of.name); of.imported && len(of.revisions) == 1 {
 		r.scenario.AddNote(reports.Note{Kind: reports.Remark, Code: codeReleaseUpgraded, Subject: key, Message: "the cluster has the release " + key + ", so the chart upgrades it"})
 		if of.revisions[0].NoValues {
@@ -340,12 +350,27 @@ func releasedFields(stored, wanted api.Object) fields {
 	return nil
 }
 
+// upgraded returns the objects of the releases that are upgraded.
+func (in *inputs) upgraded() (all []kubectl.Manifest) {
+	if in.chart.operation == upgrading {
+		all = slices.Clone(in.chart.objects)
+	}
+	if in.sync != nil {
+		for _, u := range in.sync.units {
+			if u.Upgraded != "" {
+				all = append(all, in.sync.tracks[u].applied[wave{}].objects...)
+			}
+		}
+	}
+	return all
+}
+
 // adoptData returns a step that marks the releasedFields as applied, without changing them.
-func (c *chart) adoptData(run Runner) []format.Step {
+func (in *inputs) adoptData(run Runner) []format.Step {
 	var lines []string
-	for _, m := range c.objects {
+	for _, m := range in.upgraded() {
 		stored := run.Cluster.object(refOf(m.Object()))
-		if c.operation != upgrading || stored == nil {
+		if stored == nil {
 			continue
 		}
 		if applied := releasedFields(stored, m.Object()); applied != nil {

@@ -116,10 +116,10 @@ func asArgo(o metav1.Object) ([]wave, bool) {
 	return []wave{w}, false
 }
 
-// helmAction returns what Flux does with a release. It is an upgrade if the cluster has one of its namespaced objects.
+// helmAction returns what Flux does with a release. It is an upgrade if the cluster has the release or one of its namespaced objects.
 func (p *syncPlan) helmAction(u *gitops.Unit, objects []kubectl.Manifest) (gitops.HelmAction, placement) {
 	action, name := u.Install, "install"
-	if slices.ContainsFunc(objects, func(m kubectl.Manifest) bool {
+	if u.Upgraded != "" || slices.ContainsFunc(objects, func(m kubectl.Manifest) bool {
 		return m.Object().GetNamespace() != "" && p.cluster.object(refOf(m.Object())) != nil
 	}) {
 		action, name = u.Upgrade, "upgrade"
@@ -368,11 +368,10 @@ func (p *syncPlan) notes() (notes []reports.Note) {
 	add(gitops.CodeNotFollowed, "healthChecks are assumed to pass for objects that are not in the manifests", p.unchecked)
 	var names []string
 	for _, u := range p.units {
-		if p.cluster != nil && len(u.Objects) > 0 {
+		if p.cluster != nil && len(u.Objects) > 0 && u.Upgraded == "" {
 			names = append(names, u.String())
 		}
 	}
-	add(gitops.CodeNotFollowed, "objects of the cluster are updated, but not replaced, exempted from changes or, without --prune, pruned, "+
-		"and charts are rendered as for an installation", names)
+	add(gitops.CodeNotFollowed, "objects of the cluster are updated, but not replaced, exempted from changes or, without --prune, pruned", names)
 	return notes
 }

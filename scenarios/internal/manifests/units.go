@@ -64,6 +64,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
+		Stored: r.written.over(cluster), Releases: api.SortedKeys(cluster.releases()),
 	})
 	for _, u := range r.units {
 		for _, object := range u.Objects {
@@ -105,7 +106,21 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	}
 	r.sync, r.plain = p, p.distinct(r.scenario)
 	r.scenario.AddNote(p.notes()...)
+	r.removeFromReleases(cluster)
 	return nil
+}
+
+// removeFromReleases finds the objects that the upgrades of HelmReleases delete.
+func (r *reader) removeFromReleases(cluster *Cluster) {
+	installed, wanted := cluster.releases(), map[reports.Ref]bool{}
+	for _, m := range r.all() {
+		wanted[refOf(m.Object())] = true
+	}
+	for _, u := range r.units {
+		if of := installed[u.Upgraded]; of != nil && !u.Skipped {
+			r.removed = append(r.removed, of.dropped(wanted)...)
+		}
+	}
 }
 
 // decodeUnits decodes the objects of each unit.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -167,9 +168,11 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 	default:
 		data := read()
 		c.usesFiles = c.usesFiles || mentionsFiles(data)
-		c.usesLookup = c.usesLookup || bytes.Contains(data, []byte(`lookup "`))
+		c.usesLookup = c.usesLookup || lookupCall.Match(data)
 	}
 }
+
+var lookupCall = regexp.MustCompile("lookup\\s+[\"`$.(]")
 
 // deepestArchive limits archives within archives.
 const deepestArchive = 20

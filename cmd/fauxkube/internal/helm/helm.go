@@ -2,7 +2,7 @@
 // (util/helm/cmd.go), but it never downloads dependencies.
 //
 // Templates can draw random values, such as passwords and certificates. The result is therefore kept in the user's cache folder,
-// and used again while chart, values, arguments and helm stay the same. A command that is repeated gets the same objects.
+// and used again while chart, values, arguments, helm and the objects for lookup stay the same. A repeated command gets the same objects.
 package helm
 
 import (
@@ -17,7 +17,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -40,6 +42,11 @@ type Release struct {
 	Installed []string
 	// Previous has their values, which are used if Values set nothing (reuseValues in Helm's pkg/action).
 	Previous map[string][][]byte
+	// Revisions counts those that earlier steps have made, so that each step draws its own random values.
+	Revisions int
+	// Objects are what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
+	Objects      []api.Object `json:"-"`
+	Placeholders bool
 	// Files, if not nil, has the files of Chart and Values, and helm reads no others.
 	Files    map[string][]byte
 	confined bool
@@ -57,8 +64,9 @@ type Result struct {
 	NoValues bool `json:"-"`
 	// RecordBytes estimates the size of Helm's Secret for a large release.
 	RecordBytes int `json:"-"`
-	// NotAsUpgrade says that an upgrade had to be rendered as an installation. Warnings has the reason.
-	NotAsUpgrade bool `json:"-"`
+	// NoLookup says that the chart had to be rendered without Objects, and NotAsUpgrade also as an installation. Warnings has the reason.
+	NoLookup     bool `json:"noLookup,omitempty"`
+	NotAsUpgrade bool `json:"notAsUpgrade,omitempty"`
 	// RemoteSchema names a schema of values that refers to a URL. If there is one, the values were not validated.
 	RemoteSchema string `json:"-"`
 	// NotKept says why the result could not be kept, or is nil.
@@ -102,19 +110,19 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	render := func() (*Result, error) {
-		arguments := r.arguments(c)
-		// The key begins with the version of Result.
-		key := sha256.Sum256(fmt.Appendf(c.digest(values), "2 %q %d %d %q %q", program, info.Size(), info.ModTime().UnixNano(), arguments, values))
-		return kept(fmt.Sprintf("%x", key), func() (*Result, error) { return r.run(ctx, program, c, arguments, values) })
+	t := &template{program: program, chart: c, values: values, major: sync.OnceValue(func() int { return majorVersion(ctx, program) })}
+	if !c.usesLookup {
+		r.Objects = nil
 	}
-	result, err := render()
-	if refusal := err; refusal != nil && c.usesLookup && slices.Contains(r.Installed, r.Name) {
-		r.Installed = nil // Many charts refuse an upgrade unless lookup finds their passwords.
-		if result, err = render(); err == nil {
-			result.NotAsUpgrade, result.Warnings = true, refusal.Error()
+	// The key begins with the version of Result.
+	key := sha256.Sum256(fmt.Appendf(c.digest(values), "3 %q %d %d %q %q %d %x",
+		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(r.Objects)))
+	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) {
+		if len(r.Objects) > 0 {
+			return t.runWithLookup(ctx, r)
 		}
-	}
+		return t.run(ctx, r, nil)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -153,15 +161,24 @@ func (r Release) arguments(c *chart) []string {
 	return append(arguments, "--include-crds")
 }
 
-// run runs helm. It gets private copies of the values, since a pipe can be read only once.
-func (r Release) run(ctx context.Context, program string, c *chart, arguments []string, values [][]byte) (*Result, error) {
+// template is helm template for a chart and its values.
+type template struct {
+	program string
+	major   func() int
+	chart   *chart
+	values  [][]byte
+}
+
+// run runs helm with further environment variables. It gets private copies of the values, since a pipe can be read only once.
+func (t *template) run(ctx context.Context, r Release, variables []string) (*Result, error) {
+	c, arguments := t.chart, r.arguments(t.chart)
 	folder, err := os.MkdirTemp("", "fauxkube-values-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(folder) }()
 	var names []string
-	for i, data := range values {
+	for i, data := range t.values {
 		path := filepath.Join(folder, strconv.Itoa(i)+".yaml")
 		if err := os.WriteFile(path, data, privateFile); err != nil {
 			return nil, err
@@ -169,8 +186,8 @@ func (r Release) run(ctx context.Context, program string, c *chart, arguments []
 		arguments, names = append(arguments, "--values", path), append(names, path, r.Values[i])
 	}
 	var out, said bytes.Buffer
-	command := offline(ctx, program, append([]string{"template", c.path}, arguments...)...)
-	command.Stdout, command.Stderr = &out, &said
+	command := offline(ctx, t.program, append([]string{"template", c.path}, arguments...)...)
+	command.Stdout, command.Stderr, command.Env = &out, &said, append(command.Env, variables...)
 	err = command.Run()
 	message := strings.TrimSpace(strings.NewReplacer(append(names, "--debug flag", "helm template --debug")...).Replace(said.String()))
 	switch {
@@ -184,5 +201,5 @@ func (r Release) run(ctx context.Context, program string, c *chart, arguments []
 	case out.Len() > format.MaxFileBytes:
 		return nil, &format.Error{File: r.Chart, What: fmt.Sprintf("the rendered chart is larger than %d MiB, which is the most that is read", format.MaxFileBytes>>20)}
 	}
-	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message, Release: r.Name, Major: majorVersion(ctx, program)}, ctx.Err()
+	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message, Release: r.Name, Major: t.major()}, ctx.Err()
 }

@@ -23,10 +23,13 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// offline returns a command of helm that knows no cluster.
+// offline returns a command of helm that knows none of the user's clusters.
 func offline(ctx context.Context, program string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, program, arguments...)
-	command.Env, command.WaitDelay = append(os.Environ(), "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false"), time.Second
+	inherited := slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return strings.HasPrefix(variable, "HELM_KUBE") || strings.HasPrefix(variable, "KUBERNETES_") || strings.HasPrefix(variable, "HELM_DRIVER")
+	})
+	command.Env, command.WaitDelay = append(inherited, "KUBECONFIG="+os.DevNull, "HELM_DEBUG=false"), time.Second
 	return command
 }
 

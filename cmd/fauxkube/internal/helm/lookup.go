@@ -1,0 +1,99 @@
+package helm
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// These are parts of helm's messages.
+var (
+	unknownKind  = regexp.MustCompile(`no matches for kind "([^"]+)" in version "([^"]+)"`)
+	crdsInDryRun = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
+)
+
+// templateRefuses begins the message of the functions fail and required.
+const templateRefuses = "execution error at ("
+
+// runWithLookup renders a chart whose templates read the cluster. If that fails for a reason that the real cluster may not have, it
+// renders the chart without a cluster, and then as an installation: many charts refuse an upgrade unless they find their passwords.
+func (t *template) runWithLookup(ctx context.Context, r Release) (*Result, error) {
+	server := newLookupServer(r)
+	result, failure := t.runAgainst(ctx, r, server)
+	if failure != nil && unknownKind.MatchString(failure.Error()) { // Helm 4 needs each kind that it has rendered. The run checks them later.
+		extended := r
+		for _, match := range unknownKind.FindAllStringSubmatch(failure.Error(), -1) {
+			extended.APIVersions = append(slices.Clip(extended.APIVersions), match[2]+"/"+match[1])
+		}
+		server = newLookupServer(extended)
+		result, failure = t.runAgainst(ctx, r, server)
+	}
+	if failure == nil || strings.Contains(failure.Error(), templateRefuses) && !server.unsure.Load() {
+		return result, failure
+	}
+	result, err := t.run(ctx, r, nil)
+	notAsUpgrade := err != nil && slices.Contains(r.Installed, r.Name)
+	if notAsUpgrade {
+		r.Installed = nil
+		result, err = t.run(ctx, r, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	result.NoLookup, result.NotAsUpgrade, result.Warnings = true, notAsUpgrade, failure.Error()
+	return result, nil
+}
+
+// runAgainst runs helm with a server on the loopback interface. The server has Secrets, so its paths begin with a random word that only
+// a private file contains.
+func (t *template) runAgainst(ctx context.Context, r Release, s *lookupServer) (*Result, error) {
+	folder, err := os.MkdirTemp("", "fauxkube-lookup-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(folder) }()
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	prefix := "/" + rand.Text()
+	server := &http.Server{Handler: http.StripPrefix(prefix, s.handler()), ReadHeaderTimeout: time.Minute}
+	go func() { _ = server.Serve(listener) }()
+	defer func() { _ = server.Close() }()
+
+	kubeconfig := filepath.Join(folder, "kubeconfig")
+	text := fmt.Appendf(nil, "apiVersion: v1\nkind: Config\ncurrent-context: c\ncontexts: [{name: c, context: {cluster: c}}]\n"+
+		"clusters: [{name: c, cluster: {server: 'http://%s%s'}}]\n", listener.Addr(), prefix)
+	if err := os.WriteFile(kubeconfig, text, privateFile); err != nil {
+		return nil, err
+	}
+	r.Flags = append(slices.Clip(r.Flags), "--dry-run=server", "--disable-openapi-validation", "--qps=1000", "--kubeconfig", kubeconfig)
+	if t.major() >= 4 {
+		r.Flags = append(r.Flags, "--take-ownership") // The run checks ownership, for all versions of helm.
+	}
+	result, err := t.run(ctx, r, []string{"KUBECACHEDIR=" + folder})
+	if err == nil {
+		result.Warnings = strings.TrimSpace(crdsInDryRun.ReplaceAllString(result.Warnings, ""))
+	}
+	return result, err
+}
+
+func digestOf(objects []api.Object) []byte {
+	sum := sha256.New()
+	for _, o := range objects {
+		data, _ := api.Encode(o) // A template that reads the object gets the error.
+		sum.Write(data)
+	}
+	return sum.Sum(nil)
+}
