@@ -45,15 +45,17 @@ var unsimulatedKinds = slices.Concat(
 	would("Amazon VPC CNI", filters, group{"vpcresources.k8s.aws", "v1beta1", "SecurityGroupPolicy", ""}),
 	would(traefik, routes,
 		group{"traefik.io", "v1alpha1", "IngressRoute IngressRouteTCP IngressRouteUDP MiddlewareTCP TraefikService ServersTransport ServersTransportTCP TLSStore", ""},
-		group{"traefik.containo.us", "v1alpha1", "IngressRoute IngressRouteTCP IngressRouteUDP Middleware TraefikService ServersTransport TLSOption TLSStore", ""}),
+		group{"traefik.containo.us", "v1alpha1", "IngressRoute IngressRouteTCP IngressRouteUDP Middleware MiddlewareTCP TraefikService ServersTransport TLSOption TLSStore", ""}),
 	would("OpenShift's router", routes, group{"route.openshift.io", "v1", "Route", ""}),
 	would("Contour", routes, group{"projectcontour.io", "v1", "HTTPProxy TLSCertificateDelegation", ""}),
-	would("Kong", routes, group{"configuration.konghq.com", "v1", "KongPlugin KongConsumer", "KongClusterPlugin"}),
+	would("Kong", routes,
+		group{"configuration.konghq.com", "v1", "KongPlugin KongConsumer KongIngress", "KongClusterPlugin"},
+		group{"configuration.konghq.com", "v1beta1", "KongUpstreamPolicy", ""}),
 	would("Envoy Gateway", routes, group{"gateway.envoyproxy.io", "v1alpha1",
 		"Backend EnvoyPatchPolicy EnvoyExtensionPolicy BackendTrafficPolicy ClientTrafficPolicy SecurityPolicy EnvoyProxy HTTPRouteFilter", ""}),
 	would("Kyverno", admits,
 		group{"kyverno.io", "v1 v2beta1", "Policy", "ClusterPolicy"},
-		group{"kyverno.io", "v2 v2beta1", "PolicyException CleanupPolicy", "ClusterCleanupPolicy"},
+		group{"kyverno.io", "v2 v2beta1 v2alpha1", "PolicyException CleanupPolicy", "ClusterCleanupPolicy"},
 		group{"policies.kyverno.io", "v1 v1beta1 v1alpha1", "PolicyException", "ValidatingPolicy MutatingPolicy GeneratingPolicy ImageValidatingPolicy DeletingPolicy"},
 		group{"policies.kyverno.io", "v1 v1beta1",
 			"NamespacedValidatingPolicy NamespacedMutatingPolicy NamespacedGeneratingPolicy NamespacedImageValidatingPolicy NamespacedDeletingPolicy", ""}),
@@ -66,7 +68,9 @@ var unsimulatedKinds = slices.Concat(
 		group{"elbv2.k8s.aws", "v1beta1 v1alpha1", "TargetGroupBinding", ""},
 		group{"elbv2.k8s.aws", "v1beta1", "ALBTargetControlConfig", "IngressClassParams"},
 		group{"gateway.k8s.aws", "v1 v1beta1", "ListenerRuleConfiguration LoadBalancerConfiguration TargetGroupConfiguration", ""}),
-	would(gke, balances, group{"networking.gke.io", "v1", "HealthCheckPolicy GCPBackendPolicy GCPGatewayPolicy ServiceAttachment", ""}),
+	would(gke, balances,
+		group{"networking.gke.io", "v1", "HealthCheckPolicy GCPBackendPolicy GCPGatewayPolicy", ""},
+		group{"networking.gke.io", "v1 v1beta1", "ServiceAttachment", ""}),
 	would("Azure's ALB Controller", balances, group{"alb.networking.azure.io", "v1", "ApplicationLoadBalancer HealthCheckPolicy IngressExtension RoutePolicy", ""}),
 	would("MetalLB", balances,
 		group{"metallb.io", "v1beta1", "IPAddressPool L2Advertisement BGPAdvertisement", ""},
@@ -104,7 +108,8 @@ func would(addOn Name, effect string, groups ...group) (kinds []Kind) {
 
 func plural(group, singular string) string {
 	switch {
-	case group == ConstraintGroup, group == "mutations.gatekeeper.sh", strings.HasSuffix(singular, "params"):
+	case group == ConstraintGroup, group == "mutations.gatekeeper.sh", strings.HasSuffix(singular, "params"),
+		group == "alb.networking.azure.io" && singular != "routepolicy":
 		return singular
 	case strings.HasSuffix(singular, "s"):
 		return singular + "es"

@@ -34,7 +34,7 @@ var drivers = map[string]Traits{
 	"ebs.csi.aws.com":                 {sharesDevices: true},
 	"disk.csi.azure.com":              {sharesDevices: true},
 	"cinder.csi.openstack.org":        {sharesDevices: true},
-	"diskplugin.csi.alibabacloud.com": {sharesDevices: true},
+	"diskplugin.csi.alibabacloud.com": {sharesDevices: true, sharesReading: true},
 	"pd.csi.storage.gke.io":           {sharesDevices: true, sharesReading: true},
 	"csi.vsphere.vmware.com":          {sharesFiles: true},
 	"local-path.rancher.io":           {WithoutAttach: true, Reach: OnNode},
