@@ -88,7 +88,7 @@ var hostTimes = regexp.MustCompile(strings.Join([]string{
 	`(runs?|simulated) in (\d+ shards?|[\d.hm]+ ?m?s)`,
 	`[\d,]+ events a second`,
 	`"(host_ns|\w+_ns_per_decision)": ?[\d.]+`,
-	`(default|bin-packing)(( | \| |</td><td[^>]*>)\d+\.\d){2}( | \| |</td><td[^>]*>)2[ <]`, // A row of the host's CPU time per decision.
+	`(default|bin-packing)(( | \| |</td><td[^>]*>)[\d,]+(\.\d+)?){2}( | \| |</td><td[^>]*>)2[ <]`, // A row of the host's CPU time per decision.
 	`"host": \{[^}]*\}`,
 	` time="[\d.]+"`,
 }, "|"))
