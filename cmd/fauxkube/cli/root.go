@@ -9,7 +9,7 @@ import (
 
 const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock, with machines, disks
 and a network that can fail. One seed decides everything, so every run can be repeated exactly.
-To get started, see fauxkube help tutorial.
+To get started, see fauxkube help tutorial. --kubernetes-version chooses from v1.32 to v1.38.
 
 Exit status: 0 everything held; 1 something did not hold or never became ready; 2 bad files or
 flags; 3 a bug of Fauxkube; 130 interrupted.`
