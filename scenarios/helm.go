@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
 )
@@ -126,6 +128,17 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier []format.St
 		beside[i].Name, beside[i].HasAt = step.Name+": "+beside[i].Name, beside[i].Manifest == "" // The waits begin at once.
 	}
 	return own, beside, nil
+}
+
+// obsoleteIn returns a test for the objects that an upgrade or --prune deletes.
+func obsoleteIn(s *Scenario) func(api.Object) bool {
+	var lines []string
+	for _, step := range s.Spec.Steps {
+		if kubectl, ok := step.Do.(Kubectl); ok && strings.HasSuffix(step.Name, manifests.RemovalStep) {
+			lines = append(lines, kubectl.Commands...)
+		}
+	}
+	return func(o api.Object) bool { return len(lines) > 0 && slices.Contains(lines, manifests.RemovalOf(o)) }
 }
 
 // manifestCluster returns the dump that a scenario begins with, or nil.

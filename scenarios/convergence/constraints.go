@@ -34,7 +34,7 @@ func podsOf(o api.Object) (map[string]string, *corev1.PodSpec) {
 
 // remember keeps the labels of a workload that is deleted.
 func (s *selectors) remember(deleted api.Object) {
-	if own, spec := podsOf(deleted); spec != nil {
+	if own, spec := podsOf(deleted); spec != nil && (s.isObsolete == nil || !s.isObsolete(deleted)) {
 		s.gone[deleted.GetNamespace()+" "+labels.Set(own).String()] = labels.Set(own)
 	}
 }

@@ -30,6 +30,10 @@ type Inactive struct {
 	touches        touches
 }
 
+// SetObsolete says which workloads are deleted because a new version of the manifests lacks them. What selects only their pods has no
+// effect, as it would have none on a new cluster.
+func (i *Inactive) SetObsolete(is func(api.Object) bool) { i.isObsolete = is }
+
 // inactive are the findings about the objects of one kind. The last one contains all objects beyond namedOfAKind.
 type inactive []reports.Finding
 
@@ -65,7 +69,7 @@ func objectName(r *api.Resource, o api.Object) string {
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
 func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
 	i := &Inactive{cluster: c, traffic: c.Topology().Traffic}
-	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}, c}
+	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}, nil, c}
 	return i
 }
 

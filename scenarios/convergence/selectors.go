@@ -40,6 +40,8 @@ type selectors struct {
 	skipped []string
 	// gone are the labels of the pods of workloads that were deleted, by namespace and labels.
 	gone map[string]labels.Set
+	// isObsolete, if not nil, reports whether a deleted workload is kept out of gone.
+	isObsolete func(api.Object) bool
 	// running knows the ports of built programs.
 	running *cluster.Cluster
 }

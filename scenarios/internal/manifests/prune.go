@@ -126,6 +126,14 @@ func targetOf(o api.Object) string {
 	return layout.Command(words...)
 }
 
+// RemovalStep ends the name of a step that deletes objects for an upgrade or for --prune.
+const RemovalStep = "remove what the manifests lack"
+
+// RemovalOf returns the command with which that step deletes an object.
+func RemovalOf(o api.Object) string {
+	return "delete " + targetOf(o) + " --ignore-not-found --wait=false"
+}
+
 // remove adds a step that deletes objects in the background, and a note that names them.
 func (i *installer) remove(objects []api.Object) {
 	if len(objects) == 0 {
@@ -134,11 +142,11 @@ func (i *installer) remove(objects []api.Object) {
 	note := reports.Note{Kind: reports.Remark, Code: codeObjectsRemoved}
 	var lines, names []string
 	for _, o := range objects {
-		lines = append(lines, "delete "+targetOf(o)+" --ignore-not-found --wait=false")
+		lines = append(lines, RemovalOf(o))
 		note.Objects, names = append(note.Objects, refOf(o)), append(names, titleOf(o))
 	}
 	note.Subject = format.Abridge(names)
 	note.Message = "removed, because the manifests no longer have them: " + note.Subject
 	i.scenario.AddNote(note)
-	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: "remove", Do: i.run.Kubectl(lines...)})
+	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: RemovalStep, Do: i.run.Kubectl(lines...)})
 }
