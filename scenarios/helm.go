@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 type (
@@ -71,7 +73,7 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 	charts := &manifests.Charts{Scenario: s, Helm: render, Run: manifestRunner(cluster), Read: func(path string) ([]byte, error) { return read(s, path) }}
 	charts.Run.Minor = minorOf(s)
 	var steps, background []format.Step
-	lastOf, expanded := map[string]string{}, 0
+	lastOf := map[string]string{}
 	for i, step := range s.Spec.Steps {
 		step.After.Step = cmp.Or(lastOf[step.After.Step], step.After.Step)
 		if _, ok := step.Do.(Helm); !ok {
@@ -79,35 +81,30 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 			continue
 		}
 		step.Name = cmp.Or(step.Name, fmt.Sprint("helm-", i+1))
-		own, beside, err := expandChart(charts, step, slices.Concat(steps, background), expanded)
+		own, beside, err := expandChart(charts, step, steps, background)
 		if err != nil {
 			return &format.Error{File: s.File, Line: step.Line, Field: fmt.Sprintf("spec.steps[%d].helm", i), What: err.Error(), Cause: err}
 		}
 		steps, background, lastOf[step.Name] = append(steps, own...), append(background, beside...), own[len(own)-1].Name
-		expanded = len(steps)
 	}
 	s.Spec.Steps = slices.Concat(steps, background)
 	s.Source = format.Encode(s)
 	return nil
 }
 
-// expandChart expands one step. Those of earlier from the index since follow the last helm step.
-func expandChart(charts *manifests.Charts, step format.Step, earlier []format.Step, since int) (own, beside []format.Step, err error) {
+func expandChart(charts *manifests.Charts, step format.Step, earlier, background []format.Step) (own, beside []format.Step, err error) {
 	if step.MayFail || step.Disturbance || step.Undoes != "" {
 		return nil, nil, errors.New("mayFail, disturbance and undoes are not valid with helm")
 	}
 	before := *charts.Scenario
-	before.Spec.Steps, before.Spec.Expect = earlier, nil
+	standIn := format.Step{Name: step.Name, At: step.At, HasAt: step.HasAt, After: step.After, Do: Kubectl{format.Commands{"get namespaces"}}}
+	before.Spec.Steps, before.Spec.Expect, before.Spec.Measure = slices.Concat(earlier, []format.Step{standIn}, background), nil, nil
 	p, err := compile(&before) // Only its kinds and objects matter. Mistakes are reported for the whole scenario.
 	if p == nil {
 		return nil, nil, err
 	}
-	for _, m := range p.addOns.manifests {
-		if slices.Index(p.steps, p.addOns.steps[m.Object()]) >= since {
-			charts.Wrote(m)
-		}
-	}
-	if own, beside, err = charts.Steps(manifests.ChartStep(step.Do.(Helm)), p.resources, p.addOns.manifests); err != nil {
+	lookup := func(ctx context.Context) ([]api.Object, error) { return objectsBefore(ctx, &before, step.Name) }
+	if own, beside, err = charts.Steps(manifests.ChartStep(step.Do.(Helm)), p.resources, p.addOns.manifests, lookup); err != nil {
 		return nil, nil, err
 	}
 	for i := range own {
@@ -128,6 +125,29 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier []format.St
 		beside[i].Name, beside[i].HasAt = step.Name+": "+beside[i].Name, beside[i].Manifest == "" // The waits begin at once.
 	}
 	return own, beside, nil
+}
+
+// objectsBefore returns the objects that exist when a step begins, with seed 1. It leaves out new claims, volumes and Services: charts
+// copy their volume names and addresses, which other seeds assign differently.
+func objectsBefore(ctx context.Context, s *Scenario, step string) (all []api.Object, err error) {
+	e, err := Start(s, Options{Seed: 1})
+	if err != nil {
+		return nil, err
+	}
+	defer e.Close()
+	if err := e.RunUntil(ctx, beforeStep(e.byID[step], step)); err != nil {
+		return nil, err
+	}
+	store, from := e.cluster.Store(), e.plan.imported
+	for _, r := range store.Resources() {
+		isAssigned := r == api.PersistentVolumeClaims || r == api.PersistentVolumes || r == api.Services
+		for _, o := range store.List(r, "", nil) {
+			if !isAssigned || from != nil && from.baseline.Named(refs.Of(o)) != nil {
+				all = append(all, o)
+			}
+		}
+	}
+	return all, nil
 }
 
 // obsoleteIn returns a test for the objects that an upgrade or --prune deletes.

@@ -7,6 +7,7 @@ package gitops
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -43,9 +44,9 @@ type Chart struct {
 	Flags       []string
 	APIVersions []string
 	KubeVersion string
-	// Upgrade says that the cluster has the release, and Objects are those of a dump for the function lookup. Argo CD uses neither.
+	// Upgrade says that the cluster has the release, and Objects, if not nil, returns what lookup finds. Argo CD uses neither.
 	Upgrade bool
-	Objects []api.Object
+	Objects func(context.Context) ([]api.Object, error)
 }
 
 // Environment is what a run adds to the options.
@@ -58,8 +59,8 @@ type Environment struct {
 	KubeVersion string
 	// Exists reports whether the cluster already has an object.
 	Exists func(reports.Ref) bool
-	// Stored are the objects of the cluster, and Releases its Helm releases as namespace/name.
-	Stored   []api.Object
+	// Stored, if not nil, returns the objects of the cluster. Releases are its Helm releases as namespace/name.
+	Stored   func(context.Context) ([]api.Object, error)
 	Releases []string
 	// Inactive are kinds that are not followed.
 	Inactive []string

@@ -121,6 +121,7 @@ func (r *reader) readChart(o Options) {
 		r.problems = append(r.problems, err)
 	} else {
 		r.decodeChart(o.Chart, data)
+		r.noteHashes(o.Chart, data)
 	}
 }
 

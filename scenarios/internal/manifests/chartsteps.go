@@ -34,16 +34,12 @@ type Charts struct {
 
 	releases       releases
 	hooks          []hook
-	written        written
 	generatedNames int
 }
 
-// Wrote records an object that another step has written since the last helm step.
-func (c *Charts) Wrote(m kubectl.Manifest) { c.written.apply([]kubectl.Manifest{m}) }
-
 // Steps returns the steps for a helm step, and those that run beside all others. resources and earlier are the kinds and objects
 // of the steps before it.
-func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.Manifest) (steps, beside []format.Step, err error) {
+func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.Manifest, lookup Lookup) (steps, beside []format.Step, err error) {
 	if c.releases == nil {
 		c.releases = c.Run.Cluster.releases()
 	}
@@ -54,7 +50,7 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	}
 	o := Options{Chart: cmp.Or(step.Chart, step.Release), Namespace: cmp.Or(step.Namespace, "default")}
 	o.Helm = func(request ChartRequest) (RenderedChart, error) { return c.render(step, request) }
-	r := &reader{scenario: s, resources: resources, namespace: o.Namespace, target: c.Run.Cluster, releases: c.releases, written: c.written}
+	r := &reader{scenario: s, resources: resources, namespace: o.Namespace, target: c.Run.Cluster, releases: c.releases, lookup: lookup}
 	r.generatedNames, r.chart.earlier = c.generatedNames, c.hooks
 	if step.Rollback {
 		r.rollBack(api.Key(o.Namespace, step.Release))
@@ -67,7 +63,6 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	if len(r.chart.objects) == 0 {
 		return nil, nil, errors.New("the chart has no object that is served")
 	}
-	c.written.deploy(&r.inputs)
 	c.generatedNames, c.hooks = r.generatedNames, slices.Concat(c.hooks, r.chart.before, r.chart.after)
 	if err := r.prepareCluster(s, c.Run); err != nil {
 		return nil, nil, err

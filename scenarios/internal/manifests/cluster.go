@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -162,9 +163,20 @@ func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
 	if err := in.matchHashes(s, c); err != nil {
 		return err
 	}
+	secrets := &installer{scenario: s, run: run, created: map[string]bool{}}
+	secrets.add("correct assumed secrets", c.assumedWithOtherType(slices.Concat(in.plain, in.chart.objects)), "delete -f -", "apply -f -")
 	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
 	s.Spec.Steps = slices.Concat(s.Spec.Steps, steps, in.adoptData(run))
-	return err
+	return errors.Join(secrets.err, err)
+}
+
+// assumedWithOtherType returns the Secrets that the dump lacks, and whose type the twin has guessed wrong. A type cannot be changed.
+func (c *Cluster) assumedWithOtherType(objects []kubectl.Manifest) []kubectl.Manifest {
+	typeOf := func(o api.Object) corev1.SecretType { return cmp.Or(o.(*corev1.Secret).Type, corev1.SecretTypeOpaque) }
+	return slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
+		stored := c.object(refOf(m.Object()))
+		return m.Resource() != api.Secrets || stored == nil || slices.Contains(c.secrets, refOf(stored)) || typeOf(stored) == typeOf(m.Object())
+	})
 }
 
 // matchNotes says which objects are new, and where that is probably not meant: the workloads of the cluster are then not tested.

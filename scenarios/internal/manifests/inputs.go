@@ -81,16 +81,17 @@ type reader struct {
 	// target is the cluster that a chart is rendered for, with its releases.
 	target   *Cluster
 	releases releases
-	written  written
-	roots    *roots
-	units    []*gitops.Unit
+	// lookup may be nil.
+	lookup Lookup
+	roots  *roots
+	units  []*gitops.Unit
 	// undefined names what is left out with a skipped source.
 	undefined []string
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
 func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
-	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster}
+	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster, lookup: cluster.lookup()}
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}

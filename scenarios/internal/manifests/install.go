@@ -81,7 +81,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	}
 	i.add("apply", objects, lines...)
 	i.addSkipped(in.skipped, o)
-	i.remove(in.removed)
+	i.remove("", in.removed)
 	i.runHooks(in.chart.postEvent(), in.chart.after)
 	return i.err
 }

@@ -1,76 +1,39 @@
 package manifests
 
 import (
-	"slices"
-
-	corev1 "k8s.io/api/core/v1"
+	"context"
+	"errors"
+	"regexp"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// written is what the steps of a scenario have done to objects so far, as far as their manifests show. A deleted object is nil.
-type written struct {
-	order  []reports.Ref
-	latest map[reports.Ref]api.Object
+const codeHashLookedUp reports.Code = "lookup-read-hash"
+
+// Lookup returns the objects that the function lookup of a template finds. That can take long, so only charts that need them ask.
+type Lookup = func(context.Context) ([]api.Object, error)
+
+// lookup returns nil if there is no dump.
+func (c *Cluster) lookup() Lookup {
+	if c == nil {
+		return nil
+	}
+	return func(context.Context) ([]api.Object, error) { return c.Baseline.Objects(), nil }
 }
 
-func (w *written) set(ref reports.Ref, o api.Object) {
-	if w.latest == nil {
-		w.latest = map[reports.Ref]api.Object{}
-	}
-	if _, known := w.latest[ref]; !known {
-		w.order = append(w.order, ref)
-	}
-	w.latest[ref] = o
-}
+var valueHash = regexp.MustCompile(dump.ValueHashPrefix + `[0-9a-f]{16}\b`)
 
-func (w *written) apply(objects []kubectl.Manifest) {
-	for _, m := range objects {
-		w.set(refOf(m.Object()), asStored(m.Object()))
+// noteHashes warns if templates have copied a hash of the dump. If the result has errors, it names that as a possible cause.
+func (r *reader) noteHashes(path string, rendered []byte) {
+	if r.target == nil || !r.target.Hashed || !valueHash.Match(rendered) {
+		return
 	}
-}
-
-// deploy records a helm step.
-func (w *written) deploy(in *inputs) {
-	hooks := slices.Concat(in.chart.before, in.chart.after)
-	w.apply(slices.Concat(objectsOf(hooks), in.chart.objects))
-	for _, h := range hooks {
-		if h.isDeleted(hookSucceeded) {
-			w.set(refOf(h.Object()), nil)
-		}
+	const text = "the chart uses a value of the cluster that import has replaced with a hash; set it in the values, or use a dump from kubectl get"
+	r.scenario.AddNote(reports.Note{Kind: reports.Assumed, Code: codeHashLookedUp, Subject: path, Message: path + ": " + text})
+	if errors.Join(r.problems...) != nil {
+		r.problems = append(r.problems, &format.Error{File: path, What: text})
 	}
-	for _, o := range in.removed {
-		w.set(refOf(o), nil)
-	}
-}
-
-// over returns the objects that the function lookup of a template finds in a cluster after these steps.
-func (w *written) over(c *Cluster) (all []api.Object) {
-	if c != nil {
-		all = slices.DeleteFunc(c.Baseline.Objects(), func(o api.Object) bool { _, changed := w.latest[refOf(o)]; return changed })
-	}
-	for _, ref := range w.order {
-		if o := w.latest[ref]; o != nil {
-			all = append(all, o)
-		}
-	}
-	return all
-}
-
-// asStored moves the stringData of a Secret into its data.
-func asStored(o api.Object) api.Object {
-	secret, ok := o.(*corev1.Secret)
-	if !ok || len(secret.StringData) == 0 {
-		return o
-	}
-	stored := secret.DeepCopy()
-	if stored.StringData = nil; stored.Data == nil {
-		stored.Data = map[string][]byte{}
-	}
-	for _, key := range api.SortedKeys(secret.StringData) {
-		stored.Data[key] = []byte(secret.StringData[key])
-	}
-	return stored
 }

@@ -26,6 +26,7 @@ type Deployed struct {
 	Version string
 	// unowned are the objects that no controller has made.
 	unowned []reports.Ref
+	secrets []reports.Ref
 	defined []*apiextensionsv1.CustomResourceDefinition
 }
 
@@ -33,6 +34,9 @@ type Deployed struct {
 func DeployedIn(d *dump.Dump) Deployed {
 	result := Deployed{Version: d.ServerVersion}
 	for _, o := range d.Objects {
+		if _, ok := o.(*corev1.Secret); ok {
+			result.secrets = append(result.secrets, refOf(o))
+		}
 		if definition, ok := o.(*apiextensionsv1.CustomResourceDefinition); ok {
 			result.defined = append(result.defined, definition)
 		} else if len(o.GetOwnerReferences()) == 0 {
@@ -135,7 +139,7 @@ func RemovalOf(o api.Object) string {
 }
 
 // remove adds a step that deletes objects in the background, and a note that names them.
-func (i *installer) remove(objects []api.Object) {
+func (i *installer) remove(prefix string, objects []api.Object) {
 	if len(objects) == 0 {
 		return
 	}
@@ -148,5 +152,5 @@ func (i *installer) remove(objects []api.Object) {
 	note.Subject = format.Abridge(names)
 	note.Message = "removed, because the manifests no longer have them: " + note.Subject
 	i.scenario.AddNote(note)
-	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: RemovalStep, Do: i.run.Kubectl(lines...)})
+	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: prefix + RemovalStep, Do: i.run.Kubectl(lines...)})
 }

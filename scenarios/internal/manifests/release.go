@@ -51,8 +51,8 @@ type ChartRequest struct {
 	APIVersions []string
 	// Revisions counts those that earlier steps have made. Random values must not be reused between requests that differ in it.
 	Revisions int
-	// Objects are what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
-	Objects      []api.Object
+	// Objects, if not nil, returns what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
+	Objects      Lookup
 	Placeholders bool
 }
 
@@ -141,7 +141,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
 		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{},
-		Objects: r.written.over(r.target), Placeholders: r.target != nil,
+		Objects: r.lookup, Placeholders: r.target != nil,
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		request.Revisions += len(r.releases[key].revisions)

@@ -47,8 +47,10 @@ type task struct {
 	name           string
 	unit           *gitops.Unit
 	objects, hooks []kubectl.Manifest
-	after          []*task
-	done           bool
+	// removed are deleted after the objects are applied.
+	removed []api.Object
+	after   []*task
+	done    bool
 }
 
 // track is the tasks of a unit, which follow each other.
@@ -134,6 +136,19 @@ func (p *syncPlan) helmAction(u *gitops.Unit, objects []kubectl.Manifest) (gitop
 		}
 		weight, _ := strconv.Atoi(o.GetAnnotations()["helm.sh/hook-weight"])
 		return hookWaves(events, map[string]int{"pre-" + name: preSync, "post-" + name: postSync}, wave{number: weight, name: o.GetName()}), true
+	}
+}
+
+// planRemovals finds the objects that the upgrades of HelmReleases delete, which happens before they wait.
+func (p *syncPlan) planRemovals(all []kubectl.Manifest) {
+	installed, wanted := p.cluster.releases(), map[reports.Ref]bool{}
+	for _, m := range all {
+		wanted[refOf(m.Object())] = true
+	}
+	for _, u := range p.units {
+		if of := installed[u.Upgraded]; of != nil && !u.Skipped {
+			p.tracks[u].applied[wave{}].removed = of.dropped(wanted)
+		}
 	}
 }
 

@@ -84,7 +84,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	steps[y.lastApply].Name, s.Spec.Steps = "apply", steps[:y.lastApply+1]
 	y.addSkipped(in.skipped, o) // It adds to the last step.
 	s.Spec.Steps = steps
-	y.remove(in.removed)
+	y.remove("", in.removed)
 	return y.err
 }
 
@@ -158,6 +158,7 @@ func (y *syncer) do(t *task) {
 		y.applyNamespaces(t, slices.DeleteFunc(slices.Clone(t.hooks), y.exists))
 	case applyObjects:
 		y.apply(t)
+		y.remove(t.name+": ", t.removed)
 	case deleteHooks:
 		y.command(t.name, t.hooks, "delete --ignore-not-found -f -")
 	case awaitHealth:

@@ -64,7 +64,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
-		Stored: r.written.over(cluster), Releases: api.SortedKeys(cluster.releases()),
+		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()),
 	})
 	for _, u := range r.units {
 		for _, object := range u.Objects {
@@ -106,21 +106,8 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	}
 	r.sync, r.plain = p, p.distinct(r.scenario)
 	r.scenario.AddNote(p.notes()...)
-	r.removeFromReleases(cluster)
+	p.planRemovals(r.all())
 	return nil
-}
-
-// removeFromReleases finds the objects that the upgrades of HelmReleases delete.
-func (r *reader) removeFromReleases(cluster *Cluster) {
-	installed, wanted := cluster.releases(), map[reports.Ref]bool{}
-	for _, m := range r.all() {
-		wanted[refOf(m.Object())] = true
-	}
-	for _, u := range r.units {
-		if of := installed[u.Upgraded]; of != nil && !u.Skipped {
-			r.removed = append(r.removed, of.dropped(wanted)...)
-		}
-	}
 }
 
 // decodeUnits decodes the objects of each unit.
@@ -129,14 +116,16 @@ func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Ma
 	all := map[*gitops.Unit][]kubectl.Manifest{}
 	for _, u := range units {
 		r.namespace = u.Target
+		var text []byte
 		for _, object := range u.Objects {
 			file, generated := object.Text()
 			decoded := r.decode(file, false, generated)
 			if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
 				r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
 			}
-			all[u] = append(all[u], decoded...)
+			all[u], text = append(all[u], decoded...), append(text, file.Data...)
 		}
+		r.noteHashes(u.String(), text)
 	}
 	if len(r.undefined) > 0 {
 		r.scenario.AddNote(reports.Note{

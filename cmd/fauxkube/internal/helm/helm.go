@@ -44,8 +44,8 @@ type Release struct {
 	Previous map[string][][]byte
 	// Revisions counts those that earlier steps have made, so that each step draws its own random values.
 	Revisions int
-	// Objects are what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
-	Objects      []api.Object `json:"-"`
+	// Objects, if not nil, returns what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
+	Objects      func(context.Context) ([]api.Object, error) `json:"-"`
 	Placeholders bool
 	// Files, if not nil, has the files of Chart and Values, and helm reads no others.
 	Files    map[string][]byte
@@ -111,14 +111,15 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		return nil, err
 	}
 	t := &template{program: program, chart: c, values: values, major: sync.OnceValue(func() int { return majorVersion(ctx, program) })}
-	if !c.usesLookup {
-		r.Objects = nil
+	looksUp := c.usesLookup && r.Objects != nil
+	if looksUp {
+		t.objects, t.noObjects = r.Objects(ctx)
 	}
 	// The key begins with the version of Result.
 	key := sha256.Sum256(fmt.Appendf(c.digest(values), "3 %q %d %d %q %q %d %x",
-		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(r.Objects)))
+		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(t.objects)))
 	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) {
-		if len(r.Objects) > 0 {
+		if looksUp {
 			return t.runWithLookup(ctx, r)
 		}
 		return t.run(ctx, r, nil)
@@ -167,6 +168,9 @@ type template struct {
 	major   func() int
 	chart   *chart
 	values  [][]byte
+	// objects are for lookup, unless noObjects says why they are unknown.
+	objects   []api.Object
+	noObjects error
 }
 
 // run runs helm with further environment variables. It gets private copies of the values, since a pipe can be read only once.
@@ -194,6 +198,9 @@ func (t *template) run(ctx context.Context, r Release, variables []string) (*Res
 	case err != nil && message == "":
 		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + err.Error(), Cause: err}
 	case err != nil:
+		if c.usesLookup && variables == nil && templateFails.MatchString(message) {
+			message += "\nIf this is about an existing object: lookup finds only those of --cluster and of a scenario's earlier steps."
+		}
 		if c.lacksDependencies() {
 			message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first."
 		}

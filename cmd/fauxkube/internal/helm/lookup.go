@@ -19,29 +19,35 @@ import (
 
 // These are parts of helm's messages.
 var (
-	unknownKind  = regexp.MustCompile(`no matches for kind "([^"]+)" in version "([^"]+)"`)
-	crdsInDryRun = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
+	unknownKind   = regexp.MustCompile(`no matches for kind "([^"]+)" in version "([^"]+)"`)
+	templateFails = regexp.MustCompile(`execution error at \(|executing ".*" at <`)
+	crdsInDryRun  = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
 )
 
-// templateRefuses begins the message of the functions fail and required.
-const templateRefuses = "execution error at ("
-
 // runWithLookup renders a chart whose templates read the cluster. If that fails for a reason that the real cluster may not have, it
-// renders the chart without a cluster, and then as an installation: many charts refuse an upgrade unless they find their passwords.
+// renders the chart without a cluster.
 func (t *template) runWithLookup(ctx context.Context, r Release) (*Result, error) {
-	server := newLookupServer(r)
+	if t.noObjects != nil {
+		return t.runWithoutLookup(ctx, r, t.noObjects)
+	}
+	server := newLookupServer(r, t.objects)
 	result, failure := t.runAgainst(ctx, r, server)
 	if failure != nil && unknownKind.MatchString(failure.Error()) { // Helm 4 needs each kind that it has rendered. The run checks them later.
 		extended := r
 		for _, match := range unknownKind.FindAllStringSubmatch(failure.Error(), -1) {
 			extended.APIVersions = append(slices.Clip(extended.APIVersions), match[2]+"/"+match[1])
 		}
-		server = newLookupServer(extended)
+		server = newLookupServer(extended, t.objects)
 		result, failure = t.runAgainst(ctx, r, server)
 	}
-	if failure == nil || strings.Contains(failure.Error(), templateRefuses) && !server.unsure.Load() {
+	if failure == nil || templateFails.MatchString(failure.Error()) && !server.unsure.Load() {
 		return result, failure
 	}
+	return t.runWithoutLookup(ctx, r, failure)
+}
+
+// runWithoutLookup also tries an installation: many charts refuse an upgrade unless they find their passwords.
+func (t *template) runWithoutLookup(ctx context.Context, r Release, failure error) (*Result, error) {
 	result, err := t.run(ctx, r, nil)
 	notAsUpgrade := err != nil && slices.Contains(r.Installed, r.Name)
 	if notAsUpgrade {

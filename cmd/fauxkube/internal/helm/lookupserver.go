@@ -21,12 +21,12 @@ type lookupServer struct {
 	kinds        map[string][]string
 	objects      []api.Object
 	placeholders bool
-	// unsure says that a read found nothing, or placeholders. The real cluster may answer differently.
+	// unsure says that a read found placeholders, or nothing of a kind that the real cluster may have more of.
 	unsure atomic.Bool
 }
 
-func newLookupServer(r Release) *lookupServer {
-	s := &lookupServer{kubeVersion: r.KubeVersion, kinds: map[string][]string{}, objects: r.Objects, placeholders: r.Placeholders}
+func newLookupServer(r Release, objects []api.Object) *lookupServer {
+	s := &lookupServer{kubeVersion: r.KubeVersion, kinds: map[string][]string{}, objects: objects, placeholders: r.Placeholders}
 	for _, entry := range r.APIVersions {
 		i := strings.LastIndex(entry, "/")
 		if kind := entry[i+1:]; i > 0 && kind != strings.ToLower(kind) && !slices.Contains(s.kinds[entry[:i]], kind) {
@@ -109,7 +109,8 @@ func (s *lookupServer) read(w http.ResponseWriter, r *http.Request) {
 			found[api.KeyOf(o)] = o
 		}
 	}
-	if len(found) == 0 || s.placeholders && (kind == "secret" || kind == "configmap") {
+	isWorkload := group == "apps" || group == "batch"
+	if len(found) == 0 && !isWorkload || s.placeholders && (kind == "secret" || kind == "configmap") {
 		s.unsure.Store(true)
 	}
 	list := objectList{TypeMeta: metav1.TypeMeta{APIVersion: apiVersionOf(r), Kind: "List"}, Items: []json.RawMessage{}}

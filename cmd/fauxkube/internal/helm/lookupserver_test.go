@@ -16,10 +16,10 @@ import (
 func TestLookupServer(t *testing.T) {
 	release := Release{
 		KubeVersion: "v1.34.3-eks-1", APIVersions: []string{"apps/v1", "apps/v1/Deployment", "v1", "v1/Node", "v1/Secret", "v1/Service"}, Placeholders: true,
-		Objects: []api.Object{
-			&corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "b", Name: "web"}}, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "db"}},
-			&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "db"}}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "host"}},
-		},
+	}
+	objects := []api.Object{
+		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "b", Name: "web"}}, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "db"}},
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "db"}}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "host"}},
 	}
 	for _, c := range []struct {
 		path, want string
@@ -35,9 +35,9 @@ func TestLookupServer(t *testing.T) {
 		{"/api/v1/namespaces/a/service/web", `^404`, true},
 		{"/api/v1/namespaces/a/node/host", `"kind":"Node"`, false},
 		{"/api/v1/namespaces/a/secret/db", `"kind":"Secret"`, true},
-		{"/apis/apps/v1/deployment", `"items":\[\]`, true},
+		{"/apis/apps/v1/deployment", `"items":\[\]`, false},
 	} {
-		s, answer := newLookupServer(release), httptest.NewRecorder()
+		s, answer := newLookupServer(release, objects), httptest.NewRecorder()
 		s.handler().ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil))
 		if !regexp.MustCompile(c.want).Match(answer.Body.Bytes()) || s.unsure.Load() != c.unsure {
 			t.Errorf("%s: got %s, unsure %v; want %s, unsure %v", c.path, answer.Body, s.unsure.Load(), c.want, c.unsure)
