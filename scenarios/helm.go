@@ -13,7 +13,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 type (
@@ -125,29 +124,6 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 		beside[i].Name, beside[i].HasAt = step.Name+": "+beside[i].Name, beside[i].Manifest == "" // The waits begin at once.
 	}
 	return own, beside, nil
-}
-
-// objectsBefore returns the objects that exist when a step begins, with seed 1. It leaves out new claims, volumes and Services: charts
-// copy their volume names and addresses, which other seeds assign differently.
-func objectsBefore(ctx context.Context, s *Scenario, step string) (all []api.Object, err error) {
-	e, err := Start(s, Options{Seed: 1})
-	if err != nil {
-		return nil, err
-	}
-	defer e.Close()
-	if err := e.RunUntil(ctx, beforeStep(e.byID[step], step)); err != nil {
-		return nil, err
-	}
-	store, from := e.cluster.Store(), e.plan.imported
-	for _, r := range store.Resources() {
-		isAssigned := r == api.PersistentVolumeClaims || r == api.PersistentVolumes || r == api.Services
-		for _, o := range store.List(r, "", nil) {
-			if !isAssigned || from != nil && from.baseline.Named(refs.Of(o)) != nil {
-				all = append(all, o)
-			}
-		}
-	}
-	return all, nil
 }
 
 // obsoleteIn returns a test for the objects that an upgrade or --prune deletes.

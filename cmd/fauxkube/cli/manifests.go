@@ -282,7 +282,7 @@ func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
 		})
 	}
 	if result.NoLookup {
-		message := "helm failed with what is known about the cluster's objects, so " + result.Release + " was rendered as if lookup found nothing"
+		message := "too little is known about the cluster's objects, so " + result.Release + " was rendered as if lookup found nothing"
 		if result.NotAsUpgrade {
 			message += ", and without .Release.IsUpgrade"
 		}

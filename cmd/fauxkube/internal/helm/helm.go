@@ -116,8 +116,8 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		t.objects, t.noObjects = r.Objects(ctx)
 	}
 	// The key begins with the version of Result.
-	key := sha256.Sum256(fmt.Appendf(c.digest(values), "3 %q %d %d %q %q %d %x",
-		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(t.objects)))
+	key := sha256.Sum256(fmt.Appendf(c.digest(values), "3 %q %d %d %q %q %d %x %v",
+		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(t.objects), t.noObjects))
 	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) {
 		if looksUp {
 			return t.runWithLookup(ctx, r)

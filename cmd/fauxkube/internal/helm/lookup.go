@@ -20,7 +20,7 @@ import (
 // These are parts of helm's messages.
 var (
 	unknownKind   = regexp.MustCompile(`no matches for kind "([^"]+)" in version "([^"]+)"`)
-	templateFails = regexp.MustCompile(`execution error at \(|executing ".*" at <`)
+	templateFails = regexp.MustCompile(`execution error at \(|executing ".*" at <|YAML parse error on `)
 	crdsInDryRun  = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
 )
 
@@ -28,7 +28,7 @@ var (
 // renders the chart without a cluster.
 func (t *template) runWithLookup(ctx context.Context, r Release) (*Result, error) {
 	if t.noObjects != nil {
-		return t.runWithoutLookup(ctx, r, t.noObjects)
+		return t.runWithoutLookup(ctx, r, fmt.Errorf("the chart uses lookup, which needs the earlier steps: %w", t.noObjects))
 	}
 	server := newLookupServer(r, t.objects)
 	result, failure := t.runAgainst(ctx, r, server)
@@ -55,7 +55,7 @@ func (t *template) runWithoutLookup(ctx context.Context, r Release, failure erro
 		result, err = t.run(ctx, r, nil)
 	}
 	if err != nil {
-		return nil, err
+		return nil, failure
 	}
 	result.NoLookup, result.NotAsUpgrade, result.Warnings = true, notAsUpgrade, failure.Error()
 	return result, nil

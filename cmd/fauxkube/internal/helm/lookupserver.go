@@ -109,8 +109,9 @@ func (s *lookupServer) read(w http.ResponseWriter, r *http.Request) {
 			found[api.KeyOf(o)] = o
 		}
 	}
-	isWorkload := group == "apps" || group == "batch"
-	if len(found) == 0 && !isWorkload || s.placeholders && (kind == "secret" || kind == "configmap") {
+	isData := kind == "secret" || kind == "configmap"
+	allKnown := isData || kind == "service" || group == "apps" || group == "batch"
+	if len(found) == 0 && !allKnown || isData && s.placeholders {
 		s.unsure.Store(true)
 	}
 	list := objectList{TypeMeta: metav1.TypeMeta{APIVersion: apiVersionOf(r), Kind: "List"}, Items: []json.RawMessage{}}

@@ -30,11 +30,12 @@ func TestLookupServer(t *testing.T) {
 		{"/apis/apps/v1", `"name":"deployment"`, false},
 		{"/apis/apps/v2", `^404`, false},
 		{"/api/v1/service", `"db".*"web"`, false},
-		{"/api/v1/service/db", `^404`, true},
+		{"/api/v1/service/db", `^404`, false},
 		{"/api/v1/namespaces/a/service/db", `"kind":"Service"`, false},
-		{"/api/v1/namespaces/a/service/web", `^404`, true},
+		{"/api/v1/namespaces/a/service/web", `^404`, false},
 		{"/api/v1/namespaces/a/node/host", `"kind":"Node"`, false},
 		{"/api/v1/namespaces/a/secret/db", `"kind":"Secret"`, true},
+		{"/api/v1/node/other", `^404`, true},
 		{"/apis/apps/v1/deployment", `"items":\[\]`, false},
 	} {
 		s, answer := newLookupServer(release, objects), httptest.NewRecorder()
