@@ -53,7 +53,7 @@ spec:
     within: 30s
     outsideFaults: {stopAtFirst: true}
   - name: most requests fail, also those of others
-    finally: requests('spike').successRate < 0.5 && requests('bystander').successRate < 0.5
+    finally: requests('spike').failed > 5000 && requests('bystander').failed > 50 # of 10,000 and 100
     outsideFaults: {}
   - name: "with ndots: 2, none does"
     finally: requests('same-spike').failed == 0
