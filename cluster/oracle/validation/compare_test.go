@@ -53,6 +53,10 @@ func (c *comparison) try(w write, origin ...any) answer {
 	return want
 }
 
+// mostOrders is how often upstream is asked again if it refuses a StatefulSet with other errors. ValidateStatefulSetSpec numbers the volumes
+// of claim templates in the order of a map, so it has several answers, and ours must be one of them.
+const mostOrders = 20
+
 func (c *comparison) compare(w write, want answer, origin ...any) {
 	if c.writes++; want.object == nil {
 		c.refused++
@@ -61,6 +65,9 @@ func (c *comparison) compare(w write, want answer, origin ...any) {
 	got := c.kind.ours(c.entry, w)
 	if !bytes.Equal(before, encoded(w.object, w.old)) {
 		c.t.Fatalf("%s modified a shared object: %v", w.verb(), origin)
+	}
+	for i := 0; i < mostOrders && c.kind.resource == api.StatefulSets && want.err != nil && len(without(causes(want.err), causes(got.err))) > 0; i++ {
+		want = c.kind.upstream(w)
 	}
 	c.differences(got, want, func(what, details string) { c.note(what, details, w.verb(), origin) })
 }
