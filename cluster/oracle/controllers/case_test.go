@@ -34,6 +34,9 @@ type scenario struct {
 	quiet time.Duration
 	// slack is how much longer things may take on one side than on the other.
 	slack time.Duration
+	// period is that of a compared controller which races with a periodic one that is not compared. Successive seeds start upstream's
+	// controllers at different points of it. With one starting time, the same side would win with every seed.
+	period time.Duration
 }
 
 // object is created when the case begins. It is called "app" and is in the namespace default, unless its manifest says otherwise.
@@ -153,7 +156,7 @@ func (s *scenario) runWith(c *cluster.Cluster, replaced []string) error {
 	if len(replaced) == 0 {
 		return c.Simulation().Run(s.end())
 	}
-	if err := c.Simulation().Run(booted); err != nil {
+	if err := c.Simulation().Run(booted.Add(-s.period * time.Duration(s.seed%seeds) / seeds)); err != nil {
 		return err
 	}
 	b := newBubble(c.Simulation())
