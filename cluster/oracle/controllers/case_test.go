@@ -34,9 +34,8 @@ type scenario struct {
 	quiet time.Duration
 	// slack is how much longer things may take on one side than on the other.
 	slack time.Duration
-	// period is that of a compared controller which races with a periodic one that is not compared. Successive seeds start upstream's
-	// controllers at different points of it. With one starting time, the same side would win with every seed.
-	period time.Duration
+	// monitorsNodes gives the node lifecycle controllers of both sides the same period and phase.
+	monitorsNodes bool
 }
 
 // object is created when the case begins. It is called "app" and is in the namespace default, unless its manifest says otherwise.
@@ -131,6 +130,9 @@ func (s *scenario) simulate(replaced []string) *outcome {
 	for _, name := range s.disabled {
 		arguments.Controllers = append(arguments.Controllers, "-"+name)
 	}
+	if s.monitorsNodes {
+		arguments.NodeLifecycle.MonitorPeriod = monitorPeriod
+	}
 	if s.cloud {
 		arguments.Cloud.Provider = "external"
 	}
@@ -156,8 +158,13 @@ func (s *scenario) runWith(c *cluster.Cluster, replaced []string) error {
 	if len(replaced) == 0 {
 		return c.Simulation().Run(s.end())
 	}
-	if err := c.Simulation().Run(booted.Add(-s.period * time.Duration(s.seed%seeds) / seeds)); err != nil {
+	if err := c.Simulation().Run(booted); err != nil {
 		return err
+	}
+	if s.monitorsNodes {
+		if err := c.Simulation().Run(startOfMonitor(c)); err != nil {
+			return err
+		}
 	}
 	b := newBubble(c.Simulation())
 	stop, err := startUpstream(newDoor(b, c), replaced)

@@ -24,9 +24,10 @@ func TestNodes(t *testing.T) {
 			objects: []object{drawDeployment(t), {api.DaemonSets, `{"metadata":{"name":"app-agent"},"spec":{` + selector + `,` + template("good:1") + `}}`}},
 			steps: drawSteps(t, power("crash", (*cluster.Node).Crash), power("crash", (*cluster.Node).Crash), power("boot", (*cluster.Node).Boot), changeNode,
 				func(t *rapid.T) step { return deleteNode(drawNode(t), true) }),
-			quiet:  8 * time.Minute, // Pods stay on a silent node for 5 minutes.
-			slack:  5 * time.Second, // Nodes are looked at every 5 s, beginning when the controller starts.
-			period: 5 * time.Second,
+			quiet: 8 * time.Minute, // Pods stay on a silent node for 5 minutes.
+			slack: 5 * time.Second, // Nodes are looked at every 5 s, beginning when the controller starts.
+
+			monitorsNodes: true,
 		}
 	})
 }

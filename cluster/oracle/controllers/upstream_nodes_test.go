@@ -4,19 +4,37 @@ import (
 	"context"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/kubernetes/pkg/controller/nodelifecycle"
 	"k8s.io/kubernetes/pkg/controller/tainteviction"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // The garbage collector of pods is not compared: it imports half of kubelet.
 
+// monitorPeriod is a little longer than the default of 5 s, for two reasons. A pass takes no time in a bubble, so the tenth one after a
+// heartbeat would not be later than the grace period of 50 s, as it is in a real cluster. And each fourth pass would meet that of the pod
+// garbage collector, so that milliseconds would decide where a replacement is scheduled.
+const monitorPeriod = 5*time.Second + 20*time.Millisecond
+
+// startOfMonitor returns when upstream's controller must start to have its passes when ours has them.
+func startOfMonitor(c *cluster.Cluster) sim.Time {
+	const cacheSync = 100 * time.Millisecond
+	lease, _ := c.Store().Get(api.Leases, "kube-system/kube-controller-manager")
+	at := sim.Time(lease.(*coordinationv1.Lease).Spec.AcquireTime.Sub(c.Simulation().Start()) - cacheSync)
+	for at < booted {
+		at = at.Add(monitorPeriod)
+	}
+	return at
+}
+
 func newNodeLifecycleController(ctx context.Context, m *upstreamManager) (func(), error) {
-	// A real pass takes time, so the tenth one after a heartbeat is later than the grace period of 50 s. In a bubble it takes none, and
-	// upstream would wait for the eleventh.
-	const pass = time.Microsecond
 	core := m.typed.Core().V1()
 	c, err := nodelifecycle.NewNodeLifecycleController(ctx, m.typed.Coordination().V1().Leases(), core.Pods(), core.Nodes(), m.typed.Apps().V1().DaemonSets(),
-		m.client("node-controller"), 5*time.Second+pass, time.Minute, 50*time.Second, .1, .01, 50, .55)
+		m.client("node-controller"), monitorPeriod, time.Minute, 50*time.Second, .1, .01, 50, .55)
 	return func() { c.Run(ctx) }, err
 }
 
