@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"go/types"
-	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cmd/internal/released"
@@ -45,7 +44,7 @@ func (a *api) describe() released.Present {
 }
 
 func isPublic(o types.Object) bool {
-	return o.Exported() && !slices.Contains(strings.Split(o.Pkg().Path(), "/"), "internal")
+	return o.Exported() && !isInternal(o.Pkg().Path())
 }
 
 func (a *api) owns(o types.Object) bool {

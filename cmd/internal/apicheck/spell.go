@@ -22,10 +22,10 @@ func (a *api) qualified(o types.Object) string {
 // qualifiedName matches what qualified returns.
 var qualifiedName = regexp.MustCompile(`\b[a-z][\w-]*([./][\w-]+)*\.\w+`)
 
-// normalize replaces the name of each alias in a line by the name of its type. A line that was listed before a type moved
-// then equals today's line.
+// normalize replaces the name of each alias in a line by the name of its type, and the paths of internal packages by their present
+// ones. A line that was listed before a type moved then equals today's line.
 func (a *api) normalize(line string) string {
-	return qualifiedName.ReplaceAllStringFunc(line, func(name string) string {
+	return qualifiedName.ReplaceAllStringFunc(withPresentPaths(line), func(name string) string {
 		if actual, ok := a.actual[name]; ok {
 			return actual
 		}

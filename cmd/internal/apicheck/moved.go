@@ -1,0 +1,27 @@
+package main
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// moved has the present path of each internal package that a released list names by another. Users cannot import such a package, so
+// it can move. The members of its types stay a part of the API, and are checked at the new path.
+var moved = map[string]string{
+}
+
+// packagePath matches a path before a colon, at the start of a line, or before a dot and a name.
+var packagePath = regexp.MustCompile(`\b[a-z][\w-]*(/[\w-]+)+`)
+
+// withPresentPaths replaces the paths of the moved packages in a line. A public package is never replaced.
+func withPresentPaths(line string) string {
+	return packagePath.ReplaceAllStringFunc(line, func(path string) string {
+		if present, ok := moved[path]; ok && isInternal(path) {
+			return present
+		}
+		return path
+	})
+}
+
+func isInternal(path string) bool { return slices.Contains(strings.Split(path, "/"), "internal") }
