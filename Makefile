@@ -16,7 +16,7 @@ CONTROLLERS = -ldflags=-checklinkname=0 ./controllers
 PACKAGES = $(shell $(GO) list ./...)
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
 # Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` at least 100.
-CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/health)
+CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record/health)
 CLUSTER_CHECKS = 10
 
 # The program has at most so many bytes, and imports none of FORBIDDEN. `make bench` limits the time that it takes to start.
@@ -87,7 +87,7 @@ CONCURRENT = $(GO) list -f '{{range .GoFiles}}"{{$$.Dir}}/{{.}}" {{end}}' ./... 
 # cgo, and so a C compiler. `make race-controllers` covers cmd/fauxkube-controllers.
 race: tools
 ifeq ($(shell $(GO) env CGO_ENABLED),1)
-	$(TEST) -race $$($(CONCURRENT) | grep -vx ./cmd/fauxkube/cli) ./scenarios/servetest ./cluster/internal/turns
+	$(TEST) -race $$($(CONCURRENT) | grep -vx ./cmd/fauxkube/cli) ./scenarios/servetest ./cluster/internal/hosting/turns
 	$(TEST) -race ./cmd/fauxkube/cli -run '^TestScripts$$/^(batch|drill)$$|^TestInterrupts$$'
 	$(TEST) -race ./scenarios -run '^(TestCancellingGivesAPartialReport|TestRunsSideBySideAreEqual)$$'
 	cd scenarios/operatortest && $(TEST) -race $$($(CONCURRENT))
@@ -177,7 +177,7 @@ conformance-controller-runtime:
 	$(GO) test -C $(CONFORMANCE)/controllerruntime -count 1 -v -tags long,$(TAGS) -timeout 1h . -keep $(CURDIR)/bin/conformance/controller-runtime
 
 # bin/fauxkube-controllers: Fauxkube with other projects' controllers. The first build takes about ten minutes of processor time.
-# cluster/internal/guest/mutexes.go says what the tag and the flag are for.
+# cluster/internal/hosting/guest/mutexes.go says what the tag and the flag are for.
 .PHONY: controllers check-controllers race-controllers lint-controllers
 controllers:
 	$(GO) build -C cmd/fauxkube-controllers -tags fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -o $(CURDIR)/bin/ .

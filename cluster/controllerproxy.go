@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/proxy"
 )
 
 type (

@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
-	"github.com/fauxkube/fauxkube/cluster/internal/proxy"
-	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/proxy"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
-	"github.com/fauxkube/fauxkube/cluster/internal/recording"
-	"github.com/fauxkube/fauxkube/cluster/internal/secondrun"
-	"github.com/fauxkube/fauxkube/cluster/internal/strict"
-	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/recording"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/secondrun"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/strict"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 )
 
 // Recording is a file with what the real controllers of a run have sent, open for one replay: see Topology.Replay.

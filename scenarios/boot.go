@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )

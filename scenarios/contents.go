@@ -4,11 +4,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/contents"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
-	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/serving"
 )
 

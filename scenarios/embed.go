@@ -7,9 +7,9 @@ import (
 	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 )
 
 // manifestFlag finds the file, folder or kustomization that a kubectl command reads.

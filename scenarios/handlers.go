@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
-	"github.com/fauxkube/fauxkube/scenarios/internal/handlers"
+	"github.com/fauxkube/fauxkube/scenarios/internal/actions/handlers"
 )
 
 // useHandlers lets Options.Webhooks answer.

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

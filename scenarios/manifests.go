@@ -5,8 +5,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/gitops"
-	"github.com/fauxkube/fauxkube/scenarios/internal/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
 // GitOpsOptions say where the sources of Argo CD and Flux are.

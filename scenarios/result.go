@@ -9,14 +9,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/coverage"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
-	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 )
 
 // report sums the run up. It is the table of contents of the result.

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 )
 
 // followSecrets collects the values of all Secrets that the store gets.

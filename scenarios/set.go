@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/edit"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/edit"
 )
 
 // codeSet is the code of a note that says what Set has changed, where the name alone does not say it.

@@ -12,9 +12,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ledger"
-	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
-	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
-	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )

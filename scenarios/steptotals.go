@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 

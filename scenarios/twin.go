@@ -13,9 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
-	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // Twin describes an imported cluster as its dump has it, without the changes of spec.cluster.importedPools other than prices. Its

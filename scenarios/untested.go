@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 

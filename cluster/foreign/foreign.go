@@ -46,8 +46,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fauxkube/fauxkube/cluster/internal/guest"
-	"github.com/fauxkube/fauxkube/cluster/internal/turns"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/guest"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 )
 
 // Controller is the program of an image.

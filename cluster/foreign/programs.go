@@ -5,7 +5,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/fauxkube/fauxkube/cluster/internal/built"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/built"
 )
 
 // BuildRequest says what Build builds.

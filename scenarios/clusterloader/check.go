@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -10,9 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
-	"github.com/fauxkube/fauxkube/scenarios/internal/alone"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/traces"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"

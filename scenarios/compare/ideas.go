@@ -14,8 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ideas"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -35,10 +35,10 @@ const (
   plugins:
     multiPoint: {enabled: [{name: GPUShare}]}
     preScore: {disabled: [{name: "*"}]}
-    score: {disabled: [{name: "*"}], enabled: [{name: ` + ideas.ScoreName + `}]}`
+    score: {disabled: [{name: "*"}], enabled: [{name: ` + userpolicy.ScoreName + `}]}`
 )
 
-// idea returns a scheduler with one plugin of package ideas. The hash becomes a comment, and so a part of the candidate's own hash.
+// idea returns a scheduler with one plugin of package userpolicy. The hash becomes a comment, and so a part of the candidate's own hash.
 func idea(about, settings, hash, plugin string, factory config.Factory) Scheduler {
 	return Scheduler{About: about, Configuration: profile(settings) + "# " + hash + "\n", Plugins: map[string]config.Factory{plugin: factory}, idea: true}
 }
@@ -49,14 +49,14 @@ func (o *Options) findExpression(file string) (*resolved, error) {
 	if err != nil {
 		return nil, fmt.Errorf("scheduler %w", err)
 	}
-	e, err := ideas.Compile(file, string(text))
+	e, err := userpolicy.Compile(file, string(text))
 	if err != nil {
 		return nil, err
 	}
 	hash := fmt.Sprintf("%x", sha256.Sum256(text))
 	s := idea("a queue order: the job with the highest value starts first", queueProfile, hash, jobqueue.Name, e.Plugin)
 	if e.Scores {
-		s = idea("a score in place of all others: the node with the highest value wins", scoreProfile, hash, ideas.ScoreName, e.Plugin)
+		s = idea("a score in place of all others: the node with the highest value wins", scoreProfile, hash, userpolicy.ScoreName, e.Plugin)
 	}
 	return s.resolve(file, o.Ties)
 }
@@ -68,7 +68,7 @@ func (o *Options) AddProgram(command string, split *batch.Split) error {
 	if err != nil || len(words) == 0 {
 		return errors.New("want a command whose quotes are closed, such as 'python3 mine.py'")
 	}
-	program := ideas.Program(words)
+	program := userpolicy.Program(words)
 	if split.Merged() == 0 {
 		if err := program.Check(); err != nil {
 			return err

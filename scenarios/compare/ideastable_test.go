@@ -12,9 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/alone"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ideas"
+	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
 )
 
 // wantStarts checks the seconds at which four jobs start under a candidate. Each job has two members, which fill the only node.
@@ -26,7 +26,7 @@ func wantStarts(t *testing.T, o Options, want ...float64) {
 	}
 	node := &corev1.Node{Status: corev1.NodeStatus{Allocatable: api.Quantities("cpu", "2", "memory", "4Gi", "pods", "10")}}
 	node.Name = "a"
-	programs := ideas.NewLauncher(t.Context(), 7)
+	programs := userpolicy.NewLauncher(t.Context(), 7)
 	defer programs.Close()
 	c := alone.Config{Nodes: []*corev1.Node{node}, Scheduler: candidate.config, Started: programs.Serve}
 	for _, j := range []struct{ submit, duration int }{{0, 100}, {1, 50}, {2, 20}, {99, 10}} {

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/traces"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ideas"
+	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -159,7 +159,7 @@ func (o *RunOptions) runCell(ctx context.Context, s Subject, c Cell) (comparison
 		defer runtime.UnlockOSThread()
 		clock = o.ThreadClock
 	}
-	programs := ideas.NewLauncher(ctx, c.Seed)
+	programs := userpolicy.NewLauncher(ctx, c.Seed)
 	defer programs.Close()
 	began := clock()
 	r, err := batch.Guard(batch.Label{Run: c.String(), Repeat: o.repeat(c), TraceName: "compare"}, func(watch func(*sim.Simulation)) (comparison.Run, error) {

@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ideas"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -217,7 +217,7 @@ func (o *Options) find(name string) (*resolved, error) {
 		return o.findExpression(name)
 	}
 	file, chosen := splitProfile(name)
-	if ideas.IsScript(file) {
+	if userpolicy.IsScript(file) {
 		return nil, fmt.Errorf("%q is a program: give its command to --scheduler-program, as in --scheduler-program 'python3 mine.py'", name)
 	}
 	if !isFile(file) {

@@ -20,7 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/traces"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )

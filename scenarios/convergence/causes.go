@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // cause says why an object is reported. The zero value means that nothing is wrong.

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

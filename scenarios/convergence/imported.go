@@ -11,9 +11,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 )
 
 // BeginWith makes the tracker accept what was wrong in an imported cluster, as long as it does not get worse.

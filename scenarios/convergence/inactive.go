@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 

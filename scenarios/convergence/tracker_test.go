@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/commits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

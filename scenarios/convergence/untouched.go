@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 )
 
 // touches records what steps do to an imported cluster. An imported object that no step has written is only a finding if a step has

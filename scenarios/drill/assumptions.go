@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/repair"
-	"github.com/fauxkube/fauxkube/scenarios/internal/upgrade"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
+	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 )
 
 // The codes of the notes about assumptions that can make a verdict wrong.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 const (

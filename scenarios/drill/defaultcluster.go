@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // enlargement is the factor by which the nodes of a tight default cluster grow. One node then holds the pods of all three, twice.

@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
 )
 
 // Fix is a change that has helped a workload in trials, and has made nothing worse.

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // hits returns the outcomes of the workloads that have lost a pod or requests, and of those that are in also.

@@ -15,10 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/repair"
-	"github.com/fauxkube/fauxkube/scenarios/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 

@@ -1,7 +1,7 @@
 package drill
 
 import (
-	"github.com/fauxkube/fauxkube/scenarios/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
 )
 
 // Operators says what operators that are not simulated do with their pods. nil stands for the built-in table.

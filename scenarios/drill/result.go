@@ -12,9 +12,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/patches"
-	"github.com/fauxkube/fauxkube/scenarios/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // Version is the version of the JSON format of a Result.

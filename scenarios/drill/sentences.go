@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // someOf names the first of some workloads.

@@ -15,9 +15,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/repair"
 )
 
 // belongsToNodes reports whether a workload's pods come and go with their nodes, as those of a DaemonSet do.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
 
 // fileReader adds the objects of one file to a collection.

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

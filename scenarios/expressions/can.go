@@ -19,7 +19,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
-	"github.com/fauxkube/fauxkube/scenarios/internal/permission"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/permission"
 )
 
 // canReads are the kinds on which the value of can depends.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

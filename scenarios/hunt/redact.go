@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/story"
-	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 )
 
 // secretsOf returns the values of the Secrets in the text of a scenario.

@@ -18,7 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 

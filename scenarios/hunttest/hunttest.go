@@ -26,7 +26,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
-	"github.com/fauxkube/fauxkube/scenarios/internal/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 )
 
 // T is a *testing.T, a *testing.B or a *rapid.T.

@@ -19,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 )
 
 // plan is a configuration as it was rendered with one source of time and random numbers.

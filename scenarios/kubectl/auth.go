@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/scenarios/internal/permission"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/permission"
 )
 
 func impersonationFlags(f *pflag.FlagSet, o *options) {

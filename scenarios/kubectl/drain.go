@@ -15,7 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/scenarios/internal/eviction"
+	"github.com/fauxkube/fauxkube/scenarios/internal/actions/eviction"
 )
 
 func (e *execution) nodes() ([]target, error) {

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 )
 
 // Counter adds up the objects and replicas that commands ask for. Its methods return an error if that is more than it allows.

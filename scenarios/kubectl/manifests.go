@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 

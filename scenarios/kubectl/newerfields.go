@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
 
 // decodeNewer decodes an object with unknown fields again, without those that the cluster's version has and our types lack.

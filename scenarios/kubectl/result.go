@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/eviction"
+	"github.com/fauxkube/fauxkube/scenarios/internal/actions/eviction"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 

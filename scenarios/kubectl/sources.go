@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 )
 
 // hasSources reports whether the command takes its objects from -f or -k.

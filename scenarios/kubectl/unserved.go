@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
 )
 
 // unserved is the cause of an error about an object whose kind is not served.

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/commits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
 )
 
 func TestStartup(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/testend"
+	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/testend"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/configs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/configs"
 )
 
 // Configuration reads the settings of a KubeletConfiguration or KubeProxyConfiguration: those of the file that it names, then

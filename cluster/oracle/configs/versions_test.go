@@ -53,7 +53,7 @@ func TestTheTableHasEveryChangeOfADefault(t *testing.T) {
 		newest = max(newest, minorOf(g.VersionedSpecs[len(g.VersionedSpecs)-1].Version))
 	}
 	rows := map[string]string{}
-	for line := range strings.Lines(read(t, "../../../scenarios/internal/versions/gates.txt")) {
+	for line := range strings.Lines(read(t, "../../../scenarios/internal/files/versions/gates.txt")) {
 		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
 			for change := range strings.SplitSeq(words[2], ",") {
 				if minorOf(change[1:]) <= newest {

@@ -58,7 +58,8 @@ func syntheticCluster(b *testing.B, nodes int, flag string) string {
 	if err != nil {
 		b.Fatal(err)
 	}
-	goCommand(b, file, "run", "./scenarios/internal/synthetic/write", "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(30*nodes), flag)
+	const writer = "./scenarios/internal/twin/synthetic/write"
+	goCommand(b, file, "run", writer, "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(30*nodes), flag)
 	if err := file.Close(); err != nil {
 		b.Fatal(err)
 	}

@@ -30,7 +30,7 @@ var hostSide = map[string]string{
 	"scenarios/serve": "answers clients over sockets and follows the real clock; package session records each request, so that the run repeats",
 	"scenarios/batch": "spreads whole simulations over the cores",
 
-	"scenarios/internal/ideas/process": "waits for a user's program while simulated time stands still",
+	"scenarios/compare/internal/userpolicy/process": "waits for a user's program while simulated time stands still",
 }
 
 type checker struct {

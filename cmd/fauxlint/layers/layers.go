@@ -1,5 +1,6 @@
 // Package layers checks the import rules: cmd -> scenarios -> {workloads, reports} -> cluster -> sim. Components of
 // the cluster share only the API: cluster/client and what lies below it. Only the API server talks to the store.
+// The groups of scenarios/internal have an order too.
 package layers
 
 import (
@@ -67,18 +68,25 @@ var components = []component{
 	{"cluster/volume", []string{"cluster/controller"}}, // The sidecars of CSI drivers are written like controllers.
 
 	// These connect real controllers.
-	{"cluster/internal/turns", nil},
-	{"cluster/internal/traceback", nil},
-	{"cluster/internal/keypair", nil},
-	{"cluster/internal/strict", nil},
-	{"cluster/internal/recording", []string{"cluster/internal/turns"}},
-	{"cluster/internal/secondrun", []string{"cluster/internal/turns"}},
-	{"cluster/internal/guest", []string{"cluster/internal/keypair", "cluster/internal/strict", "cluster/internal/traceback", "cluster/internal/turns"}},
-	{"cluster/internal/child", []string{"cluster/internal/traceback", "cluster/internal/turns"}},
-	{"cluster/internal/proxy", nil},
-	{"cluster/internal/gate", []string{"cluster/internal/proxy", "cluster/internal/turns"}},
-	{"cluster/internal/built", []string{"cluster/internal"}}, // It compiles the sources of the guest.
-	{"cluster/foreign", []string{"cluster/internal/built", "cluster/internal/guest", "cluster/internal/strict", "cluster/internal/turns"}},
+	{"cluster/internal/hosting/turns", nil},
+	{"cluster/internal/hosting/traceback", nil},
+	{"cluster/internal/hosting/keypair", nil},
+	{"cluster/internal/hosting/strict", nil},
+	{"cluster/internal/hosting/recording", []string{"cluster/internal/hosting/turns"}},
+	{"cluster/internal/hosting/secondrun", []string{"cluster/internal/hosting/turns"}},
+	{"cluster/internal/hosting/guest", []string{
+		"cluster/internal/hosting/keypair", "cluster/internal/hosting/strict", "cluster/internal/hosting/traceback",
+		"cluster/internal/hosting/turns",
+	}},
+	{"cluster/internal/hosting/child", []string{"cluster/internal/hosting/traceback", "cluster/internal/hosting/turns"}},
+	{"cluster/internal/hosting/proxy", nil},
+	{"cluster/internal/hosting/gate", []string{"cluster/internal/hosting/proxy", "cluster/internal/hosting/turns"}},
+	{"cluster/internal/hosting/built", []string{"cluster/internal/hosting"}}, // It compiles the sources of the guest.
+	{"cluster/internal/hosting", nil},
+	{"cluster/foreign", []string{
+		"cluster/internal/hosting/built", "cluster/internal/hosting/guest", "cluster/internal/hosting/strict",
+		"cluster/internal/hosting/turns",
+	}},
 
 	// These observe the components.
 	{"cluster/watchcheck", []string{"cluster/apiserver"}},
@@ -124,6 +132,9 @@ func verdict(from, to string, test bool) string {
 			}
 		}
 		return "imports point down: cmd -> scenarios -> {workloads, reports} -> cluster -> sim"
+	}
+	if fromTop == "scenarios" && !test {
+		return groupVerdict(from, to)
 	}
 	if fromTop != "cluster" || test {
 		return ""

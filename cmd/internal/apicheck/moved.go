@@ -9,6 +9,14 @@ import (
 // moved has the present path of each internal package that a released list names by another. Users cannot import such a package, so
 // it can move. The members of its types stay a part of the API, and are checked at the new path.
 var moved = map[string]string{
+	"cluster/internal/proxy":             "cluster/internal/hosting/proxy",
+	"cluster/internal/secondrun":         "cluster/internal/hosting/secondrun",
+	"cluster/internal/turns":             "cluster/internal/hosting/turns",
+	"scenarios/internal/baseline":        "scenarios/internal/twin/baseline",
+	"scenarios/internal/contents":        "scenarios/internal/compile/contents",
+	"scenarios/internal/controllercheck": "scenarios/internal/judges/controllercheck",
+	"scenarios/internal/disturbance":     "scenarios/internal/record/disturbance",
+	"scenarios/internal/versions":        "scenarios/internal/files/versions",
 }
 
 // packagePath matches a path before a colon, at the start of a line, or before a dot and a name.

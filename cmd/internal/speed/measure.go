@@ -178,7 +178,8 @@ const podsPerNode = 30
 // writeCluster writes a synthetic cluster to a file. flags are for its generator.
 func writeCluster(path string, nodes int, flags ...string) error {
 	var data bytes.Buffer
-	args := []string{"run", "./scenarios/internal/synthetic/write", "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(nodes * podsPerNode), "-import"}
+	const writer = "./scenarios/internal/twin/synthetic/write"
+	args := []string{"run", writer, "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(nodes * podsPerNode), "-import"}
 	generate := goCommand(append(args, flags...)...)
 	generate.Stdout = &data
 	return errors.Join(generate.Run(), os.WriteFile(path, data.Bytes(), 0o600))

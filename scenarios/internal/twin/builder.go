@@ -15,9 +15,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/versions"
 )
 
 // builder holds copies of the objects of a dump. It may set their fields, but what is behind pointers, slices and maps may be shared with

@@ -2,8 +2,8 @@ package admission
 
 import (
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/webhooks"
 )
 
 // Codes lists the codes of the findings and notes of this package.

@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/wording"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/controllercheck"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // All is the pattern for all workloads.

@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // workload counts the replicas that a workload lacks because of its own configuration.

@@ -1,0 +1,14 @@
+// Package hosting groups the packages that run real controllers on the virtual clock.
+//
+//	turns      the protocol between the simulation and a controller's process
+//	guest      the controller's side of it
+//	gate       the simulation's side of it
+//	child      starts and watches the controller's process
+//	proxy      injects faults between a controller and the API server
+//	built      fauxkube build
+//	strict     the changes to Go's standard library that make a program repeat
+//	recording  writes and reads recordings of controllers
+//	secondrun  runs a controller twice, and explains the first difference
+//	keypair    the certificates of webhooks
+//	traceback  reads the stacks of a controller's goroutines
+package hosting

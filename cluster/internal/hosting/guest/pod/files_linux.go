@@ -1,0 +1,136 @@
+//sim:allow channel a wait for a file is a wait in the bubble
+//sim:allow select a wait for a file is a wait in the bubble
+//sim:allow clock the clock is that of the bubble
+
+package pod
+
+import (
+	"os"
+	"runtime"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/guest"
+)
+
+// epollWaitAMD64 is the number of epoll_wait, which arm64 does not have.
+const epollWaitAMD64 = 232
+
+// useSystemCalls lets the program watch files with the host's inotify. It needs Hooks.Path.
+func useSystemCalls(h *Hooks, b *guest.Bubble) {
+	w, onHost := &fileWaits{}, h.Path
+	whenIdle(b, w.wake)
+	h.Await = w.beforeRead
+	if h.Calls == nil {
+		h.Calls = map[uintptr]SystemCall{}
+	}
+	h.Calls[syscall.SYS_EPOLL_PWAIT] = w.epoll
+	if runtime.GOARCH == "amd64" {
+		h.Calls[epollWaitAMD64] = w.epoll
+	}
+	h.Calls[syscall.SYS_INOTIFY_ADD_WATCH] = func(fd uintptr, name unsafe.Pointer, mask, _ uintptr) (uintptr, uintptr, syscall.Errno) {
+		translated := []byte(onHost(stringAt(name)) + "\x00")
+		return syscall.RawSyscall(syscall.SYS_INOTIFY_ADD_WATCH, fd, uintptr(unsafe.Pointer(&translated[0])), mask)
+	}
+	// After this error, os.Getwd walks up to "/", and so finds the container's path.
+	h.Calls[syscall.SYS_GETCWD] = func(uintptr, unsafe.Pointer, uintptr, uintptr) (uintptr, uintptr, syscall.Errno) {
+		return ^uintptr(0), 0, syscall.ENAMETOOLONG
+	}
+}
+
+// workingFolder returns the host's path, or nothing if the folder was removed.
+func workingFolder() string {
+	var name [syscall.PathMax]byte
+	length, _, failure := syscall.RawSyscall(syscall.SYS_GETCWD, uintptr(unsafe.Pointer(&name)), uintptr(len(name)), 0)
+	if failure != 0 {
+		return ""
+	}
+	return string(name[:length-1])
+}
+
+// fileWaits lets goroutines wait for files on channels, because a wait in the kernel would stop the bubble's clock. Only this process
+// changes its files, so it is enough to look at them when all goroutines are blocked.
+type fileWaits struct {
+	mutex sync.Mutex
+	all   []*fileWait
+}
+
+type fileWait struct {
+	ready func() bool
+	woken chan struct{}
+}
+
+func (w *fileWaits) beforeRead(f *os.File) {
+	if f.Name() == "turns" || !inBubble() { // The clock must stand still while the guest waits for its turn.
+		return
+	}
+	if raw, err := f.SyscallConn(); err == nil {
+		var readable bool
+		look := func(fd uintptr) { readable = isReadable(fd) }
+		w.await(func() bool { return raw.Control(look) != nil || readable }, nil) // Control fails once the file is closed.
+	}
+}
+
+func (w *fileWaits) epoll(fd uintptr, events unsafe.Pointer, count, millis uintptr) (uintptr, uintptr, syscall.Errno) {
+	if int32(millis) != 0 && inBubble() {
+		var timeout <-chan time.Time
+		if int32(millis) > 0 {
+			timeout = time.After(time.Duration(int32(millis)) * time.Millisecond)
+		}
+		w.await(func() bool { return isReadable(fd) }, timeout)
+		millis = 0
+	}
+	return syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd, uintptr(events), count, millis, 0, 0)
+}
+
+func (w *fileWaits) await(ready func() bool, timeout <-chan time.Time) {
+	if ready() {
+		return
+	}
+	own := &fileWait{ready, make(chan struct{})}
+	w.mutex.Lock()
+	w.all = append(w.all, own)
+	w.mutex.Unlock()
+	select {
+	case <-own.woken:
+	case <-timeout:
+	}
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.all = slices.DeleteFunc(w.all, func(other *fileWait) bool { return other == own })
+}
+
+// wake ends the oldest wait whose file is ready. All other goroutines must be blocked.
+func (w *fileWaits) wake() bool {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	i := slices.IndexFunc(w.all, func(f *fileWait) bool { return f.ready() })
+	if i >= 0 {
+		close(w.all[i].woken)
+	}
+	return i >= 0
+}
+
+// isReadable reports whether a read would return at once, with data or an error.
+func isReadable(fd uintptr) bool {
+	wanted := struct {
+		fd        int32
+		events, _ int16
+	}{fd: int32(fd), events: syscall.EPOLLIN} // POLLIN has the same value.
+	for {
+		var noWait syscall.Timespec
+		n, _, failure := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&wanted)), 1, uintptr(unsafe.Pointer(&noWait)), 0, 0, 0)
+		if failure != syscall.EINTR {
+			return n != 0
+		}
+	}
+}
+
+// inBubble relies on the bubble's clock having no monotonic reading.
+func inBubble() bool {
+	now := time.Now()
+	return now == now.Round(0) //nolint:staticcheck // Equal ignores the difference.
+}

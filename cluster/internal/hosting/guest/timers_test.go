@@ -1,0 +1,34 @@
+package guest
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
+)
+
+// If this fails with a new version of Go, runs are still right but slow: compare timers.go with runtime/time.go.
+func TestTheNextTimerIsFound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began, all := time.Now(), findTimers()
+		defer all.close()
+		want := func(next time.Duration) {
+			t.Helper()
+			synctest.Wait()
+			if got := all.next(began); got != next {
+				t.Errorf("the next timer is at %v, want %v", got, next)
+			}
+		}
+		want(turns.Never)
+		go time.Sleep(time.Hour)
+		want(time.Hour)
+		timer := time.AfterFunc(2*time.Hour, func() {})
+		timer.Reset(time.Minute)
+		want(time.Minute)
+		timer.Stop()
+		want(time.Hour)
+		time.Sleep(time.Hour)
+		want(turns.Never)
+	})
+}

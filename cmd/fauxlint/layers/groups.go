@@ -1,0 +1,33 @@
+package layers
+
+import (
+	"slices"
+	"strings"
+)
+
+const groupsFolder = "scenarios/internal/"
+
+// groups are the folders of scenarios/internal. Each imports only those before it.
+var groups = []string{"refs", "memo", "files", "record", "twin", "jobs", "actions", "judges", "compile", "result", "testkit"}
+
+// groupVerdict says why one package of scenarios may not import another, or nothing.
+func groupVerdict(from, to string) string {
+	fromGroup, fromInside := groupOf(from)
+	toGroup, toInside := groupOf(to)
+	if !fromInside || !toInside {
+		return ""
+	}
+	if fromGroup < 0 || toGroup < 0 {
+		return "each package of scenarios/internal belongs to one of the groups " + strings.Join(groups, ", ")
+	}
+	if toGroup > fromGroup {
+		return "a group of scenarios/internal imports only those before it: " + strings.Join(groups, ", ")
+	}
+	return ""
+}
+
+// groupOf returns the index of a package's group, or -1, and whether the package is in scenarios/internal.
+func groupOf(path string) (int, bool) {
+	rest, inside := strings.CutPrefix(path, groupsFolder)
+	return slices.Index(groups, top(rest)), inside
+}

@@ -1,0 +1,119 @@
+package userpolicy
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	strictjson "sigs.k8s.io/json"
+
+	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/jobqueue"
+	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy/process"
+)
+
+// Program is a command with its arguments.
+type Program []string
+
+// Plugin is the factory of the plugin jobqueue.Name. Each scheduler starts a process of its own in its first round, so one that restarts
+// loses the program's state.
+func (p Program) Plugin(_ *runtime.Unknown, h *framework.Handle) (framework.Plugin, error) {
+	return jobqueue.New(h, &policy{changes: newChanges(), program: p, handle: h}), nil
+}
+
+// policy is the discipline of a program.
+type policy struct {
+	*changes
+	program Program
+	handle  *framework.Handle
+	process *process.Process
+}
+
+func (*policy) Compare(_, _ *jobqueue.Job) int { return 0 }
+
+func (p *policy) Decide(r *jobqueue.Round) {
+	if p.process == nil {
+		if err := p.greet(); err != nil {
+			p.fail(fmt.Errorf("at its start: %w", err))
+		}
+	}
+	if err := p.decide(r); err != nil {
+		p.fail(fmt.Errorf("in round %d: %w", p.rounds, err))
+	}
+}
+
+func (p *policy) greet() (err error) {
+	l, ok := p.handle.Attach(launcherKey, func() any { return nil }).(*Launcher)
+	if !ok {
+		return errors.New("only `fauxkube compare` starts programs")
+	}
+	if p.process, err = l.launch(p.program); err != nil {
+		return err
+	}
+	a, err := ask[greeting](p.process, greeting{protocolVersion, l.seed})
+	if err == nil && a.Version != protocolVersion {
+		return fmt.Errorf(`it has version %d of the protocol: want the answer {"version": %d}`, a.Version, protocolVersion)
+	}
+	return err
+}
+
+func (p *policy) decide(r *jobqueue.Round) error {
+	a, err := ask[answer](p.process, p.next(r, p.handle.Symbols))
+	if err != nil {
+		return err
+	}
+	if a.Round != p.rounds {
+		return fmt.Errorf(`the answer must have "round": %d, got %d`, p.rounds, a.Round)
+	}
+	for _, s := range a.Start {
+		switch j := p.jobs[s.ID]; {
+		case j == nil || !j.Waits():
+			return fmt.Errorf("no job with the id %d waits", s.ID)
+		case len(s.Nodes) == 0:
+			r.TryStart(j)
+		default:
+			if err := r.Start(j, s.Nodes); err != nil {
+				return fmt.Errorf("impossible placement: %w", err)
+			}
+		}
+	}
+	return nil
+}
+
+// Refused implements jobqueue.RefusalHandler. It is not the program's fault if the node has lost its room since the answer.
+func (p *policy) Refused(j *jobqueue.Job, node, reason string) {
+	if n := p.nodes[node]; n != nil && n.Holds(j) > 0 {
+		p.fail(fmt.Errorf("in round %d: impossible placement: job %s on node %s: %s", p.rounds, j.Job, node, reason))
+	}
+}
+
+func ask[A greeting | answer, Q greeting | message](p *process.Process, question Q) (a A, err error) {
+	line, err := json.Marshal(question)
+	if err != nil {
+		return a, err
+	}
+	if line, err = p.Ask(line); err != nil {
+		return a, err
+	}
+	unknown, err := strictjson.UnmarshalStrict(line, &a)
+	if err = cmp.Or(err, cmp.Or(unknown...)); err != nil {
+		return a, fmt.Errorf("%.200q is no answer: %w; other output belongs on standard error", line, err)
+	}
+	return a, nil
+}
+
+func (p *policy) fail(err error) {
+	if p.process != nil {
+		if stderr := p.process.Close(); stderr != "" {
+			last := strings.LastIndexByte(stderr, '\n') + 1 // It comes first, because reports shorten long findings.
+			err = fmt.Errorf("%w; its standard error ends with:\n%s", err, stderr[last:])
+			if last > 0 {
+				err = fmt.Errorf("%w\n(before that: %s)", err, stderr[:last-1])
+			}
+		}
+	}
+	p.handle.Fail(fmt.Errorf("the program failed %w", err))
+}

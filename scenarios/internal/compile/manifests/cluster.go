@@ -1,0 +1,210 @@
+package manifests
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// Cluster is an imported cluster to which manifests are applied. A nil one is empty.
+type Cluster struct {
+	Deployed
+	Baseline *baseline.Baseline
+	// Define adds its custom kinds to a table.
+	Define func(*api.Table)
+	// Hashed and Anonymized are as in dump.Dump.
+	Hashed, Anonymized bool
+}
+
+func (c *Cluster) object(ref reports.Ref) api.Object {
+	if c == nil {
+		return nil
+	}
+	return c.Baseline.Named(ref)
+}
+
+// wasBroken reports whether the cluster has an object of that name that did not work. The run then checks that it does not get worse.
+func (c *Cluster) wasBroken(o api.Object) bool {
+	original := c.object(refOf(o))
+	return original != nil && c.Baseline.Broken(original.GetUID())
+}
+
+// leaveOutImmutable leaves out the objects that exist and cannot be changed, if the dump does not have their real values. The API server
+// would refuse even the manifest that they were made from.
+func (c *Cluster) leaveOutImmutable(s *format.Scenario, objects []kubectl.Manifest) []kubectl.Manifest {
+	note := reports.Note{Kind: reports.Skipped, Code: codeImmutableKept}
+	var names []string
+	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) (kept bool) {
+		switch o := c.object(refOf(m.Object())).(type) {
+		case *batchv1.Job, *corev1.Pod:
+			kept = c.Hashed
+		case *corev1.ConfigMap:
+			kept = c.Hashed && api.Deref(o.Immutable, false)
+		case *corev1.Secret:
+			kept = api.Deref(o.Immutable, false)
+		}
+		if kept {
+			note.Objects, names = append(note.Objects, refOf(m.Object())), append(names, identity(m))
+		}
+		return kept
+	})
+	if len(names) > 0 {
+		note.Message = "not applied, because they exist, are immutable, and the dump does not have their values to compare with: " + format.Abridge(names)
+		s.AddNote(note)
+	}
+	return objects
+}
+
+// adoption returns a step that gives kubectl's annotation to the objects that exist without it, if there are any. Without it, apply would
+// keep the fields that a manifest no longer has, whereas Helm and server-side apply remove them.
+func (c *Cluster) adoption(s *format.Scenario, objects []kubectl.Manifest, run Runner) ([]format.Step, error) {
+	step := format.Step{Name: "adopt", Do: run.Kubectl("apply -f -")}
+	note := reports.Note{Kind: reports.Assumed, Code: codeAdopted}
+	var names []string
+	for _, m := range objects {
+		original := c.object(refOf(m.Object()))
+		if original == nil {
+			continue
+		}
+		spec := replacedFields(original)
+		if spec == nil || original.GetAnnotations()[corev1.LastAppliedConfigAnnotation] != "" {
+			continue
+		}
+		text, err := json.Marshal(fields{
+			"apiVersion": m.Resource().APIVersion(), "kind": m.Resource().Kind, "spec": spec,
+			"metadata": fields{"namespace": original.GetNamespace(), "name": original.GetName()},
+		})
+		if err != nil {
+			return nil, err
+		}
+		step.Manifest += fmt.Sprintf("---\n%s\n", text)
+		note.Objects, names = append(note.Objects, refOf(original)), append(names, identity(m))
+	}
+	if len(names) == 0 {
+		return nil, nil
+	}
+	note.Message = "kubectl apply has not written these, so their manifests are assumed to replace pod templates and rules, as with Helm: " + format.Abridge(names)
+	s.AddNote(note)
+	return []format.Step{step}, nil
+}
+
+// replacedFields returns the fields of an object's spec that come from its manifest or are defaults, or nil. Numbers of replicas and
+// addresses are not among them.
+func replacedFields(o api.Object) fields {
+	template := func(t *corev1.PodTemplateSpec) fields {
+		return fields{"metadata": fields{"labels": t.Labels}, "spec": t.Spec}
+	}
+	switch o := o.(type) {
+	case *appsv1.Deployment:
+		return fields{"selector": o.Spec.Selector, "template": template(&o.Spec.Template), "strategy": o.Spec.Strategy, "minReadySeconds": o.Spec.MinReadySeconds}
+	case *appsv1.StatefulSet:
+		return fields{"selector": o.Spec.Selector, "template": template(&o.Spec.Template), "updateStrategy": o.Spec.UpdateStrategy, "minReadySeconds": o.Spec.MinReadySeconds}
+	case *appsv1.DaemonSet:
+		return fields{"selector": o.Spec.Selector, "template": template(&o.Spec.Template), "updateStrategy": o.Spec.UpdateStrategy, "minReadySeconds": o.Spec.MinReadySeconds}
+	case *api.Custom:
+		if api.IsRollout(api.ResourceOf(o)) {
+			spec := maps.Clone(specOf(o))
+			delete(spec, "replicas")
+			return spec
+		}
+	case *corev1.Service:
+		ports := slices.Clone(o.Spec.Ports)
+		for i := range ports {
+			ports[i].NodePort = 0
+		}
+		return fields{"selector": api.Without(o.Spec.Selector, rollouts.HashLabel), "ports": ports}
+	case *batchv1.CronJob:
+		return fieldsOf(o.Spec)
+	case *policyv1.PodDisruptionBudget:
+		return fieldsOf(o.Spec)
+	case *autoscalingv2.HorizontalPodAutoscaler:
+		return fieldsOf(o.Spec)
+	case *networkingv1.NetworkPolicy:
+		return fieldsOf(o.Spec)
+	}
+	return nil
+}
+
+func fieldsOf[Spec any](spec Spec) fields {
+	all, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // The types of the API can be converted.
+	return all
+}
+
+// prepareCluster adapts the inputs and the objects of an imported cluster to each other.
+func (in *inputs) prepareCluster(s *format.Scenario, run Runner) error {
+	c := run.Cluster
+	if c == nil {
+		return nil
+	}
+	s.AddNote(c.matchNotes(slices.Concat(in.plain, in.chart.objects))...)
+	before := len(in.plain)
+	in.plain, in.chart.objects = c.leaveOutImmutable(s, in.plain), c.leaveOutImmutable(s, in.chart.objects)
+	if in.rewritten = in.rewritten || len(in.plain) < before; len(in.plain)+len(in.chart.objects) == 0 {
+		return errors.New("all objects of the manifests exist and are immutable, and the dump does not have their values: there is nothing to apply")
+	}
+	if err := in.matchHashes(s, c); err != nil {
+		return err
+	}
+	secrets := &installer{scenario: s, run: run, created: map[string]bool{}}
+	secrets.add("correct assumed secrets", c.assumedWithOtherType(slices.Concat(in.plain, in.chart.objects)), "delete -f -", "apply -f -")
+	steps, err := c.adoption(s, slices.Concat(in.plain, in.chart.objects), run)
+	s.Spec.Steps = slices.Concat(s.Spec.Steps, steps, in.adoptData(run))
+	return errors.Join(secrets.err, err)
+}
+
+// assumedWithOtherType returns the Secrets that the dump lacks, and whose type the twin has guessed wrong. A type cannot be changed.
+func (c *Cluster) assumedWithOtherType(objects []kubectl.Manifest) []kubectl.Manifest {
+	typeOf := func(o api.Object) corev1.SecretType { return cmp.Or(o.(*corev1.Secret).Type, corev1.SecretTypeOpaque) }
+	return slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
+		stored := c.object(refOf(m.Object()))
+		return m.Resource() != api.Secrets || stored == nil || slices.Contains(c.secrets, refOf(stored)) || typeOf(stored) == typeOf(m.Object())
+	})
+}
+
+// matchNotes says which objects are new, and where that is probably not meant: the workloads of the cluster are then not tested.
+func (c *Cluster) matchNotes(objects []kubectl.Manifest) (notes []reports.Note) {
+	if c.Anonymized {
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: codeAnonymized,
+			Message: "the names in the dump are replaced, so the manifests match none of its namespaces and objects; import without --anonymize to test a change",
+		})
+	}
+	var created []string
+	for _, m := range objects {
+		ref := refOf(m.Object())
+		if c.object(ref) != nil {
+			continue
+		}
+		if created = append(created, identity(m)); !m.Resource().HasPodTemplate() {
+			continue
+		}
+		if namespaces := c.Baseline.NamespacesOf(ref); len(namespaces) > 0 {
+			notes = append(notes, reports.Note{
+				Kind: reports.Skipped, Code: codeNamesake, Subject: identity(m), Objects: []reports.Ref{ref},
+				Message: fmt.Sprintf("%s is new; the one of that name in %s is not changed. If you mean that one, give its namespace with -n", identity(m), format.Abridge(namespaces)),
+			})
+		}
+	}
+	return append(notes, reports.Note{
+		Kind: reports.Remark, Code: codeMatched,
+		Message: fmt.Sprintf("the cluster has %d of the %d objects in the manifests; new: %s", len(objects)-len(created), len(objects), format.Abridge(created)),
+	})
+}

@@ -1,0 +1,144 @@
+package manifests
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/twin/hashed"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// matchHashes makes the text of manifests equal to the hashes with dump.TextHashPrefix in the same fields of the cluster's objects. It
+// would otherwise start a roll-out, or be refused as immutable. Files of earlier releases have no such hashes, so their scenarios stay the same.
+func (in *inputs) matchHashes(s *format.Scenario, c *Cluster) error {
+	if !c.Hashed {
+		return nil
+	}
+	var unchanged, rolling []kubectl.Manifest
+	anyHash := regexp.MustCompile("(" + dump.ValueHashPrefix + "|" + dump.TextHashPrefix + ")[0-9a-f]{16}")
+	rules, readers := admissionRules(in.all())
+	assume(s, reports.CodeHashedCondition, readers, "these rules may read text that the dump has as hashes, so they may judge its workloads differently than in the cluster")
+	for _, objects := range [][]kubectl.Manifest{in.plain, in.chart.objects} {
+		for i, m := range objects {
+			stored := c.object(refOf(m.Object()))
+			if stored == nil {
+				continue
+			}
+			matched, differs, err := withHashes(m, stored, rules)
+			if err != nil {
+				return err
+			}
+			if differs {
+				objects[i], in.rewritten, unchanged = matched, true, append(unchanged, m)
+			}
+			hashesIn := func(o api.Object) int { return len(anyHash.FindAllIndex(jsonOf(api.PodTemplate(o)), -1)) }
+			if m.Resource().HasPodTemplate() && hashesIn(stored) > hashesIn(objects[i].Object()) {
+				rolling = append(rolling, m)
+			}
+		}
+	}
+	assume(s, reports.CodeHashedRollOut, rolling, "the dump has hashes of values such as variables and arguments, so these roll out even if their manifests are unchanged")
+	assume(s, reports.CodeHashedUnchanged, unchanged, "text that the dump has as hashes, such as paths of probes, is assumed unchanged; a roll-out or refusal that it causes is missed")
+	return nil
+}
+
+func assume(s *format.Scenario, code reports.Code, objects []kubectl.Manifest, text string) {
+	if len(objects) == 0 {
+		return
+	}
+	note := reports.Note{Kind: reports.Assumed, Code: code}
+	var names []string
+	for _, m := range objects {
+		note.Objects, names = append(note.Objects, refOf(m.Object())), append(names, identity(m))
+	}
+	note.Message = text + ": " + format.Abridge(names)
+	s.AddNote(note)
+}
+
+func jsonOf[T any](value T) []byte {
+	data, _ := json.Marshal(value) // The types of the API can be encoded.
+	return data
+}
+
+// admissionRules returns the text of the policies and match conditions among some objects, and the objects whose rules may read hashes.
+func admissionRules(objects []kubectl.Manifest) (text string, readers []kubectl.Manifest) {
+	var all strings.Builder
+	for _, m := range objects {
+		rules := hashed.Rules(m.Object())
+		all.WriteString(rules)
+		if hashed.MayBeRead(rules) {
+			readers = append(readers, m)
+		}
+	}
+	return all.String(), readers
+}
+
+// withHashes returns a manifest with the hashes of the stored object, if that differs from the given one. Text stays if rules name its
+// field, or if it must have changed: it is invalid, or another text meets the same hash.
+func withHashes(m kubectl.Manifest, stored api.Object, rules string) (matched kubectl.Manifest, differs bool, err error) {
+	var old fields
+	if err := json.Unmarshal(jsonOf(stored), &old); err != nil {
+		return m, false, err
+	}
+	delete(old, "metadata") // Its annotations can change freely, and controllers read some.
+	delete(old, "status")
+	matched, err = m.Edited(func(document map[string]any) {
+		pairs := hashPairs("", document, map[string]any(old), nil)
+		for _, p := range pairs {
+			isRead := rules != "" && regexp.MustCompile(`[.?'"]`+regexp.QuoteMeta(p.key)+`\b([^"]|$)`).MatchString(rules) // Not a key of the JSON.
+			if !isRead && !slices.ContainsFunc(pairs, func(other hashPair) bool { return other.hash == p.hash && other.text != p.text }) {
+				p.set(p.hash)
+				differs = true
+			}
+		}
+	})
+	if differs && err == nil && !m.Resource().Custom {
+		entry := registry.For(m.Resource())
+		differs = len(entry.Problems(entry.Defaulted(m.Object()))) <= len(entry.Problems(entry.Defaulted(matched.Object())))
+	}
+	return matched, differs, err
+}
+
+// hashPair is a text of a manifest, and the hash that the stored object has in its place.
+type hashPair struct {
+	key, text, hash string
+	// set replaces the text.
+	set func(string)
+}
+
+// hashPairs walks a JSON value of a manifest together with that of the stored object.
+func hashPairs(key string, value, stored any, set func(string)) (pairs []hashPair) {
+	switch v := value.(type) {
+	case map[string]any:
+		old, _ := stored.(map[string]any)
+		for _, key := range api.SortedKeys(old) {
+			pairs = append(pairs, hashPairs(key, v[key], old[key], func(hash string) { v[key] = hash })...)
+		}
+	case []any:
+		old, _ := stored.([]any)
+		for i, item := range v { // It belongs to the first remaining item of its name, or without a name.
+			if j := slices.IndexFunc(old, func(other any) bool { return itemName(other) == itemName(item) }); j >= 0 {
+				pairs = append(pairs, hashPairs(key, item, old[j], func(hash string) { v[i] = hash })...)
+				old = slices.Concat(old[:j], old[j+1:])
+			}
+		}
+	case string:
+		if hash, _ := stored.(string); strings.Contains(hash, dump.TextHashPrefix) && !dump.IsKeyword(v) {
+			return []hashPair{{key, v, hash, set}}
+		}
+	}
+	return pairs
+}
+
+func itemName(item any) string {
+	object, _ := item.(map[string]any)
+	name, _ := object["name"].(string)
+	return name
+}

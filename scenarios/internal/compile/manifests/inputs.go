@@ -1,0 +1,291 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// standardInput is what the file "-" is called, because in a step that name means the step's manifest.
+const standardInput = "/dev/stdin"
+
+// inputs are the objects that the user has given.
+type inputs struct {
+	// paths are the files and folders that were named, and files the same with each folder replaced by its files.
+	paths, files []string
+	// defines says which of files and kustomizations have definitions of custom resources, by their paths.
+	defines map[string]bool
+	// namespaces are those that are assumed to exist.
+	namespaces []string
+	// generatedNames counts the objects that were given a name, and so differ from their files.
+	generatedNames int
+	// rewritten says that plain has other objects than the files.
+	rewritten bool
+	// plain are the objects of files and kustomizations.
+	plain []kubectl.Manifest
+	chart chart
+	// removed are the objects that an upgrade or pruning deletes.
+	removed []api.Object
+	// programs are Options.Programs. samples wait for them, and come from those of origins that have samplePaths.
+	programs, samplePaths []string
+	samples               []kubectl.Manifest
+	origins               []origin
+	// skipped are the objects that were left out because their kind is not served.
+	skipped []skippedObject
+	// sync is nil unless Argo CD or Flux decides the order of plain.
+	sync *syncPlan
+}
+
+type skippedObject struct {
+	file string
+	kind *api.ErrNotServed
+	raw  map[string]any
+}
+
+// all returns the objects in the order in which they are created.
+func (in *inputs) all() []kubectl.Manifest {
+	return slices.Concat(in.sync.around(in.plain), objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after), in.samples)
+}
+
+// lasting returns the objects that exist from the end of the step "apply" on.
+func (in *inputs) lasting() []kubectl.Manifest {
+	kept := slices.DeleteFunc(slices.Clone(in.chart.before), func(h hook) bool { return h.runs() || h.isDeleted(hookSucceeded) })
+	return slices.Concat(in.plain, objectsOf(kept), in.chart.objects)
+}
+
+// reader decodes the inputs of a scenario. It collects all errors.
+type reader struct {
+	inputs
+	scenario  *format.Scenario
+	resources *api.Table
+	namespace string
+	problems  []error
+	// target is the cluster that a chart is rendered for, with its releases.
+	target   *Cluster
+	releases releases
+	// lookup may be nil.
+	lookup Lookup
+	roots  *roots
+	units  []*gitops.Unit
+	// undefined names what is left out with a skipped source.
+	undefined []string
+}
+
+// readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
+func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
+	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster, lookup: cluster.lookup()}
+	if cluster != nil {
+		cluster.Define(r.resources)
+	}
+	if o.follows() {
+		r.roots = &roots{}
+	}
+	sources := r.readFiles(paths, o)
+	for _, folder := range o.Kustomizations {
+		data, err := kustomize.Build(s.Read, folder)
+		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
+	}
+	for _, source := range sources {
+		kubectl.ExpectDefinitions(source.Data, r.resources)
+		s.Source = append(s.Source, format.Text(source.Data)...)
+	}
+	if o.Chart != "" {
+		r.readChart(o)
+	}
+	if o.generates() {
+		r.namespaces = []string{o.Namespace}
+	}
+	if err := r.readUnits(sources, o, cluster); err != nil {
+		return nil, errors.Join(append(r.problems, err)...)
+	}
+	r.decodePlain(sources)
+	if err := errors.Join(r.problems...); err != nil {
+		return nil, err
+	}
+	ran := map[reports.Ref]bool{}
+	for _, m := range r.plain {
+		ran[refOf(m.Object())] = hasRun(m.Object())
+	}
+	plain, notes, err := kubectl.FromClusterWithNotes(r.plain)
+	if err != nil {
+		return nil, err
+	}
+	r.plain = plain
+	s.AddNote(slices.Concat(nodeNotes(r.all()), notes)...)
+	if err := r.assumeReferences(ran, cluster); err != nil {
+		return nil, err
+	}
+	if err := r.follow(o, cluster); err != nil {
+		return nil, err
+	}
+	s.AddNote(r.orderNotes()...)
+	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
+	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
+		if len(r.sync.skippedUnits()) > 0 {
+			return nil, r.sync.nothingLeft()
+		}
+		what := "there is no object in it that is served"
+		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
+			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
+		}
+		return nil, &format.Error{File: strings.Join(names, ", "), What: what}
+	}
+	if len(r.units) > 0 && !o.generates() {
+		names = r.paths // The first file of a folder would name only one of its units.
+	}
+	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
+	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
+}
+
+// decodePlain decodes the files, and the kustomizations that follow them. It notes objects that replace an earlier one.
+func (r *reader) decodePlain(sources []folders.File) {
+	type place struct {
+		path   string
+		object api.Object
+	}
+	earlier := map[string]place{}
+	r.defines = map[string]bool{}
+	for i, source := range sources {
+		isBuilt := i >= len(r.files)
+		objects := r.decode(source, r.namespace != "", isBuilt)
+		if isBuilt {
+			r.namespaces = append(r.namespaces, onlyNamespace(objects))
+		}
+		for _, m := range objects {
+			r.defines[source.Path] = r.defines[source.Path] || m.Resource() == api.CustomResourceDefinitions
+			key := m.Resource().Group + " " + identity(m)
+			if first, ok := earlier[key]; ok && !reflect.DeepEqual(first.object, m.Object()) {
+				r.scenario.AddNote(reports.Note{
+					Kind: reports.Skipped, Code: codeGivenTwice, Subject: identity(m), Objects: refs(m.Resource(), m.Object().GetNamespace(), m.Object().GetName()),
+					Message: fmt.Sprintf("%s is given twice: the one in %s is applied over the one in %s", identity(m), source.Path, first.path),
+				})
+			}
+			earlier[key] = place{source.Path, m.Object()}
+		}
+		r.plain, r.origins = append(r.plain, objects...), append(r.origins, origin{source.Path, objects})
+	}
+}
+
+// onlyNamespace returns the namespace of the objects if they have only one, as after a kustomization's field namespace.
+func onlyNamespace(objects []kubectl.Manifest) (only string) {
+	for _, m := range objects {
+		namespace := m.Object().GetNamespace()
+		if only = cmp.Or(only, namespace); namespace != "" && namespace != only {
+			return ""
+		}
+	}
+	return only
+}
+
+// readFiles reads files and folders. The scenario gets the same bytes whenever it reads them again, also from a pipe.
+func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
+	read, kept := o.Read, map[string][]byte{}
+	if read == nil {
+		read = folders.Disk
+	}
+	r.scenario.Read = func(path string) ([]byte, error) {
+		if data, ok := kept[path]; ok {
+			return data, nil
+		}
+		return read(path)
+	}
+	keep := func(path string) ([]byte, error) {
+		data, err := r.scenario.Read(path)
+		if err == nil {
+			kept[path] = data
+		}
+		return data, err
+	}
+	for _, path := range paths {
+		if path == "-" && o.Stdin != nil {
+			path, kept[standardInput] = standardInput, o.Stdin
+		}
+		found, notes, err := folders.Expand(keep, path, o.Recursive)
+		r.paths, r.problems = append(r.paths, path), append(r.problems, err)
+		r.scenario.AddNote(notes...)
+		for _, file := range found {
+			all, r.files = append(all, file), append(r.files, file.Path)
+		}
+	}
+	return all
+}
+
+// decode returns the objects of a file. explicit refuses those that name another namespace.
+func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.Manifest {
+	s := r.scenario
+	file.Data = r.roots.take(file, generated, s.Spec.AcceptInactive)
+	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
+		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
+		Lenient: r.chart.lenient,
+		Skipped: func(file string, kind *api.ErrNotServed, raw map[string]any) {
+			r.skipped = append(r.skipped, skippedObject{file, kind, raw})
+		},
+		Assumed: func(*addons.Kind) {}, // The run installs the definitions.
+		Minor:   int(versions.Parse(s.Spec.Kubernetes)),
+	})
+	err = r.withoutUndefined(file.Path, err)
+	for i, m := range objects {
+		if needsName(m) && err == nil {
+			objects[i], err = r.named(m, file.Path)
+		} else if meta := api.Meta(m.Object()); meta.Name == "" && err == nil {
+			what := "a " + m.Resource().Kind + " has no name"
+			if meta.GenerateName != "" {
+				what = fmt.Sprintf("from %s: cannot use generate name with apply; give it a name, or use kubectl create in a scenario", meta.GenerateName)
+			}
+			err = &format.Error{File: file.Path, What: what}
+		}
+	}
+	r.problems = append(r.problems, err)
+	return objects
+}
+
+// nodeNotes says that Nodes in manifests do not get machines.
+func nodeNotes(objects []kubectl.Manifest) []reports.Note {
+	if !slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Nodes }) {
+		return nil
+	}
+	return []reports.Note{{Kind: reports.Skipped, Code: codeNodesApplied, Message: "the Nodes in the manifests get no machines; use --cluster FILE to run on these nodes"}}
+}
+
+// tooLongNotes names the definitions that kubectl's client-side apply cannot create.
+func tooLongNotes(objects []kubectl.Manifest) (notes []reports.Note) {
+	for _, m := range objects {
+		if name := m.Object().GetName(); m.Resource() == api.CustomResourceDefinitions && m.TooLongToApply() {
+			notes = append(notes, reports.Note{
+				Kind: reports.Assumed, Code: codeTooLongToApply, Subject: name, Objects: refs(m.Resource(), "", name),
+				Message: fmt.Sprintf("customresourcedefinition %s is too long for kubectl apply without --server-side: "+
+					"a real cluster answers metadata.annotations: Too long", name),
+			})
+		}
+	}
+	return notes
+}
+
+// NameOf makes a scenario's name of a path.
+func NameOf(path string) string {
+	base := filepath.Base(path)
+	name := strings.ToLower(strings.TrimSuffix(base, filepath.Ext(base)))
+	name = strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(name, "-"), "-")
+	if name == "" {
+		return "manifests"
+	}
+	return name[:min(len(name), 63)]
+}

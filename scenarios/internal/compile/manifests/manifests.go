@@ -1,0 +1,225 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// readyStable is how long what has become ready must stay so: a container that crashes soon after its start is ready
+// for a moment after each back-off.
+const readyStable = 30 * time.Second
+
+// Options has the fields of scenarios.ManifestOptions, which documents them.
+type Options struct {
+	Nodes                int
+	Kubernetes           string
+	SkipUnknownKinds     bool
+	AcceptInactive       []string
+	AcceptUnready        []string
+	Namespace            string
+	CreateNamespaces     bool
+	ExternalControlPlane bool
+	Within               time.Duration
+	Inline               bool
+	Read                 func(path string) ([]byte, error)
+	Stdin                []byte
+	Recursive            bool
+	GitOps               *gitops.Options
+	Kustomizations       []string
+	Chart                string
+	RenderChart          func(apiVersions []string) ([]byte, error)
+	Helm                 ChartRenderer
+	Values               []string
+	Release              string
+	Prune                string
+	Cluster              *format.Scenario
+	Retry                bool
+	Programs             []string
+}
+
+// generates reports whether kustomize or helm writes some of the manifests.
+func (o Options) generates() bool { return len(o.Kustomizations) > 0 || o.Chart != "" }
+
+// Runner is what this package needs from the package that runs scenarios.
+type Runner struct {
+	// Kubectl and Wait return the actions of steps of these kinds.
+	Kubectl func(lines ...string) format.Action
+	Wait    func(expression string) format.Action
+	// Metrics returns the action of a step that sets external metrics, in thousandths.
+	Metrics func(namespace string, labels map[string]string, amounts map[string]int64) format.Action
+	// UseCluster gives a scenario the cluster of another.
+	UseCluster func(s, from *format.Scenario)
+	// Cluster is the dump that Options.Cluster begins with, or nil.
+	Cluster *Cluster
+	// Minor is the version of Options.Cluster, or 0.
+	Minor versions.Minor
+	// Ending is the longest time that a run continues after its last step.
+	Ending time.Duration
+	// Helm returns the action of a helm step.
+	Helm func(ChartStep) format.Action
+	// namedChart, if set, is a helm step that takes the place of the chart's installation.
+	namedChart format.Action
+	// mayHaveDefinitions says that earlier steps may have created custom resource definitions.
+	mayHaveDefinitions bool
+}
+
+// Scenario returns a scenario that applies the manifests and expects everything in them to become ready.
+func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
+	s, _, err := build(files, o, run)
+	return s, err
+}
+
+// build also returns the objects of the scenario.
+func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, error) {
+	if o.Nodes > format.MaxNodes {
+		return nil, nil, fmt.Errorf("%d nodes: want at most %d, which is Fauxkube's limit", o.Nodes, format.MaxNodes)
+	}
+	if o.Nodes > 0 && o.Cluster != nil {
+		return nil, nil, errors.New("both a number of nodes and a cluster are given: want one of them")
+	}
+	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
+	s.Spec.AcceptInactive, s.Spec.AcceptUnready, s.Spec.AssumeAddOns = o.AcceptInactive, o.AcceptUnready, true
+	if s.Spec.Kubernetes = o.Kubernetes; o.Kubernetes == "" && run.Minor != 0 {
+		s.Spec.Kubernetes = run.Minor.String()
+	}
+	in, err := readInputs(s, files, o, run.Cluster)
+	if err != nil {
+		return nil, nil, err
+	}
+	s.Spec.Kubernetes = o.Kubernetes // The cluster's version was needed for reading. A run takes it from the cluster again.
+	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
+		return nil, nil, err
+	}
+	chooseCluster(s, in, o, run)
+	within := cmp.Or(o.Within, 10*time.Minute)
+	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
+	addNamespaces(s, in, o, run)
+	activateScaledObjects(s, in.all(), run)
+	if err := in.prune(s, o.Prune, run.Cluster); err != nil {
+		return nil, nil, err
+	}
+	if err := in.prepareCluster(s, run); err != nil {
+		return nil, nil, err
+	}
+	in.excuseSelectors(s, run.Cluster)
+	s.AddNote(in.idleNotes()...)
+	in.holdBackSamples()
+	if err := in.install(s, o, run); err != nil {
+		return nil, nil, err
+	}
+	if o.Retry || len(in.programsOf(in.all()...)) > 0 {
+		retryApplying(s, within)
+	}
+	steps, notes := programSecrets(in.all(), in.programs, within, run)
+	if run.namedChart == nil {
+		in.addSecretSteps(s, steps)
+	}
+	s.AddNote(notes...)
+	if err := in.addSamples(s, o, within, run); err != nil {
+		return nil, nil, err
+	}
+	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
+	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
+	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })
+	if in.sync != nil {
+		created = workloadsFirst(created)
+	}
+	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready)
+	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
+	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
+	s.AddNote(notes...)
+	for i := range s.Spec.Expect {
+		s.Spec.Expect[i].Extensible = o.Within == 0
+	}
+	return s, in, nil
+}
+
+func chooseCluster(s *format.Scenario, in *inputs, o Options, run Runner) {
+	if o.Cluster != nil {
+		run.UseCluster(s, o.Cluster)
+	} else {
+		pool := format.DefaultPool
+		pool.Count = cmp.Or(o.Nodes, format.DefaultPool.Count)
+		pool.Zones = zonesFor(in.all(), pool.Zones)
+		s.Spec.Cluster.NodePools, s.DefaultNodes = []format.NodePool{pool}, o.Nodes == 0
+		s.Source = fmt.Appendf(s.Source, "\n# %d nodes", pool.Count)
+	}
+	s.Spec.Cluster.ControlPlane.External = s.Spec.Cluster.ControlPlane.External || o.ExternalControlPlane
+}
+
+// addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.
+func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
+	var created, missing []string
+	for _, name := range missingNamespaces(in.all()) {
+		switch {
+		case run.Cluster.object(refs(api.Namespaces, "", name)[0]) != nil:
+		case o.CreateNamespaces:
+			created = append(created, name)
+		case slices.Contains(in.namespaces, name):
+			created = append(created, name)
+			s.AddNote(reports.Note{
+				Kind: reports.Assumed, Code: codeAssumedNamespace, Subject: name, Objects: refs(api.Namespaces, "", name),
+				Message: fmt.Sprintf("assumed that the namespace %s exists, without labels, quotas or limits", name),
+			})
+		default:
+			missing = append(missing, name)
+		}
+	}
+	if len(created) > 0 {
+		s.Spec.Steps = []format.Step{
+			{Name: "namespaces", Do: run.Kubectl(creations(created)...)},
+			// Pods are refused until a controller has made their namespace's service account.
+			{Name: "accounts", Do: run.Wait(accounts(created)), Within: format.Duration(time.Minute)},
+		}
+	}
+	if len(missing) > 0 {
+		s.AddNote(reports.Note{
+			Kind: reports.Remark, Code: codeMissingNamespace, Objects: refs(api.Namespaces, "", missing...),
+			Message: fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")),
+		})
+	}
+}
+
+// missingNamespaces are those of objects that no object before them is, in order.
+func missingNamespaces(objects []kubectl.Manifest) []string {
+	known := map[string]bool{"": true, metav1.NamespaceDefault: true, metav1.NamespaceSystem: true, metav1.NamespacePublic: true, corev1.NamespaceNodeLease: true}
+	var missing []string
+	for _, m := range objects {
+		if namespace := m.Object().GetNamespace(); !known[namespace] {
+			known[namespace], missing = true, append(missing, namespace)
+		}
+		if m.Resource() == api.Namespaces {
+			known[m.Object().GetName()] = true
+		}
+	}
+	return missing
+}
+
+func accounts(namespaces []string) string {
+	var all []string
+	for _, name := range namespaces {
+		all = append(all, fmt.Sprintf("exists('ServiceAccount', '%s/default')", name))
+	}
+	return strings.Join(all, " && ")
+}
+
+func creations(namespaces []string) (lines format.Commands) {
+	for _, name := range namespaces {
+		lines = append(lines, "create namespace "+name)
+	}
+	return lines
+}

@@ -1,0 +1,160 @@
+package manifests
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// follows reports whether the objects of Argo CD and Flux are followed. Unless a source is named, they are unknown kinds like any other
+// to a run that skips those, and they are left to the programs of a run that has some.
+func (o Options) follows() bool {
+	return o.GitOps != nil && (!o.SkipUnknownKinds && len(o.Programs) == 0 || len(o.GitOps.Sources)+len(o.GitOps.Skip) > 0)
+}
+
+// roots collects the files that the user has given, for package gitops. A nil one collects nothing.
+type roots struct {
+	files     []folders.File
+	generated []bool
+	found     bool
+}
+
+// take returns a file without the objects of Argo CD and Flux.
+func (t *roots) take(file folders.File, generated bool, inactive []string) []byte {
+	if t == nil {
+		return file.Data
+	}
+	rest, found := gitops.Without(file, inactive)
+	t.files, t.generated, t.found = append(t.files, file), append(t.generated, generated), t.found || found
+	return rest
+}
+
+// readUnits takes the objects of Argo CD and Flux out of the files, and follows them and those of the chart. It precedes the
+// decoding of the files, whose definitions may come from a source.
+func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (err error) {
+	t := r.roots
+	for i := range files {
+		files[i].Data = t.take(files[i], i >= len(r.files), o.AcceptInactive)
+	}
+	if r.roots = nil; t == nil || !t.found {
+		return nil
+	}
+	r.rewritten = true
+	var given []gitops.Object
+	for i, file := range t.files {
+		objects, err := gitops.Parse(file, t.generated[i])
+		if err != nil {
+			return err
+		}
+		for _, object := range objects {
+			object.SetNamespace(cmp.Or(object.GetNamespace(), o.Namespace))
+		}
+		given = append(given, objects...)
+	}
+	r.units, err = gitops.Follow(given, gitops.Environment{
+		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
+		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
+		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()),
+	})
+	for _, u := range r.units {
+		for _, object := range u.Objects {
+			file, _ := object.Text()
+			kubectl.ExpectDefinitions(file.Data, r.resources)
+			r.scenario.Source = append(r.scenario.Source, bytes.TrimSpace(file.Data)...)
+		}
+		r.scenario.Source = fmt.Appendf(r.scenario.Source, "\n# %s %v", u, u.UnstructuredContent()["spec"])
+	}
+	return err
+}
+
+// follow adds the objects of all units to plain, and plans their order. Files with Argo CD's annotations are one application.
+func (r *reader) follow(o Options, cluster *Cluster) error {
+	units := r.units
+	annotated := o.GitOps != nil && o.Chart == "" &&
+		slices.ContainsFunc(r.plain, func(m kubectl.Manifest) bool { return hasAnnotation(m, argoHook) || hasAnnotation(m, argoWave) })
+	if len(units) == 0 && !annotated {
+		return nil
+	}
+	p := &syncPlan{cluster: cluster, tracks: map[*gitops.Unit]*track{}, units: units, annotated: annotated, given: r.plain}
+	objects := r.decodeUnits(units)
+	p.addGiven(o.Chart != "")
+	for _, u := range units {
+		var namespace []kubectl.Manifest
+		if u.NewNamespace != nil {
+			file, _ := u.NewNamespace.Text()
+			namespace = r.decode(file, false, true)
+		}
+		if p.addUnit(u, namespace, objects[u]); u.Parent == nil {
+			r.namespaces = append(r.namespaces, u.GetNamespace())
+		}
+	}
+	if err := errors.Join(r.problems...); err != nil {
+		return err
+	}
+	if err := p.link(); err != nil {
+		return err
+	}
+	r.sync, r.plain = p, p.distinct(r.scenario)
+	r.scenario.AddNote(p.notes()...)
+	p.planRemovals(r.all())
+	return nil
+}
+
+// decodeUnits decodes the objects of each unit.
+func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Manifest {
+	defer func(namespace string) { r.namespace = namespace }(r.namespace)
+	all := map[*gitops.Unit][]kubectl.Manifest{}
+	for _, u := range units {
+		r.namespace = u.Target
+		var text []byte
+		for _, object := range u.Objects {
+			file, generated := object.Text()
+			decoded := r.decode(file, false, generated)
+			if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
+				r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
+			}
+			all[u], text = append(all[u], decoded...), append(text, file.Data...)
+		}
+		r.noteHashes(u.String(), text)
+	}
+	if len(r.undefined) > 0 {
+		r.scenario.AddNote(reports.Note{
+			Kind: reports.Skipped, Code: gitops.CodeSkipped,
+			Message: "left out, because their definitions are assumed to come from a skipped source: " + format.Abridge(slices.Compact(r.undefined)),
+		})
+	}
+	return all
+}
+
+// withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
+func (r *reader) withoutUndefined(path string, err error) error {
+	var joined interface{ Unwrap() []error }
+	if !errors.As(err, &joined) || !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
+		return err
+	}
+	var others []error
+	for _, problem := range joined.Unwrap() {
+		if kind := new(api.ErrNotServed); errors.As(problem, &kind) && mayBeDefined(kind) {
+			r.undefined = append(r.undefined, fmt.Sprintf("%s (%s)", kind.Kind, path))
+		} else {
+			others = append(others, problem)
+		}
+	}
+	return errors.Join(others...)
+}
+
+// mayBeDefined reports whether the group of a kind can have custom kinds.
+func mayBeDefined(kind *api.ErrNotServed) bool {
+	group, _, _ := strings.Cut(kind.APIVersion, "/")
+	return strings.Contains(group, ".") && !slices.ContainsFunc(api.NewTable().Resources(), func(r *api.Resource) bool { return r.Group == group })
+}

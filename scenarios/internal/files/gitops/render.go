@@ -1,0 +1,120 @@
+package gitops
+
+import (
+	"cmp"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
+)
+
+// edits are the changes that both tools make to a kustomization.
+type edits struct {
+	NamePrefix, NameSuffix  string
+	Patches                 []types.Patch
+	Components              []string
+	IgnoreMissingComponents bool
+}
+
+func (e edits) apply(k *types.Kustomization, t *tree, folder string) {
+	k.NamePrefix, k.NameSuffix = cmp.Or(e.NamePrefix, k.NamePrefix), cmp.Or(e.NameSuffix, k.NameSuffix)
+	k.Patches = append(k.Patches, e.Patches...)
+	for _, name := range e.Components {
+		if !slices.Contains(k.Components, name) && (!e.IgnoreMissingComponents || t.kustomizationIn(filepath.Join(folder, name)) != "") {
+			k.Components = append(k.Components, name)
+		}
+	}
+}
+
+func setImage(k *types.Kustomization, image types.Image) {
+	if i := slices.IndexFunc(k.Images, func(old types.Image) bool { return old.Name == image.Name }); i >= 0 {
+		k.Images[i] = image
+	} else {
+		k.Images = append(k.Images, image)
+	}
+}
+
+// build builds the kustomization of a folder, or an empty one, after an edit in memory.
+func build(t *tree, folder string, restrictions types.LoadRestrictions, edit func(*types.Kustomization) error) ([]Object, error) {
+	var k types.Kustomization
+	file := t.kustomizationIn(folder)
+	if file != "" {
+		data, err := t.read(file)
+		if err != nil {
+			return nil, err
+		}
+		if err := k.Unmarshal(format.Text(data)); err != nil {
+			return nil, &format.Error{File: file, What: "kustomize: " + err.Error(), Cause: err}
+		}
+	}
+	if err := edit(&k); err != nil {
+		return nil, err
+	}
+	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
+	data, err := kustomize.BuildSource(func(path string) ([]byte, error) {
+		if path == cmp.Or(file, filepath.Join(folder, "kustomization.yaml")) {
+			return json.Marshal(k)
+		}
+		return t.read(path)
+	}, folder, restrictions)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(folders.File{Path: folder, Data: data}, true)
+}
+
+// render renders a chart of a source. skipCRDs leaves out the folders crds.
+func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Object, err error) {
+	if f.Render == nil || t.copies != nil {
+		return nil, u.Problem("spec", "Fauxkube cannot render a chart from %s", t.root)
+	}
+	if c.Path, err = t.locate(c.Path); err != nil {
+		return nil, err
+	}
+	if _, isFolder := folders.List(t.read, c.Path); isFolder { // helm follows links.
+		if err := t.walk(c.Path, "", func(name string, _ bool) (bool, error) {
+			_, err := t.locate(filepath.Join(c.Path, name))
+			return true, err
+		}); err != nil {
+			return nil, err
+		}
+	}
+	c.APIVersions = slices.Compact(slices.Sorted(slices.Values(append(c.APIVersions, f.APIVersions...))))
+	c.KubeVersion = f.KubeVersion
+	data, err := f.Render(c)
+	if err != nil {
+		return nil, err
+	}
+	file := ""
+	for _, d := range stream.Split(data) {
+		if rest, ok := strings.CutPrefix(string(d.Text), "# Source: "); ok {
+			file, _, _ = strings.Cut(rest, "\n")
+			file = file[max(strings.Index(file, "/"), 0):]
+		}
+		objects, err := parseDocument(filepath.Join(c.Path, file), d, true)
+		if err != nil {
+			return nil, err
+		}
+		if !skipCRDs || strings.Contains(file, "/templates/") {
+			all = append(all, objects...)
+		}
+	}
+	return all, nil
+}
+
+func (c *Chart) addValues(t *tree, path string, optional bool) error {
+	path, err := t.locate(path)
+	if err != nil || optional && t.find(filepath.Dir(path), filepath.Base(path)) == "" {
+		return err
+	}
+	data, err := t.read(path)
+	c.Values = append(c.Values, data)
+	return err
+}

@@ -1,0 +1,138 @@
+package gitops
+
+import (
+	"encoding/json"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// tree is the files of a source. Its paths begin with root, so that errors name the user's files.
+type tree struct {
+	root string
+	disk folders.Read
+	// copies is nil, or has the file on disk for each path of a generated artifact.
+	copies map[string]string
+}
+
+func (t *tree) path(name string) string { return filepath.Join(t.root, name) }
+
+// mostLinks is Linux's limit on the symbolic links in a path.
+const mostLinks = 40
+
+// locate resolves the symbolic links in a path, and refuses one that leaves the source.
+func (t *tree) locate(given string) (string, error) {
+	path := given
+	for range mostLinks {
+		relative, err := filepath.Rel(t.root, path)
+		if err != nil || !filepath.IsLocal(relative) {
+			return "", &format.Error{File: given, What: "this path leads out of its source " + t.root}
+		}
+		linked := false
+		path = t.root
+		for name := range strings.SplitSeq(relative, string(filepath.Separator)) {
+			if path = filepath.Join(path, name); linked || name == "." {
+				continue
+			}
+			if target, ok := folders.Target(t.disk, path); ok {
+				if !filepath.IsAbs(target) {
+					target = filepath.Join(filepath.Dir(path), target)
+				}
+				path, linked = target, true
+			}
+		}
+		if !linked {
+			return path, nil
+		}
+	}
+	return "", &format.Error{File: given, What: "too many symbolic links"}
+}
+
+// read is a folders.Read.
+func (t *tree) read(question string) ([]byte, error) {
+	path, isListing := folders.Listed(question)
+	if t.copies != nil {
+		return t.readCopy(path, isListing)
+	}
+	path, isLink := folders.Linked(path)
+	if isLink && path == t.root {
+		return nil, fs.ErrInvalid
+	}
+	if _, err := t.locate(path); err != nil {
+		return nil, err
+	}
+	return t.disk(question)
+}
+
+func (t *tree) readCopy(path string, isListing bool) ([]byte, error) {
+	if file, ok := t.copies[path]; ok && !isListing {
+		return t.disk(file)
+	}
+	var names []string
+	for file := range t.copies { //sim:unordered sorted below
+		if rest, ok := strings.CutPrefix(file, path+string(filepath.Separator)); ok && isListing {
+			names = append(names, strings.SplitAfter(filepath.ToSlash(rest), "/")[0])
+		}
+	}
+	if len(names) == 0 {
+		return nil, &format.Error{File: path, What: "the artifact has no such file", Cause: fs.ErrNotExist}
+	}
+	slices.Sort(names)
+	return json.Marshal(slices.Compact(names))
+}
+
+// folder returns the path of the folder that a field of a unit names.
+func (t *tree) folder(u *Unit, field, name string) (string, error) {
+	folder, err := t.locate(t.path(name))
+	if err != nil {
+		return "", u.Problem(field, "%v", err)
+	}
+	if _, ok := folders.List(t.read, folder); !ok {
+		return "", u.Problem(field, "there is no folder %s", folder)
+	}
+	return folder, nil
+}
+
+// find returns the path of the first of these files that a folder has, or "".
+func (t *tree) find(folder string, names ...string) string {
+	entries, _ := folders.List(t.read, folder)
+	for _, name := range names {
+		if slices.Contains(entries, name) {
+			return filepath.Join(folder, name)
+		}
+	}
+	return ""
+}
+
+func (t *tree) kustomizationIn(folder string) string {
+	return t.find(folder, konfig.RecognizedKustomizationFileNames()...)
+}
+
+// walk visits the entries of a subfolder of start, by their paths from start. visit says whether to enter a folder.
+func (t *tree) walk(start, below string, visit func(name string, isFolder bool) (bool, error)) error {
+	entries, ok := folders.List(t.read, filepath.Join(start, below))
+	if !ok {
+		return &format.Error{File: filepath.Join(start, below), What: "this folder cannot be read"}
+	}
+	for _, entry := range entries {
+		if entry == ".git/" {
+			continue
+		}
+		name, isFolder := path.Join(below, entry), strings.HasSuffix(entry, "/")
+		enter, err := visit(name, isFolder)
+		if err == nil && enter && isFolder {
+			err = t.walk(start, name, visit)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

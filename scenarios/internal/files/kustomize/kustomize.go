@@ -1,0 +1,96 @@
+// Package kustomize builds a kustomization with kustomize's own library, v5.8.1, and the options that kubectl v1.36 uses
+// (KustomizeVisitor in k8s.io/cli-runtime).
+//
+// Nothing is downloaded and no program is run. The library has no option to turn its git and HTTP clients off, so Build first
+// looks at every field from which the library would load something, and refuses what is not a local path. The library then sees
+// only the files that the caller's function reads.
+package kustomize
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// builds has the latest results, because a scenario is compiled for each of its runs. The mutex also guards the library, which keeps
+// its OpenAPI schema in a global variable.
+var builds struct {
+	sync.Mutex
+	latest []build
+}
+
+// keptBuilds limits the memory of builds.
+const keptBuilds = 16
+
+type build struct {
+	folder string
+	inputs []input
+	output []byte
+}
+
+// Build returns the objects of the kustomization in a folder as YAML. Errors are *format.Error.
+func Build(read folders.Read, folder string) ([]byte, error) {
+	if isRemote(folder) {
+		return nil, &format.Error{File: folder, What: notDownloaded}
+	}
+	builds.Lock()
+	defer builds.Unlock()
+	files := newFileSystem(read)
+	for _, b := range builds.latest {
+		if b.folder == folder && !slices.ContainsFunc(b.inputs, files.differs) {
+			return b.output, nil
+		}
+	}
+	output, err := run(files, folder, types.LoadRestrictionsRootOnly)
+	if err == nil && len(bytes.TrimSpace(output)) == 0 {
+		err = &format.Error{File: folder, What: "kustomize: the result has no objects"}
+	}
+	if err != nil {
+		return nil, err
+	}
+	builds.latest = slices.Insert(builds.latest[:min(len(builds.latest), keptBuilds-1)], 0, build{folder, files.inputs, output})
+	return output, nil
+}
+
+// BuildSource is Build for Argo CD and Flux. The result may be empty, and without restrictions only read confines the files.
+func BuildSource(read folders.Read, folder string, restrictions types.LoadRestrictions) ([]byte, error) {
+	builds.Lock()
+	defer builds.Unlock()
+	return run(newFileSystem(read), folder, restrictions)
+}
+
+func run(files *fileSystem, folder string, restrictions types.LoadRestrictions) (output []byte, err error) {
+	defer func() {
+		if r := recover(); r != nil { // The library panics on some malformed input.
+			err = fmt.Errorf("%v", r)
+		}
+		if problem := new(format.Error); err != nil && !errors.As(err, &problem) {
+			err = &format.Error{File: folder, What: "kustomize: " + shorten(err.Error()), Cause: err}
+		}
+	}()
+	g := &guard{files: files, seen: map[visit]bool{}}
+	if err := g.checkRoot(inside(folder)); err != nil {
+		return nil, err
+	}
+	if g.hasSchema {
+		openapi.ResetOpenAPI()
+		defer openapi.ResetOpenAPI()
+	}
+	options := krusty.MakeDefaultOptions()
+	options.LoadRestrictions = restrictions
+	options.Reorder = krusty.ReorderOptionUnspecified // The same order as kubectl's, without a warning if the kustomization sets one.
+	objects, err := krusty.MakeKustomizer(options).Run(files, inside(folder))
+	if err != nil {
+		return nil, err
+	}
+	return objects.AsYaml()
+}

@@ -1,0 +1,154 @@
+package verdict
+
+import (
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/metrics"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/workloads/store"
+)
+
+// Latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
+func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Distribution) {
+	add := func(name, labels string, h *ledger.Distribution) {
+		if h.Count() > 0 {
+			rows = append(rows, reports.Latency{
+				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Quantile(1)),
+			})
+			d := reports.Distribution{Name: name, Labels: labels}
+			for _, q := range reports.Quantiles() {
+				d.Micros = append(d.Micros, time.Duration(h.Quantile(q)).Microseconds())
+			}
+			distributions = append(distributions, d)
+		}
+	}
+	for _, name := range measures.StartupNames {
+		add(name, "", ledger.Of(r.Startup.Of(name)))
+	}
+	for _, l := range ComponentLatencies {
+		add(l.Name, l.Labels(), r.Ledger.Latency(l.Name, l.Pairs()...))
+	}
+	return rows, distributions
+}
+
+// ComponentLatency is a latency that a component measures. Only the series that have the label's value count, if there is a label.
+type ComponentLatency struct{ Name, label, value string }
+
+// Labels returns label=value, or "" if there is no label.
+func (l ComponentLatency) Labels() string {
+	if l.label == "" {
+		return ""
+	}
+	return l.label + "=" + l.value
+}
+
+// Pairs returns the label and its value, if there is a label.
+func (l ComponentLatency) Pairs() []string {
+	if l.label == "" {
+		return nil
+	}
+	return []string{l.label, l.value}
+}
+
+const leaderChanges = "etcd_server_leader_changes_seen_total"
+
+// MetricsRead names the metrics from which a report with these measures is made.
+func MetricsRead(bounds []format.Measure) []string {
+	names := []string{NetworkProgrammingMetric}
+	for _, l := range ComponentLatencies {
+		names = append(names, l.Name)
+	}
+	for i := range bounds {
+		names = append(names, bounds[i].Metric)
+	}
+	return names
+}
+
+// ComponentLatencies are those that reports show.
+var ComponentLatencies = []ComponentLatency{
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "scheduled"},
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "unschedulable"},
+	{"scheduler_scheduling_attempt_duration_seconds", "result", "error"},
+	{Name: "scheduler_pod_scheduling_sli_duration_seconds"},
+	{Name: "scheduler_scheduling_algorithm_duration_seconds"},
+	{Name: "apiserver_request_sli_duration_seconds"},
+	{Name: "etcd_disk_wal_fsync_duration_seconds"},
+	{Name: store.WriteLatency},
+	{Name: store.ReadLatency},
+}
+
+// Starts are the stages of the pods' starts.
+func (r *Result) Starts() (rows []reports.Stage) {
+	for i, name := range measures.StageNames {
+		if h := r.Startup.Stage(i); h.Count() > 0 {
+			rows = append(rows, reports.Stage{Name: name, Pods: h.Count(), Mean: ms(h.Sum() / h.Count()), P50: ms(h.Quantile(.5)), P99: ms(h.Quantile(.99))})
+		}
+	}
+	return rows
+}
+
+// ms turns nanoseconds into milliseconds.
+func ms(nanos int64) float64 { return float64(nanos) / 1e6 }
+
+func (r *Result) Requests() []reports.Requests {
+	var rows []reports.Requests
+	for _, q := range r.Ledger.Requests() {
+		resource := q.Resource
+		if q.Subresource != "" {
+			resource += "/" + q.Subresource
+		}
+		rows = append(rows, reports.Requests{Client: q.Client, Verb: verbOf(q.Verb), Resource: resource, Code: q.Code, Count: q.Count})
+	}
+	return rows
+}
+
+// verbOf turns the metrics' verbs, which are HTTP's where it has one, into the API's.
+func verbOf(verb string) string {
+	switch verb {
+	case "POST":
+		return "create"
+	case "PUT":
+		return "update"
+	}
+	return strings.ToLower(verb)
+}
+
+func (r *Result) StoreFigures() reports.Store {
+	store := r.Cluster.Store()
+	figures := reports.Store{Revision: store.Revision(), Keys: int64(store.Keys()), LeaderChanges: r.mostSeen(leaderChanges)}
+	figures.Fsyncs, _ = r.Ledger.Total(ledger.Fsyncs)
+	for _, resource := range r.Stored {
+		for _, o := range store.List(resource, "", nil) {
+			figures.Bytes += int64(api.SizeOf(o))
+		}
+	}
+	return figures
+}
+
+// assumedCost is how the source of a row begins that nobody has declared or measured for what is charged to it.
+const assumedCost = "assumed cost"
+
+// Costs are the rows of the cost table that were charged.
+func (r *Result) Costs() []reports.Cost {
+	var rows []reports.Cost
+	for _, row := range r.Ledger.Costs() {
+		if row.Count > 0 {
+			rows = append(rows, reports.Cost{
+				Operation: row.Name, Count: row.Count, CPUSeconds: row.CPU.Seconds(), Share: float64(row.SharePPM) / 1e6,
+				Assumed: strings.HasPrefix(row.Cost.Source, assumedCost),
+			})
+		}
+	}
+	return rows
+}
+
+// mostSeen is the largest of a counter's series: what several processes count of the same thing.
+func (r *Result) mostSeen(name string) (most int64) {
+	r.Cluster.Metrics().EachOf(name, func(s *metrics.Series) { most = max(most, r.Ledger.Increase(s)) })
+	return most
+}
