@@ -97,7 +97,7 @@ endif
 
 # Formatting, the program's imports and size, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
 # rarely included. Then golangci-lint on what is new since the release 8ec1a8b.
-lint: api build
+lint: api build width
 	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; \
@@ -109,6 +109,14 @@ lint: api build
 	$(GO) build -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
 	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
 	GO=$(GO) .ci/lint-new $(SKIPPED)
+
+# Lines of Go that are new or changed since the release 18a5da09 have at most 140 columns.
+WIDTH_SINCE = 18a5da091199b08ad4cc91adba8dd2a96476d19c
+.PHONY: width
+width:
+	@mkdir -p $(dir $(SKIPPED)); \
+	if git cat-file -e '$(WIDTH_SINCE)^{commit}' 2>/dev/null; then $(GO) run ./cmd/internal/widelines $(WIDTH_SINCE); \
+	else echo "width of lines: NOT RUN, because this copy lacks commit 18a5da09: run git fetch --unshallow" | tee -a $(SKIPPED); fi
 
 # Known vulnerabilities in code that the program can reach. VULNDB may be the file:// URL of a copy of Go's database.
 VULNDB ?= https://vuln.go.dev
