@@ -18,6 +18,8 @@ type Finding struct {
 	Message string `json:"message"`
 	// Details contains further lines, such as an expression and its values.
 	Details []string `json:"details,omitempty"`
+	// Warning is the end of Message that says what is wrong, if the rest only says when an object of the kind is ready. It is not stored.
+	Warning string `json:"-"`
 	// Undecided findings are not failures: the run ended before a verdict was possible.
 	Undecided bool `json:"undecided,omitempty"`
 

@@ -92,9 +92,9 @@ func (s *step) schedules() (all []fault.Repetitions) {
 	return all
 }
 
-func newSchedulesJudge(steps []*step) *effects.Schedules {
+func newSchedulesJudge(r *run) *effects.Schedules {
 	j := &effects.Schedules{}
-	for _, s := range steps {
+	for _, s := range r.steps {
 		if sends, ok := s.operation.(sender); ok && s.hasBegan && sends.For == 0 && sends.Count == 0 {
 			j.Endless = cmp.Or(j.Endless, s.title())
 		}

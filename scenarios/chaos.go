@@ -100,9 +100,9 @@ func (all injections) perform(r *run, t *sim.Task, s *step) (string, error) {
 	return strings.Join(victims, "\n"), nil
 }
 
-func newDocumentsJudge(steps []*step) *effects.Documents {
+func newDocumentsJudge(r *run) *effects.Documents {
 	j := &effects.Documents{}
-	for _, s := range steps {
+	for _, s := range r.steps {
 		faults, _ := s.operation.(injections)
 		for _, i := range faults {
 			j.All = append(j.All, effects.Document{Step: s.ID, Title: s.title(), Field: s.Field + ".chaos.", Source: i.source, Notes: i.Notes()})

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/sim"
@@ -124,12 +125,10 @@ func (r *run) countedRequests(c sendingStep) (stats *requests.Stats, since sim.T
 }
 
 // noteJudgedShares says how much of each expectation with outsideFaults was judged, and what passed before a fault was noticed.
-func (r *run) noteJudgedShares(report *reports.Report) {
-	for _, note := range r.judge.Notes() {
-		report.AddNote(note)
-	}
-	for i := range report.Expectations {
-		e := &report.Expectations[i]
+func noteJudgedShares(r *run, found *judges.Found) {
+	found.AddNotes(r.judge.Notes())
+	for i := range r.figures.Expectations {
+		e := &r.figures.Expectations[i]
 		if e.JudgedShare == nil || *e.JudgedShare == 1 || e.Verdict == reports.NotSeen {
 			continue
 		}
@@ -137,7 +136,7 @@ func (r *run) noteJudgedShares(report *reports.Report) {
 		if len(r.plan.expectations[i].Requests) > 0 {
 			of = "its requests"
 		}
-		report.AddNote(reports.Note{Kind: reports.Skipped, Code: codeJudgedInPart, Subject: e.ID, Message: fmt.Sprintf(
+		found.AddNote(reports.Note{Kind: reports.Skipped, Code: codeJudgedInPart, Subject: e.ID, Message: fmt.Sprintf(
 			"judged only outside of faults, for %.0f %% of %s: %s", math.Floor(100**e.JudgedShare), of, e.Title())})
 	}
 }

@@ -144,13 +144,7 @@ func (r *run) pending() sim.Time {
 	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
 	r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet})
 	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
-	for _, j := range r.judges {
-		if j != judges.Judge(r.lasting) {
-			j.Pending(a)
-		} else if !r.options.EndWhenQuiet {
-			a.UpTo(r.limit, j.Pending)
-		}
-	}
+	r.panel.await(a)
 	return a.Until
 }
 

@@ -238,7 +238,7 @@ func storeIsDown(err error, repeatable bool) bool {
 // runCommand runs one kubectl line; again where the control plane did not answer, and then says so.
 func (r *run) runCommand(t *sim.Task, c *kubectl.Command, p *kubectl.Progress) (string, error) {
 	if c.ChangesObjects() {
-		r.inactive.BeforeChange()
+		r.review.BeforeChange()
 	}
 	var failing sim.Time
 	unclear := false // An earlier try may have taken effect.

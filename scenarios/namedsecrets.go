@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -89,7 +90,7 @@ func (w *secretWriter) hasSource(s *manifests.NamedSecret) bool {
 	return exists
 }
 
-func (w *secretWriter) note(report *reports.Report) {
+func (w *secretWriter) note(found *judges.Found) {
 	for i := range w.secrets {
 		s := &w.secrets[i]
 		keys := "the keys " + format.Abridge(s.Keys)
@@ -109,6 +110,6 @@ func (w *secretWriter) note(report *reports.Report) {
 		if _, exists := w.cluster.Store().Get(api.Secrets, s.Key()); s.Merges && !exists {
 			n.Kind, n.Message = reports.Skipped, fmt.Sprintf("%s only adds keys to secret %s, which nothing creates", source, s.Key())
 		}
-		report.AddNote(n)
+		found.AddNote(n)
 	}
 }

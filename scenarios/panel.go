@@ -1,92 +1,84 @@
 package scenarios
 
 import (
-	"time"
-
-	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/admission"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/assumptions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/autoscaling"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllers"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/definitions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/objects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/permissions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/rejections"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/serving"
-	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
 )
 
-// panel has the judges that exist from the start of a run. run.find decides in which order they report.
+// panel asks the judges of a run. judgeTable lists them.
 type panel struct {
-	// judges see each commit, and say what is pending. The judge of writes must be the last.
-	judges []judges.Judge
+	rows []judgeRow
 
+	// These judges have several rows, or the run itself uses them.
 	admission   *admission.Judge
 	controllers *controllers.Judge
 	definitions *definitions.Judge
-	lasting     *effects.Lasting
 	permissions *permissions.Judge
-	rejections  *rejections.Judge
+	review      *review.Inactive
 	serving     *serving.Judge
 	writes      *controllers.Writes
+
+	// figures is the report that is being made, and sent has judged its requests. Both are nil until the run has ended.
+	figures *reports.Report
+	sent    *traffic.Judge
 }
 
 func newPanel(r *run) panel {
-	view, from := viewOf(r), r.plan.imported
+	view := viewOf(r)
 	p := panel{
 		admission:   &admission.Judge{Run: view, Webhooks: r.plan.webhooks},
-		controllers: &controllers.Judge{Run: view, InTwin: from != nil && len(from.Pods) > 0, LastStep: runProgress{r}.lastStep},
+		controllers: newControllersJudge(r),
 		definitions: &definitions.Judge{Run: view, Read: func() []*api.Resource { return r.plan.customReads }},
-		lasting:     &effects.Lasting{Run: view, Operations: func() []effects.Operation { return lastingOperations(r.steps) }},
-		permissions: &permissions.Judge{Run: view, Asked: func() bool { return r.plan.asksPermissions }, OnlyImported: r.plan.isImportedAndNotApplied},
-		rejections:  &rejections.Judge{},
+		permissions: newPermissionsJudge(r),
+		review:      newReview(r),
 		serving:     &serving.Judge{Run: view, OnOutage: func(w reports.Ref) { r.exhibits.AddOutage(w, r.now()) }},
-		writes: &controllers.Writes{
-			Run: view, Patience: convergence.HuntPatience,
-			OnEndless: func() { r.end(r.ending) },
-			OnLoop:    func() { r.end(expectations.Ending{Why: "a controller writes in a loop", Broken: true}) },
-		},
+		writes:      newWritesJudge(r),
 	}
-	p.judges = []judges.Judge{p.admission, p.controllers, p.definitions, p.lasting, p.permissions, p.rejections, p.writes}
+	p.rows = judgeTable(r, &p)
 	return p
 }
 
-func newKarpenterJudge(r *run) judges.Judge {
-	return &autoscaling.Karpenter{Run: viewOf(r), Manifests: r.plan.addOnObjects(addons.Karpenter), OnlyImported: r.plan.isImportedAndNotApplied}
-}
-
-func newKEDAJudge(r *run) judges.Judge {
-	j := &autoscaling.KEDA{Run: viewOf(r), Accepted: r.plan.accepted}
-	if r.cluster.KEDA() != nil {
-		j.Resource = inCluster(r.cluster, r.plan.resources.ForKind(keda.APIVersion, keda.Kind))
-	}
-	return j
-}
-
-func newObjectsJudge(r *run) judges.Judge {
-	return &objects.Judge{Run: viewOf(r), Tracker: r.settling, Inactive: r.inactive, Tolerated: r.plan.tolerated, HasLifetime: r.hasLifetime}
-}
-
-func newAssumptionsJudge(r *run) judges.Judge {
-	return &assumptions.Judge{
-		Run: viewOf(r), Tracker: r.settling, Inactive: r.inactive, OnlyImported: r.plan.isImportedAndNotApplied,
-		UnusedImages: r.withoutBenchmarkImages(r.plan.ownImages(withoutJobImage(r.cluster.UnusedImages()))), Unexplained: r.decisions.unexplained(),
+// show passes a commit to all judges.
+func (p *panel) show(c *cluster.Commit) {
+	for i := range p.rows {
+		p.rows[i].judge.Observe(c)
 	}
 }
 
-// ask adds the findings and notes of judges to a report.
-func (r *run) ask(report *reports.Report, all ...judges.Judge) {
-	for _, j := range all {
-		findings, notes := j.Report()
+// await adds what the judges wait for.
+func (p *panel) await(a *judges.Agenda) {
+	for _, last := range []bool{false, true} {
+		for i := range p.rows {
+			if p.rows[i].waitsLast == last {
+				p.rows[i].judge.Pending(a)
+			}
+		}
+	}
+}
+
+// ask adds the findings and notes of all judges to the report of a run. The report has its figures already.
+func (p *panel) ask(r *run, report *reports.Report) {
+	p.figures = report
+	for _, row := range p.rows {
+		if row.skipped != nil && row.skipped(r) {
+			continue
+		}
+		findings, notes := row.judge.Report()
 		for _, f := range findings {
-			r.add(report, f)
+			if !row.ownTimes {
+				f = seenNow(r, f)
+			}
+			report.Add(wording.Finding(f))
 		}
 		for _, n := range notes {
 			report.AddNote(n)
@@ -94,52 +86,9 @@ func (r *run) ask(report *reports.Report, all ...judges.Judge) {
 	}
 }
 
-// addTimed is ask for a judge whose findings have their own times.
-func addTimed(report *reports.Report, j judges.Judge) {
-	findings, notes := j.Report()
-	for _, f := range findings {
-		report.Add(f)
-	}
-	for _, n := range notes {
-		report.AddNote(n)
-	}
+// seenNow gives a finding the present time and revision.
+func seenNow(r *run, f reports.Finding) reports.Finding {
+	f.Revision = r.cluster.Store().Revision()
+	f.At = r.seconds(r.simulation.Now())
+	return f
 }
-
-func viewOf(r *run) judges.Run {
-	return judges.Run{Progress: runProgress{r}, Simulation: r.simulation, Cluster: r.cluster, Scenario: r.plan.scenario}
-}
-
-// runProgress implements judges.Progress.
-type runProgress struct{ r *run }
-
-func (v runProgress) StepsDone() bool { return v.r.stepsDone() }
-
-func (v runProgress) lastStep() (ended sim.Time) {
-	for _, s := range v.r.steps {
-		ended = max(ended, s.ended)
-	}
-	return ended
-}
-
-func (v runProgress) Failed() bool {
-	_, failed := v.r.judge.FirstFailure()
-	return failed
-}
-
-func (v runProgress) Undecided() bool { return v.r.judge.Undecided() }
-
-func (v runProgress) Settled() bool {
-	_, settled := v.r.settling.Since()
-	return settled
-}
-
-func (v runProgress) Broken() bool                    { return v.r.ending.Broken }
-func (v runProgress) Stopped() bool                   { return v.r.partial != "" }
-func (v runProgress) HasDuration() bool               { return v.r.options.Duration > 0 }
-func (v runProgress) AwaitsLift() bool                { return v.r.lifts > 0 }
-func (v runProgress) LastFault() sim.Time             { return v.r.lastFault }
-func (v runProgress) Closing() bool                   { return v.r.closing.begun }
-func (v runProgress) ClosingSince() sim.Time          { return v.r.closing.from }
-func (v runProgress) Quiet() time.Duration            { return v.r.quiet() }
-func (v runProgress) SettleLimit() time.Duration      { return v.r.settling.Patience() }
-func (v runProgress) Since(at sim.Time) time.Duration { return v.r.since(at) }

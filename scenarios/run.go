@@ -50,7 +50,6 @@ type run struct {
 	stepTotals *stepTotals
 	ledger     *ledger.Ledger
 	saturation *saturation.Monitor
-	inactive   *convergence.Inactive
 	// store is the work of a run on the store alone, nil in others.
 	store *storeLoad
 	// benchmark and driver are nil until a step of a benchmark begins.
@@ -144,7 +143,7 @@ func newRun(p *plan, o Options) (*run, error) {
 		r.simulation.Close()
 		return nil, &format.Error{File: p.scenario.File, Field: "spec.cluster", What: err.Error()}
 	}
-	r.panel, r.namedSecrets = newPanel(r), secretWriter{r.simulation, r.cluster, p.addOns.secrets}
+	r.namedSecrets = secretWriter{r.simulation, r.cluster, p.addOns.secrets}
 	if err := p.requireControllers(r.cluster); err != nil {
 		r.simulation.Close()
 		return nil, err
@@ -211,16 +210,11 @@ func (r *run) observe() error {
 	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.history.Follow(r.cluster)
-	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
-	r.inactive.SetObsolete(obsoleteIn(r.plan.scenario))
-	if r.plan.scenario.Spec.AssumeAddOns {
-		r.inactive.AssumeAddOns()
-	}
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
 	if from := r.plan.imported; from != nil {
-		r.inactive.BeginWith(from.baseline)
 		r.settling.BeginWith(from.baseline)
 	}
+	r.panel = newPanel(r)
 	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.ledger, r.missing, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
@@ -263,10 +257,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.phases.Commit(&c)
 	r.history.Commit(&c)
 	r.settling.Commit(&c)
-	r.inactive.Commit(&c)
-	for _, j := range r.judges {
-		j.Observe(&c)
-	}
+	r.panel.show(&c)
 	r.namedSecrets.commit(&c)
 	r.enforceReplicaLimit(&c)
 	if r.plan.imported != nil && r.moved.begun && !r.started {

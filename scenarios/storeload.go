@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/store"
 )
@@ -177,25 +178,31 @@ func inOrder(m map[int]string) (values []string) {
 	return values
 }
 
-// report adds what the clients saw.
-func (x *storeLoad) report(to *reports.Report) {
+// checkStore adds what went wrong in a run on the store alone.
+func checkStore(r *run, found *judges.Found) {
+	x := r.store
 	lost := x.lost()
 	for _, i := range slices.Sorted(maps.Keys(lost)) {
-		to.AddNote(reports.Note{
+		found.AddNote(reports.Note{
 			Kind: reports.Remark, Code: "member-lost", Subject: strconv.Itoa(i),
 			Message: "a member is down because its disk lost data, and it was not replaced: " + lost[i],
 		})
 	}
 	for _, err := range x.checker.Violations() {
-		f := x.run.violated(x.run.cluster.Identify(err))
+		f := r.violated(r.cluster.Identify(err))
 		f.Object = "store"
-		to.Add(f)
+		found.Add(f)
 	}
-	if gone, lost := x.checker.Loss(x.run.cluster.EtcdMembers()); lost && x.forgot() {
-		x.run.add(to, reports.Finding{
-			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "etcd-data-loss", Object: "store", Message: "data loss: " + gone,
-		})
+	if gone, lost := x.checker.Loss(r.cluster.EtcdMembers()); lost && x.forgot() {
+		found.Add(seenNow(r, reports.Finding{
+			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "etcd-data-loss", Object: "store",
+			Message: "data loss: " + gone,
+		}))
 	}
+}
+
+// report adds what the clients saw.
+func (x *storeLoad) report(to *reports.Report) {
 	if x.load == nil {
 		return
 	}

@@ -40,7 +40,8 @@ func (t *Tracker) Blind(tolerated *Tolerated) (findings []reports.Finding) {
 		w := watcher{c.program, c.effect}
 		var blind []*host.Process
 		for _, p := range c.processes {
-			if (t.isBlind(p) || c.program == "kube-apiserver" && t.cluster.HoldsWatchCache(p)) && t.acts(&c, p) && !tolerated.excuses(staticPod(p)) {
+			stale := t.isBlind(p) || c.program == "kube-apiserver" && t.cluster.HoldsWatchCache(p)
+			if stale && t.acts(&c, p) && !tolerated.Excuses(staticPod(p)) {
 				blind = append(blind, p)
 			}
 		}
@@ -108,7 +109,7 @@ func (t *Tracker) machines() []*host.Machine {
 
 func (t *Tracker) excusesNode(tolerated *Tolerated, m *host.Machine) bool {
 	o, ok := t.cluster.Store().Get(api.Nodes, m.Name())
-	return ok && tolerated.excuses(o)
+	return ok && tolerated.Excuses(o)
 }
 
 // staticPod is the pod of a control-plane process. Those of a control plane without kubelets have the same names.

@@ -2,7 +2,6 @@ package convergence
 
 import (
 	"cmp"
-	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -10,28 +9,18 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
-// cause says why an object is reported. The zero value means that nothing is wrong.
-type cause struct {
-	reason reports.Reason
-	text   string
-}
+type cause = reasons.Cause
 
-func causef(reason reports.Reason, format string, args ...any) cause {
-	return cause{reason, fmt.Sprintf(format, args...)}
-}
-
-func (c cause) found() bool { return c.reason != "" }
-
-func (c cause) isCrash() bool { return c.reason == reasonCrashLoop || c.reason == reasonOOMKilled }
+func isCrash(c cause) bool { return c.Reason == reasonCrashLoop || c.Reason == reasonOOMKilled }
 
 // Reasons that several kinds of objects have.
 const (
 	reasonTerminating reports.Reason = "Terminating"
-	reasonNotReady    reports.Reason = "NotReady"
-	reasonNoMatch     reports.Reason = "SelectsNothing"
+	reasonNotReady                   = reasons.NotReady
 	reasonCrashLoop   reports.Reason = "CrashLoopBackOff"
 	reasonOOMKilled   reports.Reason = "OOMKilled"
 )
@@ -39,7 +28,7 @@ const (
 // stateReason is the reason why an object that is neither a pod nor a node is not ready. Warnings about workloads are ignored: they
 // may be about a problem that has passed.
 func (d *diagnosis) stateReason(r *api.Resource, o api.Object) reports.Reason {
-	if isUnobserved(o) {
+	if reasons.IsUnobserved(o) {
 		return "Unobserved"
 	}
 	switch o := o.(type) {
@@ -48,7 +37,7 @@ func (d *diagnosis) stateReason(r *api.Resource, o api.Object) reports.Reason {
 			return "Paused"
 		}
 	case *appsv1.ReplicaSet:
-		return cmp.Or(replicaFailure(o).reason, reasonNotReady)
+		return cmp.Or(replicaFailure(o).Reason, reasonNotReady)
 	case *batchv1.Job:
 		if c := health.JobFailure(o); c != nil {
 			return cmp.Or(reports.Reason(c.Reason), "Failed")
@@ -57,10 +46,10 @@ func (d *diagnosis) stateReason(r *api.Resource, o api.Object) reports.Reason {
 			return "Suspended"
 		}
 	case *corev1.PersistentVolumeClaim:
-		if isSmaller(o) {
+		if reasons.IsSmaller(o) {
 			return "Expanding"
 		}
-		return cmp.Or(d.missingVolume(o).reason, d.missingDriver(o).reason, d.lastWarning(r.Kind, o).reason, reasonNotReady)
+		return cmp.Or(d.missingVolume(o).Reason, d.missingDriver(o).Reason, d.lastWarning(r.Kind, o).Reason, reasonNotReady)
 	}
 	return reasonNotReady
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -48,13 +49,14 @@ func (t *Tracker) components() []component {
 func (t *Tracker) Stopped(tolerated *Tolerated) (findings []reports.Finding) {
 	for _, c := range t.components() {
 		why := t.stopped(&c)
-		if !why.found() {
+		if !why.Found() {
 			continue
 		}
 		if !c.excused(tolerated) {
 			findings = append(findings, reports.Finding{
-				Code: reports.CodeComponentStopped, Reason: why.reason, Subject: c.program, Objects: c.pods(), Object: c.program,
-				Message: fmt.Sprintf("%s when the run ended, so that %s; acceptUnready: [pod/kube-system/%s-*] accepts that", why.text, c.effect, c.program),
+				Code: reports.CodeComponentStopped, Reason: why.Reason, Subject: c.program, Objects: c.pods(), Object: c.program,
+				Message: fmt.Sprintf("%s when the run ended, so that %s; acceptUnready: [pod/kube-system/%s-*] accepts that",
+					why.Text, c.effect, c.program),
 			})
 		}
 		if c.lease == "" {
@@ -75,16 +77,16 @@ func (t *Tracker) stopped(c *component) cause {
 	silent := t.simulation.Now().Sub(max(t.renewed[c.lease], t.cluster.SkippedRenewal(c.lease)))
 	switch {
 	case working < c.needed:
-		return causef("NotRunning", "%d of %d processes were running", working, len(c.processes))
+		return reasons.Newf("NotRunning", "%d of %d processes were running", working, len(c.processes))
 	case c.lease != "" && silent > t.leaderless(c.lease):
-		return causef("NoLeader", "none of its processes had been the leader for %v", silent.Round(time.Second))
+		return reasons.Newf("NoLeader", "none of its processes had been the leader for %v", silent.Round(time.Second))
 	}
 	return cause{}
 }
 
 // excused reports whether the static pods of all processes that do not work are tolerated.
 func (c *component) excused(tolerated *Tolerated) bool {
-	return !slices.ContainsFunc(c.processes, func(p *host.Process) bool { return !tolerated.excuses(staticPod(p)) })
+	return !slices.ContainsFunc(c.processes, func(p *host.Process) bool { return !tolerated.Excuses(staticPod(p)) })
 }
 
 // pods returns the static pods of a component.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // statusDelay covers a kubelet's look at its containers, and the writes of statuses that follow.
@@ -22,7 +23,7 @@ func (t *Tracker) Detection(hit []reports.Ref, lasts bool) time.Duration {
 		}
 		pods++
 		if o, exists := t.cluster.Store().Get(api.Pods, api.Key(ref.Namespace, ref.Name)); exists {
-			for _, c := range lasting(api.PodSpecOf(o)) {
+			for _, c := range refs.LastingContainers(api.PodSpecOf(o)) {
 				longest = max(longest, timeToFail(c.ReadinessProbe), timeToFail(c.LivenessProbe))
 			}
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -37,12 +38,12 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 	for _, o := range d.store.List(api.Pods, "", nil) {
 		d.count(o.(*corev1.Pod))
 		d.filled(o.(*corev1.Pod), tolerated)
-		if pod := o.(*corev1.Pod); d.isBroken(pod) && !tolerated.excuses(pod) {
+		if pod := o.(*corev1.Pod); d.isBroken(pod) && !tolerated.Excuses(pod) {
 			d.undecided = early && t.isStarting(pod)
 			why := d.podReason(pod)
 			d.add(pod, why)
-			d.crashing[pod.UID] = why.isCrash()
-			for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
+			d.crashing[pod.UID] = isCrash(why)
+			for owner := health.ControllerOf(d.store, pod); owner != nil; owner = health.ControllerOf(d.store, owner) {
 				onlyStarting, known := d.owners[owner.GetUID()]
 				d.owners[owner.GetUID()] = d.undecided && (onlyStarting || !known)
 			}
@@ -50,18 +51,18 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 	}
 	for _, r := range t.workloadsFirst() {
 		for _, o := range d.store.List(r, "", nil) {
-			if !t.Desired(o) && !t.isInTurnover(o) && !(early && isUnobserved(o)) && !tolerated.excuses(o) {
+			if !t.Desired(o) && !t.isInTurnover(o) && !(early && reasons.IsUnobserved(o)) && !tolerated.Excuses(o) {
 				d.undecided = d.owners[o.GetUID()]
 				d.object(r, o)
-			} else if text := d.missingPods(o); text != "" && !early && !tolerated.excuses(o) {
+			} else if text := d.missingPods(o); text != "" && !early && !tolerated.Excuses(o) {
 				d.undecided = false
-				d.add(o, cause{"PodsMissing", text})
+				d.add(o, reasons.New("PodsMissing", text))
 			}
 		}
 	}
 	d.undecided = false
 	for _, o := range d.store.List(api.Nodes, "", nil) {
-		if !t.Desired(o) && !tolerated.excuses(o) {
+		if !t.Desired(o) && !tolerated.Excuses(o) {
 			d.add(o, nodeReason(o.(*corev1.Node), t.up(o.GetName())))
 		}
 	}
@@ -70,18 +71,18 @@ func (t *Tracker) Diagnose(tolerated *Tolerated, early bool) []reports.Finding {
 			continue // These have been looked at.
 		}
 		for _, o := range d.store.List(r, "", nil) {
-			if o.GetDeletionTimestamp() != nil && !t.isInTurnover(o) && !tolerated.excuses(o) {
+			if o.GetDeletionTimestamp() != nil && !t.isInTurnover(o) && !tolerated.Excuses(o) {
 				d.object(r, o)
-			} else if why := t.customReason(o); why.found() && !tolerated.excuses(o) {
+			} else if why := t.customReason(o); why.Found() && !tolerated.Excuses(o) {
 				d.undecided = early
-				d.add(o, cause{why.reason, why.text + withWarning(d.lastWarning(r.Kind, o))})
+				d.add(o, reasons.New(why.Reason, why.Text+withWarning(d.lastWarning(r.Kind, o))))
 				d.undecided = false
 			}
 		}
 	}
 	earlier, _ := d.history(tolerated)
 	earlier = slices.DeleteFunc(earlier, d.absorb)
-	return append(earlier, counted(d.found)...)
+	return append(earlier, reasons.Counted(d.found)...)
 }
 
 // absorb adds the pods of a finding from the record of health to one that says the same about the present state, and reports whether
@@ -92,7 +93,7 @@ func (d *diagnosis) absorb(f reports.Finding) bool {
 		return false
 	}
 	for _, undecided := range []bool{false, true} {
-		if i, known := d.grouped[d.keyOf(o, cause{f.Reason, f.Message}, undecided)]; known {
+		if i, known := d.grouped[d.keyOf(o, reasons.New(f.Reason, f.Message), undecided)]; known {
 			d.found[i].Objects, d.found[i].Undecided = refs.Distinct(append(d.found[i].Objects, f.Objects...)), undecided && f.Undecided
 			return true
 		}
@@ -127,7 +128,7 @@ func (d *diagnosis) isBroken(pod *corev1.Pod) bool {
 	case pod.Status.Phase != corev1.PodFailed || d.tracker.endedBeforeImport(pod):
 		return false
 	}
-	owner := controller(d.store, pod)
+	owner := health.ControllerOf(d.store, pod)
 	return owner == nil || !d.tracker.Desired(owner)
 }
 
@@ -161,7 +162,7 @@ func (d *diagnosis) keyOf(o api.Object, c cause, undecided bool) groupKey {
 	key := groupKey{refs.Of(o), c, undecided}
 	if pod, isPod := o.(*corev1.Pod); isPod {
 		key.object = reports.Ref{Kind: api.Pods.Kind}
-		if c.isCrash() && api.ControllerOf(&pod.ObjectMeta) != nil {
+		if isCrash(c) && api.ControllerOf(&pod.ObjectMeta) != nil {
 			key.object = health.OwnerOf(d.store, pod).Ref
 		}
 	}
@@ -190,25 +191,9 @@ func (d *diagnosis) addAs(code reports.Code, o api.Object, c cause) {
 		return
 	}
 	d.grouped[key] = len(d.found)
-	f := finding(code, o, c)
+	f := reasons.Finding(code, o, c)
 	f.Undecided = d.undecided
 	d.found = append(d.found, f)
-}
-
-// finding returns a finding about one object.
-func finding(code reports.Code, o api.Object, c cause) reports.Finding {
-	return reports.Finding{Code: code, Reason: c.reason, Objects: []reports.Ref{refs.Of(o)}, Object: objectName(api.ResourceOf(o), o), Message: c.text}
-}
-
-// counted completes the names of findings that have several objects.
-func counted(findings []reports.Finding) []reports.Finding {
-	for i := range findings {
-		if f := &findings[i]; len(f.Objects) > 1 {
-			f.Object += fmt.Sprintf(" and %d more", len(f.Objects)-1)
-			f.Objects = refs.Distinct(f.Objects)
-		}
-	}
-	return findings
 }
 
 func warningKey(kind, namespace, name string) string { return kind + " " + api.Key(namespace, name) }
@@ -246,7 +231,7 @@ func isOutdated(warning, normal *corev1.Event) bool {
 // lastWarning is the latest warning about an object: reason and message.
 func (d *diagnosis) lastWarning(kind string, o api.Object) cause {
 	if e := d.warnings[warningKey(kind, o.GetNamespace(), o.GetName())]; e != nil {
-		return cause{cmp.Or(reports.Reason(e.Reason), reports.ReasonUnknown), e.Reason + ": " + e.Message}
+		return reasons.New(cmp.Or(reports.Reason(e.Reason), reports.ReasonUnknown), e.Reason+": "+e.Message)
 	}
 	return cause{}
 }
@@ -255,16 +240,22 @@ func (d *diagnosis) lastWarning(kind string, o api.Object) cause {
 func (d *diagnosis) object(r *api.Resource, o api.Object) {
 	if r == api.ReplicaSets && api.ControllerOf(api.Meta(o)) != nil {
 		// Its Deployment is reported; what the ReplicaSet knows of why is worth having.
-		if c := replicaFailure(o.(*appsv1.ReplicaSet)); c.found() || d.tracker.cluster.WebhookRefusal(o) != nil {
+		if c := replicaFailure(o.(*appsv1.ReplicaSet)); c.Found() || d.tracker.cluster.WebhookRefusal(o) != nil {
 			d.add(o, c)
 		}
 		return
 	}
 	if o.GetDeletionTimestamp() != nil {
-		d.add(o, cause{reasonTerminating, "is being deleted and does not go" + waitingFor(o)})
+		d.add(o, reasons.New(reasonTerminating, "is being deleted and does not go"+waitingFor(o)))
 		return
 	}
-	d.add(o, cause{d.stateReason(r, o), stateText(r, o) + d.commandsOf(o) + d.tracker.atImport(o) + d.because(r, o)})
+	state, more := stateText(r, o), d.commandsOf(o)+d.tracker.atImport(o)+d.because(r, o)
+	c := reasons.New(d.stateReason(r, o), state+more)
+	if state == "" {
+		c.Text = "is not ready, which it is when " + r.ReadyWhen + more
+		c.Warning = strings.TrimPrefix(more, "; ")
+	}
+	d.add(o, c)
 }
 
 // waitingFor says what keeps an object that is being deleted.
@@ -293,7 +284,7 @@ func (d *diagnosis) because(r *api.Resource, o api.Object) string {
 func (d *diagnosis) missingVolume(o api.Object) cause {
 	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && claim.Spec.VolumeName != "" {
 		if _, exists := d.store.Get(api.PersistentVolumes, claim.Spec.VolumeName); !exists {
-			return causef("MissingVolume", "there is no persistentvolume %s, which spec.volumeName names", claim.Spec.VolumeName)
+			return reasons.Newf("MissingVolume", "there is no persistentvolume %s, which spec.volumeName names", claim.Spec.VolumeName)
 		}
 	}
 	return cause{}
@@ -302,32 +293,15 @@ func (d *diagnosis) missingVolume(o api.Object) cause {
 func replicaFailure(rs *appsv1.ReplicaSet) cause {
 	for _, c := range rs.Status.Conditions {
 		if c.Type == appsv1.ReplicaSetReplicaFailure && c.Status == corev1.ConditionTrue {
-			return cause{cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown), c.Reason + ": " + c.Message}
+			return reasons.New(cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown), c.Reason+": "+c.Message)
 		}
 	}
 	return cause{}
 }
 
-// isUnobserved reports whether the controller of a workload has not seen its last change yet.
-func isUnobserved(o api.Object) bool {
-	switch o := o.(type) {
-	case *api.Custom:
-		return api.IsRollout(api.ResourceOf(o)) && rollouts.View(o).Status.ObservedGeneration != fmt.Sprint(o.Generation)
-	case *appsv1.Deployment:
-		return o.Status.ObservedGeneration < o.Generation
-	case *appsv1.ReplicaSet:
-		return o.Status.ObservedGeneration < o.Generation
-	case *appsv1.StatefulSet:
-		return o.Status.ObservedGeneration < o.Generation
-	case *appsv1.DaemonSet:
-		return o.Status.ObservedGeneration < o.Generation
-	}
-	return false
-}
-
-// stateText says how far an object is.
+// stateText says how far an object is. It returns "" if only the rule of its kind is known.
 func stateText(r *api.Resource, o api.Object) string {
-	if isUnobserved(o) {
+	if reasons.IsUnobserved(o) {
 		return "its controller has not acted on the last change yet"
 	}
 	switch o := o.(type) {
@@ -354,11 +328,11 @@ func stateText(r *api.Resource, o api.Object) string {
 		}
 		return "has not completed"
 	case *corev1.PersistentVolumeClaim:
-		if isSmaller(o) {
-			return sizeText(o)
+		if reasons.IsSmaller(o) {
+			return reasons.SizeText(o)
 		}
 	}
-	return "is not ready, which it is when " + r.ReadyWhen
+	return ""
 }
 
 func deploymentText(d *appsv1.Deployment) string {
@@ -405,12 +379,12 @@ func replicasText(available, exist, want int32) string {
 
 func nodeReason(n *corev1.Node, up bool) cause {
 	if !up {
-		return cause{"MachineDown", "its machine is down, and it still counts as ready"}
+		return reasons.New("MachineDown", "its machine is down, and it still counts as ready")
 	}
 	if c := api.NodeCondition(n, corev1.NodeReady); c != nil {
-		return causef(cmp.Or(reports.Reason(c.Reason), reasonNotReady), "is not ready: %s: %s", c.Reason, c.Message)
+		return reasons.Newf(cmp.Or(reports.Reason(c.Reason), reasonNotReady), "is not ready: %s: %s", c.Reason, c.Message)
 	}
-	return cause{"NodeStatusNeverUpdated", "is not ready: its kubelet has not reported"}
+	return reasons.New("NodeStatusNeverUpdated", "is not ready: its kubelet has not reported")
 }
 
 // missingDriver says that nobody simulates the CSI driver or the class from which a claim wants its volume, and how to change that.
@@ -423,8 +397,9 @@ func (d *diagnosis) missingDriver(o api.Object) cause {
 		return noDriver(driver)
 	}
 	if _, exists := d.store.Get(api.StorageClasses, claims.Class(claim)); !exists && d.tracker.cluster.Topology().Existing == nil {
-		if warning := d.lastWarning(api.PersistentVolumeClaims.Kind, claim); warning.reason == "ProvisioningFailed" {
-			return causef(warning.reason, "%s; Fauxkube assumes only the class %s: if your cluster has this one, add its manifest", warning.text, volume.DefaultClass)
+		if warning := d.lastWarning(api.PersistentVolumeClaims.Kind, claim); warning.Reason == "ProvisioningFailed" {
+			return reasons.Newf(warning.Reason, "%s; Fauxkube assumes only the class %s: if your cluster has this one, add its manifest",
+				warning.Text, volume.DefaultClass)
 		}
 	}
 	return cause{}
@@ -436,14 +411,15 @@ func (d *diagnosis) lacksDriver(driver string) bool {
 }
 
 func noDriver(driver string) cause {
-	return causef("MissingDriver", "the simulated cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
+	return reasons.Newf("MissingDriver",
+		"the simulated cluster has no CSI driver %s: name it in spec.cluster.csiDrivers, or with --csi-drivers", driver)
 }
 
 func withWarning(warning cause) string {
-	if !warning.found() {
+	if !warning.Found() {
 		return ""
 	}
-	return "; " + warning.text
+	return "; " + warning.Text
 }
 
 // eventTime is when an event was seen last, whichever of the two event machines wrote it.

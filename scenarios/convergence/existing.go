@@ -17,7 +17,7 @@ func (d *diagnosis) count(pod *corev1.Pod) {
 	if pod.DeletionTimestamp != nil || api.IsPodTerminal(pod) {
 		return
 	}
-	for owner := controller(d.store, pod); owner != nil; owner = controller(d.store, owner) {
+	for owner := health.ControllerOf(d.store, pod); owner != nil; owner = health.ControllerOf(d.store, owner) {
 		d.pods[owner.GetUID()]++
 	}
 }

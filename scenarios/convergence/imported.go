@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
@@ -28,7 +29,7 @@ func (t *Tracker) noWorse(o api.Object) bool {
 	if o.GetDeletionTimestamp() != nil {
 		return false
 	}
-	top := topOf(t.cluster.Store(), o)
+	top := health.TopOf(t.cluster.Store(), o)
 	switch o := o.(type) {
 	case *corev1.Pod: // A workload that was short of pods speaks for them.
 		return t.baseline.Broken(o.UID) || t.baseline.Short(top.GetUID())
@@ -47,7 +48,7 @@ func (t *Tracker) noWorse(o api.Object) bool {
 
 func isSmallerClaim(o api.Object) bool {
 	claim, ok := o.(*corev1.PersistentVolumeClaim)
-	return ok && isSmaller(claim)
+	return ok && reasons.IsSmaller(claim)
 }
 
 // hasEnough reports whether a workload that was short of pods at import has as many as it had, and has finished any roll-out since.
@@ -57,7 +58,7 @@ func (t *Tracker) hasEnough(o api.Object) bool {
 	if required == 0 {
 		return true
 	}
-	if isUnobserved(o) || replicas.Available < required {
+	if reasons.IsUnobserved(o) || replicas.Available < required {
 		return false
 	}
 	var outdated int32
@@ -79,7 +80,7 @@ func (t *Tracker) explainsWorkload(pod *corev1.Pod) bool {
 	if t.baseline == nil || t.baseline.Broken(pod.UID) || t.podDesired(pod) {
 		return false
 	}
-	top := topOf(t.cluster.Store(), pod)
+	top := health.TopOf(t.cluster.Store(), pod)
 	return t.baseline.Short(top.GetUID()) && !t.Desired(top)
 }
 
@@ -103,7 +104,7 @@ func (t *Tracker) Unreplaced() (notes []reports.Note) {
 		if now, _ := o.(*corev1.Pod); t.baseline.Broken(pod.UID) || exists && now.DeletionTimestamp == nil && !api.IsPodTerminal(now) {
 			continue
 		}
-		f := reports.Finding{Object: objectName(api.Pods, pod), Message: "it has no controller, so that nothing replaces it"}
+		f := reports.Finding{Object: reasons.Name(pod), Message: "it has no controller, so that nothing replaces it"}
 		if owner := api.ControllerOf(&pod.ObjectMeta); owner != nil {
 			f.Subject = owner.Kind + " " + api.Key(pod.Namespace, owner.Name)
 			f.Message = fmt.Sprintf("its controller, %s, is not simulated; the run does not show whether it would come back", f.Subject)
@@ -116,7 +117,7 @@ func (t *Tracker) Unreplaced() (notes []reports.Note) {
 		}
 		lost[i].Objects = append(lost[i].Objects, refs.Of(pod))
 	}
-	for _, f := range counted(lost) {
+	for _, f := range reasons.Counted(lost) {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeUnreplaced, Subject: f.Subject, Objects: f.Objects, Message: f.Object + " was lost: " + f.Message})
 	}
 	return notes
@@ -138,11 +139,11 @@ func (t *Tracker) failedAtImport(r *removal) bool {
 	}
 	switch original := t.baseline.Original(r.object.GetUID()).(type) {
 	case *batchv1.Job:
-		return health.JobFailure(original) != nil || string(r.cause.reason) == batchv1.JobReasonDeadlineExceeded
+		return health.JobFailure(original) != nil || string(r.cause.Reason) == batchv1.JobReasonDeadlineExceeded
 	case *corev1.Pod:
 		return api.IsPodTerminal(original) || t.baseline.Broken(original.UID)
 	}
-	return t.baseline.Short(topOf(t.cluster.Store(), r.object).GetUID())
+	return t.baseline.Short(health.TopOf(t.cluster.Store(), r.object).GetUID())
 }
 
 // wasOrphan reports whether an imported object lacked its owner at import.
@@ -153,5 +154,8 @@ func (t *Tracker) wasOrphan(o api.Object) bool {
 
 // isOfImport reports whether an object or its controller is imported. A run does not wait for the deadlines and schedules of these.
 func (t *Tracker) isOfImport(o api.Object) bool {
-	return t.baseline != nil && (t.baseline.Original(o.GetUID()) != nil || t.baseline.Original(topOf(t.cluster.Store(), o).GetUID()) != nil)
+	if t.baseline == nil {
+		return false
+	}
+	return t.baseline.Original(o.GetUID()) != nil || t.baseline.Original(health.TopOf(t.cluster.Store(), o).GetUID()) != nil
 }

@@ -55,16 +55,16 @@ func (t *Tracker) cronJobs() cronjobs.Judge {
 func (d *diagnosis) history(tolerated *Tolerated) (findings []reports.Finding, notes []reports.Note) {
 	t := d.tracker
 	deaths, schedules := t.restarts(), t.cronJobs()
-	deaths.Warning = func(pod *corev1.Pod) string { return d.lastWarning(api.Pods.Kind, pod).text }
+	deaths.Warning = func(pod *corev1.Pod) string { return d.lastWarning(api.Pods.Kind, pod).Text }
 	deaths.Excused = func(w *health.Workload, pod *corev1.Pod) bool {
 		top := cmp.Or(w.Object, api.Object(pod))
 		wasBroken := t.baseline.Short(top.GetUID()) && t.Desired(top) && !t.baseline.HasNewTemplate(top)
-		return wasBroken || d.crashing[pod.UID] || tolerated.excuses(pod) || tolerated.excuses(top)
+		return wasBroken || d.crashing[pod.UID] || tolerated.Excuses(pod) || tolerated.Excuses(top)
 	}
-	schedules.Explain = func(pod *corev1.Pod) string { return d.podReason(pod).text }
+	schedules.Explain = func(pod *corev1.Pod) string { return d.podReason(pod).Text }
 	schedules.Excused = func(o api.Object) bool {
 		onlyStarting, hasBrokenPods := d.owners[o.GetUID()]
-		return hasBrokenPods && !onlyStarting || tolerated.excuses(o)
+		return hasBrokenPods && !onlyStarting || tolerated.Excuses(o)
 	}
 	for _, j := range []judges.Judge{deaths, schedules} {
 		found, noted := j.Report()

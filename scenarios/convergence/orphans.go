@@ -10,9 +10,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 )
 
-var ownerGone = cause{"OwnerGone", "remains although its owner has gone"}
+var ownerGone = reasons.New("OwnerGone", "remains although its owner has gone")
 
 // Orphans finds objects that nobody has cleaned up although their owner or node is gone.
 func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
@@ -31,8 +32,8 @@ func (t *Tracker) Orphans(tolerated *Tolerated) (findings []reports.Finding) {
 			if lost == ownerGone && t.isCollected(o) {
 				continue
 			}
-			if lost.found() && !t.wasOrphan(o) && !tolerated.excuses(o) {
-				findings = append(findings, finding(reports.CodeOrphaned, o, lost))
+			if lost.Found() && !t.wasOrphan(o) && !tolerated.Excuses(o) {
+				findings = append(findings, reasons.Finding(reports.CodeOrphaned, o, lost))
 			}
 		}
 	}
@@ -59,7 +60,7 @@ func lostPart(store *cluster.Store, o api.Object, exists map[types.UID]bool) cau
 	}
 	if node != "" {
 		if _, ok := store.Get(api.Nodes, node); !ok {
-			return cause{"NodeGone", "remains although its node has gone"}
+			return reasons.New("NodeGone", "remains although its node has gone")
 		}
 	}
 	return cause{}

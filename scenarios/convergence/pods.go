@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -21,40 +22,40 @@ func (d *diagnosis) podReason(pod *corev1.Pod) cause {
 	scheduled := api.PodCondition(pod, corev1.PodScheduled)
 	switch {
 	case pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != "":
-		return causef(reports.Reason(pod.Status.Reason), "has failed: %s: %s", pod.Status.Reason, pod.Status.Message)
+		return reasons.Newf(reports.Reason(pod.Status.Reason), "has failed: %s: %s", pod.Status.Reason, pod.Status.Message)
 	case pod.DeletionTimestamp != nil:
-		return cause{reasonTerminating, "is being deleted and does not go" + withWarning(warning)}
+		return reasons.New(reasonTerminating, "is being deleted and does not go"+withWarning(warning))
 	case pod.Spec.NodeName == "":
 		return d.pendingReason(pod, scheduled, warning)
 	case api.IsPodReady(pod) && unfinishedResize(pod) != nil:
-		return cause{reports.Reason(unfinishedResize(pod).Type), resizeReason(unfinishedResize(pod))}
+		return reasons.New(reports.Reason(unfinishedResize(pod).Type), resizeReason(unfinishedResize(pod)))
 	}
 	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for i := range statuses {
-			if c := d.containerCause(pod, &statuses[i]); c.found() {
+			if c := d.containerCause(pod, &statuses[i]); c.Found() {
 				deaths := d.tracker.repeatedDeaths(pod, statuses[i].Name)
 				byProbe := deaths != nil && (deaths.Last.Ending == runtime.EndedByLivenessProbe || deaths.Last.Ending == runtime.EndedByStartupProbe)
-				if exit := lastExit(d.tracker.cluster, pod, statuses[i].Name); exit != "" && c.reason == reasonCrashLoop && !byProbe {
-					return cause{c.reason, fmt.Sprintf("container %s ends again and again (CrashLoopBackOff)%s", statuses[i].Name, exit)}
+				if exit := lastExit(d.tracker.cluster, pod, statuses[i].Name); exit != "" && c.Reason == reasonCrashLoop && !byProbe {
+					return reasons.Newf(c.Reason, "container %s ends again and again (CrashLoopBackOff)%s", statuses[i].Name, exit)
 				}
-				if deaths != nil && c.reason == health.ReasonOf(deaths.Last) {
-					return cause{c.reason, restarts.Describe(deaths)}
+				if deaths != nil && c.Reason == health.ReasonOf(deaths.Last) {
+					return reasons.New(c.Reason, restarts.Describe(deaths))
 				}
-				return cause{c.reason, c.text + withWarning(warning)}
+				return reasons.New(c.Reason, c.Text+withWarning(warning))
 			}
 		}
 	}
 	for i := range pod.Status.ContainerStatuses { // Between two deaths, a container runs and may not become ready.
 		if c := &pod.Status.ContainerStatuses[i]; !c.Ready && d.unreadyReason(pod, warning) == reasonCrashLoop {
 			if deaths := d.tracker.repeatedDeaths(pod, c.Name); deaths != nil {
-				return cause{health.ReasonOf(deaths.Last), restarts.Describe(deaths)}
+				return reasons.New(health.ReasonOf(deaths.Last), restarts.Describe(deaths))
 			}
 		}
 	}
-	if c := api.PodCondition(pod, corev1.PodReady); c != nil && c.Message != "" && !warning.found() {
-		return cause{d.unreadyReason(pod, warning), "is not ready: " + c.Message}
+	if c := api.PodCondition(pod, corev1.PodReady); c != nil && c.Message != "" && !warning.Found() {
+		return reasons.New(d.unreadyReason(pod, warning), "is not ready: "+c.Message)
 	}
-	return cause{d.unreadyReason(pod, warning), "is not ready" + withWarning(warning)}
+	return reasons.New(d.unreadyReason(pod, warning), "is not ready"+withWarning(warning))
 }
 
 // pendingReason explains a pod without a node.
@@ -64,19 +65,23 @@ func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodConditio
 	if claim != nil {
 		unbound = cmp.Or(d.missingDriver(claim), d.missingTopology(claim), d.lastWarning(api.PersistentVolumeClaims.Kind, claim))
 	}
+	claimWaitsForPod := unbound.Reason == "WaitForFirstConsumer" || unbound.Reason == "WaitForPodScheduled"
 	switch {
-	case unbound.found() && unbound.reason != "WaitForFirstConsumer" && unbound.reason != "WaitForPodScheduled": // With those, the claim waits for the pod.
-		return causef("UnboundClaim", "waits for claim %s to be bound; %s", api.KeyOf(claim), unbound.text)
+	case unbound.Found() && !claimWaitsForPod:
+		return reasons.Newf("UnboundClaim", "waits for claim %s to be bound; %s", api.KeyOf(claim), unbound.Text)
 	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) > 0 && scheduled == nil:
-		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s, which its spec.schedulerName names, has answered", pod.Spec.SchedulerName)
+		return reasons.Newf("UnknownScheduler",
+			"is not scheduled: no scheduler called %s, which its spec.schedulerName names, has answered", pod.Spec.SchedulerName)
 	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) == 0:
-		return causef("UnknownScheduler", "is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
+		return reasons.Newf("UnknownScheduler",
+			"is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
 	case scheduled != nil && scheduled.Message != "":
-		return cause{cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), "cannot be scheduled: " + d.tracker.whyNoNewNode(pod) + scheduled.Message + withWarning(d.missingTopologyOf(pod))}
+		text := "cannot be scheduled: " + d.tracker.whyNoNewNode(pod) + scheduled.Message + withWarning(d.missingTopologyOf(pod))
+		return reasons.New(cmp.Or(reports.Reason(scheduled.Reason), corev1.PodReasonUnschedulable), text)
 	case claim != nil:
-		return causef("UnboundClaim", "waits for claim %s to be bound", api.KeyOf(claim))
+		return reasons.Newf("UnboundClaim", "waits for claim %s to be bound", api.KeyOf(claim))
 	}
-	return cause{"NotScheduled", "is not scheduled" + withWarning(warning)}
+	return reasons.New("NotScheduled", "is not scheduled"+withWarning(warning))
 }
 
 // containerReason explains a container that does not run.
@@ -116,7 +121,7 @@ func (d *diagnosis) containerCause(pod *corev1.Pod, c *corev1.ContainerStatus) c
 	case pod.Spec.RestartPolicy == corev1.RestartPolicyNever:
 		reason = "ContainerFailed"
 	}
-	return cause{reason, text}
+	return reasons.New(reason, text)
 }
 
 // endReason is the reason for a container that ends repeatedly.
@@ -133,11 +138,11 @@ func (d *diagnosis) unreadyReason(pod *corev1.Pod, warning cause) reports.Reason
 	case !d.tracker.up(pod.Spec.NodeName):
 		return "NodeDown"
 	case pod.Status.Phase == corev1.PodPending:
-		return cmp.Or(reasonMissing(refs.MissingFiles(d.store, pod)), warning.reason, reasonNotReady)
-	case warning.reason == backOff:
+		return cmp.Or(reasonMissing(refs.MissingFiles(d.store, pod)), warning.Reason, reasonNotReady)
+	case warning.Reason == backOff:
 		return reasonCrashLoop
 	}
-	return cmp.Or(warning.reason, reasonNotReady)
+	return cmp.Or(warning.Reason, reasonNotReady)
 }
 
 // reasonMissing returns MissingSecret or MissingConfigMap, or "" if no object is missing.

@@ -15,7 +15,7 @@ import (
 func (t *Tracker) Unrouted(tolerated *Tolerated) []reports.Finding {
 	nodes := slices.DeleteFunc(t.cluster.PodNetwork().Unroutable(), func(name string) bool {
 		o, ok := t.cluster.Store().Get(api.Nodes, name)
-		return !ok || tolerated.excuses(o)
+		return !ok || tolerated.Excuses(o)
 	})
 	if len(nodes) == 0 {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 )
 
 // placement is where the volume of a claim is, or may be created.
@@ -78,7 +79,7 @@ func (d *diagnosis) missingTopology(o api.Object) (first cause) {
 		for _, e := range term {
 			c = cmp.Or(c, d.missingLabel(p, e))
 		}
-		if !c.found() {
+		if !c.Found() {
 			return cause{}
 		}
 		first = cmp.Or(first, c)
@@ -98,13 +99,18 @@ func (d *diagnosis) missingLabel(p placement, e corev1.TopologySelectorLabelRequ
 		if len(values) > shown {
 			values = append(values[:shown], "...")
 		}
-		return causef("MissingTopology", "%s, and the simulated nodes have %s: zones, region and labels are set in spec.cluster.nodePools", wants, strings.Join(values, ", "))
+		return reasons.Newf("MissingTopology",
+			"%s, and the simulated nodes have %s: zones, region and labels are set in spec.cluster.nodePools",
+			wants, strings.Join(values, ", "))
 	case d.lacksDriver(p.driver):
 		return noDriver(p.driver)
 	case volume.HasKnownTopology(p.driver), strings.Contains(p.driver, "/"):
-		return causef("MissingTopology", "%s, and no simulated node has that label: if your nodes do, add it to the labels of spec.cluster.nodePools", wants)
+		return reasons.Newf("MissingTopology",
+			"%s, and no simulated node has that label: if your nodes do, add it to the labels of spec.cluster.nodePools", wants)
 	}
-	return causef("UnknownTopologyKey", "%s; the labels that the driver %s sets on nodes are not simulated: add this one to the labels of spec.cluster.nodePools", wants, p.driver)
+	return reasons.Newf("UnknownTopologyKey",
+		"%s; the labels that the driver %s sets on nodes are not simulated: add this one to the labels of spec.cluster.nodePools",
+		wants, p.driver)
 }
 
 // missingTopologyOf applies missingTopology to the claims of a pod.

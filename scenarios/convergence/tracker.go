@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
@@ -185,7 +186,7 @@ func (t *Tracker) up(node string) bool { return cluster.PowerOf(t.cluster, node)
 // Desired reports whether an object is as it should be; those of other kinds are.
 func (t *Tracker) Desired(o api.Object) bool {
 	if t.cluster.IsHandled(o) && !t.isSimulatedRollout(api.ResourceOf(o)) {
-		return !t.customReason(o).found()
+		return !t.customReason(o).Found()
 	}
 	return t.desired(o) || t.baseline != nil && t.noWorse(o)
 }
@@ -246,7 +247,7 @@ func (t *Tracker) waitsForConsumer(claim *corev1.PersistentVolumeClaim) bool {
 	if !ok || api.Deref(o.(*storagev1.StorageClass).VolumeBindingMode, "") != storagev1.VolumeBindingWaitForFirstConsumer {
 		return false
 	}
-	return !isMounted(store, claim)
+	return !reasons.IsMounted(store, claim)
 }
 
 // startTime is how long a pod may take to start before that is a finding where others come and go.
@@ -258,7 +259,7 @@ func (t *Tracker) worksOnSchedule(pod *corev1.Pod) bool {
 	if ref := api.ControllerOf(&pod.ObjectMeta); ref == nil || ref.Kind != api.Jobs.Kind {
 		return false
 	}
-	job, ok := controller(t.cluster.Store(), pod).(*batchv1.Job)
+	job, ok := health.ControllerOf(t.cluster.Store(), pod).(*batchv1.Job)
 	if !ok || !t.isScheduled(job) {
 		return false
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
@@ -43,7 +44,7 @@ const serviceAccounts = "system:serviceaccount:kube-system:"
 // remover returns the component that made a commit on its own initiative, or "". The garbage collector and the namespace
 // controller only complete what somebody else has begun.
 func remover(a *api.Author) string {
-	if a == nil || a.User == nil || !isSystem(a.User) {
+	if a == nil || a.User == nil || !health.IsSystem(a.User) {
 		return ""
 	}
 	name := strings.TrimPrefix(strings.TrimPrefix(a.User.Name, serviceAccounts), "system:")
@@ -111,12 +112,13 @@ func (v *vanished) deleted(change *cluster.Change, by string) {
 // jobRemoval classifies the deletion of a Job. The code is empty if it has completed.
 func jobRemoval(job *batchv1.Job, by string) (reports.Code, cause) {
 	if c := health.JobFailure(job); c != nil {
-		return reports.CodeFailedAndRemoved, causef(cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown), "has failed: %s: %s; %s then removed it", c.Reason, c.Message, by)
+		reason := cmp.Or(reports.Reason(c.Reason), reports.ReasonUnknown)
+		return reports.CodeFailedAndRemoved, reasons.Newf(reason, "has failed: %s: %s; %s then removed it", c.Reason, c.Message, by)
 	}
 	if api.Jobs.IsReady(job) {
 		return "", cause{}
 	}
-	return reports.CodeJobReplaced, causef("Replaced", "had not completed when %s replaced it with the next Job", by)
+	return reports.CodeJobReplaced, reasons.Newf("Replaced", "had not completed when %s replaced it with the next Job", by)
 }
 
 // podRemoval classifies the deletion of a pod. The code is empty if it has succeeded or has a controller.
@@ -126,13 +128,13 @@ func podRemoval(pod *corev1.Pod, failed bool, by string) (reports.Code, cause) {
 	}
 	if failed {
 		reason := cmp.Or(pod.Status.Reason, exitReason(pod), string(corev1.PodFailed))
-		return reports.CodeFailedAndRemoved, causef(reports.Reason(reason), "has failed: %s; %s then removed it", reason, by)
+		return reports.CodeFailedAndRemoved, reasons.Newf(reports.Reason(reason), "has failed: %s; %s then removed it", reason, by)
 	}
 	reason := reports.Reason("Deleted")
 	if c := disruption(pod); c != nil {
 		reason = reports.Reason(c.Reason)
 	}
-	return reports.CodePodLost, causef(reason, "was deleted by %s (%s), and no controller replaces it", by, reason)
+	return reports.CodePodLost, reasons.Newf(reason, "was deleted by %s (%s), and no controller replaces it", by, reason)
 }
 
 // exitReason returns the reason of the first container that exited with an error, or "".
@@ -170,10 +172,10 @@ func (t *Tracker) Vanished(tolerated *Tolerated, temporary func(api.Object) bool
 	var order []key
 	groups := map[key]*reports.Finding{}
 	for _, r := range t.vanished.all {
-		if r.obsolete || t.failedAtImport(r) || t.isStored(r.object) || tolerated.excuses(r.object) {
+		if r.obsolete || t.failedAtImport(r) || t.isStored(r.object) || tolerated.Excuses(r.object) {
 			continue
 		}
-		f := finding(r.code, r.object, r.cause)
+		f := reasons.Finding(r.code, r.object, r.cause)
 		k := key{r.code, f.Objects[0].Kind, r.cause, r.code != reports.CodeFailedAndRemoved || r.recreated || temporary(r.object)}
 		if g := groups[k]; g != nil {
 			g.Objects = append(g.Objects, f.Objects...)
@@ -182,7 +184,7 @@ func (t *Tracker) Vanished(tolerated *Tolerated, temporary func(api.Object) bool
 		order, groups[k] = append(order, k), &f
 	}
 	for _, k := range order {
-		f := counted([]reports.Finding{*groups[k]})[0]
+		f := reasons.Counted([]reports.Finding{*groups[k]})[0]
 		if !k.isNote {
 			findings = append(findings, f)
 			continue

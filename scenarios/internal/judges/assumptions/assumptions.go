@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -33,7 +34,7 @@ type Judge struct {
 	judges.Passive
 	judges.Run
 	Tracker  *convergence.Tracker
-	Inactive *convergence.Inactive
+	Inactive *review.Inactive
 	// OnlyImported reports whether an object was imported, and no step has applied it.
 	OnlyImported func(reports.Ref) bool
 	// UnusedImages are described by the scenario itself. Unexplained are patterns that no scheduled pod has matched.

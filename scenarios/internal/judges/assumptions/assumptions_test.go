@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 )
 
 func TestHandlerIsAssumedUnlessImported(t *testing.T) {
@@ -16,7 +17,7 @@ func TestHandlerIsAssumedUnlessImported(t *testing.T) {
 	run, imported := judgetest.Run(t, class), false
 	j := &Judge{
 		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
-		Inactive:     convergence.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
+		Inactive:     review.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
 		OnlyImported: func(reports.Ref) bool { return imported }, UnusedImages: []string{"web"},
 	}
 	judgetest.Want(t, j, "", "runtime-handler images-unused")

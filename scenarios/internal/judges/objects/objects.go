@@ -1,27 +1,33 @@
-// Package objects finds what is wrong with the objects at the end of a run, from the diagnosis of package convergence.
+// Package objects finds what is wrong with the objects at the end of a run. It merges the diagnosis of package convergence, which is about
+// objects that are not ready, with the findings of package review, which are about objects without an effect.
 package objects
 
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Judge implements judges.Judge. The run itself feeds Tracker and Inactive, and asks Tracker what is pending.
+// Judge implements judges.Judge. The run itself feeds Tracker, and asks it what is pending.
 type Judge struct {
 	judges.Passive
 	judges.Run
 	Tracker  *convergence.Tracker
-	Inactive *convergence.Inactive
+	Inactive *review.Inactive
 	// Tolerated are the objects that may be unready.
 	Tolerated []convergence.Pattern
 	// HasLifetime reports whether the scenario deletes an object after some time.
 	HasLifetime func(api.Object) bool
 }
+
+// Observe implements judges.Judge.
+func (j *Judge) Observe(c *cluster.Commit) { j.Inactive.Commit(c) }
 
 // Report implements judges.Judge.
 func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
@@ -29,7 +35,7 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	inactive, doubts := j.Inactive.Report(tolerated)
 	// Charts can have dozens of objects on which nobody acts. They must not push a pod that fails off the screen.
 	first := len(inactive)
-	if i := slices.IndexFunc(inactive, convergence.IsIdle); i >= 0 {
+	if i := slices.IndexFunc(inactive, review.IsIdle); i >= 0 {
 		first = i + 1
 	}
 	removed, lost := t.Vanished(tolerated, j.HasLifetime)

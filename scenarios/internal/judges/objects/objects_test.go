@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 )
 
 func TestServiceWithoutPodsIsFound(t *testing.T) {
@@ -15,7 +16,7 @@ func TestServiceWithoutPodsIsFound(t *testing.T) {
 	run := judgetest.Run(t, service)
 	j := &Judge{
 		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
-		Inactive: convergence.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
+		Inactive: review.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
 	}
 	judgetest.Want(t, j, "ineffective", "")
 }

@@ -62,9 +62,8 @@ func (e *Exhibits) suspects(findings []reports.Finding) lineup {
 			if pod, ok := o.object.(*corev1.Pod); ok {
 				s.node, s.tolerates = pod.Spec.NodeName, toleration(pod)
 			}
-			//wording:allow The warning that follows says more, and the finding below it has the whole text.
-			if warning, ok := strings.CutPrefix(f.Message, "is not ready, which it is when "+o.resource.ReadyWhen+"; "); ok {
-				s.reason, s.message = "Warning", warning
+			if f.Warning != "" { // It says more, and the finding below it has the whole text.
+				s.reason, s.message = "Warning", f.Warning
 			}
 			l.all = append(l.all, s)
 			for _, owner := range s.owners {

@@ -1,0 +1,46 @@
+package judges
+
+import (
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Passive is embedded by judges that need no commits, or that the run need not wait for.
+type Passive struct{}
+
+// Observe implements Judge.
+func (Passive) Observe(*cluster.Commit) {}
+
+// Pending implements Judge.
+func (Passive) Pending(*Agenda) {}
+
+// AtEnd returns a judge that only makes checks when it reports.
+func AtEnd(checks ...func(*Found)) Judge { return atEnd{checks: checks} }
+
+type atEnd struct {
+	Passive
+	checks []func(*Found)
+}
+
+func (j atEnd) Report() ([]reports.Finding, []reports.Note) { return Collect(j.checks...) }
+
+// AtEndOf is AtEnd for a check that takes a run.
+func AtEndOf[R any](run R, check func(R, *Found)) Judge {
+	return AtEnd(func(found *Found) { check(run, found) })
+}
+
+// Later returns a judge that is created each time that it has to report. It sees no commits, and the run does not wait for it.
+func Later[R any, J Judge](run R, create func(R) J) Judge {
+	return AtEnd(func(found *Found) { found.Findings, found.Notes = create(run).Report() })
+}
+
+// AwaitedUpTo returns a judge for which a run waits no longer than up to a limit.
+func AwaitedUpTo(limit func() sim.Time, j Judge) Judge { return limited{Judge: j, limit: limit} }
+
+type limited struct {
+	Judge
+	limit func() sim.Time
+}
+
+func (l limited) Pending(a *Agenda) { a.UpTo(l.limit(), l.Judge.Pending) }

@@ -1,0 +1,70 @@
+package review
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
+)
+
+func (s *selectors) budgetReason(b *policyv1.PodDisruptionBudget) cause {
+	if b.Spec.Selector == nil {
+		return reasons.New("NoSelector", "it protects nothing: it has no selector")
+	}
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	if err != nil || len(s.selected(b.Namespace, selector)) > 0 || s.matchesGone(b.Namespace, selector) || len(s.assumedPods(b.Namespace, selector)) > 0 {
+		return cause{}
+	}
+	why := s.unmatchedBy(b, metav1.FormatLabelSelector(b.Spec.Selector), b.Spec.Selector.MatchLabels)
+	return reasons.New(reasonNoMatch, "it protects nothing: "+why)
+}
+
+// budgetDoubts finds budgets that block every drain: they allow no eviction although all pods are healthy, or they share pods
+// with another budget, which the API server refuses to evict.
+func (s *selectors) budgetDoubts(b *policyv1.PodDisruptionBudget) (doubts []reports.Note) {
+	if st := &b.Status; st.ExpectedPods > 0 && st.CurrentHealthy >= st.ExpectedPods && st.DisruptionsAllowed == 0 {
+		doubts = append(doubts, remark("budget-blocks-drains", "",
+			"it allows no eviction even while all pods are healthy, so it blocks drains: it requires %d of %d pods to be healthy", st.DesiredHealthy, st.ExpectedPods))
+	}
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	if err != nil {
+		return doubts
+	}
+	selected := s.selected(b.Namespace, selector)
+	for _, o := range s.store.List(api.PodDisruptionBudgets, b.Namespace, nil) {
+		other, err := metav1.LabelSelectorAsSelector(o.(*policyv1.PodDisruptionBudget).Spec.Selector)
+		if err != nil || o.GetName() <= b.Name { // Each pair once.
+			continue
+		}
+		if i := slices.IndexFunc(selected, func(c candidate) bool { return SelectsPodsOf(other, c.object) }); i >= 0 {
+			doubts = append(doubts, remark("budgets-overlap", o.GetName(),
+				"the budget %s covers the pods of %s as well, and pods with more than one budget cannot be evicted", o.GetName(), selected[i].name()))
+		}
+	}
+	return doubts
+}
+
+// quotaReason says which limits of a quota are exceeded. The API server admits no object that would exceed one, but a quota
+// may be created, or lowered, after the objects.
+func quotaReason(q *corev1.ResourceQuota) cause {
+	var over []string
+	for _, name := range slices.Sorted(maps.Keys(q.Status.Used)) {
+		used, hard := q.Status.Used[name], q.Spec.Hard[name]
+		if _, limited := q.Spec.Hard[name]; limited && used.Cmp(hard) > 0 {
+			over = append(over, fmt.Sprintf("%s of %s %s", used.String(), hard.String(), name))
+		}
+	}
+	if len(over) == 0 {
+		return cause{}
+	}
+	return reasons.New("QuotaExceeded",
+		"it is exceeded, so that nothing that is deleted can be replaced: used are "+strings.Join(over, ", "))
+}
