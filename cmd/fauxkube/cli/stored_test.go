@@ -87,12 +87,7 @@ func (s programFolder) replace(t *testing.T, name, old, with string) {
 // expect runs a command in the folder, and checks its exit status and that it prints each text. Line breaks do not matter.
 func (s programFolder) expect(t *testing.T, status int, line string, texts ...string) {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), s.program, strings.Fields(line)...)
-	c.Dir, c.Env = s.folder, append(os.Environ(), "GITHUB_STEP_SUMMARY=")
-	output, err := c.CombinedOutput()
-	if c.ProcessState == nil || c.ProcessState.ExitCode() != status {
-		t.Fatalf("%s: %v, want status %d:\n%s", line, err, status, output)
-	}
+	output := s.run(t, status, strings.Fields(line)...)
 	for _, text := range texts {
 		if !strings.Contains(strings.Join(strings.Fields(string(output)), " "), text) {
 			t.Errorf("%s does not print %q:\n%s", line, text, output)
@@ -100,7 +95,19 @@ func (s programFolder) expect(t *testing.T, status int, line string, texts ...st
 	}
 }
 
-// This build reads each kind of file that a release wrote.
+// run runs a command in the folder, checks its exit status, and returns what it prints.
+func (s programFolder) run(t *testing.T, status int, args ...string) []byte {
+	t.Helper()
+	c := exec.CommandContext(t.Context(), s.program, args...)
+	c.Dir, c.Env = s.folder, append(os.Environ(), "GITHUB_STEP_SUMMARY=")
+	output, err := c.CombinedOutput()
+	if c.ProcessState == nil || c.ProcessState.ExitCode() != status {
+		t.Fatalf("%s: %v, want status %d:\n%s", strings.Join(args, " "), err, status, output)
+	}
+	return output
+}
+
+// This build reads each kind of file that a release wrote. TestStoredFilesOfAllFormats has the kinds that the first two releases lack.
 func TestStoredFiles(t *testing.T) {
 	for _, r := range []struct {
 		release, lastStep, revision, outcome string
@@ -108,6 +115,7 @@ func TestStoredFiles(t *testing.T) {
 		{"f9a0d32", "10.013347160s step 4636", "122", "989ba73e9af4a8f9"},
 		{"8ec1a8b", "10.013839491s step 5606", "127", "783267d3d63e80b3"},
 		{"f030d107", "10.112618776s step 5317", "126", "75ccb921eba6c003"},
+		{release: "18a5da09", lastStep: "10.112618776s step 5317", revision: "126", outcome: "d8708805255cad59"},
 	} {
 		t.Run(r.release, func(t *testing.T) {
 			s := copyStoredFiles(t, r.release)
@@ -128,12 +136,6 @@ func TestStoredFiles(t *testing.T) {
 	t.Run("8ec1a8b/hunt journal", func(t *testing.T) { checkStoredHuntJournal(t, s) })
 	t.Run("8ec1a8b/comparison journal", func(t *testing.T) { checkStoredComparisonJournal(t, s) })
 	t.Run("8ec1a8b/drill", func(t *testing.T) { checkStoredDrill(t, s) })
-	third := copyStoredFiles(t, "f030d107")
-	t.Run("f030d107/inputs", func(t *testing.T) { checkStoredInputs(t, third) })
-	t.Run("f030d107/outputs", func(t *testing.T) { checkStoredOutputs(t, third) })
-	t.Run("f030d107/journals", func(t *testing.T) { checkStoredJournals(t, third) })
-	t.Run("f030d107/parts", func(t *testing.T) { checkStoredParts(t, third) })
-	t.Run("f030d107/controllers", func(t *testing.T) { checkStoredControllers(t, third) })
 	t.Run("parts of two releases", func(t *testing.T) {
 		s.expect(t, statusBadInput, "merge part1.json "+copyStoredFiles(t, "f9a0d32").path("part2.json"), "different builds")
 	})

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -17,7 +18,91 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
 
-// checkStoredInputs gives files that f030d107 wrote to the commands that read them.
+// storedRelease says what is in the folder of a release that has a file of each format.
+type storedRelease struct {
+	name, build string
+	// huntRuns and comparedRuns are the numbers of records in hunt/tiny.journal and whole.json.runs.
+	huntRuns, comparedRuns int
+	// huntDigest is that of the first run of the hunt.
+	huntDigest string
+	// parts and outputs are those that are not in commonParts and commonOutputs.
+	parts   []storedPart
+	outputs []storedOutput
+	// further checks the files that earlier releases lack.
+	further []storedCheck
+}
+
+type storedCheck struct {
+	name  string
+	check func(*testing.T, programFolder)
+}
+
+var thirdRelease = storedRelease{
+	name: "f030d107", build: "commit f030d1078caa", huntRuns: 4, comparedRuns: 6, huntDigest: "5bc4ddb355ab8847",
+	parts: []storedPart{
+		{name: "test", status: statusFailed, text: "1 of 2 scenarios failed",
+			want: "2 [expectation-violated not-ready not-ready not-ready not-ready]"},
+		{name: "cluster", status: statusFailed, want: "8 [single-zone]", text: "takes 2m32s"},
+		{name: "change", status: statusFailed, want: "9 [all-replicas-lost]",
+			text: "seen in: loss of a node (worker-1), upgrade of a pool"},
+		{name: "hunt", status: statusFailed, want: "4 [expectation-violated]", text: "1 of 4 runs, seed 2"},
+		{name: "application", want: "11 []", text: "not tried: variations"},
+	},
+	further: []storedCheck{{name: "parts without a commit", check: checkStoredPartsWithoutCommit}},
+}
+
+var fourthRelease = storedRelease{
+	name: "18a5da09", build: "commit 18a5da091199", huntRuns: 1, comparedRuns: 2, huntDigest: "017a8235ec7b817f",
+	parts: []storedPart{
+		{name: "test", status: statusFailed, text: "1 of 2 scenarios failed",
+			want: "2 [expectation-violated not-ready not-ready not-ready]"},
+		{name: "cluster", status: statusFailed, want: "8 [single-zone]", text: "takes 4m4s"},
+		{name: "change", status: statusFailed, want: "9 [all-replicas-lost]", text: "down for 5m54s (worker-1)"},
+		{name: "hunt", status: statusFailed, want: "4 [expectation-violated]", text: "2 of 4 runs, seed 1 4"},
+		{name: "application", want: "11 []", text: "nothing broke in 11 runs"},
+		{name: "storage", want: "2 []", text: "digest: 546083ad6521603a"},
+		{name: "jobs", want: "4 []", text: "digest: 988d1bbee70e4a80"},
+		{name: "fixes", status: statusFailed, want: "10 [all-replicas-lost]", text: "the update strategy of deployment/web"},
+		{name: "operated", want: "9 []", text: "its operator promotes a replica"},
+	},
+	outputs: []storedOutput{
+		{file: "hunt.json", line: "hunt fragile.yaml --seeds 1 --stories 0 --out again --json", status: statusFailed},
+		{file: "explained.json", line: "run scenario.yaml --explain web-* --json"},
+	},
+	further: []storedCheck{
+		{name: "written scenarios", check: checkStoredScenarios},
+		{name: "explanation", check: checkStoredExplanation},
+		{name: "summary of a snapshot", check: checkStoredSnapshotSummary},
+		{name: "calibration", check: checkStoredCalibration},
+		{name: "patches", check: checkStoredPatches},
+		{name: "operators", check: checkStoredOperators},
+		{name: "journal and CSV of a drill", check: checkStoredDrillJournal},
+		{name: "columns", check: checkStoredColumns},
+		{name: "journal of a table", check: checkStoredTableJournal},
+		{name: "protocol", check: checkStoredProtocol},
+		{name: "protocol in a whole cluster", check: checkStoredProtocolInACluster},
+	},
+}
+
+func TestStoredFilesOfAllFormats(t *testing.T) {
+	for _, r := range []storedRelease{thirdRelease, fourthRelease} {
+		t.Run(r.name, func(t *testing.T) {
+			s := copyStoredFiles(t, r.name)
+			common := []storedCheck{
+				{name: "inputs", check: checkStoredInputs},
+				{name: "outputs", check: r.checkOutputs},
+				{name: "journals", check: r.checkJournals},
+				{name: "parts", check: r.checkParts},
+				{name: "controllers", check: r.checkControllers},
+			}
+			for _, c := range slices.Concat(common, r.further) {
+				t.Run(c.name, func(t *testing.T) { c.check(t, s) })
+			}
+		})
+	}
+}
+
+// checkStoredInputs gives files that a release wrote to the commands that read them.
 func checkStoredInputs(t *testing.T, s programFolder) {
 	s.expect(t, 0, "run init.yaml --seed 1", "held")
 	s.expect(t, statusFailed, "run found.yaml", "all nodes stay ready")
@@ -34,83 +119,104 @@ func checkStoredInputs(t *testing.T, s programFolder) {
 }
 
 // The program has no controllers here. Whether it can replay the recording depends on how the simulation has changed.
-func checkStoredControllers(t *testing.T, s programFolder) {
+func (r storedRelease) checkControllers(t *testing.T, s programFolder) {
 	s.expect(t, statusBadInput, "run scenario.yaml --replay controllers.recording", "another build", "fauxkube replay --list")
-	s.expect(t, 0, "replay controllers.recording --list --bodies", "fauxkube run sorted.yaml --seed 1", buildOfStoredParts, "b228c95a253d2f8c",
+	s.expect(t, 0, "replay controllers.recording --list --bodies", "fauxkube run sorted.yaml --seed 1", r.build, "b228c95a253d2f8c",
 		`process 1 starts process 1 sends request 1: POST /api/v1/namespaces/default/configmaps {"metadata":{"name":"list"},"data":{"names":"0,1,10,`)
 	s.write(t, "cut", read(t, s.path("controllers.recording"))[:400])
 	s.expect(t, statusBadInput, "replay cut --list", "cut off or damaged")
 }
 
-func checkStoredJournals(t *testing.T, s programFolder) {
+func (r storedRelease) checkJournals(t *testing.T, s programFolder) {
 	type trial struct {
 		Key    string
 		Result hunt.Result
 	}
-	if r := storedRecords[trial](t, s.path("hunt/tiny.journal"), batch.JournalVersion); len(r) != 4 || r[0].Result.Digest != "5bc4ddb355ab8847" {
-		t.Errorf("the journal of a hunt has %+v", r)
+	hunted := storedRecords[trial](t, s.path("hunt/tiny.journal"), batch.JournalVersion)
+	if len(hunted) != r.huntRuns || hunted[0].Result.Digest != r.huntDigest {
+		t.Errorf("the journal of a hunt has %+v", hunted)
 	}
-	if r := storedRecords[trial](t, s.path("shard.part.runs"), batch.JournalVersion); len(r) != 2 || r[1].Key != "3" || r[0].Result.Digest != "5bc4ddb355ab8847" {
-		t.Errorf("the journal of a shard has %+v", r)
+	shard := storedRecords[trial](t, s.path("shard.part.runs"), batch.JournalVersion)
+	if len(shard) != 2 || shard[1].Key != "3" || shard[0].Result.Digest != r.huntDigest {
+		t.Errorf("the journal of a shard has %+v", shard)
 	}
-	if r := storedRecords[batch.Entry[comparison.Run]](t, s.path("whole.json.runs"), batch.JournalVersion); len(r) != 6 || r[1].Result.Scheduler != "most-allocated" {
-		t.Errorf("the journal of a comparison has %+v", r)
+	compared := storedRecords[batch.Entry[comparison.Run]](t, s.path("whole.json.runs"), batch.JournalVersion)
+	if len(compared) != r.comparedRuns || compared[1].Result.Scheduler != "most-allocated" {
+		t.Errorf("the journal of a comparison has %+v", compared)
 	}
-	if r := storedRecords[batch.Entry[reports.Report]](t, s.path("test.journal"), batch.JournalVersion); len(r) == 0 || r[0].Result.Digest != "bcbec8850798a235" {
-		t.Errorf("the journal of a test has %+v", r)
+	tested := storedRecords[batch.Entry[reports.Report]](t, s.path("test.journal"), batch.JournalVersion)
+	if len(tested) == 0 || tested[0].Result.Digest != "bcbec8850798a235" {
+		t.Errorf("the journal of a test has %+v", tested)
 	}
-	s.expect(t, 0, "test scenario.yaml --journal test.journal", "not resumed", buildOfStoredParts, "test.journal.1")
+	s.expect(t, 0, "test scenario.yaml --journal test.journal", "not resumed", r.build, "test.journal.1")
 }
 
-// checkStoredOutputs repeats the commands that wrote the files. Each key must still be there, with the same type.
-func checkStoredOutputs(t *testing.T, s programFolder) {
+// storedOutput is a file of JSON, and the command that writes it to the file that is appended to its line.
+type storedOutput struct {
+	file, line string
+	status     int
+	// further is a second command. A drill now has some keys only for other inputs: advice needs harm, and lasting losses and new
+	// nodes need flags.
+	further string
+}
+
+var commonOutputs = []storedOutput{
+	{file: "report.json", line: "run scenario.yaml --csv new.csv --junit new.xml --json"},
+	{file: "findings.json", line: "run found.yaml --findings", status: statusFailed},
+	{file: "part1.json", line: "compare scenario.yaml --scheduler default,most-allocated --seeds 2 --shard 1/2 --json"},
+	{file: "drill.json", line: "merge parts/drill-1.part parts/drill-2.part --json",
+		further: "drill -f app.yaml -f service.yaml --nodes 2 --external-control-plane --json"},
+	{file: "drill-cluster.json", line: "drill --cluster cluster.json --accept accepted.yaml --json", // It fails without --accept.
+		further: "drill --cluster cluster.json --accept accepted.yaml --no-repair --surge 1 --json"},
+	{file: "fit-replicas.json", line: "fit --cluster cluster.json deployment/default/web --json"},
+	{file: "fit-nodes.json", line: "fit --cluster cluster.json --tries 1 --json"},
+	{file: "tuning.json", line: "tune --cluster cluster.json --budget 88 --json", status: statusFailed},
+	{file: "sweep.json", line: "run scenario.yaml --vary nodes=1,2 --seed 1 --json"},
+	{file: "trend.json", line: "report trend history --order name --json"},
+}
+
+// check repeats the command. Each stored key must still be there, with the same type.
+func (o storedOutput) check(t *testing.T, s programFolder) {
+	t.Helper()
+	missing := jsonKeys(t, read(t, s.path(o.file)))
+	for _, line := range []string{o.line, o.further} {
+		if line != "" && len(missing) > 0 {
+			s.expect(t, o.status, line+" new-"+o.file)
+			now := jsonKeys(t, read(t, s.path("new-"+o.file)))
+			maps.DeleteFunc(missing, func(key string, _ bool) bool { return now[key] })
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(missing)) {
+		t.Errorf("%s no longer has %s", o.file, key)
+	}
+}
+
+func (r storedRelease) checkOutputs(t *testing.T, s programFolder) {
 	if err := os.Mkdir(s.path("history"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"history/1.json", "history/2.json"} {
 		s.write(t, name, read(t, s.path("report.json")))
 	}
-	// A drill now has some keys only for other inputs: advice needs harm, and lasting losses and new nodes need flags.
 	s.write(t, "service.yaml", []byte("apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n"))
-	further := map[string]string{
-		"drill.json":         "drill -f app.yaml -f service.yaml --nodes 2 --external-control-plane",
-		"drill-cluster.json": "drill --cluster cluster.json --accept accepted.yaml --no-repair --surge 1",
+	for _, o := range slices.Concat(commonOutputs, r.outputs) {
+		t.Run(o.file, func(t *testing.T) { o.check(t, s) })
 	}
-	for _, c := range []struct {
-		file, line string
-		status     int
-	}{
-		{"report.json", "run scenario.yaml --csv new.csv --junit new.xml --json", 0},
-		{"findings.json", "run found.yaml --findings", statusFailed},
-		{"part1.json", "compare scenario.yaml --scheduler default,most-allocated --seeds 2 --shard 1/2 --json", 0},
-		{"drill.json", "merge parts/drill-1.part parts/drill-2.part --json", 0},
-		{"drill-cluster.json", "drill --cluster cluster.json --accept accepted.yaml --json", 0}, // It fails without --accept.
-		{"fit-replicas.json", "fit --cluster cluster.json deployment/default/web --json", 0},
-		{"fit-nodes.json", "fit --cluster cluster.json --tries 1 --json", 0},
-		{"tuning.json", "tune --cluster cluster.json --budget 88 --json", statusFailed},
-		{"sweep.json", "run scenario.yaml --vary nodes=1,2 --seed 1 --json", 0},
-		{"trend.json", "report trend history --order name --json", 0},
-	} {
-		t.Run(c.file, func(t *testing.T) {
-			s.expect(t, c.status, c.line+" new-"+c.file)
-			now := jsonKeys(t, read(t, s.path("new-"+c.file)))
-			if line := further[c.file]; line != "" {
-				s.expect(t, c.status, line+" --json further-"+c.file)
-				maps.Copy(now, jsonKeys(t, read(t, s.path("further-"+c.file))))
-			}
-			for _, key := range slices.Sorted(maps.Keys(jsonKeys(t, read(t, s.path(c.file))))) {
-				if !now[key] {
-					t.Errorf("the output no longer has %s", key)
-				}
-			}
-		})
-	}
-	if columns, _, _ := bytes.Cut(read(t, s.path("report.csv")), []byte("\n")); !bytes.HasPrefix(read(t, s.path("new.csv")), columns) {
-		t.Errorf("the CSV no longer begins with %s", columns)
-	}
+	wantStoredRows(t, s, "report.csv", "new.csv", 1)
 	for _, name := range regexp.MustCompile(`<\w+| \w+="`).FindAll(read(t, s.path("report.xml")), -1) {
 		if !bytes.Contains(read(t, s.path("new.xml")), name) {
 			t.Errorf("the JUnit XML no longer has %s", name)
+		}
+	}
+}
+
+// wantStoredRows checks that a new CSV file begins with so many rows of a stored one, including the header. It may have further columns.
+func wantStoredRows(t *testing.T, s programFolder, stored, written string, count int) {
+	t.Helper()
+	now := strings.Split(string(read(t, s.path(written))), "\n")
+	for i, row := range strings.Split(string(read(t, s.path(stored))), "\n")[:count] {
+		if i >= len(now) || !strings.HasPrefix(now[i]+",", row+",") {
+			t.Fatalf("line %d of %s is no longer %s:\n%s", i+1, stored, row, strings.Join(now[:min(count, len(now))], "\n"))
 		}
 	}
 }

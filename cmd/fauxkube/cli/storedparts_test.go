@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,15 +13,30 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
-const buildOfStoredParts = "commit f030d1078caa"
+// storedPart names the two parts of a command. want is what merge returns, and text is something that the command prints.
+type storedPart struct {
+	name       string
+	status     int
+	want, text string
+}
 
-// mergeStored merges two parts, and returns the number of runs and the codes of the findings without an excuse.
-func mergeStored(t *testing.T, s programFolder, name string, status int, texts ...string) string {
+var commonParts = []storedPart{
+	{name: "run", want: "2 []", text: "digest: cbcda84bcf8be13b"},
+	{name: "sweep", want: "2 []", text: "nodes"},
+	{name: "compare", want: "4 []", text: "built-in (92253ffe)"},
+	{name: "drill", want: "10 []", text: "deployment/web"},
+	{name: "store", want: "2 []", text: "nothing broke in 2 runs"},
+}
+
+// merge merges two parts, and returns the number of runs and the codes of the findings without an excuse.
+func (r storedRelease) merge(t *testing.T, s programFolder, name string, status int, texts ...string) string {
 	t.Helper()
-	s.expect(t, status, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part -v --findings merged.json --html merged.html", name), append(texts, buildOfStoredParts)...)
+	line := fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part -v --findings merged.json --html merged.html", name)
+	s.expect(t, status, line, append(texts, r.build)...)
 	var summary reports.Summary
 	data := read(t, s.path("merged.json"))
-	if err := json.Unmarshal(data, &summary); err != nil || summary.Build != buildOfStoredParts || !bytes.Contains(data, []byte(batch.CodeOtherBuild)) {
+	err := json.Unmarshal(data, &summary)
+	if err != nil || summary.Build != r.build || !bytes.Contains(data, []byte(batch.CodeOtherBuild)) {
 		t.Fatalf("the findings do not name the build of the parts: %v\n%s", err, data)
 	}
 	runs, codes := 0, []reports.Code{}
@@ -36,34 +52,23 @@ func mergeStored(t *testing.T, s programFolder, name string, status int, texts .
 }
 
 // If the inputs of a part are said to differ, their hash has changed: splitInputs must still give the released one for these parts.
-func checkStoredParts(t *testing.T, s programFolder) {
-	for _, c := range []struct {
-		name       string
-		status     int
-		want, text string
-	}{
-		{"run", 0, "2 []", "digest: cbcda84bcf8be13b"},
-		{"sweep", 0, "2 []", "nodes"},
-		{"test", statusFailed, "2 [expectation-violated not-ready not-ready not-ready not-ready]", "1 of 2 scenarios failed"},
-		{"compare", 0, "4 []", "built-in (92253ffe)"},
-		{"drill", 0, "10 []", "deployment/web"},
-		{"cluster", statusFailed, "8 [single-zone]", "takes 2m32s"},
-		{"change", statusFailed, "9 [all-replicas-lost]", "seen in: loss of a node (worker-1), upgrade of a pool"},
-		{"hunt", statusFailed, "4 [expectation-violated]", "1 of 4 runs, seed 2"},
-		{"store", 0, "2 []", "nothing broke in 2 runs"},
-		{"application", 0, "11 []", "not tried: variations"},
-	} {
+// The hash of --operators covers the built-in table too.
+func (r storedRelease) checkParts(t *testing.T, s programFolder) {
+	for _, c := range slices.Concat(commonParts, r.parts) {
 		t.Run(c.name, func(t *testing.T) {
-			if got := mergeStored(t, s, c.name, c.status, c.text); got != c.want {
+			if got := r.merge(t, s, c.name, c.status, c.text); got != c.want {
 				t.Errorf("runs and findings: got %s, want %s", got, c.want)
 			}
 		})
 	}
-	// These apply manifests over hashed objects. Their program was built without the name of its commit.
-	s.expect(t, 0, "merge parts/storage-1.part parts/storage-2.part", "digest: fffc4b0a068255f7")
 	if _, err := os.Stat(s.path("fauxkube-hunt/fragile.journal")); err == nil {
 		t.Error("the results of another build are in a journal that this build would resume")
 	}
+}
+
+// These parts apply manifests over hashed objects. Their program was built without the name of its commit.
+func checkStoredPartsWithoutCommit(t *testing.T, s programFolder) {
+	s.expect(t, 0, "merge parts/storage-1.part parts/storage-2.part", "digest: fffc4b0a068255f7")
 }
 
 // changeParts replaces texts in the JSON of two parts, at least one in all.
@@ -110,9 +115,9 @@ func TestPartsOfABuildThatSimulatesDifferently(t *testing.T) {
 			`"4":{`, `"5":{`, `"5":{`, `"6":{`, `"6":{`, `"7":{`, `"7":{`, `"8":{`}, statusFailed, "9 [single-zone]", "1. all nodes for workloads are in the zone a"},
 	} {
 		t.Run(c.about, func(t *testing.T) {
-			s := copyStoredFiles(t, "f030d107")
+			s := copyStoredFiles(t, thirdRelease.name)
 			changeParts(t, s, c.name, c.changes...)
-			if got := mergeStored(t, s, c.name, c.status, c.text); got != c.want {
+			if got := thirdRelease.merge(t, s, c.name, c.status, c.text); got != c.want {
 				t.Errorf("runs and findings: got %s, want %s", got, c.want)
 			}
 		})
@@ -120,7 +125,7 @@ func TestPartsOfABuildThatSimulatesDifferently(t *testing.T) {
 }
 
 func TestPartsOfAnotherBuildThatDoNotFitAreRefused(t *testing.T) {
-	s := copyStoredFiles(t, "f030d107")
+	s := copyStoredFiles(t, thirdRelease.name)
 	refused := func(name, text string) {
 		t.Helper()
 		s.expect(t, statusBadInput, fmt.Sprintf("merge parts/%s-1.part parts/%[1]s-2.part", name), text)

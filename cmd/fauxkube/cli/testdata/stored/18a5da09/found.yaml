@@ -1,0 +1,38 @@
+# Found by fauxkube hunt: not met: all nodes stay ready
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: fragile}
+spec:
+  seeds: 1
+  timeout: 1h16m
+  cluster:
+    controlPlane: {apiservers: 1, etcd: 1}
+    nodePools: [{name: worker, count: 2, capacity: {cpu: "2", memory: 4Gi}}]
+  steps:
+  - name: up
+    at: 0s
+    kubectl: apply -f -
+    manifest: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: web}
+      spec:
+        replicas: 2
+        selector: {matchLabels: {app: web}}
+        template:
+          metadata: {labels: {app: web}}
+          spec:
+            containers: [{name: web, image: web:1, resources: {requests: {cpu: 500m}}}]
+    within: 23m
+    retry: true
+  - name: node-crash-1
+    at: 0s
+    chaos:
+      apiVersion: fauxkube.dev/v1alpha1
+      kind: NodeChaos
+      spec: {action: crash, selector: {nodes: [worker-0]}, duration: 1m}
+    mayFail: true
+    disturbance: true
+  expect:
+  - name: all nodes stay ready
+    never: list('Node').exists(n, n.status.conditions.exists(c, c.type == 'Ready' && c.status == 'Unknown'))

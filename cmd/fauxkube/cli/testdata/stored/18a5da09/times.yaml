@@ -1,0 +1,4 @@
+dates: month-first
+submit: queued_at
+start: began
+end: stopped
