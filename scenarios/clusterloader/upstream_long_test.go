@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -24,6 +25,9 @@ func TestUpstreamsTestsHold(t *testing.T) {
 			all, err := Load(filepath.Join(folder, "testing", name, "config.yaml"), Options{Nodes: nodes})
 			if err != nil {
 				t.Fatal(err)
+			}
+			if name == "load" { // Its verdict depends on two measurements that are not simulated: see doc.go.
+				all[0].Accepted = []benchmark.Check{"ClusterOOMsTracker", "SystemPodMetrics"}
 			}
 			report, err := scenarios.Run(t.Context(), scenarios.UseBenchmark(cluster, all[0]), scenarios.Options{Seed: 1})
 			if err != nil {
