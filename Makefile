@@ -136,7 +136,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release f030d107, and fails beyond the limit of a row.
+# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release 18a5da09, and fails if a row is too slow.
 # The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)

@@ -1,12 +1,12 @@
 // Command speed measures the rows that README.md lists. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
-// the release f030d107, and compares their processor time. `make bench` runs it in the root of the repository.
+// the release 18a5da09, and compares their processor time. `make bench` runs it in the root of the repository.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]
 //
-// The exit status is 1 if a row is beyond its limit, a run did not come to its expected verdict, or the release cannot be built.
+// The exit status is 1 if a row is beyond the limit, a run did not come to its expected verdict, or the release cannot be built.
 // It is 2 for bad arguments.
 //
-//	rows.go     the work and the limits
+//	rows.go     the work and the limit
 //	measure.go  runs a program, and checks its verdict
 //	release.go  builds the release from the git history
 //	table.go    the output

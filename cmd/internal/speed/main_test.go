@@ -13,20 +13,20 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-func TestARowFailsOnlyIfThreeAttemptsAreBeyondItsLimit(t *testing.T) {
+func TestARowFailsOnlyIfThreeAttemptsAreBeyondTheLimit(t *testing.T) {
 	for _, c := range []struct {
 		seconds       []time.Duration // of the program's runs; the release takes 100
 		repeats, runs int
 		want          string
 	}{
-		{[]time.Duration{115}, 0, 0, "1.15 1.15 ok"},
-		{[]time.Duration{130, 120, 110}, 0, 0, "1.30, 1.20, 1.10 1.15 ok"},
-		{[]time.Duration{130, 120, 116}, 0, 0, "1.30, 1.20, 1.16 1.15 TOO SLOW"},
-		{[]time.Duration{130, 90, 120}, 2, 0, "0.90 1.15 ok"},
-		{[]time.Duration{200}, 0, 2, "1.00 1.15 ok"},
+		{[]time.Duration{115}, 0, 0, "1.15 ok"},
+		{[]time.Duration{130, 120, 110}, 0, 0, "1.30, 1.20, 1.10 ok"},
+		{[]time.Duration{130, 120, 116}, 0, 0, "1.30, 1.20, 1.16 TOO SLOW"},
+		{[]time.Duration{130, 90, 120}, 2, 0, "0.90 ok"},
+		{[]time.Duration{200}, 0, 2, "1.00 ok"},
 	} {
 		calls := map[string]int{}
-		r := row{name: "row", limit: 1.15, repeats: c.repeats, work: func(program, _ string) (usage, error) {
+		r := row{name: "row", repeats: c.repeats, work: func(program, _ string) (usage, error) {
 			if calls[program]++; program == "old" {
 				return usage{cpu: 100 * time.Second}, nil
 			}
@@ -38,15 +38,6 @@ func TestARowFailsOnlyIfThreeAttemptsAreBeyondItsLimit(t *testing.T) {
 		if !strings.HasSuffix(table, c.want) || (err == nil) != strings.HasSuffix(c.want, "ok") || calls["old"] != len(c.seconds) {
 			t.Errorf("want %q, got %q and %v after %v", c.want, table, err, calls)
 		}
-	}
-}
-
-func TestTheReleaseCanHaveItsOwnWork(t *testing.T) {
-	takes := func(cpu time.Duration) work {
-		return func(string, string) (usage, error) { return usage{cpu: cpu}, nil }
-	}
-	if a, err := (row{work: takes(3 * time.Second), releaseWork: takes(2 * time.Second)}).compare("new", "old"); err != nil || a.ratio() != 1.5 {
-		t.Errorf("got %+v, %v", a, err)
 	}
 }
 
@@ -68,7 +59,7 @@ func huntOf(t *testing.T, seconds string) string {
 
 func TestARunWithAnotherVerdictHasNoFigures(t *testing.T) {
 	good, bad := huntOf(t, "3600 1800"), script(t, "exit 1")
-	chosen := []row{{name: "hunt", limit: usualLimit, work: func(program, folder string) (usage, error) {
+	chosen := []row{{name: "hunt", work: func(program, folder string) (usage, error) {
 		u, err := hunt(program, folder)
 		u.cpu = time.Second // The test must not depend on the real time.
 		return u, err

@@ -24,7 +24,7 @@ type usage struct {
 	runs int
 	// planned is the number of simulations of which runs is a share, or 0.
 	planned int
-	// simulated is the simulated time of a hunt, or 0. Builds draw different plans, so speeds are then compared for one simulated hour.
+	// simulated is the simulated time of a hunt, or 0. Builds may draw different plans, so speeds are then compared for one simulated hour.
 	simulated time.Duration
 }
 
@@ -62,25 +62,22 @@ func (r row) measure(program, release string) result {
 		if err != nil {
 			return result{row: r, err: err}
 		}
-		if measured.attempts = append(measured.attempts, a); a.ratio() <= r.limit {
+		measured.attempts = append(measured.attempts, a)
+		if a.ratio() <= limit {
 			return measured
 		}
 	}
-	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", r.limit, releaseName, maxAttempts)
+	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", limit, releaseName, maxAttempts)
 	return measured
 }
 
 // compare alternates between the program and the release, so that both meet the same load of the machine.
 func (r row) compare(program, release string) (a attempt, err error) {
-	releaseWork := r.work
-	if r.releaseWork != nil {
-		releaseWork = r.releaseWork
-	}
 	for range 1 + r.repeats {
 		if err := r.work.improve(&a.program, program); err != nil {
 			return attempt{}, err
 		}
-		if err := releaseWork.improve(&a.release, release); err != nil {
+		if err := r.work.improve(&a.release, release); err != nil {
 			return attempt{}, err
 		}
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	releaseName   = "f030d107"
-	releaseCommit = "f030d1078caa244a343b24397812418f01693239"
+	releaseName   = "18a5da09"
+	releaseCommit = "18a5da091199b08ad4cc91adba8dd2a96476d19c"
 	// releaseFile keeps the build for later calls.
 	releaseFile = "bin/tools/fauxkube-" + releaseName
 )

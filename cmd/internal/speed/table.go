@@ -12,7 +12,7 @@ import (
 const gigabyte = 1_000_000_000
 
 func printTable(out io.Writer, results []result) error {
-	rows := [][]string{{"ROW", releaseName, "NOW", "RATIO", "LIMIT", "RESULT"}}
+	rows := [][]string{{"ROW", releaseName, "NOW", "RATIO", "RESULT"}}
 	for _, r := range results {
 		rows = append(rows, r.cells())
 	}
@@ -22,9 +22,8 @@ func printTable(out io.Writer, results []result) error {
 
 // cells returns the figures of the last attempt, and the ratios of all.
 func (r result) cells() []string {
-	limit := fmt.Sprintf("%.2f", r.limit)
 	if len(r.attempts) == 0 {
-		return []string{r.name, "-", "-", "-", limit, "FAILED"}
+		return []string{r.name, "-", "-", "-", "FAILED"}
 	}
 	var ratios []string
 	for _, a := range r.attempts {
@@ -34,7 +33,7 @@ func (r result) cells() []string {
 	if r.err != nil {
 		verdict = "TOO SLOW"
 	}
-	return []string{r.name, last.release.String(), last.program.String(), strings.Join(ratios, ", "), limit, verdict}
+	return []string{r.name, last.release.String(), last.program.String(), strings.Join(ratios, ", "), verdict}
 }
 
 func (u usage) String() string {
