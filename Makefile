@@ -217,6 +217,16 @@ measure:
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane \
 	  -run '^TestMeasure$$' -recordings accuracy/testdata
 
+# The comparisons with published results, on data that is not in this repository. FAUXKUBE_OPENB_TRACES, LUBLIN_SWF, CLUSTERLOADER2 and
+# KUBE_BURNER_WORKLOADS say where it is, as in .github/workflows/nightly.yaml. A skipped test fails. ONLY chooses tests by name.
+PUBLISHED = ./workloads/gpu/... ./scenarios/internal/jobs/alone ./scenarios/clusterloader ./scenarios/kubeburner
+.PHONY: published
+published: SKIPPED = $(CURDIR)/bin/tools/skipped-published.txt
+published: tools
+	@rm -f $(SKIPPED)
+	@$(LONG_TEST) $(PUBLISHED) -run '$(ONLY)'; status=$$?; $(LIST_SKIPPED); \
+	if [ -s $(SKIPPED) ]; then echo "make published fails because tests were skipped"; exit 1; fi; exit $$status
+
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.
 golden:
 	$(GO) test -count 1 -v -run '^TestGolden' -timeout 30m ./scenarios/golden

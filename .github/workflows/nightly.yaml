@@ -7,6 +7,89 @@ jobs:
   long:
     uses: ./.github/workflows/long.yaml
 
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix: {go: ["1.26", "1.27"]}
+    env: {GOTOOLCHAIN: local}
+    defaults: {run: {shell: bash}}
+    steps:
+    - uses: actions/checkout@v7
+    - uses: actions/setup-go@v7
+      with: {go-version: "${{ matrix.go }}", check-latest: true}
+    - run: make
+    - run: make test
+    - name: List the library's digests
+      if: ${{ !cancelled() }}
+      env: {VERSION: "${{ matrix.go }}"}
+      run: |
+        bin/fauxkube version | grep -F "go$VERSION"
+        bin/fauxkube test scenarios/library --timeout 10m --json reports.json
+        jq -er '.[] | [.scenario.name, .seed, .digest // error("a report has no digest")] | @tsv' reports.json | sort >"go$VERSION.txt"
+    - uses: actions/upload-artifact@v7
+      if: ${{ !cancelled() }}
+      with: {name: "digests-${{ matrix.go }}", path: "go${{ matrix.go }}.txt", if-no-files-found: error, overwrite: true}
+
+  digests:
+    needs: test
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+    - uses: actions/download-artifact@v8
+      with: {pattern: "digests-*", merge-multiple: true}
+    - run: test -s go1.26.txt
+    - run: diff go1.26.txt go1.27.txt
+
+  # Only data is read from the other repositories. Nothing of theirs is built or run.
+  published:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+    - uses: actions/checkout@v7
+    - uses: actions/checkout@v7
+      with:
+        repository: hkust-adsl/kubernetes-scheduler-simulator
+        ref: 8f3d6417353c5083c6d56617f255fadd8dc306bc
+        sparse-checkout: /data/csv/
+        sparse-checkout-cone-mode: false
+        path: bin/published/openb
+        persist-credentials: false
+    - uses: actions/checkout@v7
+      with:
+        repository: DIR-LAB/deep-batch-scheduler
+        ref: cd433e3d62a01705f255bd48cb55b393862800e7
+        sparse-checkout: /data/lublin_256.swf
+        sparse-checkout-cone-mode: false
+        path: bin/published/lublin
+        persist-credentials: false
+    - uses: actions/checkout@v7
+      with:
+        repository: kubernetes/perf-tests
+        ref: 4b3415444f4c62406d508539732abee3eadd3aa8
+        sparse-checkout: /clusterloader2/testing/
+        sparse-checkout-cone-mode: false
+        path: bin/published/perf-tests
+        persist-credentials: false
+    - uses: actions/checkout@v7
+      with:
+        repository: kube-burner/kube-burner
+        ref: bfb5794af1da5ca599d88bb591d4306e18ac746f
+        sparse-checkout: /examples/workloads/
+        sparse-checkout-cone-mode: false
+        path: bin/published/kube-burner
+        persist-credentials: false
+    - uses: actions/setup-go@v7
+      with: {go-version: "1.26", check-latest: true}
+    - run: make published
+      env:
+        FAUXKUBE_OPENB_TRACES: ${{ github.workspace }}/bin/published/openb/data/csv
+        LUBLIN_SWF: ${{ github.workspace }}/bin/published/lublin/data/lublin_256.swf
+        CLUSTERLOADER2: ${{ github.workspace }}/bin/published/perf-tests/clusterloader2
+        KUBE_BURNER_WORKLOADS: ${{ github.workspace }}/bin/published/kube-burner/examples/workloads
+
   hunt:
     runs-on: ubuntu-latest
     timeout-minutes: 300
