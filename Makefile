@@ -136,7 +136,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release f030d107, and fails beyond the limit of a row.
+# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release 18a5da09, and fails if a row is too slow.
 # The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
@@ -216,6 +216,16 @@ refit:
 measure:
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane \
 	  -run '^TestMeasure$$' -recordings accuracy/testdata
+
+# The comparisons with published results, on data that is not in this repository. FAUXKUBE_OPENB_TRACES, LUBLIN_SWF, CLUSTERLOADER2 and
+# KUBE_BURNER_WORKLOADS say where it is, as in .github/workflows/nightly.yaml. A skipped test fails. ONLY chooses tests by name.
+PUBLISHED = ./workloads/gpu/... ./scenarios/internal/jobs/alone ./scenarios/clusterloader ./scenarios/kubeburner
+.PHONY: published
+published: SKIPPED = $(CURDIR)/bin/tools/skipped-published.txt
+published: tools
+	@rm -f $(SKIPPED)
+	@$(LONG_TEST) $(PUBLISHED) -run '$(ONLY)'; status=$$?; $(LIST_SKIPPED); \
+	if [ -s $(SKIPPED) ]; then echo "make published fails because tests were skipped"; exit 1; fi; exit $$status
 
 # The comparison with recordings of a real control plane: a table of what is equal, tolerated with a reason, different.
 golden:
