@@ -19,12 +19,6 @@ type Judge interface {
 	Report() ([]reports.Finding, []reports.Note)
 }
 
-// Code describes a code of findings or notes for the manual. Each judge's package lists its own in a variable Codes.
-type Code struct {
-	Code    reports.Code
-	Meaning string
-}
-
 // Agenda keeps the last of the things that are due between Now and Limit.
 type Agenda struct {
 	Now, Limit sim.Time

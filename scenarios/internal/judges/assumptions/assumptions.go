@@ -13,21 +13,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// Codes lists the codes of the findings and notes of this package.
-var Codes = []judges.Code{
-	{Code: "runtime-handler", Meaning: "every node is assumed to have the handler of a runtime class"},
-	{Code: "local-volume", Meaning: "nodes are assumed to have the path of a local volume"},
-	{Code: "rollout-assumed", Meaning: "an analysis or a promotion of a Rollout is assumed, or one of its fields is not simulated"},
-	{Code: "host-file", Meaning: "every node is assumed to have a file that pods need"},
-	{Code: "image-user", Meaning: "an image is assumed not to run as root"},
-	{Code: "volume-folder", Meaning: "a read-only volume is assumed to have a `subPath`"},
-	{Code: "hooks-succeed", Meaning: "the commands of lifecycle hooks are assumed to succeed at once"},
-	{Code: "images-unused", Meaning: "no container has used a described image"},
-	{Code: "description-unused", Meaning: "a part of a description had no effect"},
-	{Code: "ended-before", Meaning: "the run ended before something that was due"},
-	{Code: "nothing-to-explain", Meaning: "the scheduler has seen no pod that it was asked to explain"},
-}
-
 // Judge implements judges.Judge.
 type Judge struct {
 	judges.Passive

@@ -6,13 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
-
-// Codes lists the codes of the notes that Report.SetChecks makes of the figures.
-var Codes = []judges.Code{
-	{Code: reports.CodeChecksPaused, Meaning: "some checks did not judge the whole run"},
-}
 
 // Figures returns a row for each check of a run that took the time total.
 func Figures(checks []invariants.Coverage, total time.Duration) (all []reports.CheckCoverage) {

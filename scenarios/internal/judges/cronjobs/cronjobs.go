@@ -20,12 +20,6 @@ import (
 
 const codeNotJudged reports.Code = "never-completed"
 
-// Codes are the codes that the judge reports.
-var Codes = []judges.Code{
-	{Code: reports.CodeNotReady, Meaning: "the Jobs of a CronJob keep being replaced, or their containers keep failing"},
-	{Code: codeNotJudged, Meaning: "a CronJob is not judged, because no Job of its current template has finished"},
-}
-
 // Judge implements judges.Judge.
 type Judge struct {
 	// CronJobs are the workloads to judge.

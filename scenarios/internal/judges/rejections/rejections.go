@@ -17,9 +17,6 @@ import (
 
 const codeRejected reports.Code = "pods-rejected"
 
-// Codes are those of this package.
-var Codes = []judges.Code{{Code: codeRejected, Meaning: "kubelets refused to run pods that were bound to their nodes"}}
-
 // Rejected reports whether a change of a pod is its rejection: it fails with a reason before its kubelet has reported on any container.
 func Rejected(old, pod *corev1.Pod) bool {
 	return old != nil && pod != nil && pod.Spec.NodeName != "" && old.Status.Phase == corev1.PodPending && len(old.Status.ContainerStatuses) == 0 &&

@@ -27,13 +27,6 @@ const (
 	codeUndecided reports.Code = "restarts-not-judged"
 )
 
-// Codes are the codes that the judge reports.
-var Codes = []judges.Code{
-	{Code: reports.CodeNotReady, Meaning: "a container keeps dying, or pods keep being evicted, without an injected cause"},
-	{Code: codeCeased, Meaning: "containers or pods died without an injected cause, and that has ceased"},
-	{Code: codeUndecided, Meaning: "a container or pod died once, and the run ended before it showed whether that repeats"},
-}
-
 // Judge implements judges.Judge.
 type Judge struct {
 	Record *health.Record

@@ -38,15 +38,6 @@ const CodeExcused reports.Code = "outage-excused"
 // Excuse follows the names of workloads in that note.
 const Excuse = "lost all replicas or a needed majority; that does not count, because no workable strategy or disruption budget would have avoided it"
 
-// Codes lists the codes of this package.
-var Codes = []judges.Code{
-	{Code: clients.CodeAllReplicasLost, Meaning: "a workload in `keepServing` lost all replicas"},
-	{Code: clients.CodeMajorityLost, Meaning: "it lost a needed majority"},
-	{Code: clients.CodeDependencyDown, Meaning: "it was down, and others need it"},
-	{Code: CodeExcused, Meaning: "no strategy or budget would have avoided an outage"},
-	{Code: codeUnjudged, Meaning: "an entry of `keepServing` matches no workload with several ready replicas"},
-}
-
 // CheckPattern refuses a malformed entry of spec.keepServing.
 func CheckPattern(text string) error {
 	parts := strings.Split(text, "/")
