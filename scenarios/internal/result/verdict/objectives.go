@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -69,7 +70,7 @@ func (r *Result) objective(m *format.Measure) reports.Measure {
 	o := objectives[slices.Index(objectiveNames(), m.Objective)]
 	var limit time.Duration
 	if m.Max.Set {
-		limit = time.Duration(m.Max.Value * float64(time.Second))
+		limit = time.Duration(math.Round(m.Max.Value * float64(time.Second)))
 	}
 	value, bound, what, found := o.measure(r, limit)
 	row := reports.Measure{ID: m.ID, Metric: o.name + " p99", Bound: "at most " + bound.String(), Verdict: reports.Held}
