@@ -198,6 +198,11 @@ func TestOnlyAvoidableOutagesAreFindings(t *testing.T) {
 	}{
 		{name: "left alone", nodes: 2, objects: []string{deployment(2, recreate)}},
 		{name: "scaled to zero", nodes: 2, objects: []string{deployment(2, recreate)}, actions: []action{scale(0)}},
+		{name: "scaled down", nodes: 3, objects: []string{statefulSet(5), budget("web", 1)}, actions: []action{scale(2)}},
+		{name: "scaled down, and then a safe roll-out", nodes: 2, objects: []string{deployment(3, unavailable(1))},
+			actions: []action{scale(2), wait(10 * time.Second), roll}},
+		{name: "scaled down, and then Recreate", nodes: 2, objects: []string{deployment(3, recreate)},
+			actions: []action{scale(2), wait(10 * time.Second), roll}, finding: lost, reason: RollOut},
 		{name: "one replica", nodes: 2, objects: []string{deployment(1, recreate)}, actions: []action{roll}, note: unjudged},
 		{name: "never all ready", nodes: 2, objects: []string{manifest("Deployment", 3, recreate, hostPort)},
 			actions: []action{roll}, note: unjudged},

@@ -22,7 +22,7 @@ import (
 // workload counts the replicas that a workload lacks because of its own configuration.
 type workload struct {
 	*health.Workload
-	// size is the number of replicas in its manifest, or the minimum of its autoscaler.
+	// size is the number of replicas in its manifest, or the minimum of its autoscaler. It follows a scale-down.
 	size int
 	// needed is how many must serve, and evictable how many its budgets let go. Both are 0 until it is judged.
 	needed, evictable int
@@ -55,6 +55,20 @@ func (w *workload) begin(store *cluster.Store) bool {
 	if w.size < 2 || w.Serving < w.size {
 		return false
 	}
+	w.readNeeds(store)
+	return true
+}
+
+// followScaleDown judges a workload at its new size if it was scaled down to several replicas.
+func (w *workload) followScaleDown(store *cluster.Store) {
+	if w.Desired >= 2 && w.Desired < w.size && len(w.Replicas) > 0 {
+		w.size = w.Desired
+		w.readNeeds(store)
+	}
+}
+
+// readNeeds sets needed and evictable for the workload's size.
+func (w *workload) readNeeds(store *cluster.Store) {
 	w.needed, w.evictable = 1, w.size
 	for _, b := range api.Items[*policyv1.PodDisruptionBudget](store.List(api.PodDisruptionBudgets, w.Ref.Namespace, nil)) {
 		if api.Selector(b.Spec.Selector).Matches(labels.Set(w.Replicas[0].Pod.Labels)) {
@@ -64,7 +78,6 @@ func (w *workload) begin(store *cluster.Store) bool {
 	if w.Resource == api.StatefulSets && clients.NeedsMajority(w.size, w.evictable) {
 		w.needed = clients.Majority(w.size)
 	}
-	return true
 }
 
 // regain records that a replica has begun to serve.
