@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -13,7 +14,12 @@ import (
 // In these scripts, $PROGRAM is a built scheduler, and $REBUILT the same with other bytes.
 func TestScriptsWithABuiltProgram(t *testing.T) {
 	program, rebuilt := filepath.Join(t.TempDir(), "firstfit"), filepath.Join(t.TempDir(), "firstfit")
-	if err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/programs/firstfit", Package: ".", Output: program, Log: t.Output()}); err != nil {
+	request := foreign.BuildRequest{Folder: "testdata/programs/firstfit", Package: ".", Output: program, Log: t.Output()}
+	err := foreign.Build(t.Context(), request)
+	if errors.Is(err, errors.ErrUnsupported) {
+		t.Skip(err)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	data, err := os.ReadFile(program)

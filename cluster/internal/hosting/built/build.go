@@ -69,7 +69,7 @@ func (r Request) build(ctx context.Context, temporary string) error {
 	if err != nil {
 		return err
 	}
-	files, err := overlayFiles(g.GOROOT, g.language(), main)
+	files, err := overlayFiles(g.GOROOT, main)
 	if err != nil {
 		return err
 	}

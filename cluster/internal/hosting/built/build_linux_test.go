@@ -2,10 +2,16 @@ package built
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"go/parser"
 	"go/token"
+	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -27,14 +33,19 @@ func wantError(t *testing.T, err error, text string) {
 	}
 }
 
+// installedGo skips the test if the version of Go is not supported.
 func installedGo(t *testing.T) *toolchain {
 	t.Helper()
 	g, err := findGo(t.Context(), "", t.TempDir())
+	if errors.Is(err, errors.ErrUnsupported) {
+		t.Skip(err)
+	}
 	must(t, err)
 	return g
 }
 
 func TestWhatCannotBeBuiltIsRefused(t *testing.T) {
+	installedGo(t)
 	for _, c := range []struct{ arguments, variable, want string }{
 		{"./work", "", "is package work"},
 		{"./...", "", "names 2 packages"},
@@ -65,9 +76,56 @@ func TestOtherVersionsAndSystemsAreRefused(t *testing.T) {
 	must(t, g.check("linux", "arm64"))
 	wantError(t, g.check("darwin", "arm64"), "need Linux")
 	wantError(t, g.check("linux", "s390x"), "need Linux")
-	for _, g.GOVERSION = range []string{"go1.25.3", "go1.99rc1", "devel", ""} {
-		wantError(t, g.check("linux", "arm64"), "is not supported: install go1.26")
+	for _, g.GOVERSION = range []string{"go1.26.0", "go1.27.0", "go1.27.11-X:nojsonv2"} {
+		must(t, g.check("linux", "arm64"))
 	}
+	for _, g.GOVERSION = range []string{"go1.25.3", "go1.99rc1", "devel", ""} {
+		wantError(t, g.check("linux", "arm64"), "is not supported: set GOTOOLCHAIN=go1.27.3")
+	}
+}
+
+// Tests that build a program are skipped if the error is errors.ErrUnsupported.
+func TestALaterGoIsRefusedWithAToolchainThatTheModuleAccepts(t *testing.T) {
+	const tooNew = " asks for go1.99, so use a newer Fauxkube, or lower its go line to 1.27.3 and set GOTOOLCHAIN=go1.27.3"
+	for _, c := range []struct{ module, workspace, want string }{
+		{module: "module m", want: "go1.99.0 is not supported: set GOTOOLCHAIN=go1.27.3,"},
+		{module: "module m\ngo 1.26.0\ntoolchain go1.99.0", want: ": set GOTOOLCHAIN=go1.27.3,"},
+		{module: "module m\ngo 1.27", want: ": set GOTOOLCHAIN=go1.27.3,"},
+		{module: "module m\r\ngo 1.27.12// A comment\r\n", want: ": set GOTOOLCHAIN=go1.27.12,"},
+		{module: "module m\ngo 1.99", want: "go.mod" + tooNew},
+		{module: "module m\ngo 1.26", workspace: "go 1.99", want: "go.work" + tooNew},
+	} {
+		folder := t.TempDir()
+		later := toolchain{GOOS: "linux", GOARCH: runtime.GOARCH, GOVERSION: "go1.99.0", GOMOD: filepath.Join(folder, "go.mod")}
+		must(t, os.WriteFile(later.GOMOD, []byte(c.module), 0o600))
+		if c.workspace != "" {
+			later.GOWORK = filepath.Join(folder, "go.work")
+			must(t, os.WriteFile(later.GOWORK, []byte(c.workspace), 0o600))
+		}
+		putOnPath(t, later)
+		err := Build(t.Context(), Request{Folder: folder, Package: ".", Output: "program"})
+		wantError(t, err, c.want)
+		if !errors.Is(err, errors.ErrUnsupported) {
+			t.Errorf("%v is not errors.ErrUnsupported", err)
+		}
+	}
+}
+
+// putOnPath replaces the go command by one that only prints the variables of a toolchain.
+func putOnPath(t *testing.T, g toolchain) {
+	variables, err := json.Marshal(g)
+	must(t, err)
+	folder := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(folder, "go"), []byte("#!/bin/sh\necho '"+string(variables)+"'\n"), 0o700))
+	t.Setenv("PATH", folder)
+}
+
+// The libraries of Kubernetes ask for a new version of Go soon after its release.
+func TestAModuleMayAskForTheInstalledGo(t *testing.T) {
+	g := installedGo(t)
+	t.Setenv("GOTOOLCHAIN", "local")
+	module := fmt.Sprintf("module example.com/operator\ngo %s.0\ntoolchain %s.1\n", g.language()[len("go"):], g.language())
+	must(t, buildAndRun(t, ".", map[string]string{"go.mod": module, "main.go": "package main\nfunc main() { println(7) }\n"}))
 }
 
 func TestGOFLAGSAreMerged(t *testing.T) {
@@ -84,7 +142,7 @@ func TestGOFLAGSAreMerged(t *testing.T) {
 
 func TestTheGuestImportsOnlyTheStandardLibrary(t *testing.T) {
 	g := installedGo(t)
-	files, err := overlayFiles(g.GOROOT, g.language(), t.TempDir())
+	files, err := overlayFiles(g.GOROOT, t.TempDir())
 	must(t, err)
 	added := map[string]bool{}
 	for name := range files {
@@ -123,4 +181,36 @@ func TestTrimmedPathsTellWhoseCodeItIs(t *testing.T) {
 			t.Errorf("%s has the origin %d, want %d", folder, got, want)
 		}
 	}
+}
+
+// buildAndRun returns the error of the build.
+func buildAndRun(t *testing.T, main string, files map[string]string) error {
+	t.Helper()
+	r := Request{Folder: t.TempDir(), Package: main, Output: filepath.Join(t.TempDir(), "program")}
+	for name, text := range files {
+		path := filepath.Join(r.Folder, name)
+		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		must(t, os.WriteFile(path, []byte(text), 0o600))
+	}
+	if err := Build(t.Context(), r); err != nil {
+		return err
+	}
+	must(t, Check(r.Output))
+	outcome, printed := program(r.Output).run(t, "", nil)
+	if outcome != "exit 0" || printed != "7\n" {
+		t.Errorf("%s: %s", outcome, printed)
+	}
+	after := map[string]string{}
+	must(t, fs.WalkDir(os.DirFS(r.Folder), ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(filepath.Join(r.Folder, name))
+		after[name] = string(data)
+		return err
+	}))
+	if !maps.Equal(files, after) {
+		t.Errorf("the module has changed: %q", after)
+	}
+	return nil
 }

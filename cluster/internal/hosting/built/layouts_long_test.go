@@ -3,14 +3,13 @@
 package built
 
 import (
-	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"testing"
 )
 
 func TestEachLayoutBuildsAndStaysUnchanged(t *testing.T) {
+	installedGo(t)
 	const (
 		module  = "module example.com/operator\ngo 1.26\n"
 		alone   = "package main\nfunc main() { println(7) }\n"
@@ -41,35 +40,4 @@ func TestEachLayoutBuildsAndStaysUnchanged(t *testing.T) {
 	t.Run("compile error", func(t *testing.T) {
 		wantError(t, buildAndRun(t, ".", map[string]string{"go.mod": module, "main.go": alone + "var _ = missing\n"}), "main.go:3:9: undefined: missing")
 	})
-}
-
-// buildAndRun returns the error of the build.
-func buildAndRun(t *testing.T, main string, files map[string]string) error {
-	t.Helper()
-	r := Request{Folder: t.TempDir(), Package: main, Output: filepath.Join(t.TempDir(), "program")}
-	for name, text := range files {
-		path := filepath.Join(r.Folder, name)
-		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
-		must(t, os.WriteFile(path, []byte(text), 0o600))
-	}
-	if err := Build(t.Context(), r); err != nil {
-		return err
-	}
-	must(t, Check(r.Output))
-	if outcome, printed := program(r.Output).run(t, "", nil); outcome != "exit 0" || printed != "7\n" {
-		t.Errorf("%s: %s", outcome, printed)
-	}
-	after := map[string]string{}
-	must(t, fs.WalkDir(os.DirFS(r.Folder), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		data, err := os.ReadFile(filepath.Join(r.Folder, name))
-		after[name] = string(data)
-		return err
-	}))
-	if !maps.Equal(files, after) {
-		t.Errorf("the module has changed: %q", after)
-	}
-	return nil
 }

@@ -36,8 +36,8 @@ var guestImports = strings.NewReplacer(
 )
 
 // overlayFiles returns the texts of all changed and added files by their paths. main is the folder of the main package.
-func overlayFiles(goroot, language, main string) (map[string]string, error) {
-	standard, err := strict.ProgramFiles(goroot, language, turns.Variable)
+func overlayFiles(goroot, main string) (map[string]string, error) {
+	standard, err := strict.ProgramFiles(goroot, turns.Variable)
 	if err != nil {
 		return nil, err
 	}

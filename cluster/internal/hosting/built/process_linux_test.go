@@ -19,6 +19,7 @@ import (
 type program string
 
 func TestABuiltProgram(t *testing.T) {
+	installedGo(t)
 	p := program(filepath.Join(t.TempDir(), "program"))
 	must(t, Build(t.Context(), Request{Folder: "testdata/program", Package: ".", Output: string(p), Flags: []string{"-ldflags", "-X main.version=v7"}}))
 	t.Run("shows the behaviour of each edit", p.testEdits)
@@ -106,6 +107,8 @@ func (p program) testEnds(t *testing.T) {
 		{"deadlock fatal block", last, "lingered"},
 		{"crash", nil, "panicked work.Crash, exit 2"},
 		{"serve await", last, "panicked work.Crash"},
+		{"serve2 await", last, "panicked work.Crash"},
+		{"label deadlock await", last, "hung Deadlock"},
 		{"recover abort await", last, ""},
 	} {
 		if got, printed := p.run(t, c.actions, c.final); got != c.want {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ import (
 
 // toolchain is the go command that a module selects. The exported fields are those of go env.
 type toolchain struct {
-	GOROOT, GOVERSION, GOOS, GOARCH, GOFLAGS, GOMODCACHE string
+	GOROOT, GOVERSION, GOOS, GOARCH, GOFLAGS, GOMODCACHE, GOMOD, GOWORK string
 
 	command, folder string
 	environment     []string
@@ -33,9 +34,9 @@ func findGo(ctx context.Context, folder, temporary string) (*toolchain, error) {
 		return nil, err
 	}
 	g := &toolchain{command: "go", folder: folder, environment: []string{"CGO_ENABLED=0", "TMPDIR=" + temporary}}
-	out, err := g.run(ctx, nil, "env", "-json", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS", "GOMODCACHE")
+	out, err := g.run(ctx, nil, "env", "-json", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS", "GOMODCACHE", "GOMOD", "GOWORK")
 	if errors.Is(err, exec.ErrNotFound) {
-		return nil, fmt.Errorf("there is no go on your PATH: install %s", strings.Join(strict.ProgramLanguages(), " or "))
+		return nil, fmt.Errorf("there is no go on your PATH: install %s", strings.Join(strict.Languages(), " or "))
 	} else if err != nil {
 		return nil, err
 	}
@@ -60,10 +61,40 @@ func (g *toolchain) check(system, architecture string) error {
 	if g.GOOS != system || g.GOARCH != architecture {
 		return fmt.Errorf("go is set to build for %s/%s, but the program runs on this machine: set GOOS=%s GOARCH=%s", g.GOOS, g.GOARCH, system, architecture)
 	}
-	if known := strict.ProgramLanguages(); !slices.Contains(known, g.language()) {
-		return fmt.Errorf("%s is not supported: install %s, or set GOTOOLCHAIN to a release of it", g.GOVERSION, strings.Join(known, " or "))
+	if !slices.Contains(strict.Languages(), g.language()) {
+		return &strict.VersionError{Version: g.GOVERSION, Advice: g.advice()}
 	}
 	return nil
+}
+
+// advice says how to get a supported toolchain that the module accepts.
+func (g *toolchain) advice() string {
+	release := strict.NewestRelease()
+	file, least := g.leastVersion()
+	if version.Compare(version.Lang(least), version.Lang(release)) > 0 {
+		const advice = "%s asks for %s, so use a newer Fauxkube, or lower its go line to %s and set GOTOOLCHAIN=%s"
+		return fmt.Sprintf(advice, file, least, strings.TrimPrefix(release, "go"), release)
+	}
+	if version.Compare(least, release) > 0 {
+		release = least
+	}
+	return fmt.Sprintf("set GOTOOLCHAIN=%s, and go downloads that release", release)
+}
+
+var goLine = regexp.MustCompile(`(?m)^\s*go\s+(\d[\w.]*)`)
+
+// leastVersion returns the file of the workspace or the module, and the version in its go line, if there is one.
+func (g *toolchain) leastVersion() (file, least string) {
+	file = g.GOMOD
+	if g.GOWORK != "" && g.GOWORK != "off" {
+		file = g.GOWORK
+	}
+	text, _ := os.ReadFile(file) // Without the file, any version will do.
+	line := goLine.FindSubmatch(text)
+	if line == nil {
+		return file, ""
+	}
+	return file, "go" + string(line[1])
 }
 
 // language returns a version such as go1.26.

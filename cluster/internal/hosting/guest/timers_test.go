@@ -1,10 +1,14 @@
 package guest
 
 import (
+	"go/version"
+	"runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/strict"
 	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 )
 
@@ -13,6 +17,9 @@ func TestTheNextTimerIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, all := time.Now(), findTimers()
 		defer all.close()
+		if all.heap == nil && !slices.Contains(strict.Languages(), version.Lang(runtime.Version())) {
+			t.Skipf("%s is not supported, and has another layout of timers", runtime.Version())
+		}
 		want := func(next time.Duration) {
 			t.Helper()
 			synctest.Wait()

@@ -15,6 +15,7 @@
 //     garbage collector. Contexts and informers keep such maps.
 //   - A goroutine that waits for a mutex does not stop the clock.
 //
-// The logic is in the folder additions, whose files are added to the standard library. edits.go lists the places that call it. Each place
-// must be found as often as expected: a runtime in which only some hashes are changed would corrupt maps.
+// The logic is in the folder additions, whose files are added to the standard library. edits.go lists the places that call it, and
+// versions.go the supported versions of Go with their differences. Each place must be found as often as expected: a runtime in which only
+// some hashes are changed would corrupt maps.
 package strict

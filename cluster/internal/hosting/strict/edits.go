@@ -30,6 +30,13 @@ func hashes(file string, count int) edit {
 	return edit{"internal/runtime/maps/" + file, "", "typ.Hasher(", "strictHash(typ, ", count}
 }
 
+// inlineHashes is for files that call the hash function of a key's size, and not that of its type.
+func inlineHashes(file string, count int) edit {
+	const usual = "if memHashAESImplemented && UseAeshash {"
+	const own = "if strictHashes(typ) { k := key; hash = strictHash(typ, abi.NoEscape(unsafe.Pointer(&k)), m.seed) } else "
+	return edit{file: "internal/runtime/maps/" + file, old: usual, new: own + usual, count: count}
+}
+
 func randomSource(file, function string) edit {
 	return edit{file, "", "runtime_rand runtime.rand\n", "runtime_rand runtime." + function + "\n", 1}
 }
@@ -40,7 +47,7 @@ const (
 	randFile = "runtime/rand.go"
 )
 
-// edits were written for Go 1.26.
+// edits are the same for all supported versions of Go. versions.go has the others.
 var edits = []edit{
 	after(procFile, "schedinit", "goenvs()", "strictInit()"),
 
@@ -65,16 +72,12 @@ var edits = []edit{
 	first(randFile, "legacy_fastrandn", "if strict.on { return uint32(strictRand() >> 32 * uint64(n) >> 32) }"),
 	first(randFile, "legacy_fastrand64", "if strict.on { return strictRand() }"),
 
-	// Maps. The keys of the hash functions are chosen before the environment is read, so they are constant in every process.
+	// Maps.
 	first(randFile, "rand", "if strict.on { return strictInstant() }"),
-	{algFile, "", "bootstrapRand()", "strictMix(uint64(i))", 2},
 	first(algFile, "typehash", "if strict.on && strictIsPointer(t) { return strictHashPointer(p, h) }"),
 	{algFile, "typehash", "abi.TFlagRegularMemory != 0", "abi.TFlagRegularMemory != 0 && !(strict.on && t.Pointers())", 1},
 	{"runtime/mheap.go", "freeSpecial", "case _KindSpecialBubble:", "case _KindSpecialBubble, strictKindIdentity:", 1},
 	hashes("map.go", 5),
-	hashes("runtime.go", 3),
-	hashes("runtime_fast32.go", 4),
-	hashes("runtime_fast64.go", 4),
 	hashes("table.go", 4),
 	hashes("table_debug.go", 1),
 }

@@ -36,9 +36,9 @@ func (e *PlaceError) Error() string {
 }
 
 // Generate writes the overlay for the Go that is installed in goroot into a folder, and returns the path of its file. variable is the
-// environment variable that only a controller's process has. If a place is not found, it writes nothing and returns a *PlaceError.
+// environment variable that only a controller's process has. After a *VersionError or a *PlaceError, it has written nothing.
 func Generate(goroot, variable, folder string) (string, error) {
-	files, err := strictFiles(filepath.Join(goroot, "src"), variable, edits)
+	files, err := strictFiles(filepath.Join(goroot, "src"), variable, nil)
 	if err != nil {
 		return "", err
 	}
@@ -84,13 +84,17 @@ func write(path string, data []byte) error {
 	return os.WriteFile(path, data, 0o666)
 }
 
-// strictFiles applies edits, adds the files of strict mode, and returns the texts by the files' names.
-func strictFiles(source, variable string, edits []edit) (map[string]string, error) {
+// strictFiles applies the edits of strict mode and then more, adds the files of strict mode, and returns the texts by the files' names.
+func strictFiles(source, variable string, more []edit) (map[string]string, error) {
+	own, err := editsFor(source)
+	if err != nil {
+		return nil, err
+	}
 	files := map[string]string{
 		"runtime/fauxkube_strict.go":               runtimeAddition + fmt.Sprintf("\nconst strictVariable = %q\n", variable),
 		"internal/runtime/maps/fauxkube_strict.go": mapsAddition,
 	}
-	for _, e := range edits {
+	for _, e := range slices.Concat(own, more) {
 		text, known := files[e.file]
 		if !known {
 			data, err := os.ReadFile(filepath.Join(source, e.file))
@@ -99,7 +103,6 @@ func strictFiles(source, variable string, edits []edit) (map[string]string, erro
 			}
 			text = string(data)
 		}
-		var err error
 		if files[e.file], err = e.apply(text); err != nil {
 			return nil, err
 		}

@@ -3,6 +3,7 @@
 package strict
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -13,13 +14,18 @@ import (
 
 // build builds a program in testdata with the overlay and without it.
 func build(t *testing.T, name string) (strict, usual string) {
-	overlay, err := Generate(goRoot(t), turns.Variable, t.TempDir())
+	root := filepath.Join(t.TempDir(), "go") // An overlay cannot name files in the module cache, where a downloaded toolchain is.
+	must(t, os.Symlink(goRoot(t), root))
+	overlay, err := Generate(root, turns.Variable, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	with := func(overlay string) string {
 		program := filepath.Join(t.TempDir(), name)
-		if out, err := exec.Command("go", "build", "-overlay="+overlay, "-o", program, "./testdata/"+name).CombinedOutput(); err != nil {
+		c := exec.Command(filepath.Join(root, "bin", "go"), "build", "-trimpath", "-overlay="+overlay, "-o", program, "./testdata/"+name)
+		c.Env = append(c.Environ(), "GOROOT="+root, "GOTOOLCHAIN=local")
+		out, err := c.CombinedOutput()
+		if err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 		return program

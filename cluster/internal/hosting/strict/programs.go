@@ -4,10 +4,8 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -22,59 +20,54 @@ const (
 	ownCall     = "if trap < uintptr(len(FauxkubeCalls)) && FauxkubeCalls[trap] != nil { return FauxkubeCalls[trap](a1, unsafe.Pointer(a2), a3, %s) }"
 )
 
-// programEdits are what a built program needs beside strict mode, by the version of Go.
-var programEdits = map[string][]edit{
-	"go1.26": {
-		// The program's init functions and main run in the bubble.
-		{procFile, "main", "doInit(m.inittasks)", "initStandardLibrary(m.inittasks)", 1},
-		{procFile, "main", "fn := main_main ", "fn := FauxkubeMain ", 1},
-		after("runtime/panic.go", "gorecover", "p.recovered = true", "if gp.bubble != nil && FauxkubeRecovered != nil { FauxkubeRecovered(p.arg) }"),
+// programEdits are what a built program needs beside strict mode. They are the same for all supported versions of Go.
+var programEdits = []edit{
+	// The program's init functions and main run in the bubble.
+	{procFile, "main", "doInit(m.inittasks)", "initStandardLibrary(m.inittasks)", 1},
+	{procFile, "main", "fn := main_main ", "fn := FauxkubeMain ", 1},
+	after("runtime/panic.go", "gorecover", "p.recovered = true",
+		"if gp.bubble != nil && FauxkubeRecovered != nil { FauxkubeRecovered(p.arg) }"),
 
-		// Finalizers would run outside of the bubble, and when the garbage collector chooses.
-		first("runtime/mfinal.go", "SetFinalizer", "if getg().bubble != nil { return }"),
-		first("runtime/mcleanup.go", "AddCleanup[T, S any]", "if getg().bubble != nil { return Cleanup{} }"),
+	// Finalizers would run outside of the bubble, and when the garbage collector chooses.
+	first("runtime/mfinal.go", "SetFinalizer", "if getg().bubble != nil { return }"),
+	first("runtime/mcleanup.go", "AddCleanup[T, S any]", "if getg().bubble != nil { return Cleanup{} }"),
 
-		// The machine and the signals are the pod's.
-		first("runtime/debug.go", "NumCPU", "if FauxkubeCPUs > 0 { return FauxkubeCPUs }"),
-		first("os/sys.go", "Hostname", `if FauxkubeHostname != "" { return FauxkubeHostname, nil }`),
-		first(signalFile, "enableSignal", "if FauxkubeSimulated { return }"),
-		first(signalFile, "disableSignal", "if FauxkubeSimulated { return }"),
+	// The machine and the signals are the pod's.
+	first("runtime/debug.go", "NumCPU", "if FauxkubeCPUs > 0 { return FauxkubeCPUs }"),
+	first("os/sys.go", "Hostname", `if FauxkubeHostname != "" { return FauxkubeHostname, nil }`),
+	first(signalFile, "enableSignal", "if FauxkubeSimulated { return }"),
+	first(signalFile, "disableSignal", "if FauxkubeSimulated { return }"),
 
-		// Files are the container's, and a wait for their changes does not stop the clock.
-		first("syscall/syscall.go", "BytePtrFromString", "if FauxkubePath != nil { s = FauxkubePath(s) }"),
-		{"os/tempfile.go", "", "runtime.strictHostRand", "runtime.strictRand", 1},
-		first("os/file_posix.go", "(f *File) read", "if FauxkubeAwait != nil { FauxkubeAwait(f) }"),
-		first(syscallFile, "Syscall", fmt.Sprintf(ownCall, "0")),
-		first(syscallFile, "Syscall6", fmt.Sprintf(ownCall, "a4")),
+	// Files are the container's, and a wait for their changes does not stop the clock.
+	first("syscall/syscall.go", "BytePtrFromString", "if FauxkubePath != nil { s = FauxkubePath(s) }"),
+	{"os/tempfile.go", "", "runtime.strictHostRand", "runtime.strictRand", 1},
+	first("os/file_posix.go", "(f *File) read", "if FauxkubeAwait != nil { FauxkubeAwait(f) }"),
+	first(syscallFile, "Syscall", fmt.Sprintf(ownCall, "0")),
+	first(syscallFile, "Syscall6", fmt.Sprintf(ownCall, "a4")),
 
-		// The network is the simulated one.
-		first("net/dial.go", "(d *Dialer) DialContext", "if FauxkubeDial != nil { return typedConn(FauxkubeDial(ctx, d, network, address)) }"),
-		first("net/dial.go", "(lc *ListenConfig) Listen", "if FauxkubeListen != nil { return typedListener(FauxkubeListen(network, address)) }"),
-		before("net/tcpsock.go", "ListenTCP", "sl := &sysListener", "if FauxkubeListen != nil { return asTCPListener(FauxkubeListen(network, laddr.String())) }"),
-		first("net/http/roundtrip.go", "(t *Transport) RoundTrip",
-			"if FauxkubeRoute != nil { if other := FauxkubeRoute(t, req); other != nil { return other.RoundTrip(req) } }"),
+	// The network is the simulated one.
+	first("net/dial.go", "(d *Dialer) DialContext",
+		"if FauxkubeDial != nil { return typedConn(FauxkubeDial(ctx, d, network, address)) }"),
+	first("net/dial.go", "(lc *ListenConfig) Listen",
+		"if FauxkubeListen != nil { return typedListener(FauxkubeListen(network, address)) }"),
+	before("net/tcpsock.go", "ListenTCP", "sl := &sysListener",
+		"if FauxkubeListen != nil { return asTCPListener(FauxkubeListen(network, laddr.String())) }"),
+	first("net/http/roundtrip.go", "(t *Transport) RoundTrip",
+		"if FauxkubeRoute != nil { if other := FauxkubeRoute(t, req); other != nil { return other.RoundTrip(req) } }"),
 
-		// Listeners and connections in memory have the types of real ones.
-		after("net/fd_posix.go", "", "pfd poll.FD", "memory inMemory"),
-		first("net/fd_posix.go", "(fd *netFD) Close", "if fd.memory != nil { return fd.memory.Close() }"),
-		first("net/tcpsock_posix.go", "(ln *TCPListener) accept", "if ln.fd.memory != nil { return asTCPConn(ln.fd.memory.(Listener).Accept()) }"),
-		first("net/tcpsock_posix.go", "(c *TCPConn) readFrom", "if c.fd.memory != nil { return genericReadFrom(c, r) }"),
-		first("internal/poll/sockopt.go", "(fd *FD) SetsockoptInt", "if fd.Sysfd < 0 { return nil }"),
-	},
+	// Listeners and connections in memory have the types of real ones.
+	after("net/fd_posix.go", "", "pfd poll.FD", "memory inMemory"),
+	first("net/fd_posix.go", "(fd *netFD) Close", "if fd.memory != nil { return fd.memory.Close() }"),
+	first("net/tcpsock_posix.go", "(ln *TCPListener) accept",
+		"if ln.fd.memory != nil { return asTCPConn(ln.fd.memory.(Listener).Accept()) }"),
+	first("net/tcpsock_posix.go", "(c *TCPConn) readFrom", "if c.fd.memory != nil { return genericReadFrom(c, r) }"),
+	first("internal/poll/sockopt.go", "(fd *FD) SetsockoptInt", "if fd.Sysfd < 0 { return nil }"),
 }
 
-// ProgramLanguages lists the versions of Go that ProgramFiles knows.
-func ProgramLanguages() []string { return slices.Sorted(maps.Keys(programEdits)) }
-
-// ProgramFiles returns the changed and added files of the standard library for a built program, by their names below GOROOT/src. language
-// is a version of Go such as go1.26.
-func ProgramFiles(goroot, language, variable string) (map[string]string, error) {
-	more, known := programEdits[language]
-	if !known {
-		return nil, fmt.Errorf("%s is not supported", language)
-	}
+// ProgramFiles returns the changed and added files of the standard library for a built program, by their names below GOROOT/src.
+func ProgramFiles(goroot, variable string) (map[string]string, error) {
 	source := filepath.Join(goroot, "src")
-	files, err := strictFiles(source, variable, slices.Concat(edits, more))
+	files, err := strictFiles(source, variable, programEdits)
 	if err != nil {
 		return nil, err
 	}

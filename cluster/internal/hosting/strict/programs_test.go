@@ -14,13 +14,12 @@ func TestEachEditForProgramsHasACheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, language := range ProgramLanguages() {
-		needed := map[string]int{}
-		for _, e := range programEdits[language] {
-			place := strconv.Quote(e.file + " " + e.function)
-			if needed[place]++; strings.Count(string(text), place) < needed[place] {
-				t.Errorf("%s: %s lacks a row for %s", language, checks, place)
-			}
+	needed := map[string]int{}
+	for _, e := range programEdits {
+		place := strconv.Quote(e.file + " " + e.function)
+		needed[place]++
+		if strings.Count(string(text), place) < needed[place] {
+			t.Errorf("%s lacks a row for %s", checks, place)
 		}
 	}
 }

@@ -54,7 +54,8 @@ func (g *Goroutine) IsGuests() bool {
 }
 
 var (
-	header  = regexp.MustCompile(`^goroutine (\d+) (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[(.*)\]:$`)
+	// Go 1.26 prints a goroutine's labels within the brackets, and Go 1.27 after them.
+	header  = regexp.MustCompile(`^goroutine (\d+) (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[(.*?)\](?: \{.*\})?:$`)
 	place   = regexp.MustCompile(`^\t(.*):(\d+)(?: |$)`)
 	creator = regexp.MustCompile(`^created by (\S+)`)
 )
@@ -137,7 +138,7 @@ var standardFolder = sync.OnceValue(func() string {
 // standardRoots are the top folders of the standard library. With -trimpath, only they tell it from a module whose path has no dot.
 var standardRoots = strings.Fields(`archive arena bufio builtin bytes cmp compress container context crypto database debug embed encoding errors expvar
 	flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime simd slices sort strconv strings
-	structs sync syscall testing text time unicode unique unsafe vendor weak`)
+	structs sync syscall testing text time unicode unique unsafe uuid vendor weak`)
 
 var mainModule = sync.OnceValue(func() string {
 	if info, ok := debug.ReadBuildInfo(); ok {

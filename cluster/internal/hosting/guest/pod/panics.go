@@ -15,6 +15,7 @@ import (
 var crashHandlers = []string{
 	"sigs.k8s.io/controller-runtime/", "k8s.io/apimachinery/pkg/util/runtime.HandleCrash",
 	"net/http.(*conn).serve.", "net/http.(*http2serverConn).runHandler.", "golang.org/x/net/http2.(*serverConn).runHandler.",
+	"net/http/internal/http2.(*serverConn).runHandler.", // since Go 1.27
 }
 
 // crashesTo returns a function for Hooks.Recovered that reports the panics that a crash handler has recovered from.

@@ -112,7 +112,12 @@ func (table callsTable) check(t *testing.T, images, step string) map[reports.Cod
 
 func TestCallsOfABuiltProgram(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "calls")
-	if err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/calls", Package: ".", Output: file}); err != nil {
+	request := foreign.BuildRequest{Folder: "testdata/calls", Package: ".", Output: file}
+	err := foreign.Build(t.Context(), request)
+	if errors.Is(err, errors.ErrUnsupported) {
+		t.Skip(err)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	if err := foreign.RegisterProgram("test/calls", file); err != nil {

@@ -122,7 +122,12 @@ var podCases = []podCase{
 func TestPodSurroundsAProgram(t *testing.T) {
 	folder := t.TempDir()
 	file, image := filepath.Join(folder, "pod"), strings.ToLower(filepath.Base(filepath.Dir(folder))) // An image can be registered only once.
-	if err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/pod", Package: ".", Output: file, Log: t.Output()}); err != nil {
+	request := foreign.BuildRequest{Folder: "testdata/pod", Package: ".", Output: file, Log: t.Output()}
+	err := foreign.Build(t.Context(), request)
+	if errors.Is(err, errors.ErrUnsupported) {
+		t.Skip(err)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	if err := foreign.RegisterProgram(image, file); err != nil {

@@ -150,6 +150,44 @@ func checkEdits() {
 	for _, e := range edits {
 		fmt.Printf("%s: %v\n", e.behaviour, e.holds())
 	}
+	fmt.Println(orderOfMaps()) // The test compares the output of two processes.
+}
+
+// orderOfMaps returns the orders of maps whose keys have different hash functions in the runtime. It panics if a key is lost.
+func orderOfMaps() [][]int {
+	type pair struct {
+		p *int
+		n int
+	}
+	return [][]int{
+		orderOf(func(i int) int32 { return int32(i) }),
+		orderOf(func(i int) int64 { return int64(i) }),
+		orderOf(func(i int) string { return fmt.Sprint(i) }),
+		orderOf(func(i int) struct{ s string } { return struct{ s string }{fmt.Sprint(i)} }),
+		orderOf(func(i int) *int { return &i }),
+		orderOf(func(i int) struct{ p *int } { return struct{ p *int }{&i} }),
+		orderOf(func(i int) chan int { return make(chan int) }),
+		orderOf(func(i int) pair { return pair{&i, i} }),
+		orderOf(func(i int) any { return &i }),
+	}
+}
+
+func orderOf[K comparable](key func(int) K) (order []int) {
+	m := map[K]int{}
+	for i := range 40 { // The map grows several times.
+		m[key(i)] = i
+	}
+	for k, i := range m {
+		if found, ok := m[k]; !ok || found != i {
+			panic("a key was lost")
+		}
+		order = append(order, i)
+		delete(m, k)
+	}
+	if len(m) > 0 {
+		panic("a key was not deleted")
+	}
+	return order
 }
 
 func set[T any](variable *T, value T) (restore func()) {

@@ -1,4 +1,6 @@
 // This program does what its arguments name, one after the other. It compiles only with the overlay.
+//
+//go:debug tracebacklabels=1
 package main
 
 import (
@@ -10,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"runtime/pprof"
 	"sync"
 	"syscall"
 	"time"
@@ -31,7 +34,11 @@ var actions = map[string]func(){
 	"crash":   work.Crash,
 	"recover": func() { defer func() { _ = recover() }(); work.Crash() },
 	"serve":   func() { serve(work.Crash) },
-	"abort":   func() { serve(func() { panic(http.ErrAbortHandler) }) },
+	"serve2":  func() { serveHTTP2(work.Crash) },
+	"label": func() {
+		pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
+	},
+	"abort": func() { serve(func() { panic(http.ErrAbortHandler) }) },
 	"multiply": func() {
 		go func() {
 			for range time.Tick(100 * time.Millisecond) {
@@ -82,4 +89,17 @@ func serve(f func()) {
 	l <- server
 	fmt.Fprint(client, "GET / HTTP/1.0\r\n\r\n")
 	io.ReadAll(client)
+}
+
+// serveHTTP2 does the same with HTTP/2, whose server is another package.
+func serveHTTP2(f func()) {
+	l := make(listener)
+	s := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { f() }), Protocols: new(http.Protocols)}
+	s.Protocols.SetUnencryptedHTTP2(true)
+	go s.Serve(l)
+	client, server := net.Pipe()
+	l <- server
+	go io.Copy(io.Discard, client)
+	const settings, get = "\x00\x00\x00\x04\x00\x00\x00\x00\x00", "\x00\x00\x03\x01\x05\x00\x00\x00\x01\x82\x86\x84" // RFC 9113
+	fmt.Fprint(client, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+settings+get)
 }
