@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -451,14 +452,14 @@ func (r *Report) JSON() []byte {
 // Parse reads a report. It returns an error if the version is unknown.
 func Parse(data []byte) (*Report, error) {
 	var version struct{ Version string }
-	if err := json.Unmarshal(data, &version); err != nil {
+	if err := stablejson.Unmarshal(data, &version); err != nil {
 		return nil, fmt.Errorf("this is not a report: %w", err)
 	}
 	if version.Version != Version {
 		return nil, fmt.Errorf("unknown report version %q: want %s", version.Version, Version)
 	}
 	r := &Report{}
-	if err := json.Unmarshal(data, r); err != nil {
+	if err := stablejson.Unmarshal(data, r); err != nil {
 		return nil, fmt.Errorf("this is not a report of version %s: %w", Version, err)
 	}
 	return r, nil

@@ -1,7 +1,6 @@
 package ingress
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // Kinds of the Gateway API, and reasons of its conditions.
@@ -110,11 +110,11 @@ func decodeSpec[T any](o api.Object, strict bool) (spec T, err error) {
 	if err != nil {
 		return spec, err
 	}
-	d := json.NewDecoder(bytes.NewReader(data))
+	decode := stablejson.Unmarshal
 	if strict {
-		d.DisallowUnknownFields()
+		decode = stablejson.UnmarshalKnown
 	}
-	err = d.Decode(&spec)
+	err = decode(data, &spec)
 	return spec, err
 }
 

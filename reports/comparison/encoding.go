@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -115,13 +116,13 @@ func Decode(r io.Reader) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(data, &file.Header); err != nil {
+	if err := stablejson.Unmarshal(data, &file.Header); err != nil {
 		return nil, fmt.Errorf("not the JSON of a comparison: %w", err)
 	}
 	if file.Version != Version {
 		return nil, fmt.Errorf("not a comparison of this version: want version %q, got %q", Version, file.Version)
 	}
-	if err := json.Unmarshal(data, &file); err != nil {
+	if err := stablejson.Unmarshal(data, &file); err != nil {
 		return nil, fmt.Errorf("not the JSON of a comparison: %w", err)
 	}
 	if len(file.Metrics) == 0 {

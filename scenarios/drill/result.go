@@ -11,6 +11,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
@@ -180,7 +181,7 @@ func Parse(data []byte) (*Result, error) {
 		Version string
 		Trials  *int
 	}
-	switch err := json.Unmarshal(data, &head); {
+	switch err := stablejson.Unmarshal(data, &head); {
 	case err != nil:
 		return nil, fmt.Errorf("this is not the result of a drill: %w", err)
 	case head.Version != "" && head.Version != Version:
@@ -189,7 +190,7 @@ func Parse(data []byte) (*Result, error) {
 		return nil, fmt.Errorf("this is not the result of a drill: the key %q is missing", "trials")
 	}
 	r := &Result{}
-	if err := json.Unmarshal(data, r); err != nil {
+	if err := stablejson.Unmarshal(data, r); err != nil {
 		return nil, fmt.Errorf("this is not the result of a drill: %w", err)
 	}
 	return r, nil

@@ -16,6 +16,7 @@ import (
 	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
@@ -375,7 +376,7 @@ func (f *fileReader) decode(v value, h head, out any) error {
 		if err := jsonSyntaxError(f.file, v.source, v.line); err != nil {
 			return err
 		}
-		err = cmp.Or(json.Unmarshal(v.source, out), err) // Its offset is one in the file.
+		err = cmp.Or(stablejson.Unmarshal(v.source, out), err) // Its offset is one in the file.
 	}
 	if mismatch := new(json.UnmarshalTypeError); errors.As(err, &mismatch) {
 		got, _, _ := strings.Cut(mismatch.Value, " ")

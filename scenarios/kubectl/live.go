@@ -1,7 +1,6 @@
 package kubectl
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -292,5 +292,5 @@ func decodeAs(r *api.Resource, raw map[string]any) (Manifest, error) {
 		return decode(raw, "", false, api.NewTable())
 	}
 	object := r.New()
-	return Manifest{resource: r, object: object, raw: raw}, json.Unmarshal(mustJSON(raw), object)
+	return Manifest{resource: r, object: object, raw: raw}, stablejson.Unmarshal(mustJSON(raw), object)
 }

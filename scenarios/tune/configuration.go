@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // configuration is today's KubeSchedulerConfiguration. It must be valid.
@@ -38,7 +39,7 @@ func readConfiguration(text string) (*configuration, error) {
 	c.profile.Plugins = cmp.Or(c.profile.Plugins, &configv1.Plugins{})
 	var args configv1.NodeResourcesFitArgs
 	if i := c.fitIndex(); i < len(c.profile.PluginConfig) && c.profile.PluginConfig[i].Args.Raw != nil {
-		if err := json.Unmarshal(c.profile.PluginConfig[i].Args.Raw, &args); err != nil {
+		if err := stablejson.Unmarshal(c.profile.PluginConfig[i].Args.Raw, &args); err != nil {
 			return nil, err
 		}
 	}

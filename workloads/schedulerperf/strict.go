@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // Error is an error in a file.
@@ -66,7 +68,7 @@ func decode(file string, n *yaml.Node, exact bool, out any) error {
 	if err != nil {
 		return &Error{file, n.Line, err.Error()}
 	}
-	err = json.Unmarshal(data, out)
+	err = stablejson.Unmarshal(data, out)
 	var mistyped *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &mistyped):

@@ -2,7 +2,6 @@ package registry
 
 import (
 	"crypto/tls"
-	"encoding/json"
 	"maps"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 func configEntries() []*Entry {
@@ -181,7 +181,7 @@ func validateSecretType(s *corev1.Secret) field.ErrorList {
 	case corev1.SecretTypeDockerConfigJson, corev1.SecretTypeDockercfg:
 		key := requiredKeys[s.Type][0]
 		if data, has := s.Data[key]; has {
-			if err := json.Unmarshal(data, &map[string]any{}); err != nil {
+			if err := stablejson.Unmarshal(data, &map[string]any{}); err != nil {
 				errs = append(errs, field.Invalid(field.NewPath("data").Key(key), "<secret contents redacted>", err.Error()))
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	dracel "k8s.io/dynamic-resource-allocation/cel"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // celFeatures are the features of device selectors that are on by default.
@@ -78,7 +79,8 @@ func checkJSONObject(raw []byte, limit int, at *field.Path) field.ErrorList {
 	case len(raw) == 0 || string(raw) == "null":
 		return field.ErrorList{field.Required(at, "")}
 	case !json.Valid(raw):
-		return field.ErrorList{field.Invalid(at, "<value omitted>", "error parsing data as JSON: "+json.Unmarshal(raw, new(json.RawMessage)).Error())}
+		err := stablejson.Unmarshal(raw, new(json.RawMessage))
+		return field.ErrorList{field.Invalid(at, "<value omitted>", "error parsing data as JSON: "+err.Error())}
 	case raw[0] != '{':
 		return field.ErrorList{field.Invalid(at, "<value omitted>", "must be a valid JSON object")}
 	}

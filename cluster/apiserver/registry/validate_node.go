@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	netutils "k8s.io/utils/net"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 func validateNewNode(node *corev1.Node) field.ErrorList {
@@ -142,7 +142,7 @@ func isFeatureName(name string) bool {
 func validateNodeAnnotations(annotations map[string]string) (errs field.ErrorList) {
 	if text := annotations[corev1.TaintsAnnotationKey]; text != "" {
 		var taints []corev1.Taint
-		if err := json.Unmarshal([]byte(text), &taints); err != nil {
+		if err := stablejson.Unmarshal([]byte(text), &taints); err != nil {
 			errs = append(errs, field.Invalid(annotationsPath, corev1.TaintsAnnotationKey, jsonProblem(err)))
 		} else {
 			errs = validateTaints(taints, annotationsPath.Child(corev1.TaintsAnnotationKey))
@@ -153,7 +153,7 @@ func validateNodeAnnotations(annotations map[string]string) (errs field.ErrorLis
 		return errs
 	}
 	var avoid corev1.AvoidPods
-	if err := json.Unmarshal([]byte(text), &avoid); err != nil {
+	if err := stablejson.Unmarshal([]byte(text), &avoid); err != nil {
 		return append(errs, field.Invalid(annotationsPath.Child("AvoidPods"), corev1.PreferAvoidPodsAnnotationKey, err.Error()))
 	}
 	for i, entry := range avoid.PreferAvoidPods {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // The annotations that stood for the fields seccompProfile and appArmorProfile. The name of a container follows the prefixes.
@@ -32,7 +33,7 @@ func validatePodAnnotations(annotations map[string]string, s *corev1.PodSpec, at
 			errs = append(errs, invalidIf(s.NodeName == "", at.Key(key), value, "must set spec.nodeName if mirror pod annotation is set")...)
 		case key == corev1.TolerationsAnnotationKey && value != "":
 			var tolerations []corev1.Toleration
-			if err := json.Unmarshal([]byte(value), &tolerations); err != nil {
+			if err := stablejson.Unmarshal([]byte(value), &tolerations); err != nil {
 				errs = append(errs, field.Invalid(at, key, jsonProblem(err)))
 			} else {
 				errs = append(errs, validateTolerations(tolerations, at.Child(key))...)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -306,7 +307,8 @@ func validateRevision(r, old *appsv1.ControllerRevision) field.ErrorList {
 	case len(data) == 0 || string(data) == "null":
 		errs = append(errs, field.Required(at, "data is mandatory"))
 	case !json.Valid(data):
-		errs = append(errs, field.Invalid(at, "<value omitted>", "error parsing data: "+json.Unmarshal(data, new(json.RawMessage)).Error()))
+		err := stablejson.Unmarshal(data, new(json.RawMessage))
+		errs = append(errs, field.Invalid(at, "<value omitted>", "error parsing data: "+err.Error()))
 	case data[0] != '{':
 		errs = append(errs, field.Required(at, "data must be a valid JSON object"))
 	}

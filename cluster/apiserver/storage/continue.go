@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // continueToken is the position at which a list continues: the key without the list's prefix, and the revision of the
@@ -43,7 +45,7 @@ func DecodeContinue(token, prefix string) (fromKey string, revision int64, err e
 		return "", 0, fmt.Errorf("continue key is not valid: %v", err)
 	}
 	var t continueToken
-	if err := json.Unmarshal(data, &t); err != nil {
+	if err := stablejson.Unmarshal(data, &t); err != nil {
 		return "", 0, fmt.Errorf("continue key is not valid: %v", err)
 	}
 	switch {

@@ -17,6 +17,7 @@ import (
 	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // FieldError says that a field is invalid, or that it is not simulated.
@@ -126,7 +127,7 @@ func decodeSpec[T any](o *api.Custom) (spec T, unknown []string, err error) {
 	problems, err := kjson.UnmarshalStrict(data, &all, kjson.DisallowUnknownFields)
 	if err != nil {
 		// The strict decoder's own error has no exported type.
-		if wrong := new(json.UnmarshalTypeError); errors.As(json.Unmarshal(data, &all), &wrong) {
+		if wrong := new(json.UnmarshalTypeError); errors.As(stablejson.Unmarshal(data, &all), &wrong) {
 			return spec, nil, invalid(wrong.Field, "has the wrong type: got %s, want %s", wrong.Value, wrong.Type.Kind())
 		}
 		return spec, nil, invalid("spec", "%v", err)

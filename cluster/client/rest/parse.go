@@ -22,6 +22,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // parse translates an HTTP request to the API request that it means, with warnings for the client. An error is what the API
@@ -302,7 +303,7 @@ func readDeleteOptions(r *api.Request, query url.Values, body []byte) error {
 	if runtime.IsNotRegisteredError(err) && found != nil && found.Kind == kind.Kind {
 		// Typed clients of a custom resource send the options in its API version.
 		decoded = r.Delete
-		err = json.Unmarshal(body, decoded)
+		err = stablejson.Unmarshal(body, decoded)
 	}
 	if err != nil {
 		return apierrors.NewBadRequest(err.Error())

@@ -14,6 +14,8 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 const (
@@ -114,7 +116,7 @@ func Read[D Document](from *corev1.ConfigMap) (*D, error) {
 	if !ok {
 		return nil, nil
 	}
-	if err := json.Unmarshal([]byte(text), &d); err != nil {
+	if err := stablejson.Unmarshal([]byte(text), &d); err != nil {
 		return nil, fmt.Errorf("configmap %s: data.%s: %w", from.Name, d.key(), err)
 	}
 	return &d, nil

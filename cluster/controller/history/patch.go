@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // Patch is the data of a revision: a strategic merge patch that replaces the pod template.
@@ -38,7 +39,7 @@ func Template(r *appsv1.ControllerRevision) (*corev1.PodTemplateSpec, error) {
 			Template *corev1.PodTemplateSpec `json:"template"`
 		} `json:"spec"`
 	}
-	if err := json.Unmarshal(r.Data.Raw, &patch); err != nil {
+	if err := stablejson.Unmarshal(r.Data.Raw, &patch); err != nil {
 		return nil, fmt.Errorf("revision %s/%s: %w", r.Namespace, r.Name, err)
 	}
 	if patch.Spec.Template == nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/internal/typedjson"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // Compute renders a patch for an object. It returns nil if the patch would not change the object. The result usually
@@ -53,7 +54,7 @@ func applyTo(stored api.Object, t types.PatchType, patch *typedjson.Document) (a
 	result := api.ResourceOf(stored).New()
 	_, patched, err := patchJSON(stored, t, patch.JSON())
 	if err == nil {
-		err = json.Unmarshal(patched, result)
+		err = stablejson.Unmarshal(patched, result)
 	} else if t == types.JSONPatchType {
 		return nil, apierrors.NewGenericServerResponse(http.StatusUnprocessableEntity, "", schema.GroupResource{}, "", err.Error(), 0, false)
 	}
@@ -81,7 +82,7 @@ func wrap(root string, t types.PatchType, data []byte) ([]byte, error) {
 		return json.Marshal(map[string]json.RawMessage{root: data})
 	}
 	var operations []operation
-	if err := json.Unmarshal(data, &operations); err != nil {
+	if err := stablejson.Unmarshal(data, &operations); err != nil {
 		return nil, err
 	}
 	for i := range operations {
@@ -103,7 +104,7 @@ func encodedPatch(obj api.Object, t types.PatchType, data []byte) (*api.PatchBod
 	original, patched, err := patchJSON(obj, t, data)
 	if err == nil && t != types.JSONPatchType {
 		result := api.ResourceOf(obj).New()
-		if err = json.Unmarshal(patched, result); err == nil {
+		if err = stablejson.Unmarshal(patched, result); err == nil {
 			patched, err = json.Marshal(result)
 		}
 	}

@@ -1,15 +1,14 @@
 package adapter
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	fwk "k8s.io/kube-scheduler/framework"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
+	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // FactoryWithArgs adapts a factory that expects arguments of its own type. The factory gets a copy of defaults, with the fields that the
@@ -18,9 +17,7 @@ func FactoryWithArgs(build PluginFactory, defaults runtime.Object) config.Factor
 	return Factory(func(ctx context.Context, given runtime.Object, h fwk.Handle) (fwk.Plugin, error) {
 		args := defaults.DeepCopyObject()
 		if text, ok := given.(*runtime.Unknown); ok {
-			decoder := json.NewDecoder(bytes.NewReader(text.Raw))
-			decoder.DisallowUnknownFields()
-			if err := decoder.Decode(args); err != nil {
+			if err := stablejson.UnmarshalKnown(text.Raw, args); err != nil {
 				return nil, fmt.Errorf("args: %w", err)
 			}
 		}

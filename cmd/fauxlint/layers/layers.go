@@ -20,12 +20,13 @@ const module = "github.com/fauxkube/fauxkube/"
 
 // below lists for each top-level folder what it may import besides itself.
 var below = map[string][]string{
+	"internal":  {},
 	"sim":       {},
-	"cluster":   {"sim"},
-	"workloads": {"cluster", "sim"},
-	"reports":   {"cluster", "sim"},
-	"scenarios": {"workloads", "reports", "cluster", "sim"},
-	"cmd":       {"scenarios", "workloads", "reports", "cluster", "sim"},
+	"cluster":   {"sim", "internal"},
+	"workloads": {"cluster", "sim", "internal"},
+	"reports":   {"cluster", "sim", "internal"},
+	"scenarios": {"workloads", "reports", "cluster", "sim", "internal"},
+	"cmd":       {"scenarios", "workloads", "reports", "cluster", "sim", "internal"},
 }
 
 // shared are the packages of the cluster that every component may import.

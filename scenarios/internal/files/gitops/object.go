@@ -212,12 +212,7 @@ type harmless = json.RawMessage
 func readSpec[Spec any](f *follower, o Object) (spec Spec, err error) {
 	if err := json.Unmarshal(encode(o.Object["spec"]), &spec); err != nil {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) {
-			field := "spec"
-			for name := range strings.FieldsFuncSeq(wrong.Field, func(r rune) bool { return r == '.' }) {
-				if first := strings.ToLower(name[:1]); first != name[:1] { // The others are embedded types.
-					field += "." + first + name[1:]
-				}
-			}
+			field := "spec" + fieldsOnPath(reflect.TypeFor[Spec](), wrong.Field)
 			return spec, o.Problem(field, "a value of type %s is not valid here", wrong.Value)
 		}
 		return spec, o.Problem("spec", "%v", err)
@@ -226,6 +221,25 @@ func readSpec[Spec any](f *follower, o Object) (spec Spec, err error) {
 		f.notFollowed(o, field)
 	}
 	return spec, nil
+}
+
+// fieldsOnPath returns the fields of structs on the path of a decoding error, each after a dot. It leaves out the embedded types that
+// Go 1.26 names, and the indices and keys that Go 1.27 names.
+func fieldsOnPath(t reflect.Type, path string) (named string) {
+	for key := range strings.SplitSeq(path, ".") {
+		for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
+			t = t.Elem()
+		}
+		if t.Kind() != reflect.Struct {
+			break
+		}
+		field, found := t.FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, key) })
+		if found && !field.Anonymous {
+			named += "." + strings.ToLower(field.Name[:1]) + field.Name[1:]
+			t = field.Type
+		}
+	}
+	return named
 }
 
 func (f *follower) notFollowed(o Object, what string) {
