@@ -71,7 +71,9 @@ func (c *collection) readBundle(root string, files []file) error {
 			describe = l.describe(c, inBundle(root, f))
 		}
 		if f.read == nil || describe == nil && (!mayHoldObjects(f.name) || isKnown && name == "") {
-			if !isLog(f.name) {
+			if isLog(f.name) {
+				c.logs = append(c.logs, f.name)
+			} else {
 				c.dump.Skipped = append(c.dump.Skipped, f.name)
 			}
 			continue

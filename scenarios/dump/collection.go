@@ -31,6 +31,8 @@ type collection struct {
 	// headers counts the files of fauxkube import.
 	headers int
 	decoder typedDecoder
+	// logs are the files that were skipped without a note.
+	logs []string
 }
 
 type identity struct {

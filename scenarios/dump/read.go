@@ -29,9 +29,19 @@ func Read(read func(path string) ([]byte, error), path string) (*Dump, error) {
 		return nil, err
 	}
 	if len(c.objects) == 0 {
-		return nil, &format.Error{File: path, What: "there are no objects of a cluster in this: " + wanted}
+		return nil, &format.Error{File: path, What: "there are no objects of a cluster in this" + c.unread() + ": " + wanted}
 	}
 	return c.finish(), nil
+}
+
+// unread names the files of a folder or an archive that were skipped.
+func (c *collection) unread() string {
+	names := slices.Concat(c.dump.Skipped, c.logs)
+	if len(names) == 0 {
+		return ""
+	}
+	const rule = "only visible files that end in .json, .yaml or .yml are read, unless you name the file itself"
+	return " (skipped: " + some(names, 5) + "; " + rule + ")"
 }
 
 func (c *collection) readFile(read folders.Read, path string) error {

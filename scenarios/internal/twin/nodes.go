@@ -17,7 +17,12 @@ import (
 // completeNodes assumes the nodes that pods name, and gives all nodes the labels, resources and condition that a kubelet reports.
 func (b *builder) completeNodes() error {
 	if len(b.objects[api.Nodes]) == 0 { // Every answer depends on their sizes and zones.
-		return &format.Error{File: b.Source, What: "the dump has no Nodes; use \"fauxkube import\" with the permission to list nodes, or \"kubectl get nodes,all,pdb,pvc,pv -A -o yaml\""}
+		what := `the dump has no Nodes; use "fauxkube import" with the permission to list nodes, ` +
+			`or "kubectl get nodes,all,pdb,pvc,pv -A -o yaml"`
+		if len(b.dump.Skipped) > 0 {
+			what += "; these files were skipped: " + format.Abridge(b.dump.Skipped)
+		}
+		return &format.Error{File: b.Source, What: what}
 	}
 	missing := map[string][]*corev1.Pod{}
 	for _, pod := range b.Pods {
