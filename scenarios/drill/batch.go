@@ -82,6 +82,19 @@ func (d *drill) nothingTried() {
 	d.add(reports.Finding{Source: reports.SourceRun, Code: CodeNothingTried, Message: "nothing was tried: no workload can be drilled", Undecided: true})
 }
 
+// requireNodeLoss keeps a drill from holding if its whole plan has no loss of a node. A shard with a verdict of its own only warns.
+func (d *drill) requireNodeLoss() {
+	const why = "no ready node runs a workload that could move to another"
+	switch {
+	case !d.lacksNodeLoss || d.result.Trials == 0 || d.hasFailed():
+	case d.options.Batch.Shard.Of > 1:
+		d.result.leaveOut(nodeLoss, why)
+	default:
+		message := "no loss of a node was tried: " + why
+		d.add(reports.Finding{Source: reports.SourceRun, Code: CodeNothingTried, Message: message, Undecided: true})
+	}
+}
+
 // stopped records that an error has ended the trials.
 func (d *drill) stopped(planned int) {
 	d.result.partial = true

@@ -98,6 +98,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		err = tryFixes(ctx, d)
 	}
 	d.conclude()
+	d.requireNodeLoss()
 	return d.finish(), err
 }
 
@@ -115,6 +116,8 @@ type drill struct {
 	inventory *inventory
 	begins    time.Duration
 	plan      []trial
+	// lacksNodeLoss is true if there is no node whose loss could be tried, and the options have not excluded that kind of trial.
+	lacksNodeLoss bool
 	// baseline is nil unless the drill is compared with another one.
 	baseline *baseline
 

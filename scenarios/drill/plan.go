@@ -42,6 +42,8 @@ func (d planner) planTrials() {
 	if slices.ContainsFunc(d.result.Workloads, func(w *Workload) bool { return !w.belongsToNodes() }) {
 		d.plan = d.nodeTrials()
 	}
+	excluded := d.options.Skip != nil && d.options.Skip(NodeLoss)
+	d.lacksNodeLoss = !excluded && !slices.ContainsFunc(d.plan, func(t trial) bool { return t.Kind == NodeLoss })
 	for _, s := range d.result.webhookServers(d.first, d.inventory.workloads) {
 		t := d.newTrial(webhookLoss, s.target(), nil)
 		t.server = s

@@ -46,7 +46,7 @@ of failure and the budgets that block an upgrade. With manifests as well, they a
 worse is shown and fails the drill.
 
 Exit status: 0 no finding; 1 a workload never became ready, lost all of several replicas or its majority, found no room,
-stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was down, or nothing was tried;
+stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was down, or no loss of a node was tried;
 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube drill -f app.yaml
   fauxkube drill -f app.yaml --nodes 6 --patches fixes

@@ -91,10 +91,18 @@ func (b *builder) writeNotes() {
 	}
 }
 
+// onNodeThatIsDown stands in a note for pods that the dump shows as ready, although their node is not.
+const onNodeThatIsDown reports.Reason = "OnNodeThatIsDown"
+
 func (b *builder) noteBroken() {
 	n, byReason := reports.Note{Kind: reports.Remark, Code: codeBroken}, map[reports.Reason][]reports.Ref{}
 	for _, broken := range b.Broken {
-		n.Objects, byReason[broken.Reason] = append(n.Objects, broken.Object), append(byReason[broken.Reason], broken.Object)
+		reason := broken.Reason
+		if reason == PodNotReady && broken.Detail == string(NodeNotReady) {
+			reason = onNodeThatIsDown
+		}
+		n.Objects = append(n.Objects, broken.Object)
+		byReason[reason] = append(byReason[reason], broken.Object)
 	}
 	var parts []string
 	for _, r := range []struct {
@@ -103,6 +111,7 @@ func (b *builder) noteBroken() {
 	}{
 		{NodeNotReady, "down"}, {ShortOfReplicas, "short of replicas"}, {PodPending, "pending"}, {PodNotReady, "not ready"}, {JobFailed, "failed"},
 		{ClaimUnbound, "unbound"}, {WithoutEndpoints, "without endpoints"}, {StuckTerminating, "stuck terminating"},
+		{onNodeThatIsDown, "on a node that is down"},
 	} {
 		if objects := byReason[r.reason]; len(objects) > 0 {
 			parts = append(parts, r.words+": "+some(objects))
