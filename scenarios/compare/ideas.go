@@ -62,7 +62,8 @@ func (o *Options) findExpression(file string) (*resolved, error) {
 }
 
 // AddProgram adds a candidate that is a program, under the name of its command. No shell reads the command, but quotes hold words together.
-// Only Run and All start the program. split may be nil. A merge starts nothing, so it needs only the files that the command names.
+// Only Run and All run the command; a program that cannot be started is an error here.
+// split may be nil. A merge starts nothing, so it needs only the files that the command names.
 func (o *Options) AddProgram(command string, split *batch.Split) error {
 	words, err := kubectl.Split(command)
 	if err != nil || len(words) == 0 {

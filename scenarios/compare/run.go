@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -170,6 +171,9 @@ func (o *RunOptions) runCell(ctx context.Context, s Subject, c Cell) (comparison
 	})
 	if value, constant := programs.ConstantOrder(); constant {
 		r.Notes = append(r.Notes, neverActed("order", "the expression gave every waiting job the same value, %g, so jobs started in order of arrival", value))
+	}
+	if failed := programs.StartError(); failed != nil {
+		return comparison.Run{}, cmp.Or(ctx.Err(), failed)
 	}
 	r, err = blameCandidate(ctx, c, r, err)
 	if r.Host == 0 {

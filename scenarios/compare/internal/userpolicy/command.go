@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,11 +17,10 @@ var scriptExtensions = []string{".py", ".js", ".mjs", ".ts", ".sh", ".rb", ".pl"
 // IsScript reports whether a name ends like that of a script.
 func IsScript(name string) bool { return slices.Contains(scriptExtensions, filepath.Ext(name)) }
 
-// Check returns an error if the program, or the script that it should interpret, is missing.
+// Check returns an error if the program cannot be started, or if the script that it should interpret is missing.
 func (p Program) Check() error {
-	var missing *exec.Error
-	if _, err := exec.LookPath(p[0]); errors.As(err, &missing) {
-		return fmt.Errorf("cannot run %s: %w", p[0], missing.Err)
+	if err := checkStart(p[0]); err != nil {
+		return fmt.Errorf("cannot run %s: %w", p[0], err)
 	}
 	i := 1 + slices.IndexFunc(p[1:], func(word string) bool { return !strings.HasPrefix(word, "-") })
 	if i > 0 && IsScript(p[i]) && !strings.Contains(p[i], " ") {

@@ -2,6 +2,7 @@ package userpolicy
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy/process"
@@ -13,9 +14,10 @@ const patience = 30 * time.Second
 
 // Launcher owns the processes of one run, and learns which values its queue order gave.
 type Launcher struct {
-	ctx       context.Context
-	seed      uint64
-	processes []*process.Process
+	ctx        context.Context
+	seed       uint64
+	processes  []*process.Process
+	startError error
 	// values counts the results of the order, which are from low to high.
 	values    int
 	low, high float64
@@ -33,11 +35,16 @@ func (l *Launcher) Serve(s *sim.Simulation) { s.Attach(launcherKey, func() any {
 
 func (l *Launcher) launch(words []string) (*process.Process, error) {
 	p, err := process.Start(l.ctx, words, patience)
-	if err == nil {
-		l.processes = append(l.processes, p)
+	if err != nil {
+		l.startError = fmt.Errorf("cannot run %s: %w", words[0], err)
+		return nil, err
 	}
-	return p, err
+	l.processes = append(l.processes, p)
+	return p, nil
 }
+
+// StartError says why a program could not be started, or is nil. That is a fault of the input, not of the candidate.
+func (l *Launcher) StartError() error { return l.startError }
 
 // Close returns when all processes have ended.
 func (l *Launcher) Close() {
