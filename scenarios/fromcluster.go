@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
@@ -44,10 +45,12 @@ func FromCluster(path string, o ClusterOptions) (*Scenario, error) {
 			return io.ReadAll(io.LimitReader(o.Stdin, folders.MaxLargeBytes))
 		}
 	}
-	if _, err := readOrigin(s, path, read); err != nil { // The user has named this path, so it may be anywhere.
+	from, err := readOrigin(s, path, read) // The user has named this path, so it may be anywhere.
+	if err != nil {
 		return nil, err
 	}
-	s, _, err := withCluster(s)
+	jobs.SetNodeFile(s.Cache, path, from.text)
+	s, _, err = withCluster(s)
 	return s, err
 }
 

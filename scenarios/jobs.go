@@ -78,6 +78,9 @@ func (j Jobs) prepare(p *plan, step *plannedStep) (operation, error) {
 	if len(nodes) == 0 && len(j.Table.Nodes) > 0 {
 		nodes, p.cluster.NodePools = j.Table.Nodes, replay.PoolsOf(j.Table.Nodes, p.cluster.NodePools)
 	}
+	if err := j.checkLimits(p); err != nil {
+		return nil, problem("", err)
+	}
 	if err := jobs.CheckGPUs(j.Table.Jobs, nodes, gpuDriver(p)); err != nil {
 		return nil, problem("", err)
 	}
@@ -96,6 +99,35 @@ func (j Jobs) prepare(p *plan, step *plannedStep) (operation, error) {
 		}
 	}
 	return &replayedJobs{Jobs: j, needs: needs, rounded: rounded}, nil
+}
+
+// checkLimits refuses nodes that are too large, and work that takes too long on them.
+func (j Jobs) checkLimits(p *plan) error {
+	nodes := replay.AllNodesOf(p.cluster.NodePools)
+	if p.imported != nil {
+		nodes = append(nodes, p.imported.Nodes...)
+	}
+	if err := jobs.CheckNodes(nodes); err != nil {
+		return err
+	}
+	if mayGetOtherNodes(p) {
+		return nil
+	}
+	if err := jobs.CheckWork(j.Table.Jobs, nodes, 1); err != nil {
+		return fmt.Errorf("%s: %w", j.Trace, err)
+	}
+	return nil
+}
+
+// mayGetOtherNodes reports whether a step or an autoscaler may add nodes beyond those of the pools.
+func mayGetOtherNodes(p *plan) bool {
+	if a := p.cluster.Autoscaler; a != nil && (a.InstanceTypes != nil || a.IsExternal()) {
+		return true
+	}
+	return slices.ContainsFunc(p.scenario.Spec.Steps, func(s format.Step) bool {
+		adder, ok := s.Do.(format.NodeAdder)
+		return ok && adder.AddedNodes() != nil
+	})
 }
 
 // gpuDriver returns the first DRA driver of the cluster that has "gpu" in its name, or "".
@@ -164,6 +196,9 @@ func (j *replayedJobs) perform(r *run, t *sim.Task, s *step) (string, error) {
 		draws := sim.New(sim.Config{Seed: r.options.Seed, NoWatchdog: true})
 		rows = jobs.Variation{Window: n, Pace: 1, Delay: jobs.Delay(rows, rows[n-1].Submit)}.Draw(rows, draws.Stream("jobs/"+s.ID))
 		draws.Close()
+	}
+	if err := jobs.CheckBegin(rows, r.simulation.Now().Duration()); err != nil {
+		return "", err
 	}
 	var imported replay.Imported
 	if from := r.plan.imported; from != nil {

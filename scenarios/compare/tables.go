@@ -47,6 +47,8 @@ type workload struct {
 	scheduler *config.Configuration
 	costTable string
 	gpuDriver string
+	// autoscaled is true if an autoscaler may add nodes to the cluster.
+	autoscaled bool
 	// typical is the workload by which fragmentation is measured.
 	typical []policies.TypicalPod
 	// openb and its pods are nil unless the comparison is one of openb or synthetic.
@@ -75,8 +77,11 @@ func newTable(o Options) (_ Subject, err error) {
 	}
 	var assumed []string
 	if o.Cluster != nil {
-		if reading.Nodes, assumed, err = bootedNodes(w.cluster); err != nil {
+		if reading.Nodes, assumed, err = w.bootedNodes(); err != nil {
 			return nil, err
+		}
+		if err := jobs.CheckNodes(reading.Nodes); err != nil {
+			return nil, jobs.InNodeFile(o.Cluster, err)
 		}
 	}
 	if w.table, err = traces.ReadFile(o.Trace, reading); err != nil {
@@ -152,12 +157,14 @@ func (w *workload) useCluster(o *Options) error {
 }
 
 // bootedNodes returns the nodes that can take jobs, as their kubelets register them. It also says what a run on them alone leaves out.
-func bootedNodes(s *scenarios.Scenario) (nodes []*corev1.Node, assumed []string, err error) {
+func (w *workload) bootedNodes() (nodes []*corev1.Node, assumed []string, err error) {
+	s := w.cluster
 	e, err := scenarios.Start(s, scenarios.Options{Seed: 1})
 	if err != nil {
 		return nil, nil, err
 	}
 	defer e.Close()
+	w.autoscaled = e.Cluster().Topology().Autoscaler != nil
 	if err := e.RunUntil(context.Background(), scenarios.At(0)); err != nil {
 		return nil, nil, fmt.Errorf("--cluster does not start: %w", err)
 	}

@@ -200,3 +200,34 @@ func TestALongTailLeavesTheClusterIdleThoughJobsWait(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestWorkBeyondTheClockIsRefused(t *testing.T) {
+	const header = "submit,duration,gpus\n"
+	o := Options{Schedulers: []string{"fcfs"}, Loads: []string{Recorded}}
+	for _, o.WholeCluster = range []bool{true, false} {
+		_, err := onTable(t, header+strings.Repeat("0,31536000,8\n", 300), 1, o)
+		if !strings.Contains(fmt.Sprint(err), "jobs.csv: line 202: duration:") {
+			t.Errorf("whole cluster %v: got %v", o.WholeCluster, err)
+		}
+	}
+	// No two of these jobs fit at a time, which only the run finds out.
+	s, err := onTable(t, header+strings.Repeat("0,315360000,5\n0,315360000,6\n", 14), 1, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := All(t.Context(), s); !strings.Contains(fmt.Sprint(err), "line 22: duration:") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestANodeWithTooManyGPUsIsRefused(t *testing.T) {
+	pools := strings.NewReader("cluster:\n  nodePools:\n  - {name: gpu, count: 1, capacity: {nvidia.com/gpu: 4294967296}}")
+	cluster, err := scenarios.FromCluster("nodes.yaml", scenarios.ClusterOptions{Stdin: pools})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = onTable(t, threeJobs, 0, Options{Cluster: cluster})
+	if !strings.HasPrefix(fmt.Sprint(err), "nodes.yaml:3: node gpu-0: nvidia.com/gpu:") {
+		t.Errorf("got %v", err)
+	}
+}

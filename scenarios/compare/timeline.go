@@ -60,6 +60,9 @@ func newTimeline(w *workload, text string, o *Options) (*timeline, error) {
 	if err := t.parse(text); err != nil {
 		return nil, err
 	}
+	if err := jobs.CheckNodes(w.table.Nodes); err != nil {
+		return nil, fmt.Errorf("%s: %w", cmp.Or(o.Trace, t.name), err)
+	}
 	if t.offered() {
 		return t, t.describeOffered(o)
 	}
@@ -73,6 +76,9 @@ func newTimeline(w *workload, text string, o *Options) (*timeline, error) {
 	if float64(span)/t.pace > float64(longestTrace) {
 		return nil, fmt.Errorf("--load %s: the jobs of %s would come over more than 100 years", text, w.table.Name)
 	}
+	if err := t.checkWork(o); err != nil {
+		return nil, fmt.Errorf("%s: %w", cmp.Or(o.Trace, t.name), err)
+	}
 	span = time.Duration(float64(span) / t.pace)
 	t.delay = jobs.Delay(all, span)
 	t.about = fmt.Sprintf("%s, %s in %s", w.size(), layout.Count(len(all), "job"), roughly(span))
@@ -83,6 +89,14 @@ func newTimeline(w *workload, text string, o *Options) (*timeline, error) {
 		t.about += fmt.Sprintf(", of which the first %d run", t.window)
 	}
 	return t, nil
+}
+
+// checkWork refuses work that takes too long. A whole cluster may get more nodes, so there the step that replays the jobs decides.
+func (t *timeline) checkWork(o *Options) error {
+	if o.WholeCluster && t.autoscaled {
+		return nil
+	}
+	return jobs.CheckWork(t.table.Jobs[:t.window], t.table.Nodes, t.pace)
 }
 
 func (t *timeline) parse(text string) (err error) {

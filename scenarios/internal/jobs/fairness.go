@@ -119,7 +119,8 @@ func (w *waterLevel) advance(to time.Duration) {
 	above, met := 0, total{}
 	for step := 1 << bits.Len(uint(len(w.amounts))); step > 0; step /= 2 {
 		if next, more := above+step, met; next <= len(w.amounts) {
-			if more.add(w.demands[next]); int64(more.sum)+(w.queues-more.weight)*w.amounts[next-1] <= w.held {
+			more.add(w.demands[next])
+			if isEnough(w.held-int64(more.sum), w.queues-more.weight, w.amounts[next-1]) {
 				above, met = next, more
 			}
 		}
@@ -127,6 +128,15 @@ func (w *waterLevel) advance(to time.Duration) {
 	if unmet := w.queues - met.weight; unmet > 0 {
 		w.history.add(above, total{int64(elapsed), (float64(w.held) - met.sum) * elapsed.Seconds() / float64(unmet)})
 	}
+}
+
+// isEnough reports whether each of some queues can get an amount. The product may exceed 64 bits.
+func isEnough(left, queues, amount int64) bool {
+	if amount < 0 { // The changes of one instant have no order, so a sum may be negative between them.
+		return queues*amount <= left
+	}
+	high, low := bits.Mul64(uint64(queues), uint64(amount))
+	return left >= 0 && high == 0 && low <= uint64(left)
 }
 
 // integral returns that of the lesser of an amount and the level, over the seconds so far.

@@ -17,6 +17,8 @@ type Job struct {
 	Members, Priority          int32
 	// Each is what one member requests.
 	Each Resources
+	// Line is that of its row, or 0.
+	Line int
 }
 
 // Resources are the requests of a member.

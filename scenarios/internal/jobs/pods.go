@@ -132,14 +132,7 @@ func CheckGPUs(jobs []Job, nodes []*corev1.Node, driver string) error {
 
 // NeverFit reports for each job whether even the empty nodes cannot hold all its members.
 func NeverFit(jobs []Job, nodes []*corev1.Node) []bool {
-	var sizes []nodeSize
-	counts := map[nodeSize]int64{}
-	for _, node := range nodes {
-		size := sizeOf(node)
-		if counts[size]++; counts[size] == 1 {
-			sizes = append(sizes, size)
-		}
-	}
+	sizes, counts := sizesOf(nodes)
 	never := make([]bool, len(jobs))
 	for i := range jobs {
 		missing := int64(max(jobs[i].Members, 1))
@@ -156,6 +149,18 @@ type nodeSize struct {
 	pods, milliCPU, memoryBytes, gpus int64
 	model                             string
 	onlyGPUJobs                       bool
+}
+
+// sizesOf returns the different sizes of nodes, and how many have each.
+func sizesOf(nodes []*corev1.Node) (sizes []nodeSize, counts map[nodeSize]int64) {
+	counts = map[nodeSize]int64{}
+	for _, node := range nodes {
+		size := sizeOf(node)
+		if counts[size]++; counts[size] == 1 {
+			sizes = append(sizes, size)
+		}
+	}
+	return sizes, counts
 }
 
 func sizeOf(node *corev1.Node) nodeSize {

@@ -50,7 +50,8 @@ type Result struct {
 // patience is how long a run goes on while no job runs or is still to come. A plugin may wait for a time of day.
 const patience = 25 * time.Hour
 
-// Run runs the jobs until all have finished, or nothing makes progress. An impossible placement is an error.
+// Run runs the jobs until all have finished, or nothing makes progress. An impossible placement is an error, and so
+// is work beyond jobs.MaxTime.
 func Run(ctx context.Context, c Config) (*Result, error) {
 	r := &run{needs: jobs.NeedsOf(c.Jobs, c.Nodes), nodes: newNodes(c.Nodes), members: map[types.UID]*member{}}
 	settings, err := schedulerConfig(&c, r.needs)
@@ -211,6 +212,10 @@ func (r *run) Bound(pod *corev1.Pod) {
 		meter.Placed(a.created, m.node)
 	}
 	if a.unbound--; a.unbound > 0 {
+		return
+	}
+	if err := jobs.CheckEnd(record.Job, r.now()); err != nil {
+		r.simulation.Stop(err)
 		return
 	}
 	r.running++

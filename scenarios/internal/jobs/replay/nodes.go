@@ -129,6 +129,20 @@ func NodesOf(pools []cluster.NodePool) (nodes []*corev1.Node) {
 	return nodes
 }
 
+// AllNodesOf returns as many nodes of each pool as it can have.
+func AllNodesOf(pools []cluster.NodePool) (nodes []*corev1.Node) {
+	for i := range pools {
+		count := pools[i].Count
+		if scaling := pools[i].Scaling; scaling != nil {
+			count = max(count, scaling.Max)
+		}
+		node := nodeOf(&pools[i])
+		node.Name = "of the pool " + pools[i].Name
+		nodes = append(nodes, slices.Repeat([]*corev1.Node{node}, count)...)
+	}
+	return nodes
+}
+
 // PoolsOf returns pools with the nodes of a trace. They keep the settings of the first pool that they replace.
 func PoolsOf(nodes []*corev1.Node, replaced []cluster.NodePool) (pools []cluster.NodePool) {
 	for _, node := range nodes {

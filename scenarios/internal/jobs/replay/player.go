@@ -193,9 +193,7 @@ func (p *Player) memberChanged(a *attempt, pod *corev1.Pod, deleted bool) {
 		p.fail(a, fmt.Errorf("it was bound to %s, whose taint %s it does not tolerate", pod.Spec.NodeName, p.taints.against(pod).ToString()))
 	case runs && i < 0:
 		if a.running = append(a.running, pod); a.phase == gathering && len(a.running) == int(a.Job.Members) {
-			a.phase, a.Start = computing, p.now()
-			a.timer = p.cluster.Simulation().World().After(a.Job.Duration, func() { p.finish(a) })
-			p.computing++
+			p.compute(a)
 		}
 	case !runs && i >= 0:
 		if a.running = slices.Delete(a.running, i, i+1); a.phase != exiting || !hasSucceeded(pod) {
@@ -204,6 +202,17 @@ func (p *Player) memberChanged(a *attempt, pod *corev1.Pod, deleted bool) {
 	case leaves && a.preempted && a.phase == gathering:
 		p.restart(a)
 	}
+}
+
+// compute starts the time of a job whose members all run.
+func (p *Player) compute(a *attempt) {
+	if err := jobs.CheckEnd(a.Job, p.now()); err != nil {
+		p.fail(a, err)
+		return
+	}
+	a.phase, a.Start = computing, p.now()
+	a.timer = p.cluster.Simulation().World().After(a.Job.Duration, func() { p.finish(a) })
+	p.computing++
 }
 
 // finish ends the containers of a job whose time is over. The API may still show a member as running whose machine has died.

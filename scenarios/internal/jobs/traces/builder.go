@@ -27,10 +27,11 @@ const (
 
 // Limits that keep sums from overflowing, and a table within memory.
 const (
-	maxJobs    = 20_000_000
-	maxMembers = 100_000
-	maxCount   = 100_000_000
-	maxBytes   = 1 << 55
+	// maxAllMembers limits the members of all jobs together. Each is a pod.
+	maxAllMembers = 20_000_000
+	maxMembers    = 100_000
+	maxCount      = 100_000_000
+	maxBytes      = 1 << 55
 )
 
 // demand is an amount of resources, in cores, bytes and devices.
@@ -43,6 +44,7 @@ type builder struct {
 	sizes          []jobs.Resources
 	texts          map[string]string
 	split, rounded int
+	members        int
 }
 
 func newBuilder(name string, nodes []*corev1.Node) *builder {
@@ -85,9 +87,7 @@ func (b *builder) add(j jobs.Job, each demand, line int) error {
 		b.leaveOut(noRequests, line)
 		return nil
 	}
-	if len(b.table.Jobs) == maxJobs {
-		return fmt.Errorf("more than %d jobs: use a part of the trace", maxJobs)
-	}
+	j.Line = line
 	j.Each.MilliCPU, j.Each.MemoryBytes = int64(math.Round(each.cpus*1000)), int64(math.Round(each.memory))
 	if each.gpus > 0 {
 		milli := max(1, int64(math.Round(each.gpus*1000)))
@@ -102,6 +102,10 @@ func (b *builder) add(j jobs.Job, each demand, line int) error {
 		j.Members, j.Each.GPUs = j.Members*int32(n), j.Each.GPUs/int32(n)
 		j.Each.MilliCPU, j.Each.MemoryBytes = j.Each.MilliCPU/n, j.Each.MemoryBytes/n
 		b.split++
+	}
+	b.members += int(j.Members)
+	if b.members > maxAllMembers {
+		return fmt.Errorf("members: the jobs up to here have more than %d together, which is Fauxkube's limit: %s", maxAllMembers, useAPart)
 	}
 	j.Name, j.Queue, j.Each.GPUModels = strings.Clone(j.Name), b.intern(j.Queue), b.intern(j.Each.GPUModels)
 	if j.Name == "" {

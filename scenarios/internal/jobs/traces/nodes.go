@@ -1,6 +1,8 @@
 package traces
 
 import (
+	"math"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,7 +30,7 @@ func SizeOf(n *corev1.Node) jobs.Resources {
 	has := n.Status.Allocatable
 	size := jobs.Resources{MilliCPU: has.Cpu().MilliValue(), MemoryBytes: has.Memory().Value()}
 	for _, name := range gpu.Resources {
-		size.GPUs = max(size.GPUs, int32(has.Name(name, resource.DecimalSI).Value()))
+		size.GPUs = max(size.GPUs, int32(min(has.Name(name, resource.DecimalSI).Value(), math.MaxInt32)))
 	}
 	return size
 }

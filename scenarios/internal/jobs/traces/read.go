@@ -32,14 +32,8 @@ type Options struct {
 	Nodes []*corev1.Node
 }
 
-const (
-	// headBytes is how much of a trace decides its format.
-	headBytes = 64 << 10
-	// maxLineBytes ends the reading of a stream that has no lines.
-	maxLineBytes = 1 << 20
-	// maxShippedBytes limits a trace that is sent to other machines.
-	maxShippedBytes = 1 << 30
-)
+// headBytes is how much of a trace decides its format.
+const headBytes = 64 << 10
 
 // ReadFile reads a trace that the command line names.
 func ReadFile(file string, o Options) (*jobs.Table, error) {
@@ -58,12 +52,12 @@ func ReadFile(file string, o Options) (*jobs.Table, error) {
 	if !inputs.Recording() {
 		return Read(file, f, o)
 	}
-	data, err := inputs.Read(key, func() ([]byte, error) { return io.ReadAll(io.LimitReader(f, maxShippedBytes+1)) })
+	data, err := inputs.Read(key, func() ([]byte, error) { return io.ReadAll(io.LimitReader(f, maxTextBytes+1)) })
 	if err != nil {
 		return nil, err
 	}
-	if len(data) > maxShippedBytes {
-		return nil, fmt.Errorf("%s is larger than %d GiB: compress it with gzip", file, maxShippedBytes>>30)
+	if len(data) > maxTextBytes {
+		return nil, fmt.Errorf("%s is larger than %d GiB, which is Fauxkube's limit: %s", file, maxTextBytes>>30, useAPart)
 	}
 	return Read(file, bytes.NewReader(data), o)
 }
@@ -83,46 +77,41 @@ func Read(name string, r io.Reader, o Options) (*jobs.Table, error) {
 }
 
 func read(b *builder, r io.Reader, o Options) error {
-	raw := bufio.NewReader(r)
-	magic, err := raw.Peek(2)
-	if err != nil && !errors.Is(err, io.EOF) {
+	if err := checkSize(r); err != nil {
 		return err
 	}
-	if r = raw; string(magic) == "\x1f\x8b" {
-		if r, err = gzip.NewReader(raw); err != nil {
-			return err
-		}
-	}
-	text := bufio.NewReaderSize(&shortLines{in: transform.NewReader(r, unicode.BOMOverride(transform.Nop))}, headBytes)
-	head, err := text.Peek(headBytes)
-	switch {
-	case err != nil && !errors.Is(err, io.EOF):
+	text, head, err := openText(r)
+	if err != nil {
 		return err
-	case bytes.IndexByte(head, 0) >= 0:
-		return errors.New("this is not a text file: unpack an archive, and save a workbook as CSV")
-	case bytes.Count(head, []byte("\r")) > 1 && bytes.IndexByte(head, '\n') < 0:
-		return errors.New("the lines end with a carriage return alone: save the file with the line ends of Unix or Windows")
-	case o.Columns == nil && isSWF(string(head)):
+	}
+	if o.Columns == nil && isSWF(head) {
 		return readSWF(b, text)
 	}
-	firstLine, _, _ := strings.Cut(string(head), "\n")
+	firstLine, _, _ := strings.Cut(head, "\n")
 	return readCSV(b, text, firstLine, o.Columns)
 }
 
-// shortLines fails in a line that is longer than maxLineBytes.
-type shortLines struct {
-	in     io.Reader
-	length int
-}
-
-func (s *shortLines) Read(p []byte) (int, error) {
-	if s.length > maxLineBytes {
-		return 0, fmt.Errorf("a line is longer than %d MiB", maxLineBytes>>20)
+// openText returns the text of a trace, which fails at the limits of size, and its beginning.
+func openText(r io.Reader) (io.Reader, string, error) {
+	raw := bufio.NewReader(r)
+	magic, err := raw.Peek(2)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, "", err
 	}
-	n, err := s.in.Read(p)
-	s.length += n
-	if last := bytes.LastIndexByte(p[:n], '\n'); last >= 0 {
-		s.length = n - last
+	if r = raw; string(magic) == "\x1f\x8b" {
+		if r, err = gzip.NewReader(raw); err != nil {
+			return nil, "", err
+		}
 	}
-	return n, err
+	text := bufio.NewReaderSize(&limitedText{in: transform.NewReader(r, unicode.BOMOverride(transform.Nop))}, headBytes)
+	head, err := text.Peek(headBytes)
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return nil, "", err
+	case bytes.IndexByte(head, 0) >= 0:
+		return nil, "", errors.New("this is not a text file: unpack an archive, and save a workbook as CSV")
+	case bytes.Count(head, []byte("\r")) > 1 && bytes.IndexByte(head, '\n') < 0:
+		return nil, "", errors.New("the lines end with a carriage return alone: save the file with the line ends of Unix or Windows")
+	}
+	return text, string(head), nil
 }

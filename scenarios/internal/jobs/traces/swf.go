@@ -61,12 +61,18 @@ type swfReader struct {
 func readSWF(b *builder, in io.Reader) error {
 	b.table.Format = "swf"
 	r, lines := &swfReader{builder: b}, bufio.NewScanner(in)
+	lines.Buffer(nil, 2*maxLineBytes)
 	var fields []string
 	for line := 1; lines.Scan() && lines.Err() == nil; line++ {
 		text, comment, _ := strings.Cut(lines.Text(), ";")
-		if fields = slices.AppendSeq(fields[:0], strings.FieldsSeq(text)); len(fields) == 0 {
-			r.header(comment)
-		} else if err := r.row(fields, line); err != nil {
+		fields = slices.AppendSeq(fields[:0], strings.FieldsSeq(text))
+		var err error
+		if len(fields) == 0 {
+			err = r.header(comment)
+		} else {
+			err = r.row(fields, line)
+		}
+		if err != nil {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}
@@ -80,16 +86,20 @@ func readSWF(b *builder, in io.Reader) error {
 	return lines.Err()
 }
 
-func (r *swfReader) header(comment string) {
+func (r *swfReader) header(comment string) error {
 	name, value, _ := strings.Cut(strings.TrimSpace(comment), ":")
 	value, _, _ = strings.Cut(strings.TrimSpace(value), " ")
-	switch n, err := strconv.ParseInt(value, 10, 32); {
-	case err != nil || n < 1:
+	n, _ := strconv.ParseInt(value, 10, 64) // It is 0 for other text, and the largest number for one that is out of range.
+	switch {
+	case n < 1 || name != "MaxProcs" && name != "MaxNodes":
+	case n > jobs.MaxCores && len(r.sizes) == 0:
+		return fmt.Errorf("%s: %s is too large: want at most %d, which is Fauxkube's limit", name, value, jobs.MaxCores)
 	case name == "MaxProcs":
 		r.processors = n
 	case name == "MaxNodes":
 		r.nodes = n
 	}
+	return nil
 }
 
 func (r *swfReader) row(fields []string, line int) (err error) {
