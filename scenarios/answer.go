@@ -38,7 +38,9 @@ func (r *run) reportCauses(report *reports.Report) {
 			after[m.ID] = rows[r.byID[m.Fault]]
 		}
 	}
-	report.Explanations = r.exhibits.Explain(report, explain.Run{Acts: acts, ConvergesAfter: after, Refusal: cmp.Or(r.permissions.Refusal(), r.controllers.Refusal()), Redact: r.plan.knownSecrets(r.cluster).Redact})
+	report.Explanations = r.exhibits.Explain(report, explain.Run{
+		Acts: acts, ConvergesAfter: after, Refusal: cmp.Or(r.permissions.Refusal(), r.controllers.Refusal()), Redact: redactorOf(r),
+	})
 }
 
 // reading says what a step that has failed was waiting for. It is nil if the step's error says more.

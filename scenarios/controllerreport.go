@@ -42,7 +42,7 @@ func (r *run) controllerBrokeDown(b cluster.ControllerBreakdown) {
 func (e *Execution) Breakdowns() []reports.Finding {
 	all := e.controllers.Breakdowns()
 	for i := range all {
-		all[i].Message = e.plan.knownSecrets(e.cluster).Redact(all[i].Message)
+		all[i].Message = e.Redactor()(all[i].Message)
 	}
 	return all
 }

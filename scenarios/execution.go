@@ -245,8 +245,8 @@ func (e *Execution) Report() *reports.Report {
 	}
 	e.cluster.CheckMutations()
 	report := e.report()
-	if known := e.plan.knownSecrets(e.cluster); !known.Empty() {
-		report.Redact(known.Redact)
+	if redact, needed := e.plan.redactor(e.cluster); needed {
+		report.Redact(redact)
 	}
 	return report
 }

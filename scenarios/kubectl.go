@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -141,6 +142,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				}
 			}
 			s.recordCommand(i)
+			addQuotesOfCommand(freetext.QuotesOf(r.simulation), output, err)
 			if output != "" {
 				outputs = append(outputs, output)
 			}
@@ -168,6 +170,19 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 		err = late
 	}
 	return strings.Join(outputs, "\n"), err
+}
+
+// addQuotesOfCommand adds the objects that a command has printed, and those that its errors quote.
+func addQuotesOfCommand(quotes *freetext.Quotes, output string, err error) {
+	if strings.Contains(output, "apiVersion") {
+		quotes.Add(output, func() string { return freetext.MaskManifests(output) })
+	}
+	if err == nil {
+		return
+	}
+	for _, leaf := range leaves(err) {
+		quotes.AddRefusal(leaf)
+	}
 }
 
 // shortLine is a command line for an error. It leaves out a long list of files, which would push the cause out of a report.

@@ -81,7 +81,7 @@ func (r *run) report() *reports.Report {
 		report.Unready = r.exhibits.Unready
 		r.reportCauses(report)
 	} else if !report.Held() {
-		r.exhibits.Explain(report, explain.Run{Redact: r.plan.knownSecrets(r.cluster).Redact}) // Only for the causes.
+		r.exhibits.Explain(report, explain.Run{Redact: redactorOf(r)}) // Only for the causes.
 	}
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))

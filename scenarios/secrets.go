@@ -9,12 +9,16 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
-// followSecrets collects the values of all Secrets that the store gets.
+// followSecrets collects the values of all Secrets that the store gets, and what warnings quote of pods.
 func (e *Execution) followSecrets() {
 	e.cluster.Store().OnCommit(func(c cluster.Commit) {
 		for i := range c.Changes {
+			if event, ok := c.Changes[i].New.(*corev1.Event); ok && event.Type == corev1.EventTypeWarning {
+				addQuotesOf(event, e.cluster)
+			}
 			if c.Changes[i].Resource != api.Secrets {
 				continue
 			}
@@ -25,6 +29,25 @@ func (e *Execution) followSecrets() {
 			}
 		}
 	})
+}
+
+// addQuotesOf adds what a warning about a pod may quote of its hooks and probes.
+func addQuotesOf(warning *corev1.Event, c *cluster.Cluster) {
+	about := &warning.InvolvedObject
+	if about.Kind != api.Pods.Kind || about.FieldPath == "" { // Those about containers have a path.
+		return
+	}
+	if pod, exists := c.Store().Get(api.Pods, api.Key(about.Namespace, about.Name)); exists {
+		freetext.QuotesOf(c.Simulation()).AddHandlers(pod)
+	}
+}
+
+// redactor returns a function that hides the free text of quoted objects, and the values of Secrets. needed is false if there are none.
+func (p *plan) redactor(c *cluster.Cluster) (redact func(string) string, needed bool) {
+	quotes := freetext.QuotesOf(c.Simulation())
+	known := p.knownSecrets(c)
+	redact = func(text string) string { return known.Redact(quotes.Hide(text)) }
+	return redact, !quotes.Empty() || !known.Empty()
 }
 
 // knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.
@@ -67,6 +90,11 @@ func redactErrors(err error, redact func(string) string) {
 	}
 }
 
-// Redactor returns a function that replaces the values of the run's Secrets in a text. Reports are already redacted. Use it for
-// other texts about the run that people may pass on.
-func (e *Execution) Redactor() func(string) string { return e.plan.knownSecrets(e.cluster).Redact }
+// Redactor returns a function that replaces the values of the run's Secrets in a text, and the free text of the objects that the run has
+// quoted. Reports are already redacted. Use it for other texts about the run that people may pass on.
+func (e *Execution) Redactor() func(string) string { return redactorOf(e.run) }
+
+func redactorOf(r *run) func(string) string {
+	redact, _ := r.plan.redactor(r.cluster)
+	return redact
+}

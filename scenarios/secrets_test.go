@@ -76,3 +76,48 @@ spec:
 		t.Errorf("the error is %v", err)
 	}
 }
+
+const withPasswords = `
+  cluster: {controlPlane: {apiservers: 1, etcd: 1}, nodePools: [{name: a, count: 1}], images: {web: {readyAfter: 24h}}}
+  timeout: 1m
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: v1, kind: ConfigMap, metadata: {name: conf, annotations: {a: VALUE-1}}, data: {url: VALUE-2, mode: fast}}
+      ---
+      {apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {suspend: true, template: {spec: {restartPolicy: Never,
+        containers: [{name: a, image: "a:1", args: [VALUE-3]}]}}}}
+      ---
+      {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: "web:1",
+        env: [{name: TOKEN, value: VALUE-4}], readinessProbe: {httpGet: {port: 80, path: "/ready?t=VALUE-5"}}}]}}
+  - kubectl: [get pod web -o yaml, get configmaps -o json, describe pod web]
+`
+
+func TestFreeTextOfObjectsIsInNoReport(t *testing.T) {
+	for _, c := range []struct{ name, rest, kept string }{
+		{name: "a pod that is never ready", kept: "/ready?(redacted)"},
+		{name: "a wait", rest: `  - {wait: "get('Pod', 'default/web').spec.containers[0] == null", within: 1s}`, kept: "TOKEN"},
+		{
+			name: "expectations",
+			rest: `  expect:
+  - finally: get('ConfigMap', 'default/conf').data == {}
+  - finally: get('ConfigMap', 'default/conf').data.mode == 'slow'
+  - finally: get('Job', 'default/j') != null
+  - finally: get('Pod', 'default/web').spec.containers[7].name == ''`,
+			kept: "data.mode is fast",
+		},
+		{
+			name: "a refusal",
+			rest: `  - kubectl: "patch job j -p '{spec: {template: {spec: {restartPolicy: OnFailure}}}}'"`,
+			kept: "field is immutable",
+		},
+	} {
+		report := string(run(t, withPasswords+c.rest, scenarios.Options{}).JSON())
+		if at := strings.Index(report, "VALUE-"); at >= 0 {
+			t.Errorf("%s: the report has %s", c.name, report[max(at-300, 0):at+7])
+		}
+		if !strings.Contains(report, c.kept) {
+			t.Errorf("%s: the report lacks %q", c.name, c.kept)
+		}
+	}
+}

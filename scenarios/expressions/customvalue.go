@@ -72,7 +72,7 @@ func (p place) value(tree any) ref.Val {
 		for key, entry := range v { //sim:unordered builds another map
 			entries[types.String(key)] = p.below("[]", entriesOf(p.schema)).value(entry)
 		}
-		return types.NewRefValMap(adapter{}, entries)
+		return freeEntries{types.NewRefValMap(adapter{}, entries)}
 	}
 	return adapter{}.NativeToValue(tree)
 }

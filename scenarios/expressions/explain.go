@@ -140,7 +140,7 @@ func (p *Program) Explain(v View) []string {
 			lines = append(lines, fmt.Sprintf("%s: %v", s.text, err))
 			continue
 		}
-		lines = append(lines, fmt.Sprintf("%s is %s", s.text, render(value)))
+		lines = append(lines, fmt.Sprintf("%s is %s", s.text, quote(v, value)))
 	}
 	return append(lines, p.explainRequests(v)...)
 }
@@ -151,7 +151,7 @@ func (p *Program) Objects(v View) []string {
 	p.compileOperands()
 	for _, o := range p.objects {
 		if value, err := o.program.eval(v, &Lookups{}); err == nil {
-			lines = append(lines, fmt.Sprintf("%s is %s", o.text, render(value)))
+			lines = append(lines, fmt.Sprintf("%s is %s", o.text, quote(v, value)))
 		}
 	}
 	return lines
@@ -187,7 +187,8 @@ func renderList(v traits.Lister) string {
 	return text
 }
 
-func render(v ref.Val) string {
+// renderWhole prints a value with its free text.
+func renderWhole(v ref.Val) string {
 	text := fmt.Sprint(v.Value())
 	switch v := v.(type) {
 	case object, *customObject:
@@ -204,6 +205,10 @@ func render(v ref.Val) string {
 	if text == "" {
 		text = `""`
 	}
+	return truncated(text)
+}
+
+func truncated(text string) string {
 	if len(text) > longestValue {
 		text = strings.ToValidUTF8(text[:longestValue], "") + "..."
 	}

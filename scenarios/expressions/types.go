@@ -164,10 +164,11 @@ func (p *provider) FindStructFieldType(name, field string) (*types.FieldType, bo
 	if !ok {
 		return nil, false
 	}
+	convert := converterOf(t, field, t.FieldByIndex(index).Type)
 	return &types.FieldType{
 		Type:    celType(t.FieldByIndex(index).Type),
 		IsSet:   func(target any) bool { return isSet(fieldOf(reflect.ValueOf(target), index)) },
-		GetFrom: func(target any) (any, error) { return toCEL(fieldOf(reflect.ValueOf(target), index)), nil },
+		GetFrom: func(target any) (any, error) { return convert(fieldOf(reflect.ValueOf(target), index)), nil },
 	}, true
 }
 
@@ -327,7 +328,8 @@ func (o object) Get(index ref.Val) ref.Val {
 	if !ok {
 		return types.NewErr("no such field: %s of %s", index, typeName(o.elem().Type()))
 	}
-	return toCEL(field)
+	name, _ := index.Value().(string)
+	return converterOf(o.elem().Type(), name, field.Type())(field)
 }
 
 // IsSet implements traits.FieldTester.

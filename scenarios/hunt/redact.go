@@ -5,6 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // secretsOf returns the values of the Secrets in the text of a scenario.
@@ -34,6 +35,7 @@ func (r *Result) redact(scenario string) {
 
 func redactStory(s *story.Story, hide func(string) string) {
 	scenario := s.Scenario
+	s.Scenario = freetext.MaskScenario(scenario)
 	redact(hide, &s.Title, &s.Answer, &s.Cause, &s.Message, &s.Object, &s.Scenario)
 	for _, events := range [][]story.Event{s.Timeline, s.Causes} {
 		for i := range events {
@@ -45,7 +47,7 @@ func redactStory(s *story.Story, hide func(string) string) {
 			redact(hide, &c.Lines[i])
 		}
 	}
-	const note = "The values of Secrets are redacted here. The scenario's file contains them."
+	const note = "The values of Secrets and the free text of objects are redacted here. The scenario's file contains them."
 	if s.Scenario != scenario && !slices.Contains(s.Notes, note) {
 		s.Notes = append(s.Notes, note)
 	}

@@ -18,12 +18,13 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 
 // Tell explains why a trial fails. It runs the trial again, with a log. repeat is the command that does the same. The story
-// does not contain the values of Secrets.
+// contains neither the values of Secrets nor the free text of objects.
 func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*story.Story, error) {
 	s, err := t.decode()
 	if err != nil {
@@ -229,7 +230,7 @@ func concerned(store *cluster.Store, f *Finding, changed []object) (all []object
 	return all
 }
 
-// texts are objects as YAML, "" for those that don't exist.
+// texts are objects as YAML without their free text, "" for those that don't exist.
 func texts(store *cluster.Store, objects []object) []string {
 	all := make([]string, len(objects))
 	for i, named := range objects {
@@ -239,7 +240,7 @@ func texts(store *cluster.Store, objects []object) []string {
 		}
 		o = api.ShallowCopy(o)
 		api.Meta(o).ManagedFields, api.Meta(o).ResourceVersion = nil, "" // They would fill the first lines of every difference.
-		data, err := yaml.Marshal(o)
+		data, err := yaml.Marshal(freetext.Masked(o))
 		if err != nil {
 			panic(fmt.Sprintf("hunt: %v cannot be encoded: %v", named, err))
 		}

@@ -27,6 +27,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // T is a *testing.T, a *testing.B or a *rapid.T.
@@ -91,11 +92,11 @@ func failsAnyway(s *scenarios.Scenario, report *reports.Report) string {
 	return fmt.Sprintf("%s fails without any fault: %v\n%s", s.Metadata.Name, report.Findings()[0], redacted(string(format.Encode(s))))
 }
 
-// redacted returns a scenario without the values of its Secrets, which don't belong in the log of a test.
+// redacted returns a scenario without the values of its Secrets and the free text of its objects, which don't belong in the log of a test.
 func redacted(scenario string) string {
 	var set secrets.Set
 	set.Scan(scenario)
-	return set.Redact(scenario)
+	return set.Redact(freetext.MaskScenario(scenario))
 }
 
 func survey(t T, s *scenarios.Scenario) *hunt.Ground {

@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
@@ -28,7 +29,7 @@ func runDescribe(e *execution) error {
 		if i > 0 {
 			e.out.WriteString("\n\n")
 		}
-		if err := show.Describe(&e.out, e.reader, o, events); err != nil {
+		if err := e.describe(o, events); err != nil {
 			problems = append(problems, err)
 		}
 	}
@@ -40,6 +41,16 @@ func runDescribe(e *execution) error {
 		e.printUnmatched(e.options.namespace)
 	}
 	return errors.Join(problems...)
+}
+
+// describe prints an object. A report shows that without the object's free text.
+func (e *execution) describe(o api.Object, events bool) error {
+	from := e.out.Len()
+	err := show.Describe(&e.out, e.reader, o, events)
+	if e.task != nil {
+		freetext.QuotesOf(e.task.Process()).AddDescription(e.out.String()[from:], o)
+	}
+	return err
 }
 
 // describeMatching describes the objects whose names begin with what is no object's whole name.
@@ -55,7 +66,7 @@ func (e *execution) describeMatching(w wanted, notFound error) error {
 		if !strings.HasPrefix(o.GetName(), prefix) {
 			continue
 		}
-		if err := show.Describe(&e.out, e.reader, o, e.options.showEvents); err != nil {
+		if err := e.describe(o, e.options.showEvents); err != nil {
 			return err
 		}
 		e.printf("")

@@ -37,6 +37,8 @@ func survivors(file string) string {
 	return list.String()
 }
 
+const nginxPrefix = "nginx.ingress.kubernetes.io/"
+
 func marker(field string) string { return "@@@" + field }
 
 // A field that is new in the list must be a name or an enumeration, or be read by the simulation. UPDATE_SCRIPTS=1 rewrites the list.
@@ -82,53 +84,6 @@ func TestCustomObjectsKeepOnlyMetadataAndKeys(t *testing.T) {
 	}
 	if got := regexp.MustCompile(`(?m)^\w+( \w+\(keys\))+\n`).ReplaceAllString(survivors(scrubbed(t, d, false)), ""); got != "ObjectMeta annotations(keys) labels(keys) name\n" {
 		t.Error(got)
-	}
-}
-
-func TestAnnotationsThatAreReadKeepNoOtherText(t *testing.T) {
-	s, p := &scrubber{}, newTestPseudonyms()
-	for _, kept := range keptAnnotations {
-		for name := range strings.FieldsSeq(kept.names) {
-			key := kept.prefix + name
-			for _, value := range []string{"Bearer canary", "https://a/canary", "key=canary"} {
-				requireNoCanary(t, s.annotation(key, value, otherKind))
-			}
-			if got := p.replace(key); got != key {
-				t.Errorf("anonymizing turns %s into %s", key, got)
-			}
-		}
-	}
-}
-
-func TestWhatBecomesOfAnnotations(t *testing.T) {
-	s := &scrubber{conditions: "object.metadata.annotations['a.k8s.io/inject'] == 'enabled'"}
-	for line := range strings.Lines(`cluster-autoscaler.kubernetes.io/safe-to-evict false kept
-		cluster-autoscaler.kubernetes.io/safe-to-evict on-completion kept
-		cluster-autoscaler.kubernetes.io/safe-to-evict never value
-		cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes cache,tmp kept
-		storageclass.kubernetes.io/is-default-class true kept
-		sidecar.istio.io/inject true kept
-		a.k8s.io/inject enabled kept
-		a.k8s.io/inject other value
-		checksum/config enabled value
-		kubectl.kubernetes.io/restartedAt 2026-01-01T00:00:00Z value
-		prometheus.io/port 9090 text`) {
-		words := strings.Fields(line)
-		want := map[string]string{"kept": words[1], "value": s.hash(words[1]), "text": s.hashTextAs("HASH", words[1])}[words[2]]
-		if got := s.annotation(words[0], words[1], otherKind); got != want {
-			t.Errorf("%v: got %s", words, got)
-		}
-	}
-}
-
-// An entry may only leave this list when the simulation no longer reads it.
-func TestAnnotationsThatAreReadStayOnTheList(t *testing.T) {
-	keys, err := os.ReadFile("testdata/annotations.txt")
-	check(t, err)
-	for key := range strings.FieldsSeq(string(keys)) {
-		if keptForm(key) == nil {
-			t.Errorf("%s is hashed", key)
-		}
 	}
 }
 

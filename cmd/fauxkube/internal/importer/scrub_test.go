@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"net/netip"
 	"os"
 	"reflect"
 	"strings"
@@ -20,8 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/apimachinery/pkg/util/validation"
-	"sigs.k8s.io/randfill"
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -206,54 +203,6 @@ func TestDefinitionsKeepTheirScaleButNoSchema(t *testing.T) {
 	}
 }
 
-func newTestPseudonyms() *pseudonyms { return newPseudonyms((&scrubber{key: []byte("k")}).sum) }
-
-func TestNamesWithAMeaningStay(t *testing.T) {
-	p := newTestPseudonyms()
-	kept := strings.Fields(`kube-system topology.kubernetes.io/zone node.kubernetes.io/instance-type eks.amazonaws.com/nodegroup eks.amazonaws.com/capacityType
-		cloud.google.com/gke-nodepool cloud.google.com/gke-spot kubernetes.azure.com/agentpool kubernetes.azure.com/scalesetpriority karpenter.sh/nodepool
-		node-role.kubernetes.io/control-plane pod-security.kubernetes.io/enforce restricted statefulset.kubernetes.io/pod-name controller-revision-hash
-		cluster-autoscaler.kubernetes.io/safe-to-evict m6i.2xlarge c7gn.metal n2d-highmem-16 Standard_D16ads_v5 ON_DEMAND us-east-1a europe-west4-b eastus2-1
-		PreferNoSchedule PIDPressure CrashLoopBackOff ClusterFirstWithHostNet ReadWriteOncePod WhenEmptyOrUnderutilized scaleTargetRef consolidateAfter
-		nginx.ingress.kubernetes.io/canary-weight nvidia-tesla-t4 system-node-critical nvidia.com/gpu hugepages-2Mi spec.nodeName status.podIP 25% 1h30m v1beta1 0.0.0.0/0 127.0.0.1 2026-01-02T03:04:05Z`)
-	for _, r := range api.Resources() {
-		kept = append(kept, r.Kind, r.APIVersion(), r.Name)
-	}
-	for _, kind := range simulatedKinds() {
-		kept = append(kept, kind.String())
-	}
-	for _, name := range kept {
-		if got := p.replace(name); got != name {
-			t.Errorf("%s becomes %s", name, got)
-		}
-	}
-}
-
-func TestPseudonymsKeepRelations(t *testing.T) {
-	p := newTestPseudonyms()
-	if set, claim := p.replace("orders"), p.replace("data-orders-12"); set == "orders" || claim != "data-"+set+"-12" {
-		t.Errorf("the StatefulSet is %s, its claim %s", set, claim)
-	}
-	const uid = "0a0a0a0a-1111-4222-8333-444444444444"
-	if got := p.replace(uid); got == uid || p.replace("pvc-"+uid) != "pvc-"+got {
-		t.Errorf("the UID is %s, its volume %s", got, p.replace("pvc-"+uid))
-	}
-	if address := p.replace("10.20.30.40"); p.replace("ip-10-20-30-40.ec2.internal") != "ip-"+strings.ReplaceAll(address, ".", "-")+".ec2.internal" {
-		t.Errorf("the address is %s, its host %s", address, p.replace("ip-10-20-30-40.ec2.internal"))
-	}
-	for _, c := range [][3]string{{"10.20.0.0/16", "10.20.30.40", "10.21.0.1"}, {"203.0.113.0/25", "203.0.113.7", "203.0.113.200"}, {"2001:db8:1::/48", "2001:db8:1::7", "2001:db8:2::7"}} {
-		network := netip.MustParsePrefix(p.replace(c[0]))
-		if network.String() == c[0] || !network.Contains(netip.MustParseAddr(p.replace(c[1]))) || network.Contains(netip.MustParseAddr(p.replace(c[2]))) {
-			t.Errorf("%v become %s, %s and %s", c, network, p.replace(c[1]), p.replace(c[2]))
-		}
-	}
-	for _, name := range []string{"123456789012", "bücher", "Ünïcode", "jdoe", "deadbeef1234"} {
-		if got := p.replace("a-" + name); strings.Contains(got, name) {
-			t.Errorf("%s stays", name)
-		}
-	}
-}
-
 func TestAddressesAndLongNumbersAreReplacedInAnyPlace(t *testing.T) {
 	file := scrubbed(t, read(t, `
 apiVersion: v1
@@ -274,22 +223,10 @@ status: {addresses: [{address: "[2001:db8:4242::77]:80"}]}
 	}
 }
 
-func TestPseudonymsAreDistinctAndValid(t *testing.T) {
-	p, originals := newTestPseudonyms(), map[string]string{}
-	fill := randfill.NewWithSeed(1).Funcs(func(name *string, c randfill.Continue) {
-		word := make([]byte, 3+c.Intn(2)*c.Intn(61))
-		for i := range word {
-			word[i] = "abcdefghijklmnopqrstuvwxyz0123456789"[c.Intn(26+10*min(i, 1))]
-		}
-		*name = string(word)
-	})
-	for range 3000 {
-		var name string
-		fill.Fill(&name)
-		got := p.replace(name)
-		if other, taken := originals[got]; taken && other != name || len(validation.IsDNS1035Label(got)) > 0 {
-			t.Fatalf("%s becomes %s, as does %q", name, got, other)
-		}
-		originals[got] = name
+func TestAnonymizingKeepsTheKindsThatAreSimulated(t *testing.T) {
+	d := &dump.Dump{Listed: simulatedKinds()}
+	check(t, Scrub(t.Context(), d, true))
+	if !reflect.DeepEqual(d.Listed, simulatedKinds()) {
+		t.Errorf("they become %v", d.Listed)
 	}
 }

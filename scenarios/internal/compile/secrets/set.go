@@ -13,10 +13,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // Mask takes the place of a value.
-const Mask = "(redacted)"
+const Mask = freetext.Mask
 
 // The lengths from which a value is replaced between quotes, and everywhere.
 const (

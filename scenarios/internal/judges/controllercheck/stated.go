@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // Judge compares a state with the one in which a run is to end.
@@ -91,6 +92,8 @@ func newDifference(want format.ObjectState, objects []stored, got []string) Diff
 		f.Object = objects[0].name
 	}
 	switch {
+	case want.Field != "" && hasFreeText(objects, want.Field, slices.Concat(got, want.Values)):
+		f.Reason, f.Message = reasonField, want.Field+hiddenDifference(got, want.Values)
 	case want.Field != "":
 		f.Reason, f.Message = reasonField, fmt.Sprintf("%s is %s in the end, and %s without faults", want.Field, describe(got), describe(want.Values))
 	case want.Count == 0 && len(objects) == 1:
@@ -103,6 +106,24 @@ func newDifference(want format.ObjectState, objects []stored, got []string) Diff
 		f.Reason, f.Message = reasonMissing, fmt.Sprintf("there are %d in the end, and %d without faults", len(objects), want.Count)
 	}
 	return Difference{Finding: f, Stated: want}
+}
+
+// hasFreeText reports whether a report must not show one of the values of a field.
+func hasFreeText(objects []stored, field string, values []string) bool {
+	return len(objects) > 0 && slices.ContainsFunc(values, func(value string) bool {
+		return freetext.IsFree(objects[0].ref.Group, objects[0].ref.Kind, field, value)
+	})
+}
+
+// hiddenDifference says how a field differs, without its values.
+func hiddenDifference(got, want []string) string {
+	switch {
+	case len(got) == 0:
+		return " is not set in the end, but set without faults"
+	case len(want) == 0:
+		return " is set in the end, but not without faults"
+	}
+	return " has another value in the end than without faults"
 }
 
 func describe(values []string) string {

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
@@ -202,13 +203,13 @@ func (e *Exhibits) Objects(findings []reports.Finding) []reports.Object {
 	return append(all, e.stepObjects()...)
 }
 
-// asYAML begins with the status, which findings are about, and leaves out what repeats the rest.
+// asYAML begins with the status, which findings are about, and leaves out free text and what repeats the rest.
 func asYAML(o api.Object) string {
 	o = api.ShallowCopy(o)
 	meta := api.Meta(o)
 	meta.ManagedFields, meta.Annotations = nil, maps.Clone(meta.Annotations)
 	delete(meta.Annotations, corev1.LastAppliedConfigAnnotation)
-	text, err := yaml.Marshal(o)
+	text, err := yaml.Marshal(freetext.Masked(o))
 	if err != nil {
 		panic(fmt.Sprintf("explain: %s cannot be encoded: %v", o.GetName(), err))
 	}

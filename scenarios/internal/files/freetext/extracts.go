@@ -1,4 +1,4 @@
-package importer
+package freetext
 
 import (
 	"encoding/json"
@@ -73,7 +73,7 @@ func sleepFor(runFor time.Duration) string {
 
 // keepSettings restores what the cluster autoscaler and the ingress controller read in their ConfigMaps.
 func (s *scrubber) keepSettings(original, scrubbed *corev1.ConfigMap) {
-	for key, text := range original.Data {
+	for key, text := range original.Data { //sim:unordered each key is set by itself
 		var kept []byte
 		switch {
 		case original.Name == "cluster-autoscaler-status" && key == "status":
@@ -116,7 +116,7 @@ func (s *scrubber) priorities(text string) []byte {
 	if yaml.Unmarshal([]byte(text), &levels) != nil || levels == nil {
 		return nil
 	}
-	for _, patterns := range levels {
+	for _, patterns := range levels { //sim:unordered each is changed by itself
 		for i, pattern := range patterns {
 			patterns[i] = s.name(pattern)
 		}

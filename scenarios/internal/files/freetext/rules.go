@@ -1,4 +1,4 @@
-package importer
+package freetext
 
 import (
 	_ "embed"
@@ -168,4 +168,11 @@ func isTime(text string) bool {
 func isTimeZone(text string) bool {
 	_, err := timezones.Load(text)
 	return err == nil
+}
+
+// IsKeyword reports whether a text is a default or a switch of Kubernetes. No hash with TextHashPrefix stands for one.
+func IsKeyword(text string) bool {
+	return slices.Contains([]string{
+		"", "true", "false", "/", corev1.TerminationMessagePathDefault, "ext3", "ext4", "xfs", "runtime/default", "docker/default", "unconfined",
+	}, strings.ToLower(text))
 }

@@ -1,4 +1,4 @@
-package importer
+package freetext
 
 import (
 	_ "embed"

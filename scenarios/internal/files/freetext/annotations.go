@@ -1,4 +1,4 @@
-package importer
+package freetext
 
 import (
 	"encoding/json"
@@ -125,7 +125,7 @@ const maxAnnotationBytes = 200 << 10
 
 func (s *scrubber) lastApplied(value string) string {
 	var fields map[string]any
-	if kjson.UnmarshalCaseSensitivePreserveInts([]byte(value), &fields) != nil || fields == nil {
+	if s.mask != nil || kjson.UnmarshalCaseSensitivePreserveInts([]byte(value), &fields) != nil || fields == nil {
 		return s.hash(value)
 	}
 	if data, err := json.Marshal(s.object(fields)); err == nil && len(data) <= max(len(value), maxAnnotationBytes) {

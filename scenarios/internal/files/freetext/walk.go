@@ -1,4 +1,4 @@
-package importer
+package freetext
 
 import (
 	"encoding/base64"
@@ -53,10 +53,14 @@ func rootOf(r *api.Resource) place {
 func (s *scrubber) object(fields map[string]any) map[string]any {
 	apiVersion, _ := fields["apiVersion"].(string)
 	kind, _ := fields["kind"].(string)
-	group := schema.FromAPIVersionAndKind(apiVersion, kind).Group
+	return s.mapping(fields, placeOfKind(schema.FromAPIVersionAndKind(apiVersion, kind).Group, kind))
+}
+
+// placeOfKind returns the place of an object of any kind.
+func placeOfKind(group, kind string) place {
 	for _, r := range api.Resources() { // An applied configuration may have an older version.
 		if r.Kind == kind && (r.Group == group || group == "extensions") {
-			return s.mapping(fields, rootOf(r))
+			return rootOf(r)
 		}
 	}
 	at := place{t: reflect.TypeFor[metav1.PartialObjectMetadata]()}
@@ -65,7 +69,7 @@ func (s *scrubber) object(fields map[string]any) map[string]any {
 	} else if group == rollouts.Group && kind == rollouts.Kind {
 		at.t = reflect.TypeFor[rollouts.Rollout]()
 	}
-	return s.mapping(fields, at)
+	return at
 }
 
 // walk returns a scrubbed copy of a value.
@@ -103,6 +107,9 @@ func (s *scrubber) keepsNumber(at place) bool {
 	if at.t != nil {
 		return at.t.Kind() != reflect.String && at.t.Kind() != reflect.Slice
 	}
+	if s.mask != nil && (strings.HasPrefix(at.path, statusPath) || isShown("", at)) {
+		return true
+	}
 	return s.replicaPaths[at.path] || at.within == karpenterKind && !strings.HasPrefix(at.path, ".spec.tags.")
 }
 
@@ -113,7 +120,7 @@ func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
 		}
 	}
 	scrubbed := make(map[string]any, len(fields))
-	for key, value := range fields {
+	for key, value := range fields { //sim:unordered it fills a map
 		inner, isField := s.fieldsOf(at.t)[key]
 		switch {
 		case isField:
@@ -127,9 +134,10 @@ func (s *scrubber) mapping(fields map[string]any, at place) map[string]any {
 			scrubbed[s.name(key)] = s.walk(value, untyped(at, key))
 		}
 	}
+	isContainer := at.t == reflect.TypeFor[corev1.Container]() || at.t == reflect.TypeFor[corev1.EphemeralContainer]()
 	if at.field == "LifecycleHandler.exec" {
 		keepSleeps(fields, scrubbed)
-	} else if at.t == reflect.TypeFor[corev1.Container]() || at.t == reflect.TypeFor[corev1.EphemeralContainer]() {
+	} else if isContainer && s.mask == nil { // A report must not show a command that the object does not have.
 		keepPlainCommand(fields, scrubbed)
 	}
 	return scrubbed
@@ -148,7 +156,7 @@ func (s *scrubber) fieldsOf(t reflect.Type) map[string]place {
 	for f := range t.Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if name == "" && f.Anonymous {
-			for name, inner := range s.fieldsOf(f.Type) {
+			for name, inner := range s.fieldsOf(f.Type) { //sim:unordered it fills a map
 				fields[name] = inner
 			}
 		} else if name != "" && name != "-" {
@@ -161,6 +169,10 @@ func (s *scrubber) fieldsOf(t reflect.Type) map[string]place {
 
 func (s *scrubber) text(text string, at place) string {
 	switch {
+	case s.mask != nil && isShown(text, at):
+		return s.messages.Hide(text)
+	case s.mask != nil && at.t == reflect.TypeFor[[]byte]():
+		return s.hash(text)
 	case at.t == reflect.TypeFor[[]byte]():
 		decoded, err := base64.StdEncoding.DecodeString(text)
 		if err != nil {

@@ -1,0 +1,61 @@
+package dump
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+)
+
+// Scrub replaces the free text of a dump by keyed hashes, as fauxkube import does, and with anonymize also its names. The key must be
+// random and stay secret. After an error the dump must not be written.
+func (d *Dump) Scrub(ctx context.Context, key []byte, anonymize bool) error {
+	rename, err := freetext.Hash(ctx, key, d.Objects, d.Custom, anonymize)
+	if err != nil {
+		return err
+	}
+	d.Hashed = true
+	if anonymize {
+		d.Anonymized = true
+		d.anonymizeRest(rename)
+	}
+	return nil
+}
+
+// anonymizeRest replaces the names outside of objects, and sorts anew, since the order says something about the names.
+func (d *Dump) anonymizeRest(rename func(string) string) {
+	usage := make(map[string]corev1.ResourceList, len(d.Usage))
+	for container, used := range d.Usage { //sim:unordered it fills a map
+		renamed := corev1.ResourceList{}
+		for name, amount := range used { //sim:unordered it fills a map
+			renamed[corev1.ResourceName(rename(string(name)))] = amount
+		}
+		usage[rename(container)] = renamed
+	}
+	d.Usage, d.ServerVersion = usage, rename(d.ServerVersion)
+	for i, kind := range d.Listed {
+		d.Listed[i] = schema.GroupKind{Group: rename(kind.Group), Kind: rename(kind.Kind)}
+	}
+	for i, g := range d.Gaps {
+		d.Gaps[i] = Gap{Group: rename(g.Group), Kind: rename(g.Kind), Namespace: rename(g.Namespace), Forbidden: g.Forbidden}
+	}
+	byName := func(a, b metav1.Object) int {
+		return cmp.Or(cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))
+	}
+	slices.SortFunc(d.Objects, func(a, b api.Object) int {
+		return cmp.Or(api.ResourceOf(a).ID-api.ResourceOf(b).ID, byName(a, b))
+	})
+	slices.SortFunc(d.Custom, func(a, b *unstructured.Unstructured) int {
+		return cmp.Or(cmp.Compare(a.GroupVersionKind().Group, b.GroupVersionKind().Group), cmp.Compare(a.GetKind(), b.GetKind()), byName(a, b))
+	})
+	slices.SortFunc(d.Gaps, func(a, b Gap) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace))
+	})
+}

@@ -1,0 +1,143 @@
+package freetext
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// Quotes are the texts in which a run has quoted objects. Messages and the output of steps count for the run's outcome as they are, so
+// their free text is masked only in the finished report. The zero value is empty.
+type Quotes struct {
+	// texts are ordered by descending length, so that a text is replaced before a part of it.
+	texts  []string
+	masked map[string]func() string
+}
+
+// Holder is a simulation, or one of its processes.
+type Holder interface {
+	Attach(key string, create func() any) any
+}
+
+// QuotesOf returns the quotes of a run.
+func QuotesOf(h Holder) *Quotes {
+	return h.Attach("freetext.Quotes", func() any { return &Quotes{} }).(*Quotes)
+}
+
+// Add adds a text. masked returns its replacement, and is called only if the text has to be hidden.
+func (q *Quotes) Add(text string, masked func() string) {
+	if text == "" || q.masked[text] != nil {
+		return
+	}
+	if q.masked == nil {
+		q.masked = map[string]func() string{}
+	}
+	q.masked[text] = sync.OnceValue(masked)
+	at, _ := slices.BinarySearchFunc(q.texts, text, func(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) })
+	q.texts = slices.Insert(q.texts, at, text)
+}
+
+// Empty reports whether there is nothing to hide.
+func (q *Quotes) Empty() bool { return len(q.texts) == 0 }
+
+// Hide replaces the quotes in a text.
+func (q *Quotes) Hide(text string) string {
+	for _, quote := range q.texts {
+		if strings.Contains(text, quote) {
+			text = strings.ReplaceAll(text, quote, q.masked[quote]())
+		}
+	}
+	return text
+}
+
+// AddHandlers adds what a kubelet's messages quote of a pod: the commands of hooks, and the queries of the URLs of hooks and probes.
+func (q *Quotes) AddHandlers(o api.Object) {
+	pod, ok := o.(*corev1.Pod)
+	if !ok {
+		return
+	}
+	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+		for _, probe := range []*corev1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
+			if probe != nil {
+				q.addQuery(probe.HTTPGet)
+			}
+		}
+		if c.Lifecycle != nil {
+			q.addHook(c.Lifecycle.PostStart)
+			q.addHook(c.Lifecycle.PreStop)
+		}
+	}
+}
+
+func (q *Quotes) addHook(hook *corev1.LifecycleHandler) {
+	if hook == nil {
+		return
+	}
+	q.addQuery(hook.HTTPGet)
+	if hook.Exec != nil && len(hook.Exec.Command) > 0 {
+		q.Add(fmt.Sprint(hook.Exec.Command), func() string { return "[" + Mask + "]" })
+		q.Add("'"+strings.Join(hook.Exec.Command, " ")+"'", func() string { return "'" + Mask + "'" })
+	}
+}
+
+func (q *Quotes) addQuery(get *corev1.HTTPGetAction) {
+	if get == nil {
+		return
+	}
+	if path, _, found := strings.Cut(get.Path, "?"); found {
+		q.Add(get.Path, func() string { return path + "?" + Mask })
+	}
+}
+
+// AddRefusal adds the parts of an object that an API server's error quotes, such as a pod template that must not change.
+func (q *Quotes) AddRefusal(err error) {
+	var answer apierrors.APIStatus
+	if !errors.As(err, &answer) || answer.Status().Details == nil {
+		return
+	}
+	details := answer.Status().Details
+	for _, cause := range details.Causes {
+		_, rest, _ := strings.Cut(cause.Message, ": ") //wording:allow the value is only hidden for display
+		var quoted json.RawMessage
+		if json.NewDecoder(strings.NewReader(rest)).Decode(&quoted) == nil && (quoted[0] == '{' || quoted[0] == '[') {
+			q.Add(string(quoted), func() string { return maskJSON(quoted, details.Group, details.Kind, cause.Field) })
+		}
+	}
+}
+
+func maskJSON(quoted json.RawMessage, group, kind, path string) string {
+	s := newMasker()
+	data, _ := json.Marshal(s.maskedAt(quoted, s.placeOf(group, kind, path))) // It was decoded from JSON.
+	return string(data)
+}
+
+// shortestValue is the length from which a value is replaced in a description. Shorter ones are parts of too many other words.
+const shortestValue = 4
+
+// AddDescription adds what kubectl describe has printed about an object.
+func (q *Quotes) AddDescription(text string, o api.Object) {
+	text = strings.TrimSpace(text) // The output of a step is trimmed.
+	q.Add(text, func() string {
+		var values Quotes
+		s := newScrubber()
+		s.mask = func(value string) string {
+			for line := range strings.Lines(value) {
+				if line = strings.TrimSpace(line); len(line) >= shortestValue {
+					values.Add(line, func() string { return Mask })
+				}
+			}
+			return Mask
+		}
+		s.masked(o)
+		return values.Hide(text)
+	})
+}
