@@ -70,11 +70,15 @@ func readBelow(open, own, path string) ([]byte, error) {
 		if err != nil {
 			return nil, &format.Error{File: path, What: reason(err)}
 		}
-		return folders.Listing(entries)
+		return folders.Listing(inputs.WithoutOutputs(from(own, path), entries))
 	case wantsEntries:
 		return nil, &format.Error{File: path, What: "this is not a folder"}
 	case !info.Mode().IsRegular():
 		return nil, &format.Error{File: path, What: "this is not a plain file"} // A pipe would block.
+	}
+	err = inputs.CurrentGuard().Read(from(own, path))
+	if err != nil {
+		return nil, &format.Error{File: path, What: err.Error(), Cause: err}
 	}
 	file, err := root.Open(name)
 	if err != nil {
@@ -123,11 +127,12 @@ func checkWrite(s *Scenario, path string) error {
 	if inputs.Recording() {
 		return fmt.Errorf("%s would be written in a pod and lost with it: run this scenario without --on", path)
 	}
-	root, _, err := openTarget(s, path)
+	root, name, err := openTarget(s, path)
 	if err != nil {
 		return err
 	}
-	return root.Close()
+	err = inputs.CurrentGuard().ClaimSnapshot(filepath.Join(root.Name(), name))
+	return errors.Join(err, root.Close())
 }
 
 // write writes a file that a scenario names, whole or not at all. It replaces plain files only.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"os"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -26,7 +25,7 @@ func ReadFile(file string) ([]byte, error) {
 }
 
 func readFile(file string) ([]byte, error) {
-	opened, err := os.Open(file)
+	opened, err := inputs.Open(file)
 	if err != nil {
 		return nil, fileError(file, err)
 	}
@@ -41,7 +40,7 @@ func ReadAll(name string, r io.Reader) ([]byte, error) { return readAtMost(name,
 
 // ReadReports reads a report file of at most MaxReportBytes, and decodes it with Text.
 func ReadReports(name string) ([]byte, error) {
-	opened, err := os.Open(name)
+	opened, err := inputs.Open(name)
 	if err != nil {
 		return nil, fileError(name, err)
 	}

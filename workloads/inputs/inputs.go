@@ -5,7 +5,9 @@
 // was kept, and read only what is not in the set. No path is translated, so absolute paths, links and pipes need no special care, and
 // outputs name the files as the user did.
 //
-// Like the file system that it stands in for, the set is one for the whole process.
+// Files are opened with [Open], so that a [Guard] can keep the command from replacing them.
+//
+// Like the file system, the set and the guard are each one for the whole process.
 //
 // The package is for the fauxkube program. It is not internal only because several layers read files.
 package inputs
@@ -52,6 +54,7 @@ type Set map[Key][]byte
 var current struct {
 	sync.Mutex
 	recorded, replayed Set
+	guard              Guard
 }
 
 // Record adds all that is read from now on to a set. nil ends that.

@@ -17,10 +17,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // Main runs the command that the program's arguments name, and returns the exit status. It sets up the garbage collector and
@@ -54,6 +56,8 @@ type app struct {
 	// command is the verb that runs, and files how many outputs it has opened.
 	command *cobra.Command
 	files   int
+	// outputs decides which files the command may write.
+	outputs outfile.Set
 	// started sees every simulation before its first step, and placed its cluster. Tests plant faults there.
 	started func(*sim.Simulation)
 	placed  func(*cluster.Cluster)
@@ -103,10 +107,16 @@ var (
 
 // main runs a command line and returns its exit status.
 func (a *app) main(args []string) int {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	signalled, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	context.AfterFunc(ctx, stop) // A second signal ends the program at once.
-	ctx, cancel := context.WithCancelCause(ctx)
+	root := a.rootCommand()
+	named := a.claimOutputs(root, args)
+	inputs.SetGuard(&a.outputs)
+	defer inputs.SetGuard(nil)
+	defer a.cleanUpAfterPanic()
+	unwatch := context.AfterFunc(signalled, a.awaitSecondSignal)
+	defer unwatch()
+	ctx, cancel := context.WithCancelCause(signalled)
 	defer cancel(nil)
 	keepClosedPipes()
 	a.data.closed = func() {
@@ -115,13 +125,12 @@ func (a *app) main(args []string) int {
 		}
 	}
 	a.ctx, a.in, a.words = ctx, interruptible{ctx, a.in}, args
-	root := a.rootCommand()
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)
 	if stopped := a.profile.stop(); err == nil {
 		err = stopped
 	}
-	return a.end(err)
+	return a.end(a.endOutputs(named, err, signalled.Err() != nil))
 }
 
 // end prints the error and returns the exit status. Output that could not be written is an error of every command.

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -61,11 +60,6 @@ func fitCostTable(a *app, files []string, path string, o calibrate.Options) (res
 	}
 	if o.Nodes < 0 || o.Nodes > format.MaxNodes {
 		return result{}, fmt.Errorf("--nodes %d: want a number from 1 to %d", o.Nodes, format.MaxNodes)
-	}
-	if old, err := os.Stat(path); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(path) {
-		if data, _ := format.ReadFile(path); !bytes.HasPrefix(data, []byte(calibrate.FirstLine)) {
-			return result{}, fmt.Errorf("--output: %s exists, and calibrate has not written it: name another file", path)
-		}
 	}
 	table, err := a.create("--output", path)
 	if err != nil {

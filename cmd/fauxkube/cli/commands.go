@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 )
 
 // commandRow describes a command. Shared flags follow from it, and shared code asks it instead of the command's name.
@@ -20,6 +21,8 @@ type commandRow struct {
 	seeds   seeding
 	spread  spreading
 	outputs outputKind
+	// writes are the flags that name what the command writes, apart from sharedOutputFlags.
+	writes []outputFlag
 
 	// defaultSeeds says which seeds run without a flag.
 	defaultSeeds string
@@ -31,8 +34,6 @@ type commandRow struct {
 	ofOneRun []string
 	// derivesScenarios is true if the command makes further scenarios, which read the user's files again.
 	derivesScenarios bool
-	// guardsOutput is true if --output may name a YAML file, because the command replaces only files that it has written.
-	guardsOutput bool
 	// simulates is true if the command runs clusters although it takes no seed.
 	simulates bool
 	// ofSuite is true if the command runs scenarios that need not all be about the same programs.
@@ -103,51 +104,80 @@ const (
 func commandTable() []commandRow {
 	const own, first = "the scenario's", "the scenario's first"
 	return []commandRow{
-		{path: "run", build: (*app).runCommand, group: groupSuites, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
-			defaultSeeds: own, ofOneRun: []string{"trace", "openmetrics"}},
-		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict, simulates: true},
+		{path: "run", build: (*app).runCommand, group: groupSuites, inputs: readsAll, seeds: manySeeds, spread: everyWay,
+			outputs: printsResult, defaultSeeds: own, ofOneRun: []string{"trace", "openmetrics"},
+			writes: []outputFlag{
+				{name: "trace", writes: outfile.Result},
+				{name: "openmetrics", writes: outfile.Result},
+				{name: "record", writes: outfile.Recording},
+			}},
+		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict, simulates: true,
+			writes: []outputFlag{{name: "output", writes: outfile.Empty, stays: true}}},
 		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
 			defaultSeeds: own, ofSuite: true},
-		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult, simulates: true},
+		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult, simulates: true,
+			writes: []outputFlag{huntFolder, patchFolder}},
 
-		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay, outputs: printsResult,
-			defaultSeeds: "1", derivesScenarios: true},
-		{path: "hunt", build: (*app).huntCommand, group: groupFaults, inputs: readsAll, seeds: manySeeds, spread: everyWay, outputs: printsResult,
-			defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true},
+		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay,
+			outputs: printsResult, defaultSeeds: "1", derivesScenarios: true,
+			writes: []outputFlag{patchFolder}},
+		{path: "hunt", build: (*app).huntCommand, group: groupFaults, inputs: readsAll, seeds: manySeeds, spread: everyWay,
+			outputs: printsResult, defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true,
+			writes: []outputFlag{huntFolder}},
 
-		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
-			defaultSeeds: "1-10; for openb, 42-51"},
-		{path: "tune", build: (*app).tuneCommand, group: groupSchedulers, inputs: readsScenarios, seeds: singleSeed, spread: byJobs, outputs: printsResult,
-			defaultSeeds: "1", guardsOutput: true},
+		{path: "compare", build: (*app).compareCommand, group: groupSchedulers, inputs: readsScenarios, seeds: manySeeds, spread: everyWay,
+			outputs: printsResult, defaultSeeds: "1-10; for openb, 42-51",
+			writes: []outputFlag{{name: "jobs-csv", writes: outfile.JobRows}}},
+		{path: "tune", build: (*app).tuneCommand, group: groupSchedulers, inputs: readsScenarios, seeds: singleSeed, spread: byJobs,
+			outputs: printsResult, defaultSeeds: "1",
+			writes: []outputFlag{{name: "output", writes: outfile.Tuned}}},
 		{path: "explain", build: explainCommand, group: groupSchedulers,
 			noCluster: "it reads a report, which fauxkube run --cluster FILE --explain POD --json REPORT writes"},
 
-		{path: "perf", build: perfCommand, group: groupReports, inputs: readsScenarios, seeds: manySeeds, spread: byShards, outputs: printsResult, defaultSeeds: "1"},
+		{path: "perf", build: perfCommand, group: groupReports, inputs: readsScenarios, seeds: manySeeds, spread: byShards,
+			outputs: printsResult, defaultSeeds: "1",
+			writes: []outputFlag{reportFolder}},
 		{path: "report", build: (*app).reportCommand, group: groupReports},
 		{path: "report diff", outputs: printsResult},
 		{path: "report trend", outputs: printsResult},
-		{path: "calibrate", build: calibrateCommand, group: groupReports, outputs: printsResult, noCluster: "it reads scrapes of metrics", guardsOutput: true},
+		{path: "calibrate", build: calibrateCommand, group: groupReports, outputs: printsResult, noCluster: "it reads scrapes of metrics",
+			writes: []outputFlag{{name: "output", writes: outfile.CostTable}}},
 
-		{path: "import", build: importCommand, group: groupCluster, outputs: printsVerdict, noCluster: "--context names a live cluster, and --from a dump"},
-		{path: "fit", build: (*app).fitCommand, group: groupCluster, inputs: readsAll, seeds: singleSeed, spread: byJobs, outputs: printsResult,
-			defaultSeeds: "1", guardsOutput: true},
+		{path: "import", build: importCommand, group: groupCluster, outputs: printsVerdict,
+			noCluster: "--context names a live cluster, and --from a dump",
+			writes:    []outputFlag{{name: "output", writes: outfile.Import}}},
+		{path: "fit", build: (*app).fitCommand, group: groupCluster, inputs: readsAll, seeds: singleSeed, spread: byJobs,
+			outputs: printsResult, defaultSeeds: "1",
+			writes: []outputFlag{{name: "output", writes: outfile.Nodes}}},
 
-		{path: "build", build: buildCommand, group: groupOperators},
-		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first},
+		{path: "build", build: buildCommand, group: groupOperators,
+			writes: []outputFlag{{name: "output", writes: outfile.Program}}},
+		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first,
+			writes: []outputFlag{
+				{name: "record", writes: outfile.Session},
+				{name: "kubeconfig", writes: outfile.ServedKubeconfig, stays: true},
+			}},
 		{path: "clock", build: clockCommand, group: groupOperators},
 		{path: "replay", build: (*app).replayCommand, group: groupOperators, outputs: printsResult, noResultWith: "list",
-			noCluster: "a recording contains its cluster", simulates: true},
+			noCluster: "a recording contains its cluster", simulates: true,
+			writes: []outputFlag{{name: "scenario", writes: outfile.Exported}}},
 		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
 		{path: "strict", build: strictCommand, group: groupOperators},
 
 		{path: "get", build: getCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
 		{path: "describe", build: describeCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
-		{path: "log", build: logCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
-		{path: "trace", build: traceCommand, group: groupInspect},
+		{path: "log", build: logCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects,
+			defaultSeeds: first,
+			writes:       []outputFlag{{name: "perfetto", writes: outfile.Result}}},
+		{path: "trace", build: traceCommand, group: groupInspect,
+			writes: []outputFlag{{name: "output", writes: outfile.Result}}},
 		{path: "verify", build: verifyCommand, group: groupInspect, inputs: readsAll, seeds: manySeeds, outputs: printsResult, defaultSeeds: own},
 		{path: "etcd", build: etcdCommand, group: groupInspect},
-		{path: "etcd snapshot save", inputs: readsCluster, seeds: singleSeed, defaultSeeds: first},
-		{path: "etcd snapshot restore", inputs: readsAll, seeds: manySeeds, spread: byJobs | byShards, outputs: printsResult, defaultSeeds: own},
+		{path: "etcd snapshot save", inputs: readsCluster, seeds: singleSeed, defaultSeeds: first,
+			writes: []outputFlag{{name: "output", writes: outfile.Snapshot}}},
+		{path: "etcd snapshot restore", inputs: readsAll, seeds: manySeeds, spread: byJobs | byShards, outputs: printsResult,
+			defaultSeeds: own,
+			writes:       []outputFlag{{name: "trace", writes: outfile.Result}, {name: "openmetrics", writes: outfile.Result}}},
 
 		{path: "list", build: listCommand, group: groupReference},
 		{path: "show", build: showCommand, group: groupReference},

@@ -181,6 +181,11 @@ func runComparison(ctx context.Context, a *app, f *compareFlags, args []string) 
 		return err
 	}
 	defer outputs.discard()
+	if outputs.files["json"].replaces() {
+		if err := a.claimJournal(journalOf(flagValue(a.command, "json"))); err != nil {
+			return err
+		}
+	}
 	if f.shard.Of > 0 && flagValue(a.command, "json") == "" {
 		return outputs.abort(a.newSummary(), errors.New("--shard requires --json FILE or --part FILE: the shards are merged from their files"))
 	}
@@ -254,7 +259,7 @@ func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Sub
 	summary := a.newSummary()
 	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Split: a.split, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
 	if outputs.files["json"].replaces() {
-		o.Journal = flagValue(a.command, "json") + ".runs"
+		o.Journal = journalOf(flagValue(a.command, "json"))
 	}
 	o.Begin = func(start compare.Start) {
 		summary.Notes, resumed = append(a.split.BuildNotes(), replacedJournalNotes(start)...), start.Resumed

@@ -5,12 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -231,6 +234,14 @@ func (f *drillFlags) checkPatches() error {
 		return errors.New("--patches writes the changes that were tried: remove --no-fixes")
 	case f.batch.options().Shard.Of > 1:
 		return errors.New("a shard tries no changes, because they need all trials: use --part FILE, and give --patches to fauxkube merge")
+	case slices.ContainsFunc(f.manifests, f.readsPatches):
+		return fmt.Errorf("--patches: -f would read the files in %s as manifests: name another folder", f.patches)
 	}
 	return drill.CheckPatchFolder(f.patches)
+}
+
+// readsPatches reports whether -f with a path lists the folder of --patches.
+func (f *drillFlags) readsPatches(path string) bool {
+	way, err := filepath.Rel(outfile.Resolved(path), outfile.Resolved(f.patches))
+	return err == nil && (way == "." || f.recursive && filepath.IsLocal(way))
 }

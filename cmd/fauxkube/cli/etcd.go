@@ -229,7 +229,7 @@ func (s *snapshotStatus) write(a *app) error {
 func readSnapshot(path string) ([]byte, *cluster.Backup, error) {
 	var b *cluster.Backup
 	data, err := inputs.Read(inputs.Key{Kind: inputs.Disk, Name: path}, func() ([]byte, error) {
-		file, err := os.Open(path)
+		file, err := inputs.Open(path)
 		if err != nil {
 			return nil, fmt.Errorf("%s cannot be read: %w", path, reason(err))
 		}

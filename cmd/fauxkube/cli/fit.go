@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -20,7 +18,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fit"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // codeTooFewFit is the code of the finding that fewer replicas fit than --at-least requires.
@@ -183,11 +180,6 @@ func runFit(ctx context.Context, a *app, f *fitFlags, workload string, tally *re
 }
 
 func fitNodes(ctx context.Context, a *app, f *fitFlags, s *scenarios.Scenario, o fit.Options, tally *reports.Tally) (fitResult, error) {
-	if old, err := os.Stat(f.output); err == nil && old.Mode().IsRegular() && old.Size() > 0 && !a.isStandardOutput(f.output) {
-		if data, _ := format.ReadFile(f.output); !bytes.HasPrefix(data, []byte(fit.ClusterHeading)) {
-			return nil, fmt.Errorf("--output: %s exists, and fit has not written it: name another file", f.output)
-		}
-	}
 	answer, err := a.create("--output", f.output)
 	if err != nil {
 		return nil, err

@@ -34,5 +34,3 @@ func (a *app) loadAll(arguments []string, l changes) ([]source, []reports.Note, 
 	}
 	return sources, found.Notes(loaded, filesOf), nil
 }
-
-func isYAML(path string) bool { return listing.IsYAML(path) }

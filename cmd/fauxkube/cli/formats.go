@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -108,10 +109,21 @@ func (w *resultWriter) discard() {
 	}
 }
 
-// save writes the files.
-func (w *resultWriter) save(r result) (err error) {
+// save writes the files, unless the command has read one of its outputs. endOutputs then writes that refusal instead.
+func (w *resultWriter) save(r result) error {
+	if err := w.app.outputs.LateRefusal(); err != nil {
+		return err
+	}
+	return w.fill(r)
+}
+
+func (w *resultWriter) fill(r result) (err error) {
 	for _, f := range resultFormats {
-		err = errors.Join(err, w.files[f.flag].fill(f.writer(r)))
+		file := w.files[f.flag]
+		if f.flag != "json" && file.file().Older() == outfile.Report && isRefusal(r.summary) {
+			continue // The report was probably meant as an argument, as in merge --junit 1.json.
+		}
+		err = errors.Join(err, file.fill(f.writer(r)))
 	}
 	return err
 }
@@ -131,7 +143,11 @@ func (w *resultWriter) abort(summary *reports.Summary, err error) error {
 
 // saveError is abort for a command whose JSON is its summary.
 func (w *resultWriter) saveError(summary *reports.Summary, err error) error {
-	return errors.Join(err, w.save(result{sheet: &sheet.Sheet{Subject: summary.Command}, summary: summary}.endedBy(err)))
+	return errors.Join(err, w.save(resultOfError(summary, err)))
+}
+
+func resultOfError(summary *reports.Summary, err error) result {
+	return result{sheet: &sheet.Sheet{Subject: summary.Command}, summary: summary}.endedBy(err)
 }
 
 // warn prints the warnings among some notes, for output that has no sheet.

@@ -134,6 +134,9 @@ func (f *huntFlags) options() (hunt.Options, error) {
 
 // hunt is the verb. It writes the files of its flags however the hunts end.
 func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
+	if err := a.outputs.Claim(a.outputOf("--out", f.out)); err != nil {
+		return err
+	}
 	if a.split.Sharding() {
 		return huntShard(ctx, a, f, args)
 	}
@@ -179,6 +182,9 @@ func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *
 		return nil, err
 	}
 	if err := checkHuntNames(sources, o.Folder); err != nil {
+		return nil, err
+	}
+	if err := claimHuntFiles(a, sources, o.Folder); err != nil {
 		return nil, err
 	}
 	if err := beginHunts(a, sources, o); err != nil {

@@ -57,6 +57,9 @@ func importCluster(ctx context.Context, a *app, f *importFlags) error {
 	if f.from != "" && (f.kubeconfig != "" || f.context != "") {
 		return errors.New("--from reads a dump, and --kubeconfig and --context select a live cluster: give only one of the two")
 	}
+	if err := a.outputs.Read(f.from); err != nil { // In a folder, an earlier import would be one of the dump's files.
+		return err
+	}
 	out, err := a.createPrivate("--output", f.output)
 	if err != nil {
 		return err

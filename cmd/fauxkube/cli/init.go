@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/starter"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -111,7 +112,7 @@ func (f *initFlags) starters(a *app) ([]*scenarios.Scenario, error) {
 	switch _, err := os.Lstat(f.output); {
 	case !f.hasManifests():
 		return nil, errors.New("init requires -f MANIFEST, -k FOLDER or --examples; see `fauxkube init --help`")
-	case !isYAML(f.output):
+	case !listing.IsYAML(f.output):
 		return nil, fmt.Errorf("--output: want a file whose name ends in .yaml or .yml, got %q", f.output)
 	case err == nil:
 		return nil, fmt.Errorf("%s exists, and init overwrites nothing; -o FILE names another file", f.output)

@@ -3,7 +3,36 @@ package cli
 import (
 	"context"
 	"io"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
 )
+
+// awaitSecondSignal follows the first signal. It removes older outputs at once, because the program may not get to its end.
+// A second signal then ends the program.
+func (a *app) awaitSecondSignal() {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	a.outputs.Expire()
+	second := <-signals
+	a.outputs.Expire()
+	a.outputs.RemoveTemporaries()
+	dieOf(second)
+}
+
+// dieOf ends the program as a signal does that nobody handles.
+func dieOf(s os.Signal) {
+	signal.Reset(s)
+	self, err := os.FindProcess(os.Getpid())
+	if err == nil {
+		err = self.Signal(s)
+	}
+	if err == nil {
+		time.Sleep(time.Second) // The signal arrives meanwhile, unless the program was started to ignore it.
+	}
+	os.Exit(statusInterrupted)
+}
 
 // interruptible is a reader that stops waiting for input when ctx ends.
 type interruptible struct {

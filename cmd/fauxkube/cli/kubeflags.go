@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,15 +53,10 @@ func newKubeFlags(c *cobra.Command) *kubeFlags {
 }
 
 // check refuses flags that do not go together.
-func (f *kubeFlags) check(c *cobra.Command, line commandLine) error {
+func (f *kubeFlags) check(c *cobra.Command) error {
 	given := c.Flags().Changed
 	if at := slices.IndexFunc(kubeFlagNames, given); f.on == "" {
 		return fmt.Errorf("--%s goes with --on kubernetes; see `fauxkube help kubernetes`", kubeFlagNames[at])
-	}
-	for _, word := range line.outputs { // The command that writes them does not have these flags.
-		if _, path, _ := strings.Cut(word, "="); sameFile(path, f.kubeconfig) || sameFile(path, f.template) {
-			return fmt.Errorf("--%s: %s is read: name another file", flagName(word), path)
-		}
 	}
 	switch {
 	case given("program"):

@@ -35,7 +35,7 @@ func onKubernetes(a *app, c *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := cmp.Or(f.check(c, line), checkShardable(c)); err != nil {
+		if err := cmp.Or(f.check(c), checkShardable(c)); err != nil {
 			return err
 		}
 		r := &remote{app: a, flags: f, line: line, jobs: int(*c.Flags().Lookup("jobs").Value.(*count)), progress: a.newProgressLine(false)}
@@ -263,11 +263,7 @@ func (r *remote) showProgress() func(kubejob.Progress) {
 func (r *remote) giveUp(ctx context.Context, parts []*batch.Part) error {
 	folder, shards := r.job.Name(), r.job.Shards()
 	for _, p := range parts {
-		var data bytes.Buffer
-		if err := cmp.Or(os.MkdirAll(folder, 0o700), p.Write(&data)); err != nil {
-			return fmt.Errorf("the parts of the other shards cannot be saved: %w", err)
-		}
-		if err := os.WriteFile(filepath.Join(folder, fmt.Sprintf("%d.part", p.Shard.Number)), data.Bytes(), outfile.PrivateMode); err != nil {
+		if err := r.savePart(folder, p); err != nil {
 			return fmt.Errorf("the parts of the other shards cannot be saved: %w", err)
 		}
 	}
@@ -276,6 +272,22 @@ func (r *remote) giveUp(ctx context.Context, parts []*batch.Part) error {
 	}
 	return fmt.Errorf("%d of %d parts are in %s. To finish, run each missing shard I with --shard I/%[2]d --part %[3]s/I.part in place of --on, then fauxkube merge %[3]s/*.part",
 		len(parts), shards, folder)
+}
+
+func (r *remote) savePart(folder string, p *batch.Part) error {
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return err
+	}
+	path := filepath.Join(folder, fmt.Sprintf("%d.part", p.Shard.Number))
+	file, err := r.app.outputs.Open(outfile.Output{Flag: "--on", Path: path, Writes: outfile.Part})
+	if err != nil {
+		return err
+	}
+	defer file.Discard()
+	if err := file.Restrict(); err != nil {
+		return err
+	}
+	return file.Fill(p.Write)
 }
 
 // deleteJob does not change the verdict if it fails.

@@ -84,12 +84,6 @@ func mergeFiles(a *app, c *cobra.Command, files []string) error {
 	case len(parts) == 0:
 		return abortMerge(a, errors.Join(slices.DeleteFunc(problems, func(err error) bool { return errors.Is(err, batch.ErrNoPart) })...))
 	}
-	for _, word := range line.outputs { // The command of the parts does not know that they are read.
-		name := flagName(word)
-		if path := c.Flags().Lookup(name).Value.String(); slices.ContainsFunc(files, func(file string) bool { return sameFile(path, file) }) {
-			return fmt.Errorf("--%s: %s is read: name another file", name, path)
-		}
-	}
 	return mergeParts(c.Context(), a, parts, append(line.outputs, only(line.local, "jobs")...), problems...)
 }
 

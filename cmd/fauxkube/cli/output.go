@@ -18,7 +18,7 @@ type output struct {
 // standardOutput is how a flag names it.
 const standardOutput = "-"
 
-// create opens what a flag names for writing. An empty path gives nil, on which every method does nothing. Where it is
+// create opens what a flag of outputFlagsOf names. An empty path gives nil, on which every method does nothing. Where it is
 // standard output, everything for people goes to standard error from then on.
 func (a *app) create(flag, path string) (*output, error) {
 	if path == "" {
@@ -27,25 +27,29 @@ func (a *app) create(flag, path string) (*output, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("%s: %s is a folder: name a file", flag, path)
 	}
-	if err := taken(a, flag, path); err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
-	}
-	o, err := openOutput(a, path)
+	o, err := a.openOutput(a.outputOf(flag, path))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
+		return nil, err
 	}
 	a.files++
 	return o, nil
 }
 
-func openOutput(a *app, path string) (*output, error) {
-	if a.isStandardOutput(path) {
-		const name = "standard output"
-		a.out = &screen{stream: &stream{file: a.err.file}}
-		return &output{outfile.To(name, a.data), name}, nil
+func (a *app) openOutput(o outfile.Output) (*output, error) {
+	if !o.IsStream {
+		file, err := a.outputs.Open(o)
+		return &output{file, o.Path}, err
 	}
-	file, err := outfile.Open(path)
-	return &output{file, path}, err
+	const name = "standard output"
+	a.out = &screen{stream: &stream{file: a.err.file}}
+	return &output{outfile.To(name, a.data), name}, a.outputs.Claim(o)
+}
+
+// journalOf returns the path of the journal that goes with an output.
+func journalOf(path string) string { return path + ".runs" }
+
+func (a *app) claimJournal(path string) error {
+	return a.outputs.Claim(outfile.Output{Flag: "the journal", Path: path, Writes: outfile.Journal, Stays: true})
 }
 
 func (o *output) file() *outfile.File {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/perf"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
@@ -268,9 +269,9 @@ func writeToolFiles(a *app, folder string, files []benchmark.File) error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 			return fmt.Errorf("--report-dir: %s cannot be written: %w", path, reason(err))
 		}
-		o, err := openOutput(a, path)
+		o, err := a.openOutput(outfile.Output{Flag: "--report-dir", Path: path, Writes: outfile.KindOf(path, file.Data)})
 		if err != nil {
-			return fmt.Errorf("--report-dir: %w", err)
+			return err
 		}
 		if err := o.write(file.Data); err != nil {
 			return err

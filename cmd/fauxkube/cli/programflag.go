@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // builtProgram is a value of --program. The image has no tag.
@@ -53,6 +54,9 @@ func registerPrograms(c *cobra.Command) (all builtPrograms, _ error) {
 	for _, p := range all {
 		if _, err := os.Stat(p.file); err != nil {
 			return nil, fmt.Errorf("--program %s: %s cannot be read: %w; `fauxkube build` makes such a file", p.image, p.file, reason(err))
+		}
+		if err := inputs.CurrentGuard().Read(p.file); err != nil {
+			return nil, err
 		}
 		if err := foreign.RegisterProgram(p.image, p.file); err != nil {
 			return nil, fmt.Errorf("--program %s: %w", p.image, err)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -18,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
 	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 func (a *app) replayCommand() *cobra.Command {
@@ -128,7 +128,7 @@ func replayFile(ctx context.Context, path string) (*session.Recording, *serve.Re
 }
 
 func readRecording(path string) (*session.Recording, error) {
-	file, err := os.Open(path)
+	file, err := inputs.Open(path)
 	if err != nil {
 		return nil, reason(err)
 	}

@@ -29,6 +29,9 @@ func (a *app) rootCommand() *cobra.Command {
 		SilenceErrors: true,
 		PersistentPreRunE: func(c *cobra.Command, _ []string) (err error) {
 			a.command = c
+			if err := a.outputs.Refusal(); err != nil {
+				return err
+			}
 			if a.programs, err = registerPrograms(c); err != nil {
 				return err
 			}

@@ -6,13 +6,10 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"sync"
 	"syscall"
 
-	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -128,70 +125,6 @@ func (a *app) isStandardOutput(path string) bool {
 	}
 	out, err := a.data.file.Stat()
 	return err == nil && os.SameFile(info, out)
-}
-
-// sameFile reports whether two names lead to one file or pipe.
-func sameFile(a, b string) bool {
-	one, err := os.Stat(a)
-	if err != nil || one.Mode()&os.ModeDevice != 0 {
-		return false
-	}
-	other, err := os.Stat(b)
-	return err == nil && os.SameFile(one, other)
-}
-
-// taken refuses to write what the command line names for something else: another output, or a file that is read.
-func taken(a *app, flag, path string) error {
-	if a.command == nil { // A test calls the verb.
-		return nil
-	}
-	// A new scenario may have its natural name, and some commands replace only files that they have written.
-	checksItsFile := flag == "--output" && rowOf(a.command).guardsOutput
-	if _, err := os.Stat(path); isYAML(path) && (flag != "--scenario" || err == nil) && !checksItsFile {
-		return fmt.Errorf("%s could be a scenario or a manifest: name a file that does not end in %s", path, filepath.Ext(path))
-	}
-	if slices.ContainsFunc(a.command.Flags().Args(), func(argument string) bool { return sameFile(path, argument) }) {
-		return fmt.Errorf("%s is read: name another file", path)
-	}
-	var problem error
-	a.command.Flags().Visit(func(f *pflag.Flag) {
-		if "--"+f.Name == flag {
-			return
-		}
-		for _, value := range values(f) {
-			if sameOutput(a, path, value) {
-				problem = fmt.Errorf("%s is given to --%s as well: name another file", path, f.Name)
-			}
-		}
-	})
-	return problem
-}
-
-// values are the texts that were given to a flag that takes text.
-func values(f *pflag.Flag) []string {
-	if several, ok := f.Value.(pflag.SliceValue); ok {
-		return several.GetSlice()
-	}
-	if f.Value.Type() == "string" || f.Value.Type() == "path" {
-		return []string{f.Value.String()}
-	}
-	return nil
-}
-
-// sameOutput also compares files that do not exist yet.
-func sameOutput(a *app, path, other string) bool {
-	if a.isStandardOutput(path) && a.isStandardOutput(other) || sameFile(path, other) {
-		return true
-	}
-	if _, err := os.Stat(path); err == nil {
-		return false
-	}
-	one, err := filepath.Abs(path)
-	if err != nil {
-		return false
-	}
-	two, err := filepath.Abs(other)
-	return err == nil && one == two
 }
 
 // printSheet prints a sheet as --quiet and --verbose say.

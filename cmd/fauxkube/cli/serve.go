@@ -107,6 +107,9 @@ func runServer(ctx context.Context, a *app, f *serveFlags, args []string) (err e
 			return err
 		}
 	}
+	if err := a.outputs.Claim(a.outputOf("--kubeconfig", f.kubeconfig)); err != nil {
+		return err
+	}
 	if err := checkUnused(ctx, f.kubeconfig); err != nil {
 		return err
 	}

@@ -77,13 +77,16 @@ func writePart(a *app, c *cobra.Command, path string) error {
 		return err
 	}
 	defer func() { file.discard() }()
-	journal := ""
+	journal := flagValue(c, "journal")
 	if file.replaces() {
-		journal = path + ".runs"
 		file.discard() // A killed shard must leave nothing in the way of its next attempt, which may have the same process ID.
 	}
-	if c.Flags().Changed("journal") {
-		journal = c.Flags().Lookup("journal").Value.String()
+	if file.replaces() && !c.Flags().Changed("journal") {
+		journal = journalOf(path)
+		err = a.claimJournal(journal)
+	}
+	if err != nil {
+		return err
 	}
 	split := batch.NewShard(line.shared, shard, journal)
 	progress := a.newProgressLine(false)

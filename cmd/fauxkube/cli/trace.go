@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/sim/trace"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // traceFormats are the renderings of a trace.
@@ -80,7 +81,7 @@ func openTrace(a *app, path string) (io.ReadCloser, error) {
 	if path == "-" {
 		return io.NopCloser(a.in), nil
 	}
-	file, err := os.Open(path)
+	file, err := inputs.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%s: no such file", path)
 	}

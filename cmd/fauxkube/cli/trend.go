@@ -15,10 +15,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/trend"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // trendFlags are the flags of report trend.
@@ -54,16 +56,9 @@ file cannot be read, or there is nothing to compare yet; 2 bad flags, or no repo
 	return c
 }
 
-// writeTrend is the verb. It reads before it creates its files, which may be in the folder.
+// writeTrend is the verb.
 func writeTrend(a *app, f *trendFlags, folder string) error {
 	d, problem := f.read(a.ctx, folder)
-	for _, r := range d.Reports {
-		for _, output := range resultFormats {
-			if path := flagValue(a.command, output.flag); path != "" && sameFile(path, filepath.Join(folder, r.File)) {
-				return fmt.Errorf("%s is one of the reports: name another file", path)
-			}
-		}
-	}
 	files, err := openResult(a)
 	if err != nil {
 		return err
@@ -118,7 +113,7 @@ func collectReports(ctx context.Context, folder string) (*trend.Collection, erro
 		case entry.IsDir() && name != "." && strings.HasPrefix(entry.Name(), "."):
 			found.Skip(name, "a hidden folder")
 			return fs.SkipDir
-		case entry.IsDir():
+		case entry.IsDir(), isOwnFile(filepath.Join(folder, name)):
 		case !strings.EqualFold(filepath.Ext(name), ".json"):
 			found.Skip(name, "its name does not end in .json")
 		default:
@@ -126,6 +121,11 @@ func collectReports(ctx context.Context, folder string) (*trend.Collection, erro
 		}
 		return nil
 	})
+}
+
+// isOwnFile reports whether a file is an output of the command. One with reports is an input all the same.
+func isOwnFile(path string) bool {
+	return inputs.CurrentGuard().IsOutput(path) && outfile.KindAt(path) != outfile.Report
 }
 
 func collectFile(found *trend.Collection, path, name string) {

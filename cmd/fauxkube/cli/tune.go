@@ -1,19 +1,16 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 
@@ -71,9 +68,6 @@ func tuneAndWrite(ctx context.Context, a *app, f *tuneFlags, args []string) erro
 	}
 	defer files.discard()
 	summary := a.newSummary()
-	if err := mayReplaceConfiguration(f.output); err != nil {
-		return files.abort(summary, err)
-	}
 	configuration, err := a.create("--output", f.output)
 	if err != nil {
 		return files.abort(summary, err)
@@ -104,17 +98,6 @@ func saveConfiguration(file *output, r *tune.Result, s *sheet.Sheet) error {
 		s.Next = append(s.Next, sheet.Fact{Text: "the configuration was written to " + file.path})
 	case file != nil:
 		s.Next = append(s.Next, sheet.Fact{Text: "nothing was written to " + file.path})
-	}
-	return nil
-}
-
-// mayReplaceConfiguration refuses a YAML file that tune has not written: it may be a manifest, or today's configuration.
-func mayReplaceConfiguration(path string) error {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 || !isYAML(path) {
-		return nil
-	}
-	if data, err := format.ReadFile(path); err != nil || !bytes.HasPrefix(data, []byte(tune.FirstLine)) {
-		return fmt.Errorf("--output: %s exists, and tune has not written it: name another file", path)
 	}
 	return nil
 }

@@ -129,7 +129,7 @@ func (t *Trace) readCSV(file string, columns []string, add func(*row)) error {
 const maxTableBytes = 256 << 20
 
 func readTable(file string) ([]byte, error) {
-	f, err := os.Open(file)
+	f, err := inputs.Open(file)
 	if err != nil {
 		return nil, err
 	}

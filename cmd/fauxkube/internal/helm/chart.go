@@ -19,6 +19,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // chart is what must be known about a chart before helm runs.
@@ -38,6 +39,8 @@ type chart struct {
 	fileBytes int64
 	// own is a hash of the files that helm renders, and others of those that a template can only read through .Files.
 	own, others hash.Hash
+	// ownPaths and otherPaths are the files in those hashes.
+	ownPaths, otherPaths []string
 	// usesFiles says that one of the former contains the word.
 	usesFiles bool
 	// usesLookup says that a template may read objects of the cluster.
@@ -80,6 +83,9 @@ func readChart(name string) (*chart, error) {
 	} else if _, missing := os.Stat(filepath.Join(name, "Chart.yaml")); missing == nil {
 		err = c.addFolder(c.path, "", nil)
 	}
+	if err == nil {
+		err = c.guardFiles()
+	}
 	if err != nil {
 		return nil, &format.Error{File: name, What: err.Error(), Cause: err}
 	}
@@ -92,6 +98,23 @@ func readChart(name string) (*chart, error) {
 	return c, nil
 }
 
+// guardFiles tells the guard of inputs what helm is going to read.
+func (c *chart) guardFiles() error {
+	paths := slices.Clone(c.ownPaths)
+	for _, name := range ownFiles { // helm would also read a new file in one of these folders.
+		paths = append(paths, filepath.Join(c.path, name))
+	}
+	if c.usesFiles {
+		paths = append(paths, c.otherPaths...)
+	}
+	for _, file := range paths {
+		if err := inputs.CurrentGuard().Read(file); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // addFolder follows symbolic links, as helm does. above are the folders that lead to this one.
 func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 	entries, err := os.ReadDir(folder)
@@ -99,7 +122,7 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 		return err
 	}
 	cache, _ := cacheFolder()
-	for _, entry := range entries {
+	for _, entry := range inputs.WithoutOutputs(folder, entries) {
 		inner := filepath.Join(folder, entry.Name())
 		info, err := os.Stat(inner)
 		switch {
@@ -127,10 +150,13 @@ func (c *chart) addFile(file, name string) error {
 	content := io.TeeReader(opened, sum)
 	switch top, _, _ := strings.Cut(name, "/"); {
 	case file == c.path:
+		c.ownPaths = append(c.ownPaths, file)
 		c.inspectArchive("", content, 0)
 	case slices.Contains(ownFiles, top):
+		c.ownPaths = append(c.ownPaths, file)
 		c.inspect(name, content, 0)
 	default:
+		c.otherPaths = append(c.otherPaths, file)
 		sum, content = c.others, io.TeeReader(opened, c.others)
 	}
 	if _, err := io.Copy(io.Discard, content); err != nil {

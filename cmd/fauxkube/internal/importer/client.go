@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 const (
@@ -83,6 +84,11 @@ func LoadContext(kubeconfig, contextName string) (*Context, error) {
 	config, err := clientcmd.NewNonInteractiveClientConfig(*file, contextName, &clientcmd.ConfigOverrides{}, rules).ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("the context %q cannot be used: %w", contextName, err)
+	}
+	for _, path := range append(rules.GetLoadingPrecedence(), config.CAFile, config.CertFile, config.KeyFile, config.BearerTokenFile) {
+		if err := inputs.CurrentGuard().Read(path); err != nil {
+			return nil, err
+		}
 	}
 	return &Context{contextName, file.Contexts[contextName].Namespace, config}, nil
 }

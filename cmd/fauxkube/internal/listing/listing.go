@@ -70,7 +70,7 @@ func (l *Files) addFolder(folder string, hidden bool) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", folder, outfile.Reason(err))
 	}
-	for _, entry := range entries {
+	for _, entry := range inputs.WithoutOutputs(folder, entries) {
 		path := filepath.Join(folder, entry.Name())
 		info, errStat := os.Stat(path)
 		switch {
@@ -99,7 +99,11 @@ func (l *Files) addFile(path string, hidden bool) error {
 	if !runnable && !IsYAML(strings.ToLower(path)) && filepath.Ext(path) != ".json" {
 		return nil
 	}
-	data, err := format.ReadFile(path)
+	read := peek
+	if runnable {
+		read = format.ReadFile
+	}
+	data, err := read(path)
 	switch {
 	case err != nil && runnable:
 		return err
@@ -113,6 +117,17 @@ func (l *Files) addFile(path string, hidden bool) error {
 		l.Scenarios = append(l.Scenarios, Explicit(path))
 	}
 	return nil
+}
+
+// peek reads a file that will not run. That does not make it an input, so an output may still replace it.
+func peek(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }()
+	data, err := format.ReadAll(path, file)
+	return format.Text(data), err
 }
 
 func leftOut(folder string) bool {

@@ -1,4 +1,3 @@
-// Package outfile writes the files that flags name, so that a reader sees a whole file or the earlier one.
 package outfile
 
 import (
@@ -8,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 )
 
 // File is what a flag such as --json writes to. A plain file appears under its name when it is whole, or not at all:
@@ -22,15 +22,44 @@ type File struct {
 	// err is the first error of a write.
 	err  error
 	done bool
+	// set and claim are nil for a stream.
+	set   *Set
+	claim *claim
 }
 
-// Open begins to write a path. On a nil File, all methods but Write and Err do nothing.
-func Open(path string) (*File, error) {
-	o := &File{path: path}
-	if err := o.open(); err != nil {
-		return nil, fmt.Errorf("%s cannot be written: %w", path, Reason(err))
+// Open claims an output and begins to write it. On a nil File, all methods but Write and Err do nothing.
+func (s *Set) Open(out Output) (*File, error) {
+	s.mutex.Lock()
+	o := &File{path: out.Path, set: s, claim: s.claim(out)}
+	refusal := o.claim.refusal
+	s.mutex.Unlock()
+	if refusal != nil {
+		return nil, refusal
+	}
+	err := o.open() // A pipe waits for its reader.
+	if err != nil {
+		return nil, fmt.Errorf("%s: %s cannot be written: %w", out.Flag, out.Path, Reason(err))
 	}
 	return o, nil
+}
+
+// WriteNew writes a file that does not exist, and the folders above it.
+func WriteNew(path string, data []byte) error {
+	var file *os.File
+	err := os.MkdirAll(filepath.Dir(path), 0o777)
+	if err == nil {
+		file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	}
+	if err == nil {
+		_, err = file.Write(data)
+		if err = errors.Join(err, file.Close()); err != nil {
+			_ = os.Remove(path) // Half a file would stand in the way of the next attempt.
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("%s cannot be written: %w", path, Reason(err))
+	}
+	return nil
 }
 
 // To returns a File that writes to a stream, and leaves it open. name is for errors.
@@ -63,20 +92,15 @@ func (o *File) replace(mode os.FileMode) error {
 		return err
 	}
 	if mode != 0 { // A file that may not be written must not be replaced either.
-		file, err := os.OpenFile(path, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		if err := file.Close(); err != nil {
+		if err := checkWritable(path); err != nil {
 			return err
 		}
 	}
-	name := fmt.Sprintf(".%s.%d", filepath.Base(path), os.Getpid())
-	o.plain, o.temporary = path, filepath.Join(filepath.Dir(path), name)
-	file, err := os.OpenFile(o.temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	o.plain, o.temporary = path, temporaryPrefix(path)+strconv.Itoa(os.Getpid())
+	file, err := o.createTemporary(0o666)
 	if err != nil && mode != 0 { // The folder is closed, its file is not.
-		o.temporary = filepath.Join(os.TempDir(), name)
-		file, err = os.OpenFile(o.temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		o.temporary = filepath.Join(os.TempDir(), filepath.Base(o.temporary))
+		file, err = o.createTemporary(PrivateMode)
 	}
 	if err != nil {
 		return err
@@ -91,22 +115,58 @@ func (o *File) replace(mode os.FileMode) error {
 	return err
 }
 
-// maxLinks is how many symbolic links may follow one another, as in Linux.
-const maxLinks = 40
-
-// linked follows symbolic links to the file, which need not exist.
-func linked(path string) (string, error) {
-	for range maxLinks {
-		target, err := os.Readlink(path)
-		if err != nil {
-			return path, nil // It is no link.
-		}
-		if !filepath.IsAbs(target) {
-			target = filepath.Join(filepath.Dir(path), target)
-		}
-		path = target
+func checkWritable(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
 	}
-	return "", errors.New("too many symbolic links")
+	return file.Close()
+}
+
+func (o *File) createTemporary(mode os.FileMode) (*os.File, error) {
+	o.set.mutex.Lock()
+	defer o.set.mutex.Unlock()
+	file, err := os.OpenFile(o.temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	if err == nil {
+		o.set.temporaries = append(o.set.temporaries, o.temporary)
+	}
+	return file, err
+}
+
+// discardIfRefused applies the rule again: since the claim, the file may have been read, or another one put in its place.
+func (o *File) discardIfRefused() error {
+	if !o.Replaces() || o.done {
+		return nil
+	}
+	o.set.mutex.Lock()
+	if !o.claim.older.isUnchanged() {
+		o.claim.inspect()
+	}
+	refusal := o.claim.refusal
+	o.set.mutex.Unlock()
+	if refusal != nil {
+		o.Discard()
+	}
+	return refusal
+}
+
+// takePlace moves the temporary file with a function. It excludes Set.Expire, which could otherwise remove the new file.
+func (o *File) takePlace(move func() error) error {
+	o.set.mutex.Lock()
+	defer o.set.mutex.Unlock()
+	err := move()
+	o.claim.written = err == nil
+	return err
+}
+
+func (o *File) rename() error { return os.Rename(o.temporary, o.plain) }
+
+// Older returns what the file held that this one replaces.
+func (o *File) Older() Kind {
+	if !o.Replaces() {
+		return Empty
+	}
+	return o.claim.held
 }
 
 // Replaces reports whether this is a plain file.
@@ -156,14 +216,17 @@ func (o *File) Commit() error {
 	if o == nil || o.done {
 		return nil
 	}
+	if err := o.discardIfRefused(); err != nil {
+		return err
+	}
 	if o.err != nil {
 		o.Discard()
 		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(o.err))
 	}
 	o.done = true
 	err := o.to.Close()
-	if err == nil && o.plain != "" && os.Rename(o.temporary, o.plain) != nil {
-		err = o.copy() // Its folder is closed, or it is mounted on its own, as a container's files may be.
+	if err == nil && o.plain != "" {
+		err = o.takePlace(o.renameOrCopy)
 	}
 	if err != nil {
 		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
@@ -188,11 +251,23 @@ func (o *File) Publish() error {
 	if !o.Replaces() {
 		return nil
 	}
+	if err := o.discardIfRefused(); err != nil {
+		return err
+	}
 	if err := o.Restrict(); err != nil {
 		return err
 	}
-	if os.Rename(o.temporary, o.plain) == nil { // Otherwise commit copies it.
+	err := o.takePlace(o.rename)
+	if err == nil { // Otherwise commit copies it.
 		o.plain, o.temporary = "", ""
+	}
+	return nil
+}
+
+func (o *File) renameOrCopy() error {
+	err := o.rename()
+	if err != nil {
+		return o.copy() // Its folder is closed, or it is mounted on its own, as a container's files may be.
 	}
 	return nil
 }
@@ -235,12 +310,15 @@ const PrivateMode = 0o600
 
 // CommitPrivate is commit. It first restricts an existing file, because commit copies into a file that it cannot replace.
 func (o *File) CommitPrivate() error {
+	if err := o.discardIfRefused(); err != nil {
+		return err
+	}
 	if o.Replaces() {
 		err := os.Chmod(o.plain, PrivateMode)
 		if errors.Is(err, os.ErrNotExist) {
 			err = nil
 		}
-		if err != nil && os.Rename(o.temporary, o.plain) != nil {
+		if err != nil && o.takePlace(o.rename) != nil {
 			return fmt.Errorf("%s can contain Secrets, but others cannot be kept from reading it: %w", o.path, Reason(err))
 		} else if err != nil { // It belonged to another user, and is replaced now.
 			o.plain, o.temporary = "", ""

@@ -49,7 +49,7 @@ func Write(path string, candidates []*scenarios.Scenario, try func([]byte) (*rep
 		}
 		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, layout.Count(len(report.Expectations), "expectation"))}
 		reports.AddNotes(written, notesOf(s, report, failed)...)
-		if err = writeNew(path, textOf(s)); err == nil {
+		if err = outfile.WriteNew(path, textOf(s)); err == nil {
 			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile))
 		}
 		return written, nil, err
@@ -59,7 +59,7 @@ func Write(path string, candidates []*scenarios.Scenario, try func([]byte) (*rep
 
 // writeSchema says what it has done, unless the same file was there.
 func writeSchema(path string) (string, error) {
-	switch err := writeNew(path, scenarios.Schema()); {
+	switch err := outfile.WriteNew(path, scenarios.Schema()); {
 	case err == nil:
 		return fmt.Sprintf("wrote %s, for editors", path), nil
 	case !errors.Is(err, fs.ErrExist):
@@ -106,7 +106,7 @@ func WriteExamples() (*sheet.Sheet, error) {
 	for i, path := range paths {
 		did := "kept"
 		if !hasContent(path, contents[i]) {
-			if did, err = "wrote", writeNew(path, contents[i]); err != nil {
+			if did, err = "wrote", outfile.WriteNew(path, contents[i]); err != nil {
 				return nil, err
 			}
 		}
@@ -126,23 +126,4 @@ func hasContent(path string, content []byte) bool {
 	}
 	data, err := os.ReadFile(path)
 	return err == nil && bytes.Equal(data, content)
-}
-
-// writeNew writes a file that does not exist, and the folders above it.
-func writeNew(path string, data []byte) error {
-	var file *os.File
-	err := os.MkdirAll(filepath.Dir(path), 0o777)
-	if err == nil {
-		file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	}
-	if err == nil {
-		_, err = file.Write(data)
-		if err = errors.Join(err, file.Close()); err != nil {
-			_ = os.Remove(path) // Half a file would stand in the way of the next attempt.
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", path, outfile.Reason(err))
-	}
-	return nil
 }

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // scriptExtensions mark a first argument as a script. Other arguments may name files that the program is going to write.
@@ -41,7 +43,7 @@ func (p Program) Hash() (string, error) {
 		if err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		file, err := os.Open(word)
+		file, err := inputs.Open(word)
 		if err != nil {
 			return "", err
 		}

@@ -61,10 +61,10 @@ func disk(path string) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return Listing(entries)
+		return Listing(inputs.WithoutOutputs(folder, entries))
 	}
 	path, isLarge := Large(path)
-	file, err := os.Open(path)
+	file, err := inputs.Open(path)
 	if err != nil {
 		return format.ReadFile(path) // It words the error.
 	}

@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -47,7 +46,7 @@ func ReadFile(file string, o Options) (*jobs.Table, error) {
 	if data, ok := inputs.Replayed(key); ok {
 		return Read(file, bytes.NewReader(data), o)
 	}
-	f, err := os.Open(file)
+	f, err := inputs.Open(file)
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be read: %w", file, errors.Unwrap(err))
 	}

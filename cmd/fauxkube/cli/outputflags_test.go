@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+)
+
+// inputPathFlags take a path that is only read. "COMMAND:NAME" is for a name that is an output elsewhere.
+const inputPathFlags = `accept allow-files baseline chart cluster columns cost-table file from instance-types kustomize operators
+	pod-template pods policy program replay report restore scheduler-manifests sort-by source stages testoverrides user-data values
+	compare:trace clock:kubeconfig import:kubeconfig compare:kubeconfig drill:kubeconfig hunt:kubeconfig run:kubeconfig test:kubeconfig`
+
+var pathPlaceholder = regexp.MustCompile(`FILE|FOLDER|PATH|MANIFEST|DIR`)
+
+func TestEveryFlagWithAPathIsAnInputOrAnOutput(t *testing.T) {
+	reads := strings.Fields(inputPathFlags)
+	for _, c := range visibleCommands(commandAt(t, "")) {
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			placeholder, _ := pflag.UnquoteUsage(f)
+			isInput := slices.Contains(reads, f.Name) || slices.Contains(reads, c.Name()+":"+f.Name)
+			isOutput := slices.ContainsFunc(outputFlagsOf(c), func(o outputFlag) bool { return o.name == f.Name })
+			if pathPlaceholder.MatchString(placeholder) && isInput == isOutput {
+				t.Errorf("%s --%s: add it either to writes in commandTable, or to inputPathFlags", c.CommandPath(), f.Name)
+			}
+		})
+	}
+}
+
+// forEachFileOutput calls try with each flag that names a file to write, and with the words of a command that gives it the path.
+func forEachFileOutput(t *testing.T, path string, try func(f outputFlag, words []string)) {
+	root := commandAt(t, "")
+	for _, row := range commandTable() {
+		c, _, err := root.Find(strings.Fields(row.path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range row.writes {
+			if c.Flag(f.name) == nil {
+				t.Errorf("%s has no flag --%s", row.path, f.name)
+			}
+		}
+		for _, f := range outputFlagsOf(c) {
+			if f.owns == nil {
+				try(f, append(strings.Fields(row.path), "--"+f.name, path))
+			}
+		}
+	}
+}
+
+func putText(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func textAt(path string) string {
+	data, _ := os.ReadFile(path)
+	return string(data)
+}
+
+// silentApp returns an app that prints nothing.
+func silentApp(t *testing.T) *app {
+	out, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = out.Close() })
+	return newApp(nil, out, out)
+}
+
+func TestNoOutputReplacesAnInput(t *testing.T) {
+	const manifest = `{"apiVersion": "v1", "kind": "ConfigMap"}`
+	path := filepath.Join(t.TempDir(), "file")
+	forEachFileOutput(t, path, func(_ outputFlag, words []string) {
+		for text, more := range map[string][]string{manifest: nil, "only read": {path}} {
+			putText(t, path, text)
+			a := silentApp(t)
+			status := a.main(slices.Concat(words, more))
+			if status != statusBadInput || a.outputs.Refusal() == nil || textAt(path) != text {
+				t.Errorf("%v %v: status %d, refusal %v, and the file has %.40q", words, more, status, a.outputs.Refusal(), textAt(path))
+			}
+		}
+	})
+}
+
+func TestNoOlderOutputOutlastsAnInterrupt(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	olderOfKind := map[string]string{
+		"build": "\x7fELF", "fit": "# The nodes that fauxkube fit has found.", "calibrate": "# Written by fauxkube calibrate.",
+	}
+	root := commandAt(t, "")
+	forEachFileOutput(t, path, func(f outputFlag, words []string) {
+		older := "## held: an earlier command\n"
+		if f.name == "output" && olderOfKind[words[0]] != "" {
+			older = olderOfKind[words[0]]
+		}
+		putText(t, path, older)
+		a := silentApp(t)
+		err := a.endOutputs(a.claimOutputs(root, words), errInterrupted, true)
+		mayStay := f.name == "journal" || f.name == "kubeconfig" || words[0] == "init" && f.name == "output"
+		if stays := textAt(path) == older; stays != mayStay || status(err) != statusInterrupted {
+			t.Errorf("%v: %v, and the older file stays: %v", words, err, stays)
+		}
+	})
+}
