@@ -49,7 +49,8 @@ func TestInterrupts(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			command := exec.Command("fauxkube", c.args...)
+			folder := t.TempDir()
+			command := exec.Command("fauxkube", append(c.args, olderResultsIn(t, folder)...)...)
 			command.Env = append(os.Environ(), plantVariable+"="+c.plant)
 			var out bytes.Buffer
 			command.Stdout = &out
@@ -88,7 +89,31 @@ func TestInterrupts(t *testing.T) {
 			if c.signals == 2 && exit.Sys().(syscall.WaitStatus).Signal() != syscall.SIGINT {
 				t.Errorf("the second signal did not end it: %v", err)
 			}
+			checkNothingIsLeftOver(t, folder)
 		})
+	}
+}
+
+const olderResult = "an older result"
+
+// olderResultsIn writes files, and returns the flags that replace them.
+func olderResultsIn(t *testing.T, folder string) (words []string) {
+	for _, flag := range []string{"json", "junit"} {
+		putText(t, filepath.Join(folder, flag), olderResult)
+		words = append(words, "--"+flag, filepath.Join(folder, flag))
+	}
+	return words
+}
+
+func checkNothingIsLeftOver(t *testing.T, folder string) {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), ".") || textAt(filepath.Join(folder, e.Name())) == olderResult {
+			t.Errorf("%s is older or temporary, and is still there", e.Name())
+		}
 	}
 }
 
