@@ -111,7 +111,7 @@ func (r *run) awaitTurn(t *sim.Task, s *step) {
 func (r *run) stepBegins(s *step) {
 	s.began, s.hasBegan = r.simulation.Now(), true
 	r.current = s
-	r.logStep("begins: "+s.operation.String(), s)
+	r.logStep(s, sim.LogEntry{Text: "begins: " + s.operation.String(), IsStart: true})
 	if s.disturbs() {
 		r.closeSegments()
 		r.stepTotals.begin(r, s.ID)
@@ -129,7 +129,7 @@ func (r *run) stepBegins(s *step) {
 
 func (r *run) stepEnds(s *step) {
 	s.ended, s.hasEnded = r.simulation.Now(), true
-	r.logStep("is done", s)
+	r.logStep(s, sim.LogEntry{Text: "is done"})
 	if s.disturbs() {
 		s.settleFrom, s.convergenceUndecided = s.ended, true
 		r.segments = append(r.segments, s)
@@ -146,10 +146,11 @@ func (r *run) stepEnds(s *step) {
 }
 
 // logStep tells the run's log of a step. Nothing that the simulation knows of has caused it.
-func (r *run) logStep(what string, s *step) {
+func (r *run) logStep(s *step, e sim.LogEntry) {
 	if log := r.simulation.Log(); log != nil {
 		r.simulation.World().Because(0)
-		log.Add(sim.LogEntry{Component: "step " + s.ID, Text: what})
+		e.Component = "step " + s.ID
+		log.Add(e)
 	}
 }
 

@@ -33,6 +33,10 @@ type LogEntry struct {
 	// "creates". Revision is the revision that the request wrote, or 0.
 	Verb, Server, Outcome string
 	Revision              int64
+	// Status is the HTTP status with which a request was answered, or 0.
+	Status int
+	// IsMessage is true if the entry says that a program sends a message to a peer, and IsStart if it says that Component begins.
+	IsMessage, IsStart bool
 	// Background is true for routine activity such as heartbeats.
 	Background bool
 }

@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,7 +48,7 @@ func (s *call) logOutcome(response *api.Response, err error) {
 		return
 	}
 	e := log.Entry(s.request.Cause)
-	e.Outcome = outcomeOf(s.request, err)
+	e.Status, e.Outcome = outcomeOf(s.request, err)
 	if apierrors.IsConflict(err) || err == nil && s.request.Subresource == "status" && e.Revision == 0 {
 		e.Background = true // It was based on an old version, and is tried again; or it changed nothing.
 	}
@@ -57,18 +58,18 @@ func (s *call) logOutcome(response *api.Response, err error) {
 	}
 }
 
-// outcomeOf is the status code that kubectl would show, or why there was none.
-func outcomeOf(r *api.Request, err error) string {
+// outcomeOf returns the status code, and a text with what kubectl would show of it or with why there was none.
+func outcomeOf(r *api.Request, err error) (code int, text string) {
 	var status *apierrors.StatusError
 	switch {
 	case err == nil && r.Verb == api.VerbCreate:
-		return "201"
+		return http.StatusCreated, "201"
 	case err == nil:
-		return "200"
+		return http.StatusOK, "200"
 	case errors.As(err, &status):
-		return fmt.Sprintf("%d %s", status.ErrStatus.Code, status.ErrStatus.Reason)
+		return int(status.ErrStatus.Code), fmt.Sprintf("%d %s", status.ErrStatus.Code, status.ErrStatus.Reason)
 	}
-	return "no answer: " + err.Error()
+	return 0, "no answer: " + err.Error()
 }
 
 func objectOf(r *api.Request) string {

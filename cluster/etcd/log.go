@@ -35,7 +35,7 @@ func (m *Member) logMessage(p *peer, message *raftpb.Message) {
 			text += ", granted"
 		}
 	}
-	log.Add(sim.LogEntry{Component: m.process.Component(), Text: text, Background: background})
+	log.Add(sim.LogEntry{Component: m.process.Component(), Text: text, IsMessage: true, Background: background})
 }
 
 // logRole writes the member's new role into the run's log.

@@ -1,6 +1,7 @@
 package runlog
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +33,7 @@ func (r *Recorder) Broke(objects []string) (lines []Line) {
 func (r *Recorder) Writes(object string, to time.Duration, most int) (lines []Line) {
 	for c := sim.Cause(r.log.Len()); c > 0 && len(lines) < most; c-- {
 		e := r.log.Entry(c)
-		if e.Object == object && r.since(e.Time) <= to && (e.Revision != 0 || strings.HasPrefix(e.Outcome, "409")) {
+		if e.Object == object && r.since(e.Time) <= to && (e.Revision != 0 || e.Status == http.StatusConflict) {
 			lines = append(lines, r.lineOf(e))
 		}
 	}
@@ -42,7 +43,7 @@ func (r *Recorder) Writes(object string, to time.Duration, most int) (lines []Li
 
 // isNews reports whether an entry says what happened to a machine or a program, or what that has noticed: no request, no message.
 func isNews(e *sim.LogEntry) bool {
-	return !e.Background && e.Verb == "" && !strings.HasPrefix(e.Text, "sends ")
+	return !e.Background && e.Verb == "" && !e.IsMessage
 }
 
 // Effects returns the first entries that a step led to, without requests: what it did to machines and programs, and what others then noticed.
@@ -60,6 +61,16 @@ func (r *Recorder) Effects(step string, most int) (lines []Line) {
 		}
 	}
 	return lines
+}
+
+// Start returns the line that says that a step begins, or false if it has not.
+func (r *Recorder) Start(step string) (Line, bool) {
+	for c := sim.Cause(1); int(c) <= r.log.Len(); c++ {
+		if e := r.log.Entry(c); e.IsStart && e.Component == "step "+step {
+			return r.lineOf(e), true
+		}
+	}
+	return Line{}, false
 }
 
 // Said returns the first entries of the programs of some machines from a moment on that are neither requests nor about objects.
@@ -82,7 +93,7 @@ type Turn struct {
 }
 
 func (r *Recorder) lineOfTurn(t *turn) Line {
-	return Line{r.since(t.at), t.object + " " + t.what, t.object}
+	return Line{At: r.since(t.at), Text: t.object + " " + t.what, Object: t.object}
 }
 
 // After lists the changes of a resource after a revision, up to a moment.

@@ -166,7 +166,8 @@ func (o *observed) Begin(status int, header http.Header) {
 	}
 	if o.entry != 0 {
 		e := g.process.Log().Entry(o.entry)
-		if e.Outcome = fmt.Sprint(status); status >= http.StatusBadRequest {
+		e.Status, e.Outcome = status, fmt.Sprint(status)
+		if status >= http.StatusBadRequest {
 			e.Outcome += " " + http.StatusText(status)
 		}
 		// The store takes a status that it cannot describe for routine, but that of a custom object is an operator's main work.
