@@ -2,7 +2,6 @@ package expressions
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -118,8 +117,33 @@ func Unready(o api.Object) *reports.Reading {
 	return r
 }
 
-// readyEndpoint matches an expression that asks only for a ready endpoint in some EndpointSlice.
-var readyEndpoint = regexp.MustCompile(`\.exists\(\w+, \w+\.endpoints\.exists\(\w+, \w+\.conditions\.ready\)\)$`)
+// asksForReadyEndpoint reports whether e is LIST.exists(s, s.endpoints.exists(e, e.conditions.ready)).
+func (p *Program) asksForReadyEndpoint(e ast.Expr) bool {
+	source := p.checked.NativeRep().SourceInfo()
+	exists := func(e ast.Expr) (list, condition ast.Expr, ok bool) {
+		macro, isMacro := source.GetMacroCall(e.ID())
+		if !isMacro || !isCall(macro, operators.Exists) || !macro.AsCall().IsMemberFunction() {
+			return nil, nil, false
+		}
+		return macro.AsCall().Target(), macro.AsCall().Args()[1], true
+	}
+	_, ofSlice, ok := exists(e)
+	if !ok {
+		return false
+	}
+	endpoints, ofEndpoint, ok := exists(ofSlice)
+	return ok && isFieldOfVariable(endpoints, "endpoints") && isFieldOfVariable(ofEndpoint, "conditions", "ready")
+}
+
+func isFieldOfVariable(e ast.Expr, path ...string) bool {
+	for _, name := range slices.Backward(path) {
+		if e.Kind() != ast.SelectKind || e.AsSelect().FieldName() != name {
+			return false
+		}
+		e = e.AsSelect().Operand()
+	}
+	return e.Kind() == ast.IdentKind
+}
 
 // readElements describes a call of all or exists by the number of elements that decide it.
 func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
@@ -147,7 +171,7 @@ func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	switch {
 	case !isAll:
 		r := c.count(thing, " met the condition")
-		if want && thing == api.EndpointSlices.Singular && readyEndpoint.MatchString(p.textOf(e)) {
+		if want && thing == api.EndpointSlices.Singular && p.asksForReadyEndpoint(e) {
 			r.Topic = reports.TopicUnready
 		}
 		return r

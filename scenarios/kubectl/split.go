@@ -8,12 +8,29 @@ import (
 
 // split breaks a line into words as a shell does: white space separates, quotes hold together.
 func split(line string) ([]string, error) {
-	var words []string
+	words, err := splitParts(line)
+	return valuesOf(words), err
+}
+
+func valuesOf(words []Part) (values []string) {
+	for _, word := range words {
+		values = append(values, word.Value)
+	}
+	return values
+}
+
+// splitParts is like split, and also says where the words are.
+func splitParts(line string) ([]Part, error) {
+	var words []Part
+	start := 0
 	var word strings.Builder
 	inWord := false
 	var quote rune
 	escaped := false
 	for i, r := range line {
+		if !inWord {
+			start = i
+		}
 		switch {
 		case escaped:
 			word.WriteRune(r)
@@ -30,7 +47,7 @@ func split(line string) ([]string, error) {
 			quote, inWord = r, true
 		case r == ' ' || r == '\t' || r == '\n':
 			if inWord {
-				words = append(words, word.String())
+				words = append(words, Part{Value: word.String(), Start: start, End: i})
 				word.Reset()
 				inWord = false
 			}
@@ -43,24 +60,24 @@ func split(line string) ([]string, error) {
 		return nil, fmt.Errorf("kubectl %s: a quote %c is not closed", line, quote)
 	}
 	if inWord {
-		words = append(words, word.String())
+		words = append(words, Part{Value: word.String(), Start: start, End: len(line)})
 	}
 	return words, nil
 }
 
 // verbFirst moves the flags that stand before the verb behind it.
 func verbFirst(words []string) []string {
-	var leading []string
-	for len(words) > 0 && strings.HasPrefix(words[0], "-") {
-		n := 1
-		if slices.Contains([]string{"-n", "--namespace", "--as", "--as-group"}, words[0]) && len(words) > 1 {
-			n = 2
+	n := leadingFlags(words)
+	return slices.Concat(words[n:], words[:n])
+}
+
+// leadingFlags counts the words before the verb.
+func leadingFlags(words []string) (n int) {
+	for n < len(words) && strings.HasPrefix(words[n], "-") {
+		if slices.Contains([]string{"-n", "--namespace", "--as", "--as-group"}, words[n]) {
+			n++
 		}
-		leading = append(leading, words[:n]...)
-		words = words[n:]
+		n++
 	}
-	if len(words) == 0 {
-		return leading
-	}
-	return append(slices.Clone(words), leading...)
+	return min(n, len(words))
 }
