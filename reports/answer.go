@@ -250,6 +250,7 @@ func (r *Report) StepTitle(id string) string {
 // NameSteps replaces the IDs of steps without a name, which are hashes, by what the steps do.
 func (r *Report) NameSteps(text string) string {
 	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
+		//wording:allow It only shows the step in place of its derived ID.
 		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
 			text = strings.ReplaceAll(text, "step "+s.ID+" begins: ", "a step begins: ") //wording:allow It only avoids saying the same twice.
 			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")

@@ -93,6 +93,7 @@ func (r *Report) eachRow(visit func(Verdict, **Problem, Finding)) {
 	}
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
+		//wording:allow The expression is only put on one line.
 		details := append([]string{e.Kind + ": " + strings.Join(strings.Fields(e.Text), " ")}, e.Sides...)
 		visit(e.Verdict, &e.Problem, Finding{
 			Source: SourceExpectation, Subject: e.ID, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title(),

@@ -211,6 +211,7 @@ func (r *Report) firedFailpoints() (rows [][]string) {
 
 // stepsAfterBoot leaves out the boot, at whose end the time of steps begins.
 func (r *Report) stepsAfterBoot() []Step {
+	//wording:allow A stored report has only this ID for its first row.
 	if len(r.Timeline) > 0 && r.Timeline[0].ID == "boot" {
 		return r.Timeline[1:]
 	}

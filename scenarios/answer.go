@@ -3,7 +3,6 @@ package scenarios
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -63,7 +62,7 @@ func (r *run) reading(s *step, row *reports.Step) (reading *reports.Reading) {
 
 func (s *step) awaitsRollOut() bool {
 	all, _ := s.operation.(commands)
-	return slices.ContainsFunc(all, func(c *kubectl.Command) bool { return strings.Contains(c.Line, "rollout status") })
+	return slices.ContainsFunc(all, func(c *kubectl.Command) bool { return kubectl.Scan(c.Line).Verb == "rollout status" })
 }
 
 // undrained counts the pods that a drain has left on its node. It returns nil unless the objects are a node and its pods.

@@ -22,7 +22,7 @@ func ContentsOf(s *Scenario) (*contents.Contents, error) {
 	for _, step := range p.steps {
 		all, _ := step.operation.(commands)
 		if i := slices.IndexFunc(all, func(c *kubectl.Command) bool { return len(c.Manifests()) > 0 }); i >= 0 {
-			c.Steps[step.Name] = contents.Step{Objects: all[i].Manifests(), Unserved: step.unserved}
+			c.Steps[step.Name] = contents.Step{Objects: all[i].Manifests(), Unserved: step.unserved, Role: p.roleOf(step.Step)}
 		}
 	}
 	if p.imported != nil {

@@ -1,21 +1,16 @@
 package scenarios
 
 import (
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
-
-// manifestFlag finds the file, folder or kustomization that a kubectl command reads.
-var manifestFlag = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(^|\s)(-f|--filename|-k|--kustomize)[ =]?([^\s"'=]+)`)
-})
 
 // longManifest is the size from which a manifest stays in its file. Such files are mostly the definitions of an operator, and a scenario
 // that contains them takes longer to encode and decode than to run.
@@ -42,7 +37,7 @@ func Embed(s *Scenario) *Scenario {
 			continue
 		}
 		line := k.Commands[0]
-		found := manifestFlag().FindAllStringSubmatchIndex(line, -1)
+		found := sourcesOf(line)
 		if len(found) != 1 {
 			continue
 		}
@@ -66,7 +61,7 @@ func WithCopies(s *Scenario, save func(text string) (path string, err error)) (*
 		}
 		k.Commands = slices.Clone(k.Commands)
 		for j, line := range k.Commands {
-			for _, at := range slices.Backward(manifestFlag().FindAllStringSubmatchIndex(line, -1)) {
+			for _, at := range slices.Backward(sourcesOf(line)) {
 				text := manifestAt(&moved, line, at)
 				if text == "" {
 					continue
@@ -83,29 +78,35 @@ func WithCopies(s *Scenario, save func(text string) (path string, err error)) (*
 	return &moved, nil
 }
 
-func isKustomize(flag string) bool { return flag == "-k" || flag == "--kustomize" }
+// sourcesOf returns the flags that name the files, folders and kustomizations of a command.
+func sourcesOf(line string) []kubectl.Part { return kubectl.Scan(line).Flags("filename", "kustomize") }
 
-// withManifest returns a command that reads a file in place of what a match of manifestFlag names.
-func withManifest(line string, at []int, path string) string {
-	if isKustomize(line[at[4]:at[5]]) {
-		return line[:at[4]] + "-f " + path + line[at[7]:]
+func isKustomize(flag kubectl.Part) bool { return flag.Name == "kustomize" }
+
+// withManifest returns a command that reads a file in place of what one of its flags names.
+func withManifest(line string, at kubectl.Part, path string) string {
+	if isKustomize(at) {
+		at.Prefix = "-f "
 	}
-	return line[:at[6]] + path + line[at[7]:]
+	return line[:at.Start] + at.Prefix + path + line[at.End:]
 }
 
-// manifestAt returns the text that a match of manifestFlag names. It is empty if that cannot be read; compiling the scenario says what is
+// manifestAt returns the text that a flag of the line names. It is empty if that cannot be read; compiling the scenario says what is
 // wrong. The scenario gets the notes about files that a folder's reading leaves out.
-func manifestAt(s *Scenario, line string, at []int) (text string) {
-	flag, path := line[at[4]:at[5]], line[at[6]:at[7]]
+func manifestAt(s *Scenario, line string, at kubectl.Part) (text string) {
+	path := at.Value
 	readFile := func(path string) ([]byte, error) { return read(s, path) }
 	if path == "-" {
 		return ""
 	}
-	if isKustomize(flag) {
+	if isKustomize(at) {
 		data, _ := kustomize.Build(readFile, path)
 		return string(data)
 	}
-	recursive := slices.ContainsFunc(strings.Fields(line), func(word string) bool { return word == "-R" || word == "--recursive" || word == "--recursive=true" })
+	recursive := false
+	for _, flag := range kubectl.Scan(line).Flags("recursive") {
+		recursive, _ = strconv.ParseBool(flag.Value) // Compiling the scenario says what is wrong.
+	}
 	files, notes, err := folders.Expand(readFile, path, recursive)
 	if err != nil {
 		return ""

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
@@ -55,13 +56,12 @@ func FromCluster(path string, o ClusterOptions) (*Scenario, error) {
 func LeftAlone(cluster *Scenario, d time.Duration) *Scenario {
 	s := *cluster
 	if d > 0 {
-		s.Spec.Steps = []format.Step{{Name: leftAloneStep, At: format.Duration(d), HasAt: true, Do: Wait("true")}}
+		const role = roles.LeftAlone
+		s.Spec.Steps = []format.Step{{Name: role.Name(), Role: role, At: format.Duration(d), HasAt: true, Do: Wait("true")}}
 		s.Spec.Timeout = format.Duration(d + DefaultTimeout)
 	}
 	return &s
 }
-
-const leftAloneStep = "left-alone"
 
 // UseCluster replaces the nodes of a scenario with the cluster of a result of FromCluster. The scenario keeps its other settings.
 func UseCluster(s, cluster *Scenario) {

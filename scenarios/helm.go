@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 )
 
 type (
@@ -109,7 +109,7 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 	for i := range own {
 		part := &own[i]
 		_, isKubectl := part.Do.(Kubectl)
-		if part.Name == "apply" {
+		if part.Role == roles.Apply {
 			part.Name = step.Name
 		} else {
 			part.Name = step.Name + ": " + part.Name
@@ -124,17 +124,6 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 		beside[i].Name, beside[i].HasAt = step.Name+": "+beside[i].Name, beside[i].Manifest == "" // The waits begin at once.
 	}
 	return own, beside, nil
-}
-
-// obsoleteIn returns a test for the objects that an upgrade or --prune deletes.
-func obsoleteIn(s *Scenario) func(api.Object) bool {
-	var lines []string
-	for _, step := range s.Spec.Steps {
-		if kubectl, ok := step.Do.(Kubectl); ok && strings.HasSuffix(step.Name, manifests.RemovalStep) {
-			lines = append(lines, kubectl.Commands...)
-		}
-	}
-	return func(o api.Object) bool { return len(lines) > 0 && slices.Contains(lines, manifests.RemovalOf(o)) }
 }
 
 // manifestCluster returns the dump that a scenario begins with, or nil.

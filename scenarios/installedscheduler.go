@@ -24,7 +24,7 @@ func SchedulerFromManifests(name string, files []string, o ManifestOptions) (*In
 	if name == scheduler.DefaultName || len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return nil, fmt.Errorf("schedulerName %q: want a DNS name other than %s, which the simulated scheduler has", name, scheduler.DefaultName)
 	}
-	in, err := manifests.Scheduler(files, manifests.Options(o), manifestRunner(nil))
+	in, err := manifests.Scheduler(files, o, manifestRunner(nil))
 	if err != nil {
 		return nil, err
 	}

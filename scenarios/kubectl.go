@@ -173,6 +173,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 // shortLine is a command line for an error. It leaves out a long list of files, which would push the cause out of a report.
 func shortLine(c *kubectl.Command) string {
 	line := strings.TrimPrefix(c.Line, "kubectl ")
+	//wording:allow It only shortens the line for display.
 	if parts := strings.Split(line, " -f "); len(parts) > 3 {
 		return parts[0] + " -f " + parts[1] + " ..."
 	}

@@ -212,7 +212,7 @@ func (r *run) observe() error {
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.history.Follow(r.cluster)
 	r.inactive = convergence.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
-	r.inactive.SetObsolete(obsoleteIn(r.plan.scenario))
+	r.inactive.SetObsolete(r.plan.obsoleteTest())
 	if r.plan.scenario.Spec.AssumeAddOns {
 		r.inactive.AssumeAddOns()
 	}

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -48,9 +48,12 @@ func (p *plan) isExpected(s *step) bool {
 
 // expectsUnsent reports whether an expectation is about the requests of a step that were not sent.
 func (p *plan) expectsUnsent(step string) bool {
-	return slices.ContainsFunc(p.expectations, func(e *expressions.Program) bool {
-		return strings.Contains(e.Text, ".unsent") && slices.ContainsFunc(e.Requests, func(c expressions.RequestsCall) bool { return c.Step == step })
-	})
+	for i, e := range p.scenario.Spec.Expect {
+		if len(p.expectations[i].Requests) > 0 && syntax.Parse(e.Always+e.Never+e.Eventually+e.Finally).ReadsUnsent(step) {
+			return true
+		}
+	}
+	return false
 }
 
 // newTrafficJudge describes the clients and disturbances of a run that has ended.

@@ -35,7 +35,7 @@ func isWorkloadManifest(m kubectl.Manifest) bool {
 func makesOwnPods(step *plannedStep) bool {
 	switch do := step.Do.(type) {
 	case Kubectl:
-		return slices.ContainsFunc(do.Commands, func(line string) bool { return strings.Contains(line, "--image") })
+		return slices.ContainsFunc(do.Commands, func(line string) bool { return len(kubectl.Scan(line).Flags("image")) > 0 })
 	case Wait, Nodes, Chaos, Etcd:
 		return false
 	}

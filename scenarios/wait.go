@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -31,7 +32,7 @@ func (w Wait) prepare(p *plan, s *plannedStep) (operation, error) {
 	if err != nil {
 		return nil, p.problem(s.Line, s.Field+".wait", err)
 	}
-	if s.ID == leftAloneStep && w == "true" {
+	if p.roleOf(s.Step) == roles.LeftAlone {
 		return idling{condition{program}}, nil
 	}
 	return condition{program}, nil

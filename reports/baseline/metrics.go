@@ -97,7 +97,8 @@ func convergence(r *reports.Report) (all []Metric) {
 			m.Value, m.atLeast = seconds, true
 		}
 		m.title = "convergence after " + titles.of(s.ID)
-		m.main = slices.Contains(disturbing, s) && s.ID != bootStep
+		isBoot := i == 0 && s.ID == bootStep //wording:allow A stored report has only this ID for its first row.
+		m.main = slices.Contains(disturbing, s) && !isBoot
 		all = append(all, m)
 	}
 	return all

@@ -75,6 +75,7 @@ func newPolicies(o Options) (Subject, error) {
 
 // withPolicy returns a copy of a scenario whose step "policy" applies other manifests.
 func withPolicy(s *scenarios.Scenario, path string, manifests []byte) (*scenarios.Scenario, error) {
+	//wording:allow Users choose the step by giving it this name.
 	i := slices.IndexFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == policyStep })
 	if i < 0 {
 		return nil, fmt.Errorf("scenario %s has no step with the name %s, which the files of --policy replace: add {name: %[2]s, kubectl: apply -f FILE}",

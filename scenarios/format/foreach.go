@@ -151,6 +151,7 @@ func stepsFor(repeated *Step, node string) []Step {
 		if own[step.Undoes] != "" {
 			step.Undoes = own[step.Undoes]
 		}
+		//wording:allow The format puts the node into the name, where users may have written its variable.
 		if name := step.Name; name != "" && !strings.Contains(name, node) {
 			step.Name = name + " " + node
 			own[name] = step.Name
@@ -277,6 +278,7 @@ func (d *decoder) choose(c *Choice, nodes []plannedNode, at *yaml.Node, field st
 		}
 		named := len(c.Names) == 0 && !plane || slices.ContainsFunc(c.Names, func(glob string) bool {
 			matches, err := path.Match(glob, n.name)
+			//wording:allow These are patterns for nodes, which share the type of commands.
 			return err == nil && matches && (!plane || strings.HasPrefix(glob, "cp-"))
 		})
 		if named && (c.Pool == "" || c.Pool == n.pool) && selector.Matches(n.labels) {

@@ -144,6 +144,7 @@ func (d *decoder) validateSteps(s *Scenario, steps []Step) {
 		if step.Name != "" && known[step.Name] {
 			d.fail(at, field+".name", "duplicate step name %q", step.Name)
 		}
+		//wording:allow This is a rule for names, and gives them no meaning.
 		if strings.ContainsAny(step.Name, "+") {
 			d.fail(at, field+".name", "%q must not contain +, which separates a name from a pause", step.Name)
 		}

@@ -40,7 +40,7 @@ func (g *Ground) alone(p *plan, n int, b Budget) *plan {
 			do := patient(step.Do.(scenarios.Kubectl), convergence) // Every operation begins with kubectl.
 			single.steps = append(single.steps, format.Step{Name: name, At: format.Duration(at), HasAt: true, Do: do})
 		case isEndOf(i.step, step.Name):
-			step.Name, step.After = name+endOf, format.After{Step: name}
+			step = undoing(step, name, 0)
 			single.steps, name = append(single.steps, step), step.Name
 		}
 	}

@@ -67,7 +67,7 @@ func (n lastFirst) Run(ctx context.Context, next func() *Trial, done func(*Trial
 		}
 		for _, t := range slices.Backward(running) {
 			r := &Result{Digest: "1", Marks: []string{"rare"}}
-			r.readFindings(failsFromSeed3(t))
+			r.readFindings(failsFromSeed3(t), checks{})
 			done(t, r)
 		}
 	}

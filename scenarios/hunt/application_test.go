@@ -73,7 +73,8 @@ func TestWhichFindingsCountAgainstAnApplication(t *testing.T) {
 		t.Fatal(err)
 	}
 	h, r := New(field(t), Options{Application: true, Accept: accepted}), &Result{}
-	r.readFindings([]reports.Finding{outage("drilled"), outage("known"), outage("new"), {Source: reports.SourcePromise, Guarantee: "endpoint-readiness"}})
+	broken := reports.Finding{Source: reports.SourcePromise, Guarantee: "endpoint-readiness"}
+	r.readFindings([]reports.Finding{outage("drilled"), outage("known"), outage("new"), broken}, checks{})
 	r.Finding.Upstream = "stale-endpoints"
 	trial := h.ground.Bare(1)
 	trial.items = []item{{kind: rollOut}}

@@ -112,14 +112,19 @@ func (t *teller) named() (all []string) {
 
 // add takes over a line that has not been told yet.
 func (t *teller) add(l runlog.Line, key bool) {
-	if !t.deeds.hasTold(l) && !slices.ContainsFunc(t.told, func(e story.Event) bool { return e.At == l.At && e.Text == l.Text }) {
+	if !t.deeds.hasTold(l) && !slices.ContainsFunc(t.told, func(e story.Event) bool { return isLine(e, l) }) {
 		t.told = append(t.told, story.Event{At: l.At, Text: l.Text, Key: key})
 	}
 }
 
+//wording:allow It only finds the copy of a line that was told already.
+func isLine(e story.Event, l runlog.Line) bool { return e.At == l.At && e.Text == l.Text }
+
 // addFault tells of a fault and of its first effects.
 func (t *teller) addFault(e *story.Event) {
-	t.told = slices.DeleteFunc(t.told, func(other story.Event) bool { return strings.HasPrefix(other.Text, "step "+e.Step+" begins") })
+	if start, ok := t.log.Start(e.Step); ok {
+		t.told = slices.DeleteFunc(t.told, func(other story.Event) bool { return isLine(other, start) })
+	}
 	t.told = append(t.told, story.Event{At: e.At, Text: "FAULT: " + e.Text, Fault: true, Key: true, Until: e.Until})
 	effects := t.log.Effects(e.Step, mostEffects)
 	if len(effects) == 0 {
@@ -130,7 +135,7 @@ func (t *teller) addFault(e *story.Event) {
 	}
 }
 
-// machinesIn lists the machines that a text names.
+// machinesIn lists the machines that the description of a fault names. It only chooses which lines of the log a story shows.
 func (t *teller) machinesIn(text string) (names []string) {
 	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,/:()", r) })
 	for _, m := range t.cluster.ControlPlane() {

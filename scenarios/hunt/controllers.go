@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -160,9 +160,6 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 	return g.findReference(ctx, report.Seed, state, watch)
 }
 
-// ofOwnReplicas matches an expression that only compares the number of a workload's working replicas.
-var ofOwnReplicas = regexp.MustCompile(`^\s*get\(['"](\w+)['"], *['"]([^'"]+)['"]\)\.status\.(?:available|ready)Replicas *[<>=!]+ *\d+\s*$`)
-
 // restartTime is how long a killed controller may take to be ready again. A kubelet's back-off takes up to five minutes.
 const restartTime = 6 * minute
 
@@ -172,9 +169,9 @@ func (g *Ground) excuseKills() {
 	s.Source, s.Spec.Expect = nil, slices.Clone(s.Spec.Expect)
 	for i := range s.Spec.Expect {
 		e := &s.Spec.Expect[i]
-		m := ofOwnReplicas.FindStringSubmatch(e.Always + e.Never)
-		if m != nil && e.OutsideFaults == nil && slices.ContainsFunc(g.workloads, func(w workload) bool {
-			return w.isController && w.resource.Kind == m[1] && api.Key(w.namespace, w.name) == m[2]
+		counted, ok := syntax.Parse(e.Always + e.Never).ComparedReplicas()
+		if ok && e.OutsideFaults == nil && slices.ContainsFunc(g.workloads, func(w workload) bool {
+			return w.isController && counted.Is(w.resource, api.Key(w.namespace, w.name))
 		}) {
 			e.OutsideFaults, g.scenario = &format.OutsideFaults{Recovery: new(format.Duration(restartTime))}, &s
 		}

@@ -52,6 +52,8 @@ type Finding struct {
 	// Object is the object concerned, and Message what was seen in this trial.
 	Object  string `json:"object,omitempty"`
 	Message string `json:"message,omitempty"`
+	// Service is the namespace and name of a Service, if the hunt's check of its addresses has failed.
+	Service string `json:"service,omitempty"`
 	// Upstream names the known bug of Kubernetes that explains it, if there is one.
 	Upstream string `json:"upstream,omitempty"`
 	// Reported is the finding as the run reported it. It is nil in journals of older releases.
@@ -69,7 +71,7 @@ type findingKey struct {
 
 func (f *Finding) key() findingKey {
 	key := findingKey{f.Class, f.Upstream, f.reported().Key()}
-	if f.Upstream != "" && checksAddresses(f.reported()) {
+	if f.Upstream != "" && f.checksAddresses() {
 		key.Subject = "" // The cause is known, and it is chance which Service is reported first.
 	}
 	return key
@@ -94,12 +96,8 @@ func (f *Finding) Same(other *Finding) bool {
 	return f.key() == other.key()
 }
 
-// findingOf classifies a finding of a report.
-func findingOf(f *reports.Finding) *Finding {
-	found := &Finding{Class: classOf(f), Object: f.Object, Message: f.Message, Reported: f}
-	found.describe()
-	return found
-}
+// findingOf classifies a finding of a run to which no hunt has added checks.
+func findingOf(f *reports.Finding) *Finding { return checks{}.findingOf(f) }
 
 func classOf(f *reports.Finding) Class {
 	switch {
@@ -112,7 +110,7 @@ func classOf(f *reports.Finding) Class {
 	case f.Source == reports.SourceController, f.Code == reports.CodeKeepsWriting, isComparative(f),
 		f.Code == reports.CodeControllerExits, f.Code == reports.CodeControllerDenied:
 		return Controller
-	case f.Source == reports.SourceExpectation, f.Source == reports.SourceStep && strings.HasSuffix(f.Object, afterFaults):
+	case f.Source == reports.SourceExpectation:
 		return Expectation
 	case f.Source == reports.SourceStep:
 		return Step

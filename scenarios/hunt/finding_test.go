@@ -22,10 +22,6 @@ func TestFindingsAreClassified(t *testing.T) {
 			reports.Finding{Source: reports.SourceStep, Object: "ready", Message: "kubectl wait pod/a-1: timed out after 30s"}, Step, "ready fails: timed out after …",
 			"step ready fails: timed out after 30s",
 		},
-		{
-			reports.Finding{Source: reports.SourceStep, Object: "addresses-of-log-in-page-in-shop", Message: "still false"}, Step,
-			"addresses-of-log-in-page-in-shop fails: its " + wrongAddresses, "service shop/log-in-page: its " + wrongAddresses,
-		},
 		{reports.Finding{Object: "pod default/web-7c-x2", Objects: []reports.Ref{{Kind: "Pod"}}, Message: `waits for claim "data-0" on node-3. More.`}, Unsettled, "pod: waits for claim … on …", `pod default/web-7c-x2: waits for claim "data-0" on node-3`},
 		{reports.Finding{Undecided: true, Source: reports.SourceExpectation, Object: "three-ready", Message: "the run ended after 30s"}, Undecided, "the run ended after …", "undecided: the run ended after 30s"},
 	} {
@@ -46,7 +42,8 @@ func TestAKnownBugIsOneFindingForAllServices(t *testing.T) {
 	for _, upstream := range []string{"", "stale-endpoints"} {
 		of := func(service string) *Finding {
 			name := addressesOf + service + inNamespace + "shop"
-			f := findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Object: name, Subject: name})
+			added := checks{services: map[string]string{name: "shop/" + service}}
+			f := added.findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Object: name, Subject: name})
 			f.Upstream = upstream
 			return f
 		}
@@ -88,7 +85,7 @@ func TestUnsettledAfterABrokenExpectation(t *testing.T) {
 		{[]reports.Finding{pod}, Unsettled},
 	} {
 		r := &Result{}
-		if r.readFindings(x.all); r.Finding == nil || r.Finding.Class != x.want || len(r.Later) > 0 {
+		if r.readFindings(x.all, checks{}); r.Finding == nil || r.Finding.Class != x.want || len(r.Later) > 0 {
 			t.Errorf("%v: %v, later %v", x.all, r.Finding, r.Later)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -309,9 +310,6 @@ func (g *Ground) findImmediate(report *reports.Report) {
 	}
 }
 
-// afterFaults is how the names of the steps end that check an expectation again.
-const afterFaults = " after the faults"
-
 // findPassing finds the expectations that are not met any more when the run has ended. The others must be met again after the last
 // fault, which may have undone them.
 func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
@@ -327,7 +325,9 @@ func (g *Ground) findPassing(ctx context.Context, run *scenarios.Execution) {
 			g.passing[e.Eventually] = true
 		case !g.ignores(e.Name):
 			name := g.unusedName(nameOf(e) + afterFaults)
-			g.atEnd = append(g.atEnd, format.Step{Name: name, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually)})
+			g.atEnd = append(g.atEnd, format.Step{
+				Name: name, Role: roles.Recheck, HasAt: true, Within: format.Duration(second), Do: scenarios.Wait(e.Eventually),
+			})
 		}
 	}
 }
@@ -348,7 +348,7 @@ func disturbs(a format.Action, row *reports.Step) (lasts time.Duration, disturbs
 		}
 		return format.MaxDuration, true
 	case scenarios.Kubectl:
-		return 0, slices.ContainsFunc(a.Commands, func(line string) bool { return strings.Contains(line, "drain ") })
+		return 0, drains(a)
 	}
 	return 0, false
 }
@@ -421,7 +421,7 @@ func (g *Ground) withoutExpectations() *Ground {
 	other, s := *g, *g.scenario
 	s.Spec.Expect, s.Source = nil, nil
 	other.scenario, other.finally, other.paused = &s, nil, nil
-	other.atEnd = slices.DeleteFunc(slices.Clone(g.atEnd), func(step format.Step) bool { return strings.HasSuffix(step.Name, afterFaults) })
+	other.atEnd = slices.DeleteFunc(slices.Clone(g.atEnd), isRecheck)
 	return &other
 }
 

@@ -224,7 +224,7 @@ func (h *Hunt) trial(which id) *Trial {
 	}
 	t := &Trial{
 		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, items: p.items, id: which,
-		Cluster: h.ground.clusterFile, cache: s.Cache,
+		Cluster: h.ground.clusterFile, Rechecks: g.rechecks(), cache: s.Cache,
 	}
 	t.plan = p
 	for _, step := range p.steps {
@@ -244,7 +244,10 @@ func (g *Ground) Bare(seed uint64) *Trial {
 	if err != nil {
 		panic(err)
 	}
-	return &Trial{Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Cluster: g.clusterFile, cache: s.Cache}
+	return &Trial{
+		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Cluster: g.clusterFile, cache: s.Cache,
+		Rechecks: g.rechecks(),
+	}
 }
 
 // WithFaults returns the scenario with the faults and operations of a seed, within a budget. keep is asked about each of them.

@@ -172,7 +172,7 @@ func TestShrinkingLeavesOutEndsOfOperations(t *testing.T) {
 	s := decoded(t, small)
 	s.Spec.Steps = append(s.Spec.Steps,
 		format.Step{Name: "a", At: format.Duration(time.Minute), HasAt: true, Do: kubectl("cordon node-1")},
-		format.Step{Name: "a" + endOf, After: format.After{Step: "a"}, Do: kubectl("uncordon node-2")},
+		undoing(format.Step{Disturbance: true, Do: kubectl("uncordon node-2")}, "a", 0),
 		format.Step{Name: "b" + endOf, Do: kubectl("uncordon node-3")},
 	)
 	for _, x := range []struct{ waiting, left []string }{{nil, []string{"a", "a-ends"}}, {[]string{"a-ends"}, []string{"a"}}} {
@@ -586,7 +586,8 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 // What could not be judged with some seeds is a note. If no seed could judge it, the hunt shows nothing.
 func TestMomentsThatNeverCame(t *testing.T) {
 	never := &Result{}
-	never.readFindings([]reports.Finding{{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Code: reports.CodeExpectationNeverCame}})
+	calm := reports.Finding{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Code: reports.CodeExpectationNeverCame}
+	never.readFindings([]reports.Finding{calm}, checks{})
 	h := New(field(t), Options{})
 	if h.Done(h.Next(), never); h.Failed() || h.Idle() == nil {
 		t.Errorf("after one run: failed: %t, idle: %v", h.Failed(), h.Idle())

@@ -3,8 +3,9 @@ package hunt
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 )
 
 // effect is what a fault or an operation does to a workload.
@@ -95,13 +96,14 @@ func (g *Ground) likelyKinds() []likelyKind {
 
 // targets returns the workloads to aim at. Those that expectations name come first, and then those with few replicas but more than one.
 func (g *Ground) targets() []workload {
-	var expected strings.Builder
+	var expected []syntax.Expression
 	for i := range g.scenario.Spec.Expect {
 		e := &g.scenario.Spec.Expect[i]
-		expected.WriteString(e.Always + e.Never + e.Finally)
+		expected = append(expected, syntax.Parse(e.Always+e.Never+e.Finally))
 	}
+	isMentioned := syntax.Mentions(expected...)
 	order := func(w workload) (n int) {
-		if !strings.Contains(expected.String(), w.name) {
+		if !isMentioned(w.name) {
 			n += 2
 		}
 		if w.replicas < 2 {

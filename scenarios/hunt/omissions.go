@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 )
 
 // checkOmissions refuses names in spec.hunt that stand for nothing.
@@ -148,7 +149,7 @@ func neverDrawn() []reports.Note {
 
 // judgesAvailability reports whether an expectation says something about the time of the faults.
 func (g *Ground) judgesAvailability(e format.Expectation) bool {
-	return (e.Always+e.Never != "" || strings.Contains(e.Finally, "requests(")) && !g.ignores(e.Name) && e.OutsideFaults == nil
+	return (e.Always+e.Never != "" || syntax.Parse(e.Finally).ReadsRequests()) && !g.ignores(e.Name) && e.OutsideFaults == nil
 }
 
 // whyAvailabilityIsUnchecked returns the end of a sentence for a scenario in which no expectation judges availability.

@@ -117,7 +117,18 @@ func registerAgain(o *drawnOperation) []format.Step {
 // endOf is how the names of steps end that undo an operation. If that takes several steps, each adds it to the name of the one before.
 const endOf = "-ends"
 
-// isEndOf reports whether a step is one of those that undo an operation.
+// undoing returns a step as the one that undoes an earlier step, after a pause.
+func undoing(step format.Step, earlier string, pause time.Duration) format.Step {
+	step.Name, step.Undoes = earlier+endOf, earlier
+	step.After = format.After{Step: earlier, Pause: format.Duration(pause)}
+	return step
+}
+
+// endsOperation reports whether a step undoes an operation that a hunt has added.
+func endsOperation(step *format.Step) bool { return step.Disturbance && step.Undoes != "" }
+
+// isEndOf reports whether a name is one of those that undoing gives to the steps of an operation. unusedName makes sure that no step
+// of the scenario has such a name.
 func isEndOf(operation, step string) bool {
 	rest, found := strings.CutPrefix(step, operation+endOf)
 	return found && strings.ReplaceAll(rest, endOf, "") == ""
@@ -132,11 +143,11 @@ func (o *operation) steps(d *drawnOperation, name string, at, lasts time.Duratio
 	}
 	if o.end != nil {
 		// The end must take place, however long the control plane is away: nothing else would undo the operation.
-		steps = append(steps, format.Step{Name: name + endOf, After: format.After{Step: name, Pause: format.Duration(lasts)}, Do: kubectl(o.end(d))})
+		steps = append(steps, undoing(format.Step{Do: kubectl(o.end(d))}, name, lasts))
 	}
 	if o.restores != nil {
 		for _, step := range o.restores(d) {
-			step.Name, step.After = name+endOf, format.After{Step: name, Pause: format.Duration(lasts)}
+			step = undoing(step, name, lasts)
 			steps, name, lasts = append(steps, step), step.Name, 0
 		}
 	}

@@ -52,7 +52,8 @@ func parseKey(key string) (i id, ok bool) {
 	return i, i.key() == key
 }
 
-// addedStep matches the names that plan.add gives, with the kind, and with the suffix of an item's later steps.
+// addedStep matches the names that plan.add gives, with the kind, and with the suffix of an item's later steps. Stored results have
+// nothing else about their plans.
 var addedStep = regexp.MustCompile(`^(?:hunt-)*(.+)-\d+((?:` + endOf + `|` + thenOf + `)*)$`)
 
 // itemsByName has an item of each kind of fault and operation, by the kind as it is written in the names of steps.

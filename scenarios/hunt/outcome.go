@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/scenarios"
 )
 
 // Outcome is the result of Run.
@@ -142,11 +143,14 @@ func (o *Outcome) String() string {
 	return text
 }
 
-func (o *Outcome) addSurveyFindings() {
+func (o *Outcome) addSurveyFindings(s *scenarios.Scenario) {
+	added := checksIn(s, nil) // It may be the file of a finding.
 	for _, f := range o.Survey.Findings() {
 		o.Findings = append(o.Findings, &Found{
-			Tallied: reports.Tallied{Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}, Whose: findingOf(&f).whose(false)},
-			Title:   "without any fault: " + f.String(),
+			Tallied: reports.Tallied{
+				Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}, Whose: added.findingOf(&f).whose(false),
+			},
+			Title: "without any fault: " + f.String(),
 		})
 	}
 }

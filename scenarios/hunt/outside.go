@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 )
 
 // This file is about expectations with outsideFaults. Most faults are drawn close to the scenario's steps, and with their recovery time they
@@ -36,11 +36,7 @@ const (
 func markDisturbances(added []format.Step) []format.Step {
 	added = slices.Clone(added)
 	for i := range added {
-		s := &added[i]
-		s.Disturbance = true
-		if s.After.Step != "" && s.Name == s.After.Step+endOf {
-			s.Undoes = s.After.Step
-		}
+		added[i].Disturbance = true
 	}
 	return added
 }
@@ -68,6 +64,7 @@ func longestRecovery(spec *format.Spec) (longest time.Duration, found bool) {
 // outsideFaults, or if the pause alone makes the scenario fail.
 func surveyPaused(ctx context.Context, s *scenarios.Scenario, seed uint64) *Ground {
 	longest, found := longestRecovery(&s.Spec)
+	//wording:allow A scenario that has this name already cannot get another step with it.
 	if !found || len(s.Spec.Steps) == 0 || slices.ContainsFunc(s.Spec.Steps, func(s format.Step) bool { return s.Name == pauseStep }) {
 		return nil
 	}
@@ -162,7 +159,7 @@ func (h *Hunt) judgedNotes() (notes []reports.Note) {
 		n.Message = fmt.Sprintf("not checked in any run, because faults and their recovery left too little: %q", e.ID)
 		if j := h.judged[e.ID]; j.trials > 0 {
 			of := "time"
-			if strings.Contains(e.Always+e.Never+e.Finally, "requests(") {
+			if syntax.Parse(e.Always + e.Never + e.Finally).ReadsRequests() {
 				of = "requests"
 			}
 			n.Code = codeJudgedInPart

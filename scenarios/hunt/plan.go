@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -398,21 +397,4 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	}
 	s.Source = nil
 	return &s, nil
-}
-
-var timeoutFlag = regexp.MustCompile(`--timeout[= ](\S+)`)
-
-// patient returns kubectl commands with more time.
-func patient(k scenarios.Kubectl, more time.Duration) scenarios.Kubectl {
-	k.Commands = slices.Clone(k.Commands)
-	for i, line := range k.Commands {
-		k.Commands[i] = timeoutFlag.ReplaceAllStringFunc(line, func(flag string) string {
-			timeout, err := time.ParseDuration(timeoutFlag.FindStringSubmatch(flag)[1])
-			if err != nil || timeout <= 0 { // No timeout at all.
-				return flag
-			}
-			return "--timeout=" + (timeout + more).String()
-		})
-	}
-	return k
 }

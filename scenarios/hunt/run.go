@@ -106,7 +106,7 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 		return nil, err
 	}
 	if o.Survey, o.Notes = report, report.AllNotes(); !report.Held() {
-		o.addSurveyFindings()
+		o.addSurveyFindings(s)
 		if o.options.Split.OfOtherBuild() && o.options.Split.Has(batchName(s)) { // It held there, and the parts may have findings.
 			return ground, nil
 		}

@@ -23,7 +23,7 @@ type scripted func(*Trial) []reports.Finding
 func (s scripted) Run(ctx context.Context, next func() *Trial, done func(*Trial, *Result)) error {
 	for t := next(); t != nil && ctx.Err() == nil; t = next() {
 		r := &Result{Digest: "1"}
-		r.readFindings(s(t))
+		r.readFindings(s(t), checks{})
 		done(t, r)
 	}
 	return context.Cause(ctx)
@@ -131,7 +131,7 @@ func TestNotesOfTheRunWithoutFaultsAreKept(t *testing.T) {
 func TestPausesOfChecksAreSummedUp(t *testing.T) {
 	h := New(field(t), Options{})
 	paused := &Result{Simulated: 100}
-	paused.read(&reports.Report{Checks: []reports.CheckCoverage{{Guarantee: "pod-gc-node", JudgedShare: .5}}}, nil, nil)
+	paused.read(&reports.Report{Checks: []reports.CheckCoverage{{Guarantee: "pod-gc-node", JudgedShare: .5}}}, nil)
 	h.Done(h.Next(), paused)
 	h.Done(h.Next(), &Result{Simulated: 300})
 	if notes := h.pauseNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "pod-gc-node 87.5 %") {

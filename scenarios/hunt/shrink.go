@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -382,8 +381,7 @@ func (s *shrinker) dropWaiting() error {
 func dropSteps(spec *format.Spec, from, to int) {
 	all := spec.Steps
 	leaveOut(spec, func(i int, step *format.Step) bool {
-		operation, ends := strings.CutSuffix(step.Name, endOf)
-		ends = ends && slices.ContainsFunc(all, func(s format.Step) bool { return s.Name == operation })
+		ends := endsOperation(step) && slices.ContainsFunc(all, func(s format.Step) bool { return s.Name == step.Undoes })
 		return i >= from && i < to && !ends
 	})
 }
@@ -393,8 +391,7 @@ func leaveOut(spec *format.Spec, chosen func(i int, step *format.Step) bool) {
 	gone := map[string]bool{}
 	var kept []format.Step
 	for i, step := range spec.Steps {
-		operation, ends := strings.CutSuffix(step.Name, endOf)
-		if chosen(i, &step) || gone[step.After.Step] && step.After.Step != "" || ends && gone[operation] {
+		if chosen(i, &step) || gone[step.After.Step] && step.After.Step != "" || endsOperation(&step) && gone[step.Undoes] {
 			gone[step.Name] = step.Name != ""
 			continue
 		}

@@ -84,7 +84,8 @@ func (r *remover) in(n *yaml.Node) {
 			i += width
 			continue
 		}
-		isEntry := n.Kind == yaml.SequenceNode && !strings.HasSuffix(fieldOf(n.Content[i], "name"), endOf) || n.Kind == yaml.MappingNode && !slices.Contains(needed, n.Content[i].Value)
+		isEnd := fieldOf(n.Content[i], "disturbance") == "true" && fieldOf(n.Content[i], "undoes") != "" // See endsOperation.
+		isEntry := n.Kind == yaml.SequenceNode && !isEnd || n.Kind == yaml.MappingNode && !slices.Contains(needed, n.Content[i].Value)
 		if isEntry && r.takes() {
 			n.Content = slices.Delete(n.Content, i, i+width)
 			continue

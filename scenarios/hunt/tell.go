@@ -294,7 +294,7 @@ func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration
 	}
 	for i := range report.Timeline {
 		row := &report.Timeline[i]
-		if row.Started == nil || row.ID == "boot" || seconds(*row.Started) > until {
+		if i == 0 || row.Started == nil || seconds(*row.Started) > until { // The first row is the boot.
 			continue
 		}
 		e := story.Event{At: seconds(*row.Started), Text: row.What, Step: row.ID}

@@ -21,7 +21,7 @@ func (f *Finding) describe() {
 		f.What = f.Object
 	case f.Class == Outage:
 		f.What = string(f.Reported.Code) + " " + path.Base(f.Object)
-	case checksAddresses(f.Reported):
+	case f.checksAddresses():
 		f.Message = "its " + wrongAddresses
 		f.What = f.Object + failsBecause + f.Message
 	case f.Class == Step:
@@ -46,10 +46,10 @@ func (f *Finding) String() string {
 	case Expectation:
 		return "not met: " + f.What
 	case Step:
-		name, _, _ := strings.Cut(f.What, failsBecause)
-		if f.Reported != nil && checksAddresses(f.Reported) { // The step is the hunt's, and means nothing to a user.
-			return "service " + serviceOf(name) + ": its " + wrongAddresses
+		if f.checksAddresses() { // The step is the hunt's, and means nothing to a user.
+			return "service " + f.service() + ": its " + wrongAddresses
 		}
+		name, _, _ := strings.Cut(f.What, failsBecause)
 		return "step " + f.exactly(name+failsBecause)
 	case Undecided:
 		return "undecided: " + f.exactly("")
@@ -65,15 +65,6 @@ func (f *Finding) String() string {
 
 // wrongAddresses is what the check of a Service's addresses finds.
 const wrongAddresses = "EndpointSlices don't list each ready pod exactly once"
-
-// serviceOf returns the namespace and the name of the Service whose addresses a step checks.
-func serviceOf(step string) string {
-	name := strings.TrimPrefix(step, addressesOf)
-	if i := strings.LastIndex(name, inNamespace); i >= 0 {
-		return name[i+len(inNamespace):] + "/" + name[:i]
-	}
-	return name
-}
 
 // failsBecause is between a step and the reason why it fails.
 const failsBecause = " fails: "

@@ -38,6 +38,9 @@ type Trial struct {
 	// Only, if not empty, are the classes among which Result.Finding is chosen.
 	Only []Class `json:"only,omitempty"`
 
+	// Rechecks are the names of the steps that the hunt has added to check an expectation again after the faults. If it is nil, as
+	// for the file of a finding, they are the waits whose names end in "after the faults".
+	Rechecks []string `json:"rechecks,omitzero"`
 	// Controllers says that a registered controller runs, so that two runs of the trial may differ.
 	Controllers bool `json:"controllers,omitempty"`
 	// EndState, if not nil, has the end state compared. Otherwise, uncompared may say why not.
@@ -195,7 +198,10 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 			return err
 		}
 	}
-	result.read(report, compared.findings, t.Only)
+	if len(compared.findings) > 0 {
+		result.readFindings(compared.findings, checksIn(s, t.Rechecks))
+	}
+	result.read(report, t.Only)
 	result.Uncompared, result.Vanished = compared.uncompared, append(result.Vanished, compared.warnings...)
 	t.record(run, result)
 	result.Judged = judgedShares(s, report)
@@ -221,11 +227,10 @@ func (t *Trial) finish(ctx context.Context, run *scenarios.Execution) (*reports.
 	return run.Report(), nil
 }
 
-// read takes from a report what a hunt needs.
-func (r *Result) read(report *reports.Report, findings []reports.Finding, only []Class) {
+// read takes from a report what a hunt needs besides the findings, and leaves out those of other classes.
+func (r *Result) read(report *reports.Report, only []Class) {
 	r.Digest, r.Paused, r.Vanished = report.Digest, pausedChecks(report), vanishedNotes(report)
 	r.Excused = excusedWorkloads(report)
-	r.readFindings(findings)
 	if len(only) > 0 {
 		r.Finding, r.Later = r.first(only), nil
 	}
@@ -255,7 +260,7 @@ func (r *Result) read(report *reports.Report, findings []reports.Finding, only [
 
 // readFindings keeps the first finding of each class. A run ends with the first expectation that fails: what was not settled at that moment
 // had no time to be, perhaps because a fault went on.
-func (r *Result) readFindings(all []reports.Finding) {
+func (r *Result) readFindings(all []reports.Finding, added checks) {
 	endedEarly := slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceExpectation && !f.Undecided })
 	seen := map[Class]bool{}
 	var outages []reports.Finding // They come last, so that they hide nothing.
@@ -267,7 +272,7 @@ func (r *Result) readFindings(all []reports.Finding) {
 	})
 	all = append(all, outages...)
 	for i := range all {
-		f := findingOf(&all[i])
+		f := added.findingOf(&all[i])
 		switch {
 		case all[i].Code == reports.CodeExpectationNeverJudged:
 			continue

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 )
@@ -13,19 +12,18 @@ type upstreamBug struct {
 	name string
 	// mark is the rare state in which it strikes, and isSymptom recognizes the findings that follow.
 	mark      string
-	isSymptom func(*reports.Finding) bool
+	isSymptom func(*Finding) bool
 }
 
 var upstreamBugs = []upstreamBug{
 	{
 		"stale-endpoints", "endpoint slices: a Service waits for over a minute because the informer was behind",
-		func(f *reports.Finding) bool {
-			return f.Guarantee == "endpoint-readiness" || strings.HasPrefix(f.Object, addressesOf) // The name of a step or an expectation.
-		},
+		func(f *Finding) bool { return f.reported().Guarantee == "endpoint-readiness" || f.Service != "" },
 	},
 	{
 		"leaked-replicaset", "garbage collector: an update hides that an owner was deleted",
-		func(f *reports.Finding) bool {
+		func(found *Finding) bool {
+			f := found.reported()
 			return f.Guarantee == "gc-dependents" || f.Code == reports.CodeOrphaned && f.Reason == "OwnerGone"
 		},
 	},
@@ -34,7 +32,7 @@ var upstreamBugs = []upstreamBug{
 // upstreamBugOf names the bug of Kubernetes that explains a finding in a run with some marks, or returns "".
 func upstreamBugOf(f *Finding, marks []string) string {
 	for _, b := range upstreamBugs {
-		if slices.Contains(marks, b.mark) && b.isSymptom(f.reported()) {
+		if slices.Contains(marks, b.mark) && b.isSymptom(f) {
 			return b.name
 		}
 	}

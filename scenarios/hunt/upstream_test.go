@@ -19,7 +19,10 @@ func TestUpstreamBugsAreRecognized(t *testing.T) {
 		}
 		g, spec := field(t), &s.Spec
 		g.scenario, s.Source, spec.Expect = s, nil, nil
-		spec.Steps[len(spec.Steps)-1] = format.Step{Name: addressesOf + "web", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second), Do: scenarios.Wait("false")}
+		spec.Steps[len(spec.Steps)-1] = format.Step{
+			Name: "addresses", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second),
+			Do: scenarios.Wait(addressCheck("default/missing")),
+		}
 		trial := &Trial{Seed: 1, Scenario: string(format.Encode(s))}
 		r := trial.Run(t.Context())
 		if r.Finding == nil || r.Finding.Upstream != b.name || upstreamBugOf(r.Finding, nil) != "" {

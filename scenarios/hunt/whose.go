@@ -21,7 +21,7 @@ func (f *Finding) whose(planted bool) reports.Whose {
 		return reports.OfKubernetesKnown
 	case planted && f.Class != Outage:
 		return reports.OfKubernetesPlanted
-	case f.Class == Promise, checksAddresses(f.reported()), f.reported().Code == reports.CodeOrphaned:
+	case f.Class == Promise, f.checksAddresses(), f.reported().Code == reports.CodeOrphaned:
 		return reports.OfKubernetesGuarantee
 	case f.Class.isBug():
 		return reports.OfSimulator

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // Steps returns what clients have changed as steps of a scenario: a kubectl command for each request that writes, at its time. The notes
@@ -49,7 +50,7 @@ func (s *Session) Steps(operations []Operation) (steps []format.Step, notes []st
 		if flags := actingUser(r.User); flags != nil {
 			line += " " + layout.Command(flags...)
 		}
-		if verb, _, _ := strings.Cut(line, " "); applies && slices.Contains([]string{"apply", "create", "replace", "patch"}, verb) {
+		if applies && slices.Contains([]string{"apply", "create", "replace", "patch"}, kubectl.Scan(line).Verb) {
 			line += " --field-manager=" + layout.Command(r.FieldManager)
 		}
 		if r.Namespace != "" {

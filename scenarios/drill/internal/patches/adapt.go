@@ -14,9 +14,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// adoptStep is the step of a scenario of manifests that applies objects as the imported cluster has them.
-const adoptStep = "adopt"
-
 // targets are the objects of a scenario that can be patched.
 type targets struct {
 	*contents.Contents
@@ -38,7 +35,7 @@ func targetsOf(s *scenarios.Scenario) (*targets, error) {
 		return nil, err
 	}
 	t := &targets{c, index{}, index{}, s.WithoutNamespace, newest, newest}
-	for i := range s.Spec.Steps { // Manifests come after adoptStep, and replace its objects.
+	for i := range s.Spec.Steps { // Manifests come after the step with the role Adopt, and replace its objects.
 		for _, m := range c.Steps[s.Spec.Steps[i].Name].Objects {
 			t.applied.add(m.Object())
 		}

@@ -15,6 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -79,10 +81,10 @@ func expectations(expect []format.Expectation, all []Patch) []format.Expectation
 		if p.action != removes {
 			continue
 		}
-		object := fmt.Sprintf("('%s', '%s')", p.Target.Kind, api.KeyOf(p.original))
-		expect = slices.DeleteFunc(expect, func(e format.Expectation) bool { return strings.HasPrefix(e.Eventually, "ready(get"+object) })
+		r, key := api.ResourceOf(p.original), api.KeyOf(p.original)
+		expect = slices.DeleteFunc(expect, func(e format.Expectation) bool { return syntax.Parse(e.Eventually).RequiresReady(r, key) })
 		for i := range expect {
-			expect[i].Eventually = strings.ReplaceAll(expect[i].Eventually, "exists"+object, "true")
+			expect[i].Eventually = syntax.Parse(expect[i].Eventually).WithoutExists(r, key)
 		}
 	}
 	return expect
@@ -96,7 +98,7 @@ func (t *targets) patchStep(step *format.Step, all []Patch) (err error) {
 		isTarget := func(m kubectl.Manifest) bool {
 			return m.Object().GetName() == p.Target.Name && refs.Of(m.Object()) == p.Target
 		}
-		if step.Name == adoptStep && p.action != removes || !slices.ContainsFunc(objects, isTarget) {
+		if read.Role == roles.Adopt && p.action != removes || !slices.ContainsFunc(objects, isTarget) {
 			continue
 		}
 		changed = true

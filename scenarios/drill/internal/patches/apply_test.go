@@ -141,3 +141,13 @@ func TestATwinBeginsWithItsPatches(t *testing.T) {
 		}
 	}
 }
+
+func TestAUsersStepCalledAdoptIsPatched(t *testing.T) {
+	app := web("", containers)
+	s := scenarioOf(app, scenarios.ManifestOptions{Inline: true})
+	s.Spec.Expect, s.Spec.Steps = nil, []format.Step{{Name: "adopt", Do: s.Spec.Steps[0].Do, Manifest: app}}
+	patched := must(Apply(s, sleep5(must(targetsOf(s)).applied.get(refs.To(api.Deployments, "default/web")))))
+	if text := patched.Spec.Steps[0].Manifest; !strings.Contains(text, "preStop") {
+		t.Errorf("the step applies %s", text)
+	}
+}

@@ -2,6 +2,7 @@
 package contents
 
 import (
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -22,4 +23,6 @@ type Step struct {
 	Objects []kubectl.Manifest
 	// Unserved are the documents that it leaves out because their kind is not served.
 	Unserved []map[string]any
+	// Role is also set for a generated step that was written to a file and read again.
+	Role roles.Role
 }

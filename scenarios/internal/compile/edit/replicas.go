@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // Replicas sets the replicas with which one workload is created or applied.
@@ -49,11 +51,6 @@ func (r *Replicas) means(name string) bool {
 	return r.name == "" || r.name == name
 }
 
-var (
-	createDeployment = regexp.MustCompile(`\bcreate\s+(?:deployment|deploy)\s+([a-z0-9][-a-z0-9.]*)`)
-	replicasFlag     = regexp.MustCompile(`\s(--replicas|-r)(=|\s+)\d+`)
-)
-
 // Steps changes the manifests and the commands of the steps of a spec or a repetition.
 func (r *Replicas) Steps(spec *yaml.Node) {
 	for _, step := range elements(spec, "steps") {
@@ -67,11 +64,22 @@ func (r *Replicas) Steps(spec *yaml.Node) {
 			continue
 		}
 		for _, line := range append(elements(step, "kubectl"), field(step, "kubectl")) {
-			if m := createDeployment.FindStringSubmatch(line.Value); m != nil && r.means(m[1]) {
-				line.Value = strings.Replace(replicasFlag.ReplaceAllString(line.Value, ""), m[0], m[0]+" --replicas="+r.count, 1)
-			}
+			line.Value = r.command(line.Value)
 		}
 	}
+}
+
+// command returns a line of kubectl with the change, if it creates the workload.
+func (r *Replicas) command(line string) string {
+	c := kubectl.Scan(line)
+	if c.Verb != "create" || len(c.Args) < 2 || api.ForName(c.Args[0].Value) != api.Deployments || !r.means(c.Args[1].Value) {
+		return line
+	}
+	for _, flag := range slices.Backward(c.Flags("replicas")) {
+		line = line[:max(flag.Start-len(" "), 0)] + line[flag.End:]
+	}
+	end := kubectl.Scan(line).Args[1].End
+	return line[:end] + " --replicas=" + r.count + line[end:]
 }
 
 // File returns manifests or a kustomization with the change. It returns data itself if that lacks the workload, or is not YAML.

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -27,10 +28,10 @@ type installer struct {
 	err   error
 }
 
-// install adds the steps that create the objects. The one for most of them is called "apply".
+// install adds the steps that create the objects. The one for most of them has the role Apply.
 func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	if run.namedChart != nil {
-		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.namedChart})
+		s.Spec.Steps = append(s.Spec.Steps, stepFor(roles.Apply, run.namedChart))
 		return nil
 	}
 	s.WithoutNamespace = map[reports.Ref]bool{}
@@ -49,7 +50,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 		if o.Recursive {
 			line += " -R"
 		}
-		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "apply", Do: run.Kubectl(line)})
+		s.Spec.Steps = append(s.Spec.Steps, stepFor(roles.Apply, run.Kubectl(line)))
 		return nil
 	}
 	if o.Inline {
@@ -68,7 +69,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	if o.Chart == "" {
 		objects = plain
 	} else {
-		i.add("manifests", plain, lines...)
+		i.addFor(roles.BeforeChart, plain, lines...)
 		i.runHooks(in.chart.preEvent(), in.chart.before)
 		if large, others := splitLarge(objects); i.release != nil && i.release.imported && len(others) > 0 {
 			i.add("large objects", large, applyForced)
@@ -79,7 +80,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	if len(objects) == 0 { // There are only definitions.
 		objects, lines = append(definitions, ofChart...), []string{"apply -f - --server-side"}
 	}
-	i.add("apply", objects, lines...)
+	i.addFor(roles.Apply, objects, lines...)
 	i.addSkipped(in.skipped, o)
 	i.remove("", in.removed)
 	i.runHooks(in.chart.postEvent(), in.chart.after)
@@ -89,12 +90,29 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 // retryApplying makes the steps that apply the user's objects try again for a time.
 func retryApplying(s *format.Scenario, within time.Duration) {
 	for i := range s.Spec.Steps {
-		if step := &s.Spec.Steps[i]; step.Name == "apply" || step.Name == "manifests" {
+		if step := &s.Spec.Steps[i]; step.Role == roles.Apply || step.Role == roles.BeforeChart {
 			step.Retry, step.Within = true, format.Duration(within)
 			s.Spec.Timeout += step.Within
 		}
 	}
 	s.Source = append(s.Source, "\n# retry"...)
+}
+
+func stepFor(role roles.Role, do format.Action) format.Step {
+	return format.Step{Name: role.Name(), Role: role, Do: do}
+}
+
+// indexOf returns the index of the first step with a role, or -1.
+func indexOf(steps []format.Step, role roles.Role) int {
+	return slices.IndexFunc(steps, func(step format.Step) bool { return step.Role == role })
+}
+
+// addFor is like add, for the step with a role.
+func (i *installer) addFor(role roles.Role, objects []kubectl.Manifest, lines ...string) {
+	i.add(role.Name(), objects, lines...)
+	if steps := i.scenario.Spec.Steps; len(objects) > 0 {
+		steps[len(steps)-1].Role = role
+	}
 }
 
 // add adds a step whose commands read the objects, unless there are none.
@@ -129,7 +147,7 @@ func (i *installer) define(definitions []kubectl.Manifest) {
 	if i.run.Cluster != nil || i.run.mayHaveDefinitions { // It may have some of them.
 		create = applyForced
 	}
-	i.add("definitions", distinct, create, "wait --for=condition=Established crd --all --timeout=60s")
+	i.addFor(roles.Definitions, distinct, create, "wait --for=condition=Established crd --all --timeout=60s")
 }
 
 // addSkipped puts the objects that were left out into the last step, so that the run skips and reports them. Inline scenarios are

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -23,38 +24,64 @@ import (
 // for a moment after each back-off.
 const readyStable = 30 * time.Second
 
-// Options has the fields of scenarios.ManifestOptions, which documents them.
+// Options say on what manifests are tried. Users know the type as scenarios.ManifestOptions.
 type Options struct {
-	Nodes                int
-	Kubernetes           string
-	SkipUnknownKinds     bool
-	AcceptInactive       []string
-	AcceptUnready        []string
-	Namespace            string
-	CreateNamespaces     bool
+	// Nodes is how many nodes the cluster has; 3 where it is 0.
+	Nodes int
+	// Kubernetes is the value of spec.kubernetes.
+	Kubernetes string
+	// SkipUnknownKinds leaves out objects whose kind is not served.
+	SkipUnknownKinds bool
+	// AcceptInactive lists kinds whose objects are accepted although no component handles them.
+	AcceptInactive []string
+	// AcceptUnready names objects that need not become ready: see format.Spec.
+	AcceptUnready []string
+	// Namespace is that of objects that name none; objects that name another one are refused, except those of a chart.
+	// With Kustomizations or Chart, the namespace is assumed to exist.
+	Namespace string
+	// CreateNamespaces creates the namespaces that objects are in and no manifest before them creates.
+	CreateNamespaces bool
+	// ExternalControlPlane leaves the control plane's hosts out of the nodes.
 	ExternalControlPlane bool
-	Within               time.Duration
-	Inline               bool
-	Read                 func(path string) ([]byte, error)
-	Stdin                []byte
-	Recursive            bool
-	GitOps               *gitops.Options
-	Kustomizations       []string
-	Chart                string
-	RenderChart          func(apiVersions []string) ([]byte, error)
-	Helm                 ChartRenderer
-	Values               []string
-	Release              string
-	Prune                string
-	Cluster              *format.Scenario
-	Retry                bool
-	Programs             []string
+	// Within is how long it may take until everything is ready. If it is 0, the run waits for 10 minutes, and then while something
+	// makes progress or is due, for at most 6 hours. An encoded scenario keeps only the 10 minutes.
+	Within time.Duration
+	// Inline puts the objects into the scenario, which then needs no other file.
+	Inline bool
+	// Read reads a file; nil reads it from disk.
+	Read func(path string) ([]byte, error)
+	// Stdin is what the file "-" contains.
+	Stdin []byte
+	// Recursive also reads the folders in a folder, as kubectl's -R does.
+	Recursive bool
+	// GitOps, if not nil, follows the objects of Argo CD and Flux to their sources, and keeps the order of Argo CD's hooks and waves.
+	GitOps *gitops.Options
+	// Kustomizations are folders that are built as by kubectl's -k.
+	Kustomizations []string
+	// Chart names a Helm chart that is installed after the other manifests. RenderChart must then return what helm template
+	// --include-crds prints for it. apiVersions are the values for helm's flag --api-versions.
+	Chart       string
+	RenderChart func(apiVersions []string) ([]byte, error)
+	// Helm, in place of RenderChart, deploys the chart as helm upgrade --install does. Its requests have Values and Release.
+	Helm    ChartRenderer
+	Values  []string
+	Release string
+	// Prune is a label selector, or "all". The objects of Cluster that it selects in the manifests' namespaces are deleted, if the
+	// manifests lack them and neither Helm nor a controller has made them.
+	Prune string
+	// Cluster is a result of FromCluster. The manifests are then applied to that cluster, and Nodes must be 0.
+	Cluster *format.Scenario
+	// Retry applies the manifests again while a webhook cannot be called, for at most Within. An operator's manifests can then be
+	// followed by objects that its webhooks check.
+	Retry bool
+	// Programs are images that run built programs. Custom objects in files of their own are applied once these are ready.
+	Programs []string
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.
 func (o Options) generates() bool { return len(o.Kustomizations) > 0 || o.Chart != "" }
 
-// Runner is what this package needs from the package that runs scenarios.
+// Runner is what this package needs from the package that runs scenarios. That package defines the kinds of steps, and imports this one.
 type Runner struct {
 	// Kubectl and Wait return the actions of steps of these kinds.
 	Kubectl func(lines ...string) format.Action
@@ -181,7 +208,7 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 	}
 	if len(created) > 0 {
 		s.Spec.Steps = []format.Step{
-			{Name: "namespaces", Do: run.Kubectl(creations(created)...)},
+			stepFor(roles.Namespaces, run.Kubectl(creations(created)...)),
 			// Pods are refused until a controller has made their namespace's service account.
 			{Name: "accounts", Do: run.Wait(accounts(created)), Within: format.Duration(time.Minute)},
 		}

@@ -10,13 +10,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 const codeOperatorIdle reports.Code = "operator-idle"
-
-// samplesStep applies custom objects once their operator is ready, so that its webhooks see them.
-const samplesStep = "samples"
 
 // origin is a file or a kustomization.
 type origin struct {
@@ -115,7 +113,8 @@ func (in *inputs) addSamples(s *format.Scenario, o Options, within time.Duration
 		return nil
 	}
 	text, err := kubectl.Encode(in.samples)
-	step := format.Step{Name: samplesStep, Do: run.Kubectl(applyLine([]string{"-"}, o.Namespace)), Manifest: text, Retry: true, Within: format.Duration(within)}
+	step := stepFor(roles.Samples, run.Kubectl(applyLine([]string{"-"}, o.Namespace)))
+	step.Manifest, step.Retry, step.Within = text, true, format.Duration(within)
 	for _, wait := range in.awaitPrograms(o, run) {
 		// The endpoints of a webhook's Service follow a moment after its pod.
 		s.Spec.Steps, step.After = append(s.Spec.Steps, wait), format.After{Step: wait.Name, Pause: format.Duration(5 * time.Second)}

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -19,8 +20,9 @@ import (
 // by enough time, and the run would hold with objects that the cluster refuses from then on.
 func (i *installer) addPolicies(objects []kubectl.Manifest) {
 	if len(objects) > 0 {
-		i.add("policies", objects, "apply -f -")
-		i.after = format.After{Step: "policies", Pause: format.Duration(time.Second)} // A real API server looks for new policies once a second.
+		i.addFor(roles.Policies, objects, "apply -f -")
+		// A real API server looks for new policies once a second.
+		i.after = format.After{Step: roles.Policies.Name(), Pause: format.Duration(time.Second)}
 	}
 }
 
@@ -28,7 +30,7 @@ func (i *installer) addPolicies(objects []kubectl.Manifest) {
 func noteUnchecked(s *format.Scenario, early []kubectl.Manifest) {
 	var resources []*api.Resource
 	var rules []admissionregistrationv1.NamedRuleWithOperations
-	if slices.ContainsFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "namespaces" }) {
+	if indexOf(s.Spec.Steps, roles.Namespaces) >= 0 {
 		resources = append(resources, api.Namespaces)
 	}
 	for _, m := range early {

@@ -16,6 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 const codeObjectsRemoved reports.Code = "objects-removed"
@@ -120,22 +122,38 @@ func titleOf(o api.Object) string {
 	return strings.ToLower(api.ResourceOf(o).Kind) + " " + api.KeyOf(o)
 }
 
+// Removed names an object as the command does that deletes it.
+type Removed struct{ resource, namespace, name string }
+
+// RemovedOf returns the name of an object.
+func RemovedOf(o api.Object) Removed {
+	r := api.ResourceOf(o)
+	return Removed{resource: strings.TrimSuffix(r.Name+"."+r.Group, "."), namespace: o.GetNamespace(), name: o.GetName()}
+}
+
+// RemovedBy returns the object of each command that deletes one by its name.
+func RemovedBy(lines format.Commands) (all []Removed) {
+	for _, line := range lines {
+		c := kubectl.Scan(line)
+		if c.Verb != "delete" || len(c.Args) != 2 {
+			continue
+		}
+		o := Removed{resource: c.Args[0].Value, name: c.Args[1].Value}
+		for _, flag := range c.Flags("namespace") {
+			o.namespace = flag.Value
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
 // targetOf returns the arguments with which kubectl names an object.
 func targetOf(o api.Object) string {
-	r := api.ResourceOf(o)
-	words := []string{strings.TrimSuffix(r.Name+"."+r.Group, "."), o.GetName()}
-	if r.Namespaced {
+	words := []string{RemovedOf(o).resource, o.GetName()}
+	if api.ResourceOf(o).Namespaced {
 		words = append(words, "-n", o.GetNamespace())
 	}
 	return layout.Command(words...)
-}
-
-// RemovalStep ends the name of a step that deletes objects for an upgrade or for --prune.
-const RemovalStep = "remove what the manifests lack"
-
-// RemovalOf returns the command with which that step deletes an object.
-func RemovalOf(o api.Object) string {
-	return "delete " + targetOf(o) + " --ignore-not-found --wait=false"
 }
 
 // remove adds a step that deletes objects in the background, and a note that names them.
@@ -146,11 +164,13 @@ func (i *installer) remove(prefix string, objects []api.Object) {
 	note := reports.Note{Kind: reports.Remark, Code: codeObjectsRemoved}
 	var lines, names []string
 	for _, o := range objects {
-		lines = append(lines, RemovalOf(o))
+		lines = append(lines, "delete "+targetOf(o)+" --ignore-not-found --wait=false")
 		note.Objects, names = append(note.Objects, refOf(o)), append(names, titleOf(o))
 	}
 	note.Subject = format.Abridge(names)
 	note.Message = "removed, because the manifests no longer have them: " + note.Subject
 	i.scenario.AddNote(note)
-	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: prefix + RemovalStep, Do: i.run.Kubectl(lines...)})
+	step := stepFor(roles.Remove, i.run.Kubectl(lines...))
+	step.Name = prefix + step.Name
+	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, step)
 }

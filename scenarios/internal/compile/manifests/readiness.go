@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -23,7 +24,7 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 	var all []format.Expectation
 	add := func(name, expression string) {
 		all = append(all, format.Expectation{
-			Name: name, Eventually: expression, After: format.After{Step: "apply"},
+			Name: name, Eventually: expression, After: format.After{Step: roles.Apply.Name()},
 			Within: format.Duration(within), Stable: format.Duration(readyStable),
 		})
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -58,13 +59,13 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	}
 	s.Metadata.Name = NameOf(first) // A folder's first file is often called deployment.yaml.
 	steps := slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool {
-		return step.Name == "definitions" || step.Name == "policies" || step.Name == samplesStep && len(sampleLines) == 0
+		return step.Role == roles.Definitions || step.Role == roles.Policies || step.Role == roles.Samples && len(sampleLines) == 0
 	})
-	if at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == samplesStep }); at >= 0 {
+	if at := indexOf(steps, roles.Samples); at >= 0 {
 		steps[at].Do, steps[at].Manifest = run.Kubectl(sampleLines...), ""
 	}
-	at := slices.IndexFunc(steps, func(step format.Step) bool { return step.Name == "apply" })
-	steps[at] = format.Step{Name: "apply", Do: run.Kubectl(lines...), Retry: steps[at].Retry, Within: steps[at].Within}
+	at := indexOf(steps, roles.Apply)
+	steps[at].Do, steps[at].Manifest, steps[at].After = run.Kubectl(lines...), "", format.After{}
 	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
 	return in.starters(s, o, run), nil
 }

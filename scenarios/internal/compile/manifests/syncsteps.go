@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -37,7 +38,7 @@ type syncer struct {
 	lastApply int
 }
 
-// installSynced adds the steps of the plan. The one after which all objects exist is called "apply".
+// installSynced adds the steps of the plan. The one after which all objects exist has the role Apply.
 func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error {
 	y := &syncer{
 		installer: &installer{scenario: s, run: run, created: map[string]bool{}}, plan: in.sync, within: cmp.Or(o.Within, 10*time.Minute), lastApply: -1,
@@ -55,10 +56,10 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		for _, m := range first.all() {
 			y.created[identity(m)] = true
 		}
-		for i := range s.Spec.Steps {
-			if step := &s.Spec.Steps[i]; step.Name == "apply" {
-				step.Name, y.lastApply = "chart", i
-			}
+		y.lastApply = indexOf(s.Spec.Steps, roles.Apply)
+		if y.lastApply >= 0 {
+			step := &s.Spec.Steps[y.lastApply]
+			step.Name, step.Role = "chart", roles.None
 		}
 	}
 	if o.Inline {
@@ -81,7 +82,8 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		return errors.New("the manifests have no object to apply")
 	}
 	steps := s.Spec.Steps
-	steps[y.lastApply].Name, s.Spec.Steps = "apply", steps[:y.lastApply+1]
+	steps[y.lastApply].Name, steps[y.lastApply].Role = roles.Apply.Name(), roles.Apply
+	s.Spec.Steps = steps[:y.lastApply+1]
 	y.addSkipped(in.skipped, o) // It adds to the last step.
 	s.Spec.Steps = steps
 	y.remove("", in.removed)

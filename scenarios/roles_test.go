@@ -1,0 +1,134 @@
+package scenarios
+
+import (
+	"io/fs"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+func planOfSteps(t *testing.T, rest string) (*plan, error) {
+	t.Helper()
+	all, err := Decode("s.yaml", []byte("apiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: s}\nspec:\n  steps:\n"+rest))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return compile(all[0])
+}
+
+func TestAStepIsNotGivenARoleForItsNameAlone(t *testing.T) {
+	const manifest = `, manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"`
+	for step, want := range map[string]roles.Role{
+		"name: apply, kubectl: apply -f -" + manifest:                               roles.None,
+		"name: adopt, kubectl: apply -f -" + manifest:                               roles.None,
+		"name: left-alone, kubectl: delete pods --all":                              roles.None,
+		"name: left-alone, wait: 'true'":                                            roles.LeftAlone,
+		"name: remove what the manifests lack, kubectl: get pods":                   roles.None,
+		"name: 'up: remove what the manifests lack', kubectl: delete pods a":        roles.Remove,
+		"name: do not remove what the manifests lack, kubectl: delete pods a -n b ": roles.None,
+	} {
+		p, err := planOfSteps(t, "  - {"+step+"}")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.roleOf(p.steps[0].Step); got != want || p.isLeftAlone() != (want == roles.LeftAlone) {
+			t.Errorf("%s has the role %d, want %d", step, got, want)
+		}
+	}
+}
+
+func TestRolesSurviveAFile(t *testing.T) {
+	const node = "apiVersion: v1\nkind: Node\nmetadata: {name: n0}\n" +
+		`status: {capacity: {cpu: "4", memory: 8Gi, pods: "110"}, conditions: [{type: Ready, status: "True"}]}` + "\n"
+	service := func(name string) string {
+		return "---\napiVersion: v1\nkind: Service\nmetadata: {name: " + name + ", namespace: default}\nspec: {ports: [{port: 80}]}\n"
+	}
+	cluster, err := FromCluster("-", ClusterOptions{Stdin: strings.NewReader(node + service("web") + service("old"))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	made, err := FromManifests([]string{"-"}, ManifestOptions{Stdin: []byte(service("web")), Cluster: cluster, Prune: "all", Inline: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, err := Decode("s.yaml", format.Encode(made))
+	if err != nil {
+		t.Fatal(err)
+	}
+	read[0].Cache = made.Cache
+	for _, s := range []*Scenario{made, read[0]} {
+		p, err := compile(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isObsolete := func(name string) bool {
+			return p.obsoleteTest()(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}})
+		}
+		if first := p.roleOf(p.steps[0].Step); first != roles.Adopt || !isObsolete("old") || isObsolete("web") {
+			t.Errorf("the first step has the role %d; obsolete are old: %t, web: %t", first, isObsolete("old"), isObsolete("web"))
+		}
+	}
+}
+
+func TestCommandsAreJudgedByWhatTheyDo(t *testing.T) {
+	for _, c := range []struct {
+		line                string
+		awaits, startsImage bool
+	}{
+		{line: "-n shop rollout  status deploy/web", awaits: true},
+		{line: "run a --image tool", startsImage: true},
+		{line: "annotate pod a 'next=rollout status --image=tool'"},
+	} {
+		p, err := planOfSteps(t, `  - kubectl: "`+c.line+`"`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &step{plannedStep: p.steps[0]}
+		if s.awaitsRollOut() != c.awaits || makesOwnPods(s.plannedStep) != c.startsImage {
+			t.Errorf("%s: awaits a roll-out: %t, makes pods: %t", c.line, s.awaitsRollOut(), makesOwnPods(s.plannedStep))
+		}
+	}
+}
+
+func TestReplicasAreSetInEverySpellingOfCreate(t *testing.T) {
+	const mention = "create configmap a --from-literal 'x=create deployment db --replicas=2'"
+	for line, want := range map[string]string{
+		"create deployment web --image=web --replicas=2":     "create deployment web --replicas=5 --image=web",
+		"create -n shop --replicas 2 deploy --image=web web": "create -n shop deploy --image=web web --replicas=5",
+	} {
+		p, err := planOfSteps(t, `  - kubectl: ["`+line+`", "`+mention+`"]`)
+		if err == nil {
+			err = Set(p.scenario, "replicas=5")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.scenario.Spec.Steps[0].Do.(Kubectl).Commands; got[0] != want || got[1] != mention {
+			t.Errorf("%s becomes %q", line, got)
+		}
+	}
+}
+
+func TestEmbedReadsWhatTheCommandReads(t *testing.T) {
+	for line, want := range map[string]string{
+		"apply -f 'my app.yaml' -n shop":                   "apply -f - -n shop",
+		"create job a --image=tool -- tail -f my-app.yaml": "create job a --image=tool -- tail -f my-app.yaml",
+	} {
+		s := &Scenario{Spec: format.Spec{Steps: []format.Step{{Do: Kubectl{format.Commands{line}}}}}}
+		s.Read = func(path string) ([]byte, error) {
+			if _, isListing := folders.Listed(path); isListing {
+				return nil, fs.ErrNotExist
+			}
+			return []byte("kind: ConfigMap\n"), nil
+		}
+		if got := Embed(s).Spec.Steps[0].Do.(Kubectl).Commands[0]; got != want {
+			t.Errorf("%s becomes %s", line, got)
+		}
+	}
+}
