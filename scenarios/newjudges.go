@@ -72,7 +72,7 @@ func newKEDAJudge(r *run) judges.Judge {
 
 func newReview(r *run) *review.Inactive {
 	i := review.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
-	i.SetObsolete(obsoleteIn(r.plan.scenario))
+	i.SetObsolete(r.plan.obsoleteTest())
 	if r.plan.scenario.Spec.AssumeAddOns {
 		i.AssumeAddOns()
 	}
