@@ -1,6 +1,4 @@
 // This program does what its arguments name, one after the other. It compiles only with the overlay.
-//
-//go:debug tracebacklabels=1
 package main
 
 import (
@@ -65,6 +63,12 @@ func main() {
 	for _, name := range os.Args[1:] {
 		actions[name]()
 	}
+}
+
+// label gives this goroutine, and those that it starts, a label in their stack traces. A module that says go 1.27 needs no GODEBUG for it.
+func label() {
+	os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",tracebacklabels=1")
+	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
 }
 
 func block() { select {} }
