@@ -52,10 +52,13 @@ func isHuntFile(path string) bool {
 
 // outputFlagsOf returns all output flags of a command.
 func outputFlagsOf(c *cobra.Command) (all []outputFlag) {
-	for _, f := range resultFormats {
-		all = append(all, outputFlag{name: f.flag, writes: outfile.Result})
+	row := rowOf(c)
+	if row.outputs == printsResult {
+		for _, f := range resultFormats {
+			all = append(all, outputFlag{name: f.flag, writes: outfile.Result})
+		}
 	}
-	all = slices.Concat(all, rowOf(c).writes, sharedOutputFlags)
+	all = slices.Concat(all, row.writes, sharedOutputFlags)
 	return slices.DeleteFunc(all, func(f outputFlag) bool { return c.Flag(f.name) == nil })
 }
 

@@ -25,7 +25,11 @@ func TestEveryFlagWithAPathIsAnInputOrAnOutput(t *testing.T) {
 			placeholder, _ := pflag.UnquoteUsage(f)
 			isInput := slices.Contains(reads, f.Name) || slices.Contains(reads, c.Name()+":"+f.Name)
 			isOutput := slices.ContainsFunc(outputFlagsOf(c), func(o outputFlag) bool { return o.name == f.Name })
-			if pathPlaceholder.MatchString(placeholder) && isInput == isOutput {
+			isPath := pathPlaceholder.MatchString(placeholder)
+			if isOutput && !isPath {
+				t.Errorf("%s --%s takes no path, but counts as an output", c.CommandPath(), f.Name)
+			}
+			if isPath && isInput == isOutput {
 				t.Errorf("%s --%s: add it either to writes in commandTable, or to inputPathFlags", c.CommandPath(), f.Name)
 			}
 		})
