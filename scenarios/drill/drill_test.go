@@ -145,7 +145,8 @@ func TestWhatIsTried(t *testing.T) {
 		failed         bool
 	}{
 		{"a Deployment in kube-system", inSystem, []string{"deployment/kube-system/web", nodeLoss, zoneLoss, leaderLoss, drain, rollOut}, false},
-		{"a DaemonSet in kube-system", agent, []string{"1 trial on 3 nodes", "daemonset/kube-system/agent  roll-out          2 of 3"}, false},
+		{"a DaemonSet in kube-system", agent,
+			[]string{"not decided", "1 trial on 3 nodes", "daemonset/kube-system/agent  roll-out          2 of 3"}, true},
 		{"only a Job", "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}}}",
 			[]string{"nothing was tried", "job/a: pods that run to completion"}, true},
 		{"only a Pod that ends", "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}",
