@@ -1,6 +1,4 @@
 // This program does what its arguments name, one after the other. It compiles only with the overlay.
-//
-//go:debug tracebacklabels=1
 package main
 
 import (
@@ -35,10 +33,8 @@ var actions = map[string]func(){
 	"recover": func() { defer func() { _ = recover() }(); work.Crash() },
 	"serve":   func() { serve(work.Crash) },
 	"serve2":  func() { serveHTTP2(work.Crash) },
-	"label": func() {
-		pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
-	},
-	"abort": func() { serve(func() { panic(http.ErrAbortHandler) }) },
+	"label":   label,
+	"abort":   func() { serve(func() { panic(http.ErrAbortHandler) }) },
 	"multiply": func() {
 		go func() {
 			for range time.Tick(100 * time.Millisecond) {
@@ -65,6 +61,12 @@ func main() {
 	for _, name := range os.Args[1:] {
 		actions[name]()
 	}
+}
+
+// label gives this goroutine, and those that it starts, a label in their stack traces. A module that says go 1.27 needs no GODEBUG for it.
+func label() {
+	os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",tracebacklabels=1")
+	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
 }
 
 func block() { select {} }
