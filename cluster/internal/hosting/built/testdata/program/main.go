@@ -33,10 +33,8 @@ var actions = map[string]func(){
 	"recover": func() { defer func() { _ = recover() }(); work.Crash() },
 	"serve":   func() { serve(work.Crash) },
 	"serve2":  func() { serveHTTP2(work.Crash) },
-	"label": func() {
-		pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
-	},
-	"abort": func() { serve(func() { panic(http.ErrAbortHandler) }) },
+	"label":   label,
+	"abort":   func() { serve(func() { panic(http.ErrAbortHandler) }) },
 	"multiply": func() {
 		go func() {
 			for range time.Tick(100 * time.Millisecond) {
