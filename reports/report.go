@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 

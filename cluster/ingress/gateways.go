@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 // Kinds of the Gateway API, and reasons of its conditions.

@@ -13,8 +13,8 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
 )
 

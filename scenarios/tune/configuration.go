@@ -10,9 +10,9 @@ import (
 	configv1 "k8s.io/kube-scheduler/config/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // configuration is today's KubeSchedulerConfiguration. It must be valid.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 func configEntries() []*Entry {

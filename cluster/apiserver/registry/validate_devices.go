@@ -16,7 +16,7 @@ import (
 	dracel "k8s.io/dynamic-resource-allocation/cel"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 // celFeatures are the features of device selectors that are on by default.

@@ -11,7 +11,7 @@ import (
 	netutils "k8s.io/utils/net"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 func validateNewNode(node *corev1.Node) field.ErrorList {

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 // The annotations that stood for the fields seccompProfile and appArmorProfile. The name of a container follows the prefixes.

@@ -8,7 +8,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/internal/stablejson"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 )
 
 // continueToken is the position at which a list continues: the key without the list's prefix, and the revision of the

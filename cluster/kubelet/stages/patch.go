@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/internal/typedjson"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // Compute renders a patch for an object. It returns nil if the patch would not change the object. The result usually

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	fwk "k8s.io/kube-scheduler/framework"
 
+	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
-	"github.com/fauxkube/fauxkube/internal/stablejson"
 )
 
 // FactoryWithArgs adapts a factory that expects arguments of its own type. The factory gets a copy of defaults, with the fields that the
