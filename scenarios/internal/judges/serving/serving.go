@@ -115,7 +115,7 @@ func (j *Judge) look(w *workload) {
 		}
 		return
 	}
-	w.followScaleDown(j.Cluster.Store())
+	w.followScaling(j.Cluster.Store())
 	down := w.Desired >= w.size && w.Serving < w.needed
 	w.wasDown = w.wasDown || down
 	if w.outage == nil && down && w.Serving+w.excess >= w.needed {

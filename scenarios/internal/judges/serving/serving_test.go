@@ -262,6 +262,9 @@ func TestOnlyAvoidableOutagesAreFindings(t *testing.T) {
 			actions: []action{kill, kill}},
 		{name: "two drains and a fault take a needed majority", nodes: 5, objects: []string{statefulSet(5), budget("web", 2)},
 			actions: []action{evict, evict, kill}, finding: "majority-lost", reason: Drain},
+		{name: "the same after a scale down and up", nodes: 5, objects: []string{statefulSet(5), budget("web", 2)},
+			actions: []action{scale(2), wait(time.Minute), scale(5), wait(time.Minute), evict, evict, kill},
+			finding: "majority-lost", reason: Drain},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			j, outages := trial{nodes: c.nodes, objects: c.objects, actions: c.actions}.run(t, All)

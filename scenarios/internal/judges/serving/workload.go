@@ -22,8 +22,8 @@ import (
 // workload counts the replicas that a workload lacks because of its own configuration.
 type workload struct {
 	*health.Workload
-	// size is the number of replicas in its manifest, or the minimum of its autoscaler. It follows a scale-down.
-	size int
+	// fullSize is the number of replicas in its manifest, or the minimum of its autoscaler. size is smaller while it is scaled down.
+	fullSize, size int
 	// needed is how many must serve, and evictable how many its budgets let go. Both are 0 until it is judged.
 	needed, evictable int
 	// rolling says that a roll-out has taken a replica since all last served.
@@ -55,14 +55,18 @@ func (w *workload) begin(store *cluster.Store) bool {
 	if w.size < 2 || w.Serving < w.size {
 		return false
 	}
+	w.fullSize = w.size
 	w.readNeeds(store)
 	return true
 }
 
-// followScaleDown judges a workload at its new size if it was scaled down to several replicas.
-func (w *workload) followScaleDown(store *cluster.Store) {
-	if w.Desired >= 2 && w.Desired < w.size && len(w.Replicas) > 0 {
-		w.size = w.Desired
+// followScaling judges a workload at its new size while it is scaled down to several replicas. It grows again when its new replicas serve.
+func (w *workload) followScaling(store *cluster.Store) {
+	size := min(w.Desired, w.fullSize)
+	shrinks := size >= 2 && size < w.size
+	grows := size > w.size && w.Serving >= size
+	if (shrinks || grows) && len(w.Replicas) > 0 {
+		w.size = size
 		w.readNeeds(store)
 	}
 }
