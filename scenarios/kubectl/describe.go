@@ -48,7 +48,7 @@ func (e *execution) describe(o api.Object, events bool) error {
 	from := e.out.Len()
 	err := show.Describe(&e.out, e.reader, o, events)
 	if e.task != nil {
-		freetext.QuotesOf(e.task.Process()).AddDescription(e.out.String()[from:], o)
+		freetext.QuotesOf(e.task.Process()).AddPrinted(e.out.String()[from:], o)
 	}
 	return err
 }

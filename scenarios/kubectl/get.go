@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
@@ -66,13 +67,19 @@ func (e *execution) writeFormat(f *show.Format, wants []wanted, found []shown) e
 	if single && len(all) == 0 {
 		return nil
 	}
-	if o := &e.options; !o.showManagedFields && (o.output == "yaml" || o.output == "json") {
+	isManifest := e.options.output == "yaml" || e.options.output == "json"
+	if isManifest && !e.options.showManagedFields {
 		for i := range all {
 			all[i] = api.ShallowCopy(all[i])
 			all[i].SetManagedFields(nil)
 		}
 	}
-	return f.Write(&e.out, all, single, e.options.noHeaders)
+	from := e.out.Len()
+	err := f.Write(&e.out, all, single, e.options.noHeaders)
+	if e.task != nil && !isManifest && e.options.output != "name" {
+		freetext.QuotesOf(e.task.Process()).AddPrinted(e.out.String()[from:], all...)
+	}
+	return err
 }
 
 // writeTables prints a table for each resource of which there are objects.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,9 +37,14 @@ func MaskManifests(text string) string {
 	return strings.Join(documents, "\n---\n") + text[len(strings.TrimRight(text, "\n")):]
 }
 
+var manifestKey = regexp.MustCompile(`(?m)^apiVersion:`)
+
 func maskDocument(text []byte) []byte {
 	var fields map[string]any
 	data, err := yaml.YAMLToJSON(text)
+	if err != nil && manifestKey.Match(text) {
+		return []byte(Mask) // Its fields cannot be told apart.
+	}
 	if err != nil || kjson.UnmarshalCaseSensitivePreserveInts(data, &fields) != nil {
 		return text
 	}
@@ -68,6 +74,10 @@ func (s *scrubber) document(value any) any {
 	}
 	masked := make([]any, len(items))
 	for i, item := range items {
+		if object, ok := item.(map[string]any); ok && object["kind"] == nil { // The items of a PodList need not say what they are.
+			object["apiVersion"] = apiVersion
+			object["kind"] = strings.TrimSuffix(kind, "List")
+		}
 		masked[i] = s.document(item)
 	}
 	return map[string]any{"apiVersion": apiVersion, "kind": kind, "items": masked}

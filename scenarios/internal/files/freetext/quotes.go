@@ -119,25 +119,3 @@ func maskJSON(quoted json.RawMessage, group, kind, path string) string {
 	data, _ := json.Marshal(s.maskedAt(quoted, s.placeOf(group, kind, path))) // It was decoded from JSON.
 	return string(data)
 }
-
-// shortestValue is the length from which a value is replaced in a description. Shorter ones are parts of too many other words.
-const shortestValue = 4
-
-// AddDescription adds what kubectl describe has printed about an object.
-func (q *Quotes) AddDescription(text string, o api.Object) {
-	text = strings.TrimSpace(text) // The output of a step is trimmed.
-	q.Add(text, func() string {
-		var values Quotes
-		s := newScrubber()
-		s.mask = func(value string) string {
-			for line := range strings.Lines(value) {
-				if line = strings.TrimSpace(line); len(line) >= shortestValue {
-					values.Add(line, func() string { return Mask })
-				}
-			}
-			return Mask
-		}
-		s.masked(o)
-		return values.Hide(text)
-	})
-}
