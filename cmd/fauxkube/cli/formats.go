@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -119,11 +118,7 @@ func (w *resultWriter) save(r result) error {
 
 func (w *resultWriter) fill(r result) (err error) {
 	for _, f := range resultFormats {
-		file := w.files[f.flag]
-		if f.flag != "json" && file.file().Older() == outfile.Report && isRefusal(r.summary) {
-			continue // The report was probably meant as an argument, as in merge --junit 1.json.
-		}
-		err = errors.Join(err, file.fill(f.writer(r)))
+		err = errors.Join(err, w.files[f.flag].fill(f.writer(r)))
 	}
 	return err
 }

@@ -55,7 +55,11 @@ func outputFlagsOf(c *cobra.Command) (all []outputFlag) {
 	row := rowOf(c)
 	if row.outputs == printsResult {
 		for _, f := range resultFormats {
-			all = append(all, outputFlag{name: f.flag, writes: outfile.Result})
+			writes := outfile.Result
+			if f.flag == "json" {
+				writes = outfile.Report
+			}
+			all = append(all, outputFlag{name: f.flag, writes: writes})
 		}
 	}
 	all = slices.Concat(all, row.writes, sharedOutputFlags)

@@ -9,6 +9,12 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/hunt"
+	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 
 // inputPathFlags take a path that is only read. "COMMAND:NAME" is for a name that is an output elsewhere.
@@ -92,6 +98,32 @@ func TestNoOutputReplacesAnInput(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOnlyJSONReplacesAReport(t *testing.T) {
+	const report = `{"version": "fauxkube.dev/report/v1alpha1"}`
+	path := filepath.Join(t.TempDir(), "baseline")
+	root := commandAt(t, "")
+	forEachFileOutput(t, path, func(f outputFlag, words []string) {
+		putText(t, path, report)
+		a := silentApp(t)
+		a.claimOutputs(root, words)
+		if refusal := a.outputs.Refusal(); (refusal == nil) != (f.name == "json") {
+			t.Errorf("%v: the refusal is %v", words, refusal)
+		}
+	})
+}
+
+// A command whose first line has no mark would refuse to replace its own output.
+func TestFirstLinesHaveMarks(t *testing.T) {
+	for line, want := range map[string]outfile.Kind{
+		calibrate.FirstLine: outfile.CostTable, tune.FirstLine: outfile.Tuned,
+		fit.ClusterHeading: outfile.Nodes, hunt.FoundBy: outfile.Found,
+	} {
+		if got := outfile.KindOf("file", []byte(line)); got != want {
+			t.Errorf("%q is taken for %s, want %s", line, got, want)
+		}
+	}
 }
 
 func TestNoOlderOutputOutlastsAnInterrupt(t *testing.T) {

@@ -21,12 +21,13 @@ const (
 	Empty  Kind = "nothing"
 	Other  Kind = "other data"
 	Result Kind = "a result"
-	// Report is a result that other commands read, as a baseline or as a shard of a comparison.
-	Report Kind = "a report"
 )
 
 // Inputs that Fauxkube writes. Only an output of the same kind may replace one.
 const (
+	// Report is what --json writes. Other commands read it, as a baseline or as a shard of a comparison.
+	Report Kind = "a report"
+
 	Import           Kind = "an imported cluster"
 	Part             Kind = "the part of a shard"
 	Journal          Kind = "a journal"
@@ -65,7 +66,7 @@ func (k Kind) replaces(old Kind) bool {
 	case k == Program, k == CostTable, k == Nodes: // They are made from sources and scrapes, which can look like anything.
 		return false
 	}
-	return old == Other || old == Result || old == Report
+	return old == Other || old == Result
 }
 
 const (
@@ -164,7 +165,7 @@ const ownJSON = `[\s\[]*\{\s*"version":\s*"fauxkube\.dev/`
 // marks returns the marks, of which the first that matches decides. Those of released files must stay.
 var marks = sync.OnceValue(func() []mark {
 	return []mark{
-		begins(Report, ownJSON+`(report|comparison)/`),
+		begins(Report, ownJSON+`(report|comparison|drill)/`),
 		begins(Part, ownJSON+`part/`),
 		begins(Journal, ownJSON+`(hunt-)?journal/`),
 		begins(Result, ownJSON, `\{\s*"version":\s*"v1",\s*"dataItems"`, `\{\s*"table":`, `\{"displayTimeUnit":`),

@@ -3,6 +3,7 @@ package outfile
 import (
 	"bytes"
 	"compress/gzip"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -91,13 +92,19 @@ func TestOnlyTheHeadIsUnpacked(t *testing.T) {
 
 func TestFilesOfAReleaseAreRecognised(t *testing.T) {
 	for name, want := range map[string]Kind{
-		"accepted.yaml": Settings, "cluster.json.gz": Import, "controllers.recording": Recording, "costs.yaml": CostTable,
-		"drill.json": Result, "found.yaml": Found, "nodes.yaml": Nodes, "part1.json.gz": Report, "parts/run-1.part": Part,
-		"report.csv.gz": Result, "report.json.gz": Report, "report.xml": Result, "run.trace.gz": Result, "session.jsonl": Session,
-		"shard.part.runs": Journal, "store.db.gz": Snapshot, "init.yaml": Scenario,
+		"accepted.yaml": Settings, "cluster.json": Import, "controllers.recording": Recording, "costs.yaml": CostTable,
+		"drill.json": Report, "found.yaml": Found, "nodes.yaml": Nodes, "part1.json": Report, "parts/run-1.part": Part,
+		"report.csv": Result, "report.json": Report, "report.xml": Result, "run.trace": Result, "session.jsonl": Session,
+		"shard.part.runs": Journal, "store.db": Snapshot, "init.yaml": Scenario,
 	} {
-		if got := KindAt(filepath.Join("../../cli/testdata/stored/f030d107", name)); got != want {
-			t.Errorf("%s is taken for %s, want %s", name, got, want)
+		for _, release := range []string{"f030d107", "18a5da09"} {
+			path := filepath.Join("../../cli/testdata/stored", release, name)
+			if _, err := os.Stat(path); err != nil {
+				path += ".gz"
+			}
+			if got := KindAt(path); got != want {
+				t.Errorf("%s is taken for %s, want %s", path, got, want)
+			}
 		}
 	}
 }

@@ -161,14 +161,6 @@ func (o *File) takePlace(move func() error) error {
 
 func (o *File) rename() error { return os.Rename(o.temporary, o.plain) }
 
-// Older returns what the file held that this one replaces.
-func (o *File) Older() Kind {
-	if !o.Replaces() {
-		return Empty
-	}
-	return o.claim.held
-}
-
 // Replaces reports whether this is a plain file.
 func (o *File) Replaces() bool { return o != nil && o.plain != "" }
 
