@@ -50,19 +50,19 @@ func newLastingJudge(r *run) judges.Judge {
 	return judges.AwaitedUpTo(limit, &effects.Lasting{Run: viewOf(r), Operations: operations})
 }
 
-func newLoadsJudge(r *run) judges.Judge {
+func newLoadsJudge(r *run) judges.Reporter {
 	return &effects.Loads{Summaries: r.cluster.Loads(), HasRequests: len(r.clients) > 0}
 }
 
-func newFaultsJudge(r *run) judges.Judge {
+func newFaultsJudge(r *run) judges.Reporter {
 	return &effects.Faults{Run: viewOf(r), Steps: idleFaults(r.steps)}
 }
 
-func newKarpenterJudge(r *run) judges.Judge {
+func newKarpenterJudge(r *run) judges.Reporter {
 	return &autoscaling.Karpenter{Run: viewOf(r), Manifests: r.plan.addOnObjects(addons.Karpenter), OnlyImported: r.plan.isImportedAndNotApplied}
 }
 
-func newKEDAJudge(r *run) judges.Judge {
+func newKEDAJudge(r *run) judges.Reporter {
 	j := &autoscaling.KEDA{Run: viewOf(r), Accepted: r.plan.accepted}
 	if r.cluster.KEDA() != nil {
 		j.Resource = inCluster(r.cluster, r.plan.resources.ForKind(keda.APIVersion, keda.Kind))
@@ -86,7 +86,7 @@ func newObjectsJudge(r *run, i *review.Inactive) judges.Judge {
 	return &objects.Judge{Run: viewOf(r), Tracker: r.settling, Inactive: i, Tolerated: r.plan.tolerated, HasLifetime: r.hasLifetime}
 }
 
-func newAssumptionsJudge(r *run) judges.Judge {
+func newAssumptionsJudge(r *run) judges.Reporter {
 	return &assumptions.Judge{
 		Run: viewOf(r), Tracker: r.settling, Inactive: r.review, OnlyImported: r.plan.isImportedAndNotApplied,
 		UnusedImages: r.withoutBenchmarkImages(r.plan.ownImages(withoutJobImage(r.cluster.UnusedImages()))), Unexplained: r.decisions.unexplained(),

@@ -28,7 +28,7 @@ type panel struct {
 	serving     *serving.Judge
 	writes      *controllers.Writes
 
-	// figures is the report that is being made, and sent has judged its requests. Both are nil until the run has ended.
+	// figures is the report that is being made, and sent has judged its requests. addFigures sets both.
 	figures *reports.Report
 	sent    *traffic.Judge
 }
@@ -66,9 +66,17 @@ func (p *panel) await(a *judges.Agenda) {
 	}
 }
 
-// ask adds the findings and notes of all judges to the report of a run. The report has its figures already.
-func (p *panel) ask(r *run, report *reports.Report) {
+// addFigures adds what the judges have counted to the report of a run. It must come before ask, since some rows read the figures.
+func (p *panel) addFigures(r *run, report *reports.Report) {
 	p.figures = report
+	p.sent = newTrafficJudge(r)
+	p.sent.AddFigures(report)
+	report.Schedules = newSchedulesJudge(r).Figures()
+	report.Controllers = p.controllers.Figures()
+}
+
+// ask adds the findings and notes of all judges to the report of a run.
+func (p *panel) ask(r *run, report *reports.Report) {
 	for _, row := range p.rows {
 		if row.skipped != nil && row.skipped(r) {
 			continue

@@ -58,10 +58,7 @@ func (r *run) report() *reports.Report {
 	if r.benchmark != nil {
 		r.benchmark.AddTo(report)
 	}
-	r.sent = newTrafficJudge(r)
-	r.sent.AddFigures(report)
-	report.Schedules = newSchedulesJudge(r).Figures()
-	report.Controllers = r.controllers.Figures()
+	r.panel.addFigures(r, report)
 	r.panel.ask(r, report)
 	if r.store == nil { // The checks of a run on the store alone never pause.
 		report.SetChecks(coverage.Figures(r.cluster.Coverage(), r.simulation.Now().Duration()))

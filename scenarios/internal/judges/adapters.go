@@ -1,6 +1,8 @@
 package judges
 
 import (
+	"fmt"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
@@ -30,9 +32,15 @@ func AtEndOf[R any](run R, check func(R, *Found)) Judge {
 	return AtEnd(func(found *Found) { check(run, found) })
 }
 
-// Later returns a judge that is created each time that it has to report. It sees no commits, and the run does not wait for it.
-func Later[R any, J Judge](run R, create func(R) J) Judge {
-	return AtEnd(func(found *Found) { found.Findings, found.Notes = create(run).Report() })
+// Later returns a judge that creates a Reporter each time that it has to report. It refuses a whole Judge, which would see no commits.
+func Later[R any, J Reporter](run R, create func(R) J) Judge {
+	return AtEnd(func(found *Found) {
+		reporter := Reporter(create(run))
+		if _, follows := reporter.(Judge); follows {
+			panic(fmt.Sprintf("judges: %T follows the run, so its row must create it at the start", reporter))
+		}
+		found.Findings, found.Notes = reporter.Report()
+	})
 }
 
 // AwaitedUpTo returns a judge for which a run waits no longer than up to a limit.

@@ -15,6 +15,11 @@ type Judge interface {
 	Observe(c *cluster.Commit)
 	// Pending adds what the run has to wait for before the judge can decide.
 	Pending(a *Agenda)
+	Reporter
+}
+
+// Reporter is enough for a judge that only looks at the end of a run. Later makes a Judge of it.
+type Reporter interface {
 	// Report returns what the judge has found so far.
 	Report() ([]reports.Finding, []reports.Note)
 }

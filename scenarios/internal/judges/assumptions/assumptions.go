@@ -14,9 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// Judge implements judges.Judge.
+// Judge implements judges.Reporter.
 type Judge struct {
-	judges.Passive
 	judges.Run
 	Tracker  *convergence.Tracker
 	Inactive *review.Inactive
@@ -26,7 +25,7 @@ type Judge struct {
 	UnusedImages, Unexplained []string
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, o := range j.Cluster.Store().List(api.RuntimeClasses, "", nil) {
 		if j.OnlyImported(refs.Of(o)) {

@@ -14,7 +14,6 @@ import (
 
 // Karpenter reports what was assumed about node pools and node classes, and what is wrong with them.
 type Karpenter struct {
-	judges.Passive
 	judges.Run
 	// Manifests are the scenario's objects of Karpenter.
 	Manifests []kubectl.Manifest
@@ -22,7 +21,7 @@ type Karpenter struct {
 	OnlyImported func(reports.Ref) bool
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Karpenter) Report() ([]reports.Finding, []reports.Note) {
 	return judges.Collect(j.reportKarpenter)
 }

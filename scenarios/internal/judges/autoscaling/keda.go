@@ -19,7 +19,6 @@ import (
 
 // KEDA finds ScaledObjects that do not work.
 type KEDA struct {
-	judges.Passive
 	judges.Run
 	// Resource is that of ScaledObjects in the cluster. It is nil if KEDA does not run.
 	Resource *api.Resource
@@ -27,7 +26,7 @@ type KEDA struct {
 	Accepted []*api.Resource
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *KEDA) Report() ([]reports.Finding, []reports.Note) {
 	return judges.Collect(j.findScaledObjects)
 }

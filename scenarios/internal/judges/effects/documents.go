@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
 
 // Document has the notes about the document of a fault, or about one injection of it.
@@ -17,11 +16,10 @@ type Document struct {
 
 // Documents notes where faults do something else than their documents suggest.
 type Documents struct {
-	judges.Passive
 	All []Document
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Documents) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, d := range j.All {
 		for _, n := range d.Notes {

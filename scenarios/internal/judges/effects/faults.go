@@ -19,12 +19,11 @@ type FaultStep struct {
 
 // Faults finds faults that had no effect.
 type Faults struct {
-	judges.Passive
 	judges.Run
 	Steps []FaultStep
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Faults) Report() ([]reports.Finding, []reports.Note) {
 	return judges.Collect(j.findIdleFaults)
 }

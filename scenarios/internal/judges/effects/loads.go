@@ -7,18 +7,16 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
 
 // Loads finds loads for which there was never a pod, and says how much work the pods could not do.
 type Loads struct {
-	judges.Passive
 	Summaries []load.Summary
 	// HasRequests says that the scenario also sends requests.
 	HasRequests bool
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Loads) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, s := range j.Summaries {
 		on := fmt.Sprintf("load on %s in namespace %s", s.Pods, s.Namespace)

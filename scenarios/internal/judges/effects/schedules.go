@@ -6,7 +6,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
 
 // Schedule is a Schedule of Chaos Mesh with its step.
@@ -17,7 +16,6 @@ type Schedule struct {
 
 // Schedules says how often each Schedule fired.
 type Schedules struct {
-	judges.Passive
 	All []Schedule
 	// Endless is the title of the first step whose requests have no end, or "".
 	Endless string
@@ -31,7 +29,7 @@ func (j *Schedules) Figures() (rows []reports.Schedule) {
 	return rows
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Schedules) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, x := range j.All {
 		text := fmt.Sprintf("step %s: the schedule %q fired %s", x.Title, x.Schedule, layout.Count(x.Fired, "time"))

@@ -44,7 +44,7 @@ func Run(t *testing.T, objects ...api.Object) judges.Run {
 }
 
 // Want compares the codes that a judge reports with lists that are separated by spaces.
-func Want(t *testing.T, j judges.Judge, wantFindings, wantNotes string) {
+func Want(t *testing.T, j judges.Reporter, wantFindings, wantNotes string) {
 	t.Helper()
 	findings, notes := j.Report()
 	if !slices.EqualFunc(findings, strings.Fields(wantFindings), func(f reports.Finding, code string) bool { return string(f.Code) == code }) {

@@ -17,7 +17,6 @@ import (
 
 // Judge finds requests that were lost, and what the requests have not tested.
 type Judge struct {
-	judges.Passive
 	judges.Run
 	// Traffic is nil without requests and applications.
 	Traffic *requests.Traffic
@@ -62,7 +61,7 @@ func (j *Judge) actsFrom(from sim.Time) []Act {
 	return slices.DeleteFunc(slices.Clone(j.Acts), func(a Act) bool { return a.At < from })
 }
 
-// Report implements judges.Judge.
+// Report implements judges.Reporter.
 func (j *Judge) Report() ([]reports.Finding, []reports.Note) {
 	return judges.Collect(j.findLostRequests, j.findUnusedApplications, j.noteOptionalCalls, j.findTrafficGaps)
 }
