@@ -98,7 +98,7 @@ endif
 # Formatting, the program's imports and size, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
 # rarely included. Then golangci-lint on what is new since the release 8ec1a8b.
 lint: api build width
-	@unformatted=$$(gofmt -l cmd internal sim cluster workloads scenarios reports 2>/dev/null); \
+	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; \
 	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi
@@ -267,7 +267,7 @@ list-long:
 
 # The next seven targets, mutants and known-bugs together run every test of the main module.
 long-cluster:
-	$(LONG_TEST) ./internal/... ./sim/... ./cluster/... ./workloads/... ./reports/...
+	$(LONG_TEST) ./sim/... ./cluster/... ./workloads/... ./reports/...
 
 long-commands:
 	$(LONG_TEST) ./cmd/...

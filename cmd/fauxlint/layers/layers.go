@@ -20,13 +20,12 @@ const module = "github.com/fauxkube/fauxkube/"
 
 // below lists for each top-level folder what it may import besides itself.
 var below = map[string][]string{
-	"internal":  {},
 	"sim":       {},
-	"cluster":   {"sim", "internal"},
-	"workloads": {"cluster", "sim", "internal"},
-	"reports":   {"cluster", "sim", "internal"},
-	"scenarios": {"workloads", "reports", "cluster", "sim", "internal"},
-	"cmd":       {"scenarios", "workloads", "reports", "cluster", "sim", "internal"},
+	"cluster":   {"sim"},
+	"workloads": {"cluster", "sim"},
+	"reports":   {"cluster", "sim"},
+	"scenarios": {"workloads", "reports", "cluster", "sim"},
+	"cmd":       {"scenarios", "workloads", "reports", "cluster", "sim"},
 }
 
 // shared are the packages of the cluster that every component may import.

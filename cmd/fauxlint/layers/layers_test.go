@@ -16,8 +16,6 @@ func TestVerdicts(t *testing.T) {
 		{"sim/host", "sim", false, true},
 		{"sim", "cluster/api", false, false},
 		{"cluster/etcd", "sim/disk", false, true},
-		{from: "cluster/ingress", to: "internal/stablejson", ok: true},
-		{from: "internal/stablejson", to: "sim"},
 		{"cluster", "scenarios", false, false},
 		{"cluster", "cluster/etcd", false, true},
 		{"workloads", "reports", false, false},
