@@ -16,8 +16,7 @@ func (a *app) awaitSecondSignal() {
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	a.outputs.Expire()
 	second := <-signals
-	a.outputs.Expire()
-	a.outputs.RemoveTemporaries()
+	a.outputs.Abandon()
 	dieOf(second)
 }
 

@@ -241,6 +241,18 @@ func (s *Set) Unwritten() (all []Output) {
 func (s *Set) Expire() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	s.expire()
+}
+
+// Abandon is Expire and RemoveTemporaries for a process that is about to end. Any later use of the set blocks, so that the command
+// neither begins another file nor ends with an error about a removed one.
+func (s *Set) Abandon() {
+	s.mutex.Lock()
+	s.expire()
+	s.removeTemporaries()
+}
+
+func (s *Set) expire() {
 	for _, c := range s.claims {
 		if c.refusal == nil && !c.Stays && !c.IsStream && c.Owns == nil && c.held != Empty && c.older.isUnchanged() {
 			removeOrEmpty(c.older.path)
@@ -259,6 +271,10 @@ func removeOrEmpty(path string) {
 func (s *Set) RemoveTemporaries() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	s.removeTemporaries()
+}
+
+func (s *Set) removeTemporaries() {
 	for _, path := range s.temporaries {
 		_ = os.Remove(path) // Most are gone.
 	}
