@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -107,7 +106,7 @@ var (
 
 // main runs a command line and returns its exit status.
 func (a *app) main(args []string) int {
-	signalled, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	signalled, stop := signal.NotifyContext(context.Background(), interrupts()...)
 	defer stop()
 	root := a.rootCommand()
 	named := a.claimOutputs(root, args)

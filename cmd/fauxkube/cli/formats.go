@@ -118,7 +118,11 @@ func (w *resultWriter) save(r result) error {
 
 func (w *resultWriter) fill(r result) (err error) {
 	for _, f := range resultFormats {
-		err = errors.Join(err, w.files[f.flag].fill(f.writer(r)))
+		file := w.files[f.flag]
+		if isRefusal(r.summary) && file.file().ReplacesUnknown() {
+			continue // The command has not read all its input, and this may be a part of it.
+		}
+		err = errors.Join(err, file.fill(f.writer(r)))
 	}
 	return err
 }

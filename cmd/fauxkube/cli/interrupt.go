@@ -9,11 +9,19 @@ import (
 	"time"
 )
 
+// interrupts returns the signals that end a command with its results so far. Closing the terminal is one, except under nohup.
+func interrupts() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
+}
+
 // awaitSecondSignal follows the first signal. It removes older outputs at once, because the program may not get to its end.
 // A second signal then ends the program.
 func (a *app) awaitSecondSignal() {
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM) // A terminal that closes can send SIGHUP twice.
 	a.outputs.Expire()
 	second := <-signals
 	a.outputs.Abandon()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -31,6 +32,7 @@ func TestInterrupts(t *testing.T) {
 	if err := os.WriteFile(file, []byte(endless), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	const hangUp = "the terminal is closed"
 	cases := []struct {
 		name, plant string
 		args        []string
@@ -40,6 +42,7 @@ func TestInterrupts(t *testing.T) {
 	}{
 		{"run", "announce", []string{"run", file}, 1, statusInterrupted, "stopped after"},
 		{"run in a step that does not end", "stuck", []string{"run", file}, 1, statusInterrupted, "stopped in the middle of a step that did not end"},
+		{hangUp, "announce", []string{"run", file}, 1, statusInterrupted, "stopped after"},
 		{"run, twice", "stuck", []string{"run", file}, 2, -1, ""},
 		{"test", "stuck", []string{"test", file, "quickstart", "--jobs", "1"}, 1, statusInterrupted, "0 of 2 scenarios held"},
 		{"compare", "stuck", []string{"compare", file, "--seeds", "1-2", "--jobs", "1"}, 1, statusInterrupted, "interrupted after 0 of"},
@@ -67,8 +70,12 @@ func TestInterrupts(t *testing.T) {
 			defer time.AfterFunc(time.Minute, func() { _ = command.Process.Kill() }).Stop()
 			awaitBegin(t, c.plant, stderr)
 			began := time.Now()
+			sent := os.Interrupt
+			if c.name == hangUp && !signal.Ignored(syscall.SIGHUP) {
+				sent = syscall.SIGHUP
+			}
 			for range c.signals {
-				if err := command.Process.Signal(os.Interrupt); err != nil {
+				if err := command.Process.Signal(sent); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(100 * time.Millisecond) // Two signals at once are one.

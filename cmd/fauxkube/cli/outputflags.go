@@ -68,6 +68,9 @@ func outputFlagsOf(c *cobra.Command) (all []outputFlag) {
 
 func (f outputFlag) at(a *app, path string) outfile.Output {
 	isStream := f.owns == nil && !f.stays && a.isStandardOutput(path)
+	if f.name == "markdown" && path == os.Getenv(stepSummaryVariable) {
+		f.writes = outfile.KindAt(path) // It has Markdown, whatever that looks like.
+	}
 	return outfile.Output{Flag: "--" + f.name, Path: path, Writes: f.writes, IsStream: isStream, Stays: f.stays, Owns: f.owns}
 }
 

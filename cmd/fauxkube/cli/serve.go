@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -151,11 +149,6 @@ const manifestsHeadStart = 2 * time.Minute
 func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, scenario *scenarios.Scenario, kubeconfig string, recording *output, began time.Time) error {
 	if err := recording.publish(); err != nil {
 		return err
-	}
-	if !signal.Ignored(syscall.SIGHUP) { // Closing the terminal is like an interrupt, except under nohup.
-		var stop func()
-		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
-		defer stop()
 	}
 	a.printOpening(server.Opening())
 	if a.cluster != nil && server.Opening() == nil {

@@ -10,12 +10,15 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
+// stepSummaryVariable names the file that GitHub Actions shows for a step.
+const stepSummaryVariable = "GITHUB_STEP_SUMMARY"
+
 // maxStepSummary is the size from which GitHub drops the whole summary of a step.
 const maxStepSummary = 1 << 20
 
 // writeStepSummary adds the Markdown summary to the file that GitHub Actions shows, where there is one.
 func writeStepSummary(a *app, s *sheet.Sheet) error {
-	path := os.Getenv("GITHUB_STEP_SUMMARY")
+	path := os.Getenv(stepSummaryVariable)
 	if path == "" {
 		return nil
 	}

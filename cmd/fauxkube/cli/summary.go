@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -52,6 +53,13 @@ func findingOf(err error) reports.Finding {
 		f.Code = reports.CodeStopped
 	}
 	return f
+}
+
+// isRefusal reports whether a summary has a finding about bad input.
+func isRefusal(s *reports.Summary) bool {
+	return slices.ContainsFunc(s.Tallies, func(t *reports.Tally) bool {
+		return slices.ContainsFunc(t.Findings, func(f *reports.Tallied) bool { return f.Code == codeBadInput })
+	})
 }
 
 // The codes of findings and notes about a command as a whole.

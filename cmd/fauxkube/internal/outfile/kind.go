@@ -91,23 +91,34 @@ func KindAt(path string) Kind {
 	return KindOf(path, head)
 }
 
-// KindOf returns what a file holds that begins with head. The name counts only if the content says nothing.
+// KindOf returns what a file holds that begins with head. The name counts only if the content is unclear.
 func KindOf(name string, head []byte) Kind {
 	head, isCompressed := decompressed(head)
+	if isOtherArchive(head) {
+		return Archive
+	}
 	text := format.Text(head)
-	kind := kindOfText(text)
+	kind, base := kindOfText(text), filepath.Base(name)
 	switch {
+	case kind == Settings && markdownName.MatchString(base): // A heading above a list is also YAML.
+		return Other
 	case kind != Other:
 		return kind
-	case settingsName.MatchString(filepath.Base(name)):
+	case settingsName.MatchString(base):
 		return Settings
+	case scriptName.MatchString(base):
+		return Script
 	case isCompressed && !format.IsText(text):
 		return Result // a profile
 	}
 	return Other
 }
 
-var settingsName = regexp.MustCompile(`(?i)(\.ya?ml|\.cel|values.*\.json)(\.gz)?$`)
+var (
+	settingsName = regexp.MustCompile(`(?i)(\.(ya?ml|cel|env|tm?pl)|values.*\.json)(\.gz)?$`)
+	scriptName   = regexp.MustCompile(`(?i)\.(py|sh|js|mjs|ts|rb|pl|go)$`)
+	markdownName = regexp.MustCompile(`(?i)\.(md|markdown)$`)
+)
 
 // decompressed returns at most headBytes of what gzip has packed, and any other data as it is.
 func decompressed(head []byte) (_ []byte, isCompressed bool) {
@@ -135,12 +146,26 @@ func kindOfText(text []byte) Kind {
 	switch {
 	case isTar(text):
 		return Archive
-	case !format.IsText(start):
+	case !format.IsText(start), quotesManifests(start):
 		return Other
 	case apiVersion.Match(text):
 		return kindOfObject(start)
 	}
 	return kindOfLines(firstLines(text))
+}
+
+// prose matches the beginning of XML or HTML, and a block of code in Markdown.
+var prose = regexp.MustCompile("\\A\\s*<[?!\\w]|(?m:^```)")
+
+// quotesManifests reports whether a text is a document for people, in which a manifest can only be a quotation.
+func quotesManifests(text []byte) bool {
+	document, manifest := prose.FindIndex(text), apiVersion.FindIndex(text)
+	return document != nil && manifest != nil && document[0] < manifest[0]
+}
+
+// isOtherArchive looks for the magic of bzip2, xz and Zstandard. No output is compressed with them.
+func isOtherArchive(data []byte) bool {
+	return beginsWithAny(data, "BZh", "\xfd7zXZ\x00", "\x28\xb5\x2f\xfd")
 }
 
 // isTar looks for the magic of a POSIX or GNU header.
@@ -169,7 +194,7 @@ var marks = sync.OnceValue(func() []mark {
 		begins(Part, ownJSON+`part/`),
 		begins(Journal, ownJSON+`(hunt-)?journal/`),
 		begins(Result, ownJSON, `\{\s*"version":\s*"v1",\s*"dataItems"`, `\{\s*"table":`, `\{"displayTimeUnit":`),
-		begins(Result, `## (held|failed|not decided|done): `, `<\?xml[^>]*>\s*<testsuites name="fauxkube"`),
+		begins(Result, `## (held|failed|not decided|done): `, `(<\?xml[^>]*>)?\s*<testsuite`),
 		begins(Result, `<!doctype html>\n(<.*\n){4}<meta http-equiv="Content-Security-Policy" content="default-src 'none'`),
 		begins(Result, `scenario,seed,table,name,labels,`, `section,row,column,value\n`),
 		begins(Result, `FKTRACE`, `# .*\n# seed \d+, mode `, `# TYPE .*\n\S+\{cluster="`, `# EOF\n`),

@@ -31,8 +31,11 @@ var textsByKind = map[Kind][]string{
 	Other: {
 		"old\n", `{"old": true}`, "[1, 2]", "a,b\n1,2\n", "<html></html>", "\x00\x01", packed("old\n"), "error: no such file\n",
 		"# Notes\n\nThe job failed, and the node was lost.\n", "| job | time |\n|---|---|\n| 1 | 2 |\n",
+		"## Tests\n\nResult: passed\n", "Coverage: 87%\n", "## Applied\n\n```yaml\n" + configMap + "```\n",
 	},
+	Result: {`<?xml version="1.0"?>` + "\n<testsuites><failure>" + configMap + "</failure></testsuites>", `<testsuite name="a"/>`},
 	Manifest: {
+		configMap + "data:\n  README: |\n    ```\n",
 		configMap, "---\n---\n" + configMap, "$ kubectl get cm a -o yaml\n" + configMap, "{apiVersion: v1, kind: Pod}",
 		`[{"kind": "Pod", "apiVersion" : "v1"}]`, `{"data": {"a": "` + strings.Repeat("x", 1<<20) + `"}, "apiVersion": "v1"}`,
 		strings.Repeat("# licence\n", 10_000) + configMap,
@@ -49,7 +52,7 @@ var textsByKind = map[Kind][]string{
 		"; a log\n1 0 0 100 4 -1 -1 4 100 -1 1 1 1 1 1 1 -1 -1\n", "a,t,1.0,Terminated,1.0,2.0,4,8,0,\nb,t,1.0,Failed,1.0,2.0,4,8,0,\n",
 	},
 	Scrape:  {"# HELP up Whether it runs.\n# TYPE up gauge\nup 1\n"},
-	Archive: {"PK\x03\x04", packed(strings.Repeat("\x00", 257) + "ustar\x00")},
+	Archive: {"PK\x03\x04", "BZh91AY", "\xfd7zXZ\x00", "\x28\xb5\x2f\xfd", packed(strings.Repeat("\x00", 257) + "ustar\x00")},
 	Script:  {"#!/bin/sh\n"},
 	Key:     {"-----BEGIN CERTIFICATE-----\n"},
 }
@@ -79,6 +82,23 @@ func TestNameCountsOnlyIfContentSaysNothing(t *testing.T) {
 	for text, want := range map[string]Kind{"# to do\n": Settings, "": Empty, "## held: a\n": Result} {
 		if got := KindOf("app.YML", []byte(text)); got != want {
 			t.Errorf("%q is taken for %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestNameDecidesAboutUnclearText(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		want       Kind
+	}{
+		{name: "summary.md", text: "## Build\n\n- status: ok\n", want: Other},
+		{name: "values", text: "## Build\n\n- status: ok\n", want: Settings},
+		{name: "app.md", text: configMap, want: Manifest},
+		{name: "policy.py", text: "import json\n", want: Script},
+		{name: "db.env", text: "USER=shop\n", want: Settings},
+	} {
+		if got := KindOf(c.name, []byte(c.text)); got != c.want {
+			t.Errorf("%s with %q is taken for %s, want %s", c.name, c.text, got, c.want)
 		}
 	}
 }

@@ -68,9 +68,11 @@ var (
 	yamlEntry = regexp.MustCompile(`^\s*(?:- +)?["']?[\w./-]+["']?:(?:\s+(.*))?$`)
 	// sentence matches a value of several plain words.
 	sentence = regexp.MustCompile(`^[^\s"'\[{&#]\S* +[^\s#]`)
+	// label matches a key that is written like the first word of a sentence.
+	label = regexp.MustCompile(`^[\s-]*[A-Z][a-z]+:`)
 )
 
-// isBlockYAML reports whether lines are a mapping, or a list of mappings. Lines of a log, such as "error: no such file", are not.
+// isBlockYAML reports whether lines are a mapping, or a list of mappings. Lines such as "error: no such file" and "Tests: 12" are not.
 func isBlockYAML(lines []string) bool {
 	hasValue := false
 	for i, line := range lines {
@@ -79,7 +81,7 @@ func isBlockYAML(lines []string) bool {
 		if entry == nil && !isNested {
 			return false
 		}
-		hasValue = hasValue || entry != nil && !sentence.MatchString(entry[1])
+		hasValue = hasValue || entry != nil && !sentence.MatchString(entry[1]) && !label.MatchString(line)
 	}
 	return hasValue
 }
