@@ -190,6 +190,7 @@ const ownJSON = `[\s\[]*\{\s*"version":\s*"fauxkube\.dev/`
 // marks returns the marks, of which the first that matches decides. Those of released files must stay.
 var marks = sync.OnceValue(func() []mark {
 	return []mark{
+		begins(Journal, `\{"version":"fauxkube\.dev/comparison/`, `# journal of fauxkube `), // those of 8ec1a8b
 		begins(Report, ownJSON+`(report|comparison|drill)/`),
 		begins(Part, ownJSON+`part/`),
 		begins(Journal, ownJSON+`(hunt-)?journal/`),

@@ -128,3 +128,11 @@ func TestFilesOfAReleaseAreRecognised(t *testing.T) {
 		}
 	}
 }
+
+func TestJournalsOfTheSecondReleaseAreRecognised(t *testing.T) {
+	for _, name := range []string{"whole.json.runs", "hunt/tiny.journal"} {
+		if got := KindAt(filepath.Join("../../cli/testdata/stored/8ec1a8b", name)); got != Journal {
+			t.Errorf("%s is taken for %s", name, got)
+		}
+	}
+}
