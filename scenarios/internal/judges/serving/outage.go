@@ -15,6 +15,8 @@ type outage struct {
 	over     bool
 	revision int64
 	reason   reports.Reason
+	// size is that of the workload when the outage began.
+	size int
 	// lowest is the smallest number of serving replicas. lost and lostBefore count requests.
 	lowest, lost, lostBefore int
 }
@@ -29,10 +31,10 @@ var causes = map[reports.Reason]string{
 }
 
 func (o *outage) finding(w *workload) reports.Finding {
-	code, text := clients.CodeAllReplicasLost, fmt.Sprintf("none of its %d replicas served", w.size)
+	code, text := clients.CodeAllReplicasLost, fmt.Sprintf("none of its %d replicas served", o.size)
 	switch {
 	case o.lowest > 0:
-		code, text = clients.CodeMajorityLost, fmt.Sprintf("no majority of its %d replicas served", w.size)
+		code, text = clients.CodeMajorityLost, fmt.Sprintf("no majority of its %d replicas served", o.size)
 	case w.provides != "":
 		code, text = clients.CodeDependencyDown, text+" "+w.provides
 	}
@@ -40,7 +42,7 @@ func (o *outage) finding(w *workload) reports.Finding {
 		text += ", which lost " + layout.Count(o.lost, "request")
 	}
 	cause := causes[o.reason]
-	if o.reason == RollOut && rollOutTakes(w.Object, w.size) == 1 {
+	if o.reason == RollOut && rollOutTakes(w.Object, o.size) == 1 {
 		cause = "its strategy lets a roll-out take a replica before the new one is ready; set maxUnavailable 0 and maxSurge 1"
 	}
 	return reports.Finding{

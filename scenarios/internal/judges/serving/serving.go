@@ -116,10 +116,13 @@ func (j *Judge) look(w *workload) {
 		return
 	}
 	w.followScaling(j.Cluster.Store())
-	down := w.Desired >= w.size && w.Serving < w.needed
+	down := w.size >= 2 && w.Serving < w.needed
 	w.wasDown = w.wasDown || down
 	if w.outage == nil && down && w.Serving+w.excess >= w.needed {
-		w.outage = &outage{from: j.Simulation.Now(), revision: j.Cluster.Store().Revision(), reason: w.reason, lowest: w.Serving, lostBefore: w.lostRequests()}
+		w.outage = &outage{
+			from: j.Simulation.Now(), revision: j.Cluster.Store().Revision(), reason: w.reason,
+			size: w.size, lowest: w.Serving, lostBefore: w.lostRequests(),
+		}
 		j.OnOutage(w.Ref)
 	}
 	if o := w.outage; o != nil && !o.over {

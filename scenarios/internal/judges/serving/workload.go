@@ -44,7 +44,11 @@ type workload struct {
 
 // begin reports whether the workload has all of several replicas, and then reads what it needs.
 func (w *workload) begin(store *cluster.Store) bool {
-	if w.Desired < 2 || w.Serving < w.size {
+	if w.Desired < 2 {
+		return false
+	}
+	w.size = min(w.size, w.Desired)
+	if w.Serving < w.size {
 		return false
 	}
 	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](store.List(api.HorizontalPodAutoscalers, w.Ref.Namespace, nil)) {
@@ -60,13 +64,14 @@ func (w *workload) begin(store *cluster.Store) bool {
 	return true
 }
 
-// followScaling judges a workload at its new size while it is scaled down to several replicas. It grows again when its new replicas serve.
+// followScaling keeps size at the desired number of replicas, up to fullSize. It grows only with the replicas that serve.
 func (w *workload) followScaling(store *cluster.Store) {
-	size := min(w.Desired, w.fullSize)
-	shrinks := size >= 2 && size < w.size
-	grows := size > w.size && w.Serving >= size
-	if (shrinks || grows) && len(w.Replicas) > 0 {
-		w.size = size
+	size := min(w.Desired, w.fullSize, max(w.size, w.Serving))
+	if size == w.size {
+		return
+	}
+	w.size = size
+	if size >= 2 && len(w.Replicas) > 0 {
 		w.readNeeds(store)
 	}
 }
@@ -103,7 +108,7 @@ func (w *workload) lose(store *cluster.Store, pod *corev1.Pod, by *api.Author) {
 		w.drained = pod.Spec.NodeName
 	}
 	switch {
-	case missing <= 0:
+	case missing <= 0, w.size < 2:
 	case isWorkloadController(by):
 		if w.rolling = true; missing > 1 && rollOutTakes(w.Object, w.size) > 1 || w.surgeWouldKeep(store, pod) {
 			w.excess, w.reason = w.excess+1, RollOut
