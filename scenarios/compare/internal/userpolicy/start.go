@@ -9,7 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -19,7 +19,7 @@ import (
 // headBytes is how much of a file Linux reads to find its interpreter (BINPRM_BUF_SIZE).
 const headBytes = 256
 
-// checkStart says why a program cannot be started. It runs no script, because that could have effects.
+// checkStart says why a program cannot be started. It runs no script, because that could have effects. A binary is started and killed.
 func checkStart(name string) error {
 	path, err := exec.LookPath(name)
 	if err != nil {
@@ -30,11 +30,11 @@ func checkStart(name string) error {
 		return tryToStart(path)
 	}
 	line, _, _ = bytes.Cut(line, []byte("\n"))
-	words := strings.FieldsFunc(string(line), func(r rune) bool { return r == ' ' || r == '\t' })
-	if len(words) == 0 {
+	names := interpreters(string(line))
+	if len(names) == 0 {
 		return errors.New("its first line names no interpreter")
 	}
-	for _, interpreter := range interpreters(words) {
+	for _, interpreter := range names {
 		if _, err := exec.LookPath(interpreter); err != nil {
 			return fmt.Errorf("its interpreter %q: %w", interpreter, errors.Unwrap(err))
 		}
@@ -53,16 +53,26 @@ func headOf(path string) []byte {
 	return head
 }
 
-// interpreters returns the programs that the words after #! need: the first, and the one that env looks for.
-func interpreters(words []string) []string {
-	if filepath.Base(words[0]) != "env" {
-		return words[:1]
+// interpreters returns the programs that the text after #! needs: the first word, and the one that env looks for.
+func interpreters(line string) []string {
+	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
+	if len(words) == 0 {
+		return nil
 	}
-	rest := slices.DeleteFunc(slices.Clone(words[1:]), func(word string) bool { return word == "-S" })
-	if len(rest) == 0 || strings.HasPrefix(rest[0], "-") || strings.ContainsAny(rest[0], `=$"'`) { // Such words may change where env looks.
-		return words[:1]
+	first, rest := words[0], words[1:]
+	if !strings.Contains(first, "/") {
+		first = "./" + first // The kernel does not search the PATH.
 	}
-	return []string{words[0], rest[0]}
+	if len(rest) > 0 && rest[0] == "-S" {
+		rest = rest[1:]
+	} else if len(rest) > 0 && runtime.GOOS == "linux" {
+		rest = []string{strings.Join(rest, " ")} // Linux passes the rest of the line as one argument.
+	}
+	// Options, assignments and quotes may change where env looks.
+	if filepath.Base(first) != "env" || len(rest) == 0 || strings.HasPrefix(rest[0], "-") || strings.ContainsAny(rest[0], `=$"'`) {
+		return []string{first}
+	}
+	return []string{first, rest[0]}
 }
 
 // tryToStart starts a file without arguments, and kills it at once. Only the operating system knows which formats it can run.

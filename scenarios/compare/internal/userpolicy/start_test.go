@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -22,6 +23,7 @@ func TestProgramsThatCannotStartAreRefused(t *testing.T) {
 		{text: "import sys\n", mode: 0o700, want: "no program for this machine"},
 		{text: "", mode: 0o700, want: "no program for this machine"},
 		{text: "\x7fELF\x00\x00", mode: 0o700, want: "no program for this machine"},
+		{text: "#!sh\n", mode: 0o700, want: `its interpreter "./sh"`},
 		{text: "#!\n", mode: 0o700, want: "names no interpreter"},
 		{text: "#!/no/python\n", mode: 0o700, want: `its interpreter "/no/python"`},
 		{text: "#!/usr/bin/env no-python\n", mode: 0o700, want: `its interpreter "no-python"`},
@@ -37,6 +39,13 @@ func TestProgramsThatCannotStartAreRefused(t *testing.T) {
 	}
 	if err := (Program{t.TempDir()}).Check(); !strings.Contains(fmt.Sprint(err), "is a directory") {
 		t.Errorf("a folder: got %v", err)
+	}
+}
+
+func TestLinuxGivesEnvOneArgument(t *testing.T) {
+	want := map[bool]string{true: "python3 -u", false: "python3"}[runtime.GOOS == "linux"]
+	if got := interpreters("/usr/bin/env python3 -u"); len(got) != 2 || got[1] != want {
+		t.Errorf("got %q, want that env looks for %q", got, want)
 	}
 }
 
