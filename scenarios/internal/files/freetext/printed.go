@@ -29,7 +29,7 @@ func freeLines(objects []api.Object) *Quotes {
 	values := &Quotes{}
 	s := newScrubber()
 	s.mask = func(value string) string {
-		for line := range strings.Lines(value) {
+		for line := range strings.FieldsFuncSeq(value, isBreak) {
 			line = strings.TrimSpace(line)
 			if len(line) < shortestValue {
 				continue
@@ -46,15 +46,28 @@ func freeLines(objects []api.Object) *Quotes {
 	return values
 }
 
-// hideCutLines masks the lines that are the beginning of a quote and end in three dots. kubectl describe cuts long annotations so.
+// isBreak reports whether a character is not printed as it is. kubectl describe indents lines, and aligns tabs.
+func isBreak(r rune) bool { return r == '\n' || r == '\t' }
+
+// hideCutLines masks the beginning of a quote that three dots follow at the end of a line. kubectl describe cuts long values so.
 func (q *Quotes) hideCutLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		start, isCut := strings.CutSuffix(strings.TrimSpace(line), "...")
-		begins := func(quote string) bool { return strings.HasPrefix(quote, start) }
-		if isCut && start != "" && slices.ContainsFunc(q.texts, begins) {
-			lines[i] = strings.Replace(line, start+"...", Mask, 1)
+		if kept, isCut := strings.CutSuffix(line, "..."); isCut {
+			lines[i] = q.hideEnd(kept, line)
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// hideEnd masks the longest end of a text with which a quote begins. It returns otherwise if there is none.
+func (q *Quotes) hideEnd(text, otherwise string) string {
+	const shortestCut = 16
+	for i := range len(text) - shortestCut {
+		begins := func(quote string) bool { return strings.HasPrefix(quote, text[i:]) }
+		if slices.ContainsFunc(q.texts, begins) {
+			return text[:i] + Mask
+		}
+	}
+	return otherwise
 }

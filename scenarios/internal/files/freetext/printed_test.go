@@ -10,12 +10,14 @@ import (
 func TestPrintedObjectsLoseTheirFreeText(t *testing.T) {
 	long := "MadeUp" + strings.Repeat("x", 200)
 	pod := &corev1.Pod{}
-	pod.Annotations = map[string]string{"example.com/settings": long}
+	pod.Annotations = map[string]string{"example.com/settings": long, "example.com/login": "user\tMadeUpToo"}
 	pod.Spec.Containers = []corev1.Container{{Name: "web", Env: []corev1.EnvVar{{Name: "LOGIN", Value: `Made"Up`}}}}
 	for text, want := range map[string]string{
 		"Name: web\n  LOGIN: Made\"Up":          "Name: web\n  LOGIN: (redacted)",
 		"Name: web\n  " + long[:138] + "...":    "Name: web\n  (redacted)",
 		`[{"name":"LOGIN","value":"Made\"Up"}]`: `[{"name":"LOGIN","value":"(redacted)"}]`,
+		"Attributes: key=" + long[:100] + "...": "Attributes: key=(redacted)",
+		"LOGIN: user    MadeUpToo":              "LOGIN: (redacted)    (redacted)",
 		"web waits...":                          "web waits...",
 		`Made"Up`:                               `Made"Up`,
 	} {
