@@ -101,11 +101,16 @@ const (
 )
 
 // commandTable has the commands in the order of the help. It is a function because merge, which it lists, reads it.
-func commandTable() []commandRow {
-	const own, first = "the scenario's", "the scenario's first"
+func commandTable() []commandRow { return append(jobCommands(), toolCommands()...) }
+
+// Values of defaultSeeds.
+const ownSeeds, firstSeed = "the scenario's", "the scenario's first"
+
+// jobCommands test, hunt, compare and report.
+func jobCommands() []commandRow {
 	return []commandRow{
 		{path: "run", build: (*app).runCommand, group: groupSuites, inputs: readsAll, seeds: manySeeds, spread: everyWay,
-			outputs: printsResult, defaultSeeds: own, ofOneRun: []string{"trace", "openmetrics"},
+			outputs: printsResult, defaultSeeds: ownSeeds, ofOneRun: []string{"trace", "openmetrics"},
 			writes: []outputFlag{
 				{name: "trace", writes: outfile.Result},
 				{name: "openmetrics", writes: outfile.Result},
@@ -114,7 +119,7 @@ func commandTable() []commandRow {
 		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict, simulates: true,
 			writes: []outputFlag{{name: "output", writes: outfile.Empty, stays: true}}},
 		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
-			defaultSeeds: own, ofSuite: true},
+			defaultSeeds: ownSeeds, ofSuite: true},
 		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult, simulates: true,
 			writes: []outputFlag{huntFolder, patchFolder}},
 
@@ -149,10 +154,15 @@ func commandTable() []commandRow {
 		{path: "fit", build: (*app).fitCommand, group: groupCluster, inputs: readsAll, seeds: singleSeed, spread: byJobs,
 			outputs: printsResult, defaultSeeds: "1",
 			writes: []outputFlag{{name: "output", writes: outfile.Nodes}}},
+	}
+}
 
+// toolCommands serve clients, look into a run, or print reference text. The last ones are hidden.
+func toolCommands() []commandRow {
+	return []commandRow{
 		{path: "build", build: buildCommand, group: groupOperators,
 			writes: []outputFlag{{name: "output", writes: outfile.Program}}},
-		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: first,
+		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: firstSeed,
 			writes: []outputFlag{
 				{name: "record", writes: outfile.Session},
 				{name: "kubeconfig", writes: outfile.ServedKubeconfig, stays: true},
@@ -164,19 +174,22 @@ func commandTable() []commandRow {
 		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
 		{path: "strict", build: strictCommand, group: groupOperators},
 
-		{path: "get", build: getCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
-		{path: "describe", build: describeCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects, defaultSeeds: first},
+		{path: "get", build: getCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects,
+			defaultSeeds: firstSeed},
+		{path: "describe", build: describeCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects,
+			defaultSeeds: firstSeed},
 		{path: "log", build: logCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects,
-			defaultSeeds: first,
+			defaultSeeds: firstSeed,
 			writes:       []outputFlag{{name: "perfetto", writes: outfile.Result}}},
 		{path: "trace", build: traceCommand, group: groupInspect,
 			writes: []outputFlag{{name: "output", writes: outfile.Result}}},
-		{path: "verify", build: verifyCommand, group: groupInspect, inputs: readsAll, seeds: manySeeds, outputs: printsResult, defaultSeeds: own},
+		{path: "verify", build: verifyCommand, group: groupInspect, inputs: readsAll, seeds: manySeeds, outputs: printsResult,
+			defaultSeeds: ownSeeds},
 		{path: "etcd", build: etcdCommand, group: groupInspect},
-		{path: "etcd snapshot save", inputs: readsCluster, seeds: singleSeed, defaultSeeds: first,
+		{path: "etcd snapshot save", inputs: readsCluster, seeds: singleSeed, defaultSeeds: firstSeed,
 			writes: []outputFlag{{name: "output", writes: outfile.Snapshot}}},
 		{path: "etcd snapshot restore", inputs: readsAll, seeds: manySeeds, spread: byJobs | byShards, outputs: printsResult,
-			defaultSeeds: own,
+			defaultSeeds: ownSeeds,
 			writes:       []outputFlag{{name: "trace", writes: outfile.Result}, {name: "openmetrics", writes: outfile.Result}}},
 
 		{path: "list", build: listCommand, group: groupReference},

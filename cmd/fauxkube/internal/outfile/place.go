@@ -73,7 +73,7 @@ func withoutLinks(path string) string {
 	if err == nil {
 		return plain
 	}
-	folder, name := filepath.Split(strings.TrimRight(path, "/"+string(filepath.Separator)))
+	folder, name := filepath.Split(strings.TrimRight(filepath.FromSlash(path), string(filepath.Separator)))
 	if folder == "" || name == "" {
 		return path
 	}
