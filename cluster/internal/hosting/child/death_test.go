@@ -84,12 +84,26 @@ func recurses(ctx context.Context) error {
 	return errors.Join(recurses(ctx))
 }
 
+// spins must not call the race detector in its loop, as ctx.Err would: a signal that arrives there shows no stack.
+//
+//go:norace
 func spins(ctx context.Context) error {
 	fmt.Println("spinning")
-	for ctx.Err() == nil {
+	done := ctx.Done()
+	for !isClosed(done) {
 		continue
 	}
 	return nil
+}
+
+//go:norace
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
 }
 
 func locks(context.Context) error {
