@@ -9,6 +9,7 @@
 //	rows.go     the work and the limit
 //	measure.go  runs a program, and checks its verdict
 //	release.go  builds the release from the git history
+//	copies.go   copies both programs
 //	table.go    the output
 package main
 
@@ -32,7 +33,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "speed:", err)
 		os.Exit(2)
 	}
-	if err := run(os.Stdout, chosen, *program, *release); err != nil {
+	if err := compare(os.Stdout, chosen, *program, *release); err != nil {
 		fmt.Fprintln(os.Stderr, "speed:", err)
 		os.Exit(1)
 	}
@@ -49,13 +50,18 @@ func checkFiles(program, release string) error {
 	return err
 }
 
-// run prints the rows that it could measure, also if others fail.
-func run(out io.Writer, chosen []row, program, release string) (err error) {
+// compare builds the release unless it is given, and measures copies of both programs.
+func compare(out io.Writer, chosen []row, program, release string) (err error) {
 	if release == "" {
 		if release, err = buildRelease(); err != nil {
 			return fmt.Errorf("nothing was measured: %w", err)
 		}
 	}
+	return withCopies(program, release, func(program, release string) error { return run(out, chosen, program, release) })
+}
+
+// run prints the rows that it could measure, also if others fail.
+func run(out io.Writer, chosen []row, program, release string) error {
 	var results []result
 	var failures []error
 	for _, r := range chosen {

@@ -80,7 +80,7 @@ func TestWithoutTheReleaseTheCommandFails(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_DIR", t.TempDir())
 	var out strings.Builder
-	if err := run(&out, rows[:1], program, ""); !errors.Is(err, errNoHistory) || out.Len() > 0 {
+	if err := compare(&out, rows[:1], program, ""); !errors.Is(err, errNoHistory) || out.Len() > 0 {
 		t.Errorf("got %v and\n%s", err, &out)
 	}
 }
