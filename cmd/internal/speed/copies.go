@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 )
@@ -25,15 +26,21 @@ func withCopies(program, release string, measure func(program, release string) e
 	return measure(program, release)
 }
 
-// copyInto copies a program into a new folder, and returns the copy's path.
+// copyInto copies a program into a new folder, and returns the copy's path. It does not hold the program in memory, because the peak
+// of this process would count for each process that it starts.
 func copyInto(folder, program string) (string, error) {
-	data, err := os.ReadFile(program)
+	from, err := os.Open(program)
 	if err != nil {
 		return "", err
 	}
+	defer from.Close()
 	if err := os.Mkdir(folder, 0o700); err != nil {
 		return "", err
 	}
-	path := filepath.Join(folder, filepath.Base(program))
-	return path, os.WriteFile(path, data, 0o700)
+	to, err := os.OpenFile(filepath.Join(folder, filepath.Base(program)), os.O_WRONLY|os.O_CREATE, 0o700)
+	if err != nil {
+		return "", err
+	}
+	_, err = io.Copy(to, from)
+	return to.Name(), errors.Join(err, to.Close())
 }
