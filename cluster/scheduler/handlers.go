@@ -93,6 +93,13 @@ func (s *Scheduler) podAdded(pod *corev1.Pod) {
 }
 
 func (s *Scheduler) podUpdated(before, after *corev1.Pod) {
+	if before.UID != after.UID {
+		// The informer has missed that the pod was deleted and created again, as those of StatefulSets are. If the old pod stayed
+		// assumed, it would occupy its node for ever. This follows v1.36.8; v1.36.3 lacks the check (kubernetes PR 141255).
+		s.podDeleted(before)
+		s.podAdded(after)
+		return
+	}
 	s.chargeEvent()
 	s.watchers.podChanged(before, after)
 	switch {
@@ -139,8 +146,7 @@ func (s *Scheduler) assignedAdded(pod *corev1.Pod) {
 
 func (s *Scheduler) assignedUpdated(before, after *corev1.Pod) {
 	if errors.Is(s.cache.UpdatePod(before, after), cache.ErrMoved) { // Another error means that it is not there.
-		// As upstream, the scheduler exits. The informer has missed that the pod was deleted and another one of the same name was
-		// created, as StatefulSets do (kubernetes 106102).
+		// As upstream, the scheduler exits.
 		s.process.Restart(restartDelay)
 		return
 	}

@@ -59,3 +59,39 @@ func TestRestartSchedulesWhatIsUnbound(t *testing.T) {
 		t.Errorf("%d pods, %d assumed", pods, assumed)
 	}
 }
+
+// After a gap in its watch, an informer reports a pod that was deleted and created again as one update. The new pod gets the room of
+// the old one, and the scheduler keeps running.
+func TestAReplacedPodReleasesItsNode(t *testing.T) {
+	tests := []struct {
+		name       string
+		hideUpdate bool
+	}{
+		{name: "the old pod is known to be bound"},
+		{name: "the old pod is only assumed", hideUpdate: true},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			w := newWorld(t, Config{}, testNode("node-0", "4"))
+			w.run(time.Second)
+			first, watches := w.scheduler, w.api.watches[api.Pods]
+			w.put(testPod("p", "3"))
+			if test.hideUpdate {
+				w.api.watches[api.Pods] = nil
+			}
+			w.run(time.Second)
+			w.api.watches[api.Pods] = watches
+			w.put(testPod("p", "3", func(p *corev1.Pod) { p.UID = "second" }))
+			w.run(10 * time.Second)
+			if got := w.conditionOf("p"); got != "True" {
+				t.Errorf("the new pod has the condition %s", got)
+			}
+			if _, pods, assumed := w.scheduler.cache.Counts(); pods != 1 || assumed != 0 {
+				t.Errorf("%d pods, %d assumed", pods, assumed)
+			}
+			if w.scheduler != first {
+				t.Error("the scheduler has restarted")
+			}
+		})
+	}
+}

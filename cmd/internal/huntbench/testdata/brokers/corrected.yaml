@@ -1,11 +1,11 @@
-# Five brokers leave a reserve during a roll-out, and there is a spare node. A disruption budget makes drains wait.
+# Five brokers leave a reserve during a roll-out. A disruption budget makes drains wait.
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: brokers}
 spec:
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
-    nodePools: [{name: node, count: 6}]
+    nodePools: [{name: node, count: 5}]
     images:
       example/broker: {readyAfter: 20s}
   hunt:
