@@ -20,7 +20,8 @@ func (f *chaos) ioChaos() fault.Spec {
 		c.Delay = format.Duration(pick(f.draft, 20*time.Millisecond, 2*time.Second))
 		f.staysAway(most)
 	case "fault":
-		if c.Errno = pick(f.draft, 5, 28); c.Errno == 28 {
+		c.Errno = f.errno()
+		if c.Errno == errnoNoSpace {
 			c.Percent = 0
 		}
 		f.staysAway(most)
@@ -29,6 +30,23 @@ func (f *chaos) ioChaos() fault.Spec {
 		f.harm.Forgetful += most
 	}
 	return c
+}
+
+// Error numbers of Linux.
+const (
+	errnoIO      = 5
+	errnoNoSpace = 28
+)
+
+// errno draws the error of a member's disk.
+func (d *draft) errno() int {
+	errno := pick(d, errnoIO, errnoNoSpace)
+	if errno == errnoNoSpace || d.mends && d.cutsPower {
+		return errnoNoSpace
+	}
+	d.failsSyncs = true
+	d.countLostSyncs()
+	return errnoIO
 }
 
 func (f *chaos) dnsChaos() fault.Spec {
@@ -68,7 +86,7 @@ func (f *chaos) stressChaos() fault.Spec {
 
 // part draws a fault that another one consists of.
 func (f *chaos) part(duration format.Duration) (kind string, spec fault.Spec) {
-	a := pick(f.draft, f.actions(true)...)
+	a := f.drawAction(true)
 	return a.Kind, specs[a.Kind](&chaos{draft: f.draft, action: a.Name, losesData: a.LosesData, duration: duration})
 }
 

@@ -105,6 +105,8 @@ type draft struct {
 	spec  format.Spec
 	store bool // There is nothing but the store.
 	mends bool // Every fault is lifted, and no disk forgets.
+	// failsSyncs and cutsPower say that such a fault was drawn. Together they make a disk forget: see Harm.
+	failsSyncs, cutsPower bool
 
 	members, hosts int
 	pools          []pool

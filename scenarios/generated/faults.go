@@ -14,8 +14,37 @@ import (
 // no scenario has a registered controller.
 func (d *draft) actions(isPart bool) []fault.Action {
 	return slices.DeleteFunc(fault.Actions(), func(a fault.Action) bool {
-		return d.store && !a.OnStore || d.mends && a.LosesData || isPart && a.Composed || a.OnController
+		losesData := a.LosesData || d.failsSyncs && cutsPower(a)
+		return d.store && !a.OnStore || d.mends && losesData || isPart && a.Composed || a.OnController
 	})
+}
+
+// drawAction draws one of the actions that the scenario can have.
+func (d *draft) drawAction(isPart bool) fault.Action {
+	a := pick(d, d.actions(isPart)...)
+	if cutsPower(a) {
+		d.cutsPower = true
+		d.countLostSyncs()
+	}
+	return a
+}
+
+// cutsPower reports whether an action makes a machine lose its page cache.
+func cutsPower(a fault.Action) bool {
+	switch a.Kind {
+	case "NodeChaos":
+		return slices.Contains([]string{"crash", "reboot", "shutdown", "zone-outage"}, a.Name)
+	case "EtcdChaos":
+		return a.Name == "torn-write"
+	}
+	return false
+}
+
+// countLostSyncs counts failed syncs and a loss of power as a disk that lies.
+func (d *draft) countLostSyncs() {
+	if d.failsSyncs && d.cutsPower {
+		d.harm.Forgetful += d.members
+	}
 }
 
 // chaos draws a fault: any action of any kind.
@@ -23,7 +52,7 @@ func (d *draft) chaos() scenarios.Chaos {
 	if !d.store && !d.mends && d.oneIn(20) {
 		return scenarios.Chaos{File: "faults.yaml"}
 	}
-	a := pick(d, d.actions(false)...)
+	a := d.drawAction(false)
 	document := fault.Document(specs[a.Kind](&chaos{draft: d, action: a.Name, losesData: a.LosesData, duration: d.duration()}))
 	if !d.maybe() {
 		document.APIVersion = ""

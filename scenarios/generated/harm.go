@@ -20,7 +20,8 @@ import (
 //   - A majority forgets what it has synced. A member that does is worth nothing for the rest of the run: replacing it helps only once the new member has caught up, which no plan of faults can know.
 //   - A disk lies about what it has synced, or is lost while its member can't reach the others, which would tell it that it
 //     belonged to the cluster before. Such a member votes without knowing what it has forgotten, and a single one can make a
-//     majority that lacks something committed.
+//     majority that lacks something committed. A failed sync and a later loss of power have the same effect, because the member's
+//     log then ends where the sync failed.
 //   - A majority stays away, or as good as that: nothing is written again.
 //
 // A guarantee that is violated within the budget is a bug. Beyond it the report says what is lost; the run still repeats and ends.

@@ -1,8 +1,6 @@
 package generated
 
 import (
-	"regexp"
-
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -28,18 +26,8 @@ func DrawRecovery(t *rapid.T) Case {
 		after := format.After{Step: "ready", Pause: seconds(d.number(0, 120))}
 		d.add(format.Step{Name: name, After: after, Do: d.chaos()})
 	}
-	c := d.finish()
-	if failsSyncs.MatchString(c.Source) && cutsPower.MatchString(c.Source) {
-		t.Skip("a failed sync and a power cut can damage a log for good")
-	}
-	return c
+	return d.finish()
 }
-
-// The data of a failed sync stays only in the page cache: see disk.ErrIO. After a power cut the member's log has a hole, and it cannot start.
-var (
-	failsSyncs = regexp.MustCompile(`errno: 5\b`)
-	cutsPower  = regexp.MustCompile(`action: (crash|reboot|shutdown|zone-outage|torn-write)`)
-)
 
 // application is a Deployment with what usually belongs to one.
 const application = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 4, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: main, image: "app:1", resources: {requests: {cpu: 250m}}, readinessProbe: {httpGet: {path: /, port: 80}}, livenessProbe: {httpGet: {path: /, port: 80}}}]}}}}

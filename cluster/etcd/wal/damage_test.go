@@ -2,6 +2,7 @@ package wal
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -53,5 +54,34 @@ func TestMissingEntriesAreRefused(t *testing.T) {
 		if _, err := x.state.After(x.snapshot); errors.Is(err, ErrDamaged) != x.damaged {
 			t.Errorf("%s: %v", x.name, err)
 		}
+	}
+}
+
+// The record of a failed sync is only in the page cache. After a power loss, the log ends before it, as etcd's does: see
+// TestEtcdCutsItsLogAtAHole in cluster/etcd/oracle.
+func TestTheLogEndsAtTheHoleOfAFailedSync(t *testing.T) {
+	b := newBench(t, 1)
+	l, err := Create(b.disk, "m/", testMetadata, dataSize)
+	must(t, err)
+	must(t, l.Append(entries(1, 2, 3), raftpb.HardState{Term: 1, Commit: 2}))
+	b.sync(l)
+	b.disk.FailSync(true)
+	must(t, l.Append(entries(1, 4, 5), raftpb.HardState{Term: 1, Commit: 3}))
+	l.Sync(func(error) {})
+	b.run()
+	b.disk.FailSync(false)
+
+	l, _, err = b.recover() // The member has exited, and starts again.
+	must(t, err)
+	b.sync(l)
+	must(t, l.Append(entries(1, 6, 7), raftpb.HardState{Term: 1, Commit: 7}))
+	b.sync(l)
+	b.disk.Crash()
+
+	_, state, err := b.recover()
+	must(t, err)
+	got := indices(state.Entries)
+	if !slices.Equal(got, []uint64{2, 3}) || state.HardState.Commit != 2 || state.CutBytes == 0 {
+		t.Errorf("entries %v, committed up to %d, %d bytes cut", got, state.HardState.Commit, state.CutBytes)
 	}
 }

@@ -9,8 +9,10 @@
 //
 // A crash may lose, keep or tear any combination of the records that were not synced. After the last valid record there
 // may therefore be invalid records, and even valid ones that follow a lost one. Recovery removes this torn tail,
-// because none of its records was acknowledged. An invalid record that had been durable is different: other members
-// rely on it, so recovery must fail. To distinguish the two cases, each record contains the length of the file that was
-// durable when the record was written. An invalid record before the highest such position, or in any segment except the
-// last one, is an error. A record with wrong content is always an error, because a crash does not cause this.
+// because none of its records was acknowledged. An invalid record in any segment except the last one is an error. A
+// record with wrong content is always an error, because a crash does not cause this.
+//
+// A failed sync and a later power loss leave a hole before records that were acknowledged. Like etcd, recovery cannot
+// tell that from a torn tail: the log ends at the hole, and the member starts without the rest (etcd
+// server/storage/wal: decodeRecord, ReadAll).
 package wal

@@ -77,7 +77,7 @@ func (l *Log) header() record {
 
 func (l *Log) append(r record) error {
 	l.sequence++
-	r.sequence, r.durable = l.sequence, l.durable
+	r.sequence = l.sequence
 	size := r.sizeBytes(l.entrySize)
 	if _, err := l.file.Append(&r, size); err != nil {
 		return err

@@ -24,10 +24,8 @@ type record struct {
 	entries  []raftpb.Entry
 	state    raftpb.HardState // empty if it has not changed
 	snapshot SnapshotMark
-	// sequence is the number of the record in its segment, starting at 1. durable is the number of synced bytes in the
-	// segment when the record was written.
+	// sequence is the number of the record in its segment, starting at 1.
 	sequence uint64
-	durable  int64
 }
 
 // Modelled sizes. etcd adds length, type and checksum to each record and pads it to 8 bytes.

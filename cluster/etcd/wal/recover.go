@@ -92,7 +92,6 @@ func (r *recovery) next() {
 // segment processes the records of a file up to the first invalid one.
 func (r *recovery) segment(file *disk.File, records []disk.Record) error {
 	r.bytes, r.records = 0, 0
-	var promised int64 // The file was durable up to here, according to its records.
 	for i := range records {
 		d := &records[i]
 		if d.State == disk.Rotten {
@@ -102,14 +101,9 @@ func (r *recovery) segment(file *disk.File, records []disk.Record) error {
 		if d.State != disk.Intact || !ok {
 			continue // Ignore all records after a gap.
 		}
-		promised = max(promised, record.durable)
 		if d.Offset == r.bytes {
 			r.take(record, d.Length)
 		}
-	}
-	if promised > r.bytes {
-		return fmt.Errorf("%w: %s has a hole at offset %d, below the %d bytes that were durable",
-			ErrDamaged, file.Name(), r.bytes, promised)
 	}
 	if r.bytes == file.Size() {
 		return nil
