@@ -27,6 +27,33 @@ var upstreamBugs = []upstreamBug{
 			return f.Guarantee == "gc-dependents" || f.Code == reports.CodeOrphaned && f.Reason == "OwnerGone"
 		},
 	},
+	{name: "stale-claim", mark: "scheduler: a pod was placed for a claim that had been deleted", isSymptom: waitsForVolume},
+	{name: "daemonset-flood", mark: "daemon sets: with maxSurge, failed pods pile up on a node", isSymptom: hasFailedDaemons},
+}
+
+// waitsForVolume reports whether a finding is about a pod that cannot mount a volume, or a claim that no pod was scheduled for.
+func waitsForVolume(found *Finding) bool {
+	reason := rootOf(found).Reason
+	return reason == "FailedMount" || reason == "WaitForFirstConsumer"
+}
+
+// hasFailedDaemons reports whether a finding is about the evicted pods of a DaemonSet, or the status that counts them.
+func hasFailedDaemons(found *Finding) bool {
+	root := rootOf(found)
+	return root.Object.Kind == "DaemonSet" && (root.Reason == "Evicted" || root.Reason == "NotReady")
+}
+
+// rootOf returns the cause of a finding. Without one, it has the finding's own reason and first object.
+func rootOf(found *Finding) reports.RootCause {
+	f := found.reported()
+	if f.Cause != nil {
+		return *f.Cause
+	}
+	root := reports.RootCause{Reason: f.Reason}
+	if len(f.Objects) > 0 {
+		root.Object = f.Objects[0]
+	}
+	return root
 }
 
 // upstreamBugOf names the bug of Kubernetes that explains a finding in a run with some marks, or returns "".

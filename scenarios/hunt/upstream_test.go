@@ -1,16 +1,17 @@
 package hunt
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
 
-// With a failing check of addresses in place of the repair, the scenario of each bug of Kubernetes leads to a finding that names it. That
-// fails a hunt unless it is ignored.
+// Without its repair, the scenario of each bug of Kubernetes leads to a finding that names it. That fails a hunt unless it is ignored.
 func TestUpstreamBugsAreRecognized(t *testing.T) {
 	for _, b := range upstreamBugs {
 		s, err := library.Load(b.name)
@@ -19,9 +20,12 @@ func TestUpstreamBugsAreRecognized(t *testing.T) {
 		}
 		g, spec := field(t), &s.Spec
 		g.scenario, s.Source, spec.Expect = s, nil, nil
-		spec.Steps[len(spec.Steps)-1] = format.Step{
-			Name: "addresses", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second),
-			Do: scenarios.Wait(addressCheck("default/missing")),
+		spec.Steps = spec.Steps[:len(spec.Steps)-1]
+		if b.name == "stale-endpoints" || b.name == "leaked-replicaset" { // Their runs would end before anything fails.
+			spec.Steps = append(spec.Steps, format.Step{
+				Name: "addresses", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second),
+				Do: scenarios.Wait(addressCheck("default/missing")),
+			})
 		}
 		trial := &Trial{Seed: 1, Scenario: string(format.Encode(s))}
 		r := trial.Run(t.Context())
@@ -36,5 +40,24 @@ func TestUpstreamBugsAreRecognized(t *testing.T) {
 				t.Errorf("with %v ignored, failed: %t, noted: %t", ignore, h.Failed(), noted)
 			}
 		}
+	}
+}
+
+// A claim that is replaced while the scheduler's watch is on time does not count as the bug.
+func TestAReplacedClaimAloneIsNotStale(t *testing.T) {
+	s, err := library.Load("stale-claim")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Source, s.Spec.Expect = nil, nil
+	s.Spec.Steps = slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool { return step.Name == "late" || step.Name == "repair" })
+	trial := &Trial{Seed: 1, Scenario: string(format.Encode(s))}
+	r := trial.Run(t.Context())
+	if r.Finding != nil || r.Invalid != "" {
+		t.Fatalf("the run ends with %+v %s", r.Finding, r.Invalid)
+	}
+	symptom := &Finding{Reported: &reports.Finding{Reason: "FailedMount"}}
+	if bug := upstreamBugOf(symptom, r.Marks); bug != "" {
+		t.Errorf("a failed mount would count as %s", bug)
 	}
 }

@@ -10,7 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/marks"
 )
+
+// flood marks the bug that the library's scenario daemonset-flood shows (kubernetes 124388).
+var flood = marks.New("daemon sets: with maxSurge, failed pods pile up on a node")
+
+// floodPods is how many failed pods of a node take over two minutes to delete, because the back-off doubles from 1 s.
+const floodPods = 8
 
 // byAge orders pods: those on a node before those that are still to be scheduled, then old before new.
 func byAge(a, b *corev1.Pod) int {
@@ -40,7 +47,8 @@ func (s *pass) manage() error {
 		case f.stay:
 			running, ended := s.sortOutEnded(node.Name, onNode)
 			if f.run && len(running) == 0 && allowsSurge(s.ds) {
-				create = append(create, node.Name)
+				create = append(create, node.Name) // As upstream, without a back-off.
+				s.markFlood(onNode)
 			}
 			remove = append(append(remove, ended...), excess(s.ds, running, s.hash, s.env.Clock())...)
 		default:
@@ -48,6 +56,13 @@ func (s *pass) manage() error {
 		}
 	}
 	return s.createAndDelete(create, append(remove, s.strays(pods)...))
+}
+
+// markFlood sets the mark if a node that has no running pod has many others.
+func (s *pass) markFlood(onNode []*corev1.Pod) {
+	if len(onNode) >= floodPods {
+		flood.Reach(s.env.Process)
+	}
 }
 
 // alive returns the pods that are not being deleted.

@@ -1,4 +1,4 @@
-# A roll-out stops one proxy at a time.
+# A roll-out starts each new proxy beside the old one.
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: edge-proxy}
@@ -23,12 +23,12 @@ spec:
       kind: DaemonSet
       metadata: {name: proxy, labels: {app: proxy}}
       spec:
-        updateStrategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
+        updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
         selector: {matchLabels: {app: proxy}}
         template:
           metadata: {labels: {app: proxy}}
           spec:
-            # Otherwise a node with a full disk rejects the pods, and a DaemonSet with maxSurge replaces them without back-off.
+            # A node with a full disk rejects other pods, which leads to the known bug daemonset-flood.
             priorityClassName: system-node-critical
             containers:
             - name: proxy
