@@ -107,7 +107,7 @@ jobs:
       run: |
         first=$((GITHUB_RUN_NUMBER * 100 + 10000))
         bin/fauxkube hunt scenarios/library --seeds "$first-$((first + 99))" --ignore stale-endpoints --ignore leaked-replicaset \
-          --ignore stale-claim --ignore daemonset-flood --shard "$SHARD/4" --part "$SHARD.part"
+          --ignore stale-claim --ignore daemonset-flood --ignore lost-sandbox --shard "$SHARD/4" --part "$SHARD.part"
     - uses: actions/upload-artifact@v7
       with: {name: "part-${{ matrix.shard }}", path: "*.part", overwrite: true}
 

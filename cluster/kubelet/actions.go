@@ -80,7 +80,7 @@ func computeActions(pod *corev1.Pod, rt *runtime.PodStatus, probes verdicts) act
 // fromScratch handles a pod without a sandbox: all containers must be started, unless the pod has finished.
 func (a *actions) fromScratch(pod *corev1.Pod, rt *runtime.PodStatus) {
 	if pod.Spec.RestartPolicy == corev1.RestartPolicyNever && a.attempt != 0 && len(rt.Containers) != 0 {
-		a.createSandbox = false
+		a.createSandbox = false // As upstream, even if a container has never started.
 		return
 	}
 	var start []int

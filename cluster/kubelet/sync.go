@@ -139,6 +139,7 @@ func (w *worker) act() {
 	}
 	r := &round{worker: w, rt: w.seen, actions: computeActions(pod, w.seen, &k.probes)}
 	r.sandbox = r.actions.sandbox
+	r.recordLostSandbox()
 	if r.actions.createSandbox && r.actions.sandbox != "" {
 		k.event(w.pod, corev1.EventTypeNormal, "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.")
 	}

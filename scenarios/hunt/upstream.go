@@ -29,7 +29,11 @@ var upstreamBugs = []upstreamBug{
 	},
 	{name: "stale-claim", mark: "scheduler: a pod was placed for a claim that had been deleted", isSymptom: waitsForVolume},
 	{name: "daemonset-flood", mark: "daemon sets: with maxSurge, failed pods pile up on a node", isSymptom: hasFailedDaemons},
+	{name: "lost-sandbox", mark: "kubelet: a pod that has not finished gets no new sandbox", isSymptom: lacksSandbox},
 }
+
+// lacksSandbox reports whether a finding goes back to a pod for which the kubelet creates no new sandbox.
+func lacksSandbox(found *Finding) bool { return rootOf(found).Reason == "SandboxLost" }
 
 // waitsForVolume reports whether a finding is about a pod that cannot mount a volume, or a claim that no pod was scheduled for.
 func waitsForVolume(found *Finding) bool {

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -59,5 +60,38 @@ func TestAReplacedClaimAloneIsNotStale(t *testing.T) {
 	symptom := &Finding{Reported: &reports.Finding{Reason: "FailedMount"}}
 	if bug := upstreamBugOf(symptom, r.Marks); bug != "" {
 		t.Errorf("a failed mount would count as %s", bug)
+	}
+}
+
+// A reboot strands a pod only if its restart policy is Never and a container has not started yet. Other Jobs complete.
+func TestWhichPodsARebootLeavesWithoutASandbox(t *testing.T) {
+	const scenario = `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: reboot}, spec: {
+  cluster: {nodePools: [{name: node, count: 1}], images: {slow: {startup: 30s, runFor: 30s}}},
+  steps: [
+    {kubectl: apply -f -, manifest: "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {template: {spec: {%s}}}}"},
+    {at: %s, chaos: {kind: NodeChaos, spec: {action: reboot, selector: {nodes: [node-0]}}}}],
+  expect: [{name: done, finally: "get('Job', 'default/j').status.conditions.exists(c, c.type == 'Complete')"}]}}`
+	const (
+		main             = ", containers: [{name: c, image: slow}]"
+		withInit         = ", initContainers: [{name: i, image: slow}]" + main
+		created, running = "20s", "50s"
+	)
+	for _, c := range []struct{ spec, at, want string }{
+		{spec: "restartPolicy: Never" + main, at: created, want: "lost-sandbox"},
+		{spec: "restartPolicy: Never" + withInit, at: created, want: "lost-sandbox"},
+		{spec: "restartPolicy: Never" + main, at: running},
+		{spec: "restartPolicy: Never" + withInit, at: running},
+		{spec: "restartPolicy: OnFailure" + main, at: created},
+		{spec: "restartPolicy: OnFailure" + withInit, at: created},
+	} {
+		trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(scenario, c.spec, c.at)}
+		r := trial.Run(t.Context())
+		symptom := &Finding{Reported: &reports.Finding{Reason: "SandboxLost"}}
+		if marked := upstreamBugOf(symptom, r.Marks); marked != c.want {
+			t.Errorf("%s, at %s: marked as %q, want %q", c.spec, c.at, marked, c.want)
+		}
+		if r.Invalid != "" || (r.Finding == nil) != (c.want == "") || r.Finding != nil && r.Finding.Upstream != c.want {
+			t.Errorf("%s, at %s: the run ends with %+v %s", c.spec, c.at, r.Finding, r.Invalid)
+		}
 	}
 }

@@ -75,7 +75,7 @@ func (in *inputs) starters(s *format.Scenario, o Options, run Runner) []*format.
 	s.Notes = nil                                       // They are about how run -f applies the objects.
 	s.Spec.Seeds = format.Seeds{1, 2, 3, 4, 5, 6, 7, 8} // A comparison with a baseline needs eight.
 	// Known bugs of Kubernetes are not the application's.
-	s.Spec.Hunt.Ignore = []string{"stale-endpoints", "leaked-replicaset", "stale-claim", "daemonset-flood"}
+	s.Spec.Hunt.Ignore = []string{"stale-endpoints", "leaked-replicaset", "stale-claim", "daemonset-flood", "lost-sandbox"}
 	s.AddNote(in.idleNotes()...)
 	if o.Within == 0 { // In a file, the defaults would be deadlines of the user's.
 		s.Spec.Timeout, s.TimeoutExtensible = 0, false
