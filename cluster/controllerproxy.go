@@ -28,6 +28,7 @@ const (
 	DelayWatch     = proxy.DelayWatch
 	MissChanges    = proxy.MissChanges
 	StaleRestart   = proxy.StaleRestart
+	RefuseWrite    = proxy.RefuseWrite
 )
 
 // Values of ControllerEvent.What.
@@ -39,6 +40,7 @@ const (
 	ChangeWithheld   = proxy.Withheld
 	WatchExpired     = proxy.Expired
 	ListedStale      = proxy.ListedStale
+	WriteRefused     = proxy.Refused
 )
 
 // exitKilled is the exit code of a container after SIGKILL.

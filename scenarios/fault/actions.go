@@ -100,6 +100,7 @@ var actions = []Action{
 	{Kind: "ControllerChaos", Name: "kill", OnController: true},
 	{Kind: "ControllerChaos", Name: "kill-after-write", OnController: true},
 	{Kind: "ControllerChaos", Name: "lose-answer", OnController: true},
+	{Kind: "ControllerChaos", Name: "refuse-write", OnController: true},
 	{Kind: "ControllerChaos", Name: "freeze-watch", OnController: true},
 	{Kind: "ControllerChaos", Name: "delay-watch", OnController: true},
 	{Kind: "ControllerChaos", Name: "miss-changes", OnController: true},

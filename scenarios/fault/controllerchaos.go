@@ -27,6 +27,7 @@ spec: {action: kill-after-write, resources: [configmaps], afterWrites: 2}
 //	kill              the containers are killed at once
 //	kill-after-write  a container is killed when a write has taken effect, before it learns of that
 //	lose-answer       a write takes effect, and its connection is reset, at once or after the delay
+//	refuse-write      a write that would succeed has no effect, and is answered with the status 500
 //	freeze-watch      changes arrive when the fault ends
 //	delay-watch       every change arrives later
 //	miss-changes      changes never arrive: when the fault ends, the watches end with 410 Gone, and the controller lists again
@@ -46,13 +47,16 @@ type ControllerChaos struct {
 var controllerActions = map[string]cluster.ControllerAction{
 	"kill": cluster.KillController, "kill-after-write": cluster.KillAfterWrite, "lose-answer": cluster.LoseAnswer,
 	"freeze-watch": cluster.FreezeWatch, "delay-watch": cluster.DelayWatch, "miss-changes": cluster.MissChanges, "stale-restart": cluster.StaleRestart,
+	"refuse-write": cluster.RefuseWrite,
 }
 
 func (c *ControllerChaos) is(actions ...cluster.ControllerAction) bool {
 	return slices.Contains(actions, controllerActions[c.Action])
 }
 
-func (c *ControllerChaos) hitsWrite() bool { return c.is(cluster.KillAfterWrite, cluster.LoseAnswer) }
+func (c *ControllerChaos) hitsWrite() bool {
+	return c.is(cluster.KillAfterWrite, cluster.LoseAnswer, cluster.RefuseWrite)
+}
 
 func parseControllerChaos(d *document) (Spec, error) {
 	c := &ControllerChaos{}
@@ -66,7 +70,7 @@ func parseControllerChaos(d *document) (Spec, error) {
 	case !needsDelay && !c.is(cluster.LoseAnswer) && c.Delay != 0:
 		return nil, d.fail("spec.delay", "only valid with the actions delay-watch, stale-restart and lose-answer")
 	case !c.hitsWrite() && c.AfterWrites != 0:
-		return nil, d.fail("spec.afterWrites", "only valid with the actions kill-after-write and lose-answer")
+		return nil, d.fail("spec.afterWrites", "only valid with the actions kill-after-write, lose-answer and refuse-write")
 	case c.is(cluster.KillController) && c.Duration != 0:
 		return nil, d.fail("spec.duration", "kill happens once")
 	case c.is(cluster.KillController) && len(c.Resources) > 0:
@@ -129,6 +133,8 @@ func (c *ControllerChaos) describe(f *cluster.ControllerFault) (string, evidence
 			return fmt.Sprintf("%s gets no answer to write %d%s, and an error after %v", who, f.AfterWrites, of, c.Delay), wrote
 		}
 		return fmt.Sprintf("%s gets no answer to write %d%s", who, f.AfterWrites, of), wrote
+	case cluster.RefuseWrite:
+		return fmt.Sprintf("%s is refused write %d%s", who, f.AfterWrites, of), wrote
 	case cluster.FreezeWatch:
 		return fmt.Sprintf("%s is not told of changes%s for now", who, of), withheld
 	case cluster.DelayWatch:

@@ -17,6 +17,7 @@ const allOfControllers = "controller"
 const (
 	killedAfterWrite = "controller killed after a write"
 	lostAnswer       = "lost answer to a controller"
+	refusedWrite     = "refused write of a controller"
 	frozenWatch      = "frozen watch of a controller"
 	lateWatch        = "late watch of a controller"
 	missedChanges    = "changes that a controller misses"
@@ -28,6 +29,7 @@ const (
 var controllerFaultKinds = []faultKind{
 	{killedAfterWrite, nothing, onController, 0, 0, afterWrite("kill-after-write"), nil},
 	{lostAnswer, nothing, onController, 0, 0, afterWrite("lose-answer"), nil},
+	{refusedWrite, nothing, onController, 0, 0, afterWrite("refuse-write"), nil},
 	{frozenWatch, nothing, onController, 2 * second, 3 * minute, controllerWatch("freeze-watch"), nil},
 	{lateWatch, nothing, onController, 10 * second, 3 * minute, controllerWatch("delay-watch"), nil},
 	{missedChanges, nothing, onController, 5 * second, 3 * minute, controllerWatch("miss-changes"), nil},
@@ -118,17 +120,22 @@ type aimed struct {
 
 // locate returns when a fault of a write begins, and the number of the write from then on. A count from the start can hit a neighbour,
 // since conflicts change the number of updates. A deletion must not be missed, so its fault begins just before it.
-func (c *controllers) locate(w controllerWrite) (at time.Duration, number int) {
+// latest is the time before which the fault must be in place.
+func (c *controllers) locate(w controllerWrite, latest time.Duration) (at time.Duration, number int) {
 	if !w.deletes() {
 		return 0, w.number
 	}
-	previous := max(w.at-beforeChanges, 0)
+	previous, number := max(latest-beforeChanges, 0), 1
 	for _, other := range c.writes {
-		if other.controllerResource == w.controllerResource && other.number < w.number {
+		switch {
+		case other.controllerResource != w.controllerResource || other.number >= w.number:
+		case other.at < latest:
 			previous = max(previous, other.at)
+		default:
+			number++
 		}
 	}
-	return max((previous+w.at)/2, 0).Truncate(time.Microsecond), 1
+	return ((previous + latest) / 2).Truncate(time.Microsecond), number
 }
 
 const (
@@ -145,11 +152,14 @@ func (g *Ground) aim() []aimed {
 	c, byKind := g.controllers, map[string][]aimed{}
 	add := func(a aimed) { byKind[a.kind] = append(byKind[a.kind], a) }
 	for _, w := range c.inOrderOfNovelty() {
-		for _, k := range [][2]string{{killedAfterWrite, "kill-after-write"}, {lostAnswer, "lose-answer"}} {
-			a := aimed{kind: k[0], spec: c.chaos(k[1], w.controllerResource)}
-			a.at, a.spec.AfterWrites = c.locate(w)
+		hit := func(kind, action string, latest time.Duration) {
+			a := aimed{kind: kind, spec: c.chaos(action, w.controllerResource)}
+			a.at, a.spec.AfterWrites = c.locate(w, latest)
 			add(a)
 		}
+		hit(killedAfterWrite, "kill-after-write", w.at)
+		hit(lostAnswer, "lose-answer", w.at)
+		hit(refusedWrite, "refuse-write", w.sent)
 	}
 	lasting := func(action string, w window, more time.Duration) *fault.ControllerChaos {
 		spec := c.chaos(action, w.controllerResource)

@@ -4,6 +4,7 @@ package hunt
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -25,13 +26,18 @@ func TestEachFaultOfControllersFindsItsMistake(t *testing.T) {
 		{"replaces", staleRestart, "secret", "deletes secret/default/a-copy: 200"},
 		{"two-steps", killedAfterWrite, "secret", "is killed before it gets the answer"},
 		{"two-steps", lostAnswer, "secret", "gets no answer"},
+		{"shrugs", refusedWrite, "secret", "is refused that write"},
 		{"trusts-cache", frozenWatch, "secret", "is not told that secret/default/a-"},
 		{"edges", missedChanges, "secret.metadata.annotations.value", "410 Gone"},
 		{"edges", killedBehind, "secret.metadata.annotations.value", "starts again"},
 		{"purges", staleRestart, "secret", "as they were when the fault began"},
 	} {
 		t.Run(c.kind, func(t *testing.T) {
-			s := copyingWith(t, c.mistake, fmt.Sprintf("  hunt: {faults: [%s]}\n", c.kind))
+			more := fmt.Sprintf("  hunt: {faults: [%s]}\n", c.kind)
+			if c.mistake == "shrugs" {
+				more = sourceGoes + more
+			}
+			s := copyingWith(t, c.mistake, more)
 			o, err := Run(t.Context(), s, Options{Seeds: format.Seeds{1, 3, 5, 7, 9, 11, 13}, FailFast: true, Stories: 1, Folder: t.TempDir()})
 			if err != nil || len(o.Findings) == 0 || o.Findings[0].Story == nil {
 				t.Fatalf("%v, %v, with the notes %v", o, err, o.Notes)
@@ -67,6 +73,25 @@ func TestACorrectControllerSurvivesAHunt(t *testing.T) {
 	}
 	if h := o.Hunt; 2*h.compared < h.Tried || !hasNote(o.Notes, "end-state-compared") {
 		t.Errorf("%d of %d end states were compared: %v", h.compared, h.Tried, h.uncompared)
+	}
+}
+
+func TestARefusedWriteIsReplayed(t *testing.T) {
+	s := copyingWith(t, "shrugs", sourceGoes+`  - {at: 49s, chaos: {kind: ControllerChaos, spec: {action: refuse-write}}}
+  expect: [{name: cleaned, finally: "!exists('Secret', 'default/a-copy')"}]
+`)
+	folder := t.TempDir()
+	recorded, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, RecordFailuresIn: folder})
+	if err != nil || recorded.Held() {
+		t.Fatalf("%v, %v", recorded, err)
+	}
+	paths, err := filepath.Glob(filepath.Join(folder, "*.recording"))
+	if err != nil || len(paths) != 1 {
+		t.Fatalf("the recordings are %v, %v", paths, err)
+	}
+	replayed, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, Replay: paths[0]})
+	if err != nil || replayed.Held() || replayed.Digest != recorded.Digest {
+		t.Errorf("the replay has %v, %v", replayed, err)
 	}
 }
 

@@ -1,14 +1,18 @@
 package hunt
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -37,6 +41,9 @@ spec:
   - at: 45s
     kubectl: create secret generic precious
 `
+
+// sourceGoes continues the steps of copying.
+const sourceGoes = "  - {at: 50s, kubectl: delete configmap a}\n"
 
 func copyingWith(t *testing.T, mistake, more string) *scenarios.Scenario {
 	t.Helper()
@@ -130,6 +137,7 @@ func TestAControllerAtRestStopsWriting(t *testing.T) {
 func TestAFaultOfControllersThatNeverStrikesSaysSo(t *testing.T) {
 	idle := []string{
 		"{action: kill-after-write, afterWrites: 50}", "{action: lose-answer, resources: [pods]}", "{action: kill}",
+		"{action: refuse-write, afterWrites: 50}", "{action: refuse-write, resources: [pods]}",
 		"{action: freeze-watch, resources: [widgets], duration: 1m}", "{action: stale-restart, resources: [pods], delay: 30s, duration: 40s}",
 	}
 	var steps string
@@ -156,6 +164,88 @@ func TestALostAnswerCanFailLate(t *testing.T) {
 `))
 	if at := report.Expectations[0].At; !report.Held() || *at < 80 || *at > 82 {
 		t.Errorf("want the copy after 80 s, got %+v and %v", report.Expectations[0], report.Findings())
+	}
+}
+
+// answersWith returns the copier's writes with their times and answers.
+func answersWith(t *testing.T, mistake, more string) (answers []string) {
+	t.Helper()
+	run, err := scenarios.Start(copyingWith(t, mistake, more), scenarios.Options{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run.Cluster().OnControllerEvent(func(e *cluster.ControllerEvent) {
+		if e.What == cluster.WriteAnswered {
+			answers = append(answers, fmt.Sprintf("%v %s: %d", run.Now().Truncate(time.Second), fault.DescribeWrite(e), e.Status))
+		}
+	})
+	_, err = run.Finish(t.Context())
+	if err := errors.Join(err, run.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return answers
+}
+
+func TestARefusedWriteIsOneThatWouldSucceed(t *testing.T) {
+	for _, c := range []struct {
+		mistake, at, fields string
+		want                []string
+	}{
+		// The retry is the copier's own, a second later, and it finds no Secret.
+		{mistake: "correct", at: "0s", want: []string{"20s creates secret/default/a-copy: 500", "21s creates secret/default/a-copy: 201"}},
+		{mistake: "correct", at: "0s", fields: "afterWrites: 2", want: []string{
+			"20s creates secret/default/a-copy: 201", "40s patches secret/default/a-copy: 500", "41s patches secret/default/a-copy: 200",
+		}},
+		{mistake: "upserts", at: "39s", fields: "resources: [configmaps]", want: []string{
+			"40s creates configmap/default/scratch: 409", "40s patches configmap/default/scratch: 500",
+		}},
+		{mistake: "locks", at: "25s", want: []string{"patches configmap/default/lock: 200", "40s patches secret/default/a-copy: 500"}},
+	} {
+		step := fmt.Sprintf("  - {at: %s, chaos: {kind: ControllerChaos, spec: {action: refuse-write, %s}}}\n", c.at, c.fields)
+		got := strings.Join(answersWith(t, c.mistake, step), "\n")
+		if !strings.Contains(got, strings.Join(c.want, "\n")) || strings.Count(got, ": 500") != 1 {
+			t.Errorf("%+v:\n%s", c, got)
+		}
+	}
+}
+
+func TestOnlyARefusedWriteShowsAnIgnoredError(t *testing.T) {
+	for _, c := range []struct {
+		mistake, kind string
+		fails         bool
+	}{
+		{mistake: "shrugs", kind: refusedWrite, fails: true},
+		{mistake: "shrugs", kind: lostAnswer},
+		{mistake: "cleans", kind: refusedWrite},
+	} {
+		h := surveyedCopier(t, c.mistake, sourceGoes+"  hunt: {faults: ["+c.kind+"]}\n")
+		var found []string
+		for n := range h.ground.controllers.aimed {
+			r := h.Plan(uint64(2*n + 1)).Run(t.Context())
+			if r.Finding != nil {
+				found = append(found, fmt.Sprint(r.Finding.Reported.Code, " ", r.Finding.Object))
+			} else if r.Invalid+r.Uncompared != "" {
+				t.Errorf("%+v: %+v", c, r)
+			}
+		}
+		isLeft := slices.Contains(found, fmt.Sprint(reports.CodeEndStateDiffers, " secret/default/a-copy"))
+		if c.fails && !isLeft || !c.fails && len(found) > 0 {
+			t.Errorf("%+v: found %v", c, found)
+		}
+	}
+}
+
+func TestARefusalBeginsBeforeItsDeletionIsSent(t *testing.T) {
+	const ms = time.Millisecond
+	of := controllerResource{"operator", "secrets"}
+	c := &controllers{writes: []controllerWrite{
+		{controllerResource: of, sent: minute, at: minute + 4*ms, number: 1, sort: sortOfWrite{verb: api.VerbPatch}},
+		{controllerResource: of, sent: minute + 4*ms, at: minute + 8*ms, number: 2, sort: sortOfWrite{verb: api.VerbDelete}},
+	}}
+	all := (&Ground{scenario: decoded(t, small), controllers: c}).aim()
+	a := all[slices.IndexFunc(all, func(a aimed) bool { return a.kind == refusedWrite })]
+	if a.at >= minute+4*ms || a.spec.AfterWrites != 2 {
+		t.Errorf("write %d from %v on is refused, want the deletion that follows the patch at once", a.spec.AfterWrites, a.at)
 	}
 }
 

@@ -40,6 +40,9 @@ var copiers = []string{
 	"periodic",     // creates a ConfigMap with a generated name every minute, and again after an error
 	"invalid",      // keeps creating a Secret with an invalid name
 	"moody",        // is two-steps, but a third of its processes look into the cache too
+	"cleans",       // empties and deletes a Secret whose ConfigMap is gone, and has no periodic round
+	"shrugs",       // is cleans, but ignores the errors of that, as trust-manager does when it cleans up a target
+	"upserts",      // creates the ConfigMap scratch in each round, and patches it because it exists
 }
 
 func TestMain(m *testing.M) {
@@ -89,6 +92,9 @@ func runCopier(ctx context.Context, container *foreign.Container, mistake string
 			update()
 		case <-retry:
 		case <-tick:
+			if c.cleansUp() {
+				continue
+			}
 			c.rounds++
 		}
 		if c.sources.objects != nil && c.secrets.objects != nil && c.reconcile(ctx) != nil {
@@ -156,7 +162,40 @@ func (c *copier) reconcile(ctx context.Context) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(c.sources.objects)) {
 		err = errors.Join(err, c.copy(ctx, c.sources.objects[name]), c.indulge(ctx, c.sources.objects[name]))
 	}
+	if c.cleansUp() {
+		failed := c.cleanUp(ctx)
+		if c.mistake != "shrugs" {
+			err = errors.Join(err, failed)
+		}
+	}
 	return err
+}
+
+func (c *copier) cleansUp() bool { return c.mistake == "cleans" || c.mistake == "shrugs" }
+
+func (c *copier) cleanUp(ctx context.Context) error {
+	for _, name := range slices.Sorted(maps.Keys(c.secrets.objects)) {
+		secret := c.secrets.objects[name]
+		if c.sources.objects[secret.GetLabels()["copy"]] != nil {
+			continue
+		}
+		if err := c.secrets.annotate(ctx, secret, "value", ""); err != nil {
+			return err
+		}
+		if err := c.secrets.Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *copier) upsert(ctx context.Context, value string) error {
+	scratch := &anyObject{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+	scratch.SetName("scratch")
+	if _, err := c.sources.Create(ctx, scratch, metav1.CreateOptions{}); !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	return c.sources.annotate(ctx, scratch, "value", value)
 }
 
 func (c *copier) copy(ctx context.Context, source *anyObject) error {
@@ -232,6 +271,8 @@ func (c *copier) indulge(ctx context.Context, source *anyObject) error {
 		secret.SetName("Hello_X")
 		_, err := c.secrets.Create(ctx, secret, metav1.CreateOptions{})
 		return err
+	case c.mistake == "upserts":
+		return c.upsert(ctx, value)
 	case c.mistake == "counts":
 		return c.sources.annotate(ctx, source, "rounds", source.GetResourceVersion())
 	case c.mistake == "polls" && source.GetAnnotations()["rounds"] != round:

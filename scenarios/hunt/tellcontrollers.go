@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -70,6 +71,8 @@ func followDeeds(run *scenarios.Execution) *deeds {
 			}
 		case cluster.AnswerLost:
 			add("", "gets no answer: the connection is reset")
+		case cluster.WriteRefused:
+			add("", "is refused that write, which has no effect")
 		case cluster.ChangeWithheld:
 			if name := r.Resource.ObjectName(e.Object.GetNamespace(), e.Object.GetName()); len(withheld) < mostWithheld && !e.IsRoutine() && !slices.Contains(withheld, name) {
 				withheld = append(withheld, name)
@@ -86,8 +89,8 @@ func followDeeds(run *scenarios.Execution) *deeds {
 
 func writtenObject(e *cluster.ControllerEvent) string {
 	name := e.Request.Name
-	if name == "" && e.Object != nil {
-		name = e.Object.GetName()
+	if o := cmp.Or(e.Object, e.Request.Object); name == "" && o != nil {
+		name = cmp.Or(o.GetName(), o.GetGenerateName()+"?") // The log has the same name for an object that was not created.
 	}
 	return e.Request.Resource.ObjectName(e.Request.Namespace, name)
 }

@@ -3,7 +3,7 @@
 //
 // The faults produce the three views of a cluster that Sieve (github.com/sieve-project/sieve) tests controllers with:
 //
-//	intermediate state  KillAfterWrite, LoseAnswer (writes.go)
+//	intermediate state  KillAfterWrite, LoseAnswer (writes.go), RefuseWrite (refuse.go)
 //	stale state         FreezeWatch, DelayWatch (watches.go), StaleRestart (stale.go)
 //	unobserved state    MissChanges (watches.go)
 //
@@ -52,6 +52,7 @@ const (
 	Withheld // a change does not reach a watch for now
 	Expired  // a watch ends with 410 Gone, and what was withheld never arrives
 	ListedStale
+	Refused // the error with which a write was just answered is that of a fault
 )
 
 // Observe calls f for every event from now on. f must not keep the event.
@@ -76,7 +77,9 @@ type Connection struct {
 	Container
 	proxy   *Proxy
 	watches []*watch
-	closed  bool
+	// writes are those that wait for an answer.
+	writes []*write
+	closed bool
 }
 
 // Connect adds a container that has started.
@@ -147,6 +150,8 @@ const (
 	MissChanges
 	// StaleRestart kills the containers after Delay. Until the fault ends, lists that accept any version then show Revision.
 	StaleRestart
+	// RefuseWrite answers a write that would succeed with an error. The write has no effect.
+	RefuseWrite
 )
 
 // Fault disturbs registered controllers.
@@ -180,7 +185,7 @@ func (p *Proxy) Inject(f *Fault, after func(time.Duration, func())) (lift func()
 		p.killAll(f)
 	case StaleRestart:
 		after(f.Delay, func() {
-			if f.restarted = slices.Contains(p.faults, f); f.restarted {
+			if f.restarted = p.has(f); f.restarted {
 				p.killAll(f)
 			}
 		})
@@ -192,6 +197,9 @@ func (p *Proxy) Inject(f *Fault, after func(time.Duration, func())) (lift func()
 		}
 	}
 }
+
+// has reports whether a fault is in place.
+func (p *Proxy) has(f *Fault) bool { return slices.Contains(p.faults, f) }
 
 func (p *Proxy) killAll(f *Fault) {
 	for _, c := range p.connections {

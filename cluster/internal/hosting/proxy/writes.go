@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
@@ -29,6 +30,10 @@ type write struct {
 	cancelled bool
 	// spared is set for a write that may be left out, as a renewal in a steady period is. No fault hits it.
 	spared bool
+	// refuser is set if a dry run is sent in place of the write.
+	refuser *Fault
+	// stop cancels the request to the API server.
+	stop func()
 }
 
 func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func()) {
@@ -42,10 +47,17 @@ func (c *Connection) startWrite(call *rest.Call, to rest.Answer) (cancel func())
 	} else {
 		w.spared = w.request.Resource == api.Leases
 	}
-	stop := c.Front.Start(call, w)
+	w.refuser = c.proxy.refusingFault(w)
+	c.writes = append(c.writes, w)
+	if w.refuser != nil {
+		w.startDryRun(call)
+	} else {
+		w.stop = c.Front.Start(call, w)
+	}
 	return func() {
 		w.cancelled = true
-		stop()
+		c.writes = without(c.writes, w)
+		w.stop()
 	}
 }
 
@@ -57,7 +69,7 @@ func (w *write) Begin(status int, header http.Header) {
 	var kills, loses bool
 	var delay time.Duration
 	for _, f := range c.proxy.faults {
-		if status < http.StatusMultipleChoices && !c.closed && !IsOldLock(w.request.Resource, w.result) && w.isDue(f) {
+		if status < http.StatusMultipleChoices && !c.closed && w.isDue(f) {
 			f.strike(c, e)
 			kills, loses, delay = kills || f.Action == KillAfterWrite, true, max(delay, f.Delay)
 		}
@@ -84,9 +96,23 @@ func (w *write) reset(delay time.Duration) {
 	}
 }
 
-// isDue counts the write for a fault, and reports whether it is the one that the fault waits for.
+// countsFor reports whether a fault still waits for writes, and this is one of them if it succeeds.
+func (w *write) countsFor(f *Fault) bool {
+	r := w.request.Resource
+	isLock := IsOldLock(r, cmp.Or(w.result, w.request.Object))
+	if w.spared || isLock || len(f.Resources) == 0 && IsRoutine(r) {
+		return false
+	}
+	return f.Writes < f.AfterWrites && f.affects(w.connection, r)
+}
+
+// isDue counts a write that has succeeded for a fault, and reports whether it is the one that the fault waits for.
 func (w *write) isDue(f *Fault) bool {
-	if w.spared || f.Writes >= f.AfterWrites || !f.affects(w.connection, w.request.Resource) || len(f.Resources) == 0 && IsRoutine(w.request.Resource) {
+	if !w.countsFor(f) {
+		return false
+	}
+	if f.Action == RefuseWrite { // It is too late to refuse this write.
+		f.Writes = min(f.Writes+1, f.AfterWrites-1)
 		return false
 	}
 	f.Writes++
@@ -102,6 +128,7 @@ func (w *write) Write(data []byte) {
 
 // End implements rest.Answer.
 func (w *write) End(err error) {
+	w.connection.writes = without(w.connection.writes, w)
 	if !w.lost {
 		w.to.End(err)
 	}
