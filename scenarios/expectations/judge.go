@@ -73,6 +73,7 @@ type Judge struct {
 	onChange func()
 	// onFailure is called when an expectation fails, with what its expression reads.
 	onFailure func(id string, reads []expressions.Lookup)
+	observer  MarginObserver
 }
 
 // stepTimes are when a step began and ended.

@@ -40,7 +40,8 @@ type trial struct {
 	// outside is nil without outsideFaults.
 	outside *outside
 
-	spans spans
+	spans   spans
+	margins margins
 	// brokenBy and brokenAt are those of the spans when the expectation failed.
 	brokenBy int64
 	brokenAt sim.Time
@@ -68,6 +69,9 @@ func (t *trial) open() {
 		return // Only the end counts.
 	}
 	t.opened, t.watch.active, t.openedAt = true, true, t.judge.simulation.Now()
+	if t.isObserved() {
+		t.judge.observer.Opened(t.result.ID)
+	}
 	if t.suspended() {
 		t.judge.changed()
 		return
@@ -95,6 +99,9 @@ func (t *trial) close() {
 	}
 	if restless := t.watch.program.ReadsTime || t.watch.program.ReadsMetrics; restless {
 		t.look()
+	}
+	if t.isObserved() {
+		t.judge.observer.Closed(t.result.ID)
 	}
 	if !t.decided {
 		t.decide(reports.Held, "")
@@ -144,6 +151,7 @@ func (t *trial) look() {
 	default:
 		t.lastProblem = ""
 		t.ranges.Note(t.watch.view)
+		t.measure()
 	}
 	switch t.kind {
 	case always, finally:
