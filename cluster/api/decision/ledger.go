@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -14,6 +15,14 @@ type Ledger struct {
 	keepsAll bool
 	entries  map[Object][]*Recorded
 	waits    waits
+	sorts    map[Sort]bool
+}
+
+// Sort is what decisions have in common that one place in a component makes.
+type Sort struct {
+	Resource *api.Resource
+	Reason   string
+	Effect   Effect
 }
 
 // Recorded is a decision with its time.
@@ -35,6 +44,7 @@ func ledgerOf(p Process) *Ledger {
 func Open(s *sim.Simulation, now func() sim.Time) *Ledger {
 	l := ledgerOf(s)
 	l.now, l.keepsAll, l.entries = now, s.Log() != nil, map[Object][]*Recorded{}
+	l.sorts = map[Sort]bool{}
 	return l
 }
 
@@ -49,7 +59,11 @@ func Record(p Process, d Decision) {
 		all = slices.DeleteFunc(all, func(r *Recorded) bool { return r.Topic == d.Topic })
 	}
 	l.entries[d.About] = append(all, &Recorded{d, l.now()})
+	l.sorts[Sort{d.About.Resource, d.Reason, d.Effect}] = true
 }
+
+// Sorts returns those of all decisions that a simulation has recorded.
+func Sorts(p Process) map[Sort]bool { return ledgerOf(p).sorts }
 
 // About returns the decisions about an object, oldest first.
 func (l *Ledger) About(o Object) []*Recorded { return l.entries[o] }
