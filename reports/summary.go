@@ -1,8 +1,6 @@
 package reports
 
-import (
-	"slices"
-)
+import "slices"
 
 // SummaryVersion is the version of the Summary format.
 const SummaryVersion = "fauxkube.dev/findings/v1"
@@ -52,6 +50,7 @@ type Whose string
 const (
 	OfApplication         Whose = "application"          // the manifests or the scenario
 	OfController          Whose = "controller"           // a registered controller
+	OfControlPlane        Whose = "control-plane"        // a control plane that fails worse than any application can survive
 	OfKubernetesKnown     Whose = "kubernetes-known"     // a bug that the simulated version is known to have
 	OfKubernetesPlanted   Whose = "kubernetes-planted"   // a bug that the scenario has planted
 	OfKubernetesGuarantee Whose = "kubernetes-guarantee" // a violated guarantee that no known bug explains

@@ -35,45 +35,32 @@ func groundOf(t *testing.T, text string) *Ground {
 	return g
 }
 
-func TestFirstSeedsHitWhatARollOutLeaves(t *testing.T) {
-	out := mustRun(t, decoded(t, rolling(2)), Options{Seeds: seedsUpTo(3)})
-	if groups := out.Hunt.Groups(); len(groups) != 1 || groups[0].Object != "serves" || len(groups[0].Best.items) != 2 || !out.Hunt.Failed() {
-		t.Errorf("want one finding with a pair: %v", out)
-	}
-	out = mustRun(t, decoded(t, rolling(0)), Options{Seeds: seedsUpTo(3)})
-	if kills := out.Hunt.kinds["pod kill"]; out.Hunt.Failed() || kills.Count == 0 || kills.Failed > 0 {
-		t.Errorf("want no finding, and the pod on its node: %v, %+v", out, kills)
-	}
-}
-
-func TestAimedPlansDependOnlyOnTheirSeed(t *testing.T) {
-	g := groundOf(t, rolling(0))
-	forwards, backwards, random := New(g, Options{}), New(g, Options{}), New(g, Options{Random: true})
-	var texts []string
-	for _, seed := range seedsUpTo(aimedSeeds + 2) {
-		trial := forwards.Plan(seed)
-		if isRandom := trial.Scenario == random.Plan(seed).Scenario; isRandom != (seed > aimedSeeds) || slices.Contains(texts, trial.Scenario) {
-			t.Errorf("seed %d is out of place or repeats another:\n%s", seed, trial.Scenario)
-		}
-		texts = append(texts, trial.Scenario)
-	}
-	for i, text := range slices.Backward(texts) {
-		if backwards.Plan(uint64(i+1)).Scenario != text {
-			t.Errorf("seed %d depends on the order", i+1)
-		}
-	}
-}
-
 func TestNamedKindsAreInEveryPlanOrExplained(t *testing.T) {
-	h := New(groundOf(t, small+"  hunt: {faults: [drain, node pause, scale, new disk, nodes cut off]}\n"), Options{})
-	for _, seed := range seedsUpTo(2 * aimedSeeds) {
-		p := h.Plan(seed).plan
-		if !p.hasKind(drain) || !p.hasKind("node pause") || !p.hasKind("scale") {
-			t.Errorf("seed %d has only %v", seed, p.items)
+	h := New(groundOf(t, small+"  hunt: {faults: [drain, node pause, scale, new disk, nodes cut off]}\n"),
+		Options{Seeds: seedsUpTo(blockSize)})
+	for _, trial := range h.searchWith(t, 1, lateWeakness) {
+		if p := trial.plan; trial.id.original() && (!p.hasKind(drain) || !p.hasKind("node pause") || !p.hasKind("scale")) {
+			t.Errorf("seed %d has only %v", trial.id.Seed, p.items)
 		}
 	}
 	notes := h.ground.namedNotes(h.budget)
 	if len(notes) != 2 || notes[0].Subject != "new disk" || !strings.Contains(notes[1].Message, "--budget") {
 		t.Errorf("notes: %v", notes)
+	}
+}
+
+func TestAHuntHitsWhatARollOutLeaves(t *testing.T) {
+	const kinds = "  hunt: {faults: [roll-out, pod kill]}\n"
+	out := mustRun(t, decoded(t, rolling(2)+kinds), Options{Seeds: seedsUpTo(20), FailFast: true, Stories: 1})
+	if !out.Failed() || out.Findings[0].Object != "serves" || out.Findings[0].Shrunk.Faults() != 2 {
+		t.Fatalf("want one finding with a pair: %v", out)
+	}
+	seeds := out.Findings[0].Seeds
+	alone := mustRun(t, decoded(t, rolling(2)+kinds), Options{Seeds: seeds})
+	if !alone.Failed() || !slices.Equal(alone.Findings[0].Seeds, seeds) {
+		t.Errorf("the seeds %v alone: %v", seeds, alone)
+	}
+	if out = mustRun(t, decoded(t, rolling(0)+kinds), Options{Seeds: seedsUpTo(3)}); out.Failed() {
+		t.Errorf("want no finding: %v", out)
 	}
 }

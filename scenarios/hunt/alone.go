@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 )
 
 // repeatFailedOperations schedules trials for each operation that failed in a plan. A fault may have been the reason, or too little
@@ -38,16 +39,17 @@ func isOperation(kind string) bool {
 // inPlace is added to id.Alone for the trial that repeats an operation where it was. The other one repeats it when the scenario is at rest.
 const inPlace = 1000
 
-// alone returns the plan of a trial that repeats an operation of another plan without faults. n is id.Alone less 1.
-func (g *Ground) alone(p *plan, n int, b Budget) *plan {
+// alone returns the plan of a trial that repeats an operation of another plan without faults. n is id.Alone less 1, and
+// seen is the feedback of that plan.
+func (g *Ground) alone(p *plan, n int, b Budget, seen *feedback.Record) *plan {
 	i := p.items[n%inPlace]
-	single, at, node := &plan{window: g.window(), aimed: p.aimed}, g.window(), i.who
+	single, at, node := &plan{luck: luck{seed: p.seed, likeSurvey: p.likeSurvey}, window: g.window()}, g.window(), p.nodeOf(i)
 	switch {
 	case n >= inPlace:
 		at, single.window = i.when.from, max(single.window, i.when.from)
 		single.addEarlierOperations(p, at)
-	case i.kind == drain && g.history != nil:
-		node, single.aimed = g.history.successor(g, i.who, i.when.from, at), true
+	case i.kind == drain:
+		node, single.luck = g.successor(seen, node, i.when.from, at), g.surveyLuck()
 	}
 	single.addPatiently(p, i, node, at)
 	single.beyond = g.exceeds(i.class, span{at, at}, b)
@@ -57,7 +59,7 @@ func (g *Ground) alone(p *plan, n int, b Budget) *plan {
 // addPatiently adds an operation of another plan, which must succeed in the time that everything has to converge. A drain gets a node.
 func (p *plan) addPatiently(other *plan, i item, node string, at time.Duration) {
 	name, steps := i.step, other.steps
-	if node != i.who {
+	if i.kind == drain {
 		steps = operationNamed(i.kind).steps(&drawnOperation{node: node}, name, at, 0)
 	}
 	p.items = append(p.items, item{i.kind, name, entry{i.class, node, span{at, at}}})
@@ -73,14 +75,17 @@ func (p *plan) addPatiently(other *plan, i item, node string, at time.Duration) 
 	}
 }
 
-// successor returns the node that, at a later time, has pods of most of the workloads that a node had. It prefers that node.
-func (h *history) successor(g *Ground, node string, then, later time.Duration) string {
+// nodeOf returns the node of an operation, or "".
+func (p *plan) nodeOf(i item) string { return p.operated[i.step] }
+
+// successor returns the node that, at a later time of the survey, has pods of most of the workloads that a node had in a run. It
+// prefers that node.
+func (g *Ground) successor(seen *feedback.Record, node string, then, later time.Duration) string {
 	shared, best := map[string]int{}, node
 	for i := range g.workloads {
-		before, _ := h.nodesOf(g, &g.workloads[i], then)
-		after, _ := h.nodesOf(g, &g.workloads[i], later)
-		for _, other := range after {
-			if slices.Contains(before, node) {
+		w := &g.workloads[i]
+		if slices.Contains(aim{record: seen, workload: w, at: then}.nodes(g), node) {
+			for _, other := range (aim{record: g.record, workload: w, at: later}).nodes(g) {
 				shared[other]++
 			}
 		}

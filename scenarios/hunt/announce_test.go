@@ -76,7 +76,7 @@ func (n lastFirst) Run(ctx context.Context, next func() *Trial, done func(*Trial
 func TestFailFastStopsAtTheSameTrialWithAnyNumberOfWorkers(t *testing.T) {
 	for _, workers := range []lastFirst{1, 2, 7} {
 		out := mustRun(t, decoded(t, small), Options{FailFast: true, Random: true, Runner: workers})
-		if out.Hunt.Tried != 3+variations || len(out.Findings) != 1 || !slices.Equal(out.Findings[0].Seeds, []uint64{3}) {
+		if out.Hunt.Tried != 3 || len(out.Findings) != 1 || !slices.Equal(out.Findings[0].Seeds, []uint64{3}) {
 			t.Errorf("%d workers: %v", workers, out)
 		}
 	}

@@ -118,6 +118,16 @@ type aimed struct {
 	spec, then *fault.ControllerChaos
 }
 
+// move returns the fault as one whose details never change.
+func (a *aimed) move() move {
+	lasts := a.spec.Duration.Duration()
+	k := &faultKind{name: a.kind, hits: onController, shortest: lasts, longest: lasts, draw: func(*drawnFault) fault.Spec { return a.spec }}
+	if a.then != nil {
+		k.follow = func(*drawnFault) fault.Spec { return a.then }
+	}
+	return move{kind: kind{fault: k}, at: a.at, lasts: lasts}
+}
+
 // locate returns when a fault of a write begins, and the number of the write from then on. A count from the start can hit a neighbour,
 // since conflicts change the number of updates. A deletion must not be missed, so its fault begins just before it.
 // latest is the time before which the fault must be in place.
@@ -253,14 +263,11 @@ const mostOfControllers = 4
 // it is. Of the seeds without an aimed fault, that is every other one.
 func (p *plan) disturbsOnlyControllers(g *Ground, seed uint64, d draws) bool {
 	if a := g.aimedAt(seed); a != nil {
-		lasts := a.spec.Duration.Duration()
-		name := p.add(g, a.kind, entry{nothing, "", span{a.at, a.at + lasts}})
-		p.window, p.ends = g.window(), a.at+lasts
-		p.aimed = a.at > 0 // With another seed, what it aims at would be at another time.
-		if p.inject(name, a.at, a.spec); a.then != nil {
-			p.inject(name+thenOf, a.at+lasts/2, a.then)
+		p.window = g.window()
+		if a.at > 0 { // With another seed, what it aims at would be at another time.
+			p.luck = g.surveyLuck()
 		}
-		return true
+		return p.place(newLedger(g, DefaultBudget), a.move())
 	}
 	only := g.scenario.Spec.Hunt.Faults
 	hasOthers := len(only) == 0 || slices.ContainsFunc(only, func(kind string) bool { return kind != allOfControllers && !isOfController(kind) })

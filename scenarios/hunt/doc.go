@@ -15,11 +15,18 @@
 //
 // A trial is the text of an ordinary scenario file and a seed. It can therefore run in another process and be kept as a file.
 //
-// # Aimed plans
+// # The search
 //
-// The first seeds get aimed plans. The survey records the life of each pod (history.go). Single faults and pairs are ranked (likely.go), and
-// those that fit the budget get a seed each (aim.go). Their trials keep the seed, the mode and the scheduler's ties of the survey, because pods
-// would otherwise be on other nodes. Other placements and orders of events are left to the random plans.
+// Each result has feedback: gauges of how close the run came to a failure, the moments that stood out, where the pods were, and the
+// states that it reached. Seeds form blocks, which learn each for themselves (search.go). A block begins with a run without faults.
+// Some of its seeds get random plans. The others get one of these (planner.go):
+//
+//   - An episode: several moves, which are faults and operations, at a moment of the run without faults (episode.go, victims.go).
+//   - A change of one of the best earlier plans (leads.go, mutate.go). It keeps the seed of that run, so it repeats it up to the change.
+//
+// More episodes follow after the recovery, as long as an expectation applies. A plan depends only on the earlier seeds of its block,
+// without
+// the last few. If the hunt does not have those seeds, it runs them all the same, and does not count them (seeds.go).
 //
 // # Registered controllers
 //
@@ -30,7 +37,7 @@
 // # Findings
 //
 // Findings belong together if they have the same reports.Key. Messages are used only for titles. whose.go says whose bug
-// each is, and application.go which ones count against an application.
+// each is, controlplane.go which ones the control plane has caused, and application.go which ones count against an application.
 //
 // # The fault budget
 //
@@ -39,8 +46,9 @@
 //
 // # Shards
 //
-// With Options.Split, a shard tries its seeds and what follows from each seed alone. Whether a plan is varied depends on all seeds before
-// it, so the merge runs the variations: at most three for each rare state. It also shrinks and explains.
+// A shard takes whole blocks, unless there are too few. With Options.Split, the merge makes the plans again from the shards' results.
+// It also
+// shrinks and explains.
 //
 // # Concurrency
 //

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -70,7 +71,8 @@ func (e *impact) addFault(spec fault.Spec) {
 	case *fault.NetworkChaos:
 		e.room = e.room && len(f.Selector.Namespaces) == 0
 	case *fault.ControlPlaneChaos:
-		if f.Action == "stale-cache" && lasts >= heartbeatSlack { // All nodes look dead.
+		missesHeartbeats := f.Action == "stale-cache" || f.Action == "pause" && f.Component == "controller-manager"
+		if missesHeartbeats && lasts >= heartbeatSlack { // All nodes look dead.
 			e.class, e.pods = allNodes, true
 		}
 	case *fault.WatchChaos:
@@ -93,19 +95,13 @@ func hitsAllNodes(w *fault.WatchChaos) bool {
 	return false
 }
 
-// blindsControlPlane reports whether a late watch keeps the controllers or the scheduler from their work for longer than any hunt stops
-// them. No manifest can make up for that.
-func blindsControlPlane(w *fault.WatchChaos) bool {
-	return (w.Component == "controller-manager" || w.Component == "scheduler") && cmp.Or(w.Delay, w.Duration).Duration() > longestStop
-}
-
 // exceedsInEffect says how the effects of some items of a plan go beyond a budget, or returns "".
 func (g *Ground) exceedsInEffect(p *plan, items []item, b Budget) string {
+	if p.blindsControlPlane(items) {
+		return blindControlPlane
+	}
 	var effects []impact
 	for _, i := range items {
-		if w, isOfWatch := p.faults[i.step].(*fault.WatchChaos); isOfWatch && blindsControlPlane(w) {
-			return "a component of the control plane that is more than a minute behind"
-		}
 		effects = append(effects, p.impactOf(i))
 	}
 	slices.SortStableFunc(effects, func(a, b impact) int { return cmp.Compare(a.when.from, b.when.from) })
@@ -128,8 +124,11 @@ func (g *Ground) exceedsInEffect(p *plan, items []item, b Budget) string {
 	return ""
 }
 
-// judgesDuringFaults reports whether a finding is about an expectation that gives the application no time to recover.
+// judgesDuringFaults reports whether a finding is about something that gives the application no time to recover.
 func (g *Ground) judgesDuringFaults(f *Finding) bool {
+	if code := f.reported().Code; code == reports.CodeRequestsFailed || code == reports.CodeRequestsUnsent {
+		return true
+	}
 	isIt := func(e format.Expectation) bool { return f.Object == cmp.Or(e.Name, e.ID) }
 	waits := func(e format.Expectation) bool { return isIt(e) && (e.Eventually != "" || e.OutsideFaults != nil) }
 	return f.Class == Outage || f.Class == Expectation && !slices.ContainsFunc(g.finally, isIt) && !slices.ContainsFunc(g.scenario.Complete().Spec.Expect, waits)

@@ -82,10 +82,10 @@ func TestEffectsExcuseOnlyWhatIsJudgedDuringFaults(t *testing.T) {
 	}
 }
 
-func TestOperationsThatFailInFollowUpsAreRepeated(t *testing.T) {
-	h := New(richField(t), Options{})
+func TestOperationsThatFailAreRepeated(t *testing.T) {
+	h := New(richField(t), Options{Random: true})
 	for seed := uint64(1); ; seed++ {
-		varied := h.trial(id{Seed: seed, Variation: 1})
+		varied := h.Plan(seed)
 		if len(varied.items) == 0 || !isOperation(varied.items[0].kind) {
 			continue
 		}

@@ -63,12 +63,15 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
+	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), isOfControlPlane) {
+		f.Whose = reports.OfApplication
+	}
 	if explained, others := g.Split(small); others != nil {
 		f.Runs, f.Seeds, o.Findings = explained.Runs, explained.Seeds, append(o.Findings, o.foundOf(others))
 	}
 	if r := small.Finding.reported(); isComparative(r) {
 		f.Remarks = append(f.Remarks, "if this may differ after a fault, write spec.hunt.acceptDifferences: ["+r.Subject+"]")
-	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure {
+	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
 		f.Remarks = append(f.Remarks, "no budget limits this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
 	return nil

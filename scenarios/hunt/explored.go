@@ -8,9 +8,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/sim"
@@ -19,14 +21,17 @@ import (
 // State is the hash of something that a run has reached. It does not depend on generated names or on times.
 type State uint32
 
-// statesOf returns what a run has reached: rare states of components, the reasons of Events for each kind of object, and the numbers of
-// replicas to which each workload has fallen.
-func statesOf(store *cluster.Store, report *reports.Report, marks []string) (all []State) {
+// statesOf returns what a run has reached: rare states of components, the reasons of decisions and
+// of Events for each kind of object, and the numbers of replicas to which each workload has fallen.
+func statesOf(run *scenarios.Execution, report *reports.Report, marks []string) (all []State) {
 	add := func(parts ...string) { all = append(all, State(sim.HashString(strings.Join(parts, " ")))) }
 	for _, mark := range marks {
 		add(mark)
 	}
-	for _, o := range store.List(api.Events, "", nil) {
+	for sort := range decision.Sorts(run.Simulation()) { //sim:unordered sorted below
+		add(sort.Resource.Kind, sort.Reason, fmt.Sprint(sort.Effect))
+	}
+	for _, o := range run.Cluster().Store().List(api.Events, "", nil) {
 		if e, isEvent := o.(*corev1.Event); isEvent {
 			add(e.InvolvedObject.Kind, e.Reason)
 		}
@@ -42,6 +47,18 @@ func statesOf(store *cluster.Store, report *reports.Report, marks []string) (all
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// addFiredFailpoints adds a state for each failpoint of a plan that has fired.
+func (r *Result) addFiredFailpoints(p *plan) {
+	for _, i := range p.items {
+		_, failed := r.Failed[i.step]
+		if f, ok := p.faults[i.step].(*fault.FailpointChaos); ok && !failed && !slices.Contains(r.Waiting, i.step) {
+			r.States = append(r.States, State(sim.HashString(f.Failpoint)))
+		}
+	}
+	slices.Sort(r.States)
+	r.States = slices.Compact(r.States)
 }
 
 // exploration is what the plans of a hunt's seeds have reached. It does not depend on the order of their results.

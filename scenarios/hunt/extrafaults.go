@@ -37,7 +37,7 @@ var extraFaultKinds = []faultKind{
 // workloadContainers hits the containers of one workload on one node. Jobs are spared, because they give up after some failures.
 func workloadContainers(action string) func(*drawnFault) fault.Spec {
 	return func(f *drawnFault) fault.Spec {
-		if len(f.ground.workloads) == 0 {
+		if len(f.ground.workloads) == 0 || action == "liveness-failure" && !f.workload().hasLiveness {
 			return nil
 		}
 		return &fault.RuntimeChaos{Action: action, Selector: f.victim(), Images: []string{f.workload().image}, Duration: f.lasts}

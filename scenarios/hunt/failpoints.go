@@ -8,7 +8,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
 )
 
@@ -104,7 +103,7 @@ func (p *plan) arm(g *Ground, l *ledger, site *failpoints.Site, d draws) bool {
 // failpoint then, and none that needs other settings.
 func (p *plan) addNamedFailpoint(g *Ground, l *ledger, at time.Duration, d draws) bool {
 	sites := g.failpointSites(true)
-	if p.aimed {
+	if p.isAimed() {
 		sites, at = slices.DeleteFunc(sites, needsSnapshots), 0
 		for _, i := range p.items {
 			at = max(at, i.when.from)
@@ -116,21 +115,9 @@ func (p *plan) addNamedFailpoint(g *Ground, l *ledger, at time.Duration, d draws
 
 func (p *plan) armAt(g *Ground, l *ledger, site *failpoints.Site, d draws, at, lasts time.Duration) bool {
 	k := kindAt(site)
-	f := &drawnFault{draws: d, ground: g, at: at, lasts: format.Duration(lasts), who: g.hosts[d.below("who", min(max(g.members, 1), len(g.hosts)))]}
-	spec, when := k.draw(f), span{at, at + lasts}
-	if k.takes == aNode && len(g.nodesAt(at)) == 0 || !l.take(k.takes, f.who, when) {
-		return false
-	}
-	name := p.add(g, k.name, entry{k.takes, f.who, when})
-	p.ends = max(p.ends, when.to)
-	p.inject(name, at, spec)
-	if !g.storeAlone && needsSnapshots(site) && !slices.Contains(p.settings, frequentSnapshots[0]) {
-		p.settings = append(p.settings, frequentSnapshots...)
-	}
-	if installsSnapshot(site) { // The member has to fall behind first.
-		p.inject(name+thenOf, at, &fault.EtcdChaos{Action: "kill", Selector: f.victim(), Duration: f.lasts / 2})
-	}
-	return true
+	who := g.hosts[d.below("who", min(max(g.members, 1), len(g.hosts)))]
+	m := move{kind: kind{fault: &k, site: site}, draws: d, who: who, at: at, lasts: lasts}
+	return (k.takes != aNode || len(g.nodesAt(at)) > 0) && p.place(l, m)
 }
 
 // addIdleFailpoints counts the plan's failpoints that never fired among the faults that did not take place.

@@ -14,7 +14,7 @@ func isFailpoint(i item) bool { return i.kind == failpoint }
 func TestNamedFailpointsAreInEveryPlan(t *testing.T) {
 	g := richField(t)
 	g.controllers, g.scenario.Spec.Hunt.Faults = nil, []string{failpoint}
-	h := New(g, Options{})
+	h := New(g, Options{Random: true})
 	var all strings.Builder
 	for seed := range uint64(150) {
 		trial := h.Plan(seed)
@@ -58,12 +58,12 @@ func TestAFailpointThatNeverFiresIsReported(t *testing.T) {
 
 func TestAimedPlansGetNamedFailpoints(t *testing.T) {
 	h, aimed := New(groundOf(t, small+"  hunt: {faults: [failpoint, drain, pod kill]}\n"), Options{}), 0
-	for _, seed := range seedsUpTo(2 * aimedSeeds) {
+	for _, seed := range seedsUpTo(8) {
 		p := h.Plan(seed).plan
-		if !p.hasKind(failpoint) || p.aimed && len(p.settings) > 0 {
+		if !p.hasKind(failpoint) || p.isLearned && len(p.settings) > 0 {
 			t.Errorf("seed %d has %v, and the settings %q", seed, p.items, p.settings)
 		}
-		if p.aimed {
+		if p.isLearned {
 			aimed++
 		}
 	}

@@ -44,10 +44,12 @@ type drawnFault struct {
 	who    string // the machine or zone
 	at     time.Duration
 	lasts  format.Duration
+	// isPinned says that a fault of pods hits only those on the node who. isAimed says that the fault is meant for a workload.
+	isPinned, isAimed bool
 }
 
 // unknownVictim marks a fault whose machine is not known in advance. The budget then counts it as a machine of its own.
-func (f *drawnFault) unknownVictim() { f.who = fmt.Sprintf("victim of %x", f.key) }
+func (f *drawnFault) unknownVictim() { f.who = fmt.Sprintf("victim of %x at %v", f.key, f.at) }
 
 func (f *drawnFault) victim() fault.Selector { return fault.Selector{Nodes: []string{f.who}} }
 
@@ -177,6 +179,8 @@ func component(name, action string) func(*drawnFault) fault.Spec {
 				return nil
 			}
 			c.Selector = f.victim()
+		} else if f.isAimed {
+			c.Mode = "all" // One of them may be a standby.
 		} else {
 			c.Mode = pick(f.draws, "mode", "all", "one")
 		}
@@ -333,6 +337,9 @@ func clockJump(f *drawnFault) fault.Spec {
 }
 
 func managerClockJump(f *drawnFault) fault.Spec {
+	if f.ground.scenario.Spec.Cluster.ControlPlane.External || f.ground.externalHosts { // The fault selects pods, and there are none.
+		return nil
+	}
 	managers := fault.Selector{Namespaces: []string{"kube-system"}, LabelSelectors: map[string]string{"component": "kube-controller-manager"}}
 	return &fault.TimeChaos{
 		Mode: pick(f.draws, "mode", "one", "all"), Selector: managers, TimeOffset: pick(f.draws, "offset", "-5m", "5m", "30s"), Duration: f.lasts,

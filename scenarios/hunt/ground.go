@@ -22,6 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -50,8 +51,11 @@ type Ground struct {
 	workloads  []workload
 	disks      bool // volumes are attached to nodes
 	traffic    bool // steps send requests, or applications connect by themselves
-	// history is nil if the store runs alone.
-	history *history
+	// owners are the other objects that had pods.
+	owners []workload
+	// seed and record are those of the run without faults.
+	seed   uint64
+	record *feedback.Record
 	// changing are the resources with objects that components watch and write.
 	changing []string
 	// atEnd are steps that follow the last fault.
@@ -102,6 +106,8 @@ type joiningNode struct {
 // workload is an object that keeps a number of pods, and exists at the end.
 type workload struct {
 	object          api.Object
+	key             string // as in a feedback.Record
+	hasLiveness     bool   // the first container has a liveness probe
 	resource        *api.Resource
 	namespace, name string
 	selector        metav1.LabelSelector
@@ -151,16 +157,14 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	defer run.Close()
 	watch(run.Simulation())
 	resized, joining, seen := followResizing(run), followNodes(run), followControllers(run)
-	var pods *history
-	if s.Spec.Store == nil {
-		pods = followPods(run)
-	}
+	recorder := follow(run, s, func(string) bool { return true })
 	run.FollowEndState(nil)
 	report, err := run.Finish(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	g := &Ground{scenario: s, digest: report.Digest, storeAlone: s.Spec.Store != nil, apiServers: len(run.Cluster().APIServerProcesses())}
+	g.seed, g.record = report.Seed, recorder.Finish(report)
 	for _, m := range run.Cluster().ControlPlane() {
 		g.hosts = append(g.hosts, m.Name())
 	}
@@ -178,9 +182,7 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 		return g, report, nil
 	}
 	origin := run.Simulation().Now().Add(-run.Now())
-	g.history = pods
 	g.traffic = len(report.Traffic) > 0 || slices.ContainsFunc(g.scenario.Spec.Cluster.Applications, topology.ConnectsUnasked)
-	pods.readReport(g, report)
 	g.disks = run.Cluster().Store().Count(api.VolumeAttachments) > 0
 	g.findNodes(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
 	g.joining = slices.DeleteFunc(*joining, func(n joiningNode) bool { return slices.Contains(g.nodes, n.name) || slices.Contains(g.hosts, n.name) })
@@ -194,6 +196,7 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	}
 	g.findServices(run.Cluster())
 	g.findWorkloads(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
+	g.addOwners(recorder.Owners())
 	for i := range g.workloads {
 		w := &g.workloads[i]
 		w.sizedBy, w.sizedAt = g.firstStepAfter(report, resized[w.uid].Sub(origin))
@@ -376,6 +379,15 @@ func (g *Ground) findNodes(c *cluster.Cluster, origin time.Time) {
 // zoneNames are sorted.
 func (g *Ground) zoneNames() []string { return slices.Sorted(maps.Keys(g.zones)) }
 
+// zoneOf returns the zone of a node, or the first one.
+func (g *Ground) zoneOf(node string) string {
+	zones := g.zoneNames()
+	return zones[max(slices.IndexFunc(zones, func(zone string) bool { return slices.Contains(g.zones[zone], node) }), 0)]
+}
+
+// surveyLuck is the luck of runs that repeat the survey until their first fault.
+func (g *Ground) surveyLuck() luck { return luck{seed: g.seed, likeSurvey: true} }
+
 // findWorkloads lists what keeps pods running and is no part of another workload. origin is when the steps began.
 func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 	g.startUp = longestStartUp(c)
@@ -392,6 +404,7 @@ func (g *Ground) findWorkloads(c *cluster.Cluster, origin time.Time) {
 				continue
 			}
 			g.workloads = append(g.workloads, workload{
+				key: refs.Of(o).String(), hasLiveness: api.PodSpecOf(o).Containers[0].LivenessProbe != nil,
 				object: o, claims: claimsOf(o), uid: o.GetUID(), mounts: api.PodSpecOf(o).Containers[0].VolumeMounts,
 				container: api.PodSpecOf(o).Containers[0].Name, image: api.PodSpecOf(o).Containers[0].Image, paused: r == api.Deployments && o.(*appsv1.Deployment).Spec.Paused || rollouts.View(o).Spec.Paused,
 				resource: r, namespace: o.GetNamespace(), name: o.GetName(), selector: *api.PodSelector(o), replicas: int(replicas.Desired),
@@ -435,9 +448,6 @@ func (g *Ground) Identity(o Options) string {
 	for seed := range uint64(20) { // These change with the tables from which plans are drawn.
 		q := hunt.ground.plan(seed, hunt.budget)
 		p.items, p.settings = append(p.items, q.items...), slices.Concat(p.settings, q.settings, q.rare)
-		if aimed := hunt.aimer.plan(seed); aimed != nil {
-			p.items = append(p.items, aimed.items...)
-		}
 	}
-	return fmt.Sprintf("%s %016x", g.scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.items, p.settings))))
+	return fmt.Sprintf("%s %016x", g.scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.items, p.settings, o.Random))))
 }

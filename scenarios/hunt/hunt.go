@@ -20,24 +20,21 @@ type Hunt struct {
 	ground  *Ground
 	options Options
 	budget  Budget
-	aimer   *aimer
+	search  *search
+	seeds   seedList
 	next    int // see seedAt
-	known   map[id]bool
-	// again are variations of trials that have reached a rare state for the first time, and parts of those that failed beyond the budget.
+	// started are the trials of seeds that have been handed out, and known those that have been counted.
+	started, known map[id]bool
+	// again are the parts of trials that failed beyond the budget, and their operations that failed.
 	again []id
-	// reached are the marks of seeds whose turn has not come, and turn is the next seed to look at. In this order, the same trials are varied
-	// however many run side by side.
-	reached map[uint64][]string
-	turn    int
-	seen    map[string]bool
 	// journal is that of Run, or nil.
 	journal *batch.Journal[record]
 	// parts has the results of Options.Split, or is nil.
 	parts *batch.Results[*partResult]
 	// recorded are the results of earlier hunts that this one has not asked for so far.
-	recorded map[id]*Result
+	recorded map[id]record
 
-	// Tried counts the trials, Varied those among them that vary an earlier plan. Simulated are their seconds after the boot.
+	// Tried counts the trials, Varied those among them that follow up on a seed. Simulated are their seconds after the boot.
 	Tried     int
 	Varied    int
 	Simulated float64
@@ -116,8 +113,9 @@ func addend(x float64) float64 { return math.Ldexp(math.Round(math.Ldexp(x, 20))
 // New begins a hunt.
 func New(g *Ground, o Options) *Hunt {
 	h := &Hunt{
-		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, reached: map[uint64][]string{}, seen: map[string]bool{},
-		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]*Result{}, unjudged: map[string]int{}, missed: map[string]int{},
+		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, started: map[id]bool{}, seeds: newSeedList(o.Seeds),
+		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]record{}, unjudged: map[string]int{},
+		missed:  map[string]int{},
 		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
 		judged: map[string]judgement{}, vanished: map[string]vanishing{}, uncompared: map[string]int{}, failsAlone: map[string]bool{},
 	}
@@ -131,17 +129,18 @@ func New(g *Ground, o Options) *Hunt {
 	if o.Budget != nil {
 		h.budget = *o.Budget
 	}
-	if h.aimer = new(aimer); !o.Random {
-		h.aimer = newAimer(h.ground, h.budget)
-	}
+	h.search = newSearch(h.ground, h.budget, o.Random)
 	return h
 }
 
-// id names a trial: a seed, and the number of a variation of its plan; 0 is the plan itself.
+// id names a trial: the plan of a seed, or what follows from it.
 type id struct {
-	Seed      uint64 `json:"seed"`
+	Seed uint64 `json:"seed"`
+	// Calm selects the run without faults of the block that begins with the seed.
+	Calm bool `json:"calm,omitempty"`
+	// Variation is 0, except in the results of earlier releases.
 	Variation uint64 `json:"variation,omitempty"`
-	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.parts.
+	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.retries.
 	Part int `json:"part,omitempty"`
 	// Alone, if not 0, selects an operation of the plan, counted from 1; see Ground.alone.
 	Alone int `json:"alone,omitempty"`
@@ -154,74 +153,30 @@ func (i id) compare(other id) int {
 	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed), cmp.Compare(i.Alone, other.Alone))
 }
 
-// variations is how many times a plan is varied that has reached something new.
-const variations = 3
-
-// Next returns the next trial, or nil if all seeds have been tried. Variations of promising plans come before new seeds.
-func (h *Hunt) Next() *Trial {
-	if t := h.FollowUp(); t != nil {
-		return t
+// planOf returns the plan of a trial, and the ground on which it takes place.
+func (h *Hunt) planOf(which id) (*plan, *Ground) {
+	if which.Calm {
+		return h.search.calm(which.Seed).build(h.ground, h.budget), h.ground
 	}
-	for {
-		seed, ok := h.seedAt(h.next)
-		if !ok {
-			return nil
-		}
-		if h.next++; h.mine(seed) && !h.known[id{Seed: seed}] {
-			return h.trial(id{Seed: seed})
-		}
+	h.catchUp(which.Seed)
+	p, g := h.search.plan(which.Seed), h.ground.forSeed(which.Seed)
+	if which.Part > 0 {
+		p.keep(g.retries(p, h.budget)[which.Part-1])
 	}
-}
-
-// FollowUp is Next without new seeds. A hunt whose time is up still runs these trials, since its verdict depends on them.
-func (h *Hunt) FollowUp() *Trial {
-	if h.takeVariations(); len(h.again) == 0 {
-		return nil
+	if which.Alone > 0 {
+		return g.alone(p, which.Alone-1, h.budget, h.search.record(which.Seed)), g.withoutExpectations()
 	}
-	next := h.again[0]
-	h.again = h.again[1:]
-	return h.trial(next)
-}
-
-// seedAt is the n-th seed of the hunt and all its shards.
-func (h *Hunt) seedAt(n int) (uint64, bool) {
-	switch {
-	case len(h.options.Seeds) == 0:
-		return uint64(n) + 1, true
-	case n >= len(h.options.Seeds):
-		return 0, false
-	}
-	return h.options.Seeds[n], true
-}
-
-// mine reports whether a seed belongs to this shard.
-func (h *Hunt) mine(seed uint64) bool {
-	return batch.Shard{Number: int(h.options.Shard), Of: int(h.options.Shards)}.Has(seed) && h.options.Split.Shard().Has(seed)
+	return p, g
 }
 
 // trial returns a trial, which depends on nothing but the scenario, the budget and the id.
 func (h *Hunt) trial(which id) *Trial {
-	g := h.ground.forSeed(which.Seed)
-	p, seed := h.aimer.plan(which.Seed), which.Seed
-	if p == nil {
-		p = g.plan(seed, h.budget)
-	}
-	if p.aimed {
-		seed = g.history.seed
-	}
-	if which.Variation > 0 {
-		seed = newDraws(which.Seed, fmt.Sprintf("variation %d", which.Variation)).key >> 12 // Short enough for every reader of JSON and YAML.
-		p.vary(newDraws(seed, "vary"))
-	}
-	if which.Part > 0 {
-		p.keep(g.parts(p, h.budget)[which.Part-1])
-	}
-	if which.Alone > 0 {
-		g, p = g.withoutExpectations(), g.alone(p, which.Alone-1, h.budget)
-		if p.aimed && which.Alone < inPlace {
-			seed = g.history.seed
-		}
-	}
+	p, g := h.planOf(which)
+	return h.trialOf(which, p, g)
+}
+
+func (h *Hunt) trialOf(which id, p *plan, g *Ground) *Trial {
+	seed := p.seed
 	s, err := g.apply(p, seed)
 	if err != nil {
 		panic(err)
@@ -230,7 +185,7 @@ func (h *Hunt) trial(which id) *Trial {
 		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, items: p.items, id: which,
 		Cluster: h.ground.clusterFile, Rechecks: g.rechecks(), cache: s.Cache,
 	}
-	t.plan = p
+	t.plan, t.nodes, t.Followed = p, g.nodes, h.search.blockOf(which.Seed).followed()
 	for _, step := range p.steps {
 		t.added = append(t.added, step.Name)
 	}
@@ -238,9 +193,6 @@ func (h *Hunt) trial(which id) *Trial {
 	t.EndState, t.uncompared = g.endStateCheck(p, t.added)
 	return t
 }
-
-// Plan is the trial that was drawn for a seed.
-func (h *Hunt) Plan(seed uint64) *Trial { return h.trial(id{Seed: seed}) }
 
 // Bare is the trial of a seed without faults and operations.
 func (g *Ground) Bare(seed uint64) *Trial {
@@ -268,47 +220,31 @@ func (g *Ground) WithFaults(seed uint64, b Budget, keep func(step string) bool) 
 // Done takes the result of a trial.
 func (h *Hunt) Done(t *Trial, r *Result) {
 	t.recording, r.Recording = r.Recording, "" // The file does not outlast the hunt.
+	if t.plan != nil {
+		r.addFiredFailpoints(t.plan)
+	}
 	if h.options.Journal != nil && h.Err == nil {
-		line, err := json.Marshal(record{t.id, r})
+		line, err := json.Marshal(record{t.id, t.onlyTeaches, r})
 		if err == nil {
 			_, err = h.options.Journal.Write(append(line, '\n'))
 		}
 		h.Err = err
 	}
 	if h.Err == nil {
-		h.Err = h.journal.Append(record{t.id, r})
+		h.Err = h.journal.Append(record{t.id, t.onlyTeaches, r})
 	}
-	h.count(t, r)
-}
-
-// varyNew has those trials varied that reached something which no seed before them has.
-func (h *Hunt) varyNew() {
-	for !h.options.Split.Sharding() { // A shard does not know what the seeds of the others have reached.
-		seed, ok := h.seedAt(h.turn)
-		if !ok {
-			return
-		}
-		marks, done := h.reached[seed]
-		if !done && h.mine(seed) {
-			return
-		}
-		h.turn++
-		isNew := false
-		for _, m := range marks {
-			isNew = isNew || !h.seen[m]
-			h.seen[m] = true
-		}
-		for v := range uint64(variations) {
-			if isNew {
-				h.again = append(h.again, id{Seed: seed, Variation: v + 1})
-			}
-		}
+	h.search.learn(t.id, r)
+	if !t.onlyTeaches {
+		h.count(t, r)
 	}
 }
 
 func (h *Hunt) count(t *Trial, r *Result) {
 	h.known[t.id] = true
 	h.Tried++
+	if r.Feedback != nil {
+		t.lostNodes = r.Feedback.LostNodes
+	}
 	if !t.id.original() {
 		h.Varied++
 	}
@@ -317,11 +253,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 		h.marks[m]++
 	}
 	if t.id.original() {
-		if h.reached[t.id.Seed] = r.Marks; t.plan != nil && t.plan.aimed {
-			h.reached[t.id.Seed] = nil // Other seeds have its other timings.
-		}
-		h.varyNew()
-		h.measure(t, r) // A variation has no seed that a user can name.
+		h.measure(t, r)
 	}
 	h.repeatFailedOperations(t, r)
 	h.exploration.add(t, r)
@@ -363,13 +295,19 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
 	g := h.ground.forSeed(t.id.Seed)
-	if t.Beyond == "" && t.plan != nil && g.judgesDuringFaults(f) {
-		t.Beyond = g.exceedsInEffect(t.plan, t.items, h.budget)
+	if t.plan != nil && g.judgesDuringFaults(f) {
+		failure := g.controlPlaneFailure(t.plan, t.items, t.lostNodes)
+		t.Beyond, t.blamesControlPlane = cmp.Or(t.Beyond, failure, g.exceedsInEffect(t.plan, t.items, h.budget)), failure != ""
 	}
 	if t.Beyond != "" && t.plan != nil && t.id.Alone == 0 && t.id.Part == 0 {
 		// The faults within the budget may be enough, or may break something else that this finding hides.
-		for i := range g.parts(t.plan, h.budget) {
-			if part := (id{Seed: t.id.Seed, Variation: t.id.Variation, Part: i + 1}); !slices.Contains(h.again, part) {
+		parts := g.parts(t.plan, h.budget)
+		if t.blamesControlPlane {
+			parts = g.retries(t.plan, h.budget)
+		}
+		for i, items := range parts {
+			part := id{Seed: t.id.Seed, Variation: t.id.Variation, Part: i + 1}
+			if len(items) < len(t.items) && !slices.Contains(h.again, part) {
 				h.again = append(h.again, part)
 			}
 		}

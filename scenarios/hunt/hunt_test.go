@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/sim/rare"
 )
 
@@ -43,7 +43,8 @@ func decoded(t *testing.T, text string) *scenarios.Scenario {
 // field is ground for plans that are only drawn, not run.
 func field(t *testing.T) *Ground {
 	return &Ground{
-		scenario: decoded(t, small), steps: 5 * time.Minute, apiServers: 2, hosts: []string{"cp-0", "cp-1", "cp-2"},
+		scenario: decoded(t, small), record: &feedback.Record{},
+		steps: 5 * time.Minute, apiServers: 2, hosts: []string{"cp-0", "cp-1", "cp-2"},
 		nodes: []string{"node-0", "node-1", "node-2", "node-3"}, zones: map[string][]string{"a": {"node-0", "node-2"}, "b": {"node-1", "node-3"}},
 		workloads: []workload{{resource: api.Deployments, namespace: "default", name: "web", selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, replicas: 3}},
 	}
@@ -54,9 +55,9 @@ func TestPlansAreValid(t *testing.T) {
 	g := field(t)
 	g.scenario = decoded(t, small+"  - {name: scale-1, kubectl: get pods}\n  - {name: drain-1-ends, kubectl: get pods}\n  cluster: {applications: [{image: shop/web, files: {/data/log: [write]}}]}\n")
 	g.traffic, g.workloads[0].mounts = true, []corev1.VolumeMount{{MountPath: "/data"}}
-	h := New(g, Options{})
+	h := New(g, Options{Random: true})
 	for seed := range uint64(300) {
-		trial := h.trial(id{Seed: seed, Variation: seed % 3})
+		trial := h.trial(id{Seed: seed})
 		s, err := trial.decode()
 		if err == nil {
 			err = scenarios.Check(s)
@@ -64,7 +65,7 @@ func TestPlansAreValid(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, trial.Scenario)
 		}
-		if again := New(g, Options{}).trial(trial.id); again.Scenario != trial.Scenario {
+		if again := New(g, Options{Random: true}).trial(trial.id); again.Scenario != trial.Scenario {
 			t.Fatalf("seed %d stands for two scenarios", seed)
 		}
 	}
@@ -249,13 +250,13 @@ func TestSimplerValues(t *testing.T) {
 func TestHuntsGoOn(t *testing.T) {
 	g := field(t)
 	var journal bytes.Buffer
-	first := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Journal: &journal})
+	first := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true, Journal: &journal})
 	for range 2 {
 		trial := first.Next()
 		first.Done(trial, &Result{Simulated: 60, Finding: &Finding{Class: Promise, What: fmt.Sprint(trial.Seed)}})
 	}
 	journal.WriteString(`{"seed": 3, "resu`) // It was interrupted while it wrote.
-	second := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}})
+	second := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true})
 	if err := second.Resume(&journal); err != nil {
 		t.Fatal(err)
 	}
@@ -319,37 +320,6 @@ func TestPassingStates(t *testing.T) {
 	}
 }
 
-// The same trials are varied in whatever order the results come.
-func TestVariationsDoNotDependOnTheOrderOfResults(t *testing.T) {
-	g := field(t)
-	rapid.Check(t, func(t *rapid.T) {
-		marks := map[uint64][]string{}
-		for seed := range uint64(8) {
-			marks[seed+1] = rapid.SliceOfN(rapid.SampledFrom([]string{"a", "b", "c"}), 0, 2).Draw(t, "marks")
-		}
-		varied := func(order []int) map[id]bool {
-			h := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4, 5, 6, 7, 8}})
-			trials := make([]*Trial, 8)
-			for i := range trials {
-				trials[i] = h.Next()
-			}
-			for _, i := range order {
-				h.Done(trials[i], &Result{Marks: marks[trials[i].Seed]})
-			}
-			all := map[id]bool{}
-			for trial := h.Next(); trial != nil; trial = h.Next() {
-				all[trial.id] = true
-				h.Done(trial, &Result{Marks: []string{"d"}})
-			}
-			return all
-		}
-		want := varied([]int{0, 1, 2, 3, 4, 5, 6, 7})
-		if got := varied(rapid.Permutation([]int{0, 1, 2, 3, 4, 5, 6, 7}).Draw(t, "order")); !maps.Equal(got, want) {
-			t.Fatalf("%v, in order %v", got, want)
-		}
-	})
-}
-
 // A trial that fails with and without its faults can still be made smaller: it has failed again.
 func TestShrinkingWithoutAControl(t *testing.T) {
 	s := decoded(t, small)
@@ -378,20 +348,20 @@ func TestHuntsJudgeTheirOwnSeeds(t *testing.T) {
 	var journal bytes.Buffer
 	first := New(g, Options{Seeds: format.Seeds{1, 2}, Journal: &journal})
 	for trial := first.Next(); trial != nil; trial = first.Next() {
-		r := &Result{Marks: []string{"rare"}, Digest: "1"} // Seed 1 is varied.
+		r := &Result{Digest: "1"}
 		if trial.id.Seed == 1 {
 			r.Finding = &Finding{Class: Promise, What: "it breaks"}
 		}
 		first.Done(trial, r)
 	}
-	if !first.Failed() || first.Tried != 2+variations {
+	if !first.Failed() || first.Tried != 2 {
 		t.Fatalf("%d trials, failed: %t", first.Tried, first.Failed())
 	}
 	for _, x := range []struct {
 		seeds         format.Seeds
 		failed        bool
 		tried, others int
-	}{{format.Seeds{1}, true, 1 + variations, 1}, {format.Seeds{2}, false, 1, 1 + variations}, {format.Seeds{1, 2}, true, 2 + variations, 0}, {nil, true, 2 + variations, 0}} {
+	}{{format.Seeds{1}, true, 1, 1}, {format.Seeds{2}, false, 1, 1}, {format.Seeds{1, 2}, true, 2, 0}, {nil, true, 2, 0}} {
 		h := New(g, Options{Seeds: x.seeds})
 		if err := h.Resume(bytes.NewReader(journal.Bytes())); err != nil {
 			t.Fatal(err)
@@ -422,22 +392,6 @@ func TestOnlyLooksPastTheFirstFinding(t *testing.T) {
 	}
 	if again := h.Groups()[0].Best.Run(t.Context()); !again.Finding.Same(&h.Groups()[0].Finding) || again.FailedAt == 0 {
 		t.Errorf("%+v", again)
-	}
-}
-
-// The seed of a finding is one that a user can give.
-func TestVariationsCountForTheirSeed(t *testing.T) {
-	g := field(t)
-	h := New(g, Options{Seeds: format.Seeds{5}})
-	for trial := h.Next(); trial != nil; trial = h.Next() {
-		r := &Result{Marks: []string{"rare"}}
-		if trial.id.Variation > 0 {
-			r.Finding = &Finding{Class: Promise, What: "it breaks"}
-		}
-		h.Done(trial, r)
-	}
-	if found := h.Groups()[0]; found.Seed != 5 || !slices.Equal(found.Seeds, []uint64{5}) || found.Runs != variations {
-		t.Errorf("seed %d of %d, %d runs", found.Seed, found.Seeds, found.Runs)
 	}
 }
 
@@ -588,7 +542,7 @@ func TestMomentsThatNeverCame(t *testing.T) {
 	never := &Result{}
 	calm := reports.Finding{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Code: reports.CodeExpectationNeverCame}
 	never.readFindings([]reports.Finding{calm}, checks{})
-	h := New(field(t), Options{})
+	h := New(field(t), Options{Random: true})
 	if h.Done(h.Next(), never); h.Failed() || h.Idle() == nil {
 		t.Errorf("after one run: failed: %t, idle: %v", h.Failed(), h.Idle())
 	}
@@ -607,7 +561,7 @@ func TestPlansBeyondTheBudgetHideNothing(t *testing.T) {
 				break
 			}
 			tried++
-			h := New(g, Options{Seeds: format.Seeds{seed}})
+			h := New(g, Options{Seeds: format.Seeds{seed}, Random: true})
 			for trial := h.Next(); trial != nil; trial = h.Next() {
 				r := &Result{}
 				if slices.Contains(trial.added, i.step) {

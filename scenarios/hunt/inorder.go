@@ -52,13 +52,8 @@ func (o inOrder) upcoming(started map[id]bool) *Trial {
 			return h.trial(which)
 		}
 	}
-	for n := h.next; ; n++ {
-		seed, ok := h.seedAt(n)
-		if !ok {
-			return nil
-		}
-		if which := (id{Seed: seed}); h.mine(seed) && !h.known[which] && !started[which] {
-			return h.trial(which)
-		}
+	if which, ok := h.firstReady(started); ok {
+		return h.prepared(which)
 	}
+	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
@@ -15,7 +14,9 @@ import (
 // record is a line of the journal.
 type record struct {
 	id
-	Result *Result `json:"result"`
+	// OnlyTeaches says that the trial ran for the plans of later seeds, and did not count.
+	OnlyTeaches bool    `json:"onlyTeaches,omitempty"`
+	Result      *Result `json:"result"`
 }
 
 // Resume reads the journal of earlier hunts with the same scenario and budget. What they did with the seeds of this one counts as done. What
@@ -34,49 +35,52 @@ func (h *Hunt) Resume(journal io.Reader) error {
 }
 
 func (h *Hunt) resume(records []record) error {
-	var seeds []uint64
+	var plans []id
 	for _, r := range records {
 		if r.Result == nil || r.Result.Digest == "" && r.Result.Finding == nil && r.Result.Invalid == "" {
 			return fmt.Errorf("seed %d has no result", r.Seed)
 		}
-		if h.recorded[r.id] == nil {
-			h.recorded[r.id] = r.Result
-			if r.original() {
-				seeds = append(seeds, r.Seed)
+		if h.recorded[r.id].Result == nil {
+			h.recorded[r.id] = r
+			h.search.learn(r.id, r.Result)
+			if r.id == (id{Seed: r.Seed, Variation: r.Variation}) {
+				plans = append(plans, r.id)
 			}
 		}
 	}
-	for _, seed := range seeds {
-		if h.asksFor(seed) {
-			h.take(id{Seed: seed})
+	for _, which := range plans {
+		if h.asksFor(which.Seed) {
+			h.take(which)
 		}
 	}
-	h.takeVariations()
+	h.takeFollowUps()
 	return nil
 }
 
 // Others is how many results of earlier hunts do not count, because they are of other seeds.
-func (h *Hunt) Others() int { return len(h.recorded) }
-
-// asksFor reports whether a seed is one of the hunt's.
-func (h *Hunt) asksFor(seed uint64) bool {
-	return h.mine(seed) && (len(h.options.Seeds) == 0 || slices.Contains(h.options.Seeds, seed))
+func (h *Hunt) Others() (n int) {
+	for _, r := range h.recorded { //sim:unordered a count
+		if !r.OnlyTeaches {
+			n++
+		}
+	}
+	return n
 }
 
 // take counts a recorded result.
 func (h *Hunt) take(which id) {
 	r := h.recorded[which]
 	delete(h.recorded, which)
-	h.count(h.trial(which), r)
+	h.count(h.trial(which), r.Result)
 }
 
-// takeVariations counts the recorded results of variations whose turn has come, and leaves the others in h.again.
-func (h *Hunt) takeVariations() {
+// takeFollowUps counts the recorded results of the trials in h.again, and leaves the others there.
+func (h *Hunt) takeFollowUps() {
 	var left []id
 	for i := 0; i < len(h.again); i++ { // Taking one can add more.
 		switch which := h.again[i]; {
 		case h.known[which]:
-		case h.recorded[which] != nil:
+		case h.recorded[which].Result != nil:
 			h.take(which)
 		default:
 			left = append(left, which)
@@ -113,7 +117,7 @@ func earlierOf(stored *batch.Stored) *Earlier {
 	e, findings := &Earlier{Path: stored.Path, Build: stored.Head.Build}, map[findingKey]bool{}
 	for _, line := range stored.Lines {
 		var r record
-		if json.Unmarshal(line, &r) != nil || r.Result == nil {
+		if json.Unmarshal(line, &r) != nil || r.Result == nil || r.OnlyTeaches {
 			continue
 		}
 		if e.Runs++; r.Result.Finding != nil {

@@ -15,9 +15,10 @@ import (
 // richField is a field in which every kind of fault has something to hit.
 func richField(t *testing.T) *Ground {
 	g := field(t)
-	g.scenario = decoded(t, small+"  cluster: {applications: [{image: shop/web, files: {/data/log: [write]}}]}\n")
+	g.scenario = decoded(t, small+"  cluster: {applications: [{image: shop/web, cpuTime: 5ms, files: {/data/log: [write]}}]}\n")
 	g.traffic, g.disks, g.members, g.changing = true, true, 3, []string{"pods"}
 	g.workloads[0].mounts, g.workloads[0].image = []corev1.VolumeMount{{MountPath: "/data"}}, "shop/web:1"
+	g.workloads[0].hasLiveness = true
 	widgets := controllerResource{"operator", "widgets.example.com"}
 	g.controllers = &controllers{writes: []controllerWrite{{controllerResource: widgets}}, watched: []*watched{{controllerResource: widgets, bursts: []burst{{span: span{0, second}}}}}, listsAnyVersion: true}
 	return g

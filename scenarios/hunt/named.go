@@ -48,7 +48,7 @@ func (p *plan) addNamed(g *Ground, b Budget, d draws) {
 		for n := 0; n < maxAttempts && !p.hasKind(name) && !g.excludes(name); n++ {
 			attempt := d.of(fmt.Sprint(name, n))
 			at := attempt.between("at", 0, p.window)
-			if first := n < maxAttempts/2; first == p.aimed {
+			if first := n < maxAttempts/2; first == p.isAimed() {
 				at = free + time.Duration(n%(maxAttempts/2))*15*second
 			}
 			if p.addKind(g, l, name, at, attempt) {
@@ -92,7 +92,7 @@ func (p *plan) addKind(g *Ground, l *ledger, name string, at time.Duration, d dr
 	default:
 		return false
 	}
-	return p.placeOperation(l, o, drawn, at, d.lasting("lasts", second, max(o.longest, second)))
+	return p.place(l, drawn.move(o, at, d.lasting("lasts", second, max(o.longest, second))))
 }
 
 // namedNotes says which named kinds cannot be added.

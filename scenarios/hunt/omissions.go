@@ -224,13 +224,14 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 			"not tried with these seeds: %s of faults, such as %s", count(len(untried), "kind"), quoted(untried[:min(len(untried), 2)])))
 	}
 	for _, k := range h.Figures() {
-		// Now and then, one fault keeps another from taking place.
+		// Faults often find nothing to act on. Users must know only if an operation fails, or if a kind that they named never acts.
 		fails, repeated := h.failsAlone[k.Kind]
 		alone := ""
 		if repeated && !fails {
 			alone = " (but finished when repeated alone with more time)"
 		}
-		if k.Failed > 0 && k.Kind == drain && alone == "" || k.Failed > max(k.Count, 2) {
+		isAskedFor := isOperation(k.Kind) || slices.Contains(h.ground.namedKinds(), k.Kind) && k.Count == 0
+		if k.Failed > 0 && k.Kind == drain && alone == "" || isAskedFor && k.Failed > max(k.Count, 2) {
 			notes = append(notes, skipped("disturbance-failed", k.Kind,
 				"%s failed %d of %d times%s, as with seed %d: %s", k.Kind, k.Failed, k.Failed+k.Count, alone, k.FailedSeed, reasonOf(k.Reason)))
 		}
@@ -238,20 +239,16 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 	return notes
 }
 
-// untried lists the kinds of faults that the scenario and the budget allow, and that no plan has had.
+// untried lists the kinds of faults that the scenario and the budget allow, and that have never taken place.
 func (h *Hunt) untried() (names []string) {
 	g := h.ground
 	for _, k := range slices.Concat(g.faultKinds(), extraFaultKinds, controllerFaultKinds) {
-		if h.kinds[k.name] == nil && g.has(&k) && newLedger(g, h.budget).take(k.takes, "", span{-recovery, -recovery}) && g.applies(&k) {
+		tookPlace := h.kinds[k.name] != nil && h.kinds[k.name].Count > 0
+		if !tookPlace && g.has(&k) && newLedger(g, h.budget).take(k.takes, "", span{-recovery, -recovery}) && g.applies(&k) {
 			names = append(names, k.name)
 		}
 	}
 	return names
-}
-
-// applies reports whether the scenario has anything that a kind of fault could hit.
-func (g *Ground) applies(k *faultKind) bool {
-	return k.draw(&drawnFault{draws: newDraws(1, k.name), ground: g, who: g.hosts[0], lasts: format.Duration(k.shortest)}) != nil
 }
 
 // exhaustedPercent is the share of the window in which the scenario's own steps leave no room for the fault of a node.

@@ -40,6 +40,10 @@ type drawnOperation struct {
 	node     string
 }
 
+func (o *drawnOperation) move(of *operation, at, lasts time.Duration) move {
+	return move{kind: kind{operation: of}, draws: o.draws, who: o.node, workload: o.workload, at: at, lasts: lasts}
+}
+
 // on is the workload as arguments of kubectl.
 func (o *drawnOperation) on() string {
 	return fmt.Sprintf("%v -n %s", o.workload, o.workload.namespace)

@@ -26,7 +26,7 @@ func TestPodsGetNewAddressesAfterANodeDeletion(t *testing.T) {
 	if report := ran(t, s); !report.Held() {
 		t.Errorf("the findings are %v", report.Findings())
 	}
-	alone := g.alone(p, 0, Budget{})
+	alone := g.alone(p, 0, Budget{}, g.record)
 	if s, err = g.apply(alone, 1); err == nil {
 		err = scenarios.Check(s)
 	}

@@ -14,7 +14,7 @@ import (
 type Options struct {
 	// Seeds are tried in turn. Empty means 1, 2, 3 and so on until the context ends or For has passed.
 	Seeds format.Seeds
-	// Shard and Shards share the seeds among several hunts: this one tries those whose number modulo Shards is Shard.
+	// Shard and Shards share the seeds among several hunts: each seed belongs to one Shard, counted modulo Shards.
 	Shard, Shards uint64
 	Budget        *Budget
 	// Only limits the findings that fail the hunt to some classes. Run reports the others as filtered.
@@ -27,7 +27,7 @@ type Options struct {
 	Application bool
 	// Accept, if not nil, has known weaknesses. It excuses findings of the drill and of trials.
 	Accept *drill.Accepted
-	// Random gives every seed a random plan. Otherwise, the first seeds aim at the workloads.
+	// Random gives every seed a random plan. Otherwise, most plans build on what earlier runs have shown.
 	Random bool
 
 	// Only Run uses the remaining fields.

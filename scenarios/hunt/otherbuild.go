@@ -12,12 +12,13 @@ import (
 )
 
 // Another build may draw other plans from the same seeds. The merge of its parts therefore takes what it says about a trial from the
-// trial's result. It varies and shrinks nothing, and leaves the folder's journal alone.
+// trial's result. It shrinks nothing, and leaves the folder's journal alone.
 
 // takeParts is try for the parts of another build.
 func (o *Outcome) takeParts(ctx context.Context) error {
 	h := o.Hunt
-	keys, kinds := h.parts.Keys(), itemsByName()
+	keys := slices.DeleteFunc(h.parts.Keys(), isOfCalmRun)
+	kinds := itemsByName()
 	for _, key := range keys {
 		r, _, err := h.parts.Get(key)
 		if err != nil {
@@ -92,7 +93,11 @@ func (g *Ground) trialOf(which id, r *partResult, kinds map[string]item) *Trial 
 // noteOtherBuild says what the merge has left out.
 func (o *Outcome) noteOtherBuild() {
 	split := o.options.Split
-	notes := append(split.BuildNotes(), skipped("variations-untried", "", "not tried: variations of promising plans, because the parts are of another build"))
+	notes := split.BuildNotes()
+	if !slices.ContainsFunc(o.Hunt.parts.Keys(), isOfCalmRun) { // Such builds left variations to the merge.
+		const text = "not tried: variations of promising plans, because the parts are of another build"
+		notes = append(notes, skipped("variations-untried", "", text))
+	}
 	o.Notes = append(notes, slices.DeleteFunc(o.Notes, func(n reports.Note) bool {
 		return n.Code == notes[0].Code || n.Code == "end-state-compared" // The drill has the first too. Results do not say whether they were compared.
 	})...)

@@ -186,6 +186,9 @@ func (o *Outcome) foundOf(g *Group) *Found {
 	if f.Whose = g.whose(len(o.Hunt.ground.scenario.Spec.Bugs) > 0); g.Class == Outage {
 		f.Remarks = slices.Clone(f.Details)
 	}
+	if f.Whose == reports.OfApplication && g.Best.blamesControlPlane {
+		f.Whose = reports.OfControlPlane
+	}
 	if g.Upstream != "" {
 		f.Title += " (a known bug of Kubernetes v1.36)"
 		f.Remarks = []string{fmt.Sprintf("see fauxkube show %s; --ignore %[1]s accepts it", g.Upstream)}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -20,8 +21,16 @@ type partResult struct {
 	Beyond string `json:"beyond,omitempty"`
 }
 
+// calmSuffix ends the key of a run without faults.
+const calmSuffix = "/calm"
+
+func isOfCalmRun(key string) bool { return strings.HasSuffix(key, calmSuffix) }
+
 // key names a trial in a part. That of a seed's own plan is the seed.
 func (i id) key() string {
+	if i.Calm {
+		return fmt.Sprint(i.Seed, calmSuffix)
+	}
 	if i.original() {
 		return strconv.FormatUint(i.Seed, 10)
 	}
@@ -53,17 +62,18 @@ func (h *Hunt) openParts(g *Ground) (err error) {
 	if slices.Sort(o.Seeds); len(o.Seeds) == 0 {
 		return errors.New("no shard has tried anything: --for is too short")
 	}
+	h.seeds = newSeedList(o.Seeds)
 	return nil
 }
 
 // timeNotes says for how many seeds the shards of a merged hunt had time, if time limits it.
 func (o *Outcome) timeNotes() []reports.Note {
 	seeds, counts := o.Hunt.options.Seeds, make([]int, o.options.Split.Merged())
-	if len(counts) == 0 || o.options.For == 0 {
+	if len(counts) == 0 || o.options.For == 0 || o.options.Split.OfOtherBuild() { // That may divide the seeds in another way.
 		return nil
 	}
 	for _, seed := range seeds {
-		counts[(seed-1)%uint64(len(counts))]++
+		counts[blockNumber(seed)%uint64(len(counts))]++
 	}
 	least := slices.Min(counts)
 	return []reports.Note{{Kind: reports.Remark, Code: "seeds-of-shards", Message: fmt.Sprintf("the shards had time for %s: at most %d each, and shard %d/%d for %d",
@@ -95,8 +105,9 @@ func (o *Outcome) extent() string {
 }
 
 // addToPart keeps the result of a shard's trial. It leaves out the host's time, so that a shard always gives the same part.
+// Of shards that share a block, only one keeps each result.
 func (h *Hunt) addToPart(t *Trial, r *Result) {
-	if h.Err == nil {
+	if h.Err == nil && h.asksFor(t.id.Seed) {
 		kept := partResult{*r, t.Beyond}
 		kept.Host = 0
 		h.Err = h.parts.Put(t.id.key(), &kept)

@@ -35,14 +35,13 @@ const rarePercent = 15
 
 // plan is what a seed adds to the scenario.
 type plan struct {
+	luck
 	steps []format.Step
 	items []item
+	// moves are those from which the items were made.
+	moves []move
 	// faults are those of the steps, by name.
 	faults map[string]fault.Spec
-	// settings are those of components that are not the scenario's, as for Scenario.Set.
-	settings []string
-	// rare are the rare events that are switched on.
-	rare []string
 	// window is the time in which there are faults.
 	window time.Duration
 	// ends is when the last fault ends, which can be after the window.
@@ -53,9 +52,14 @@ type plan struct {
 	beyond string
 	// nodes are those with an operation, with whether it deletes them.
 	nodes map[string]bool
-	// aimed says that the plan counts on the places of pods and the times of changes in the run without faults.
-	aimed bool
+	// operated has the node of each such operation, by its first step.
+	operated map[string]string
+	// isLearned says that the plan was made from what earlier runs have shown.
+	isLearned bool
 }
+
+// isAimed reports whether the plan counts on the places of pods and the times of changes in an earlier run.
+func (p *plan) isAimed() bool { return p.isLearned || p.likeSurvey }
 
 // item is a fault or an operation of a plan.
 type item struct {
@@ -119,7 +123,7 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 // were always mixed.
 func (g *Ground) drawPlan(seed uint64, budget Budget) *plan {
 	d := newDraws(seed, "plan")
-	p := &plan{window: g.window(), busy: slices.Clone(g.began)}
+	p := &plan{luck: luck{seed: seed}, window: g.window(), busy: slices.Clone(g.began)}
 	if d.chance("long", longPercent) {
 		p.window = max(p.window, longestWindow)
 	}
@@ -198,39 +202,22 @@ func (p *plan) addFault(g *Ground, l *ledger, kinds []faultKind, d draws) {
 	p.addFaultAt(g, l, &k, d, at, lasts)
 }
 
-// addFaultAt draws a victim for placeFault.
+// addFaultAt draws a victim for a fault, and places it.
 func (p *plan) addFaultAt(g *Ground, l *ledger, k *faultKind, d draws, at, lasts time.Duration) bool {
-	f := &drawnFault{draws: d, ground: g, at: at, lasts: format.Duration(lasts)}
+	m := move{kind: kind{fault: k}, draws: d, at: at, lasts: lasts}
 	switch k.takes {
 	case aNode:
 		nodes := g.nodesAt(at)
 		if len(nodes) == 0 {
 			return false
 		}
-		f.who = pick(d, "who", nodes...)
+		m.who = pick(d, "who", nodes...)
 	case aZone:
-		f.who = pick(d, "who", g.zoneNames()...)
+		m.who = pick(d, "who", g.zoneNames()...)
 	default:
-		f.who = pick(d, "who", g.hosts...)
+		m.who = pick(d, "who", g.hosts...)
 	}
-	return p.placeFault(l, k, f, k.draw(f))
-}
-
-// placeFault adds a fault, unless spec is nil or the budget has no room. It reports whether it has.
-func (p *plan) placeFault(l *ledger, k *faultKind, f *drawnFault, spec fault.Spec) bool {
-	g, at, lasts := f.ground, f.at, f.lasts.Duration()
-	if spec == nil || !l.take(k.takes, f.who, span{at, at + lasts}) {
-		return false
-	}
-	name := p.add(g, k.name, entry{k.takes, f.who, span{at, at + lasts}})
-	p.ends = max(p.ends, at+lasts)
-	p.inject(name, at, spec)
-	if k.follow != nil {
-		if second := k.follow(f); second != nil {
-			p.inject(name+thenOf, at+lasts/2, second)
-		}
-	}
-	return true
+	return p.place(l, m)
 }
 
 func (p *plan) inject(name string, at time.Duration, spec fault.Spec) {
@@ -272,7 +259,7 @@ func (p *plan) addOperation(g *Ground, l *ledger, d draws) {
 	}
 	lasts := d.lasting("lasts", time.Second, max(o.longest, time.Second))
 	at := d.between("at", earliest, max(p.window-lasts, earliest))
-	p.placeOperation(l, &o, drawn, at, lasts)
+	p.place(l, drawn.move(&o, at, lasts))
 }
 
 // earliest is when an operation on a workload can begin.
@@ -291,28 +278,16 @@ func (p *plan) placeOperation(l *ledger, o *operation, drawn *drawnOperation, at
 	if !l.take(o.takes, drawn.node, span{at, at + lasts}) {
 		return false
 	}
+	name := p.add(drawn.ground, o.name, entry{o.takes, drawn.node, span{at, at + lasts}})
 	if o.onNode {
 		if p.nodes == nil {
-			p.nodes = map[string]bool{}
+			p.nodes, p.operated = map[string]bool{}, map[string]string{}
 		}
-		p.nodes[drawn.node] = o.restores != nil
+		p.nodes[drawn.node], p.operated[name] = o.restores != nil, drawn.node
 	}
-	name := p.add(drawn.ground, o.name, entry{o.takes, drawn.node, span{at, at + lasts}})
 	p.busy = append(p.busy, at)
 	p.steps = append(p.steps, o.steps(drawn, name, at, lasts)...)
 	return true
-}
-
-// mostShift is how far a step may be moved. It is short beside the time of recovery that the budget leaves between disturbances.
-const mostShift = 5 * time.Second
-
-// vary moves the steps of a plan a little.
-func (p *plan) vary(d draws) {
-	for i := range p.steps {
-		if s := &p.steps[i]; s.HasAt {
-			s.At = format.Duration(max(s.At.Duration()-mostShift+d.between(s.Name, 0, 2*mostShift), 0))
-		}
-	}
 }
 
 // extremes are settings that change how often something rare happens, each with the values to choose from.
@@ -384,7 +359,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 			step.MayFail = true // Beside another fault, one of the scenario's own can find nothing to act on.
 		}
 	}
-	if p.aimed { // Until its first fault, the trial must repeat the run without faults.
+	if p.likeSurvey { // Until its first fault, the trial must repeat the run without faults.
 		s.Spec.Mode = g.scenario.Spec.Mode
 	} else if scheduler := &s.Spec.Cluster.Scheduler; scheduler.Ties == "" && !g.storeAlone {
 		scheduler.Ties = "random"

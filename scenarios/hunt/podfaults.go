@@ -21,9 +21,13 @@ func (f *drawnFault) workload() workload { return pick(f.draws, "workload", f.gr
 
 // pods selects the pods of the fault's workload.
 func (f *drawnFault) pods() fault.Selector {
-	f.unknownVictim()
 	w := f.workload()
 	s := fault.Selector{Namespaces: []string{w.namespace}, LabelSelectors: w.selector.MatchLabels}
+	if f.isPinned {
+		s.Nodes = []string{f.who}
+	} else {
+		f.unknownVictim()
+	}
 	s.PodPhaseSelectors = []string{"Pending", "Running"} // Chaos Mesh also selects pods that have ended.
 	for _, e := range w.selector.MatchExpressions {
 		s.ExpressionSelectors = append(s.ExpressionSelectors, fault.Expression{Key: e.Key, Operator: string(e.Operator), Values: e.Values})
@@ -63,8 +67,19 @@ func podChaos(action string) func(*drawnFault) fault.Spec {
 	}
 }
 
+// describesCPU reports whether the scenario has applications, and says how much CPU any container uses.
+func (g *Ground) describesCPU() bool {
+	c := &g.scenario.Spec.Cluster
+	for _, image := range c.Images { //sim:unordered any will do
+		if len(image.Usage.CPU) > 0 {
+			return len(c.Applications) > 0
+		}
+	}
+	return slices.ContainsFunc(c.Applications, func(a format.Application) bool { return a.CPUTime != nil })
+}
+
 func cpuStress(f *drawnFault) fault.Spec {
-	if len(f.ground.scenario.Spec.Cluster.Applications) == 0 {
+	if !f.ground.describesCPU() {
 		return nil
 	}
 	return &fault.StressChaos{Mode: "one", Selector: f.pods(), Duration: f.lasts, Stressors: fault.Stressors{CPU: &fault.CPUStressor{Workers: 1 + f.below("workers", 4)}}}

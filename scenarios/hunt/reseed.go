@@ -52,7 +52,7 @@ var seedField = regexp.MustCompile(`(?m)^  seeds: (\d+)$`)
 // candidate returns the best trial with another scenario, and with the seed that this names.
 func (s *shrinker) candidate(text string) *Trial {
 	t := *s.best
-	t.Scenario = text
+	t.Scenario, t.Followed = text, nil
 	if match := seedField.FindStringSubmatch(text); match != nil {
 		t.Seed, _ = strconv.ParseUint(match[1], 10, 64) // Encode has written it.
 	}

@@ -169,7 +169,7 @@ func (o *Outcome) try(ctx context.Context) error {
 		case h.options.For > 0 && now().Sub(began) > h.options.For:
 			return h.FollowUp()
 		}
-		return h.Next()
+		return h.nextReady()
 	}
 	runner := o.options.Runner
 	if o.options.FailFast {

@@ -301,7 +301,8 @@ const side = 4
 // passes are the ways to make a scenario smaller, in the order in which they are tried. Steps come again at the end: some can go only
 // when others are simpler.
 var passes = []func(*shrinker) error{
-	(*shrinker).dropSteps, (*shrinker).reseed, (*shrinker).prune, (*shrinker).simplify, (*shrinker).dropSteps, (*shrinker).dropWaiting,
+	(*shrinker).dropSteps, (*shrinker).reaim, (*shrinker).reseed, (*shrinker).prune, (*shrinker).simplify,
+	(*shrinker).dropSteps, (*shrinker).dropWaiting,
 }
 
 // each tries changes until none of them helps. change returns the n-th change of a text, and false if there are fewer.

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,5 +82,34 @@ func TestShrinkingKeepsTheApplication(t *testing.T) {
 		if !strings.Contains(small.Scenario, want) || strings.Contains(small.Scenario, "needless") {
 			t.Fatalf("want %q and two operations:\n%s", want, small.Scenario)
 		}
+	}
+}
+
+// hitsThePod is a Runner in which a trial fails if it drains the node of a pod. That is node-0, or node-2 after a roll-out.
+type hitsThePod struct{}
+
+func (hitsThePod) Run(_ context.Context, next func() *Trial, done func(*Trial, *Result)) error {
+	for t := next(); t != nil; t = next() {
+		r, node := &Result{}, "node-0"
+		if strings.Contains(t.Scenario, "rollout restart") {
+			node = "node-2"
+		}
+		if strings.Contains(t.Scenario, "drain "+node) && strings.Contains(t.Scenario, "uncordon "+node) {
+			r.Finding = &Finding{Class: Expectation, What: "it breaks"}
+		}
+		done(t, r)
+	}
+	return nil
+}
+
+func TestShrinkingDropsWhatOnlyMovedThePods(t *testing.T) {
+	g := field(t)
+	trial := New(g, Options{}).trialWith(
+		move{kind: kind{operation: operationNamed(rollOut)}, workload: &g.workloads[0], at: minute},
+		move{kind: kind{operation: operationNamed(drain)}, who: "node-2", at: 5 * minute, lasts: minute},
+	)
+	small, err := Shrink(t.Context(), hitsThePod{}, trial, &Finding{Class: Expectation, What: "it breaks"})
+	if err != nil || small.Faults() != 1 || !strings.Contains(small.Scenario, "drain node-0") {
+		t.Errorf("%v:\n%s", err, small.Scenario)
 	}
 }

@@ -172,6 +172,9 @@ func (s *shrinker) simplify() error {
 // stepName finds where steps with a name begin.
 var stepName = regexp.MustCompile(`(?m)^  - (?:name: (\S+))?`)
 
+// mostShift is how far a step may be moved. It is short beside the time of recovery that the budget leaves between disturbances.
+const mostShift = 5 * time.Second
+
 // withinBudget selects the simpler values that leave the user's steps alone and bring no faults closer together: the hunt's faults and
 // operations may be shorter, and begin at a round time nearby. before is the scenario's text up to the value.
 func (s *shrinker) withinBudget(before, field string, simpler []string, was string) []string {

@@ -13,13 +13,14 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
 
 // Trial is one run: the text of a scenario file, and a seed. It can be sent to another process.
 type Trial struct {
-	// Seed is that of the simulation. For an aimed plan or a variation, it is not the seed of the hunt.
+	// Seed is that of the simulation. For a plan that builds on an earlier run, it is not the seed of the hunt.
 	Seed uint64 `json:"seed"`
 	// File is where the scenario's own file is or would be; paths in it start there. Folders are open to it.
 	File     string   `json:"file,omitempty"`
@@ -41,6 +42,13 @@ type Trial struct {
 	// Rechecks are the names of the steps that the hunt has added to check an expectation again after the faults. If it is nil, as
 	// for the file of a finding, they are the waits whose names end in "after the faults".
 	Rechecks []string `json:"rechecks,omitzero"`
+	// Followed are the workloads that Result.Feedback describes. If it is nil, there is no feedback.
+	Followed []string `json:"followed,omitzero"`
+	// onlyTeaches says that the trial runs for the plans of later seeds, and does not count.
+	onlyTeaches bool
+	// lostNodes are those of its result. blamesControlPlane says that its finding is the control plane's doing.
+	lostNodes          []string
+	blamesControlPlane bool
 	// Controllers says that a registered controller runs, so that two runs of the trial may differ.
 	Controllers bool `json:"controllers,omitempty"`
 	// EndState, if not nil, has the end state compared. Otherwise, uncompared may say why not.
@@ -59,6 +67,8 @@ type Trial struct {
 	items []item
 	// plan is nil unless a Hunt of this build has drawn the trial.
 	plan *plan
+	// nodes are the workers that a fault or an operation can hit at any time.
+	nodes []string
 	// added are the names of the steps that are not the scenario's own.
 	added []string
 }
@@ -103,6 +113,8 @@ type Result struct {
 	Marks []string `json:"marks,omitempty"`
 	// States are those of the cluster that were reached.
 	States []State `json:"states,omitempty"`
+	// Feedback is what later plans learn from the run.
+	Feedback *feedback.Record `json:"feedback,omitempty"`
 	// Uncalled are the webhooks that no request has matched. It is nil if that is unknown.
 	Uncalled []string `json:"uncalled,omitzero"`
 	// Uncompared says why the end state was not compared although the trial asked for it.
@@ -189,15 +201,24 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	if t.EndState != nil {
 		run.FollowEndState(t.EndState.Reference)
 	}
-	report, err := t.finish(ctx, run)
+	var recorder *feedback.Recorder
+	if t.Followed != nil {
+		recorder = follow(run, s, func(workload string) bool { return slices.Contains(t.Followed, workload) })
+	}
+	report, flood, err := t.finish(ctx, run, s)
 	result.Simulated = run.Simulation().Now().Duration().Seconds()
 	result.Boot = result.Simulated - run.Now().Seconds()
 	result.Marks = marks.Reached(run.Simulation())
 	if err != nil {
 		return err
 	}
+	if recorder != nil {
+		result.Feedback = recorder.Finish(report)
+	}
 	compared := comparison{findings: report.Findings()}
-	if t.EndState != nil {
+	if flood != nil {
+		compared.findings = []reports.Finding{*flood}
+	} else if t.EndState != nil {
 		if compared, err = t.EndState.compare(ctx, s, run, report, watch); err != nil {
 			return err
 		}
@@ -206,7 +227,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 		result.readFindings(compared.findings, checksIn(s, t.Rechecks))
 	}
 	result.read(report, t.Only)
-	result.States = statesOf(run.Cluster().Store(), report, result.Marks)
+	result.States = statesOf(run, report, result.Marks)
 	result.Uncompared, result.Vanished = compared.uncompared, append(result.Vanished, compared.warnings...)
 	t.record(run, result)
 	result.Judged = judgedShares(s, report)
@@ -221,15 +242,36 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	return nil
 }
 
-// finish runs to the end, or to Until if that comes first.
-func (t *Trial) finish(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
-	if t.Until == 0 {
-		return run.Finish(ctx)
+// follow records the feedback of a run that has not begun.
+func follow(run *scenarios.Execution, s *scenarios.Scenario, wanted func(workload string) bool) *feedback.Recorder {
+	r := feedback.NewRecorder(run.Now)
+	run.FollowMargins(r)
+	if s.Spec.Store == nil {
+		r.FollowPods(run.Cluster().Store(), wanted)
+		r.FollowNodes(run.Cluster().Store())
 	}
-	if err := run.RunUntil(ctx, scenarios.At(t.Until)); err != nil && !run.Ended() {
-		return nil, err
+	return r
+}
+
+// finish runs to the end, or to Until or a flood of pods if that comes first. It also returns the finding of such a flood.
+func (t *Trial) finish(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario) (*reports.Report, *reports.Finding, error) {
+	if t.Until != 0 {
+		if err := run.RunUntil(ctx, scenarios.At(t.Until)); err != nil && !run.Ended() {
+			return nil, nil, err
+		}
+		return run.Report(), nil, nil
 	}
-	return run.Report(), nil
+	if s.Spec.Store == nil && len(s.Spec.Bugs) == 0 {
+		flood, err := runUntilFlood(ctx, run)
+		if err != nil {
+			return nil, nil, err
+		}
+		if flood != nil {
+			return run.Report(), flood, nil
+		}
+	}
+	report, err := run.Finish(ctx)
+	return report, nil, err
 }
 
 // read takes from a report what a hunt needs besides the findings, and leaves out those of other classes.

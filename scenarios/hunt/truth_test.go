@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
@@ -41,7 +42,7 @@ func TestARollOutIsTriedAtThePeakOfRequests(t *testing.T) {
     requests: {url: "http://web.default/", rate: {0s: 2, 2m: 2, 121s: 30, 3m: 30, 181s: 2}, for: 4m}
   expect: [{name: most succeed, finally: "requests('users').successRate > 0.95"}]
   hunt: {faults: [roll-out]}
-`), Options{Seeds: seedsUpTo(1)})
+`), Options{Seeds: seedsUpTo(3), FailFast: true})
 	if !out.Failed() || out.Findings[0].Object != "most succeed" {
 		t.Errorf("want the loss of requests: %v", out)
 	}
@@ -52,10 +53,10 @@ func TestABlockedDrainIsRepeatedInTheStateThatBlockedIt(t *testing.T) {
 	g := groundOf(t, fourReplicas+`  - {name: few, kubectl: scale deployment/web --replicas=3}
   - {after: few+25m, kubectl: scale deployment/web --replicas=5}
 `)
-	nodes, _ := g.history.nodesOf(g, &g.workloads[0], 2*minute)
-	p := &plan{aimed: true, window: g.window()}
+	nodes := g.nodesOfFirst(2 * minute)
+	p := &plan{luck: g.surveyLuck(), window: g.window()}
 	p.placeOperation(newLedger(g, DefaultBudget), operationNamed(drain), &drawnOperation{ground: g, node: nodes[0]}, 2*minute, second)
-	s, err := g.apply(g.alone(p, inPlace, DefaultBudget), 1)
+	s, err := g.apply(g.alone(p, inPlace, DefaultBudget, g.record), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,12 +68,11 @@ func TestABlockedDrainIsRepeatedInTheStateThatBlockedIt(t *testing.T) {
 // The drained node has lost its pod when the scenario is at rest, and a drain of any other would hang.
 func TestABlockedDrainIsRepeatedWhereItsWorkloadHasGone(t *testing.T) {
 	g := groundOf(t, fourReplicas+"  - {after: ready+3m, kubectl: scale deployment/web --replicas=1}\n")
-	before, _ := g.history.nodesOf(g, &g.workloads[0], 2*minute)
-	after, _ := g.history.nodesOf(g, &g.workloads[0], g.window())
+	before, after := g.nodesOfFirst(2*minute), g.nodesOfFirst(g.window())
 	emptied := before[slices.IndexFunc(before, func(node string) bool { return node != after[0] })]
 	p := &plan{window: g.window()}
 	p.placeOperation(newLedger(g, DefaultBudget), operationNamed(drain), &drawnOperation{ground: g, node: emptied}, 2*minute, second)
-	s, err := g.apply(g.alone(p, 0, DefaultBudget), 1)
+	s, err := g.apply(g.alone(p, 0, DefaultBudget, g.record), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,4 +143,9 @@ func TestAHuntSaysWhetherItStillReachesNewStates(t *testing.T) {
 	if before, after := calm.Run(t.Context()).States, hit.Run(t.Context()).States; len(after) <= len(before) {
 		t.Errorf("the loss of all pods gives %d states, and a calm run %d", len(after), len(before))
 	}
+}
+
+// nodesOfFirst returns the nodes of the first workload at a time of the survey.
+func (g *Ground) nodesOfFirst(at time.Duration) []string {
+	return aim{record: g.record, workload: &g.workloads[0], at: at}.nodes(g)
 }

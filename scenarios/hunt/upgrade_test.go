@@ -12,7 +12,8 @@ import (
 func TestAnUpgradeNeedsADisruptionBudget(t *testing.T) {
 	for _, evictable := range []int{1, 3} {
 		h := New(groundOf(t, fmt.Sprintf(slowWeb, evictable, "Deployment", "paused: false", "")), Options{})
-		trial := h.Plan(firstUpgrade)
+		nodes := aim{record: h.ground.record, workload: &h.ground.workloads[0], at: 3 * minute}.nodes(h.ground)
+		trial := h.trialWith(move{kind: kind{operation: operationNamed(drain)}, who: nodes[0], others: nodes[1:], at: 3 * minute})
 		r := trial.Run(t.Context())
 		if h.Done(trial, r); h.Failed() != (evictable > 1) || r.Invalid != "" || len(r.Failed) > 0 || len(trial.items) != 3 {
 			t.Errorf("with %d evictable: %+v", evictable, r)
@@ -38,7 +39,7 @@ func TestAnAcceptedOutageCoversAlways(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out := mustRun(t, decoded(t, text), Options{Seeds: seedsUpTo(3), Accept: accepted}); out.Failed() != (harm != "outage") {
+		if out := mustRun(t, decoded(t, text), Options{Seeds: seedsUpTo(5), Accept: accepted}); out.Failed() != (harm != "outage") {
 			t.Errorf("%s: %v", harm, out)
 		}
 	}

@@ -95,3 +95,16 @@ func TestWhichPodsARebootLeavesWithoutASandbox(t *testing.T) {
 		}
 	}
 }
+
+func TestATrialEndsWhenADaemonSetFloodsANode(t *testing.T) {
+	r := (&Trial{Seed: 1, Scenario: small + `  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: proxy}, spec: {selector: {matchLabels: {app: proxy}},
+       updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},
+       template: {metadata: {labels: {app: proxy}}, spec: {containers: [{name: proxy, image: proxy}]}}}}
+  - {at: 30s, chaos: {kind: NodeChaos, spec: {action: disk-full, duration: 3m, selector: {nodes: [node-0]}}}}
+`}).Run(t.Context())
+	if r.Finding == nil || r.Finding.Upstream != "daemonset-flood" || r.Simulated > 180 {
+		t.Errorf("after %.0f s: %+v %s", r.Simulated, r.Finding, r.Invalid)
+	}
+}

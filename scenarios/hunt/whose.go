@@ -6,6 +6,7 @@ import "github.com/fauxkube/fauxkube/reports"
 var whoseTexts = map[reports.Whose]string{
 	reports.OfApplication:         "the application's",
 	reports.OfController:          "a controller's",
+	reports.OfControlPlane:        "the control plane's, which no manifest can make up for",
 	reports.OfKubernetesKnown:     "Kubernetes' (known)",
 	reports.OfKubernetesPlanted:   "Kubernetes' (planted)",
 	reports.OfKubernetesGuarantee: "Kubernetes' (a violated guarantee)",

@@ -113,7 +113,7 @@ func (k *knownBug) trials(t *testing.T, faults bool) func() (*hunt.Trial, *hunt.
 		t.Fatalf("%s fails without a bug: %v", k.scenario, report.Findings())
 	}
 	ground.Plant(planted(k.bug))
-	h := hunt.New(ground, hunt.Options{Budget: budgets[k.bug], Random: true})
+	h := hunt.New(ground, hunt.Options{Budget: budgets[k.bug]})
 	return func() (*hunt.Trial, *hunt.Finding) {
 		if seed++; !faults {
 			return nil, ground.Bare(seed).Run(t.Context()).Finding

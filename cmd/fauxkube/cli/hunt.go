@@ -50,7 +50,7 @@ func (a *app) huntCommand() *cobra.Command {
 		Short: "Find faults that break a scenario or your manifests, and shrink each failure",
 		Long: `Run a scenario, or your manifests, many times. Each seed adds a plan of faults (crashes, partitions, slow disks,
 lost leaders) and operations (roll-outs, drains, scaling). After all faults have ended, every object must reach its
-desired state and stay there. The first 50 seeds aim at your pods, the likeliest plans first. Later ones are random.
+desired state and stay there. Most plans build on the runs that came closest to a failure. The others are random.
 
 Failures are grouped, shrunk and explained. For each finding, the folder of --out gets a scenario that reproduces it
 (.yaml), and the story of what led to it (.md, .html). --verbose adds the times to recover and the rare states reached.
@@ -65,9 +65,8 @@ that of the run without faults.
 
 With -f, the hunt begins with the trials of fauxkube drill, and at least half of its faults hit nodes, pods and volumes.
 
-There are more runs than seeds. A random plan that is the first to reach a rare state is tried again with other timings. A plan
-that exceeds the budget and fails is tried again in parts that are within the budget. An operation that fails is tried
-again without faults, and must then succeed.
+There can be more runs than seeds. A plan that exceeds the budget and fails is tried again in parts that are within the
+budget. An operation that fails is tried again without faults, and must then succeed.
 
 To resume an interrupted hunt, run the same command again. --fresh starts over.
 

@@ -1,0 +1,45 @@
+package hunt
+
+import (
+	"context"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/sim/marks"
+)
+
+// floodPods is by how many the pods must grow in floodInterval before a trial ends for it. Kubernetes would delete them over days, and
+// the rest of the run would take minutes on the host.
+const floodPods, floodInterval = 200, 20 * second
+
+// runUntilFlood runs to the end, or until a known bug floods the cluster with pods. It returns the finding of that bug, or nil.
+func runUntilFlood(ctx context.Context, run *scenarios.Execution) (*reports.Finding, error) {
+	store, before := run.Cluster().Store(), 0
+	for at := floodInterval; ; at += floodInterval {
+		err := run.RunUntil(ctx, scenarios.At(at))
+		if run.Ended() || ctx.Err() != nil {
+			return nil, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		pods := store.Count(api.Pods)
+		if f := floodIn(run, pods-before); f != nil {
+			return f, nil
+		}
+		before = pods
+	}
+}
+
+func floodIn(run *scenarios.Execution, newPods int) *reports.Finding {
+	if newPods < floodPods || !slices.Contains(marks.Reached(run.Simulation()), floodMark) {
+		return nil
+	}
+	all := run.Unsettled()
+	if i := slices.IndexFunc(all, func(f reports.Finding) bool { return hasFailedDaemons(findingOf(&f)) }); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}

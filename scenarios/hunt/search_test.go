@@ -1,0 +1,203 @@
+package hunt
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// world gives a trial a result without running it.
+type world func(*Trial, *feedback.Record) *Result
+
+// lateWeakness has a small margin for two seconds, long after the first roll-out. It fails if a pod is taken then.
+func lateWeakness(t *Trial, survey *feedback.Record) *Result {
+	g := feedback.Gauge{Name: "serves/0", Expectation: "serves"}
+	if i := slices.IndexFunc(t.plan.moves, func(m move) bool { return m.name() == rollOut }); i >= 0 {
+		from := t.plan.moves[i].at + 83*second
+		g.Value, g.When = 1, feedback.Span{From: from, To: from + 2*second}
+	}
+	record := *survey
+	record.Gauges = []feedback.Gauge{g}
+	r := &Result{Digest: "1", Feedback: &record, States: []State{State(sim.HashString(t.Scenario) % 40)}}
+	if slices.ContainsFunc(t.plan.moves, func(m move) bool { return m.role() == takesPods && g.When.Contains(m.at) }) {
+		r.Finding = &Finding{Class: Unsettled, What: "it breaks"}
+	}
+	return r
+}
+
+// searchWith runs a hunt in a world, with workers that end in reverse order. It returns all trials.
+func (h *Hunt) searchWith(t *testing.T, workers int, w world) (all []*Trial) {
+	t.Helper()
+	for {
+		var running []*Trial
+		for len(running) < workers {
+			trial := h.nextReady()
+			if trial == nil {
+				break
+			}
+			running = append(running, trial)
+		}
+		if len(running) == 0 {
+			return all
+		}
+		for _, trial := range slices.Backward(running) {
+			h.Done(trial, w(trial, h.ground.record))
+		}
+		all = append(all, running...)
+	}
+}
+
+// trialWith returns a trial with some moves, which repeats the survey until they begin.
+func (h *Hunt) trialWith(moves ...move) *Trial {
+	o := &outline{h.ground.surveyLuck(), moves}
+	return h.trialOf(id{Seed: 1}, o.build(h.ground, Budget{Nodes: 99}), h.ground)
+}
+
+// plansOf returns the scenarios of the trials that count, by their seeds.
+func plansOf(trials []*Trial) map[uint64]string {
+	plans := map[uint64]string{}
+	for _, t := range trials {
+		if !t.onlyTeaches && t.id.original() {
+			plans[t.id.Seed] = t.Scenario
+		}
+	}
+	return plans
+}
+
+func TestPlansBuildOnTheRunsThatCameClosest(t *testing.T) {
+	g := groundOf(t, small)
+	isBlind := func(trial *Trial, survey *feedback.Record) *Result {
+		r := lateWeakness(trial, survey)
+		r.Feedback.Gauges, r.States = nil, nil
+		return r
+	}
+	found := func(w world) int {
+		h := New(g, Options{Seeds: seedsUpTo(6 * blockSize)})
+		h.searchWith(t, 1, w)
+		blocks := map[uint64]bool{}
+		for _, group := range h.Groups() {
+			for _, seed := range group.Seeds {
+				blocks[blockNumber(seed)] = true
+			}
+		}
+		return len(blocks)
+	}
+	if with, without := found(lateWeakness), found(isBlind); with < 6 || without > 2 {
+		t.Errorf("of 6 blocks, %d find it with feedback, and %d without", with, without)
+	}
+}
+
+func TestASeedHasOnePlanHoweverTheHuntRuns(t *testing.T) {
+	g, seeds := groundOf(t, small), seedsUpTo(blockSize+20)
+	var journal bytes.Buffer
+	trials := New(g, Options{Seeds: seeds, Journal: &journal}).searchWith(t, 1, lateWeakness)
+	want := plansOf(trials)
+	if distinct := slices.Compact(slices.Sorted(maps.Values(want))); len(distinct) != len(seeds) {
+		t.Fatalf("%d seeds have %d plans", len(seeds), len(distinct))
+	}
+	for _, trial := range trials {
+		if err := scenarios.Check(trial.mustDecode()); err != nil {
+			t.Fatalf("%v\n%s", err, trial.Scenario)
+		}
+	}
+	check := func(how string, got map[uint64]string, count int) {
+		t.Helper()
+		for seed, plan := range got {
+			if plan != want[seed] {
+				t.Errorf("%s, seed %d has another plan", how, seed)
+			}
+		}
+		if len(got) != count {
+			t.Errorf("%s, %d seeds count, want %d", how, len(got), count)
+		}
+	}
+	check("with 9 workers", plansOf(New(g, Options{Seeds: seeds}).searchWith(t, 9, lateWeakness)), len(seeds))
+	check("alone", plansOf(New(g, Options{Seeds: format.Seeds{67, 37}}).searchWith(t, 2, lateWeakness)), 2)
+	for _, shards := range []uint64{2, 3} {
+		all := map[uint64]string{}
+		for shard := range shards {
+			h := New(g, Options{Seeds: seeds, Shard: shard + 1, Shards: shards})
+			maps.Copy(all, plansOf(h.searchWith(t, 2, lateWeakness)))
+		}
+		check("in shards", all, len(seeds))
+	}
+	resumed := New(g, Options{Seeds: seeds})
+	if err := resumed.Resume(bytes.NewReader(journal.Bytes()[:journal.Len()/3])); err != nil || resumed.Others() > 0 {
+		t.Fatalf("%v, %d results do not count", err, resumed.Others())
+	}
+	left := len(seeds) - resumed.Tried
+	check("after an interrupt", plansOf(resumed.searchWith(t, 3, lateWeakness)), left)
+}
+
+func TestEachShardGetsSeedsAndTakesWholeBlocksIfItCan(t *testing.T) {
+	for _, c := range []struct{ seeds, shards, blocksOfEach int }{
+		{seeds: 400, shards: 4, blocksOfEach: 2},
+		{seeds: 200, shards: 8, blocksOfEach: 1},
+		{seeds: 3, shards: 3, blocksOfEach: 1},
+	} {
+		seeds := seedsUpTo(uint64(c.seeds))
+		l := newSeedList(seeds)
+		for n := range c.shards {
+			own := slices.DeleteFunc(slices.Clone(seeds), func(seed uint64) bool {
+				return !l.isOf(batch.Shard{Number: n + 1, Of: c.shards}, seed)
+			})
+			if len(own) != c.seeds/c.shards || len(newSeedList(own).blocks) != c.blocksOfEach {
+				t.Errorf("shard %d of %+v has %v", n+1, c, own)
+			}
+		}
+	}
+}
+
+func TestAFailureOfTheRunWithoutFaultsIsReported(t *testing.T) {
+	h := New(groundOf(t, small), Options{Seeds: format.Seeds{blockSize + 1}})
+	h.searchWith(t, 1, func(trial *Trial, _ *feedback.Record) *Result {
+		if len(trial.items) == 0 {
+			return &Result{Finding: &Finding{Class: Unsettled, What: "it breaks by itself"}}
+		}
+		return &Result{}
+	})
+	if !h.Failed() || h.Tried != 1 {
+		t.Errorf("failed: %t, after %d runs", h.Failed(), h.Tried)
+	}
+}
+
+func TestFeedbackHasMarginsMomentsAndPods(t *testing.T) {
+	trial := &Trial{Seed: 1, Followed: []string{"deployment/default/web"}, Scenario: fourReplicas + `  - name: users
+    after: ready+20s
+    requests: {url: "http://web.default/", rate: {0s: 1, 2m: 1, 121s: 8, 3m: 8, 181s: 1}, for: 4m}
+  - {at: 100s, kubectl: rollout restart deployment/web}
+  expect:
+  - name: up
+    from: ready
+    always: get('Deployment', 'default/web').status.readyReplicas >= 1 && list('Pod', 'default').size() < 20
+  - {name: few fail, finally: "requests('users').failed <= 1000"}
+`}
+	r := trial.Run(t.Context())
+	if r.Finding != nil || r.Invalid != "" {
+		t.Fatal(r.Finding, r.Invalid)
+	}
+	if g := r.Feedback.Gauge("up/0"); g == nil || g.Value != -2 || !g.When.Contains(110*time.Second) {
+		t.Errorf("two of four replicas stay during the roll-out, but the gauge is %+v", g)
+	}
+	if g := r.Feedback.Gauge("few fail/0"); g == nil || g.Value != -1001 {
+		t.Errorf("no request fails, but the gauge is %+v", g)
+	}
+	peak := func(m feedback.Moment) bool { return m.Contains(200*time.Second) && m.To-m.From < 70*time.Second }
+	if !slices.ContainsFunc(r.Feedback.Moments[:4], peak) {
+		t.Errorf("the peak of requests is not among the first of %v", r.Feedback.Moments)
+	}
+	if stays := r.Feedback.Stays["deployment/default/web"]; len(stays) != 8 {
+		t.Errorf("want four old and four new pods: %v", stays)
+	}
+	if plain := ran(t, trial.mustDecode()); plain.Digest != r.Digest {
+		t.Errorf("the digest is %s with feedback, and %s without", r.Digest, plain.Digest)
+	}
+}
