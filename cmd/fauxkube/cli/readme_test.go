@@ -253,7 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if path == tutorial || path == operatorTutorial {
+		if path == tutorial || path == huntGuide || path == operatorTutorial {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -269,16 +269,20 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 	}
 }
 
-const tutorial = "cmd/fauxkube/docs/tutorial.md"
+const tutorial, huntGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md"
 
 // operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
 const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 
-// The tutorial works from an empty folder. A block of YAML that begins with the name of a file in a comment is saved under that name.
-// A command fails if and only if it ends with the comment "# fails".
-func TestDocumentedTutorialWorks(t *testing.T) {
+func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
+
+func TestDocumentedHuntWorks(t *testing.T) { followGuide(t, huntGuide) }
+
+// followGuide runs a page from an empty folder. A block of YAML that begins with the name of a file in a comment is saved
+// under that name. A command fails if and only if it ends with the comment "# fails".
+func followGuide(t *testing.T, guide string) {
 	terminal := newTerminal(t, t.TempDir())
-	page := &sampledPage{path: tutorial, text: string(read(t, filepath.Join(repository, tutorial)))}
+	page := &sampledPage{path: guide, text: string(read(t, filepath.Join(repository, guide)))}
 	for _, block := range regexp.MustCompile("(?ms)^```(?:console\n(.*?)|yaml\n(# (\\S+)\n.*?))^```").FindAllStringSubmatch(page.text, -1) {
 		if content, name := block[2], block[3]; name != "" {
 			path := filepath.Join(terminal.folder, name)
