@@ -102,7 +102,11 @@ func (t *Tracer) onLostNode(pod *corev1.Pod, at sim.Time) *trail {
 	if stalled := t.notEvicted(pod, lost, at); stalled != nil {
 		return stalled
 	}
-	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: t.fateOnLostNode(pod, at)})
+	fate := "was on " + node
+	if !lost.known() || at.Sub(lost.source.at) >= nodeNoticed {
+		fate = t.fateOnLostNode(pod, at)
+	}
+	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: fate})
 	found.root.Witness, found.lasts = refs.Of(pod), t.isLost(node, at)
 	return found.advising(t.adviceForLostNode(pod, lostAt))
 }
@@ -115,6 +119,9 @@ func (t *Tracer) notEvicted(pod *corev1.Pod, lost *trail, at sim.Time) *trail {
 	due := lost.source.at.Add(time.Minute + time.Duration(toleration(pod))*time.Second)
 	return t.stalled(controllerManager, due, at).continued(link{at: at, about: decision.Of(pod), text: "was not replaced"})
 }
+
+// nodeNoticed is the earliest time after which the loss of a node shows. Until then, the tolerations of its pods make no difference.
+const nodeNoticed = 40 * time.Second
 
 // fateOnLostNode says what becomes of a pod whose node was lost.
 func (t *Tracer) fateOnLostNode(pod *corev1.Pod, at sim.Time) string {
