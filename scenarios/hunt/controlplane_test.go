@@ -39,21 +39,23 @@ func TestAServiceWithoutEndpointsBehindAFrozenWatchIsTheControlPlanesDoing(t *te
 }
 
 func TestNodesThatNoFaultHasHitAreLostByTheControlPlane(t *testing.T) {
+	type losses = map[string]time.Duration
 	g := groundOf(t, rolling(0))
 	crash := fixedFault(g, "node crash", "node-0", minute, &fault.NodeChaos{Action: "crash"})
 	kill := fixedFault(g, "controller manager kill", "", minute, &fault.ControlPlaneChaos{Action: "kill"})
 	for _, c := range []struct {
 		moves []move
-		lost  []string
+		lost  losses
 		want  reports.Whose
 	}{
-		{moves: []move{crash, kill}, lost: []string{"node-0"}, want: reports.OfApplication},
-		{moves: []move{crash, kill}, lost: []string{"node-0", "node-1"}, want: reports.OfControlPlane},
-		{moves: []move{crash}, lost: []string{"node-0", "node-1"}, want: reports.OfApplication},
+		{moves: []move{crash, kill}, lost: losses{"node-0": minute}, want: reports.OfApplication},
+		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfControlPlane},
+		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": 3 * minute}, want: reports.OfApplication},
+		{moves: []move{crash}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
 	} {
 		h := New(g, Options{})
 		h.Done(h.trialWith(c.moves...), &Result{
-			Finding: &Finding{Class: Expectation, Object: "serves"}, Feedback: &feedback.Record{LostNodes: c.lost},
+			Finding: &Finding{Class: Expectation, Object: "serves"}, Feedback: &feedback.Record{LostNodes: c.lost}, FailedAt: 120,
 		})
 		isExcused := c.want == reports.OfControlPlane
 		if got := h.firstFound().Whose; got != c.want || h.Failed() == isExcused {

@@ -25,8 +25,7 @@
 //   - A change of one of the best earlier plans (leads.go, mutate.go). It keeps the seed of that run, so it repeats it up to the change.
 //
 // More episodes follow after the recovery, as long as an expectation applies. A plan depends only on the earlier seeds of its block,
-// without
-// the last few. If the hunt does not have those seeds, it runs them all the same, and does not count them (seeds.go).
+// without the last few. If the hunt does not have those seeds, it runs them all the same, and does not count them (seeds.go).
 //
 // # Registered controllers
 //
@@ -47,8 +46,7 @@
 // # Shards
 //
 // A shard takes whole blocks, unless there are too few. With Options.Split, the merge makes the plans again from the shards' results.
-// It also
-// shrinks and explains.
+// It also shrinks and explains.
 //
 // # Concurrency
 //

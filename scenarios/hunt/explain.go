@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 )
 
 // maxReasons is how many different reasons for one finding are explained.
@@ -74,7 +75,17 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
 		f.Remarks = append(f.Remarks, "no budget limits this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
+	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.countsRequests(small.Finding) {
+		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")
+	}
 	return nil
+}
+
+// countsRequests reports whether a finding is about an expectation that judges requests, also during faults.
+func (g *Ground) countsRequests(f *Finding) bool {
+	return f.Class == Expectation && slices.ContainsFunc(g.scenario.Complete().Spec.Expect, func(e format.Expectation) bool {
+		return f.Object == nameOf(&e) && e.OutsideFaults == nil && syntax.Parse(e.Always+e.Never+e.Finally).ReadsRequests()
+	})
 }
 
 var notInNames = regexp.MustCompile(`[^a-z0-9]+`)

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -39,7 +40,24 @@ func floodIn(run *scenarios.Execution, newPods int) *reports.Finding {
 	}
 	all := run.Unsettled()
 	if i := slices.IndexFunc(all, func(f reports.Finding) bool { return hasFailedDaemons(findingOf(&f)) }); i >= 0 {
+		all[i].At = new(run.Now().Seconds())
 		return &all[i]
 	}
 	return nil
+}
+
+// withFlood returns the findings of a run that a flood has ended: those that were decided before, and that of the flood.
+func withFlood(all []reports.Finding, flood *reports.Finding) []reports.Finding {
+	decided := slices.DeleteFunc(slices.Clone(all), func(f reports.Finding) bool {
+		return classOf(&f) == Undecided || classOf(&f) == Unsettled
+	})
+	return append(decided, *flood)
+}
+
+// floodAt returns when a flood has ended the run of a finding, if that is the finding.
+func (f *Finding) floodAt() (time.Duration, bool) {
+	if at := f.reported().At; f.Upstream == floodBug && at != nil {
+		return seconds(*at), true
+	}
+	return 0, false
 }

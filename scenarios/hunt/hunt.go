@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 )
 
 // Hunt keeps what has been tried and found. It is used from one goroutine.
@@ -40,6 +41,8 @@ type Hunt struct {
 	Simulated float64
 	// LeftOut is how many trials ended with a finding that the options leave out. What they would have found later is unknown.
 	LeftOut int
+	// flooded counts the others that a flood of pods has ended.
+	flooded int
 	// Scheduling is how long pods waited for the scheduler.
 	Scheduling Waits
 	// groups are the findings that the hunt looks for, and filtered those that the options or the scenario leave out.
@@ -114,8 +117,8 @@ func addend(x float64) float64 { return math.Ldexp(math.Round(math.Ldexp(x, 20))
 func New(g *Ground, o Options) *Hunt {
 	h := &Hunt{
 		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, started: map[id]bool{}, seeds: newSeedList(o.Seeds),
-		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]record{}, unjudged: map[string]int{},
-		missed:  map[string]int{},
+		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]record{},
+		unjudged: map[string]int{}, missed: map[string]int{},
 		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
 		judged: map[string]judgement{}, vanished: map[string]vanishing{}, uncompared: map[string]int{}, failsAlone: map[string]bool{},
 	}
@@ -243,7 +246,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	h.known[t.id] = true
 	h.Tried++
 	if r.Feedback != nil {
-		t.lostNodes = r.Feedback.LostNodes
+		t.lostNodes = r.Feedback.LostUntil(cmp.Or(seconds(r.FailedAt), feedback.Open))
 	}
 	if !t.id.original() {
 		h.Varied++
@@ -271,6 +274,9 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	}
 	h.foundOutages(t, r)
 	f := r.first(h.options.Only)
+	if r.Flooded && f != nil {
+		h.flooded++
+	}
 	if r.Finding != f {
 		addTo(h.filtered, t, r.Finding)
 	}
@@ -381,7 +387,7 @@ func (h *Hunt) Idle() error {
 			return fmt.Errorf("no run could judge %q outside of faults: try more seeds, or a shorter recovery", n.Subject)
 		}
 	}
-	if h.Tried > 0 && h.LeftOut == h.Tried {
+	if h.Tried > 0 && h.LeftOut+h.flooded == h.Tried && !h.Failed() {
 		return errors.New("no run came to its end, so this shows nothing")
 	}
 	if h.Tried == 0 || h.Failed() || slices.ContainsFunc(h.Figures(), func(k *KindFigures) bool { return k.Count > 0 }) {

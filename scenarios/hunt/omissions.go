@@ -111,7 +111,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 		case g.ignores(e.Name), e.OutsideFaults != nil:
 		case g.passing[e.Eventually]:
 			passing = append(passing, nameOf(e))
-		case e.Stable > 0:
+		case e.Stable > 0 && !g.application: // Otherwise the user has not written it.
 			afterwards = append(afterwards, nameOf(e))
 		}
 	}
@@ -124,7 +124,8 @@ func (h *Hunt) notes() (notes []reports.Note) {
 	}
 	if h.options.filters(Expectation) {
 		notes = append(notes, skipped("expectations-unchecked", "", "not checked: expectations, because --only leaves them out"))
-	} else if !g.application && len(spec.KeepServing) == 0 && !g.storeAlone && !slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
+	} else if !g.application && len(spec.KeepServing) == 0 && len(g.workloads) > 0 &&
+		!slices.ContainsFunc(spec.Expect, g.judgesAvailability) {
 		notes = append(notes, skipped("availability-unchecked", "", "not checked: availability during faults%s", g.whyAvailabilityIsUnchecked()))
 	}
 	note(reports.Skipped, "hunt-without", "not tried (spec.hunt.without)", spec.Hunt.Without)

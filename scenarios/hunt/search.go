@@ -188,7 +188,7 @@ func (s *search) fits(o *outline) bool {
 // hasLostHealthyNodes reports whether the control plane has failed in the run of an outline, which then says nothing about workloads.
 func (s *search) hasLostHealthyNodes(o *outline, l *lesson) bool {
 	g := s.ground
-	return len(l.LostNodes) > 1 && g.isAboutWorkloads() && g.hasLostHealthyNodes(o.build(g, s.budget).items, l.LostNodes)
+	return len(l.LostNodes) > 1 && g.isAboutWorkloads() && g.hasLostHealthyNodes(o.build(g, s.budget).items, l.LostUntil(feedback.Open))
 }
 
 // complete returns the plan of an outline that fits, with the kinds that every plan must have.

@@ -86,6 +86,9 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 		}
 	}
 	redactStory(told, run.Redactor()) // It also knows the Secrets in other files.
+	if _, isFlood := f.floodAt(); isFlood {
+		return told, nil
+	}
 	if f.Class == Controller || t.replay != "" {
 		return told, nil // The controller's deeds say when, and each further run could wait 20 minutes for its end state.
 	}
@@ -95,6 +98,9 @@ func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*
 
 // momentOf returns the moment at which the story of a finding ends. A run goes on after an outage, and fails only at its end.
 func momentOf(run *scenarios.Execution, f *Finding) (scenarios.Moment, error) {
+	if at, isFlood := f.floodAt(); isFlood {
+		return scenarios.At(at + time.Millisecond), nil
+	}
 	if at := f.reported().At; f.Class == Outage && at != nil {
 		return scenarios.At(explain.JustAfter(seconds(*at))), nil
 	}

@@ -46,7 +46,7 @@ type Trial struct {
 	Followed []string `json:"followed,omitzero"`
 	// onlyTeaches says that the trial runs for the plans of later seeds, and does not count.
 	onlyTeaches bool
-	// lostNodes are those of its result. blamesControlPlane says that its finding is the control plane's doing.
+	// lostNodes were lost before it failed. blamesControlPlane says that its finding is the control plane's doing.
 	lostNodes          []string
 	blamesControlPlane bool
 	// Controllers says that a registered controller runs, so that two runs of the trial may differ.
@@ -83,6 +83,8 @@ type Result struct {
 	FailedAt float64 `json:"failedAt,omitempty"`
 	// Pending says that a step had begun and not ended when the run did.
 	Pending bool `json:"pending,omitempty"`
+	// Flooded says that the run was ended because a known bug of Kubernetes had begun to create pods without end.
+	Flooded bool `json:"flooded,omitempty"`
 	// Waiting are the names of the steps that had not begun when the run ended.
 	Waiting []string `json:"waiting,omitempty"`
 	// Unjudged are the expectations about a time between two steps that this run did not have.
@@ -217,7 +219,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	}
 	compared := comparison{findings: report.Findings()}
 	if flood != nil {
-		compared.findings = []reports.Finding{*flood}
+		compared.findings, result.Flooded = withFlood(compared.findings, flood), true
 	} else if t.EndState != nil {
 		if compared, err = t.EndState.compare(ctx, s, run, report, watch); err != nil {
 			return err

@@ -15,7 +15,7 @@ type upstreamBug struct {
 	isSymptom func(*Finding) bool
 }
 
-const floodMark = "daemon sets: with maxSurge, failed pods pile up on a node"
+const floodBug, floodMark = "daemonset-flood", "daemon sets: with maxSurge, failed pods pile up on a node"
 
 var upstreamBugs = []upstreamBug{
 	{
@@ -30,7 +30,7 @@ var upstreamBugs = []upstreamBug{
 		},
 	},
 	{name: "stale-claim", mark: "scheduler: a pod was placed for a claim that had been deleted", isSymptom: waitsForVolume},
-	{name: "daemonset-flood", mark: floodMark, isSymptom: hasFailedDaemons},
+	{name: floodBug, mark: floodMark, isSymptom: hasFailedDaemons},
 	{name: "lost-sandbox", mark: "kubelet: a pod that has not finished gets no new sandbox", isSymptom: lacksSandbox},
 }
 

@@ -96,15 +96,35 @@ func TestWhichPodsARebootLeavesWithoutASandbox(t *testing.T) {
 	}
 }
 
-func TestATrialEndsWhenADaemonSetFloodsANode(t *testing.T) {
-	r := (&Trial{Seed: 1, Scenario: small + `  - kubectl: apply -f -
+const surging = small + `  - kubectl: apply -f -
     manifest: |
       {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: proxy}, spec: {selector: {matchLabels: {app: proxy}},
        updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}},
        template: {metadata: {labels: {app: proxy}}, spec: {containers: [{name: proxy, image: proxy}]}}}}
-  - {at: 30s, chaos: {kind: NodeChaos, spec: {action: disk-full, duration: 3m, selector: {nodes: [node-0]}}}}
-`}).Run(t.Context())
-	if r.Finding == nil || r.Finding.Upstream != "daemonset-flood" || r.Simulated > 180 {
-		t.Errorf("after %.0f s: %+v %s", r.Simulated, r.Finding, r.Invalid)
+`
+
+const fullDisk = "  - {at: 30s, chaos: {kind: NodeChaos, spec: {action: disk-full, duration: 3m, selector: {nodes: [node-0]}}}}\n"
+
+func TestAFloodEndsATrialAndItsStory(t *testing.T) {
+	trial := &Trial{Seed: 1, Scenario: surging + fullDisk}
+	r := trial.Run(t.Context())
+	if r.Finding == nil || r.Finding.Upstream != floodBug || r.Simulated > 180 {
+		t.Fatalf("after %.0f s: %+v %s", r.Simulated, r.Finding, r.Invalid)
+	}
+	if told, err := Tell(t.Context(), Here{}, trial, r.Finding, ""); err != nil || told.At > 3*minute {
+		t.Errorf("%v, %+v", err, told)
+	}
+	h := New(groundOf(t, surging+"  hunt: {ignore: [daemonset-flood]}\n"), Options{Random: true})
+	h.Done(h.Next(), r)
+	if h.Failed() || h.Idle() == nil || !strings.Contains(h.Idle().Error(), "no run came to its end") {
+		t.Errorf("a hunt with only that run has failed: %t, and is idle: %v", h.Failed(), h.Idle())
+	}
+}
+
+func TestAFloodHidesNoEarlierViolation(t *testing.T) {
+	const expect = `  expect: [{name: few, always: "list('Pod', 'default').size() < 50"}]`
+	r := (&Trial{Seed: 1, Scenario: surging + fullDisk + "  - {at: 10m, kubectl: get nodes}\n" + expect}).Run(t.Context())
+	if r.Finding == nil || r.Finding.Object != "few" {
+		t.Errorf("%+v %s", r.Finding, r.Invalid)
 	}
 }

@@ -3,7 +3,9 @@
 package feedback
 
 import (
+	"maps"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -15,8 +17,8 @@ type Record struct {
 	Judged []Span `json:"judged,omitempty"`
 	// Stays are those of pods, by the reports.Ref.String of their workload. Large workloads have those on some nodes only.
 	Stays map[string][]Stay `json:"stays,omitempty"`
-	// LostNodes are those that were ready until the node controller missed their heartbeats. There may have been more.
-	LostNodes []string `json:"lostNodes,omitempty"`
+	// LostNodes has when the node controller first missed the heartbeats of each node that had been ready. There may have been more.
+	LostNodes map[string]time.Duration `json:"lostNodes,omitempty"`
 }
 
 // Span is a time. To is Open if it had not ended with the run.
@@ -91,4 +93,9 @@ func (r *Record) JudgedAt(at time.Duration) (n int) {
 		}
 	}
 	return n
+}
+
+// LostUntil returns the sorted names of the nodes that were lost up to a time.
+func (r *Record) LostUntil(at time.Duration) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.LostNodes)), func(node string) bool { return r.LostNodes[node] > at })
 }

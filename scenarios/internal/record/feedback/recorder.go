@@ -22,7 +22,7 @@ type Recorder struct {
 	margins   []*margin
 	windows   []window
 	crowding  crowding
-	lostNodes []string
+	lostNodes map[string]time.Duration
 }
 
 // margin is that of one condition of an expectation. Its series has the negative values.
@@ -87,11 +87,12 @@ const mostLostNodes = 1000
 
 // FollowNodes records the nodes that are lost.
 func (r *Recorder) FollowNodes(store *cluster.Store) {
+	r.lostNodes = map[string]time.Duration{}
 	store.OnCommit(func(c cluster.Commit) {
 		for _, change := range c.Changes {
 			isLost := readiness(change.Old) == corev1.ConditionTrue && readiness(change.New) == corev1.ConditionUnknown
-			if isLost && len(r.lostNodes) < mostLostNodes && !slices.Contains(r.lostNodes, change.Key) {
-				r.lostNodes = append(r.lostNodes, change.Key)
+			if _, known := r.lostNodes[change.Key]; isLost && !known && len(r.lostNodes) < mostLostNodes {
+				r.lostNodes[change.Key] = r.now()
 			}
 		}
 	})
