@@ -102,13 +102,13 @@ func (t *Tracer) onLostNode(pod *corev1.Pod, at sim.Time) *trail {
 	if stalled := t.notEvicted(pod, lost, at); stalled != nil {
 		return stalled
 	}
-	fate := "was on " + node
-	if !lost.known() || at.Sub(lost.source.at) >= nodeNoticed {
+	fate, isNoticed := "was on "+node, !lost.known() || at.Sub(lost.source.at) >= nodeNoticed
+	if isNoticed {
 		fate = t.fateOnLostNode(pod, at)
 	}
 	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: fate})
 	found.root.Witness, found.lasts = refs.Of(pod), t.isLost(node, at)
-	return found.advising(t.adviceForLostNode(pod, lostAt))
+	return found.advising(t.adviceForLostNode(pod, lostAt, isNoticed))
 }
 
 // notEvicted says why a pod stays on a lost node longer than it tolerates. It is nil if it does not, or if no reason is known.
@@ -159,7 +159,7 @@ func toleration(pod *corev1.Pod) int64 {
 }
 
 // adviceForLostNode says what would have helped, given where the other replicas were.
-func (t *Tracer) adviceForLostNode(pod *corev1.Pod, at sim.Time) string {
+func (t *Tracer) adviceForLostNode(pod *corev1.Pod, at sim.Time, isNoticed bool) string {
 	top := t.top(pod, at)
 	_, pods := t.family(top, at)
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !t.exists(p, at) || p.Spec.NodeName == "" || api.IsPodTerminal(p) })
@@ -176,6 +176,8 @@ func (t *Tracer) adviceForLostNode(pod *corev1.Pod, at sim.Time) string {
 		return "let a workload own the pod, so that it is replaced"
 	case together > 1 && 2*together > len(pods):
 		return fmt.Sprintf("spread the replicas: %d of %d were on %s", together, len(pods), pod.Spec.NodeName)
+	case !isNoticed:
+		return "add a replica, and let clients retry: a lost node's pods get requests until its loss is noticed"
 	case len(pods) == 1 && api.ResourceOf(top) != api.Jobs:
 		return "run more than one replica, or lower tolerationSeconds"
 	}
