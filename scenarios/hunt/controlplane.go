@@ -15,7 +15,7 @@ func (g *Ground) controlPlaneFailure(p *plan, items []item, lostNodes []string) 
 	switch {
 	case p.blindsControlPlane(items):
 		return blindControlPlane
-	case slices.ContainsFunc(items, item.hitsControlPlane) && g.hasLostHealthyNodes(items, lostNodes):
+	case slices.ContainsFunc(items, p.canHideHeartbeats) && g.hasLostHealthyNodes(items, lostNodes):
 		return "a control plane that takes healthy nodes for lost"
 	}
 	return ""
@@ -33,6 +33,17 @@ func (p *plan) blindsControlPlane(items []item) bool {
 	})
 }
 
+// canHideHeartbeats reports whether an item hits a part of the control plane other than the scheduler.
+func (p *plan) canHideHeartbeats(i item) bool {
+	switch f := p.faults[i.step].(type) {
+	case *fault.ControlPlaneChaos:
+		return f.Component != "scheduler"
+	case *fault.WatchChaos:
+		return f.Component != "scheduler" && i.hitsControlPlane()
+	}
+	return i.hitsControlPlane()
+}
+
 // hasLostHealthyNodes reports whether more workers were lost than the items and the scenario's own steps account for.
 func (g *Ground) hasLostHealthyNodes(items []item, lostNodes []string) bool {
 	unexplained := 0
@@ -44,7 +55,7 @@ func (g *Ground) hasLostHealthyNodes(items []item, lostNodes []string) bool {
 			unexplained++
 		}
 	}
-	return unexplained > 0 && unexplained > len(g.record.LostNodes)
+	return unexplained > max(len(g.record.LostNodes), len(g.busy)) // With another seed, each own fault can lose a node.
 }
 
 // retries returns the parts of a plan, followed by the other parts that it has without its faults of the control plane.

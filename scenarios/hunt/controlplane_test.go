@@ -43,6 +43,7 @@ func TestNodesThatNoFaultHasHitAreLostByTheControlPlane(t *testing.T) {
 	g := groundOf(t, rolling(0))
 	crash := fixedFault(g, "node crash", "node-0", minute, &fault.NodeChaos{Action: "crash"})
 	kill := fixedFault(g, "controller manager kill", "", minute, &fault.ControlPlaneChaos{Action: "kill"})
+	noScheduler := fixedFault(g, "scheduler kill", "", minute, &fault.ControlPlaneChaos{Action: "kill", Component: "scheduler"})
 	for _, c := range []struct {
 		moves []move
 		lost  losses
@@ -51,6 +52,7 @@ func TestNodesThatNoFaultHasHitAreLostByTheControlPlane(t *testing.T) {
 		{moves: []move{crash, kill}, lost: losses{"node-0": minute}, want: reports.OfApplication},
 		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfControlPlane},
 		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": 3 * minute}, want: reports.OfApplication},
+		{moves: []move{crash, noScheduler}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
 		{moves: []move{crash}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
 	} {
 		h := New(g, Options{})
