@@ -101,12 +101,12 @@ jobs:
     - uses: actions/setup-go@v7
       with: {go-version: "1.26", check-latest: true}
     - run: make
-    # Each run of the workflow has 100 seeds that no earlier run had. The two bugs are Kubernetes' own.
+    # Each run of the workflow has 200 seeds that no earlier run had, one block for each shard. The ignored bugs are Kubernetes' own.
     - name: Hunt over the library
       env: {SHARD: "${{ matrix.shard }}"}
       run: |
-        first=$((GITHUB_RUN_NUMBER * 100 + 10000))
-        bin/fauxkube hunt scenarios/library --seeds "$first-$((first + 99))" --ignore stale-endpoints --ignore leaked-replicaset \
+        first=$((GITHUB_RUN_NUMBER * 200 + 10001))
+        bin/fauxkube hunt scenarios/library --seeds "$first-$((first + 199))" --ignore stale-endpoints --ignore leaked-replicaset \
           --ignore stale-claim --ignore daemonset-flood --ignore lost-sandbox --shard "$SHARD/4" --part "$SHARD.part"
     - uses: actions/upload-artifact@v7
       with: {name: "part-${{ matrix.shard }}", path: "*.part", overwrite: true}
