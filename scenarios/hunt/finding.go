@@ -71,6 +71,9 @@ type findingKey struct {
 
 func (f *Finding) key() findingKey {
 	key := findingKey{f.Class, f.Upstream, f.reported().Key()}
+	if m := addedStep.FindStringSubmatch(key.Subject); f.Class == Step && m != nil && m[1] == drain {
+		key.Subject = m[1] + m[2] // The number is its place in the plan.
+	}
 	if f.Upstream != "" && f.checksAddresses() {
 		key.Subject = "" // The cause is known, and it is chance which Service is reported first.
 	}

@@ -51,6 +51,8 @@ type Ground struct {
 	workloads  []workload
 	disks      bool // volumes are attached to nodes
 	traffic    bool // steps send requests, or applications connect by themselves
+	// judgedRequests are the steps with requests that an expectation is about.
+	judgedRequests []string
 	// owners are the other objects that had pods.
 	owners []workload
 	// seed and record are those of the run without faults.
@@ -174,6 +176,7 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	g.members = len(run.Cluster().EtcdProcesses())
 	g.readSteps(report)
 	g.findImmediate(report)
+	g.findJudgedRequests(report)
 	if report.Held() {
 		g.findPassing(ctx, run)
 	}

@@ -192,6 +192,7 @@ func (h *Hunt) trialOf(which id, p *plan, g *Ground) *Trial {
 	for _, step := range p.steps {
 		t.added = append(t.added, step.Name)
 	}
+	t.JudgedRequests = g.judgedRequests
 	t.Controllers, t.Recordings = g.controllers != nil, h.recordings
 	t.EndState, t.uncompared = g.endStateCheck(p, t.added)
 	return t

@@ -148,6 +148,26 @@ func neverDrawn() []reports.Note {
 	return []reports.Note{skipped("faults-never-drawn", "", "never tried: faults that destroy data (%s)", strings.Join(names, ", "))}
 }
 
+// findJudgedRequests notes the steps whose requests may all fail even in a trial that lacks the expectation about them.
+func (g *Ground) findJudgedRequests(report *reports.Report) {
+	isMentioned := g.mentions()
+	for i := range report.Traffic {
+		if step := report.Traffic[i].Step; isMentioned(step) {
+			g.judgedRequests = append(g.judgedRequests, step)
+		}
+	}
+}
+
+// mentions returns a function that reports whether any expectation has a name.
+func (g *Ground) mentions() func(name string) bool {
+	var expected []syntax.Expression
+	for i := range g.scenario.Spec.Expect {
+		e := &g.scenario.Spec.Expect[i]
+		expected = append(expected, syntax.Parse(e.Always+e.Never+e.Finally+e.Eventually))
+	}
+	return syntax.Mentions(expected...)
+}
+
 // judgesAvailability reports whether an expectation says something about the time of the faults.
 func (g *Ground) judgesAvailability(e format.Expectation) bool {
 	return (e.Always+e.Never != "" || syntax.Parse(e.Finally).ReadsRequests()) && !g.ignores(e.Name) && e.OutsideFaults == nil

@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 )
 
@@ -40,12 +39,7 @@ func (g *Ground) addOwners(all []*feedback.Owner) {
 // targets returns the workloads of a block of seeds. If there are too many, those that expectations name come first, then those
 // that keep running, and each block draws among equals.
 func (g *Ground) targets(block uint64) (all []targetWorkload) {
-	var expected []syntax.Expression
-	for i := range g.scenario.Spec.Expect {
-		e := &g.scenario.Spec.Expect[i]
-		expected = append(expected, syntax.Parse(e.Always+e.Never+e.Finally+e.Eventually))
-	}
-	isMentioned := syntax.Mentions(expected...)
+	isMentioned := g.mentions()
 	for _, list := range [][]workload{g.workloads, g.owners} {
 		for i := range list {
 			t := targetWorkload{&list[i], 1}

@@ -42,6 +42,8 @@ type Trial struct {
 	// Rechecks are the names of the steps that the hunt has added to check an expectation again after the faults. If it is nil, as
 	// for the file of a finding, they are the waits whose names end in "after the faults".
 	Rechecks []string `json:"rechecks,omitzero"`
+	// JudgedRequests are steps that are no finding if all their requests fail. The expectations about them may have been left out.
+	JudgedRequests []string `json:"judgedRequests,omitempty"`
 	// Followed are the workloads that Result.Feedback describes. If it is nil, there is no feedback.
 	Followed []string `json:"followed,omitzero"`
 	// onlyTeaches says that the trial runs for the plans of later seeds, and does not count.
@@ -225,6 +227,9 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 			return err
 		}
 	}
+	compared.findings = slices.DeleteFunc(compared.findings, func(f reports.Finding) bool {
+		return f.Code == reports.CodeRequestsFailed && slices.Contains(t.JudgedRequests, f.Subject)
+	})
 	if len(compared.findings) > 0 {
 		result.readFindings(compared.findings, checksIn(s, t.Rechecks))
 	}

@@ -149,3 +149,22 @@ func TestAHuntSaysWhetherItStillReachesNewStates(t *testing.T) {
 func (g *Ground) nodesOfFirst(at time.Duration) []string {
 	return aim{record: g.record, workload: &g.workloads[0], at: at}.nodes(g)
 }
+
+func TestRequestsThatAreExpectedToFailAreNoFindingWithoutTheirExpectation(t *testing.T) {
+	h := New(groundOf(t, small+`  - {name: lost, after: up+20s, requests: {url: "http://nowhere.default/", count: 2}}
+  expect: [{name: all fail, finally: "requests('lost').failed > 0"}]
+  hunt: {ignore: [all fail]}
+`), Options{})
+	if r := h.trialWith().Run(t.Context()); r.Finding != nil || r.Invalid != "" {
+		t.Errorf("%v %s", r.Finding, r.Invalid)
+	}
+}
+
+func TestBlockedDrainsAreOneFindingWhereverTheyAreInAPlan(t *testing.T) {
+	failed := func(step string) *Finding {
+		return findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Subject: step})
+	}
+	if !failed("drain-5").Same(failed("drain-8")) || failed("deploy-1").Same(failed("deploy-2")) {
+		t.Error("only the numbers of added drains must make no difference")
+	}
+}
