@@ -58,3 +58,4 @@ spec:
   hunt: # A fault at any earlier time can move both pods to node-1 for good.
     ignore:
     - no pod is evicted until the budget is changed
+    - drain # node-0 stays cordoned, so the pods of node-1 have nowhere to go.

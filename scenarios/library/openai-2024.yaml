@@ -95,3 +95,5 @@ spec:
     outsideFaults: {recovery: 15m} # The outage never ends if the agents are not removed while they are blocked.
   hunt: # The outage never ends if the agents are not removed while they are blocked.
     without: [controller manager with an old view, kubelet with an old view, stale cache]
+    # These expect the outage, which a fault that moves pods can lessen for good.
+    ignore: [names that are not cached already fail, "when the records expire, the application fails too"]

@@ -24,7 +24,7 @@ spec:
     never: events().exists(e, e.reason == 'FailedScheduling')
     outsideFaults: {}
   - name: it shrinks again
-    eventually: list('Pod', 'default', 'app=web').filter(p, p.status.reason != 'Evicted').size() == 10
+    eventually: list('Pod', 'default', 'app=web').filter(p, !(p.status.phase in ['Succeeded', 'Failed'])).size() == 10
     after: shrink
     within: 3m
     stable: 30s
