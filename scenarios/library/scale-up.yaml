@@ -24,7 +24,9 @@ spec:
     never: events().exists(e, e.reason == 'FailedScheduling')
     outsideFaults: {}
   - name: it shrinks again
-    eventually: list('Pod', 'default', 'app=web').filter(p, !(p.status.phase in ['Succeeded', 'Failed'])).size() == 10
+    eventually: >- # Evicted pods stay, and end as Succeeded if they exit with 0.
+      list('Pod', 'default', 'app=web').filter(p, has(p.metadata.deletionTimestamp) ||
+        !(p.status.phase in ['Succeeded', 'Failed'])).size() == 10
     after: shrink
     within: 3m
     stable: 30s
