@@ -83,7 +83,9 @@ func (r *Report) Add(f Finding) {
 func (r *Report) Findings() []Finding {
 	all := slices.Clone(r.added)
 	r.eachRow(func(v Verdict, p **Problem, f Finding) { all = v.judge(all, *p, f) })
-	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(all, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.failedAt(), b.failedAt()))
+	})
 	return all
 }
 
@@ -151,6 +153,14 @@ func (f *Finding) rank() int {
 		return 4
 	}
 	return 5
+}
+
+// failedAt returns when a step has failed, so that the first failure comes first. It returns 0 for other findings.
+func (f *Finding) failedAt() float64 {
+	if f.Source != SourceStep || f.Undecided || f.At == nil {
+		return 0
+	}
+	return *f.At
 }
 
 // name returns what the finding is about, for users.

@@ -185,6 +185,8 @@ type Step struct {
 	Convergence *float64 `json:"convergenceSeconds,omitempty"`
 	Output      string   `json:"output,omitempty"`
 	Error       string   `json:"error,omitempty"`
+	// Unit is the part of the scenario that fails by itself if the step fails, such as an Application of Argo CD.
+	Unit string `json:"unit,omitempty"`
 	// Waits says that the step only waits for an expression.
 	Waits bool `json:"waits,omitempty"`
 	// Fault says that the step injects faults, and FaultEnded is when the last of them ended.

@@ -171,7 +171,10 @@ func (c runCause) describe() sheet.Finding {
 	} else if reading := r.ReadingOf(f); reading == nil || reading.Subject == "" || f.Undecided { // Only the expression says what was read.
 		fact("", strings.Join(f.Details, "; "))
 	}
-	if len(c.findings) > 1 {
+	if failed, waiting := c.units(); len(failed) > 0 {
+		out.Affects = slices.Concat(failed, c.decided().affected())
+		fact("waiting for it", strings.Join(waiting, ", "))
+	} else if len(c.findings) > 1 {
 		out.Affects = c.affected()
 	}
 	if len(c.findings) > 1 || len(f.Details) > 0 || seen != f.String() {
@@ -188,6 +191,34 @@ func (c runCause) lastObject() *Finding {
 		}
 	}
 	return nil
+}
+
+// units returns the units whose steps have failed, and the other ones that were held back.
+func (c runCause) units() (failed, waiting []string) {
+	for i := range c.findings {
+		f := &c.findings[i]
+		switch unit := c.run.unitOf(f); {
+		case unit == "", slices.Contains(failed, unit), slices.Contains(waiting, unit):
+		case f.Undecided:
+			waiting = append(waiting, unit)
+		default:
+			failed = append(failed, unit)
+		}
+	}
+	return failed, waiting
+}
+
+// unitOf returns the unit of a finding about a step, or "".
+func (r *Report) unitOf(f *Finding) string {
+	if i := slices.IndexFunc(r.Timeline, func(s Step) bool { return f.Source == SourceStep && s.ID == f.Subject }); i >= 0 {
+		return r.Timeline[i].Unit
+	}
+	return ""
+}
+
+// decided returns the cause without the findings about steps and without what was not decided.
+func (c runCause) decided() runCause {
+	return runCause{c.run, slices.DeleteFunc(slices.Clone(c.findings), func(f Finding) bool { return f.Undecided || f.Source == SourceStep })}
 }
 
 // affected names what the findings are about.

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -95,7 +96,7 @@ func (r *Report) shortfall(f *Finding) string {
 	case f.Source == SourceController:
 		return name + " broke down"
 	case f.Source == SourceStep:
-		return name + " failed"
+		return cmp.Or(r.unitOf(f), name) + " failed"
 	case f.Source == SourceExpectation:
 		return "“" + name + "” was not met"
 	case f.Source == SourceMeasure:

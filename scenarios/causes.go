@@ -24,6 +24,9 @@ type causes struct {
 	record *origins.Record
 	// ofExpectations has the causes of the expectations that have failed, by their IDs. They are traced when they fail.
 	ofExpectations map[string]*origins.Result
+	// ofSteps has the causes of the failed steps of units, and firstFailed is the first of these steps.
+	ofSteps     map[*step]*origins.Result
+	firstFailed *step
 	// outages has the time at which the first outage of each workload began.
 	outages map[reports.Ref]sim.Time
 }
@@ -115,7 +118,7 @@ func (r *run) behaveAlike() func(a, b string) bool {
 // explanations returns what gives findings their causes now.
 func (r *run) explanations(findings []reports.Finding) explain.Run {
 	q := questions{run: r, tracer: r.tracer(findings)}
-	return explain.Run{Trace: q.trace, Stages: q.stagesOf, Redact: q.tracer.Redact}
+	return explain.Run{Trace: q.trace, Stages: q.stagesOf, Redact: q.tracer.Redact, FailedBefore: units{r}.failedBefore()}
 }
 
 // reportCauses adds the histories of workloads, nodes and zones, and says why the run has failed.

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim/rare"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -211,6 +212,11 @@ func (p *plan) prepareSteps() error {
 	steps, err := p.scenario.ExpandSteps(stepKinds)
 	if err != nil {
 		return err
+	}
+	for i := range steps {
+		if steps[i].Unit != "" { // Whether its definitions come in time for other units shows in the run.
+			kubectl.ExpectDefinitions([]byte(steps[i].Manifest), p.resources)
+		}
 	}
 	var problems []error
 	for i := range steps {

@@ -106,7 +106,7 @@ func (r *run) fail(why string, args ...any) {
 
 func (r *run) stepsDone() bool {
 	for _, s := range r.steps {
-		if !s.hasEnded {
+		if !s.hasEnded && s.heldBy == nil {
 			return false
 		}
 	}

@@ -6,7 +6,7 @@ import "github.com/fauxkube/fauxkube/scenarios/expectations"
 // end the run, so it does not know what is only found at the end, such as objects that are not ready.
 func (e *Execution) HasFailed() bool {
 	_, failed := e.judge.FirstFailure()
-	return failed || e.failed()
+	return failed || e.failed() || e.causes.firstFailed != nil
 }
 
 // FollowMargins has an observer told how close the expectations come to failing. It is for package hunt.

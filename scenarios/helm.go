@@ -75,8 +75,13 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 	lastOf := map[string]string{}
 	for i, step := range s.Spec.Steps {
 		step.After.Step = cmp.Or(lastOf[step.After.Step], step.After.Step)
+		step.Needs = slices.Clone(step.Needs)
+		for n, name := range step.Needs {
+			step.Needs[n] = cmp.Or(lastOf[name], name)
+		}
 		if _, ok := step.Do.(Helm); !ok {
 			steps = append(steps, step)
+			charts.AfterOtherSteps = true
 			continue
 		}
 		step.Name = cmp.Or(step.Name, fmt.Sprint("helm-", i+1))
@@ -97,6 +102,7 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 	}
 	before := *charts.Scenario
 	standIn := format.Step{Name: step.Name, At: step.At, HasAt: step.HasAt, After: step.After, Do: Kubectl{format.Commands{"get namespaces"}}}
+	standIn.Needs = step.Needs
 	before.Spec.Steps, before.Spec.Expect, before.Spec.Measure = slices.Concat(earlier, []format.Step{standIn}, background), nil, nil
 	p, err := compile(&before) // Only its kinds and objects matter. Mistakes are reported for the whole scenario.
 	if p == nil {
@@ -117,9 +123,11 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 		if part.After.Step != "" {
 			part.After.Step = step.Name + ": " + part.After.Step
 		}
+		part.Unit = step.Unit
 		part.Line, part.Retry, part.Within, part.OutsideFaults = step.Line, step.Retry && isKubectl, cmp.Or(step.Within, part.Within), step.OutsideFaults
 	}
 	own[0].At, own[0].HasAt, own[0].After = step.At, step.HasAt, step.After
+	own[0].Needs = step.Needs
 	for i := range beside {
 		beside[i].Name, beside[i].HasAt = step.Name+": "+beside[i].Name, beside[i].Manifest == "" // The waits begin at once.
 	}

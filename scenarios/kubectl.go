@@ -70,7 +70,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 	used := false
 	for _, line := range k.Commands {
 		c, err := kubectl.Parse(line, files)
-		if err == nil {
+		if err == nil && !c.IsDryRun() {
 			err = c.Count(&p.totals)
 		}
 		if err != nil {
@@ -78,7 +78,9 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			continue
 		}
 		all = append(all, c)
-		p.addOns.add(step, c)
+		if !c.IsDryRun() {
+			p.addOns.add(step, c)
+		}
 		p.managedFields = p.managedFields || c.UsesManagedFields()
 		used = used || c.ReadsStdin()
 	}
@@ -131,7 +133,11 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 		for i, c := range all {
 			failed := failedWebhookCalls(r.cluster)
 			output, err := r.runCommand(t, c, &s.progress)
-			for s.Retry && (mayPass(err, c) || lacksNode(r.cluster, err, c) || apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed) && t.Err() == nil {
+			isTransient := func() bool {
+				webhookFailed := apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed
+				return mayPass(err, c) || lacksNode(r.cluster, err, c) || webhookFailed || s.Unit != "" && lostRace(err, c)
+			}
+			for s.Retry && isTransient() && t.Err() == nil {
 				t.Sleep(retryPause)
 				failed = failedWebhookCalls(r.cluster)
 				before := err
@@ -230,6 +236,11 @@ func mayPass(err error, c *kubectl.Command) bool {
 	partly := func(leaf error) bool { return repeatable && unanswered(leaf, true) }
 	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err, repeatable) ||
 		unanswered(err, repeatable) || slices.ContainsFunc(leaves(err), partly))
+}
+
+// lostRace reports whether another step has created an object after apply had looked for it.
+func lostRace(err error, c *kubectl.Command) bool {
+	return slices.ContainsFunc(leaves(err), apierrors.IsAlreadyExists) && kubectl.Scan(c.Line).Verb == "apply"
 }
 
 // lacksNode reports whether a command that may be repeated has not found the Node of a machine. Its kubelet creates it when it starts.

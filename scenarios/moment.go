@@ -94,6 +94,9 @@ func failure() Moment {
 			if at, failed := r.judge.FirstFailure(); failed {
 				return at, true
 			}
+			if s := r.causes.firstFailed; s != nil {
+				return s.ended, true
+			}
 			return r.endedAt, r.failed()
 		}
 	}, atEnd: func(report *reports.Report) bool { return report.Verdict() == reports.Failed }}

@@ -55,6 +55,8 @@ func (q questions) traceStep(f *reports.Finding) *origins.Result {
 	switch {
 	case s == nil:
 		return nil
+	case s.failedRow != nil:
+		return units{r}.causeOf(s)
 	case s.waiting != nil && s.waiting.Err == nil:
 		return t.Condition(r.conditionOf(s.waiting.Program(), true))
 	case decision.InputsOf(s.err) != nil:

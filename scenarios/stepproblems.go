@@ -20,7 +20,7 @@ type stepError struct {
 
 func (e *stepError) Unwrap() error { return e.error }
 
-// problemAtEnd returns a problem at the current time and revision. A step that fails ends the run, so they are also those of the failure.
+// problemAtEnd returns a problem at the current time and revision. The row of a failed step is made when it fails.
 func (r *run) problemAtEnd(code reports.Code) *reports.Problem {
 	return &reports.Problem{Code: code, Revision: r.cluster.Store().Revision(), At: r.seconds(r.simulation.Now())}
 }

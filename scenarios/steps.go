@@ -30,6 +30,10 @@ type step struct {
 	// failure is the text of the error with which the step failed. err is that error, unless it occurred after the step had ended.
 	failure string
 	err     error
+	// heldBy is the failed step of a unit for which this one waits.
+	heldBy *step
+	// failedRow is the line of a unit's step in the report, as it was at the failure.
+	failedRow *reports.Step
 	// allowed is the error of a step that may fail.
 	allowed string
 	// faultEnded is when the last of the step's faults ended.
@@ -73,6 +77,10 @@ func (r *run) perform(t *sim.Task, s *step) {
 		s.failure, s.err = err.Error(), err
 		s.ended, s.hasEnded = r.simulation.Now(), true
 		r.exhibits.AddStep(s.ID, r.endOf(s), s.touched)
+		if s.Unit != "" {
+			units{r}.fail(s)
+			return
+		}
 		r.fail("step %s failed", s.title())
 		return
 	}
@@ -97,17 +105,20 @@ func (r *run) endOf(s *step) string {
 	return s.ID
 }
 
-// awaitTurn sleeps until the step's time, or until its predecessor has ended and the pause is over.
+// awaitTurn sleeps until the step's time, or until its predecessor has ended and the pause is over. It also waits for those in Needs.
 func (r *run) awaitTurn(t *sim.Task, s *step) {
 	if s.previous == nil {
 		r.announceStep(s.At.Duration())
 		t.Sleep(s.At.Duration())
-		return
+	} else {
+		t.Wait(sim.Forever, &r.byID[s.previous.ID].done)
 	}
-	t.Wait(sim.Forever, &r.byID[s.previous.ID].done)
 	if pause := s.After.Pause.Duration(); pause > 0 {
 		r.announceStep(pause)
 		t.Sleep(pause)
+	}
+	for _, id := range s.Needs {
+		t.Wait(sim.Forever, &r.byID[id].done)
 	}
 }
 
@@ -189,8 +200,12 @@ func (r *run) closeSegments() {
 
 // row is the step's line in the report.
 func (r *run) row(s *step) reports.Step {
+	if s.failedRow != nil {
+		return *s.failedRow
+	}
 	row := reports.Step{ID: s.ID, Unnamed: s.Name == "", What: s.operation.String(), Verdict: reports.Held, Output: strings.Join(append([]string{s.output}, s.later...), "\n"), Error: s.failure, Tolerated: s.allowed, Convergence: s.convergence}
 	_, row.Waits = s.operation.(condition)
+	row.Unit = s.Unit
 	if _, isChaos := s.Do.(Chaos); isChaos {
 		row.Fault, row.FaultEnded = true, s.faultEnded
 		row.FaultLasts = slices.ContainsFunc(s.injected, (*fault.Injected).Lasts)
@@ -212,6 +227,9 @@ func (r *run) row(s *step) reports.Step {
 	switch {
 	case s.failure != "":
 		row.Verdict, row.Problem = reports.Failed, s.failed(r.problemAtEnd(reports.CodeStepFailed))
+	case s.heldBy != nil:
+		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeStepNotStarted)
+		row.Error = fmt.Sprintf("was not started, because step %s failed", s.heldBy.title())
 	case !s.hasBegan:
 		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeStepNotStarted)
 		row.Error = fmt.Sprintf("had not started when %s", r.why())

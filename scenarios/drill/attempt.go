@@ -45,6 +45,7 @@ type attempt struct {
 func (t trial) run(ctx context.Context) (result trialResult, err error) {
 	s := *t.drill.scenario
 	s.Spec.Expect = nil // The first run has checked them.
+	s.Spec.Steps = t.drill.stepsOfTrials()
 	defer func() { result.Of, result.Changed = &t.Trial, t.drill.options.Before != nil }()
 	for again := true; again && err == nil; {
 		again, err = guarded(t.drill, &s, endless, func(run *scenarios.Execution) (bool, error) {
@@ -124,6 +125,9 @@ func (a *attempt) close(ctx context.Context) error {
 	}
 	recovered := !slices.ContainsFunc(a.result.Hits, func(h hit) bool { return !h.Recovered })
 	for _, f := range report.Findings() {
+		if a.drill.result.wasThereAtFirst(&f) {
+			continue
+		}
 		// The outcomes stand for what is not ready, except for containers that keep dying after a recovery.
 		if f.Code != reports.CodeNotReady || recovered && keepsDying(&f) {
 			a.result.Findings = append(a.result.Findings, f)

@@ -30,15 +30,14 @@ func isTight(nodes []Node) bool {
 const mostNodes = 30
 
 // nodesNeeded returns how many larger nodes the default cluster needs so that it causes no finding, or 0 if it can stay as it is.
-func nodesNeeded(c *cluster.Cluster, first *reports.Report) (nodes int) {
+// ready says that trials can follow the first run.
+func nodesNeeded(c *cluster.Cluster, first *reports.Report, ready bool) (nodes int) {
 	today := len(c.Nodes())
-	if first.Held() && isTight(nodesOf(c)) {
+	switch {
+	case lacksRoom(first):
+		nodes = today
+	case ready && isTight(nodesOf(c)):
 		return today
-	}
-	for _, f := range first.Findings() {
-		if f.Cause != nil && f.Cause.Kind == reports.CauseScheduling && f.Cause.Reason == corev1.PodReasonUnschedulable {
-			nodes = today
-		}
 	}
 	for _, w := range health.Of(c).Replicated() {
 		if nodes > 0 && w.Serving < w.Desired && w.Resource != api.DaemonSets { // Each replica may need a node of its own, and a roll-out one more.
@@ -46,6 +45,13 @@ func nodesNeeded(c *cluster.Cluster, first *reports.Report) (nodes int) {
 		}
 	}
 	return nodes
+}
+
+// lacksRoom reports whether a run has failed for pods without a node.
+func lacksRoom(run *reports.Report) bool {
+	return slices.ContainsFunc(run.Findings(), func(f reports.Finding) bool {
+		return f.Cause != nil && f.Cause.Kind == reports.CauseScheduling && f.Cause.Reason == corev1.PodReasonUnschedulable
+	})
 }
 
 // enlarge gives the default cluster a number of larger nodes.

@@ -11,6 +11,7 @@
 //
 //	drill.go                                      Run
 //	survey.go, inventory.go, workload.go          the first run, and what it leaves
+//	partly.go                                     a first run in which parts of a repository have failed
 //	plan.go, equivalence.go, assumptions.go       which trials follow
 //	batch.go, otherbuild.go                       running them, or reading their results
 //	attempt.go                                    one run: see loss.go, maintenance.go, rollout.go and webhooks.go

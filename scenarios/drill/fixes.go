@@ -131,7 +131,8 @@ func (r *round) run(ctx context.Context) error {
 func (r *round) newFindings() []*reports.Tallied {
 	return slices.DeleteFunc(slices.Clone(r.after.tally.Findings), func(f *reports.Tallied) bool {
 		baseline := r.before.options.Baseline
-		return hasLike(r.before.tally.Findings, f) || baseline != nil && hasLike(baseline.Findings, f) || r.wasImported(f)
+		known := hasLike(r.before.tally.Findings, f) || r.before.result.wasThereAtFirst(&f.Finding)
+		return known || baseline != nil && hasLike(baseline.Findings, f) || r.wasImported(f)
 	})
 }
 

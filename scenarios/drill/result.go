@@ -31,6 +31,8 @@ type Result struct {
 	FixTrials int `json:"fixTrials,omitempty"`
 	// NotReady is the report of the first run if something never became ready. Nothing else was tried then.
 	NotReady *reports.Report `json:"notReady,omitempty"`
+	// PartlyReady is the report of the first run if parts of a repository never became ready. The trials are about the rest.
+	PartlyReady *reports.Report `json:"partlyReady,omitempty"`
 	// Inactive lists the kinds of the objects that no component handles, if the first run failed only because of them.
 	Inactive  []string    `json:"inactive,omitempty"`
 	Workloads []*Workload `json:"workloads"`
@@ -57,6 +59,8 @@ type Result struct {
 	partial bool
 	// unfinished is true if the drill ended with an error.
 	unfinished bool
+	// firstFindings are those of PartlyReady.
+	firstFindings []reports.Finding
 	// changed is true if NotReady is about a change of an imported cluster.
 	changed bool
 	// reasons has what Options.Accept says about a finding.

@@ -24,7 +24,9 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	v := newOverview(r)
 	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.sheetFindings(), Extent: r.extent()}
-	if s.Reason = v.reason(); r.unfinished {
+	s.Reason = v.reason()
+	r.withFirstRun(s)
+	if r.unfinished {
 		s.Reason = "the drill did not finish; " + s.Reason
 	}
 	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), []sheet.Section{r.fixSection()}, r.conclusions())

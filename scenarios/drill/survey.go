@@ -57,7 +57,7 @@ func (d *drill) survey(ctx context.Context) error {
 	}
 	if d.result.NotReady != nil { // The commands in a report look at the cluster that run has.
 		*d = small
-	} else if small.result.NotReady != nil {
+	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && lacksRoom(first) {
 		d.result.Notes = append(d.result.Notes, reports.Note{Kind: reports.Assumed, Code: codeEnlarged, Message: fmt.Sprintf(
 			"the pods do not fit on the default cluster, so the drill uses %d nodes of %d times the size; --nodes or --cluster tests the room", nodes, enlargement)})
 	}
@@ -83,10 +83,11 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if err != nil || ctx.Err() != nil {
 		return 0, cmp.Or(err, context.Cause(ctx))
 	}
+	ready := d.isReady(run.Cluster(), report)
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
-		nodes = nodesNeeded(run.Cluster(), report)
+		nodes = nodesNeeded(run.Cluster(), report, ready)
 	}
-	if d.isReady(run.Cluster(), report) {
+	if ready {
 		if d.takeStock(run.Cluster()); applying != nil {
 			d.judgeChange(applying)
 		}
@@ -144,6 +145,10 @@ func (d *drill) isReady(c *cluster.Cluster, report *reports.Report) bool {
 	if report.Partial != "" || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool {
 		return known != nil || !d.isImported() || f.Source != reports.SourceObject && f.Source != reports.SourceExpectation
 	}) {
+		if d.isPartlyReady(c, report) {
+			r.PartlyReady, r.firstFindings = report, report.Findings()
+			return true
+		}
 		r.NotReady, r.Inactive, r.changed = report, inactiveKinds(report), d.options.Before != nil
 	}
 	return r.NotReady == nil

@@ -2,6 +2,7 @@ package expectations
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -279,6 +280,16 @@ func (j *Judge) StepEnded(id string) {
 	j.round++
 	j.cause = "step " + id + " ended"
 	j.notify(j.restless)
+}
+
+// GiveUp leaves the expectations undecided that wait for steps which will never end. why is a clause.
+func (j *Judge) GiveUp(steps []string, why string) {
+	isAmong := func(id string) bool { return id != "" && slices.Contains(steps, id) }
+	for _, t := range j.trials {
+		if !t.decided && (isAmong(t.opener().Step) || isAmong(t.spec.Until.Step) && !j.step(t.spec.Until.Step).hasBegan) {
+			t.decide(reports.NotSeen, "not decided: %s", why)
+		}
+	}
 }
 
 // RequestsChanged must be called after each request, for expressions that read requests.

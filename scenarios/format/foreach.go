@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -113,8 +114,12 @@ func (d *decoder) repeat(step *Step, nodes []plannedNode, all []Step) []Step {
 	for _, name := range chosen {
 		all = append(all, stepsFor(step, name)...)
 	}
+	for i := first; i < len(all); i++ {
+		all[i].Unit = cmp.Or(all[i].Unit, step.Unit)
+	}
 	if len(all) > first {
 		all[first].At, all[first].HasAt, all[first].After = step.At, step.HasAt, step.After
+		all[first].Needs = slices.Concat(step.Needs, all[first].Needs)
 		all[first].BeginsGroup, all[len(all)-1].EndsGroup = step.Name, step.Name
 	}
 	return all
@@ -147,6 +152,9 @@ func stepsFor(repeated *Step, node string) []Step {
 		step.Field = fmt.Sprintf("%s.steps[%d]%s%s", repeated.Field, i, forNode, node)
 		if own[step.After.Step] != "" {
 			step.After.Step = own[step.After.Step]
+		}
+		for n, name := range step.Needs {
+			step.Needs[n] = cmp.Or(own[name], name)
 		}
 		if own[step.Undoes] != "" {
 			step.Undoes = own[step.Undoes]

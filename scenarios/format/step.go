@@ -1,14 +1,15 @@
 package format
 
-import (
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
-)
+import "github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 
 // Step is one thing that happens: at a time, an action. Or it is a repetition, with ForEach and Steps.
 type Step struct {
 	Name  string   `json:"name,omitempty" jsonschema_description:"The name by which other steps, expectations and reports refer to the step."`
 	At    Duration `json:"at,omitempty" jsonschema_description:"Begin at this time. Time 0 is when the API server answers and the initial nodes are Ready. Without at and after, a step begins when the previous one ends."`
 	After After    `json:"after,omitempty" jsonschema_description:"Begin when the named step ends. A delay can be added, as in ready+15s."`
+	// Needs and Unit let steps run side by side, as those of Argo CD and Flux do.
+	Needs []string `json:"needs,omitempty" jsonschema_description:"The names of further earlier steps that must end before this one begins."`
+	Unit  string   `json:"unit,omitempty" jsonschema_description:"A name for a part of the scenario that fails by itself. If the step fails, the run goes on without the steps that wait for it, and fails at its end."`
 	// Do is what the step does. A file names it by its kind, as in kubectl: get pods.
 	Do       Action   `json:"-"`
 	Manifest string   `json:"manifest,omitempty" jsonschema_description:"With kubectl: the YAML documents that -f - reads."`

@@ -141,6 +141,11 @@ func (d *decoder) validateSteps(s *Scenario, steps []Step) {
 		if name := step.After.Step; name != "" && !known[name] {
 			d.fail(at, field+".after", "no earlier step is called %q%s", name, suggestStep(name, known))
 		}
+		for _, name := range step.Needs {
+			if !known[name] {
+				d.fail(at, field+".needs", "no earlier step is called %q%s", name, suggestStep(name, known))
+			}
+		}
 		if step.Name != "" && known[step.Name] {
 			d.fail(at, field+".name", "duplicate step name %q", step.Name)
 		}

@@ -407,7 +407,8 @@ func leaveOut(spec *format.Spec, chosen func(i int, step *format.Step) bool) {
 	gone := map[string]bool{}
 	var kept []format.Step
 	for i, step := range spec.Steps {
-		if chosen(i, &step) || gone[step.After.Step] && step.After.Step != "" || endsOperation(&step) && gone[step.Undoes] {
+		follows := gone[step.After.Step] || slices.ContainsFunc(step.Needs, func(name string) bool { return gone[name] })
+		if chosen(i, &step) || follows || endsOperation(&step) && gone[step.Undoes] {
 			gone[step.Name] = step.Name != ""
 			continue
 		}

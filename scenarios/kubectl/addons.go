@@ -26,3 +26,6 @@ func (f *Files) assume(e *api.ErrNotServed) bool {
 
 // Manifests returns the objects that the command has read from files.
 func (c *Command) Manifests() []Manifest { return c.objects }
+
+// IsDryRun reports whether the command only has the API server check its objects.
+func (c *Command) IsDryRun() bool { return c.options.dryRun != "" }

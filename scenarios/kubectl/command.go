@@ -246,6 +246,7 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 		return nil, fmt.Errorf("kubectl %s: %v", line, err)
 	}
 	c.args = flags.Args()
+	c.definesFirst = c.definesFirst && c.options.fieldManager == "" // Other tools write definitions like any object.
 	if err := cmp.Or(c.checkManagerFlags(), c.checkAuth()); err != nil {
 		return nil, fmt.Errorf("kubectl %s: %w", line, err)
 	}

@@ -44,6 +44,15 @@ type chart struct {
 	release *release
 	// lenient says that unknown fields are dropped, as with Helm 3.
 	lenient bool
+	// withoutHooks and withDefinitions are options of Flux. The second has an upgrade write the folder crds.
+	withoutHooks, withDefinitions bool
+	// defined has the names of the definitions that exist without the chart.
+	defined map[string]bool
+	// added are the objects that the release did not have before, and removed those that it loses.
+	added   []kubectl.Manifest
+	removed []api.Object
+	// notRun names the hooks for other events.
+	notRun []string
 }
 
 func (c *chart) preEvent() string  { return "pre-" + string(c.operation) }
@@ -74,8 +83,9 @@ type head struct {
 	APIVersion string `yaml:"apiVersion"`
 	Kind       string
 	Metadata   struct {
-		Name        string
-		Annotations map[string]string
+		Name         string
+		GenerateName string `yaml:"generateName"`
+		Annotations  map[string]string
 	}
 }
 
@@ -88,10 +98,18 @@ func (h *head) list(annotation string) (words []string, ok bool) {
 	return words, ok
 }
 
+func (h *head) deletePolicies() []string {
+	if policies, given := h.list("helm.sh/hook-delete-policy"); given {
+		return policies
+	}
+	return []string{beforeCreation}
+}
+
 // chartDocument is a document of helm's output. Without a comment on its source, it is neither a template nor in the folder crds.
 type chartDocument struct {
-	text               []byte
-	chart              string
+	text []byte
+	// chart is the name of the chart. file is empty unless the text lacks the comment.
+	chart, file        string
 	isTemplate, inCRDs bool
 }
 
@@ -125,74 +143,89 @@ func (r *reader) readChart(o Options) {
 	}
 }
 
-// decodeChart sorts the documents of a chart. Hooks that do not run are not decoded.
+// decodeChart decodes what helm has printed.
 func (r *reader) decodeChart(path string, data []byte) {
 	c := &r.chart
-	defer func() { c.lenient = false }() // Other inputs are decoded strictly.
 	r.scenario.Source = append(r.scenario.Source, format.Text(data)...)
-	// A dump without any definitions does not show which ones the installation has created.
-	defines := c.operation == installing || c.release.imported && len(r.target.definitions()) == 0
-	documents := slices.DeleteFunc(chartDocuments(data), func(d chartDocument) bool { return d.inCRDs && !defines })
-	for _, d := range documents {
-		kubectl.ExpectDefinitions(d.text, r.resources)
-	}
-	var notRun, templated []string
-	var owned []api.Object
-	for _, d := range documents {
-		c.name = d.chart
-		var h head
-		_ = yaml.Unmarshal(d.text, &h) // Decoding the objects reports what is wrong.
-		events, isHook := h.list(helmHook)
-		if isHook && !slices.Contains(events, c.preEvent()) && !slices.Contains(events, c.postEvent()) {
-			notRun = append(notRun, fmt.Sprintf("%s %s (%s)", strings.ToLower(h.Kind), h.Metadata.Name, strings.Join(events, ", ")))
-			continue
-		}
-		r.defineFromDump(&h)
-		for _, m := range r.decode(folders.File{Path: path, Data: d.text}, false, true) {
-			if c.release != nil && !isHook && !d.inCRDs {
-				var err error
-				if m, err = c.release.own(m); err != nil {
-					r.problems = append(r.problems, err)
-					continue
-				}
-				owned = append(owned, m.Object())
-			}
-			c.add(m, &h)
-			if d.isTemplate && m.Resource() == api.CustomResourceDefinitions && c.operation == installing {
-				templated = append(templated, m.Object().GetName())
-			}
-		}
-	}
-	if c.release != nil {
-		r.replaceObjects(path, owned)
-	}
-	r.scenario.AddNote(r.chart.lateDefinitions(templated)...)
-	for _, hooks := range [][]hook{r.chart.before, r.chart.after} {
-		slices.SortStableFunc(hooks, func(a, b hook) int {
-			return cmp.Or(cmp.Compare(a.weight, b.weight), strings.Compare(a.Object().GetName(), b.Object().GetName()))
-		})
-	}
-	if len(notRun) > 0 {
+	c.defined = r.definedSoFar()
+	r.decodeDocuments(path, chartDocuments(data))
+	r.removed = append(r.removed, c.removed...)
+	if len(c.notRun) > 0 {
 		r.scenario.AddNote(reports.Note{
-			Kind: reports.Skipped, Code: codeHooksNotRun, Message: "hooks that are not run by helm " + string(c.operation) + ": " + strings.Join(notRun, ", "),
+			Kind: reports.Skipped, Code: codeHooksNotRun,
+			Message: "hooks that are not run by helm " + string(c.operation) + ": " + strings.Join(c.notRun, ", "),
 		})
 	}
 }
 
-// lateDefinitions returns a note for each definition in a template whose kind the chart uses. Helm looks up all kinds before it
-// creates the objects of templates.
-func (c *chart) lateDefinitions(templated []string) (notes []reports.Note) {
-	objects := slices.Concat(objectsOf(c.before), c.objects)
-	for _, name := range templated {
-		if slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource().Name+"."+m.Resource().Group == name }) {
-			notes = append(notes, reports.Note{
-				Kind: reports.Assumed, Code: codeDefinitionFirst, Subject: name, Objects: refs(api.CustomResourceDefinitions, "", name),
-				Message: fmt.Sprintf("assumed that customresourcedefinition %s is created first, as by Argo CD; helm install fails on a new cluster, "+
-					"because the chart has objects of this kind and the definition is not in its folder crds", name),
-			})
+// decodeDocuments sorts the documents of a chart. Hooks that do not run are not decoded.
+func (r *reader) decodeDocuments(path string, documents []chartDocument) {
+	c := &r.chart
+	defer func() { c.lenient = false }() // Other inputs are decoded strictly.
+	// A dump without any definitions does not show which ones the installation has created.
+	definitionsUnknown := c.release != nil && c.release.imported && len(r.target.definitions()) == 0
+	defines := c.operation == installing || c.withDefinitions || definitionsUnknown
+	documents = slices.DeleteFunc(documents, func(d chartDocument) bool { return d.inCRDs && !defines })
+	for _, d := range documents {
+		kubectl.ExpectDefinitions(d.text, r.resources)
+	}
+	var owned, templated []kubectl.Manifest
+	for _, d := range documents {
+		objects, isHook := r.decodeDocument(path, d)
+		if !d.inCRDs {
+			templated = append(templated, objects...)
+		}
+		if !d.inCRDs && !isHook {
+			owned = append(owned, objects...)
+		}
+		for _, m := range objects {
+			c.defined[m.Object().GetName()] = c.defined[m.Object().GetName()] || d.inCRDs
 		}
 	}
-	return notes
+	for _, hooks := range [][]hook{c.before, c.after} {
+		slices.SortStableFunc(hooks, func(a, b hook) int {
+			return cmp.Or(cmp.Compare(a.weight, b.weight), strings.Compare(a.Object().GetName(), b.Object().GetName()))
+		})
+	}
+	if c.release == nil {
+		return
+	}
+	r.replaceObjects(path, owned)
+	r.problems = append(r.problems, c.checkRepeats(owned))
+	if !definitionsUnknown {
+		r.problems = append(r.problems, c.checkDefinitions(templated))
+	}
+}
+
+// decodeDocument adds the objects of a document to the chart, and returns them.
+func (r *reader) decodeDocument(path string, d chartDocument) (objects []kubectl.Manifest, isHook bool) {
+	c := &r.chart
+	c.name = d.chart
+	var h head
+	_ = yaml.Unmarshal(d.text, &h) // Decoding the objects reports what is wrong.
+	events, isHook := h.list(helmHook)
+	if isHook && (c.withoutHooks || !slices.Contains(events, c.preEvent()) && !slices.Contains(events, c.postEvent())) {
+		c.notRun = append(c.notRun, fmt.Sprintf("%s %s (%s)", strings.ToLower(h.Kind), h.Metadata.Name, strings.Join(events, ", ")))
+		return nil, true
+	}
+	r.defineFromDump(&h)
+	for _, m := range r.decode(folders.File{Path: cmp.Or(d.file, path), Data: d.text}, false, true) {
+		var err error
+		switch {
+		case c.release == nil, d.inCRDs:
+		case isHook:
+			err = c.checkName(m, &h)
+		default:
+			m, err = c.release.own(m)
+		}
+		if err != nil {
+			r.problems = append(r.problems, err)
+			continue
+		}
+		c.add(m, &h)
+		objects = append(objects, m)
+	}
+	return objects, isHook
 }
 
 func (c *chart) add(m kubectl.Manifest, h *head) {
@@ -205,10 +238,7 @@ func (c *chart) add(m kubectl.Manifest, h *head) {
 	if err != nil {
 		weight = 0
 	}
-	policies, given := h.list("helm.sh/hook-delete-policy")
-	if !given {
-		policies = []string{beforeCreation}
-	}
+	policies := h.deletePolicies()
 	if slices.Contains(events, c.preEvent()) {
 		c.before = append(c.before, hook{m, weight, policies})
 	}
@@ -226,59 +256,10 @@ func apiVersions(resources *api.Table) (all []string) {
 	return slices.Compact(all)
 }
 
-// runHooks adds the steps for the hooks of an event. Hooks are deleted only after all of them have succeeded.
-func (i *installer) runHooks(event string, hooks []hook) {
-	var done []kubectl.Manifest
-	names := map[string]int{}
-	for _, h := range hooks {
-		name := event + " " + identity(h.Manifest)
-		if names[name]++; names[name] > 1 {
-			name += " " + strconv.Itoa(names[name])
-		}
-		i.add(name, []kubectl.Manifest{h.Manifest}, i.hookLines(h)...)
-		if h.runs() && !tolerates(i.scenario.Spec.AcceptUnready, h.Object()) {
-			i.await(name, h)
-		}
-		if h.isDeleted(hookSucceeded) {
-			done = slices.Insert(done, 0, h.Manifest)
-		}
-	}
-	i.add("delete "+event+" hooks", done, "delete --ignore-not-found -f - --timeout="+hookTimeout.String())
-}
-
-// hookLines returns the commands that create a hook. Server-side apply also updates one that exists, whereas Helm 3 fails.
-func (i *installer) hookLines(h hook) []string {
-	create, isImported := "create -f -", slices.Contains(i.run.Cluster.roots(), i.run.Cluster.object(refOf(h.Object())))
-	isAssumed := !isImported && i.run.Cluster.object(refOf(h.Object())) != nil
-	exists := i.created[identity(h.Manifest)] || isImported
-	if i.release != nil && i.release.serverSide {
-		if create = applyAsHelm; isImported {
-			create += " --force-conflicts" // A dump has no managedFields.
-		}
-	}
-	switch {
-	case isAssumed, exists && h.isDeleted(beforeCreation):
-		return []string{"delete --ignore-not-found -f -", create}
-	case exists && i.release == nil:
-		return []string{"apply -f -"}
-	}
-	return []string{create}
-}
-
-func (i *installer) await(name string, h hook) {
-	succeeded := fmt.Sprintf("ready(get('Job', '%s'))", api.KeyOf(h.Object()))
-	if h.Resource() == api.Pods {
-		succeeded = fmt.Sprintf("get('Pod', '%s').status.phase == 'Succeeded'", api.KeyOf(h.Object()))
-	}
-	spec := &i.scenario.Spec
-	spec.Steps = append(spec.Steps, format.Step{Name: name + " succeeds", Do: i.run.Wait(succeeded), Within: format.Duration(hookTimeout)})
-	spec.Timeout += format.Duration(hookTimeout)
-}
-
 // addSecretSteps adds the result of programSecrets. A hook that creates a Secret may be gone before the next one starts, so with hooks
 // these steps run beside the installation. The steps that are added later still follow the installation.
 func (in *inputs) addSecretSteps(s *format.Scenario, steps []format.Step) {
-	if len(steps) == 0 || len(in.chart.before)+len(in.chart.after) == 0 && in.sync == nil {
+	if len(steps) == 0 || steps[0].Unit != "" || len(in.chart.before)+len(in.chart.after) == 0 && in.sync == nil {
 		s.Spec.Steps = append(s.Spec.Steps, steps...)
 		return
 	}

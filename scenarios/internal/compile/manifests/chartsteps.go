@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"path"
@@ -31,6 +32,8 @@ type Charts struct {
 	Read     folders.Read
 	Helm     ChartRenderer
 	Run      Runner
+	// AfterOtherSteps says that an earlier step is no helm step, and may have created objects.
+	AfterOtherSteps bool
 
 	releases       releases
 	hooks          []hook
@@ -57,6 +60,9 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	} else {
 		r.readChart(o)
 	}
+	if !step.Rollback && errors.Join(r.problems...) == nil {
+		r.refuseTakeover(o.Chart, c.existing(earlier, lookup), false)
+	}
 	if err := errors.Join(r.problems...); err != nil {
 		return nil, nil, err
 	}
@@ -81,6 +87,20 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 		}
 	}
 	return s.Spec.Steps, beside, err
+}
+
+// existing returns the objects that earlier steps have left. Those of other releases are known without them.
+func (c *Charts) existing(earlier []kubectl.Manifest, lookup Lookup) []api.Object {
+	if !c.AfterOtherSteps {
+		return nil
+	}
+	objects, _ := lookup(context.Background()) // If an earlier step fails, the run says so.
+	for _, m := range earlier {
+		if m.Resource() == api.PersistentVolumeClaims && !hasAnnotation(m, releaseName) && !hasAnnotation(m, helmHook) { // lookup hides claims.
+			objects = append(objects, m.Object())
+		}
+	}
+	return objects
 }
 
 // rollBack reads the previous revision of a release. Helm does not render it again.

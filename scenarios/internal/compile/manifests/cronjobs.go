@@ -23,6 +23,9 @@ func tryCronJobs(objects []kubectl.Manifest, within time.Duration, unready []str
 		key := api.KeyOf(c)
 		job := c.Name[:min(len(c.Name), 52)] + "-now"
 		step := format.Step{Name: "run " + key, Do: run.Kubectl(fmt.Sprintf("create job %s -n %s --from=cronjob/%s", job, c.Namespace, c.Name))}
+		if w, ok := run.writers[refOf(c)]; ok {
+			step.After.Step, step.Unit = w.last, w.unit
+		}
 		steps = append(steps, step)
 		expect = append(expect, format.Expectation{
 			Name: "CronJob " + key + " can run", After: format.After{Step: step.Name}, Within: format.Duration(within),

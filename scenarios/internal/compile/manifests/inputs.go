@@ -52,6 +52,9 @@ type inputs struct {
 	skipped []skippedObject
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
+	// createdFirst are the namespaces that a step creates before the installation.
+	createdFirst []string
+	writers      writers
 }
 
 type skippedObject struct {
@@ -117,6 +120,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, errors.Join(append(r.problems, err)...)
 	}
 	r.decodePlain(sources)
+	r.refuseTakeover(o.Chart, objectsIn(r.plain), o.CreateNamespaces)
 	if err := errors.Join(r.problems...); err != nil {
 		return nil, err
 	}
@@ -182,6 +186,13 @@ func (r *reader) decodePlain(sources []folders.File) {
 		}
 		r.plain, r.origins = append(r.plain, objects...), append(r.origins, origin{source.Path, objects})
 	}
+}
+
+func objectsIn(manifests []kubectl.Manifest) (all []api.Object) {
+	for _, m := range manifests {
+		all = append(all, m.Object())
+	}
+	return all
 }
 
 // onlyNamespace returns the namespace of the objects if they have only one, as after a kustomization's field namespace.

@@ -23,9 +23,25 @@ type installer struct {
 	created map[string]bool
 	// release is nil unless Helm writes the objects.
 	release *release
+	// helmTimeout is 0 for Helm's default.
+	helmTimeout time.Duration
 	// after delays the next step.
 	after format.After
-	err   error
+	// lane, if not nil, gets the steps instead of the scenario.
+	lane *lane
+	err  error
+}
+
+// addTask adds a step.
+func (i *installer) addTask(t *task) {
+	t.step.After, i.after = i.after, format.After{}
+	if i.lane != nil {
+		i.lane.add(t)
+		return
+	}
+	spec := &i.scenario.Spec
+	spec.Steps = append(spec.Steps, t.step)
+	spec.Timeout += t.step.Within
 }
 
 // install adds the steps that create the objects. The one for most of them has the role Apply.
@@ -56,35 +72,38 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	if o.Inline {
 		s.FromCluster, s.Read = false, nil
 	}
-	i := &installer{scenario: s, run: run, created: map[string]bool{}, release: in.chart.release}
-	for _, h := range in.chart.earlier {
-		i.created[identity(h.Manifest)] = true
-	}
-	definitions, plain := splitDefinitions(in.plain)
-	ofChart, objects := splitDefinitions(in.chart.objects)
-	i.define(append(definitions, ofChart...))
-	lines := []string{applyLine([]string{"-"}, o.Namespace)}
-	i.addPolicies(policies)
-	noteUnchecked(s, slices.Concat(definitions, ofChart, policies))
-	if o.Chart == "" {
-		objects = plain
-	} else {
-		i.addFor(roles.BeforeChart, plain, lines...)
-		i.runHooks(in.chart.preEvent(), in.chart.before)
-		if large, others := splitLarge(objects); i.release != nil && i.release.imported && len(others) > 0 {
-			i.add("large objects", large, applyForced)
-			objects = others
-		}
-		lines = in.chart.applyLines(objects)
-	}
-	if len(objects) == 0 { // There are only definitions.
-		objects, lines = append(definitions, ofChart...), []string{"apply -f - --server-side"}
-	}
-	i.addFor(roles.Apply, objects, lines...)
-	i.addSkipped(in.skipped, o)
-	i.remove("", in.removed)
+	i := &installer{scenario: s, run: run, created: map[string]bool{}}
+	i.writeGiven(in.plain, &in.chart, o)
+	i.addSkipped(&s.Spec.Steps[len(s.Spec.Steps)-1], in.skipped, o)
+	i.remove(in.removed)
 	i.runHooks(in.chart.postEvent(), in.chart.after)
 	return i.err
+}
+
+// writeGiven adds the steps for the user's files and chart, up to that with the role Apply.
+func (i *installer) writeGiven(plain []kubectl.Manifest, c *chart, o Options) {
+	i.release = c.release
+	for _, h := range c.earlier {
+		i.created[identity(h.Manifest)] = true
+	}
+	policies := policiesAmong(slices.Concat(plain, c.objects))
+	definitions, plain := splitDefinitions(plain)
+	ofChart, objects := splitDefinitions(c.objects)
+	definitions = append(definitions, ofChart...)
+	i.define(definitions)
+	i.addPolicies(policies)
+	noteUnchecked(i.scenario, slices.Concat(definitions, policies))
+	line := applyLine([]string{"-"}, o.Namespace)
+	if o.Chart == "" {
+		objects = plain
+		i.addFor(roles.Apply, plain, line)
+	} else {
+		i.addFor(roles.BeforeChart, plain, line)
+		i.writeRelease(c, objects)
+	}
+	if len(objects) == 0 { // There are only definitions.
+		i.addFor(roles.Apply, definitions, "apply -f - --server-side")
+	}
 }
 
 // retryApplying makes the steps that apply the user's objects try again for a time.
@@ -109,14 +128,15 @@ func indexOf(steps []format.Step, role roles.Role) int {
 
 // addFor is like add, for the step with a role.
 func (i *installer) addFor(role roles.Role, objects []kubectl.Manifest, lines ...string) {
-	i.add(role.Name(), objects, lines...)
-	if steps := i.scenario.Spec.Steps; len(objects) > 0 {
-		steps[len(steps)-1].Role = role
-	}
+	i.write(stepFor(role, i.run.Kubectl(lines...)), objects)
 }
 
 // add adds a step whose commands read the objects, unless there are none.
 func (i *installer) add(name string, objects []kubectl.Manifest, lines ...string) {
+	i.write(format.Step{Name: name, Do: i.run.Kubectl(lines...)}, objects)
+}
+
+func (i *installer) write(step format.Step, objects []kubectl.Manifest) {
 	if len(objects) == 0 {
 		return
 	}
@@ -124,8 +144,8 @@ func (i *installer) add(name string, objects []kubectl.Manifest, lines ...string
 	if err != nil {
 		i.err = err
 	}
-	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, format.Step{Name: name, Do: i.run.Kubectl(lines...), Manifest: text, After: i.after})
-	i.after = format.After{}
+	step.Manifest = text
+	i.addTask(&task{step: step, writes: objects})
 	for _, m := range objects {
 		i.created[identity(m)] = true
 	}
@@ -147,13 +167,24 @@ func (i *installer) define(definitions []kubectl.Manifest) {
 	if i.run.Cluster != nil || i.run.mayHaveDefinitions { // It may have some of them.
 		create = applyForced
 	}
-	i.addFor(roles.Definitions, distinct, create, "wait --for=condition=Established crd --all --timeout=60s")
+	i.addFor(roles.Definitions, distinct, create, i.awaitDefinitions(distinct))
 }
 
-// addSkipped puts the objects that were left out into the last step, so that the run skips and reports them. Inline scenarios are
+// awaitDefinitions returns the command that waits until definitions are established. Those of other lanes do not count.
+func (i *installer) awaitDefinitions(definitions []kubectl.Manifest) string {
+	names := []string{"--all"}
+	if i.lane != nil {
+		names = nil
+		for _, m := range definitions {
+			names = append(names, m.Object().GetName())
+		}
+	}
+	return "wait --for=condition=Established crd " + layout.Command(names...) + " --timeout=60s"
+}
+
+// addSkipped puts the objects that were left out into a step, so that the run skips and reports them. Inline scenarios are
 // saved without SkipUnknownKinds, so what only that option skips gets a note instead.
-func (i *installer) addSkipped(skipped []skippedObject, o Options) {
-	step := &i.scenario.Spec.Steps[len(i.scenario.Spec.Steps)-1]
+func (i *installer) addSkipped(step *format.Step, skipped []skippedObject, o Options) {
 	var dropped []string
 	for _, object := range skipped {
 		isNamed := slices.ContainsFunc(o.AcceptInactive, func(kind string) bool { return strings.EqualFold(kind, object.kind.Kind) })

@@ -102,6 +102,7 @@ type Runner struct {
 	namedChart format.Action
 	// mayHaveDefinitions says that earlier steps may have created custom resource definitions.
 	mayHaveDefinitions bool
+	writers            writers
 }
 
 // Scenario returns a scenario that applies the manifests and expects everything in them to become ready.
@@ -148,9 +149,10 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.install(s, o, run); err != nil {
 		return nil, nil, err
 	}
-	if o.Retry || len(in.programsOf(in.all()...)) > 0 {
+	if in.sync == nil && (o.Retry || len(in.programsOf(in.all()...)) > 0) {
 		retryApplying(s, within)
 	}
+	run.writers = in.writers
 	steps, notes := programSecrets(in.all(), in.programs, within, run)
 	if run.namedChart == nil {
 		in.addSecretSteps(s, steps)
@@ -165,7 +167,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if in.sync != nil {
 		created = workloadsFirst(created)
 	}
-	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready)
+	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready, in.writers)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
@@ -191,7 +193,7 @@ func chooseCluster(s *format.Scenario, in *inputs, o Options, run Runner) {
 // addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.
 func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 	var created, missing []string
-	for _, name := range missingNamespaces(in.all()) {
+	for _, name := range in.missingNamespaces(o) {
 		switch {
 		case run.Cluster.object(refs(api.Namespaces, "", name)[0]) != nil:
 		case o.CreateNamespaces:
@@ -206,6 +208,7 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 			missing = append(missing, name)
 		}
 	}
+	in.createdFirst = created
 	if len(created) > 0 {
 		s.Spec.Steps = []format.Step{
 			stepFor(roles.Namespaces, run.Kubectl(creations(created)...)),
@@ -219,6 +222,36 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 			Message: fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")),
 		})
 	}
+}
+
+// missingNamespaces returns those that no manifest creates before they are used. What units create comes too late for the user's chart.
+func (in *inputs) missingNamespaces(o Options) []string {
+	all := in.all()
+	missing := missingNamespaces(all)
+	if in.sync == nil {
+		return missing
+	}
+	given := slices.Concat(inKindOrder(in.sync.given), objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after))
+	for _, name := range missingNamespaces(given) {
+		if o.CreateNamespaces || slices.Contains(in.namespaces, name) {
+			missing = appendNew(missing, name)
+		}
+	}
+	for _, u := range in.sync.units {
+		for _, name := range in.sync.toolNamespaces(u) {
+			if !slices.ContainsFunc(all, func(m kubectl.Manifest) bool { return m.Resource() == api.Namespaces && m.Object().GetName() == name }) {
+				missing = appendNew(missing, name)
+			}
+		}
+	}
+	return missing
+}
+
+func appendNew(names []string, name string) []string {
+	if slices.Contains(names, name) {
+		return names
+	}
+	return append(names, name)
 }
 
 // missingNamespaces are those of objects that no object before them is, in order.

@@ -74,6 +74,11 @@ func programSecrets(objects []kubectl.Manifest, programs []string, within time.D
 		steps = append(steps,
 			format.Step{Name: "programs in " + namespace, Do: run.Wait(started), Within: format.Duration(within)},
 			format.Step{Name: "secrets of " + namespace, Do: run.Kubectl("create -f -"), Manifest: strings.Join(texts, "---\n")})
+		first := slices.IndexFunc(creators, func(c secretCreator) bool { return len(c.secrets) > 0 })
+		if w, ok := run.writers[creators[first].workload]; ok {
+			wait, create := &steps[len(steps)-2], &steps[len(steps)-1]
+			wait.After.Step, wait.Unit, create.Unit = w.step, w.unit, w.unit
+		}
 		notes = append(notes, reports.Note{
 			Kind: reports.Assumed, Code: codeAssumedSecrets, Subject: namespace, Objects: assumed,
 			Message: fmt.Sprintf("assumed that a program creates these secrets, which no manifest has: %s; service account %s may create secrets",
@@ -182,8 +187,9 @@ func startsWithout(pod *corev1.PodSpec, missing map[string]*corev1.Secret) bool 
 
 // secretCreator is a workload that may create Secrets, and those of the missing ones that it creates.
 type secretCreator struct {
-	account string
-	secrets []string
+	workload reports.Ref
+	account  string
+	secrets  []string
 }
 
 // secretCreators returns the workloads in a namespace that may create the missing Secrets, sorted by service account.
@@ -205,7 +211,10 @@ func secretCreators(objects []kubectl.Manifest, programs []string, namespace str
 		}
 		rules := convergence.RulesFor(all, namespace, pod.ServiceAccountName)
 		if slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool { return convergence.Allows(r, "create", api.Secrets) }) {
-			creators = append(creators, secretCreator{cmp.Or(pod.ServiceAccountName, "default"), createdBy(m.Object(), all, rules, slices.Sorted(maps.Keys(missing)))})
+			creators = append(creators, secretCreator{
+				workload: refOf(m.Object()), account: cmp.Or(pod.ServiceAccountName, "default"),
+				secrets: createdBy(m.Object(), all, rules, slices.Sorted(maps.Keys(missing))),
+			})
 		}
 	}
 	slices.SortStableFunc(creators, func(a, b secretCreator) int { return strings.Compare(a.account, b.account) })

@@ -157,7 +157,7 @@ func targetOf(o api.Object) string {
 }
 
 // remove adds a step that deletes objects in the background, and a note that names them.
-func (i *installer) remove(prefix string, objects []api.Object) {
+func (i *installer) remove(objects []api.Object) {
 	if len(objects) == 0 {
 		return
 	}
@@ -170,7 +170,5 @@ func (i *installer) remove(prefix string, objects []api.Object) {
 	note.Subject = format.Abridge(names)
 	note.Message = "removed, because the manifests no longer have them: " + note.Subject
 	i.scenario.AddNote(note)
-	step := stepFor(roles.Remove, i.run.Kubectl(lines...))
-	step.Name = prefix + step.Name
-	i.scenario.Spec.Steps = append(i.scenario.Spec.Steps, step)
+	i.addTask(&task{step: stepFor(roles.Remove, i.run.Kubectl(lines...))})
 }

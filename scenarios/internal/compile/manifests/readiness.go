@@ -13,18 +13,18 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // readiness is one expectation for each object that becomes ready. Those on which nobody acts are found by the run, and those
 // that match one of the patterns in unready need not become ready.
-func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Duration, unready []string) []format.Expectation {
+func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Duration, unready []string, w writers) []format.Expectation {
 	acted := func(o api.Object) bool { return acted(o) && !tolerates(unready, o) }
 	var all []format.Expectation
+	var about []api.Object // These must have been written first.
 	add := func(name, expression string) {
 		all = append(all, format.Expectation{
-			Name: name, Eventually: expression, After: format.After{Step: roles.Apply.Name()},
+			Name: name, Eventually: expression, After: w.after(about...),
 			Within: format.Duration(within), Stable: format.Duration(readyStable),
 		})
 	}
@@ -34,6 +34,7 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 		kind, key := m.Resource().Kind, api.KeyOf(m.Object())
 		service, isService := m.Object().(*corev1.Service)
 		_, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
+		about = append(usersOf(m.Object(), objects, w), m.Object())
 		switch {
 		case api.IsRollout(m.Resource()) && !acceptsInactive(s, m.Resource()) && !tolerates(unready, m.Object()):
 			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
@@ -54,10 +55,28 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 		}
 	}
 	if len(present) > 0 {
+		about = nil
 		add("everything else exists", strings.Join(present, " && "))
 		all[len(all)-1].Within = 0 // It is true at once: it must stay so until the run ends, which need not wait for it.
 	}
 	return all
+}
+
+// usersOf returns the workloads that a Service selects or that mount a claim, if units run side by side.
+func usersOf(o api.Object, objects []kubectl.Manifest, w writers) (users []api.Object) {
+	service, isService := o.(*corev1.Service)
+	_, isClaim := o.(*corev1.PersistentVolumeClaim)
+	if len(w) == 0 || !isService && !isClaim {
+		return nil
+	}
+	for _, m := range objects {
+		switch user := m.Object(); {
+		case user.GetNamespace() != o.GetNamespace():
+		case isService && serves(user) && selectsAny(service, []api.Object{user}), isClaim && usedClaims([]kubectl.Manifest{m})[api.KeyOf(o)]:
+			users = append(users, user)
+		}
+	}
+	return users
 }
 
 // workloadsFirst orders the many objects of a repository, so that an abridged report shows what has run.

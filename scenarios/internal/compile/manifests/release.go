@@ -91,6 +91,8 @@ type release struct {
 	imported  bool
 	// serverSide says that Helm writes it with server-side apply.
 	serverSide bool
+	// takesOver says that it adopts the objects and fields of others, as Flux's releases do.
+	takesOver bool
 }
 
 // releases has the releases of a cluster by namespace/name.
@@ -113,7 +115,11 @@ func releaseOf(o api.Object) (key string, guessed bool) {
 
 func (c *Cluster) releases() releases {
 	all := releases{}
-	for _, o := range c.roots() {
+	objects := c.roots()
+	for _, d := range c.definitions() {
+		objects = append(objects, d)
+	}
+	for _, o := range objects {
 		key, _ := releaseOf(o)
 		namespace, name, _ := strings.Cut(key, "/")
 		if name == "" {
@@ -258,13 +264,23 @@ func (r *release) dropped(wanted map[reports.Ref]bool) []api.Object {
 }
 
 // replaceObjects makes objects those of the release, and finds the ones that Helm removes.
-func (r *reader) replaceObjects(path string, objects []api.Object) {
-	of, wanted := r.chart.release, map[reports.Ref]bool{}
-	for _, o := range objects {
-		wanted[refOf(o)] = true
+func (r *reader) replaceObjects(path string, manifests []kubectl.Manifest) {
+	of, had, wanted := r.chart.release, map[reports.Ref]bool{}, map[reports.Ref]bool{}
+	for _, o := range of.objects {
+		had[refOf(o)] = true
 	}
-	r.checkOwnership(path, wanted)
-	r.removed = append(r.removed, of.dropped(wanted)...)
+	var objects []api.Object
+	for _, m := range manifests {
+		objects = append(objects, m.Object())
+		wanted[refOf(m.Object())] = true
+		if !had[refOf(m.Object())] {
+			r.chart.added = append(r.chart.added, m)
+		}
+	}
+	if !of.takesOver {
+		r.checkOwnership(path, wanted)
+	}
+	r.chart.removed = of.dropped(wanted)
 	if key := api.Key(of.namespace, of.name); of.imported && len(of.revisions) == 1 {
 		r.scenario.AddNote(reports.Note{Kind: reports.Remark, Code: codeReleaseUpgraded, Subject: key, Message: "the cluster has the release " + key + ", so the chart upgrades it"})
 		if of.revisions[0].NoValues {
@@ -303,24 +319,7 @@ func (r *reader) checkOwnership(path string, wanted map[reports.Ref]bool) {
 			Message: "the dump lacks Helm's annotations, so the release " + own + " is recognised by labels; import again to be sure about " + format.Abridge(unsure),
 		})
 	}
-	if len(foreign) > 0 {
-		r.problems = append(r.problems, &format.Error{File: path, What: fmt.Sprintf("helm refuses the release %s, because these objects exist with other ownership metadata: %s; "+
-			"check the release's name and namespace, or, if Helm does not deploy them, give the output of helm template to -f", own, format.Abridge(foreign))})
-	}
-}
-
-// applyLines returns the commands that write the objects of the chart.
-func (c *chart) applyLines(objects []kubectl.Manifest) []string {
-	serverSide := c.release != nil && c.release.serverSide
-	switch {
-	case serverSide && !c.release.imported:
-		return []string{applyAsHelm}
-	case slices.ContainsFunc(objects, kubectl.Manifest.TooLongToApply): // Helm does not write kubectl's annotation.
-		return []string{applyForced}
-	case serverSide:
-		return []string{"apply -f -", checkServerSide}
-	}
-	return []string{"apply -f -"}
+	r.problems = append(r.problems, ownershipError(path, r.chart.release, foreign))
 }
 
 // releasedFields returns further fields of a stored object that an upgrade replaces. Data is left alone if the chart has none, because
@@ -357,8 +356,8 @@ func (in *inputs) upgraded() (all []kubectl.Manifest) {
 	}
 	if in.sync != nil {
 		for _, u := range in.sync.units {
-			if u.Upgraded != "" {
-				all = append(all, in.sync.tracks[u].applied[wave{}].objects...)
+			if c := in.sync.charts[u]; c != nil && u.Upgraded != "" {
+				all = append(all, c.objects...)
 			}
 		}
 	}

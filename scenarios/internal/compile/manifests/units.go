@@ -85,53 +85,68 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	if len(units) == 0 && !annotated {
 		return nil
 	}
-	p := &syncPlan{cluster: cluster, tracks: map[*gitops.Unit]*track{}, units: units, annotated: annotated, given: r.plain}
-	objects := r.decodeUnits(units)
-	p.addGiven(o.Chart != "")
-	for _, u := range units {
-		var namespace []kubectl.Manifest
-		if u.NewNamespace != nil {
-			file, _ := u.NewNamespace.Text()
-			namespace = r.decode(file, false, true)
-		}
-		if p.addUnit(u, namespace, objects[u]); u.Parent == nil {
-			r.namespaces = append(r.namespaces, u.GetNamespace())
-		}
+	p := &syncPlan{
+		cluster: cluster, units: units, annotated: annotated, given: r.plain,
+		charts: map[*gitops.Unit]*chart{}, waves: map[*gitops.Unit]waves{}, newNamespace: map[*gitops.Unit][]kubectl.Manifest{},
 	}
+	p.addWaves(nil, r.plain)
+	r.decodeUnits(p)
 	if err := errors.Join(r.problems...); err != nil {
-		return err
-	}
-	if err := p.link(); err != nil {
 		return err
 	}
 	r.sync, r.plain = p, p.distinct(r.scenario)
 	r.scenario.AddNote(p.notes()...)
-	p.planRemovals(r.all())
+	p.keepMoved(r.all())
 	return nil
 }
 
-// decodeUnits decodes the objects of each unit.
-func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Manifest {
+// decodeUnits adds the objects of each unit to a plan.
+func (r *reader) decodeUnits(p *syncPlan) {
 	defer func(namespace string) { r.namespace = namespace }(r.namespace)
-	all := map[*gitops.Unit][]kubectl.Manifest{}
-	for _, u := range units {
+	definers := r.definers()
+	for _, u := range p.units {
 		r.namespace = u.Target
-		var text []byte
-		for _, object := range u.Objects {
-			file, generated := object.Text()
-			decoded := r.decode(file, false, generated)
-			if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
-				r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
-			}
-			all[u], text = append(all[u], decoded...), append(text, file.Data...)
+		if u.GetKind() == gitops.HelmRelease {
+			p.addChart(u, r.decodeRelease(u, definers))
+		} else {
+			p.addWaves(u, r.decodeUnit(u))
 		}
-		r.noteHashes(u.String(), text)
+		if r.target != nil {
+			r.noteHashes(u.String(), textOf(u))
+		}
+		if u.NewNamespace != nil {
+			file, _ := u.NewNamespace.Text()
+			p.newNamespace[u] = r.decode(file, false, true)
+			p.namespaces = append(p.namespaces, p.newNamespace[u]...)
+		}
+		if u.Parent == nil {
+			r.namespaces = append(r.namespaces, u.GetNamespace())
+		}
 	}
 	if len(r.undefined) > 0 {
 		r.scenario.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: gitops.CodeSkipped,
 			Message: "left out, because their definitions are assumed to come from a skipped source: " + format.Abridge(slices.Compact(r.undefined)),
 		})
+	}
+}
+
+func textOf(u *gitops.Unit) (text []byte) {
+	for _, object := range u.Objects {
+		file, _ := object.Text()
+		text = append(text, file.Data...)
+	}
+	return text
+}
+
+func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
+	for _, object := range u.Objects {
+		file, generated := object.Text()
+		decoded := r.decode(file, false, generated)
+		if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
+			r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
+		}
+		all = append(all, decoded...)
 	}
 	return all
 }

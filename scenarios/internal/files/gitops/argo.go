@@ -84,6 +84,7 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 		return nil, err
 	}
 	u.Target, u.ServerSide = spec.Destination.Namespace, slices.Contains(spec.SyncPolicy.SyncOptions, ServerSideOption)
+	u.SyncOptions = spec.SyncPolicy.SyncOptions
 	if server := cmp.Or(spec.Destination.Server, spec.Destination.Name); server != "in-cluster" && !strings.HasPrefix(server, "https://kubernetes.default") {
 		u.server = server
 	}

@@ -81,6 +81,12 @@ type Unit struct {
 	// A unit of Flux is ready when all its objects are if Wait is set, and otherwise when those of HealthChecks are.
 	Wait         bool
 	HealthChecks []Reference
+	// Namespaces are those of the tools' own objects that it applies.
+	Namespaces []string
+	// SyncOptions are those of an Application.
+	SyncOptions []string
+	// Release is the name of a HelmRelease's release.
+	Release string
 	// Upgraded is the entry of Environment.Releases that a HelmRelease upgrades, or empty.
 	Upgraded string
 	// Install and Upgrade are those of a HelmRelease.
@@ -234,6 +240,9 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			continue
 		}
 		o.SetNamespace(ref.Namespace)
+		if parent != nil && !slices.Contains(parent.Namespaces, ref.Namespace) {
+			parent.Namespaces = append(parent.Namespaces, ref.Namespace)
+		}
 		switch same := f.unit(ref); {
 		case o.GetKind() == "AppProject":
 			f.warn(CodeNotFollowed, "the restrictions of projects are not checked", o.String())

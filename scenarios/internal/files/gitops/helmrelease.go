@@ -18,8 +18,27 @@ type HelmAction struct {
 	CreateNamespace, SkipCRDs, DisableSchemaValidation bool
 	CRDs                                               string
 	Timeout                                            metav1.Duration
-	Remediation, Strategy, CleanupOnFail, Replace      harmless
+	Remediation                                        remediation
+	Strategy                                           retryStrategy
+	CleanupOnFail, Replace                             harmless
 }
+
+// remediation says how often a failed release is undone and tried again. A negative number is no limit.
+type remediation struct {
+	Retries                                            int
+	IgnoreTestFailures, RemediateLastFailure, Strategy harmless
+}
+
+type retryStrategy struct {
+	Name          string
+	RetryInterval harmless
+}
+
+// Resumes reports whether Flux tries again without undoing the failed attempt, so that pods get more time than the timeout.
+func (a *HelmAction) Resumes() bool { return a.Strategy.Name == "RetryOnFailure" }
+
+// Retries reports whether Flux tries again after a failure.
+func (a *HelmAction) Retries() bool { return a.Resumes() || a.Remediation.Retries != 0 }
 
 type releaseSpec struct {
 	fluxSpec
@@ -76,6 +95,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		sum := sha256.Sum256([]byte(c.Release))
 		c.Release = fmt.Sprintf("%.40s-%x", c.Release, sum[:6])
 	}
+	u.Release = c.Release
 	action, key := u.Install, c.Namespace+"/"+c.Release
 	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key); c.Upgrade {
 		action, u.Upgraded = u.Upgrade, key
@@ -98,11 +118,14 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		return nil, missingError{u.Problem("spec.dependsOn", "a dependency has not been read")}
 	}
 	objects, err := f.render(u, t, c, spec.Install.SkipCRDs || spec.Install.CRDs == "Skip")
+	definitions := slices.DeleteFunc(slices.Clone(objects), func(o Object) bool { return !o.InCRDs }) // Post-renderers do not get them.
+	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.InCRDs })
 	for _, p := range spec.PostRenderers {
 		if err == nil {
 			objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects)
 		}
 	}
+	objects = append(definitions, objects...)
 	spec.CommonMetadata.addTo(objects...)
 	return objects, err
 }

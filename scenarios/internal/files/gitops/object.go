@@ -33,6 +33,8 @@ type fields = map[string]any
 type Object struct {
 	*unstructured.Unstructured
 	File string
+	// InCRDs says that it comes from the folder crds of a chart.
+	InCRDs bool
 	// document is empty if a program wrote the object.
 	document stream.Document
 }

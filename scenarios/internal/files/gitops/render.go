@@ -102,6 +102,9 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 		if err != nil {
 			return nil, err
 		}
+		for i := range objects {
+			objects[i].InCRDs = !strings.Contains(file, "/templates/")
+		}
 		if !skipCRDs || strings.Contains(file, "/templates/") {
 			all = append(all, objects...)
 		}

@@ -16,6 +16,8 @@ type Run struct {
 	Trace func(*reports.Finding) *origins.Result
 	// Stages returns the stages of a pod's start that a measure covers, by its ID.
 	Stages func(measure string) []string
+	// FailedBefore, if not nil, returns the ID of a failed step from which a finding with a cause follows, or "".
+	FailedBefore func(*reports.Finding, *reports.RootCause) string
 	// Refusal describes the first request for which a component lacked a permission, or is empty.
 	Refusal string
 	// Redact removes the values of Secrets. It only finds whole values, so it must see each text before that is shortened.
@@ -94,14 +96,39 @@ func (q *inquiry) trace(f *reports.Finding) *origins.Result {
 	return found
 }
 
-// causeOf returns the cause of a finding.
+// causeOf returns the cause of a finding. That of a failed step is also the cause of all that follows from the failure.
 func (q *inquiry) causeOf(f *reports.Finding) reports.RootCause {
-	if f.Undecided && (f.Code == reports.CodeStepNotStarted || f.Code == reports.CodeExpectationUndecided) {
-		// A step that fails ends the run.
-		if i := slices.IndexFunc(q.findings, func(other reports.Finding) bool { return other.Code == reports.CodeStepFailed }); i >= 0 {
-			return q.causeOf(&q.findings[i])
+	cause := q.ownCause(f)
+	for seen := map[*reports.Finding]bool{}; ; {
+		step := q.failedStepBefore(f, &cause)
+		if step == nil || seen[step] {
+			return cause
+		}
+		seen[step] = true
+		f, cause = step, q.ownCause(step)
+	}
+}
+
+// failedStepBefore returns the finding of a failed step from which another one follows, or nil.
+func (q *inquiry) failedStepBefore(f *reports.Finding, cause *reports.RootCause) *reports.Finding {
+	id := ""
+	if q.FailedBefore != nil {
+		id = q.FailedBefore(f, cause)
+	}
+	wasCutOff := f.Undecided && (f.Code == reports.CodeStepNotStarted || f.Code == reports.CodeExpectationUndecided)
+	if id == "" && !wasCutOff {
+		return nil
+	}
+	for i := range slices.Backward(q.findings) { // The last failure is the one that has ended the run.
+		if step := &q.findings[i]; step.Code == reports.CodeStepFailed && (id == "" || step.Subject == id) {
+			return step
 		}
 	}
+	return nil
+}
+
+// ownCause returns the cause that the record shows for a finding.
+func (q *inquiry) ownCause(f *reports.Finding) reports.RootCause {
 	if found := q.trace(f); found != nil && found.Cause.Kind != reports.CauseUntraced {
 		return found.Cause
 	} else if found != nil {

@@ -1,0 +1,87 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// The Applications, Kustomizations and releases of a repository fail one by one. A drill then tries the workloads that have become
+// ready, and fails for the others.
+
+// isPartlyReady reports whether trials can follow a first run that has failed.
+func (d *drill) isPartlyReady(c *cluster.Cluster, first *reports.Report) bool {
+	hasUnits := slices.ContainsFunc(d.scenario.Spec.Steps, func(s format.Step) bool { return s.Unit != "" })
+	if !hasUnits || first.Partial != "" || d.options.Baseline != nil {
+		return false
+	}
+	for _, f := range first.Findings() {
+		endedTheRun := f.Source == reports.SourceStep && f.Code != reports.CodeStepNotStarted && unitOf(first, f.Subject) == ""
+		if endedTheRun || f.Code == reports.CodeStepUnfinished || f.Source == reports.SourcePromise || f.Source == reports.SourceController {
+			return false
+		}
+	}
+	return slices.ContainsFunc(api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)), func(pod *corev1.Pod) bool {
+		owner := api.ControllerOf(&pod.ObjectMeta)
+		return api.IsPodReady(pod) && !isStatic(pod) && owner != nil && owner.Kind != api.Jobs.Kind
+	})
+}
+
+func unitOf(run *reports.Report, step string) string {
+	if i := slices.IndexFunc(run.Timeline, func(s reports.Step) bool { return s.ID == step }); i >= 0 {
+		return run.Timeline[i].Unit
+	}
+	return ""
+}
+
+// stepsOfTrials leaves out the waits that have failed in the first run, and the steps behind failures. Neither has changed the cluster.
+func (d *drill) stepsOfTrials() []format.Step {
+	first := d.result.PartlyReady
+	if first == nil {
+		return d.scenario.Spec.Steps
+	}
+	idle := map[string]bool{}
+	for _, s := range first.Timeline {
+		idle[s.ID] = s.Started == nil || s.Waits && s.Verdict == reports.Failed
+	}
+	return slices.DeleteFunc(slices.Clone(d.scenario.Spec.Steps), func(s format.Step) bool { return idle[s.Name] })
+}
+
+// wasThereAtFirst reports whether the first run of a drill that is partly ready has had a finding, or another with its cause.
+func (r *Result) wasThereAtFirst(f *reports.Finding) bool {
+	if r.PartlyReady == nil {
+		return false
+	}
+	first := r.firstFindings
+	if first == nil { // The result was parsed.
+		first = r.PartlyReady.Findings()
+	}
+	return slices.ContainsFunc(first, func(known reports.Finding) bool {
+		sameCause := f.Cause != nil && known.Cause != nil && f.Cause.Key() == known.Cause.Key()
+		return sameCause || known.Key() == f.Key() && known.Object == f.Object
+	})
+}
+
+// withFirstRun puts the causes of a first run that has failed before those of the trials.
+func (r *Result) withFirstRun(s *sheet.Sheet) {
+	if r.PartlyReady == nil {
+		return
+	}
+	first := r.PartlyReady.SheetFindings(r.PartlyReady.Findings())
+	s.Reason = fmt.Sprintf("not everything became ready (%s); the rest was tried", layout.Count(len(first), "cause"))
+	switch {
+	case r.Trials == 0:
+		s.Reason = fmt.Sprintf("not everything became ready (%s), and nothing was tried", layout.Count(len(first), "cause"))
+	case len(s.Findings) > 0:
+		s.Reason += ", and " + layout.Count(len(s.Findings), "more cause") + " came up"
+	}
+	s.Findings = append(first, s.Findings...)
+}

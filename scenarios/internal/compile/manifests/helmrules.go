@@ -1,0 +1,136 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// This file has the reasons for which Helm refuses a chart that it can render. They follow pkg/action/{install,hooks,validate}.go.
+
+// definitionName returns the name of the definition of an object's kind.
+func definitionName(m kubectl.Manifest) string { return m.Resource().Name + "." + m.Resource().Group }
+
+// definedSoFar returns the names of the definitions that the dump and earlier inputs have.
+func (r *reader) definedSoFar() map[string]bool {
+	names := map[string]bool{}
+	for _, kind := range r.resources.Resources() {
+		names[kind.Name+"."+kind.Group] = kind.Custom
+	}
+	for _, d := range r.target.definitions() {
+		names[d.Name] = true
+	}
+	return names
+}
+
+// checkDefinitions refuses an object whose kind only a template of the same chart defines. Helm looks up all kinds before it runs a hook
+// or creates an object.
+func (c *chart) checkDefinitions(templated []kubectl.Manifest) error {
+	definitions, _ := splitDefinitions(templated)
+	for _, d := range definitions {
+		name, users := d.Object().GetName(), c.objects
+		if !hasAnnotation(d, helmHook) {
+			users = slices.Concat(objectsOf(c.before), users)
+		}
+		if i := slices.IndexFunc(users, func(m kubectl.Manifest) bool { return definitionName(m) == name }); i >= 0 && !c.defined[name] {
+			return users[i].Problem("kind", fmt.Errorf("helm finds no matches for the kind %s, because it looks up all kinds before it creates "+
+				"the definition in its templates: move %s to the folder crds, or install it first", users[i].Resource().Kind, name))
+		}
+	}
+	return nil
+}
+
+// checkRepeats refuses an object that a chart has twice. Only Helm 4 accepts that, and not behind Flux's post-renderer.
+func (c *chart) checkRepeats(objects []kubectl.Manifest) error {
+	if !c.release.takesOver && (!c.lenient || c.operation != installing) {
+		return nil
+	}
+	seen := map[reports.Ref]bool{}
+	for _, m := range objects {
+		if seen[refOf(m.Object())] {
+			return m.Problem("metadata.name", fmt.Errorf("the chart has %s twice, which Helm 3 and Flux refuse", identity(m)))
+		}
+		seen[refOf(m.Object())] = true
+	}
+	return nil
+}
+
+// checkName refuses a hook with generateName, unless Helm 3 only creates it. Otherwise Helm deletes or applies it by its name.
+func (c *chart) checkName(m kubectl.Manifest, h *head) error {
+	onlyCreates := !c.release.serverSide && !slices.Contains(h.deletePolicies(), beforeCreation)
+	if h.Metadata.Name != "" || h.Metadata.GenerateName == "" || onlyCreates {
+		return nil
+	}
+	return m.Problem("metadata.generateName", errors.New("helm refuses a hook without a name: resource name may not be empty"))
+}
+
+// refuseTakeover refuses the objects that the release adds, if they exist without its metadata. existing are the objects that steps or
+// files have created: see checkOwnership for those of a dump. createsNamespace says that helm has --create-namespace.
+func (r *reader) refuseTakeover(path string, existing []api.Object, createsNamespace bool) {
+	of := r.chart.release
+	if of == nil {
+		return
+	}
+	owners := map[reports.Ref]string{}
+	for _, o := range existing {
+		owners[refOf(o)], _ = releaseOf(o)
+	}
+	var foreign []string
+	for _, m := range r.chart.added {
+		ref := refOf(m.Object())
+		owner, exists := owners[ref]
+		switch {
+		case r.target.object(ref) != nil, r.target != nil && m.Resource() == api.CustomResourceDefinitions && !exists:
+		case exists && owner != api.Key(of.namespace, of.name):
+			foreign = append(foreign, identity(m)+" (of "+cmp.Or(owner, "no release")+")")
+		case exists:
+		case isBuiltIn(m, of.namespace):
+			foreign = append(foreign, identity(m)+" (of Kubernetes itself)")
+		case m.Resource() == api.Namespaces && ref.Name == of.namespace && (!createsNamespace || r.chart.release.isOfHelm3()):
+			foreign = append(foreign, identity(m)+" (it must exist before the release; Helm 4 accepts it with --create-namespaces)")
+		}
+	}
+	r.problems = append(r.problems, ownershipError(path, of, foreign))
+}
+
+func (r *release) isOfHelm3() bool { return r.revisions[len(r.revisions)-1].HelmMajor == 3 }
+
+// isBuiltIn reports whether each cluster has an object once it has the namespace of a release.
+func isBuiltIn(m kubectl.Manifest, namespace string) bool {
+	o := m.Object()
+	inNamespace := o.GetNamespace() == namespace || isSystemNamespace(o.GetNamespace())
+	switch m.Resource() {
+	case api.Namespaces:
+		return isSystemNamespace(o.GetName())
+	case api.ServiceAccounts:
+		return inNamespace && o.GetName() == "default"
+	case api.ConfigMaps:
+		return inNamespace && o.GetName() == "kube-root-ca.crt"
+	case api.Services:
+		return api.KeyOf(o) == "default/kubernetes"
+	}
+	return false
+}
+
+func isSystemNamespace(name string) bool {
+	return slices.Contains([]string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic, corev1.NamespaceNodeLease}, name)
+}
+
+// ownershipError returns nil if there are no foreign objects.
+func ownershipError(path string, of *release, foreign []string) error {
+	if len(foreign) == 0 {
+		return nil
+	}
+	const advice = "check the release's name and namespace, or, if Helm does not deploy them, give the output of helm template to -f"
+	return &format.Error{File: path, What: fmt.Sprintf("helm refuses the release %s, because these objects exist with other ownership metadata: %s; %s",
+		api.Key(of.namespace, of.name), format.Abridge(foreign), advice)}
+}

@@ -1,0 +1,93 @@
+package manifests
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// This file has the steps with which Helm deploys a release: for --chart, for helm steps and for Flux.
+
+// writeRelease adds the hooks that come first, and the step with the role Apply. The definitions must exist. objects are all others.
+func (i *installer) writeRelease(c *chart, objects []kubectl.Manifest) {
+	i.runHooks(c.preEvent(), c.before)
+	if large, others := splitLarge(objects); i.release != nil && i.release.imported && len(others) > 0 {
+		i.add("large objects", large, applyForced)
+		objects = others
+	}
+	i.addFor(roles.Apply, objects, c.applyLines(objects)...)
+}
+
+// timeout is the time that Helm gives each hook, and the objects if it waits for them.
+func (i *installer) timeout() time.Duration { return cmp.Or(i.helmTimeout, hookTimeout) }
+
+// applyLines returns the commands that write the objects of the chart.
+func (c *chart) applyLines(objects []kubectl.Manifest) []string {
+	serverSide := c.release != nil && c.release.serverSide
+	switch {
+	case serverSide && !c.release.imported && c.release.takesOver:
+		return []string{applyAsHelm + " --force-conflicts"}
+	case serverSide && !c.release.imported:
+		return []string{applyAsHelm}
+	case slices.ContainsFunc(objects, kubectl.Manifest.TooLongToApply): // Helm does not write kubectl's annotation.
+		return []string{applyForced}
+	case serverSide:
+		return []string{"apply -f -", checkServerSide}
+	}
+	return []string{"apply -f -"}
+}
+
+// runHooks adds the steps for the hooks of an event. Hooks are deleted only after all of them have succeeded.
+func (i *installer) runHooks(event string, hooks []hook) {
+	var done []kubectl.Manifest
+	names := map[string]int{}
+	for _, h := range hooks {
+		name := event + " " + identity(h.Manifest)
+		if names[name]++; names[name] > 1 {
+			name += " " + strconv.Itoa(names[name])
+		}
+		i.add(name, []kubectl.Manifest{h.Manifest}, i.hookLines(h)...)
+		if h.runs() && !tolerates(i.scenario.Spec.AcceptUnready, h.Object()) {
+			i.await(name, h)
+		}
+		if h.isDeleted(hookSucceeded) {
+			done = slices.Insert(done, 0, h.Manifest)
+		}
+	}
+	i.check("delete "+event+" hooks", done, "delete --ignore-not-found -f - --timeout="+i.timeout().String())
+}
+
+// hookLines returns the commands that create a hook. Server-side apply also updates one that exists, whereas Helm 3 fails.
+func (i *installer) hookLines(h hook) []string {
+	create, isImported := "create -f -", slices.Contains(i.run.Cluster.roots(), i.run.Cluster.object(refOf(h.Object())))
+	isAssumed := !isImported && i.run.Cluster.object(refOf(h.Object())) != nil
+	exists := i.created[identity(h.Manifest)] || isImported
+	if i.release != nil && i.release.serverSide {
+		if create = applyAsHelm; isImported || i.release.takesOver {
+			create += " --force-conflicts" // A dump has no managedFields.
+		}
+	}
+	switch {
+	case isAssumed, exists && h.isDeleted(beforeCreation):
+		return []string{"delete --ignore-not-found -f -", create}
+	case exists && i.release == nil:
+		return []string{"apply -f -"}
+	}
+	return []string{create}
+}
+
+func (i *installer) await(name string, h hook) {
+	succeeded := fmt.Sprintf("ready(get('Job', '%s'))", api.KeyOf(h.Object()))
+	if h.Resource() == api.Pods {
+		succeeded = fmt.Sprintf("get('Pod', '%s').status.phase == 'Succeeded'", api.KeyOf(h.Object()))
+	}
+	step := format.Step{Name: name + " succeeds", Do: i.run.Wait(succeeded), Within: format.Duration(i.timeout())}
+	i.addTask(&task{step: step, hooks: []kubectl.Manifest{h.Manifest}})
+}

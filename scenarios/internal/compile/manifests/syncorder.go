@@ -1,0 +1,218 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// This file orders the lanes. The tools work on all units at once, and try again until what they need is there. Here a step waits for the
+// one that brings it instead. If that one in turn waits for the step, nothing is ordered, and the step fails as the tool does.
+
+// link makes units wait for their parents and for dependsOn, and Flux's for their health checks. By default, Argo CD does not wait for the
+// health of an Application.
+func (y *syncer) link() {
+	var unchecked []string
+	for _, u := range y.plan.units {
+		l, parent := y.laneOf[u], y.laneOf[u.Parent]
+		l.first().after = append(l.first().after, parent.begun[y.plan.waveOf(u)])
+		for _, other := range u.DependsOn {
+			l.first().after = append(l.first().after, y.laneOf[other].last())
+		}
+		if u.Parent != nil && u.Parent.Wait && u.GetKind() != gitops.Application {
+			parent.healthy.after = append(parent.healthy.after, l.last())
+		}
+		for _, check := range u.HealthChecks {
+			check.Namespace = cmp.Or(check.Namespace, u.GetNamespace())
+			if !u.Wait && !u.Skipped && !y.addCheck(l.healthy, check) {
+				unchecked = append(unchecked, check.String())
+			}
+		}
+	}
+	if len(unchecked) > 0 {
+		const text = "healthChecks are assumed to pass for objects that are not in the manifests"
+		y.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: gitops.CodeNotFollowed, Subject: text, Message: text + ": " + format.Abridge(unchecked)})
+	}
+}
+
+// addCheck makes a task wait for a unit or object, and reports whether there is one.
+func (y *syncer) addCheck(healthy *task, check gitops.Reference) bool {
+	for _, l := range y.lanes {
+		if l.unit != nil && l != healthy.lane && l.unit.Reference() == check {
+			healthy.after = append(healthy.after, l.last())
+			return true
+		}
+		for _, t := range l.tasks {
+			i := slices.IndexFunc(t.writes, func(m kubectl.Manifest) bool {
+				ref := refOf(m.Object())
+				return ref.Kind == check.Kind && ref.Name == check.Name && cmp.Or(ref.Namespace, check.Namespace) == check.Namespace
+			})
+			if i >= 0 {
+				healthy.after, healthy.awaits = append(healthy.after, t), append(healthy.awaits, t.writes[i])
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// providers has the tasks that create each object.
+type providers map[reports.Ref][]*task
+
+func providersIn(tasks []*task) providers {
+	all := providers{}
+	for _, t := range tasks {
+		for _, m := range t.writes {
+			all[refOf(m.Object())] = append(all[refOf(m.Object())], t)
+		}
+		for _, secret := range NamedSecrets(t.writes) {
+			ref := refs(api.Secrets, secret.Source.GetNamespace(), secret.Name)[0]
+			all[ref] = append(all[ref], t)
+		}
+	}
+	return all
+}
+
+// order makes a task wait for an object. It returns the task that it now waits for, or nil if it already did or no task creates the object.
+// possible is false if only later tasks do.
+func (p providers) order(t *task, needed reports.Ref) (added *task, possible bool) {
+	candidates := p[needed]
+	if len(candidates) == 0 {
+		return nil, true
+	}
+	earlier := t.earlier()
+	if slices.ContainsFunc(candidates, func(c *task) bool { return earlier[c] }) {
+		return nil, true
+	}
+	fewest := 0
+	for _, c := range candidates {
+		if before := c.earlier(); !before[t] && (added == nil || len(before) < fewest) {
+			added, fewest = c, len(before)
+		}
+	}
+	if added != nil {
+		t.after = append(t.after, added)
+	}
+	return added, added != nil
+}
+
+// orderByNeeds makes tasks wait for the definitions and namespaces without which they fail, and then for what their pods need.
+func (y *syncer) orderByNeeds(tasks []*task) {
+	all := providersIn(tasks)
+	for _, t := range tasks {
+		y.orderByKinds(t, all)
+		for _, name := range t.neededNamespaces() {
+			if !y.existsAtFirst(refs(api.Namespaces, "", name)[0]) {
+				all.order(t, refs(api.Namespaces, "", name)[0])
+			}
+		}
+	}
+	for _, t := range tasks {
+		for _, ref := range t.neededByPods() {
+			if !t.lane.triesOnce && !y.existsAtFirst(ref) {
+				all.order(t, ref)
+			}
+		}
+	}
+}
+
+// orderByKinds also gives the look-up of kinds a command if it must fail.
+func (y *syncer) orderByKinds(t *task, all providers) {
+	var unknown []kubectl.Manifest
+	seen := map[string]bool{}
+	for _, m := range slices.Concat(t.kinds, t.writes) {
+		name := definitionName(m)
+		if !m.Resource().Custom || seen[name] || y.existsAtFirst(refs(api.CustomResourceDefinitions, "", name)[0]) {
+			continue
+		}
+		seen[name] = true
+		added, possible := all.order(t, refs(api.CustomResourceDefinitions, "", name)[0])
+		if !possible {
+			unknown = append(unknown, m)
+		} else if added != nil && t.lane.triesOnce {
+			y.noteRace(t.lane, added.lane, name)
+		}
+	}
+	if len(unknown) > 0 && t.step.Do == nil {
+		var err error
+		t.step.Do = y.run.Kubectl(checkServerSide)
+		t.step.Manifest, err = kubectl.Encode(unknown)
+		y.err = errors.Join(y.err, err)
+	}
+}
+
+func (y *syncer) noteRace(user, provider *lane, definition string) {
+	y.scenario.AddNote(reports.Note{
+		Kind: reports.Assumed, Code: codeDefinitionFirst, Subject: user.name, Objects: refs(api.CustomResourceDefinitions, "", definition),
+		Message: fmt.Sprintf("%s needs the definition %s from %s, and no dependsOn orders them; it is assumed to come second, and fails otherwise",
+			user.name, definition, provider.name),
+	})
+}
+
+func (t *task) neededNamespaces() []string {
+	names := slices.Clone(t.namespaces)
+	for _, m := range t.writes {
+		names = append(names, m.Object().GetNamespace())
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// neededByPods returns the objects without which the pods cannot start that a task creates directly or waits for.
+func (t *task) neededByPods() (all []reports.Ref) {
+	users := slices.DeleteFunc(slices.Clone(t.writes), func(m kubectl.Manifest) bool { return m.Resource() != api.Pods })
+	if t.step.Do != nil {
+		users = slices.Concat(users, t.awaits, t.hooks)
+	}
+	a := &assumer{given: map[reports.Ref]bool{}, assumed: map[reports.Ref]api.Object{}, before: map[int][]api.Object{}}
+	for _, m := range users {
+		a.assumeFor(m.Object())
+	}
+	for _, o := range a.before[0] {
+		all = append(all, refOf(o))
+	}
+	return all
+}
+
+// addWaits gives the tasks that wait for health their conditions. Objects that hold up nothing are left to the run's expectations.
+// The tasks are in order.
+func (y *syncer) addWaits(tasks []*task) {
+	holdsUp := map[*task]bool{}
+	for _, t := range slices.Backward(tasks) {
+		for _, before := range t.after {
+			holdsUp[before] = holdsUp[before] || holdsUp[t] || len(t.writes) > 0
+		}
+		if !holdsUp[t] && !t.limited {
+			t.awaits = nil
+		}
+		if condition := y.health(t); t.step.Do == nil && condition != "" {
+			t.step.Do = y.run.Wait(condition)
+		}
+	}
+}
+
+// health returns the condition for which a task waits, or "".
+func (y *syncer) health(t *task) string {
+	var all []string
+	for i, m := range slices.Concat(t.hooks, t.awaits) {
+		o, r, isHook := m.Object(), m.Resource(), i < len(t.hooks)
+		object := fmt.Sprintf("get('%s', '%s')", r.Kind, api.KeyOf(o))
+		switch {
+		case !api.IsRollout(r) && (r.ReadyWhen == "" || r == api.CronJobs || !acted(o)):
+		case tolerates(y.scenario.Spec.AcceptUnready, o) || !isHook && y.run.Cluster.wasBroken(o):
+		case isHook && r == api.Pods:
+			all = append(all, object+".status.phase == 'Succeeded'")
+		case api.PodSpecOf(o) != nil, r == api.PersistentVolumeClaims && y.claims[api.KeyOf(o)]:
+			all = append(all, "ready("+object+")")
+		}
+	}
+	return strings.Join(all, " && ")
+}
