@@ -217,15 +217,6 @@ func (c *chart) add(m kubectl.Manifest, h *head) {
 	}
 }
 
-// apiVersions lists what the cluster serves, in the form in which Argo CD gives it to helm: each version, and each kind in it.
-func apiVersions(resources *api.Table) (all []string) {
-	for _, r := range resources.Resources() {
-		all = append(all, r.APIVersion(), r.APIVersion()+"/"+r.Kind)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
 // runHooks adds the steps for the hooks of an event. Hooks are deleted only after all of them have succeeded.
 func (i *installer) runHooks(event string, hooks []hook) {
 	var done []kubectl.Manifest
