@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // ChartRequest says what helm is to render.
@@ -23,8 +25,12 @@ type ChartRequest struct {
 	// Installed are the releases in the namespace. If Release is among them, the chart is rendered for an upgrade.
 	Installed []string
 	// Previous has the files of values of these releases, where they are known. An upgrade without values uses them again.
-	Previous    map[string][][]byte
-	KubeVersion string
+	Previous map[string][][]byte
+	// LastRevision has the revisions of these releases. Guessed names those for which that may not be the real one.
+	LastRevision map[string]int
+	Guessed      []string
+	KubeVersion  string
+	// APIVersions are those of the cluster. For an installation, Helm also sees those that the chart's folders crds define.
 	APIVersions []string
 	// Revisions counts those that earlier steps have made. Random values must not be reused between requests that differ in it.
 	Revisions int
@@ -61,20 +67,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 	case r.releases == nil:
 		r.releases = r.target.releases()
 	}
-	request := ChartRequest{
-		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
-		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{},
-		Objects: r.lookup, Placeholders: r.target != nil,
-	}
-	for _, key := range api.SortedKeys(r.releases) {
-		request.Revisions += len(r.releases[key].revisions)
-		if known := r.releases[key]; known.namespace == request.Namespace {
-			request.Installed = append(request.Installed, known.name)
-			if n := len(known.revisions); n > 0 {
-				request.Previous[known.name] = known.revisions[n-1].values
-			}
-		}
-	}
+	request := r.chartRequest(o)
 	rendered, err := o.Helm(request)
 	if err != nil {
 		return nil, err
@@ -84,18 +77,34 @@ func (r *reader) render(o Options) ([]byte, error) {
 		r.chart.operation = upgrading
 	} else {
 		r.releases[key] = &release{name: rendered.Release, namespace: request.Namespace}
-		for _, d := range chartDocuments(rendered.Manifests) {
-			if d.inCRDs {
-				kubectl.ExpectDefinitions(d.text, r.resources)
-			}
-		}
-		if served := r.capabilities(); !slices.Equal(served, request.APIVersions) { // Helm installs the folder crds before it renders.
-			request.APIVersions = served
-			rendered, err = o.Helm(request)
-		}
 	}
 	r.beginRevision(r.releases[key], rendered)
-	return rendered.Manifests, err
+	return rendered.Manifests, nil
+}
+
+func (r *reader) chartRequest(o Options) ChartRequest {
+	request := ChartRequest{
+		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
+		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
+		Objects: r.lookup, Placeholders: r.target != nil,
+	}
+	for _, key := range api.SortedKeys(r.releases) {
+		known := r.releases[key]
+		request.Revisions += len(known.revisions)
+		if known.namespace != request.Namespace {
+			continue
+		}
+		request.Installed = append(request.Installed, known.name)
+		if n := len(known.revisions); n > 0 {
+			request.Previous[known.name] = known.revisions[n-1].values
+		}
+		imported, guessed := r.target.lastRevision(key)
+		request.LastRevision[known.name] = imported + len(known.revisions)
+		if guessed {
+			request.Guessed = append(request.Guessed, known.name)
+		}
+	}
+	return request
 }
 
 // chartVersion returns the version that templates see. That of a dump keeps its suffix, such as -eks-1234, because charts test for it.
@@ -111,10 +120,13 @@ func (r *reader) chartVersion() string {
 	return api.VersionOf(int(minor))
 }
 
-// capabilities also has the kinds of the dump that the twin does not serve.
+// capabilities also has the kinds that are served only once an object needs them: those of the dump, or else of the assumed add-ons.
 func (r *reader) capabilities() []string {
-	all := apiVersions(r.resources)
-	for _, d := range r.target.definitions() {
+	all, definitions := apiVersions(r.resources, versions.Parse(r.chartVersion())), r.target.definitions()
+	if r.target == nil && r.scenario.Spec.AssumeAddOns {
+		definitions = assumedDefinitions(r.resources)
+	}
+	for _, d := range definitions {
 		for _, v := range d.Spec.Versions {
 			if version := d.Spec.Group + "/" + v.Name; v.Served {
 				all = append(all, version, version+"/"+d.Spec.Names.Kind)
@@ -126,10 +138,35 @@ func (r *reader) capabilities() []string {
 }
 
 // apiVersions lists what the cluster serves, in the form in which Argo CD gives it to helm: each version, and each kind in it.
-func apiVersions(resources *api.Table) (all []string) {
-	for _, r := range resources.Resources() {
-		all = append(all, r.APIVersion(), r.APIVersion()+"/"+r.Kind)
+func apiVersions(resources *api.Table, minor versions.Minor) (all []string) {
+	for _, r := range slices.Concat(resources.Resources(), api.Unlisted()) {
+		if r.Served(nil) && r.ExistsIn(int(minor.Simulated())) {
+			all = append(all, r.APIVersion(), r.APIVersion()+"/"+r.Kind)
+		}
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	return all
+}
+
+// addOnGroups are the API groups of the add-ons that a cluster is assumed to have. Those of OpenShift and of clouds are left out, because
+// charts take them as a sign that they run there.
+var addOnGroups = strings.Fields(`
+	gateway.networking.k8s.io cert-manager.io external-secrets.io generators.external-secrets.io bitnami.com
+	monitoring.coreos.com grafana.integreatly.org operator.victoriametrics.com opentelemetry.io
+	keda.sh autoscaling.k8s.io argoproj.io flagger.app snapshot.storage.k8s.io velero.io
+	networking.istio.io security.istio.io telemetry.istio.io extensions.istio.io linkerd.io policy.linkerd.io
+	cilium.io projectcalico.org crd.projectcalico.org metallb.io externaldns.k8s.io
+	traefik.io projectcontour.io configuration.konghq.com gateway.envoyproxy.io
+	kyverno.io policies.kyverno.io templates.gatekeeper.sh config.gatekeeper.sh mutations.gatekeeper.sh`)
+
+// assumedDefinitions returns those of the add-ons, except for kinds that the input defines.
+func assumedDefinitions(resources *api.Table) (all []*apiextensionsv1.CustomResourceDefinition) {
+	for _, group := range addOnGroups {
+		for _, name := range addons.KindsOf(group) {
+			isDefined := func(r *api.Resource) bool { return r.Group == group && r.Kind == name }
+			if !slices.ContainsFunc(resources.Resources(), isDefined) {
+				all = append(all, addons.Find(group, name).Definition())
+			}
+		}
+	}
+	return all
 }

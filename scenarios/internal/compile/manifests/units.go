@@ -62,9 +62,9 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		given = append(given, objects...)
 	}
 	r.units, err = gitops.Follow(given, gitops.Environment{
-		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: apiVersions(r.resources), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
+		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
-		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()),
+		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()), LastRevision: cluster.lastRevision,
 	})
 	for _, u := range r.units {
 		for _, object := range u.Objects {

@@ -47,6 +47,7 @@ type argoSource struct {
 
 type argoHelm struct {
 	ReleaseName, Namespace, Values string
+	KubeVersion                    string
 	ValueFiles, APIVersions        []string
 	ValuesObject                   fields
 	Parameters                     []struct {
@@ -185,6 +186,7 @@ func isSet[Options any](options *Options) bool {
 func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs map[string]*tree) ([]Object, error) {
 	h := cmp.Or(s.Helm, &argoHelm{})
 	c := Chart{Path: folder, Release: cmp.Or(h.ReleaseName, u.GetName()), Namespace: cmp.Or(h.Namespace, u.Target, "default"), APIVersions: h.APIVersions}
+	c.KubeVersion = h.KubeVersion
 	variable := f.buildEnvironment(u, s)
 	for _, name := range h.ValueFiles {
 		from, base := t, folder

@@ -47,6 +47,11 @@ type Chart struct {
 	// Upgrade says that the cluster has the release, and Objects, if not nil, returns what lookup finds. Argo CD uses neither.
 	Upgrade bool
 	Objects func(context.Context) ([]api.Object, error)
+	// LastRevision is that of the release in the cluster. RevisionGuessed says that it may not be the real one.
+	LastRevision    int
+	RevisionGuessed bool
+	// TemplateOnly says that the objects are those of helm template, as for Argo CD. Otherwise Helm installs or upgrades a release.
+	TemplateOnly bool
 }
 
 // Environment is what a run adds to the options.
@@ -62,6 +67,8 @@ type Environment struct {
 	// Stored, if not nil, returns the objects of the cluster. Releases are its Helm releases as namespace/name.
 	Stored   func(context.Context) ([]api.Object, error)
 	Releases []string
+	// LastRevision returns the revision of one of the Releases, and whether that is a guess.
+	LastRevision func(release string) (revision int, guessed bool)
 	// Inactive are kinds that are not followed.
 	Inactive []string
 	Note     func(...reports.Note)

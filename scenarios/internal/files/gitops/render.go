@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -86,8 +87,11 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 			return nil, err
 		}
 	}
-	c.APIVersions = slices.Compact(slices.Sorted(slices.Values(append(c.APIVersions, f.APIVersions...))))
-	c.KubeVersion = f.KubeVersion
+	if u.GetKind() == HelmRelease {
+		f.describeForHelm(&c, skipCRDs)
+	} else if err := f.describeForArgo(&c); err != nil {
+		return nil, u.Problem("spec.source.helm.kubeVersion", "%v", err)
+	}
 	data, err := f.Render(c)
 	if err != nil {
 		return nil, err
@@ -107,6 +111,36 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 		}
 	}
 	return all, nil
+}
+
+// describeForHelm tells the chart of a HelmRelease about the cluster.
+func (f *follower) describeForHelm(c *Chart, skipCRDs bool) {
+	c.KubeVersion, c.APIVersions = f.KubeVersion, slices.Compact(slices.Sorted(slices.Values(f.APIVersions)))
+	if skipCRDs {
+		c.Flags = append(c.Flags, "--skip-crds")
+	}
+	if c.Upgrade {
+		c.LastRevision, c.RevisionGuessed = f.LastRevision(c.Namespace + "/" + c.Release)
+	}
+}
+
+// describeForArgo tells the chart of an Application about the cluster, where the Application does not. The version loses its suffix
+// (helmTemplate in Argo CD's reposerver/repository).
+func (f *follower) describeForArgo(c *Chart) error {
+	c.TemplateOnly = true
+	if len(c.APIVersions) == 0 {
+		c.APIVersions = slices.Compact(slices.Sorted(slices.Values(f.APIVersions)))
+	}
+	text := cmp.Or(c.KubeVersion, f.KubeVersion)
+	if text == "" {
+		return nil
+	}
+	parsed, err := version.ParseGeneric(text)
+	if err != nil {
+		return err
+	}
+	c.KubeVersion = "v" + parsed.String()
+	return nil
 }
 
 func (c *Chart) addValues(t *tree, path string, optional bool) error {
