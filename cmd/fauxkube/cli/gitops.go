@@ -52,10 +52,14 @@ func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.
 func sourceRelease(c scenarios.GitOpsChart) helm.Release {
 	r := helm.Release{
 		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: c.KubeVersion, APIVersions: c.APIVersions,
-		Objects: c.Objects, Placeholders: true,
+		Objects: c.Objects, Placeholders: true, TemplateOnly: c.TemplateOnly,
 	}
 	if c.Upgrade {
 		r.Installed = []string{c.Release}
+		r.LastRevision = map[string]int{c.Release: c.LastRevision}
+	}
+	if c.RevisionGuessed {
+		r.Guessed = r.Installed
 	}
 	return r
 }

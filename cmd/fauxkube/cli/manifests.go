@@ -229,6 +229,7 @@ const (
 	codeValuesNotChecked reports.Code = "values-not-checked"
 	codeChartNotKept     reports.Code = "chart-not-kept"
 	codeNoLookup         reports.Code = "rendered-without-lookup"
+	codeRevisionGuessed  reports.Code = "release-revision-guessed"
 )
 
 // setDeployment gives the options what the flags say about the chart and about pruning.
@@ -244,13 +245,10 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 		result, err := renderShipped(a.ctx, helm.Release{
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
-			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders,
+			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err
-		}
-		if err := result.CheckSize(); err != nil {
-			return scenarios.RenderedChart{}, &format.Error{File: r.Chart, What: err.Error()}
 		}
 		return scenarios.RenderedChart{
 			Manifests: []byte(result.Manifests), Release: result.Release, HelmMajor: result.Major, NoValues: result.NoValues, Notes: chartNotes(a, result),
@@ -287,6 +285,11 @@ func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
 			message += ", and without .Release.IsUpgrade"
 		}
 		notes = append(notes, reports.Note{Kind: reports.Assumed, Code: codeNoLookup, Subject: result.Release, Message: message})
+	}
+	if result.GuessedRevision > 0 {
+		const text = "the dump lacks Helm's records of %s, so .Release.Revision is assumed to be %d, which its objects do not use"
+		message := fmt.Sprintf(text, result.Release, result.GuessedRevision)
+		notes = append(notes, reports.Note{Kind: reports.Assumed, Code: codeRevisionGuessed, Subject: result.Release, Message: message})
 	}
 	if result.NotKept != nil {
 		notes = append(notes, reports.Note{

@@ -69,7 +69,7 @@ func isShipped(file string) bool {
 func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 	type rendered struct {
 		Manifests, RemoteSchema, NotKept, Release string
-		Major, RecordBytes                        int
+		Major, GuessedRevision                    int
 		NoLookup, NotAsUpgrade, NoValues          bool
 	}
 	request, err := json.Marshal(r)
@@ -87,12 +87,13 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 			kept.NotKept = result.NotKept.Error()
 		}
 		kept.Manifests, kept.RemoteSchema, kept.NoValues, kept.NoLookup = result.Manifests, result.RemoteSchema, result.NoValues, result.NoLookup
-		kept.Release, kept.Major, kept.RecordBytes, kept.NotAsUpgrade = result.Release, result.Major, result.RecordBytes, result.NotAsUpgrade
+		kept.Release, kept.Major, kept.NotAsUpgrade = result.Release, result.Major, result.NotAsUpgrade
+		kept.GuessedRevision = result.GuessedRevision
 		return kept, nil
 	})
 	result := &helm.Result{
 		Manifests: kept.Manifests, Warnings: warnings, RemoteSchema: kept.RemoteSchema, NoValues: kept.NoValues, NoLookup: kept.NoLookup,
-		Release: kept.Release, Major: kept.Major, RecordBytes: kept.RecordBytes, NotAsUpgrade: kept.NotAsUpgrade,
+		Release: kept.Release, Major: kept.Major, GuessedRevision: kept.GuessedRevision, NotAsUpgrade: kept.NotAsUpgrade,
 	}
 	if kept.NotKept != "" {
 		result.NotKept = errors.New(kept.NotKept)

@@ -42,6 +42,7 @@ var manifests = []Row{
 	{Code: "release-upgraded", Level: Detail, Meaning: "a [chart](manifests.md#helm-charts) upgrades a release that the cluster has"},
 	{Code: "release-guessed", Meaning: "a release is recognised by labels, because the dump lacks Helm's annotations"},
 	{Code: "release-values-unknown", Meaning: "a release gets the chart's default values, because a dump lacks its previous ones"},
+	{Code: "release-revision-guessed", Meaning: "a chart gets a guessed `.Release.Revision`, because the dump lacks Helm's records"},
 	{Code: "objects-removed", Meaning: "an upgrade or `--prune` deletes these objects"},
 }
 

@@ -2,7 +2,6 @@ package helm
 
 import (
 	"archive/tar"
-	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
@@ -24,8 +23,9 @@ import (
 
 // chart is what must be known about a chart before helm runs.
 type chart struct {
-	// Name and Dependencies are those of Chart.yaml.
+	// Name, KubeVersion and Dependencies are those of Chart.yaml.
 	Name         string
+	KubeVersion  string `yaml:"kubeVersion"`
 	Dependencies []struct{ Name string }
 
 	// path is absolute, so that helm cannot take it for the name of a chart in a repository.
@@ -41,10 +41,10 @@ type chart struct {
 	own, others hash.Hash
 	// ownPaths and otherPaths are the files in those hashes.
 	ownPaths, otherPaths []string
-	// usesFiles says that one of the former contains the word.
-	usesFiles bool
-	// usesLookup says that a template may read objects of the cluster.
-	usesLookup bool
+	// uses is about the former.
+	uses uses
+	// definitions are the files in the folders crds.
+	definitions [][]byte
 	// unpackedBytes is the size of the files in the archives that were inspected.
 	unpackedBytes int64
 }
@@ -56,14 +56,12 @@ var ownFiles = []string{
 
 // digest covers the files on which the result can depend. Leaving out the others lets a command write its reports into the chart's
 // folder, and still be repeated.
-func (c *chart) digest(values [][]byte) []byte {
-	if c.usesFiles || slices.ContainsFunc(values, mentionsFiles) {
+func (c *chart) digest(u uses) []byte {
+	if u.files {
 		return c.others.Sum(c.own.Sum(nil))
 	}
 	return c.own.Sum(nil)
 }
-
-func mentionsFiles(data []byte) bool { return bytes.Contains(data, []byte("Files")) }
 
 // readChart reads all files of a chart.
 func readChart(name string) (*chart, error) {
@@ -104,7 +102,7 @@ func (c *chart) guardFiles() error {
 	for _, name := range ownFiles { // helm would also read a new file in one of these folders.
 		paths = append(paths, filepath.Join(c.path, name))
 	}
-	if c.usesFiles {
+	if c.uses.files {
 		paths = append(paths, c.otherPaths...)
 	}
 	for _, file := range paths {
@@ -191,14 +189,14 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 		}
 	case path.Ext(name) == ".tgz" && path.Base(path.Dir(name)) == "charts":
 		c.inspectArchive(name, content, depth)
+	case definitionFile.MatchString(name):
+		c.definitions = append(c.definitions, read())
 	default:
-		data := read()
-		c.usesFiles = c.usesFiles || mentionsFiles(data)
-		c.usesLookup = c.usesLookup || lookupCall.Match(data)
+		c.uses.search(read())
 	}
 }
 
-var lookupCall = regexp.MustCompile("lookup\\s+[\"`$.(]")
+var definitionFile = regexp.MustCompile(`^(charts/[^/]+/)*crds/.*\.(ya?ml|json)$`)
 
 // deepestArchive limits archives within archives.
 const deepestArchive = 20

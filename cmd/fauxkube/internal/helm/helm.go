@@ -1,5 +1,6 @@
 // Package helm renders a chart with the helm program on the PATH. It calls helm template with the arguments that Argo CD v3 uses
-// (util/helm/cmd.go), but it never downloads dependencies.
+// (util/helm/cmd.go), but it never downloads dependencies. For a chart that Helm itself deploys, as with Flux, it adds what helm install
+// and helm upgrade do differently: the capabilities come from a server, lookup finds objects, the revision grows, and the size is limited.
 //
 // Templates can draw random values, such as passwords and certificates. The result is therefore kept in the user's cache folder,
 // and used again while chart, values, arguments, helm and the objects for lookup stay the same. A repeated command gets the same objects.
@@ -38,8 +39,13 @@ type Release struct {
 	Namespace   string
 	KubeVersion string
 	APIVersions []string
+	// TemplateOnly says that there is no release: the objects are those of helm template, as for Argo CD.
+	TemplateOnly bool
 	// Installed are the releases in the namespace. One of them is rendered for an upgrade.
 	Installed []string
+	// LastRevision has their revisions. Guessed names those for which that may not be the real one.
+	LastRevision map[string]int
+	Guessed      []string
 	// Previous has their values, which are used if Values set nothing (reuseValues in Helm's pkg/action).
 	Previous map[string][][]byte
 	// Revisions counts those that earlier steps have made, so that each step draws its own random values.
@@ -62,8 +68,8 @@ type Result struct {
 	Major   int    `json:"major"`
 	// NoValues says that the files of Values set nothing.
 	NoValues bool `json:"-"`
-	// RecordBytes estimates the size of Helm's Secret for a large release.
-	RecordBytes int `json:"-"`
+	// GuessedRevision is the revision that templates may have read, if it follows a guessed one. Otherwise it is 0.
+	GuessedRevision int `json:"-"`
 	// NoLookup says that the chart had to be rendered without Objects, and NotAsUpgrade also as an installation. Warnings has the reason.
 	NoLookup     bool `json:"noLookup,omitempty"`
 	NotAsUpgrade bool `json:"notAsUpgrade,omitempty"`
@@ -110,27 +116,31 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &template{program: program, chart: c, values: values, major: sync.OnceValue(func() int { return majorVersion(ctx, program) })}
-	looksUp := c.usesLookup && r.Objects != nil
-	if looksUp {
-		t.objects, t.noObjects = r.Objects(ctx)
-	}
+	t := newTemplate(ctx, r, program, c, values)
 	// The key begins with the version of Result.
-	key := sha256.Sum256(fmt.Appendf(c.digest(values), "3 %q %d %d %q %q %d %x %v",
-		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(t.objects), t.noObjects))
+	key := sha256.Sum256(fmt.Appendf(c.digest(t.uses), "4 %q %d %d %q %q %d %x %v %v %d",
+		program, info.Size(), info.ModTime().UnixNano(), r.arguments(c), values, r.Revisions, digestOf(t.objects), t.noObjects,
+		[]bool{t.looksUp, t.needsServer(r)}, t.revision))
 	result, err := kept(fmt.Sprintf("%x", key), func() (*Result, error) {
-		if looksUp {
-			return t.runWithLookup(ctx, r)
+		if t.revision > 1 {
+			return t.runAsRevision(ctx, r)
 		}
-		return t.run(ctx, r, nil)
+		return t.render(ctx, r)
 	})
 	if err != nil {
 		return nil, err
 	}
+	if err := t.checkSize(ctx, r, result.Manifests); err != nil { // It also depends on files that the key leaves out.
+		return nil, err
+	}
 	result.RemoteSchema, result.NoValues = c.remoteSchema, noValues
-	result.RecordBytes = recordBytes(ctx, program, c, result.Manifests, values) // It also depends on files that the key leaves out.
+	if slices.Contains(r.Guessed, r.Name) {
+		result.GuessedRevision = t.revision
+	}
 	return result, nil
 }
+
+func (r Release) isUpgrade() bool { return slices.Contains(r.Installed, r.Name) }
 
 const notDownloaded = "a run reads files only, so that it can be repeated: download it first"
 
@@ -152,7 +162,7 @@ func (r Release) arguments(c *chart) []string {
 	for _, version := range r.APIVersions {
 		arguments = append(arguments, "--api-versions", version)
 	}
-	if slices.Contains(r.Installed, r.Name) {
+	if r.isUpgrade() {
 		arguments = append(arguments, "--is-upgrade")
 	}
 	arguments = append(arguments, r.Flags...)
@@ -165,17 +175,56 @@ func (r Release) arguments(c *chart) []string {
 // template is helm template for a chart and its values.
 type template struct {
 	program string
-	major   func() int
+	version func() programVersion
 	chart   *chart
-	values  [][]byte
-	// objects are for lookup, unless noObjects says why they are unknown.
+	// path is that of the chart, or of a copy.
+	path   string
+	values [][]byte
+	uses   uses
+	// revision is 0 if no template reads it.
+	revision int
+	// looksUp says that lookup is to find the objects, unless noObjects says why they are unknown.
+	looksUp   bool
 	objects   []api.Object
 	noObjects error
+	// unsure is that of the last server.
+	unsure bool
+}
+
+func newTemplate(ctx context.Context, r Release, program string, c *chart, values [][]byte) *template {
+	t := &template{program: program, chart: c, path: c.path, values: values, uses: c.usesWith(values, r.Flags)}
+	t.version = sync.OnceValue(func() programVersion { return versionOf(ctx, program) })
+	if t.uses.revision {
+		t.revision = r.LastRevision[r.Name] + 1
+	}
+	t.looksUp = t.uses.lookup && r.Objects != nil
+	if t.looksUp {
+		t.objects, t.noObjects = r.Objects(ctx)
+	}
+	return t
+}
+
+func (t *template) render(ctx context.Context, r Release) (*Result, error) {
+	if t.looksUp {
+		return t.runWithLookup(ctx, r)
+	}
+	return t.runWithoutObjects(ctx, r)
+}
+
+// failure returns the error for a message of helm, with advice.
+func (t *template) failure(r Release, message string, cause error) error {
+	if t.uses.lookup && r.Objects == nil && templateFails.MatchString(message) {
+		message += "\nIf this is about an existing object: lookup finds only those of --cluster and of a scenario's earlier steps."
+	}
+	if t.chart.lacksDependencies() {
+		message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first."
+	}
+	return &format.Error{File: r.Chart, What: message, Cause: cause}
 }
 
 // run runs helm with further environment variables. It gets private copies of the values, since a pipe can be read only once.
 func (t *template) run(ctx context.Context, r Release, variables []string) (*Result, error) {
-	c, arguments := t.chart, r.arguments(t.chart)
+	arguments := r.arguments(t.chart)
 	folder, err := os.MkdirTemp("", "fauxkube-values-")
 	if err != nil {
 		return nil, err
@@ -190,7 +239,7 @@ func (t *template) run(ctx context.Context, r Release, variables []string) (*Res
 		arguments, names = append(arguments, "--values", path), append(names, path, r.Values[i])
 	}
 	var out, said bytes.Buffer
-	command := offline(ctx, t.program, append([]string{"template", c.path}, arguments...)...)
+	command := offline(ctx, t.program, append([]string{"template", t.path}, arguments...)...)
 	command.Stdout, command.Stderr, command.Env = &out, &said, append(command.Env, variables...)
 	err = command.Run()
 	message := strings.TrimSpace(strings.NewReplacer(append(names, "--debug flag", "helm template --debug")...).Replace(said.String()))
@@ -198,15 +247,9 @@ func (t *template) run(ctx context.Context, r Release, variables []string) (*Res
 	case err != nil && message == "":
 		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + err.Error(), Cause: err}
 	case err != nil:
-		if c.usesLookup && variables == nil && templateFails.MatchString(message) {
-			message += "\nIf this is about an existing object: lookup finds only those of --cluster and of a scenario's earlier steps."
-		}
-		if c.lacksDependencies() {
-			message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first."
-		}
-		return nil, &format.Error{File: r.Chart, What: "helm template failed: " + message, Cause: err}
+		return nil, t.failure(r, "helm template failed: "+message, err)
 	case out.Len() > format.MaxFileBytes:
 		return nil, &format.Error{File: r.Chart, What: fmt.Sprintf("the rendered chart is larger than %d MiB, which is the most that is read", format.MaxFileBytes>>20)}
 	}
-	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message, Release: r.Name, Major: t.major()}, ctx.Err()
+	return &Result{Manifests: string(format.Text(out.Bytes())), Warnings: message, Release: r.Name, Major: t.version().major}, ctx.Err()
 }

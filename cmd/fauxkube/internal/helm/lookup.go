@@ -19,28 +19,18 @@ import (
 
 // These are parts of helm's messages.
 var (
-	unknownKind   = regexp.MustCompile(`no matches for kind "([^"]+)" in version "([^"]+)"`)
 	templateFails = regexp.MustCompile(`execution error at \(|executing ".*" at <|YAML parse error on `)
 	crdsInDryRun  = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
 )
 
 // runWithLookup renders a chart whose templates read the cluster. If that fails for a reason that the real cluster may not have, it
-// renders the chart without a cluster.
+// renders the chart without the objects.
 func (t *template) runWithLookup(ctx context.Context, r Release) (*Result, error) {
 	if t.noObjects != nil {
 		return t.runWithoutLookup(ctx, r, fmt.Errorf("the chart uses lookup, which needs the earlier steps: %w", t.noObjects))
 	}
-	server := newLookupServer(r, t.objects)
-	result, failure := t.runAgainst(ctx, r, server)
-	if failure != nil && unknownKind.MatchString(failure.Error()) { // Helm 4 needs each kind that it has rendered. The run checks them later.
-		extended := r
-		for _, match := range unknownKind.FindAllStringSubmatch(failure.Error(), -1) {
-			extended.APIVersions = append(slices.Clip(extended.APIVersions), match[2]+"/"+match[1])
-		}
-		server = newLookupServer(extended, t.objects)
-		result, failure = t.runAgainst(ctx, r, server)
-	}
-	if failure == nil || templateFails.MatchString(failure.Error()) && !server.unsure.Load() {
+	result, failure := t.runWithServer(ctx, r)
+	if failure == nil || templateFails.MatchString(failure.Error()) && !t.unsure {
 		return result, failure
 	}
 	return t.runWithoutLookup(ctx, r, failure)
@@ -48,11 +38,12 @@ func (t *template) runWithLookup(ctx context.Context, r Release) (*Result, error
 
 // runWithoutLookup also tries an installation: many charts refuse an upgrade unless they find their passwords.
 func (t *template) runWithoutLookup(ctx context.Context, r Release, failure error) (*Result, error) {
-	result, err := t.run(ctx, r, nil)
-	notAsUpgrade := err != nil && slices.Contains(r.Installed, r.Name)
+	t.looksUp, t.objects = false, nil
+	result, err := t.runWithoutObjects(ctx, r)
+	notAsUpgrade := err != nil && r.isUpgrade()
 	if notAsUpgrade {
 		r.Installed = nil
-		result, err = t.run(ctx, r, nil)
+		result, err = t.runWithoutObjects(ctx, r)
 	}
 	if err != nil {
 		return nil, failure
@@ -71,7 +62,7 @@ func (t *template) runAgainst(ctx context.Context, r Release, s *lookupServer) (
 	defer func() { _ = os.RemoveAll(folder) }()
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s reads the cluster, for which helm needs a port on the loopback interface: %w", r.Chart, err)
 	}
 	prefix := "/" + rand.Text()
 	server := &http.Server{Handler: http.StripPrefix(prefix, s.handler()), ReadHeaderTimeout: time.Minute}
@@ -84,15 +75,27 @@ func (t *template) runAgainst(ctx context.Context, r Release, s *lookupServer) (
 	if err := os.WriteFile(kubeconfig, text, privateFile); err != nil {
 		return nil, err
 	}
-	r.Flags = append(slices.Clip(r.Flags), "--dry-run=server", "--disable-openapi-validation", "--qps=1000", "--kubeconfig", kubeconfig)
-	if t.major() >= 4 {
-		r.Flags = append(r.Flags, "--take-ownership") // The run checks ownership, for all versions of helm.
-	}
-	result, err := t.run(ctx, r, []string{"KUBECACHEDIR=" + folder})
+	r.Flags = slices.Concat(r.Flags, t.serverFlags(), []string{"--kubeconfig", kubeconfig})
+	result, err := t.run(ctx, r, []string{"KUBECACHEDIR=" + folder, "HELM_QPS=1000", "HELM_BURST_LIMIT=1000"})
 	if err == nil {
 		result.Warnings = strings.TrimSpace(crdsInDryRun.ReplaceAllString(result.Warnings, ""))
 	}
 	return result, err
+}
+
+// serverFlags make helm template use the server. Helm 3 has one flag for the capabilities, and another for lookup.
+func (t *template) serverFlags() []string {
+	v, flags := t.version(), []string{"--disable-openapi-validation"}
+	if v.major < 4 {
+		flags = append(flags, "--validate")
+	}
+	if v.major >= 4 || t.looksUp {
+		flags = append(flags, "--dry-run=server")
+	}
+	if v.major >= 4 || v.minor >= 17 { // The flag is new in v3.17.
+		flags = append(flags, "--take-ownership") // The run checks ownership, for all versions of helm.
+	}
+	return flags
 }
 
 func digestOf(objects []api.Object) []byte {

@@ -33,11 +33,13 @@ func offline(ctx context.Context, program string, arguments ...string) *exec.Cmd
 	return command
 }
 
-// majorVersion returns 0 if the program does not say.
-func majorVersion(ctx context.Context, program string) (major int) {
+// programVersion is the version of helm. It is zero if the program does not say.
+type programVersion struct{ major, minor int }
+
+func versionOf(ctx context.Context, program string) (v programVersion) {
 	out, _ := offline(ctx, program, "version", "--short").Output()
-	_, _ = fmt.Sscanf(strings.TrimPrefix(string(out), "v"), "%d.", &major)
-	return major
+	_, _ = fmt.Sscanf(strings.TrimPrefix(string(out), "v"), "%d.%d", &v.major, &v.minor)
+	return v
 }
 
 // renderFiles renders a release whose files are in memory.
@@ -78,12 +80,18 @@ func setsValues(data []byte) bool {
 	})
 }
 
-// CheckSize returns an error if Helm could not store the release.
-func (r *Result) CheckSize() error {
-	if r.RecordBytes <= corev1.MaxSecretSize {
+// checkSize returns an error if Helm could not store the release. Argo CD stores none.
+func (t *template) checkSize(ctx context.Context, r Release, manifests string) error {
+	if r.TemplateOnly {
 		return nil
 	}
-	return fmt.Errorf("helm cannot store this release: its Secret would have about %d KiB, and the limit is 1 MiB; list large files in .helmignore", r.RecordBytes>>10)
+	size := recordBytes(ctx, t.program, t.chart, manifests, t.values)
+	if size <= corev1.MaxSecretSize {
+		return nil
+	}
+	const text = "helm cannot store this release: its Secret would have about %d KiB, and the limit is 1 MiB; " +
+		"list large files in .helmignore"
+	return &format.Error{File: r.Chart, What: fmt.Sprintf(text, size>>10)}
 }
 
 // record has the large parts of what Helm stores about a release. Subcharts are not among them.
@@ -107,7 +115,8 @@ func recordBytes(ctx context.Context, program string, c *chart, manifests string
 	for _, data := range values {
 		r.addValues(data)
 	}
-	r.addArchive(archiveOf(ctx, program, c.path))
+	archive, _ := archiveOf(ctx, program, c.path) // Without it, the estimate lacks the files.
+	r.addArchive(archive)
 	var packed bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression)
 	_ = errors.Join(json.NewEncoder(w).Encode(r), w.Close()) // A buffer takes everything.
@@ -120,21 +129,22 @@ func (r *record) addValues(data []byte) {
 	}
 }
 
-// archiveOf returns a chart as a .tgz file, without what .helmignore lists. It returns nil if helm cannot pack it.
-func archiveOf(ctx context.Context, program, path string) (data []byte) {
+// archiveOf returns a chart as a .tgz file, without what .helmignore lists.
+func archiveOf(ctx context.Context, program, path string) ([]byte, error) {
 	if data, err := os.ReadFile(path); err == nil {
-		return data
+		return data, nil
 	}
 	folder, err := os.MkdirTemp("", "fauxkube-chart-")
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(folder) }()
-	_ = offline(ctx, program, "package", path, "--destination", folder).Run()
-	if entries, _ := os.ReadDir(folder); len(entries) == 1 {
-		data, _ = os.ReadFile(filepath.Join(folder, entries[0].Name()))
+	said, _ := offline(ctx, program, "package", path, "--destination", folder).CombinedOutput()
+	entries, _ := os.ReadDir(folder)
+	if len(entries) != 1 {
+		return nil, errors.New(string(bytes.TrimSpace(said)))
 	}
-	return data
+	return os.ReadFile(filepath.Join(folder, entries[0].Name()))
 }
 
 func (r *record) addArchive(data []byte) {
