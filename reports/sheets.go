@@ -81,6 +81,8 @@ const shortName = 50
 func (r *Report) shortfall(f *Finding) string {
 	name := layout.Shorten(layout.OneLine(r.NameSteps(f.name())), shortName)
 	switch {
+	case !f.Undecided && r.ReadingOf(f) != nil && r.unitOf(f) != "":
+		return r.unitOf(f) + " failed: " + r.AnswerTo(f).Text
 	case !f.Undecided && r.ReadingOf(f) != nil:
 		return r.AnswerTo(f).Text
 	case f.Code == CodeNotRun:

@@ -90,7 +90,9 @@ const longestTitle = 50
 
 func describeStep(s *step, redact func(string) string) *origins.Step {
 	described := &origins.Step{ID: s.ID, Title: "step " + s.Name, Began: s.began, Ended: origins.Never}
-	if s.Name == "" {
+	if s.Unit != "" {
+		described.Title = s.Unit
+	} else if s.Name == "" {
 		described.Title = "step “" + layout.Shorten(layout.OneLine(redact(s.operation.String())), longestTitle) + "”"
 	}
 	if s.hasEnded {

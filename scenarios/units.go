@@ -112,7 +112,7 @@ func (u units) causeOf(s *step) *origins.Result {
 	}
 	links := []string{
 		fmt.Sprintf("%s needs %s", s.Unit, refs.Title(missing)),
-		fmt.Sprintf("only %s creates it, and that cannot begin before", nameOfCreator(creator, s)),
+		lateCreation(creator, s),
 	}
 	return &origins.Result{Cause: reports.RootCause{
 		Kind: reports.CauseMissing, Object: missing, Text: links[0] + "; " + links[1],
@@ -123,11 +123,11 @@ func (u units) causeOf(s *step) *origins.Result {
 	}}
 }
 
-func nameOfCreator(creator, failed *step) string {
+func lateCreation(creator, failed *step) string {
 	if creator.Unit == "" || creator.Unit == failed.Unit {
-		return "step " + creator.title()
+		return "only the later step " + creator.title() + " creates it"
 	}
-	return creator.Unit
+	return fmt.Sprintf("only %s creates it, which waits for %s", creator.Unit, failed.Unit)
 }
 
 // failedBefore returns a function that gives the ID of the failed step from which a finding follows, or "". It returns nil if no step of a

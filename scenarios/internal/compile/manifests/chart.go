@@ -247,15 +247,6 @@ func (c *chart) add(m kubectl.Manifest, h *head) {
 	}
 }
 
-// apiVersions lists what the cluster serves, in the form in which Argo CD gives it to helm: each version, and each kind in it.
-func apiVersions(resources *api.Table) (all []string) {
-	for _, r := range resources.Resources() {
-		all = append(all, r.APIVersion(), r.APIVersion()+"/"+r.Kind)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
 // addSecretSteps adds the result of programSecrets. A hook that creates a Secret may be gone before the next one starts, so with hooks
 // these steps run beside the installation. The steps that are added later still follow the installation.
 func (in *inputs) addSecretSteps(s *format.Scenario, steps []format.Step) {

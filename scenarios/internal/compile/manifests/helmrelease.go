@@ -109,6 +109,6 @@ func (y *syncer) deployRelease(i *installer, u *gitops.Unit) {
 	awaited := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool {
 		return action.DisableWait || action.DisableWaitForJobs && m.Resource() == api.Jobs
 	})
-	l.healthy = l.add(&task{step: format.Step{Name: "is ready", Within: format.Duration(i.timeout())}, awaits: awaited, limited: true})
+	l.healthy = l.add(&task{step: format.Step{Name: "is ready before its timeout", Within: format.Duration(i.timeout())}, awaits: awaited, limited: true})
 	i.runHooks(c.postEvent(), c.after)
 }
