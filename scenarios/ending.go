@@ -129,6 +129,9 @@ func (r *run) endIfDone() {
 	now := r.simulation.Now()
 	if !r.closing.begun {
 		r.closing.begun, r.closing.from = true, now
+		if r.causes.firstFailed != nil { // The verdict is known. The other objects only get the time to start.
+			r.closing.latest = min(r.closing.latest, now.Add(r.quiet()+r.settling.Patience()))
+		}
 	}
 	r.simulation.Cancel(r.closing.look)
 	if until := r.pending(); until > now {
@@ -142,7 +145,7 @@ func (r *run) endIfDone() {
 func (r *run) pending() sim.Time {
 	r.settling.Disturbed(max(r.closing.from, r.lastFault))
 	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
-	r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet})
+	r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet || r.causes.firstFailed != nil})
 	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
 	r.panel.await(a)
 	return a.Until

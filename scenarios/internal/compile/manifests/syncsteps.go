@@ -57,6 +57,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		return errors.New("the manifests have no object to apply")
 	}
 	y.addSkipped(&last.step, in.skipped, o)
+	s.Spec.Timeout += y.longestWait(tasks)
 	if len(y.plan.units) == 0 {
 		y.addInSequence(tasks, last)
 	} else {
@@ -180,8 +181,22 @@ func (y *syncer) stepOf(t *task) format.Step {
 	if step.Role != roles.Remove {
 		step.Role = roles.None
 	}
-	y.scenario.Spec.Timeout += step.Within
 	return step
+}
+
+// longestWait returns the time that the tasks take if each uses up its limit. They are in order.
+func (y *syncer) longestWait(tasks []*task) (longest format.Duration) {
+	ends := map[*task]format.Duration{}
+	for _, t := range tasks {
+		for _, before := range t.after {
+			ends[t] = max(ends[t], ends[before])
+		}
+		if t.step.Do != nil {
+			ends[t] += y.stepOf(t).Within
+		}
+		longest = max(longest, ends[t])
+	}
+	return longest
 }
 
 // addInSequence adds the steps of the only lane.
