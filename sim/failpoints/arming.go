@@ -1,11 +1,8 @@
 package failpoints
 
 import (
-	"fmt"
 	"slices"
 	"time"
-
-	"github.com/pingcap/failpoint"
 
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -26,7 +23,7 @@ type Arming struct {
 
 	simulation     *sim.Simulation
 	terms          *Terms
-	chains         []failpoint.Failpoint
+	modifiers      [][]modifier // of each term, with the counts that are left
 	draws          *sim.Stream
 	held           []*hold
 	endDisturbance func()
@@ -42,13 +39,11 @@ type hold struct {
 // Arm arms the site in a simulation, at any time. For a cluster, use cluster.ArmFailpoint.
 func (t *Terms) Arm(s *sim.Simulation) *Arming {
 	a := &Arming{
-		simulation: s, terms: t, chains: make([]failpoint.Failpoint, len(t.chains)), draws: s.Stream("failpoint " + t.site.Name),
+		simulation: s, terms: t, draws: s.Stream("failpoint " + t.site.Name),
 		endDisturbance: s.DisturbUntil(), // Periodic work that is left out would reach no site.
 	}
-	for i, c := range t.chains {
-		if err := a.chains[i].Enable(c.text); err != nil {
-			panic(fmt.Sprintf("failpoints: %s: %v", t.site.Name, err))
-		}
+	for _, one := range t.terms {
+		a.modifiers = append(a.modifiers, slices.Clone(one.modifiers))
 	}
 	pt := t.site.In(s)
 	pt.armed, pt.armings = pt.armed+1, append(pt.armings, a)
@@ -76,15 +71,26 @@ func (a *Arming) Disarm() {
 
 func (a *Arming) evaluate() action {
 	a.reached++
-	for i, c := range a.terms.chains {
-		if c.chance < certain && !a.draws.Chance(0, c.chance) {
-			continue
-		}
-		if index, err := a.chains[i].Eval(); err == nil { // It fails when the counts are used up.
-			return a.terms.actions[index.(int)]
+	for i, one := range a.terms.terms {
+		if a.allows(a.modifiers[i]) {
+			return one.action
 		}
 	}
 	return action{}
+}
+
+// allows follows modList.allow in the library's terms.go.
+func (a *Arming) allows(modifiers []modifier) bool {
+	for i := range modifiers {
+		m := &modifiers[i]
+		if m.chance == 0 {
+			m.count--
+		}
+		if m.count < 0 || m.chance > 0 && !a.draws.Chance(0, m.chance) {
+			return false
+		}
+	}
+	return true
 }
 
 func (a *Arming) fire(p *host.Process, resume func()) bool {

@@ -2,6 +2,7 @@ package failpoints
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -66,10 +67,23 @@ func TestTheSeedDecidesPercentages(t *testing.T) {
 	}
 }
 
+func TestTheOrderOfCountAndPercentageMatters(t *testing.T) {
+	waits, n := passes(t, 1, "40*25%panic", 400)
+	if late := strings.Fields(waits)[40:]; n < 2 || n > 20 || slices.Contains(late, "x") {
+		t.Errorf("%d crashes in %s, want about 10, all in the first 40 passes", n, waits)
+	}
+	if _, n := passes(t, 1, "25%40*panic", 400); n != 40 {
+		t.Errorf("%d crashes, want 40", n)
+	}
+	if _, n := passes(t, 1, "300*25%3*panic", 400); n != 3 {
+		t.Errorf("%d crashes, want 3", n)
+	}
+}
+
 func TestInvalidTermsAreRefused(t *testing.T) {
 	for _, text := range []string{
 		"", "off", "2*", "1*panic->", "off->panic", "break", "print", "return(true)", `return("x")`, "sleep", "sleep(0)", "sleep(2s)", `sleep("25h")`,
-		"0%panic", "101%panic", "2*5%panic", "99999999999999999999*panic", "pause(1)",
+		"0%panic", "101%panic", "2*0%panic", "2.5*panic", "99999999999999999999*panic", "pause(1)",
 	} {
 		if _, err := (&Site{}).Parse(text); err == nil {
 			t.Errorf("%q is accepted", text)

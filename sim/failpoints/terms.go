@@ -33,23 +33,28 @@ const (
 	longestSleep = 24 * time.Hour
 )
 
-// Terms are valid terms for a site.
-//
-// The library's own actions and probabilities use the host's clock and global random numbers. Each term is therefore translated to
-// one that returns the index of its action, and the library does the counting and chaining.
+// Terms are valid terms for a site. The library does not evaluate them, because it uses the host's clock and global random numbers.
 type Terms struct {
-	site    *Site
-	actions []action
-	chains  []chain
+	site  *Site
+	terms []term
 }
 
-// chain is one translated term with a probability, or consecutive terms without one.
-type chain struct {
-	text   string
+// term applies if all its modifiers allow it. They are asked in order, so a count is used up even if a later percentage refuses.
+type term struct {
+	modifiers []modifier
+	action
+}
+
+// modifier is a percentage, or a count if chance is 0.
+type modifier struct {
 	chance uint32
+	count  int64
 }
 
-var termSyntax = regexp.MustCompile(`^(?:(\d+(?:\.\d+)?)%)?(?:(\d+)\*)?([a-z]+)(?:\((.*)\))?$`)
+var (
+	modifierSyntax = regexp.MustCompile(`\d+(?:\.\d*)?%|\d+\*`)
+	termSyntax     = regexp.MustCompile(`^((?:` + modifierSyntax.String() + `)*)([a-z]+)(?:\((.*)\))?$`)
+)
 
 // Parse reads terms of pingcap/failpoint, such as 2*off->1*return("crash"). It refuses terms that can never have an effect.
 func (s *Site) Parse(text string) (*Terms, error) {
@@ -59,45 +64,51 @@ func (s *Site) Parse(text string) (*Terms, error) {
 			return nil, fmt.Errorf("term '%s': %w", term, err)
 		}
 	}
-	if !slices.ContainsFunc(t.actions, func(a action) bool { return a.effect != Off }) {
+	if !slices.ContainsFunc(t.terms, func(one term) bool { return one.effect != Off }) {
 		return nil, errors.New("all terms are off, so the failpoint would never fire")
 	}
 	return t, nil
 }
 
-func (t *Terms) add(term string, last bool) error {
-	m := termSyntax.FindStringSubmatch(term)
+func (t *Terms) add(text string, last bool) error {
+	m := termSyntax.FindStringSubmatch(text)
 	if m == nil {
-		return errors.New(`want [PERCENT%][COUNT*]ACTION, as in 2*off->1*return("crash")`)
+		return errors.New(`want [PERCENT%][COUNT*]ACTION or COUNT*PERCENT%ACTION, as in 2*off->1*return("crash")`)
 	}
-	percent, count := m[1], m[2]
-	a, err := t.site.action(m[3], m[4])
+	a, err := t.site.action(m[2], m[3])
 	if err != nil {
 		return err
 	}
-	c := chain{text: fmt.Sprintf("return(%d)", len(t.actions)), chance: certain}
-	if percent != "" {
-		p, err := strconv.ParseFloat(percent, 64)
-		if err != nil || p < 0.0001 || p > 100 {
-			return errors.New("want a percentage from 0.0001 to 100")
+	added := term{action: a}
+	for _, word := range modifierSyntax.FindAllString(m[1], -1) {
+		mod, err := parseModifier(word)
+		if err != nil {
+			return err
 		}
-		c.chance = uint32(math.Round(p * (certain / 100)))
+		if mod.chance != certain {
+			added.modifiers = append(added.modifiers, mod)
+		}
 	}
-	if count != "" {
-		if _, err := strconv.ParseInt(count, 10, 32); err != nil {
-			return errors.New("the count is too large")
-		}
-		c.text = count + "*" + c.text
-	} else if c.chance == certain && !last {
+	if len(added.modifiers) == 0 && !last {
 		return errors.New("it has no count, so the terms after it are never reached")
 	}
-	t.actions = append(t.actions, a)
-	if n := len(t.chains) - 1; n >= 0 && c.chance == certain && t.chains[n].chance == certain {
-		t.chains[n].text += "->" + c.text
-	} else {
-		t.chains = append(t.chains, c)
-	}
+	t.terms = append(t.terms, added)
 	return nil
+}
+
+func parseModifier(word string) (modifier, error) {
+	if digits, isCount := strings.CutSuffix(word, "*"); isCount {
+		count, err := strconv.ParseInt(digits, 10, 32)
+		if err != nil {
+			return modifier{}, errors.New("the count is too large")
+		}
+		return modifier{count: count}, nil
+	}
+	p, err := strconv.ParseFloat(strings.TrimSuffix(word, "%"), 64)
+	if err != nil || p < 0.0001 || p > 100 {
+		return modifier{}, errors.New("want a percentage from 0.0001 to 100")
+	}
+	return modifier{chance: uint32(math.Round(p * (certain / 100)))}, nil
 }
 
 func (s *Site) action(name, value string) (action, error) {
