@@ -40,6 +40,11 @@ func (t Topology) withDriverLabels(labels map[string]string, zone, region string
 	for _, driver := range t.CSIDrivers {
 		volume.AddNodeLabels(labels, driver, zone, region)
 	}
+	// EKS Auto Mode has its driver only on its own nodes, and its StorageClasses select them. A dump shows which nodes these are.
+	const computeType = "eks.amazonaws.com/compute-type"
+	if t.Existing == nil && labels[computeType] == "" && slices.Contains(t.CSIDrivers, "ebs.csi.eks.amazonaws.com") {
+		labels[computeType] = "auto"
+	}
 	return labels
 }
 

@@ -32,6 +32,7 @@ var drivers = map[string]Traits{
 	"csi.hetzner.cloud":               {},
 	"dobs.csi.digitalocean.com":       {},
 	"ebs.csi.aws.com":                 {sharesDevices: true},
+	"ebs.csi.eks.amazonaws.com":       {sharesDevices: true},
 	"disk.csi.azure.com":              {sharesDevices: true},
 	"cinder.csi.openstack.org":        {sharesDevices: true},
 	"diskplugin.csi.alibabacloud.com": {sharesDevices: true, sharesReading: true},

@@ -8,9 +8,9 @@ import (
 
 // topology describes the node labels by which a driver says where its disks can be used.
 type topology struct {
-	// The driver reports these keys for each node, with the node's zone or region. osKey, if any, is the kubelet's own label.
+	// The driver reports these keys for each node, with the node's zone or region. givenKey, if any, is a label that it does not set.
 	zoneKeys, regionKeys []string
-	osKey                string
+	givenKey             string
 	// ofVolumes are the keys in the node affinity of a new volume.
 	ofVolumes []string
 }
@@ -21,7 +21,9 @@ func topologyOf(driver string) (t topology, known bool) {
 	only := func(key string) topology { return topology{zoneKeys: []string{key}, ofVolumes: []string{key}} }
 	switch driver {
 	case "ebs.csi.aws.com": // kubernetes-sigs/aws-ebs-csi-driver v1.64
-		return topology{zoneKeys: []string{own, TopologyKey}, osKey: corev1.LabelOSStable, ofVolumes: []string{TopologyKey}}, true
+		return topology{zoneKeys: []string{own, TopologyKey}, givenKey: corev1.LabelOSStable, ofVolumes: []string{TopologyKey}}, true
+	case "ebs.csi.eks.amazonaws.com": // EKS Auto Mode has no public source. These keys are those of its CSINodes and volumes.
+		return topology{zoneKeys: []string{own, TopologyKey}, givenKey: "eks.amazonaws.com/compute-type", ofVolumes: []string{own}}, true
 	case "pd.csi.storage.gke.io": // kubernetes-sigs/gcp-compute-persistent-disk-csi-driver v1.26
 		return only("topology.gke.io/zone"), true
 	case "disk.csi.azure.com": // kubernetes-sigs/azuredisk-csi-driver v1.34
@@ -43,8 +45,8 @@ func topologyOf(driver string) (t topology, known bool) {
 
 func (t topology) keys() []string {
 	all := slices.Concat(t.zoneKeys, t.regionKeys)
-	if t.osKey != "" {
-		all = append(all, t.osKey)
+	if t.givenKey != "" {
+		all = append(all, t.givenKey)
 	}
 	slices.Sort(all)
 	return all

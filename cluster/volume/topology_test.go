@@ -14,6 +14,10 @@ func TestDriversReportTheirTopology(t *testing.T) {
 	for _, c := range []struct{ driver, keys, affinity string }{
 		{DefaultDriver, zone, zone + "=b"},
 		{"ebs.csi.aws.com", "kubernetes.io/os topology.ebs.csi.aws.com/zone " + zone, zone + "=b"},
+		{
+			driver: "ebs.csi.eks.amazonaws.com", affinity: "topology.ebs.csi.eks.amazonaws.com/zone=b",
+			keys: "eks.amazonaws.com/compute-type topology.ebs.csi.eks.amazonaws.com/zone " + zone,
+		},
 		{"pd.csi.storage.gke.io", "topology.gke.io/zone", "topology.gke.io/zone=b"},
 		{"disk.csi.azure.com", "topology.disk.csi.azure.com/zone " + zone, "topology.disk.csi.azure.com/zone=b"},
 		{"cinder.csi.openstack.org", "topology.cinder.csi.openstack.org/zone", "topology.cinder.csi.openstack.org/zone=b"},
@@ -25,6 +29,7 @@ func TestDriversReportTheirTopology(t *testing.T) {
 	} {
 		n, d := &corev1.Node{}, NewDisks(c.driver)
 		n.Labels = map[string]string{zone: "b", corev1.LabelTopologyRegion: "r", corev1.LabelOSStable: "linux", "rack": "7"}
+		n.Labels["eks.amazonaws.com/compute-type"] = "auto"
 		AddNodeLabels(n.Labels, c.driver, "b", "r")
 		keys := d.OnNode("n").TopologyKeys
 		for _, key := range keys {
