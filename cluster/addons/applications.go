@@ -35,6 +35,7 @@ const (
 var gatewayKinds = []Kind{
 	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "GatewayClass", Plural: "gatewayclasses", Versions: []string{"v1", "v1beta1"}, ClusterScoped: true},
 	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "Gateway", Plural: "gateways", Versions: []string{"v1", "v1beta1"}},
+	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "ListenerSet", Plural: "listenersets", Versions: []string{"v1"}},
 	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "HTTPRoute", Plural: "httproutes", Versions: []string{"v1", "v1beta1"}},
 	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "ReferenceGrant", Plural: "referencegrants", Versions: []string{"v1", "v1beta1"}},
 	{AddOn: GatewayAPI, Group: gatewayGroup, Kind: "GRPCRoute", Plural: "grpcroutes", Versions: []string{"v1", "v1alpha2"}},
@@ -56,6 +57,21 @@ var secretKinds = []Kind{
 	{AddOn: ExternalSecrets, Group: "generators." + externalSecretsGroup, Kind: "Password", Plural: "passwords", Versions: []string{"v1alpha1"}},
 	{AddOn: SealedSecrets, Group: "bitnami.com", Kind: "SealedSecret", Plural: "sealedsecrets", Versions: []string{"v1alpha1"}},
 }
+
+// rareKinds change nothing that a run tests.
+var rareKinds = slices.Concat(
+	would(CertManager, "", group{name: certManagerGroup, versions: "v1", namespaced: "CertificateRequest"}),
+	would(ExternalSecrets, "",
+		group{name: externalSecretsGroup, versions: "v1alpha1", clusterScoped: "ClusterPushSecret"},
+		group{name: "generators." + externalSecretsGroup, versions: "v1alpha1", clusterScoped: "ClusterGenerator",
+			namespaced: "ACRAccessToken BeyondtrustWorkloadCredentialsDynamicSecret CloudsmithAccessToken ECRAuthorizationToken Fake " +
+				"GCRAccessToken GithubAccessToken GitlabDeployToken Grafana MFA QuayAccessToken SSHKey STSSessionToken UUID " +
+				"VaultDynamicSecret Webhook"}),
+	would(gke, "",
+		group{name: "monitoring.googleapis.com", versions: "v1", clusterScoped: "ClusterNodeMonitoring"},
+		group{name: "monitoring.googleapis.com", versions: "v1 v1alpha1", namespaced: "Rules OperatorConfig",
+			clusterScoped: "ClusterPodMonitoring ClusterRules GlobalRules"}),
+)
 
 // monitoringKinds only configure monitoring. The kinds for which an operator starts pods, such as Prometheus itself, are in unsimulatedKinds.
 var monitoringKinds = []Kind{

@@ -37,6 +37,7 @@ var all = [][]Kind{
 	secretKinds,
 	monitoringKinds,
 	proxyKinds,
+	rareKinds,
 	unsimulatedKinds,
 }
 

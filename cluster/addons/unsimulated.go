@@ -38,7 +38,11 @@ var unsimulatedKinds = slices.Concat(
 	would("Cilium", filters,
 		group{"cilium.io", "v2", "CiliumNetworkPolicy CiliumLocalRedirectPolicy CiliumEnvoyConfig", "CiliumClusterwideNetworkPolicy CiliumEgressGatewayPolicy"},
 		group{"cilium.io", "v2 v2alpha1", "", "CiliumCIDRGroup CiliumLoadBalancerIPPool"},
-		group{"cilium.io", "v2alpha1", "", "CiliumL2AnnouncementPolicy"}),
+		group{"cilium.io", "v2alpha1", "", "CiliumL2AnnouncementPolicy"},
+		group{name: "cilium.io", versions: "v2", clusterScoped: "CiliumClusterwideEnvoyConfig"},
+		group{name: "cilium.io", versions: "v2alpha1", clusterScoped: "CiliumBGPPeeringPolicy CiliumPodIPPool"},
+		group{name: "cilium.io", versions: "v2 v2alpha1", namespaced: "CiliumNodeConfig",
+			clusterScoped: "CiliumBGPClusterConfig CiliumBGPPeerConfig CiliumBGPAdvertisement CiliumBGPNodeConfigOverride"}),
 	would("Calico", filters,
 		group{"projectcalico.org", "v3", "NetworkPolicy NetworkSet", "GlobalNetworkPolicy GlobalNetworkSet"},
 		group{"crd.projectcalico.org", "v1", "NetworkPolicy NetworkSet", "GlobalNetworkPolicy GlobalNetworkSet"}),
@@ -48,9 +52,13 @@ var unsimulatedKinds = slices.Concat(
 		group{"traefik.containo.us", "v1alpha1", "IngressRoute IngressRouteTCP IngressRouteUDP Middleware MiddlewareTCP TraefikService ServersTransport TLSOption TLSStore", ""}),
 	would("OpenShift's router", routes, group{"route.openshift.io", "v1", "Route", ""}),
 	would("Contour", routes, group{"projectcontour.io", "v1", "HTTPProxy TLSCertificateDelegation", ""}),
+	would("Contour", routes, group{name: "projectcontour.io", versions: "v1alpha1", namespaced: "ExtensionService ContourConfiguration"}),
 	would("Kong", routes,
 		group{"configuration.konghq.com", "v1", "KongPlugin KongConsumer KongIngress", "KongClusterPlugin"},
-		group{"configuration.konghq.com", "v1beta1", "KongUpstreamPolicy", ""}),
+		group{"configuration.konghq.com", "v1beta1", "KongUpstreamPolicy", ""},
+		group{name: "configuration.konghq.com", versions: "v1beta1", namespaced: "KongConsumerGroup TCPIngress UDPIngress"},
+		group{name: "configuration.konghq.com", versions: "v1alpha1", namespaced: "IngressClassParameters KongCustomEntity",
+			clusterScoped: "KongLicense KongVault"}),
 	would("Envoy Gateway", routes, group{"gateway.envoyproxy.io", "v1alpha1",
 		"Backend EnvoyPatchPolicy EnvoyExtensionPolicy BackendTrafficPolicy ClientTrafficPolicy SecurityPolicy EnvoyProxy HTTPRouteFilter", ""}),
 	would("Kyverno", admits,
@@ -74,6 +82,7 @@ var unsimulatedKinds = slices.Concat(
 	would("Azure's ALB Controller", balances, group{"alb.networking.azure.io", "v1", "ApplicationLoadBalancer HealthCheckPolicy IngressExtension RoutePolicy", ""}),
 	would("MetalLB", balances,
 		group{"metallb.io", "v1beta1", "IPAddressPool L2Advertisement BGPAdvertisement", ""},
+		group{name: "metallb.io", versions: "v1beta1", namespaced: "BFDProfile Community"},
 		group{"metallb.io", "v1beta2 v1beta1", "BGPPeer", ""}),
 	would("ExternalDNS", "publish DNS records", group{"externaldns.k8s.io", "v1alpha1", "DNSEndpoint", ""}),
 	would("the snapshot controller", "take snapshots of volumes", group{"snapshot.storage.k8s.io", "v1", "VolumeSnapshot", "VolumeSnapshotClass VolumeSnapshotContent"}),
@@ -83,6 +92,15 @@ var unsimulatedKinds = slices.Concat(
 	would(grafanaOperator, observes,
 		group{"grafana.integreatly.org", "v1beta1", "GrafanaDatasource GrafanaFolder GrafanaAlertRuleGroup GrafanaContactPoint GrafanaNotificationPolicy", ""}),
 	would("VictoriaMetrics Operator", observes, group{"operator.victoriametrics.com", "v1beta1", "VMServiceScrape VMPodScrape VMNodeScrape VMProbe VMRule", ""}),
+	would(grafanaOperator, observes, group{name: "grafana.integreatly.org", versions: "v1beta1",
+		namespaced: "GrafanaLibraryPanel GrafanaManifest GrafanaMuteTiming GrafanaNotificationPolicyRoute GrafanaNotificationTemplate " +
+			"GrafanaServiceAccount"}),
+	would("VictoriaMetrics Operator", observes,
+		group{name: "operator.victoriametrics.com", versions: "v1beta1", namespaced: "VMAlertmanagerConfig VMScrapeConfig VMStaticScrape"}),
+	would(ExternalSecrets, "create Secrets in the namespaces that a ClusterExternalSecret selects",
+		group{name: externalSecretsGroup, versions: "v1 v1beta1", clusterScoped: "ClusterExternalSecret"}),
+	would(GatewayAPI, routes,
+		group{name: "gateway.networking.x-k8s.io", versions: "v1alpha1", namespaced: "XBackend XBackendTrafficPolicy"}),
 	would("OpenTelemetry Operator", "add agents to pods", group{"opentelemetry.io", "v1alpha1", "Instrumentation", ""}),
 
 	// These workloads only observe an application, which can be tested without them. A database does not belong here.
@@ -109,11 +127,12 @@ func would(addOn Name, effect string, groups ...group) (kinds []Kind) {
 func plural(group, singular string) string {
 	switch {
 	case group == ConstraintGroup, group == "mutations.gatekeeper.sh", strings.HasSuffix(singular, "params"),
+		strings.HasSuffix(singular, "rules"),
 		group == "alb.networking.azure.io" && singular != "routepolicy":
 		return singular
 	case strings.HasSuffix(singular, "s"):
 		return singular + "es"
-	case strings.HasSuffix(singular, "y") && !strings.HasSuffix(singular, "ay"):
+	case strings.HasSuffix(singular, "y") && !strings.HasSuffix(singular, "ay") && !strings.HasSuffix(singular, "ey"):
 		return strings.TrimSuffix(singular, "y") + "ies"
 	}
 	return singular + "s"

@@ -21,6 +21,8 @@ const (
 	kindRoute   = "HTTPRoute"
 	kindGrant   = "ReferenceGrant"
 
+	kindListenerSet = "ListenerSet"
+
 	kindGRPCRoute = "GRPCRoute"
 	kindTLSRoute  = "TLSRoute"
 	kindTCPRoute  = "TCPRoute"
@@ -47,6 +49,7 @@ type gatewaySpec struct {
 	GatewayClassName string
 	Listeners        []listener
 	Infrastructure   any
+	AllowedListeners struct{ Namespaces allowedNamespaces }
 }
 
 type listener struct {
@@ -58,11 +61,13 @@ type listener struct {
 	}
 	AllowedRoutes struct {
 		Kinds      []reference
-		Namespaces struct {
-			From     string
-			Selector *metav1.LabelSelector
-		}
+		Namespaces allowedNamespaces
 	}
+}
+
+type allowedNamespaces struct {
+	From     string
+	Selector *metav1.LabelSelector
 }
 
 type reference struct {

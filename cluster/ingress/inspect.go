@@ -72,6 +72,8 @@ func (n *Inspector) Inspect(o api.Object) *Inspection {
 		n.inspectIngress(o.(*networkingv1.Ingress), found)
 	case r.Group == gatewayGroup && r.Kind == kindGateway:
 		n.inspectGateway(o, found)
+	case r.Group == gatewayGroup && r.Kind == kindListenerSet:
+		n.inspectListenerSet(o, found)
 	case r.Group == gatewayGroup && slices.Contains(routeKinds, r.Kind):
 		n.inspectRoute(o, found)
 	}

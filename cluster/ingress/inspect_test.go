@@ -72,3 +72,31 @@ func TestWhatInspectionsFind(t *testing.T) {
 		}
 	}
 }
+
+func TestListenerSetsAreInspected(t *testing.T) {
+	set := func(listener string) string {
+		return gatewayObject(kindListenerSet, "s", "parentRef: {name: g}, listeners: [{name: m, protocol: HTTP, port: 80, "+listener+"}]")
+	}
+	route := func(host string) string {
+		return gatewayObject(kindRoute, "r",
+			"parentRefs: [{kind: ListenerSet, name: s}], hostnames: ["+host+"], rules: [{backendRefs: [{name: a, port: 80}]}]")
+	}
+	open := strings.Replace(gatewayOf(""), "listeners:", "allowedListeners: {namespaces: {from: Same}}, listeners:", 1)
+	for _, c := range []struct {
+		objects []string
+		problem string
+	}{
+		{objects: []string{set("hostname: x"), open}},
+		{objects: []string{set("hostname: x")}},
+		{objects: []string{set("hostname: x"), gatewayOf("")}, problem: "allowedListeners"},
+		{objects: []string{set(""), open}, problem: "cannot be told apart from the listener l0"},
+		{objects: []string{route("x"), set("hostname: x"), open}},
+		{objects: []string{route("z"), set("hostname: x"), open}, problem: reasonNoHostname},
+	} {
+		s := newStore(t, c.objects...)
+		got := NewInspector(s).Inspect(s.objects[0]).Problem
+		if !strings.Contains(got, c.problem) || (got == "") != (c.problem == "") {
+			t.Errorf("%v: got %q, want %q", c.objects, got, c.problem)
+		}
+	}
+}

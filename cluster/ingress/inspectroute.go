@@ -73,8 +73,10 @@ func (n *Inspector) inspectParents(o api.Object, spec *routeSpec, found *Inspect
 	for _, parent := range spec.ParentRefs {
 		home := cmp.Or(parent.Namespace, o.GetNamespace())
 		key, gateway := api.Key(home, parent.Name), n.get(kindGateway, home, parent.Name)
-		found.Gateways = append(found.Gateways, home)
+		found.Gateways = append(found.Gateways, n.homeOfGateway(home, parent))
 		switch {
+		case parent.Kind == kindListenerSet && n.get(kindListenerSet, home, parent.Name) != nil:
+			n.attachToSet(o, spec, parent, found)
 		case !parent.isGateway():
 			found.leaveOut("its parent %s %s is assumed to exist and to accept it", parent.Kind, key)
 		case gateway != nil:
@@ -101,6 +103,9 @@ func (n *Inspector) unusedGateways(namespace string) (keys []string) {
 				used[api.Key(cmp.Or(parent.Namespace, o.GetNamespace()), parent.Name)] = true
 			}
 		}
+	}
+	for _, set := range n.all(kindListenerSet) {
+		used[api.Key(parentOfSet(set))] = true
 	}
 	for _, o := range n.all(kindGateway) {
 		if o.GetNamespace() == namespace && !used[api.KeyOf(o)] {

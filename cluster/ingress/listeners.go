@@ -109,16 +109,19 @@ func (l *listener) carries(kind string) bool {
 func (b builder) admits(l *listener, home string, route api.Object) bool {
 	kind := api.ResourceOf(route).Kind
 	names := func(r reference) bool { return r.Kind == kind && cmp.Or(r.Group, gatewayGroup) == gatewayGroup }
-	switch allowed := &l.AllowedRoutes; {
-	case !l.carries(kind), len(allowed.Kinds) > 0 && !slices.ContainsFunc(allowed.Kinds, names):
-		return false
-	case allowed.Namespaces.From == "Selector":
-		selector, err := metav1.LabelSelectorAsSelector(allowed.Namespaces.Selector)
-		o := b.get(api.Namespaces.Kind, "", route.GetNamespace())
-		return err == nil && o != nil && selector.Matches(labels.Set(o.GetLabels()))
-	default:
-		return allowed.Namespaces.From == "All" || home == route.GetNamespace()
+	allowed := &l.AllowedRoutes
+	return l.carries(kind) && (len(allowed.Kinds) == 0 || slices.ContainsFunc(allowed.Kinds, names)) &&
+		b.allows(allowed.Namespaces, home, route.GetNamespace())
+}
+
+// allows reports whether an object in the namespace home accepts those of another namespace. By default it accepts those of its own.
+func (b builder) allows(allowed allowedNamespaces, home, namespace string) bool {
+	if allowed.From != "Selector" {
+		return allowed.From == "All" || home == namespace
 	}
+	selector, err := metav1.LabelSelectorAsSelector(allowed.Selector)
+	o := b.get(api.Namespaces.Kind, "", namespace)
+	return err == nil && o != nil && selector.Matches(labels.Set(o.GetLabels()))
 }
 
 // intersect returns the host names that both a listener and a route accept.

@@ -26,7 +26,7 @@ type testStore struct {
 func newStore(t *testing.T, documents ...string) *testStore {
 	t.Helper()
 	s := &testStore{Table: api.NewTable()}
-	for _, kind := range append([]string{kindGateway, kindGrant}, routeKinds...) {
+	for _, kind := range append([]string{kindGateway, kindGrant, kindListenerSet}, routeKinds...) {
 		s.Expect(addons.Find(gatewayGroup, kind).Definition())
 	}
 	for _, namespace := range []string{"default", "other"} {
