@@ -3,7 +3,6 @@ package clients
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -50,18 +49,6 @@ type controller struct {
 	servers    []reports.Ref
 }
 
-// tries returns how many endpoints a request may try. Only ingress-nginx is known to try again, by default 3 times in all.
-func (c controller) tries(o api.Object) int {
-	const option = "nginx.ingress.kubernetes.io/proxy-next-upstream"
-	if c.word != "nginx" || api.ResourceOf(o) != api.Ingresses || o.GetAnnotations()[option] == "off" {
-		return 1
-	}
-	if n, err := strconv.Atoi(o.GetAnnotations()[option+"-tries"]); err == nil && n > 0 {
-		return n
-	}
-	return 3
-}
-
 // controllerFor returns the controller of an Ingress, or of a route's first Gateway with known pods.
 func (s *surveyor) controllerFor(o api.Object, classes []string) controller {
 	class := cmp.Or(classes...)
@@ -77,7 +64,7 @@ func (s *surveyor) controllerFor(o api.Object, classes []string) controller {
 			return w.ready && name != "" && name == parent.Name && cmp.Or(set[envoy+"namespace"], w.pod.Namespace) == namespace
 		})
 		if len(servers) > 0 {
-			return controller{name: api.Key(namespace, parent.Name), servers: servers}
+			return controller{name: api.Key(namespace, parent.Name), word: s.controllerOf("GatewayClass", class).word, servers: servers}
 		}
 	}
 	return s.controllerOf("GatewayClass", class)

@@ -4,6 +4,7 @@
 // requests: between two changes an entry loses a constant share, which the meter multiplies by the time. A cluster at rest costs nothing.
 //
 //	survey.go        entries
+//	retries.go       how often ingress controllers try
 //	dependencies.go  DNS, webhooks and servers of volumes; controllers.go has ingress controllers
 //	meter.go         follows changes, and adds up
 //	routing.go       where requests go; balancer.go has load balancers

@@ -172,6 +172,7 @@ func (s *surveyor) mainWorkload(namespace string, endpoints []endpoint) (most re
 type routeSpec struct {
 	ParentRefs []struct{ Namespace, Name string } // of the Gateway API
 	To         struct{ Name string }              // of OpenShift
+	TLS        struct{ Termination string }       // of OpenShift
 	// ControllerName is that of a GatewayClass.
 	ControllerName string
 }
@@ -215,7 +216,8 @@ func (s *surveyor) findRoutes() {
 func (s *surveyor) addRoute(o api.Object, services []string, c controller) {
 	services = slices.DeleteFunc(services, func(key string) bool { return s.byService[key] == nil })
 	for _, key := range services {
-		r := route{entry: refs.Of(o), share: 1 / float64(len(services)), tries: c.tries(o)}
+		service, _ := s.store.Get(api.Services, key)
+		r := route{entry: refs.Of(o), share: 1 / float64(len(services)), tries: c.tries(o, service)}
 		if i := s.depend(Dependency{IngressController, c.name, c.servers, s.behind(key)}); i >= 0 {
 			r.needs = []int{i}
 		}
