@@ -29,5 +29,8 @@ func startRollouts(c *Cluster) {
 		}
 		env := &controller.Env{Process: p, NewClient: newClient, Informers: client.NewInformers(newClient(rollouts.Program)), Metrics: c.metrics}
 		c.rollouts = rollouts.Start(env, registry.For(api.ReplicaSets).Defaulted)
+		c.rollouts.Assumes = func(kind string) bool { // A dump leaves out most custom objects, and may have hashes for their names.
+			return c.topology.Existing != nil || slices.Contains(c.topology.RolloutsAssume, strings.ToLower(kind))
+		}
 	})
 }

@@ -76,6 +76,8 @@ type Topology struct {
 	KEDA bool
 	// Rollouts runs a controller for the Rollouts of Argo, once their kind is defined.
 	Rollouts bool
+	// RolloutsAssume has the kinds, in lower case, whose objects Rollouts may name although they are missing. With Existing, all may be.
+	RolloutsAssume []string
 	// CSIDrivers are names of further CSI drivers, such as ebs.csi.aws.com. They behave like the default one, but known ones
 	// have their own topology keys.
 	CSIDrivers []string

@@ -244,7 +244,8 @@ func (p *plan) acceptInactive() error {
 	for i, name := range p.scenario.Spec.AcceptInactive {
 		if r := p.resources.ForName(name); r != nil {
 			p.accepted = append(p.accepted, r)
-		} else if !slices.ContainsFunc(p.skippedKinds, func(e *api.ErrNotServed) bool { return strings.EqualFold(e.Kind, name) }) {
+		} else if !isNamedByRollouts(name) &&
+			!slices.ContainsFunc(p.skippedKinds, func(e *api.ErrNotServed) bool { return strings.EqualFold(e.Kind, name) }) {
 			return p.problem(0, fmt.Sprintf("spec.acceptInactive[%d]", i), fmt.Errorf("%q is neither a known kind nor the kind of an object in the manifests", name))
 		}
 	}

@@ -2,6 +2,8 @@ package scenarios
 
 import (
 	"errors"
+	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -22,7 +24,29 @@ func (p *plan) installRollouts() error {
 			problems = append(problems, p.objectProblem(m, field, err))
 		}
 	}
+	if p.cluster.Rollouts {
+		p.cluster.RolloutsAssume = p.uncheckedKinds()
+	}
 	return errors.Join(problems...)
+}
+
+// uncheckedKinds returns the kinds that are accepted as inactive or left out, in lower case.
+func (p *plan) uncheckedKinds() (kinds []string) {
+	for _, name := range p.scenario.Spec.AcceptInactive {
+		if r := p.resources.ForName(name); r != nil {
+			name = r.Kind
+		}
+		kinds = append(kinds, strings.ToLower(name))
+	}
+	for _, skipped := range p.skippedKinds {
+		kinds = append(kinds, strings.ToLower(skipped.Kind))
+	}
+	return kinds
+}
+
+// isNamedByRollouts reports whether Rollouts name objects of a custom kind. Such a kind can be accepted although no manifest has it.
+func isNamedByRollouts(kind string) bool {
+	return slices.Contains([]string{"analysistemplate", "clusteranalysistemplate", "virtualservice", "mapping"}, strings.ToLower(kind))
 }
 
 // isOfDumpsRollout reports whether a problem may come from a twin's own Rollout, which lacks an active Service that was not dumped.

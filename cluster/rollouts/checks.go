@@ -3,10 +3,8 @@ package rollouts
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -25,52 +23,6 @@ func Validate(o *api.Custom) (field string, err error) {
 		return ActiveServiceField, errors.New("must be set")
 	}
 	return r.Spec.validate()
-}
-
-func (s *spec) validate() (field string, err error) {
-	stable, next := s.roles()
-	switch ref := s.WorkloadRef; {
-	case s.replicas() < 0:
-		return "spec.replicas", errors.New("must not be negative")
-	case (s.Strategy.Canary == nil) == (s.Strategy.BlueGreen == nil):
-		return "spec.strategy", errors.New("want either canary or blueGreen")
-	case stable.service != "" && stable.service == next.service:
-		return "spec.strategy", errors.New("its two Services must differ")
-	case ref != nil && ref.Kind != "Deployment":
-		return "spec.workloadRef.kind", errors.New("only Deployment is simulated")
-	case (ref == nil) == (len(s.Template.Spec.Containers) == 0):
-		return "spec.template", errors.New("want either a template with containers or a workloadRef")
-	case ref == nil && (s.Selector == nil || !api.Selector(s.Selector).Matches(labels.Set(s.Template.Labels))):
-		return "spec.selector", errors.New("must match the labels of the template")
-	case s.Strategy.Canary != nil:
-		field, err = s.Strategy.Canary.validate()
-		return "spec.strategy.canary." + field, err
-	}
-	return "", nil
-}
-
-func (c *canary) validate() (field string, err error) {
-	switch surge, unavailable := scaled(c.MaxSurge, 100, true), scaled(c.MaxUnavailable, 100, true); {
-	case surge < 0:
-		return "maxSurge", errors.New("want a number of pods or a percentage")
-	case unavailable < 0:
-		return "maxUnavailable", errors.New("want a number of pods or a percentage")
-	case surge+unavailable == 0:
-		return "maxSurge", errors.New("must not be 0 if maxUnavailable is")
-	}
-	for i, s := range c.Steps {
-		switch at, weight := fmt.Sprintf("steps[%d]", i), api.Deref(s.SetWeight, 0); {
-		case reflect.ValueOf(s).IsZero():
-			return at, errors.New("is empty")
-		case weight < 0 || int64(weight) > c.fullWeight():
-			return at + ".setWeight", fmt.Errorf("want 0 to %d", c.fullWeight())
-		case s.Pause != nil && s.Pause.length() < 0:
-			return at + ".pause.duration", errors.New("want seconds, or a duration such as 10m")
-		case s.SetCanaryScale != nil && c.TrafficRouting == nil:
-			return at + ".setCanaryScale", errors.New("needs trafficRouting")
-		}
-	}
-	return "", nil
 }
 
 // scaled resolves maxSurge or maxUnavailable, whose default is 25% (utils/defaults). It is negative for an invalid one.

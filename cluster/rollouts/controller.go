@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/sim"
@@ -33,13 +34,17 @@ var errInvalid = errors.New("InvalidSpec")
 
 // Controller reconciles Rollouts.
 type Controller struct {
+	// Assumes reports whether the objects of a kind that Rollouts name, such as AnalysisTemplates, are assumed to exist if they are
+	// missing. By default, none is. Set it before the simulation continues.
+	Assumes func(kind string) bool
+
 	env       *controller.Env
 	client    *client.Client
 	queue     *client.WorkQueue[string]
 	defaulted func(api.Object) api.Object
 
-	resource              *api.Resource
-	services, deployments *client.Informer
+	resource                        *api.Resource
+	rollouts, services, deployments *client.Informer
 	// deadlines has the end of the pause or delay for which each Rollout waits.
 	deadlines map[string]time.Time
 }
@@ -47,6 +52,7 @@ type Controller struct {
 // Start starts a controller, which begins to work when Rollouts are served. defaulted returns a ReplicaSet with the API's defaults.
 func Start(env *controller.Env, defaulted func(api.Object) api.Object) *Controller {
 	c := &Controller{env: env, client: env.NewClient(Program), defaulted: defaulted, deadlines: map[string]time.Time{}}
+	c.Assumes = func(string) bool { return false }
 	c.queue = client.NewWorkQueue[string](env.Process, "rollout", client.QueueConfig{})
 	env.Process.Go("rollouts.start", func(t *sim.Task) {
 		table := api.TableOf(env.Process)
@@ -73,6 +79,7 @@ func (c *Controller) watch() {
 		return i
 	}
 	objects := on(c.resource, func(o api.Object) { c.queue.Add(api.KeyOf(o)) })
+	c.rollouts = objects
 	objects.AddIndex("references", func(o api.Object) (keys []string) {
 		for _, name := range View(o).Spec.references() {
 			keys = append(keys, api.Key(o.GetNamespace(), string(name)))
@@ -115,6 +122,8 @@ type pass struct {
 	// sets are copies, the oldest first. next has the present template, and is the stable one outside of updates.
 	sets         []*appsv1.ReplicaSet
 	next, stable *appsv1.ReplicaSet
+	// inputs are the missing objects and the field for which the Rollout is invalid.
+	inputs []decision.Input
 	// err is that of the first write that has failed. No further write is made.
 	err error
 }
@@ -130,7 +139,10 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	}
 	p := &pass{Controller: c, Rollout: View(o), t: t, object: o}
 	before := encode(p.Status)
-	if err = p.reconcile(); errors.Is(err, errInvalid) {
+	wasDegraded := p.Status.Phase == degraded
+	err = p.reconcile()
+	p.recordValidity(wasDegraded, err)
+	if errors.Is(err, errInvalid) {
 		p.Status.Phase, p.Status.Message, err = degraded, err.Error(), nil
 	} else if apierrors.IsInvalid(err) || apierrors.IsForbidden(err) {
 		p.Status = View(o).Status
@@ -184,19 +196,15 @@ func (p *pass) reconcile() error {
 // resolve checks the spec and what it refers to, and takes the template from a workloadRef.
 func (p *pass) resolve() error {
 	if field, err := p.Spec.validate(); err != nil {
+		p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), field))
 		return fmt.Errorf("%w: %s: %w", errInvalid, field, err)
 	}
-	stable, next := p.Spec.roles()
-	for _, name := range []Name{stable.service, next.service} {
-		if _, exists := p.services.Get(p.object.Namespace, string(name)); name != "" && !exists {
-			return fmt.Errorf("%w: spec.strategy: service %q not found", errInvalid, name)
-		}
-	}
 	if p.Spec.WorkloadRef == nil {
-		return nil
+		return p.checkReferences()
 	}
 	d, exists := p.deployments.Get(p.object.Namespace, string(p.Spec.WorkloadRef.Name))
 	if !exists {
+		p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), "spec.workloadRef.name"))
 		return fmt.Errorf("%w: spec.workloadRef: deployment %q not found", errInvalid, p.Spec.WorkloadRef.Name)
 	}
 	p.Spec.Template, p.Spec.Selector = *api.PodTemplate(d), cmp.Or(p.Spec.Selector, api.PodSelector(d))
@@ -205,7 +213,7 @@ func (p *pass) resolve() error {
 		p.object.Annotations = api.With(p.object.Annotations, api.ReferencedWorkloadAnnotation, text)
 		p.object = write(p, p.object)
 	}
-	return p.err
+	return p.checkReferences()
 }
 
 func (s *spec) referenced() string {

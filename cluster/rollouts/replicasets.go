@@ -148,7 +148,7 @@ func (p *pass) prepareSets() {
 	stable, next := p.Spec.roles()
 	roles := map[*appsv1.ReplicaSet]role{p.next: next}
 	roles[p.stable] = stable
-	excess := len(p.sets) - len(roles) - int(api.Deref(p.Spec.RevisionHistoryLimit, defaultHistoryLimit))
+	excess := len(p.sets) - len(roles) - int(p.Spec.historyLimit())
 	for _, rs := range p.sets {
 		to, inUse := roles[rs]
 		if !inUse && excess > 0 && size(rs)+rs.Status.Replicas == 0 && p.err == nil {

@@ -58,6 +58,9 @@ type spec struct {
 	RestartAt               *metav1.Time `json:"restartAt,omitzero"`
 	RollbackWindow          ignored      `json:"rollbackWindow,omitzero"`
 	Analysis                ignored      `json:"analysis,omitzero"`
+
+	// hasDeadline tells a progressDeadlineSeconds of 0 from none.
+	hasDeadline bool
 }
 
 // shared has the fields of both strategies.
@@ -177,6 +180,8 @@ func decode(fields map[string]any) (*Rollout, error) {
 	if err == nil && len(unknown) > 0 {
 		err = unknown[0]
 	}
+	given, _ := fields["spec"].(map[string]any)
+	r.Spec.hasDeadline = given["progressDeadlineSeconds"] != nil
 	return r, err
 }
 

@@ -150,7 +150,7 @@ func (t *Tracer) held(w api.Object, at sim.Time) *trail {
 		from = spec.at
 	}
 	d := t.decided(name, decision.Progress, from, at, anyEffect)
-	if d == nil || d.Effect == decision.Delays && name.Resource != api.CronJobs || !t.HasLog() {
+	if d == nil || d.Effect == decision.Allows || d.Effect == decision.Delays && name.Resource != api.CronJobs || !t.HasLog() {
 		return nil
 	}
 	if d.Effect == decision.Delays {
