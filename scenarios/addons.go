@@ -18,7 +18,7 @@ type usedAddOns struct {
 	manifests []kubectl.Manifest
 	steps     map[api.Object]*plannedStep
 	// secrets are those that add-ons are assumed to write.
-	secrets []manifests.NamedSecret
+	secrets []namedSecret
 }
 
 func (u *usedAddOns) assume(kind *addons.Kind) { u.assumed = append(u.assumed, kind) }

@@ -20,18 +20,35 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
+// namedSecret is a Secret with the object of the manifests for which it is written. That is its Source, or a ClusterExternalSecret.
+type namedSecret struct {
+	manifests.NamedSecret
+	origin api.Object
+}
+
 // namedSecrets returns the Secrets that assumed add-ons write, except for kinds that are accepted as inactive.
-func (p *plan) namedSecrets() []manifests.NamedSecret {
-	return slices.DeleteFunc(manifests.NamedSecrets(p.addOns.manifests), func(s manifests.NamedSecret) bool {
-		return slices.ContainsFunc(p.accepted, func(r *api.Resource) bool { return sameKind(r, api.ResourceOf(s.Source)) })
-	})
+func (p *plan) namedSecrets() (all []namedSecret) {
+	objects, origins := slices.Clone(p.addOns.manifests), map[api.Object]api.Object{}
+	for _, m := range p.addOns.manifests {
+		origins[m.Object()] = m.Object()
+		for _, created := range externalSecretsOf(m, p.addOns.manifests) {
+			objects, origins[created.Object()] = append(objects, created), m.Object()
+		}
+	}
+	for _, s := range manifests.NamedSecrets(objects) {
+		origin := origins[s.Source]
+		if !slices.ContainsFunc(p.accepted, func(r *api.Resource) bool { return sameKind(r, api.ResourceOf(origin)) }) {
+			all = append(all, namedSecret{s, origin})
+		}
+	}
+	return all
 }
 
 // secretWriter writes the Secrets of assumed add-ons.
 type secretWriter struct {
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
-	secrets    []manifests.NamedSecret
+	secrets    []namedSecret
 }
 
 // commit does the part of add-ons such as cert-manager that pods depend on. It writes a Secret when the object that names it is
@@ -40,7 +57,7 @@ func (w *secretWriter) commit(c *cluster.Commit) {
 	for i := range w.secrets {
 		s := &w.secrets[i]
 		if slices.ContainsFunc(c.Changes, func(change cluster.Change) bool {
-			isSource := sameKind(change.Resource, api.ResourceOf(s.Source)) && change.Key == api.KeyOf(s.Source)
+			isSource := sameKind(change.Resource, api.ResourceOf(s.origin)) && change.Key == api.KeyOf(s.origin)
 			return (change.Old == nil || change.New == nil) && (isSource || change.Resource == api.Secrets && change.Key == s.Key())
 		}) {
 			w.simulation.World().After(0, func() {
@@ -55,7 +72,7 @@ func (w *secretWriter) commit(c *cluster.Commit) {
 }
 
 // write creates a Secret, or adds the keys that it lacks. The values are empty, except for certificates that a built program may read.
-func (w *secretWriter) write(t *sim.Task, s *manifests.NamedSecret) (err error) {
+func (w *secretWriter) write(t *sim.Task, s *namedSecret) (err error) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Source.GetNamespace(), Name: s.Name}}
 	stored, exists := w.cluster.Store().Get(api.Secrets, s.Key())
 	if exists {
@@ -81,12 +98,12 @@ func (w *secretWriter) write(t *sim.Task, s *manifests.NamedSecret) (err error) 
 	return err
 }
 
-func (w *secretWriter) hasSource(s *manifests.NamedSecret) bool {
-	kind := inCluster(w.cluster, api.ResourceOf(s.Source))
+func (w *secretWriter) hasSource(s *namedSecret) bool {
+	kind := inCluster(w.cluster, api.ResourceOf(s.origin))
 	if kind == nil {
 		return false
 	}
-	_, exists := w.cluster.Store().Get(kind, api.KeyOf(s.Source))
+	_, exists := w.cluster.Store().Get(kind, api.KeyOf(s.origin))
 	return exists
 }
 
@@ -102,7 +119,7 @@ func (w *secretWriter) note(found *judges.Found) {
 		case len(s.Keys) == 1:
 			keys = "the key " + s.Keys[0]
 		}
-		source, secret := refs.Of(s.Source), refs.To(api.Secrets, s.Key())
+		source, secret := refs.Of(s.origin), refs.To(api.Secrets, s.Key())
 		n := reports.Note{
 			Kind: reports.Assumed, Code: "named-secret", Subject: source.String() + " " + s.Name, Objects: []reports.Ref{source, secret},
 			Message: fmt.Sprintf("secret %s is assumed to be written for %s, with %s", s.Key(), source, keys),

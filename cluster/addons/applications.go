@@ -58,10 +58,11 @@ var secretKinds = []Kind{
 	{AddOn: SealedSecrets, Group: "bitnami.com", Kind: "SealedSecret", Plural: "sealedsecrets", Versions: []string{"v1alpha1"}},
 }
 
-// rareKinds change nothing that a run tests.
+// rareKinds are further kinds of the add-ons for Secrets and monitoring.
 var rareKinds = slices.Concat(
 	would(CertManager, "", group{name: certManagerGroup, versions: "v1", namespaced: "CertificateRequest"}),
 	would(ExternalSecrets, "",
+		group{name: externalSecretsGroup, versions: "v1 v1beta1", clusterScoped: "ClusterExternalSecret"},
 		group{name: externalSecretsGroup, versions: "v1alpha1", clusterScoped: "ClusterPushSecret"},
 		group{name: "generators." + externalSecretsGroup, versions: "v1alpha1", clusterScoped: "ClusterGenerator",
 			namespaced: "ACRAccessToken BeyondtrustWorkloadCredentialsDynamicSecret CloudsmithAccessToken ECRAuthorizationToken Fake " +

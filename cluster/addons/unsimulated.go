@@ -97,8 +97,6 @@ var unsimulatedKinds = slices.Concat(
 			"GrafanaServiceAccount"}),
 	would("VictoriaMetrics Operator", observes,
 		group{name: "operator.victoriametrics.com", versions: "v1beta1", namespaced: "VMAlertmanagerConfig VMScrapeConfig VMStaticScrape"}),
-	would(ExternalSecrets, "create Secrets in the namespaces that a ClusterExternalSecret selects",
-		group{name: externalSecretsGroup, versions: "v1 v1beta1", clusterScoped: "ClusterExternalSecret"}),
 	would(GatewayAPI, routes,
 		group{name: "gateway.networking.x-k8s.io", versions: "v1alpha1", namespaced: "XBackend XBackendTrafficPolicy"}),
 	would("OpenTelemetry Operator", "add agents to pods", group{"opentelemetry.io", "v1alpha1", "Instrumentation", ""}),
