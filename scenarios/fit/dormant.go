@@ -31,7 +31,7 @@ type dormant struct {
 const mostDormantPods = 1000
 
 func findDormant(store *cluster.Store, u usage) (all []dormant) {
-	for _, kind := range countable() {
+	for _, kind := range countable(store) {
 		for _, o := range store.List(kind, "", nil) {
 			d := dormant{name: nameOf(o)}
 			if job, ok := o.(*batchv1.CronJob); ok {
@@ -69,7 +69,7 @@ func isDormant(o api.Object) bool {
 	if job, ok := o.(*batchv1.Job); ok {
 		return api.Deref(job.Spec.Suspend, false)
 	}
-	return wanted(o) == 0 && o.GetDeletionTimestamp() == nil
+	return wanted(o) == 0 && o.GetDeletionTimestamp() == nil && len(api.PodSpecOf(o).Containers) > 0 // A Rollout may lack its template.
 }
 
 // replicasWhenAwake returns a Job's parallelism, or the minimum of a workload's autoscaler, or 1.

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 )
 
 // pattern makes the further replicas of a workload.
@@ -52,6 +53,10 @@ func (p *pattern) addRevisionLabel() {
 	}
 	newest := -1
 	for _, set := range p.replicaSets() {
+		if rollouts.IsCurrent(p.Object, set) {
+			p.template = set.Spec.Template.DeepCopy()
+			return
+		}
 		if revision, _ := strconv.Atoi(set.Annotations[revisionAnnotation]); revision > newest {
 			newest = revision
 			p.template = set.Spec.Template.DeepCopy() // A paused Deployment scales this, whatever its own template is.
@@ -63,6 +68,8 @@ func (p *pattern) addRevisionLabel() {
 func (p *pattern) check(schedulers []string) error {
 	spec := &p.template.Spec
 	switch {
+	case len(spec.Containers) == 0:
+		return fmt.Errorf("%s has no pod template: the dump lacks its ReplicaSets, or its workloadRef is missing", nameOf(p.Object))
 	case spec.NodeName != "":
 		return fmt.Errorf("%s sets spec.nodeName, so no scheduler places its pods", nameOf(p.Object))
 	case spec.SchedulerName != "" && !slices.Contains(schedulers, spec.SchedulerName):

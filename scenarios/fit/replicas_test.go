@@ -31,6 +31,7 @@ func TestReplicasThatFit(t *testing.T) {
 	withClaims := func(class string) string {
 		return manifest("StatefulSet", 0, podSpec("1", ""), "volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, "+class+"}}]")
 	}
+	rollout := strings.Replace(manifest("Rollout", 3, podSpec("1", ""), "strategy: {canary: {}}"), "apps/v1", "argoproj.io/v1alpha1", 1)
 	quota := func(hard string) string {
 		return "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: default}, spec: {hard: {" + hard + "}}}"
 	}
@@ -62,6 +63,7 @@ func TestReplicasThatFit(t *testing.T) {
 		{name: "the limit", dump: web(""), limit: 5, more: 5, cause: StopLimit},
 		{name: "a new workload counts from 0", dump: nodes(), manifests: manifest("Deployment", 3, podSpec("1", ""), ""), more: 8, cause: StopScheduler},
 		{name: "a new workload that is too large", dump: nodes(), manifests: manifest("Deployment", 9, podSpec("1", ""), ""), more: 8, cause: StopScheduler, note: codeLacksReplicas},
+		{name: "a Rollout", dump: nodes(), manifests: rollout, more: 8, cause: StopScheduler},
 		{name: "a pod", dump: web(""), manifests: "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {" + podSpec("2", "") + "}}", more: 3, cause: StopScheduler},
 		{name: "claims of a StatefulSet", dump: nodes(), manifests: withClaims(""), more: 8, cause: StopScheduler},
 		{name: "a quota of claims", dump: nodes().add("%s", quota("persistentvolumeclaims: 2")), manifests: withClaims(""), more: 2, cause: StopAdmission},
@@ -102,6 +104,7 @@ func TestWorkloadsThatCannotBeCounted(t *testing.T) {
 		"replicaset/default/wbe": "did you mean replicaset/default/web?",
 		"deployment/web":         "no other deployment",
 		"daemonset/web":          "no number of replicas",
+		"rollout/web":            "no other rollout",
 		"service/web":            "want a deployment",
 		"rs/pinned":              "sets spec.nodeName",
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
@@ -31,10 +32,12 @@ type census struct {
 const operator = "kubernetes-admin"
 
 // countable returns the kinds whose pods can be counted. A DaemonSet has no number of replicas.
-func countable() []*api.Resource {
-	return slices.DeleteFunc(slices.Clone(api.Resources()), func(r *api.Resource) bool {
-		return r != api.Pods && !r.HasPodTemplate() || r == api.DaemonSets
-	})
+func countable(store *cluster.Store) []*api.Resource {
+	return slices.DeleteFunc(store.Resources(), func(r *api.Resource) bool { return !isCountable(r) })
+}
+
+func isCountable(r *api.Resource) bool {
+	return r != nil && (r == api.Pods || r.HasPodTemplate() && r != api.DaemonSets)
 }
 
 func nameOf(o api.Object) string { return api.ResourceOf(o).ObjectName(o.GetNamespace(), o.GetName()) }
@@ -47,13 +50,16 @@ func wanted(o api.Object) int {
 	if api.ResourceOf(o) == api.CronJobs {
 		return 0
 	}
+	if api.IsRollout(api.ResourceOf(o)) {
+		return int(api.Deref(rollouts.View(o).Spec.Replicas, 1))
+	}
 	n, _ := limits.Replicas(o)
 	return int(n)
 }
 
 func newCensus(store *cluster.Store) *census {
-	c, kinds := &census{store: store, replicas: map[string]int{}}, countable()
-	for _, r := range kinds {
+	c := &census{store: store, replicas: map[string]int{}}
+	for _, r := range countable(store) {
 		for _, o := range store.List(r, "", nil) {
 			c.replicas[nameOf(o)] = wanted(o)
 		}
@@ -63,7 +69,8 @@ func newCensus(store *cluster.Store) *census {
 			return
 		}
 		for _, change := range commit.Changes {
-			if change.New != nil && slices.Contains(kinds, change.Resource) && api.ControllerOf(api.Meta(change.New)) == nil && !slices.Contains(c.applied, nameOf(change.New)) {
+			if change.New != nil && isCountable(change.Resource) && api.ControllerOf(api.Meta(change.New)) == nil &&
+				!slices.Contains(c.applied, nameOf(change.New)) {
 				c.applied = append(c.applied, nameOf(change.New))
 			}
 		}
@@ -81,24 +88,27 @@ type workload struct {
 
 // find returns the workload that the user has named.
 func (c *census) find(name string) (*workload, error) {
+	applied := slices.DeleteFunc(slices.Clone(c.applied), c.isTemplate)
 	switch {
 	case name != "":
-	case len(c.applied) == 0:
-		return nil, errors.New("the manifests add or change no workload of a built-in kind: name one, as in deployment/NAMESPACE/NAME")
-	case len(c.applied) > 1:
-		return nil, fmt.Errorf("the manifests have %d workloads: name one of %s", len(c.applied), format.Abridge(c.applied))
+	case len(applied) == 0:
+		return nil, errors.New("the manifests add or change no workload that can be counted: name one, as in deployment/NAMESPACE/NAME")
+	case len(applied) > 1:
+		return nil, fmt.Errorf("the manifests have %d workloads: name one of %s", len(applied), format.Abridge(applied))
 	default:
-		name = c.applied[0]
+		name = applied[0]
 	}
 	parts := strings.Split(name, "/")
-	r := api.ForName(parts[0])
+	r := c.kindOf(parts[0])
 	switch {
 	case len(parts) < 2 || len(parts) > 3 || slices.Contains(parts, ""):
 		return nil, fmt.Errorf("%q is not a workload: want KIND/NAMESPACE/NAME, as in deployment/shop/web", name)
 	case r == api.DaemonSets:
 		return nil, fmt.Errorf("%s: a DaemonSet has one pod on each node, and no number of replicas", name)
-	case !slices.Contains(countable(), r):
-		return nil, fmt.Errorf("%s: want a deployment, statefulset, replicaset, replicationcontroller, job, cronjob or pod", name)
+	case r == nil && isRolloutName(parts[0]):
+		return nil, fmt.Errorf("the cluster has no %s, and no other rollout", name)
+	case !isCountable(r):
+		return nil, fmt.Errorf("%s: want a deployment, statefulset, replicaset, replicationcontroller, rollout, job, cronjob or pod", name)
 	}
 	var all, matching []string
 	var found api.Object
@@ -121,7 +131,33 @@ func (c *census) find(name string) (*workload, error) {
 	return nil, fmt.Errorf("the cluster has no %s, and no other %s", name, r.Singular)
 }
 
-// replicaSets returns those of a Deployment.
+func isRolloutName(kind string) bool {
+	return slices.Contains([]string{"rollout", "rollouts", "ro"}, strings.TrimSuffix(strings.ToLower(kind), "."+rollouts.Group))
+}
+
+// kindOf returns a built-in kind or that of Rollouts, or nil.
+func (c *census) kindOf(name string) *api.Resource {
+	if found := rollouts.In(c.store.Resources()); found != nil && isRolloutName(name) {
+		return found[0]
+	}
+	return api.ForName(name)
+}
+
+// isTemplate reports whether a workload is the workloadRef of a Rollout that was applied too.
+func (c *census) isTemplate(name string) bool {
+	for _, r := range rollouts.In(c.store.Resources()) {
+		for _, o := range c.store.List(r, "", nil) {
+			ref := rollouts.View(o).Spec.WorkloadRef
+			if ref != nil && slices.Contains(c.applied, nameOf(o)) &&
+				name == api.Deployments.ObjectName(o.GetNamespace(), string(ref.Name)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// replicaSets returns those of a Deployment or a Rollout.
 func (w *workload) replicaSets() (sets []*appsv1.ReplicaSet) {
 	for _, o := range w.store.List(api.ReplicaSets, w.GetNamespace(), nil) {
 		if api.IsControlledBy(api.Meta(o), w.GetUID()) {
