@@ -53,6 +53,8 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 			m, err = e.decodeNewer(err, namespace, explicit, &files)
 		}
 		switch isUnknown := errors.As(err, &unknown); {
+		case isUnknown && files.hasNewerKind(unknown):
+			files.noteNewerKind(e, unknown)
 		case isUnknown && files.skips(unknown):
 			files.Skipped(e.origin.file(), unknown, e.raw)
 		case isUnknown:

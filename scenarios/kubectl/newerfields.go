@@ -37,3 +37,17 @@ func (e entry) decodeNewer(strict error, namespace string, explicit bool, files 
 	}
 	return m, err
 }
+
+// hasNewerKind reports whether the cluster's version serves a kind that our types lack.
+func (f *Files) hasNewerKind(kind *api.ErrNotServed) bool {
+	return versions.Minor(f.Minor) > versions.Default && versions.IsNewerKind(kind.APIVersion, kind.Kind)
+}
+
+func (f *Files) noteNewerKind(e entry, kind *api.ErrNotServed) {
+	u := unstructured.Unstructured{Object: e.raw}
+	subject := api.ObjectName(kind.Kind, "", u.GetName())
+	f.note([]reports.Note{{
+		Kind: reports.Skipped, Code: versions.CodeKind, Subject: subject,
+		Message: "left out, because its kind is not simulated: " + subject,
+	}})
+}

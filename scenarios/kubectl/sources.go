@@ -3,11 +3,13 @@ package kubectl
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
 
 // hasSources reports whether the command takes its objects from -f or -k.
@@ -29,6 +31,11 @@ func (o *options) readManifests(explicit bool, files Files) ([]Manifest, error) 
 		leftOut = kind.Error()
 		skipped(file, kind, object)
 	}
+	hasNewerKinds, noted := false, files
+	files.Noted = func(notes ...reports.Note) {
+		hasNewerKinds = hasNewerKinds || slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == versions.CodeKind })
+		noted.note(notes)
+	}
 	for _, source := range sources {
 		found, err := ParseManifests(source.Path, source.Data, o.namespace, explicit, files)
 		if err != nil {
@@ -43,6 +50,9 @@ func (o *options) readManifests(explicit bool, files Files) ([]Manifest, error) 
 	}
 	if len(all) == 0 && leftOut != "" {
 		return nil, fmt.Errorf("no objects passed to apply, because those of unknown kinds are left out: %s", leftOut)
+	}
+	if len(all) == 0 && hasNewerKinds {
+		return nil, errors.New("no objects passed to apply, because their kinds are new in this version of Kubernetes, and not simulated")
 	}
 	if len(all) == 0 {
 		return nil, errors.New("no objects passed to apply")
@@ -60,7 +70,9 @@ func (o *options) readSources(files *Files) (sources []folders.File, err error) 
 			return nil, errors.New("-k cannot be combined with -f or -R")
 		}
 		files.Generated = true
-		data, err := kustomize.Build(read, o.kustomization)
+		var warnings kustomize.Warnings
+		data, err := warnings.Build(read, o.kustomization)
+		files.note(warnings.Notes())
 		return []folders.File{{Path: o.kustomization, Data: data}}, err
 	}
 	for _, path := range o.files {

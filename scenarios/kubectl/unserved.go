@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
 
 // unserved is the cause of an error about an object whose kind is not served.
@@ -37,6 +38,8 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 		problem.What = kind.Kind + " is a fault, not an object of the cluster: give its file to a step of its own, as in chaos: {file: faults.yaml}"
 	case strings.HasSuffix(group, ".config.k8s.io") || group == "kubeadm.k8s.io" || group == "kind.x-k8s.io":
 		problem.What = kind.Kind + " is a configuration file, not an object of the cluster: a scenario names such files in spec.cluster"
+	case versions.IsNewerKind(kind.APIVersion, kind.Kind):
+		problem.What += fmt.Sprintf("; it requires Kubernetes %s or later: see --kubernetes-version", versions.Default+1)
 	case kind.Served() != nil:
 	case addons.Find(group, kind.Kind) != nil && !slices.Contains(addons.Find(group, kind.Kind).Versions, strings.TrimPrefix(kind.APIVersion, group+"/")):
 		problem.What += fmt.Sprintf(": convert it to %s/%s", group, addons.Find(group, kind.Kind).Versions[0])

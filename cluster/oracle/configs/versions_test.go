@@ -1,8 +1,13 @@
 package configs
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,7 +15,25 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var featureList = flag.String("feature-list", "", "a versioned_feature_list.yaml to compare with, instead of that of the module k8s.io/kubernetes")
+var newerRelease = flag.String("newer", "v1.37.2", "the release of k8s.io/kubernetes that the tables of versions are compared with")
+
+const tables = "../../../scenarios/internal/files/versions/"
+
+// newer returns the path of a file of that release. It is downloaded outside of this module, which requires an older one.
+func newer(t *testing.T, path string) string {
+	t.Helper()
+	download := exec.Command("go", "mod", "download", "-json", "k8s.io/kubernetes@"+*newerRelease)
+	download.Dir = t.TempDir()
+	output, err := download.Output()
+	if err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+	var module struct{ Dir string }
+	if err := json.Unmarshal(output, &module); err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Join(module.Dir, path)
+}
 
 // oldestMinor is the first version of the table.
 const oldestMinor = 32
@@ -37,13 +60,15 @@ func (g versionedGate) isOn(minor int) (on bool) {
 	return on
 }
 
-// The table is compared up to the newest version that the list mentions. Upstream removes old gates from its list, so rows that it
-// lacks are only logged.
 func TestTheTableHasEveryChangeOfADefault(t *testing.T) {
-	path := *featureList
-	if path == "" {
-		path = upstream(t, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml")
-	}
+	const list = "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
+	compareGates(t, upstream(t, list))
+	compareGates(t, newer(t, list))
+}
+
+// compareGates compares the table up to the newest version that a list mentions. Upstream removes old gates from its list, so it may
+// lack rows, except those that change in that version.
+func compareGates(t *testing.T, path string) {
 	var gates []versionedGate
 	if err := yaml.Unmarshal([]byte(read(t, path)), &gates); err != nil || len(gates) == 0 {
 		t.Fatal(len(gates), err)
@@ -53,7 +78,7 @@ func TestTheTableHasEveryChangeOfADefault(t *testing.T) {
 		newest = max(newest, minorOf(g.VersionedSpecs[len(g.VersionedSpecs)-1].Version))
 	}
 	rows := map[string]string{}
-	for line := range strings.Lines(read(t, "../../../scenarios/internal/files/versions/gates.txt")) {
+	for line := range strings.Lines(read(t, tables+"gates.txt")) {
 		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
 			for change := range strings.SplitSeq(words[2], ",") {
 				if minorOf(change[1:]) <= newest {
@@ -74,5 +99,59 @@ func TestTheTableHasEveryChangeOfADefault(t *testing.T) {
 		}
 		delete(rows, g.Name)
 	}
+	for name, changes := range rows {
+		if strings.HasSuffix(changes, strconv.Itoa(newest)) {
+			t.Errorf("v1.%d has no gate %s", newest, name)
+		}
+	}
 	t.Logf("compared v1.%d to v1.%d; not in the list: %v", oldestMinor, newest, rows)
+}
+
+type definition struct {
+	Properties map[string]json.RawMessage
+	Kinds      []struct{ Group, Version, Kind string } `json:"x-kubernetes-group-version-kind"`
+}
+
+func definitions(t *testing.T, path string) map[string]definition {
+	var swagger struct{ Definitions map[string]definition }
+	if err := json.Unmarshal([]byte(read(t, path)), &swagger); err != nil {
+		t.Fatal(err)
+	}
+	return swagger.Definitions
+}
+
+// additions returns a row of newer.txt for each kind and field that a stable API adds.
+func additions(before, after map[string]definition) (rows []string) {
+	stable := regexp.MustCompile(`\.v\d+\.(\w+)$`)
+	for name, d := range after {
+		m := stable.FindStringSubmatch(name)
+		old, existed := before[name]
+		if m == nil {
+			continue
+		}
+		if !existed && len(d.Kinds) > 0 && !strings.HasSuffix(name, "List") {
+			rows = append(rows, fmt.Sprintf("kind %s/%s %s", d.Kinds[0].Group, d.Kinds[0].Version, d.Kinds[0].Kind))
+		}
+		for field := range d.Properties {
+			if existed && old.Properties[field] == nil {
+				rows = append(rows, "field "+m[1]+" "+field)
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(rows)))
+}
+
+func TestTheTableHasEveryNewKindAndField(t *testing.T) {
+	const swagger = "api/openapi-spec/swagger.json"
+	want := additions(definitions(t, upstream(t, swagger)), definitions(t, newer(t, swagger)))
+	var got []string
+	for line := range strings.Lines(read(t, tables+"newer.txt")) {
+		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
+			got = append(got, strings.Join(words, " "))
+		}
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		t.Errorf("the table has\n%s\n\nand %s adds\n%s", strings.Join(got, "\n"), *newerRelease, strings.Join(want, "\n"))
+	}
 }

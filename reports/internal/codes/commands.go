@@ -15,6 +15,7 @@ var drills = []Row{
 	{Code: "equivalent-trials", Level: Detail, Meaning: "the loss of a node is covered by that of an equal node"},
 	{Code: "drill-assumes", Level: Detail, Meaning: "what every drill assumes, such as the requests of clients"},
 	{Code: "operators-assumed", Topic: StandIn, Meaning: "a drill assumes what these operators do with lost pods"},
+	{Code: "repair-assumed", Meaning: "a drill assumes that a MachineHealthCheck replaces lost machines"},
 	{Code: "cluster-enlarged", Meaning: "the pods did not fit on the default cluster, so the drill made it larger"},
 	{Code: "volume-not-moved", Meaning: "a roll-out finished only because the new pod came to the node that had its volume"},
 	{Code: "by-chance", Meaning: "a result is worse only because of where the scheduler put pods, and is not counted"},

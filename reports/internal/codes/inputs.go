@@ -4,6 +4,7 @@ package codes
 
 var manifests = []Row{
 	{Code: "files-ignored", Meaning: "files or folders within a folder of manifests were not read"},
+	{Code: "kustomize-warns", Level: Detail, Meaning: "kustomize warns about these files, for example about deprecated fields"},
 	{Code: "kubectl-rejects", Meaning: "a file was read although kubectl would reject it"},
 	{Code: "fields-ignored", Meaning: "unknown fields were ignored, as kubectl or Helm 3 does"},
 	{Code: "kinds-skipped", Meaning: "objects of kinds that the cluster does not serve were skipped"},
@@ -50,6 +51,7 @@ var settings = []Row{
 	{Code: "gate-differs", Level: Detail, Meaning: "the input uses a simulated feature gate whose default differs in that version"},
 	{Code: "version-approximated", Meaning: "the version is not simulated, so another one stands in"},
 	{Code: "gate-not-simulated", Meaning: "the input uses a feature gate that differs in that version, but is simulated as in v1.36"},
+	{Code: "kind-not-simulated", Meaning: "an object was left out, because its kind is new in that version and not simulated"},
 	{Code: "field-not-simulated", Meaning: "a field that the input uses is not simulated"},
 	{Code: "settings", Level: Detail, Meaning: "these settings are not at their defaults"},
 	{Code: "settings-ignored", Level: Detail,

@@ -99,10 +99,12 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		r.roots = &roots{}
 	}
 	sources := r.readFiles(paths, o)
+	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
-		data, err := kustomize.Build(s.Read, folder)
+		data, err := warnings.Build(s.Read, folder)
 		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
 	}
+	s.AddNote(warnings.Notes()...)
 	for _, source := range sources {
 		kubectl.ExpectDefinitions(source.Data, r.resources)
 		s.Source = append(s.Source, format.Text(source.Data)...)

@@ -146,7 +146,7 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 		if o, ok := f.known[Reference{"ConfigMap", u.GetNamespace(), "argocd-cm"}]; ok && strings.Contains(o.text("data", "kustomize.buildOptions"), "LoadRestrictionsNone") {
 			restrictions = types.LoadRestrictionsNone
 		}
-		return build(t, folder, restrictions, func(k *types.Kustomization) error {
+		return build(&f.ofKustomize, t, folder, restrictions, func(k *types.Kustomization) error {
 			a := cmp.Or(s.Kustomize, &argoKustomize{})
 			a.substitute(f.buildEnvironment(u, s))
 			a.edit(k, t, folder)

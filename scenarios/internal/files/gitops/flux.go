@@ -90,7 +90,7 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	objects, err := build(t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) error {
+	objects, err := build(&f.ofKustomize, t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) error {
 		k.Resources, k.Namespace = append(k.Resources, resources...), cmp.Or(spec.TargetNamespace, k.Namespace)
 		spec.apply(k, t, folder)
 		for _, image := range spec.Images {

@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 )
 
 // Options say where sources are.
@@ -127,6 +128,8 @@ type follower struct {
 	lastTry  bool
 	warnings []warning
 	problems []error
+
+	ofKustomize kustomize.Warnings
 }
 
 type warning struct {
@@ -163,6 +166,9 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 	f.checkDestinations()
 	for _, w := range f.warnings {
 		e.Note(reports.Note{Kind: reports.Skipped, Code: w.code, Subject: w.text, Message: w.text + ": " + format.Abridge(w.names)})
+	}
+	if notes := f.ofKustomize.Notes(); notes != nil {
+		e.Note(notes...)
 	}
 	return f.units, errors.Join(f.problems...)
 }

@@ -42,7 +42,8 @@ func setImage(k *types.Kustomization, image types.Image) {
 }
 
 // build builds the kustomization of a folder, or an empty one, after an edit in memory.
-func build(t *tree, folder string, restrictions types.LoadRestrictions, edit func(*types.Kustomization) error) ([]Object, error) {
+func build(w *kustomize.Warnings, t *tree, folder string, restrictions types.LoadRestrictions,
+	edit func(*types.Kustomization) error) ([]Object, error) {
 	var k types.Kustomization
 	file := t.kustomizationIn(folder)
 	if file != "" {
@@ -58,7 +59,7 @@ func build(t *tree, folder string, restrictions types.LoadRestrictions, edit fun
 		return nil, err
 	}
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
-	data, err := kustomize.BuildSource(func(path string) ([]byte, error) {
+	data, err := w.BuildSource(func(path string) ([]byte, error) {
 		if path == cmp.Or(file, filepath.Join(folder, "kustomization.yaml")) {
 			return json.Marshal(k)
 		}

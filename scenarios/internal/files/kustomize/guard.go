@@ -38,6 +38,7 @@ type guard struct {
 	seen  map[visit]bool
 	// hasSchema says that a kustomization sets the OpenAPI schema.
 	hasSchema bool
+	warnings  *Warnings
 }
 
 // visit is a folder, and whether its objects configure generators and transformers.
@@ -82,6 +83,7 @@ func (g *guard) checkKustomization(v visit, f file) error {
 	if err := k.Unmarshal(f.data); err != nil {
 		return &format.Error{File: f.path, What: "kustomize: " + err.Error(), Cause: err}
 	}
+	g.warnings.addDeprecated(f.path, &k)
 	k.FixKustomization()
 	g.hasSchema = g.hasSchema || len(k.OpenAPI) > 0
 	if len(k.HelmCharts)+len(k.HelmChartInflationGenerator) > 0 {

@@ -32,13 +32,19 @@ var builds struct {
 const keptBuilds = 16
 
 type build struct {
-	folder string
-	inputs []input
-	output []byte
+	folder   string
+	inputs   []input
+	output   []byte
+	warnings []warning
 }
 
 // Build returns the objects of the kustomization in a folder as YAML. Errors are *format.Error.
 func Build(read folders.Read, folder string) ([]byte, error) {
+	return new(Warnings).Build(read, folder)
+}
+
+// Build is the function Build, and keeps the warnings.
+func (w *Warnings) Build(read folders.Read, folder string) ([]byte, error) {
 	if isRemote(folder) {
 		return nil, &format.Error{File: folder, What: notDownloaded}
 	}
@@ -47,28 +53,34 @@ func Build(read folders.Read, folder string) ([]byte, error) {
 	files := newFileSystem(read)
 	for _, b := range builds.latest {
 		if b.folder == folder && !slices.ContainsFunc(b.inputs, files.differs) {
+			w.add(b.warnings...)
 			return b.output, nil
 		}
 	}
-	output, err := run(files, folder, types.LoadRestrictionsRootOnly)
+	var own Warnings
+	output, err := run(files, folder, types.LoadRestrictionsRootOnly, &own)
 	if err == nil && len(bytes.TrimSpace(output)) == 0 {
 		err = &format.Error{File: folder, What: "kustomize: the result has no objects"}
 	}
 	if err != nil {
 		return nil, err
 	}
-	builds.latest = slices.Insert(builds.latest[:min(len(builds.latest), keptBuilds-1)], 0, build{folder, files.inputs, output})
+	w.add(own.all...)
+	builds.latest = slices.Insert(builds.latest[:min(len(builds.latest), keptBuilds-1)], 0, build{folder, files.inputs, output, own.all})
 	return output, nil
 }
 
 // BuildSource is Build for Argo CD and Flux. The result may be empty, and without restrictions only read confines the files.
-func BuildSource(read folders.Read, folder string, restrictions types.LoadRestrictions) ([]byte, error) {
+func (w *Warnings) BuildSource(read folders.Read, folder string, restrictions types.LoadRestrictions) ([]byte, error) {
 	builds.Lock()
 	defer builds.Unlock()
-	return run(newFileSystem(read), folder, restrictions)
+	var own Warnings
+	output, err := run(newFileSystem(read), folder, restrictions, &own)
+	w.add(own.all...)
+	return output, err
 }
 
-func run(files *fileSystem, folder string, restrictions types.LoadRestrictions) (output []byte, err error) {
+func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, warnings *Warnings) (output []byte, err error) {
 	defer func() {
 		if r := recover(); r != nil { // The library panics on some malformed input.
 			err = fmt.Errorf("%v", r)
@@ -77,7 +89,7 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions) 
 			err = &format.Error{File: folder, What: "kustomize: " + shorten(err.Error()), Cause: err}
 		}
 	}()
-	g := &guard{files: files, seen: map[visit]bool{}}
+	g := &guard{files: files, seen: map[visit]bool{}, warnings: warnings}
 	if err := g.checkRoot(inside(folder)); err != nil {
 		return nil, err
 	}
@@ -85,6 +97,8 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions) 
 		openapi.ResetOpenAPI()
 		defer openapi.ResetOpenAPI()
 	}
+	restore := warnings.capture(folder)
+	defer restore()
 	options := krusty.MakeDefaultOptions()
 	options.LoadRestrictions = restrictions
 	options.Reorder = krusty.ReorderOptionUnspecified // The same order as kubectl's, without a warning if the kustomization sets one.

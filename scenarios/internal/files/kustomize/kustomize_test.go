@@ -2,6 +2,7 @@ package kustomize
 
 import (
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -122,5 +123,38 @@ func TestLinksMayNotLeadAFileOutOfItsFolder(t *testing.T) {
 				t.Errorf("%s in %s: got %v, want %q", entry, folder, err, want)
 			}
 		}
+	}
+}
+
+func TestWarningsBecomeOneNote(t *testing.T) {
+	printed, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stderr := os.Stderr
+	t.Cleanup(func() { os.Stderr = stderr })
+	os.Stderr = printed
+	read := memory(map[string]string{
+		"base/kustomization.yaml": "resources: [a.yaml]\n",
+		"base/a.yaml":             config,
+		"one/kustomization.yaml":  "bases: [../base]\n",
+		"two/kustomization.yaml":  "bases: [../base]\nvars: [{name: A, objref: {apiVersion: v1, kind: ConfigMap, name: a}}]\n",
+	})
+	for range 2 { // The second builds are remembered ones.
+		var w Warnings
+		for _, folder := range []string{"base", "one", "two"} {
+			_, err := w.Build(read, folder)
+			if notes := w.Notes(); err != nil || (folder == "base") != (notes == nil) || len(notes) > 1 {
+				t.Fatalf("%s: got %v and %v", folder, err, notes)
+			}
+		}
+		for _, want := range []string{"bases is deprecated (one/", "vars is deprecated (two/", "the var A is not used (two)"} {
+			if got := filepath.ToSlash(w.Notes()[0].Message); !strings.Contains(got, want) {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		}
+	}
+	if size, _ := printed.Seek(0, io.SeekEnd); printed.Close() != nil || size > 0 || os.Stderr != printed {
+		t.Errorf("%d bytes were printed, or os.Stderr was not restored", size)
 	}
 }

@@ -1,45 +1,36 @@
 package versions
 
-import "reflect"
+import (
+	_ "embed"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+)
 
-// newerFields has the fields that k8s.io/api v0.37 adds to the types of v0.36, by the name of the type.
-var newerFields = map[string][]string{
-	"CSINode":                            {"status"},
-	"ClusterTrustBundleProjection":       {"user"},
-	"ConfigMapVolumeSource":              {"defaultUser"},
-	"Device":                             {"nodeAllocatableResources"},
-	"DeviceCounterConsumption":           {"compatibilityGroups"},
-	"DeviceRequestAllocationResult":      {"skipNodeOperations"},
-	"DeviceSubRequest":                   {"derivedAttributes"},
-	"DownwardAPIVolumeFile":              {"user"},
-	"DownwardAPIVolumeSource":            {"defaultUser"},
-	"EmptyDirVolumeSource":               {"mode"},
-	"ExactDeviceRequest":                 {"derivedAttributes"},
-	"GRPCAction":                         {"mode"},
-	"HTTPGetAction":                      {"protocol"},
-	"HorizontalPodAutoscalerCondition":   {"observedGeneration"},
-	"JobSpec":                            {"scheduling"},
-	"KeyToPath":                          {"user"},
-	"NodeAllocatableResourceClaimStatus": {"mapping", "overhead"},
-	"NodeSpec":                           {"podPreemptionPolicy"},
-	"NodeSystemInfo":                     {"runningInUserNamespace"},
-	"PersistentVolumeClaimStatus":        {"healthStatus"},
-	"PodCertificateProjection":           {"user"},
-	"PodSpec":                            {"evictionResponders"},
-	"PodStatus":                          {"volumeHealth"},
-	"ProjectedVolumeSource":              {"defaultUser"},
-	"ResourceSliceSpec":                  {"partitionTypeAttribute", "skipNodeOperations"},
-	"SecretVolumeSource":                 {"defaultUser"},
-	"ServiceAccountTokenProjection":      {"user"},
-	"VolumeMount":                        {"bindMountOptions"},
-}
+//go:embed newer.txt
+var newerText string
+
+// newer has what v1.37 adds: kinds by their API version, and fields by the name of their type.
+var newer = sync.OnceValue(func() map[string][]string {
+	all := map[string][]string{}
+	for line := range strings.Lines(newerText) {
+		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
+			all[words[1]] = append(all[words[1]], words[2])
+		}
+	}
+	return all
+})
+
+// IsNewerKind reports whether the versions after Default add a kind.
+func IsNewerKind(apiVersion, kind string) bool { return slices.Contains(newer()[apiVersion], kind) }
 
 // DropNewerFields removes the fields of later versions than Default from the document of an object of type t, and returns their paths.
 func DropNewerFields(t reflect.Type, document map[string]any) (dropped []string) {
 	if t = element(t); t.Kind() != reflect.Struct {
 		return nil
 	}
-	for _, name := range newerFields[t.Name()] {
+	for _, name := range newer()[t.Name()] {
 		if _, has := document[name]; has {
 			delete(document, name)
 			dropped = append(dropped, name)

@@ -17,6 +17,7 @@ import (
 const (
 	CodeApproximated reports.Code = "version-approximated"
 	CodeGate         reports.Code = "gate-not-simulated"
+	CodeKind         reports.Code = "kind-not-simulated"
 	CodeField        reports.Code = "field-not-simulated"
 )
 
