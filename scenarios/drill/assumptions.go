@@ -16,6 +16,7 @@ import (
 const (
 	codeOperatorsAssumed reports.Code = "operators-assumed"
 	codeEnlarged         reports.Code = "cluster-enlarged"
+	codeRepairAssumed    reports.Code = "repair-assumed"
 	codeSameNode         reports.Code = "volume-not-moved"
 )
 
@@ -32,6 +33,9 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 		loses, replaces, keeps = loses || t.Kind.loses(), replaces || t.Kind.evicts() && !t.isInPlace(), keeps || t.Kind.evicts() && t.isInPlace()
 	}
 	assume(loses, "loss", aboutRepairs(d))
+	if loses && !d.options.NoRepair {
+		warnOfHealthChecks(d, c)
+	}
 	assume(loses && c.Fleet() != nil && c.Topology().Autoscaler.Name != cluster.NoAutoscaler, "autoscaler", "the autoscaler can add nodes, but not in a zone or pool that is lost")
 	assume(replaces, "upgrade", fmt.Sprintf("drains and upgrades replace %s at a time. A new machine takes %s to start, and has none of the old one's local volumes",
 		layout.Count(max(d.options.Surge, 1), "node"), layout.ShortClock(upgrade.Provisioning)))
@@ -50,6 +54,20 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 	if names := d.inventory.named(func(w *Workload) bool { return w.NotSimulated && !w.isPassive() }); len(names) > 0 {
 		assume(true, "operators", "these operators are not simulated, and are assumed to create lost pods again: "+abridge(names))
 		d.result.Notes[len(d.result.Notes)-1].Code = codeOperatorsAssumed
+	}
+}
+
+func warnOfHealthChecks(d *drill, c *cluster.Cluster) {
+	var names []string
+	for _, n := range d.cluster.Nodes {
+		if repair.NeedsHealthCheck(c, n.Name) {
+			names = append(names, n.Name)
+		}
+	}
+	if len(names) > 0 {
+		text := "a MachineHealthCheck is assumed to replace these machines when they are lost; if you have none, use --no-repair: "
+		note := reports.Note{Kind: reports.Assumed, Code: codeRepairAssumed, Message: text + abridge(names)}
+		d.result.Notes = append(d.result.Notes, note)
 	}
 }
 

@@ -52,8 +52,21 @@ var groupKeys = []string{
 	"doks.digitalocean.com/node-pool",
 	"kops.k8s.io/instancegroup",
 	"worker.gardener.cloud/pool",
-	"cluster.x-k8s.io/machine",
-	"machine.openshift.io/machine", "hypershift.openshift.io/nodePool",
+}
+
+// checkedKeys are those of Cluster API and of OpenShift, which replace a machine only if the user has defined a MachineHealthCheck for
+// it (The Cluster API Book, "Configure a MachineHealthCheck"). A dump does not show that: the object is often in another cluster.
+var checkedKeys = []string{"cluster.x-k8s.io/machine", "machine.openshift.io/machine", "hypershift.openshift.io/nodePool"}
+
+func hasKey(n *corev1.Node, keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool { return n.Labels[key] != "" || n.Annotations[key] != "" })
+}
+
+// NeedsHealthCheck reports whether a node is replaced only if a MachineHealthCheck covers it.
+func NeedsHealthCheck(c *cluster.Cluster, node string) bool {
+	o, _ := c.Store().Get(api.Nodes, node)
+	n, exists := o.(*corev1.Node)
+	return exists && WayOf(c, node) == Replaced && hasKey(n, checkedKeys) && !hasKey(n, groupKeys)
 }
 
 // Schemes of providerID: bare metal and kind keep their machines even in a machine set.
@@ -66,7 +79,7 @@ func isManaged(n *corev1.Node) bool {
 		return false
 	}
 	return twin.IsSpot(n) || n.Labels["type"] == "virtual-kubelet" || strings.Contains(n.Spec.ProviderID, "/virtualMachineScaleSets/") ||
-		slices.ContainsFunc(groupKeys, func(key string) bool { return n.Labels[key] != "" || n.Annotations[key] != "" })
+		hasKey(n, groupKeys) || hasKey(n, checkedKeys)
 }
 
 // ZoneOf returns the availability zone of a node, or "". On Azure, a node in no zone has the number of its fault domain in that label

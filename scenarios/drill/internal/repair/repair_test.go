@@ -117,6 +117,9 @@ func TestProvidersAreRecognised(t *testing.T) {
 		if check(t, w.Close()); repair.WayOf(w.Cluster(), "n1") != want {
 			t.Errorf("%s: want %s", text, want)
 		}
+		if needs := repair.NeedsHealthCheck(w.Cluster(), "n1"); needs != (text == machine) {
+			t.Errorf("%s: needs a MachineHealthCheck: %t", text, needs)
+		}
 	}
 }
 
