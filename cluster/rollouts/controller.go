@@ -196,7 +196,7 @@ func (p *pass) reconcile() error {
 // resolve checks the spec and what it refers to, and takes the template from a workloadRef.
 func (p *pass) resolve() error {
 	if field, err := p.Spec.validate(); err != nil {
-		p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), field))
+		p.blame(field)
 		return fmt.Errorf("%w: %s: %w", errInvalid, field, err)
 	}
 	if p.Spec.WorkloadRef == nil {
@@ -204,7 +204,7 @@ func (p *pass) resolve() error {
 	}
 	d, exists := p.deployments.Get(p.object.Namespace, string(p.Spec.WorkloadRef.Name))
 	if !exists {
-		p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), "spec.workloadRef.name"))
+		p.blame("spec.workloadRef.name")
 		return fmt.Errorf("%w: spec.workloadRef: deployment %q not found", errInvalid, p.Spec.WorkloadRef.Name)
 	}
 	p.Spec.Template, p.Spec.Selector = *api.PodTemplate(d), cmp.Or(p.Spec.Selector, api.PodSelector(d))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -24,7 +25,7 @@ func (p *pass) checkReferences() error {
 	if found == nil || p.err != nil {
 		return p.err
 	}
-	p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), found.field))
+	p.blame(found.field)
 	p.queue.AddAfter(api.KeyOf(p.object), recheckAfter)
 	return fmt.Errorf("%w: %s: %s", errInvalid, found.field, found.text)
 }
@@ -75,4 +76,11 @@ func (p *pass) recordValidity(wasDegraded bool, err error) {
 	} else if wasDegraded {
 		p.env.Decide(p.object, decision.Allows, "", "")
 	}
+}
+
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+// blame adds a field of the Rollout to the inputs. Their paths have no indexes.
+func (p *pass) blame(field string) {
+	p.inputs = append(p.inputs, decision.Field(decision.Of(p.object), listIndex.ReplaceAllString(field, "")))
 }
