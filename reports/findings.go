@@ -40,6 +40,8 @@ type Finding struct {
 	At       *float64 `json:"atSeconds,omitempty"`
 	// Value is what an expectation or a measure saw, with its bound.
 	Value *Value `json:"value,omitempty"`
+	// Missing is only set for the code missing. It has an entry for each of Objects.
+	Missing []Missing `json:"missing,omitempty"`
 	// Cause is nil in reports of older versions, and for findings that a command makes outside of a run.
 	Cause *RootCause `json:"cause,omitempty"`
 

@@ -63,6 +63,7 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 	slices.SortStableFunc(all, func(a, b runCause) int {
 		return cmp.Or(cmp.Compare(order(a.findings[0]), order(b.findings[0])), cmp.Compare(len(b.findings), len(a.findings)))
 	})
+	showMissingEarly(all)
 	return all
 }
 
@@ -134,6 +135,9 @@ func (r *Report) inWords(f *Finding) string {
 
 // describe returns the cause without commands.
 func (c runCause) describe() sheet.Finding {
+	if at := slices.IndexFunc(c.findings, Finding.listsMissing); at >= 0 {
+		return c.describeMissing(at)
+	}
 	r, f := c.run, &c.findings[0]
 	answer, seen := r.AnswerTo(f), r.inWords(f)
 	out := sheet.Finding{Text: seen}

@@ -131,4 +131,5 @@ func (r *run) reportCauses(report *reports.Report) {
 		run.Refusal = cmp.Or(r.permissions.Refusal(), r.controllers.Refusal())
 	}
 	r.exhibits.Explain(report, run)
+	r.reportMissing(report)
 }

@@ -14,9 +14,11 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim/rare"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -128,6 +130,9 @@ func compile(s *Scenario) (*plan, error) {
 		pattern, err := convergence.ParsePatternWithKinds(text, p.resources)
 		if err != nil {
 			problems = append(problems, p.problem(0, fmt.Sprintf("spec.acceptUnready[%d]", i), err))
+		}
+		if manifests.IsAboutSkipped(s, text) {
+			pattern = tolerance.Silent(pattern)
 		}
 		p.tolerated = append(p.tolerated, pattern)
 	}

@@ -63,7 +63,7 @@ func newKarpenterJudge(r *run) judges.Reporter {
 }
 
 func newKEDAJudge(r *run) judges.Reporter {
-	j := &autoscaling.KEDA{Run: viewOf(r), Accepted: r.plan.accepted}
+	j := &autoscaling.KEDA{Run: viewOf(r), Accepted: r.plan.accepted, Tolerated: r.plan.tolerated}
 	if r.cluster.KEDA() != nil {
 		j.Resource = inCluster(r.cluster, r.plan.resources.ForKind(keda.APIVersion, keda.Kind))
 	}

@@ -65,6 +65,8 @@ type Finding struct {
 type Fact struct {
 	Label, Text string
 	Command     bool
+	// Whole keeps a terminal from shortening a finding's fact or leaving it out. It does not count towards Height.
+	Whole bool
 }
 
 // Repeat returns the fact with the command that shows something again.

@@ -65,7 +65,7 @@ type terminal struct {
 	limits
 	text int // the width of sentences
 	out  []string
-	// requested counts the lines of sections that are shown in full.
+	// requested counts the lines of sections and facts that are shown in full.
 	requested int
 	// apart is true if the next line begins a paragraph, and omitted if --verbose has more to show.
 	apart, omitted bool
@@ -144,6 +144,12 @@ func (t *terminal) finding(i int, f *Finding) {
 	for _, fact := range f.facts() {
 		if fact.Label == affects && !t.Verbose && len(f.Affects) > 0 {
 			fact.Text = t.some(f.Affects, t.text-len(indent+affects+": "))
+		}
+		if fact.Whole {
+			before := len(t.out)
+			t.fact(fact, indent, unlimited)
+			t.requested += len(t.out) - before
+			continue
 		}
 		if !fact.Command {
 			if fact.Label != affects || room == 0 {

@@ -31,7 +31,7 @@ const mostNodes = 30
 
 // nodesNeeded returns how many larger nodes the default cluster needs so that it causes no finding, or 0 if it can stay as it is.
 func nodesNeeded(c *cluster.Cluster, first *reports.Report) (nodes int) {
-	today := len(c.Nodes())
+	today := c.Topology().NodePools[0].Count // Further pools are for certain pods.
 	if first.Held() && isTight(nodesOf(c)) {
 		return today
 	}
@@ -48,7 +48,7 @@ func nodesNeeded(c *cluster.Cluster, first *reports.Report) (nodes int) {
 	return nodes
 }
 
-// enlarge gives the default cluster a number of larger nodes.
+// enlarge gives each pool of the default cluster a number of larger nodes. The Nodes of stubs, which have names, only get larger.
 func enlarge(t *cluster.Topology, nodes int) {
 	t.NodePools = slices.Clone(t.NodePools)
 	for i := range t.NodePools {
@@ -61,6 +61,10 @@ func enlarge(t *cluster.Topology, nodes int) {
 			amount.Mul(factor)
 			capacity[name] = amount
 		}
-		t.NodePools[i].Capacity, t.NodePools[i].Count = capacity, max(t.NodePools[i].Count, nodes)
+		pool := &t.NodePools[i]
+		pool.Capacity = capacity
+		if len(pool.Names) == 0 {
+			pool.Count = max(pool.Count, nodes)
+		}
 	}
 }

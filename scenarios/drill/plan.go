@@ -66,7 +66,7 @@ func (d planner) noteUntried() {
 		}
 		for _, o := range d.first.Store().List(resource, "", nil) {
 			switch _, replicated := api.ReplicasOf(o); {
-			case api.ControllerOf(api.Meta(o)) != nil || inv.find(refs.Of(o)) != nil:
+			case api.ControllerOf(api.Meta(o)) != nil || inv.find(refs.Of(o)) != nil || refs.IsStub(o):
 			case replicated:
 				idle = append(idle, nameOf(refs.Of(o)))
 			default:
@@ -75,7 +75,8 @@ func (d planner) noteUntried() {
 		}
 	}
 	r.leaveOutAll(finite, "", runToCompletion)
-	r.leaveOutAll(append(idle, inv.named(func(w *Workload) bool { return w.isPassive() && !w.finite })...), "", "no pod was ready before the trials")
+	idle = append(idle, inv.named(func(w *Workload) bool { return w.Replicas == 0 && !w.finite && !refs.IsStub(w.object) })...)
+	r.leaveOutAll(idle, "", "no pod was ready before the trials")
 	r.leaveOutAll(inv.named((*Workload).belongsToNodes), "loss and drain of nodes for ", boundToNodes)
 	if !d.isImported() {
 		r.leaveOutAll(inv.named(func(w *Workload) bool { return w.autoscaler != "" }), "load on ", "the trials begin with the replicas that its autoscaler leaves while it is idle")

@@ -112,7 +112,7 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		why = "a controller broke down"
 	case len(found) > 0 && found[0].Source == reports.SourcePromise:
 		why = "a guarantee of the cluster was violated"
-	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective }):
+	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective && f.Missing == nil }):
 		why = "the application became ready, but some of its objects do not work"
 	case r.changed:
 		why = "the change never became ready"

@@ -251,6 +251,9 @@ func poolNodes(p *NodePool, before []plannedNode) []plannedNode {
 			set[key] = value
 		}
 		name := fmt.Sprintf("%s-%d", p.Name, i)
+		if i-first < len(p.Names) {
+			name = p.Names[i-first]
+		}
 		set["kubernetes.io/hostname"] = name
 		nodes = append(nodes, plannedNode{name: name, pool: p.Name, labels: set})
 	}

@@ -239,6 +239,7 @@ type Store struct {
 type NodePool struct {
 	Name     string            `json:"name" jsonschema_description:"The name of the pool. Its nodes are called NAME-0, NAME-1 and so on, and have the label pool=NAME."`
 	Count    int               `json:"count" jsonschema:"minimum=0,maximum=200000" jsonschema_description:"The number of nodes."`
+	Names    []string          `json:"names,omitempty" jsonschema_description:"Other names for the first nodes."`
 	Zones    []string          `json:"zones,omitempty" jsonschema_description:"The zones over which the nodes are spread in turn. Default: a."`
 	Region   string            `json:"region,omitempty" jsonschema_description:"The region of the nodes. Default: region-1."`
 	Capacity map[string]string `json:"capacity,omitempty" jsonschema_description:"The resources of each node, including extended ones. Default: cpu 4, memory 16Gi, pods 110, ephemeral-storage 100Gi."`

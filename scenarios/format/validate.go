@@ -103,6 +103,11 @@ func (d *decoder) validatePool(p *NodePool, n *yaml.Node, field string) {
 	if problems := validation.IsDNS1123Label(p.Name); len(problems) > 0 {
 		d.fail(n, field+".name", "invalid name %q: %s", p.Name, problems[0])
 	}
+	for i, name := range p.Names {
+		if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
+			d.fail(n, fmt.Sprintf("%s.names[%d]", field, i), "%q is not the name of a node: %s", name, problems[0])
+		}
+	}
 	if p.Name == controlPlanePool {
 		d.fail(n, field+".name", "the name %s is reserved for control-plane hosts", p.Name)
 	}

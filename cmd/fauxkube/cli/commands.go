@@ -115,6 +115,7 @@ func jobCommands() []commandRow {
 				{name: "trace", writes: outfile.Result},
 				{name: "openmetrics", writes: outfile.Result},
 				{name: "record", writes: outfile.Recording},
+				stubsFlag,
 			}},
 		{path: "init", build: initCommand, group: groupSuites, inputs: readsManifests, outputs: printsVerdict, simulates: true,
 			writes: []outputFlag{{name: "output", writes: outfile.Empty, stays: true}}},
@@ -125,7 +126,7 @@ func jobCommands() []commandRow {
 
 		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay,
 			outputs: printsResult, defaultSeeds: "1", derivesScenarios: true,
-			writes: []outputFlag{patchFolder}},
+			writes: []outputFlag{patchFolder, stubsFlag}},
 		{path: "hunt", build: (*app).huntCommand, group: groupFaults, inputs: readsAll, seeds: manySeeds, spread: everyWay,
 			outputs: printsResult, defaultSeeds: fmt.Sprintf("1-%d", defaultHuntSeeds), derivesScenarios: true,
 			writes: []outputFlag{huntFolder}},

@@ -68,6 +68,7 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 	c.Flags().BoolVar(&f.strict, "strict", false, "also fail for the outage of a single replica, and for requests that drains and roll-outs lose")
 	c.Flags().BoolVar(&f.noFixes, "no-fixes", false, "try no changes, which saves up to half of the time")
 	c.Flags().StringVar(&f.patches, "patches", "", "write the changes that have helped to `FOLDER`, as a kustomize component")
+	f.addStubs(c.Flags())
 	f.batch.add(c.Flags())
 	return c
 }
@@ -77,6 +78,11 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	if err := f.checkPatches(); err != nil {
 		return err
 	}
+	stubs, err := openStubs(a, &f.runFlags)
+	if err != nil {
+		return err
+	}
+	defer stubs.discard()
 	if a.split.Sharding() {
 		_, _, err := runDrill(ctx, a, f)
 		return err
@@ -103,7 +109,10 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		page, drawErr := found.Page()
 		s, err = cmp.Or(page, s), errors.Join(err, drawErr)
 	}
-	err = errors.Join(err, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}.endedBy(err)))
+	written, unwritten := stubs.write(missingInTally(found.Findings))
+	reports.AddNotes(s, written...)
+	summary.Notes = append(summary.Notes, written...)
+	err = errors.Join(err, unwritten, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}.endedBy(err)))
 	return cmp.Or(f.batch.saved(err), verdictError(summary))
 }
 

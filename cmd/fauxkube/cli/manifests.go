@@ -162,7 +162,7 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 	if f.retry {
 		words = append(words, "--retry")
 	}
-	if cluster == nil {
+	if cluster == nil && (f.nodes > 0 || len(s.Spec.Cluster.NodePools) == 1) { // With --nodes, the cluster would not grow.
 		words = append(words, "--nodes", fmt.Sprint(cmp.Or(f.nodes, defaultNodes)))
 	}
 	loaded := source{s, append(words, f.changes.words()...)}

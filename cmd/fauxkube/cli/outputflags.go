@@ -17,10 +17,11 @@ import (
 
 // outputFlag is a flag that names a file or a folder to write. outfile.Output explains the fields.
 type outputFlag struct {
-	name   string
-	writes outfile.Kind
-	stays  bool
-	owns   func(path string) bool
+	name    string
+	writes  outfile.Kind
+	stays   bool
+	extends bool
+	owns    func(path string) bool
 }
 
 // sharedOutputFlags write the same in every command that has them, as those of resultFormats do.
@@ -67,11 +68,13 @@ func outputFlagsOf(c *cobra.Command) (all []outputFlag) {
 }
 
 func (f outputFlag) at(a *app, path string) outfile.Output {
-	isStream := f.owns == nil && !f.stays && a.isStandardOutput(path)
+	isStream := f.owns == nil && (!f.stays || f.extends) && a.isStandardOutput(path)
 	if f.name == "markdown" && path == os.Getenv(stepSummaryVariable) {
 		f.writes = outfile.KindAt(path) // It has Markdown, whatever that looks like.
 	}
-	return outfile.Output{Flag: "--" + f.name, Path: path, Writes: f.writes, IsStream: isStream, Stays: f.stays, Owns: f.owns}
+	return outfile.Output{
+		Flag: "--" + f.name, Path: path, Writes: f.writes, IsStream: isStream, Stays: f.stays, Extends: f.extends, Owns: f.owns,
+	}
 }
 
 // outputOf describes the value of an output flag of the running command, such as --json.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"slices"
 	"strconv"
 	"time"
 
@@ -40,6 +41,7 @@ type runFlags struct {
 	record  string
 	replay  string
 	vary    []string
+	stubs   string
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -96,6 +98,8 @@ Fauxkube; 130 interrupted.`,
 	c.Flags().StringVar(&f.restore, "restore", "", "start from the snapshot of etcd in `FILE`; see etcd snapshot")
 	c.Flags().StringVar(&f.record, "record", "", "write what real controllers send to `FILE`, for --replay; it can contain Secrets")
 	a.addSecondRuns(c.Flags())
+	f.addStubs(c.Flags())
+	c.MarkFlagsMutuallyExclusive("vary", "stubs")
 	c.MarkFlagsMutuallyExclusive("vary", "record", "replay")
 	c.MarkFlagsMutuallyExclusive("journal", "record", "replay")
 	return c
@@ -175,6 +179,11 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 		return err
 	}
 	defer recordFile.discard()
+	stubs, err := openStubs(a, f)
+	if err != nil {
+		return err
+	}
+	defer stubs.discard()
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
 		runs := nothingRan(append(args, f.inputs()...), err)
@@ -194,12 +203,13 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 		recorder = jobs[0].scrape()
 	}
 	runs, notes, err := a.runEach(ctx, jobs, f)
-	summary := a.summarize(runs, append(a.seedWarning(f.seeds), notes...))
+	written, unwritten := stubs.write(missingInRuns(runs))
+	summary := a.summarize(runs, slices.Concat(a.seedWarning(f.seeds), notes, written))
 	if err == nil {
 		err = printRuns(a, runs, summary.Notes, nil)
 	}
 	saved := f.batch.saved(saveRuns(files, sheetOfRuns(runs, summary.Notes, nil), summary, runs, nil))
-	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), saved); err != nil {
+	if err = errors.Join(err, traceFile.commit(), metricsFile.fill(recorder.Write), saved, unwritten); err != nil {
 		return err
 	}
 	if err = verdictError(summary); err != nil && ctx.Err() != nil {

@@ -3,6 +3,7 @@ package codes
 // This file has the codes of the judges, which report without an expectation that asks for it.
 
 var objects = []Row{
+	{Code: "missing", Kind: Finding, Meaning: "the manifests need objects or nodes from [outside](manifests.md#stubs); it lists them all"},
 	{Code: "not-ready", Kind: Finding, Topic: Unjudged,
 		Meaning: "an object is not in its desired state, its containers or pods keep dying without an injected cause, or a " +
 			"CronJob's Jobs keep failing or being replaced"},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Controllers put these two objects into every namespace. A dump that lacks one does not have all objects of its kind.
@@ -78,18 +79,18 @@ func (b *builder) assumeFor(user api.Object, spec *corev1.PodSpec) {
 			assume(b, &corev1.Secret{ObjectMeta: in(s.Name), Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: []byte("{}")}})
 		}
 	}
-	NeededData(spec, func(r *api.Resource, name string, keys []string) {
+	for _, d := range refs.NeededData(spec) {
 		switch {
-		case r == api.ConfigMaps && name == rootCA:
-			return
-		case !b.lacks(r, user, name):
-		case r == api.Secrets:
-			assume(b, &corev1.Secret{ObjectMeta: in(name)})
+		case d.Resource == api.ConfigMaps && d.Name == rootCA:
+			continue
+		case !b.lacks(d.Resource, user, d.Name):
+		case d.Resource == api.Secrets:
+			assume(b, &corev1.Secret{ObjectMeta: in(d.Name)})
 		default:
-			assume(b, &corev1.ConfigMap{ObjectMeta: in(name)})
+			assume(b, &corev1.ConfigMap{ObjectMeta: in(d.Name)})
 		}
-		b.addKeys(get[api.Object](b, r, user.GetNamespace(), name), keys)
-	})
+		b.addKeys(get[api.Object](b, d.Resource, user.GetNamespace(), d.Name), d.Keys)
+	}
 }
 
 // lacks reports whether an object must be assumed. It notes a user of one that is known not to exist.
@@ -128,51 +129,6 @@ func withEntry(m map[string][]byte, key string, value []byte) map[string][]byte 
 	out := map[string][]byte{key: value}
 	maps.Copy(out, m)
 	return out
-}
-
-// NeededData calls found for each Secret and ConfigMap without which a pod does not start, with the keys that it must have.
-func NeededData(spec *corev1.PodSpec, found func(r *api.Resource, name string, keys []string)) {
-	need := func(r *api.Resource, name string, optional *bool, items ...corev1.KeyToPath) {
-		var keys []string
-		for _, item := range items {
-			keys = append(keys, item.Key)
-		}
-		if name != "" && !api.Deref(optional, false) {
-			found(r, name, keys)
-		}
-	}
-	for i := range spec.Volumes {
-		switch v := &spec.Volumes[i]; {
-		case v.Secret != nil:
-			need(api.Secrets, v.Secret.SecretName, v.Secret.Optional, v.Secret.Items...)
-		case v.ConfigMap != nil:
-			need(api.ConfigMaps, v.ConfigMap.Name, v.ConfigMap.Optional, v.ConfigMap.Items...)
-		case v.Projected != nil:
-			for _, s := range v.Projected.Sources {
-				if s.Secret != nil {
-					need(api.Secrets, s.Secret.Name, s.Secret.Optional, s.Secret.Items...)
-				} else if s.ConfigMap != nil {
-					need(api.ConfigMaps, s.ConfigMap.Name, s.ConfigMap.Optional, s.ConfigMap.Items...)
-				}
-			}
-		}
-	}
-	for _, c := range containersOf(spec) {
-		for _, e := range c.Env {
-			if from := e.ValueFrom; from != nil && from.SecretKeyRef != nil {
-				need(api.Secrets, from.SecretKeyRef.Name, from.SecretKeyRef.Optional, corev1.KeyToPath{Key: from.SecretKeyRef.Key})
-			} else if from != nil && from.ConfigMapKeyRef != nil {
-				need(api.ConfigMaps, from.ConfigMapKeyRef.Name, from.ConfigMapKeyRef.Optional, corev1.KeyToPath{Key: from.ConfigMapKeyRef.Key})
-			}
-		}
-		for _, e := range c.EnvFrom {
-			if e.SecretRef != nil {
-				need(api.Secrets, e.SecretRef.Name, e.SecretRef.Optional)
-			} else if e.ConfigMapRef != nil {
-				need(api.ConfigMaps, e.ConfigMapRef.Name, e.ConfigMapRef.Optional)
-			}
-		}
-	}
 }
 
 // assumeNamespaces adds the namespaces that objects are in, and what controllers put into each.

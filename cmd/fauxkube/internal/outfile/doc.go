@@ -2,7 +2,8 @@
 //
 // A [Set] has all outputs of one command, and all files that it reads. It holds the one rule for outputs: an output is refused if the
 // command reads the file, if another output has the same file, or if the file holds a user's input of a [Kind] that the output does not
-// write. Files are compared by identity, so links and other spellings of a path make no difference.
+// write. Only an output that extends its file may be an input too.
+// Files are compared by identity, so links and other spellings of a path make no difference.
 //
 // An output is claimed as early as possible, opened later, and takes the place of the older file only when it is whole. A file that is
 // read in between is therefore still saved. After an interrupt or a bug, [Set.Expire] removes the older files that are left.

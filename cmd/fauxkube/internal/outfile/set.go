@@ -20,6 +20,8 @@ type Output struct {
 	IsStream bool
 	// Stays is true if an older file is no stale result, and so is kept after an interrupt.
 	Stays bool
+	// Extends is true if the command keeps all that the file has, and checks what that is. The file may then be an input too.
+	Extends bool
 	// Owns is set for a folder. It reports whether a file in it is one that the command writes.
 	Owns func(path string) bool
 }
@@ -43,7 +45,7 @@ func (c *claim) refuse(why string) {
 
 // inspect refuses the output if its place has a user's input.
 func (c *claim) inspect() {
-	if c.IsStream || c.Owns != nil {
+	if c.IsStream || c.Extends || c.Owns != nil {
 		return
 	}
 	c.held = KindAt(c.older.path)
@@ -58,7 +60,7 @@ func (c *claim) owns(path string) bool {
 	case c.Owns != nil:
 		return c.older.contains(path) && c.Owns(path)
 	case path == c.older.path:
-		return c.refusal == nil && c.held != Other
+		return c.refusal == nil && c.held != Other && !c.Extends
 	}
 	process, ok := strings.CutPrefix(path, temporaryPrefix(c.older.path))
 	return ok && strings.Trim(process, "0123456789") == ""
@@ -80,7 +82,7 @@ type input struct {
 // objection says why an output would replace or change the input, or returns "".
 func (in input) objection(c *claim) string {
 	switch {
-	case c.IsStream:
+	case c.IsStream, c.Extends:
 	case in.info != nil && in.info.IsDir() && in.contains(c.older.path):
 		return "is in a folder that is read"
 	case c.Owns == nil && c.older.is(in.place):

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -19,13 +20,16 @@ import (
 const longestDriverName = 63
 
 // AssumeDrivers adds the well-known CSI drivers that the objects need to a cluster, and returns a note for each. An existing cluster
-// gets none: its dump shows what it has.
+// only gets those of stubs: its dump shows what it has.
 func AssumeDrivers(t *cluster.Topology, objects []kubectl.Manifest) (notes []reports.Note) {
 	if t.Existing != nil {
-		return nil
+		objects = slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool {
+			return !references.IsStub(m.Object()) && len(classesOf(m.Object())) == 0
+		})
 	}
 	for _, name := range neededDrivers(objects) {
-		if volume.TraitsOf(name).Known && name != volume.DefaultDriver && len(name) <= longestDriverName && !slices.Contains(t.CSIDrivers, name) {
+		isInstalled := name == volume.DefaultDriver && t.Existing == nil || slices.Contains(t.CSIDrivers, name)
+		if volume.TraitsOf(name).Known && len(name) <= longestDriverName && !isInstalled {
 			t.CSIDrivers = append(slices.Clip(t.CSIDrivers), name)
 			notes = append(notes, reports.Note{
 				Kind: reports.Assumed, Code: "driver-assumed", Subject: name,

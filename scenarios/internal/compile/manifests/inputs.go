@@ -52,6 +52,8 @@ type inputs struct {
 	skipped []skippedObject
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
+	// platform is no part of all.
+	platform platform
 }
 
 type skippedObject struct {
@@ -98,7 +100,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if o.follows() {
 		r.roots = &roots{}
 	}
-	sources := r.readFiles(paths, o)
+	sources := r.takeStubs(r.readFiles(paths, o))
 	for _, folder := range o.Kustomizations {
 		data, err := kustomize.Build(s.Read, folder)
 		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
@@ -141,6 +143,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
 		if len(r.sync.skippedUnits()) > 0 {
 			return nil, r.sync.nothingLeft()
+		}
+		if len(names) == 0 && len(r.platform.objects) > 0 {
+			return nil, &format.Error{File: strings.Join(paths, ", "), What: "there are only stubs: give the manifests too"}
 		}
 		what := "there is no object in it that is served"
 		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {

@@ -131,10 +131,18 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
 		return nil, nil, err
 	}
+	in.sortStubs(s, run.Cluster)
 	chooseCluster(s, in, o, run)
+	in.addPools(s)
+	if err := in.assumeSkipped(s, run.Cluster); err != nil {
+		return nil, nil, err
+	}
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
+	if err := in.addPlatform(s, o, run); err != nil {
+		return nil, nil, err
+	}
 	activateScaledObjects(s, in.all(), run)
 	if err := in.prune(s, o.Prune, run.Cluster); err != nil {
 		return nil, nil, err
@@ -142,7 +150,6 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
-	in.excuseSelectors(s, run.Cluster)
 	s.AddNote(in.idleNotes()...)
 	in.holdBackSamples()
 	if err := in.install(s, o, run); err != nil {
@@ -151,7 +158,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if o.Retry || len(in.programsOf(in.all()...)) > 0 {
 		retryApplying(s, within)
 	}
-	steps, notes := programSecrets(in.all(), in.programs, within, run)
+	steps, notes := programSecrets(in.withPlatform(), in.programs, within, run)
 	if run.namedChart == nil {
 		in.addSecretSteps(s, steps)
 	}
@@ -165,7 +172,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if in.sync != nil {
 		created = workloadsFirst(created)
 	}
-	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready)
+	s.Spec.Expect = readiness(s, created, within, s.Spec.AcceptUnready)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
@@ -191,7 +198,7 @@ func chooseCluster(s *format.Scenario, in *inputs, o Options, run Runner) {
 // addNamespaces adds steps that create the namespaces that no manifest creates, or a note about them.
 func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 	var created, missing []string
-	for _, name := range missingNamespaces(in.all()) {
+	for _, name := range missingNamespaces(in.withPlatform()) {
 		switch {
 		case run.Cluster.object(refs(api.Namespaces, "", name)[0]) != nil:
 		case o.CreateNamespaces:

@@ -24,6 +24,9 @@ const (
 	codeNamesake          reports.Code = "name-in-other-namespace"
 	codeMatched           reports.Code = "objects-matched"
 	codeAdopted           reports.Code = "assumed-last-applied"
+	codeStubs             reports.Code = "stubs"
+	codeNodesAdded        reports.Code = "nodes-added"
+	codeSourceAssumed     reports.Code = "source-assumed"
 	codeCronJobRun        reports.Code = "cronjob-run-once"
 )
 

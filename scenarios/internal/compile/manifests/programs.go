@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -130,41 +131,9 @@ func missingSecrets(objects []kubectl.Manifest, named []NamedSecret) map[string]
 
 // neededSecrets calls found for each reference to a Secret that is not optional.
 func neededSecrets(pod *corev1.PodSpec, found func(name string, keys ...string)) {
-	report := func(name string, optional *bool, items []corev1.KeyToPath) {
-		if api.Deref(optional, false) || name == "" {
-			return
-		}
-		var keys []string
-		for _, item := range items {
-			keys = append(keys, item.Key)
-		}
-		found(name, keys...)
-	}
-	for i := range pod.Volumes {
-		v := &pod.Volumes[i]
-		if v.Secret != nil {
-			report(v.Secret.SecretName, v.Secret.Optional, v.Secret.Items)
-		}
-		if v.Projected == nil {
-			continue
-		}
-		for _, s := range v.Projected.Sources {
-			if s.Secret != nil {
-				report(s.Secret.Name, s.Secret.Optional, s.Secret.Items)
-			}
-		}
-	}
-	for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
-		for _, e := range c.Env {
-			if e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil {
-				ref := e.ValueFrom.SecretKeyRef
-				report(ref.Name, ref.Optional, []corev1.KeyToPath{{Key: ref.Key}})
-			}
-		}
-		for _, e := range c.EnvFrom {
-			if e.SecretRef != nil {
-				report(e.SecretRef.Name, e.SecretRef.Optional, nil)
-			}
+	for _, d := range references.NeededData(pod) {
+		if d.Resource == api.Secrets {
+			found(d.Name, d.Keys...)
 		}
 	}
 }

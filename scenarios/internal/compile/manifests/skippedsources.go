@@ -2,7 +2,6 @@ package manifests
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -13,8 +12,13 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
+
+// builtInNamespaces exist in every cluster.
+var builtInNamespaces = []string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic, corev1.NamespaceNodeLease}
 
 // skippedUnits returns the units whose objects are unknown. The plan may be nil.
 func (p *syncPlan) skippedUnits() []*gitops.Unit {
@@ -29,36 +33,95 @@ func (p *syncPlan) nothingLeft() error {
 	return p.skippedUnits()[0].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
 }
 
-// excuseSelectors accepts, with a warning, the new Services and budgets that select no known pods where a skipped source may have some.
-func (in *inputs) excuseSelectors(s *format.Scenario, c *Cluster) {
+// assumeSkipped keeps the run from judging what skipped sources would create, and says so in one note.
+func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster) error {
 	skipped := in.sync.skippedUnits()
 	if len(skipped) == 0 {
-		return
+		return nil
 	}
-	known := c.roots()
-	for _, m := range in.all() {
-		known = append(known, m.Object())
-	}
-	note := reports.Note{Kind: reports.Assumed, Code: gitops.CodeSkipped}
+	objects := in.needs(s)
+	lacking := in.lackedFrom(skipped, objects, c)
+	assumed, err := manifestsOf(s, lacking)
+	in.platform.objects = append(in.platform.objects, assumed...)
+	note := reports.Note{Kind: reports.Assumed, Code: codeSourceAssumed}
 	var names []string
+	for _, n := range lacking {
+		note.Objects, names = append(note.Objects, refOf(n.Object)), append(names, references.Title(refOf(n.Object)))
+	}
 	for _, m := range in.lasting() {
 		o := m.Object()
-		selector, namespace := podsSelectedBy(o), o.GetNamespace()
-		selects := func(w api.Object) bool {
-			return w.GetNamespace() == namespace && convergence.SelectsPodsOf(selector, w)
-		}
-		if selector == nil || c.object(refOf(o)) != nil || slices.ContainsFunc(known, selects) ||
-			!slices.ContainsFunc(skipped, func(u *gitops.Unit) bool { return u.MayDeployTo(namespace) }) {
+		if c.object(refOf(o)) != nil || !mayDeployTo(skipped, o.GetNamespace()) {
 			continue
 		}
-		s.Spec.AcceptUnready = append(slices.Clip(s.Spec.AcceptUnready), strings.ToLower(m.Resource().Kind)+"/"+api.KeyOf(o))
-		note.Objects, names = append(note.Objects, refOf(o)), append(names, identity(m))
+		if what := unknownTarget(o, objects, c); what != "" {
+			s.Spec.AcceptUnready = append(slices.Clip(s.Spec.AcceptUnready), refOf(o).String())
+			note.Objects, names = append(note.Objects, refOf(o)), append(names, what+" of "+identity(m))
+		}
 	}
 	if len(names) > 0 {
 		note.Subject = format.Abridge(names)
-		note.Message = "not checked, because they are assumed to select the pods of a skipped source: " + note.Subject
+		note.Message = "not checked, because they are assumed to come from a skipped source: " + note.Subject
 		s.AddNote(note)
 	}
+	return err
+}
+
+// IsAboutSkipped reports whether an entry of spec.acceptUnready is for an object that refers to one of a skipped source.
+func IsAboutSkipped(s *format.Scenario, pattern string) bool {
+	return slices.ContainsFunc(s.AllNotes(), func(n reports.Note) bool {
+		return n.Code == codeSourceAssumed && slices.ContainsFunc(n.Objects, func(ref reports.Ref) bool { return ref.String() == pattern })
+	})
+}
+
+func mayDeployTo(units []*gitops.Unit, namespace string) bool {
+	return slices.ContainsFunc(units, func(u *gitops.Unit) bool { return u.MayDeployTo(namespace) })
+}
+
+// lackedFrom returns stubs for what the objects need of skipped units. What pods need must be in a namespace that a unit names.
+func (in *inputs) lackedFrom(skipped []*gitops.Unit, objects *needs.Objects, c *Cluster) []*needs.Need {
+	given, used := in.provided(), map[string]bool{}
+	for _, m := range in.all() {
+		used[m.Object().GetNamespace()] = true
+	}
+	isAssumed := func(ref reports.Ref) bool {
+		switch ref.Kind {
+		case api.Namespaces.Kind: // It is only needed for a backend.
+			return !used[ref.Name] && !slices.Contains(builtInNamespaces, ref.Name) && mayDeployTo(skipped, ref.Name)
+		case api.Services.Kind:
+			return mayDeployTo(skipped, ref.Namespace) && api.Key(ref.Namespace, ref.Name) != "default/kubernetes"
+		}
+		return ref.Namespace != "" && slices.ContainsFunc(skipped, func(u *gitops.Unit) bool { return u.NamedNamespace() == ref.Namespace })
+	}
+	list := objects.Needs(func(ref reports.Ref) bool {
+		return !isAssumed(ref) || given[ref] || c.object(ref) != nil || objects.Provides(ref)
+	})
+	for _, n := range list.All {
+		for _, o := range n.Objects() {
+			o.SetAnnotations(map[string]string{references.StubAnnotation: "true"})
+		}
+	}
+	return list.All
+}
+
+// unknownTarget names what an object scales or selects, if no known object is that. Otherwise it returns "".
+func unknownTarget(o api.Object, objects *needs.Objects, c *Cluster) string {
+	if target, least := needs.ScaleTarget(o); least > 0 && !api.IsRollout(api.ResourceOf(o)) {
+		if objects.Get(target) != nil || c.object(target) != nil {
+			return ""
+		}
+		return "the target"
+	}
+	selector := podsSelectedBy(o)
+	if selector == nil {
+		return ""
+	}
+	selects := func(w api.Object) bool {
+		return w.GetNamespace() == o.GetNamespace() && convergence.SelectsPodsOf(selector, w)
+	}
+	if slices.ContainsFunc(c.roots(), selects) || slices.ContainsFunc(objects.All(), selects) {
+		return ""
+	}
+	return "the pods"
 }
 
 // podsSelectedBy returns the selector of a Service or budget, or nil.

@@ -43,7 +43,7 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 		return nil, err
 	}
 	samples := o
-	files, sampleFiles := in.splitSamplePaths(files)
+	files, sampleFiles := in.splitSamplePaths(in.paths)
 	o.Kustomizations, samples.Kustomizations = in.splitSamplePaths(o.Kustomizations)
 	sampleLines, err := applyLines(sampleFiles, samples, folder)
 	if err != nil {

@@ -9,13 +9,12 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -101,18 +100,17 @@ func (y *syncer) resolve(objects []kubectl.Manifest) (all []kubectl.Manifest) {
 
 // needs returns the objects without which the task cannot succeed.
 func (t *task) needs() (all []reports.Ref) {
-	a := &assumer{given: map[reports.Ref]bool{}, assumed: map[reports.Ref]api.Object{}, before: map[int][]api.Object{}}
-	for _, m := range slices.Concat(t.objects, t.hooks) {
-		a.given[refOf(m.Object())] = true
-	}
-	for _, m := range slices.Concat(t.objects, t.hooks) {
-		need(a, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.Object().GetNamespace()}})
+	objects := slices.Concat(t.objects, t.hooks)
+	given := refSet(objects)
+	list := needs.List{Has: func(ref reports.Ref) bool { return given[ref] }}
+	for _, m := range objects {
+		list.AddNamespace(m.Object(), m.Object().GetNamespace())
 		if t.verb == awaitHealth || m.Resource() == api.Pods {
-			a.assumeFor(m.Object())
+			list.Add(m.Object())
 		}
 	}
-	for _, o := range a.before[0] {
-		all = append(all, refOf(o))
+	for _, n := range list.All {
+		all = append(all, refOf(n.Object))
 	}
 	return all
 }

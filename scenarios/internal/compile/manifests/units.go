@@ -50,6 +50,9 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		return nil
 	}
 	r.rewritten = true
+	for _, file := range r.platform.values {
+		t.take(file, false, nil)
+	}
 	var given []gitops.Object
 	for i, file := range t.files {
 		objects, err := gitops.Parse(file, t.generated[i])

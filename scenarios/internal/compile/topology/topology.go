@@ -276,6 +276,12 @@ func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 	for name, text := range n.Capacity { //sim:unordered builds another map
 		pool.Capacity[corev1.ResourceName(name)] = resource.MustParse(text) // Checked when it was decoded.
 	}
+	if len(n.Names) > 0 {
+		pool.Names = slices.Clone(n.Names[:min(len(n.Names), n.Count)])
+		for i := len(pool.Names); i < n.Count; i++ {
+			pool.Names = append(pool.Names, fmt.Sprint(n.Name, "-", i))
+		}
+	}
 	for _, taint := range n.Taints {
 		pool.Taints = append(pool.Taints, corev1.Taint{Key: taint.Key, Value: taint.Value, Effect: corev1.TaintEffect(taint.Effect)})
 	}

@@ -100,9 +100,9 @@ type Unit struct {
 // MayDeployTo reports whether a unit whose source was not read is assumed to have objects in a namespace. An Application for its own
 // namespace usually applies other Applications.
 func (u *Unit) MayDeployTo(namespace string) bool {
-	target := cmp.Or(u.text("spec", "destination", "namespace"), u.text("spec", "targetNamespace"))
+	target := u.NamedNamespace()
 	if u.GetKind() == HelmRelease {
-		return namespace == cmp.Or(target, u.GetNamespace())
+		return namespace == target
 	}
 	return target == "" || target == namespace || u.GetKind() == Application && target == u.GetNamespace()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -24,6 +25,8 @@ type KEDA struct {
 	Resource *api.Resource
 	// Accepted are the kinds in acceptInactive.
 	Accepted []*api.Resource
+	// Tolerated are the patterns of acceptUnready. Only the silent ones, which are for skipped sources, excuse a ScaledObject.
+	Tolerated []tolerance.Pattern
 }
 
 // Report implements judges.Reporter.
@@ -51,7 +54,7 @@ func (j *KEDA) findScaledObjects(found *judges.Found) {
 		isOwn := func(v *load.Value) bool {
 			return v.Namespace == o.GetNamespace() && v.Labels[keda.NameLabel] == o.GetName()
 		}
-		if keda.Unsupported(o) != nil { // It is reported as inactive.
+		if keda.Unsupported(o) != nil || tolerance.IsSilenced(j.Tolerated, o) { // The former is reported as inactive.
 			unread = slices.DeleteFunc(unread, isOwn)
 			continue
 		}

@@ -131,6 +131,9 @@ func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excuse
 		idle[n].Objects = slices.Clone(idle[n].Objects)
 	}
 	for _, o := range i.store.List(r, "", nil) {
+		if refs.IsStub(o) {
+			continue
+		}
 		if i.isUntouched(o) {
 			if c := i.lostEffect(r, o, inspector, tolerated); c.Found() && !tolerated.Excuses(o) {
 				wrong.add(reasons.Finding(reports.CodeIneffective, o, c))

@@ -101,6 +101,7 @@ func (t *trace) withoutEndpoints(p *ingress.Path) cause {
 		selected = t.selected(p.Service.Namespace, labels.SelectorFromSet(p.Service.Spec.Selector))
 	}
 	switch {
+	case refs.IsStub(p.Service):
 	case p.Standby:
 		t.note(reports.Skipped, "its backend Service %s has no ready endpoint, and gets no requests", key)
 	case why != "" && t.tolerated.Excuses(p.Service), slices.ContainsFunc(selected, func(c candidate) bool { return isUnready(c.object) }):

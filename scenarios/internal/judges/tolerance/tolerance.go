@@ -21,6 +21,19 @@ type Pattern struct {
 	text     string
 	resource *api.Resource
 	key      string
+	// silent keeps it out of the notes.
+	silent bool
+}
+
+// Silent returns a pattern that the user has not written, and about which another note says enough.
+func Silent(p Pattern) Pattern {
+	p.silent = true
+	return p
+}
+
+// IsSilenced reports whether a result of Silent among the patterns names an object.
+func IsSilenced(patterns []Pattern, o api.Object) bool {
+	return slices.ContainsFunc(patterns, func(p Pattern) bool { return p.silent && p.Matches(o) })
 }
 
 // ParsePattern parses KIND/NAMESPACE/NAME, or KIND/NAME for cluster-scoped kinds. The namespace and the name may contain
@@ -34,7 +47,7 @@ func ParsePatternWithKinds(text string, kinds *api.Table) (Pattern, error) {
 
 func parsePattern(text string, forName func(string) *api.Resource) (Pattern, error) {
 	kind, key, _ := strings.Cut(text, "/")
-	p := Pattern{text, forName(kind), key}
+	p := Pattern{text: text, resource: forName(kind), key: key}
 	_, err := path.Match(key, "")
 	switch {
 	case p.resource == nil:
@@ -73,9 +86,12 @@ func NewTolerated(store *cluster.Store, patterns []Pattern) *Tolerated {
 // deepestOwner ends the search where owners form a cycle.
 const deepestOwner = 100
 
-// Excuses reports whether an object, or one that controls it, is tolerated, and remembers it for Notes.
+// Excuses reports whether an object, or one that controls it, is tolerated, and remembers it for Notes. Stubs always are.
 func (t *Tolerated) Excuses(o api.Object) bool {
 	for depth := 0; o != nil && depth < deepestOwner; o, depth = t.owner(o), depth+1 {
+		if refs.IsStub(o) || IsSilenced(t.patterns, o) {
+			return true
+		}
 		for i := range t.patterns {
 			if !t.patterns[i].Matches(o) {
 				continue
@@ -121,7 +137,7 @@ func (t *Tolerated) Notes() []string { return reasons.Messages(t.Report()) }
 func (t *Tolerated) Report() (notes []reports.Note) {
 	var names, unused []string
 	for i := range t.patterns {
-		if len(t.found[i]) == 0 {
+		if len(t.found[i]) == 0 && !t.patterns[i].silent {
 			unused = append(unused, t.patterns[i].text)
 		}
 	}

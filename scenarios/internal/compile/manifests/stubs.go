@@ -1,0 +1,200 @@
+package manifests
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// platform is what exists before the manifests are applied: the user's stubs, and what skipped sources are assumed to create.
+type platform struct {
+	// objects do not include the Nodes.
+	objects []kubectl.Manifest
+	nodes   []*corev1.Node
+	// values are the documents from which Flux may take variables and values.
+	values []folders.File
+}
+
+// takeStubs moves the stubs from the files to the platform. It leaves out the files that have nothing else.
+func (r *reader) takeStubs(files []folders.File) (rest []folders.File) {
+	var stubs []folders.File
+	for _, file := range files {
+		own, others := splitStubs(file)
+		if stubs = append(stubs, own...); len(own) == 0 || len(stream.Split(others.Data)) > 0 {
+			rest = append(rest, others)
+		}
+	}
+	if len(stubs) == 0 {
+		return files
+	}
+	r.rewritten, r.files = true, nil
+	for _, file := range rest {
+		r.files = append(r.files, file.Path)
+	}
+	r.paths = slices.DeleteFunc(r.paths, func(path string) bool {
+		return !slices.ContainsFunc(r.files, func(file string) bool { return isBelow(file, path) })
+	})
+	r.decodeStubs(stubs)
+	return rest
+}
+
+// splitStubs returns a file for each stub, and the file without them. All documents keep their line numbers.
+func splitStubs(file folders.File) (stubs []folders.File, others folders.File) {
+	text := format.Text(file.Data)
+	if !bytes.Contains(text, []byte(references.StubAnnotation)) {
+		return nil, file
+	}
+	lines, newline := bytes.SplitAfter(text, []byte("\n")), []byte("\n")
+	for _, d := range stream.Split(text) {
+		var head metav1.PartialObjectMetadata
+		if yaml.Unmarshal(d.Text, &head) != nil || head.Annotations[references.StubAnnotation] != "true" || d.Rejected != "" {
+			continue // Decoding the file reports what is wrong.
+		}
+		stubs = append(stubs, folders.File{Path: file.Path, Data: append(bytes.Repeat(newline, d.Line-1), d.Text...)})
+		for i := range bytes.Count(bytes.TrimSuffix(d.Text, newline), newline) + 1 {
+			lines[min(d.Line-1+i, len(lines)-1)] = newline
+		}
+	}
+	if len(stubs) == 0 {
+		return nil, file
+	}
+	return stubs, folders.File{Path: file.Path, Data: bytes.Join(lines, nil)}
+}
+
+// decodeStubs decodes files with one stub each. They may be in any namespace, whatever -n says.
+func (r *reader) decodeStubs(files []folders.File) {
+	defer func(t *roots) { r.roots = t }(r.roots)
+	r.roots = nil
+	for _, file := range files {
+		kubectl.ExpectDefinitions(file.Data, r.resources)
+		r.scenario.Source = append(r.scenario.Source, bytes.TrimSpace(file.Data)...)
+	}
+	p := &r.platform
+	for _, file := range files {
+		for _, m := range r.decode(file, false, false) {
+			p.objects = slices.DeleteFunc(p.objects, func(earlier kubectl.Manifest) bool { return identity(earlier) == identity(m) })
+			p.objects = append(p.objects, m)
+			if hasValues(m.Object()) {
+				p.values = append(p.values, file)
+			}
+		}
+	}
+}
+
+// hasValues reports whether an object is a ConfigMap, or a Secret that the user has filled in. Another Secret counts as unknown.
+func hasValues(o api.Object) bool {
+	s, isSecret := o.(*corev1.Secret)
+	if !isSecret {
+		return api.ResourceOf(o) == api.ConfigMaps
+	}
+	return slices.ContainsFunc(api.SortedKeys(s.Data), func(key string) bool { return len(s.Data[key]) > 0 }) ||
+		slices.ContainsFunc(api.SortedKeys(s.StringData), func(key string) bool { return s.StringData[key] != "" })
+}
+
+// sortStubs drops the stubs of objects that the manifests or the cluster have, and sets the Nodes apart.
+func (in *inputs) sortStubs(s *format.Scenario, c *Cluster) {
+	p, given := &in.platform, refSet(in.all())
+	var kept []kubectl.Manifest
+	var used, unused []string
+	for _, m := range p.objects {
+		if ref := refOf(m.Object()); given[ref] || c.object(ref) != nil {
+			unused = append(unused, identity(m))
+			continue
+		}
+		used = append(used, identity(m))
+		if n, isNode := m.Object().(*corev1.Node); isNode {
+			p.nodes = append(p.nodes, n)
+		} else {
+			kept = append(kept, m)
+		}
+	}
+	p.objects = kept
+	note := func(text string, names []string) {
+		if len(names) > 0 {
+			s.AddNote(reports.Note{Kind: reports.Assumed, Code: codeStubs, Subject: text, Message: text + ": " + format.Abridge(names)})
+		}
+	}
+	note("stubs that exist first, and are not judged", used)
+	note("stubs that are left out, because the manifests or the cluster have the object", unused)
+}
+
+func refSet(objects []kubectl.Manifest) map[reports.Ref]bool {
+	all := map[reports.Ref]bool{}
+	for _, m := range objects {
+		all[refOf(m.Object())] = true
+	}
+	return all
+}
+
+// withPlatform returns all objects after those of the platform. Namespaces that the platform needs come first, also those of the manifests.
+func (in *inputs) withPlatform() []kubectl.Manifest {
+	return slices.Concat(in.platformNamespaces(), in.platform.objects, in.all())
+}
+
+// platformNamespaces returns the namespaces that are stubs, and those of the manifests that have stubs in them.
+func (in *inputs) platformNamespaces() (all []kubectl.Manifest) {
+	wanted := map[string]bool{}
+	for _, m := range in.platform.objects {
+		wanted[m.Object().GetNamespace()] = true
+		if m.Resource() == api.Namespaces {
+			wanted[m.Object().GetName()] = true
+		}
+	}
+	for _, m := range slices.Concat(in.platform.objects, in.all()) {
+		if name := m.Object().GetName(); m.Resource() == api.Namespaces && wanted[name] {
+			all, wanted[name] = append(all, m), false
+		}
+	}
+	return all
+}
+
+// addPlatform adds the steps that create the platform. The namespaces that addNamespaces creates must exist.
+func (in *inputs) addPlatform(s *format.Scenario, o Options, run Runner) error {
+	i := &installer{scenario: s, run: run, created: map[string]bool{}}
+	var namespaces, placed, homeless []kubectl.Manifest
+	var names []string
+	for _, m := range in.platformNamespaces() {
+		if run.Cluster.object(refOf(m.Object())) == nil {
+			namespaces, names = append(namespaces, m), append(names, m.Object().GetName())
+		}
+	}
+	if i.add("namespaces of stubs", namespaces, "apply -f -"); len(names) > 0 {
+		s.Spec.Steps = append(s.Spec.Steps, format.Step{
+			Name: "accounts of stubs", Do: run.Wait(accounts(names)), Within: format.Duration(time.Minute),
+		})
+	}
+	definitions, objects := splitDefinitions(inKindOrder(in.platform.objects))
+	i.add("definitions of stubs", definitions, applyForced, "wait --for=condition=Established crd --all --timeout=60s")
+	missing := in.lackingNamespaces(o, run.Cluster)
+	for _, m := range objects {
+		if slices.Contains(missing, m.Object().GetNamespace()) {
+			homeless = append(homeless, m)
+		} else if m.Resource() != api.Namespaces {
+			placed = append(placed, m)
+		}
+	}
+	i.add("stubs", placed, "apply -f -")
+	if i.add("stubs without a namespace", homeless, "apply -f -"); len(homeless) > 0 {
+		s.Spec.Steps[len(s.Spec.Steps)-1].MayFail = true // The run fails when it comes to their users, if they have any.
+	}
+	return i.err
+}
+
+// lackingNamespaces returns the namespaces that objects are in, and that nothing creates before them.
+func (in *inputs) lackingNamespaces(o Options, c *Cluster) []string {
+	return slices.DeleteFunc(missingNamespaces(in.withPlatform()), func(name string) bool {
+		return o.CreateNamespaces || slices.Contains(in.namespaces, name) || c.object(refs(api.Namespaces, "", name)[0]) != nil
+	})
+}
