@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
@@ -85,7 +86,7 @@ func (r *reader) assumeReferences(ran map[reports.Ref]bool, cluster *Cluster) er
 
 // manifestsOf returns the objects that meet needs.
 func manifestsOf(s *format.Scenario, all []*needs.Need) (objects []kubectl.Manifest, _ error) {
-	files := kubectl.Files{Minor: int(versions.Parse(s.Spec.Kubernetes))}
+	var documents [][]byte
 	for _, n := range all {
 		for _, o := range n.Objects() {
 			o.GetObjectKind().SetGroupVersionKind(api.ResourceOf(o).GroupVersionKind())
@@ -93,12 +94,19 @@ func manifestsOf(s *format.Scenario, all []*needs.Need) (objects []kubectl.Manif
 			if err != nil {
 				return nil, err
 			}
-			parsed, err := kubectl.ParseManifests("assumed objects", text, metav1.NamespaceDefault, false, files)
-			if err != nil {
-				return nil, err
-			}
-			objects = append(objects, parsed...)
+			documents = append(documents, text)
 		}
+		if grant := n.Grant(); grant != "" {
+			documents = append(documents, []byte(grant))
+		}
+	}
+	files := kubectl.Files{Minor: int(versions.Parse(s.Spec.Kubernetes)), Assumed: func(*addons.Kind) {}} // The run installs definitions.
+	for _, text := range documents {
+		parsed, err := kubectl.ParseManifests("assumed objects", text, metav1.NamespaceDefault, false, files)
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, parsed...)
 	}
 	return objects, nil
 }

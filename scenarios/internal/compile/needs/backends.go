@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // addBackends adds the Services to which an Ingress or a route sends requests.
@@ -97,3 +98,32 @@ func (l *List) addPort(user api.Object, namespace, name string, port corev1.Serv
 		spec.Ports = append(spec.Ports, port)
 	}
 }
+
+// Grant returns the stub of a ReferenceGrant that lets the routes of other namespaces use a Service, as YAML.
+// It is empty if there are none.
+func (n *Need) Grant() string {
+	var from []string
+	for _, user := range n.Users {
+		entry := fmt.Sprintf("  - {group: %s, kind: %s, namespace: %q}\n", user.Group, user.Kind, user.Namespace)
+		if api.ResourceOf(n.Object) == api.Services && user.Namespace != n.Object.GetNamespace() && !slices.Contains(from, entry) {
+			from = append(from, entry)
+		}
+	}
+	if len(from) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(grantText, refs.StubAnnotation, n.Object.GetName(), n.Object.GetNamespace(), strings.Join(from, ""))
+}
+
+const grantText = `apiVersion: gateway.networking.k8s.io/v1beta1
+kind: ReferenceGrant
+metadata:
+  annotations:
+    %s: "true"
+  name: stub-%s
+  namespace: %q
+spec:
+  from:
+%s  to:
+  - {group: "", kind: Service, name: %[2]q}
+`

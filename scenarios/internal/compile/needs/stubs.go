@@ -42,20 +42,34 @@ func Users(users []reports.Ref) string {
 	return strings.Join(names, ", ")
 }
 
-// Stubs returns objects as YAML documents, each with the annotation of a stub and a comment that names its users.
-func Stubs(objects []api.Object, users []reports.Ref) string {
+// Stubs returns YAML documents that meet the need, each with the annotation of a stub and a comment that names its users.
+func (n *Need) Stubs() string {
+	text := stubsOf(n.Objects(), n.Users)
+	if grant := n.Grant(); grant != "" {
+		text += "---\n" + commentOn(n.Users) + grant
+	}
+	return text
+}
+
+// Stubs is like that of Need.
+func (n *Nodes) Stubs() string { return stubsOf(n.Objects(), n.Users) }
+
+func stubsOf(objects []api.Object, users []reports.Ref) string {
 	var documents []string
 	for _, o := range objects {
 		o = o.DeepCopyObject().(api.Object)
 		o.SetAnnotations(map[string]string{refs.StubAnnotation: "true"})
-		comment := "# Needed by " + layout.OneLine(Users(users)) + ".\n"
-		documents = append(documents, comment+Encode(o))
+		documents = append(documents, commentOn(users)+encode(o))
 	}
 	return strings.Join(documents, "---\n")
 }
 
-// Encode returns an object of a need as YAML, without its empty fields.
-func Encode(o api.Object) string {
+func commentOn(users []reports.Ref) string {
+	return "# Needed by " + layout.OneLine(Users(users)) + ".\n"
+}
+
+// encode returns an object as YAML, without an empty spec or status.
+func encode(o api.Object) string {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 	if err != nil {
 		panic(fmt.Sprintf("needs: %s cannot be converted: %v", refs.Of(o), err))

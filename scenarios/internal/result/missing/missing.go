@@ -61,7 +61,7 @@ func Find(run Run) *List {
 	}
 	for _, n := range run.Objects.Nodes(api.Items[*corev1.Node](run.Store.List(api.Nodes, "", nil))) {
 		if !run.MayLaunch(n) {
-			l.add(n.String(), n.Objects(), nil, n.Users)
+			l.add(n.String(), reports.Missing{Object: refs.Of(n.Objects()[0]), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
 		}
 	}
 	return l
@@ -85,15 +85,14 @@ func (l *List) addObject(n *needs.Need) {
 			return
 		}
 	}
-	l.add(n.String(), n.Objects(), n.Keys(), n.Users)
+	l.add(n.String(), reports.Missing{Object: refs.Of(n.Object), Keys: n.Keys(), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
 }
 
-func (l *List) add(name string, objects []api.Object, keys []string, users []reports.Ref) {
-	ref, stubs := refs.Of(objects[0]), reports.Stubs(needs.Stubs(objects, users))
-	l.things = append(l.things, reports.Missing{Object: ref, Keys: keys, NeededBy: users, Stubs: stubs})
+func (l *List) add(name string, m reports.Missing) {
+	l.things = append(l.things, m)
 	l.names = append(l.names, name)
-	for _, user := range users {
-		l.lacks[user] = append(l.lacks[user], ref.Kind)
+	for _, user := range m.NeededBy {
+		l.lacks[user] = append(l.lacks[user], m.Object.Kind)
 	}
 }
 

@@ -50,6 +50,12 @@ func ingress(backend string) string {
 		"spec: {defaultBackend: {service: {name: "+backend+", port: {name: http}}}}")
 }
 
+// routeTo returns a route to a Service in another namespace.
+func routeTo(namespace string) string {
+	return object("gateway.networking.k8s.io/v1", "HTTPRoute", "name: login",
+		"spec: {parentRefs: [{name: public}], rules: [{backendRefs: [{name: sso, namespace: "+namespace+", port: 80}]}]}")
+}
+
 // run runs manifests, after a file of stubs if there are any.
 func run(t *testing.T, app, stubs string, o options) *reports.Report {
 	t.Helper()
@@ -120,6 +126,7 @@ var needy = []struct{ app, want string }{
 			"accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}],", "", ""),
 		want: "storageclass fast, for statefulset default/class",
 	},
+	{app: routeTo("kube-system"), want: "service kube-system/sso, for httproute default/login"},
 	{app: ingress("portal"), want: "service default/portal, for ingress default/in"},
 	{
 		app:  workload("Deployment", "label", "replicas: 4,", "nodeSelector: {disk: ssd}, "+apart, ""),
@@ -250,6 +257,8 @@ func TestWhatASkippedSourceWouldCreate(t *testing.T) {
 	app := object("source.toolkit.fluxcd.io/v1", "HelmRepository", "name: charts", "spec: {url: 'https://charts.example.com'}") +
 		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: forge",
 			"spec: {chart: {spec: {chart: forge, sourceRef: {kind: HelmRepository, name: charts}}}}") +
+		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: sso",
+			"spec: {targetNamespace: auth, chart: {spec: {chart: sso, sourceRef: {kind: HelmRepository, name: charts}}}}") + routeTo("auth") +
 		deployment("web", "serviceAccountName: forge, "+mounts("forge"), reads("forge", "token")) + ingress("forge") +
 		object("v1", "Service", "name: metrics", "spec: {selector: {app: forge}, ports: [{port: 80}]}") +
 		object("autoscaling/v2", "HorizontalPodAutoscaler", "name: forge",
