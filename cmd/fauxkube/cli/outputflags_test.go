@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/stubs"
 	"github.com/fauxkube/fauxkube/scenarios/fit"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 	"github.com/fauxkube/fauxkube/scenarios/tune"
@@ -118,7 +119,7 @@ func TestOnlyJSONReplacesAReport(t *testing.T) {
 func TestFirstLinesHaveMarks(t *testing.T) {
 	for line, want := range map[string]outfile.Kind{
 		calibrate.FirstLine: outfile.CostTable, tune.FirstLine: outfile.Tuned,
-		fit.ClusterHeading: outfile.Nodes, hunt.FoundBy: outfile.Found,
+		fit.ClusterHeading: outfile.Nodes, hunt.FoundBy: outfile.Found, stubs.Header: outfile.Stubs,
 	} {
 		if got := outfile.KindOf("file", []byte(line)); got != want {
 			t.Errorf("%q is taken for %s, want %s", line, got, want)
@@ -140,7 +141,7 @@ func TestNoOlderOutputOutlastsAnInterrupt(t *testing.T) {
 		putText(t, path, older)
 		a := silentApp(t)
 		err := a.endOutputs(a.claimOutputs(root, words), errInterrupted, true)
-		mayStay := f.name == "journal" || f.name == "kubeconfig" || words[0] == "init" && f.name == "output"
+		mayStay := f.name == "journal" || f.name == "kubeconfig" || f.name == "stubs" || words[0] == "init" && f.name == "output"
 		if stays := textAt(path) == older; stays != mayStay || status(err) != statusInterrupted {
 			t.Errorf("%v: %v, and the older file stays: %v", words, err, stays)
 		}

@@ -19,7 +19,7 @@ import (
 
 const codeStubsWritten reports.Code = "stubs-written"
 
-var stubsFlag = outputFlag{name: "stubs", writes: outfile.Manifest, stays: true, extends: true}
+var stubsFlag = outputFlag{name: "stubs", writes: outfile.Stubs, stays: true, extends: true}
 
 func (f *runFlags) addStubs(flags *pflag.FlagSet) {
 	flags.StringVar(&f.stubs, "stubs", "", "add stubs for what the manifests need from outside to `FILE`, to be reviewed and given to -f")

@@ -29,7 +29,8 @@ func flagPurposes() []flagPurpose {
 		{"Server", "port speed webhook-host serve:kubeconfig clock:kubeconfig"},
 		{"What to show", `all all-namespaces bodies component controller-output explain field-selector from ignore-not-found label-columns no-headers
 			object order selector show-events show-labels show-managed-fields sort-by stories to view why`},
-		{"Output", "format jobs-csv openmetrics out output patches perfetto report-dir scenario trace " + strings.Join(resultFlagNames(), " ")},
+		{"Output", "format jobs-csv openmetrics out output patches perfetto report-dir scenario stubs trace " +
+			strings.Join(resultFlagNames(), " ")},
 		{"Long runs and shards", "fail-fast fresh jobs journal part shard timeout"},
 		{"Shards on a real cluster", strings.Join(kubeFlagNames, " ")},
 		{otherPurpose, "help version"},

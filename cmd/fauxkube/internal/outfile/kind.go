@@ -37,6 +37,7 @@ const (
 	Exported         Kind = "the scenario of a session"
 	Found            Kind = "a scenario that a hunt has found"
 	Patch            Kind = "a patch of a drill"
+	Stubs            Kind = "stubs"
 	CostTable        Kind = "a cost table"
 	Nodes            Kind = "the nodes that fit has found"
 	Tuned            Kind = "the configuration that tune has found"
@@ -206,6 +207,7 @@ var marks = sync.OnceValue(func() []mark {
 		begins(Exported, `# Exported from a recorded session\.`),
 		begins(Found, `# Found by fauxkube hunt: `),
 		begins(Patch, `# Written by fauxkube drill;`),
+		begins(Stubs, `# Stubs for what the manifests need from outside\.`),
 		begins(CostTable, `# Written by fauxkube calibrate\.`),
 		begins(Nodes, `# The nodes that fauxkube fit has found\.`),
 		begins(Tuned, `# Written by fauxkube tune\.`),
@@ -223,6 +225,7 @@ var (
 	// apiVersion matches the key that every object has, in any layout of YAML or JSON, and among other text.
 	apiVersion     = regexp.MustCompile(`apiVersion["']?\s*:`)
 	scenarioKind   = regexp.MustCompile(`kind["']?\s*:\s*["']?Scenario\b`)
+	stubAnnotation = regexp.MustCompile(`fauxkube\.dev/stub["']?\s*:`)
 	kubeconfigKind = regexp.MustCompile(`kind["']?\s*:\s*["']?Config\b`)
 )
 
@@ -232,6 +235,8 @@ func kindOfObject(text []byte) Kind {
 		return Scenario
 	case kubeconfigKind.Match(text):
 		return Kubeconfig
+	case stubAnnotation.Match(text):
+		return Stubs
 	}
 	return Manifest
 }

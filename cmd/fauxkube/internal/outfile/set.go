@@ -20,7 +20,7 @@ type Output struct {
 	IsStream bool
 	// Stays is true if an older file is no stale result, and so is kept after an interrupt.
 	Stays bool
-	// Extends is true if the command keeps all that the file has, and checks what that is. The file may then be an input too.
+	// Extends is true if the command keeps all that the file has. If that is of its own kind, the file may be an input too.
 	Extends bool
 	// Owns is set for a folder. It reports whether a file in it is one that the command writes.
 	Owns func(path string) bool
@@ -34,6 +34,8 @@ type claim struct {
 	// refusal says why the output must not be written, or is nil.
 	refusal error
 	written bool
+	// mayBeRead is true if the output extends a file of its kind, or a new one.
+	mayBeRead bool
 }
 
 // refuse keeps the first reason that is not empty.
@@ -45,7 +47,7 @@ func (c *claim) refuse(why string) {
 
 // inspect refuses the output if its place has a user's input.
 func (c *claim) inspect() {
-	if c.IsStream || c.Extends || c.Owns != nil {
+	if c.IsStream || c.Owns != nil {
 		return
 	}
 	c.held = KindAt(c.older.path)
@@ -60,7 +62,7 @@ func (c *claim) owns(path string) bool {
 	case c.Owns != nil:
 		return c.older.contains(path) && c.Owns(path)
 	case path == c.older.path:
-		return c.refusal == nil && c.held != Other && !c.Extends
+		return c.refusal == nil && c.held != Other && !c.mayBeRead
 	}
 	process, ok := strings.CutPrefix(path, temporaryPrefix(c.older.path))
 	return ok && strings.Trim(process, "0123456789") == ""
@@ -82,7 +84,7 @@ type input struct {
 // objection says why an output would replace or change the input, or returns "".
 func (in input) objection(c *claim) string {
 	switch {
-	case c.IsStream, c.Extends:
+	case c.IsStream, c.mayBeRead:
 	case in.info != nil && in.info.IsDir() && in.contains(c.older.path):
 		return "is in a folder that is read"
 	case c.Owns == nil && c.older.is(in.place):
@@ -116,6 +118,7 @@ func (s *Set) claim(o Output) *claim {
 	if at := slices.IndexFunc(s.claims, isSame); at >= 0 {
 		return s.claims[at]
 	}
+	c.mayBeRead = o.Extends && slices.Contains([]Kind{o.Writes, Empty}, KindAt(c.older.path))
 	for _, in := range s.inputs {
 		c.refuse(in.objection(c))
 	}

@@ -17,7 +17,8 @@ import (
 
 const annotation = "fauxkube.dev/stub"
 
-const header = `# Stubs for what the manifests need from outside. Review them: a name that is misspelled in a manifest gets one too.
+// Header begins a new file.
+const Header = `# Stubs for what the manifests need from outside. Review them: a name that is misspelled in a manifest gets one too.
 # They are for fauxkube's -f only. Do not apply them to a real cluster.
 `
 
@@ -111,7 +112,7 @@ func (f *File) append(document string) error {
 	added := "---\n" + strings.TrimSuffix(document, "\n") + "\n"
 	switch {
 	case f.text == "":
-		added = header + added
+		added = Header + added
 	case !strings.HasSuffix(f.text, "\n"):
 		added = "\n" + added
 	}

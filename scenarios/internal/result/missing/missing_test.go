@@ -258,7 +258,8 @@ func TestWhatASkippedSourceWouldCreate(t *testing.T) {
 		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: forge",
 			"spec: {chart: {spec: {chart: forge, sourceRef: {kind: HelmRepository, name: charts}}}}") +
 		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: sso",
-			"spec: {targetNamespace: auth, chart: {spec: {chart: sso, sourceRef: {kind: HelmRepository, name: charts}}}}") + routeTo("auth") +
+			"spec: {targetNamespace: auth, chart: {spec: {chart: sso, sourceRef: {kind: HelmRepository, name: charts}}}}") +
+		routeTo("auth") +
 		deployment("web", "serviceAccountName: forge, "+mounts("forge"), reads("forge", "token")) + ingress("forge") +
 		object("v1", "Service", "name: metrics", "spec: {selector: {app: forge}, ports: [{port: 80}]}") +
 		object("autoscaling/v2", "HorizontalPodAutoscaler", "name: forge",
