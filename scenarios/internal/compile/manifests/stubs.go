@@ -103,13 +103,14 @@ func hasValues(o api.Object) bool {
 		slices.ContainsFunc(api.SortedKeys(s.StringData), func(key string) bool { return s.StringData[key] != "" })
 }
 
-// sortStubs drops the stubs of objects that the manifests or the cluster have, and sets the Nodes apart.
+// sortStubs drops the stubs of objects that the manifests or the cluster have, and sets the Nodes apart. That of a namespace
+// stays, because the manifests may create it too late.
 func (in *inputs) sortStubs(s *format.Scenario, c *Cluster) {
 	p, given := &in.platform, refSet(in.all())
 	var kept []kubectl.Manifest
 	var used, unused []string
 	for _, m := range p.objects {
-		if ref := refOf(m.Object()); given[ref] || c.object(ref) != nil {
+		if ref := refOf(m.Object()); given[ref] && m.Resource() != api.Namespaces || c.object(ref) != nil {
 			unused = append(unused, identity(m))
 			continue
 		}
@@ -143,7 +144,8 @@ func (in *inputs) withPlatform() []kubectl.Manifest {
 	return slices.Concat(in.platformNamespaces(), in.platform.objects, in.all())
 }
 
-// platformNamespaces returns the namespaces that are stubs, and those of the manifests that have stubs in them.
+// platformNamespaces returns the namespaces that are stubs, and those of the manifests that have stubs in them. The version of
+// the manifests wins, because it has the marks of its owner.
 func (in *inputs) platformNamespaces() (all []kubectl.Manifest) {
 	wanted := map[string]bool{}
 	for _, m := range in.platform.objects {
@@ -152,7 +154,7 @@ func (in *inputs) platformNamespaces() (all []kubectl.Manifest) {
 			wanted[m.Object().GetName()] = true
 		}
 	}
-	for _, m := range slices.Concat(in.platform.objects, in.all()) {
+	for _, m := range slices.Concat(in.all(), in.platform.objects) {
 		if name := m.Object().GetName(); m.Resource() == api.Namespaces && wanted[name] {
 			all, wanted[name] = append(all, m), false
 		}

@@ -209,6 +209,9 @@ func TestStubs(t *testing.T) {
 	for name, c := range map[string]struct{ app, stubs, want string }{
 		"in a namespace of the manifests": {app: namespace + deployment("shop/web", "", reads("db", "user")), stubs: secret},
 		"without a namespace or a user":   {app: deployment("web", "", ""), stubs: secret},
+		"a namespace that the manifests create too late": {
+			app: deployment("shop/web", "", "") + namespace, stubs: object("v1", "Namespace", "name: shop"+marked, ""),
+		},
 		"not judged": {
 			app:   deployment("web", "", ""),
 			stubs: strings.Replace(deployment("broken", "", reads("a", "k")), "namespace: default", "namespace: default"+marked, 1),
