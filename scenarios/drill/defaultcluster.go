@@ -32,7 +32,7 @@ const mostNodes = 30
 // nodesNeeded returns how many larger nodes the default cluster needs so that it causes no finding, or 0 if it can stay as it is.
 // ready says that trials can follow the first run.
 func nodesNeeded(c *cluster.Cluster, first *reports.Report, ready bool) (nodes int) {
-	today := len(c.Nodes())
+	today := c.Topology().NodePools[0].Count // Further pools are for certain pods.
 	switch {
 	case lacksRoom(first):
 		nodes = today
@@ -54,7 +54,7 @@ func lacksRoom(run *reports.Report) bool {
 	})
 }
 
-// enlarge gives the default cluster a number of larger nodes.
+// enlarge gives each pool of the default cluster a number of larger nodes. The Nodes of stubs, which have names, only get larger.
 func enlarge(t *cluster.Topology, nodes int) {
 	t.NodePools = slices.Clone(t.NodePools)
 	for i := range t.NodePools {
@@ -67,6 +67,10 @@ func enlarge(t *cluster.Topology, nodes int) {
 			amount.Mul(factor)
 			capacity[name] = amount
 		}
-		t.NodePools[i].Capacity, t.NodePools[i].Count = capacity, max(t.NodePools[i].Count, nodes)
+		pool := &t.NodePools[i]
+		pool.Capacity = capacity
+		if len(pool.Names) == 0 {
+			pool.Count = max(pool.Count, nodes)
+		}
 	}
 }

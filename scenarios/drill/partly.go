@@ -12,6 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // The Applications, Kustomizations and releases of a repository fail one by one. A drill then tries the workloads that have become
@@ -30,8 +32,12 @@ func (d *drill) isPartlyReady(c *cluster.Cluster, first *reports.Report) bool {
 		}
 	}
 	return slices.ContainsFunc(api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)), func(pod *corev1.Pod) bool {
-		owner := api.ControllerOf(&pod.ObjectMeta)
-		return api.IsPodReady(pod) && !isStatic(pod) && owner != nil && owner.Kind != api.Jobs.Kind
+		workload := health.OwnerOf(c.Store(), pod).Object
+		if workload == nil || refs.IsStub(workload) {
+			return false
+		}
+		_, isReplicated := api.ReplicasOf(workload)
+		return isReplicated && api.IsPodReady(pod)
 	})
 }
 

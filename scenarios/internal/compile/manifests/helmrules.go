@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -107,10 +104,10 @@ func (r *release) isOfHelm3() bool { return r.revisions[len(r.revisions)-1].Helm
 // isBuiltIn reports whether each cluster has an object once it has the namespace of a release.
 func isBuiltIn(m kubectl.Manifest, namespace string) bool {
 	o := m.Object()
-	inNamespace := o.GetNamespace() == namespace || isSystemNamespace(o.GetNamespace())
+	inNamespace := o.GetNamespace() == namespace || slices.Contains(builtInNamespaces, o.GetNamespace())
 	switch m.Resource() {
 	case api.Namespaces:
-		return isSystemNamespace(o.GetName())
+		return slices.Contains(builtInNamespaces, o.GetName())
 	case api.ServiceAccounts:
 		return inNamespace && o.GetName() == "default"
 	case api.ConfigMaps:
@@ -119,10 +116,6 @@ func isBuiltIn(m kubectl.Manifest, namespace string) bool {
 		return api.KeyOf(o) == "default/kubernetes"
 	}
 	return false
-}
-
-func isSystemNamespace(name string) bool {
-	return slices.Contains([]string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic, corev1.NamespaceNodeLease}, name)
 }
 
 // ownershipError returns nil if there are no foreign objects.

@@ -55,6 +55,8 @@ type inputs struct {
 	// createdFirst are the namespaces that a step creates before the installation.
 	createdFirst []string
 	writers      writers
+	// platform is no part of all.
+	platform platform
 }
 
 type skippedObject struct {
@@ -101,7 +103,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if o.follows() {
 		r.roots = &roots{}
 	}
-	sources := r.readFiles(paths, o)
+	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
 		data, err := warnings.Build(s.Read, folder)
@@ -147,6 +149,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
 		if len(r.sync.skippedUnits()) > 0 {
 			return nil, r.sync.nothingLeft()
+		}
+		if len(names) == 0 && len(r.platform.objects) > 0 {
+			return nil, &format.Error{File: strings.Join(paths, ", "), What: "there are only stubs: give the manifests too"}
 		}
 		what := "there is no object in it that is served"
 		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {

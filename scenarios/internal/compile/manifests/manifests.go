@@ -132,10 +132,18 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
 		return nil, nil, err
 	}
+	in.sortStubs(s, run.Cluster)
 	chooseCluster(s, in, o, run)
+	in.addPools(s)
+	if err := in.assumeSkipped(s, run.Cluster); err != nil {
+		return nil, nil, err
+	}
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
+	if err := in.addPlatform(s, o, run); err != nil {
+		return nil, nil, err
+	}
 	activateScaledObjects(s, in.all(), run)
 	if err := in.prune(s, o.Prune, run.Cluster); err != nil {
 		return nil, nil, err
@@ -143,7 +151,6 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
-	in.excuseSelectors(s, run.Cluster)
 	s.AddNote(in.idleNotes()...)
 	in.holdBackSamples()
 	if err := in.install(s, o, run); err != nil {
@@ -153,7 +160,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 		retryApplying(s, within)
 	}
 	run.writers = in.writers
-	steps, notes := programSecrets(in.all(), in.programs, within, run)
+	steps, notes := programSecrets(in.withPlatform(), in.programs, within, run)
 	if run.namedChart == nil {
 		in.addSecretSteps(s, steps)
 	}
@@ -167,7 +174,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if in.sync != nil {
 		created = workloadsFirst(created)
 	}
-	s.Spec.Expect = readiness(s, created, within, o.AcceptUnready, in.writers)
+	s.Spec.Expect = readiness(s, created, within, s.Spec.AcceptUnready, in.writers)
 	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
@@ -226,12 +233,13 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 
 // missingNamespaces returns those that no manifest creates before they are used. What units create comes too late for the user's chart.
 func (in *inputs) missingNamespaces(o Options) []string {
-	all := in.all()
+	all := in.withPlatform()
 	missing := missingNamespaces(all)
 	if in.sync == nil {
 		return missing
 	}
-	given := slices.Concat(inKindOrder(in.sync.given), objectsOf(in.chart.before), in.chart.objects, objectsOf(in.chart.after))
+	c := &in.chart
+	given := slices.Concat(in.platformNamespaces(), inKindOrder(in.sync.given), objectsOf(c.before), c.objects, objectsOf(c.after))
 	for _, name := range missingNamespaces(given) {
 		if o.CreateNamespaces || slices.Contains(in.namespaces, name) {
 			missing = appendNew(missing, name)

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -172,12 +173,12 @@ func (t *task) neededByPods() (all []reports.Ref) {
 	if t.step.Do != nil {
 		users = slices.Concat(users, t.awaits, t.hooks)
 	}
-	a := &assumer{given: map[reports.Ref]bool{}, assumed: map[reports.Ref]api.Object{}, before: map[int][]api.Object{}}
+	list := needs.List{Has: func(reports.Ref) bool { return false }}
 	for _, m := range users {
-		a.assumeFor(m.Object())
+		list.Add(m.Object())
 	}
-	for _, o := range a.before[0] {
-		all = append(all, refOf(o))
+	for _, n := range list.All {
+		all = append(all, refOf(n.Object))
 	}
 	return all
 }

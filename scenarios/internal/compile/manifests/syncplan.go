@@ -88,7 +88,7 @@ func (p *syncPlan) keepMoved(all []kubectl.Manifest) {
 func (p *syncPlan) toolNamespaces(u *gitops.Unit) []string {
 	return slices.DeleteFunc(slices.Clone(u.Namespaces), func(name string) bool {
 		isOfRoot := func(other *gitops.Unit) bool { return other.Parent == nil && other.GetNamespace() == name }
-		return name == "flux-system" || isSystemNamespace(name) || slices.ContainsFunc(p.units, isOfRoot) ||
+		return name == "flux-system" || slices.Contains(builtInNamespaces, name) || slices.ContainsFunc(p.units, isOfRoot) ||
 			p.cluster.object(refs(api.Namespaces, "", name)[0]) != nil
 	})
 }
