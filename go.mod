@@ -10,8 +10,8 @@ require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/blang/semver/v4 v4.0.0
 	github.com/distribution/reference v0.6.0
-	github.com/drone/envsubst v1.0.3
 	github.com/evanphx/json-patch/v5 v5.9.11
+	github.com/fluxcd/pkg/envsubst v1.7.0
 	github.com/gobwas/glob v0.2.3
 	// Higher than Kubernetes' version, which neither counts the cost of string functions nor bounds lists.range: an expression in a
 	// scenario could use up all memory. Kubernetes v1.36 compiles with this version, as cluster/oracle shows.
@@ -78,7 +78,7 @@ require (
 	cel.dev/expr v0.25.1 // indirect
 	dario.cat/mergo v1.0.1 // indirect
 	github.com/Masterminds/goutils v1.1.1 // indirect
-	github.com/Masterminds/semver/v3 v3.4.0 // indirect
+	github.com/Masterminds/semver/v3 v3.4.0
 	github.com/VividCortex/ewma v1.2.0 // indirect
 	github.com/acarl005/stripansi v0.0.0-20180116102854-5a71ef0e047d // indirect
 	// Higher than Kubernetes' version, because cel-go requires it.

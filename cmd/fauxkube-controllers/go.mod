@@ -11,7 +11,7 @@ require (
 )
 
 require (
-	github.com/drone/envsubst v1.0.3 // indirect
+	github.com/fluxcd/pkg/envsubst v1.7.0 // indirect
 	github.com/gobwas/glob v0.2.3 // indirect
 )
 

@@ -173,19 +173,22 @@ func (a *app) explain(err error) {
 	if a.data.closedPipe() {
 		said = append(said, errInterrupted.Error(), a.data.err.Error())
 	}
-	more := 0
+	more, last := 0, ""
 	for line := range strings.SplitSeq(layout.Printable(err.Error()), "\n") {
 		if slices.ContainsFunc(said, func(earlier string) bool { return strings.HasSuffix(line, earlier) }) || line == "" {
 			continue
 		}
 		if len(said) > shownErrors {
-			more++
+			more, last = more+1, line
 			continue
 		}
 		fmt.Fprintln(a.err, "fauxkube: "+line)
 		said = append(said, line)
 	}
-	if more > 0 {
-		fmt.Fprintf(a.err, "fauxkube: and %d more\n", more)
+	if more > 1 {
+		fmt.Fprintf(a.err, "fauxkube: and %d more\n", more-1)
+	}
+	if more > 0 { // The last line may say how to go on.
+		fmt.Fprintln(a.err, "fauxkube: "+last)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -29,7 +30,7 @@ func (g *gitOpsFlags) add(flags *pflag.FlagSet) {
 func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.GitOpsOptions, error) {
 	o := &scenarios.GitOpsOptions{
 		Sources: map[string]string{}, Skip: m.gitOps.skipped,
-		Checkout: sync.OnceValues(func() (string, []string) { return findCheckout(a.ctx, m.origins()[0]) }),
+		CheckoutOf: checkoutFinder(a.ctx, m.origins()),
 		Render: func(c scenarios.GitOpsChart) ([]byte, error) {
 			result, err := renderShipped(a.ctx, sourceRelease(c))
 			if err != nil {
@@ -51,6 +52,8 @@ func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.
 
 func sourceRelease(c scenarios.GitOpsChart) helm.Release {
 	r := helm.Release{
+		Edit: helm.Edit{Version: c.Version, Subcharts: c.Subcharts, Without: c.Without},
+
 		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: c.KubeVersion, APIVersions: c.APIVersions,
 		Objects: c.Objects, Placeholders: true,
 	}
@@ -58,6 +61,27 @@ func sourceRelease(c scenarios.GitOpsChart) helm.Release {
 		r.Installed = []string{c.Release}
 	}
 	return r
+}
+
+// checkoutFinder returns a function that finds the checkout of a file from one of the origins. For a file that is in none, it returns
+// the first checkout of another origin.
+func checkoutFinder(ctx context.Context, origins []string) func(string) (string, []string) {
+	checkouts := map[string]func() (string, []string){}
+	for _, origin := range origins {
+		checkouts[origin] = sync.OnceValues(func() (string, []string) { return findCheckout(ctx, origin) })
+	}
+	return func(file string) (string, []string) {
+		own := slices.DeleteFunc(slices.Clone(origins), func(origin string) bool {
+			relative, err := filepath.Rel(origin, file)
+			return err != nil || !filepath.IsLocal(relative)
+		})
+		for _, origin := range append(own, origins...) {
+			if root, remotes := checkouts[origin](); root != "" {
+				return root, remotes
+			}
+		}
+		return "", nil
+	}
 }
 
 // findCheckout asks git for the root of the checkout that has a path, and for its remote URLs, from which it removes credentials.

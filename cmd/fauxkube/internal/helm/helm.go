@@ -27,6 +27,7 @@ import (
 type Release struct {
 	// Chart is a folder or a .tgz file.
 	Chart string
+	Edit  Edit `json:",omitzero"`
 	// Values are files; a later one takes precedence.
 	Values []string
 	// Inline are values that follow those of the files.
@@ -78,7 +79,8 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if r.Files != nil {
 		return renderFiles(ctx, r)
 	}
-	c, err := readChart(r.Chart)
+	c, remove, err := readEdited(r.Chart, r.Edit)
+	defer remove()
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -87,6 +86,8 @@ type reader struct {
 	units  []*gitops.Unit
 	// undefined names what is left out with a skipped source.
 	undefined []string
+	// partial says that a part of a given kustomization is left out.
+	partial bool
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -100,7 +101,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	}
 	sources := r.readFiles(paths, o)
 	for _, folder := range o.Kustomizations {
-		data, err := kustomize.Build(s.Read, folder)
+		data, err := r.buildGiven(folder, o)
 		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
 	}
 	for _, source := range sources {

@@ -8,11 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/types"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -37,6 +40,29 @@ func (t *roots) take(file folders.File, generated bool, inactive []string) []byt
 	rest, found := gitops.Without(file, inactive)
 	t.files, t.generated, t.found = append(t.files, file), append(t.generated, generated), t.found || found
 	return rest
+}
+
+// buildGiven builds a kustomization of -k. One that has objects of Argo CD or Flux may do without its remote parts.
+func (r *reader) buildGiven(folder string, o Options) ([]byte, error) {
+	data, err := kustomize.Build(r.scenario.Read, folder)
+	if err == nil || !o.follows() {
+		return data, err
+	}
+	data, leftOut, restErr := kustomize.BuildAvailable(r.scenario.Read, folder, types.LoadRestrictionsRootOnly)
+	_, hasUnits := gitops.Without(folders.File{Data: data}, o.AcceptInactive)
+	allowed := slices.Contains(o.GitOps.Skip, gitops.Remote)
+	if len(leftOut) == 0 || !hasUnits && !allowed {
+		return nil, err
+	}
+	r.partial = true
+	if !allowed {
+		return data, err
+	}
+	r.scenario.AddNote(reports.Note{
+		Kind: reports.Skipped, Code: gitops.CodeSkipped,
+		Message: "left out of " + folder + " because of --skip-source: " + format.Abridge(leftOut),
+	})
+	return data, restErr
 }
 
 // readUnits takes the objects of Argo CD and Flux out of the files, and follows them and those of the chart. It precedes the
@@ -74,7 +100,11 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		}
 		r.scenario.Source = fmt.Appendf(r.scenario.Source, "\n# %s %v", u, u.UnstructuredContent()["spec"])
 	}
-	return err
+	if err != nil || errors.Join(r.problems...) != nil { // One attempt shows all errors.
+		r.problems = append(r.problems, err)
+		r.decodeUnits(r.units)
+	}
+	return nil
 }
 
 // follow adds the objects of all units to plain, and plans their order. Files with Argo CD's annotations are one application.
@@ -117,6 +147,7 @@ func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Ma
 	for _, u := range units {
 		r.namespace = u.Target
 		var text []byte
+		before := len(r.problems)
 		for _, object := range u.Objects {
 			file, generated := object.Text()
 			decoded := r.decode(file, false, generated)
@@ -126,7 +157,11 @@ func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Ma
 			all[u], text = append(all[u], decoded...), append(text, file.Data...)
 		}
 		r.noteHashes(u.String(), text)
+		if errors.Join(r.problems[before:]...) != nil {
+			u.Refuse()
+		}
 	}
+	r.problems = append(r.problems, gitops.Advice(units, r.partial))
 	if len(r.undefined) > 0 {
 		r.scenario.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: gitops.CodeSkipped,
@@ -139,7 +174,7 @@ func (r *reader) decodeUnits(units []*gitops.Unit) map[*gitops.Unit][]kubectl.Ma
 // withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
 func (r *reader) withoutUndefined(path string, err error) error {
 	var joined interface{ Unwrap() []error }
-	if !errors.As(err, &joined) || !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
+	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
 		return err
 	}
 	var others []error

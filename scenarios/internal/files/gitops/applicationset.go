@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
@@ -19,28 +17,13 @@ import (
 )
 
 type setSpec struct {
-	Generators []struct {
-		List *struct {
-			Elements     []fields
-			ElementsYaml string
-		}
-		Git *gitGenerator
-	}
+	Generators        []fields
 	Template          fields
+	TemplatePatch     string
 	GoTemplate        bool
 	GoTemplateOptions []string
 
-	SyncPolicy, PreservedFields, IgnoreApplicationDifferences harmless
-}
-
-type gitGenerator struct {
-	RepoURL, Revision, PathParamPrefix string
-	Directories                        []struct {
-		Path    string
-		Exclude bool
-	}
-	Values              fields
-	RequeueAfterSeconds harmless
+	SyncPolicy, PreservedFields, IgnoreApplicationDifferences, ApplyNestedSelectors harmless
 }
 
 // applicationSet returns an Application for each set of parameters.
@@ -49,79 +32,69 @@ func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var sets []fields
 	for _, g := range spec.Generators {
-		var more []fields
-		switch {
-		case g.List != nil && !spec.GoTemplate && slices.ContainsFunc(g.List.Elements, hasNonString):
-			err = errors.New("without goTemplate, Argo CD accepts only strings in the elements of a list: quote numbers and booleans")
-		case g.List != nil:
-			sets, err = append(sets, g.List.Elements...), yaml.Unmarshal([]byte(g.List.ElementsYaml), &more)
-		case g.Git != nil && len(g.Git.Directories) > 0:
-			more, err = f.directories(u, &spec, g.Git)
-		default:
-			err = errors.New("the generators that Fauxkube follows are list, and git with directories: give the output of argocd appset generate -o yaml to -f")
-		}
+		sets, err := generation{f, u, &spec}.parameters(g, nil)
 		if err != nil && !errors.Is(err, errSkipped) {
 			return nil, u.Problem("spec.generators", "%v", err)
 		}
-		sets, u.Skipped = append(sets, more...), u.Skipped || err != nil
-	}
-	for _, parameters := range sets {
-		content, err := spec.fill(spec.Template, parameters)
-		if err != nil {
-			return nil, u.Problem("spec.template", "%v", err)
+		for _, parameters := range sets {
+			o, err := spec.application(u, spec.templateOf(g), parameters)
+			if err != nil {
+				return nil, err
+			}
+			if slices.ContainsFunc(all, func(other Object) bool { return other.GetName() == o.GetName() }) {
+				return nil, u.Problem("spec.template.metadata.name", "two Applications are called %s", o.GetName())
+			}
+			all = append(all, o)
 		}
-		o := newObject(u.File, content)
-		o.SetGroupVersionKind(u.GroupVersionKind().GroupVersion().WithKind(Application))
-		o.SetNamespace(u.GetNamespace())
-		if slices.ContainsFunc(all, func(other Object) bool { return other.GetName() == o.GetName() }) {
-			return nil, u.Problem("spec.template.metadata.name", "two Applications are called %s", o.GetName())
-		}
-		all = append(all, o)
 	}
 	return all, nil
 }
 
-func hasNonString(element fields) bool {
-	rest := maps.Clone(element)
-	delete(rest, "values")
-	return json.Unmarshal(encode([]any{rest, element["values"]}), new([]map[string]string)) != nil
+// templateOf returns the template for a generator, whose own fields take precedence unless they are empty.
+func (s *setSpec) templateOf(generator fields) fields {
+	template := s.Template
+	for _, name := range slices.Sorted(maps.Keys(generator)) {
+		options, _ := generator[name].(fields)
+		own, _ := options["template"].(fields)
+		template = merge(template, withoutEmpty(own))
+	}
+	return template
 }
 
-func (f *follower) directories(u *Unit, spec *setSpec, g *gitGenerator) (sets []fields, err error) {
-	t, err := f.open(u, source{url: g.RepoURL, revision: g.Revision})
-	if err != nil {
-		return nil, err
+func withoutEmpty(content fields) fields {
+	rest := fields{}
+	for key, value := range content { //sim:unordered each by itself
+		if inner, isMap := value.(fields); isMap {
+			value = withoutEmpty(inner)
+		}
+		if !slices.Contains([]string{"null", "false", `""`, "[]", "{}"}, string(encode(value))) {
+			rest[key] = value
+		}
 	}
-	err = t.walk(t.root, "", func(name string, isFolder bool) (_ bool, err error) {
-		base := path.Base(name)
-		if !isFolder || strings.HasPrefix(base, ".") {
-			return false, nil
-		}
-		var included, excluded, deeper bool
-		for _, d := range g.Directories {
-			match, _ := path.Match(d.Path, name) // Argo CD passes over a malformed pattern.
-			included, excluded, deeper = included || match, excluded || match && d.Exclude, deeper || strings.Count(d.Path, "/") > strings.Count(name, "/")
-		}
-		if !included || excluded {
-			return deeper, nil
-		}
-		set := fields{"path": fields{"path": name, "basename": base, "basenameNormalized": normalize(base), "segments": strings.Split(name, "/")}}
-		if !spec.GoTemplate {
-			set = fields{"path": name, "path.basename": base, "path.basenameNormalized": normalize(base)}
-			for i, segment := range strings.Split(name, "/") {
-				set[fmt.Sprintf("path[%d]", i)] = segment
-			}
-		}
-		if g.PathParamPrefix != "" {
-			set = fields{g.PathParamPrefix: set}
-		}
-		set["values"], err = spec.fill(g.Values, set)
-		sets = append(sets, set)
-		return deeper, err
-	})
-	return sets, err
+	return rest
+}
+
+func (s *setSpec) application(u *Unit, template, parameters fields) (Object, error) {
+	content, err := s.fill(template, parameters)
+	if err != nil {
+		return Object{}, u.Problem("spec.template", "%v", err)
+	}
+	var patch fields
+	text, err := s.expand(s.TemplatePatch, parameters)
+	if err == nil {
+		err = utilyaml.Unmarshal([]byte(text), &patch)
+	}
+	if err != nil {
+		return Object{}, u.Problem("spec.templatePatch", "%v", err)
+	}
+	if spec, ok := patch["spec"].(fields); ok {
+		delete(spec, "project") // A patch cannot change it.
+	}
+	o := newObject(u.File, merge(content, patch))
+	o.SetGroupVersionKind(u.GroupVersionKind().GroupVersion().WithKind(Application))
+	o.SetNamespace(u.GetNamespace())
+	return o, nil
 }
 
 func normalize(name string) string {
@@ -181,13 +154,13 @@ func (s *setSpec) fill(content, parameters fields) (filled fields, err error) {
 }
 
 func (s *setSpec) expand(text string, parameters fields) (string, error) {
+	if !strings.Contains(text, "{{") {
+		return text, nil
+	}
 	if !s.GoTemplate {
 		return regexp.MustCompile(`{{.*?}}`).ReplaceAllStringFunc(text, func(tag string) string {
-			name := strings.Trim(tag, "{} ")
-			for _, keys := range [][]string{{name}, strings.SplitN(name, ".", 2)} {
-				if value, ok, _ := unstructured.NestedFieldNoCopy(parameters, keys...); ok {
-					return fmt.Sprint(value)
-				}
+			if value, ok := parameters[strings.Trim(tag, "{} ")]; ok {
+				return fmt.Sprint(value)
 			}
 			return tag
 		}), nil

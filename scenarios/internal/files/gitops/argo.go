@@ -26,14 +26,44 @@ const ServerSideOption = "ServerSideApply=true"
 type applicationSpec struct {
 	Source      *argoSource
 	Sources     []argoSource
-	Destination struct{ Server, Name, Namespace string }
-	SyncPolicy  struct {
+	Destination destination
+	// The objects of a hydrator are those of its dry source.
+	SourceHydrator struct {
+		DrySource             *argoSource
+		SyncSource, HydrateTo harmless
+	}
+	SyncPolicy struct {
 		SyncOptions              []string
 		ManagedNamespaceMetadata metadata
 		Automated, Retry         harmless
 	}
 	Project                                       string
 	Info, RevisionHistoryLimit, IgnoreDifferences harmless
+}
+
+func (s *applicationSpec) sources() []argoSource {
+	if len(s.Sources) > 0 {
+		return s.Sources
+	}
+	return []argoSource{*cmp.Or(s.SourceHydrator.DrySource, s.Source, &argoSource{})}
+}
+
+// check follows ValidatePermissions in util/argo of Argo CD.
+func (s *applicationSpec) check(u *Unit) error {
+	if (s.Destination.Server == "") == (s.Destination.Name == "") {
+		return u.Problem("spec.destination", "want either a server or a name")
+	}
+	for _, source := range s.sources() {
+		switch {
+		case source.RepoURL == "":
+			return u.Problem("spec.source", "want a source with a repoURL")
+		case source.Path == "" && source.Chart == "" && (source.Ref == "" || len(s.Sources) == 0):
+			return u.Problem("spec.source", "want a path or a chart; the top folder of a repository is .")
+		case source.Chart != "" && source.TargetRevision == "":
+			return u.Problem("spec.source.targetRevision", "this field is required for a chart")
+		}
+	}
+	return nil
 }
 
 type argoSource struct {
@@ -74,7 +104,7 @@ type argoKustomize struct {
 type argoDirectory struct {
 	Recurse          bool
 	Include, Exclude string
-	Jsonnet          harmless // Its files are refused.
+	Jsonnet          harmless // Its files are left out.
 }
 
 // application follows GenerateManifests in reposerver/repository of Argo CD v3. Of two objects with one name, the later counts.
@@ -84,21 +114,18 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 		return nil, err
 	}
 	u.Target, u.ServerSide = spec.Destination.Namespace, slices.Contains(spec.SyncPolicy.SyncOptions, ServerSideOption)
-	if server := cmp.Or(spec.Destination.Server, spec.Destination.Name); server != "in-cluster" && !strings.HasPrefix(server, "https://kubernetes.default") {
-		u.server = server
+	u.server = spec.Destination.cluster()
+	if err := spec.check(u); err != nil {
+		return nil, err
 	}
 	if slices.Contains(spec.SyncPolicy.SyncOptions, "CreateNamespace=true") && u.Target != "" {
 		u.createNamespace(spec.SyncPolicy.ManagedNamespaceMetadata)
 	}
-	if len(spec.Sources) == 0 {
-		spec.Sources = []argoSource{*cmp.Or(spec.Source, &argoSource{})}
-	}
+	spec.Sources = spec.sources()
 	trees, refs := make([]*tree, len(spec.Sources)), map[string]*tree{}
 	for i, s := range spec.Sources {
-		if s.RepoURL == "" {
-			return nil, u.Problem("spec.source", "want a source with a repoURL")
-		}
-		if trees[i], err = f.open(u, source{url: s.RepoURL, chart: s.Chart, revision: s.TargetRevision}); err != nil && !errors.Is(err, errSkipped) {
+		trees[i], err = f.open(u, source{url: s.RepoURL, chart: s.Chart, revision: s.TargetRevision, path: s.Path})
+		if err != nil && !errors.Is(err, errSkipped) {
 			return nil, err
 		}
 		refs["$"+s.Ref] = trees[i]
@@ -117,16 +144,23 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 }
 
 func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tree) ([]Object, error) {
-	if t == nil {
-		return nil, errSkipped
-	}
-	if s.Plugin != nil {
-		return nil, u.Problem("spec.source.plugin", "Fauxkube runs no plugins: give their output to -f")
-	}
 	d := cmp.Or(s.Directory, &argoDirectory{})
 	helm, kustomize, plain := isSet(s.Helm), isSet(s.Kustomize), d.Recurse || d.Include != "" || d.Exclude != ""
 	if helm && kustomize || plain && (helm || kustomize) {
 		return nil, u.Problem("spec.source", "Argo CD accepts only one of helm, kustomize and directory")
+	}
+	if t == nil {
+		var c Chart
+		if err := f.addValueFiles(u, s, &c, nil, refs); err != nil && !errors.Is(err, errSkipped) {
+			return nil, err
+		}
+		if s.Helm != nil && s.Helm.ValuesObject == nil {
+			c.Values = append(c.Values, []byte(s.Helm.Values))
+		}
+		return nil, checkSkipped(u, c)
+	}
+	if s.Chart != "" && s.Plugin != nil {
+		return nil, f.leaveOut(u, "plugins of Argo CD", false)
 	}
 	if s.Chart != "" {
 		return f.argoChart(u, s, t, t.root, refs)
@@ -139,23 +173,56 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 		f.notFollowed(u.Object, file)
 	}
 	switch {
+	case s.Plugin != nil:
+		return f.plugin(u, s, t, folder)
 	case helm, !plain && !kustomize && t.kustomizationIn(folder) == "" && t.find(folder, "Chart.yaml") != "":
 		return f.argoChart(u, s, t, folder, refs)
 	case !plain && t.kustomizationIn(folder) != "":
-		restrictions := types.LoadRestrictionsRootOnly
-		if o, ok := f.known[Reference{"ConfigMap", u.GetNamespace(), "argocd-cm"}]; ok && strings.Contains(o.text("data", "kustomize.buildOptions"), "LoadRestrictionsNone") {
-			restrictions = types.LoadRestrictionsNone
-		}
-		return build(t, folder, restrictions, func(k *types.Kustomization) error {
-			a := cmp.Or(s.Kustomize, &argoKustomize{})
-			a.substitute(f.buildEnvironment(u, s))
-			a.edit(k, t, folder)
-			return a.addMetadata(u, k)
-		})
+		return f.argoKustomization(u, s, t, folder)
 	case kustomize:
 		return nil, u.Problem("spec.source.kustomize", "%s is not read as a kustomization", folder)
 	}
-	return d.read(t, folder)
+	return d.read(t, folder, func() { _ = f.leaveOut(u, "Jsonnet", false) })
+}
+
+// argoKustomization allows files outside of a kustomization's folder, unless the manifests have an argocd-cm that does not.
+func (f *follower) argoKustomization(u *Unit, s argoSource, t *tree, folder string) ([]Object, error) {
+	a := cmp.Or(s.Kustomize, &argoKustomize{})
+	a.substitute(f.buildEnvironment(u, s))
+	edit := func(k *types.Kustomization) error {
+		a.edit(k, t, folder)
+		return a.addMetadata(u, k)
+	}
+	settings, known := f.known[Reference{"ConfigMap", u.GetNamespace(), "argocd-cm"}]
+	if known && strings.Contains(settings.text("data", "kustomize.buildOptions"), "LoadRestrictionsNone") {
+		return f.build(u, t, folder, types.LoadRestrictionsNone, edit)
+	}
+	objects, err := f.build(u, t, folder, types.LoadRestrictionsRootOnly, edit)
+	if err == nil || known {
+		return objects, err
+	}
+	objects, err = f.build(u, t, folder, types.LoadRestrictionsNone, edit)
+	if err == nil {
+		const text = "reads files outside of its folder, which Argo CD refuses unless kustomize.buildOptions has LoadRestrictionsNone"
+		f.warn(CodeNotFollowed, text, u.String())
+	}
+	return objects, err
+}
+
+// plugin leaves out a plugin. If its name says that it runs kustomize, and nothing says that it substitutes values, the kustomization
+// of its folder stands for it.
+func (f *follower) plugin(u *Unit, s argoSource, t *tree, folder string) ([]Object, error) {
+	skipped := f.leaveOut(u, "plugins of Argo CD", false)
+	name, _ := s.Plugin["name"].(string)
+	substitutes := slices.ContainsFunc([]string{"subst", "vault", "avp", "replace", "secret"}, func(word string) bool {
+		return strings.Contains(name, word)
+	})
+	isPlain := t.kustomizationIn(folder) != "" && t.find(folder, "Chart.yaml") == ""
+	if !strings.Contains(name, "kustomiz") || substitutes || len(s.Plugin) > 1 || !isPlain {
+		return nil, skipped
+	}
+	f.warn(CodeNotFollowed, "built with kustomize in place of the plugin "+name, u.String())
+	return f.build(u, t, folder, types.LoadRestrictionsNone, func(*types.Kustomization) error { return nil })
 }
 
 // buildEnvironment returns the variables that Argo CD substitutes in the options of a source.
@@ -186,24 +253,8 @@ func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs
 	h := cmp.Or(s.Helm, &argoHelm{})
 	c := Chart{Path: folder, Release: cmp.Or(h.ReleaseName, u.GetName()), Namespace: cmp.Or(h.Namespace, u.Target, "default"), APIVersions: h.APIVersions}
 	variable := f.buildEnvironment(u, s)
-	for _, name := range h.ValueFiles {
-		from, base := t, folder
-		first, rest, _ := strings.Cut(name, "/")
-		switch other, isRef := refs[first]; {
-		case isRef && other == nil:
-			return nil, errSkipped
-		case isRef:
-			from, base, name = other, other.root, rest
-		case strings.HasPrefix(first, "$") && os.Expand(first, variable) == "":
-			return nil, u.Problem("spec.sources", "no source has the ref of %s", name)
-		case strings.Contains(name, "://") || strings.Contains(name, "*"):
-			return nil, u.Problem("spec.source.helm.valueFiles", "Fauxkube reads no URLs or patterns here")
-		case first == "":
-			base = t.root
-		}
-		if err := c.addValues(from, filepath.Join(base, os.Expand(name, variable)), h.IgnoreMissingValueFiles); err != nil {
-			return nil, u.Problem("spec.source.helm.valueFiles", "%v", err)
-		}
+	if err := f.addValueFiles(u, s, &c, t, refs); err != nil {
+		return nil, err
 	}
 	if h.ValuesObject != nil {
 		h.Values = string(encode(h.ValuesObject))
@@ -222,7 +273,43 @@ func (f *follower) argoChart(u *Unit, s argoSource, t *tree, folder string, refs
 	if h.SkipSchemaValidation {
 		c.Flags = append(c.Flags, "--skip-schema-validation")
 	}
-	return f.render(u, t, c, h.SkipCrds)
+	request := chartRequest{skipCRDs: h.SkipCrds}
+	if s.Chart != "" {
+		request.version = s.TargetRevision
+	}
+	return f.chart(u, t, c, request)
+}
+
+// addValueFiles reads all valueFiles that are available, so that a wrong path counts even if the chart is skipped, and t is nil.
+func (f *follower) addValueFiles(u *Unit, s argoSource, c *Chart, t *tree, refs map[string]*tree) (skipped error) {
+	h, variable := cmp.Or(s.Helm, &argoHelm{}), f.buildEnvironment(u, s)
+	for _, name := range h.ValueFiles {
+		first, rest, _ := strings.Cut(name, "/")
+		from, isRef := refs[first]
+		switch {
+		case isRef:
+			name = "/" + rest
+		case strings.HasPrefix(first, "$") && os.Expand(first, variable) == "":
+			return u.Problem("spec.sources", "no source has the ref of %s", name)
+		default:
+			from = t
+		}
+		switch {
+		case from == nil:
+			skipped = errSkipped
+		case strings.Contains(name, "://") || strings.Contains(name, "*"):
+			skipped = f.leaveOut(u, "valueFiles that are URLs or patterns", false)
+		default:
+			path := filepath.Join(c.Path, os.Expand(name, variable))
+			if strings.HasPrefix(name, "/") {
+				path = from.path(os.Expand(name, variable))
+			}
+			if err := c.addValues(from, path, h.IgnoreMissingValueFiles); err != nil {
+				return u.Problem("spec.source.helm.valueFiles", "%v", err)
+			}
+		}
+	}
+	return skipped
 }
 
 func (a *argoKustomize) substitute(variable func(string) string) {
@@ -282,7 +369,7 @@ func (a *argoKustomize) edit(k *types.Kustomization, t *tree, folder string) {
 }
 
 // read returns the objects of a folder. Like Argo CD, it passes over files that do not look like manifests.
-func (d *argoDirectory) read(t *tree, folder string) (all []Object, err error) {
+func (d *argoDirectory) read(t *tree, folder string, skipJsonnet func()) (all []Object, err error) {
 	err = t.walk(folder, "", func(name string, isFolder bool) (bool, error) {
 		file := filepath.Join(folder, name)
 		switch {
@@ -290,7 +377,8 @@ func (d *argoDirectory) read(t *tree, folder string) (all []Object, err error) {
 			d.Exclude != "" && matches(d.Exclude, name), d.Include != "" && !matches(d.Include, name):
 			return d.Recurse, nil
 		case path.Ext(name) == ".jsonnet":
-			return false, &format.Error{File: file, What: "Fauxkube does not evaluate Jsonnet: give its output to -f"}
+			skipJsonnet()
+			return false, nil
 		}
 		data, err := t.read(file)
 		has := func(word string) bool { return bytes.Contains(format.Text(data), []byte(word)) }

@@ -3,21 +3,13 @@ package gitops
 import (
 	"cmp"
 	"encoding/base64"
-	"encoding/json"
-	"maps"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/drone/envsubst"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/yaml"
 )
 
 // placeholder stands for a value that is encrypted or not in the manifests. It is valid as a name, a host and base64.
@@ -25,16 +17,19 @@ const placeholder = "redacted"
 
 // fluxSpec has the fields that Kustomizations and HelmReleases share.
 type fluxSpec struct {
-	DependsOn         []Reference
-	TargetNamespace   string
-	Timeout           metav1.Duration
-	CommonMetadata    metadata
-	KubeConfig        json.RawMessage
+	DependsOn       []Reference
+	TargetNamespace string
+	Timeout         metav1.Duration
+	CommonMetadata  metadata
+	KubeConfig      struct {
+		SecretRef, ConfigMapRef struct{ Name, Key string }
+	}
 	Interval, Suspend harmless
 }
 
 func (s *fluxSpec) configure(u *Unit) {
-	u.dependencies, u.Target, u.Timeout, u.server = s.DependsOn, s.TargetNamespace, s.Timeout.Duration, string(s.KubeConfig)
+	u.dependencies, u.Target, u.Timeout = s.DependsOn, s.TargetNamespace, s.Timeout.Duration
+	u.server = s.KubeConfig.SecretRef.Name + s.KubeConfig.ConfigMapRef.Name
 }
 
 type kustomizationSpec struct {
@@ -46,16 +41,9 @@ type kustomizationSpec struct {
 	Wait         bool
 	HealthChecks []Reference
 	Decryption   fields
-	PostBuild    struct {
-		Substitute     map[string]string
-		SubstituteFrom []dataReference
-	}
-	RetryInterval, Prune, Force, DeletionPolicy harmless
-}
+	PostBuild    postBuild
 
-type dataReference struct {
-	Kind, Name, ValuesKey, TargetPath string
-	Optional                          bool
+	RetryInterval, Prune, Force, DeletionPolicy harmless
 }
 
 // kustomization follows the package kustomize of github.com/fluxcd/pkg.
@@ -66,22 +54,14 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	}
 	spec.configure(u)
 	u.Wait, u.HealthChecks = spec.Wait, spec.HealthChecks
-	t, err := f.fluxSource(u, spec.SourceRef, "")
+	t, err := f.fluxSource(u, "spec.sourceRef", spec.SourceRef, spec.Path)
 	if err != nil {
 		return nil, err
 	}
-	v := variables{values: map[string]string{}, undefined: func(name string) {
-		f.warn(CodeNotFollowed, "undefined variables are left empty, but kustomize-controller refuses them since v1.9", "${"+name+"} in "+u.String())
-	}}
-	for _, ref := range spec.PostBuild.SubstituteFrom {
-		data, err := f.data(u, "spec.postBuild.substituteFrom", ref)
-		if err != nil {
-			return nil, err
-		}
-		maps.Copy(v.values, data)
-		v.incomplete = v.incomplete || data == nil
+	v, err := f.variables(u, spec.PostBuild)
+	if err != nil {
+		return nil, err
 	}
-	maps.Copy(v.values, spec.PostBuild.Substitute)
 	folder, err := t.folder(u, "spec.path", spec.Path)
 	if err != nil {
 		return nil, err
@@ -90,7 +70,7 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	objects, err := build(t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) error {
+	objects, err := f.build(u, t, folder, types.LoadRestrictionsNone, func(k *types.Kustomization) error {
 		k.Resources, k.Namespace = append(k.Resources, resources...), cmp.Or(spec.TargetNamespace, k.Namespace)
 		spec.apply(k, t, folder)
 		for _, image := range spec.Images {
@@ -100,12 +80,8 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	})
 	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.marked("ssa", "ignore") || o.marked("reconcile", "disabled") })
 	for _, o := range objects {
-		if o.text("sops", "mac") != "" {
-			if spec.Decryption == nil {
-				f.warn(codeUnknown, "without spec.decryption, Flux refuses the encrypted Secrets of", u.String())
-			}
-			f.warn(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
-			o.redact()
+		if err := f.decrypt(u, o, spec.Decryption != nil); err != nil {
+			return nil, err
 		}
 		if err := v.substitute(o); err != nil {
 			return nil, u.Problem("spec.postBuild", "%s: %v", o, err)
@@ -113,6 +89,19 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	}
 	spec.CommonMetadata.addTo(objects...)
 	return objects, err
+}
+
+// decrypt replaces the values that SOPS has encrypted.
+func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
+	if o.text("sops", "mac") == "" {
+		return nil
+	}
+	if !configured && !o.marked("decrypt", "disabled") {
+		return u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)
+	}
+	f.warn(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
+	o.redact()
+	return nil
 }
 
 func (o Object) marked(key, value string) bool {
@@ -164,73 +153,17 @@ func (o Object) redact() {
 	}
 }
 
+// placeholderFor returns a value of the form that the last word of a key or variable suggests.
 func placeholderFor(key string) string {
-	if key == ".dockerconfigjson" || key == ".dockercfg" {
+	switch strings.ToUpper(key[strings.LastIndex(key, "_")+1:]) {
+	case ".DOCKERCONFIGJSON", ".DOCKERCFG":
 		return "{}" // The API server wants JSON.
+	case "IP", "ADDR":
+		return "192.0.2.1" // RFC 5737 reserves this network for examples.
+	case "CIDR":
+		return "192.0.2.0/24"
+	case "TZ", "TIMEZONE":
+		return "Etc/UTC"
 	}
 	return placeholder
-}
-
-type variables struct {
-	values map[string]string
-	// incomplete says that a Secret that is not in the manifests has more.
-	incomplete bool
-	// undefined is called for a variable that has neither a value nor a default.
-	undefined func(name string)
-}
-
-func (v variables) substitute(o Object) error {
-	if len(v.values) == 0 && !v.incomplete || o.marked("substitute", "disabled") {
-		return nil
-	}
-	data, err := yaml.Marshal(o.Object)
-	if err != nil {
-		return err
-	}
-	text, err := envsubst.Eval(string(data), func(name string) string {
-		if _, ok := v.values[name]; !ok && usedWithoutDefault(name, data) {
-			if v.incomplete {
-				return placeholder
-			}
-			v.undefined(name)
-		}
-		return strings.ReplaceAll(v.values[name], "\n", "")
-	})
-	var content fields
-	if err == nil {
-		err = utilyaml.Unmarshal([]byte(text), &content)
-	}
-	if err == nil {
-		o.SetUnstructuredContent(content)
-	}
-	return err
-}
-
-func usedWithoutDefault(name string, text []byte) bool {
-	return regexp.MustCompile(`[^$]\$\{#?` + regexp.QuoteMeta(name) + `([^-+=?:\w]|:[^-+=?])`).Match(text)
-}
-
-// data returns the values of a ConfigMap or Secret. They are nil for a Secret that is assumed to exist, as few are kept in git.
-func (f *follower) data(u *Unit, field string, d dataReference) (map[string]string, error) {
-	ref := Reference{d.Kind, u.GetNamespace(), d.Name}
-	o, known := f.known[ref]
-	switch {
-	case known:
-	case f.lastTry && d.Optional:
-		return map[string]string{}, nil
-	case f.lastTry && d.Kind == "Secret":
-		f.warn(codeUnknown, "not in the manifests and assumed to exist; charts get no values from it, and variables are \""+placeholder+"\"", ref.String())
-		return nil, nil
-	default:
-		return nil, missingError{u.Problem(field, "%s is not in the manifests: give it with -f", ref)}
-	}
-	data, _, _ := unstructured.NestedStringMap(o.Object, "data") // Decoding the object reports what is wrong with it.
-	if d.Kind == "Secret" {
-		for key, value := range data { //sim:unordered each by itself
-			decoded, _ := base64.StdEncoding.DecodeString(value)
-			data[key] = string(decoded)
-		}
-	}
-	plain, _, _ := unstructured.NestedStringMap(o.Object, "stringData")
-	return labels.Merge(data, plain), nil
 }

@@ -6,15 +6,16 @@
 package gitops
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -27,10 +28,12 @@ type Options struct {
 	// Sources maps the URL of a repository or chart, or the name of a source of Flux, to a folder.
 	Sources map[string]string
 	// Skip lists sources, and names of Applications, Kustomizations and HelmReleases, that are left out. "remote" means each source
-	// that has no folder.
+	// that has no folder, and all else that needs a download or a program.
 	Skip []string
 	// Checkout returns the root of the git checkout that has the manifests, or "", and its remote URLs. It may be nil.
 	Checkout func() (root string, remotes []string)
+	// CheckoutOf, if not nil, replaces Checkout for manifests from several checkouts. It gets the file or folder of a given object.
+	CheckoutOf func(path string) (root string, remotes []string)
 	// Render returns what helm template --include-crds prints.
 	Render func(Chart) ([]byte, error)
 }
@@ -38,6 +41,10 @@ type Options struct {
 // Chart is a chart to render.
 type Chart struct {
 	Path, Release, Namespace string
+	// Version, if not empty, replaces the chart's own. Subcharts are the paths of dependencies that its folder lacks, and Without the
+	// names of those that it must be rendered without.
+	Version            string
+	Subcharts, Without []string
 	// Values are YAML documents; a later one takes precedence.
 	Values [][]byte
 	// Flags are further arguments of helm template, such as --set=a=b.
@@ -92,9 +99,34 @@ type Unit struct {
 	// UpgradeServerSide is spec.upgrade.serverSideApply of a HelmRelease.
 	UpgradeServerSide string
 
-	dependencies []Reference
-	server       string
-	expanded     bool
+	reading
+}
+
+// reading is what the follower remembers about a unit.
+type reading struct {
+	follower      *follower
+	dependencies  []Reference
+	variablesFrom []dataReference
+	server        string
+	// revision is the one that the checkout stands for. otherRevision says that its files may differ.
+	revision      string
+	otherRevision bool
+	// assumesLocal says that an ApplicationSet assumes the default name for Argo CD's own cluster.
+	assumesLocal        bool
+	validated, expanded bool
+	// leftOut names what the flags leave out, and partial says that there are objects besides.
+	leftOut []string
+	partial bool
+	// hidden says that the unit has failed or is skipped by name, and that it may apply objects of the tools.
+	hidden bool
+}
+
+// root returns the given unit that leads to this one.
+func (u *Unit) root() *Unit {
+	for u.Parent != nil {
+		u = u.Parent
+	}
+	return u
 }
 
 // MayDeployTo reports whether a unit whose source was not read is assumed to have objects in a namespace. An Application for its own
@@ -121,12 +153,20 @@ type follower struct {
 	Environment
 	units []*Unit
 	known map[Reference]Object
-	// remote has the users of each source that has no folder.
-	remote map[string][]string
-	// lastTry says that nothing more will appear, so that what is optional is not waited for.
-	lastTry  bool
-	warnings []warning
-	problems []error
+	// others are the objects of the tools that are no units.
+	others []Reference
+	stage  stage
+	// assumed are objects that are taken to exist, and searched has the result of referable for each folder.
+	assumed  map[Reference]bool
+	searched map[string][]Object
+	flux     installation
+	// needs, guesses and refused are for the flags that get past the problems.
+	needs       map[string]need
+	guesses     []string
+	refused     []Reference
+	conditional []conditional
+	warnings    []warning
+	problems    []error
 }
 
 type warning struct {
@@ -135,71 +175,115 @@ type warning struct {
 	names []string
 }
 
-// missingError says that a unit refers to an object that has not been seen. Another unit may still bring it.
-type missingError struct{ error }
-
-var errSkipped = errors.New("the source is skipped")
-
-// Follow returns the units among the objects, and those that these apply, with parents first.
+// Follow returns the units among the objects, and those that these apply, with parents first. It goes on after an error, so that it
+// returns all of them, along with the units that could be read.
 func Follow(given []Object, e Environment) ([]*Unit, error) {
-	f := &follower{Environment: e, known: map[Reference]Object{}, remote: map[string][]string{}}
+	f := &follower{
+		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
+		searched: map[string][]Object{}, needs: map[string]need{},
+	}
+	f.Sources = labels.Merge(e.Sources, nil)
 	f.add(nil, given)
-	for f.pass(false) || f.pass(true) {
+	f.observeBootstrap()
+	for slices.ContainsFunc([]stage{wait, assumeSecrets, assumeOthers, giveUp}, f.pass) {
 		if len(f.units) > maxUnits {
 			return nil, f.units[maxUnits].Problem("", "more than %d applications, which is Fauxkube's limit", maxUnits)
 		}
 	}
-	if err := errors.Join(append(f.problems, f.remoteError())...); err != nil {
-		return nil, err
-	}
-	incomplete := slices.ContainsFunc(f.units, func(u *Unit) bool { return u.Skipped && u.GetKind() != HelmRelease })
+	f.checkReferences()
+	f.judgeConditionals()
+	f.chooseCluster()
 	for _, u := range f.units {
-		if !u.expanded {
-			_, err := f.expand(u)
-			f.problems = append(f.problems, err)
-		}
-		f.link(u, incomplete)
+		f.noteSkipped(u)
 	}
-	f.checkDestinations()
 	for _, w := range f.warnings {
 		e.Note(reports.Note{Kind: reports.Skipped, Code: w.code, Subject: w.text, Message: w.text + ": " + format.Abridge(w.names)})
 	}
-	return f.units, errors.Join(f.problems...)
+	return f.units, errors.Join(append(f.problems, f.needsError())...)
 }
 
-// pass expands the units that lack nothing, and reports whether there was one. A last try stops at the first.
-func (f *follower) pass(lastTry bool) (progress bool) {
-	f.lastTry = lastTry
+// checkReferences checks what can only be judged when all units are known.
+func (f *follower) checkReferences() {
+	incomplete := slices.ContainsFunc(f.units, func(u *Unit) bool { return u.Skipped && !u.partial && u.GetKind() != HelmRelease })
+	for _, u := range f.units {
+		f.link(u, incomplete)
+		if err := f.checkProject(u); err != nil {
+			f.refuse(u.Reference(), err)
+		}
+	}
+	for _, ref := range f.others {
+		if f.skips(ref) {
+			continue
+		}
+		if err := f.validate(f.known[ref], nil); err != nil {
+			f.refuse(ref, err)
+		}
+	}
+}
+
+// pass expands the units that can go on in a stage, and reports whether there was one. Each assumption ends the pass, since the new
+// objects may make the next one unnecessary.
+func (f *follower) pass(s stage) (progress bool) {
+	f.stage = s
 	for _, u := range f.units {
 		if u.expanded {
 			continue
 		}
 		objects, err := f.expand(u)
-		switch {
-		case errors.As(err, new(missingError)):
+		if errors.As(err, new(missingError)) && s < giveUp {
 			continue
-		case errors.Is(err, errSkipped):
-			u.Skipped = true
-		case err != nil:
-			f.problems = append(f.problems, fmt.Errorf("%w (--skip-source %s leaves out this %s)", err, u.GetName(), u.GetKind()))
-		case len(objects) == 0 && !u.Skipped:
-			f.warn(CodeSkipped, "the source gives no objects", u.String())
 		}
-		u.expanded, progress = true, true
-		if f.add(u, objects); lastTry {
+		f.finish(u, objects, err)
+		progress = true
+		if s != wait && (s != giveUp || len(objects) > 0) {
 			break
 		}
 	}
 	return progress
 }
 
+func (f *follower) finish(u *Unit, objects []Object, err error) {
+	if errors.As(err, new(absentError)) {
+		err = cmp.Or(f.excuseAbsence(u), err)
+	}
+	switch {
+	case errors.Is(err, errSkipped):
+		u.Skipped = true
+	case err != nil:
+		f.refuse(u.Reference(), err)
+		u.Skipped, u.hidden, objects = true, u.GetKind() != HelmRelease, nil
+	case len(objects) == 0 && !u.Skipped:
+		f.warn(CodeSkipped, "the source gives no objects", u.String())
+	}
+	u.expanded, u.partial = true, u.Skipped && len(objects) > 0
+	f.add(u, objects)
+}
+
+// excuseAbsence leaves out a unit whose files need not be in the checkout. It returns nil for the others.
+func (f *follower) excuseAbsence(u *Unit) error {
+	spec, _ := u.UnstructuredContent()["spec"].(fields)
+	switch {
+	case u.otherRevision:
+		return f.leaveOut(u, "files of the revision "+u.revision+" that the checkout lacks", false)
+	case u.Parent != nil && u.Parent.assumesLocal && bytes.Contains(encode([]any{spec["source"], spec["sources"]}), []byte(localName)):
+		return f.leaveOut(u, "clusters that are registered outside of the manifests", false)
+	}
+	return nil
+}
+
 func (f *follower) expand(u *Unit) ([]Object, error) {
+	if f.skips(u.Reference()) {
+		u.hidden = u.GetKind() != HelmRelease
+		return nil, f.skip(u, u.GetName())
+	}
+	if !u.validated {
+		u.validated = true
+		if err := f.validate(u.Object, u.Parent); err != nil {
+			return nil, err
+		}
+	}
 	suspended, _, _ := unstructured.NestedBool(u.UnstructuredContent(), "spec", "suspend")
 	switch {
-	case u.GetName() == "":
-		return nil, u.Problem("metadata.name", "is missing")
-	case slices.Contains(f.Skip, u.GetName()) || slices.Contains(f.Skip, u.GetNamespace()+"/"+u.GetName()):
-		return nil, f.skip(u)
 	case suspended:
 		f.warn(CodeSkipped, "suspended, so not applied, and assumed to be ready", u.String())
 		return nil, errSkipped
@@ -213,11 +297,6 @@ func (f *follower) expand(u *Unit) ([]Object, error) {
 	return f.applicationSet(u)
 }
 
-func (f *follower) skip(u *Unit) error {
-	f.warn(CodeSkipped, "not tested, and assumed to be ready, because of --skip-source", u.String())
-	return errSkipped
-}
-
 // add records the objects that a unit applies, or that the user has given.
 func (f *follower) add(parent *Unit, objects []Object) {
 	for _, o := range objects {
@@ -227,25 +306,47 @@ func (f *follower) add(parent *Unit, objects []Object) {
 		}
 		ref.Namespace = cmp.Or(ref.Namespace, "default")
 		f.known[ref], f.APIVersions = o, append(f.APIVersions, o.definedVersions()...)
+		f.flux.observeObject(o)
 		if !o.ofTool(f.Inactive) {
 			if parent != nil {
 				parent.Objects = append(parent.Objects, o)
 			}
 			continue
 		}
+		if parent != nil && parent.GetKind() == Kustomization && o.GetNamespace() == "" && !f.skips(ref) {
+			f.refuse(ref, parent.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", ref.Kind, ref.Name))
+		}
 		o.SetNamespace(ref.Namespace)
 		switch same := f.unit(ref); {
-		case o.GetKind() == "AppProject":
-			f.warn(CodeNotFollowed, "the restrictions of projects are not checked", o.String())
-		case !slices.Contains([]string{Application, "ApplicationSet", Kustomization, HelmRelease}, o.GetKind()):
+		case !slices.Contains([]string{Application, applicationSet, Kustomization, HelmRelease}, o.GetKind()):
+			f.addOther(parent, o)
 		case same == nil:
-			f.units = append(f.units, &Unit{Object: o, Parent: parent})
+			f.units = append(f.units, &Unit{Object: o, Parent: parent, reading: reading{follower: f}})
 		case !same.expanded && same.Parent == nil: // The tool overwrites what was applied by hand.
-			same.Object = o
+			same.Object, same.validated = o, false
 		case !reflect.DeepEqual(same.UnstructuredContent()["spec"], o.UnstructuredContent()["spec"]):
 			f.warn(CodeNotFollowed, "given twice with different specs, of which the first is followed", o.String())
 		}
 	}
+}
+
+// addOther records an object of the tools that is no unit. Only a given FluxInstance is followed, since another has led here already.
+func (f *follower) addOther(parent *Unit, o Object) {
+	f.others = append(f.others, o.Reference())
+	if o.GetKind() == "AppProject" {
+		f.warn(CodeNotFollowed, "of a project's restrictions, only sourceRepos and destination namespaces are checked", o.String())
+	}
+	if o.GetKind() != fluxInstance || f.skips(o.Reference()) {
+		return
+	}
+	objects, err := syncOf(o)
+	if err != nil {
+		f.refuse(o.Reference(), err)
+	}
+	f.add(nil, slices.DeleteFunc(objects, func(o Object) bool {
+		_, known := f.known[o.Reference()]
+		return known || parent != nil && o.GetKind() == Kustomization
+	}))
 }
 
 func (f *follower) unit(ref Reference) *Unit {
@@ -253,39 +354,6 @@ func (f *follower) unit(ref Reference) *Unit {
 		return f.units[i]
 	}
 	return nil
-}
-
-// link resolves dependsOn. incomplete says that a skipped source may have more units.
-func (f *follower) link(u *Unit, incomplete bool) {
-	for _, ref := range u.dependencies {
-		ref.Kind, ref.Namespace = u.GetKind(), cmp.Or(ref.Namespace, u.GetNamespace())
-		switch other := f.unit(ref); {
-		case other != nil:
-			u.DependsOn = append(u.DependsOn, other)
-		case ref == Reference{Kustomization, bootstrap, bootstrap}:
-		case incomplete || slices.Contains(f.Skip, ref.Name) ||
-			f.Exists(reports.Ref{Group: u.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}):
-			f.warn(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
-		default:
-			f.problems = append(f.problems, u.Problem("spec.dependsOn", "%s is not in the manifests: add it, or assume it with --skip-source %s", ref, ref.Name))
-		}
-	}
-}
-
-// checkDestinations refuses units for several clusters, whose objects would be mixed in one.
-func (f *follower) checkDestinations() {
-	var first *Unit
-	for _, u := range f.units {
-		if len(u.Objects) == 0 {
-			continue
-		}
-		if u.server != "" {
-			f.warn(CodeNotFollowed, "deployed to another cluster (kubeConfig or destination), which here is the same as that of the given files", u.String())
-		}
-		if first = cmp.Or(first, u); u.server != first.server {
-			f.problems = append(f.problems, u.Problem("spec", "it is for another cluster than %s, and a run has one: leave out either with --skip-source NAME", first))
-		}
-	}
 }
 
 // warn adds a name to the one warning that has this text.

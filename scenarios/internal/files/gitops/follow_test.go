@@ -14,20 +14,36 @@ import (
 )
 
 const (
-	gitRef  = "sourceRef: {kind: GitRepository, name: flux-system}"
-	repoURL = "repoURL: 'https://example.com/shop'"
-	pod     = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: 'web:1'}]}\n"
+	gitRef    = "sourceRef: {kind: GitRepository, name: flux-system}"
+	repoURL   = "repoURL: 'https://example.com/shop'"
+	inCluster = "project: default, destination: {name: in-cluster}, "
+	pod       = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: c, image: 'web:1'}]}\n"
 )
 
+// document returns an object of a tool, with the fields that are required and do not matter here.
 func document(group, kind, spec string) string {
-	return fmt.Sprintf("apiVersion: %s/v1\nkind: %s\nmetadata: {name: a}\nspec: {%s}\n---\n", group, kind, spec)
+	version, required := "v1", "interval: 1m, "
+	switch kind {
+	case Kustomization:
+		required += "prune: true, "
+	case HelmRelease:
+		version = "v2"
+	case Application:
+		version, required = "v1alpha1", inCluster
+	case applicationSet:
+		version, required = "v1alpha1", ""
+		spec = strings.Replace(spec, "spec: {", "spec: {"+inCluster, 1)
+	case "ArtifactGenerator", "AppProject":
+		version, required = "v1alpha1", ""
+	}
+	return fmt.Sprintf("apiVersion: %s/%s\nkind: %s\nmetadata: {name: a}\nspec: {%s}\n---\n", group, version, kind, required+spec)
 }
 func flux(spec string) string { return document("kustomize.toolkit.fluxcd.io", Kustomization, spec) }
 func argo(spec string) string { return document("argoproj.io", Application, spec) }
 
 func repository(t *testing.T) string {
 	root := filepath.Join(t.TempDir(), "repo")
-	for _, file := range [][2]string{
+	for _, file := range append([][2]string{
 		{"../outside.yaml", pod},
 		{"plain/deep/pod.yaml", pod},
 		{"plain/.sops.yaml", "creation_rules: []"},
@@ -35,15 +51,14 @@ func repository(t *testing.T) string {
 		{"built/kustomization.yaml", "resources: [pod.yaml]"},
 		{"leaves/kustomization.yaml", "resources: [../../outside.yaml]"},
 		{"part/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnameSuffix: -part"},
-		{"self/all.yaml", flux(gitRef+", path: self") + pod},
+		{"self/all.yaml", named("a, namespace: default", flux(gitRef+", path: self")) + pod},
 		{"apps/child.yaml", strings.Replace(argo("source: {path: built, "+repoURL+"}"), "name: a", "name: child", 1)},
 		{"secret/s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: '${A}-${B:=b}'}\nstringData: {key: 'ENC[x]'}\nsops: {mac: x}"},
 		{"edited/kustomization.yaml", "resources: [../built]\ncommonLabels: {env: base}\nimages: [{name: web, newTag: v2}]"},
-		{"ignores/.sourceignore", "old/"},
 		{"ignores/old/pod.yml", strings.ReplaceAll(pod, "web", "old")},
 		{"chart/Chart.yaml", "name: chart"},
 		{"values.yaml", "from: file"},
-	} {
+	}, moreFiles...) {
 		name := filepath.Join(root, file[0])
 		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(file[1]), 0o600)); err != nil {
 			t.Fatal(err)
@@ -56,15 +71,19 @@ func repository(t *testing.T) string {
 }
 
 // transcript returns the charts that were rendered, the notes, and then the error or the objects.
-func transcript(t *testing.T, root, text string) (out string) {
-	given, err := Parse(folders.File{Path: "in.yaml", Data: []byte(text)}, false)
+func transcript(t *testing.T, root, text string, skip ...string) (out string) {
+	given, err := Parse(folders.File{Path: filepath.Join(root, "cluster", "in.yaml"), Data: []byte(text)}, false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	e := Environment{Read: folders.Disk, Exists: func(reports.Ref) bool { return false }, Note: func(n ...reports.Note) { out += n[0].Message }}
 	e.Checkout = func() (string, []string) { return root, []string{"git@example.com:shop.git"} }
+	e.Skip = skip
 	e.Render = func(c Chart) ([]byte, error) {
 		out += fmt.Sprintf("%s in %s %s %s", c.Release, c.Namespace, c.Values, c.Flags)
+		if c.Version != "" || len(c.Subcharts)+len(c.Without) > 0 {
+			out += fmt.Sprintf(" version %q with %d without %s ", c.Version, len(c.Subcharts), c.Without)
+		}
 		if c.Release == "hooked" {
 			return []byte(pod + "---\n" + strings.Replace(pod, "name: web", "name: hook, annotations: {helm.sh/hook: pre-install}", 1)), nil
 		}
@@ -72,10 +91,13 @@ func transcript(t *testing.T, root, text string) (out string) {
 	}
 	units, err := Follow(given, e)
 	if err != nil {
-		return out + err.Error()
+		return out + "ERROR " + errors.Join(err, Advice(units, false)).Error()
 	}
 	for _, u := range units {
 		out += string(encode(u.Objects))
+		if u.NewNamespace != nil {
+			out += " creates " + u.NewNamespace.GetName()
+		}
 	}
 	return out
 }
@@ -83,12 +105,15 @@ func transcript(t *testing.T, root, text string) (out string) {
 func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 	root := repository(t)
 	const values = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: v}\ndata: {A: x, values.yaml: 'from: map'}"
+	variable := strings.Replace(values, ", values.yaml: 'from: map'", "", 1)
 	for _, c := range []struct{ name, given, want string }{
 		{"generated kustomization", flux(gitRef + ", path: plain, targetNamespace: shop, components: [../part], images: [{name: web, newTag: '2'}]"), `^\[.*"web-part","namespace":"shop".*web:2`},
 		{"patch", flux(gitRef + `, path: built, patches: [{target: {kind: Pod}, patch: '[{"op": "add", "path": "/spec/hostname", "value": "h"}]'}]`), `^\[.*"hostname":"h"`},
 		{"self-reference", flux(gitRef + ", path: self"), `^\[{"apiVersion":"v1","kind":"Pod"[^P]*$`},
-		{"variables and SOPS", flux(gitRef+", path: secret, postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}") + values, `SOPS.*"x-b"},"stringData":{"key":"redacted"}`},
-		{"missing variables", flux(gitRef + ", postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}"), `in.yaml:4.*configmap default/v is not in`},
+		{"variables and SOPS", flux(gitRef+", path: secret, "+sops+"postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}") + variable,
+			`SOPS.*"x-b"},"stringData":{"key":"redacted"}`},
+		{"missing variables", flux(gitRef+", postBuild: {substituteFrom: [{kind: ConfigMap, name: w}]}") + values,
+			`in.yaml:4.*configmap default/w is not in.*did you mean configmap default/v`},
 		{"missing dependency", flux(gitRef + ", path: built, dependsOn: [{name: b}]"), `kustomization default/b is not in`},
 		{"suspended", flux(gitRef + ", suspend: true"), `suspended.*null`},
 		{"other field", flux(gitRef + ", path: built, serviceAccountName: x"), `spec.serviceAccountName is not followed`},
@@ -109,7 +134,6 @@ func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 			", helm: {valueFiles: [$v/values.yaml], values: 'a: 1', parameters: [{name: p, value: 'x,$ARGOCD_APP_NAME'}]}}]"), `\[from: file a: 1\] \[--set=p=x\\,a\]`},
 		{"list", document("argoproj.io", "ApplicationSet", "goTemplate: true, generators: [{list: {elements: [{p: BUILT}]}}], "+
 			"template: {metadata: {name: b}, spec: {source: {path: '{{lower .p}}', "+repoURL+"}}}"), `^null\[.*web:1`},
-		{"other generator", document("argoproj.io", "ApplicationSet", "generators: [{scmProvider: {}}]"), `spec.generators.*generators that Fauxkube follows`},
 	} {
 		if got := transcript(t, root, c.given); !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("%s: got %s, want a match of %s", c.name, got, c.want)
@@ -119,6 +143,11 @@ func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 
 func TestOptionsWorkAsInTheTools(t *testing.T) {
 	root := repository(t)
+	err := errors.Join(os.WriteFile(filepath.Join(root, "ignores", ".sourceignore"), []byte("old/"), 0o600),
+		os.WriteFile(filepath.Join(root, ".sourceignore"), []byte(".sops.yaml"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
 	source := func(s string) string { return argo("source: {" + s + ", " + repoURL + "}") }
 	ignore := func(path, rules string) string {
 		return flux("sourceRef: {kind: GitRepository, name: a}, path: "+path) + document("source.toolkit.fluxcd.io", "GitRepository", `url: 'https://example.com/shop', ignore: "`+rules+`"`)
@@ -135,7 +164,7 @@ func TestOptionsWorkAsInTheTools(t *testing.T) {
 		return document("argoproj.io", "ApplicationSet", s+"generators: [{list: {elements: [{p: Built_here, count: 1}]}}], template: {metadata: {name: b}, spec: {source: {path: '"+path+"', "+repoURL+"}}}")
 	}
 	for _, c := range [][2]string{
-		{flux(gitRef + ", path: secret, postBuild: {substitute: {C: c}}"), `undefined variables.*: \${A} in kustomization default/a\[`},
+		{flux(gitRef + ", path: secret, " + sops + "postBuild: {substitute: {C: c}}"), `undefined.*: \${A} in kustomization default/a\[`},
 		{flux(gitRef + ", path: edited, images: [{name: web, newName: mirror/web}]"), `mirror/web:v2`},
 		{flux(gitRef + ", path: ignores"), `gives no objects`},
 		{ignore("ignores", "!*.yml"), `^\[.*old:1`},

@@ -3,6 +3,7 @@ package gitops
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -47,12 +48,13 @@ type releaseSpec struct {
 }
 
 type chartSpec struct {
-	Chart                    string
+	Chart, Version           string
+	ReconcileStrategy        string
 	SourceRef                Reference
 	ValuesFiles              []string
 	IgnoreMissingValuesFiles bool
 
-	Version, Interval, ReconcileStrategy, Verify harmless
+	Interval, Verify harmless
 }
 
 type postRenderer struct {
@@ -68,7 +70,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	spec.configure(u)
 	u.Target, u.Install, u.Upgrade = cmp.Or(u.Target, u.GetNamespace()), spec.Install.HelmAction, spec.Upgrade.HelmAction
 	u.ServerSide, u.UpgradeServerSide = spec.Install.ServerSideApply == nil || *spec.Install.ServerSideApply, spec.Upgrade.ServerSideApply
-	if spec.Install.CreateNamespace {
+	if spec.Install.CreateNamespace && spec.TargetNamespace != "" {
 		u.createNamespace(metadata{})
 	}
 	c := Chart{Namespace: u.Target, Release: cmp.Or(spec.ReleaseName, strings.TrimPrefix(spec.TargetNamespace+"-"+u.GetName(), "-"))}
@@ -80,24 +82,31 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key); c.Upgrade {
 		action, u.Upgraded = u.Upgrade, key
 	}
-	t, err := f.findChart(u, &spec, &c)
-	if err != nil {
+	request := chartRequest{skipCRDs: spec.Install.SkipCRDs || spec.Install.CRDs == "Skip"}
+	t, err := f.findChart(u, &spec, &c, &request)
+	if err != nil && !errors.Is(err, errSkipped) {
 		return nil, err
 	}
-	for _, ref := range spec.ValuesFrom {
+	for _, ref := range spec.ValuesFrom { // Mistakes in these count even without the chart.
+		if t == nil && (ref.Optional || ref.Kind == "Secret") {
+			continue
+		}
 		if err := f.addValuesFrom(u, ref, &c); err != nil {
 			return nil, err
 		}
 	}
+	if t == nil {
+		return nil, checkSkipped(u, c)
+	}
 	if c.Values = append(c.Values, encode(spec.Values)); action.DisableSchemaValidation {
 		c.Flags = append(c.Flags, "--skip-schema-validation")
 	}
-	if !f.lastTry && slices.ContainsFunc(f.units, func(other *Unit) bool {
+	if f.stage == wait && slices.ContainsFunc(f.units, func(other *Unit) bool {
 		return !other.expanded && slices.ContainsFunc(spec.DependsOn, func(ref Reference) bool { return ref.Name == other.GetName() })
 	}) { // Their definitions are among the chart's capabilities.
-		return nil, missingError{u.Problem("spec.dependsOn", "a dependency has not been read")}
+		return nil, errWaiting
 	}
-	objects, err := f.render(u, t, c, spec.Install.SkipCRDs || spec.Install.CRDs == "Skip")
+	objects, err := f.chart(u, t, c, request)
 	for _, p := range spec.PostRenderers {
 		if err == nil {
 			objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects)
@@ -107,12 +116,15 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	return objects, err
 }
 
-// findChart sets the path of a chart and its first values.
-func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart) (t *tree, err error) {
-	chart := spec.Chart.Spec
+// findChart sets the path of a chart, its first values and the version in the request.
+func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart, r *chartRequest) (t *tree, err error) {
+	chart, field := spec.Chart.Spec, "spec.chart.spec.sourceRef"
+	if (chart.Chart == "") == (spec.ChartRef == nil) {
+		return nil, u.Problem("spec.chart", "want either chart or chartRef")
+	}
 	if ref := spec.ChartRef; ref != nil {
 		ref.Namespace = cmp.Or(ref.Namespace, u.GetNamespace())
-		chart = chartSpec{SourceRef: *ref}
+		chart, field = chartSpec{SourceRef: *ref}, "spec.chartRef"
 		if o, ok := f.known[*ref]; ok && ref.Kind == "HelmChart" {
 			if chart, err = readSpec[chartSpec](f, o); err != nil {
 				return nil, err
@@ -120,9 +132,10 @@ func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart) (t *tree, err
 			chart.SourceRef.Namespace = ref.Namespace
 		}
 	}
-	if t, err = f.fluxSource(u, chart.SourceRef, chart.Chart); err != nil {
+	if t, err = f.fluxSource(u, field, chart.SourceRef, chart.Chart); err != nil {
 		return nil, err
 	}
+	r.version, r.build = f.chartVersion(u, chart)
 	if c.Path = t.root; chart.SourceRef.Kind != "HelmRepository" {
 		c.Path = t.path(chart.Chart)
 	}
@@ -137,6 +150,29 @@ func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart) (t *tree, err
 		f.warn(CodeNotFollowed, "the chart's values.yaml is used, although valuesFiles replace it", u.String())
 	}
 	return t, nil
+}
+
+// chartVersion returns the version that is asked for, and the build metadata that Flux gives the chart (mutateChartWithSourceRevision
+// in helm-controller, and the HelmChart's reconciler in source-controller).
+func (f *follower) chartVersion(u *Unit, chart chartSpec) (wanted, build string) {
+	switch chart.SourceRef.Kind {
+	case "OCIRepository":
+		_, s := f.describe(u, chart.SourceRef, "")
+		if f.flux.has("DisableChartDigestTracking=true") {
+			return s.revision, ""
+		}
+		return s.revision, someDigest
+	case "HelmRepository":
+		wanted = chart.Version
+	case "GitRepository", "Bucket":
+		if chart.ReconcileStrategy == "Revision" {
+			build = someDigest
+		}
+	}
+	if len(chart.ValuesFiles) > 0 {
+		build = strings.TrimPrefix(build+".1", ".") // This is the HelmChart's generation.
+	}
+	return wanted, build
 }
 
 func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
@@ -167,19 +203,20 @@ func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
 
 // postRender patches the objects of a chart. By default that includes its hooks, as in helm-controller v1.6.
 func (f *follower) postRender(u *Unit, p postRenderer, strategy, chart string, objects []Object) ([]Object, error) {
-	switch strategy {
-	case "", "combined":
-		if patched, err := p.run(chart, objects); err == nil || strategy != "" {
+	if strategy == "" || strategy == "combined" {
+		patched, err := p.run(chart, objects)
+		if err == nil || strategy != "" || !slices.ContainsFunc(objects, isHook) {
 			return patched, err
 		}
-		f.warn(CodeNotFollowed, "post-rendered without hooks; with them it fails, so helm-controller v1.6 needs postRenderStrategy: nohooks", u.String())
-	case "nohooks", "separate":
-	default:
-		return nil, u.Problem("spec.postRenderStrategy", "want combined, separate or nohooks")
+		f.conditional = append(f.conditional, conditional{
+			object: u.Object, applies: func() bool { return f.flux.minor >= 9 && !f.flux.has("UseHelm3Defaults=true") },
+			problem: u.Problem("spec.postRenderers", "they fail for the chart's hooks: set postRenderStrategy to nohooks (%v)", err),
+			warning: "post-rendered without hooks; with them it fails, so Flux 2.9 needs postRenderStrategy: nohooks", name: u.String(),
+		})
 	}
 	var hooks, others []Object
 	for _, o := range objects {
-		if o.GetAnnotations()["helm.sh/hook"] != "" {
+		if isHook(o) {
 			hooks = append(hooks, o)
 		} else {
 			others = append(others, o)
@@ -192,6 +229,8 @@ func (f *follower) postRender(u *Unit, p postRenderer, strategy, chart string, o
 	return append(others, hooks...), err
 }
 
+func isHook(o Object) bool { return o.GetAnnotations()["helm.sh/hook"] != "" }
+
 func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
 	var text []byte
 	for _, o := range objects {
@@ -199,8 +238,9 @@ func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
 	}
 	const file = "rendered.yaml"
 	t := &tree{root: chart, copies: map[string]string{filepath.Join(chart, file): file}, disk: func(string) ([]byte, error) { return text, nil }}
-	return build(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
+	objects, _, err := build(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
 		k.Resources, k.Patches, k.Images = []string{file}, p.Patches, p.Images
 		return nil
 	})
+	return objects, err
 }

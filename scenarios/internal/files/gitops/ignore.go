@@ -7,14 +7,19 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
-// notInArtifacts are the YAML files that Flux leaves out of a repository by default.
-const notInArtifacts = ".github/\n.circleci/\n.travis.yml\n.gitlab-ci.yml\nappveyor.yml\n.drone.yml\ncloudbuild.yaml\n" +
-	"codeship-services.yml\ncodeship-steps.yml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml\n"
+// Flux leaves out ofGit always, and byDefault unless the source has a rule of its own (artifact/storage in github.com/fluxcd/pkg).
+const (
+	ofGit     = ".git/\n.gitignore\n.gitmodules\n.gitattributes\n"
+	byDefault = "*.jpg\n*.jpeg\n*.gif\n*.png\n*.wmv\n*.flv\n*.tar.gz\n*.zip\n" +
+		".github/\n.circleci/\n.travis.yml\n.gitlab-ci.yml\nappveyor.yml\n.drone.yml\ncloudbuild.yaml\n" +
+		"codeship-services.yml\ncodeship-steps.yml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml\n"
+)
 
 // ignorer hides the files that Flux's source-controller leaves out of an artifact. The last rule that matches a file decides. Unlike in
 // git, it can bring back a file of an excluded folder.
@@ -23,10 +28,29 @@ type ignorer struct {
 	// ofSpec is spec.ignore of the source, and ofFolder has each .sourceignore that was looked for.
 	ofSpec   string
 	ofFolder map[string]string
+	// hasRules is only called for a file that the defaults match, since it may search the whole source.
+	hasRules func() bool
 }
 
 func withoutIgnored(t *tree, ofSpec string) *tree {
-	return &tree{root: t.root, disk: ignorer{t, ofSpec, map[string]string{}}.read}
+	hasRules := sync.OnceValue(func() bool { return hasRule(ofSpec) || hasIgnoreFile(t) })
+	return &tree{root: t.root, disk: ignorer{t, ofSpec, map[string]string{}, hasRules}.read}
+}
+
+func hasRule(rules string) bool {
+	lines := strings.Split(rules, "\n")
+	return slices.ContainsFunc(lines, func(line string) bool { return strings.TrimSpace(line) != "" && line[0] != '#' })
+}
+
+func hasIgnoreFile(t *tree) (found bool) {
+	_ = t.walk(t.root, "", func(name string, _ bool) (bool, error) { // What cannot be read has no rules.
+		if path.Base(name) == ".sourceignore" {
+			rules, _ := t.read(t.path(name))
+			found = found || hasRule(string(rules))
+		}
+		return !found, nil
+	})
+	return found
 }
 
 func (g ignorer) read(question string) ([]byte, error) {
@@ -37,7 +61,8 @@ func (g ignorer) read(question string) ([]byte, error) {
 	name, isListing := folders.Listed(question)
 	if !isListing {
 		if g.hides(name) {
-			return nil, &format.Error{File: name, What: "Flux leaves out this file: see .sourceignore and spec.ignore", Cause: fs.ErrNotExist}
+			const what = "Flux leaves out this file, by default or by a rule of .sourceignore or spec.ignore"
+			return nil, &format.Error{File: name, What: what, Cause: fs.ErrNotExist}
 		}
 		return data, nil
 	}
@@ -51,7 +76,7 @@ func (g ignorer) read(question string) ([]byte, error) {
 func (g ignorer) hides(file string) bool {
 	relative, _ := filepath.Rel(g.all.root, file) // The tree has checked the path.
 	names := strings.Split(filepath.ToSlash(relative), "/")
-	hidden, folder := applyRules(notInArtifacts, names, false), g.all.root
+	hidden, folder := applyRules(ofGit, names, false) || applyRules(byDefault, names, false) && !g.hasRules(), g.all.root
 	for i, name := range names {
 		if _, ok := g.ofFolder[folder]; !ok {
 			rules, _ := g.all.read(filepath.Join(folder, ".sourceignore")) // It is optional.

@@ -24,6 +24,8 @@ const (
 	Application   = "Application"
 	Kustomization = "Kustomization"
 	HelmRelease   = "HelmRelease"
+
+	applicationSet = "ApplicationSet"
 )
 
 // fields is a JSON object.
@@ -55,9 +57,14 @@ func (o Object) Text() (file folders.File, generated bool) {
 	return folders.File{Path: o.File, Data: encode(o.Object)}, true
 }
 
-// Problem returns an error about a field.
+// Problem returns an error about a field. An error among the arguments is its cause.
 func (o Object) Problem(field, text string, arguments ...any) error {
 	problem := &format.Error{File: o.File, Field: field, What: o.String() + ": " + fmt.Sprintf(text, arguments...)}
+	for _, argument := range arguments {
+		if cause, ok := argument.(error); ok {
+			problem.Cause = cause
+		}
+	}
 	if o.document.Text != nil {
 		node, _ := o.document.Node()
 		for name := range strings.SplitSeq(field, ".") {
@@ -88,7 +95,8 @@ func (o Object) ofTool(inactive []string) bool {
 		return false
 	}
 	return strings.HasSuffix(group, ".toolkit.fluxcd.io") || group == "source.extensions.fluxcd.io" ||
-		group == "argoproj.io" && (kind == Application || kind == "ApplicationSet" || kind == "AppProject")
+		group == "fluxcd.controlplane.io" && kind == fluxInstance ||
+		group == "argoproj.io" && slices.Contains(toolGroups[group].kinds, kind)
 }
 
 // definedVersions returns what a definition adds to a chart's capabilities.
@@ -116,6 +124,9 @@ func encode(value any) []byte {
 	data, _ := json.Marshal(value)
 	return data
 }
+
+// decode converts a value that was decoded from JSON.
+func decode[Value any](from any, to *Value) error { return json.Unmarshal(encode(from), to) }
 
 // Parse returns the objects of a file, with lists replaced by their items.
 func Parse(file folders.File, generated bool) (all []Object, err error) {
@@ -161,7 +172,8 @@ func parseDocument(path string, d stream.Document, generated bool) (all []Object
 func Without(file folders.File, inactive []string) (rest []byte, found bool) {
 	text := format.Text(file.Data)
 	mentions := func(text []byte) bool {
-		return bytes.Contains(text, []byte("argoproj.io/v")) || bytes.Contains(text, []byte(".fluxcd.io/v"))
+		return bytes.Contains(text, []byte("argoproj.io/v")) || bytes.Contains(text, []byte(".fluxcd.io/v")) ||
+			bytes.Contains(text, []byte(fluxInstance))
 	}
 	if !mentions(text) {
 		return file.Data, false

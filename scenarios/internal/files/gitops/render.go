@@ -3,6 +3,8 @@ package gitops
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -41,50 +43,55 @@ func setImage(k *types.Kustomization, image types.Image) {
 	}
 }
 
-// build builds the kustomization of a folder, or an empty one, after an edit in memory.
-func build(t *tree, folder string, restrictions types.LoadRestrictions, edit func(*types.Kustomization) error) ([]Object, error) {
+// editor changes a kustomization in memory.
+type editor func(*types.Kustomization) error
+
+// build builds what is available of a unit's kustomization.
+func (f *follower) build(u *Unit, t *tree, folder string, restrictions types.LoadRestrictions, edit editor) ([]Object, error) {
+	objects, leftOut, err := build(t, folder, restrictions, edit)
+	for _, what := range leftOut {
+		_ = f.leaveOut(u, what, false)
+	}
+	return objects, err
+}
+
+// build builds the kustomization of a folder, or an empty one, after an edit.
+func build(t *tree, folder string, restrictions types.LoadRestrictions, edit editor) (_ []Object, leftOut []string, _ error) {
 	var k types.Kustomization
 	file := t.kustomizationIn(folder)
 	if file != "" {
 		data, err := t.read(file)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if err := k.Unmarshal(format.Text(data)); err != nil {
-			return nil, &format.Error{File: file, What: "kustomize: " + err.Error(), Cause: err}
+			return nil, nil, &format.Error{File: file, What: "kustomize: " + err.Error(), Cause: err}
 		}
 	}
 	if err := edit(&k); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
-	data, err := kustomize.BuildSource(func(path string) ([]byte, error) {
+	data, leftOut, err := kustomize.BuildAvailable(func(path string) ([]byte, error) {
 		if path == cmp.Or(file, filepath.Join(folder, "kustomization.yaml")) {
 			return json.Marshal(k)
 		}
 		return t.read(path)
 	}, folder, restrictions)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return Parse(folders.File{Path: folder, Data: data}, true)
+	objects, err := Parse(folders.File{Path: folder, Data: data}, true)
+	return objects, leftOut, err
 }
 
 // render renders a chart of a source. skipCRDs leaves out the folders crds.
 func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Object, err error) {
-	if f.Render == nil || t.copies != nil {
+	if f.Render == nil {
 		return nil, u.Problem("spec", "Fauxkube cannot render a chart from %s", t.root)
 	}
-	if c.Path, err = t.locate(c.Path); err != nil {
+	if c.Path, err = t.confine(c.Path); err != nil {
 		return nil, err
-	}
-	if _, isFolder := folders.List(t.read, c.Path); isFolder { // helm follows links.
-		if err := t.walk(c.Path, "", func(name string, _ bool) (bool, error) {
-			_, err := t.locate(filepath.Join(c.Path, name))
-			return true, err
-		}); err != nil {
-			return nil, err
-		}
 	}
 	c.APIVersions = slices.Compact(slices.Sorted(slices.Values(append(c.APIVersions, f.APIVersions...))))
 	c.KubeVersion = f.KubeVersion
@@ -116,5 +123,8 @@ func (c *Chart) addValues(t *tree, path string, optional bool) error {
 	}
 	data, err := t.read(path)
 	c.Values = append(c.Values, data)
+	if errors.Is(err, fs.ErrNotExist) {
+		return absentError{err}
+	}
 	return err
 }

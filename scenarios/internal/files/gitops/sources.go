@@ -3,7 +3,6 @@ package gitops
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"path"
 	"path/filepath"
@@ -13,7 +12,6 @@ import (
 	"github.com/gobwas/glob"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
@@ -32,7 +30,15 @@ func canonical(url string) string {
 }
 
 // source is a repository, or a chart in a repository of charts. Only Flux's have a name.
-type source struct{ url, chart, name, revision string }
+type source struct {
+	url, chart, name, revision string
+	// path is the folder that the unit reads.
+	path string
+	// isBootstrap says that this is the repository from which Flux is installed.
+	isBootstrap bool
+	// isPushed says that it is an OCI artifact or a bucket.
+	isPushed bool
+}
 
 func (s source) address() string {
 	return path.Join(cmp.Or(canonical(s.url), s.name), strings.ToLower(s.chart))
@@ -43,7 +49,7 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 	for _, key := range []struct{ name, below string }{{s.address(), ""}, {canonical(s.url), s.chart}, {s.name, s.chart}} {
 		is := func(given string) bool { return key.name != "" && canonical(given) == key.name }
 		if slices.ContainsFunc(f.Skip, is) {
-			return nil, f.skip(u)
+			return nil, f.skip(u, s.address())
 		}
 		for _, given := range slices.Sorted(maps.Keys(f.Sources)) {
 			if is(given) {
@@ -53,64 +59,115 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 			}
 		}
 	}
-	if f.Checkout != nil && s.chart == "" {
-		root, remotes := f.Checkout()
-		if root != "" && (s.name == bootstrap || slices.ContainsFunc(remotes, func(url string) bool { return canonical(url) == s.address() })) {
-			if !slices.Contains([]string{"", "HEAD", "main", "master"}, strings.TrimPrefix(s.revision, "refs/heads/")) {
-				f.warn(CodeNotFollowed, "the files of the checkout stand for the revision "+s.revision, u.String())
+	if s.chart == "" {
+		root, remotes := f.checkout(u)
+		if root != "" && (s.isBootstrap || slices.ContainsFunc(remotes, func(url string) bool { return canonical(url) == s.address() })) {
+			f.compareRevision(u, s, root)
+			if s.isPushed { // Such an artifact is often made of a subfolder.
+				root = cmp.Or(f.folderWith(u.root(), u.root().text("spec", "path")), root)
 			}
 			return &tree{root: root, disk: f.Read}, nil
 		}
 	}
 	switch {
-	case s.url == "" && s.name != bootstrap:
-		return nil, missingError{u.Problem("spec", "its source %s is not in the manifests: add it, or use --source %[1]s=FOLDER or --skip-source %[1]s", s.name)}
-	case slices.Contains(f.Skip, "remote"):
-		return nil, f.skip(u)
+	case s.url == "" && !s.isBootstrap:
+		return nil, errWaiting
+	case !slices.Contains(f.Skip, Remote) && f.guess(u, s):
+		return f.open(u, s)
 	}
-	f.remote[s.address()] = append(f.remote[s.address()], u.String())
-	return nil, errSkipped
+	return nil, f.leaveOut(u, s.address(), true)
 }
 
-func (f *follower) remoteError() error {
-	if len(f.remote) == 0 {
-		return nil
+// checkout returns the root and the remotes of the git checkout from which a unit is reached.
+func (f *follower) checkout(u *Unit) (root string, remotes []string) {
+	switch {
+	case f.CheckoutOf != nil:
+		return f.CheckoutOf(u.root().File)
+	case f.Checkout != nil:
+		return f.Checkout()
 	}
-	lines := []string{"these sources are remote, and nothing is downloaded. Map each to a local copy with --source SOURCE=FOLDER, " +
-		"or leave it out with --skip-source SOURCE (--skip-source remote leaves out all of them):"}
-	for _, address := range slices.Sorted(maps.Keys(f.remote)) {
-		lines = append(lines, fmt.Sprintf("  %s, for %s", address, format.Abridge(slices.Compact(f.remote[address]))))
-	}
-	if f.remote[bootstrap] != nil {
-		lines = append(lines, bootstrap+" is usually the repository of these manifests: give its top folder.")
-	}
-	return errors.New(strings.Join(lines, "\n"))
+	return "", nil
 }
 
-// fluxSource opens what a sourceRef or chartRef names. chart is only used for a HelmRepository.
-func (f *follower) fluxSource(u *Unit, ref Reference, chart string) (*tree, error) {
+// compareRevision warns if the checkout stands for a branch or tag that is neither the usual one nor its own.
+func (f *follower) compareRevision(u *Unit, s source, root string) {
+	revision := strings.TrimPrefix(s.revision, "refs/heads/")
+	if slices.Contains([]string{"", "HEAD", "main", "master"}, revision) {
+		return
+	}
+	head, _ := f.Read(filepath.Join(root, ".git", "HEAD")) // A linked worktree has none.
+	if strings.TrimSpace(string(head)) == "ref: refs/heads/"+revision {
+		return
+	}
+	f.warn(CodeNotFollowed, "the files of the checkout stand for the revision "+s.revision, u.String())
+	u.revision = revision
+	u.otherRevision = !s.isBootstrap && (u.Parent == nil || u.Parent.revision != revision)
+}
+
+// guess maps the source of a given unit to the checkout if that has the unit's folder, as it does in a fork or a mirror. This is an
+// error, but it lets the same attempt find the errors behind it.
+func (f *follower) guess(u *Unit, s source) bool {
+	isGiven := u.Parent == nil || u.Parent.Parent == nil && u.Parent.GetKind() == applicationSet
+	if !isGiven || s.chart != "" || f.Sources[s.address()] != "" {
+		return false
+	}
+	root := f.folderWith(u, s.path)
+	if root == "" {
+		return false
+	}
+	f.Sources[s.address()] = root
+	f.guesses = append(f.guesses, "--source "+quote(s.address()+"="+root))
+	f.problems = append(f.problems, u.Problem("spec", "its source %s is not known to be this checkout, which has the folder %s",
+		s.address(), s.path))
+	return true
+}
+
+// folderWith returns the outermost folder that has a subfolder, from the root of the checkout down to a unit's given file, or "".
+func (f *follower) folderWith(u *Unit, subfolder string) (found string) {
+	root, _ := f.checkout(u)
+	if root == "" || strings.Trim(subfolder, "./") == "" {
+		return ""
+	}
+	t := &tree{root: root, disk: f.Read}
+	for _, folder := range append(t.above(f.folderOf(u.root().File)), root) {
+		if _, isFolder := folders.List(t.read, filepath.Join(folder, subfolder)); isFolder {
+			found = folder
+		}
+	}
+	return found
+}
+
+// fluxSource opens what a sourceRef or chartRef names. below is the chart of a HelmRepository, and otherwise a folder.
+func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string) (*tree, error) {
 	if ref.Kind == "" || ref.Name == "" {
-		return nil, u.Problem("spec", "want a sourceRef with kind and name")
+		return nil, u.Problem(field, "want a kind and a name")
 	}
 	ref.Namespace = cmp.Or(ref.Namespace, u.GetNamespace())
+	if slices.Contains(f.Skip, ref.fullName()) {
+		return nil, f.skip(u, ref.Name)
+	}
 	if ref.Kind == "ExternalArtifact" {
 		if t, err := f.artifact(u, ref); t != nil || err != nil {
 			return t, err
 		}
 	}
-	s := source{name: ref.Name}
-	if ref.Kind == "HelmRepository" {
-		s.chart = chart
-	}
-	o, known := f.known[ref]
-	if !known {
-		o = newObject("", nil)
-	}
-	s.url = cmp.Or(o.text("spec", "url"), path.Join(o.text("spec", "endpoint"), o.text("spec", "bucketName")))
-	for _, field := range []string{"commit", "name", "semver", "tag", "branch"} {
-		s.revision = cmp.Or(s.revision, o.text("spec", "ref", field))
-	}
+	o, s := f.describe(u, ref, below)
 	t, err := f.open(u, s)
+	if errors.Is(err, errWaiting) && f.stage >= assumeOthers {
+		_, hasSimilar := f.similar(ref)
+		switch _, known := f.known[ref]; {
+		case known: // It has no URL. Its own error says so, unless another controller provides it.
+			return nil, f.leaveOut(u, ref.Name, true)
+		case f.adopt(u, ref) || !hasSimilar && f.guess(u, s):
+			return f.fluxSource(u, field, ref, below)
+		case f.mayBeHidden(ref):
+			return nil, f.skip(u, ref.Name)
+		}
+		return nil, f.missing(u, field, ref)
+	}
+	if ref.Kind == "HelmRepository" && s.url != "" && strings.HasPrefix(s.url, "oci://") != (o.text("spec", "type") == "oci") {
+		return nil, u.Problem(field, "%s must have the type oci if, and only if, its URL begins with oci://", ref)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -123,6 +180,26 @@ func (f *follower) fluxSource(u *Unit, ref Reference, chart string) (*tree, erro
 		return t, nil
 	}
 	return withoutIgnored(t, o.text("spec", "ignore")), nil
+}
+
+// describe returns the object of a source, which is empty if it is unknown, and what it says.
+func (f *follower) describe(u *Unit, ref Reference, below string) (Object, source) {
+	o, known := f.known[ref]
+	if !known {
+		o = newObject("", nil)
+	}
+	s := source{name: ref.Name, path: below, isPushed: ref.Kind != "GitRepository"}
+	if ref.Kind == "HelmRepository" {
+		s.chart = below
+	} else if ref.Name == bootstrap {
+		f.assumed[ref] = f.assumed[ref] || u.Parent == nil // Flux may be installed in another namespace.
+		s.isBootstrap = known || f.assumed[ref] || ref.Namespace == bootstrap
+	}
+	s.url = cmp.Or(o.text("spec", "url"), path.Join(o.text("spec", "endpoint"), o.text("spec", "bucketName")))
+	for _, field := range []string{"commit", "name", "semver", "tag", "branch"} {
+		s.revision = cmp.Or(s.revision, o.text("spec", "ref", field))
+	}
+	return o, s
 }
 
 type generatorSpec struct {
@@ -144,8 +221,8 @@ type copyRule struct {
 
 // artifact returns the files that an ArtifactGenerator puts into an artifact, or nil if none does.
 func (f *follower) artifact(u *Unit, ref Reference) (*tree, error) {
-	for _, key := range slices.SortedFunc(maps.Keys(f.known), func(a, b Reference) int { return strings.Compare(a.Name, b.Name) }) {
-		if key.Kind != "ArtifactGenerator" || key.Namespace != ref.Namespace {
+	for _, key := range f.ofKind("ArtifactGenerator") {
+		if key.Namespace != ref.Namespace {
 			continue
 		}
 		spec, err := readSpec[generatorSpec](f, f.known[key])
@@ -169,10 +246,14 @@ func (f *follower) assemble(u *Unit, o Object, spec generatorSpec, rules []copyR
 	for _, rule := range rules {
 		alias, pattern, _ := strings.Cut(rule.From, "/")
 		ref, ok := aliases[alias]
-		if !ok || ref.Kind == "ExternalArtifact" || rule.Strategy != "" && rule.Strategy != "Overwrite" {
-			return nil, o.Problem("spec.artifacts", "%s: Fauxkube copies only from a repository of spec.sources, with the strategy Overwrite", rule.From)
+		if !ok {
+			return nil, o.Problem("spec.artifacts", "%s: spec.sources has no such alias", rule.From)
 		}
-		from, err := f.fluxSource(u, ref, "")
+		hasWildcard := strings.ContainsAny(strings.TrimSuffix(pattern, "**"), "*?[{")
+		if hasWildcard || ref.Kind == "ExternalArtifact" || rule.Strategy != "" && rule.Strategy != "Overwrite" {
+			return nil, f.leaveOut(u, "artifacts that are merged, nested or copied by another pattern than FOLDER/**", false)
+		}
+		from, err := f.fluxSource(u, "spec.sourceRef", ref, "")
 		if err != nil {
 			return nil, err
 		}
@@ -186,9 +267,6 @@ func (f *follower) assemble(u *Unit, o Object, spec generatorSpec, rules []copyR
 // copy works like cp -r. FOLDER/** stands for the contents of a folder.
 func (c copyRule) copy(from *tree, pattern string, to *tree) error {
 	pattern, contents := strings.CutSuffix(pattern, "**")
-	if strings.ContainsAny(pattern, "*?[{") {
-		return errors.New("the only pattern that Fauxkube follows is FOLDER/**")
-	}
 	start, target := from.path(pattern), strings.TrimPrefix(c.To, "@artifact")
 	_, isFolder := folders.List(from.read, start)
 	_, intoFolder := folders.List(to.read, to.path(target))

@@ -55,6 +55,31 @@ func (t *tree) locate(given string) (string, error) {
 	return "", &format.Error{File: given, What: "too many symbolic links"}
 }
 
+// above returns a folder and those above it, up to the root. It returns none for a folder outside of the tree.
+func (t *tree) above(folder string) (all []string) {
+	for {
+		if relative, err := filepath.Rel(t.root, folder); err != nil || !filepath.IsLocal(relative) {
+			return all
+		}
+		if slices.Contains(all, folder) { // It is the root of the file system.
+			return all
+		}
+		all, folder = append(all, folder), filepath.Join(folder, "..")
+	}
+}
+
+// confine is locate for a chart. It checks all files of a folder, because helm follows links.
+func (t *tree) confine(given string) (string, error) {
+	path, err := t.locate(given)
+	if _, isFolder := folders.List(t.read, path); err != nil || !isFolder {
+		return path, err
+	}
+	return path, t.walk(path, "", func(name string, _ bool) (bool, error) {
+		_, err := t.locate(filepath.Join(path, name))
+		return true, err
+	})
+}
+
 // read is a folders.Read.
 func (t *tree) read(question string) ([]byte, error) {
 	path, isListing := folders.Listed(question)
@@ -95,7 +120,7 @@ func (t *tree) folder(u *Unit, field, name string) (string, error) {
 		return "", u.Problem(field, "%v", err)
 	}
 	if _, ok := folders.List(t.read, folder); !ok {
-		return "", u.Problem(field, "there is no folder %s", folder)
+		return "", absentError{u.Problem(field, "there is no folder %s", folder)}
 	}
 	return folder, nil
 }

@@ -1,0 +1,140 @@
+package helm
+
+import (
+	"archive/tar"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// Edit is a change that is made to a copy of a chart, as Argo CD and Flux do before they render it.
+type Edit struct {
+	// Version, if not empty, replaces the chart's.
+	Version string
+	// Subcharts are folders or .tgz files that are added to the folder charts.
+	Subcharts []string
+	// Without are the names of dependencies that are removed.
+	Without []string
+}
+
+// readEdited reads a chart, or an edited copy that exists until remove is called.
+func readEdited(name string, e Edit) (c *chart, remove func(), err error) {
+	c, err = readChart(name)
+	if err != nil || e.Version == "" && len(e.Subcharts)+len(e.Without) == 0 {
+		return c, func() {}, err
+	}
+	folder, err := os.MkdirTemp("", "fauxkube-chart-")
+	if err != nil {
+		return nil, func() {}, err
+	}
+	remove = func() { _ = os.RemoveAll(folder) }
+	if err := e.write(c, folder); err != nil {
+		return nil, remove, err
+	}
+	c, err = readChart(folder)
+	return c, remove, err
+}
+
+func (e Edit) write(c *chart, folder string) error {
+	if err := c.unpackInto(folder); err != nil {
+		return err
+	}
+	for _, name := range e.Subcharts {
+		inner, err := readChart(name)
+		if err == nil {
+			err = inner.unpackInto(filepath.Join(folder, "charts", "chart-"+filepath.Base(inner.Name)))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	older := Edit{Without: e.Without}
+	return errors.Join(e.rewrite(filepath.Join(folder, "Chart.yaml")), older.rewrite(filepath.Join(folder, "requirements.yaml")))
+}
+
+// rewrite edits a file that describes the chart, if it exists.
+func (e Edit) rewrite(file string) error {
+	data, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var fields map[string]json.RawMessage
+	var lists struct{ Dependencies []json.RawMessage }
+	if err != nil || yaml.Unmarshal(data, &fields) != nil || yaml.Unmarshal(data, &lists) != nil || fields == nil {
+		return err // helm reports what is wrong with the text.
+	}
+	fields["dependencies"], _ = json.Marshal(slices.DeleteFunc(lists.Dependencies, func(raw json.RawMessage) bool {
+		var d struct{ Name string }
+		return json.Unmarshal(raw, &d) == nil && slices.Contains(e.Without, d.Name)
+	}))
+	if e.Version != "" {
+		fields["version"], _ = json.Marshal(e.Version)
+	}
+	data, _ = json.Marshal(fields) // The values are valid JSON.
+	return os.WriteFile(file, data, privateFile)
+}
+
+// unpackInto writes the files of the chart into a folder.
+func (c *chart) unpackInto(folder string) error {
+	for _, path := range slices.Concat(c.ownPaths, c.otherPaths) {
+		file, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		if path == c.path {
+			err = unpackArchive(file, folder)
+		} else {
+			err = writeBelow(folder, strings.TrimPrefix(path, c.path+string(filepath.Separator)), file)
+		}
+		if err = errors.Join(err, file.Close()); err != nil {
+			return &format.Error{File: path, What: err.Error(), Cause: err}
+		}
+	}
+	return nil
+}
+
+// unpackArchive relies on the limit of size that readChart has checked.
+func unpackArchive(content io.Reader, folder string) error {
+	unpacked, err := gzip.NewReader(content)
+	if err != nil {
+		return err
+	}
+	for archive := tar.NewReader(unpacked); ; {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil && header.Typeflag == tar.TypeReg {
+			_, inner, _ := strings.Cut(header.Name, "/") // The first part is the chart's name.
+			err = writeBelow(folder, filepath.FromSlash(inner), archive)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func writeBelow(folder, name string, content io.Reader) error {
+	if !filepath.IsLocal(name) {
+		return errors.New("the path " + name + " leads out of the chart")
+	}
+	data, err := io.ReadAll(content)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(folder, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(path, data, privateFile)
+}

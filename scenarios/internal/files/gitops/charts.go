@@ -1,0 +1,173 @@
+package gitops
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// someDigest stands for the first twelve digits of a commit or a digest.
+const someDigest = "0123456789ab"
+
+// chartRequest is what a unit asks of a chart, besides its values.
+type chartRequest struct {
+	// version is a version or a range, or empty.
+	version string
+	// build is the metadata that Flux puts into the version.
+	build    string
+	skipCRDs bool
+}
+
+// chartFile is a Chart.yaml.
+type chartFile struct {
+	Name, Version string
+	Dependencies  []dependency
+}
+
+type dependency struct{ Name, Version, Repository string }
+
+// chart renders a chart with those of its dependencies that are available.
+func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, error) {
+	if t.copies != nil {
+		return nil, f.leaveOut(u, "charts of an ArtifactGenerator", false)
+	}
+	names, isFolder := folders.List(t.read, c.Path)
+	file := readChartFile(t, c.Path)
+	if !isFolder && file.Name == "" {
+		if _, err := t.locate(c.Path); err != nil {
+			return nil, err
+		}
+		return nil, absentError{u.Problem("spec", "there is no chart %s", c.Path)}
+	}
+	f.checkVersion(u, file, r.version)
+	if version, err := semver.NewVersion(file.Version); err == nil && r.build != "" {
+		edited, _ := version.SetMetadata(r.build) // The metadata is valid.
+		c.Version = edited.String()
+	}
+	if err := f.addDependencies(u, t, &c, file); err != nil {
+		return nil, err
+	}
+	if len(c.Without) > 0 && len(c.Subcharts) == 0 && !slices.Contains(names, "templates/") && !slices.Contains(names, "charts/") {
+		return nil, checkSkipped(u, c)
+	}
+	objects, err := f.render(u, t, c, r.skipCRDs)
+	if len(c.Without) > 0 && mayNeedDependency(err) {
+		return nil, errSkipped
+	}
+	return objects, err
+}
+
+// checkSkipped returns errSkipped for a chart that is left out, unless helm would refuse its values whatever the chart is.
+func checkSkipped(u *Unit, c Chart) error {
+	for _, text := range c.Values {
+		if err := yaml.Unmarshal(format.Text(text), new(fields)); err != nil {
+			return u.Problem("spec", "its values are no YAML map: %v", err)
+		}
+	}
+	return errSkipped
+}
+
+// mayNeedDependency reports whether helm may have failed for lack of a dependency's templates or default values.
+//
+//wording:allow helm is another program, and gives only a text.
+func mayNeedDependency(err error) bool {
+	if !errors.As(err, new(*format.Error)) || strings.Contains(err.Error(), "parse error at (") {
+		return false
+	}
+	return strings.Contains(err.Error(), "helm template failed") && !strings.Contains(err.Error(), "YAML parse error")
+}
+
+// addDependencies does what helm dependency build does, as far as that needs no download.
+func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) error {
+	entries, _ := folders.List(t.read, filepath.Join(c.Path, "charts"))
+	var seen []string
+	for _, entry := range entries {
+		seen = append(seen, readChartFile(t, filepath.Join(c.Path, "charts", entry)).Name)
+	}
+	for _, d := range file.Dependencies {
+		if slices.Contains(seen, d.Name) || d.Repository == "" {
+			continue
+		}
+		seen = append(seen, d.Name)
+		path, err := f.findDependency(u, t, c.Path, d)
+		switch {
+		case errors.Is(err, errSkipped):
+			c.Without = append(c.Without, d.Name)
+		case err != nil:
+			return err
+		default:
+			c.Subcharts = append(c.Subcharts, path)
+		}
+	}
+	return nil
+}
+
+func (f *follower) findDependency(u *Unit, t *tree, chart string, d dependency) (string, error) {
+	if relative, isLocal := strings.CutPrefix(d.Repository, "file://"); isLocal {
+		return t.confine(filepath.Join(chart, relative))
+	}
+	t, err := f.open(u, source{url: d.Repository, chart: d.Name})
+	if err != nil {
+		return "", err
+	}
+	f.checkVersion(u, readChartFile(t, t.root), d.Version)
+	return t.confine(t.root)
+}
+
+// checkVersion warns if the local copy of a chart is not the one that is asked for.
+func (f *follower) checkVersion(u *Unit, file chartFile, wanted string) {
+	constraint, err := semver.NewConstraint(strings.ReplaceAll(wanted, "_", "+")) // A tag has _ in place of +.
+	if err != nil || wanted == "" || wanted == "*" {
+		return
+	}
+	if version, err := semver.NewVersion(file.Version); err == nil && !constraint.Check(version) {
+		f.warn(CodeNotFollowed, "the local copy of a chart has another version than the one that is deployed",
+			file.Name+" "+file.Version+" in place of "+wanted+" for "+u.String())
+	}
+}
+
+// readChartFile describes a folder or an archive. It returns nothing for a broken chart, which helm reports.
+func readChartFile(t *tree, path string) (file chartFile) {
+	if _, isFolder := folders.List(t.read, path); !isFolder {
+		archive, _ := t.read(path)
+		_ = yaml.Unmarshal(chartFileIn(archive), &file)
+		file.Dependencies = nil // They are packaged with it.
+		return file
+	}
+	for _, name := range []string{"Chart.yaml", "requirements.yaml"} {
+		if found := t.find(path, name); found != "" {
+			data, _ := t.read(found)
+			_ = yaml.Unmarshal(format.Text(data), &file)
+		}
+	}
+	return file
+}
+
+func chartFileIn(archive []byte) []byte {
+	const mostBytes = 100 << 20 // Helm's limit.
+	unpacked, err := gzip.NewReader(bytes.NewReader(archive))
+	if err != nil {
+		return nil
+	}
+	for files := tar.NewReader(io.LimitReader(unpacked, mostBytes)); ; {
+		header, err := files.Next()
+		if err != nil {
+			return nil
+		}
+		if _, name, _ := strings.Cut(header.Name, "/"); name == "Chart.yaml" {
+			data, _ := io.ReadAll(files)
+			return data
+		}
+	}
+}

@@ -1,0 +1,181 @@
+package gitops
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// missingError says that a unit refers to an object that has not been seen. Another unit may still bring it.
+type missingError struct{ error }
+
+// errWaiting is a missingError before the stage giveUp, in which nobody reads it.
+var errWaiting = missingError{errors.New("an object has not been seen yet")}
+
+// stage says what a unit does about an object that has not been seen. A stage is tried only if no unit can go on in an earlier one.
+type stage int
+
+const (
+	wait          stage = iota
+	assumeSecrets       // Secrets are assumed to exist, and optional objects to be absent.
+	assumeOthers        // Objects may come from the bootstrap or from a unit that is left out.
+	giveUp
+)
+
+// missing returns the error for a reference to nothing.
+func (f *follower) missing(u *Unit, field string, ref Reference) error {
+	if f.stage < giveUp {
+		return errWaiting
+	}
+	advice := ": add it"
+	if similar, ok := f.similar(ref); ok {
+		advice = "; did you mean " + similar.String() + "?"
+	} else if found := f.search(u, ref, true); len(found) > 0 {
+		advice = ": " + found[0].File + " has it, but nothing applies that file; if it is applied by hand, give it with -f"
+	}
+	return missingError{u.Problem(field, "%s is not in the manifests%s", ref, advice)}
+}
+
+// similar returns a known object that a reference to nothing was probably meant for.
+func (f *follower) similar(ref Reference) (Reference, bool) {
+	const longestSuffix = 8
+	for _, other := range f.ofKind(ref.Kind) {
+		suffix, extends := strings.CutPrefix(ref.Name, other.Name)
+		isClose := format.Nearest(ref.Name, []string{other.Name}) != "" || extends && len(suffix) <= longestSuffix
+		// ConfigMaps of one name in several namespaces are usual.
+		if other.Namespace == ref.Namespace && isClose || other.Name == ref.Name && ref.Kind != "ConfigMap" {
+			return other, true
+		}
+	}
+	return Reference{}, false
+}
+
+// ofKind returns the names of the known objects of a kind, sorted.
+func (f *follower) ofKind(kind string) (all []Reference) {
+	for ref := range f.known { //sim:unordered sorted below
+		if ref.Kind == kind {
+			all = append(all, ref)
+		}
+	}
+	slices.SortFunc(all, func(a, b Reference) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace))
+	})
+	return all
+}
+
+// mayBeHidden reports whether an object may come from a unit that is named by --skip-source or has failed, or from a ResourceSet.
+func (f *follower) mayBeHidden(ref Reference) bool {
+	if !slices.ContainsFunc(f.units, func(u *Unit) bool { return u.hidden }) && len(f.ofKind("ResourceSet")) == 0 {
+		return false
+	}
+	_, hasSimilar := f.similar(ref)
+	return !hasSimilar
+}
+
+// adopt looks for an object that is applied when Flux is installed, and adds it to the known ones. For a given unit it may be anywhere
+// in the checkout. For the others it must be in the folder of the given files.
+func (f *follower) adopt(u *Unit, ref Reference) bool {
+	found := f.search(u, ref, u.Parent == nil)
+	if len(found) != 1 {
+		return false
+	}
+	o := found[0]
+	o.SetNamespace(ref.Namespace)
+	o.redact()
+	f.known[ref] = o
+	f.warn(CodeNotFollowed, "not in the manifests, and assumed to be applied when Flux is installed", ref.String()+" of "+o.File)
+	return true
+}
+
+// search returns the definitions of an object below the folder of the given files. If there are none and widen is set, it tries
+// each folder above, up to the root of the checkout.
+func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
+	root, _ := f.checkout(u)
+	if root == "" {
+		return nil
+	}
+	t := &tree{root: root, disk: f.Read}
+	for _, folder := range t.above(f.folderOf(u.root().File)) {
+		found := slices.DeleteFunc(slices.Clone(f.referable(t, folder)), func(o Object) bool {
+			return Reference{o.GetKind(), cmp.Or(o.GetNamespace(), ref.Namespace), o.GetName()} != ref
+		})
+		if len(found) > 0 || !widen {
+			return found
+		}
+	}
+	return nil
+}
+
+// referable returns the objects in the files below a folder that have sources or ConfigMaps.
+func (f *follower) referable(t *tree, folder string) []Object {
+	all, searched := f.searched[folder]
+	if searched {
+		return all
+	}
+	_ = t.walk(folder, "", func(name string, isFolder bool) (bool, error) { // What cannot be read has no such objects.
+		file := filepath.Join(folder, name)
+		switch extension := filepath.Ext(name); {
+		case strings.HasPrefix(filepath.Base(name), "."):
+		case isFolder:
+			all = append(all, f.referable(t, file)...)
+		case extension == ".yaml" || extension == ".yml":
+			data, _ := t.read(file)
+			if bytes.Contains(data, []byte("source.toolkit.fluxcd.io/v")) || bytes.Contains(data, []byte("kind: ConfigMap")) {
+				objects, _ := Parse(folders.File{Path: file, Data: data}, false)
+				all = append(all, objects...)
+			}
+		}
+		return false, nil
+	})
+	f.searched[folder] = all
+	return all
+}
+
+// folderOf returns the folder of a file, or the path itself if it is that of a kustomization.
+func (f *follower) folderOf(path string) string {
+	if _, isFolder := folders.List(f.Read, path); isFolder {
+		return filepath.Clean(path)
+	}
+	return filepath.Dir(path)
+}
+
+// assumesConfigMap reports whether a ConfigMap that is not in the manifests is taken to exist. The installation of Flux often creates
+// one with variables for a given Kustomization, or for several.
+func (f *follower) assumesConfigMap(u *Unit, ref Reference) bool {
+	if f.Exists(reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) || f.mayBeHidden(ref) {
+		return true
+	}
+	if _, hasSimilar := f.similar(ref); hasSimilar || u.GetKind() != Kustomization {
+		return false
+	}
+	return u.Parent == nil || len(f.search(u, ref, true)) == 0 && slices.ContainsFunc(f.units, func(other *Unit) bool {
+		return other != u && slices.ContainsFunc(other.variablesFrom, func(d dataReference) bool { return d.Name == ref.Name })
+	})
+}
+
+// link resolves dependsOn. incomplete says that a skipped source may have more units.
+func (f *follower) link(u *Unit, incomplete bool) {
+	for _, ref := range u.dependencies {
+		ref.Kind, ref.Namespace = u.GetKind(), cmp.Or(ref.Namespace, u.GetNamespace())
+		if other := f.unit(ref); other != nil {
+			u.DependsOn = append(u.DependsOn, other)
+			continue
+		}
+		_, hasSimilar := f.similar(ref)
+		switch {
+		case ref == Reference{Kustomization, bootstrap, bootstrap}:
+		case incomplete && !hasSimilar, f.mayBeHidden(ref), f.skips(ref),
+			f.Exists(reports.Ref{Group: u.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}):
+			f.warn(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
+		default:
+			f.refuse(ref, f.missing(u, "spec.dependsOn", ref))
+		}
+	}
+}

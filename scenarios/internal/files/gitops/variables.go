@@ -1,0 +1,154 @@
+package gitops
+
+import (
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/fluxcd/pkg/envsubst"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/yaml"
+)
+
+type postBuild struct {
+	Substitute         map[string]string
+	SubstituteFrom     []dataReference
+	SubstituteStrategy string
+}
+
+type dataReference struct {
+	Kind, Name, ValuesKey, TargetPath string
+	Optional                          bool
+}
+
+// variables follows kustomize/kustomize_varsub.go of github.com/fluxcd/pkg.
+type variables struct {
+	values map[string]string
+	// incomplete says that an object that is not in the manifests has more.
+	incomplete bool
+	// always says that defaults are filled in even if there are no values.
+	always bool
+	// undefined is called for a variable that has neither a value nor a default.
+	undefined func(o Object, name string)
+}
+
+func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
+	v := variables{values: map[string]string{}, always: p.SubstituteStrategy == "Always"}
+	certain := true // An optional object may exist outside of the manifests.
+	u.variablesFrom = p.SubstituteFrom
+	for _, ref := range p.SubstituteFrom {
+		data, err := f.data(u, "spec.postBuild.substituteFrom", ref)
+		if err != nil {
+			return v, err
+		}
+		maps.Copy(v.values, data)
+		v.incomplete, certain = v.incomplete || data == nil, certain && (len(data) > 0 || !ref.Optional)
+	}
+	maps.Copy(v.values, p.Substitute)
+	v.undefined = func(o Object, name string) {
+		const gate = "StrictPostBuildSubstitutions"
+		f.conditional = append(f.conditional, conditional{
+			object: u.Object,
+			applies: func() bool {
+				return certain && (f.flux.has(gate+"=true") || f.flux.minor >= 9 && !f.flux.has(gate+"=false"))
+			},
+			problem: u.Problem("spec.postBuild", "%s: ${%s} is undefined, which this Flux refuses: define it, or write $${%[2]s}",
+				o, name),
+			warning: "undefined variables are left empty, but Flux refuses them since 2.9", name: "${" + name + "} in " + u.String(),
+		})
+	}
+	return v, nil
+}
+
+var identifier = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[_a-zA-Z]\w*$`) })
+
+func (v variables) substitute(o Object) error {
+	if len(v.values) == 0 && !v.incomplete && !v.always || o.marked("substitute", "disabled") {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(v.values)) {
+		if !identifier().MatchString(name) {
+			return fmt.Errorf("%q is no valid name for a variable: want letters, digits and _", name)
+		}
+	}
+	data, err := yaml.Marshal(o.Object)
+	if err != nil {
+		return err
+	}
+	text, err := v.expand(o, string(data))
+	if err != nil {
+		return err
+	}
+	var content fields
+	if err := utilyaml.Unmarshal([]byte(text), &content); err != nil {
+		return err
+	}
+	o.SetUnstructuredContent(content)
+	return nil
+}
+
+// expand evaluates a text strictly. Each failure shows one variable without a default, which has a value in the next round.
+func (v variables) expand(o Object, text string) (string, error) {
+	template, err := envsubst.Parse(text)
+	if err != nil {
+		return "", err
+	}
+	values := labels.Merge(v.values, nil)
+	for {
+		last := ""
+		expanded, err := template.Execute(func(name string) (string, bool) {
+			value, ok := values[name]
+			last = name
+			return strings.ReplaceAll(value, "\n", ""), ok
+		})
+		if err == nil || values.Has(last) {
+			return expanded, err
+		}
+		values[last] = placeholderFor(last)
+		if !v.incomplete {
+			values[last] = ""
+			v.undefined(o, last)
+		}
+	}
+}
+
+// data returns the values of a ConfigMap or Secret. They are nil for one that is assumed to exist, as few Secrets are kept in git.
+func (f *follower) data(u *Unit, field string, d dataReference) (map[string]string, error) {
+	ref := Reference{d.Kind, u.GetNamespace(), d.Name}
+	if _, known := f.known[ref]; !known && f.stage >= assumeOthers && !f.assumed[ref] && !d.Optional && d.Kind == "ConfigMap" {
+		f.assumed[ref] = !f.adopt(u, ref) && f.assumesConfigMap(u, ref)
+	}
+	o, known := f.known[ref]
+	switch {
+	case known:
+		return o.data(), nil
+	case f.stage >= assumeSecrets && d.Optional:
+		return map[string]string{}, nil
+	case f.stage >= assumeSecrets && d.Kind == "Secret", f.assumed[ref]:
+		if !u.Skipped {
+			const text = `not in the manifests and assumed to exist; charts get no values from it, and variables are "` + placeholder + `"`
+			f.warn(codeUnknown, text, ref.String())
+		}
+		return nil, nil
+	}
+	return nil, f.missing(u, field, ref)
+}
+
+// data returns the decoded values of a ConfigMap or Secret.
+func (o Object) data() map[string]string {
+	data, _, _ := unstructured.NestedStringMap(o.Object, "data") // Decoding the object reports what is wrong with it.
+	if o.GetKind() == "Secret" {
+		for key, value := range data { //sim:unordered each by itself
+			decoded, _ := base64.StdEncoding.DecodeString(value)
+			data[key] = string(decoded)
+		}
+	}
+	plain, _, _ := unstructured.NestedStringMap(o.Object, "stringData")
+	return labels.Merge(data, plain)
+}
