@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"path"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -78,6 +79,9 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 		}
 		return nil
 	})
+	if u.replaceByOwn(objects) {
+		return f.expand(u)
+	}
 	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.marked("ssa", "ignore") || o.marked("reconcile", "disabled") })
 	for _, o := range objects {
 		if err := f.decrypt(u, o, spec.Decryption != nil); err != nil {
@@ -89,6 +93,18 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	}
 	spec.CommonMetadata.addTo(objects...)
 	return objects, err
+}
+
+// replaceByOwn replaces a given Kustomization by the version of itself that it applies, and reports whether that differs. This is how
+// the one of flux bootstrap gets its patches.
+func (u *Unit) replaceByOwn(objects []Object) bool {
+	i := slices.IndexFunc(objects, func(o Object) bool { return o.Reference() == u.Reference() })
+	if i < 0 || u.Parent != nil || u.replaced || reflect.DeepEqual(objects[i].Object["spec"], u.Object.Object["spec"]) {
+		return false
+	}
+	objects[i].File = u.File // The checkout is found by it.
+	u.Object, u.replaced, u.validated = objects[i], true, false
+	return true
 }
 
 // decrypt replaces the values that SOPS has encrypted.

@@ -112,8 +112,8 @@ type reading struct {
 	revision      string
 	otherRevision bool
 	// assumesLocal says that an ApplicationSet assumes the default name for Argo CD's own cluster.
-	assumesLocal        bool
-	validated, expanded bool
+	assumesLocal                  bool
+	validated, replaced, expanded bool
 	// leftOut names what the flags leave out, and partial says that there are objects besides.
 	leftOut []string
 	partial bool
@@ -275,6 +275,12 @@ func (f *follower) expand(u *Unit) ([]Object, error) {
 	if f.skips(u.Reference()) {
 		u.hidden = u.GetKind() != HelmRelease
 		return nil, f.skip(u, u.GetName())
+	}
+	if u.Parent == nil && f.stage == wait {
+		first := f.unit(Reference{Kustomization, bootstrap, bootstrap})
+		if first != nil && first != u && !first.expanded {
+			return nil, errWaiting // It may patch the other given units.
+		}
 	}
 	if !u.validated {
 		u.validated = true

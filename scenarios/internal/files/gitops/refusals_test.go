@@ -58,6 +58,8 @@ var moreFiles = [][2]string{
 	{"configs/one/config.json", `{"app": {"path": "built"}, "use": true}`},
 	{"configs/two/config.json", `{"app": {"path": "absent"}, "use": false}`},
 	{"setup/variables.yaml", configMap("from-setup", "stage: live")},
+	{"own/all.yaml", named("a, namespace: default", flux(gitRef+", path: own, postBuild: {substitute: {stage: live}}")) +
+		configMap("own", "stage: '${stage}'")},
 	{"child/unit.yaml", named("child, namespace: shop", built("targetNamespace: shop"))},
 }
 
@@ -134,6 +136,7 @@ func TestAllThatIsAvailableIsRead(t *testing.T) {
 	for _, c := range []struct{ given, want string }{
 		{given: flux(gitRef + ", path: text, postBuild: {substitute: {stage: live}}"),
 			want: regexp.QuoteMeta(`{"folder":"C:\\\\temp\\/","pattern":"digits \n^\\d+\n","stage":"live"}`)},
+		{given: flux(gitRef + ", path: own"), want: `^\[.*"stage":"live"`},
 		{given: variables("from-setup"), want: `setup.variables.yaml.*"stage":"live"`},
 		{given: variables("from-terraform"), want: `assumed to exist.*"stage":"redacted"`},
 		{given: local("chart", "install: {createNamespace: true}, "), want: `\]$`},
