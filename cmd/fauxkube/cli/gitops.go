@@ -23,7 +23,8 @@ type gitOpsFlags struct{ folders, skipped []string }
 
 func (g *gitOpsFlags) add(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&g.folders, "source", nil, "local copy of a repository or chart that Argo CD or Flux reads, as `SOURCE=FOLDER`; can be repeated")
-	flags.StringArrayVar(&g.skipped, "skip-source", nil, "`SOURCE` or application of Argo CD or Flux to leave out, or remote for all that is not local; can be repeated")
+	flags.StringArrayVar(&g.skipped, "skip-source", nil,
+		"`SOURCE` or application of Argo CD or Flux to leave out, or remote for all that is not local; can be repeated")
 }
 
 // gitOpsOptions returns the options that the flags ask for. Rendering a chart adds to notes.

@@ -63,6 +63,8 @@ func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, e
 	}
 	objects, err := f.render(u, t, c, r.skipCRDs)
 	if len(c.Without) > 0 && mayNeedDependency(err) {
+		const text = "left out, because the chart fails without its dependencies; run helm dependency build in"
+		f.warn(CodeSkipped, text, c.Path)
 		return nil, errSkipped
 	}
 	return objects, err
@@ -114,10 +116,14 @@ func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) e
 }
 
 func (f *follower) findDependency(u *Unit, t *tree, chart string, d dependency) (string, error) {
+	s := source{url: d.Repository, chart: d.Name}
 	if relative, isLocal := strings.CutPrefix(d.Repository, "file://"); isLocal {
-		return t.confine(filepath.Join(chart, relative))
+		if chart != t.root || filepath.IsLocal(relative) {
+			return t.confine(filepath.Join(chart, relative))
+		}
+		s = source{url: d.Name} // The source has only the chart, and not the rest of its repository.
 	}
-	t, err := f.open(u, source{url: d.Repository, chart: d.Name})
+	t, err := f.open(u, s)
 	if err != nil {
 		return "", err
 	}

@@ -13,6 +13,8 @@ import (
 const (
 	sops   = "decryption: {provider: sops}, "
 	remote = "'https://example.com/remote.yaml'"
+
+	removesHostname = `{target: {kind: Pod}, patch: '[{"op": "remove", "path": "/spec/hostname"}]'}`
 )
 
 func named(name, text string) string {
@@ -50,6 +52,8 @@ var moreFiles = [][2]string{
 	{"lost/kustomization.yaml", "resources: [../built, " + remote + "]\npatches: [{path: absent.yaml}]"},
 	{"beside/kustomization.yaml", "resources: [inner, " + remote + "]"},
 	{"beside/inner/kustomization.yaml", "resources: [../../built]\npatches: [" + patch("wbe") + "]"},
+	{"field/kustomization.yaml", "resources: [../built, " + remote + "]\npatches: [" + removesHostname + "]"},
+	{"later/kustomization.yaml", "resources: [../built]\npatches: [{path: " + remote + "}, " + removesHostname + "]"},
 	{"jsonnet/main.jsonnet", "{}"},
 	{"jsonnet/pod.yaml", pod},
 	{"versioned/Chart.yaml", "name: versioned\nversion: 1.0.0"},
@@ -109,6 +113,7 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 		{given: app("path: built") + named("default", document(project, "AppProject", "sourceRepos: ['https://example.org/*']")),
 			want: `not among the sourceRepos`, old: ".org", new: ".com"},
 		{given: app("path: lost"), want: `absent.yaml`, old: "lost", new: "partial"},
+		{given: app("path: field"), want: `hostname`, old: "field", new: "later"},
 		{given: app("path: beside"), want: `wbe`, old: "beside", new: "partial"},
 		{given: app("path: absent, targetRevision: main"), want: `no folder`, old: "main", new: "v1"},
 		{given: app("path: absent, plugin: {name: p}"), want: `no folder`, old: "absent", new: "built"},

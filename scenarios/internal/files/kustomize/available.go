@@ -31,8 +31,13 @@ func BuildAvailable(read folders.Read, folder string, restrictions types.LoadRes
 	}
 	omit(p.doubtful, true)
 	output, err = try()
-	if err == nil {
-		output = restore(p.doubtful, output, try)
+	if err != nil {
+		return nil, p.leftOut, err
+	}
+	output = restore(p.doubtful, output, try)
+	if i := slices.IndexFunc(p.doubtful, func(e *entry) bool { return e.omitted && e.mustApply }); i >= 0 {
+		p.doubtful[i].omitted = false
+		output, err = try()
 	}
 	return output, p.leftOut, err
 }
@@ -76,12 +81,16 @@ type draft struct {
 	components   []*draft
 	// incomplete says that it lacks objects, or is a component of one that does.
 	incomplete bool
+	// lacksEdits says that its objects may also lack changes.
+	lacksEdits bool
 }
 
 // entry is an item of a list. It has the fields that matter here from all types of items.
 type entry struct {
 	raw     json.RawMessage
 	omitted bool
+	// mustApply says that a failure is a mistake. A patch with a target passes over missing objects, but may need an earlier patch.
+	mustApply bool
 	// text is set if the item is a string.
 	text                              string
 	Path, Patch, Behavior, ValuesFile string
@@ -95,8 +104,8 @@ var (
 	charts      = []string{"helmCharts", "helmChartInflationGenerator"}
 	generators  = []string{"configMapGenerator", "secretGenerator"}
 	// referring are the other lists whose entries fail if the object that they name is missing.
-	referring = []string{"patches", "patchesStrategicMerge", "replacements", "replicas", "vars"}
-	allLists  = slices.Concat(includes, pluginLists, charts, generators, referring, []string{"patchesJson6902", "crds", "configurations"})
+	referring = []string{"patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "replicas", "vars"}
+	allLists  = slices.Concat(includes, pluginLists, charts, generators, referring, []string{"crds", "configurations"})
 )
 
 // visit returns nil for a path without a valid kustomization, which the build reports.
@@ -152,6 +161,7 @@ func (p *pruner) pruneEntry(d *draft, list string, e *entry) {
 		e.dropRemoteFiles()
 	case i >= 0:
 		p.leaveOut(d, e, paths[i])
+		d.lacksEdits = d.lacksEdits || list != "resources" && list != "bases"
 	case slices.Contains(charts, list):
 		p.leaveOut(d, e, "helmCharts of kustomize")
 		if e.ValuesFile != "" && !isRemote(e.ValuesFile) {
@@ -160,9 +170,11 @@ func (p *pruner) pruneEntry(d *draft, list string, e *entry) {
 		}
 	case slices.Contains(pluginLists, list) && p.isPlugin(d, e):
 		p.leaveOut(d, e, "plugins of kustomize")
+		d.lacksEdits = d.lacksEdits || list == "transformers"
 	case slices.Contains(includes, list):
 		inner := p.visit(filepath.Join(d.folder, e.text))
 		d.incomplete = d.incomplete || inner != nil && inner.incomplete
+		d.lacksEdits = d.lacksEdits || inner != nil && inner.lacksEdits
 		if inner != nil && list == "components" {
 			d.components = append(d.components, inner)
 		}
@@ -198,18 +210,19 @@ func (p *pruner) isPlugin(d *draft, e *entry) bool {
 	return errors.As(err, &refusal) && refusal.Cause == nil
 }
 
-// doubt collects the entries of a kustomization and its components that need a certain object.
+// doubt collects the entries of a kustomization and its components that need a certain object or field.
 func (p *pruner) doubt(d *draft) {
 	for _, list := range slices.Concat(generators, referring) {
 		for _, e := range d.lists[list] {
 			if !e.omitted && !slices.Contains(p.doubtful, e) && p.needsObject(d, list, e) {
-				p.doubtful = append(p.doubtful, e)
+				p.doubtful, e.mustApply = append(p.doubtful, e), e.Target != nil && !d.lacksEdits
 			}
 		}
 	}
 	components := d.components
 	d.components, d.incomplete = nil, true // This ends a cycle.
 	for _, c := range components {
+		c.lacksEdits = c.lacksEdits || d.lacksEdits
 		p.doubt(c)
 	}
 }
@@ -229,7 +242,7 @@ func (p *pruner) needsObject(d *draft, list string, e *entry) bool {
 	if path != "" {
 		text, err = p.files.ReadFile(filepath.Join(d.folder, path))
 	}
-	return err == nil && e.Target == nil && yaml.Unmarshal(text, new(json.RawMessage)) == nil
+	return err == nil && yaml.Unmarshal(text, new(json.RawMessage)) == nil
 }
 
 // read is a folders.Read with the edits.
