@@ -204,9 +204,8 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 
 // checkReferences checks what can only be judged when all units are known.
 func (f *follower) checkReferences() {
-	incomplete := slices.ContainsFunc(f.units, func(u *Unit) bool { return u.Skipped && !u.partial && u.GetKind() != HelmRelease })
 	for _, u := range f.units {
-		f.link(u, incomplete)
+		f.link(u)
 		if err := f.checkProject(u); err != nil {
 			f.refuse(u.Reference(), err)
 		}

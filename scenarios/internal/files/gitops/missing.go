@@ -160,8 +160,14 @@ func (f *follower) assumesConfigMap(u *Unit, ref Reference) bool {
 	})
 }
 
-// link resolves dependsOn. incomplete says that a skipped source may have more units.
-func (f *follower) link(u *Unit, incomplete bool) {
+// mayHaveUnits reports whether a unit that was not read may apply others to a namespace. One that is named for definitions does not.
+func (u *Unit) mayHaveUnits(namespace string) bool {
+	isForDefinitions := strings.Contains(u.GetName(), "crd") || strings.Contains(u.text("spec", "path"), "crd")
+	return u.Skipped && !u.partial && u.GetKind() != HelmRelease && !isForDefinitions && u.MayDeployTo(namespace)
+}
+
+// link resolves dependsOn.
+func (f *follower) link(u *Unit) {
 	for _, ref := range u.dependencies {
 		ref.Kind, ref.Namespace = u.GetKind(), cmp.Or(ref.Namespace, u.GetNamespace())
 		if other := f.unit(ref); other != nil {
@@ -169,6 +175,7 @@ func (f *follower) link(u *Unit, incomplete bool) {
 			continue
 		}
 		_, hasSimilar := f.similar(ref)
+		incomplete := slices.ContainsFunc(f.units, func(other *Unit) bool { return other.mayHaveUnits(ref.Namespace) })
 		switch {
 		case ref == Reference{Kustomization, bootstrap, bootstrap}:
 		case incomplete && !hasSimilar, f.mayBeHidden(ref), f.skips(ref),

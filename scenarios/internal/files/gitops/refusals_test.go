@@ -113,6 +113,8 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 		{given: app("path: built") + named("default", document(project, "AppProject", "sourceRepos: ['https://example.org/*']")),
 			want: `not among the sourceRepos`, old: ".org", new: ".com"},
 		{given: app("path: lost"), want: `absent.yaml`, old: "lost", new: "partial"},
+		{given: built("") + named("b", strings.Replace(built(""), "system", "sytem", 1)), want: `sytem is not in`, old: "syt", new: "syst"},
+		{given: built("dependsOn: [{name: other}]") + named("crds", built("suspend: true")), want: `other is`, old: "crds", new: "more"},
 		{given: app("path: field"), want: `hostname`, old: "field", new: "later"},
 		{given: app("path: beside"), want: `wbe`, old: "beside", new: "partial"},
 		{given: app("path: absent, targetRevision: main"), want: `no folder`, old: "main", new: "v1"},

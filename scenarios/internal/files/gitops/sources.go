@@ -155,10 +155,11 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 	t, err := f.open(u, s)
 	if errors.Is(err, errWaiting) && f.stage >= assumeOthers {
 		_, hasSimilar := f.similar(ref)
+		hasOther := hasSimilar || f.assumed[Reference{ref.Kind, ref.Namespace, bootstrap}] // Then that one is the checkout.
 		switch _, known := f.known[ref]; {
 		case known: // It has no URL. Its own error says so, unless another controller provides it.
 			return nil, f.leaveOut(u, ref.Name, true)
-		case f.adopt(u, ref) || !hasSimilar && f.guess(u, s):
+		case f.adopt(u, ref) || !hasOther && f.guess(u, s):
 			return f.fluxSource(u, field, ref, below)
 		case f.mayBeHidden(ref):
 			return nil, f.skip(u, ref.Name)

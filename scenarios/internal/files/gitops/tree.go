@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"path"
 	"path/filepath"
@@ -75,8 +76,10 @@ func (t *tree) confine(given string) (string, error) {
 		return path, err
 	}
 	return path, t.walk(path, "", func(name string, _ bool) (bool, error) {
-		_, err := t.locate(filepath.Join(path, name))
-		return true, err
+		if _, err := t.locate(filepath.Join(path, name)); err != nil {
+			return false, fmt.Errorf("%w; for a chart with such links, give --source what helm package makes of it", err)
+		}
+		return true, nil
 	})
 }
 
