@@ -92,6 +92,8 @@ type reader struct {
 	units  []*gitops.Unit
 	// undefined names what is left out with a skipped source.
 	undefined []string
+	// partial says that a part of a given kustomization is left out.
+	partial bool
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -106,7 +108,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
-		data, err := warnings.Build(s.Read, folder)
+		data, err := r.buildGiven(folder, o, &warnings)
 		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
 	}
 	s.AddNote(warnings.Notes()...)
@@ -125,8 +127,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	}
 	r.decodePlain(sources)
 	r.refuseTakeover(o.Chart, objectsIn(r.plain), o.CreateNamespaces)
-	if err := errors.Join(r.problems...); err != nil {
-		return nil, err
+	if errors.Join(r.problems...) != nil {
+		r.decodeUnits(r.newPlan(false)) // One attempt shows all errors.
+		return nil, errors.Join(r.problems...)
 	}
 	ran := map[reports.Ref]bool{}
 	for _, m := range r.plain {
@@ -141,7 +144,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if err := r.assumeReferences(ran, cluster); err != nil {
 		return nil, err
 	}
-	if err := r.follow(o, cluster); err != nil {
+	if err := r.follow(o); err != nil {
 		return nil, err
 	}
 	s.AddNote(r.orderNotes()...)

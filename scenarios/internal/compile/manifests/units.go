@@ -8,11 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/types"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -37,6 +40,29 @@ func (t *roots) take(file folders.File, generated bool, inactive []string) []byt
 	rest, found := gitops.Without(file, inactive)
 	t.files, t.generated, t.found = append(t.files, file), append(t.generated, generated), t.found || found
 	return rest
+}
+
+// buildGiven builds a kustomization of -k. One that has objects of Argo CD or Flux may do without its remote parts.
+func (r *reader) buildGiven(folder string, o Options, w *kustomize.Warnings) ([]byte, error) {
+	data, err := w.Build(r.scenario.Read, folder)
+	if err == nil || !o.follows() {
+		return data, err
+	}
+	data, leftOut, restErr := w.BuildAvailable(r.scenario.Read, folder, types.LoadRestrictionsRootOnly)
+	_, hasUnits := gitops.Without(folders.File{Data: data}, o.AcceptInactive)
+	allowed := slices.Contains(o.GitOps.Skip, gitops.Remote)
+	if len(leftOut) == 0 || !hasUnits && !allowed {
+		return nil, err
+	}
+	r.partial = true
+	if !allowed {
+		return data, err
+	}
+	r.scenario.AddNote(reports.Note{
+		Kind: reports.Skipped, Code: gitops.CodeSkipped,
+		Message: "left out of " + folder + " because of --skip-source: " + format.Abridge(leftOut),
+	})
+	return data, restErr
 }
 
 // readUnits takes the objects of Argo CD and Flux out of the files, and follows them and those of the chart. It precedes the
@@ -77,21 +103,18 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		}
 		r.scenario.Source = fmt.Appendf(r.scenario.Source, "\n# %s %v", u, u.UnstructuredContent()["spec"])
 	}
-	return err
+	r.problems = append(r.problems, err)
+	return nil
 }
 
 // follow adds the objects of all units to plain, and plans their order. Files with Argo CD's annotations are one application.
-func (r *reader) follow(o Options, cluster *Cluster) error {
-	units := r.units
+func (r *reader) follow(o Options) error {
 	annotated := o.GitOps != nil && o.Chart == "" &&
 		slices.ContainsFunc(r.plain, func(m kubectl.Manifest) bool { return hasAnnotation(m, argoHook) || hasAnnotation(m, argoWave) })
-	if len(units) == 0 && !annotated {
+	if len(r.units) == 0 && !annotated {
 		return nil
 	}
-	p := &syncPlan{
-		cluster: cluster, units: units, annotated: annotated, given: r.plain,
-		charts: map[*gitops.Unit]*chart{}, waves: map[*gitops.Unit]waves{}, newNamespace: map[*gitops.Unit][]kubectl.Manifest{},
-	}
+	p := r.newPlan(annotated)
 	p.addWaves(nil, r.plain)
 	r.decodeUnits(p)
 	if err := errors.Join(r.problems...); err != nil {
@@ -103,12 +126,20 @@ func (r *reader) follow(o Options, cluster *Cluster) error {
 	return nil
 }
 
+func (r *reader) newPlan(annotated bool) *syncPlan {
+	return &syncPlan{
+		cluster: r.target, units: r.units, annotated: annotated, given: r.plain,
+		charts: map[*gitops.Unit]*chart{}, waves: map[*gitops.Unit]waves{}, newNamespace: map[*gitops.Unit][]kubectl.Manifest{},
+	}
+}
+
 // decodeUnits adds the objects of each unit to a plan.
 func (r *reader) decodeUnits(p *syncPlan) {
 	defer func(namespace string) { r.namespace = namespace }(r.namespace)
 	definers := r.definers()
 	for _, u := range p.units {
 		r.namespace = u.Target
+		before := len(r.problems)
 		if u.GetKind() == gitops.HelmRelease {
 			p.addChart(u, r.decodeRelease(u, definers))
 		} else {
@@ -116,6 +147,9 @@ func (r *reader) decodeUnits(p *syncPlan) {
 		}
 		if r.target != nil {
 			r.noteHashes(u.String(), textOf(u))
+		}
+		if errors.Join(r.problems[before:]...) != nil {
+			u.Refuse()
 		}
 		if u.NewNamespace != nil {
 			file, _ := u.NewNamespace.Text()
@@ -126,6 +160,7 @@ func (r *reader) decodeUnits(p *syncPlan) {
 			r.namespaces = append(r.namespaces, u.GetNamespace())
 		}
 	}
+	r.problems = append(r.problems, gitops.Advice(p.units, r.partial))
 	if len(r.undefined) > 0 {
 		r.scenario.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: gitops.CodeSkipped,
@@ -157,7 +192,7 @@ func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 // withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
 func (r *reader) withoutUndefined(path string, err error) error {
 	var joined interface{ Unwrap() []error }
-	if !errors.As(err, &joined) || !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
+	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
 		return err
 	}
 	var others []error
