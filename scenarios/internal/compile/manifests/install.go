@@ -50,6 +50,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 		s.Spec.Steps = append(s.Spec.Steps, stepFor(roles.Apply, run.namedChart))
 		return nil
 	}
+	run.mayHaveDefinitions = run.mayHaveDefinitions || len(in.platformDefinitions()) > 0
 	s.WithoutNamespace = map[reports.Ref]bool{}
 	for _, m := range in.all() {
 		if m.OmitsNamespace() {

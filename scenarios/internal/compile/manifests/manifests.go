@@ -141,7 +141,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	within := cmp.Or(o.Within, 10*time.Minute)
 	s.Spec.Timeout, s.TimeoutExtensible = format.Duration(within+run.Ending), o.Within == 0
 	addNamespaces(s, in, o, run)
-	if err := in.addPlatform(s, o, run); err != nil {
+	if err := in.addPlatform(s, run); err != nil {
 		return nil, nil, err
 	}
 	activateScaledObjects(s, in.all(), run)

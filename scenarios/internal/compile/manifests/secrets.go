@@ -11,6 +11,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -51,13 +53,16 @@ func NamedSecrets(objects []kubectl.Manifest) (all []NamedSecret) {
 	return all
 }
 
+// neededKeys returns the keys of a Secret that the pods of an object read or mount.
 func neededKeys(o api.Object, s *NamedSecret) (all []string) {
-	if pod := api.PodSpecOf(o); pod != nil && o.GetNamespace() == s.Source.GetNamespace() {
-		neededSecrets(pod, func(name string, keys ...string) {
-			if name == s.Name {
-				all = append(all, keys...)
-			}
-		})
+	if o.GetNamespace() != s.Source.GetNamespace() {
+		return nil
+	}
+	secret := refs(api.Secrets, o.GetNamespace(), s.Name)[0]
+	list := needs.List{Has: func(ref reports.Ref) bool { return ref != secret }}
+	list.Add(o)
+	for _, n := range list.All {
+		all = append(all, n.Keys()...)
 	}
 	return all
 }

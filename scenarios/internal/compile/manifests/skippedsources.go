@@ -1,14 +1,17 @@
 package manifests
 
 import (
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -48,6 +51,8 @@ func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster) error {
 	for _, n := range lacking {
 		note.Objects, names = append(note.Objects, refOf(n.Object)), append(names, references.Title(refOf(n.Object)))
 	}
+	storage, storageErr := in.assumeStorage(s, c)
+	names = append(names, storage...)
 	for _, m := range in.lasting() {
 		o := m.Object()
 		if c.object(refOf(o)) != nil || !mayDeployTo(skipped, o.GetNamespace()) {
@@ -63,7 +68,34 @@ func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster) error {
 		note.Message = "not checked, because they are assumed to come from a skipped source: " + note.Subject
 		s.AddNote(note)
 	}
-	return err
+	return errors.Join(err, storageErr)
+}
+
+// assumeStorage installs the CSI drivers that are not well known, and gives an empty volume to the claims that an operator would fill.
+// It returns names for a note.
+func (in *inputs) assumeStorage(s *format.Scenario, c *Cluster) (names []string, err error) {
+	for _, name := range neededDrivers(in.all()) {
+		drivers := &s.Spec.Cluster.CSIDrivers
+		if c == nil && name != "" && len(name) <= longestDriverName && !volume.TraitsOf(name).Known && !slices.Contains(*drivers, name) {
+			*drivers = append(*drivers, name)
+			names = append(names, "the driver "+name)
+		}
+	}
+	for i, m := range in.plain {
+		claim, isClaim := m.Object().(*corev1.PersistentVolumeClaim)
+		if !isClaim || claim.Spec.DataSourceRef == nil || claim.Spec.DataSourceRef.APIGroup == nil || c.object(refOf(claim)) != nil {
+			continue
+		}
+		in.plain[i], err = m.Edited(func(document map[string]any) {
+			unstructured.RemoveNestedField(document, "spec", "dataSourceRef")
+			unstructured.RemoveNestedField(document, "spec", "dataSource")
+		})
+		if err != nil {
+			return nil, err
+		}
+		names = append(names, "the data of "+identity(m))
+	}
+	return names, nil
 }
 
 // IsAboutSkipped reports whether an entry of spec.acceptUnready is for an object that refers to one of a skipped source.

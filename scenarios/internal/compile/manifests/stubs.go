@@ -163,9 +163,9 @@ func (in *inputs) platformNamespaces() (all []kubectl.Manifest) {
 }
 
 // addPlatform adds the steps that create the platform. The namespaces that addNamespaces creates must exist.
-func (in *inputs) addPlatform(s *format.Scenario, o Options, run Runner) error {
+func (in *inputs) addPlatform(s *format.Scenario, run Runner) error {
 	i := &installer{scenario: s, run: run, created: map[string]bool{}}
-	var namespaces, placed, homeless []kubectl.Manifest
+	var namespaces []kubectl.Manifest
 	var names []string
 	for _, m := range in.platformNamespaces() {
 		if run.Cluster.object(refOf(m.Object())) == nil {
@@ -178,25 +178,16 @@ func (in *inputs) addPlatform(s *format.Scenario, o Options, run Runner) error {
 		})
 	}
 	definitions, objects := splitDefinitions(inKindOrder(in.platform.objects))
-	i.add("definitions of stubs", definitions, applyForced, "wait --for=condition=Established crd --all --timeout=60s")
-	missing := in.lackingNamespaces(o, run.Cluster)
-	for _, m := range objects {
-		if slices.Contains(missing, m.Object().GetNamespace()) {
-			homeless = append(homeless, m)
-		} else if m.Resource() != api.Namespaces {
-			placed = append(placed, m)
-		}
-	}
-	i.add("stubs", placed, "apply -f -")
-	if i.add("stubs without a namespace", homeless, "apply -f -"); len(homeless) > 0 {
-		s.Spec.Steps[len(s.Spec.Steps)-1].MayFail = true // The run fails when it comes to their users, if they have any.
-	}
+	i.add("definitions of stubs", append(definitions, in.platformDefinitions()...), applyForced, "wait --for=condition=Established crd --all --timeout=60s")
+	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Namespaces })
+	i.write(format.Step{Name: "stubs", Do: run.Kubectl("apply -f -"), MayFail: true}, objects) // Without one, its users fail.
 	return i.err
 }
 
-// lackingNamespaces returns the namespaces that objects are in, and that nothing creates before them.
-func (in *inputs) lackingNamespaces(o Options, c *Cluster) []string {
-	return slices.DeleteFunc(missingNamespaces(in.withPlatform()), func(name string) bool {
-		return o.CreateNamespaces || slices.Contains(in.namespaces, name) || c.object(refs(api.Namespaces, "", name)[0]) != nil
+// platformDefinitions returns the definitions of the manifests that stubs need.
+func (in *inputs) platformDefinitions() []kubectl.Manifest {
+	definitions, _ := splitDefinitions(in.all())
+	return slices.DeleteFunc(definitions, func(d kubectl.Manifest) bool {
+		return !slices.ContainsFunc(in.platform.objects, func(m kubectl.Manifest) bool { return definitionName(m) == d.Object().GetName() })
 	})
 }

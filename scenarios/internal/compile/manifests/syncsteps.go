@@ -71,7 +71,7 @@ func (in *inputs) newSyncer(s *format.Scenario, o Options, run Runner) *syncer {
 	y := &syncer{
 		installer: &installer{scenario: s, run: run, created: map[string]bool{}}, plan: in.sync, within: cmp.Or(o.Within, 10*time.Minute),
 		current: map[reports.Ref]kubectl.Manifest{}, claims: usedClaims(in.all()), laneOf: map[*gitops.Unit]*lane{},
-		early: refSet(slices.Concat(in.platformNamespaces(), in.platform.objects)),
+		early: refSet(slices.Concat(in.platformNamespaces(), in.platformDefinitions(), in.platform.objects)),
 	}
 	for _, m := range slices.Concat(in.sync.namespaces, in.plain) {
 		y.current[refOf(m.Object())] = m

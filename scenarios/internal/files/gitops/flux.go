@@ -3,6 +3,7 @@ package gitops
 import (
 	"cmp"
 	"encoding/base64"
+	"fmt"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -11,6 +12,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // placeholder stands for a value that is encrypted or not in the manifests. It is valid as a name, a host and base64.
@@ -169,17 +172,23 @@ func (o Object) redact() {
 	}
 }
 
-// placeholderFor returns a value of the form that the last word of a key or variable suggests.
+// placeholderFor returns a value of the form that the last such word in a key or variable suggests. Addresses and domains differ between
+// keys, because objects that have the same one conflict.
 func placeholderFor(key string) string {
-	switch strings.ToUpper(key[strings.LastIndex(key, "_")+1:]) {
-	case ".DOCKERCONFIGJSON", ".DOCKERCFG":
-		return "{}" // The API server wants JSON.
-	case "IP", "ADDR":
-		return "192.0.2.1" // RFC 5737 reserves this network for examples.
-	case "CIDR":
-		return "192.0.2.0/24"
-	case "TZ", "TIMEZONE":
-		return "Etc/UTC"
+	hash := sim.HashString(key)
+	for _, word := range slices.Backward(strings.Split(strings.ToUpper(key), "_")) {
+		switch word {
+		case ".DOCKERCONFIGJSON", ".DOCKERCFG":
+			return "{}" // The API server wants JSON.
+		case "IP", "ADDR", "ADDRESS":
+			return fmt.Sprint("192.0.2.", 1+hash%254) // RFC 5737 reserves this network for examples.
+		case "CIDR":
+			return "192.0.2.0/24"
+		case "DOMAIN":
+			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
+		case "TZ", "TIMEZONE":
+			return "Etc/UTC"
+		}
 	}
 	return placeholder
 }
