@@ -7,6 +7,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -82,7 +83,8 @@ func isShared(volume *corev1.PersistentVolume) bool {
 	return slices.Contains(volume.Spec.AccessModes, corev1.ReadWriteMany) || slices.Contains(volume.Spec.AccessModes, corev1.ReadOnlyMany)
 }
 
-// checkClaims checks that the controller binds a volume to one claim only. Users may name any volume in a claim.
+// checkClaims checks that the controller binds a volume to one claim only. Users may name any volume in a claim, which
+// reserves nothing: the controller may give that volume to another claim first.
 func checkClaims(c *Checker, broken report) {
 	holders := map[string]string{} // claims by volume
 	on(c, api.PersistentVolumeClaims, func(old, new *corev1.PersistentVolumeClaim) {
@@ -91,13 +93,17 @@ func checkClaims(c *Checker, broken report) {
 			if holders[old.Spec.VolumeName] == api.KeyOf(old) {
 				delete(holders, old.Spec.VolumeName)
 			}
-		case new.Spec.VolumeName != "" && (old == nil || old.Spec.VolumeName == ""):
+		case hasVolume(new) && (old == nil || !hasVolume(old)):
 			if other, taken := holders[new.Spec.VolumeName]; taken && c.by(volumeBinder) {
 				broken(new, "it was bound to volume %s, which %s has", new.Spec.VolumeName, other)
 			}
 			holders[new.Spec.VolumeName] = api.KeyOf(new)
 		}
 	})
+}
+
+func hasVolume(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Spec.VolumeName != "" && (claim.Annotations[claims.BindCompleted] != "" || claim.Status.Phase == corev1.ClaimBound)
 }
 
 // checkReleases checks that the controller releases a volume only when its claim is gone, or has got another volume.
