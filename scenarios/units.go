@@ -94,42 +94,6 @@ func (u units) lacking() lacking {
 	return l
 }
 
-// causeOf returns the cause of a failed step. If the step has lacked an object that only a step behind it creates, it says so.
-func (u units) causeOf(s *step) *origins.Result {
-	traced, l := u.r.causes.ofSteps[s], u.lacking()
-	var missing reports.Ref
-	if traced != nil && traced.Cause.Kind == reports.CauseMissing {
-		missing = traced.Cause.Object
-	}
-	for _, ref := range s.failedRow.Problem.Objects {
-		if definition, is := l.definitions[schema.GroupKind{Group: ref.Group, Kind: ref.Kind}]; is {
-			missing = definition
-		}
-	}
-	creator := l.creators[missing]
-	if creator == nil || creator.heldBy != s {
-		return traced
-	}
-	links := []string{
-		fmt.Sprintf("%s needs %s", s.Unit, refs.Title(missing)),
-		lateCreation(creator, s),
-	}
-	return &origins.Result{Cause: reports.RootCause{
-		Kind: reports.CauseMissing, Object: missing, Text: links[0] + "; " + links[1],
-		Origin: &reports.Origin{
-			Kind: reports.OriginLimit, Object: missing, Links: links,
-			Advice: "have it created first: by an earlier wave or hook, or by another part that this one depends on",
-		},
-	}}
-}
-
-func lateCreation(creator, failed *step) string {
-	if creator.Unit == "" || creator.Unit == failed.Unit {
-		return "only the later step " + creator.title() + " creates it"
-	}
-	return fmt.Sprintf("only %s creates it, which waits for %s", creator.Unit, failed.Unit)
-}
-
 // failedBefore returns a function that gives the ID of the failed step from which a finding follows, or "". It returns nil if no step of a
 // unit has failed.
 func (u units) failedBefore() func(*reports.Finding, *reports.RootCause) string {

@@ -21,3 +21,6 @@ func Encode(all []Manifest) (string, error) {
 	}
 	return strings.Join(documents, "---\n"), nil
 }
+
+// Source returns the file that the object comes from. In a step's manifest, a comment as in helm's output names it.
+func (m Manifest) Source() string { return m.source }

@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -141,7 +142,7 @@ func (i *installer) write(step format.Step, objects []kubectl.Manifest) {
 	if len(objects) == 0 {
 		return
 	}
-	text, err := kubectl.Encode(objects)
+	text, err := i.encode(objects)
 	if err != nil {
 		i.err = err
 	}
@@ -150,6 +151,26 @@ func (i *installer) write(step format.Step, objects []kubectl.Manifest) {
 	for _, m := range objects {
 		i.created[identity(m)] = true
 	}
+}
+
+// encode returns a step's manifest. Among the many files of a repository, errors must name the right one.
+func (i *installer) encode(objects []kubectl.Manifest) (string, error) {
+	if i.lane == nil {
+		return kubectl.Encode(objects)
+	}
+	var documents []string
+	for _, m := range objects {
+		text, err := kubectl.Encode([]kubectl.Manifest{m})
+		if err != nil {
+			return "", err
+		}
+		var place *format.Error
+		if errors.As(m.Problem("kind", errors.New("")), &place) && place.Line > 0 {
+			text = fmt.Sprintf("# Source: %s:%d\n%s", layout.OneLine(place.File), place.Line, text)
+		}
+		documents = append(documents, text)
+	}
+	return strings.Join(documents, "---\n"), nil
 }
 
 func identity(m kubectl.Manifest) string {

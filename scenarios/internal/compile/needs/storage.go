@@ -42,9 +42,13 @@ func (l *List) addStorage(user api.Object, claim *corev1.PersistentVolumeClaim) 
 // volumeFor returns a volume that suits the claim that names it, and that all nodes can use.
 func volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 	spec := &claim.Spec
+	var reservation *corev1.ObjectReference
+	if claim.Namespace != "" { // Otherwise it is a template.
+		reservation = &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name}
+	}
 	return &corev1.PersistentVolume{ObjectMeta: named(spec.VolumeName), Spec: corev1.PersistentVolumeSpec{
 		AccessModes: spec.AccessModes, Capacity: spec.Resources.Requests, StorageClassName: claims.Class(claim),
-		VolumeMode:             spec.VolumeMode,
+		VolumeMode: spec.VolumeMode, ClaimRef: reservation,
 		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/assumed/" + spec.VolumeName}},
 	}}
 }

@@ -1,0 +1,92 @@
+package scenarios
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// causeOf returns the cause of a failed step. If the step has lacked an object that only a step behind it creates, it says so.
+func (u units) causeOf(s *step) *origins.Result {
+	traced, l := u.r.causes.ofSteps[s], u.lacking()
+	var missing reports.Ref
+	if traced != nil && traced.Cause.Kind == reports.CauseMissing {
+		missing = traced.Cause.Object
+	}
+	for _, ref := range s.failedRow.Problem.Objects {
+		if definition, is := l.definitions[schema.GroupKind{Group: ref.Group, Kind: ref.Kind}]; is {
+			missing = definition
+		}
+	}
+	creator := l.creators[missing]
+	if creator == nil || creator.heldBy != s {
+		return cmp.Or(traced, u.invalidObject(s))
+	}
+	links := []string{
+		fmt.Sprintf("%s needs %s", s.Unit, refs.Title(missing)),
+		lateCreation(creator, s),
+	}
+	return &origins.Result{Cause: reports.RootCause{
+		Kind: reports.CauseMissing, Object: missing, Text: links[0] + "; " + links[1],
+		Origin: &reports.Origin{
+			Kind: reports.OriginLimit, Object: missing, Links: links,
+			Advice: "have it created first: by an earlier wave or hook, or by another part that this one depends on",
+		},
+	}}
+}
+
+// invalidObject returns the first object of a step that the API server has found invalid, or nil. Units that have the same mistake, as
+// from a shared base, have the same cause.
+func (u units) invalidObject(s *step) *origins.Result {
+	for _, leaf := range leaves(s.err) {
+		var answer apierrors.APIStatus
+		if !apierrors.IsInvalid(leaf) || !errors.As(leaf, &answer) || answer.Status().Details == nil {
+			continue
+		}
+		details := answer.Status().Details
+		var mistakes []string
+		for _, c := range details.Causes {
+			mistakes = append(mistakes, c.Field+": "+c.Message)
+		}
+		if m, found := s.manifestOf(details); found && len(mistakes) > 0 {
+			what := redactorOf(u.r)(strings.Join(mistakes, "; "))
+			return &origins.Result{Cause: reports.RootCause{
+				Kind: reports.CauseField, Reason: "Invalid", Subject: details.Kind + " " + what, Witness: refs.Of(m.Object()),
+				Text: fmt.Sprintf("%s in %s is invalid: %s", refs.Title(refs.Of(m.Object())), m.Source(), what),
+			}}
+		}
+	}
+	return nil
+}
+
+// manifestOf returns the object of a step that an answer is about.
+func (s *step) manifestOf(details *metav1.StatusDetails) (kubectl.Manifest, bool) {
+	all, _ := s.operation.(commands)
+	for _, c := range all {
+		for _, m := range c.Manifests() {
+			ref := refs.Of(m.Object())
+			if ref.Kind == details.Kind && ref.Name == details.Name && slices.Contains(s.failedRow.Problem.Objects, ref) {
+				return m, true
+			}
+		}
+	}
+	return kubectl.Manifest{}, false
+}
+
+func lateCreation(creator, failed *step) string {
+	if creator.Unit == "" || creator.Unit == failed.Unit {
+		return "only the later step " + creator.title() + " creates it"
+	}
+	return fmt.Sprintf("only %s creates it, which waits for %s", creator.Unit, failed.Unit)
+}
