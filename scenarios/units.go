@@ -89,7 +89,7 @@ func (u units) lacking() lacking {
 		}
 	}
 	for _, secret := range used.secrets {
-		add(reports.Ref{Kind: "Secret", Namespace: secret.Source.GetNamespace(), Name: secret.Name}, used.steps[secret.Source])
+		add(reports.Ref{Kind: "Secret", Namespace: secret.Source.GetNamespace(), Name: secret.Name}, used.steps[secret.origin])
 	}
 	return l
 }

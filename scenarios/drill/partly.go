@@ -72,7 +72,7 @@ func (r *Result) wasThereAtFirst(f *reports.Finding) bool {
 	}
 	return slices.ContainsFunc(first, func(known reports.Finding) bool {
 		sameCause := f.Cause != nil && known.Cause != nil && f.Cause.Key() == known.Cause.Key()
-		return sameCause || known.Key() == f.Key() && known.Object == f.Object
+		return sameCause || known.Key() == f.Key() && (known.Object == f.Object || f.Code == reports.CodeInactive)
 	})
 }
 
