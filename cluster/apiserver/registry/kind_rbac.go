@@ -11,9 +11,11 @@ func rbacEntries() []*Entry {
 	return []*Entry{
 		{
 			Resource: api.Roles, CreateOnUpdate: true, deep: true, name: segmentName,
+			defaults: fill(func(r *rbacv1.Role) { r.Rules = storedRules(r.Rules) }),
 			validate: with(func(r *rbacv1.Role) field.ErrorList { return validateRoleRules(r.Rules, true) }),
 		}, {
 			Resource: api.ClusterRoles, CreateOnUpdate: true, deep: true, name: segmentName,
+			defaults: fill(func(r *rbacv1.ClusterRole) { r.Rules = storedRules(r.Rules) }),
 			validate: with(validateClusterRole),
 		}, {
 			Resource: api.RoleBindings, CreateOnUpdate: true, deep: true, name: segmentName,
@@ -29,6 +31,14 @@ func rbacEntries() []*Entry {
 			update: both(func(b, old *rbacv1.ClusterRoleBinding) field.ErrorList { return keepRoleRef(b.RoleRef, old.RoleRef) }),
 		},
 	}
+}
+
+// storedRules returns nil for an empty list, as the encoding in etcd does. The field has no omitempty, so clients see that.
+func storedRules(rules []rbacv1.PolicyRule) []rbacv1.PolicyRule {
+	if len(rules) == 0 {
+		return nil
+	}
+	return rules
 }
 
 func defaultBinding(ref *rbacv1.RoleRef, subjects []rbacv1.Subject) {
