@@ -25,7 +25,9 @@ func (c runCause) describeMissing(at int) sheet.Finding {
 	list := &c.findings[at]
 	others := runCause{c.run, slices.Delete(slices.Clone(c.findings), at, at+1)}
 	if len(list.Missing) == 1 && len(others.findings) > 0 {
-		return adviseStub(others.describe())
+		out := adviseStub(others.describe())
+		out.Details = c.details("")
+		return out
 	}
 	out := sheet.Finding{Text: list.Message, Affects: others.affected(), Details: others.details("")}
 	if list.Cause != nil {

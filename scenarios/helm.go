@@ -81,10 +81,10 @@ func ExpandCharts(s *Scenario, render ChartRenderer) error {
 		}
 		if _, ok := step.Do.(Helm); !ok {
 			steps = append(steps, step)
-			charts.AfterOtherSteps = true
 			continue
 		}
 		step.Name = cmp.Or(step.Name, fmt.Sprint("helm-", i+1))
+		charts.HasEarlierSteps = len(steps) > 0
 		own, beside, err := expandChart(charts, step, steps, background)
 		if err != nil {
 			return &format.Error{File: s.File, Line: step.Line, Field: fmt.Sprintf("spec.steps[%d].helm", i), What: err.Error(), Cause: err}

@@ -19,7 +19,7 @@ import (
 // must have their causes.
 func (r *run) reportMissing(report *reports.Report) {
 	p := r.plan
-	if !p.scenario.FromCluster || !r.started || endedEarly(r) {
+	if !p.scenario.Spec.AssumeAddOns || !r.started || endedEarly(r) || r.lastFault != 0 { // A fault may have taken things away.
 		return
 	}
 	list := missing.Find(missing.Run{

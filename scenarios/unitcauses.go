@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
@@ -29,6 +30,11 @@ func (u units) causeOf(s *step) *origins.Result {
 			missing = definition
 		}
 	}
+	for _, name := range s.lackedNamespaces() {
+		if namespace := refs.To(api.Namespaces, name); l.creators[namespace] != nil {
+			missing = namespace
+		}
+	}
 	creator := l.creators[missing]
 	if creator == nil || creator.heldBy != s {
 		return cmp.Or(traced, u.invalidObject(s))
@@ -44,6 +50,20 @@ func (u units) causeOf(s *step) *origins.Result {
 			Advice: "have it created first: by an earlier wave or hook, or by another part that this one depends on",
 		},
 	}}
+}
+
+// lackedNamespaces returns the namespaces that a step has not found.
+func (s *step) lackedNamespaces() (names []string) {
+	for _, leaf := range leaves(s.err) {
+		var answer apierrors.APIStatus
+		if !apierrors.IsNotFound(leaf) || !errors.As(leaf, &answer) {
+			continue
+		}
+		if details := answer.Status().Details; details != nil && details.Kind == api.Namespaces.Name {
+			names = append(names, details.Name)
+		}
+	}
+	return names
 }
 
 // invalidObject returns the first object of a step that the API server has found invalid, or nil. Units that have the same mistake, as

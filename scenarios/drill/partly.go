@@ -31,7 +31,7 @@ func (d *drill) isPartlyReady(c *cluster.Cluster, first *reports.Report) bool {
 			return false
 		}
 	}
-	return slices.ContainsFunc(api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)), func(pod *corev1.Pod) bool {
+	return first.Verdict() == reports.Failed && slices.ContainsFunc(api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)), func(pod *corev1.Pod) bool {
 		workload := health.OwnerOf(c.Store(), pod).Object
 		if workload == nil || refs.IsStub(workload) {
 			return false
@@ -39,6 +39,17 @@ func (d *drill) isPartlyReady(c *cluster.Cluster, first *reports.Report) bool {
 		_, isReplicated := api.ReplicasOf(workload)
 		return isReplicated && api.IsPodReady(pod)
 	})
+}
+
+// goOnAfter keeps a first run that has failed. What was only held back is no finding of the drill.
+func (d *drill) goOnAfter(first *reports.Report) {
+	d.result.PartlyReady, d.result.firstFindings = first, first.Findings()
+	d.tally.Findings = slices.DeleteFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Undecided })
+	for i := range first.Objects {
+		if d.enlarged > 0 { // No command repeats the run on the larger nodes.
+			first.Objects[i].Look = ""
+		}
+	}
 }
 
 func unitOf(run *reports.Report, step string) string {
@@ -82,12 +93,14 @@ func (r *Result) withFirstRun(s *sheet.Sheet) {
 		return
 	}
 	first := r.PartlyReady.SheetFindings(r.PartlyReady.Findings())
-	s.Reason = fmt.Sprintf("not everything became ready (%s); the rest was tried", layout.Count(len(first), "cause"))
+	s.Reason = "the deployment fails for " + layout.Count(len(first), "cause")
 	switch {
 	case r.Trials == 0:
-		s.Reason = fmt.Sprintf("not everything became ready (%s), and nothing was tried", layout.Count(len(first), "cause"))
+		s.Reason += ", and nothing was tried"
 	case len(s.Findings) > 0:
-		s.Reason += ", and " + layout.Count(len(s.Findings), "more cause") + " came up"
+		s.Reason += ", and the trials of what is ready for " + fmt.Sprint(len(s.Findings)) + " more"
+	default:
+		s.Reason += "; what is ready was tried"
 	}
 	s.Findings = append(first, s.Findings...)
 }

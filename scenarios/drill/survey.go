@@ -146,7 +146,7 @@ func (d *drill) isReady(c *cluster.Cluster, report *reports.Report) bool {
 		return known != nil || !d.isImported() || f.Source != reports.SourceObject && f.Source != reports.SourceExpectation
 	}) {
 		if d.isPartlyReady(c, report) {
-			r.PartlyReady, r.firstFindings = report, report.Findings()
+			d.goOnAfter(report)
 			return true
 		}
 		r.NotReady, r.Inactive, r.changed = report, inactiveKinds(report), d.options.Before != nil

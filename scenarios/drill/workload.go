@@ -208,7 +208,9 @@ func (w *Workload) hostData() string {
 }
 
 // isPassive reports whether a workload has no availability to lose. It can still block an upgrade.
-func (w *Workload) isPassive() bool { return w.finite || w.Replicas == 0 || refs.IsStub(w.object) }
+func (w *Workload) isPassive() bool {
+	return w.finite || w.Replicas == 0 || w.object != nil && refs.IsStub(w.object)
+}
 
 // isRuntimePath reports whether a folder of a host has sockets, devices or the kernel's files, and so no data to keep.
 func isRuntimePath(path string) bool {

@@ -46,8 +46,8 @@ type chart struct {
 	lenient bool
 	// withoutHooks and withDefinitions are options of Flux. The second has an upgrade write the folder crds.
 	withoutHooks, withDefinitions bool
-	// defined has the names of the definitions that exist without the chart.
-	defined map[string]bool
+	// defined has the names of the definitions that exist without the chart, and inCRDs those in its folder crds.
+	defined, inCRDs map[string]bool
 	// added are the objects that the release did not have before, and removed those that it loses.
 	added   []kubectl.Manifest
 	removed []api.Object
@@ -170,6 +170,7 @@ func (r *reader) decodeDocuments(path string, documents []chartDocument) {
 		kubectl.ExpectDefinitions(d.text, r.resources)
 	}
 	var owned, templated []kubectl.Manifest
+	c.inCRDs = map[string]bool{}
 	for _, d := range documents {
 		objects, isHook := r.decodeDocument(path, d)
 		if !d.inCRDs {
@@ -179,7 +180,7 @@ func (r *reader) decodeDocuments(path string, documents []chartDocument) {
 			owned = append(owned, objects...)
 		}
 		for _, m := range objects {
-			c.defined[m.Object().GetName()] = c.defined[m.Object().GetName()] || d.inCRDs
+			c.inCRDs[m.Object().GetName()] = c.inCRDs[m.Object().GetName()] || d.inCRDs
 		}
 	}
 	for _, hooks := range [][]hook{c.before, c.after} {

@@ -32,8 +32,8 @@ type Charts struct {
 	Read     folders.Read
 	Helm     ChartRenderer
 	Run      Runner
-	// AfterOtherSteps says that an earlier step is no helm step, and may have created objects.
-	AfterOtherSteps bool
+	// HasEarlierSteps says that steps may have created objects.
+	HasEarlierSteps bool
 
 	releases       releases
 	hooks          []hook
@@ -89,9 +89,9 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	return s.Spec.Steps, beside, err
 }
 
-// existing returns the objects that earlier steps have left. Those of other releases are known without them.
+// existing returns the objects that earlier steps have left.
 func (c *Charts) existing(earlier []kubectl.Manifest, lookup Lookup) []api.Object {
-	if !c.AfterOtherSteps {
+	if !c.HasEarlierSteps {
 		return nil
 	}
 	objects, _ := lookup(context.Background()) // If an earlier step fails, the run says so.

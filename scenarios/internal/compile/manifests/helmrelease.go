@@ -39,11 +39,12 @@ func (r *reader) decodeRelease(u *gitops.Unit, definers map[string][]*gitops.Uni
 	defer func(given chart) { r.chart = given }(r.chart)
 	r.chart = chart{operation: installing, release: r.releaseOfUnit(u), defined: map[string]bool{}}
 	c := &r.chart
-	if c.release.imported {
+	if u.Upgraded != "" {
 		c.operation = upgrading
 		c.withDefinitions = strings.HasPrefix(u.Upgrade.CRDs, "Create")
 	}
 	c.withoutHooks = actionOf(u, c).DisableHooks
+	c.release.takesOver = !actionOf(u, c).DisableTakeOwnership
 	var documents []chartDocument
 	for _, o := range u.Objects {
 		file, _ := o.Text()
@@ -58,9 +59,9 @@ func (r *reader) decodeRelease(u *gitops.Unit, definers map[string][]*gitops.Uni
 	return new(r.chart)
 }
 
-// releaseOfUnit returns the release as the cluster has it. It counts as installed if the cluster has one of its namespaced objects.
+// releaseOfUnit returns the release as the cluster has it.
 func (r *reader) releaseOfUnit(u *gitops.Unit) *release {
-	of := &release{name: u.Release, namespace: u.Target, takesOver: true, serverSide: u.ServerSide}
+	of := &release{name: u.Release, namespace: u.Target, ofFlux: true, serverSide: u.ServerSide}
 	if r.releases == nil {
 		r.releases = r.target.releases()
 	}
@@ -75,7 +76,7 @@ func (r *reader) releaseOfUnit(u *gitops.Unit) *release {
 		}
 	}
 	of.imported = of.imported || len(stored) > 0
-	if of.imported && (u.UpgradeServerSide == "enabled" || u.UpgradeServerSide == "disabled") {
+	if u.Upgraded != "" && (u.UpgradeServerSide == "enabled" || u.UpgradeServerSide == "disabled") {
 		of.serverSide = u.UpgradeServerSide == "enabled"
 	} else if slices.ContainsFunc(stored, repeatsVariable) { // By default, an upgrade keeps the method of the installation.
 		of.serverSide = false
@@ -99,11 +100,13 @@ func (y *syncer) deployRelease(i *installer, u *gitops.Unit) {
 	if action.Resumes() {
 		i.helmTimeout = max(i.helmTimeout, y.within)
 	}
-	l.triesOnce = !action.Retries()
+	l.triesOnce, l.ownsOnly = !action.Retries(), action.DisableTakeOwnership
 	definitions, objects := splitDefinitions(y.resolve(c.objects))
-	i.define(definitions)
-	l.requireKinds(objects, definitions)
+	first := slices.DeleteFunc(slices.Clone(definitions), func(m kubectl.Manifest) bool { return !c.inCRDs[m.Object().GetName()] })
+	i.add("crds", first, applyForced, i.awaitDefinitions(first))
+	l.requireKinds(objects, first)
 	y.createNamespace(i, u)
+	i.define(definitions)
 	i.writeRelease(c, objects)
 	i.remove(c.removed)
 	awaited := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -34,11 +36,9 @@ func (r *reader) definedSoFar() map[string]bool {
 func (c *chart) checkDefinitions(templated []kubectl.Manifest) error {
 	definitions, _ := splitDefinitions(templated)
 	for _, d := range definitions {
-		name, users := d.Object().GetName(), c.objects
-		if !hasAnnotation(d, helmHook) {
-			users = slices.Concat(objectsOf(c.before), users)
-		}
-		if i := slices.IndexFunc(users, func(m kubectl.Manifest) bool { return definitionName(m) == name }); i >= 0 && !c.defined[name] {
+		name, users := d.Object().GetName(), slices.Concat(c.hooksBefore(d), c.objects)
+		i := slices.IndexFunc(users, func(m kubectl.Manifest) bool { return definitionName(m) == name })
+		if i >= 0 && !c.defined[name] && !c.inCRDs[name] {
 			return users[i].Problem("kind", fmt.Errorf("helm finds no matches for the kind %s, because it looks up all kinds before it creates "+
 				"the definition in its templates: move %s to the folder crds, or install it first", users[i].Resource().Kind, name))
 		}
@@ -46,9 +46,29 @@ func (c *chart) checkDefinitions(templated []kubectl.Manifest) error {
 	return nil
 }
 
+// hooksBefore returns the hooks that Helm runs before it creates a definition.
+func (c *chart) hooksBefore(definition kubectl.Manifest) (earlier []kubectl.Manifest) {
+	o := definition.Object()
+	events := annotationWords(o, helmHook)
+	hooks := c.before
+	switch {
+	case len(events) == 0:
+		return objectsOf(c.before)
+	case !slices.Contains(events, c.preEvent()):
+		earlier, hooks = objectsOf(c.before), c.after
+	}
+	weight, _ := strconv.Atoi(o.GetAnnotations()["helm.sh/hook-weight"])
+	for _, h := range hooks {
+		if cmp.Or(cmp.Compare(h.weight, weight), strings.Compare(h.Object().GetName(), o.GetName())) < 0 {
+			earlier = append(earlier, h.Manifest)
+		}
+	}
+	return earlier
+}
+
 // checkRepeats refuses an object that a chart has twice. Only Helm 4 accepts that, and not behind Flux's post-renderer.
 func (c *chart) checkRepeats(objects []kubectl.Manifest) error {
-	if !c.release.takesOver && (!c.lenient || c.operation != installing) {
+	if !c.release.ofFlux && (!c.lenient || c.operation != installing) {
 		return nil
 	}
 	seen := map[reports.Ref]bool{}
@@ -81,6 +101,11 @@ func (r *reader) refuseTakeover(path string, existing []api.Object, createsNames
 	for _, o := range existing {
 		owners[refOf(o)], _ = releaseOf(o)
 	}
+	// Helm looks for the objects before it creates the namespace. Helm 3 then fails to create those that have appeared.
+	namespace := of.namespace
+	if createsNamespace && !of.isOfHelm3() && r.target.object(refs(api.Namespaces, "", namespace)[0]) == nil {
+		namespace = ""
+	}
 	var foreign []string
 	for _, m := range r.chart.added {
 		ref := refOf(m.Object())
@@ -90,9 +115,9 @@ func (r *reader) refuseTakeover(path string, existing []api.Object, createsNames
 		case exists && owner != api.Key(of.namespace, of.name):
 			foreign = append(foreign, identity(m)+" (of "+cmp.Or(owner, "no release")+")")
 		case exists:
-		case isBuiltIn(m, of.namespace):
+		case isBuiltIn(m, namespace):
 			foreign = append(foreign, identity(m)+" (of Kubernetes itself)")
-		case m.Resource() == api.Namespaces && ref.Name == of.namespace && (!createsNamespace || r.chart.release.isOfHelm3()):
+		case m.Resource() == api.Namespaces && ref.Name == namespace:
 			foreign = append(foreign, identity(m)+" (it must exist before the release; Helm 4 accepts it with --create-namespaces)")
 		}
 	}

@@ -28,6 +28,9 @@ func TestWhatHelmRefuses(t *testing.T) {
 	}
 	owned := configMap("name: a, labels: {app.kubernetes.io/managed-by: Helm}, " +
 		"annotations: {meta.helm.sh/release-name: shop, meta.helm.sh/release-namespace: default}")
+	weighted := func(text, weight string) string {
+		return strings.Replace(text, "metadata: {", "metadata: {"+hookOf("pre-install", "helm.sh/hook-weight: '"+weight+"'")+", ", 1)
+	}
 	withMap := deployedBy(4, template(web, configMap("name: a")))
 	check(t, []row{
 		{name: "an object of -f", app: configMap("name: a"), options: withMap, refusal: foreign},
@@ -46,6 +49,7 @@ func TestWhatHelmRefuses(t *testing.T) {
 			name: "a definition in crds", options: deployedBy(4, inCRDs(definition)+template(widget, web)),
 			steps: "definitions; apply", expect: defined + "; " + webReady,
 		},
+		{name: "a definition after its hook", options: deployedBy(4, template(web, weighted(definition, "5"), weighted(widget, "1"))), refusal: "crds"},
 		{
 			name:    "a definition for a later hook",
 			options: deployedBy(4, template(definition, web, object("example.com/v1", "Widget", "name: one, "+hookOf("post-install", ""), ""))),
@@ -68,6 +72,21 @@ func TestHelmStepsDoNotTakeOver(t *testing.T) {
 		if refused != (err != nil) || refused && !strings.Contains(err.Error(), "configmap default/a (of no release)") {
 			t.Errorf("after the ConfigMap %s, the error is %v", name, err)
 		}
+	}
+}
+
+func TestAnUpgradeDoesNotTakeOverAHook(t *testing.T) {
+	s := &scenarios.Scenario{Read: func(string) ([]byte, error) { return nil, nil }}
+	s.Metadata.Name = "takeover"
+	s.Spec.Steps = []format.Step{{Do: scenarios.Helm{Chart: "1.tgz"}}, {Do: scenarios.Helm{Chart: "2.tgz"}}}
+	err := scenarios.ExpandCharts(s, func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
+		if len(r.Installed) == 0 {
+			return deployedBy(4, template(web, configMap("name: a, "+hookOf("pre-install", "")))).Helm(r)
+		}
+		return deployedBy(4, template(web, configMap("name: a"))).Helm(r)
+	})
+	if err == nil || !strings.Contains(err.Error(), "configmap default/a (of no release)") {
+		t.Errorf("the error is %v", err)
 	}
 }
 

@@ -32,7 +32,7 @@ func (i *installer) timeout() time.Duration { return cmp.Or(i.helmTimeout, hookT
 func (c *chart) applyLines(objects []kubectl.Manifest) []string {
 	serverSide := c.release != nil && c.release.serverSide
 	switch {
-	case serverSide && !c.release.imported && c.release.takesOver:
+	case serverSide && !c.release.imported && c.release.ofFlux:
 		return []string{applyAsHelm + " --force-conflicts"}
 	case serverSide && !c.release.imported:
 		return []string{applyAsHelm}
@@ -70,7 +70,7 @@ func (i *installer) hookLines(h hook) []string {
 	isAssumed := !isImported && i.run.Cluster.object(refOf(h.Object())) != nil
 	exists := i.created[identity(h.Manifest)] || isImported
 	if i.release != nil && i.release.serverSide {
-		if create = applyAsHelm; isImported || i.release.takesOver {
+		if create = applyAsHelm; isImported || i.release.ofFlux {
 			create += " --force-conflicts" // A dump has no managedFields.
 		}
 	}

@@ -25,6 +25,8 @@ type lane struct {
 	healthy *task
 	// triesOnce says that the tool gives up after one failure.
 	triesOnce bool
+	// ownsOnly says that a release does not take over the objects of others.
+	ownsOnly bool
 }
 
 // task is a step, or only a point in the order if it has no action.

@@ -223,7 +223,7 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 			{Name: "accounts", Do: run.Wait(accounts(created)), Within: format.Duration(time.Minute)},
 		}
 	}
-	if len(missing) > 0 {
+	if len(missing) > 0 && (in.sync == nil || len(in.sync.units) == 0) { // A repository must create them, or have stubs.
 		s.AddNote(reports.Note{
 			Kind: reports.Remark, Code: codeMissingNamespace, Objects: refs(api.Namespaces, "", missing...),
 			Message: fmt.Sprintf("no manifest creates the namespace %s before it is used; --create-namespaces does", strings.Join(missing, ", ")),

@@ -51,8 +51,8 @@ type release struct {
 	imported  bool
 	// serverSide says that Helm writes it with server-side apply.
 	serverSide bool
-	// takesOver says that it adopts the objects and fields of others, as Flux's releases do.
-	takesOver bool
+	// ofFlux says that Flux deploys it, which forces conflicts. takesOver says that it adopts the objects of others.
+	ofFlux, takesOver bool
 }
 
 // releases has the releases of a cluster by namespace/name.

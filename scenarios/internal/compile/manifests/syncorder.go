@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -35,6 +35,7 @@ func (y *syncer) link() {
 			check.Namespace = cmp.Or(check.Namespace, u.GetNamespace())
 			if !u.Wait && !u.Skipped && !y.addCheck(l.healthy, check) {
 				unchecked = append(unchecked, check.String())
+				y.err = errors.Join(y.err, y.checkMayExist(u, check))
 			}
 		}
 	}
@@ -42,27 +43,6 @@ func (y *syncer) link() {
 		const text = "healthChecks are assumed to pass for objects that are not in the manifests"
 		y.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: gitops.CodeNotFollowed, Subject: text, Message: text + ": " + format.Abridge(unchecked)})
 	}
-}
-
-// addCheck makes a task wait for a unit or object, and reports whether there is one.
-func (y *syncer) addCheck(healthy *task, check gitops.Reference) bool {
-	for _, l := range y.lanes {
-		if l.unit != nil && l != healthy.lane && l.unit.Reference() == check {
-			healthy.after = append(healthy.after, l.last())
-			return true
-		}
-		for _, t := range l.tasks {
-			i := slices.IndexFunc(t.writes, func(m kubectl.Manifest) bool {
-				ref := refOf(m.Object())
-				return ref.Kind == check.Kind && ref.Name == check.Name && cmp.Or(ref.Namespace, check.Namespace) == check.Namespace
-			})
-			if i >= 0 {
-				healthy.after, healthy.awaits = append(healthy.after, t), append(healthy.awaits, t.writes[i])
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // providers has the tasks that create each object.
@@ -108,6 +88,9 @@ func (p providers) order(t *task, needed reports.Ref) (added *task, possible boo
 // orderByNeeds makes tasks wait for the definitions and namespaces without which they fail, and then for what their pods need.
 func (y *syncer) orderByNeeds(tasks []*task) {
 	all := providersIn(tasks)
+	for _, l := range y.lanes[1:] {
+		y.orderByReads(l, all)
+	}
 	for _, t := range tasks {
 		y.orderByKinds(t, all)
 		for _, name := range t.neededNamespaces() {
@@ -123,6 +106,53 @@ func (y *syncer) orderByNeeds(tasks []*task) {
 			}
 		}
 	}
+	for _, t := range tasks {
+		y.err = errors.Join(y.err, refuseAdoption(t, all))
+	}
+}
+
+// orderByReads makes a unit wait for its sources, variables and values. Those that it applies itself, directly or not, are assumed to come
+// from the installation of Flux, and so are Secrets.
+func (y *syncer) orderByReads(l *lane, all providers) {
+	for _, read := range l.unit.Reads {
+		ref := reports.Ref{Kind: read.Kind, Namespace: read.Namespace, Name: read.Name}
+		of := providers{ref: slices.Clone(all[ref])}
+		for _, other := range y.lanes[1:] {
+			if slices.Contains(other.unit.Configures, read) {
+				of[ref] = append(of[ref], other.begun[wave{}])
+			}
+		}
+		if y.existsAtFirst(ref) || slices.ContainsFunc(of[ref], func(t *task) bool { return isWithin(t.lane.unit, l.unit) }) {
+			continue
+		}
+		if _, possible := of.order(l.first(), ref); !possible && read.Kind != api.Secrets.Kind && y.run.Cluster == nil {
+			y.err = errors.Join(y.err, l.unit.Problem("spec", "it needs %s; only %s applies that, which waits for it", read, of[ref][0].lane.name))
+		}
+	}
+}
+
+// isWithin reports whether a unit is another one, or is applied by it.
+func isWithin(u, outer *gitops.Unit) bool {
+	for u != nil && u != outer {
+		u = u.Parent
+	}
+	return u != nil
+}
+
+// refuseAdoption refuses the objects of a release with disableTakeOwnership that another unit has written before.
+func refuseAdoption(t *task, all providers) error {
+	if !t.lane.ownsOnly || t.step.Role != roles.Apply {
+		return nil
+	}
+	earlier := t.earlier()
+	for _, m := range t.writes {
+		for _, other := range all[refOf(m.Object())] {
+			if other.lane != t.lane && (earlier[other] || other.lane.unit == nil) {
+				return t.lane.unit.Problem("spec.install.disableTakeOwnership", "Helm refuses %s, which comes from %s", identity(m), other.lane.name)
+			}
+		}
+	}
+	return nil
 }
 
 // orderByKinds also gives the look-up of kinds a command if it must fail.
@@ -181,39 +211,4 @@ func (t *task) neededByPods() (all []reports.Ref) {
 		all = append(all, refOf(n.Object))
 	}
 	return all
-}
-
-// addWaits gives the tasks that wait for health their conditions. Objects that hold up nothing are left to the run's expectations.
-// The tasks are in order.
-func (y *syncer) addWaits(tasks []*task) {
-	holdsUp := map[*task]bool{}
-	for _, t := range slices.Backward(tasks) {
-		for _, before := range t.after {
-			holdsUp[before] = holdsUp[before] || holdsUp[t] || len(t.writes) > 0
-		}
-		if !holdsUp[t] && !t.limited {
-			t.awaits = nil
-		}
-		if condition := y.health(t); t.step.Do == nil && condition != "" {
-			t.step.Do = y.run.Wait(condition)
-		}
-	}
-}
-
-// health returns the condition for which a task waits, or "".
-func (y *syncer) health(t *task) string {
-	var all []string
-	for i, m := range slices.Concat(t.hooks, t.awaits) {
-		o, r, isHook := m.Object(), m.Resource(), i < len(t.hooks)
-		object := fmt.Sprintf("get('%s', '%s')", r.Kind, api.KeyOf(o))
-		switch {
-		case !api.IsRollout(r) && (r.ReadyWhen == "" || r == api.CronJobs || !acted(o)):
-		case tolerates(y.scenario.Spec.AcceptUnready, o) || !isHook && y.run.Cluster.wasBroken(o):
-		case isHook && r == api.Pods:
-			all = append(all, object+".status.phase == 'Succeeded'")
-		case api.PodSpecOf(o) != nil, r == api.PersistentVolumeClaims && y.claims[api.KeyOf(o)]:
-			all = append(all, "ready("+object+")")
-		}
-	}
-	return strings.Join(all, " && ")
 }

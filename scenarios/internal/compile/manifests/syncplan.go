@@ -12,6 +12,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
+// fluxNamespace is where Flux is installed by default.
+const fluxNamespace = "flux-system"
+
 // syncPlan has what Argo CD and Flux apply. See syncsteps.go for how it becomes steps.
 type syncPlan struct {
 	cluster *Cluster
@@ -86,9 +89,13 @@ func (p *syncPlan) keepMoved(all []kubectl.Manifest) {
 // toolNamespaces returns the namespaces of a unit's Applications, Kustomizations, sources and the like, except those in which the tools
 // are assumed to be installed.
 func (p *syncPlan) toolNamespaces(u *gitops.Unit) []string {
-	return slices.DeleteFunc(slices.Clone(u.Namespaces), func(name string) bool {
+	var names []string
+	for _, ref := range u.Configures {
+		names = appendNew(names, ref.Namespace)
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
 		isOfRoot := func(other *gitops.Unit) bool { return other.Parent == nil && other.GetNamespace() == name }
-		return name == "flux-system" || slices.Contains(builtInNamespaces, name) || slices.ContainsFunc(p.units, isOfRoot) ||
+		return name == fluxNamespace || slices.Contains(builtInNamespaces, name) || slices.ContainsFunc(p.units, isOfRoot) ||
 			p.cluster.object(refs(api.Namespaces, "", name)[0]) != nil
 	})
 }

@@ -47,7 +47,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	y.link()
 	tasks, err := inOrder(y.lanes)
 	if err != nil {
-		return err
+		return errors.Join(y.err, err)
 	}
 	y.addWaits(tasks)
 	y.orderByNeeds(tasks)

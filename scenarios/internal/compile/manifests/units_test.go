@@ -65,6 +65,7 @@ func TestOneFailureStaysOneFailure(t *testing.T) {
 func TestDefinitionsMustComeInTime(t *testing.T) {
 	const late = "needs customresourcedefinition widgets.example.com"
 	operator := template(definition, app("operator", "", ""))
+	const firstWave = "annotations: {argocd.argoproj.io/sync-wave: '-1'}"
 	skipping := "syncPolicy: {syncOptions: [SkipDryRunOnMissingResource=true]},"
 	checkRepositories(t, []repository{
 		{
@@ -98,6 +99,16 @@ func TestDefinitionsMustComeInTime(t *testing.T) {
 		{
 			name: "the definition in crds", root: helmRelease("op", "default", ""),
 			files: files{"op/rendered.yaml": inCRDs(definition) + template(aWidget, web)},
+		},
+		{
+			name: "Argo CD moves a definition before its object", root: application("a", ""),
+			files: files{"a/all.yaml": web + definition + strings.Replace(aWidget, "name: one", "name: one, "+firstWave, 1)},
+		},
+		{
+			name:   "its own definition, which a later release has too",
+			root:   helmRelease("a", "default", "") + helmRelease("op", "default", "dependsOn: [{name: a}],"),
+			files:  files{"a/rendered.yaml": template(definition, aWidget, web), "op/rendered.yaml": operator},
+			causes: []string{late}, waiting: "helmrelease default/op",
 		},
 		{
 			name: "releases that race", root: helmRelease("shop", "default", "") + helmRelease("op", "default", ""),
@@ -163,4 +174,54 @@ func TestApplicationsShareANamespace(t *testing.T) {
 		source[name+"/all.yaml"] = workload("Deployment", "name: "+name, "", "")
 	}
 	checkRepositories(t, []repository{{name: "each creates it", root: root, files: source, ready: "Deployment shop/c is ready"}})
+}
+
+func TestWhatAUnitNeedsMustComeFirst(t *testing.T) {
+	const variables, after = "postBuild: {substituteFrom: [{kind: ConfigMap, name: settings}]},", "dependsOn: [{name: a}],"
+	other, shop := app("other", "", ""), object("v1", "Namespace", "name: shop", "")
+	checks := func(name string) string {
+		return kustomization("a", "healthChecks: [{kind: Deployment, name: "+name+"}],")
+	}
+	inShop := workload("Deployment", "name: web, namespace: shop", "", "")
+	checkRepositories(t, []repository{
+		{
+			name: "variables from a later unit", root: kustomization("a", variables) + kustomization("b", after),
+			files: files{"a/all.yaml": other, "b/all.yaml": settings}, refusal: "only kustomization default/b applies that",
+		},
+		{
+			name: "variables from another unit", root: kustomization("a", variables) + kustomization("b", ""),
+			files: files{"a/all.yaml": other, "b/all.yaml": settings},
+		},
+		{
+			name: "a namespace from a later unit", root: kustomization("a", "") + kustomization("b", after),
+			files:  files{"a/all.yaml": inShop, "b/all.yaml": shop},
+			causes: []string{"needs namespace shop"}, waiting: "kustomization default/b",
+		},
+		{
+			name: "a namespace from another unit", root: kustomization("a", "") + kustomization("b", ""),
+			files: files{"a/all.yaml": inShop, "b/all.yaml": shop},
+		},
+		{name: "a misspelled health check", root: checks("ohter"), files: files{"a/all.yaml": other}, refusal: "nothing creates deployment"},
+		{name: "a health check", root: checks("other"), files: files{"a/all.yaml": other}},
+	})
+}
+
+func TestWhatAReleaseWaitsForAndTakesOver(t *testing.T) {
+	class := func(mode string) string {
+		return object("storage.k8s.io/v1", "StorageClass", "name: disks", "provisioner: ebs.csi.aws.com\nvolumeBindingMode: "+mode)
+	}
+	unused := files{"a/rendered.yaml": template(web, strings.Replace(claim, "spec: {", "spec: {storageClassName: disks, ", 1))}
+	shared := files{"a/rendered.yaml": template(web, settings)}
+	checkRepositories(t, []repository{
+		{
+			name: "a claim that waits for a pod", root: class("WaitForFirstConsumer") + helmRelease("a", "default", ""), files: unused,
+			causes: []string{"persistentvolumeclaim default/data"},
+		},
+		{name: "a claim that is bound at once", root: class("Immediate") + helmRelease("a", "default", ""), files: unused},
+		{name: "an object of others", root: settings + helmRelease("a", "default", ""), files: shared},
+		{
+			name: "the same with disableTakeOwnership", root: settings + helmRelease("a", "default", "install: {disableTakeOwnership: true},"),
+			files: shared, refusal: "Helm refuses configmap default/settings",
+		},
+	})
 }

@@ -94,10 +94,7 @@ func sortIntoWaves(all []kubectl.Manifest, place placement, more []wave) waves {
 				s.hooks[w] = append(s.hooks[w], m)
 			}
 		default:
-			if m.Resource() == api.Namespaces {
-				at = append(at, wavesIn(m.Object().GetName(), all, place)...) // Argo CD moves it before its first object.
-			}
-			first := slices.MinFunc(at, wave.compare)
+			first := slices.MinFunc(append(at, wavesOfUsers(m, all, place)...), wave.compare)
 			s.objects[first] = append(s.objects[first], m)
 		}
 	}
@@ -106,9 +103,15 @@ func sortIntoWaves(all []kubectl.Manifest, place placement, more []wave) waves {
 	return s
 }
 
-func wavesIn(namespace string, objects []kubectl.Manifest, place placement) (all []wave) {
+// wavesOfUsers returns the waves of the objects that need a namespace or a definition. Argo CD moves it before the first of them.
+func wavesOfUsers(needed kubectl.Manifest, objects []kubectl.Manifest, place placement) (all []wave) {
+	isNamespace, name := needed.Resource() == api.Namespaces, needed.Object().GetName()
+	if !isNamespace && needed.Resource() != api.CustomResourceDefinitions {
+		return nil
+	}
 	for _, m := range objects {
-		if waves, _ := place(m.Object()); m.Object().GetNamespace() == namespace {
+		if isNamespace && m.Object().GetNamespace() == name || !isNamespace && definitionName(m) == name {
+			waves, _ := place(m.Object())
 			all = append(all, waves...)
 		}
 	}

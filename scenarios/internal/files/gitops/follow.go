@@ -96,8 +96,8 @@ type Unit struct {
 	// A unit of Flux is ready when all its objects are if Wait is set, and otherwise when those of HealthChecks are.
 	Wait         bool
 	HealthChecks []Reference
-	// Namespaces are those of the tools' own objects that it applies.
-	Namespaces []string
+	// Configures are the tools' own objects that it applies. Reads are its sources, and the ConfigMaps and Secrets that it must have.
+	Configures, Reads []Reference
 	// SyncOptions are those of an Application.
 	SyncOptions []string
 	// Release is the name of a HelmRelease's release.
@@ -143,6 +143,13 @@ func (u *Unit) root() *Unit {
 	return u
 }
 
+// read records that a unit needs an object, unless the user's files have it from the start.
+func (f *follower) read(u *Unit, ref Reference) {
+	if !slices.Contains(u.Reads, ref) && !slices.Contains(f.given, ref) {
+		u.Reads = append(u.Reads, ref)
+	}
+}
+
 // MayDeployTo reports whether a unit whose source was not read is assumed to have objects in a namespace. An Application for its own
 // namespace usually applies other Applications.
 func (u *Unit) MayDeployTo(namespace string) bool {
@@ -169,7 +176,9 @@ type follower struct {
 	known map[Reference]Object
 	// others are the objects of the tools that are no units.
 	others []Reference
-	stage  stage
+	// given are the objects of the tools in the user's files.
+	given []Reference
+	stage stage
 	// assumed are objects that are taken to exist, and searched has the result of referable for each folder.
 	assumed  map[Reference]bool
 	searched map[string][]Object
@@ -340,8 +349,10 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			f.refuse(ref, parent.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", ref.Kind, ref.Name))
 		}
 		o.SetNamespace(ref.Namespace)
-		if parent != nil && !slices.Contains(parent.Namespaces, ref.Namespace) {
-			parent.Namespaces = append(parent.Namespaces, ref.Namespace)
+		if parent != nil {
+			parent.Configures = append(parent.Configures, ref)
+		} else {
+			f.given = append(f.given, ref)
 		}
 		switch same := f.unit(ref); {
 		case !slices.Contains([]string{Application, applicationSet, Kustomization, HelmRelease}, o.GetKind()):

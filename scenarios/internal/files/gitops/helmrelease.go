@@ -17,6 +17,7 @@ import (
 type HelmAction struct {
 	DisableWait, DisableWaitForJobs, DisableHooks      bool
 	CreateNamespace, SkipCRDs, DisableSchemaValidation bool
+	DisableTakeOwnership                               bool
 	CRDs                                               string
 	Timeout                                            metav1.Duration
 	Remediation                                        remediation

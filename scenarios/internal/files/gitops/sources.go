@@ -146,6 +146,7 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 	if slices.Contains(f.Skip, ref.fullName()) {
 		return nil, f.skip(u, ref.Name)
 	}
+	f.read(u, ref)
 	if ref.Kind == "ExternalArtifact" {
 		if t, err := f.artifact(u, ref); t != nil || err != nil {
 			return t, err

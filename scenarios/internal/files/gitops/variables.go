@@ -127,6 +127,9 @@ func (f *follower) data(u *Unit, field string, d dataReference) (map[string]stri
 	o, known := f.known[ref]
 	switch {
 	case known:
+		if !d.Optional {
+			f.read(u, ref)
+		}
 		return o.data(), nil
 	case f.stage >= assumeSecrets && d.Optional:
 		return map[string]string{}, nil
