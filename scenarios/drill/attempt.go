@@ -125,7 +125,7 @@ func (a *attempt) close(ctx context.Context) error {
 	}
 	recovered := !slices.ContainsFunc(a.result.Hits, func(h hit) bool { return !h.Recovered })
 	for _, f := range report.Findings() {
-		if a.drill.result.wasThereAtFirst(&f) {
+		if f.Missing != nil || a.drill.result.wasThereAtFirst(&f) { // Trials lack the steps behind a failure, and their objects.
 			continue
 		}
 		// The outcomes stand for what is not ready, except for containers that keep dying after a recovery.
