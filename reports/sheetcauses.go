@@ -222,7 +222,8 @@ func (r *Report) unitOf(f *Finding) string {
 
 // decided returns the cause without the findings about steps and without what was not decided.
 func (c runCause) decided() runCause {
-	return runCause{c.run, slices.DeleteFunc(slices.Clone(c.findings), func(f Finding) bool { return f.Undecided || f.Source == SourceStep })}
+	isLeftOut := func(f Finding) bool { return f.Undecided || f.Source == SourceStep }
+	return runCause{c.run, slices.DeleteFunc(slices.Clone(c.findings), isLeftOut)}
 }
 
 // affected names what the findings are about.

@@ -121,7 +121,8 @@ func (u units) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacki
 		return l.creators[cause.Object]
 	case len(f.Objects) == 0:
 		return nil
-	case f.Code == reports.CodeIneffective, f.Source == reports.SourceExpectation && f.Objects[0].Kind == "Service" && cause.Witness.Kind != "Pod":
+	case f.Code == reports.CodeIneffective,
+		f.Source == reports.SourceExpectation && f.Objects[0].Kind == "Service" && cause.Witness.Kind != "Pod":
 		return l.namespaces[f.Objects[0].Namespace] // What it selects or points to may be among the objects that are lacking.
 	}
 	return nil

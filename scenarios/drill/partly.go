@@ -27,11 +27,13 @@ func (d *drill) isPartlyReady(c *cluster.Cluster, first *reports.Report) bool {
 	}
 	for _, f := range first.Findings() {
 		endedTheRun := f.Source == reports.SourceStep && f.Code != reports.CodeStepNotStarted && unitOf(first, f.Subject) == ""
-		if endedTheRun || f.Code == reports.CodeStepUnfinished || f.Source == reports.SourcePromise || f.Source == reports.SourceController {
+		brokeDown := f.Source == reports.SourcePromise || f.Source == reports.SourceController
+		if endedTheRun || brokeDown || f.Code == reports.CodeStepUnfinished {
 			return false
 		}
 	}
-	return first.Verdict() == reports.Failed && slices.ContainsFunc(api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil)), func(pod *corev1.Pod) bool {
+	pods := api.Items[*corev1.Pod](c.Store().List(api.Pods, "", nil))
+	return first.Verdict() == reports.Failed && slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
 		workload := health.OwnerOf(c.Store(), pod).Object
 		if workload == nil || refs.IsStub(workload) {
 			return false

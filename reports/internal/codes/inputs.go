@@ -20,7 +20,7 @@ var manifests = []Row{
 	{Code: "missing-secrets", Level: Advice, Meaning: "no manifest has some Secrets that a program might create"},
 	{Code: "assumed-secrets", Meaning: "a program is assumed to create Secrets that no manifest has"},
 	{Code: "assumed-references", Meaning: "objects are assumed to exist, because objects that ran in a cluster need them"},
-	{Code: "assumed-definition", Meaning: "a release is assumed to be installed after the definitions that it needs, but nothing orders them"},
+	{Code: "assumed-definition", Meaning: "a release is assumed to come after the definitions that it needs; nothing orders them"},
 	{Code: "address-assumed", Meaning: "a Service of a repository has a fixed address outside of the simulated range, and gets another"},
 	{Code: "assumed-active", Meaning: "the first trigger of a ScaledObject is assumed to be active, so that its pods start"},
 	{Code: "driver-assumed", Meaning: "a well-known CSI driver that the manifests need is assumed to be installed"},

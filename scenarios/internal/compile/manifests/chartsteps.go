@@ -95,8 +95,8 @@ func (c *Charts) existing(earlier []kubectl.Manifest, lookup Lookup) []api.Objec
 		return nil
 	}
 	objects, _ := lookup(context.Background()) // If an earlier step fails, the run says so.
-	for _, m := range earlier {
-		if m.Resource() == api.PersistentVolumeClaims && !hasAnnotation(m, releaseName) && !hasAnnotation(m, helmHook) { // lookup hides claims.
+	for _, m := range earlier {                // lookup hides claims.
+		if m.Resource() == api.PersistentVolumeClaims && !hasAnnotation(m, releaseName) && !hasAnnotation(m, helmHook) {
 			objects = append(objects, m.Object())
 		}
 	}

@@ -70,7 +70,8 @@ func (r *reader) releaseOfUnit(u *gitops.Unit) *release {
 	}
 	var stored []api.Object
 	for _, o := range u.Objects {
-		ref := reports.Ref{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Namespace: cmp.Or(o.GetNamespace(), u.Target), Name: o.GetName()}
+		namespace := cmp.Or(o.GetNamespace(), u.Target)
+		ref := reports.Ref{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Namespace: namespace, Name: o.GetName()}
 		if known := r.target.object(ref); known != nil && known.GetNamespace() != "" {
 			stored = append(stored, known)
 		}
@@ -112,6 +113,7 @@ func (y *syncer) deployRelease(i *installer, u *gitops.Unit) {
 	awaited := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool {
 		return action.DisableWait || action.DisableWaitForJobs && m.Resource() == api.Jobs
 	})
-	l.healthy = l.add(&task{step: format.Step{Name: "is ready before its timeout", Within: format.Duration(i.timeout())}, awaits: awaited, limited: true})
+	wait := format.Step{Name: "is ready before its timeout", Within: format.Duration(i.timeout())}
+	l.healthy = l.add(&task{step: wait, awaits: awaited, limited: true})
 	i.runHooks(c.postEvent(), c.after)
 }

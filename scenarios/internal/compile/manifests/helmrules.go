@@ -39,8 +39,9 @@ func (c *chart) checkDefinitions(templated []kubectl.Manifest) error {
 		name, users := d.Object().GetName(), slices.Concat(c.hooksBefore(d), c.objects)
 		i := slices.IndexFunc(users, func(m kubectl.Manifest) bool { return definitionName(m) == name })
 		if i >= 0 && !c.defined[name] && !c.inCRDs[name] {
-			return users[i].Problem("kind", fmt.Errorf("helm finds no matches for the kind %s, because it looks up all kinds before it creates "+
-				"the definition in its templates: move %s to the folder crds, or install it first", users[i].Resource().Kind, name))
+			const text = "helm finds no matches for the kind %s, because it has not yet created the definition in its templates: " +
+				"move %s to the folder crds, or install it first"
+			return users[i].Problem("kind", fmt.Errorf(text, users[i].Resource().Kind, name))
 		}
 	}
 	return nil
@@ -148,7 +149,7 @@ func ownershipError(path string, of *release, foreign []string) error {
 	if len(foreign) == 0 {
 		return nil
 	}
-	const advice = "check the release's name and namespace, or, if Helm does not deploy them, give the output of helm template to -f"
-	return &format.Error{File: path, What: fmt.Sprintf("helm refuses the release %s, because these objects exist with other ownership metadata: %s; %s",
-		api.Key(of.namespace, of.name), format.Abridge(foreign), advice)}
+	const text = "helm refuses the release %s, because these objects exist with other ownership metadata: %s; " +
+		"check the release's name and namespace, or, if Helm does not deploy them, give the output of helm template to -f"
+	return &format.Error{File: path, What: fmt.Sprintf(text, api.Key(of.namespace, of.name), format.Abridge(foreign))}
 }

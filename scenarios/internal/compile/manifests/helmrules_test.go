@@ -31,32 +31,37 @@ func TestWhatHelmRefuses(t *testing.T) {
 	weighted := func(text, weight string) string {
 		return strings.Replace(text, "metadata: {", "metadata: {"+hookOf("pre-install", "helm.sh/hook-weight: '"+weight+"'")+", ", 1)
 	}
+	account, kept := object("v1", "ServiceAccount", "name: default", ""), nameless("helm.sh/hook-delete-policy: hook-failed")
+	lateHook := object("example.com/v1", "Widget", "name: one, "+hookOf("post-install", ""), "")
 	withMap := deployedBy(4, template(web, configMap("name: a")))
 	check(t, []row{
 		{name: "an object of -f", app: configMap("name: a"), options: withMap, refusal: foreign},
 		{name: "another object of -f", app: configMap("name: b"), options: withMap, steps: "manifests; apply", expect: all},
 		{name: "an object of -f for the release", app: owned, options: withMap, steps: "manifests; apply", expect: all},
-		{name: "the default account", options: deployedBy(4, template(web, object("v1", "ServiceAccount", "name: default", ""))), refusal: foreign},
+		{name: "the default account", options: deployedBy(4, template(web, account)), refusal: foreign},
 		{name: "its own namespace", options: inShop(4, false), refusal: foreign},
 		{name: "its own namespace with Helm 3", options: inShop(3, true), refusal: foreign},
 		{name: "its own namespace with Helm 4", options: inShop(4, true), steps: "apply", expect: "Deployment shop/web is ready; " + rest},
 		{name: "an object twice with Helm 3", options: deployedBy(3, template(web, settings, settings)), refusal: "twice"},
 		{name: "an object twice with Helm 4", options: deployedBy(4, template(web, settings, settings)), steps: "apply", expect: all},
-		{name: "a hook without a name", options: deployedBy(4, nameless("helm.sh/hook-delete-policy: hook-failed")), refusal: "may not be empty"},
+		{name: "a hook without a name", options: deployedBy(4, kept), refusal: "may not be empty"},
 		{name: "one that Helm 3 deletes first", options: deployedBy(3, nameless("")), refusal: "may not be empty"},
 		{name: "a definition beside its object", options: deployedBy(4, template(definition, widget, web)), refusal: "folder crds"},
 		{
 			name: "a definition in crds", options: deployedBy(4, inCRDs(definition)+template(widget, web)),
 			steps: "definitions; apply", expect: defined + "; " + webReady,
 		},
-		{name: "a definition after its hook", options: deployedBy(4, template(web, weighted(definition, "5"), weighted(widget, "1"))), refusal: "crds"},
+		{
+			name: "a definition after its hook", refusal: "folder crds",
+			options: deployedBy(4, template(web, weighted(definition, "5"), weighted(widget, "1"))),
+		},
 		{
 			name:    "a definition for a later hook",
-			options: deployedBy(4, template(definition, web, object("example.com/v1", "Widget", "name: one, "+hookOf("post-install", ""), ""))),
+			options: deployedBy(4, template(definition, web, lateHook)),
 			steps:   "definitions; apply; post-install widget default/one", expect: defined + "; " + webReady,
 		},
 	})
-	s := row{options: deployedBy(3, nameless("helm.sh/hook-delete-policy: hook-failed"))}.scenario(t)
+	s := row{options: deployedBy(3, kept)}.scenario(t)
 	equal(t, "steps of a hook that Helm 3 only creates", len(s.Spec.Steps), 2)
 }
 
@@ -102,7 +107,7 @@ func TestAnUpgradeRemovesADefinition(t *testing.T) {
 }
 
 func TestAChartsNamespaceComesBeforeItsApplications(t *testing.T) {
-	child := strings.Replace(application("a", "syncPolicy: {syncOptions: [CreateNamespace=true]},"), "namespace: default", "namespace: shop", 1)
+	child := creatingShop("a")
 	o := deployedBy(4, template(web, child))
 	o.Namespace, o.GitOps = "shop", &scenarios.GitOpsOptions{Skip: []string{"remote"}}
 	s := row{options: o}.scenario(t)

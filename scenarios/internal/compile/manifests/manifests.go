@@ -245,9 +245,10 @@ func (in *inputs) missingNamespaces(o Options) []string {
 			missing = appendNew(missing, name)
 		}
 	}
+	created := refSet(all)
 	for _, u := range in.sync.units {
 		for _, name := range in.sync.toolNamespaces(u) {
-			if !slices.ContainsFunc(all, func(m kubectl.Manifest) bool { return m.Resource() == api.Namespaces && m.Object().GetName() == name }) {
+			if !created[refs(api.Namespaces, "", name)[0]] {
 				missing = appendNew(missing, name)
 			}
 		}

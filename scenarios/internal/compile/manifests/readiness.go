@@ -72,7 +72,8 @@ func usersOf(o api.Object, objects []kubectl.Manifest, w writers) (users []api.O
 	for _, m := range objects {
 		switch user := m.Object(); {
 		case user.GetNamespace() != o.GetNamespace():
-		case isService && serves(user) && selectsAny(service, []api.Object{user}), isClaim && usedClaims([]kubectl.Manifest{m})[api.KeyOf(o)]:
+		case isService && serves(user) && selectsAny(service, []api.Object{user}),
+			isClaim && usedClaims([]kubectl.Manifest{m})[api.KeyOf(o)]:
 			users = append(users, user)
 		}
 	}

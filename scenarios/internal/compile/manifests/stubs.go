@@ -188,6 +188,7 @@ func (in *inputs) addPlatform(s *format.Scenario, run Runner) error {
 func (in *inputs) platformDefinitions() []kubectl.Manifest {
 	definitions, _ := splitDefinitions(in.all())
 	return slices.DeleteFunc(definitions, func(d kubectl.Manifest) bool {
-		return !slices.ContainsFunc(in.platform.objects, func(m kubectl.Manifest) bool { return definitionName(m) == d.Object().GetName() })
+		isOfKind := func(m kubectl.Manifest) bool { return definitionName(m) == d.Object().GetName() }
+		return !slices.ContainsFunc(in.platform.objects, isOfKind)
 	})
 }

@@ -24,7 +24,8 @@ func (y *syncer) sync(i *installer, u *gitops.Unit) {
 	if y.plan.isArgo(u) {
 		all := slices.Concat(y.resolve(sorted.all(sorted.objects)), sorted.all(sorted.hooks))
 		definitions, _ := splitDefinitions(all)
-		l.requireKinds(slices.DeleteFunc(all, func(m kubectl.Manifest) bool { return hasOption(u, m, "SkipDryRunOnMissingResource") }), definitions)
+		isExempt := func(m kubectl.Manifest) bool { return hasOption(u, m, "SkipDryRunOnMissingResource") }
+		l.requireKinds(slices.DeleteFunc(all, isExempt), definitions)
 	}
 	y.createNamespace(i, u)
 	for _, w := range sorted.order {
@@ -101,7 +102,8 @@ func (y *syncer) applyAsArgo(i *installer, name string, objects []kubectl.Manife
 		return
 	}
 	isLarge := func(m kubectl.Manifest) bool { return m.TooLongToApply() && !y.isTooLong(u, m) }
-	i.add(name+" large objects", slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return !isLarge(m) }), applyForced)
+	large := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return !isLarge(m) })
+	i.add(name+" large objects", large, applyForced)
 	objects = slices.DeleteFunc(objects, isLarge)
 	if definitions, _ := splitDefinitions(objects); len(definitions) > 0 {
 		i.add(name, objects, applyAsArgo)

@@ -34,7 +34,7 @@ func (y *syncer) checkMayExist(u *gitops.Unit, check gitops.Reference) error {
 	if slices.ContainsFunc(y.plan.objects, mayHaveOperator) {
 		return nil
 	}
-	return u.Problem("spec.healthChecks", "nothing creates %s, so it never becomes ready: correct the name or the namespace, or give a stub", check)
+	return u.Problem("spec.healthChecks", "nothing creates %s, so it never becomes ready: correct its name or namespace", check)
 }
 
 // addCheck makes a task wait for a unit or object, and reports whether there is one.

@@ -41,7 +41,9 @@ func (y *syncer) link() {
 	}
 	if len(unchecked) > 0 {
 		const text = "healthChecks are assumed to pass for objects that are not in the manifests"
-		y.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: gitops.CodeNotFollowed, Subject: text, Message: text + ": " + format.Abridge(unchecked)})
+		y.scenario.AddNote(reports.Note{
+			Kind: reports.Skipped, Code: gitops.CodeNotFollowed, Subject: text, Message: text + ": " + format.Abridge(unchecked),
+		})
 	}
 }
 
@@ -126,7 +128,8 @@ func (y *syncer) orderByReads(l *lane, all providers) {
 			continue
 		}
 		if _, possible := of.order(l.first(), ref); !possible && read.Kind != api.Secrets.Kind && y.run.Cluster == nil {
-			y.err = errors.Join(y.err, l.unit.Problem("spec", "it needs %s; only %s applies that, which waits for it", read, of[ref][0].lane.name))
+			const text = "it needs %s; only %s applies that, which waits for it"
+			y.err = errors.Join(y.err, l.unit.Problem("spec", text, read, of[ref][0].lane.name))
 		}
 	}
 }
@@ -148,7 +151,8 @@ func refuseAdoption(t *task, all providers) error {
 	for _, m := range t.writes {
 		for _, other := range all[refOf(m.Object())] {
 			if other.lane != t.lane && (earlier[other] || other.lane.unit == nil) {
-				return t.lane.unit.Problem("spec.install.disableTakeOwnership", "Helm refuses %s, which comes from %s", identity(m), other.lane.name)
+				const field = "spec.install.disableTakeOwnership"
+				return t.lane.unit.Problem(field, "Helm refuses %s, which comes from %s", identity(m), other.lane.name)
 			}
 		}
 	}
@@ -183,7 +187,7 @@ func (y *syncer) orderByKinds(t *task, all providers) {
 func (y *syncer) noteRace(user, provider *lane, definition string) {
 	y.scenario.AddNote(reports.Note{
 		Kind: reports.Assumed, Code: codeDefinitionFirst, Subject: user.name, Objects: refs(api.CustomResourceDefinitions, "", definition),
-		Message: fmt.Sprintf("%s needs the definition %s from %s, and no dependsOn orders them; it is assumed to come second, and fails otherwise",
+		Message: fmt.Sprintf("%s needs the definition %s from %s, and no dependsOn orders them; it is assumed to come second",
 			user.name, definition, provider.name),
 	})
 }

@@ -149,7 +149,8 @@ func (y *syncer) addGiven(in *inputs, o Options) {
 func (y *syncer) addUnit(u *gitops.Unit) {
 	y.inLane(u, u.String(), func(i *installer) {
 		if parent := u.Parent; parent != nil && parent.GetKind() != gitops.Kustomization {
-			y.requireNamespaces(i, slices.DeleteFunc(y.plan.toolNamespaces(parent), func(name string) bool { return name != u.GetNamespace() }))
+			isOther := func(name string) bool { return name != u.GetNamespace() }
+			y.requireNamespaces(i, slices.DeleteFunc(y.plan.toolNamespaces(parent), isOther))
 		}
 		switch u.GetKind() {
 		case gitops.HelmRelease:

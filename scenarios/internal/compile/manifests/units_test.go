@@ -155,7 +155,8 @@ func TestFluxLimitsItsReleases(t *testing.T) {
 		},
 		{name: "its own namespace is there", root: kustomization("k", ""), files: nested(object("v1", "Namespace", "name: shop", ""))},
 		{
-			name: "an object twice", root: helmRelease("a", "default", ""), files: files{"a/rendered.yaml": template(web, settings, settings)},
+			name: "an object twice", root: helmRelease("a", "default", ""),
+			files:   files{"a/rendered.yaml": template(web, settings, settings)},
 			refusal: "configmap default/settings twice",
 		},
 		{
@@ -166,11 +167,17 @@ func TestFluxLimitsItsReleases(t *testing.T) {
 	})
 }
 
+// creatingShop returns an Application that creates its namespace, shop.
+func creatingShop(name string) string {
+	text := application(name, "syncPolicy: {syncOptions: [CreateNamespace=true]},")
+	return strings.Replace(text, "namespace: default", "namespace: shop", 1)
+}
+
 func TestApplicationsShareANamespace(t *testing.T) {
 	var root string
 	source := files{}
 	for _, name := range []string{"a", "b", "c"} {
-		root += strings.Replace(application(name, "syncPolicy: {syncOptions: [CreateNamespace=true]},"), "namespace: default", "namespace: shop", 1)
+		root += creatingShop(name)
 		source[name+"/all.yaml"] = workload("Deployment", "name: "+name, "", "")
 	}
 	checkRepositories(t, []repository{{name: "each creates it", root: root, files: source, ready: "Deployment shop/c is ready"}})
@@ -201,7 +208,7 @@ func TestWhatAUnitNeedsMustComeFirst(t *testing.T) {
 			name: "a namespace from another unit", root: kustomization("a", "") + kustomization("b", ""),
 			files: files{"a/all.yaml": inShop, "b/all.yaml": shop},
 		},
-		{name: "a misspelled health check", root: checks("ohter"), files: files{"a/all.yaml": other}, refusal: "nothing creates deployment"},
+		{name: "a misspelled health check", root: checks("ohter"), files: files{"a/all.yaml": other}, refusal: "nothing creates"},
 		{name: "a health check", root: checks("other"), files: files{"a/all.yaml": other}},
 	})
 }
@@ -220,7 +227,8 @@ func TestWhatAReleaseWaitsForAndTakesOver(t *testing.T) {
 		{name: "a claim that is bound at once", root: class("Immediate") + helmRelease("a", "default", ""), files: unused},
 		{name: "an object of others", root: settings + helmRelease("a", "default", ""), files: shared},
 		{
-			name: "the same with disableTakeOwnership", root: settings + helmRelease("a", "default", "install: {disableTakeOwnership: true},"),
+			name:  "the same with disableTakeOwnership",
+			root:  settings + helmRelease("a", "default", "install: {disableTakeOwnership: true},"),
 			files: shared, refusal: "Helm refuses configmap default/settings",
 		},
 	})

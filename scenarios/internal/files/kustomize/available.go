@@ -18,7 +18,9 @@ import (
 
 // BuildAvailable is BuildSource without what needs a download or a program, which it returns in leftOut. It also omits the patches and
 // similar entries that fail for lack of those objects.
-func (w *Warnings) BuildAvailable(read folders.Read, folder string, limits types.LoadRestrictions) (output []byte, leftOut []string, err error) {
+func (w *Warnings) BuildAvailable(read folders.Read, folder string, limits types.LoadRestrictions) (
+	output []byte, leftOut []string, err error,
+) {
 	p := &pruner{files: newFileSystem(read), drafts: map[string]*draft{}}
 	p.visit(inside(folder))
 	if p.err != nil {
