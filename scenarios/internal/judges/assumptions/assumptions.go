@@ -31,9 +31,13 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 		if j.OnlyImported(refs.Of(o)) {
 			continue
 		}
+		handler := "the handler"
+		if o.GetAnnotations()[refs.StubAnnotation] == "" { // That of a stub is made up.
+			handler += " " + o.(*nodev1.RuntimeClass).Handler
+		}
 		notes = append(notes, reports.Note{
 			Kind: reports.Assumed, Code: "runtime-handler", Subject: o.GetName(), Objects: []reports.Ref{refs.Of(o)},
-			Message: fmt.Sprintf("every node is assumed to have the handler %s of the runtime class %s", o.(*nodev1.RuntimeClass).Handler, o.GetName()),
+			Message: fmt.Sprintf("every node is assumed to have %s of the runtime class %s", handler, o.GetName()),
 		})
 	}
 	notes = append(notes, j.Inactive.Assumptions()...)

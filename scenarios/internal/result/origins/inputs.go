@@ -46,7 +46,7 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 		found.lasts = d.Effect != decision.Delays
 		found.source.disturbs = found.source.disturbs || d.Reason == "Preempted" // The replacement then meets what the winner has left.
 		if d.Advice == "" && w <= weightOriginal && !advisesOnField(d, found) {
-			found.advice = ""
+			found.advice = t.adviceForKey(d)
 		}
 		// A pod that waits for a claim has the claim's root.
 		if d.Class != "" && (d.Class != decision.Scheduling || inner.Witness.Kind != api.PersistentVolumeClaims.Kind) {
@@ -60,6 +60,16 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 // that has never existed, and about a pod that asks for nothing and finds no node.
 func advisesOnField(d *decision.Recorded, tr *trail) bool {
 	return d.Class != decision.Missing && (d.Class != decision.Scheduling || !tr.source.absent && !tr.limit.absent)
+}
+
+// adviceForKey says what to do if an object exists and lacks a key that a pod reads. Otherwise it returns "".
+func (t *Tracer) adviceForKey(d *decision.Recorded) string {
+	readsKey := slices.ContainsFunc(d.Inputs, func(in decision.Input) bool { return in.Kind == decision.OfField && in.Object == d.By })
+	hasKeys := d.By.Resource == api.Secrets || d.By.Resource == api.ConfigMaps
+	if d.Class != decision.Missing || !hasKeys || !readsKey || t.get(d.By, d.At) == nil {
+		return ""
+	}
+	return fmt.Sprintf("add the key to %s, or correct the key in the pods' spec", d.By)
 }
 
 // isUntracedRequest returns a test for a request that has failed for an unknown reason. The occasion is not to blame for that.
