@@ -3,6 +3,7 @@ package manifests
 import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
 // Codes of the notes that this package adds to a scenario.
@@ -11,7 +12,7 @@ const (
 	codeAssumedNamespace  reports.Code = "assumed-namespace"
 	codeDefinitionFirst   reports.Code = "assumed-definition"
 	codeOrderIgnored      reports.Code = "hooks-ignored"
-	codeGivenTwice        reports.Code = "object-given-twice"
+	codeGivenTwice                     = gitops.CodeGivenTwice
 	codeHooksNotRun       reports.Code = "hooks-not-run"
 	codeKindsSkipped      reports.Code = "kinds-skipped"
 	codeTooLongToApply    reports.Code = "too-long-to-apply"

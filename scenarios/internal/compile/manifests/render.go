@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
 
@@ -61,14 +62,19 @@ func (r *reader) render(o Options) ([]byte, error) {
 	r.chart.operation = installing
 	switch {
 	case o.RenderChart != nil:
-		return o.RenderChart(r.capabilities())
+		return renderWith(r.capabilities(), o.RenderChart)
 	case o.Helm == nil:
 		return nil, fmt.Errorf("%s: the options have a Chart, and neither Helm nor RenderChart", o.Chart)
 	case r.releases == nil:
 		r.releases = r.target.releases()
 	}
 	request := r.chartRequest(o)
-	rendered, err := o.Helm(request)
+	var rendered RenderedChart
+	_, err := renderWith(r.capabilities(), func(apiVersions []string) (_ []byte, err error) {
+		request.APIVersions = apiVersions
+		rendered, err = o.Helm(request)
+		return rendered.Manifests, err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -82,10 +88,24 @@ func (r *reader) render(o Options) ([]byte, error) {
 	return rendered.Manifests, nil
 }
 
+// renderWith renders a chart without the assumed add-ons that its own templates define. If it succeeds, it returns the result of the
+// last call of render.
+func renderWith(c gitops.Capabilities, render func(apiVersions []string) ([]byte, error)) ([]byte, error) {
+	all := c.Without(nil)
+	data, err := render(all)
+	if err != nil && len(c.Expected) > 0 { // The chart may refuse to be installed beside its own definitions.
+		data, _ = render(gitops.Capabilities{Served: c.Served}.Without(nil)) // If it fails again, the first error counts.
+	}
+	if fewer := c.Without(gitops.TemplatedGroups(data)); len(fewer) < len(all) {
+		return render(fewer)
+	}
+	return data, err
+}
+
 func (r *reader) chartRequest(o Options) ChartRequest {
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
-		KubeVersion: r.chartVersion(), APIVersions: r.capabilities(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
+		KubeVersion: r.chartVersion(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
 		Objects: r.lookup, Placeholders: r.target != nil,
 	}
 	for _, key := range api.SortedKeys(r.releases) {
@@ -121,11 +141,16 @@ func (r *reader) chartVersion() string {
 }
 
 // capabilities also has the kinds that are served only once an object needs them: those of the dump, or else of the assumed add-ons.
-func (r *reader) capabilities() []string {
-	all, definitions := apiVersions(r.resources, versions.Parse(r.chartVersion())), r.target.definitions()
+func (r *reader) capabilities() gitops.Capabilities {
+	served := apiVersions(r.resources, versions.Parse(r.chartVersion()))
+	c := gitops.Capabilities{Served: append(served, definedVersions(r.target.definitions())...)}
 	if r.target == nil && r.scenario.Spec.AssumeAddOns {
-		definitions = assumedDefinitions(r.resources)
+		c.Expected = definedVersions(assumedDefinitions(r.resources))
 	}
+	return c
+}
+
+func definedVersions(definitions []*apiextensionsv1.CustomResourceDefinition) (all []string) {
 	for _, d := range definitions {
 		for _, v := range d.Spec.Versions {
 			if version := d.Spec.Group + "/" + v.Name; v.Served {
@@ -133,8 +158,7 @@ func (r *reader) capabilities() []string {
 			}
 		}
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	return all
 }
 
 // apiVersions lists what the cluster serves, in the form in which Argo CD gives it to helm: each version, and each kind in it.

@@ -125,7 +125,7 @@ func (in *inputs) lackedFrom(skipped []*gitops.Unit, objects *needs.Objects, c *
 		return ref.Namespace != "" && slices.ContainsFunc(skipped, func(u *gitops.Unit) bool { return u.NamedNamespace() == ref.Namespace })
 	}
 	list := objects.Needs(func(ref reports.Ref) bool {
-		return !isAssumed(ref) || given[ref] || c.object(ref) != nil || objects.Provides(ref)
+		return !isAssumed(ref) || given[ref] || c.object(ref) != nil || objects.Provides(ref) || isMisspelled(ref, objects)
 	})
 	for _, n := range list.All {
 		for _, o := range n.Objects() {
@@ -135,10 +135,10 @@ func (in *inputs) lackedFrom(skipped []*gitops.Unit, objects *needs.Objects, c *
 	return list.All
 }
 
-// unknownTarget names what an object scales or selects, if no known object is that. Otherwise it returns "".
+// unknownTarget names what an object scales or selects, if no known object is that, or nearly that. Otherwise it returns "".
 func unknownTarget(o api.Object, objects *needs.Objects, c *Cluster) string {
 	if target, least := needs.ScaleTarget(o); least > 0 && !api.IsRollout(api.ResourceOf(o)) {
-		if objects.Get(target) != nil || c.object(target) != nil {
+		if objects.Get(target) != nil || c.object(target) != nil || isMisspelled(target, objects) {
 			return ""
 		}
 		return "the target"
@@ -148,12 +148,39 @@ func unknownTarget(o api.Object, objects *needs.Objects, c *Cluster) string {
 		return ""
 	}
 	selects := func(w api.Object) bool {
-		return w.GetNamespace() == o.GetNamespace() && convergence.SelectsPodsOf(selector, w)
+		return w.GetNamespace() == o.GetNamespace() && (convergence.SelectsPodsOf(selector, w) || nearlySelects(selector, w))
 	}
 	if slices.ContainsFunc(c.roots(), selects) || slices.ContainsFunc(objects.All(), selects) {
 		return ""
 	}
 	return "the pods"
+}
+
+// isMisspelled reports whether a name is evidently meant for a known object, so that no skipped source excuses it.
+func isMisspelled(ref reports.Ref, objects *needs.Objects) bool {
+	return slices.ContainsFunc(objects.All(), func(o api.Object) bool {
+		return o.GetNamespace() == ref.Namespace && refOf(o).Kind == ref.Kind && gitops.IsMisspelling(o.GetName(), ref.Name)
+	})
+}
+
+// nearlySelects reports whether a selector would match the pods of a workload but for misspelled keys or values.
+func nearlySelects(selector labels.Selector, workload api.Object) bool {
+	template := api.PodTemplate(workload)
+	if template == nil {
+		return false
+	}
+	corrected := labels.Merge(template.Labels, nil)
+	requirements, _ := selector.Requirements()
+	for _, r := range requirements {
+		wanted, isExact := selector.RequiresExactMatch(r.Key())
+		for _, key := range api.SortedKeys(template.Labels) {
+			value := template.Labels[key]
+			if isExact && (key == r.Key() && gitops.IsMisspelling(value, wanted) || value == wanted && gitops.IsMisspelling(key, r.Key())) {
+				corrected[r.Key()] = wanted
+			}
+		}
+	}
+	return selector.Matches(corrected)
 }
 
 // podsSelectedBy returns the selector of a Service or budget, or nil.

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -40,7 +41,7 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	}
 	s, in, err := build(files, o, run)
 	if err != nil {
-		return nil, err
+		return nil, explainUnfollowed(err)
 	}
 	samples := o
 	files, sampleFiles := in.splitSamplePaths(in.paths)
@@ -68,6 +69,20 @@ func Starters(files []string, o Options, run Runner, folder string) ([]*format.S
 	steps[at].Do, steps[at].Manifest, steps[at].After = run.Kubectl(lines...), "", format.After{}
 	s.Spec.Steps = slices.Insert(steps, at, in.definingSteps(lines, o.Kustomizations, run)...)
 	return in.starters(s, o, run), nil
+}
+
+// explainUnfollowed replaces the errors about objects of Argo CD and Flux, whose kinds are unknown to a first scenario.
+func explainUnfollowed(err error) error {
+	var kind *api.ErrNotServed
+	var problem *format.Error
+	if !errors.As(err, &kind) || !errors.As(err, &problem) || !gitops.IsOfTool(kind.APIVersion, kind.Kind) {
+		return err
+	}
+	return &format.Error{
+		File: problem.File, Line: problem.Line,
+		What: kind.Kind + ": init does not follow the objects of Argo CD and Flux, but run -f and drill -f do; " +
+			"give init the manifests or the chart that they deploy",
+	}
 }
 
 // starters completes a scenario whose steps name their files.

@@ -91,7 +91,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		given = append(given, objects...)
 	}
 	r.units, err = gitops.Follow(given, gitops.Environment{
-		Options: *o.GitOps, Read: r.scenario.Read, APIVersions: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
+		Options: *o.GitOps, Read: r.scenario.Read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()), LastRevision: cluster.lastRevision,
 	})

@@ -66,9 +66,11 @@ func (f *follower) chooseCluster() {
 type projectSpec struct {
 	SourceRepos  []string
 	Destinations []destination
+	kindRules
 }
 
-// checkProject refuses an Application whose repositories or namespace its AppProject does not list. Rules that deny are not checked.
+// checkProject refuses an Application whose repositories, namespace or kinds its AppProject does not permit.
+// Rules that deny a repository or a destination are not checked.
 func (f *follower) checkProject(u *Unit) error {
 	var spec applicationSpec
 	if u.GetKind() != Application || f.skips(u.Reference()) || decode(u.Object.Object["spec"], &spec) != nil {
@@ -96,5 +98,5 @@ func (f *follower) checkProject(u *Unit) error {
 			return u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", canonical(s.RepoURL), ref)
 		}
 	}
-	return nil
+	return f.checkKinds(u, ref, project.kindRules)
 }

@@ -66,8 +66,8 @@ type Chart struct {
 type Environment struct {
 	Options
 	Read folders.Read
-	// APIVersions are those that the cluster serves at first.
-	APIVersions []string
+	// Capabilities are those of the cluster and of its assumed add-ons.
+	Capabilities Capabilities
 	// KubeVersion is the version that charts are rendered for.
 	KubeVersion string
 	// Exists reports whether the cluster already has an object.
@@ -102,6 +102,8 @@ type Unit struct {
 	SyncOptions []string
 	// Release is the name of a HelmRelease's release.
 	Release string
+	// StorageNamespace is where Helm keeps that release. It is the HelmRelease's own namespace by default.
+	StorageNamespace string
 	// Upgraded is the entry of Environment.Releases that a HelmRelease upgrades, or empty.
 	Upgraded string
 	// Install and Upgrade are those of a HelmRelease.
@@ -157,6 +159,7 @@ func (u *Unit) MayDeployTo(namespace string) bool {
 const (
 	CodeSkipped     reports.Code = "source-skipped"
 	CodeNotFollowed reports.Code = "gitops-not-followed"
+	CodeGivenTwice  reports.Code = "object-given-twice"
 	codeUnknown     reports.Code = "secret-values-unknown"
 )
 
@@ -182,6 +185,10 @@ type follower struct {
 	warnings    []warning
 	problems    []error
 	ofKustomize kustomize.Warnings
+	notes       []reports.Note
+	// withheld has the API groups that the chart of a unit does not see.
+	withheld   map[Reference][]string
+	renderings []rendering
 }
 
 type warning struct {
@@ -193,19 +200,16 @@ type warning struct {
 // Follow returns the units among the objects, and those that these apply, with parents first. It goes on after an error, so that it
 // returns all of them, along with the units that could be read.
 func Follow(given []Object, e Environment) ([]*Unit, error) {
-	f := &follower{
-		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
-		searched: map[string][]Object{}, needs: map[string]need{},
+	f, err := readAll(given, e, nil)
+	if err != nil {
+		return nil, err
 	}
-	f.Sources = labels.Merge(e.Sources, nil)
-	f.add(nil, given)
-	f.observeBootstrap()
-	for slices.ContainsFunc([]stage{wait, assumeSecrets, assumeOthers, giveUp}, f.pass) {
-		if len(f.units) > maxUnits {
-			return nil, f.units[maxUnits].Problem("", "more than %d applications, which is Fauxkube's limit", maxUnits)
+	if withheld := f.prematureGroups(); len(withheld) > 0 {
+		f, err = readAll(given, e, withheld)
+		if err != nil {
+			return nil, err
 		}
 	}
-	f.checkReferences()
 	f.judgeConditionals()
 	f.chooseCluster()
 	for _, u := range f.units {
@@ -214,10 +218,29 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 	for _, w := range f.warnings {
 		e.Note(reports.Note{Kind: reports.Skipped, Code: w.code, Subject: w.text, Message: w.text + ": " + format.Abridge(w.names)})
 	}
-	if notes := f.ofKustomize.Notes(); notes != nil {
+	if notes := append(f.notes, f.ofKustomize.Notes()...); notes != nil {
 		e.Note(notes...)
 	}
 	return f.units, errors.Join(append(f.problems, f.needsError())...)
+}
+
+// readAll expands and links all units.
+func readAll(given []Object, e Environment, withheld map[Reference][]string) (*follower, error) {
+	f := &follower{
+		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
+		searched: map[string][]Object{}, needs: map[string]need{}, withheld: withheld,
+	}
+	f.Sources = labels.Merge(e.Sources, nil)
+	f.Capabilities.Expected = slices.Clone(e.Capabilities.Expected)
+	f.add(nil, given)
+	f.observeBootstrap()
+	for slices.ContainsFunc([]stage{wait, assumeSecrets, assumeOthers, giveUp}, f.pass) {
+		if len(f.units) > maxUnits {
+			return nil, f.units[maxUnits].Problem("", "more than %d applications, which is Fauxkube's limit", maxUnits)
+		}
+	}
+	f.checkReferences()
+	return f, nil
 }
 
 // checkReferences checks what can only be judged when all units are known.
@@ -328,7 +351,11 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			ref.Namespace = cmp.Or(ref.Namespace, parent.Target)
 		}
 		ref.Namespace = cmp.Or(ref.Namespace, "default")
-		f.known[ref], f.APIVersions = o, append(f.APIVersions, o.definedVersions()...)
+		if parent == nil {
+			f.noteGivenTwice(ref, o)
+		}
+		f.known[ref] = o
+		f.Capabilities.Expected = append(f.Capabilities.Expected, o.definedVersions()...)
 		f.flux.observeObject(o)
 		if !o.ofTool(f.Inactive) {
 			if parent != nil {
@@ -356,11 +383,23 @@ func (f *follower) add(parent *Unit, objects []Object) {
 	}
 }
 
+// noteGivenTwice notes a given object of the tools that replaces an earlier one.
+func (f *follower) noteGivenTwice(ref Reference, o Object) {
+	first, known := f.known[ref]
+	if !known || !o.ofTool(f.Inactive) || reflect.DeepEqual(first.Object["spec"], o.Object["spec"]) {
+		return
+	}
+	f.notes = append(f.notes, reports.Note{
+		Kind: reports.Skipped, Code: CodeGivenTwice, Subject: ref.String(),
+		Message: ref.String() + " is given twice: the one in " + o.File + " is applied over the one in " + first.File,
+	})
+}
+
 // addOther records an object of the tools that is no unit. Only a given FluxInstance is followed, since another has led here already.
 func (f *follower) addOther(parent *Unit, o Object) {
 	f.others = append(f.others, o.Reference())
 	if o.GetKind() == "AppProject" {
-		f.warn(CodeNotFollowed, "of a project's restrictions, only sourceRepos and destination namespaces are checked", o.String())
+		f.warn(CodeNotFollowed, "of a project's restrictions, only repositories, kinds and destination namespaces are checked", o.String())
 	}
 	if o.GetKind() != fluxInstance || f.skips(o.Reference()) {
 		return

@@ -84,6 +84,9 @@ func transcript(t *testing.T, root, text string, skip ...string) (out string) {
 		if c.Version != "" || len(c.Subcharts)+len(c.Without) > 0 {
 			out += fmt.Sprintf(" version %q with %d without %s ", c.Version, len(c.Subcharts), c.Without)
 		}
+		if c.Release == "twins" {
+			return []byte(pod + "---\n" + strings.Replace(pod, "name: web", "name: web, annotations: {helm.sh/hook: pre-install}", 1)), nil
+		}
 		if c.Release == "hooked" {
 			return []byte(pod + "---\n" + strings.Replace(pod, "name: web", "name: hook, annotations: {helm.sh/hook: pre-install}", 1)), nil
 		}

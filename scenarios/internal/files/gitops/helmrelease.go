@@ -47,9 +47,10 @@ type releaseSpec struct {
 		Spec     chartSpec
 		Metadata harmless
 	}
-	ChartRef    *Reference
-	ReleaseName string
-	Install     struct {
+	ChartRef         *Reference
+	ReleaseName      string
+	StorageNamespace string
+	Install          struct {
 		HelmAction
 		ServerSideApply *bool
 	}
@@ -63,7 +64,7 @@ type releaseSpec struct {
 	PostRenderers      []struct{ Kustomize postRenderer }
 	Test               struct{ IgnoreFailures, Timeout harmless }
 
-	MaxHistory, StorageNamespace, Rollback, Uninstall, DriftDetection, PersistentClient harmless
+	MaxHistory, Rollback, Uninstall, DriftDetection, PersistentClient harmless
 }
 
 type chartSpec struct {
@@ -98,6 +99,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		c.Release = fmt.Sprintf("%.40s-%x", c.Release, sum[:6])
 	}
 	u.Release = c.Release
+	u.StorageNamespace = cmp.Or(spec.StorageNamespace, u.GetNamespace())
 	action, key := u.Install, c.Namespace+"/"+c.Release
 	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key); c.Upgrade {
 		action, u.Upgraded = u.Upgrade, key
@@ -108,7 +110,7 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		return nil, err
 	}
 	for _, ref := range spec.ValuesFrom { // Mistakes in these count even without the chart.
-		if t == nil && (ref.Optional || ref.Kind == "Secret") {
+		if t == nil && (ref.Optional || ref.Kind == "Secret" && f.mistake(Reference{ref.Kind, u.GetNamespace(), ref.Name}) == "") {
 			continue
 		}
 		if err := f.addValuesFrom(u, ref, &c); err != nil {
@@ -129,6 +131,9 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	objects, err := f.chart(u, t, c, request)
 	definitions := slices.DeleteFunc(slices.Clone(objects), func(o Object) bool { return !o.InCRDs }) // Post-renderers do not get them.
 	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.InCRDs })
+	if err == nil && len(spec.PostRenderers) == 0 && hasTwinHook(objects) { // Flux adds its labels with a post-renderer of its own.
+		_, err = f.postRender(u, postRenderer{}, spec.PostRenderStrategy, c.Path, objects)
+	}
 	for _, p := range spec.PostRenderers {
 		if err == nil {
 			objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects)
@@ -233,7 +238,7 @@ func (f *follower) postRender(u *Unit, p postRenderer, strategy, chart string, o
 		}
 		f.conditional = append(f.conditional, conditional{
 			object: u.Object, applies: func() bool { return f.flux.minor >= 9 && !f.flux.has("UseHelm3Defaults=true") },
-			problem: u.Problem("spec.postRenderers", "they fail for the chart's hooks: set postRenderStrategy to nohooks (%v)", err),
+			problem: u.Problem("spec", "Flux fails to post-render its hooks: set postRenderStrategy to nohooks (%v)", err),
 			warning: "post-rendered without hooks; with them it fails, so Flux 2.9 needs postRenderStrategy: nohooks", name: u.String(),
 		})
 	}
@@ -253,6 +258,15 @@ func (f *follower) postRender(u *Unit, p postRenderer, strategy, chart string, o
 }
 
 func isHook(o Object) bool { return o.GetAnnotations()["helm.sh/hook"] != "" }
+
+// hasTwinHook reports whether a hook has the kind and name of another object, which kustomize may refuse.
+func hasTwinHook(objects []Object) bool {
+	count := map[[2]string]int{}
+	for _, o := range objects {
+		count[[2]string{o.GetKind(), o.GetName()}]++
+	}
+	return slices.ContainsFunc(objects, func(o Object) bool { return isHook(o) && count[[2]string{o.GetKind(), o.GetName()}] > 1 })
+}
 
 func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
 	var text []byte

@@ -35,7 +35,9 @@ func (f *follower) missing(u *Unit, field string, ref Reference) error {
 		return errWaiting
 	}
 	advice := ": add it"
-	if similar, ok := f.similar(ref); ok {
+	if mistake := f.mistake(ref); mistake != "" && (ref.Kind == "Secret" || ref.Kind == "ConfigMap") {
+		advice = mistake
+	} else if similar, ok := f.similar(ref, u.Reference()); ok {
 		advice = "; did you mean " + similar.String() + "?"
 	} else if found := f.search(u, ref, true); len(found) > 0 {
 		advice = ": " + found[0].File + " has it, but nothing applies that file; if it is applied by hand, give it with -f"
@@ -43,10 +45,16 @@ func (f *follower) missing(u *Unit, field string, ref Reference) error {
 	return missingError{u.Problem(field, "%s is not in the manifests%s", ref, advice)}
 }
 
-// similar returns a known object that a reference to nothing was probably meant for.
-func (f *follower) similar(ref Reference) (Reference, bool) {
+// similar returns a known object that a reference to nothing was probably meant for. The referrer, if given, is no candidate.
+func (f *follower) similar(ref Reference, referrer ...Reference) (Reference, bool) {
 	const longestSuffix = 8
-	for _, other := range f.ofKind(ref.Kind) {
+	candidates := slices.DeleteFunc(f.ofKind(ref.Kind), func(other Reference) bool { return slices.Contains(referrer, other) })
+	for _, other := range candidates {
+		if other.Namespace == ref.Namespace && IsMisspelling(other.Name, ref.Name) {
+			return other, true
+		}
+	}
+	for _, other := range candidates {
 		suffix, extends := strings.CutPrefix(ref.Name, other.Name)
 		isClose := format.Nearest(ref.Name, []string{other.Name}) != "" || extends && len(suffix) <= longestSuffix
 		// ConfigMaps of one name in several namespaces are usual.
@@ -149,7 +157,13 @@ func (f *follower) folderOf(path string) string {
 // assumesConfigMap reports whether a ConfigMap that is not in the manifests is taken to exist. The installation of Flux often creates
 // one with variables for a given Kustomization, or for several.
 func (f *follower) assumesConfigMap(u *Unit, ref Reference) bool {
+	if f.mistake(ref) != "" {
+		return false
+	}
 	if f.Exists(reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) || f.mayBeHidden(ref) {
+		return true
+	}
+	if slices.Contains(f.Skip, Remote) && len(f.search(u, ref, true)) == 0 {
 		return true
 	}
 	if _, hasSimilar := f.similar(ref); hasSimilar || u.GetKind() != Kustomization {
@@ -174,7 +188,7 @@ func (f *follower) link(u *Unit) {
 			u.DependsOn = append(u.DependsOn, other)
 			continue
 		}
-		_, hasSimilar := f.similar(ref)
+		_, hasSimilar := f.similar(ref, u.Reference())
 		incomplete := slices.ContainsFunc(f.units, func(other *Unit) bool { return other.mayHaveUnits(ref.Namespace) })
 		switch {
 		case ref == Reference{Kustomization, bootstrap, bootstrap}:

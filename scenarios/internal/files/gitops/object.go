@@ -101,9 +101,14 @@ func (o Object) ofTool(inactive []string) bool {
 		group == "argoproj.io" && slices.Contains(toolGroups[group].kinds, kind)
 }
 
+// IsOfTool reports whether objects of a kind configure Argo CD or Flux.
+func IsOfTool(apiVersion, kind string) bool {
+	return newObject("", fields{"apiVersion": apiVersion, "kind": kind}).ofTool(nil)
+}
+
 // definedVersions returns what a definition adds to a chart's capabilities.
 func (o Object) definedVersions() (all []string) {
-	if o.GetKind() != "CustomResourceDefinition" {
+	if o.GetKind() != definitionKind {
 		return nil
 	}
 	value, _, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "versions")

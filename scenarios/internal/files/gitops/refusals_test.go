@@ -54,6 +54,9 @@ var moreFiles = [][2]string{
 	{"beside/inner/kustomization.yaml", "resources: [../../built]\npatches: [" + patch("wbe") + "]"},
 	{"field/kustomization.yaml", "resources: [../built, " + remote + "]\npatches: [" + removesHostname + "]"},
 	{"later/kustomization.yaml", "resources: [../built]\npatches: [{path: " + remote + "}, " + removesHostname + "]"},
+	{"typed/pod.yaml", strings.Replace(pod, "'web:1'", "'web:${TAG}', tty: '${TTY}', ports: [{containerPort: '${PORT}'}]", 1)},
+	{"sized/pod.yaml", strings.Replace(pod, "'web:1'", "'web:1', resources: {limits: {memory: '${SIZE}'}}", 1)},
+	{"cluster-wide/namespace.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}"},
 	{"jsonnet/main.jsonnet", "{}"},
 	{"jsonnet/pod.yaml", pod},
 	{"versioned/Chart.yaml", "name: versioned\nversion: 1.0.0"},
@@ -77,7 +80,41 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 	undefined := flux(gitRef + ", path: text, postBuild: {substitute: {other: x}}")
 	const onlyWeb = `'[{"op": "test", "path": "/metadata/name", "value": "web"}]'`
 	const hookPatch = "postRenderers: [{kustomize: {patches: [{target: {kind: Pod}, patch: " + onlyWeb + "}]}}]"
+	reads := func(path, kind string) string {
+		return flux(gitRef + ", path: " + path + ", postBuild: {substituteFrom: [{kind: " + kind + ", name: values}]}")
+	}
+	secret := func(name string) string {
+		return strings.Replace(configMap(name, "SIZE: MUdp"), "ConfigMap", "Secret", 1)
+	}
+	inTeam := func(source, rules string) string {
+		return strings.Replace(app(source), "project: default", "project: team", 1) + named("team", document(project, "AppProject", rules))
+	}
+	creating := strings.Replace(inTeam("path: built", "clusterResourceWhitelist: []"), "in-cluster}",
+		"in-cluster, namespace: shop}, syncPolicy: {syncOptions: [CreateNamespace=true]}", 1)
+	const allKinds = "[{group: '*', kind: '*'}]"
 	for _, c := range []struct{ given, want, old, new string }{
+		{given: reads("built", "Secret") + secret("values-2t4bk9mh7c"), want: `kustomize has named it`, old: "-2t4bk9mh7c"},
+		{given: reads("built", "Secret") + secret("values, namespace: b"), want: `in the namespace b`, old: ", namespace: b"},
+		{given: reads("built", "Secret") + secret("values, namespace: b"), want: `in the namespace b`,
+			old: "namespace: b", new: "namespace: b, annotations: {reflector.v1.k8s.emberstack.com/reflection-allowed: 'true'}"},
+		{given: reads("built", "Secret") + secret("vaules"), want: `did you mean secret default/vaules`, old: "vaules", new: "other"},
+		{given: reads("built", "ConfigMap") + configMap("values, namespace: b", ""), want: `in the namespace b`,
+			old: "values, n", new: "x, n"},
+		{given: release(chart+", valuesFrom: [{kind: Secret, name: v}]") + charts + secret("v-2t4bk9mh7c"), want: `named`,
+			old: "-2t4bk9mh7c"},
+		{given: reads("sized", "Secret") + secret("other"), want: `\${SIZE} must be a quantity.*stub`, old: "other", new: "values"},
+		{given: inTeam("path: cluster-wide", "clusterResourceWhitelist: []"), want: `Namespace shop .not in cluster`,
+			old: "[]", new: allKinds},
+		{given: inTeam("path: cluster-wide", "clusterResourceWhitelist: "+allKinds+", clusterResourceBlacklist: [{kind: '*', name: sh*}]"),
+			want: `in clusterResourceBlacklist`, old: "sh*", new: "kube-*"},
+		{given: creating, want: `Namespace shop .not in cluster`, old: "[]", new: allKinds},
+		{given: inTeam("path: built", "namespaceResourceBlacklist: [{kind: Pod}]"), want: `Pod web .in namespace`,
+			old: "Pod", new: "Secret"},
+		{given: inTeam("path: built", "namespaceResourceWhitelist: [{kind: Secret}]"), want: `Pod web .not in`, old: "Secret", new: "Pod"},
+		{given: release("releaseName: twins, chart: {spec: {chart: chart, "+gitRef+"}}") + installs("2.9.0"),
+			want: `postRenderStrategy`, old: "releaseName", new: "postRenderStrategy: nohooks, releaseName"},
+		{given: named("b", built("dependsOn: [{name: wbe}]")) + named("web", built("")), want: `mean \w+ default/web`,
+			old: "wbe", new: "web"},
 		{given: built("postBuild: {substitute: {cluster-name: x}}"), want: `"cluster-name" is no valid name`, old: "r-n", new: "r_n"},
 		{given: built("postBuild: {substitute: {count: 3}}"), want: `substitute.count: .*quotes`, old: "3", new: "'3'"},
 		{given: flux(gitRef + ", path: secret"), want: `spec.decryption: .*encrypted`, old: "path:", new: sops + "path:"},
@@ -144,6 +181,9 @@ func TestAllThatIsAvailableIsRead(t *testing.T) {
 		{given: flux(gitRef + ", path: text, postBuild: {substitute: {stage: live}}"),
 			want: regexp.QuoteMeta(`{"folder":"C:\\\\temp\\/","pattern":"digits \n^\\d+\n","stage":"live"}`)},
 		{given: flux(gitRef + ", path: own"), want: `^\[.*"stage":"live"`},
+		{given: strings.Replace(variables("absent"), "text", "typed", 1), want: `"web:redacted".*"containerPort":1}\],"tty":false`},
+		{given: local("chart", "valuesFrom: [{kind: ConfigMap, name: absent}], "), want: `assumed to exist.*web:1`},
+		{given: app("path: built") + app("path: edited"), want: `application default/a is given twice.*web:v2`},
 		{given: variables("from-setup"), want: `setup.variables.yaml.*"stage":"live"`},
 		{given: variables("from-terraform"), want: `assumed to exist.*"stage":"redacted"`},
 		{given: local("chart", "install: {createNamespace: true}, "), want: `\]$`},

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -94,38 +95,52 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 	if c.Path, err = t.confine(c.Path); err != nil {
 		return nil, err
 	}
+	seesCluster := len(c.APIVersions) == 0
+	if seesCluster {
+		c.APIVersions = f.capabilities(u)
+	}
 	if u.GetKind() == HelmRelease {
 		f.describeForHelm(&c, skipCRDs)
 	} else if err := f.describeForArgo(&c); err != nil {
 		return nil, u.Problem("spec.source.helm.kubeVersion", "%v", err)
 	}
 	data, err := f.Render(c)
+	if seesCluster {
+		f.renderings = append(f.renderings, rendering{unit: u, chart: c, data: data, failed: err != nil})
+	}
 	if err != nil {
 		return nil, err
 	}
-	file := ""
+	all, err = parseChart(c.Path, data)
+	return slices.DeleteFunc(all, func(o Object) bool { return skipCRDs && o.InCRDs }), err
+}
+
+// parseChart returns the objects that helm has printed. A file in crds can begin with a separator, so the comment on its source need
+// not be in the document.
+func parseChart(path string, data []byte) (all []Object, err error) {
+	lines, next, file := bytes.Split(data, []byte("\n")), 0, ""
 	for _, d := range stream.Split(data) {
-		if rest, ok := strings.CutPrefix(string(d.Text), "# Source: "); ok {
-			file, _, _ = strings.Cut(rest, "\n")
-			file = file[max(strings.Index(file, "/"), 0):]
+		for _, line := range lines[min(next, d.Line-1):min(d.Line, len(lines))] {
+			if source, ok := bytes.CutPrefix(line, []byte("# Source: ")); ok {
+				file = string(source[max(bytes.IndexByte(source, '/'), 0):])
+			}
 		}
-		objects, err := parseDocument(filepath.Join(c.Path, file), d, true)
+		next = d.Line - 1 + bytes.Count(d.Text, []byte("\n"))
+		objects, err := parseDocument(filepath.Join(path, file), d, true)
 		if err != nil {
 			return nil, err
 		}
 		for i := range objects {
-			objects[i].InCRDs = !strings.Contains(file, "/templates/")
+			objects[i].InCRDs = file != "" && !strings.Contains(file, "/templates/")
 		}
-		if !skipCRDs || strings.Contains(file, "/templates/") {
-			all = append(all, objects...)
-		}
+		all = append(all, objects...)
 	}
 	return all, nil
 }
 
 // describeForHelm tells the chart of a HelmRelease about the cluster.
 func (f *follower) describeForHelm(c *Chart, skipCRDs bool) {
-	c.KubeVersion, c.APIVersions = f.KubeVersion, slices.Compact(slices.Sorted(slices.Values(f.APIVersions)))
+	c.KubeVersion = f.KubeVersion
 	if skipCRDs {
 		c.Flags = append(c.Flags, "--skip-crds")
 	}
@@ -138,9 +153,6 @@ func (f *follower) describeForHelm(c *Chart, skipCRDs bool) {
 // (helmTemplate in Argo CD's reposerver/repository).
 func (f *follower) describeForArgo(c *Chart) error {
 	c.TemplateOnly = true
-	if len(c.APIVersions) == 0 {
-		c.APIVersions = slices.Compact(slices.Sorted(slices.Values(f.APIVersions)))
-	}
 	text := cmp.Or(c.KubeVersion, f.KubeVersion)
 	if text == "" {
 		return nil

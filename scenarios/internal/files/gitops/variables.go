@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -14,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 type postBuild struct {
@@ -36,6 +39,8 @@ type variables struct {
 	always bool
 	// undefined is called for a variable that has neither a value nor a default.
 	undefined func(o Object, name string)
+	// retyped is called for a variable whose placeholder is a number or a boolean.
+	retyped func(name, value string)
 }
 
 func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
@@ -51,6 +56,9 @@ func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
 		v.incomplete, certain = v.incomplete || data == nil, certain && (len(data) > 0 || !ref.Optional)
 	}
 	maps.Copy(v.values, p.Substitute)
+	v.retyped = func(name, value string) {
+		f.warn(codeUnknown, "variables with unknown values get one of their field's type", "${"+name+"}="+value+" in "+u.String())
+	}
 	v.undefined = func(o Object, name string) {
 		const gate = "StrictPostBuildSubstitutions"
 		f.conditional = append(f.conditional, conditional{
@@ -81,23 +89,23 @@ func (v variables) substitute(o Object) error {
 	if err != nil {
 		return err
 	}
-	text, err := v.expand(o, string(data))
-	if err != nil {
-		return err
+	content, madeUp, err := v.evaluate(o, string(data))
+	if err == nil && len(madeUp) > 0 && !isDecodable(content) {
+		content, err = v.evaluateByType(o, string(data), madeUp)
 	}
-	var content fields
-	if err := utilyaml.Unmarshal([]byte(text), &content); err != nil {
+	if err != nil {
 		return err
 	}
 	o.SetUnstructuredContent(content)
 	return nil
 }
 
-// expand evaluates a text strictly. Each failure shows one variable without a default, which has a value in the next round.
-func (v variables) expand(o Object, text string) (string, error) {
+// evaluate returns the object of a text, and the variables that it has placeholders for. It evaluates strictly: each failure shows one
+// variable without a default, which has a value in the next round.
+func (v variables) evaluate(o Object, text string) (content fields, madeUp []string, err error) {
 	template, err := envsubst.Parse(text)
 	if err != nil {
-		return "", err
+		return nil, nil, err
 	}
 	values := labels.Merge(v.values, nil)
 	for {
@@ -105,10 +113,17 @@ func (v variables) expand(o Object, text string) (string, error) {
 		expanded, err := template.Execute(func(name string) (string, bool) {
 			value, ok := values[name]
 			last = name
+			if value == placeholderFor(name) && !slices.Contains(madeUp, name) {
+				madeUp = append(madeUp, name)
+			}
 			return strings.ReplaceAll(value, "\n", ""), ok
 		})
-		if err == nil || values.Has(last) {
-			return expanded, err
+		if err == nil {
+			err = utilyaml.Unmarshal([]byte(expanded), &content)
+			return content, madeUp, err
+		}
+		if values.Has(last) {
+			return nil, nil, err
 		}
 		values[last] = placeholderFor(last)
 		if !v.incomplete {
@@ -116,6 +131,49 @@ func (v variables) expand(o Object, text string) (string, error) {
 			v.undefined(o, last)
 		}
 	}
+}
+
+// evaluateByType finds the type of each placeholder by decoding the object with trial values, while the other placeholders are null.
+// It makes up no quantity, because that would decide whether pods are valid, fit and have enough memory.
+func (v variables) evaluateByType(o Object, text string, madeUp []string) (fields, error) {
+	const fraction = "1.5"                // Only a quantity takes this and no word.
+	v.undefined = func(Object, string) {} // They have been reported.
+	chosen := map[string]string{}
+	for _, name := range madeUp {
+		trials := []string{placeholderFor(name), fraction, "1", "false"}
+		i := slices.IndexFunc(trials, func(value string) bool { return v.accepts(o, text, madeUp, name, value) })
+		if i <= 0 {
+			continue
+		}
+		if trials[i] == fraction {
+			return nil, fmt.Errorf("${%s} must be a quantity, and its value is encrypted or not in the manifests: "+
+				"give -f a stub of its Secret or ConfigMap with the value", name)
+		}
+		chosen[name] = trials[i]
+		v.retyped(name, trials[i])
+	}
+	v.values = labels.Merge(v.values, chosen)
+	content, _, err := v.evaluate(o, text)
+	return content, err
+}
+
+// accepts reports whether an object can be decoded with one value for a variable, and none for the other placeholders.
+func (v variables) accepts(o Object, text string, madeUp []string, name, value string) bool {
+	v.values = labels.Merge(v.values, nil)
+	return slices.ContainsFunc([]string{"null", ""}, func(nothing string) bool {
+		for _, other := range madeUp {
+			v.values[other] = nothing
+		}
+		v.values[name] = value
+		content, _, err := v.evaluate(o, text)
+		return err == nil && isDecodable(content)
+	})
+}
+
+// isDecodable reports whether the values of a built-in object have the right types. It is true for other objects.
+func isDecodable(content fields) bool {
+	_, _, err := api.Decode(encode(content))
+	return err == nil || errors.As(err, new(*api.ErrNotServed))
 }
 
 // data returns the values of a ConfigMap or Secret. They are nil for one that is assumed to exist, as few Secrets are kept in git.
@@ -130,7 +188,7 @@ func (f *follower) data(u *Unit, field string, d dataReference) (map[string]stri
 		return o.data(), nil
 	case f.stage >= assumeSecrets && d.Optional:
 		return map[string]string{}, nil
-	case f.stage >= assumeSecrets && d.Kind == "Secret", f.assumed[ref]:
+	case f.stage >= assumeSecrets && d.Kind == "Secret" && f.mistake(ref) == "", f.assumed[ref]:
 		if !u.Skipped {
 			const text = `not in the manifests and assumed to exist; charts get no values from it, and variables are "` + placeholder + `"`
 			f.warn(codeUnknown, text, ref.String())

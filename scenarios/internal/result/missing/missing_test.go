@@ -259,9 +259,10 @@ func TestTheDefaultClusterGrowsForWellKnownLabels(t *testing.T) {
 func TestWhatASkippedSourceWouldCreate(t *testing.T) {
 	app := object("source.toolkit.fluxcd.io/v1", "HelmRepository", "name: charts", "spec: {url: 'https://charts.example.com'}") +
 		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: forge",
-			"spec: {chart: {spec: {chart: forge, sourceRef: {kind: HelmRepository, name: charts}}}}") +
+			"spec: {interval: 1m, chart: {spec: {chart: forge, sourceRef: {kind: HelmRepository, name: charts}}}}") +
 		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: sso",
-			"spec: {targetNamespace: auth, chart: {spec: {chart: sso, sourceRef: {kind: HelmRepository, name: charts}}}}") +
+			"spec: {interval: 1m, targetNamespace: auth, "+
+				"chart: {spec: {chart: sso, sourceRef: {kind: HelmRepository, name: charts}}}}") +
 		routeTo("auth") +
 		deployment("web", "serviceAccountName: forge, "+mounts("forge"), reads("forge", "token")) + ingress("forge") +
 		object("v1", "Service", "name: metrics", "spec: {selector: {app: forge}, ports: [{port: 80}]}") +
@@ -277,5 +278,45 @@ func TestWhatASkippedSourceWouldCreate(t *testing.T) {
 	r = run(t, app+deployment("kube-system/other", "", reads("forge", "token")), "", o)
 	if got, _ := listed(r); !slices.Equal(got, []string{"secret kube-system/forge with the key token, for deployment kube-system/other"}) {
 		t.Errorf("missing in another namespace: %q", got)
+	}
+}
+
+func TestASkippedSourceExcusesNoTypo(t *testing.T) {
+	known := object("source.toolkit.fluxcd.io/v1", "HelmRepository", "name: charts", "spec: {url: 'https://charts.example.com'}") +
+		object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "name: forge",
+			"spec: {interval: 1m, chart: {spec: {chart: forge, sourceRef: {kind: HelmRepository, name: charts}}}}") +
+		object("v1", "Secret", "name: web-ui", "stringData: {token: a}") +
+		object("v1", "Secret", "name: login", "stringData: {token: a}")
+	service := func(app string) string {
+		return deployment("web", "", "") + object("v1", "Service", "name: s", "spec: {selector: {app: "+app+"}, ports: [{port: 80}]}")
+	}
+	for _, c := range []struct {
+		app  string
+		held bool
+	}{
+		{app: deployment("web", "", reads("lgoin", "token"))},
+		{app: deployment("web", "", reads("login", "token")), held: true},
+		{app: deployment("web", "", reads("web-db", "token")), held: true},
+		{app: service("wbe")},
+		{app: service("forge"), held: true},
+	} {
+		r := run(t, known+c.app, "", options{GitOps: &scenarios.GitOpsOptions{Skip: []string{"remote"}}})
+		if r.Held() != c.held {
+			t.Errorf("%s: the findings are %v, and the notes %v", c.app, r.Findings(), r.AllNotes())
+		}
+	}
+}
+
+func TestAMissingKeyIsNoMissingSecret(t *testing.T) {
+	secret := object("v1", "Secret", "name: login", "stringData: {token: a}")
+	for key, want := range map[string]bool{"tokne": true, "token": false} {
+		r := run(t, secret+deployment("web", "", reads("login", key)), "", options{})
+		advises := slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool {
+			return f.Cause != nil && f.Cause.Origin != nil &&
+				strings.HasPrefix(f.Cause.Origin.Advice, "add the key to secret default/login")
+		})
+		if advises != want {
+			t.Errorf("%s: the findings are %v", key, r.Findings())
+		}
 	}
 }

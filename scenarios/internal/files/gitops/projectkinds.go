@@ -1,0 +1,113 @@
+package gitops
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/addons"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// kindRules follows IsGroupKindNamePermitted of Argo CD's AppProject.
+type kindRules struct {
+	ClusterResourceWhitelist, ClusterResourceBlacklist     []kindPattern
+	NamespaceResourceWhitelist, NamespaceResourceBlacklist []kindPattern
+}
+
+type kindPattern struct{ Group, Kind, Name string }
+
+func (p kindPattern) matches(o Object) bool {
+	match := func(pattern, text string) bool {
+		ok, _ := path.Match(pattern, text) // A broken pattern matches nothing.
+		return ok
+	}
+	return match(p.Group, o.GroupVersionKind().Group) && match(p.Kind, o.GetKind()) && (p.Name == "" || match(p.Name, o.GetName()))
+}
+
+// refusal returns the list that refuses an object, or "".
+func (r kindRules) refusal(o Object, namespaced bool) string {
+	in := func(list []kindPattern) bool {
+		return slices.ContainsFunc(list, func(p kindPattern) bool { return p.matches(o) })
+	}
+	switch {
+	case namespaced && r.NamespaceResourceWhitelist != nil && !in(r.NamespaceResourceWhitelist):
+		return "not in namespaceResourceWhitelist"
+	case namespaced && in(r.NamespaceResourceBlacklist):
+		return "in namespaceResourceBlacklist"
+	case !namespaced && !in(r.ClusterResourceWhitelist):
+		return "not in clusterResourceWhitelist"
+	case !namespaced && in(r.ClusterResourceBlacklist):
+		return "in clusterResourceBlacklist"
+	}
+	return ""
+}
+
+// checkKinds refuses an Application that has objects which its project does not permit. Kinds of unknown scope are not checked.
+func (f *follower) checkKinds(u *Unit, project Reference, rules kindRules) error {
+	if project.Name == "default" && rules.ClusterResourceWhitelist == nil { // Argo CD creates this project, and applying keeps the list.
+		rules.ClusterResourceWhitelist = []kindPattern{{Group: "*", Kind: "*"}}
+	}
+	var refused []string
+	for _, o := range f.synced(u) {
+		namespaced, known := f.scopeOf(o)
+		if reason := rules.refusal(o, namespaced); known && reason != "" {
+			refused = append(refused, o.GetKind()+" "+o.GetName()+" ("+reason+")")
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	return u.Problem("spec.project", "%s does not permit %s", project, format.Abridge(refused))
+}
+
+// synced returns the objects whose permission Argo CD checks. A namespace of CreateNamespace is among them unless it exists.
+func (f *follower) synced(u *Unit) []Object {
+	all := slices.DeleteFunc(slices.Clone(u.Objects), func(o Object) bool {
+		return strings.HasPrefix(o.GetAnnotations()["helm.sh/hook"], "test") || o.GetAnnotations()["argocd.argoproj.io/hook"] == "Skip"
+	})
+	for _, child := range f.units {
+		if child.Parent == u {
+			all = append(all, child.Object)
+		}
+	}
+	if u.NewNamespace != nil && !f.mayHaveNamespace(u) {
+		all = append(all, *u.NewNamespace)
+	}
+	return all
+}
+
+// mayHaveNamespace reports whether the target of an Application may exist without it.
+func (f *follower) mayHaveNamespace(u *Unit) bool {
+	if u.Target == "default" || strings.HasPrefix(u.Target, "kube-") || f.Exists(reports.Ref{Kind: "Namespace", Name: u.Target}) {
+		return true
+	}
+	return slices.ContainsFunc(f.ofKind("Namespace"), func(ref Reference) bool { return ref.Name == u.Target }) ||
+		slices.ContainsFunc(f.units, func(other *Unit) bool {
+			creates := other.NewNamespace != nil && other.Target == u.Target && other.text("spec", "project") != u.text("spec", "project")
+			return creates || other.hidden || other.GetNamespace() == u.Target
+		})
+}
+
+func (f *follower) scopeOf(o Object) (namespaced, known bool) {
+	group := o.GroupVersionKind().Group
+	if o.ofTool(nil) {
+		return true, true
+	}
+	for _, r := range api.Resources() {
+		if r.Group == group && r.Kind == o.GetKind() {
+			return r.Namespaced, true
+		}
+	}
+	for _, ref := range f.ofKind(definitionKind) {
+		if d := f.known[ref]; d.text("spec", "group") == group && d.text("spec", "names", "kind") == o.GetKind() {
+			return d.text("spec", "scope") == "Namespaced", true
+		}
+	}
+	if kind := addons.Find(group, o.GetKind()); kind != nil {
+		return kind.Definition().Spec.Scope == "Namespaced", true
+	}
+	return false, false
+}
