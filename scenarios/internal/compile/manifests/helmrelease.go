@@ -107,6 +107,9 @@ func (y *syncer) deployRelease(i *installer, u *gitops.Unit) {
 	i.add("crds", first, applyForced, i.awaitDefinitions(first))
 	l.requireKinds(objects, first)
 	y.createNamespace(i, u)
+	if !u.Skipped {
+		y.requireNamespaces(i, "finds its storage", y.plan.storageNamespace(u))
+	}
 	i.define(definitions)
 	i.writeRelease(c, objects)
 	i.remove(c.removed)

@@ -247,7 +247,7 @@ func (in *inputs) missingNamespaces(o Options) []string {
 	}
 	created := refSet(all)
 	for _, u := range in.sync.units {
-		for _, name := range in.sync.toolNamespaces(u) {
+		for _, name := range append(in.sync.toolNamespaces(u), in.sync.storageNamespace(u)...) {
 			if !created[refs(api.Namespaces, "", name)[0]] {
 				missing = appendNew(missing, name)
 			}

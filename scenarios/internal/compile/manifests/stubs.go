@@ -178,7 +178,8 @@ func (in *inputs) addPlatform(s *format.Scenario, run Runner) error {
 		})
 	}
 	definitions, objects := splitDefinitions(inKindOrder(in.platform.objects))
-	i.add("definitions of stubs", append(definitions, in.platformDefinitions()...), applyForced, "wait --for=condition=Established crd --all --timeout=60s")
+	definitions = append(definitions, in.platformDefinitions()...)
+	i.add("definitions of stubs", definitions, applyForced, i.awaitDefinitions(definitions))
 	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Namespaces })
 	i.write(format.Step{Name: "stubs", Do: run.Kubectl("apply -f -"), MayFail: true}, objects) // Without one, its users fail.
 	return i.err

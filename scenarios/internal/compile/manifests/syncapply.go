@@ -46,7 +46,7 @@ func (y *syncer) sync(i *installer, u *gitops.Unit) {
 func (y *syncer) reconcile(i *installer, u *gitops.Unit) {
 	l, objects := i.lane, y.resolve(y.plan.waves[u].objects[wave{}])
 	others := y.applyFirst(i, "applies", objects)
-	y.requireNamespaces(i, y.plan.toolNamespaces(u))
+	y.requireNamespaces(i, "finds namespaces", y.plan.toolNamespaces(u))
 	if y.hasImported(others) {
 		large, small := splitLarge(others)
 		i.add("applies large objects", large, applyForced)
@@ -135,10 +135,10 @@ func (y *syncer) applyNamespaces(i *installer, name string, namespaces []kubectl
 }
 
 // requireNamespaces fails unless namespaces exist. The tools' own objects need them, and are not applied here.
-func (y *syncer) requireNamespaces(i *installer, names []string) {
-	if len(names) > 0 {
-		step := format.Step{Name: "finds namespaces", Do: y.run.Kubectl("get namespace " + layout.Command(names...))}
-		i.addTask(&task{step: step, namespaces: names})
+func (y *syncer) requireNamespaces(i *installer, name string, namespaces []string) {
+	if len(namespaces) > 0 {
+		step := format.Step{Name: name, Do: y.run.Kubectl("get namespace " + layout.Command(namespaces...))}
+		i.addTask(&task{step: step, namespaces: namespaces})
 	}
 }
 

@@ -93,7 +93,19 @@ func (p *syncPlan) toolNamespaces(u *gitops.Unit) []string {
 	for _, ref := range u.Configures {
 		names = appendNew(names, ref.Namespace)
 	}
-	return slices.DeleteFunc(names, func(name string) bool {
+	return p.withoutAssumed(names)
+}
+
+// storageNamespace returns the namespace of a release's record, unless that is the HelmRelease's own or is assumed to exist.
+func (p *syncPlan) storageNamespace(u *gitops.Unit) []string {
+	if u.StorageNamespace == "" || u.StorageNamespace == u.GetNamespace() {
+		return nil
+	}
+	return p.withoutAssumed([]string{u.StorageNamespace})
+}
+
+func (p *syncPlan) withoutAssumed(namespaces []string) []string {
+	return slices.DeleteFunc(namespaces, func(name string) bool {
 		isOfRoot := func(other *gitops.Unit) bool { return other.Parent == nil && other.GetNamespace() == name }
 		return name == fluxNamespace || slices.Contains(builtInNamespaces, name) || slices.ContainsFunc(p.units, isOfRoot) ||
 			p.cluster.object(refs(api.Namespaces, "", name)[0]) != nil

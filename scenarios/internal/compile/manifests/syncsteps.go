@@ -150,7 +150,7 @@ func (y *syncer) addUnit(u *gitops.Unit) {
 	y.inLane(u, u.String(), func(i *installer) {
 		if parent := u.Parent; parent != nil && parent.GetKind() != gitops.Kustomization {
 			isOther := func(name string) bool { return name != u.GetNamespace() }
-			y.requireNamespaces(i, slices.DeleteFunc(y.plan.toolNamespaces(parent), isOther))
+			y.requireNamespaces(i, "finds its namespace", slices.DeleteFunc(y.plan.toolNamespaces(parent), isOther))
 		}
 		switch u.GetKind() {
 		case gitops.HelmRelease:

@@ -225,6 +225,14 @@ func TestWhatAReleaseWaitsForAndTakesOver(t *testing.T) {
 			causes: []string{"persistentvolumeclaim default/data"},
 		},
 		{name: "a claim that is bound at once", root: class("Immediate") + helmRelease("a", "default", ""), files: unused},
+		{
+			name: "a missing storageNamespace", root: helmRelease("a", "default", "storageNamespace: helm,"), files: shared,
+			causes: []string{"helm"},
+		},
+		{
+			name: "a storageNamespace", files: shared,
+			root: object("v1", "Namespace", "name: helm", "") + helmRelease("a", "default", "storageNamespace: helm,"),
+		},
 		{name: "an object of others", root: settings + helmRelease("a", "default", ""), files: shared},
 		{
 			name:  "the same with disableTakeOwnership",
