@@ -72,6 +72,8 @@ type plan struct {
 	fileHashes []uint64
 	// secrets has the values of the Secrets in these files. The run adds those that it sees.
 	secrets secrets.Set
+	// scannedParts counts the scenario itself and its steps, as far as secrets has their values.
+	scannedParts int
 }
 
 // plannedStep is a step that is ready to run.

@@ -53,7 +53,10 @@ func (p *plan) redactor(c *cluster.Cluster) (redact func(string) string, needed 
 // knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.
 func (p *plan) knownSecrets(c *cluster.Cluster) *secrets.Set {
 	known := &p.secrets
-	known.Scan(string(format.Encode(p.scenario)))
+	if parts := 1 + len(p.scenario.Spec.Steps); p.scannedParts != parts { // A large scenario takes long, and only gains steps.
+		p.scannedParts = parts
+		known.Scan(string(format.Encode(p.scenario)))
+	}
 	for _, o := range c.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
 		known.AddSecret(o.(*corev1.Secret))
 	}

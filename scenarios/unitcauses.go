@@ -96,7 +96,8 @@ func (s *step) manifestOf(details *metav1.StatusDetails) (kubectl.Manifest, bool
 	for _, c := range all {
 		for _, m := range c.Manifests() {
 			ref := refs.Of(m.Object())
-			if ref.Kind == details.Kind && ref.Name == details.Name && slices.Contains(s.failedRow.Problem.Objects, ref) {
+			hasFailed := ref.Namespace == "" || slices.Contains(s.failedRow.Problem.Objects, ref)
+			if ref.Kind == details.Kind && ref.Name == details.Name && hasFailed {
 				return m, true
 			}
 		}

@@ -24,6 +24,9 @@ func (u units) fail(s *step) {
 	if r.causes.firstFailed == nil {
 		r.causes.firstFailed = s
 		r.causes.ofSteps = map[*step]*origins.Result{}
+		if r.limit > 0 { // The verdict is known, so the timeout is no longer extended.
+			r.closing.latest = min(r.closing.latest, r.limit)
+		}
 	}
 	r.causes.ofSteps[s] = q.traceStep(&reports.Finding{Subject: s.ID, Reason: row.Problem.Reason, Objects: row.Problem.Objects})
 	s.failedRow = &row
