@@ -2,8 +2,6 @@ package gitops
 
 import (
 	"cmp"
-	"encoding/base64"
-	"fmt"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -12,12 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/kustomize/api/types"
-
-	"github.com/fauxkube/fauxkube/sim"
 )
-
-// placeholder stands for a value that is encrypted or not in the manifests. It is valid as a name, a host and base64.
-const placeholder = "redacted"
 
 // fluxSpec has the fields that Kustomizations and HelmReleases share.
 type fluxSpec struct {
@@ -110,19 +103,6 @@ func (u *Unit) replaceByOwn(objects []Object) bool {
 	return true
 }
 
-// decrypt replaces the values that SOPS has encrypted.
-func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
-	if o.text("sops", "mac") == "" {
-		return nil
-	}
-	if !configured && !o.marked("decrypt", "disabled") {
-		return u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)
-	}
-	f.warn(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
-	o.redact()
-	return nil
-}
-
 func (o Object) marked(key, value string) bool {
 	key = "kustomize.toolkit.fluxcd.io/" + key
 	return strings.EqualFold(o.GetLabels()[key], value) || strings.EqualFold(o.GetAnnotations()[key], value)
@@ -154,41 +134,4 @@ func mergeImage(k *types.Kustomization, image types.Image) {
 		}
 	}
 	setImage(k, image)
-}
-
-func (o Object) redact() {
-	delete(o.Object, "sops")
-	for _, field := range []string{"data", "stringData"} {
-		values, _ := o.Object[field].(fields)
-		for key, value := range values { //sim:unordered each by itself
-			if text, _ := value.(string); strings.HasPrefix(text, "ENC[") {
-				if field == "data" && o.GetKind() == "Secret" {
-					values[key] = base64.StdEncoding.EncodeToString([]byte(placeholderFor(key)))
-				} else {
-					values[key] = placeholderFor(key)
-				}
-			}
-		}
-	}
-}
-
-// placeholderFor returns a value of the form that the last such word in a key or variable suggests. Addresses and domains differ between
-// keys, because objects that have the same one conflict.
-func placeholderFor(key string) string {
-	hash := sim.HashString(key)
-	for _, word := range slices.Backward(strings.Split(strings.ToUpper(key), "_")) {
-		switch word {
-		case ".DOCKERCONFIGJSON", ".DOCKERCFG":
-			return "{}" // The API server wants JSON.
-		case "IP", "ADDR", "ADDRESS":
-			return fmt.Sprint("192.0.2.", 1+hash%254) // RFC 5737 reserves this network for examples.
-		case "CIDR":
-			return "192.0.2.0/24"
-		case "DOMAIN":
-			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
-		case "TZ", "TIMEZONE":
-			return "Etc/UTC"
-		}
-	}
-	return placeholder
 }

@@ -53,6 +53,8 @@ func repository(t *testing.T) string {
 		{"part/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnameSuffix: -part"},
 		{"self/all.yaml", named("a, namespace: default", flux(gitRef+", path: self")) + pod},
 		{"apps/child.yaml", strings.Replace(argo("source: {path: built, "+repoURL+"}"), "name: a", "name: child", 1)},
+		{"hosts/i.yaml", "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: i}\nsops: {mac: x}\n" +
+			"spec: {rules: [{host: 'ENC[a,type:str]'}], defaultBackend: {service: {name: s, port: {number: 'ENC[b,type:int]'}}}}"},
 		{"secret/s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: {name: '${A}-${B:=b}'}\nstringData: {key: 'ENC[x]'}\nsops: {mac: x}"},
 		{"edited/kustomization.yaml", "resources: [../built]\ncommonLabels: {env: base}\nimages: [{name: web, newTag: v2}]"},
 		{"ignores/old/pod.yml", strings.ReplaceAll(pod, "web", "old")},
@@ -115,6 +117,7 @@ func TestUnitsAreFollowedToTheirObjects(t *testing.T) {
 		{"self-reference", flux(gitRef + ", path: self"), `^\[{"apiVersion":"v1","kind":"Pod"[^P]*$`},
 		{"variables and SOPS", flux(gitRef+", path: secret, "+sops+"postBuild: {substituteFrom: [{kind: ConfigMap, name: v}]}") + variable,
 			`SOPS.*"x-b"},"stringData":{"key":"redacted"}`},
+		{"SOPS in other fields", flux(gitRef + ", " + sops + "path: hosts"), `"number":1}.*"host":"redacted-[0-9a-f]{4}"`},
 		{"missing variables", flux(gitRef+", postBuild: {substituteFrom: [{kind: ConfigMap, name: w}]}") + values,
 			`in.yaml:4.*configmap default/w is not in.*did you mean configmap default/v`},
 		{"missing dependency", flux(gitRef + ", path: built, dependsOn: [{name: b}]"), `kustomization default/b is not in`},

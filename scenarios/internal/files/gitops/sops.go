@@ -1,0 +1,96 @@
+package gitops
+
+import (
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// placeholder stands for a value that is encrypted or not in the manifests. It is valid as a name, a host and base64.
+const placeholder = "redacted"
+
+// decrypt replaces the values that SOPS has encrypted.
+func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
+	if o.text("sops", "mac") == "" {
+		return nil
+	}
+	if !configured && !o.marked("decrypt", "disabled") {
+		return u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)
+	}
+	f.warn(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
+	o.redact()
+	return nil
+}
+
+func (o Object) redact() {
+	delete(o.Object, "sops")
+	for _, field := range []string{"data", "stringData"} {
+		values, _ := o.Object[field].(fields)
+		for key, value := range values { //sim:unordered each by itself
+			if text, _ := value.(string); strings.HasPrefix(text, "ENC[") {
+				if field == "data" && o.GetKind() == "Secret" {
+					values[key] = base64.StdEncoding.EncodeToString([]byte(placeholderFor(key)))
+				} else {
+					values[key] = placeholderFor(key)
+				}
+			}
+		}
+	}
+	redactBelow("", o.Object)
+}
+
+// redactBelow replaces the encrypted values of other fields than data. key is the name of the field that has the value.
+func redactBelow(key string, value any) any {
+	switch value := value.(type) {
+	case fields:
+		for name, inner := range value { //sim:unordered each by itself
+			value[name] = redactBelow(name, inner)
+		}
+	case []any:
+		for i, inner := range value {
+			value[i] = redactBelow(key, inner)
+		}
+	case string:
+		if strings.HasPrefix(value, "ENC[") {
+			return standIn(key, value)
+		}
+	}
+	return value
+}
+
+// standIn returns a value of the type that SOPS has noted. Texts differ from each other, because they may be names or hosts.
+func standIn(key, encrypted string) any {
+	switch {
+	case strings.HasSuffix(encrypted, "type:int]"), strings.HasSuffix(encrypted, "type:float]"):
+		return int64(1)
+	case strings.HasSuffix(encrypted, "type:bool]"):
+		return false
+	case placeholderFor(key) != placeholder:
+		return placeholderFor(key)
+	}
+	return fmt.Sprintf("%s-%04x", placeholder, sim.HashString(encrypted)%(1<<16))
+}
+
+// placeholderFor returns a value of the form that the last such word in a key or variable suggests. Addresses and domains differ between
+// keys, because objects that have the same one conflict.
+func placeholderFor(key string) string {
+	hash := sim.HashString(key)
+	for _, word := range slices.Backward(strings.Split(strings.ToUpper(key), "_")) {
+		switch word {
+		case ".DOCKERCONFIGJSON", ".DOCKERCFG":
+			return "{}" // The API server wants JSON.
+		case "IP", "ADDR", "ADDRESS":
+			return fmt.Sprint("192.0.2.", 1+hash%254) // RFC 5737 reserves this network for examples.
+		case "CIDR":
+			return "192.0.2.0/24"
+		case "DOMAIN":
+			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
+		case "TZ", "TIMEZONE":
+			return "Etc/UTC"
+		}
+	}
+	return placeholder
+}
