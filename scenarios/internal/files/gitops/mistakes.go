@@ -35,8 +35,8 @@ func IsMisspelling(a, b string) bool {
 	return len(x) == 1 && word >= 5
 }
 
-// hasHash reports whether a name is another one with the suffix that kustomize's generators append (api/hasher).
-func hasHash(name, base string) bool {
+// HasHash reports whether a name is another one with the suffix that kustomize's generators append (api/hasher).
+func HasHash(name, base string) bool {
 	suffix, extends := strings.CutPrefix(name, base+"-")
 	return extends && len(suffix) == 10 && strings.Trim(suffix, "2456789bcdfghkmt") == ""
 }
@@ -49,7 +49,7 @@ func (f *follower) mistake(ref Reference) (advice string) {
 		switch {
 		case other == ref:
 			return ""
-		case other.Namespace == ref.Namespace && hasHash(other.Name, ref.Name):
+		case other.Namespace == ref.Namespace && HasHash(other.Name, ref.Name):
 			advice = ": kustomize has named it " + other.Name + "; set disableNameSuffixHash, or add a nameReference for this field"
 		case other.Namespace == ref.Namespace && IsMisspelling(other.Name, ref.Name):
 			advice = "; did you mean " + other.String() + "?"

@@ -47,9 +47,6 @@ func (r kindRules) refusal(o Object, namespaced bool) string {
 
 // checkKinds refuses an Application that has objects which its project does not permit. Kinds of unknown scope are not checked.
 func (f *follower) checkKinds(u *Unit, project Reference, rules kindRules) error {
-	if project.Name == "default" && rules.ClusterResourceWhitelist == nil { // Argo CD creates this project, and applying keeps the list.
-		rules.ClusterResourceWhitelist = []kindPattern{{Group: "*", Kind: "*"}}
-	}
 	var refused []string
 	for _, o := range f.synced(u) {
 		namespaced, known := f.scopeOf(o)

@@ -57,6 +57,7 @@ var moreFiles = [][2]string{
 	{"typed/pod.yaml", strings.Replace(pod, "'web:1'", "'web:${TAG}', tty: '${TTY}', ports: [{containerPort: '${PORT}'}]", 1)},
 	{"sized/pod.yaml", strings.Replace(pod, "'web:1'", "'web:1', resources: {limits: {memory: '${SIZE}'}}", 1)},
 	{"cluster-wide/namespace.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}"},
+	{"system/map.yaml", configMap("x, namespace: kube-system", "")},
 	{"jsonnet/main.jsonnet", "{}"},
 	{"jsonnet/pod.yaml", pod},
 	{"versioned/Chart.yaml", "name: versioned\nversion: 1.0.0"},
@@ -86,9 +87,16 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 	secret := func(name string) string {
 		return strings.Replace(configMap(name, "SIZE: MUdp"), "ConfigMap", "Secret", 1)
 	}
+	const anyRepository, anywhere = "sourceRepos: ['*'], ", "destinations: [{server: '*', namespace: '*'}], "
 	inTeam := func(source, rules string) string {
-		return strings.Replace(app(source), "project: default", "project: team", 1) + named("team", document(project, "AppProject", rules))
+		team := named("team", document(project, "AppProject", anyRepository+anywhere+rules))
+		return strings.Replace(app(source), "project: default", "project: team", 1) + team
 	}
+	toShop := func(source, destinations string) string {
+		given := strings.Replace(inTeam(source, ""), "in-cluster}", "in-cluster, namespace: shop}", 1)
+		return strings.Replace(given, anywhere, "destinations: ["+destinations+"]", 1)
+	}
+	const onlyShop = "{server: '*', namespace: shop}"
 	creating := strings.Replace(inTeam("path: built", "clusterResourceWhitelist: []"), "in-cluster}",
 		"in-cluster, namespace: shop}, syncPolicy: {syncOptions: [CreateNamespace=true]}", 1)
 	const allKinds = "[{group: '*', kind: '*'}]"
@@ -149,6 +157,13 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 			want: `valueFiles: .*x.yaml`, old: "x.yaml", new: "values.yaml"},
 		{given: app("path: built") + named("default", document(project, "AppProject", "sourceRepos: ['https://example.org/*']")),
 			want: `not among the sourceRepos`, old: ".org", new: ".com"},
+		{given: strings.Replace(inTeam("path: built", ""), "['*']", "['!https://example.com/s*', '*']", 1),
+			want: `not among the sourceRepos`, old: "/s*", new: "/t*"},
+		{given: toShop("path: built", ""), want: `not among the destinations`, old: "[]", new: "[" + onlyShop + "]"},
+		{given: toShop("path: built", "{server: '*', namespace: '!sh*'}, "+onlyShop), want: `not among the dest`, old: "!sh*", new: "!x*"},
+		{given: toShop("path: built", "{server: 'https://prod', namespace: shop}"), want: `not among the dest`, old: "prod", new: "kube*"},
+		{given: toShop("path: system", onlyShop), want: `ConfigMap x in kube-system`,
+			old: "'*', namespace: shop", new: "'*', namespace: '*'"},
 		{given: app("path: lost"), want: `absent.yaml`, old: "lost", new: "partial"},
 		{given: built("") + named("b", strings.Replace(built(""), "system", "sytem", 1)), want: `sytem is not in`, old: "syt", new: "syst"},
 		{given: built("dependsOn: [{name: other}]") + named("crds", built("suspend: true")), want: `other is`, old: "crds", new: "more"},
@@ -192,6 +207,7 @@ func TestAllThatIsAvailableIsRead(t *testing.T) {
 		{given: local("versioned, reconcileStrategy: Revision", ""), want: `version "1.0.0\+0123456789ab"`},
 		{given: app("path: umbrella"), want: `with 1 without \[db\].*only example.com/charts/db.*web:1`},
 		{given: app("path: partial"), want: `only https://example.com/remote.yaml and plugins of kustomize and helmCharts.*"patched"`},
+		{given: strings.Replace(app("path: built"), "default", "team", 1), want: `assumed to exist.*appproject default/team.*web:1`},
 		{given: app("path: jsonnet"), want: `only Jsonnet.*web:1`},
 		{given: app("path: built, plugin: {name: kustomize-with-helm}"), want: `in place of the plugin.*web:1`},
 		{given: app("path: built, plugin: {name: vault-kustomize}"), want: `not tested.*null$`},
