@@ -128,6 +128,9 @@ func (a *attempt) close(ctx context.Context) error {
 		if f.Missing != nil || a.drill.result.wasThereAtFirst(&f) { // Trials lack the steps behind a failure, and their objects.
 			continue
 		}
+		if f.Code == reports.CodeCutShort { // A trial ends when it is over, and has no expectations about loads.
+			continue
+		}
 		// The outcomes stand for what is not ready, except for containers that keep dying after a recovery.
 		if f.Code != reports.CodeNotReady || recovered && keepsDying(&f) {
 			a.result.Findings = append(a.result.Findings, f)

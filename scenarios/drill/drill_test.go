@@ -268,3 +268,13 @@ func TestTableFitsTheScreen(t *testing.T) {
 		t.Error(out.String())
 	}
 }
+
+// The load that keeps a ScaledObject active lasts longer than a short trial.
+func TestAShortTrialBesideAScaledObject(t *testing.T) {
+	const scaled = "---\n{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: web}, spec: {scaleTargetRef: {name: web}, " +
+		"triggers: [{type: prometheus, metadata: {serverAddress: 'http://p', query: up, threshold: '5'}}]}}"
+	r := tryOnly(t, deployment("", "", probe)+scaled, 3, RollOut)
+	if r.Failed() || r.Trials == 0 {
+		t.Errorf("%d trials; findings: %v", r.Trials, r.Findings)
+	}
+}
