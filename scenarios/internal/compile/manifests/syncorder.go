@@ -114,7 +114,7 @@ func (y *syncer) orderByNeeds(tasks []*task) {
 }
 
 // orderByReads makes a unit wait for its sources, variables and values. Those that it applies itself, directly or not, are assumed to come
-// from the installation of Flux, and so are Secrets.
+// from the installation of Flux.
 func (y *syncer) orderByReads(l *lane, all providers) {
 	for _, read := range l.unit.Reads {
 		ref := reports.Ref{Kind: read.Kind, Namespace: read.Namespace, Name: read.Name}
@@ -127,7 +127,8 @@ func (y *syncer) orderByReads(l *lane, all providers) {
 		if y.existsAtFirst(ref) || slices.ContainsFunc(of[ref], func(t *task) bool { return isWithin(t.lane.unit, l.unit) }) {
 			continue
 		}
-		if _, possible := of.order(l.first(), ref); !possible && read.Kind != api.Secrets.Kind && y.run.Cluster == nil {
+		_, possible := of.order(l.first(), ref)
+		if !possible && y.run.Cluster == nil {
 			const text = "it needs %s; only %s applies that, which waits for it"
 			y.err = errors.Join(y.err, l.unit.Problem("spec", text, read, of[ref][0].lane.name))
 		}

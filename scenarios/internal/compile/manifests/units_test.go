@@ -196,6 +196,12 @@ func TestWhatAUnitNeedsMustComeFirst(t *testing.T) {
 			files: files{"a/all.yaml": other, "b/all.yaml": settings}, refusal: "only kustomization default/b applies that",
 		},
 		{
+			name:    "secret variables from a later unit",
+			root:    kustomization("a", strings.Replace(variables, "ConfigMap", "Secret", 1)) + kustomization("b", after),
+			files:   files{"a/all.yaml": other, "b/all.yaml": object("v1", "Secret", "name: settings, namespace: default", "")},
+			refusal: "only kustomization default/b applies that",
+		},
+		{
 			name: "variables from another unit", root: kustomization("a", variables) + kustomization("b", ""),
 			files: files{"a/all.yaml": other, "b/all.yaml": settings},
 		},

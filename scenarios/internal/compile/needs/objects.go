@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -146,10 +147,18 @@ func (s *Objects) Provides(ref reports.Ref) bool {
 		return true
 	case ref.Kind == api.StorageClasses.Kind: // Claims bind to the volumes of a class even if it does not exist.
 		return slices.ContainsFunc(s.volumes[ref.Name], func(v *corev1.PersistentVolume) bool { return !refs.IsStub(v) })
+	case ref.Kind == api.ConfigMaps.Kind, ref.Kind == api.Secrets.Kind:
+		return slices.ContainsFunc(s.all, func(o api.Object) bool { return isGeneratedAs(o, ref) })
 	case ref.Kind == api.PersistentVolumeClaims.Kind:
 		return slices.ContainsFunc(s.all, func(o api.Object) bool { return createsClaim(o, ref) })
 	}
 	return false
+}
+
+// isGeneratedAs reports whether a reference lacks only the suffix that kustomize has given an object. The mistake is then in the
+// manifests, and neither a stub nor a skipped source must hide it.
+func isGeneratedAs(o api.Object, ref reports.Ref) bool {
+	return o.GetNamespace() == ref.Namespace && gitops.HasHash(o.GetName(), ref.Name) && api.ResourceOf(o).Kind == ref.Kind
 }
 
 // createsClaim reports whether an object is a StatefulSet that creates a claim for one of its pods.
