@@ -228,7 +228,8 @@ func (d *diagnosis) noteWarning(e *corev1.Event) {
 
 // isOutdated reports whether the component that gave a warning has since said what the object waits for.
 func isOutdated(warning, normal *corev1.Event) bool {
-	return normal.Reason == "ExternalProvisioning" && warning.Source == normal.Source && eventTime(warning).Before(eventTime(normal))
+	waits := normal.Reason == "ExternalProvisioning" || normal.Reason == "WaitForFirstConsumer" || normal.Reason == "WaitForPodScheduled"
+	return waits && warning.Source == normal.Source && eventTime(warning).Before(eventTime(normal))
 }
 
 // lastWarning is the latest warning about an object: reason and message.

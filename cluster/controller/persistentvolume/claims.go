@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/sim"
@@ -49,6 +50,7 @@ func (c *Controller) syncPendingClaim(t *sim.Task, claim *corev1.PersistentVolum
 	}
 	switch {
 	case waits && !hasAnnotation(claim, claims.SelectedNode):
+		c.env.Decide(claim, decision.Allows, "", "") // Its class may have been missing before.
 		c.sayWhatIsAwaited(claim)
 	case claims.Class(claim) != "":
 		c.provision(claim)

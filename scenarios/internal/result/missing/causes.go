@@ -36,9 +36,8 @@ func (l *List) AddTo(report *reports.Report, complete func(reports.Finding) repo
 	if lead := report.Lead(); roots[rootOf(lead.Cause)] {
 		shared = *lead.Cause
 	}
-	if len(l.things) > 1 {
-		text := fmt.Sprintf("the manifests need %d things that neither they nor the cluster have", len(l.things))
-		shared = reports.RootCause{Kind: reports.CauseMissing, Code: Code, Text: text}
+	if len(l.things) > 1 || shared.Kind == reports.CauseUntraced {
+		shared = l.cause()
 	}
 	report.Add(complete(l.finding()))
 	report.SetCauses(func(f *reports.Finding) reports.RootCause {
@@ -52,6 +51,15 @@ func (l *List) AddTo(report *reports.Report, complete func(reports.Finding) repo
 		own.Witness = f.Cause.Witness
 		return own
 	})
+}
+
+// cause returns the list as a cause.
+func (l *List) cause() reports.RootCause {
+	text := fmt.Sprintf("the manifests need %d things that neither they nor the cluster have", len(l.things))
+	if len(l.things) == 1 {
+		text = fmt.Sprintf("the manifests need %s, which neither they nor the cluster have", l.names[0])
+	}
+	return reports.RootCause{Kind: reports.CauseMissing, Code: Code, Text: text}
 }
 
 // explains reports whether the cause of a finding is on the list.
@@ -85,7 +93,7 @@ func (l *List) explainsUntraced(f *reports.Finding) bool {
 		return all(func(ref reports.Ref) bool { return l.lacksAny(ref, api.Services) })
 	case f.Code == reports.CodeIneffective && f.Reason == "NoNodes", f.Code == reports.CodePodLost:
 		return all(func(ref reports.Ref) bool { return l.lacksAny(ref, api.Nodes) })
-	case f.Code == reports.CodeNotReady:
+	case f.Code == reports.CodeNotReady, f.Code == reports.CodeExpectationOverdue:
 		return all(func(ref reports.Ref) bool { return l.lacksStorage(ref) || len(l.lacks[l.workloadOf(ref)]) > 0 })
 	}
 	return false

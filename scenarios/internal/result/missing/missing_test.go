@@ -320,3 +320,27 @@ func TestAMissingKeyIsNoMissingSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestAClassThatComesAfterItsClaimIsNoCause(t *testing.T) {
+	class := object("storage.k8s.io/v1", "StorageClass", "name: late",
+		"provisioner: ebs.csi.aws.com\nvolumeBindingMode: WaitForFirstConsumer")
+	app := claim("data", "accessModes: [ReadWriteOnce], storageClassName: late,") +
+		deployment("web", "nodeSelector: {disk: ssd}, "+mounts("data"), "") +
+		object("batch/v1", "CronJob", "name: backup", "spec: {schedule: '@daily', jobTemplate: {spec: {template: {spec: "+
+			"{restartPolicy: Never, nodeSelector: {disk: ssd}, containers: [{name: c, image: web}]}}}}}")
+	for i := range 100 { // They take time to apply.
+		app += object("v1", "ConfigMap", fmt.Sprint("name: c", i), "")
+	}
+	r := run(t, app+class, "", options{})
+	if causes := r.SheetFindings(r.Findings()); len(causes) != 1 || strings.Contains(fmt.Sprint(r.Findings()), "not found") {
+		t.Errorf("%d causes, want only the label: %+v", len(causes), causes)
+	}
+}
+
+func TestANameWithoutItsHashGetsNoStub(t *testing.T) {
+	app := object("v1", "Secret", "name: db-2t4bk9mh7c", "stringData: {password: x}") + deployment("web", "", reads("db", "password"))
+	r := run(t, app, "", options{})
+	if got, _ := listed(r); r.Held() || got != nil {
+		t.Errorf("missing: %q; findings: %v", got, r.Findings())
+	}
+}
