@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -72,6 +73,9 @@ func (l *List) explains(f *reports.Finding) bool {
 		lacks := l.lacksAny(c.Witness, api.Nodes, api.PersistentVolumeClaims, api.ResourceClaims, api.DeviceClasses)
 		return c.Field != "schedulerName" && (lacks || l.lacksStorage(c.Witness))
 	case reports.CauseState:
+		if c.Witness.Kind == api.Jobs.Kind && len(l.lacks[l.workloadOf(c.Witness)]) > 0 { // Its pods have waited until its deadline.
+			return true
+		}
 		return l.lacksStorage(c.Witness) || !l.hasNode(c.Witness) && l.lacksAny(c.Witness, api.Nodes, api.DeviceClasses)
 	case reports.CauseUntraced:
 		return l.explainsUntraced(f)
@@ -123,8 +127,8 @@ func (l *List) hasNode(ref reports.Ref) bool {
 	return exists
 }
 
-// lacksStorage reports whether an object is a claim whose class or volume is missing, or a pod that waits for such a claim. A controller
-// may have created the claim.
+// lacksStorage reports whether an object is a claim whose class or volume is missing, or a pod or Job that waits for such a claim.
+// A controller may have created the claim.
 func (l *List) lacksStorage(ref reports.Ref) bool {
 	_, o, _ := refs.Get(l.Store, ref)
 	switch o := o.(type) {
@@ -133,10 +137,16 @@ func (l *List) lacksStorage(ref reports.Ref) bool {
 		needed.Add(o)
 		return len(needed.All) > 0
 	case *corev1.Pod:
-		return o.Spec.NodeName == "" && slices.ContainsFunc(o.Spec.Volumes, func(v corev1.Volume) bool {
-			claim, _ := api.ClaimOf(o, &v)
-			return l.lacksStorage(refs.To(api.PersistentVolumeClaims, api.Key(o.Namespace, claim)))
-		})
+		return o.Spec.NodeName == "" && l.waitsForStorage(o)
+	case *batchv1.Job:
+		return l.waitsForStorage(&corev1.Pod{ObjectMeta: o.ObjectMeta, Spec: o.Spec.Template.Spec})
 	}
 	return false
+}
+
+func (l *List) waitsForStorage(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		claim, _ := api.ClaimOf(pod, &v)
+		return l.lacksStorage(refs.To(api.PersistentVolumeClaims, api.Key(pod.Namespace, claim)))
+	})
 }

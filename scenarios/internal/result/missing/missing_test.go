@@ -344,3 +344,16 @@ func TestANameWithoutItsHashGetsNoStub(t *testing.T) {
 		t.Errorf("missing: %q; findings: %v", got, r.Findings())
 	}
 }
+
+func TestJobsThatWaitUntilTheirDeadlineAreNoFurtherCause(t *testing.T) {
+	job := func(name, pod, container string) string {
+		return object("batch/v1", "Job", "name: "+name, "spec: {activeDeadlineSeconds: 60, template: {spec: "+
+			"{restartPolicy: Never, "+pod+" containers: [{"+container+" name: c, image: web}]}}}")
+	}
+	app := claim("data", "accessModes: [ReadWriteOnce], storageClassName: fast,") +
+		job("backup", mounts("data"), "") + job("migrate", "", reads("db", "password"))
+	r := run(t, app, "", options{})
+	if causes := r.SheetFindings(r.Findings()); len(causes) != 1 {
+		t.Errorf("%d causes, want one: %+v", len(causes), causes)
+	}
+}
