@@ -60,6 +60,9 @@ func (d *draft) begins(s *format.Step) {
 			s.After = format.After{Step: pick(d, d.names...), Pause: seconds(pick(d, 0, 1, 15))}
 		}
 	}
+	if s.After.Pause == seconds(1) { // Some of the steps that wait for another also wait for the first, and fail by themselves.
+		s.Needs, s.Unit = []string{d.names[0]}, "side"
+	}
 }
 
 func (d *draft) chaosStep() format.Step { return format.Step{Do: d.chaos()} }

@@ -296,6 +296,9 @@ func (d *draft) nodePool(name string, mayBeEmpty bool) format.NodePool {
 			set()
 		}
 	}
+	if p.Region == "region-2" && p.Count > 1 { // Steps name nodes by their numbers, so the names only change places.
+		p.Names = []string{nth(name, 1), nth(name, 0)}
+	}
 	if p.Kubelet.Stages != "" {
 		p.Devices = nil
 	}
