@@ -122,7 +122,7 @@ func jobCommands() []commandRow {
 		{path: "test", build: (*app).testCommand, group: groupSuites, inputs: readsScenarios, seeds: manySeeds, spread: everyWay, outputs: printsResult,
 			defaultSeeds: ownSeeds, ofSuite: true},
 		{path: "merge", build: mergeCommand, group: groupSuites, spread: byJobs, outputs: printsResult, simulates: true,
-			writes: []outputFlag{huntFolder, patchFolder}},
+			writes: []outputFlag{huntFolder, patchFolder, stubsFlag}},
 
 		{path: "drill", build: (*app).drillCommand, group: groupFaults, inputs: readsAll, seeds: singleSeed, spread: everyWay,
 			outputs: printsResult, defaultSeeds: "1", derivesScenarios: true,
