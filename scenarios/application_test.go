@@ -168,7 +168,7 @@ func TestObjectsThatCannotChangeARunGetOneNoteEach(t *testing.T) {
 		found = append(found, f.Object)
 	}
 	if want := []string{
-		"certificate default/typo", "pod default/pending",
+		"certificate default/typo", "outside of the manifests", "pod default/pending",
 	}; !slices.Equal(slices.Sorted(slices.Values(found)), want) {
 		t.Errorf("found %q, want %q", found, want)
 	}
