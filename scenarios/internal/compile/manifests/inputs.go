@@ -150,23 +150,28 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	s.AddNote(r.orderNotes()...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
 	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
-		if len(r.sync.skippedUnits()) > 0 {
-			return nil, r.sync.nothingLeft()
-		}
-		if len(names) == 0 && len(r.platform.objects) > 0 {
-			return nil, &format.Error{File: strings.Join(paths, ", "), What: "there are only stubs: give the manifests too"}
-		}
-		what := "there is no object in it that is served"
-		if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
-			what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
-		}
-		return nil, &format.Error{File: strings.Join(names, ", "), What: what}
+		return nil, r.nothingToApply(paths, names, notes)
 	}
 	if len(r.units) > 0 && !o.generates() {
 		names = r.paths // The first file of a folder would name only one of its units.
 	}
 	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
+}
+
+// nothingToApply returns the error for inputs without an object. paths are the given ones, and names what has been read.
+func (r *reader) nothingToApply(paths, names []string, notes []reports.Note) error {
+	if len(r.sync.skippedUnits()) > 0 {
+		return r.sync.nothingLeft()
+	}
+	if len(names) == 0 && len(r.platform.objects) > 0 {
+		return &format.Error{File: strings.Join(paths, ", "), What: "there are only stubs: give the manifests too"}
+	}
+	what := "there is no object in it that is served"
+	if slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Code == kubectl.CodeNodesLeftOut }) {
+		what = "it has Nodes, and nothing to apply; --cluster FILE runs on these nodes"
+	}
+	return &format.Error{File: strings.Join(names, ", "), What: what}
 }
 
 // decodePlain decodes the files, and the kustomizations that follow them. It notes objects that replace an earlier one.

@@ -168,6 +168,12 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.addSamples(s, o, within, run); err != nil {
 		return nil, nil, err
 	}
+	in.addExpectations(s, o, within, run)
+	return s, in, nil
+}
+
+// addExpectations expects the objects to become ready, and the CronJobs to be able to run.
+func (in *inputs) addExpectations(s *format.Scenario, o Options, within time.Duration, run Runner) {
 	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
 	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
 	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })
@@ -181,7 +187,6 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	for i := range s.Spec.Expect {
 		s.Spec.Expect[i].Extensible = o.Within == 0
 	}
-	return s, in, nil
 }
 
 func chooseCluster(s *format.Scenario, in *inputs, o Options, run Runner) {
