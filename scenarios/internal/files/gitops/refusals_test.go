@@ -165,7 +165,7 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 		{given: toShop("path: system", onlyShop), want: `ConfigMap x in kube-system`,
 			old: "'*', namespace: shop", new: "'*', namespace: '*'"},
 		{given: app("path: lost"), want: `absent.yaml`, old: "lost", new: "partial"},
-		{given: built("") + named("b", strings.Replace(built(""), "system", "sytem", 1)), want: `sytem is not in`, old: "syt", new: "syst"},
+		{given: built("") + named("b", strings.Replace(built(""), "system", "systm", 1)), want: `systm is not in`, old: "stm", new: "stem"},
 		{given: built("dependsOn: [{name: other}]") + named("crds", built("suspend: true")), want: `other is`, old: "crds", new: "more"},
 		{given: app("path: field"), want: `hostname`, old: "field", new: "later"},
 		{given: app("path: beside"), want: `wbe`, old: "beside", new: "partial"},
