@@ -125,7 +125,9 @@ func holds(args ...string) work {
 }
 
 func hunt(program, folder string) (usage, error) {
-	u, err := execute(0, program, "hunt", inputs+"hunt.yaml", "--seeds", "20", "--jobs", "1", "--ignore", "stale-endpoints", "--out", folder)
+	const seeds = "101-110" // The first 50 seeds of the release have only one or two faults each, which is less work for an hour.
+	args := []string{"hunt", inputs + "hunt.yaml", "--seeds", seeds, "--jobs", "1", "--ignore", "stale-endpoints", "--out", folder}
+	u, err := execute(0, program, args...)
 	if err != nil {
 		return usage{}, err
 	}
