@@ -67,14 +67,14 @@ func (t *Tracer) existing(o api.Object, at sim.Time) *trail {
 	since := max(t.createdAt(name, at), t.lastReady(name, at))
 	return first(
 		func() *trail { return t.explainState(t.decided(name, decision.Write, since, at, anyEffect)) },
-		func() *trail { return t.explainState(t.standingHarm(name, since, at)) },
+		func() *trail { return t.explainState(standingHarm(t, name, since, at)) },
 		func() *trail { return t.worstOf(t.parts(o, at), at) },
 		func() *trail { return t.warned(o, at) },
 	)
 }
 
 // standingHarm returns the latest decision against the progress of an object, or nil if a later one has lifted it.
-func (t *Tracer) standingHarm(name decision.Object, since, at sim.Time) *decision.Recorded {
+func standingHarm(t *Tracer, name decision.Object, since, at sim.Time) *decision.Recorded {
 	d := t.decided(name, decision.Progress, since, at, func(d *decision.Recorded) bool { return d.Effect != decision.Delays })
 	if d == nil || !isHarm(d) {
 		return nil
