@@ -16,6 +16,9 @@ type GitOpsChart = gitops.Chart
 // ManifestOptions say on what manifests are tried.
 type ManifestOptions = manifests.Options
 
+// OldVersion is an earlier version of the files that ManifestOptions name.
+type OldVersion = manifests.OldVersion
+
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts
 // (two API servers, three members of the store), and everything in them must become ready. Each workload, and each
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints

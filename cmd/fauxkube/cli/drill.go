@@ -69,6 +69,7 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 	c.Flags().BoolVar(&f.noFixes, "no-fixes", false, "try no changes, which saves up to half of the time")
 	c.Flags().StringVar(&f.patches, "patches", "", "write the changes that have helped to `FOLDER`, as a kustomize component")
 	f.addStubs(c.Flags())
+	f.from.add(c.Flags())
 	f.batch.add(c.Flags())
 	return c
 }
@@ -83,6 +84,10 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		return err
 	}
 	defer stubs.discard()
+	if err := f.from.open(a, f.origins()); err != nil {
+		return err
+	}
+	defer f.from.close()
 	if a.split.Sharding() {
 		_, _, err := runDrill(ctx, a, f)
 		return err

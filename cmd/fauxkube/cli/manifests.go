@@ -116,31 +116,10 @@ func (a *app) manifestSource(f *runFlags) ([]source, error) {
 	return a.loaded(func() ([]source, error) { return loadManifests(a, f) })
 }
 
-func loadManifests(a *app, f *runFlags) (_ []source, err error) {
-	if err := f.checkOrigins(); err != nil {
-		return nil, err
-	}
-	if f.cluster == "-" && slices.Contains(f.manifests, "-") {
-		return nil, errStdinTwice
-	}
-	cluster, err := a.clusterOf(f)
-	if err != nil {
-		return nil, err
-	}
-	options := scenarios.ManifestOptions{
-		Kubernetes: f.version(),
-		Cluster:    cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
-		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
-		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
-	}
-	if slices.Contains(f.manifests, "-") {
-		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {
-			return nil, err
-		}
-	}
-	f.setDeployment(a, &options)
+func loadManifests(a *app, f *runFlags) ([]source, error) {
 	var notes []reports.Note
-	if options.GitOps, err = gitOpsOptions(a, &f.manifestFlags, &notes); err != nil {
+	options, err := manifestOptions(a, f, &notes)
+	if err != nil {
 		return nil, err
 	}
 	s, err := scenarios.FromManifests(f.manifests, options)
@@ -152,6 +131,43 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 	if err := f.changes.apply(s); err != nil {
 		return nil, f.adviseValues(err, true, "--set is for the settings of Kubernetes")
 	}
+	loaded := source{s, manifestWords(f, s, options)}
+	if a.command != nil && a.command.Name() == "drill" {
+		loaded.words = loaded.drillWords()
+	}
+	return []source{loaded}, scenarios.Check(s)
+}
+
+// manifestOptions returns the options that the flags ask for. Rendering the chart of a source adds to notes.
+func manifestOptions(a *app, f *runFlags, notes *[]reports.Note) (options scenarios.ManifestOptions, err error) {
+	if err := f.checkOrigins(); err != nil {
+		return options, err
+	}
+	if f.cluster == "-" && slices.Contains(f.manifests, "-") {
+		return options, errStdinTwice
+	}
+	cluster, err := a.clusterOf(f)
+	if err != nil {
+		return options, err
+	}
+	options = scenarios.ManifestOptions{
+		Kubernetes: f.version(),
+		Cluster:    cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
+		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
+		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
+	}
+	if slices.Contains(f.manifests, "-") {
+		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {
+			return options, err
+		}
+	}
+	f.setDeployment(a, &options)
+	options.GitOps, err = gitOpsOptions(a, &f.manifestFlags, notes)
+	return options, err
+}
+
+// manifestWords returns the flags that make the same scenario.
+func manifestWords(f *runFlags, s *scenarios.Scenario, options scenarios.ManifestOptions) []string {
 	words := f.originWords()
 	if f.namespace != "" {
 		words = append(words, "--namespace", f.namespace)
@@ -162,14 +178,10 @@ func loadManifests(a *app, f *runFlags) (_ []source, err error) {
 	if f.retry {
 		words = append(words, "--retry")
 	}
-	if cluster == nil && (f.nodes > 0 || len(s.Spec.Cluster.NodePools) == 1) { // With --nodes, the cluster would not grow.
+	if options.Cluster == nil && (f.nodes > 0 || len(s.Spec.Cluster.NodePools) == 1) { // With --nodes, the cluster would not grow.
 		words = append(words, "--nodes", fmt.Sprint(cmp.Or(f.nodes, defaultNodes)))
 	}
-	loaded := source{s, append(words, f.changes.words()...)}
-	if a.command != nil && a.command.Name() == "drill" {
-		loaded.words = loaded.drillWords()
-	}
-	return []source{loaded}, scenarios.Check(s)
+	return append(words, f.changes.words()...)
 }
 
 // drillWords returns the words for a command that drills. They have --nodes only if the user chose the nodes, because that changes a drill.

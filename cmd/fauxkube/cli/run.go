@@ -42,6 +42,7 @@ type runFlags struct {
 	replay  string
 	vary    []string
 	stubs   string
+	from    fromFlag
 }
 
 func (a *app) runCommand() *cobra.Command {

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// fromFlag is --from, which names the version that a change is deployed over.
+type fromFlag struct {
+	name string
+	// version is nil until open is called.
+	version *revision.Version
+}
+
+func (f *fromFlag) add(flags *pflag.FlagSet) {
+	flags.StringVar(&f.name, "from", "", "git revision or `FOLDER` with the old version, over which the change is deployed")
+}
+
+// open finds the old version of the origins. The caller must call close.
+func (f *fromFlag) open(a *app, origins []string) (err error) {
+	switch {
+	case !a.command.Flags().Changed("from"):
+		return nil
+	case f.name == "":
+		return errors.New("--from is empty: want a git revision, such as origin/main, or a folder")
+	case slices.Contains(origins, "-"):
+		return errors.New("--from needs files, because standard input has no old version")
+	case flagValue(a.command, "on") != "":
+		return errors.New("--from needs the repository, which the pods of --on do not have: use --shard and --part")
+	}
+	f.version, err = revision.Open(a.ctx, f.name, origins)
+	return err
+}
+
+func (f *fromFlag) close() { f.version.Close() }
+
+// old returns the version that open has found.
+func (f *fromFlag) old() scenarios.OldVersion {
+	return scenarios.OldVersion{Name: f.name, Path: f.version.Path}
+}

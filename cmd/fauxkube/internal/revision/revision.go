@@ -1,0 +1,124 @@
+// Package revision finds the old version of a user's files, as --from names it: in a git revision, or in a folder.
+//
+// A revision is written to a temporary folder with an index of its own, so that the user's work tree and index stay as they are.
+package revision
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// Version is an old version of a tree of files.
+type Version struct {
+	// Name is what the user has called it.
+	Name string
+	// base is the present tree, and root the old one. Both are absolute.
+	base, root string
+	// isPart says that the tree is one input, which may refer to the files beside it.
+	isPart bool
+	// untracked are the files and folders of base that git ignores. Both versions use them.
+	untracked []string
+	// temporary is the folder that Close removes, or empty.
+	temporary string
+}
+
+// Open returns the version that from names. origins are the files and folders of the present version. Without any, the current folder
+// stands for them. The caller must call Close.
+func Open(ctx context.Context, from string, origins []string) (*Version, error) {
+	checkout := checkoutOf(ctx, append(slices.Clone(origins), ".")[0])
+	commit, notFound := checkout.resolve(ctx, from)
+	_, notOnDisk := os.Stat(from)
+	switch {
+	case notFound == nil && notOnDisk == nil:
+		return nil, fmt.Errorf("--from: %s is both a revision and a path: write ./%[1]s for the path, or %[1]s^0 for the revision", from)
+	case notFound == nil:
+		return checkout.export(ctx, from, commit)
+	case notOnDisk == nil:
+		return inFolder(from, origins, checkout.root)
+	}
+	return nil, notFound
+}
+
+// inFolder returns the version in a folder or file. That is a copy of the checkout, of the current folder, or of the only origin.
+func inFolder(from string, origins []string, checkout string) (*Version, error) {
+	root := absolute(from)
+	for _, base := range []string{absolute("."), checkout} {
+		v := &Version{Name: from, base: base, root: root}
+		hasOrigin := func(origin string) bool { return isBelow(absolute(origin), base) && exists(v.Path(origin)) }
+		if base != "" && isFolder(root) && (len(origins) == 0 || slices.ContainsFunc(origins, hasOrigin)) {
+			return v, nil
+		}
+	}
+	if len(origins) > 0 {
+		v := &Version{Name: from, base: absolute(origins[0]), root: root, isPart: true}
+		if isFolder(root) && !isFolder(v.base) {
+			v.base = filepath.Dir(v.base)
+		}
+		if exists(v.Path(origins[0])) {
+			return v, nil
+		}
+	}
+	return nil, fmt.Errorf("--from: %s has no old version of the manifests: want a copy of the repository, or of what is drilled", from)
+}
+
+// Path returns where the old version of a path is. That may not exist. A path that is no part of the tree is returned as it is.
+func (v *Version) Path(path string) string {
+	present := absolute(path)
+	relative, err := filepath.Rel(v.base, present)
+	if err != nil {
+		return path
+	}
+	old := filepath.Join(v.root, relative)
+	isUntracked := slices.ContainsFunc(v.untracked, func(ignored string) bool { return isBelow(present, ignored) })
+	switch isInside := filepath.IsLocal(relative); {
+	case isInside && !isUntracked, (isInside || v.isPart) && exists(old):
+		return old
+	}
+	return path
+}
+
+// Close removes the temporary files.
+func (v *Version) Close() {
+	if v != nil && v.temporary != "" {
+		_ = os.RemoveAll(v.temporary) // The system removes what remains.
+	}
+}
+
+// absolute returns a path without the symbolic links of the current folder, as git prints its root.
+func absolute(path string) string {
+	if filepath.IsAbs(path) {
+		return withoutLinks(filepath.Clean(path))
+	}
+	current, _ := os.Getwd() // Without one, no relative path can be read.
+	return filepath.Join(withoutLinks(filepath.Join(current, "file")), "..", path)
+}
+
+// withoutLinks resolves the links in the folders of a path, as far as these exist.
+func withoutLinks(path string) string {
+	folder, name := filepath.Dir(path), filepath.Base(path)
+	if folder == path {
+		return path
+	}
+	if resolved, err := filepath.EvalSymlinks(folder); err == nil {
+		return filepath.Join(resolved, name)
+	}
+	return filepath.Join(withoutLinks(folder), name)
+}
+
+func isBelow(path, folder string) bool {
+	relative, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(relative)
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}

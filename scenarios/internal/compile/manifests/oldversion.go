@@ -1,0 +1,66 @@
+package manifests
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+)
+
+// OldVersion is an earlier version of the files that Options name. Users know the type as scenarios.OldVersion.
+type OldVersion struct {
+	// Name says which version it is, such as origin/main.
+	Name string
+	// Path returns where that version has a path of the present one. The result need not exist.
+	Path func(path string) string
+}
+
+// inputs returns the files and options with which the old version is read. They keep the present paths, and lack those that are new.
+func (v OldVersion) inputs(files []string, o Options) ([]string, Options) {
+	read := o.Read
+	if read == nil {
+		read = folders.Disk
+	}
+	o.Read = folders.Elsewhere(read, v.Path)
+	isNew := func(path string) bool {
+		_, err := o.Read(path)
+		_, isFolder := folders.List(o.Read, path)
+		return err != nil && !isFolder
+	}
+	withoutNew := func(paths []string) []string { return slices.DeleteFunc(slices.Clone(paths), isNew) }
+	o.Kustomizations, o.Values = withoutNew(o.Kustomizations), withoutNew(o.Values)
+	if o.Chart != "" && isNew(o.Chart) {
+		o.Chart = ""
+	}
+	o.Helm, o.GitOps = v.renderer(o.Helm), v.sources(o.GitOps)
+	return withoutNew(files), o
+}
+
+func (v OldVersion) paths(present []string) (old []string) {
+	for _, path := range present {
+		old = append(old, v.Path(path))
+	}
+	return old
+}
+
+func (v OldVersion) renderer(render ChartRenderer) ChartRenderer {
+	if render == nil {
+		return nil
+	}
+	return func(r ChartRequest) (RenderedChart, error) {
+		r.Chart, r.Values = v.Path(r.Chart), v.paths(r.Values)
+		return render(r)
+	}
+}
+
+func (v OldVersion) sources(present *gitops.Options) *gitops.Options {
+	if present == nil || present.Render == nil {
+		return present
+	}
+	old := *present
+	old.Render = func(c gitops.Chart) ([]byte, error) {
+		c.Path, c.Subcharts = v.Path(c.Path), v.paths(c.Subcharts)
+		return present.Render(c)
+	}
+	return &old
+}
