@@ -35,6 +35,17 @@ func (c Code) Level() Level {
 	return Warning
 }
 
+// class returns the default class of the notes that have the code.
+func (c Code) class() NoteClass {
+	switch codes.Find(string(c)).Class {
+	case codes.Defect:
+		return ClassDefect
+	case codes.Assumption:
+		return ClassAssumption
+	}
+	return ClassRemark
+}
+
 // CodeUnansweredCall is the warning that a controller has called a pod whose image has no answer. All lines of its message but the first
 // are YAML for the scenario.
 const CodeUnansweredCall Code = "controller-unanswered"

@@ -1,6 +1,8 @@
 package reports
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +19,33 @@ type Note struct {
 	Message string `json:"message"`
 	// Traffic is true if the note says what the requests have not tested. Such notes are printed with the requests.
 	Traffic bool `json:"traffic,omitempty"`
+	// Class is empty if the note has the default class of its code. JSON always has it.
+	Class NoteClass `json:"class,omitempty"`
+	// Known is true if the version before a change had this note too. It is then shown as a detail, and fails nothing.
+	Known bool `json:"known,omitempty"`
+}
+
+// NoteClass says whether a note is about the user's objects or about the limits of the simulation.
+type NoteClass string
+
+// Values of NoteClass.
+const (
+	ClassDefect     NoteClass = "defect"     // the user's objects would come to harm on a real cluster
+	ClassAssumption NoteClass = "assumption" // Fauxkube had to assume something, or has not read, simulated or judged it
+	ClassRemark     NoteClass = "remark"     // anything else, such as something that happened in the run
+)
+
+// class returns Class, or the default of the note's code.
+func (n *Note) class() NoteClass { return cmp.Or(n.Class, n.Code.class()) }
+
+// IsDefect reports whether the note is a defect that is neither known nor accepted.
+func (n *Note) IsDefect() bool { return n.class() == ClassDefect && !n.Known && n.Kind != Accepted }
+
+// MarshalJSON adds the default class.
+func (n Note) MarshalJSON() ([]byte, error) {
+	type plain Note
+	n.Class = n.class()
+	return json.Marshal(plain(n))
 }
 
 // NoteKind says how a note limits a verdict.

@@ -10,6 +10,7 @@ type Row struct {
 	Code  string
 	Kind  Kind
 	Level Level
+	Class Class
 	Topic Topic
 	// Meaning is Markdown for a cell of the manual's table.
 	Meaning string
@@ -35,6 +36,16 @@ const (
 	Warning Level = iota
 	Advice
 	Detail
+)
+
+// Class is the default class of the notes with a code. reports.NoteClass describes the values.
+type Class int
+
+// Values of Class. Remark is the zero value, so that no note is shortened or fails a drill by mistake.
+const (
+	Remark Class = iota
+	Assumption
+	Defect
 )
 
 // Topic is equal for warnings that describe one gap, and are printed together. Its value is one of their codes.
