@@ -24,15 +24,21 @@ type OldVersion = manifests.OldVersion
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints
 // them. A file may also be a folder.
 func FromManifests(files []string, o ManifestOptions) (*Scenario, error) {
-	cluster, err := manifestCluster(o.Cluster)
+	run, err := runnerFor(o)
 	if err != nil {
 		return nil, err
 	}
+	return manifests.Scenario(files, o, run)
+}
+
+func runnerFor(o ManifestOptions) (manifests.Runner, error) {
+	cluster, err := manifestCluster(o.Cluster)
 	run := manifestRunner(cluster)
-	if o.Cluster != nil {
+	if o.Cluster != nil && err == nil {
 		run.Minor = minorOf(o.Cluster)
 	}
-	return manifests.Scenario(files, o, run)
+	run.ObjectsAfter = objectsAfter
+	return run, err
 }
 
 // Starters returns first scenarios for manifests, to be saved in a folder and edited. They name the manifests' files instead of

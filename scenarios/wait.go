@@ -32,8 +32,11 @@ func (w Wait) prepare(p *plan, s *plannedStep) (operation, error) {
 	if err != nil {
 		return nil, p.problem(s.Line, s.Field+".wait", err)
 	}
-	if p.roleOf(s.Step) == roles.LeftAlone {
+	switch p.roleOf(s.Step) {
+	case roles.LeftAlone:
 		return idling{condition{program}}, nil
+	case roles.Rest:
+		return resting{condition{program}}, nil
 	}
 	return condition{program}, nil
 }

@@ -3,23 +3,30 @@ package drill
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // CodeHarmedByChange is the code of the findings and notes about what a change does to a workload before any trial.
 const CodeHarmedByChange reports.Code = "harmed-by-change"
 
+// CodeServiceCutOff is the code of the finding that a change leaves a Service that served without endpoints.
+const CodeServiceCutOff reports.Code = "service-cut-off"
+
 // judgeChange reports the workloads that a change has left without pods, or whose pods it has preempted. t has followed the workloads of
 // the baseline while the change was applied.
-func (d *drill) judgeChange(t *tracker) {
+func (d *drill) judgeChange(store *cluster.Store, t *tracker) {
 	for i, old := range t.inventory.workloads {
-		if old.isPassive() {
+		if _, remains := old.in(store); old.isPassive() || !remains && d.isRemoved(old) {
 			continue
 		}
 		s := &t.standings[i]
@@ -44,6 +51,93 @@ func (d *drill) judgeChange(t *tracker) {
 		})
 		d.suggest(found)
 	}
+}
+
+// isRemoved reports whether a workload that is gone was deleted on purpose, and not preempted or lost with its namespace.
+func (d *drill) isRemoved(w *Workload) bool {
+	return slices.Contains(d.options.change.Removed, w.ref) || w.ofOperator || api.ControllerOf(api.Meta(w.object)) != nil
+}
+
+// judgeTransition reports what has happened between the two versions.
+func (d *drill) judgeTransition(between *transition.Record) {
+	for _, gap := range between.Gaps() {
+		d.addGap(gap)
+	}
+	for _, r := range resetsIn(between, d.options.change.Change) {
+		d.result.Notes = append(d.result.Notes, resetNote(r))
+	}
+}
+
+func (d *drill) addGap(gap transition.Gap) {
+	old := d.options.Baseline.inventory.find(gap.Workloads[0])
+	if old == nil || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Subject == old.Name }) {
+		return // It is a part of the cluster, or has a finding that explains the gap.
+	}
+	found := weakness{workload: old, outcome: &Outcome{}, harm: HarmOutage}
+	if gap.Lasts {
+		found.harm = HarmDown
+	}
+	name, text := nameOf(gap.Service), "the change leaves it "+describeGap(gap)
+	field, advice := adviseGap(gap)
+	d.excuse(&found, true)
+	d.addWeakness(found, reports.Finding{
+		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Message: text,
+		Objects: append([]reports.Ref{gap.Service}, gap.Workloads...),
+		Cause: &reports.RootCause{
+			Kind: reports.CauseField, Object: gap.Service, Field: field, Text: name + ": " + text,
+			Origin: &reports.Origin{Kind: reports.OriginField, Object: gap.Service, Field: field, Links: []string{text}, Advice: advice},
+		},
+	})
+	d.suggest(found)
+}
+
+// describeGap continues a sentence that names the Service.
+func describeGap(gap transition.Gap) string {
+	text := "without endpoints for " + gap.Duration.Round(time.Second).String()
+	switch {
+	case gap.Lasts && gap.Reason == transition.TargetPort:
+		return "without endpoints, because no pod has its targetPort"
+	case gap.Lasts:
+		return "without endpoints, because it selects no ready pod"
+	case gap.Reason == transition.Selector:
+		return text + ", because its selector changes before pods with the new labels are ready"
+	case gap.Reason == transition.TargetPort:
+		return text + ", because its targetPort changes before pods with that port are ready"
+	}
+	return text + ", because its pods are deleted before others are ready"
+}
+
+func adviseGap(gap transition.Gap) (field, advice string) {
+	switch {
+	case gap.Reason == transition.TargetPort:
+		return "spec.ports", "give the port one name in the old and the new pods, and use that name as the targetPort"
+	case gap.Lasts:
+		return "spec.selector", "correct its selector, or remove the Service together with its pods"
+	case gap.Reason == transition.Selector:
+		return "spec.selector", "select only labels that the old and the new pods have, or change the selector in a later deployment"
+	}
+	return "spec.selector", "deploy the new workload first, and remove the old one in a later deployment"
+}
+
+func isHarmOfChange(f *reports.Tallied) bool {
+	return f.Code == CodeHarmedByChange || f.Code == CodeServiceCutOff
+}
+
+// nodesForSurge returns how many nodes the default cluster needs so that a change can replace pods that each need a node. The old
+// version runs with the same rules, so the user's cluster has them. It is 0 if no such pod waits.
+func (d *drill) nodesForSurge(c *cluster.Cluster, first *reports.Report) (nodes int) {
+	if !d.hasOldVersion() || !lacksRoom(first) {
+		return 0
+	}
+	today := c.Topology().NodePools[0].Count
+	for _, w := range health.Of(c).Replicated() {
+		old := d.options.Baseline.inventory.find(w.Ref)
+		waits := slices.ContainsFunc(w.Replicas, func(p *health.Replica) bool { return p.Pod.Spec.NodeName == "" })
+		if waits && old != nil && shapeOf(&Workload{object: w.Object, budgets: old.budgets}).placement == old.shape.placement {
+			nodes = max(nodes, min((w.Desired/today+1)*today, mostNodes))
+		}
+	}
+	return nodes
 }
 
 // isBroken reports whether a budget has too few healthy pods if it loses some.

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -106,15 +107,16 @@ func (b *baseline) has(w *Workload) bool { return b != nil && b.workloads[w.Name
 
 // hadUnfinished reports whether the upgrade of a pool did not finish in the baseline. It accepts nil.
 func (b *baseline) hadUnfinished(pool string) bool {
-	return b != nil && b.result.Cluster != nil && slices.ContainsFunc(b.result.Cluster.Upgrades, func(u Upgrade) bool { return u.Pool == pool && u.Unfinished != "" })
+	return b != nil && slices.ContainsFunc(b.cluster().Upgrades, func(u Upgrade) bool {
+		return (u.Pool == pool || b.result.Cluster == nil) && u.Unfinished != "" // Invented nodes are drained one by one, and are alike.
+	})
 }
 
 func (b *baseline) trials() []Trial {
-	if b.result.Cluster == nil {
-		return nil
-	}
-	return b.result.Cluster.Trials
+	return b.cluster().Trials
 }
+
+func (b *baseline) cluster() *Cluster { return cmp.Or(b.result.Cluster, b.result.tried, &Cluster{}) }
 
 // victimsOf returns what the trials of a kind did to a workload.
 func victimsOf(trials []Trial, workload string, kind TrialKind) (victims []*Victim) {

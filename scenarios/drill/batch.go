@@ -19,22 +19,22 @@ var errDecided = errors.New("a trial has failed")
 // trials, so that they do not depend on which run ends first, and so that the baseline is complete when it is needed.
 func (d *drill) try(ctx context.Context, before *drill) error {
 	if len(d.plan) == 0 {
-		d.nothingTried()
+		if !d.hasOldVersion() { // Otherwise the change was tried.
+			d.nothingTried()
+		}
 		return nil
 	}
 	if d.options.Batch.Split.OfOtherBuild() {
 		return d.takeParts(before)
 	}
+	if d.triesOldLater() {
+		return d.tryNewFirst(ctx)
+	}
 	jobs := d.plan
 	if before != nil {
 		jobs = slices.Concat(before.plan, d.plan)
 	}
-	progress := func(done int) {
-		if d.options.Progress != nil {
-			d.options.Progress(done, len(jobs))
-		}
-	}
-	progress(0)
+	d.progress(0, len(jobs))
 	o := d.options.Batch
 	o.Jobs = cmp.Or(o.Jobs, 1)
 	if o.Shard.Of > 1 {
@@ -47,7 +47,7 @@ func (d *drill) try(ctx context.Context, before *drill) error {
 				return fmt.Errorf("%s %s: %w", jobs[i].Name, jobs[i].Target, err)
 			}
 			results[i], done = &r, done+1
-			for progress(done); counted < len(jobs) && results[counted] != nil; counted++ {
+			for d.progress(done, len(jobs)); counted < len(jobs) && results[counted] != nil; counted++ {
 				if jobs[counted].drill.count(&jobs[counted], results[counted]); d.options.StopAtFailure && d.hasFailed() {
 					return errDecided
 				}
@@ -86,7 +86,7 @@ func (d *drill) nothingTried() {
 func (d *drill) requireNodeLoss() {
 	const why = "no ready node runs a workload that could move to another"
 	switch {
-	case !d.lacksNodeLoss || d.result.Trials == 0 || d.hasFailed():
+	case !d.lacksNodeLoss || d.result.Trials == 0 || d.hasFailed() || d.hasOldVersion():
 	case d.options.Batch.Shard.Of > 1:
 		d.result.leaveOut(nodeLoss, why)
 	default:
@@ -120,6 +120,9 @@ func (d *drill) addNotes(kind, target string, notes []reports.Note) {
 // addAll adds the findings of a trial's run.
 func (d *drill) addAll(kind, target string, findings []reports.Finding) {
 	for _, f := range findings {
+		if d.options.change.had(&f) {
+			continue
+		}
 		f.Details = append(f.Details, fmt.Sprintf("trial: %s (%s)", kind, target))
 		d.add(f, trialKinds[kind])
 	}

@@ -25,7 +25,7 @@ func (r *Result) causeOf(f *reports.Tallied) *Cause {
 // rank orders the findings: what is broken without any fault, the causes, and the other findings of runs.
 func (r *Result) rank(f *reports.Tallied) int {
 	switch {
-	case f.Source == reports.SourcePromise || f.Code == CodeHarmedByChange || r.wasThereAtFirst(&f.Finding):
+	case f.Source == reports.SourcePromise || isHarmOfChange(f) || r.wasThereAtFirst(&f.Finding):
 		return 0
 	case r.causeOf(f) != nil:
 		return 1
@@ -39,7 +39,11 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 		switch c := r.causeOf(f); {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
 		case c == nil:
-			all = append(all, sheet.Finding{Text: f.String(), Facts: []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}})
+			facts := []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}
+			if f.Code == CodeServiceCutOff {
+				facts = append(facts, sheet.Fact{Label: "try", Text: f.Cause.Origin.Advice})
+			}
+			all = append(all, sheet.Finding{Text: f.String(), Facts: facts})
 		default:
 			found := sheet.Finding{Text: c.Text, Facts: append(factsOf(c), sheet.Fact{Label: "not accepted", Text: c.Acceptance}), Details: c.Effects}
 			if len(all) > 0 || r.PartlyReady != nil { // The first line has the effect of the first.

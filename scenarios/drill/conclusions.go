@@ -38,7 +38,7 @@ func (d *drill) conclude() {
 	}
 	slices.SortStableFunc(d.tally.Findings, func(a, b *reports.Tallied) int { return r.rank(a) - r.rank(b) })
 	d.findSinglePoints()
-	if d.cluster.Compared {
+	if d.cluster.Compared && d.isImported() {
 		r.keepWorse()
 	}
 	d.noteConclusions()
@@ -185,7 +185,7 @@ func (d *drill) noteConclusions() {
 		r.Notes = append(r.Notes, reports.Note{Kind: reports.Remark, Code: code, Subject: subject, Message: text, Objects: objects})
 	}
 	if !d.isImported() { // The lists would be about invented nodes.
-		c = &Cluster{}
+		c = &Cluster{Compared: c.Compared}
 	}
 	for _, p := range c.SinglePoints {
 		add(CodeSinglePoint, p.place(), p.String())

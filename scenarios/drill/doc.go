@@ -17,7 +17,9 @@
 //	attempt.go                                    one run: see loss.go, maintenance.go, rollout.go and webhooks.go
 //	tracker.go, hits.go, obstacle.go, room.go     what it did to each workload
 //	diagnosis.go, majority.go, dependencies.go    the weaknesses of an outcome
-//	harm.go, accept.go, baseline.go, applying.go  which of them count
+//	harm.go, accept.go, baseline.go               which of them count
+//	change.go, applying.go, oldtrials.go          a change over an old version or a cluster, and what it does by itself
+//	deployments.go                                going back, and the next deployment
 //	causes.go, sentences.go, findings.go          one finding for each cause
 //	remedies.go, fixes.go                         the changes, and their trials
 //	result.go, cluster.go, conclusions.go         the result and its JSON format

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -37,6 +38,8 @@ type Options struct {
 	Strict bool
 	// TryFixes proposes a change for each cause, and repeats the affected trials with it. A drill that is incomplete tries none.
 	TryFixes bool
+	// DeployAgain deploys the manifests of the scenario a second time, and notes the harm that only this does.
+	DeployAgain bool
 
 	// The following options apply only to a scenario whose spec.cluster.from has workloads.
 
@@ -53,10 +56,14 @@ type Options struct {
 	MaxTrials int
 	// Progress, if not nil, is called on Run's goroutine before the first trial and after each one. It begins anew for the trials of fixes.
 	Progress func(done, of int)
+
+	// change is nil unless the scenario deploys a change. Before and Baseline are then those of the old version.
+	change *change
 }
 
-// Run carries out a drill with a scenario of scenarios.FromManifests or scenarios.FromCluster. All runs have the options' seed, so that they are the same
-// up to the trial. A panic or a livelock is returned as a *batch.Bug. If an error ends the trials, Run also returns the result so far.
+// Run carries out a drill with a scenario of scenarios.FromManifests, FromChange or FromCluster. All runs have the options' seed,
+// so that they are the same up to the trial.
+// A panic or a livelock is returned as a *batch.Bug. If an error ends the trials, Run also returns the result so far.
 // If Batch.Split is a shard, there is no result.
 func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
 	o.Batch.Name = "the drill of " + s.Metadata.Name
@@ -71,16 +78,13 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 }
 
 func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
-	d, err := newDrill(s, o)
+	d, err := begin(ctx, s, o)
 	if err != nil {
 		return nil, err
 	}
 	var before *drill
-	if d.options.Before != nil {
-		if before, err = d.surveyBefore(ctx); err != nil {
-			return nil, err
-		}
-		if d.options.Baseline = before.finish(); before.result.NotReady != nil {
+	if c := d.options.change; c != nil {
+		if before = c.before; before.result.NotReady != nil {
 			return before.result, nil
 		}
 	}
@@ -94,6 +98,9 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		return nil, err
 	}
 	d.result.Causes = groupByCause(d.weaknesses)
+	if err == nil && d.isComplete() {
+		err = cmp.Or(d.goBack(ctx), d.deployAgain(ctx))
+	}
 	if err == nil && o.TryFixes && d.isComplete() && !o.Batch.Split.OfOtherBuild() {
 		err = tryFixes(ctx, d)
 	}
@@ -111,6 +118,8 @@ type drill struct {
 	pools map[string]scenarios.TwinPool
 	// enlarged is the number of larger nodes that replace the default ones, or 0.
 	enlarged int
+	// enlargedRun is the report of a first run that has failed on those nodes too.
+	enlargedRun *reports.Report
 
 	// The first run sets these. begins is when the trials begin, counted from the first step.
 	inventory *inventory
@@ -150,7 +159,12 @@ func newDrill(s *scenarios.Scenario, o Options) (*drill, error) {
 		d.pools[pool.Name] = pool
 	}
 	if o := &d.options; !d.isImported() {
-		o.Surge, o.Baseline, o.Before, o.StopAtFailure, o.MaxTrials = 0, nil, nil, false, 0
+		o.Surge, o.StopAtFailure, o.MaxTrials = 0, false, 0
+	}
+	if o.change != nil {
+		d.result.Change = o.change.describe()
+	} else if !d.isImported() {
+		d.options.Baseline, d.options.Before = nil, nil
 	}
 	return d, nil
 }
@@ -180,6 +194,9 @@ func (d *drill) finish() *Result {
 		if n := &r.Notes[i]; n.Code == webhooks.CodeIdle || n.Code == "policy-unused" { // A trial may have made such a request.
 			n.Message = "before the trials, " + n.Message
 		}
+	}
+	if d.hasOldVersion() {
+		d.options.change.markKnown(r.Notes)
 	}
 	return r
 }

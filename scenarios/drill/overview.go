@@ -25,8 +25,8 @@ type trialID struct{ name, target string }
 
 func newOverview(r *Result) *overview {
 	v := &overview{result: r, links: map[trialID]string{}}
+	v.Compared = r.isCompared()
 	if c := r.Cluster; c != nil {
-		v.Compared = c.Compared
 		for i, t := range c.Trials {
 			v.links[trialID{t.Name, t.Target}] = fmt.Sprint("#trial-", i)
 		}

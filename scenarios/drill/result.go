@@ -46,7 +46,11 @@ type Result struct {
 	Notes []reports.Note `json:"notes,omitempty"`
 	// Cluster is nil unless the drill was of an imported cluster.
 	Cluster *Cluster `json:"cluster,omitempty"`
+	// Change is nil unless the drill has deployed a change over an old version or an imported cluster.
+	Change *Change `json:"change,omitempty"`
 
+	// tried is Cluster, also if the nodes are invented. It is nil after Parse.
+	tried *Cluster
 	// briefly has short forms of the subjects of notes about what was not tried.
 	briefly map[string]string
 	// routine has the subjects of those that every drill leaves out.
@@ -210,6 +214,9 @@ func (r *Result) Failed() bool {
 	}
 	return slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse == "" })
 }
+
+// isCompared reports whether only what is worse than in another drill counts.
+func (r *Result) isCompared() bool { return r.Change != nil || r.Cluster != nil && r.Cluster.Compared }
 
 // outcomeOf is the worst outcome of a kind of trial, nil if there was no such trial.
 func (w *Workload) outcomeOf(kind string) *Outcome {

@@ -3,7 +3,6 @@ package drill
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
 )
 
 // isExternal reports whether the control plane runs on none of the nodes.
@@ -22,21 +22,6 @@ func isExternal(c cluster.ControlPlane) bool { return c.Headless && len(c.Hosts)
 
 // pause is the time between the last change of the first run and the trials.
 const pause = 30 * time.Second
-
-// surveyBefore does the first run of the cluster without the change.
-func (d *drill) surveyBefore(ctx context.Context) (*drill, error) {
-	if d.options.Batch.Shard.Of > 1 {
-		return nil, errors.New("the drill of a change cannot be split into shards with verdicts of their own, because each trial is compared with all trials without the change: add --part FILE, and merge the parts")
-	}
-	before, err := newDrill(d.options.Before, d.options.sameTrials())
-	if err != nil {
-		return nil, err
-	}
-	if !before.isImported() {
-		return nil, errors.New("the scenario has no imported cluster")
-	}
-	return before, before.survey(ctx)
-}
 
 // survey does the first run, in which nothing is tried, and plans the trials. If the default cluster is too small, it does so again.
 func (d *drill) survey(ctx context.Context) error {
@@ -56,7 +41,10 @@ func (d *drill) survey(ctx context.Context) error {
 		return err
 	}
 	if d.result.NotReady != nil { // The commands in a report look at the cluster that run has.
-		*d = small
+		small.enlargedRun = d.result.NotReady
+		if small.options.change == nil {
+			*d = small
+		}
 	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && lacksRoom(first) {
 		d.result.Notes = append(d.result.Notes, reports.Note{Kind: reports.Assumed, Code: codeEnlarged, Message: fmt.Sprintf(
 			"the pods do not fit on the default cluster, so the drill uses %d nodes of %d times the size; --nodes or --cluster tests the room", nodes, enlargement)})
@@ -66,12 +54,13 @@ func (d *drill) survey(ctx context.Context) error {
 
 // observe follows the first run. For the default cluster it returns nodesNeeded.
 func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes int, err error) {
-	if err := run.RunUntil(ctx, scenarios.At(0)); err != nil && !run.Ended() {
+	if _, err := runUntilDeployment(ctx, run, d.scenario); err != nil {
 		return 0, err
 	}
 	var applying *tracker
-	if d.options.Before != nil {
-		applying = track(run.Cluster(), d.options.Baseline.inventory)
+	var between *transition.Record
+	if d.options.change != nil {
+		applying, between = track(run.Cluster(), d.options.Baseline.inventory), transition.Watch(run.Cluster())
 	}
 	d.begins = pause
 	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
@@ -83,13 +72,17 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if err != nil || ctx.Err() != nil {
 		return 0, cmp.Or(err, context.Cause(ctx))
 	}
+	if lastRest(d.scenario) != "" { // A change need not move any pod.
+		d.begins = max(d.begins, endOfSteps(report)+pause)
+	}
 	ready := d.isReady(run.Cluster(), report)
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
-		nodes = nodesNeeded(run.Cluster(), report, ready)
+		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))
 	}
 	if ready {
 		if d.takeStock(run.Cluster()); applying != nil {
-			d.judgeChange(applying)
+			d.judgeChange(run.Cluster().Store(), applying)
+			d.judgeTransition(between)
 		}
 	}
 	return nodes, nil
@@ -176,6 +169,7 @@ func (d *drill) takeStock(c *cluster.Cluster) {
 			}
 		}
 	}
+	r.tried = d.cluster
 	if r.inventory = d.inventory; d.isImported() {
 		r.Cluster = d.cluster
 	}

@@ -46,6 +46,8 @@ type Scenario struct {
 	Cache *memo.Cache `json:"-"`
 	// WithoutNamespace has the objects whose manifests named no namespace, if the scenario was generated from manifests.
 	WithoutNamespace map[reports.Ref]bool `json:"-"`
+	// Versions is nil unless the scenario was generated from manifests. It is only of use to Fauxkube's own packages.
+	Versions interface{ HasOld() bool } `json:"-"`
 }
 
 // Metadata names a scenario.

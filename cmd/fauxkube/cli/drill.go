@@ -145,7 +145,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	first := newJob(sources[0], scenarios.Options{Seed: seedsOf(sources[0], f.seeds)[0]})
 	o := drill.Options{
 		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(), Accept: accepted, Surge: int(f.surge),
-		Operators: operators, NoRepair: f.noRepair, Strict: f.strict, TryFixes: !f.noFixes,
+		Operators: operators, NoRepair: f.noRepair, Strict: f.strict, TryFixes: !f.noFixes, DeployAgain: true,
 	}
 	words := append([]string{"fauxkube", "drill"}, first.options.GetFlags...)
 	if f.surge > 0 {

@@ -39,6 +39,14 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 
 func (f *fromFlag) close() { f.version.Close() }
 
+// scenario returns that of the manifests, which knows the old version if there is one.
+func (f *fromFlag) scenario(files []string, o scenarios.ManifestOptions) (*scenarios.Scenario, error) {
+	if f.version == nil {
+		return scenarios.FromManifests(files, o)
+	}
+	return scenarios.FromChange(files, o, f.old())
+}
+
 // old returns the version that open has found.
 func (f *fromFlag) old() scenarios.OldVersion {
 	return scenarios.OldVersion{Name: f.name, Path: f.version.Path}

@@ -53,7 +53,7 @@ func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.
 
 func sourceRelease(c scenarios.GitOpsChart) helm.Release {
 	r := helm.Release{
-		Edit: helm.Edit{Version: c.Version, Subcharts: c.Subcharts, Without: c.Without},
+		Edit: helm.Edit{Version: c.Version, Subcharts: c.Subcharts, Without: c.Without, Next: c.NextVersion},
 
 		Chart: c.Path, Name: c.Release, Namespace: c.Namespace, Inline: c.Values, Flags: c.Flags, KubeVersion: c.KubeVersion, APIVersions: c.APIVersions,
 		Objects: c.Objects, Placeholders: true, TemplateOnly: c.TemplateOnly,

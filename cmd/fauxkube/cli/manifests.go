@@ -122,7 +122,7 @@ func loadManifests(a *app, f *runFlags) ([]source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := scenarios.FromManifests(f.manifests, options)
+	s, err := f.from.scenario(f.manifests, options)
 	if err != nil {
 		return nil, f.adviseValues(err, slices.ContainsFunc(f.manifests, looksLikeValues), "-f takes manifests")
 	}
@@ -177,6 +177,9 @@ func manifestWords(f *runFlags, s *scenarios.Scenario, options scenarios.Manifes
 	}
 	if f.retry {
 		words = append(words, "--retry")
+	}
+	if f.from.version != nil {
+		words = append(words, "--from", f.from.name)
 	}
 	if options.Cluster == nil && (f.nodes > 0 || len(s.Spec.Cluster.NodePools) == 1) { // With --nodes, the cluster would not grow.
 		words = append(words, "--nodes", fmt.Sprint(cmp.Or(f.nodes, defaultNodes)))
@@ -258,6 +261,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
+			Edit: helm.Edit{Next: r.NextVersion},
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err

@@ -9,7 +9,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -25,12 +27,14 @@ type Edit struct {
 	Subcharts []string
 	// Without are the names of dependencies that are removed.
 	Without []string
+	// Next raises the last number of the version and of the appVersion.
+	Next bool `json:",omitempty"`
 }
 
 // readEdited reads a chart, or an edited copy that exists until remove is called.
 func readEdited(name string, e Edit) (c *chart, remove func(), err error) {
 	c, err = readChart(name)
-	if err != nil || e.Version == "" && len(e.Subcharts)+len(e.Without) == 0 {
+	if err != nil || e.Version == "" && !e.Next && len(e.Subcharts)+len(e.Without) == 0 {
 		return c, func() {}, err
 	}
 	folder, err := os.MkdirTemp("", "fauxkube-chart-")
@@ -80,8 +84,26 @@ func (e Edit) rewrite(file string) error {
 	if e.Version != "" {
 		fields["version"], _ = json.Marshal(e.Version)
 	}
+	for _, name := range []string{"version", "appVersion"} {
+		if e.Next && fields[name] != nil {
+			fields[name], _ = json.Marshal(nextVersion(strings.Trim(string(fields[name]), `"`)))
+		}
+	}
 	data, _ = json.Marshal(fields) // The values are valid JSON.
 	return os.WriteFile(file, data, privateFile)
+}
+
+// versionNumbers matches the numbers of a version before any suffix, and the last of them.
+var versionNumbers = regexp.MustCompile(`(?:\d+\.)*(\d{1,18})`)
+
+// nextVersion returns a version without a number as it is.
+func nextVersion(version string) string {
+	at := versionNumbers.FindStringSubmatchIndex(version)
+	if at == nil {
+		return version
+	}
+	last, _ := strconv.Atoi(version[at[2]:at[3]]) // It has only digits.
+	return version[:at[2]] + strconv.Itoa(last+1) + version[at[3]:]
 }
 
 // unpackInto writes the files of the chart into a folder.

@@ -36,6 +36,7 @@ func Apply(s *scenarios.Scenario, all []Patch) (*scenarios.Scenario, error) {
 		return nil, err
 	}
 	patched := *s
+	patched.Versions = nil // They would deploy the manifests without the patches.
 	patched.Spec.Steps, patched.Spec.Expect = slices.Clone(s.Spec.Steps), expectations(s.Spec.Expect, all)
 	for i := range patched.Spec.Steps {
 		if err := t.patchStep(&patched.Spec.Steps[i], all); err != nil {
@@ -98,7 +99,8 @@ func (t *targets) patchStep(step *format.Step, all []Patch) (err error) {
 		isTarget := func(m kubectl.Manifest) bool {
 			return m.Object().GetName() == p.Target.Name && refs.Of(m.Object()) == p.Target
 		}
-		if read.Role == roles.Adopt && p.action != removes || !slices.ContainsFunc(objects, isTarget) {
+		isOld := read.Role == roles.Adopt || read.Role == roles.Earlier
+		if isOld && p.action != removes || !slices.ContainsFunc(objects, isTarget) {
 			continue
 		}
 		changed = true

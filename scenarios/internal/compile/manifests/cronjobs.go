@@ -9,8 +9,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
+
+// trialSuffix ends the name of a Job that tries a CronJob.
+const trialSuffix = "-now"
 
 // tryCronJobs runs each CronJob of the manifests once by hand. Their schedules may have them run long after everything else is ready, and
 // the question is whether they can run.
@@ -21,8 +25,9 @@ func tryCronJobs(objects []kubectl.Manifest, within time.Duration, unready []str
 			continue
 		}
 		key := api.KeyOf(c)
-		job := c.Name[:min(len(c.Name), 52)] + "-now"
+		job := c.Name[:min(len(c.Name), 52)] + trialSuffix
 		step := format.Step{Name: "run " + key, Do: run.Kubectl(fmt.Sprintf("create job %s -n %s --from=cronjob/%s", job, c.Namespace, c.Name))}
+		step.Role = roles.TryCronJob
 		if w, ok := run.writers[refOf(c)]; ok {
 			step.After.Step, step.Unit = w.last, w.unit
 		}

@@ -21,7 +21,7 @@ func (r *reader) definers() map[string][]*gitops.Unit {
 	for _, m := range given {
 		all[m.Object().GetName()] = append(all[m.Object().GetName()], nil)
 	}
-	for _, d := range r.target.definitions() {
+	for _, d := range slices.Concat(r.target.definitions(), r.variant.previous.definitions()) {
 		all[d.Name] = append(all[d.Name], nil)
 	}
 	for _, u := range r.units {
@@ -66,7 +66,7 @@ func (r *reader) releaseOfUnit(u *gitops.Unit) *release {
 		r.releases = r.target.releases()
 	}
 	if installed := r.releases[u.Upgraded]; installed != nil {
-		of.objects, of.imported = installed.objects, true
+		of.objects, of.imported = installed.objects, installed.imported
 	}
 	var stored []api.Object
 	for _, o := range u.Objects {

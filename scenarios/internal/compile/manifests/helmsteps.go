@@ -68,7 +68,7 @@ func (i *installer) runHooks(event string, hooks []hook) {
 func (i *installer) hookLines(h hook) []string {
 	create, isImported := "create -f -", slices.Contains(i.run.Cluster.roots(), i.run.Cluster.object(refOf(h.Object())))
 	isAssumed := !isImported && i.run.Cluster.object(refOf(h.Object())) != nil
-	exists := i.created[identity(h.Manifest)] || isImported
+	exists := i.created[identity(h.Manifest)] || isImported || i.run.previous.has(refOf(h.Object()))
 	if i.release != nil && i.release.serverSide {
 		if create = applyAsHelm; isImported || i.release.ofFlux {
 			create += " --force-conflicts" // A dump has no managedFields.

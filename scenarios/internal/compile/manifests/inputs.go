@@ -94,6 +94,7 @@ type reader struct {
 	undefined []string
 	// partial says that a part of a given kustomization is left out.
 	partial bool
+	variant variant
 }
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
@@ -102,6 +103,9 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}
+	r.variant, r.rewritten = o.variant, o.variant.inline
+	r.continueFrom(o.variant.previous)
+	r.decodeStubs(o.variant.assumed)
 	if o.follows() {
 		r.roots = &roots{}
 	}
@@ -116,7 +120,10 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		kubectl.ExpectDefinitions(source.Data, r.resources)
 		s.Source = append(s.Source, format.Text(source.Data)...)
 	}
-	if o.Chart != "" {
+	if o.variant.rollsBack {
+		of := o.variant.previous.last.chart.release
+		r.rollBack(api.Key(of.namespace, of.name))
+	} else if o.Chart != "" {
 		r.readChart(o)
 	}
 	if o.generates() {
@@ -126,7 +133,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, errors.Join(append(r.problems, err)...)
 	}
 	r.decodePlain(sources)
-	r.refuseTakeover(o.Chart, objectsIn(r.plain), o.CreateNamespaces)
+	r.refuseTakeover(o.Chart, append(o.variant.previous.unreleased(), objectsIn(r.plain)...), o.CreateNamespaces)
 	if errors.Join(r.problems...) != nil {
 		r.decodeUnits(r.newPlan(false)) // One attempt shows all errors.
 		return nil, errors.Join(r.problems...)
@@ -280,7 +287,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 		}
 	}
 	r.problems = append(r.problems, err)
-	return objects
+	return r.edited(objects)
 }
 
 // nodeNotes says that Nodes in manifests do not get machines.

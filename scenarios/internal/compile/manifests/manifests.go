@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -76,6 +77,8 @@ type Options struct {
 	Retry bool
 	// Programs are images that run built programs. Custom objects in files of their own are applied once these are ready.
 	Programs []string
+
+	variant variant
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.
@@ -98,6 +101,10 @@ type Runner struct {
 	Ending time.Duration
 	// Helm returns the action of a helm step.
 	Helm func(ChartStep) format.Action
+	// ObjectsAfter runs the steps of a scenario, and returns what the function lookup of a chart then finds.
+	ObjectsAfter func(context.Context, *format.Scenario) ([]api.Object, error)
+	// previous is that of Options.variant.
+	previous *previous
 	// namedChart, if set, is a helm step that takes the place of the chart's installation.
 	namedChart format.Action
 	// mayHaveDefinitions says that earlier steps may have created custom resource definitions.
@@ -107,8 +114,11 @@ type Runner struct {
 
 // Scenario returns a scenario that applies the manifests and expects everything in them to become ready.
 func Scenario(files []string, o Options, run Runner) (*format.Scenario, error) {
-	s, _, err := build(files, o, run)
-	return s, err
+	v, err := source{files, o, run}.versions()
+	if err != nil {
+		return nil, err
+	}
+	return v.present.scenario, nil
 }
 
 // build also returns the objects of the scenario.
@@ -132,6 +142,8 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := errors.Join(in.requireWorkload(o, run.Cluster != nil), checkConstraints(in.all())); err != nil {
 		return nil, nil, err
 	}
+	run.previous = o.variant.previous
+	run.mayHaveDefinitions = run.mayHaveDefinitions || run.previous != nil
 	in.sortStubs(s, run.Cluster)
 	chooseCluster(s, in, o, run)
 	in.addPools(s)
@@ -148,6 +160,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	if err := in.prune(s, o.Prune, run.Cluster); err != nil {
 		return nil, nil, err
 	}
+	in.removeDropped(o.variant, run.Cluster)
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}
@@ -176,7 +189,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 func (in *inputs) addExpectations(s *format.Scenario, o Options, within time.Duration, run Runner) {
 	objects := slices.DeleteFunc(in.lasting(), func(m kubectl.Manifest) bool { return run.Cluster.wasBroken(m.Object()) })
 	// What exists is ready before the change, so that an expectation would say nothing. The run ends only when it is ready again.
-	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.Cluster.object(refOf(m.Object())) != nil })
+	created := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool { return run.exists(refOf(m.Object())) })
 	if in.sync != nil {
 		created = workloadsFirst(created)
 	}
@@ -207,7 +220,7 @@ func addNamespaces(s *format.Scenario, in *inputs, o Options, run Runner) {
 	var created, missing []string
 	for _, name := range in.missingNamespaces(o) {
 		switch {
-		case run.Cluster.object(refs(api.Namespaces, "", name)[0]) != nil:
+		case run.exists(refs(api.Namespaces, "", name)[0]):
 		case o.CreateNamespaces:
 			created = append(created, name)
 		case slices.Contains(in.namespaces, name):

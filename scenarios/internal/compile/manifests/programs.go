@@ -37,7 +37,7 @@ import (
 func programSecrets(objects []kubectl.Manifest, programs []string, within time.Duration, run Runner) (steps []format.Step, notes []reports.Note) {
 	missing := missingSecrets(objects, NamedSecrets(objects))
 	for _, namespace := range slices.Sorted(maps.Keys(missing)) {
-		maps.DeleteFunc(missing[namespace], func(_ string, s *corev1.Secret) bool { return run.Cluster.object(refOf(s)) != nil })
+		maps.DeleteFunc(missing[namespace], func(_ string, s *corev1.Secret) bool { return run.exists(refOf(s)) })
 		creators := secretCreators(objects, programs, namespace, missing[namespace])
 		var accounts, able, names, texts, others []string
 		var assumed, lacking []reports.Ref

@@ -38,6 +38,8 @@ type ChartRequest struct {
 	// Objects, if not nil, returns what the function lookup finds. Placeholders says that their Secrets and ConfigMaps may lack the real data.
 	Objects      Lookup
 	Placeholders bool
+	// NextVersion asks for a copy of the chart whose version and appVersion are the next ones.
+	NextVersion bool
 }
 
 // RenderedChart is the answer to a ChartRequest.
@@ -106,7 +108,7 @@ func (r *reader) chartRequest(o Options) ChartRequest {
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
 		KubeVersion: r.chartVersion(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
-		Objects: r.lookup, Placeholders: r.target != nil,
+		Objects: r.lookup, Placeholders: r.target != nil || len(r.variant.assumed) > 0,
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		known := r.releases[key]

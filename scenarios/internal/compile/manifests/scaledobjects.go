@@ -19,7 +19,7 @@ func activateScaledObjects(s *format.Scenario, objects []kubectl.Manifest, run R
 	var keys []string
 	var all []reports.Ref
 	for _, m := range objects {
-		if !keda.Is(m.Resource()) || acceptsInactive(s, m.Resource()) {
+		if !keda.Is(m.Resource()) || acceptsInactive(s, m.Resource()) || run.previous.has(refOf(m.Object())) {
 			continue
 		}
 		o := m.Object()

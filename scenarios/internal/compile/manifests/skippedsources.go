@@ -98,10 +98,12 @@ func (in *inputs) assumeStorage(s *format.Scenario, c *Cluster) (names []string,
 	return names, nil
 }
 
-// IsAboutSkipped reports whether an entry of spec.acceptUnready is for an object that refers to one of a skipped source.
+// IsAboutSkipped reports whether an entry of spec.acceptUnready is for an object that refers to one of a skipped source, or that is
+// known to work in an old version.
 func IsAboutSkipped(s *format.Scenario, pattern string) bool {
 	return slices.ContainsFunc(s.AllNotes(), func(n reports.Note) bool {
-		return n.Code == codeSourceAssumed && slices.ContainsFunc(n.Objects, func(ref reports.Ref) bool { return ref.String() == pattern })
+		isAssumed := n.Code == codeSourceAssumed || n.Code == codeOldVersionAssumed
+		return isAssumed && slices.ContainsFunc(n.Objects, func(ref reports.Ref) bool { return ref.String() == pattern })
 	})
 }
 

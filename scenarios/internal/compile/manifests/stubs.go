@@ -168,7 +168,7 @@ func (in *inputs) addPlatform(s *format.Scenario, run Runner) error {
 	var namespaces []kubectl.Manifest
 	var names []string
 	for _, m := range in.platformNamespaces() {
-		if run.Cluster.object(refOf(m.Object())) == nil {
+		if !run.exists(refOf(m.Object())) {
 			namespaces, names = append(namespaces, m), append(names, m.Object().GetName())
 		}
 	}

@@ -31,7 +31,7 @@ func (y *syncer) sync(i *installer, u *gitops.Unit) {
 	for _, w := range sorted.order {
 		name, objects, hooks := w.String(), y.resolve(sorted.objects[w]), y.withoutTTL(sorted.hooks[w])
 		old := slices.DeleteFunc(slices.Clone(hooks), func(m kubectl.Manifest) bool {
-			return !i.created[identity(m)] && y.run.Cluster.object(refOf(m.Object())) == nil
+			return !i.created[identity(m)] && !y.run.exists(refOf(m.Object()))
 		})
 		i.delete(name+" deletes old hooks", old)
 		others := y.applyFirst(i, name, slices.Concat(objects, hooks))
@@ -119,9 +119,7 @@ func (y *syncer) hasImported(objects []kubectl.Manifest) bool {
 
 // createNamespace creates the namespace that a unit asks for. If a manifest has it, all units write the same object, since they race.
 func (y *syncer) createNamespace(i *installer, u *gitops.Unit) {
-	wanted := slices.DeleteFunc(y.resolve(y.plan.newNamespace[u]), func(m kubectl.Manifest) bool {
-		return y.run.Cluster.object(refOf(m.Object())) != nil
-	})
+	wanted := slices.DeleteFunc(y.resolve(y.plan.newNamespace[u]), func(m kubectl.Manifest) bool { return y.run.exists(refOf(m.Object())) })
 	y.applyNamespaces(i, "creates", wanted)
 }
 

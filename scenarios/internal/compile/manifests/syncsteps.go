@@ -94,7 +94,7 @@ func (in *inputs) newSyncer(s *format.Scenario, o Options, run Runner) *syncer {
 }
 
 func (y *syncer) existsAtFirst(ref reports.Ref) bool {
-	return y.early[ref] || y.run.Cluster.object(ref) != nil
+	return y.early[ref] || y.run.exists(ref)
 }
 
 // resolve returns the objects as they are applied. Jobs lose ttlSecondsAfterFinished: their result must be there when a step looks.

@@ -93,7 +93,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
-		Stored: r.lookup, Releases: api.SortedKeys(cluster.releases()), LastRevision: cluster.lastRevision,
+		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision,
 	})
 	for _, u := range r.units {
 		for _, object := range u.Objects {

@@ -27,6 +27,14 @@ const (
 	LeftAlone
 	// Recheck waits for the condition of an expectation again, after the last fault of a hunt.
 	Recheck
+	// TryCronJob runs a CronJob once.
+	TryCronJob
+	// Earlier is a step of a version over which another one is deployed.
+	Earlier
+	// Rest waits between two deployments until the cluster is at rest.
+	Rest
+	// Recreate deletes an object if the API server would refuse its update, as Flux and Argo CD do when they are forced.
+	Recreate
 )
 
 // Name returns the name of a step with the role. Written scenarios and reports have these names, so they never change.

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/kustomize/api/types"
@@ -103,10 +102,7 @@ func (u *Unit) replaceByOwn(objects []Object) bool {
 	return true
 }
 
-func (o Object) marked(key, value string) bool {
-	key = "kustomize.toolkit.fluxcd.io/" + key
-	return strings.EqualFold(o.GetLabels()[key], value) || strings.EqualFold(o.GetAnnotations()[key], value)
-}
+func (o Object) marked(key, value string) bool { return hasMark(o, key, value) }
 
 // scan returns the resources of the kustomization that Flux generates for a folder without one.
 func scan(t *tree, folder string) (resources []string, err error) {

@@ -60,6 +60,8 @@ type Chart struct {
 	RevisionGuessed bool
 	// TemplateOnly says that the objects are those of helm template, as for Argo CD. Otherwise Helm installs or upgrades a release.
 	TemplateOnly bool
+	// NextVersion asks for a copy of the chart whose version and appVersion are the next ones.
+	NextVersion bool
 }
 
 // Environment is what a run adds to the options.

@@ -1,0 +1,192 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+)
+
+// Change is the part of a Result that only the drill of a change has.
+type Change struct {
+	// From names the old version. It is empty if that is an imported cluster, and so is Changed.
+	From string `json:"from,omitempty"`
+	// Changed are the objects that are new or differ, and Removed those that the change deletes.
+	Changed []reports.Ref `json:"changed,omitempty"`
+	Removed []reports.Ref `json:"removed,omitempty"`
+	// WentBack is true if going back was tried. A note says if that has done harm.
+	WentBack bool `json:"wentBack"`
+}
+
+// change is what a drill knows about the version before its scenario's deployment.
+type change struct {
+	*manifests.Change
+	// before is the drill without the change.
+	before *drill
+	// versions is nil unless they have an old one, and plain is their scenario.
+	versions *manifests.Versions
+	plain    *scenarios.Scenario
+}
+
+// mostAssumptions limits how often the old version is installed again with what it has lacked. Stubs can need further stubs.
+const mostAssumptions = 5
+
+// begin returns the drill of a scenario. If that is of a change, the first run without the change has been done.
+func begin(ctx context.Context, s *scenarios.Scenario, o Options) (*drill, error) {
+	d, err := newDrill(s, o)
+	versions := manifests.VersionsOf(s)
+	if err != nil || d.options.Before == nil && !versions.HasOld() {
+		return d, err
+	}
+	if o.Batch.Shard.Of > 1 {
+		return nil, errors.New("the drill of a change cannot be split into shards with verdicts of their own, " +
+			"because each trial is compared with all trials without the change: add --part FILE, and merge the parts")
+	}
+	if versions.HasOld() {
+		return beginOverOld(ctx, s, versions, o)
+	}
+	c := &change{Change: &manifests.Change{Scenario: s}}
+	if versions != nil {
+		c.Change = versions.OnCluster(s)
+	}
+	if c.before, err = afterFirstRun(ctx, o.Before, o.sameTrials()); err != nil {
+		return nil, err
+	}
+	if !c.before.isImported() {
+		return nil, errors.New("the scenario has no imported cluster")
+	}
+	return c.drill(o)
+}
+
+func afterFirstRun(ctx context.Context, s *scenarios.Scenario, o Options) (*drill, error) {
+	d, err := newDrill(s, o)
+	if err != nil {
+		return nil, err
+	}
+	return d, d.survey(ctx)
+}
+
+func (c *change) drill(o Options) (*drill, error) {
+	o.change, o.Before, o.Baseline = c, c.before.scenario, c.before.finish()
+	return newDrill(c.Scenario, o)
+}
+
+// beginOverOld installs the old version until it lacks nothing. If that does not help, the present version is drilled as a whole.
+func beginOverOld(ctx context.Context, s *scenarios.Scenario, versions *manifests.Versions, o Options) (*drill, error) {
+	c := &change{versions: versions, plain: s}
+	for round := 0; ; round++ {
+		old, err := c.versions.Old(s)
+		if err == nil {
+			err = scenarios.Check(old)
+		}
+		if err != nil {
+			return beginAsWhole(s, o, err.Error())
+		}
+		if c.before, err = afterFirstRun(ctx, old, o.sameTrials()); err != nil {
+			return nil, err
+		}
+		failed := cmp.Or(c.before.result.NotReady, c.before.result.PartlyReady)
+		if failed == nil {
+			break
+		}
+		next := c.versions.Assuming(old, cmp.Or(c.before.enlargedRun, failed).Findings())
+		if next == nil || round == mostAssumptions {
+			return beginAsWhole(s, o, firstSentence(failed.Findings()[0].String()))
+		}
+		c.versions = next
+	}
+	var err error
+	if c.Change, err = c.versions.Change(s, c.before.restLimit()); err != nil {
+		return nil, err
+	}
+	o.GetFlags = nil // No other command deploys a change.
+	return c.drill(o)
+}
+
+func beginAsWhole(s *scenarios.Scenario, o Options, why string) (*drill, error) {
+	whole := *s
+	whole.AddNote(manifests.OldVersionUnused(manifests.VersionsOf(s).From, why))
+	o.GetFlags = nil
+	return newDrill(&whole, o)
+}
+
+// hasOldVersion reports whether the drill's scenario installs an old version first.
+func (d *drill) hasOldVersion() bool {
+	return d.options.change != nil && d.options.change.versions != nil
+}
+
+// restLimit is how long a later deployment waits for the drill's scenario to come to rest. Objects that are accepted never do.
+func (d *drill) restLimit() time.Duration { return d.begins + pause }
+
+// lastRest returns the step after which the last deployment of a scenario begins, or "".
+func lastRest(s *scenarios.Scenario) string {
+	for _, step := range slices.Backward(s.Spec.Steps) {
+		if step.Role == roles.Rest {
+			return step.Name
+		}
+	}
+	return ""
+}
+
+// runUntilDeployment stops before the last deployment of a scenario. It reports whether the run has come that far.
+func runUntilDeployment(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario) (bool, error) {
+	moment, err := scenarios.At(0), error(nil)
+	if step := lastRest(s); step != "" {
+		moment, err = run.Moment(step)
+	}
+	if err == nil {
+		err = run.RunUntil(ctx, moment)
+	}
+	if err != nil && run.Ended() {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// endOfSteps returns when the last step of a run has ended.
+func endOfSteps(report *reports.Report) (end time.Duration) {
+	for _, step := range report.Timeline {
+		if step.Ended != nil {
+			end = max(end, time.Duration(*step.Ended*float64(time.Second)))
+		}
+	}
+	return end
+}
+
+// had reports whether a trial without the change has had a finding too. c may be nil.
+func (c *change) had(f *reports.Finding) bool {
+	return c != nil && c.versions != nil && slices.ContainsFunc(c.before.tally.Findings, func(known *reports.Tallied) bool {
+		return isSameFinding(&known.Finding, f)
+	})
+}
+
+func isSameFinding(a, b *reports.Finding) bool {
+	sameCause := a.Cause != nil && b.Cause != nil && a.Cause.Key() == b.Cause.Key()
+	return a.Key() == b.Key() && (a.Object == b.Object || sameCause)
+}
+
+// markKnown marks the notes that the old version has too.
+func (c *change) markKnown(notes []reports.Note) {
+	old := slices.Concat(c.before.result.Notes, c.before.tally.Notes)
+	for i := range notes {
+		n := &notes[i]
+		n.Known = n.Known || slices.ContainsFunc(old, func(other reports.Note) bool {
+			isNew := func(ref reports.Ref) bool { return !slices.Contains(other.Objects, ref) }
+			return other.Code == n.Code && (other.Subject == n.Subject || len(n.Objects) > 0) && !slices.ContainsFunc(n.Objects, isNew)
+		})
+	}
+}
+
+func (c *change) describe() *Change {
+	described := &Change{Changed: c.Changed, Removed: c.Removed}
+	if c.versions != nil {
+		described.From = c.versions.From
+	}
+	return described
+}

@@ -1,0 +1,201 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+)
+
+// This file has the deployments whose harm is a defect: going back after a change, and deploying the same manifests again.
+
+// The codes of those defects.
+const (
+	codeGoingBackFails reports.Code = "going-back-fails"
+	codeNextFails      reports.Code = "next-deployment-fails"
+	codeReplicasReset  reports.Code = "replicas-reset"
+)
+
+// deployed is what a deployment has done.
+type deployed struct {
+	// began is false if the run has failed before it.
+	began    bool
+	findings []reports.Finding
+	gaps     []transition.Gap
+	resets   []transition.Reset
+}
+
+// deploy runs the scenario of a change on the drill's cluster.
+func (d *drill) deploy(ctx context.Context, c *manifests.Change) (deployed, error) {
+	return batch.Promptly(ctx, func(ctx context.Context) (deployed, error) {
+		return guarded(d, c.Scenario, 0, func(run *scenarios.Execution) (result deployed, err error) {
+			if result.began, err = runUntilDeployment(ctx, run, c.Scenario); !result.began {
+				return result, err
+			}
+			record := transition.Watch(run.Cluster())
+			report, err := run.Finish(ctx)
+			if err != nil || ctx.Err() != nil {
+				return result, cmp.Or(err, context.Cause(ctx))
+			}
+			result.findings = slices.DeleteFunc(report.Findings(), func(f reports.Finding) bool { return f.Undecided || d.hasLike(&f) })
+			result.gaps, result.resets = record.Gaps(), resetsIn(record, c)
+			return result, nil
+		})
+	})
+}
+
+// hasLike reports whether the drill, or the one that it is compared with, has a finding too.
+func (d *drill) hasLike(f *reports.Finding) bool {
+	all := d.tally.Findings
+	if d.options.Baseline != nil {
+		all = slices.Concat(all, d.options.Baseline.Findings)
+	}
+	return slices.ContainsFunc(all, func(known *reports.Tallied) bool { return isSameFinding(&known.Finding, f) })
+}
+
+func resetsIn(record *transition.Record, c *manifests.Change) []transition.Reset {
+	return slices.DeleteFunc(record.Resets(), func(r transition.Reset) bool { return slices.Contains(c.KeepReplicas, r.Workload) })
+}
+
+// defects returns a note for the first finding, and one for each gap. what names the deployment.
+func (result deployed) defects(code reports.Code, what string) (notes []reports.Note) {
+	if len(result.findings) > 0 {
+		f := &result.findings[0]
+		text, objects := f.String(), f.Objects
+		if f.Cause != nil && f.Cause.Text != "" {
+			text = f.Cause.Text
+		}
+		if f.Cause != nil && f.Cause.Object != (reports.Ref{}) {
+			objects = appendNew([]reports.Ref{f.Cause.Object}, objects...)
+		}
+		subject := string(f.Code)
+		if len(objects) > 0 {
+			subject += " " + objects[0].String()
+		}
+		return []reports.Note{{Kind: reports.Remark, Code: code, Subject: subject, Objects: objects, Message: what + " fails: " + text}}
+	}
+	for _, gap := range result.gaps {
+		notes = append(notes, reports.Note{
+			Kind: reports.Remark, Code: code, Subject: gap.Service.String(), Objects: []reports.Ref{gap.Service},
+			Message: fmt.Sprintf("%s leaves %s %s", what, nameOf(gap.Service), describeGap(gap)),
+		})
+	}
+	return notes
+}
+
+func resetNote(r transition.Reset) reports.Note {
+	const text = "deploying %s sets its replicas from %d to %d, although %s scales it; remove spec.replicas from its manifest"
+	return reports.Note{
+		Kind: reports.Remark, Code: codeReplicasReset, Subject: nameOf(r.Workload), Objects: []reports.Ref{r.Workload, r.Autoscaler},
+		Message: fmt.Sprintf(text, nameOf(r.Workload), r.From, r.To, nameOf(r.Autoscaler)),
+	}
+}
+
+// goBack undoes a change that has not failed by itself.
+func (d *drill) goBack(ctx context.Context) error {
+	c := d.options.change
+	if c == nil || c.Back == nil || slices.ContainsFunc(d.tally.Findings, isHarmOfChange) {
+		return nil
+	}
+	back, err := c.Back(d.restLimit())
+	if err == nil && back != nil {
+		err = scenarios.Check(back.Scenario)
+	}
+	if err != nil {
+		d.result.leaveOut("going back", layout.OneLine(err.Error()))
+	}
+	if err != nil || back == nil {
+		return nil
+	}
+	result, err := d.deploy(ctx, back)
+	d.result.Change.WentBack = result.began
+	d.result.Notes = append(d.result.Notes, result.defects(codeGoingBackFails, "going back")...)
+	return err
+}
+
+// deployAgain adds the defects that only a second deployment shows. Those that the old version has too are known.
+func (d *drill) deployAgain(ctx context.Context) error {
+	o := &d.options
+	if !o.DeployAgain || d.isImported() || d.result.PartlyReady != nil || o.Skip != nil && o.Skip(RollOut) {
+		return nil
+	}
+	plain, versions := d.scenario, manifests.VersionsOf(d.scenario)
+	if o.change != nil {
+		plain, versions = o.change.plain, o.change.versions
+	}
+	notes, err := d.secondDeployment(ctx, plain, versions, d.finishedRollOuts())
+	notes = slices.DeleteFunc(notes, func(n reports.Note) bool {
+		return slices.ContainsFunc(d.result.Notes, func(other reports.Note) bool { return other.Code == n.Code && other.Subject == n.Subject })
+	})
+	d.result.Notes = slices.Concat(notes, d.result.Notes)
+	if err != nil || o.change == nil || !slices.ContainsFunc(d.result.Notes, isOfSecondDeployment) {
+		return err
+	}
+	old := o.change.before
+	notes, err = old.secondDeployment(ctx, old.scenario, manifests.VersionsOf(old.scenario), d.finishedRollOuts())
+	old.result.Notes = append(old.result.Notes, notes...)
+	return err
+}
+
+func isOfSecondDeployment(n reports.Note) bool {
+	return n.Code == codeNextFails || n.Code == codeReplicasReset
+}
+
+// finishedRollOuts returns the workloads that a trial has restarted without lasting harm. The others have their findings.
+func (d *drill) finishedRollOuts() (all []reports.Ref) {
+	for _, w := range d.inventory.workloads {
+		victims := victimsOf(d.cluster.Trials, w.Name, RollOut)
+		if slices.ContainsFunc(victims, func(v *Victim) bool { return v.Outcome.Target == w.Name && v.Outcome.Recovered }) {
+			all = append(all, w.ref)
+		}
+	}
+	return all
+}
+
+// secondDeployment returns its defects. versions may be nil.
+func (d *drill) secondDeployment(
+	ctx context.Context, s *scenarios.Scenario, versions *manifests.Versions, rolling []reports.Ref,
+) ([]reports.Note, error) {
+	const what = "the next deployment"
+	if versions == nil {
+		return nil, nil
+	}
+	c, busy, err := versions.Again(s, rolling, d.restLimit())
+	if err == nil {
+		err = scenarios.Check(c.Scenario)
+	}
+	if err != nil {
+		d.result.leaveOut(what, layout.OneLine(err.Error()))
+		return nil, nil
+	}
+	result, err := d.deploy(ctx, c)
+	if err == nil && !result.began {
+		d.result.leaveOut(what, "the first one does not succeed on an empty cluster")
+	}
+	result.findings = slices.DeleteFunc(result.findings, func(f reports.Finding) bool { return !d.isOfDeploying(&f, rolling, busy) })
+	notes := result.defects(codeNextFails, what)
+	for _, r := range result.resets {
+		notes = append(notes, resetNote(r))
+	}
+	return notes, err
+}
+
+// isOfDeploying reports whether a finding is due to the second deployment. It is not if a workload's restart fails too, or if the
+// workload was given a further replica.
+func (d *drill) isOfDeploying(f *reports.Finding, rolling, busy []reports.Ref) bool {
+	if f.Source == reports.SourceStep && f.Reason != reports.ReasonTimedOut {
+		return true
+	}
+	return !slices.ContainsFunc(append(slices.Clone(f.Objects), api.Deref(f.Cause, reports.RootCause{}).Object), func(ref reports.Ref) bool {
+		w := d.inventory.find(ref)
+		return w != nil && !w.finite && (!slices.Contains(rolling, ref) || slices.Contains(busy, ref))
+	})
+}

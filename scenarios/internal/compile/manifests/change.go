@@ -1,0 +1,271 @@
+package manifests
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+const codeChangeNotJudged reports.Code = "change-not-judged"
+
+// Change is a scenario in which a version is deployed over another one. The deployment begins after its last step with the role Rest,
+// or else at once.
+type Change struct {
+	Scenario *format.Scenario
+	// Changed are the objects that are new or differ from the old version, and Removed those that the change deletes.
+	Changed, Removed []reports.Ref
+	// KeepReplicas are the workloads whose tool does not write their number of replicas, although the steps do.
+	KeepReplicas []reports.Ref
+	// Back returns the change that follows this one and undoes it, or nil if that cannot be tried. For rest, see Versions.Change.
+	Back func(rest time.Duration) (*Change, error)
+}
+
+// sequence is a scenario with one deployment after another.
+type sequence struct {
+	versions *Versions
+	// settings is the scenario of the Versions.
+	settings *format.Scenario
+	last     deployment
+	// before is what existed before the last deployment.
+	before *previous
+}
+
+// Change returns the change from the old version to the present one. rest is the longest time to wait for the first to come to rest.
+func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, error) {
+	past := v.known.addTo(*v.old)
+	old, err := past.build()
+	if err != nil {
+		return nil, err
+	}
+	old.keepAccepted(0)
+	forward, err := sequence{versions: v, settings: s, last: old}.then("old version", rest, v.known.addTo(v.source))
+	if err != nil {
+		return nil, err
+	}
+	c := forward.change()
+	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
+	c.Scenario.AddNote(v.notJudged(c.Changed)...)
+	past.options.variant.rollsBack = old.in.chart.release != nil
+	c.Back = func(rest time.Duration) (*Change, error) {
+		if len(old.in.replacedStubs(forward.last.in)) > 0 { // What the old version needs is now assumed to be the new one's.
+			return nil, nil
+		}
+		back, err := forward.then("new version", rest, past)
+		if err != nil {
+			return nil, err
+		}
+		return back.change(), nil
+	}
+	return c, nil
+}
+
+// then adds a deployment. The steps so far get a name before their own.
+func (q sequence) then(name string, rest time.Duration, from source) (sequence, error) {
+	earlier := q.versions.withSettings(q.settings, q.last.scenario)
+	lookup := sync.OnceValues(func() ([]api.Object, error) { return from.run.ObjectsAfter(context.Background(), earlier) })
+	q.before = q.before.after(q.last, func(context.Context) ([]api.Object, error) { return lookup() })
+	from.options.variant.previous, from.options.variant.inline = q.before, true
+	next, err := from.build()
+	if err != nil {
+		return q, err
+	}
+	next.keepAccepted(0)
+	clearing, err := q.last.in.clearingSteps(next.in, from.run)
+	next.follow(q.last, name, append([]format.Step{restStep(name, rest, from.run)}, clearing...))
+	q.last = next
+	return q, err
+}
+
+func restStep(name string, limit time.Duration, run Runner) format.Step {
+	return format.Step{Name: name + " is at rest", Role: roles.Rest, Do: run.Wait("true"), Within: format.Duration(limit)}
+}
+
+// follow puts the steps of an earlier deployment, and some between the two, before those of d.
+func (d deployment) follow(earlier deployment, name string, between []format.Step) {
+	s, first := d.scenario, earlier.scenario
+	steps := renamed(earlier.deployingSteps(), name+": ")
+	for _, step := range steps {
+		between[0].Needs = append(between[0].Needs, step.Name)
+	}
+	for _, step := range s.Spec.Steps {
+		if step.HasAt {
+			step.After, step.HasAt, step.At = format.After{Step: between[len(between)-1].Name, Pause: step.At}, false, 0
+		}
+		between = append(between, step)
+	}
+	s.Spec.Steps = append(steps, between...)
+	s.Spec.Timeout += first.Spec.Timeout + between[0].Within
+	for _, kind := range first.Spec.AcceptInactive {
+		s.Spec.AcceptInactive = appendNew(s.Spec.AcceptInactive, kind)
+	}
+	addNodes(&s.Spec.Cluster, &first.Spec.Cluster)
+	s.Source = slices.Concat(first.Source, []byte("\n# then\n"), s.Source)
+}
+
+// deployingSteps leaves out the steps that only test a deployment.
+func (d deployment) deployingSteps() []format.Step {
+	return slices.DeleteFunc(slices.Clone(d.scenario.Spec.Steps), func(step format.Step) bool { return step.Role == roles.TryCronJob })
+}
+
+// madeBySteps returns the objects that steps create although no manifest has them.
+func (d deployment) madeBySteps() []reports.Ref {
+	all := refs(api.Namespaces, "", d.in.createdFirst...)
+	for _, n := range d.scenario.AllNotes() {
+		if n.Code == codeAssumedSecrets {
+			all = append(all, n.Objects...)
+		}
+	}
+	return all
+}
+
+// renamed puts a prefix before the names of steps, and marks those without a lasting role as earlier ones.
+func renamed(steps []format.Step, prefix string) []format.Step {
+	for i := range steps {
+		step := &steps[i]
+		step.Name, step.Needs = prefix+step.Name, slices.Clone(step.Needs)
+		if step.After.Step != "" {
+			step.After.Step = prefix + step.After.Step
+		}
+		for n := range step.Needs {
+			step.Needs[n] = prefix + step.Needs[n]
+		}
+		if !slices.Contains([]roles.Role{roles.Rest, roles.Recreate, roles.Remove, roles.Adopt}, step.Role) {
+			step.Role = roles.Earlier
+		}
+	}
+	return steps
+}
+
+func (q sequence) change() *Change {
+	c := &Change{Scenario: q.versions.withSettings(q.settings, q.last.scenario)}
+	c.Scenario.AddNote(q.versions.known.note(q.versions.From)...)
+	c.KeepReplicas = q.last.in.keepingReplicas()
+	return c
+}
+
+// withSettings returns a scenario with the steps and notes of built, and the cluster and the settings that the caller has given to s.
+func (v *Versions) withSettings(s, built *format.Scenario) *format.Scenario {
+	result := *built
+	result.Metadata, result.Read, result.Folders, result.Cache, result.Versions = s.Metadata, s.Read, s.Folders, s.Cache, nil
+	result.Spec, result.DefaultNodes = s.Spec, s.DefaultNodes
+	spec := &result.Spec
+	spec.Steps, spec.Expect, spec.Timeout = built.Spec.Steps, built.Spec.Expect, max(built.Spec.Timeout, s.Spec.Timeout)
+	spec.AcceptInactive, spec.AcceptUnready = built.Spec.AcceptInactive, built.Spec.AcceptUnready
+	addNodes(&spec.Cluster, &built.Spec.Cluster)
+	if built != s {
+		result.AddNote(s.AllNotes()[min(v.notes, len(s.Notes)):]...)
+	}
+	return &result
+}
+
+// addNodes gives a cluster the nodes and drivers that another version needs beyond the first pool.
+func addNodes(c, other *format.ClusterSpec) {
+	c.NodePools, c.CSIDrivers = slices.Clip(c.NodePools), slices.Clip(c.CSIDrivers)
+	for i, pool := range other.NodePools {
+		if i == 0 && len(pool.Names) == 0 && len(c.NodePools) > 0 {
+			continue
+		}
+		if pool = withoutKnownNodes(pool, c.NodePools); pool.Count == 0 {
+			continue
+		}
+		for slices.ContainsFunc(c.NodePools, func(p format.NodePool) bool { return p.Name == pool.Name }) {
+			pool.Name += "-old"
+		}
+		c.NodePools = append(c.NodePools, pool)
+	}
+	for _, name := range other.CSIDrivers {
+		c.CSIDrivers = appendNew(c.CSIDrivers, name)
+	}
+}
+
+// withoutKnownNodes returns the part of a pool that other pools lack.
+func withoutKnownNodes(pool format.NodePool, known []format.NodePool) format.NodePool {
+	if len(pool.Names) == 0 {
+		isSame := func(p format.NodePool) bool {
+			return maps.Equal(p.Labels, pool.Labels) && slices.Equal(p.Zones, pool.Zones)
+		}
+		if slices.ContainsFunc(known, isSame) {
+			pool.Count = 0
+		}
+		return pool
+	}
+	rest := pool
+	rest.Count, rest.Names, rest.Zones = 0, nil, nil
+	for i, name := range pool.Names {
+		if slices.ContainsFunc(known, func(p format.NodePool) bool { return slices.Contains(p.Names, name) }) {
+			continue
+		}
+		rest.Count, rest.Names = rest.Count+1, append(rest.Names, name)
+		if len(pool.Zones) > 0 {
+			rest.Zones = append(rest.Zones, pool.Zones[i%len(pool.Zones)])
+		}
+	}
+	return rest
+}
+
+// changedObjects returns the objects that are new in a version or differ, also those that are left out.
+func changedObjects(old, present *inputs) (all []reports.Ref) {
+	before := textsOf(old)
+	for _, m := range present.all() {
+		text, _ := kubectl.Encode([]kubectl.Manifest{m}) // Its step has been encoded.
+		if ref := refOf(m.Object()); before[ref] != text && !slices.Contains(all, ref) {
+			all = append(all, ref)
+		}
+	}
+	for _, s := range present.skipped {
+		if !slices.ContainsFunc(old.skipped, func(other skippedObject) bool { return reflect.DeepEqual(other.raw, s.raw) }) {
+			meta := fields(s.raw).at("metadata")
+			all = append(all, reports.Ref{Kind: s.kind.Kind, Namespace: meta.text("namespace"), Name: meta.text("name")})
+		}
+	}
+	for _, u := range present.units() {
+		spec, _ := json.Marshal(u.UnstructuredContent()["spec"]) // It was decoded from JSON.
+		if !slices.ContainsFunc(old.units(), func(other *gitops.Unit) bool {
+			was, _ := json.Marshal(other.UnstructuredContent()["spec"])
+			return other.Reference() == u.Reference() && slices.Equal(was, spec)
+		}) {
+			all = append(all, unitRef(u))
+		}
+	}
+	return all
+}
+
+func unitRef(u *gitops.Unit) reports.Ref {
+	return reports.Ref{Group: u.GroupVersionKind().Group, Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}
+}
+
+// notJudged names the changed objects about which no run can say anything.
+func (v *Versions) notJudged(changed []reports.Ref) []reports.Note {
+	n := reports.Note{Kind: reports.Skipped, Code: codeChangeNotJudged}
+	var names []string
+	for _, ref := range changed {
+		isSkipped := slices.ContainsFunc(v.present.in.sync.skippedUnits(), func(u *gitops.Unit) bool { return unitRef(u) == ref })
+		switch {
+		case isSkipped:
+			names = append(names, ref.String()+" (its source is skipped)")
+		case slices.Contains(v.known.inactive, ref.Kind):
+			names = append(names, ref.String()+" (its kind is not simulated)")
+		case slices.Contains(v.known.unready, ref):
+			names = append(names, ref.String()+" (the old one does not work here either)")
+		default:
+			continue
+		}
+		n.Objects = append(n.Objects, ref)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	n.Message = "changed, but not judged: " + format.Abridge(names)
+	return []reports.Note{n}
+}

@@ -1,0 +1,122 @@
+package manifests
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+const codeOldVersionAssumed reports.Code = "old-version-assumed"
+
+// known is what follows from the fact that the old version runs in the user's cluster.
+type known struct {
+	// existing have stubs for what it needs from outside.
+	existing []reports.Missing
+	// inactive are the kinds that something outside handles, and unready the objects that do not work here for another reason.
+	inactive []string
+	unready  []reports.Ref
+}
+
+// addTo returns a source that assumes all this.
+func (k known) addTo(from source) source {
+	o := &from.options
+	o.AcceptInactive, o.AcceptUnready = slices.Concat(o.AcceptInactive, k.inactive), slices.Clone(o.AcceptUnready)
+	for _, ref := range k.unready {
+		o.AcceptUnready = appendNew(o.AcceptUnready, ref.String())
+	}
+	o.variant.inline = true
+	for _, m := range k.existing {
+		stubs, _ := splitStubs(folders.File{Path: "assumed objects", Data: []byte(m.Stubs)})
+		o.variant.assumed = slices.Concat(o.variant.assumed, stubs)
+	}
+	return from
+}
+
+// note also keeps the objects in unready out of other notes: see IsAboutSkipped.
+func (k known) note(from string) []reports.Note {
+	n := reports.Note{Kind: reports.Assumed, Code: codeOldVersionAssumed, Objects: slices.Clone(k.unready)}
+	var existing, unready, parts []string
+	for _, m := range k.existing {
+		existing = append(existing, references.Title(m.Object))
+	}
+	for _, ref := range k.unready {
+		unready = append(unready, references.Title(ref))
+	}
+	add := func(text string, names []string) {
+		if len(names) > 0 {
+			parts = append(parts, text+" "+format.Abridge(names))
+		}
+	}
+	add("the cluster has", existing)
+	add("it handles the kinds", k.inactive)
+	add("these work there:", unready)
+	if len(parts) == 0 {
+		return nil
+	}
+	n.Message = "the version of " + from + " runs, so it is assumed that " + strings.Join(parts, "; ")
+	return []reports.Note{n}
+}
+
+// Assuming returns versions that assume away the findings of a run of old, which is a result of Old. It returns nil if it cannot
+// assume anything further. What is missing comes first, because that may be the only reason why objects are not ready.
+func (v *Versions) Assuming(old *format.Scenario, findings []reports.Finding) *Versions {
+	next, given := *v, refSet(VersionsOf(old).present.in.all())
+	k := &next.known
+	k.existing, k.inactive, k.unready = slices.Clip(k.existing), slices.Clip(k.inactive), slices.Clip(k.unready)
+	isAboutState := func(f reports.Finding) bool { return f.Source == reports.SourceObject }
+	isAboutWait := func(f reports.Finding) bool {
+		return f.Source == reports.SourceExpectation || f.Reason == reports.ReasonTimedOut
+	}
+	addedKinds := k.addKinds(findings)
+	if k.addMissing(findings) || k.addUnready(findings, isAboutState, given) || addedKinds || k.addUnready(findings, isAboutWait, given) {
+		return &next
+	}
+	return nil
+}
+
+func (k *known) addMissing(findings []reports.Finding) (added bool) {
+	for _, f := range findings {
+		for _, m := range f.Missing {
+			if !slices.ContainsFunc(k.existing, func(other reports.Missing) bool { return other.Stubs == m.Stubs }) {
+				k.existing, added = append(k.existing, m), true
+			}
+		}
+	}
+	return added
+}
+
+func (k *known) addKinds(findings []reports.Finding) (added bool) {
+	for _, f := range findings {
+		if f.Code == reports.CodeInactive && len(f.Objects) > 0 && !slices.Contains(k.inactive, f.Objects[0].Kind) {
+			k.inactive, added = append(k.inactive, f.Objects[0].Kind), true
+		}
+	}
+	return added
+}
+
+// addUnready adds the first object of each finding that counts, as far as it is a given one.
+func (k *known) addUnready(findings []reports.Finding, counts func(reports.Finding) bool, given map[reports.Ref]bool) (added bool) {
+	for _, f := range findings {
+		if !counts(f) || f.Undecided || f.Code == reports.CodeInactive || f.Missing != nil {
+			continue
+		}
+		for _, ref := range f.Objects {
+			if name, isTrial := strings.CutSuffix(ref.Name, trialSuffix); isTrial && !given[ref] && ref.Kind == api.Jobs.Kind {
+				ref.Kind, ref.Name = api.CronJobs.Kind, name
+			}
+			if !given[ref] {
+				continue
+			}
+			if !slices.Contains(k.unready, ref) {
+				k.unready, added = append(k.unready, ref), true
+			}
+			break
+		}
+	}
+	return added
+}

@@ -1,0 +1,177 @@
+package manifests
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// CodeOldVersionUnused is the code of the note that a change is drilled as a whole.
+const CodeOldVersionUnused reports.Code = "old-version-unused"
+
+// Versions makes the scenarios in which manifests are deployed over another version of them. It is immutable.
+//
+// Its methods take the scenario that it belongs to, whose settings their results share.
+type Versions struct {
+	source
+	present deployment
+	// notes counts those that the scenario had when it was made.
+	notes int
+	// old is nil unless there is an old version to install.
+	old *source
+	// From is the name of the old version, or empty.
+	From  string
+	known known
+}
+
+// source is what a version is read from.
+type source struct {
+	files   []string
+	options Options
+	run     Runner
+}
+
+// deployment is a version with the scenario that deploys it.
+type deployment struct {
+	scenario *format.Scenario
+	in       *inputs
+}
+
+// VersionsOf returns nil unless a scenario was made of manifests.
+func VersionsOf(s *format.Scenario) *Versions {
+	v, _ := s.Versions.(*Versions)
+	return v
+}
+
+// HasOld reports whether the manifests are a change of an old version that is to be installed first. v may be nil.
+func (v *Versions) HasOld() bool { return v != nil && v.old != nil }
+
+func (from source) build() (deployment, error) {
+	s, in, err := build(from.files, from.options, from.run)
+	return deployment{s, in}, err
+}
+
+func (from source) versions() (*Versions, error) {
+	d, err := from.build()
+	if err != nil {
+		return nil, err
+	}
+	v := &Versions{source: from, present: d, notes: len(d.scenario.Notes)}
+	d.scenario.Versions = v
+	return v, nil
+}
+
+// ChangeScenario is like Scenario, but the result also knows an old version. On a cluster that has workloads, these are the old
+// version, and its files only say what the change deletes. An old version that cannot be read is left out, with a note.
+func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (*format.Scenario, error) {
+	present, past := source{files, o, run}, source{run: run}
+	past.files, past.options = old.inputs(files, o)
+	before, k, unreadable := readOld(past)
+	switch {
+	case unreadable != nil && !onWorkloads:
+		s, err := Scenario(files, o, run)
+		if err == nil {
+			s.AddNote(OldVersionUnused(old.Name, unreadable.Error()))
+		}
+		return s, err
+	case onWorkloads:
+		return present.overCluster(before)
+	}
+	present.options.Release = before.releaseName(o.Release)
+	v, err := k.addTo(present).versions()
+	if err != nil {
+		return nil, err
+	}
+	v.source, v.old, v.From, v.known = present, &past, old.Name, k
+	s := v.present.scenario
+	v.present.keepAccepted(len(o.AcceptInactive))
+	s.Source = fmt.Appendf(s.Source, "\n# from\n%s", before.scenario.Source)
+	return s, nil
+}
+
+// OldVersionUnused returns the note that says why a change is drilled as a whole.
+func OldVersionUnused(name, why string) reports.Note {
+	const text = "everything is judged, not only the change, because the version of %s cannot be installed: %s"
+	return reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Message: fmt.Sprintf(text, name, layout.OneLine(why))}
+}
+
+// readOld reads an old version. The definitions of its custom kinds are assumed to exist.
+func readOld(from source) (d deployment, k known, err error) {
+	if len(from.files)+len(from.options.Kustomizations) == 0 && from.options.Chart == "" {
+		return d, k, errors.New("it does not have these manifests")
+	}
+	for {
+		d, err = k.addTo(from).build()
+		before := len(k.inactive)
+		if k.inactive = appendUndefined(k.inactive, err); len(k.inactive) == before {
+			return d, k, err
+		}
+	}
+}
+
+// appendUndefined adds the custom kinds that a tree of errors is about.
+func appendUndefined(kinds []string, err error) []string {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		for _, part := range joined.Unwrap() {
+			kinds = appendUndefined(kinds, part)
+		}
+	} else if kind := new(api.ErrNotServed); errors.As(err, &kind) && mayBeDefined(kind) {
+		kinds = appendNew(kinds, kind.Kind)
+	}
+	return kinds
+}
+
+// releaseName returns the name of the release, which stays even if the chart's own changes.
+func (d deployment) releaseName(given string) string {
+	if r := d.in.chart.release; r != nil {
+		return r.name
+	}
+	return given
+}
+
+// overCluster returns the scenario that applies the manifests to a cluster with workloads. old is zero if it could not be read.
+func (from source) overCluster(old deployment) (*format.Scenario, error) {
+	v, err := from.versions()
+	if err != nil {
+		return nil, err
+	}
+	if old.in != nil {
+		from.options.variant.dropped = old.in.droppedBy(v.present.in)
+	}
+	if len(from.options.variant.dropped) == 0 {
+		return v.present.scenario, nil
+	}
+	return Scenario(from.files, from.options, from.run)
+}
+
+// Old returns the scenario that installs only the old version.
+func (v *Versions) Old(s *format.Scenario) (*format.Scenario, error) {
+	old, err := v.known.addTo(*v.old).versions()
+	if err != nil {
+		return nil, err
+	}
+	old.present.keepAccepted(0)
+	old.known = v.known
+	result := v.withSettings(s, old.present.scenario)
+	result.AddNote(v.known.note(v.From)...)
+	result.Versions, old.notes = old, len(result.Notes)
+	return result, nil
+}
+
+// keepAccepted removes the accepted kinds that a version does not have, except the first ones, which the user must get right.
+func (d deployment) keepAccepted(first int) {
+	all := d.scenario.Spec.AcceptInactive
+	lacks := func(name string) bool {
+		only := &format.Scenario{Spec: format.Spec{AcceptInactive: []string{name}}}
+		isServed := func(o api.Object) bool { return acceptsInactive(only, api.ResourceOf(o)) }
+		isSkipped := func(s skippedObject) bool { return acceptsInactive(only, &api.Resource{Kind: s.kind.Kind}) }
+		return !slices.ContainsFunc(objectsIn(d.in.all()), isServed) && !slices.ContainsFunc(d.in.skipped, isSkipped)
+	}
+	d.scenario.Spec.AcceptInactive = append(all[:first:first], slices.DeleteFunc(slices.Clone(all[first:]), lacks)...)
+}
