@@ -2,6 +2,7 @@ package reports
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/internal/codes"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -12,8 +13,8 @@ type Level string
 
 // Values of Level.
 const (
-	// Warning means that the verdict may be wrong for this input: something of the user's was not simulated, not read or not judged. It is
-	// always shown.
+	// Warning means that the user's objects have a defect, or that the verdict may be wrong for this input. It is always shown, though
+	// perhaps only by its code; see AddNotesOfVerdict.
 	Warning Level = "warning"
 	// Advice says how to get past a finding. It is shown with what to do next.
 	Advice Level = "advice"
@@ -50,8 +51,21 @@ func (c Code) class() NoteClass {
 // are YAML for the scenario.
 const CodeUnansweredCall Code = "controller-unanswered"
 
-// AddNotes adds notes to a sheet, each by its level. Advice goes with the first finding, so add the findings first.
-func AddNotes(s *sheet.Sheet, notes ...Note) {
+// AddNotes adds notes to a sheet, each by its level and class. Advice goes with the first finding, so add the findings first.
+func AddNotes(s *sheet.Sheet, notes ...Note) { addNotes(s, basis{everything: true}, notes) }
+
+// AddNotesOfVerdict is like AddNotes, but the assumptions on which the verdict does not depend share one line.
+func AddNotesOfVerdict(s *sheet.Sheet, findings []*Tallied, notes ...Note) {
+	var failing []Finding
+	for _, f := range findings {
+		if f.Excuse == "" {
+			failing = append(failing, f.Finding)
+		}
+	}
+	addNotes(s, basisOf(failing), notes)
+}
+
+func addNotes(s *sheet.Sheet, b basis, notes []Note) {
 	nameVersion(s, notes)
 	next := &s.Next
 	if len(s.Findings) > 0 {
@@ -59,14 +73,51 @@ func AddNotes(s *sheet.Sheet, notes ...Note) {
 	}
 	for _, n := range notes {
 		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == CodeAcceptAll} // That flag is only useful as a whole.
-		if level := n.Code.Level(); level != Advice {
-			s.Notes = append(s.Notes, sheet.Note{
-				Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: n.Code.topic(), Listing: n.Code == CodeUnansweredCall,
-			})
+		if n.Code.Level() != Advice {
+			s.Notes = append(s.Notes, n.forSheet(b))
 		} else if !slices.Contains(*next, advice) {
 			*next = append(*next, advice)
 		}
 	}
+}
+
+// forSheet returns a note that is no advice as a sheet has it.
+func (n *Note) forSheet(b basis) sheet.Note {
+	shown := sheet.Note{Code: string(n.Code), Text: n.Message}
+	switch class := n.class(); {
+	case n.IsDefect():
+		shown.Warning, shown.Role = true, sheet.Defect
+		shown.Brief, shown.Rank = "there is a defect: "+firstClause(n.Message), codes.Position(string(n.Code))
+	case class == ClassDefect && n.Known:
+		shown.Role, shown.Text = sheet.KnownDefect, "known defect: "+n.Message
+	case class == ClassDefect:
+		shown.Text = "accepted defect: " + n.Message
+	case n.Code.Level() == Detail:
+	case class == ClassAssumption && (n.Known || !b.includes(n)): // Even a known one can hide what a change breaks.
+		shown.Warning, shown.Role = true, sheet.Unchecked
+		if n.Kind == Assumed {
+			shown.Role = sheet.Assumed
+		}
+		shown.Rank = min(len(n.Objects), 1) // What concerns the whole input can hide the most.
+	case !n.Known:
+		shown.Warning, shown.Topic, shown.Listing = true, n.Code.topic(), n.Code == CodeUnansweredCall
+	}
+	return shown
+}
+
+// firstClause leaves out the reason and the advice of a message.
+func firstClause(message string) string {
+	for _, separator := range []string{"; ", ", since "} {
+		message, _, _ = strings.Cut(message, separator) //wording:allow It only shortens the message.
+	}
+	return message
+}
+
+// Defects returns the notes for which IsDefect is true, the worst first.
+func Defects(notes []Note) []Note {
+	all := slices.DeleteFunc(slices.Clone(notes), func(n Note) bool { return !n.IsDefect() })
+	slices.SortStableFunc(all, func(a, b Note) int { return codes.Position(string(a.Code)) - codes.Position(string(b.Code)) })
+	return all
 }
 
 // Status returns the verdict as a sheet has it.

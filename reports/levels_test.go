@@ -11,7 +11,7 @@ func TestCodesHaveLevelsAndTopics(t *testing.T) {
 		{code: "a-new-code", level: Warning},
 		{code: "", level: Warning},
 		{code: codeExitsAssumed, level: Warning},
-		{code: codeKindsSkipped, level: Warning},
+		{code: codeKindsSkipped, level: Warning, topic: "twin-broken"},
 		{code: CodeHashedUnchanged, level: Warning},
 		{code: CodeFaultIdle, level: Warning},
 		{code: codeUsageAssumed, level: Warning, topic: "twin-custom-objects"},

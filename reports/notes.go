@@ -21,7 +21,7 @@ type Note struct {
 	Traffic bool `json:"traffic,omitempty"`
 	// Class is empty if the note has the default class of its code. JSON always has it.
 	Class NoteClass `json:"class,omitempty"`
-	// Known is true if the version before a change had this note too. It is then shown as a detail, and fails nothing.
+	// Known is true if the version before a change had this note too. It is then not shown in full, and fails nothing.
 	Known bool `json:"known,omitempty"`
 }
 

@@ -58,7 +58,7 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		if !found {
 			finding = len(findings)
 		}
-		addNotesOfRuns(s, finding, notes)
+		addNotesOfRuns(s, finding, g.basis(), notes)
 		for _, text := range g.traffic() {
 			traffic = append(traffic, prefix+text)
 		}

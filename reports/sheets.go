@@ -23,7 +23,7 @@ func (r *Report) Sheet() *sheet.Sheet {
 		s.Reason = fmt.Sprintf("%d expectations failed; %s", unmet, s.Reason)
 	}
 	g := &group{runs: []*Report{r}}
-	addNotesOfRuns(s, 0, g.sheetNotes())
+	addNotesOfRuns(s, 0, g.basis(), g.sheetNotes())
 	var t tables
 	t.whatHeld(r)
 	t.sentences("Requests", sheet.Everywhere, g.traffic()...)
@@ -70,6 +70,9 @@ func (r *Report) checked() string {
 	}
 	if n := len(r.NotMeasured()); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d not measured", n))
+	}
+	if len(Defects(r.NoteValues)) > 0 { // The sheet goes on with the worst of them.
+		return strings.Join(parts, ", ")
 	}
 	return strings.Join(parts, ", ") + ", and no built-in check failed"
 }
@@ -148,10 +151,10 @@ func (g *group) sheetNotes() []Note {
 
 // addNotesOfRuns is AddNotes with the advice before the other facts of a finding, where a short form does not leave it out. If there is no
 // finding with that index, the advice goes with what to do next.
-func addNotesOfRuns(s *sheet.Sheet, finding int, notes []Note) {
+func addNotesOfRuns(s *sheet.Sheet, finding int, b basis, notes []Note) {
 	nameVersion(s, notes)
 	var added sheet.Sheet
-	AddNotes(&added, notes...)
+	addNotes(&added, b, notes)
 	s.Notes = append(s.Notes, added.Notes...)
 	if finding < len(s.Findings) {
 		s.Findings[finding].Facts = slices.Concat(added.Next, s.Findings[finding].Facts)

@@ -18,7 +18,7 @@ func (s *Sheet) WriteCSV(w io.Writer) error {
 		rows = append(rows, []string{layout.TextCell(section), layout.TextCell(row), layout.TextCell(column), value})
 	}
 	add("result", s.Subject, "verdict", string(s.Status))
-	add("result", s.Subject, "reason", s.Reason)
+	add("result", s.Subject, "reason", s.reason())
 	for i := range s.Findings {
 		add("findings", strconv.Itoa(i+1), "finding", s.Findings[i].Text)
 		for _, f := range s.Findings[i].facts() {
@@ -43,7 +43,9 @@ func (s *Sheet) WriteCSV(w io.Writer) error {
 	}
 	for _, n := range s.Notes {
 		level := "detail"
-		if n.Warning {
+		if n.Role == Defect {
+			level = "defect"
+		} else if n.Warning {
 			level = "warning"
 		}
 		add("notes", n.Code, level, n.Text)

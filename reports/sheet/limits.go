@@ -10,20 +10,23 @@ type limits struct {
 	title, facts, lines int
 	// rows are those of each section, and warning the lines of each warning.
 	rows, warning int
+	// defects is the number of defects of each code.
+	defects int
 	// spaced puts an empty line between findings.
 	spaced bool
 }
 
-var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, true}
+var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, true}
 
 // roomiest begins with the tightest limits, and raises them in order of importance, as far as the sheet still fits.
 func roomiest(fits func(limits) bool) limits {
-	l := limits{findings: 5, first: 2, title: 1, lines: 1, warning: 1}
+	l := limits{findings: 5, first: 2, title: 1, lines: 1, warning: 1, defects: 1}
 	for _, raise := range []struct {
 		limit *int
 		to    int
 	}{
 		{&l.title, 2}, {&l.warning, 2}, {&l.facts, 1}, {&l.first, 3}, {&l.lines, 2}, {&l.rows, 3}, {&l.warning, 3}, {&l.title, 3}, {&l.facts, 2},
+		{&l.defects, 3},
 		{&l.first, 4}, {&l.lines, 3}, {&l.rows, 6}, {&l.facts, 4}, {&l.warning, 6}, {&l.rows, 12}, {&l.lines, 4}, {&l.title, 4}, {&l.rows, 24},
 		{&l.lead, 8}, {&l.lead, 16},
 	} {

@@ -9,14 +9,12 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// WriteMarkdown writes the sheet for a pull request or a job's summary. Warnings come first, since a long summary may be cut.
+// WriteMarkdown writes the sheet for a pull request or a job's summary. Defects and warnings come first, since a long summary may be cut.
 func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	var m markdown
 	m.block("## "+string(s.Status)+": %s", s.headline())
 	m.block("> %s", s.Question)
-	for _, same := range s.warnings() {
-		m.block("**Warning:** %s", strings.Join(same.Texts, "; "))
-	}
+	m.warnings(s)
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		m.block(fmt.Sprintf("### %d. %%s", i+1), f.Text)
@@ -36,7 +34,7 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	if details := s.details(); len(details) > 0 {
 		m.folded(Section{Title: layout.Count(len(details), "detail"), Lines: Lines(details...)})
 	}
-	m.block("%s", s.Extent)
+	m.block("%s", s.extent())
 	_, err := io.WriteString(w, m.String())
 	return err
 }
@@ -47,6 +45,18 @@ type markdown struct{ strings.Builder }
 func (m *markdown) block(format, text string) {
 	if text != "" {
 		fmt.Fprintf(m, format+"\n\n", layout.Markdown(text))
+	}
+}
+
+func (m *markdown) warnings(s *Sheet) {
+	for _, n := range s.withRole(Defect) {
+		m.block("**Defect:** %s", n.Text)
+	}
+	for _, same := range s.warnings() {
+		m.block("**Warning:** %s", strings.Join(same.Texts, "; "))
+	}
+	if gaps := s.gaps(); len(gaps) > 0 {
+		m.folded(Section{Title: s.gapLine(unlimited), Lines: Lines(gaps...)})
 	}
 }
 

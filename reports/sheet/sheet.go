@@ -1,7 +1,8 @@
 // Package sheet is the result of a command as people read it. A command builds one Sheet, and the terminal, Markdown, HTML and CSV are
 // renderings of it.
 //
-// Every sheet has the same order: the verdict with its reason, the findings by harm, further sections, the warnings, and what to do next.
+// Every sheet has the same order: the verdict with its reason, the findings by harm, further sections, the defects, the other
+// warnings, and what to do next.
 // Builders pass whole texts and all rows. The terminal shortens them until they fit one screen, and the other formats keep everything.
 // All strings are plain text, which each rendering escapes.
 package sheet
@@ -71,16 +72,6 @@ type Fact struct {
 
 // Repeat returns the fact with the command that shows something again.
 func Repeat(command string) Fact { return Fact{Label: "repeat with", Text: command, Command: true} }
-
-// Note is a warning if the verdict may be wrong because of it, and otherwise a detail.
-type Note struct {
-	Code, Text string
-	Warning    bool
-	// Topic, if not empty, is equal for codes that describe one gap. A terminal prints their warnings as one.
-	Topic string
-	// Listing says that all lines of a warning but the first are for copying. A terminal neither wraps nor shortens them.
-	Listing bool
-}
 
 // Section has sentences, a table, preformatted text and drawings, in this order. Each part may be missing.
 type Section struct {
@@ -155,53 +146,11 @@ func (s *Section) hasText() bool { return len(s.Lines)+len(s.Table)+len(s.Code) 
 
 // headline is the first line without the status.
 func (s *Sheet) headline() string {
-	if s.Subject == "" || s.Reason == "" {
-		return cmp.Or(s.Subject, s.Reason)
+	reason := s.reason()
+	if s.Subject == "" || reason == "" {
+		return cmp.Or(s.Subject, reason)
 	}
-	return s.Subject + ": " + s.Reason
-}
-
-// warning has the distinct texts of one code.
-type warning struct {
-	Texts       []string
-	code, topic string
-	// continues is true if the warning before it has the same topic.
-	continues bool
-	listing   bool
-}
-
-// warnings returns one warning for each code. Those of one topic follow each other.
-func (s *Sheet) warnings() (all []warning) {
-	seen := map[Note]bool{}
-	for _, n := range s.Notes {
-		if !n.Warning || seen[n] {
-			continue
-		}
-		seen[n] = true
-		if i := slices.IndexFunc(all, func(w warning) bool { return w.code == n.Code }); i >= 0 {
-			all[i].Texts = append(all[i].Texts, n.Text)
-			continue
-		}
-		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
-		for i := range all {
-			if n.Topic != "" && all[i].topic == n.Topic {
-				w.continues, at = true, i+1
-			}
-		}
-		all = slices.Insert(all, at, w)
-	}
-	return all
-}
-
-// details returns the distinct texts of the other notes.
-func (s *Sheet) details() (all []string) {
-	seen := map[string]bool{}
-	for _, n := range s.Notes {
-		if !n.Warning && !seen[n.Text] {
-			seen[n.Text], all = true, append(all, n.Text)
-		}
-	}
-	return all
+	return s.Subject + ": " + reason
 }
 
 // facts returns the facts that have a text, after one with everything that the finding affects.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -84,9 +83,13 @@ func (t *terminal) sheet(s *Sheet) {
 		t.section(&s.Sections[i])
 	}
 	t.apart = true
-	for _, same := range s.warnings() {
-		t.warn(same)
+	for _, same := range s.defects() {
+		t.defect(same)
 	}
+	for _, same := range s.warnings() {
+		t.warn(same, "warning: ")
+	}
+	t.gaps(s)
 	if t.Verbose {
 		for _, text := range s.details() {
 			t.wrap(text, "note: ", "  ", unlimited)
@@ -258,9 +261,31 @@ func (t *terminal) countRest(n int) {
 	}
 }
 
+// defect adds the defects of one code one by one, and counts those that have no room.
+func (t *terminal) defect(w warning) {
+	shown := min(len(w.Texts), t.defects)
+	for i := range shown {
+		t.warn(warning{Texts: w.Texts[i : i+1]}, "defect: ")
+	}
+	if rest := len(w.Texts) - shown; rest > 0 {
+		t.add(fmt.Sprintf("  and %d more like it", rest))
+		t.omitted = true
+	}
+}
+
+// gaps adds the line that assumptions share, or all of them in full.
+func (t *terminal) gaps(s *Sheet) {
+	switch texts := s.gaps(); {
+	case t.Verbose:
+		t.warn(warning{Texts: texts}, "warning: ")
+	case len(texts) > 0:
+		t.add(s.gapLine(t.text))
+		t.omitted = true
+	}
+}
+
 // warn adds the warnings of one code as one: all their texts if they fit, and otherwise the first.
-func (t *terminal) warn(w warning) {
-	label := "warning: "
+func (t *terminal) warn(w warning, label string) {
 	if w.listing {
 		for _, text := range w.Texts {
 			lines := strings.Split(text, "\n")
@@ -304,7 +329,7 @@ func (t *terminal) foot(s *Sheet) {
 		more = "--verbose shows more"
 	}
 	if !t.Quiet {
-		t.wrap(strings.Join(slices.DeleteFunc([]string{s.Extent, more}, func(text string) bool { return text == "" }), "; "), "", "  ", t.first)
+		t.wrap(clauses(s.extent(), more), "", "  ", t.first)
 	}
 	if s.Digest != "" {
 		t.apart = false

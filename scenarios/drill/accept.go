@@ -133,14 +133,17 @@ func (a *acceptance) covers(w *weakness, worsened bool) bool {
 
 // String returns the entry as a line of the file.
 func (a acceptance) String() string {
-	trial, lowest := "", ""
+	trial, harm, lowest := "", "", ""
+	if a.Harm != "" {
+		harm = "harm: " + string(a.Harm) + ", "
+	}
 	if a.Trial != "" {
 		trial = "trial: " + string(a.Trial) + ", "
 	}
 	if a.Lowest > 0 {
 		lowest = "lowest: " + strconv.Itoa(a.Lowest) + ", "
 	}
-	return fmt.Sprintf("- {workload: %q, %sharm: %s, %sreason: WHY}", a.Workload, trial, a.Harm, lowest)
+	return fmt.Sprintf("- {workload: %q, %s%s%sreason: WHY}", a.Workload, trial, harm, lowest)
 }
 
 // excuse decides whether the user has accepted a weakness.

@@ -33,7 +33,7 @@ type Options struct {
 	Operators *Operators
 	// NoRepair leaves lost machines down, and their Nodes in the cluster.
 	NoRepair bool
-	// Strict makes findings of the warnings about single replicas and lost requests.
+	// Strict makes a finding of each defect that is not known, such as the outage of a single replica or lost requests.
 	Strict bool
 	// TryFixes proposes a change for each cause, and repeats the affected trials with it. A drill that is incomplete tries none.
 	TryFixes bool
@@ -66,6 +66,7 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	}
 	if result != nil {
 		result.unfinished = err != nil
+		result.judgeDefects(&o, s.Spec.AcceptUnready)
 	}
 	return result, err
 }
@@ -173,6 +174,7 @@ func (o *Options) sameTrials() Options {
 func (d *drill) finish() *Result {
 	r := d.result
 	r.Findings, r.Notes = d.tally.Findings, slices.Concat(r.Notes, d.tally.Notes)
+	d.markImportedDefects()
 	if r.NotReady == nil { // The note about assumed operators takes its place.
 		r.Notes = slices.DeleteFunc(r.Notes, func(n reports.Note) bool { return n.Code == "twin-unmanaged-pods" })
 	}

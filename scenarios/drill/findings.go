@@ -94,7 +94,7 @@ func (d *drill) report(c *Cause) {
 	}
 	d.advise(c)
 	if c.Warning && !c.Accepted {
-		d.result.Notes = append(d.result.Notes, reports.Note{Kind: reports.Remark, Code: f.Code, Subject: c.ID, Objects: f.Objects, Message: warningOf(c)})
+		d.result.Notes = append(d.result.Notes, noteOf(c, &f))
 	} else if !c.Warning {
 		for _, fact := range factsOf(c) {
 			f.Details = append(f.Details, fact.Label+": "+fact.Text)
@@ -103,6 +103,15 @@ func (d *drill) report(c *Cause) {
 			return !slices.ContainsFunc(c.weaknesses, func(w weakness) bool { return !w.warns && trialKinds[w.outcome.Trial] == kind })
 		})...)
 	}
+}
+
+// noteOf returns the note about a cause that only warns. f is the finding that it would have otherwise.
+func noteOf(c *Cause, f *reports.Finding) reports.Note {
+	n := reports.Note{Kind: reports.Remark, Class: reports.ClassDefect, Code: f.Code, Subject: c.ID, Objects: f.Objects, Message: warningOf(c)}
+	if c.Kind == CauseEvictedTogether { // It only warns because the dump may lack the budget that prevents it.
+		n.Class = reports.ClassRemark
+	}
+	return n
 }
 
 // advise sets the advice of a cause's workloads, and says if there is no change.

@@ -48,32 +48,45 @@ func (r *Result) Sheet() *sheet.Sheet {
 	return s
 }
 
-// addNotes adds the warnings about harm, and then the notes about what the trials leave out.
+// addNotes adds the notes about harm, and then those about what the trials leave out.
 func (r *Result) addNotes(s *sheet.Sheet) {
 	var harm []sheet.Note
 	untried := r.notTried()
-	reports.AddNotes(s, untried...)
+	others := slices.Clone(untried)
 	for _, n := range r.Notes {
 		// The trials judge the volumes of claims, but not the loss of a hostPath's data.
 		unjudged := n.Code == CodeTiedVolume && len(n.Objects) > 0 && n.Objects[0].Kind != "PersistentVolumeClaim"
 		switch {
-		case n.Code == CodeAllReplicasLost || n.Code == CodeRequestsLost || n.Code == CodeMajorityLost:
-			harm = append(harm, sheet.Note{Code: n.Subject, Text: n.Message, Warning: true, Topic: "harm"})
-		case r.repeatsACause(n):
+		case r.repeatsACause(n), r.isFinding(&n):
+		case r.causeOfNote(&n) != nil || n.Code == CodeMajorityLost:
+			harm = append(harm, r.aboutHarm(n))
 		case n.Code == CodeNotTried:
 			if len(untried) == 0 || untried[0].Subject != n.Subject {
 				s.Notes = append(s.Notes, sheet.Note{Code: string(n.Code), Text: n.Message})
 			}
 		case unjudged || !slices.ContainsFunc(sections(), func(s section) bool { return s.code == n.Code }):
-			reports.AddNotes(s, n)
+			others = append(others, n)
 		}
 	}
+	reports.AddNotesOfVerdict(s, r.Findings, others...)
 	for i := range s.Notes {
 		if n := &s.Notes[i]; n.Topic != "" {
 			n.Topic = "left out"
 		}
 	}
 	s.Notes = append(harm, s.Notes...)
+}
+
+// aboutHarm returns a note about what trials did as the sheet has it. Each cause has a line of its own, because it has its own fix.
+func (r *Result) aboutHarm(n reports.Note) sheet.Note {
+	var alone sheet.Sheet
+	reports.AddNotes(&alone, n)
+	shown := alone.Notes[0]
+	shown.Code, shown.Topic = n.Subject, "harm"
+	if c := r.causeOfNote(&n); c != nil {
+		shown.Brief = c.Effect
+	}
+	return shown
 }
 
 // notTried returns one warning that names all that was not tried, or none. The reasons of several are details.
@@ -88,7 +101,8 @@ func (r *Result) notTried() []reports.Note {
 	for _, n := range all {
 		names = append(names, cmp.Or(r.briefly[n.Subject], n.Subject))
 	}
-	return []reports.Note{{Code: CodeNotTried, Message: "not tried: " + strings.Join(names, "; ")}}
+	known := !slices.ContainsFunc(all, func(n reports.Note) bool { return !n.Known })
+	return []reports.Note{{Code: CodeNotTried, Known: known, Message: "not tried: " + strings.Join(names, "; ")}}
 }
 
 func (r *Result) status() sheet.Status {
@@ -104,7 +118,7 @@ func (r *Result) status() sheet.Status {
 
 // notReadySheet is the sheet of the first run, with the reason why no trial has followed.
 func (r *Result) notReadySheet() *sheet.Sheet {
-	s, found := r.NotReady.Sheet(), r.NotReady.Findings()
+	s, found := r.withMarkedNotes(r.NotReady).Sheet(), r.NotReady.Findings()
 	why := "the application never became ready"
 	switch {
 	case len(r.Inactive) > 0:
@@ -123,7 +137,20 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 	return s
 }
 
-// reason is the reason for the verdict.
+// withMarkedNotes returns a copy of a run's report in which the notes are known and accepted as they are in the result.
+func (r *Result) withMarkedNotes(run *reports.Report) *reports.Report {
+	marked := *run
+	marked.NoteValues = slices.Clone(run.NoteValues)
+	for i := range marked.NoteValues {
+		n := &marked.NoteValues[i]
+		if own := findNote(r.Notes, n); own != nil {
+			n.Known, n.Kind = own.Known, own.Kind
+		}
+	}
+	return &marked
+}
+
+// reason is the reason for the verdict. Unless the drill has failed, the sheet adds the worst defect to it.
 func (v *overview) reason() string {
 	r := v.result
 	switch {
@@ -133,6 +160,8 @@ func (v *overview) reason() string {
 		return r.whyFailed()
 	case r.partial || r.Cluster != nil && r.Cluster.LeftOut > 0:
 		return "not all trials were run, and none of those that were has failed"
+	case r.hasNote(func(n reports.Note) bool { return n.IsDefect() && !r.repeatsACause(n) }):
+		return "nothing fails"
 	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
 		return "all that the change makes worse is accepted"
 	case v.Compared:
@@ -142,11 +171,13 @@ func (v *overview) reason() string {
 		return slices.ContainsFunc(v.Workloads, func(w *workloadRow) bool { return is(w.gravest) })
 	}
 	switch {
+	case r.hasNote(func(n reports.Note) bool { return n.Known && hasDefectClass(n) }):
+		return "nothing fails, and no defect is new"
 	case len(r.Causes) > 0 && !r.Causes[0].Accepted:
 		return "nothing fails, but " + r.Causes[0].Effect
-	case len(r.Findings)+len(r.Causes) > 0:
+	case len(r.Findings)+len(r.Causes) > 0 || r.hasNote(hasDefectClass):
 		return "all weaknesses are accepted"
-	case slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == CodeMajorityLost }):
+	case r.hasNote(func(n reports.Note) bool { return n.Code == CodeMajorityLost }):
 		return "nothing fails, but a majority is lost that no placement on these nodes keeps"
 	case has(Harm.isSerious):
 		return "every workload survives the trials that count"
@@ -155,6 +186,8 @@ func (v *overview) reason() string {
 	}
 	return "every workload that was tried survives"
 }
+
+func (r *Result) hasNote(is func(reports.Note) bool) bool { return slices.ContainsFunc(r.Notes, is) }
 
 func (r *Result) whyFailed() string {
 	failing := slices.DeleteFunc(slices.Clone(r.Findings), func(f *reports.Tallied) bool { return f.Excuse != "" })

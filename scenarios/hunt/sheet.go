@@ -79,7 +79,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt != nil && o.Hunt.Varied > 0 {
 		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
 	}
-	reports.AddNotes(s, tally.Notes...)
+	reports.AddNotesOfVerdict(s, tally.Findings, tally.Notes...)
 	return s
 }
 

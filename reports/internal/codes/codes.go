@@ -4,7 +4,7 @@
 // The rows contain only constants, so the table costs nothing when the program starts.
 package codes
 
-// Row describes a code. A row with only a code and a meaning is that of a warning.
+// Row describes a code. A row with only a code and a meaning is that of a remark with the level Warning.
 type Row struct {
 	// Code is a literal, because cmd/fauxlint reads it from the source. A released code never changes.
 	Code  string
@@ -54,7 +54,7 @@ type Topic string
 // Values of Topic.
 const (
 	StandIn  Topic = "twin-custom-objects" // what stands in for parts of a real cluster
-	Unjudged Topic = "twin-broken"         // what the verdict leaves out
+	Unjudged Topic = "twin-broken"         // what the verdict leaves out, so that even a success depends on it
 )
 
 // subject is a section of the manual's page.
@@ -88,12 +88,24 @@ var table = []subject{
 
 // Find returns the row of a code. For an unknown code it returns the zero Row, which is that of a warning without a topic.
 func Find(code string) Row {
+	row, _ := locate(code)
+	return row
+}
+
+// Position returns the number of rows before that of a code. Of two defects, the one with the earlier row is the worse.
+func Position(code string) int {
+	_, position := locate(code)
+	return position
+}
+
+func locate(code string) (row Row, position int) {
 	for _, s := range table {
 		for i := range s.rows {
 			if s.rows[i].Code == code {
-				return s.rows[i]
+				return s.rows[i], position + i
 			}
 		}
+		position += len(s.rows)
 	}
-	return Row{}
+	return Row{}, position
 }

@@ -36,6 +36,8 @@ func TestRowsAreWellFormed(t *testing.T) {
 			t.Errorf("%s: want a meaning that fits into a cell of a Markdown table", r.Code)
 		case r.Topic != "" && r.Level != Warning:
 			t.Errorf("%s has a topic, so it is about a gap in the verdict and must be a warning", r.Code)
+		case r.Class == Defect && r.Level != Warning:
+			t.Errorf("%s is a defect, so it must be a warning", r.Code)
 		}
 		seen[r.Code] = true
 	}
@@ -144,12 +146,19 @@ func TestManualListsTheCodes(t *testing.T) {
 func markdown() string {
 	var lines []string
 	for _, s := range table {
-		lines = append(lines, "", "## Codes of "+s.title, "", "| code | used as | meaning |", "| --- | --- | --- |")
+		lines = append(lines, "", "## Codes of "+s.title, "", "| code | used as | class | meaning |", "| --- | --- | --- | --- |")
 		for _, r := range s.rows {
-			lines = append(lines, "| `"+r.Code+"` | "+usedAs(r)+" | "+r.Meaning+" |")
+			lines = append(lines, "| `"+r.Code+"` | "+usedAs(r)+" | "+classOf(r)+" | "+r.Meaning+" |")
 		}
 	}
 	return strings.Join(lines, "\n") + "\n"
+}
+
+func classOf(r Row) string {
+	if r.Class == Remark && r.Kind != Note { // Most of these codes have no notes.
+		return ""
+	}
+	return map[Class]string{Remark: "remark", Assumption: "assumption", Defect: "defect"}[r.Class]
 }
 
 func usedAs(r Row) string {

@@ -138,6 +138,7 @@ func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excuse
 			if c := i.lostEffect(r, o, inspector, tolerated); c.Found() && !tolerated.Excuses(o) {
 				wrong.add(reasons.Finding(reports.CodeIneffective, o, c))
 			}
+			notes = append(notes, i.newDefects(o)...)
 			continue
 		}
 		if reason := i.cluster.Inactive(o); reason != "" && !excused.add(i, o) {
@@ -152,9 +153,7 @@ func (i *Inactive) ofKind(r *api.Resource, tolerated *Tolerated, excused *excuse
 		if c.Found() && !i.hadNoEffect(o) && !tolerated.Excuses(o) {
 			wrong.add(reasons.Finding(reports.CodeIneffective, o, c))
 		}
-		for _, n := range append(doubts, i.doubts(o)...) {
-			notes = append(notes, about(o, n))
-		}
+		notes = append(notes, i.notesAbout(o, append(doubts, i.doubts(o)...))...)
 	}
 	return reasons.Counted(idle), reasons.Counted(wrong), notes
 }

@@ -29,12 +29,13 @@ func assumption(code reports.Code, subject, format string, args ...any) reports.
 	return n
 }
 
-// about adds the object that a note is about.
+// about adds the object that a note is about, before those that the note has.
 func about(o api.Object, n reports.Note) reports.Note {
 	ref := refs.Of(o)
 	if n.Subject != "" {
 		n.Subject = " " + n.Subject
 	}
-	n.Subject, n.Objects, n.Message = ref.String()+n.Subject, []reports.Ref{ref}, reasons.Name(o)+": "+n.Message
+	n.Subject, n.Message = ref.String()+n.Subject, reasons.Name(o)+": "+n.Message
+	n.Objects = append([]reports.Ref{ref}, n.Objects...)
 	return n
 }

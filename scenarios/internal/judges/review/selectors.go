@@ -224,7 +224,7 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 		port := &service.Spec.Ports[i]
 		if port.TargetPort.Type != intstr.Int {
 			if reason := portReason(port, selected); reason != "" {
-				doubts = append(doubts, remark("unknown-port", port.Name, "%s", reason))
+				doubts = append(doubts, s.aboutPort(remark("unknown-port", "", "%s", reason), port, selected))
 			}
 			continue
 		}
@@ -236,12 +236,10 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 			}
 		}
 		if listens, _ := runtime.Listens(ports, port.TargetPort.IntVal, port.Protocol); !listens && port.TargetPort.IntVal != 0 {
-			doubts = append(doubts, remark("undeclared-port", port.Name,
-				"its targetPort %d (%s) refuses all requests here, since %s declares only %s; declare it if the program listens there",
-				port.TargetPort.IntVal, port.Protocol, selected[0].name(), portList(ports)))
+			doubts = append(doubts, s.aboutPort(undeclaredPort(port, selected, ports), port, selected))
 		}
 	}
-	return append(doubts, strangerDoubts(service, selected)...)
+	return append(doubts, s.strangerDoubts(service, selected)...)
 }
 
 // portList names ports for a message.

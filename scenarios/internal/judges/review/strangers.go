@@ -15,7 +15,7 @@ import (
 
 // strangerDoubts finds workloads that get a share of a Service's requests although only others declare its target port. A named port
 // leads only to the pods that have it, and clients of a headless Service choose their pods themselves.
-func strangerDoubts(service *corev1.Service, selected []candidate) (doubts []reports.Note) {
+func (s *selectors) strangerDoubts(service *corev1.Service, selected []candidate) (doubts []reports.Note) {
 	if service.Spec.ClusterIP == corev1.ClusterIPNone || service.Spec.Type == corev1.ServiceTypeExternalName {
 		return nil
 	}
@@ -31,9 +31,10 @@ func strangerDoubts(service *corev1.Service, selected []candidate) (doubts []rep
 			}
 		}
 		if len(servers) > 0 && len(strangers) > 0 {
-			doubts = append(doubts, remark("selects-other-pods", port.Name,
+			n := remark("selects-other-pods", "",
 				"it also selects %s, whose pods get requests but do not declare its targetPort %d as %s does; narrow the selector, or declare the port",
-				strings.Join(strangers, ", "), port.TargetPort.IntVal, servers[0]))
+				strings.Join(strangers, ", "), port.TargetPort.IntVal, servers[0])
+			doubts = append(doubts, s.aboutPort(n, &port, selected))
 		}
 	}
 	return doubts

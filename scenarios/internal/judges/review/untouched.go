@@ -28,6 +28,14 @@ type touches struct {
 	namespaces map[string]bool
 	// ineffective are the imported objects that had no effect before the first change. It is nil until then.
 	ineffective map[types.UID]bool
+	// defects are those that imported objects had then.
+	defects map[defect]bool
+}
+
+// defect identifies a note about an object.
+type defect struct {
+	code    reports.Code
+	subject string
 }
 
 // BeginWith limits the checks to what steps do to an imported cluster.
@@ -41,6 +49,7 @@ func (i *Inactive) BeforeChange() {
 		return
 	}
 	i.touches.ineffective = map[types.UID]bool{}
+	i.recordDefects()
 	inspector := ingress.NewInspector(i.store)
 	for _, r := range i.store.Resources() {
 		if !i.dependsOnOthers(r) {
@@ -51,6 +60,35 @@ func (i *Inactive) BeforeChange() {
 			i.touches.ineffective[o.GetUID()] = c.Found()
 		}
 	}
+}
+
+func (i *Inactive) recordDefects() {
+	i.touches.defects = map[defect]bool{}
+	for _, r := range []*api.Resource{api.Services, api.PodDisruptionBudgets, api.StatefulSets} {
+		for _, o := range i.store.List(r, "", nil) {
+			for _, n := range reports.Defects(i.doubts(o)) {
+				i.touches.defects[defect{n.Code, about(o, n).Subject}] = true
+			}
+		}
+	}
+}
+
+// notesAbout completes the notes about an object. A defect is known if the imported cluster had it.
+func (i *Inactive) notesAbout(o api.Object, doubts []reports.Note) (notes []reports.Note) {
+	for _, n := range doubts {
+		n = about(o, n)
+		n.Known = i.touches.defects[defect{n.Code, n.Subject}]
+		notes = append(notes, n)
+	}
+	return notes
+}
+
+// newDefects returns the defects that an untouched Service has got from a change of the workloads that it selects.
+func (i *Inactive) newDefects(o api.Object) []reports.Note {
+	if api.ResourceOf(o) != api.Services || i.touches.defects == nil || !i.touches.namespaces[o.GetNamespace()] {
+		return nil
+	}
+	return reports.Defects(i.notesAbout(o, i.doubts(o)))
 }
 
 // dependsOnOthers reports whether a change to other objects can take the effect of objects of a kind away.

@@ -44,8 +44,12 @@ func (s *selectors) statefulSetDoubts(set *appsv1.StatefulSet) []reports.Note {
 	if _, ok := s.store.Get(api.Services, api.Key(set.Namespace, name)); ok || name == "" {
 		return nil
 	}
-	return []reports.Note{remark("no-governing-service", "",
-		"its pods have no DNS names such as %s-0.%s, since there is no Service %s, which spec.serviceName names", set.Name, name, name)}
+	n := remark("no-governing-service", "",
+		"its pods have no DNS names such as %s-0.%s, since there is no Service %s, which spec.serviceName names", set.Name, name, name)
+	if api.Deref(set.Spec.Replicas, 1) < 2 { // It has no peers that need these names.
+		n.Class = reports.ClassRemark
+	}
+	return []reports.Note{n}
 }
 
 // autoscalerDoubts finds autoscalers that are switched off because their target has no replicas. That may be intended, but no pod runs.

@@ -69,6 +69,12 @@ func (p *Pattern) Matches(o api.Object) bool {
 	return matched && (r == p.resource || r.Custom && p.resource != nil && r.GroupResource() == p.resource.GroupResource())
 }
 
+// Names reports whether a pattern of built-in kinds names the object of a reference.
+func Names(p Pattern, ref reports.Ref) bool {
+	matched, _ := path.Match(p.key, api.Key(ref.Namespace, ref.Name)) // ParsePattern has checked the pattern.
+	return matched && p.resource != nil && p.resource.Group == ref.Group && p.resource.Kind == ref.Kind
+}
+
 // Tolerated are the objects that may be unready, or without effect, when a run ends. They include what they control: whoever
 // tolerates a Deployment tolerates its pods.
 type Tolerated struct {
