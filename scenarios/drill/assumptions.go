@@ -5,11 +5,14 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // The codes of the notes about assumptions that can make a verdict wrong.
@@ -42,6 +45,8 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 	assume(keeps, "maintenance", fmt.Sprintf("a node that no provider manages is drained without a new one, and uncordoned after %s", layout.ShortClock(upgrade.Maintenance)))
 	assume(replaces || keeps, "budgets", "a pod that blocks a drain is deleted so that the trial goes on, and that wait is not part of an upgrade's duration")
 	assume(d.enlarged > 0, "size", fmt.Sprintf("the default nodes were made %d times as large, so that no trial runs out of room; --nodes or --cluster tests the room", enlargement))
+	assume(d.secondNodes, "second nodes", "the default cluster has at least two nodes in each zone, and a new pod prefers a node to which "+
+		"its ReadWriteOnce volume is not attached; --nodes or --cluster leaves that to the scheduler")
 	groups := d.inventory.named(func(w *Workload) bool { return w.quorum.needsMajority })
 	assume(len(groups) > 0, "majority", "these workloads need a majority of their replicas, because their budgets demand one: "+abridge(groups))
 	var said []string
@@ -55,6 +60,20 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 		assume(true, "operators", "these operators are not simulated, and are assumed to create lost pods again: "+abridge(names))
 		d.result.Notes[len(d.result.Notes)-1].Code = codeOperatorsAssumed
 	}
+}
+
+// knownStarts returns what the scenario and the dump say about when pods listen. The new pods of a twin lack the gates of the real ones.
+func knownStarts(d *drill) clients.KnownStarts {
+	known := clients.KnownStarts{Gated: map[reports.Ref]bool{}, Applications: d.scenario.Spec.Cluster.Applications}
+	for _, w := range d.inventory.workloads {
+		known.Gated[w.ref] = slices.ContainsFunc(w.pods, func(pod *corev1.Pod) bool { return len(pod.Spec.ReadinessGates) > 0 })
+	}
+	if i := slices.IndexFunc(d.twin.Notes, func(n reports.Note) bool { return n.Code == "twin-readiness-gates" }); i >= 0 {
+		for _, ref := range d.twin.Notes[i].Objects {
+			known.Gated[ref] = true
+		}
+	}
+	return known
 }
 
 func warnOfHealthChecks(d *drill, c *cluster.Cluster) {

@@ -199,7 +199,8 @@ func (d *drill) noteConclusions() {
 	}
 	for _, w := range r.Workloads {
 		if path := w.hostData(); path != "" && (!c.Compared || w.isWorse()) {
-			add(CodeTiedVolume, "hostPath of "+w.Name, fmt.Sprintf("%s writes to the hostPath %s; the trials assume that it starts on another node without that data", w.Name, path), w.ref)
+			const text = "%s may keep data in the hostPath %s; the trials assume that it starts on another node without that data"
+			add(CodeTiedVolume, "hostPath of "+w.Name, fmt.Sprintf(text, w.Name, path), w.ref)
 		}
 	}
 	for _, b := range c.Blockers {

@@ -111,6 +111,8 @@ type drill struct {
 	pools map[string]scenarios.TwinPool
 	// enlarged is the number of larger nodes that replace the default ones, or 0.
 	enlarged int
+	// secondNodes is true if the default cluster has got a second node in each zone, and lacksSecondNodes if it has yet to.
+	secondNodes, lacksSecondNodes bool
 
 	// The first run sets these. begins is when the trials begin, counted from the first step.
 	inventory *inventory

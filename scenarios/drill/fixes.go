@@ -117,7 +117,7 @@ func (r *round) run(ctx context.Context) error {
 	if r.after, err = newDrill(s, o); err != nil {
 		return err
 	}
-	r.after.enlarged = r.before.enlarged
+	r.after.enlarged, r.after.secondNodes = r.before.enlarged, r.before.secondNodes
 	if err := r.after.survey(ctx); err != nil || r.after.result.NotReady != nil || len(r.newFindings()) > 0 {
 		return err
 	}

@@ -284,7 +284,8 @@ webhooks:
 	}
 	r := d.drill(t, "", Options{}, NodeLoss)
 	checkFindings(t, r, "deployment/policy not-recovered NodeLoss", "deployment/policy dependency-down NodeLoss")
-	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks", "the webhook policy.example.com can lock the cluster out", "deployment/files writes to the hostPath /data")
+	checkShown(t, r, "stops the creation of the pods that the webhook mesh.example.com checks")
+	checkShown(t, r, "the webhook policy.example.com can lock the cluster out", "deployment/files may keep data in the hostPath /data")
 }
 
 func TestHarmWhileAChangeIsAppliedFails(t *testing.T) {

@@ -75,6 +75,8 @@ func propose(found *weakness, d *drill) ([]patches.Patch, []TrialKind) {
 		return patches.MakeWay(w.object), rollOuts
 	case CauseRollOutTakesAll:
 		return patches.OneByOne(w.object), rollOuts
+	case CauseEarlyReady:
+		return patches.Probe(w.object, d.inventory.clients.Unprobed(w.pods[0])), append(drains, RollOut)
 	case CauseLostRequests, CauseSlowBalancer:
 		if w.singleNode != "" || w.hostData() != "" { // The old and the new pod would write to the same files for longer.
 			return nil, nil

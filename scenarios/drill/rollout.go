@@ -85,8 +85,12 @@ func (a *attempt) hasRolledOut(i int) bool {
 	return w.isReady(a.cluster.Store())
 }
 
-// noteUnmovedVolume warns of a roll-out that has finished only because the new pod came to the node of the old one.
+// noteUnmovedVolume warns of a roll-out that has finished only because the new pod came to the node of the old one. On the nodes of
+// the default cluster, the new pod has been offered another node if that could have blocked it.
 func (a *attempt) noteUnmovedVolume(w *Workload, i int) {
+	if a.drill.scenario.DefaultNodes && canGetSecondNode(a.cluster, w.pods[0]) {
+		return
+	}
 	if w.singleNode != "" && a.hasRolledOut(i) && a.tracker.standings[i].lowest > 0 && api.ResourceOf(w.object) == api.Deployments {
 		a.result.Notes = append(a.result.Notes, reports.Note{
 			Kind: reports.Remark, Code: codeSameNode, Subject: w.Name, Objects: []reports.Ref{w.ref},

@@ -38,7 +38,7 @@ var causeSentences = map[CauseKind]string{
 	CauseSingleReplica:   "only one replica serves for %[1]s",
 	CauseLostRequests:    "pods of %[1]s lose requests if they stop listening at SIGTERM",
 	CauseSlowBalancer:    "pods of %[1]s end before the load balancer notices (externalTrafficPolicy: Local)",
-	CauseEarlyReady:      "pods of %[1]s count as ready before they listen",
+	CauseEarlyReady:      "pods of %[1]s lose requests if they count as ready before they listen",
 }
 
 // describeCause returns Cause.Text.
@@ -128,7 +128,7 @@ func effectOf(w *weakness, name string) string {
 // figureOf returns the figure of an outcome that a kind of cause is about.
 func figureOf(kind CauseKind, o *Outcome, replicas int) string {
 	switch {
-	case kind == CauseLostRequests, kind == CauseSlowBalancer:
+	case kind == CauseLostRequests, kind == CauseSlowBalancer, kind == CauseEarlyReady:
 		return layout.Count(o.avoidable.by(kind), "request") + " lost"
 	case o.Blocked:
 		return "blocked"
@@ -176,6 +176,14 @@ func adviceFor(c *Cause) string {
 			return "the budget protects the only replica: move that pod by hand before each drain, or allow its eviction and accept the outage"
 		} else if w.Replicas == 2 && w.hasMembers() && len(w.budgets) == 1 && first.blocker.Permanent {
 			return "set maxUnavailable: 1 only if one of the two members can serve alone"
+		}
+	case CauseRollOutBlocked:
+		if w.singleNode != "" && first.outcome.obstacle.Field == "volumes" && len(c.Fixes) == 0 {
+			return "only one node can use the volume " + w.singleNode + ": give each pod its own, or use one with ReadWriteMany"
+		}
+	case CauseEarlyReady:
+		if len(c.Fixes) == len(c.Workloads) {
+			return ""
 		}
 	case CauseEvictedTogether:
 		if w.budgetsUnknown {

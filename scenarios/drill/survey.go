@@ -43,7 +43,7 @@ func (d *drill) survey(ctx context.Context) error {
 	nodes, err := batch.Promptly(ctx, func(ctx context.Context) (int, error) {
 		return guarded(d, d.scenario, 0, func(run *scenarios.Execution) (int, error) { return d.observe(ctx, run) })
 	})
-	if err != nil || nodes == 0 {
+	if err != nil || nodes == 0 && !d.lacksSecondNodes {
 		return err
 	}
 	small := *d
@@ -51,13 +51,19 @@ func (d *drill) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	*d, d.enlarged = *larger, nodes
+	*d, d.enlarged = *larger, cmp.Or(nodes, small.enlarged)
+	if small.secondNodes || small.lacksSecondNodes {
+		d.secondNodes, d.options.GetFlags = true, nil // No command looks at this cluster.
+	}
 	if err = d.survey(ctx); err != nil {
 		return err
 	}
-	if d.result.NotReady != nil { // The commands in a report look at the cluster that run has.
+	if d.result.NotReady != nil && !d.secondNodes { // The commands in a report look at the cluster that run has.
 		*d = small
-	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && lacksRoom(first) {
+	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && nodes > 0 && lacksRoom(first) {
+		if d.secondNodes {
+			nodes = d.result.Nodes
+		}
 		d.result.Notes = append(d.result.Notes, reports.Note{Kind: reports.Assumed, Code: codeEnlarged, Message: fmt.Sprintf(
 			"the pods do not fit on the default cluster, so the drill uses %d nodes of %d times the size; --nodes or --cluster tests the room", nodes, enlargement)})
 	}
@@ -91,6 +97,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		if d.takeStock(run.Cluster()); applying != nil {
 			d.judgeChange(applying)
 		}
+		d.lacksSecondNodes = d.scenario.DefaultNodes && !d.secondNodes && needsSecondNodes(run.Cluster(), d.inventory)
 	}
 	return nodes, nil
 }
@@ -103,6 +110,9 @@ func (d *drill) adapt(t *cluster.Topology) {
 	}
 	if d.enlarged > 0 {
 		enlarge(t, d.enlarged)
+	}
+	if d.secondNodes {
+		addSecondNodes(t)
 	}
 }
 
@@ -162,6 +172,7 @@ func hasLike(all []*reports.Tallied, f *reports.Tallied) bool {
 func (d *drill) takeStock(c *cluster.Cluster) {
 	r, known := d.result, d.options.Baseline
 	d.inventory = takeInventory(c, d.options.Operators.table(), d.twin.PodWebhooks)
+	d.inventory.clients = d.inventory.clients.WithLateListeners(knownStarts(d))
 	for _, w := range d.inventory.workloads {
 		w.budgetsUnknown = d.isImported() && !d.twin.AllBudgets
 	}

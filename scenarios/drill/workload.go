@@ -2,7 +2,6 @@ package drill
 
 import (
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -78,13 +77,15 @@ func singleNodeVolume(store *cluster.Store, workload api.Object) string {
 			continue
 		}
 		o, ok := store.Get(api.PersistentVolumeClaims, api.Key(workload.GetNamespace(), v.PersistentVolumeClaim.ClaimName))
-		if ok && !slices.ContainsFunc(o.(*corev1.PersistentVolumeClaim).Spec.AccessModes, func(m corev1.PersistentVolumeAccessMode) bool {
-			return m == corev1.ReadWriteMany || m == corev1.ReadOnlyMany
-		}) {
+		if ok && isForOneNode(o.(*corev1.PersistentVolumeClaim).Spec.AccessModes) {
 			return v.Name
 		}
 	}
 	return ""
+}
+
+func isForOneNode(modes []corev1.PersistentVolumeAccessMode) bool {
+	return !slices.Contains(modes, corev1.ReadWriteMany) && !slices.Contains(modes, corev1.ReadOnlyMany)
 }
 
 // budgetsOf lists the disruption budgets that select any of the pods of a workload.
@@ -189,30 +190,7 @@ func (w *Workload) pinnedBy() string {
 	return ""
 }
 
-// hostData returns the path of a folder on its node to which a workload writes, if there is one.
-func (w *Workload) hostData() string {
-	spec := api.PodSpecOf(w.object)
-	for _, v := range spec.Volumes {
-		if v.HostPath == nil || isRuntimePath(v.HostPath.Path) || w.belongsToNodes() || w.isPassive() {
-			continue
-		}
-		kind := api.Deref(v.HostPath.Type, corev1.HostPathUnset)
-		writes := slices.ContainsFunc(spec.Containers, func(c corev1.Container) bool {
-			return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly })
-		})
-		if writes && (kind == corev1.HostPathUnset || kind == corev1.HostPathDirectory || kind == corev1.HostPathDirectoryOrCreate) {
-			return v.HostPath.Path
-		}
-	}
-	return ""
-}
-
 // isPassive reports whether a workload has no availability to lose. It can still block an upgrade.
 func (w *Workload) isPassive() bool {
 	return w.finite || w.Replicas == 0 || w.object != nil && refs.IsStub(w.object)
-}
-
-// isRuntimePath reports whether a folder of a host has sockets, devices or the kernel's files, and so no data to keep.
-func isRuntimePath(path string) bool {
-	return slices.ContainsFunc([]string{"/var/lib/kubelet/", "/run/", "/var/run/", "/dev/", "/sys/", "/proc/"}, func(prefix string) bool { return strings.HasPrefix(path+"/", prefix) })
 }

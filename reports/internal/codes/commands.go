@@ -20,7 +20,7 @@ var drills = []Row{
 	{Code: "volume-not-moved", Meaning: "a roll-out finished only because the new pod came to the node that had its volume"},
 	{Code: "by-chance", Meaning: "a result is worse only because of where the scheduler put pods, and is not counted"},
 	{Code: "single-point", Meaning: "the loss of one place stops the control plane, or takes all replicas of workloads"},
-	{Code: "tied-volume", Meaning: "a volume ties a workload to a node or a zone, or the workload writes to a `hostPath`"},
+	{Code: "tied-volume", Meaning: "a volume ties a workload to a node or a zone, or a `hostPath` can hold its data"},
 	{Code: "blocking-budget", Meaning: "a PodDisruptionBudget blocks the upgrade of a pool"},
 	{Code: "upgrade-duration", Level: Detail, Meaning: "how long the upgrade of a pool takes"},
 	{Code: "accept-unused", Meaning: "an entry of the accepted weaknesses excuses nothing"},

@@ -101,6 +101,8 @@ func (t *targets) forCluster(p Patch) []Patch {
 	switch {
 	case p.action == sleeps:
 		return sleepIn(min(t.server, t.kubelets), t.withoutInjected(p), p.seconds)
+	case p.action == probes:
+		return Probe(t.withoutInjected(p), p.ports)
 	case p.action == spreads && t.server < matchLabelKeysSince:
 		return spreadIn(t.server, p.original, p.keys)
 	case p.action == exempts && t.server < matchConditionsSince:

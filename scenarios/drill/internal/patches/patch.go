@@ -43,6 +43,8 @@ type Patch struct {
 	// keys are the arguments of Spread, and seconds that of Sleep.
 	keys    []string
 	seconds int64
+	// ports is the argument of Probe.
+	ports map[string]int32
 	// omitsNamespace says that the manifest of the target names no namespace.
 	omitsNamespace bool
 	// release is that for which a spread was made.
@@ -55,6 +57,7 @@ type action string
 const (
 	spreads     action = "spread"
 	sleeps      action = "sleep"
+	probes      action = "probe"
 	setsRollOut action = "strategy"
 	allows      action = "eviction"
 	exempts     action = "exemption"
@@ -187,6 +190,13 @@ func problemsOf(o api.Object) field.ErrorList {
 	o = entry.Defaulted(o)
 	api.Meta(o).CreationTimestamp = metav1.Time{}
 	return entry.Problems(o)
+}
+
+// hasPatchableContainers reports whether a patch can change single containers of a workload. That of a custom object would replace
+// their list.
+func hasPatchableContainers(o api.Object) bool {
+	r := api.ResourceOf(o)
+	return !r.Custom && (selectorOf(o) != nil || r == api.DaemonSets)
 }
 
 // selectorOf returns the selector of a workload with a number of replicas, or nil.

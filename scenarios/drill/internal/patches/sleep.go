@@ -19,8 +19,7 @@ import (
 func Sleep(workload api.Object, seconds int64) []Patch { return sleepIn(newest, workload, seconds) }
 
 func sleepIn(r release, workload api.Object, seconds int64) []Patch {
-	if selectorOf(workload) == nil && api.ResourceOf(workload) != api.DaemonSets ||
-		api.ResourceOf(workload).Custom { // The patch of a custom object would replace its list of containers.
+	if !hasPatchableContainers(workload) {
 		return nil
 	}
 	pod := &api.PodTemplate(workload).Spec

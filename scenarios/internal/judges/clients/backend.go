@@ -24,6 +24,8 @@ type backend struct {
 	changed  sim.Time // when it was first used, or deleted
 	// listened has the ports at which a new pod was seen to listen.
 	listened []int32
+	// awaited has the Services that wait for the end of its assumed start.
+	awaited []*service
 }
 
 func (m *Meter) backendOf(pod *corev1.Pod) *backend {
@@ -56,6 +58,8 @@ func (m *Meter) refusal(s *service, b *backend, e endpoint) Reason {
 	case b.deleted:
 		m.poll(s, b, e, true)
 	case !m.created[b.pod.UID] || slices.Contains(b.listened, e.port):
+	case m.isStarting(s, b, e.port):
+		return Starting
 	case m.listens(b, e):
 		b.listened = append(b.listened, e.port)
 	default:

@@ -8,7 +8,7 @@
 //	dependencies.go  DNS, webhooks and servers of volumes; controllers.go has ingress controllers
 //	meter.go         follows changes, and adds up
 //	routing.go       where requests go; balancer.go has load balancers
-//	backend.go       whether a pod answers
+//	backend.go       whether a pod answers; starts.go has what drills assume of new pods
 //	rules.go         which outages count, in drills and hunts
 //
 // Twins run no kube-proxy, load balancer or ingress controller, since these cost time for each node. The meter therefore delays the

@@ -59,6 +59,7 @@ type Meter struct {
 	serves      map[reports.Ref][]int
 	serverHomes map[string]bool
 	delays      delays
+	starts      *KnownStarts // as in Map
 
 	stale    []*service // whose losses must be computed again
 	unsynced []*service // whose slices kube-proxy has yet to read
@@ -82,6 +83,7 @@ func (m *Map) Watch(c *cluster.Cluster) *Meter {
 		cluster: c, byKey: map[string]*service{}, byNamespace: map[string][]*service{}, nodes: map[string]*node{}, backends: map[types.UID]*backend{},
 		created: map[types.UID]bool{}, serves: map[reports.Ref][]int{}, serverHomes: map[string]bool{}, lost: map[Loss]time.Duration{}, delays: delaysOf(c.Topology()),
 	}
+	meter.starts = m.starts
 	for _, o := range c.Store().List(api.Nodes, "", nil) {
 		meter.nodeChanged(o.GetName(), o)
 	}

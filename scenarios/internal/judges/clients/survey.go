@@ -29,11 +29,14 @@ type Map struct {
 	Notes []reports.Note
 
 	targets []*target
+	// starts is nil unless programs are assumed to listen late.
+	starts *KnownStarts
 }
 
 // target is a Service with ready pods.
 type target struct {
 	key      string
+	surveyed *corev1.Service
 	port     corev1.ServicePort
 	workload reports.Ref // the one with most endpoints
 	needs    []int       // the indexes of the dependencies without which it answers nothing
@@ -145,7 +148,7 @@ func (s *surveyor) findTargets() {
 				continue
 			}
 			if owner, found := s.mainWorkload(service.Namespace, endpointsOf(parts[key], port.Name)); found {
-				t = &target{key: key, port: port, workload: owner}
+				t = &target{key: key, surveyed: service, port: port, workload: owner}
 			}
 		}
 		if t != nil && !s.isTrialService(service, t.workload) {
