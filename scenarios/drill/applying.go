@@ -13,7 +13,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // CodeHarmedByChange is the code of the findings and notes about what a change does to a workload before any trial.
@@ -78,33 +77,40 @@ func (d *drill) addGap(gap transition.Gap) {
 		found.harm = HarmDown
 	}
 	name, text := nameOf(gap.Service), "the change leaves it "+describeGap(gap)
+	why := fmt.Sprintf("%s %s", name, explainGap(gap))
 	field, advice := adviseGap(gap)
 	d.excuse(&found, true)
 	d.addWeakness(found, reports.Finding{
 		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Message: text,
 		Objects: append([]reports.Ref{gap.Service}, gap.Workloads...),
 		Cause: &reports.RootCause{
-			Kind: reports.CauseField, Object: gap.Service, Field: field, Text: name + ": " + text,
-			Origin: &reports.Origin{Kind: reports.OriginField, Object: gap.Service, Field: field, Links: []string{text}, Advice: advice},
+			Kind: reports.CauseField, Object: gap.Service, Field: field, Text: why,
+			Origin: &reports.Origin{Kind: reports.OriginField, Object: gap.Service, Field: field, Links: []string{why}, Advice: advice},
 		},
 	})
 	d.suggest(found)
 }
 
-// describeGap continues a sentence that names the Service.
 func describeGap(gap transition.Gap) string {
-	text := "without endpoints for " + gap.Duration.Round(time.Second).String()
+	if gap.Lasts {
+		return "without endpoints"
+	}
+	return "without endpoints for " + gap.Duration.Round(time.Second).String()
+}
+
+// explainGap continues a sentence that begins with the Service.
+func explainGap(gap transition.Gap) string {
 	switch {
 	case gap.Lasts && gap.Reason == transition.TargetPort:
-		return "without endpoints, because no pod has its targetPort"
+		return "has a targetPort that no pod has"
 	case gap.Lasts:
-		return "without endpoints, because it selects no ready pod"
+		return "selects no ready pod"
 	case gap.Reason == transition.Selector:
-		return text + ", because its selector changes before pods with the new labels are ready"
+		return "gets its new selector before pods with the new labels are ready"
 	case gap.Reason == transition.TargetPort:
-		return text + ", because its targetPort changes before pods with that port are ready"
+		return "gets its new targetPort before pods with that port are ready"
 	}
-	return text + ", because its pods are deleted before others are ready"
+	return "loses its old pods before others are ready"
 }
 
 func adviseGap(gap transition.Gap) (field, advice string) {
@@ -121,23 +127,6 @@ func adviseGap(gap transition.Gap) (field, advice string) {
 
 func isHarmOfChange(f *reports.Tallied) bool {
 	return f.Code == CodeHarmedByChange || f.Code == CodeServiceCutOff
-}
-
-// nodesForSurge returns how many nodes the default cluster needs so that a change can replace pods that each need a node. The old
-// version runs with the same rules, so the user's cluster has them. It is 0 if no such pod waits.
-func (d *drill) nodesForSurge(c *cluster.Cluster, first *reports.Report) (nodes int) {
-	if !d.hasOldVersion() || !lacksRoom(first) {
-		return 0
-	}
-	today := c.Topology().NodePools[0].Count
-	for _, w := range health.Of(c).Replicated() {
-		old := d.options.Baseline.inventory.find(w.Ref)
-		waits := slices.ContainsFunc(w.Replicas, func(p *health.Replica) bool { return p.Pod.Spec.NodeName == "" })
-		if waits && old != nil && shapeOf(&Workload{object: w.Object, budgets: old.budgets}).placement == old.shape.placement {
-			nodes = max(nodes, min((w.Desired/today+1)*today, mostNodes))
-		}
-	}
-	return nodes
 }
 
 // isBroken reports whether a budget has too few healthy pods if it loses some.

@@ -38,12 +38,11 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 	for _, f := range r.Findings {
 		switch c := r.causeOf(f); {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
+		case f.Code == CodeServiceCutOff:
+			facts := []sheet.Fact{{Label: "try", Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
+			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Facts: facts})
 		case c == nil:
-			facts := []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}
-			if f.Code == CodeServiceCutOff {
-				facts = append(facts, sheet.Fact{Label: "try", Text: f.Cause.Origin.Advice})
-			}
-			all = append(all, sheet.Finding{Text: f.String(), Facts: facts})
+			all = append(all, sheet.Finding{Text: f.String(), Facts: []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}})
 		default:
 			found := sheet.Finding{Text: c.Text, Facts: append(factsOf(c), sheet.Fact{Label: "not accepted", Text: c.Acceptance}), Details: c.Effects}
 			if len(all) > 0 || r.PartlyReady != nil { // The first line has the effect of the first.

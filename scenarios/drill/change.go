@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
@@ -178,9 +180,21 @@ func (c *change) markKnown(notes []reports.Note) {
 		n := &notes[i]
 		n.Known = n.Known || slices.ContainsFunc(old, func(other reports.Note) bool {
 			isNew := func(ref reports.Ref) bool { return !slices.Contains(other.Objects, ref) }
-			return other.Code == n.Code && (other.Subject == n.Subject || len(n.Objects) > 0) && !slices.ContainsFunc(n.Objects, isNew)
+			isAlike := other.Subject == n.Subject || len(n.Objects) > 0 && !n.IsDefect()
+			return other.Code == n.Code && isAlike && (n.IsDefect() && n.Subject != "" || !slices.ContainsFunc(n.Objects, isNew))
 		})
 	}
+}
+
+// extent says how large the change is. It is empty for a change of an imported cluster. c may be nil.
+func (c *Change) extent() string {
+	switch {
+	case c == nil || c.From == "":
+		return ""
+	case len(c.Removed) > 0:
+		return fmt.Sprintf("%s changed and %d removed, then ", layout.Count(len(c.Changed), "object"), len(c.Removed))
+	}
+	return layout.Count(len(c.Changed), "object") + " changed, then "
 }
 
 func (c *change) describe() *Change {

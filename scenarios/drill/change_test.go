@@ -201,11 +201,11 @@ func TestServicesDuringAChange(t *testing.T) {
 	checkChanges(t, []changeCase{
 		{name: "new image", old: plain(shop), present: plain(with(shop, "web:1", "web:2"))},
 		{name: "label that no Service selects", old: plain(shop), present: plain(with(shop, "one", "two"))},
-		{name: "selected label", old: plain(tracked), present: plain(with(tracked, "one", "two")), want: cutOff, says: "its selector changes"},
-		{name: "number of the port", old: plain(shop), present: plain(with(shop, "8080", "9090")), want: cutOff, says: "targetPort changes"},
+		{name: "selected label", old: plain(tracked), present: plain(with(tracked, "one", "two")), want: cutOff, says: "its new selector"},
+		{name: "number of the port", old: plain(shop), present: plain(with(shop, "8080", "9090")), want: cutOff, says: "new targetPort"},
 		{name: "number of a named port", old: plain(named), present: plain(with(named, "8080", "9090"))},
 		{name: "name of the port", old: plain(named), present: plain(with(named, " http", " web")), want: cutOff},
-		{name: "renamed workload", old: plain(shop), present: plain(renamed), want: cutOff, says: "pods are deleted before"},
+		{name: "renamed workload", old: plain(shop), present: plain(renamed), want: cutOff, says: "loses its old pods"},
 		{name: "strategy that asks for it", old: plain(recreated), present: plain(with(recreated, "web:1", "web:2"))},
 		{name: "complete removal", old: plain(shop + "\n---" + other), present: plain(other)},
 	})
@@ -243,6 +243,23 @@ func TestTheOldVersionIsKnownToRun(t *testing.T) {
 		{name: "weakness that is new", old: plain(shop), present: plain(with(shop, "lifecycle: {preStop: {sleep: {seconds: 5}}}", "")),
 			want: []string{"defect drill-lost-requests"}},
 		{name: "old version that cannot be read", old: plain("{"), present: plain(shop), says: "everything is judged"},
+	})
+}
+
+func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
+	inPod := func(text, field string) string { return with(text, "      containers:", "      "+field+"\n      containers:") }
+	spread := inPod(shop, apart)
+	single := with(shop, "replicas: 3", "replicas: 1")
+	stored := inPod(single, "volumes: [{name: data, persistentVolumeClaim: {claimName: web}}]") + claim
+	stored = with(stored, "env: []", "volumeMounts: [{name: data, mountPath: /data}]")
+	recreated := with(stored, "replicas: 1", "replicas: 1\n  strategy: {type: Recreate}")
+	update := func(text string) tree { return plain(with(text, "web:1", "web:2")) }
+	never := []string{"not-ready"}
+	checkChanges(t, []changeCase{
+		{name: "old anti-affinity", old: plain(spread), present: update(spread)},
+		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
+		{name: "old volume", old: plain(stored), present: update(stored), want: []string{"defect may-wait-for-volume"}},
+		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "Multi-Attach"},
 	})
 }
 

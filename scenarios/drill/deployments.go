@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -68,31 +69,36 @@ func resetsIn(record *transition.Record, c *manifests.Change) []transition.Reset
 // defects returns a note for the first finding, and one for each gap. what names the deployment.
 func (result deployed) defects(code reports.Code, what string) (notes []reports.Note) {
 	if len(result.findings) > 0 {
-		f := &result.findings[0]
-		text, objects := f.String(), f.Objects
-		if f.Cause != nil && f.Cause.Text != "" {
-			text = f.Cause.Text
-		}
-		if f.Cause != nil && f.Cause.Object != (reports.Ref{}) {
-			objects = appendNew([]reports.Ref{f.Cause.Object}, objects...)
-		}
-		subject := string(f.Code)
-		if len(objects) > 0 {
-			subject += " " + objects[0].String()
-		}
-		return []reports.Note{{Kind: reports.Remark, Code: code, Subject: subject, Objects: objects, Message: what + " fails: " + text}}
+		return []reports.Note{failureNote(&result.findings[0], code, what)}
 	}
 	for _, gap := range result.gaps {
 		notes = append(notes, reports.Note{
 			Kind: reports.Remark, Code: code, Subject: gap.Service.String(), Objects: []reports.Ref{gap.Service},
-			Message: fmt.Sprintf("%s leaves %s %s", what, nameOf(gap.Service), describeGap(gap)),
+			Message: fmt.Sprintf("%s leaves %s %s; it %s", what, nameOf(gap.Service), describeGap(gap), explainGap(gap)),
 		})
 	}
 	return notes
 }
 
+// stepAndCommand matches what precedes the API server's answer in the text of a step that has failed.
+var stepAndCommand = regexp.MustCompile(`^.*?\bkubectl [^:]*: (error when \w+ "STDIN": )?`)
+
+func failureNote(f *reports.Finding, code reports.Code, what string) reports.Note {
+	cause := api.Deref(f.Cause, reports.RootCause{})
+	n := reports.Note{Kind: reports.Remark, Code: code, Objects: f.Objects}
+	if cause.Object != (reports.Ref{}) {
+		n.Objects = appendNew([]reports.Ref{cause.Object}, f.Objects...)
+	}
+	text := stepAndCommand.ReplaceAllString(cmp.Or(cause.Text, f.String()), "") //wording:allow It only shortens the text.
+	n.Subject, n.Message = text, what+" fails; "+text
+	if len(n.Objects) > 0 {
+		n.Subject, n.Message = fmt.Sprint(f.Code, " ", n.Objects[0]), fmt.Sprintf("%s fails for %s; %s", what, nameOf(n.Objects[0]), text)
+	}
+	return n
+}
+
 func resetNote(r transition.Reset) reports.Note {
-	const text = "deploying %s sets its replicas from %d to %d, although %s scales it; remove spec.replicas from its manifest"
+	const text = "deploying %s takes replicas from its autoscaler; it sets them from %d to %d against %s, so remove spec.replicas"
 	return reports.Note{
 		Kind: reports.Remark, Code: codeReplicasReset, Subject: nameOf(r.Workload), Objects: []reports.Ref{r.Workload, r.Autoscaler},
 		Message: fmt.Sprintf(text, nameOf(r.Workload), r.From, r.To, nameOf(r.Autoscaler)),
@@ -178,7 +184,7 @@ func (d *drill) secondDeployment(
 	}
 	result, err := d.deploy(ctx, c)
 	if err == nil && !result.began {
-		d.result.leaveOut(what, "the first one does not succeed on an empty cluster")
+		d.result.leaveOut(what, "the first one fails when autoscalers keep a further replica")
 	}
 	result.findings = slices.DeleteFunc(result.findings, func(f reports.Finding) bool { return !d.isOfDeploying(&f, rolling, busy) })
 	notes := result.defects(codeNextFails, what)

@@ -18,7 +18,8 @@
 //	tracker.go, hits.go, obstacle.go, room.go     what it did to each workload
 //	diagnosis.go, majority.go, dependencies.go    the weaknesses of an outcome
 //	harm.go, accept.go, baseline.go               which of them count
-//	change.go, applying.go, oldtrials.go          a change over an old version or a cluster, and what it does by itself
+//	change.go, applying.go                        a change over an old version or a cluster, and what it does by itself
+//	oldtrials.go, oldlimits.go                    the trials of the old version, and what it says about the user's cluster
 //	deployments.go                                going back, and the next deployment
 //	causes.go, sentences.go, findings.go          one finding for each cause
 //	remedies.go, fixes.go                         the changes, and their trials

@@ -121,6 +121,8 @@ type drill struct {
 	enlarged int
 	// enlargedRun is the report of a first run that has failed on those nodes too.
 	enlargedRun *reports.Report
+	// secondNodes is true if the default cluster has got a second node in each zone, and lacksSecondNodes if it has yet to.
+	secondNodes, lacksSecondNodes bool
 
 	// The first run sets these. begins is when the trials begin, counted from the first step.
 	inventory *inventory

@@ -130,6 +130,8 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		why = "a guarantee of the cluster was violated"
 	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective && f.Missing == nil }):
 		why = "the application became ready, but some of its objects do not work"
+	case r.changed && found[0].Code == reports.CodeStepFailed && found[0].Reason != reports.ReasonTimedOut:
+		why = "the change is refused"
 	case r.changed:
 		why = "the change never became ready"
 	}
@@ -154,7 +156,7 @@ func (r *Result) withMarkedNotes(run *reports.Report) *reports.Report {
 func (v *overview) reason() string {
 	r := v.result
 	switch {
-	case r.Trials == 0:
+	case r.Trials == 0 && r.Change.extent() == "":
 		return "nothing was tried"
 	case r.Failed():
 		return r.whyFailed()
@@ -164,6 +166,8 @@ func (v *overview) reason() string {
 		return "nothing fails"
 	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
 		return "all that the change makes worse is accepted"
+	case v.Compared && len(v.Workloads) == 0:
+		return "the change is deployed without harm"
 	case v.Compared:
 		return "the change makes none of " + layout.Count(len(v.Workloads), "workload") + " worse"
 	}
@@ -196,7 +200,7 @@ func (r *Result) whyFailed() string {
 	}
 	text := failing[0].String()
 	if c := r.causeOf(failing[0]); c != nil {
-		if text = c.Effect; r.Cluster != nil && r.Cluster.Compared {
+		if text = c.Effect; r.isCompared() {
 			text = "with the change, " + text
 		}
 	}
@@ -213,7 +217,7 @@ func (r *Result) extent() string {
 			hosts++
 		}
 	}
-	text := layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
+	text := r.Change.extent() + layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
 	if hosts > 0 {
 		text += " and " + layout.Count(hosts, "control-plane host")
 	}

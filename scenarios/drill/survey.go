@@ -28,7 +28,7 @@ func (d *drill) survey(ctx context.Context) error {
 	nodes, err := batch.Promptly(ctx, func(ctx context.Context) (int, error) {
 		return guarded(d, d.scenario, 0, func(run *scenarios.Execution) (int, error) { return d.observe(ctx, run) })
 	})
-	if err != nil || nodes == 0 {
+	if err != nil || nodes == 0 && !d.lacksSecondNodes {
 		return err
 	}
 	small := *d
@@ -36,16 +36,22 @@ func (d *drill) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	*d, d.enlarged = *larger, nodes
+	*d, d.enlarged = *larger, cmp.Or(nodes, small.enlarged)
+	if small.secondNodes || small.lacksSecondNodes {
+		d.secondNodes, d.options.GetFlags = true, nil // No command looks at this cluster.
+	}
 	if err = d.survey(ctx); err != nil {
 		return err
 	}
-	if d.result.NotReady != nil { // The commands in a report look at the cluster that run has.
-		small.enlargedRun = d.result.NotReady
-		if small.options.change == nil {
-			*d = small
+	if failed := d.result.NotReady; failed != nil && small.lacksSecondNodes && small.waitsForOldVolumes(failed) {
+		*d = small
+		d.noteOldVolumes(failed)
+	} else if failed != nil && !d.secondNodes && d.options.change == nil { // The commands in a report look at the cluster that run has.
+		*d, d.enlargedRun = small, failed
+	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && nodes > 0 && lacksRoom(first) {
+		if d.secondNodes {
+			nodes = d.result.Nodes
 		}
-	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && lacksRoom(first) {
 		d.result.Notes = append(d.result.Notes, reports.Note{Kind: reports.Assumed, Code: codeEnlarged, Message: fmt.Sprintf(
 			"the pods do not fit on the default cluster, so the drill uses %d nodes of %d times the size; --nodes or --cluster tests the room", nodes, enlargement)})
 	}
@@ -84,6 +90,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 			d.judgeChange(run.Cluster().Store(), applying)
 			d.judgeTransition(between)
 		}
+		d.lacksSecondNodes = d.scenario.DefaultNodes && !d.secondNodes && needsSecondNodes(run.Cluster(), d.inventory)
 	}
 	return nodes, nil
 }
@@ -96,6 +103,9 @@ func (d *drill) adapt(t *cluster.Topology) {
 	}
 	if d.enlarged > 0 {
 		enlarge(t, d.enlarged)
+	}
+	if d.secondNodes {
+		addSecondNodes(t)
 	}
 }
 
@@ -155,6 +165,7 @@ func hasLike(all []*reports.Tallied, f *reports.Tallied) bool {
 func (d *drill) takeStock(c *cluster.Cluster) {
 	r, known := d.result, d.options.Baseline
 	d.inventory = takeInventory(c, d.options.Operators.table(), d.twin.PodWebhooks)
+	d.inventory.clients = d.inventory.clients.WithLateListeners(knownStarts(d))
 	for _, w := range d.inventory.workloads {
 		w.budgetsUnknown = d.isImported() && !d.twin.AllBudgets
 	}

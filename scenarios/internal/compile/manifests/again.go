@@ -26,16 +26,20 @@ const deployedAgain = "fauxkube.dev/deployed-again"
 // replicas away, such autoscalers keep one more here. busy are their workloads.
 func (v *Versions) Again(s *format.Scenario, rolling []reports.Ref, rest time.Duration) (c *Change, busy []reports.Ref, err error) {
 	least, busy := raisedMinimums(v.present.in)
-	from, first := v.source, deployment{s, v.present.in}
+	from := v.source
 	if v.old != nil {
 		from = v.known.addTo(from)
 	}
 	from.options.variant.edit = func(m kubectl.Manifest) (kubectl.Manifest, error) { return withMinimum(m, least) }
-	if len(least) > 0 || v.old != nil {
-		if first, err = from.build(); err != nil {
-			return nil, nil, err
-		}
-		first.keepAccepted(0)
+	first := sequence{versions: v, settings: s, last: deployment{s, v.present.in}}
+	switch {
+	case v.old != nil:
+		first, _, err = v.overOld(s, rest, from)
+	case len(least) > 0:
+		first.last, err = from.buildAccepting()
+	}
+	if err != nil {
+		return nil, nil, err
 	}
 	from.options.variant.edit = func(m kubectl.Manifest) (kubectl.Manifest, error) {
 		if slices.Contains(rolling, refOf(m.Object())) {
@@ -43,7 +47,7 @@ func (v *Versions) Again(s *format.Scenario, rolling []reports.Ref, rest time.Du
 		}
 		return withMinimum(m, least)
 	}
-	second, err := sequence{versions: v, settings: s, last: first}.then("first deployment", rest, from.nextVersion())
+	second, err := first.then("first deployment", rest, from.nextVersion())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -43,19 +43,14 @@ type sequence struct {
 
 // Change returns the change from the old version to the present one. rest is the longest time to wait for the first to come to rest.
 func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, error) {
-	past := v.known.addTo(*v.old)
-	old, err := past.build()
-	if err != nil {
-		return nil, err
-	}
-	old.keepAccepted(0)
-	forward, err := sequence{versions: v, settings: s, last: old}.then("old version", rest, v.known.addTo(v.source))
+	forward, old, err := v.overOld(s, rest, v.known.addTo(v.source))
 	if err != nil {
 		return nil, err
 	}
 	c := forward.change()
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
 	c.Scenario.AddNote(v.notJudged(c.Changed)...)
+	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = old.in.chart.release != nil
 	c.Back = func(rest time.Duration) (*Change, error) {
 		if len(old.in.replacedStubs(forward.last.in)) > 0 { // What the old version needs is now assumed to be the new one's.
@@ -70,17 +65,25 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	return c, nil
 }
 
+// overOld returns the deployment of a source after that of the old version, and also the latter.
+func (v *Versions) overOld(s *format.Scenario, rest time.Duration, from source) (q sequence, old deployment, err error) {
+	old, err = v.known.addTo(*v.old).buildAccepting()
+	if err == nil {
+		q, err = sequence{versions: v, settings: s, last: old}.then("old version", rest, from)
+	}
+	return q, old, err
+}
+
 // then adds a deployment. The steps so far get a name before their own.
 func (q sequence) then(name string, rest time.Duration, from source) (sequence, error) {
 	earlier := q.versions.withSettings(q.settings, q.last.scenario)
 	lookup := sync.OnceValues(func() ([]api.Object, error) { return from.run.ObjectsAfter(context.Background(), earlier) })
 	q.before = q.before.after(q.last, func(context.Context) ([]api.Object, error) { return lookup() })
 	from.options.variant.previous, from.options.variant.inline = q.before, true
-	next, err := from.build()
+	next, err := from.buildAccepting()
 	if err != nil {
 		return q, err
 	}
-	next.keepAccepted(0)
 	clearing, err := q.last.in.clearingSteps(next.in, from.run)
 	next.follow(q.last, name, append([]format.Step{restStep(name, rest, from.run)}, clearing...))
 	q.last = next
@@ -149,6 +152,9 @@ func renamed(steps []format.Step, prefix string) []format.Step {
 
 func (q sequence) change() *Change {
 	c := &Change{Scenario: q.versions.withSettings(q.settings, q.last.scenario)}
+	notes := slices.DeleteFunc(c.Scenario.AllNotes(), func(n reports.Note) bool { return n.Code == codeObjectsRemoved }) // See Removed.
+	c.Scenario.Notes = nil
+	c.Scenario.AddNote(notes...)
 	c.Scenario.AddNote(q.versions.known.note(q.versions.From)...)
 	c.KeepReplicas = q.last.in.keepingReplicas()
 	return c

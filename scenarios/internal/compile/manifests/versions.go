@@ -56,6 +56,15 @@ func (from source) build() (deployment, error) {
 	return deployment{s, in}, err
 }
 
+// buildAccepting is build for options whose accepted kinds may be those of another version.
+func (from source) buildAccepting() (deployment, error) {
+	d, err := from.build()
+	if err == nil {
+		d.keepAccepted(0)
+	}
+	return d, err
+}
+
 func (from source) versions() (*Versions, error) {
 	d, err := from.build()
 	if err != nil {

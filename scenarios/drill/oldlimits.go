@@ -1,0 +1,64 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+)
+
+// Whether a roll-out finishes can depend on the number of nodes, which the default cluster only guesses. If the old version has the same
+// rules, the user's cluster is taken to suit them, and a change does not fail for them.
+
+const codeMayWaitForVolume reports.Code = "may-wait-for-volume"
+
+// nodesForSurge returns how many nodes the default cluster needs so that a change can replace pods that each need a node. The old
+// version runs with the same rules, so the user's cluster has them. It is 0 if no such pod waits.
+func (d *drill) nodesForSurge(c *cluster.Cluster, first *reports.Report) (nodes int) {
+	if !d.hasOldVersion() || !lacksRoom(first) {
+		return 0
+	}
+	today := c.Topology().NodePools[0].Count
+	for _, w := range health.Of(c).Replicated() {
+		old := d.options.Baseline.inventory.find(w.Ref)
+		waits := slices.ContainsFunc(w.Replicas, func(p *health.Replica) bool { return p.Pod.Spec.NodeName == "" })
+		if waits && old != nil && shapeOf(&Workload{object: w.Object, budgets: old.budgets}).placement == old.shape.placement {
+			nodes = max(nodes, min((w.Desired/today+1)*today, mostNodes))
+		}
+	}
+	return nodes
+}
+
+// workloadsOf returns those that the findings of a run are about.
+func (d *drill) workloadsOf(run *reports.Report) (all []*Workload) {
+	for _, f := range run.Findings() {
+		for _, ref := range append(slices.Clone(f.Objects), api.Deref(f.Cause, reports.RootCause{}).Object) {
+			if w := d.inventory.find(ref); w != nil {
+				all = appendNew(all, w)
+			}
+		}
+	}
+	return all
+}
+
+// waitsForOldVolumes reports whether a run with second nodes has failed only for workloads whose volumes and strategies are as before.
+// The drill's own first run, without those nodes, has succeeded.
+func (d *drill) waitsForOldVolumes(failed *reports.Report) bool {
+	stuck := d.workloadsOf(failed)
+	return d.hasOldVersion() && len(stuck) > 0 && !slices.ContainsFunc(stuck, func(w *Workload) bool {
+		return w.singleNode == "" || !d.isPlacedAsBefore(w.Name)
+	})
+}
+
+func (d *drill) noteOldVolumes(failed *reports.Report) {
+	const text = "the change never finishes for %s if its new pod comes to another node; its volume %s is for one node, so use Recreate"
+	for _, w := range d.workloadsOf(failed) {
+		d.result.Notes = append(d.result.Notes, reports.Note{
+			Kind: reports.Remark, Code: codeMayWaitForVolume, Subject: w.Name, Objects: []reports.Ref{w.ref},
+			Message: fmt.Sprintf(text, w.Name, w.singleNode),
+		})
+	}
+}
