@@ -247,7 +247,9 @@ func TestTheOldVersionIsKnownToRun(t *testing.T) {
 }
 
 func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
-	inPod := func(text, field string) string { return with(text, "      containers:", "      "+field+"\n      containers:") }
+	inPod := func(text, field string) string {
+		return with(text, "      containers:", "      "+field+"\n      containers:")
+	}
 	spread := inPod(shop, apart)
 	single := with(shop, "replicas: 3", "replicas: 1")
 	stored := inPod(single, "volumes: [{name: data, persistentVolumeClaim: {claimName: web}}]") + claim
@@ -259,7 +261,7 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 		{name: "old anti-affinity", old: plain(spread), present: update(spread)},
 		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
 		{name: "old volume", old: plain(stored), present: update(stored), want: []string{"defect may-wait-for-volume"}},
-		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "Multi-Attach"},
+		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
 	})
 }
 
