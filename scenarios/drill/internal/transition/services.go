@@ -122,16 +122,32 @@ type backend struct {
 	port int32
 }
 
-// hasPort reports whether the pod declares the port, or none at all.
+// hasPort reports whether the pod declares or probes the port, or none at all.
 func (b backend) hasPort() bool {
-	declaresAny := false
+	var ports []int32
 	for _, c := range slices.Concat(b.pod.Spec.InitContainers, b.pod.Spec.Containers) {
-		if slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == b.port }) {
-			return true
+		for _, p := range c.Ports {
+			ports = append(ports, p.ContainerPort)
 		}
-		declaresAny = declaresAny || len(c.Ports) > 0
+		ports = append(ports, probedPorts(c.ReadinessProbe, c.LivenessProbe, c.StartupProbe)...)
 	}
-	return !declaresAny || b.port == 0
+	return len(ports) == 0 || b.port == 0 || slices.Contains(ports, b.port)
+}
+
+// probedPorts leaves out ports with names, which are declared.
+func probedPorts(probes ...*corev1.Probe) (ports []int32) {
+	for _, p := range probes {
+		switch {
+		case p == nil:
+		case p.HTTPGet != nil:
+			ports = append(ports, p.HTTPGet.Port.IntVal)
+		case p.TCPSocket != nil:
+			ports = append(ports, p.TCPSocket.Port.IntVal)
+		case p.GRPC != nil:
+			ports = append(ports, p.GRPC.Port)
+		}
+	}
+	return slices.DeleteFunc(ports, func(port int32) bool { return port == 0 })
 }
 
 // backends also returns the pods that serve while they terminate, because kube-proxy falls back on them.
