@@ -32,6 +32,7 @@ func TestPodsWithoutAProbeListenLate(t *testing.T) {
 		{name: "a named port", service: strings.Replace(service, "port: 80", "port: 8000, targetPort: http", 1), want: early},
 		{name: "a liveness probe", container: unprobed + ", livenessProbe: {tcpSocket: {port: 80}}", want: early},
 		{name: "a probe of another container", container: besideIt("readinessProbe: {tcpSocket: {port: 90}}"), want: early},
+		{name: "a pull between two containers", spec: "replicas: 1", container: besideIt(""), want: early},
 		{name: "a short hook", container: withHook("{sleep: {seconds: 1}}"), want: early},
 		{name: "a slow image", image: 8 * time.Second, want: early},
 		{name: "a readiness probe", container: unprobed + ", readinessProbe: {tcpSocket: {port: http}}"},

@@ -53,7 +53,7 @@ func (m *Meter) isStarting(s *service, b *backend, port int32) bool {
 		return false
 	}
 	now := m.cluster.Simulation().Start().Add(time.Duration(m.now()))
-	left := startOf(b.pod, c.Name).Add(listensAfter).Sub(now)
+	left := startOf(b.pod, c).Add(listensAfter).Sub(now)
 	if left <= 0 {
 		return false
 	}
@@ -89,14 +89,19 @@ func describes(a *format.Application, pod *corev1.Pod, c *corev1.Container) bool
 	return wanted != "" || pod.Spec.Containers[0].Name == c.Name
 }
 
-// startOf returns the zero time for a container that does not run.
-func startOf(pod *corev1.Pod, container string) time.Time {
+// startOf returns when a container has started, or the zero time. The containers of a pod count as started together unless a hook
+// separates them, because a node that has their images does not wait for a pull between them.
+func startOf(pod *corev1.Pod, c *corev1.Container) (start time.Time) {
+	hasHook := slices.ContainsFunc(pod.Spec.Containers, func(other corev1.Container) bool {
+		return other.Lifecycle != nil && other.Lifecycle.PostStart != nil
+	})
+	together := !hasHook && !api.IsSidecar(c)
 	for _, status := range slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses) {
-		if status.Name == container && status.State.Running != nil {
-			return status.State.Running.StartedAt.Time
+		if running := status.State.Running; running != nil && (together || status.Name == c.Name) && running.StartedAt.After(start) {
+			start = running.StartedAt.Time
 		}
 	}
-	return time.Time{}
+	return start
 }
 
 // runningContainers returns the containers of a pod, and then its sidecars.
