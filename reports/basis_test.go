@@ -69,7 +69,8 @@ func TestTheFirstLineNamesTheWorstDefectThatIsNew(t *testing.T) {
 }
 
 func TestJSONHasTheClassOfEachNote(t *testing.T) {
-	const stored = `[{"code":"unknown-port"},{"code":"image-user","known":true},{"code":"one-seed"},{"code":"unknown-port","class":"remark"}]`
+	const stored = `[{"code":"unknown-port"},{"code":"image-user","known":true},{"code":"one-seed"},
+		{"code":"unknown-port","class":"remark"}]`
 	var notes []Note
 	if err := json.Unmarshal([]byte(stored), &notes); err != nil {
 		t.Fatal(err)

@@ -185,8 +185,11 @@ func (r *Result) dropUnusedNotes(file *Accepted) {
 		isUsed := slices.ContainsFunc(r.Notes, func(n reports.Note) bool {
 			return hasDefectClass(n) && slices.ContainsFunc(slices.Concat(waysToAccept(&n)...), entry.acceptsDefectsOf)
 		})
+		if !isUsed {
+			continue
+		}
 		place := fmt.Sprintf("%s:%d", file.file, entry.Line)
-		r.Notes = slices.DeleteFunc(r.Notes, func(n reports.Note) bool { return isUsed && n.Code == CodeAcceptUnused && n.Subject == place })
+		r.Notes = slices.DeleteFunc(r.Notes, func(n reports.Note) bool { return n.Code == CodeAcceptUnused && n.Subject == place })
 	}
 }
 

@@ -107,7 +107,9 @@ func (d *drill) report(c *Cause) {
 
 // noteOf returns the note about a cause that only warns. f is the finding that it would have otherwise.
 func noteOf(c *Cause, f *reports.Finding) reports.Note {
-	n := reports.Note{Kind: reports.Remark, Class: reports.ClassDefect, Code: f.Code, Subject: c.ID, Objects: f.Objects, Message: warningOf(c)}
+	n := reports.Note{
+		Kind: reports.Remark, Class: reports.ClassDefect, Code: f.Code, Subject: c.ID, Objects: f.Objects, Message: warningOf(c),
+	}
 	if c.Kind == CauseEvictedTogether { // It only warns because the dump may lack the budget that prevents it.
 		n.Class = reports.ClassRemark
 	}

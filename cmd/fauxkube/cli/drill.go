@@ -65,7 +65,7 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 	c.Flags().Var(&f.surge, "surge", "`NUMBER` of nodes that an upgrade adds and replaces at a time, with --cluster (default 1)")
 	c.Flags().StringVar(&f.operators, "operators", "", "`FILE` that says what operators do with their pods, beyond the built-in table")
 	c.Flags().BoolVar(&f.noRepair, "no-repair", false, "leave lost machines down, and their Nodes in the cluster")
-	c.Flags().BoolVar(&f.strict, "strict", false, "also fail for each defect, such as the outage of a single replica, lost requests or a wrong port")
+	c.Flags().BoolVar(&f.strict, "strict", false, "also fail for each defect, such as a single replica, lost requests or a wrong port")
 	c.Flags().BoolVar(&f.noFixes, "no-fixes", false, "try no changes, which saves up to half of the time")
 	c.Flags().StringVar(&f.patches, "patches", "", "write the changes that have helped to `FOLDER`, as a kustomize component")
 	f.addStubs(c.Flags())
