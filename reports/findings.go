@@ -44,6 +44,10 @@ type Finding struct {
 	Missing []Missing `json:"missing,omitempty"`
 	// Cause is nil in reports of older versions, and for findings that a command makes outside of a run.
 	Cause *RootCause `json:"cause,omitempty"`
+	// Place is where the object is written that is to blame, or else the step, expectation or measure. Related are further places.
+	// For bad input, Related has every mistake whose line is known, with its message.
+	Place   Place          `json:"place,omitzero"`
+	Related []RelatedPlace `json:"relatedPlaces,omitempty"`
 
 	// symptom is true if something did not happen in time. Findings about objects may explain the cause.
 	symptom bool
@@ -130,7 +134,7 @@ func (v Verdict) judge(all []Finding, p *Problem, f Finding) []Finding {
 	f.Undecided = v == NotSeen
 	if p != nil {
 		f.Code, f.Reason, f.Objects, f.Revision, f.At, f.Value = p.Code, p.Reason, p.Objects, p.Revision, p.At, p.Value
-		f.Cause = p.Cause
+		f.Cause, f.Place, f.Related = p.Cause, p.Place, p.Related
 	}
 	if f.Message == "" {
 		f.Message = "the reason is unknown"

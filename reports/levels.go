@@ -51,6 +51,7 @@ func AddNotes(s *sheet.Sheet, notes ...Note) {
 		if level := n.Code.Level(); level != Advice {
 			s.Notes = append(s.Notes, sheet.Note{
 				Code: string(n.Code), Text: n.Message, Warning: level == Warning, Topic: n.Code.topic(), Listing: n.Code == CodeUnansweredCall,
+				Place: n.Place.String(),
 			})
 		} else if !slices.Contains(*next, advice) {
 			*next = append(*next, advice)

@@ -29,7 +29,7 @@ func (c runCause) describeMissing(at int) sheet.Finding {
 		out.Details = c.details("")
 		return out
 	}
-	out := sheet.Finding{Text: list.Message, Affects: others.affected(), Details: others.details("")}
+	out := sheet.Finding{Text: list.Message, Place: c.place(), Affects: others.affected(), Details: others.details("")}
 	if list.Cause != nil {
 		out.Text = list.Cause.Text
 	}

@@ -12,6 +12,8 @@ type Note struct {
 	Code Code     `json:"code"`
 	// Subject distinguishes notes of one code, for example by the ID of a step. It is the same for all seeds.
 	Subject string `json:"subject,omitempty"`
+	// Place is where the first of Objects is written that has a place.
+	Place Place `json:"place,omitzero"`
 	// Objects are the objects concerned.
 	Objects []Ref  `json:"objects,omitempty"`
 	Message string `json:"message"`

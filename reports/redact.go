@@ -22,6 +22,9 @@ func redact(v reflect.Value, f func(string) string) {
 			redact(v.Elem(), f)
 		}
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[Place]() { // A path is no value of an object, and is useless if a part of it is hidden.
+			return
+		}
 		for field, value := range v.Fields() {
 			if field.IsExported() {
 				redact(value, f)

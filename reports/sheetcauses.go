@@ -140,7 +140,7 @@ func (c runCause) describe() sheet.Finding {
 	}
 	r, f := c.run, &c.findings[0]
 	answer, seen := r.AnswerTo(f), r.inWords(f)
-	out := sheet.Finding{Text: seen}
+	out := sheet.Finding{Text: seen, Place: c.place()}
 	fact := func(label, text string) {
 		if text != "" {
 			out.Facts = append(out.Facts, sheet.Fact{Label: label, Text: text})

@@ -39,6 +39,9 @@ type Problem struct {
 	At       *float64   `json:"atSeconds,omitempty"`
 	Value    *Value     `json:"value,omitempty"`
 	Cause    *RootCause `json:"cause,omitempty"`
+
+	Place   Place          `json:"place,omitzero"`
+	Related []RelatedPlace `json:"relatedPlaces,omitempty"`
 }
 
 // Value is an observed value and the bound that it was compared with: "Seen Operator Bound" had to be true.

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -19,6 +20,7 @@ func ContentsOf(s *Scenario) (*contents.Contents, error) {
 		return nil, err
 	}
 	c := &contents.Contents{Steps: map[string]contents.Step{}}
+	c.Locator = func() *refs.Locator { return locatorOf(p, func(string) bool { return true }) }
 	for _, step := range p.steps {
 		all, _ := step.operation.(commands)
 		if i := slices.IndexFunc(all, func(c *kubectl.Command) bool { return len(c.Manifests()) > 0 }); i >= 0 {

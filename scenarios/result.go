@@ -72,6 +72,7 @@ func (r *run) report() *reports.Report {
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))
 	r.repeating.report(report, viewOf(r), &r.options)
+	reportPlaces(r, report)
 	return report
 }
 

@@ -50,6 +50,7 @@ var page = sync.OnceValue(func() *template.Template {
 		"headline": (*Sheet).headline,
 		"warnings": (*Sheet).warnings,
 		"details":  (*Sheet).details,
+		"title":    (*Finding).title,
 		"facts":    (*Finding).facts,
 		"filled":   filled,
 		"join":     strings.Join,

@@ -19,7 +19,7 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	}
 	for i := range s.Findings {
 		f := &s.Findings[i]
-		m.block(fmt.Sprintf("### %d. %%s", i+1), f.Text)
+		m.block(fmt.Sprintf("### %d. %%s", i+1), f.title())
 		m.facts(f.facts())
 		m.code(strings.Join(f.Details, "\n"))
 	}

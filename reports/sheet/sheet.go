@@ -53,6 +53,8 @@ const (
 // Finding is one cause with its effects.
 type Finding struct {
 	Text string
+	// Place is the file and line of what is to blame, or empty.
+	Place string
 	// Affects names the objects, steps or expectations that suffer from it.
 	Affects []string
 	// Facts are in order of importance, except that a command is never left out.
@@ -80,6 +82,8 @@ type Note struct {
 	Topic string
 	// Listing says that all lines of a warning but the first are for copying. A terminal neither wraps nor shortens them.
 	Listing bool
+	// Place is the file and line that a warning is about, or empty.
+	Place string
 }
 
 // Section has sentences, a table, preformatted text and drawings, in this order. Each part may be missing.
@@ -179,10 +183,10 @@ func (s *Sheet) warnings() (all []warning) {
 		}
 		seen[n] = true
 		if i := slices.IndexFunc(all, func(w warning) bool { return w.code == n.Code }); i >= 0 {
-			all[i].Texts = append(all[i].Texts, n.Text)
+			all[i].Texts = append(all[i].Texts, n.title())
 			continue
 		}
-		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
+		w, at := warning{Texts: []string{n.title()}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
 		for i := range all {
 			if n.Topic != "" && all[i].topic == n.Topic {
 				w.continues, at = true, i+1

@@ -29,7 +29,10 @@ func TestTheShapeOfAResult(t *testing.T) {
 		Status: Failed, Subject: "shop", Reason: "checkout is down", Extent: "31 trials", Digest: "1",
 		Findings: []Finding{{Text: "both replicas run on node-2", Affects: []string{"checkout", "shop"}, Facts: []Fact{Repeat("fauxkube drill")}}},
 		Sections: []Section{{Table: Table([]string{"workload", "outage"}, [][]string{{"cart", "5 s"}})}, {Shown: Folded, Lines: Lines("folded")}},
-		Notes:    []Note{{"a", "one", true, "gap", false}, {"c", "other", true, "", false}, {"d", "related", true, "gap", false}, {"b", "hidden", false, "", false}, {"a", "two", true, "", false}},
+		Notes: []Note{
+			{Code: "a", Text: "one", Warning: true, Topic: "gap"}, {Code: "c", Text: "other", Warning: true},
+			{Code: "d", Text: "related", Warning: true, Topic: "gap"}, {Code: "b", Text: "hidden"}, {Code: "a", Text: "two", Warning: true},
+		},
 	}
 	const want = `failed  shop: checkout is down
 
@@ -75,7 +78,7 @@ func TestAnySheetFitsAScreenAndKeepsItsWarnings(t *testing.T) {
 		}
 		codes := upTo(10)
 		for i := range 3 * codes {
-			s.Notes = append(s.Notes, Note{fmt.Sprint(i % codes), text(), true, "", false})
+			s.Notes = append(s.Notes, Note{Code: fmt.Sprint(i % codes), Text: text(), Warning: true})
 		}
 		got := onScreen(t, s, Screen{Width: 100})
 		lines := strings.Split(strings.TrimSuffix(got, "\n"), "\n")
@@ -95,7 +98,8 @@ func TestALongErrorIsWholeWhereThereIsRoom(t *testing.T) {
 func TestTextStaysText(t *testing.T) {
 	const x = "=<img src=x>\x1b[2J"
 	s := &Sheet{
-		Status: Held, Subject: x, Reason: x, Question: x, Extent: x, Notes: []Note{{x, x, true, "", false}, {x, x, false, "", false}}, Next: []Fact{Repeat(x)},
+		Status: Held, Subject: x, Reason: x, Question: x, Extent: x, Next: []Fact{Repeat(x)},
+		Notes:    []Note{{Code: x, Text: x, Warning: true}, {Code: x, Text: x}, {Text: "a", Warning: true, Place: x}},
 		Findings: []Finding{{Text: x, Affects: []string{x}, Facts: []Fact{{Label: x, Text: x}}}},
 		Sections: []Section{{Title: x, Lines: Lines(x), Table: [][]Cell{Cells(x, x), Cells(x, x)}}},
 	}

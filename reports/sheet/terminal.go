@@ -141,6 +141,7 @@ func (t *terminal) finding(i int, f *Finding) {
 	}
 	t.apart = i == 0 || t.spaced
 	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, title)
+	t.addPlace(f, indent)
 	for _, fact := range f.facts() {
 		if fact.Label == affects && !t.Verbose && len(f.Affects) > 0 {
 			fact.Text = t.some(f.Affects, t.text-len(indent+affects+": "))

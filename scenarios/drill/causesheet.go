@@ -39,9 +39,11 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 		switch c := r.causeOf(f); {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
 		case c == nil:
-			all = append(all, sheet.Finding{Text: f.String(), Facts: []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}})
+			seen := sheet.Fact{Label: "seen", Text: strings.Join(f.Details, "; ")}
+			all = append(all, sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{seen}})
 		default:
 			found := sheet.Finding{Text: c.Text, Facts: append(factsOf(c), sheet.Fact{Label: "not accepted", Text: c.Acceptance}), Details: c.Effects}
+			found.Place = f.Place.String()
 			if len(all) > 0 || r.PartlyReady != nil { // The first line has the effect of the first.
 				found.Text += "; " + shortEffect(c)
 			}

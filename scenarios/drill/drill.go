@@ -66,6 +66,7 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	}
 	if result != nil {
 		result.unfinished = err != nil
+		result.setPlaces(s.Places)
 	}
 	return result, err
 }

@@ -58,7 +58,7 @@ func (r *Result) addNotes(s *sheet.Sheet) {
 		unjudged := n.Code == CodeTiedVolume && len(n.Objects) > 0 && n.Objects[0].Kind != "PersistentVolumeClaim"
 		switch {
 		case n.Code == CodeAllReplicasLost || n.Code == CodeRequestsLost || n.Code == CodeMajorityLost:
-			harm = append(harm, sheet.Note{Code: n.Subject, Text: n.Message, Warning: true, Topic: "harm"})
+			harm = append(harm, sheet.Note{Code: n.Subject, Text: n.Message, Warning: true, Topic: "harm", Place: n.Place.String()})
 		case r.repeatsACause(n):
 		case n.Code == CodeNotTried:
 			if len(untried) == 0 || untried[0].Subject != n.Subject {

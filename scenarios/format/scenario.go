@@ -46,6 +46,8 @@ type Scenario struct {
 	Cache *memo.Cache `json:"-"`
 	// WithoutNamespace has the objects whose manifests named no namespace, if the scenario was generated from manifests.
 	WithoutNamespace map[reports.Ref]bool `json:"-"`
+	// Places says where the objects of generated steps are written. Copies of a scenario share it, so add to it with AddPlaces.
+	Places reports.Places `json:"-"`
 }
 
 // Metadata names a scenario.

@@ -108,7 +108,8 @@ func (o *Outcome) addDrillFinding(result *drill.Result, f *reports.Tallied) {
 	}); i >= 0 {
 		text = result.Causes[i].Text + "; " + result.Causes[i].Effect
 	}
-	o.drillCauses = append(o.drillCauses, sheet.Finding{Text: text + " (the drill; the bug is " + whoseTexts[found.Whose] + ")"})
+	text += " (the drill; the bug is " + whoseTexts[found.Whose] + ")"
+	o.drillCauses = append(o.drillCauses, sheet.Finding{Text: text, Place: f.Place.String()})
 }
 
 // noteOutages records the workloads whose only replica was away in a trial of the drill. That is no finding if it comes back.

@@ -45,7 +45,8 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Outcome, error
 		return out, out.err
 	}
 	out.nameUnexplained()
-	return out, errors.Join(out.err, out.writePage())
+	unplaced := out.setPlaces(s)
+	return out, errors.Join(out.err, unplaced, out.writePage())
 }
 
 // run is the order of a hunt.

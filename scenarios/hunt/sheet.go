@@ -46,6 +46,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	p := o.Page()
 	rows, stories := p.Findings, []string{}
 	p.Findings = nil
+	var places []string
 	for i, f := range o.Findings {
 		if f.drilled && f.Excuse == "" {
 			continue
@@ -55,11 +56,12 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 			path, rows[i].Story = f.Path+".html", ""
 		}
 		if p.Findings = append(p.Findings, rows[i]); f.Excuse == "" {
-			stories = append(stories, path)
+			stories, places = append(stories, path), append(places, f.Place.String())
 		}
 	}
 	s := p.Sheet()
 	for i := range s.Findings {
+		s.Findings[i].Place = places[i]
 		s.Findings[i].Facts = append(s.Findings[i].Facts, sheet.Fact{Label: "story", Text: stories[i], Command: true})
 	}
 	if s.Findings = slices.Concat(o.drillCauses, s.Findings); len(o.drillCauses) > 0 {

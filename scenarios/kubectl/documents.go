@@ -26,6 +26,8 @@ const (
 type entry struct {
 	raw    map[string]any
 	origin origin
+	// node is only set while the items of lists are added, and may be nil.
+	node *yaml.Node
 	// definition, if not nil, is the object in decoded form. raw is then shared with other runs.
 	definition *definition
 }
@@ -49,7 +51,7 @@ func parseFile(path string, data []byte, generated bool) *parsedFile {
 	for _, d := range stream.Split(data) {
 		at := origin{path: path, document: d, generated: generated}
 		if known := definitionIn(d); known != nil {
-			c.entries = append(c.entries, entry{known.raw, at, known})
+			c.entries = append(c.entries, entry{raw: known.raw, origin: at, definition: known})
 		} else if err := c.addDocument(at); err != nil {
 			c.problems = append(c.problems, err)
 			continue
@@ -92,7 +94,7 @@ func (c *parsedFile) addDocument(at origin) error {
 	if err := c.checkRepeatedKeys(at, node, true); err != nil {
 		return err
 	}
-	return c.addObjects(entry{raw: raw, origin: at})
+	return c.addObjects(entry{raw: raw, origin: at, node: node})
 }
 
 // checkRepeatedKeys finds keys that a mapping has twice. kubectl keeps the last value. If the key is the kind of an object, a whole
@@ -143,7 +145,7 @@ func (c *parsedFile) addObjects(top entry) error {
 		case kind == "List" && !hasItems, isList && value != nil && !isArray:
 			return e.origin.fieldError("items", "want the objects of the "+kind+" as a list in items")
 		case !isList || !hasItems:
-			c.entries = append(c.entries, e)
+			c.entries = append(c.entries, entry{raw: e.raw, origin: e.origin})
 			continue
 		}
 		for _, field := range slices.Sorted(maps.Keys(e.raw)) {
@@ -161,7 +163,11 @@ func (c *parsedFile) addObjects(top entry) error {
 			if _, has := object["kind"]; !has && of != "" { // The items of a DeploymentList need not say what they are.
 				object["kind"], object["apiVersion"] = of, e.raw["apiVersion"]
 			}
-			queue = append(queue, entry{raw: object, origin: at})
+			node := itemNode(e.node, i)
+			if node != nil {
+				at.itemLine = node.Line
+			}
+			queue = append(queue, entry{raw: object, origin: at, node: node})
 		}
 	}
 	return nil

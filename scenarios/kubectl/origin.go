@@ -20,6 +20,8 @@ type origin struct {
 	document stream.Document
 	// item is the object's path in a List, such as "items[2].", or empty.
 	item string
+	// itemLine is the first line of an item of a List, or 0.
+	itemLine int
 	// generated says that kustomize or helm wrote the document.
 	generated bool
 }

@@ -4,6 +4,7 @@ package contents
 import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -16,6 +17,8 @@ type Contents struct {
 	Model *twin.Model
 	// CacheWith returns a cache with which a copy of the scenario begins with another model.
 	CacheWith func(*twin.Model) *memo.Cache
+	// Locator returns what finds the scenario's objects, steps and expectations in the user's files.
+	Locator func() *refs.Locator
 }
 
 // Step has the objects that the first command of a step with -f reads.

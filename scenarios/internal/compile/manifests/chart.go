@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -53,6 +54,8 @@ type chart struct {
 	removed []api.Object
 	// notRun names the hooks for other events.
 	notRun []string
+	// files is nil until the first template is read.
+	files *chartfiles.Chart
 }
 
 func (c *chart) preEvent() string  { return "pre-" + string(c.operation) }
@@ -111,6 +114,9 @@ type chartDocument struct {
 	// chart is the name of the chart. file is empty unless the text lacks the comment.
 	chart, file        string
 	isTemplate, inCRDs bool
+	// template is the path in the chart that the comment names. Without the comment, place may be known.
+	template string
+	place    reports.Place
 }
 
 // chartDocuments splits helm's output. A file in crds is printed as it is, so it can begin with a separator and have several documents.
@@ -124,7 +130,7 @@ func chartDocuments(data []byte) (all []chartDocument) {
 			if source, ok := bytes.CutPrefix(line, []byte("# Source: ")); ok {
 				last.chart, _, _ = strings.Cut(string(source), "/")
 				last.isTemplate = bytes.Contains(source, []byte("/templates/"))
-				last.inCRDs = !last.isTemplate
+				last.inCRDs, last.template = !last.isTemplate, templateOf(source)
 			}
 		}
 		last.text, next = d.Text, d.Line-1+bytes.Count(d.Text, []byte("\n"))
@@ -224,6 +230,7 @@ func (r *reader) decodeDocument(path string, d chartDocument) (objects []kubectl
 			continue
 		}
 		c.add(m, &h)
+		r.placeInChart(path, d, m)
 		objects = append(objects, m)
 	}
 	return objects, isHook

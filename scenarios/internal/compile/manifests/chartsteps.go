@@ -46,7 +46,7 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	if c.releases == nil {
 		c.releases = c.Run.Cluster.releases()
 	}
-	s := &format.Scenario{Spec: c.Scenario.Spec, SkipUnknownKinds: c.Scenario.SkipUnknownKinds}
+	s := &format.Scenario{Spec: c.Scenario.Spec, SkipUnknownKinds: c.Scenario.SkipUnknownKinds, Read: c.Read}
 	s.Spec.Steps = nil
 	if s.Spec.Kubernetes == "" && c.Run.Minor != 0 {
 		s.Spec.Kubernetes = c.Run.Minor.String()
@@ -79,6 +79,7 @@ func (c *Charts) Steps(step ChartStep, resources *api.Table, earlier []kubectl.M
 	secrets := slices.DeleteFunc(slices.Clone(earlier), func(m kubectl.Manifest) bool { return m.Resource() != api.Secrets })
 	beside, notes := programSecrets(append(secrets, r.all()...), s.Spec.Controllers, 0, c.Run)
 	s.AddNote(notes...)
+	c.addPlaces(s.Places)
 	c.Run.mayHaveDefinitions = true
 	err = r.install(s, o, c.Run)
 	for _, note := range s.AllNotes() {

@@ -51,6 +51,7 @@ func (r *reader) named(m kubectl.Manifest, path string) (kubectl.Manifest, error
 		return m, err
 	}
 	if again := r.decode(folders.File{Path: path, Data: data}, false, true); len(again) == 1 {
+		r.setPlace(m.Place(), again[0])
 		m = again[0]
 	}
 	return m, nil

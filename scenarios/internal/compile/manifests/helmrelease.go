@@ -48,7 +48,9 @@ func (r *reader) decodeRelease(u *gitops.Unit, definers map[string][]*gitops.Uni
 	var documents []chartDocument
 	for _, o := range u.Objects {
 		file, _ := o.Text()
-		documents = append(documents, chartDocument{text: file.Data, file: file.Path, isTemplate: !o.InCRDs, inCRDs: o.InCRDs})
+		documents = append(documents, chartDocument{
+			text: file.Data, file: file.Path, isTemplate: !o.InCRDs, inCRDs: o.InCRDs, place: cmp.Or(o.Place, u.Place),
+		})
 		if o.GetKind() == api.CustomResourceDefinitions.Kind {
 			c.defined[o.GetName()] = slices.ContainsFunc(definers[o.GetName()], func(other *gitops.Unit) bool { return other != u })
 		}

@@ -185,6 +185,7 @@ func (r *reader) decodePlain(sources []folders.File) {
 	for i, source := range sources {
 		isBuilt := i >= len(r.files)
 		objects := r.decode(source, r.namespace != "", isBuilt)
+		r.placePlain(source.Path, isBuilt, objects)
 		if isBuilt {
 			r.namespaces = append(r.namespaces, onlyNamespace(objects))
 		}

@@ -181,6 +181,7 @@ func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 	for _, object := range u.Objects {
 		file, generated := object.Text()
 		decoded := r.decode(file, false, generated)
+		r.setPlace(cmp.Or(object.Place, u.Place), decoded...)
 		if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
 			r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
 		}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
@@ -35,6 +36,8 @@ type fields = map[string]any
 type Object struct {
 	*unstructured.Unstructured
 	File string
+	// Place is where the user has written it, also if kustomize or helm has made the object. It may be the zero value.
+	Place reports.Place
 	// InCRDs says that it comes from the folder crds of a chart.
 	InCRDs bool
 	// document is empty if a program wrote the object.
@@ -150,7 +153,7 @@ func Parse(file folders.File, generated bool) (all []Object, err error) {
 func parseDocument(path string, d stream.Document, generated bool) (all []Object, err error) {
 	o := newObject(path, nil)
 	if !generated {
-		o.document = d
+		o.document, o.Place = d, reports.Place{File: path, Line: d.FirstLine()}
 		if _, err := d.Node(); errors.As(err, new(*stream.SurplusError)) {
 			return nil, &format.Error{File: path, Line: d.Line, What: err.Error(), Cause: err}
 		}
@@ -170,7 +173,9 @@ func parseDocument(path string, d stream.Document, generated bool) (all []Object
 		if content["kind"] == nil {
 			return []Object{o}, nil // It is left to kubectl's reader.
 		}
-		all = append(all, newObject(path, content))
+		listed := newObject(path, content)
+		listed.Place = o.Place
+		all = append(all, listed)
 	}
 	return all, nil
 }

@@ -74,18 +74,23 @@ func build(w *kustomize.Warnings, t *tree, folder string, limits types.LoadRestr
 		return nil, nil, err
 	}
 	k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
-	data, leftOut, err := w.BuildAvailable(func(path string) ([]byte, error) {
-		if path == cmp.Or(file, filepath.Join(folder, "kustomization.yaml")) {
+	read := func(path string) ([]byte, error) {
+		if path == cmp.Or(file, filepath.Join(folder, generatedKustomization)) {
 			return json.Marshal(k)
 		}
 		return t.read(path)
-	}, folder, limits)
+	}
+	data, leftOut, err := w.BuildAvailable(read, folder, limits)
 	if err != nil {
 		return nil, nil, err
 	}
 	objects, err := Parse(folders.File{Path: folder, Data: data}, true)
+	placeBuilt(objects, t, kustomize.OriginsIn(read, folder))
 	return objects, leftOut, err
 }
+
+// generatedKustomization is the name of the file that build makes up for a folder without one.
+const generatedKustomization = "kustomization.yaml"
 
 // render renders a chart of a source. skipCRDs leaves out the folders crds.
 func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Object, err error) {
@@ -112,6 +117,7 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 		return nil, err
 	}
 	all, err = parseChart(c.Path, data)
+	placeRendered(all, t, c.Path)
 	return slices.DeleteFunc(all, func(o Object) bool { return skipCRDs && o.InCRDs }), err
 }
 

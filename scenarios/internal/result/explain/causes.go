@@ -75,15 +75,20 @@ func (e *Exhibits) SetCauses(findings []reports.Finding, run Run) {
 	}
 }
 
-// Adopt gives a report the causes of another one of the same run.
+// Adopt gives a report the causes of another one of the same run, and the places that follow from them.
 func Adopt(report, traced *reports.Report) {
-	causes := map[findingID]*reports.RootCause{}
+	others := map[findingID]reports.Finding{}
 	for _, f := range traced.Findings() {
-		causes[idOf(&f)] = f.Cause
+		others[idOf(&f)] = f
 	}
 	report.SetCauses(func(f *reports.Finding) reports.RootCause {
-		return *cmp.Or(causes[idOf(f)], f.Cause, &reports.RootCause{Kind: reports.CauseUntraced})
+		return *cmp.Or(others[idOf(f)].Cause, f.Cause, &reports.RootCause{Kind: reports.CauseUntraced})
 	})
+	report.SetPlaces(func(f *reports.Finding) {
+		if other, found := others[idOf(f)]; found {
+			f.Place, f.Related = other.Place, other.Related
+		}
+	}, func(*reports.Note) {})
 	report.Explanations, report.Causes = traced.Explanations, traced.Causes
 }
 

@@ -1,0 +1,34 @@
+package drill
+
+import (
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// setPlaces gives the drill's own findings and notes their places. Those that come from a run have them already.
+func (r *Result) setPlaces(places reports.Places) {
+	l := &refs.Locator{Objects: places}
+	for _, f := range r.Findings {
+		if f.Place.File == "" {
+			l.Blame(&f.Finding, blamedFor(r.causeOf(f))...)
+		}
+	}
+	for i := range r.Notes {
+		if n := &r.Notes[i]; n.Place.File == "" {
+			l.PlaceNote(n)
+		}
+	}
+}
+
+// blamedFor returns the object that holds the workloads of a cause back, if there is one. c may be nil.
+func blamedFor(c *Cause) []reports.Ref {
+	switch {
+	case c == nil:
+	case c.Kind == CauseBudget:
+		return []reports.Ref{refs.To(api.PodDisruptionBudgets, c.subject)}
+	case c.Kind == CauseQuota:
+		return []reports.Ref{refs.To(api.ResourceQuotas, c.subject)}
+	}
+	return nil
+}
