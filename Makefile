@@ -8,6 +8,8 @@ GO ?= go
 TAGS = kustomize_disable_go_plugin_support
 override GOFLAGS := -tags=$(TAGS) $(filter-out -trimpath -tags=$(TAGS),$(shell $(GO) env GOFLAGS)) -trimpath
 export GOFLAGS
+# The commands that tests run must not write annotations and summaries on GitHub's runners.
+unexport GITHUB_ACTIONS GITHUB_STEP_SUMMARY
 
 # The seed of the property tests, so that `make test` says the same twice. `make check-long` draws its own.
 SEED ?= 1

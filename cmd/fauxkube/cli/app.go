@@ -57,6 +57,8 @@ type app struct {
 	files   int
 	// outputs decides which files the command may write.
 	outputs outfile.Set
+	// saved is the command's result, or nil if it has none yet.
+	saved *result
 	// started sees every simulation before its first step, and placed its cluster. Tests plant faults there.
 	started func(*sim.Simulation)
 	placed  func(*cluster.Cluster)

@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	registerListers()
 	actAsStandIn()
 	actAsWidgetOperator()
-	testscript.Main(m, map[string]func(){"fauxkube": func() {
+	testscript.Main(withoutGitHub{m}, map[string]func(){"fauxkube": func() {
 		if os.Getenv(plantVariable) == "plugin" {
 			os.Exit(Main(WithPlugin(example.Name, adapter.Factory(example.New))))
 		}
@@ -44,6 +44,16 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(a.main(os.Args[1:]))
 	}, "widgets": func() { os.Exit(Main(WithController(widgetOperator))) }})
+}
+
+// withoutGitHub keeps the commands of the tests from writing annotations and summaries if the tests run on GitHub Actions.
+type withoutGitHub struct{ *testing.M }
+
+func (m withoutGitHub) Run() int {
+	if err := errors.Join(os.Unsetenv(actionsVariable), os.Unsetenv(stepSummaryVariable)); err != nil {
+		panic(err)
+	}
+	return m.M.Run()
 }
 
 // plants are the bugs that the scripts ask for, each 5 s after the start.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/annotations"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -49,6 +50,11 @@ var resultFormats = []resultFormat{
 	{"markdown", "write the result as Markdown to `FILE`", func(r result) func(io.Writer) error { return r.sheet.WriteMarkdown }},
 	{"html", "write the result to `FILE` as a self-contained page", func(r result) func(io.Writer) error { return r.sheet.WriteHTML }},
 	{"csv", "write the result as CSV to `FILE`, a value in each row", func(r result) func(io.Writer) error { return ownOr(r.csv, r.sheet.WriteCSV) }},
+	{"sarif", "write findings and warnings with their files and lines to `FILE`, as SARIF 2.1.0", sarifOf},
+}
+
+func sarifOf(r result) func(io.Writer) error {
+	return func(w io.Writer) error { return annotations.Of(r.summary).WriteSARIF(w) }
 }
 
 func ownOr(own, common func(io.Writer) error) func(io.Writer) error {
@@ -113,6 +119,7 @@ func (w *resultWriter) save(r result) error {
 	if err := w.app.outputs.LateRefusal(); err != nil {
 		return err
 	}
+	w.app.saved = &r
 	return w.fill(r)
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ func (a *app) endOutputs(c *cobra.Command, err error, interrupted bool) error {
 	if interrupted || status(err) == statusBug {
 		a.outputs.Expire()
 	}
-	return err
+	return errors.Join(err, a.tellGitHub(err))
 }
 
 // writeErrorToResults writes an error to the result files that the command has not written. It leaves --json alone, as abort does.

@@ -72,10 +72,11 @@ func withNotes(runs []*reports.Report, notes []reports.Note) []*reports.Report {
 
 // nothingRan stands for runs that cannot be prepared.
 func nothingRan(names []string, err error) []*reports.Report {
+	f := findingOf(err)
 	return []*reports.Report{{
 		Version:  reports.Version,
 		Scenario: reports.Scenario{Name: strings.Join(names, " ")},
-		Partial:  fmt.Sprintf("nothing ran: %v", err), PartialProblem: &reports.Problem{Code: findingOf(err).Code},
+		Partial:  fmt.Sprintf("nothing ran: %v", err), PartialProblem: &reports.Problem{Code: f.Code, Place: f.Place, Related: f.Related},
 		Repeat: layout.Command(append([]string{"fauxkube"}, os.Args[1:]...)...),
 	}}
 }

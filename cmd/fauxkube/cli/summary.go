@@ -51,6 +51,11 @@ func findingOf(err error) reports.Finding {
 		f = breakdown.Finding
 	case errors.Is(err, errInterrupted):
 		f.Code = reports.CodeStopped
+	default:
+		f.Related = mistakesIn(err)
+		if len(f.Related) > 0 {
+			f.Place = f.Related[0].Place
+		}
 	}
 	return f
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -45,7 +44,7 @@ the scenarios.
 All files are read before anything runs, and a mistake in any of them ends the command with status 2. A warning names
 the files in a folder that are neither run nor read by a scenario.
 
-On GitHub Actions, the step summary is written automatically, unless --markdown names another file.
+On GitHub Actions, findings become annotations. The step summary is written too, unless --markdown names another file.
 
 With --baseline, the runs are compared with earlier reports that --json has written. If a metric has become worse, the
 command fails, and says by how much and from which step on. See help baselines.
@@ -85,13 +84,6 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		return err
 	}
 	defer files.discard()
-	write := func(s *sheet.Sheet, summary *reports.Summary, runs []*reports.Report, compared *baseline.Result) error {
-		err := saveRuns(files, s, summary, runs, compared)
-		if flagValue(a.command, "markdown") == "" {
-			err = errors.Join(err, writeStepSummary(a, s))
-		}
-		return err
-	}
 	earlier, err := a.readBaseline(f.baseline)
 	var s *suite
 	if err == nil {
@@ -102,7 +94,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	}
 	if err != nil {
 		runs := nothingRan(args, err)
-		return errors.Join(err, write(reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	runs := s.all()
 	summary := a.summarize(runs, s.notes)
@@ -112,7 +104,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	shown := s.sheet(runs, compared)
-	err = errors.Join(append(s.errors, printSheet(a, shown), f.batch.saved(write(shown, summary, runs, compared)))...)
+	err = errors.Join(append(s.errors, printSheet(a, shown), f.batch.saved(saveRuns(files, shown, summary, runs, compared)))...)
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
 		verdict = errInterrupted

@@ -33,7 +33,10 @@ var textsByKind = map[Kind][]string{
 		"# Notes\n\nThe job failed, and the node was lost.\n", "| job | time |\n|---|---|\n| 1 | 2 |\n",
 		"## Tests\n\nResult: passed\n", "Coverage: 87%\n", "## Applied\n\n```yaml\n" + configMap + "```\n",
 	},
-	Result: {`<?xml version="1.0"?>` + "\n<testsuites><failure>" + configMap + "</failure></testsuites>", `<testsuite name="a"/>`},
+	Result: {
+		`<?xml version="1.0"?>` + "\n<testsuites><failure>" + configMap + "</failure></testsuites>", `<testsuite name="a"/>`,
+		`{"$schema": "https://example.com/sarif-schema-2.1.0.json", "runs": [{"text": "apiVersion: v2 is not served"}]}`,
+	},
 	Manifest: {
 		configMap + "data:\n  README: |\n    ```\n",
 		configMap, "---\n---\n" + configMap, "$ kubectl get cm a -o yaml\n" + configMap, "{apiVersion: v1, kind: Pod}",
