@@ -10,6 +10,11 @@ refuse() {
 	exit 2
 }
 
+warn() {
+	echo "::warning title=Fauxkube::$1"
+	printf '**%s**\n\n' "$1" >>"$GITHUB_STEP_SUMMARY"
+}
+
 # fingerprint prints a hash of the program, or of the source that it will be built from.
 fingerprint() {
 	if [[ -n $INPUT_PROGRAM ]]; then
@@ -90,15 +95,103 @@ build() {
 	"$GOROOT/bin/go" build -C "$source" -trimpath -buildvcs=false -tags kustomize_disable_go_plugin_support -o "$PROGRAM" ./cmd/fauxkube
 }
 
+# The following functions read and extend args, the command line that run has built so far.
+
+# has_flag reports whether args have one of the flags that a regular expression names.
+has_flag() {
+	local word
+	for word in "${args[@]}"; do
+		[[ ! $word =~ ^--($1)(=|$) ]] || return 0
+	done
+	return 1
+}
+
+# takes_flag reports whether the command has a flag. The input program may be an older release.
+takes_flag() {
+	[[ $("$PROGRAM" "$INPUT_COMMAND" --help) == *" --$1 "* ]]
+}
+
+# first_origin prints the first file, kustomization or chart that args name, or nothing.
+first_origin() {
+	local word previous=
+	for word in "${args[@]}"; do
+		if [[ $previous =~ ^(-f|-k|--file|--kustomize|--chart)$ ]]; then
+			printf '%s' "$word"
+			return
+		elif [[ $word =~ ^(-[fk]=?|--file=|--kustomize=|--chart=)(.+) ]]; then
+			printf '%s' "${BASH_REMATCH[2]}"
+			return
+		fi
+		previous=$word
+	done
+}
+
+# base_in prints the commit that the change in the checkout $1 is based on. For a pull request, actions/checkout takes a merge commit.
+# Its first parent can be newer than the base that the event names. A shallow clone lists parents only in the commit's text.
+base_in() {
+	local parents
+	parents=$(git -C "$1" cat-file commit HEAD 2>/dev/null | sed -n '/^$/,$d; s/^parent //p') || return
+	if [[ $GITHUB_EVENT_NAME == pull_request && $parents == *$'\n'* && $(git -C "$1" rev-parse HEAD) == "$GITHUB_SHA" ]]; then
+		echo "${parents%%$'\n'*}"
+	else
+		echo "$BASE_SHA"
+	fi
+}
+
+# commit_in prints the commit of the revision $2, and fetches it if the checkout $1 lacks it. Git's messages would quote the input.
+commit_in() {
+	local depth=
+	git -C "$1" rev-parse --verify --quiet --end-of-options "$2^{commit}" && return
+	[[ $(git -C "$1" rev-parse --is-shallow-repository) == false ]] || depth=--depth=1
+	GIT_TERMINAL_PROMPT=0 git -C "$1" fetch --quiet --no-tags --no-recurse-submodules ${depth:+"$depth"} -- origin "${2#origin/}" &&
+		git -C "$1" rev-parse --verify 'FETCH_HEAD^{commit}'
+} 2>/dev/null
+
+# folder_of prints the folder of the origin $1, or the current folder if there is none.
+folder_of() {
+	if [[ -d ${1:-.} ]]; then printf '%s' "${1:-.}"; else dirname -- "$1"; fi
+}
+
+# add_base adds --from with the base of a pull request, unless the drill cannot take it. Other events, such as pull_request_target, do
+# not check out the change by default.
+add_base() {
+	local origin folder base
+	origin=$(first_origin)
+	[[ $INPUT_COMMAND == drill && $GITHUB_EVENT_NAME =~ ^(pull_request|merge_group)$ ]] || return 0
+	if has_flag 'from|on' || { [[ -z $origin ]] && has_flag cluster; } || ! takes_flag from; then
+		return 0
+	fi
+	folder=$(folder_of "$origin")
+	if base=$(base_in "$folder") && base=$(commit_in "$folder" "$base"); then
+		args+=("--from=$base")
+	else
+		warn "Not deployed over the base of the pull request: the manifests are in no checkout that has that commit or can fetch it."
+	fi
+}
+
+# add_from adds --from with the revision or folder that the input names.
+add_from() {
+	local commit
+	[[ $INPUT_COMMAND == drill ]] || refuse "from: only drill deploys a change"
+	! has_flag from || refuse "from: args have --from too"
+	if [[ -e $INPUT_FROM ]]; then
+		args+=("--from=$INPUT_FROM")
+		return
+	fi
+	# A colon would make git write to a branch.
+	if [[ $INPUT_FROM == *:* ]] || ! commit=$(commit_in "$(folder_of "$(first_origin)")" "$INPUT_FROM"); then
+		refuse "from: want a folder, or a revision that the checkout has or can fetch from origin"
+	fi
+	args+=("--from=$commit")
+}
+
 # run exits with the status of the command. Only a command that succeeds writes the baseline.
 run() {
 	local line args=("$INPUT_COMMAND" --html "$RESULTS/report.html" --json "$RESULTS/report.json" --junit "$RESULTS/junit.xml")
 	if [[ $BASELINE_MODE == compare && -f $BASELINE ]]; then
 		args+=(--baseline "$BASELINE" ${INPUT_THRESHOLD:+"--threshold=$INPUT_THRESHOLD"})
 	elif [[ $BASELINE_MODE == compare ]]; then
-		line="Not compared with a baseline: the baseline branch has not written one with this version of Fauxkube, or it has expired."
-		echo "::warning title=Fauxkube::$line"
-		printf '**%s**\n\n' "$line" >>"$GITHUB_STEP_SUMMARY"
+		warn "Not compared with a baseline: the baseline branch has not written one with this version of Fauxkube, or it has expired."
 	fi
 	while read -r line; do
 		[[ ! $line =~ ^--(html|json|junit|baseline|threshold)(=|$) ]] || refuse "args: the action sets --${BASH_REMATCH[1]} itself"
@@ -107,6 +200,14 @@ run() {
 			refuse "args: want one argument on each line, such as --seeds=1-10 or --file=app.yaml"
 		[[ -z $line ]] || args+=("$line")
 	done <<<"${INPUT_ARGS//$'\r'/}"
+	if ! has_flag sarif && takes_flag sarif; then
+		args+=(--sarif "$RESULTS/report.sarif")
+	fi
+	case $INPUT_FROM in
+	"") ;;
+	auto) add_base ;;
+	*) add_from ;;
+	esac
 
 	"$PROGRAM" "${args[@]}"
 	[[ -s $RESULTS/report.json ]] || refuse "args: the command has run nothing, as with --help or --dry-run"

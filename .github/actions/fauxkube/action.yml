@@ -1,13 +1,16 @@
 # The manual of this action is in cmd/fauxkube/docs/ci.md. Inputs reach the script only as environment variables.
 name: Fauxkube
-description: Run fauxkube test or fauxkube drill, compare with the baseline of the default branch, and upload the page.
+description: Run fauxkube drill or fauxkube test, compare with the pull request's base or with a baseline, and upload the page.
 inputs:
   command:
     description: test or drill.
     default: test
   args:
-    description: The arguments of the command, one on each line. No shell reads them.
-    required: true
+    description: The arguments of the command, one on each line. No shell reads them. Without an input among them, the command reads fauxkube.yaml.
+    default: ""
+  from:
+    description: The revision or folder over which a drill deploys the change. auto is the base of the pull request. If it is empty, there is none.
+    default: auto
   name:
     description: Names the artifact and the baseline. Each use of the action in a repository needs a name of its own.
     default: fauxkube
@@ -22,7 +25,7 @@ inputs:
     default: ""
 outputs:
   results:
-    description: The folder with report.html, report.json and junit.xml.
+    description: The folder with report.html, report.json, junit.xml and report.sarif.
     value: ${{ steps.prepare.outputs.results }}
 runs:
   using: composite
@@ -64,7 +67,9 @@ runs:
     env:
       INPUT_COMMAND: ${{ inputs.command }}
       INPUT_ARGS: ${{ inputs.args }}
+      INPUT_FROM: ${{ inputs.from }}
       INPUT_THRESHOLD: ${{ inputs.threshold }}
+      BASE_SHA: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
       PROGRAM: ${{ steps.prepare.outputs.program }}
       RESULTS: ${{ steps.prepare.outputs.results }}
       BASELINE: ${{ steps.prepare.outputs.baseline }}

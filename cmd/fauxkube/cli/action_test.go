@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"maps"
 	"os"
 	"os/exec"
@@ -31,6 +30,8 @@ type actionRunner struct {
 	folder, script string
 	program        string
 	cache          map[string][]byte
+	// base is the commit that the event names as the base, and commit that of the event itself.
+	base, commit string
 }
 
 func newActionRunner(t *testing.T) *actionRunner {
@@ -85,8 +86,12 @@ func (j *actionJob) meets(condition string) bool {
 func (r *actionRunner) run(event, ref string, inputs map[string]string) *actionJob {
 	temp, j := r.t.TempDir(), &actionJob{values: map[string]string{"github.event.repository.default_branch": "main"}}
 	for name, input := range r.file.Inputs {
-		j.values["inputs."+name] = cmp.Or(inputs[name], j.expand(input.Default))
+		j.values["inputs."+name] = j.expand(input.Default)
 	}
+	for name, value := range inputs {
+		j.values["inputs."+name] = value
+	}
+	j.values["github.event.pull_request.base.sha || github.event.merge_group.base_sha"] = r.base
 	j.values["inputs.program"] = "./program"
 	for _, step := range r.file.Runs.Steps {
 		path := j.expand(step.With["path"])
@@ -106,6 +111,7 @@ func (r *actionRunner) run(event, ref string, inputs map[string]string) *actionJ
 			c := exec.Command("bash", "-ec", step.Run)
 			c.Dir, c.Env = r.folder, append(os.Environ(), "GITHUB_ACTION_PATH="+r.script, "GITHUB_EVENT_NAME="+event, "GITHUB_REF="+ref,
 				"GITHUB_OUTPUT="+temp+"/outputs", "GITHUB_STEP_SUMMARY="+temp+"/summary", "RUNNER_TEMP="+temp, "RUNNER_OS=Linux", "RUNNER_ARCH=X64")
+			c.Env = append(c.Env, "GITHUB_SHA="+r.commit)
 			for name, value := range step.Env {
 				c.Env = append(c.Env, name+"="+j.expand(value))
 			}
@@ -141,16 +147,16 @@ func TestActionKeepsTheBaselineOfTheDefaultBranch(t *testing.T) {
 	const name, main, pull = "it's $HOME *.yaml", "refs/heads/main", "refs/pull/1/merge" // A shell would change the name.
 	inputs := map[string]string{"args": "  " + name + "\r\n\n--seeds=1-2\n"}
 	r.write(name, actionScenario("100Mi", "1"))
-	r.run("pull_request", pull, inputs).want(t, "without a baseline", 0, 3, "::warning title=Fauxkube::Not compared")
-	r.run("push", main, inputs).want(t, "on the default branch", 0, 3, "web")
+	r.run("pull_request", pull, inputs).want(t, "without a baseline", 0, 4, "::warning title=Fauxkube::Not compared")
+	r.run("push", main, inputs).want(t, "on the default branch", 0, 4, "web")
 	kept := maps.Clone(r.cache)
 
 	r.write(name, actionScenario("2Gi", "1"))
-	r.run("pull_request", pull, inputs).want(t, "with a slower start", 1, 3, "Worse than in the baseline")
+	r.run("pull_request", pull, inputs).want(t, "with a slower start", 1, 4, "Worse than in the baseline")
 	inputs["threshold"] = "5000%"
-	r.run("pull_request_target", main, inputs).want(t, "within the threshold", 0, 3, "baseline: nothing is worse")
+	r.run("pull_request_target", main, inputs).want(t, "within the threshold", 0, 4, "baseline: nothing is worse")
 	r.write(name, actionScenario("100Mi", "2"))
-	r.run("push", main, inputs).want(t, "failing on the default branch", 1, 3, "ready")
+	r.run("push", main, inputs).want(t, "failing on the default branch", 1, 4, "ready")
 	if len(kept) != 1 || !maps.EqualFunc(kept, r.cache, func(a, b []byte) bool { return string(a) == string(b) }) {
 		t.Errorf("%d baselines were kept, or one was replaced by a pull request or a failure", len(kept))
 	}
@@ -165,6 +171,7 @@ func TestActionRefusesBadInputs(t *testing.T) {
 		"args: want one argument on each line": {"args": "quickstart\n--seeds 1-3"},
 		"on each line, such as":                {"args": "quickstart --seeds=1-3"},
 		"a shard has no verdict":               {"args": "quickstart\n--shard=1/4"},
+		"from: only drill deploys a change":    {"args": "quickstart", "from": "main"},
 		"the command has run nothing":          {"args": "--help"},
 	} {
 		r.run("push", "refs/heads/main", inputs).want(t, message, 2, 0, message)
