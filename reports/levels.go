@@ -83,7 +83,7 @@ func addNotes(s *sheet.Sheet, b basis, notes []Note) {
 
 // forSheet returns a note that is no advice as a sheet has it.
 func (n *Note) forSheet(b basis) sheet.Note {
-	shown := sheet.Note{Code: string(n.Code), Text: n.Message}
+	shown := sheet.Note{Code: string(n.Code), Text: n.Message, Place: n.Place.String()}
 	switch class := n.class(); {
 	case n.IsDefect():
 		shown.Warning, shown.Role = true, sheet.Defect

@@ -55,6 +55,7 @@ var page = sync.OnceValue(func() *template.Template {
 		"gaps":     (*Sheet).gaps,
 		"gapLine":  func(s *Sheet) string { return s.gapLine(unlimited) },
 		"details":  (*Sheet).details,
+		"title":    (*Finding).title,
 		"facts":    (*Finding).facts,
 		"filled":   filled,
 		"join":     strings.Join,

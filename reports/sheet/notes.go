@@ -22,6 +22,8 @@ type Note struct {
 	Brief string
 	// Rank orders the notes of one role, other than Plain. The lowest comes first.
 	Rank int
+	// Place is the file and line that a warning is about, or empty.
+	Place string
 }
 
 // Role says how a note is shown.
@@ -99,10 +101,10 @@ func (s *Sheet) warnings() []warning {
 func byCode(notes []Note) (all []warning) {
 	for _, n := range notes {
 		if i := slices.IndexFunc(all, func(w warning) bool { return w.code == n.Code }); i >= 0 {
-			all[i].Texts = append(all[i].Texts, n.Text)
+			all[i].Texts = append(all[i].Texts, n.title())
 			continue
 		}
-		w, at := warning{Texts: []string{n.Text}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
+		w, at := warning{Texts: []string{n.title()}, code: n.Code, topic: n.Topic, listing: n.Listing}, len(all)
 		for i := range all {
 			if n.Topic != "" && all[i].topic == n.Topic {
 				w.continues, at = true, i+1

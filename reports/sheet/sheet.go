@@ -54,6 +54,8 @@ const (
 // Finding is one cause with its effects.
 type Finding struct {
 	Text string
+	// Place is the file and line of what is to blame, or empty.
+	Place string
 	// Affects names the objects, steps or expectations that suffer from it.
 	Affects []string
 	// Facts are in order of importance, except that a command is never left out.

@@ -107,6 +107,7 @@ func TestTextStaysText(t *testing.T) {
 			{Code: x, Text: x},
 			{Code: x, Text: x, Warning: true, Role: Defect, Brief: x},
 			{Code: x, Text: x, Warning: true, Role: Assumed},
+			{Text: "a", Warning: true, Place: x},
 		},
 		Findings: []Finding{{Text: x, Affects: []string{x}, Facts: []Fact{{Label: x, Text: x}}}},
 		Sections: []Section{{Title: x, Lines: Lines(x), Table: [][]Cell{Cells(x, x), Cells(x, x)}}},

@@ -40,11 +40,13 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
 		case f.Code == CodeServiceCutOff:
 			facts := []sheet.Fact{{Label: "try", Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
-			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Facts: facts})
+			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Place: f.Place.String(), Facts: facts})
 		case c == nil:
-			all = append(all, sheet.Finding{Text: f.String(), Facts: []sheet.Fact{{Label: "seen", Text: strings.Join(f.Details, "; ")}}})
+			seen := sheet.Fact{Label: "seen", Text: strings.Join(f.Details, "; ")}
+			all = append(all, sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{seen}})
 		default:
 			found := sheet.Finding{Text: c.Text, Facts: append(factsOf(c), sheet.Fact{Label: "not accepted", Text: c.Acceptance}), Details: c.Effects}
+			found.Place = f.Place.String()
 			if len(all) > 0 || r.PartlyReady != nil { // The first line has the effect of the first.
 				found.Text += "; " + shortEffect(c)
 			}

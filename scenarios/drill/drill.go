@@ -74,6 +74,7 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if result != nil {
 		result.unfinished = err != nil
 		result.judgeDefects(&o, s.Spec.AcceptUnready)
+		result.setPlaces()
 	}
 	return result, err
 }
@@ -153,7 +154,7 @@ func newDrill(s *scenarios.Scenario, o Options) (*drill, error) {
 	d := &drill{
 		scenario: s, options: o, twin: api.Deref(twin, scenarios.Twin{}), pools: map[string]scenarios.TwinPool{},
 		result: &Result{
-			Version: Version, name: s.Metadata.Name, repeat: o.Repeat, partial: o.Batch.Shard.Of > 1,
+			Version: Version, name: s.Metadata.Name, repeat: o.Repeat, partial: o.Batch.Shard.Of > 1, places: s.Places,
 			trials: map[*reports.Tallied][]TrialKind{}, reasons: map[*reports.Tallied]string{}, briefly: map[string]string{},
 		},
 		tally: reports.Tally{Findings: []*reports.Tallied{}}, used: map[*acceptance]bool{},

@@ -49,6 +49,8 @@ type Result struct {
 	// Change is nil unless the drill has deployed a change over an old version or an imported cluster.
 	Change *Change `json:"change,omitempty"`
 
+	// places are those of the scenario.
+	places reports.Places
 	// tried is Cluster, also if the nodes are invented. It is nil after Parse.
 	tried *Cluster
 	// briefly has short forms of the subjects of notes about what was not tried.

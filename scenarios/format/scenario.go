@@ -48,6 +48,8 @@ type Scenario struct {
 	WithoutNamespace map[reports.Ref]bool `json:"-"`
 	// Versions is nil unless the scenario was generated from manifests. It is only of use to Fauxkube's own packages.
 	Versions interface{ HasOld() bool } `json:"-"`
+	// Places says where the objects of generated steps are written. Copies of a scenario share it, so add to it with AddPlaces.
+	Places reports.Places `json:"-"`
 }
 
 // Metadata names a scenario.

@@ -113,6 +113,7 @@ func (d deployment) follow(earlier deployment, name string, between []format.Ste
 		s.Spec.AcceptInactive = appendNew(s.Spec.AcceptInactive, kind)
 	}
 	addNodes(&s.Spec.Cluster, &first.Spec.Cluster)
+	s.AddPlaces(first.Places)
 	s.Source = slices.Concat(first.Source, []byte("\n# then\n"), s.Source)
 }
 
