@@ -253,7 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if path == tutorial || path == huntGuide || path == operatorTutorial {
+		if path == tutorial || path == huntGuide || path == drillGuide || path == operatorTutorial {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -269,7 +269,7 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 	}
 }
 
-const tutorial, huntGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md"
+const tutorial, huntGuide, drillGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md", "cmd/fauxkube/docs/drill.md"
 
 // operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
 const operatorTutorial = "cmd/fauxkube/docs/operators.md"
@@ -277,6 +277,15 @@ const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
 
 func TestDocumentedHuntWorks(t *testing.T) { followGuide(t, huntGuide) }
+
+func TestDocumentedDrillWorks(t *testing.T) {
+	for _, role := range []string{"AUTHOR", "COMMITTER"} {
+		t.Setenv("GIT_"+role+"_NAME", "test")
+		t.Setenv("GIT_"+role+"_EMAIL", "test@example.com")
+	}
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	followGuide(t, drillGuide)
+}
 
 // followGuide runs a page from an empty folder. A block of YAML that begins with the name of a file in a comment is saved
 // under that name. A command fails if and only if it ends with the comment "# fails".

@@ -148,7 +148,7 @@ var twins = []Row{
 		Meaning: "claims for devices are left out, so new pods may be placed where no device is free"},
 	{Code: "twin-custom-objects", Class: Assumption, Topic: StandIn, Meaning: "objects of kinds that are not simulated are left out"},
 	{Code: "twin-unmanaged-pods", Class: Assumption, Topic: StandIn,
-		Meaning: "the pods of these controllers are replaced only in [drills](drill.md#what-is-assumed)"},
+		Meaning: "the pods of these controllers are replaced only in [drills](drill-reference.md#what-is-assumed)"},
 	{Code: "twin-finalizers", Class: Assumption, Meaning: "finalizers of programs that do not run are removed"},
 	{Code: "twin-rollouts-held", Class: Assumption, Meaning: "a Rollout stays in the middle of its update"},
 	{Code: "twin-rollout-strategy", Class: Assumption,
