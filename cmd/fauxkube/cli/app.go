@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
@@ -69,6 +70,8 @@ type app struct {
 	programs builtPrograms
 	// cluster is what --cluster names, once it has been read.
 	cluster *scenarios.Scenario
+	// helmWarnings are those that were printed. A drill renders a chart several times.
+	helmWarnings sync.Map
 	// words are those of the command line, after the program's name.
 	words []string
 	// split is nil unless the command is a shard with --part, or the merge. splitTaken says that executeAll has used it.

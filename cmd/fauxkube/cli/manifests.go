@@ -286,7 +286,7 @@ func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes 
 
 // chartNotes prints helm's warnings, which stay out of reports because they can quote values.
 func chartNotes(a *app, result *helm.Result) (notes []reports.Note) {
-	if result.Warnings != "" {
+	if _, printed := a.helmWarnings.LoadOrStore(result.Warnings, true); result.Warnings != "" && !printed {
 		_, _ = fmt.Fprintln(a.err, "helm: "+result.Warnings)
 	}
 	if result.RemoteSchema != "" {

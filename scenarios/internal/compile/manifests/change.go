@@ -14,7 +14,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 const codeChangeNotJudged reports.Code = "change-not-judged"
@@ -223,10 +222,9 @@ func withoutKnownNodes(pool format.NodePool, known []format.NodePool) format.Nod
 
 // changedObjects returns the objects that are new in a version or differ, also those that are left out.
 func changedObjects(old, present *inputs) (all []reports.Ref) {
-	before := textsOf(old)
+	before, after := textsOf(old), textsOf(present)
 	for _, m := range present.all() {
-		text, _ := kubectl.Encode([]kubectl.Manifest{m}) // Its step has been encoded.
-		if ref := refOf(m.Object()); before[ref] != text && !slices.Contains(all, ref) {
+		if ref := refOf(m.Object()); before[ref] != after[ref] && !slices.Contains(all, ref) {
 			all = append(all, ref)
 		}
 	}
